@@ -12,8 +12,8 @@ import (
 
 // This file handles a meeting in progress: its current agenda item and its breaks.
 
-// setCurrentItem decides the command that moves the meeting to an item on its agenda. An empty item means that none is
-// being discussed.
+// setCurrentItem handles the SetCurrentItem command, which moves the meeting to an item on its agenda. An empty item
+// means that no item is being discussed.
 func (s *State) setCurrentItem(item string) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func (s *State) setCurrentItem(item string) (proto.Message, error) {
 	return &eventv1.CurrentItemSet{Item: item}, nil
 }
 
-// pause decides the command that starts a break. It returns no event if the meeting is already paused.
+// pause handles the PauseSession command, which starts a break. It returns no event if the meeting is already paused.
 func (s *State) pause() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Paused {
 		return nil, err
@@ -37,7 +37,7 @@ func (s *State) pause() (proto.Message, error) {
 	return &eventv1.SessionPaused{}, nil
 }
 
-// resume decides the command that ends a break. It returns no event if the meeting is not paused.
+// resume handles the ResumeSession command, which ends a break. It returns no event if the meeting is not paused.
 func (s *State) resume() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || !s.Paused {
 		return nil, err
@@ -53,8 +53,9 @@ func (s *State) evolveProgress(f decider.Fact) {
 	case *eventv1.Event_CurrentItemSet:
 		s.CurrentItem = e.CurrentItemSet.Item
 		s.Unclear, s.Circle = 0, nil // clear the "unclear" signals and the round of turns
-		if _, reached := s.ReachedAt(s.CurrentItem); s.CurrentItem != "" && !reached {
-			s.Reached = append(s.Reached, Reached{s.CurrentItem, at})
+		_, wasDiscussedBefore := s.ReachedAt(s.CurrentItem)
+		if s.CurrentItem != "" && !wasDiscussedBefore {
+			s.Reached = append(s.Reached, Reached{Item: s.CurrentItem, At: at})
 		}
 		s.endActivities(at, ActivityUnclear, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut)
 	case *eventv1.Event_SessionPaused:
@@ -70,13 +71,14 @@ func (s *State) evolveProgress(f decider.Fact) {
 	case *eventv1.Event_VoteBegun:
 		s.Votes = append(s.Votes, e.VoteBegun.Decision)
 	case *eventv1.Event_SessionCalledOff:
-		s.Phase, s.CalledOffAt, s.CalledOffBecause = CalledOff, at, f.Words("reason", e.SessionCalledOff.Reason)
+		s.Phase = CalledOff
+		s.CalledOffAt, s.CalledOffBecause = at, f.Words("reason", e.SessionCalledOff.Reason)
 	}
 }
 
-// restoreItemAndPause sets the current agenda item and the paused flag, as far as they are still valid. Both are
-// cleared unless the session is open, and the item is cleared if it is no longer on the agenda.
-func (s *State) restoreItemAndPause(item string, paused bool) {
+// setItemAndPauseIfValid sets the current agenda item and the paused flag. It clears both instead if the session is not
+// open, and clears the item if it is not on the agenda.
+func (s *State) setItemAndPauseIfValid(item string, paused bool) {
 	s.Paused = paused && s.Phase == Open
 	s.CurrentItem = ""
 	if s.Phase == Open && slices.Contains(s.Items, item) {

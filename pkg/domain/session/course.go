@@ -21,17 +21,17 @@ import (
 //	open, closed ──TakeBackOpening, within a day and before the first vote──► prepared
 
 const (
-	// undoWindow is how long the opening or closing of a session can be undone. After that, people may have relied on
-	// it.
+	// undoWindow is how long the opening or closing of a session can be undone. After that time, people may have relied
+	// on the record.
 	undoWindow = 24 * time.Hour
-	// overdueGracePeriod is how long after its planned end a meeting may stay unopened or unclosed before it is
-	// reported as forgotten. It allows for a long evening and the following night.
+	// overdueGracePeriod is the time after a meeting's planned end at which the meeting is reported as overdue, if no
+	// one has opened or closed it. The period allows for a long evening and the following night.
 	overdueGracePeriod = 12 * time.Hour
 	// defaultDurationMinutes is the duration, in minutes, that is assumed for a meeting without a planned duration.
 	defaultDurationMinutes = 120
 )
 
-// callOff decides the command that cancels a meeting that has not begun.
+// callOff handles the CallOffSession command, which cancels a meeting that has not begun.
 func (s *State) callOff(c *commandv1.CallOffSession) (proto.Message, error) {
 	switch s.Phase {
 	case CalledOff:
@@ -42,8 +42,8 @@ func (s *State) callOff(c *commandv1.CallOffSession) (proto.Message, error) {
 	return &eventv1.SessionCalledOff{Reason: c.Reason.GetSealed()}, nil
 }
 
-// reopen decides the command that undoes the closing or the cancellation of a meeting. A closing can be undone only
-// within undoWindow.
+// reopen handles the ReopenSession command, which undoes the closing or the cancellation of a meeting. A closing can be
+// undone only within undoWindow.
 func (s *State) reopen(now time.Time) (proto.Message, error) {
 	switch {
 	case !s.HasEnded():
@@ -54,12 +54,12 @@ func (s *State) reopen(now time.Time) (proto.Message, error) {
 	return &eventv1.SessionReopened{}, nil
 }
 
-// takeBackOpening decides the command that undoes an accidental opening of the meeting. It is allowed within
-// undoWindow, and only if no vote was opened.
+// takeBackOpening handles the TakeBackOpening command, which undoes an accidental opening of the meeting. This is
+// allowed only within undoWindow, and only if no vote was opened.
 func (s *State) takeBackOpening(now time.Time) (proto.Message, error) {
 	switch {
 	case s.Phase == Prepared, s.Phase == CalledOff:
-		return nil, nil
+		return nil, nil // never opened
 	case len(s.Votes) > 0:
 		return nil, decider.Refuse("session/voted-already")
 	case now.Sub(s.OpenedAt) > undoWindow:
@@ -82,12 +82,10 @@ func (s *State) requireNotOver() error {
 // HasEnded reports whether the session was closed or called off.
 func (s *State) HasEnded() bool { return s.Phase == Closed || s.Phase == CalledOff }
 
-// Meeting returns what a decision needs to know about this session in order to accept a command: whether the session is
-// over.
+// Meeting returns what a vote needs to know about this session to accept a command: whether the session is over.
 func (s *State) Meeting() decision.Meeting { return decision.Meeting{Over: s.HasEnded()} }
 
-// Forgotten reports whether the organizers seem to have forgotten to open or to close the meeting, because its planned
-// end is long past.
+// Forgotten reports whether a meeting is overdue: its planned end is long past, but no one opened or closed it.
 func (s *State) Forgotten(now time.Time) bool {
 	var start time.Time
 	switch s.Phase {
@@ -97,11 +95,15 @@ func (s *State) Forgotten(now time.Time) bool {
 		start = s.OpenedAt
 	}
 
-	duration := time.Duration(cmp.Or(s.Minutes, defaultDurationMinutes)) * time.Minute
-	return !start.IsZero() && now.After(start.Add(duration+overdueGracePeriod))
+	if start.IsZero() { // the meeting has ended or has no date
+		return false
+	}
+
+	plannedDuration := time.Duration(cmp.Or(s.Minutes, defaultDurationMinutes)) * time.Minute
+	return now.After(start.Add(plannedDuration + overdueGracePeriod))
 }
 
-// reschedule sets the planned start of the meeting, and appends the previous start to s.MovedFrom if it differs.
+// reschedule sets the planned start of the meeting. If that moves the meeting, it records the old start in s.MovedFrom.
 func (s *State) reschedule(start time.Time) {
 	if !s.StartsAt.IsZero() && !start.Equal(s.StartsAt) {
 		s.MovedFrom = append(slices.Clone(s.MovedFrom), s.StartsAt)
@@ -109,12 +111,13 @@ func (s *State) reschedule(start time.Time) {
 	s.StartsAt = start
 }
 
-// evolveReopened makes a called-off meeting prepared again, or a closed meeting open again. Reopening voids the group's
-// approval of the minutes.
+// evolveReopened returns a called-off meeting to the phase Prepared, or a closed meeting to the phase Open.
 func (s *State) evolveReopened() {
 	if s.Phase == CalledOff {
-		s.Phase, s.CalledOffAt, s.CalledOffBecause = Prepared, time.Time{}, decider.Words{}
+		s.Phase = Prepared
+		s.CalledOffAt, s.CalledOffBecause = time.Time{}, decider.Words{}
 		return
 	}
-	s.Phase, s.ClosedAt, s.Adoption = Open, time.Time{}, Adoption{}
+	s.Phase, s.ClosedAt = Open, time.Time{}
+	s.Adoption = Adoption{} // reopening voids the group's approval of the minutes
 }

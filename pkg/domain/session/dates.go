@@ -51,8 +51,8 @@ type Dates struct {
 // Day is one of the dates that a date poll proposes.
 type Day struct {
 	StartsAt time.Time
-	// Seq is the log sequence of the commit that first proposed the date. People who answered before that have not seen
-	// it.
+	// Seq is the log sequence of the commit that first proposed the date. People who answered the poll earlier have not
+	// seen this date.
 	Seq uint64
 }
 
@@ -68,14 +68,14 @@ type DatesAnswer struct {
 	MergedInto string
 }
 
-// LatestAnswers returns each person's latest answer to the date poll. Answers that were merged belong to one person.
-// The function person maps an id to the id into which it was merged.
-func (d *Dates) LatestAnswers(person func(participant string) string) []DatesAnswer {
+// LatestAnswers returns each person's latest answer to the date poll. Answers that were merged count as one person's.
+// canonicalID maps a duplicate participant id to the id that the person keeps.
+func (d *Dates) LatestAnswers(canonicalID func(participant string) string) []DatesAnswer {
 	var latest []DatesAnswer
 	indexByPerson := map[string]int{}
 	for _, answer := range d.Answers {
 		chain := d.mergeChain(answer)
-		personID := person(chain[len(chain)-1])
+		personID := canonicalID(chain[len(chain)-1]) // the end of the chain of merged answers identifies the person
 		i, isSeen := indexByPerson[personID]
 		switch {
 		case !isSeen:
@@ -89,8 +89,8 @@ func (d *Dates) LatestAnswers(person func(participant string) string) []DatesAns
 	return latest
 }
 
-// mergeChain returns the id of an answer, followed by the id of the answer into which it was merged, and so on. The
-// chain stops before an answer that was withdrawn.
+// mergeChain follows the merges of duplicate answers in the date poll. If answer A was merged into B, and B into C, it
+// returns the ids A, B, C. It stops at a cycle, and before an answer that was withdrawn.
 func (d *Dates) mergeChain(answer DatesAnswer) []string {
 	chain := []string{answer.Answer}
 	for answer.MergedInto != "" && !slices.Contains(chain, answer.MergedInto) {
@@ -106,7 +106,10 @@ func (d *Dates) mergeChain(answer DatesAnswer) []string {
 
 // DatesOpen reports whether the meeting has a date poll that accepts answers.
 func (s *State) DatesOpen() bool {
-	return s.Phase == Prepared && s.Dates != nil && !s.Dates.Ended && s.Dates.Chosen.IsZero()
+	if s.Phase != Prepared || s.Dates == nil {
+		return false
+	}
+	return !s.Dates.Ended && s.Dates.Chosen.IsZero()
 }
 
 func (d *Dates) answerIndex(id string) int {
@@ -132,16 +135,22 @@ func (s *State) requireDatePoll() error {
 	return nil
 }
 
-// takeBackDatesAnswer decides the command that withdraws an answer from the date poll and destroys its author's name.
+// takeBackDatesAnswer handles the TakeBackDatesAnswer command, which withdraws an answer from the date poll and
+// destroys its author's name.
 func (s *State) takeBackDatesAnswer(c *commandv1.TakeBackDatesAnswer) (proto.Message, error) {
-	if err := s.requireDatePoll(); err != nil || s.Dates.answerIndex(c.Answer) < 0 {
+	if err := s.requireDatePoll(); err != nil {
 		return nil, err
 	}
-	name := s.Dates.Answers[s.Dates.answerIndex(c.Answer)].Name
+
+	i := s.Dates.answerIndex(c.Answer)
+	if i < 0 {
+		return nil, nil
+	}
+	name := s.Dates.Answers[i].Name
 	return &eventv1.DatesAnswerTakenBack{Answer: c.Answer, DestroyedKeys: decider.Keys(name.Sealed)}, nil
 }
 
-// chooseDate decides the command that sets the meeting's start to one of the dates in its date poll.
+// chooseDate handles the ChooseDate command, which sets the meeting's start to one of the dates in its date poll.
 func (s *State) chooseDate(c *commandv1.ChooseDate, now time.Time) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
@@ -149,18 +158,18 @@ func (s *State) chooseDate(c *commandv1.ChooseDate, now time.Time) (proto.Messag
 
 	start := timeOrZero(c.StartsAt)
 	switch {
-	case s.Dates.dayIndex(start) < 0:
+	case s.Dates.dayIndex(start) < 0: // not one of the proposed dates
 		return nil, decider.Refuse("session/dates-changed")
 	case start.Before(now):
 		return nil, decider.Refuse("session/date-past")
 	case start.Equal(s.Dates.Chosen) && start.Equal(s.StartsAt):
-		return nil, nil
+		return nil, nil // already chosen
 	}
 
 	return &eventv1.DateChosen{StartsAt: timestamppb.New(start)}, nil
 }
 
-// endDates decides the command that ends the date poll and destroys the names of the people who answered.
+// endDates handles the EndDates command, which ends the date poll and destroys the names of the people who answered.
 func (s *State) endDates() (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil || s.Dates.Ended {
 		return nil, err
@@ -174,16 +183,17 @@ func (s *State) endDates() (proto.Message, error) {
 	return fact, nil
 }
 
-// mergeDatesAnswers decides the command that marks two answers in the date poll as coming from the same person. An
-// empty c.Into undoes this.
+// mergeDatesAnswers handles the MergeDatesAnswers command, which marks two answers in the date poll (c.Answer and
+// c.Into) as coming from the same person. An empty c.Into undoes the merge.
 func (s *State) mergeDatesAnswers(c *commandv1.MergeDatesAnswers) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
 	}
 
 	answerIndex, intoIndex := s.Dates.answerIndex(c.Answer), s.Dates.answerIndex(c.Into)
+	isTargetMissing := c.Into != "" && intoIndex < 0
 	switch {
-	case answerIndex < 0, c.Into != "" && intoIndex < 0:
+	case answerIndex < 0 || isTargetMissing:
 		return nil, decider.Refuse("session/dates-changed")
 	case c.Into == s.Dates.Answers[answerIndex].MergedInto:
 		return nil, nil
@@ -203,29 +213,29 @@ func distinctTimes(timestamps []*timestamppb.Timestamp) (times []time.Time) {
 	return slices.CompactFunc(times, time.Time.Equal)
 }
 
-// askDates decides the command that starts a date poll or replaces its dates. Newly added dates must be in the future.
+// askDates handles the AskDates command, which starts a date poll or replaces its dates. New dates must not be past.
 func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, error) {
 	if s.Phase != Prepared {
 		return nil, decider.Refuse("session/dates-too-late")
 	}
 
-	days := distinctTimes(c.StartsAt)
-	if len(days) < minDates || len(days) > maxDates {
+	startTimes := distinctTimes(c.StartsAt)
+	if len(startTimes) < minDates || len(startTimes) > maxDates {
 		return nil, decider.Refuse(
 			"session/dates-how-many", "fewest", strconv.Itoa(minDates), "most", strconv.Itoa(maxDates),
-			"found", strconv.Itoa(len(days)),
+			"found", strconv.Itoa(len(startTimes)),
 		)
 	}
 
 	fact := &eventv1.DatesAsked{}
-	hasSameDates := s.DatesOpen() && len(days) == len(s.Dates.Days)
-	for _, day := range days {
-		isNew := s.Dates.dayIndex(day) < 0
-		if isNew && day.Before(now) {
+	isUnchanged := s.DatesOpen() && len(startTimes) == len(s.Dates.Days)
+	for _, start := range startTimes {
+		isNew := s.Dates.dayIndex(start) < 0
+		if isNew && start.Before(now) {
 			return nil, decider.Refuse("session/date-past")
 		}
-		hasSameDates = hasSameDates && !isNew
-		fact.StartsAt = append(fact.StartsAt, timestamppb.New(day))
+		isUnchanged = isUnchanged && !isNew
+		fact.StartsAt = append(fact.StartsAt, timestamppb.New(start))
 	}
 
 	needsLink := s.Dates == nil || s.Dates.Ended || c.NewLink
@@ -234,15 +244,15 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 		return nil, decider.Refuse("command/malformed") // the gateway generates the link
 	case needsLink:
 		fact.Link = c.Link.GetSealed()
-	case hasSameDates:
+	case isUnchanged:
 		return nil, nil
 	}
 
 	return fact, nil
 }
 
-// answerDates decides the command by which a person says on which of the proposed dates they can come. It replaces
-// their earlier answer, if any.
+// answerDates handles the AnswerDates command: a person lists the proposed dates on which they can come. The list
+// replaces their earlier answer, if any.
 func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
@@ -252,18 +262,18 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	}
 
 	fact := &eventv1.DatesAnswered{Answer: c.Answer}
-	for _, day := range distinctTimes(c.Can) { // the dates on which the person can come
-		if s.Dates.dayIndex(day) < 0 {
+	for _, start := range distinctTimes(c.Can) { // the dates on which the person can come
+		if s.Dates.dayIndex(start) < 0 {
 			return nil, decider.Refuse("session/dates-changed")
 		}
-		fact.Can = append(fact.Can, timestamppb.New(day))
+		fact.Can = append(fact.Can, timestamppb.New(start))
 	}
 
 	switch {
 	case c.Answer == "" || len(c.Answer) > maxAnswerIDBytes:
 		return nil, decider.Refuse("command/malformed") // the gateway generates the id
 	case s.Dates.answerIndex(c.Answer) >= 0:
-		return fact, nil // only the first answer contains the name
+		return fact, nil // a changed answer needs no name, because the first answer had it
 	case c.Name.GetSealed() == nil:
 		return nil, decider.Refuse("session/dates-without-name")
 	case len(s.Dates.Answers) >= maxDatesAnswers:
@@ -274,8 +284,8 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	return fact, nil
 }
 
-// editDates replaces s.Dates with a copy and returns that copy for modification, because other goroutines may be
-// reading the previous state.
+// editDates returns the date poll for modification. It first replaces s.Dates with a copy, because other goroutines may
+// be reading the previous state.
 func (s *State) editDates() *Dates {
 	var dates Dates
 	if s.Dates != nil {
@@ -310,28 +320,29 @@ func (s *State) evolveDates(f decider.Fact) {
 	}
 }
 
-// evolveAsked replaces the proposed dates and reopens the poll. A date that was already proposed keeps its Seq.
+// evolveAsked replaces the proposed dates and reopens the date poll.
 func (d *Dates) evolveAsked(e *eventv1.DatesAsked, f decider.Fact) {
 	var days []Day
 	for _, start := range e.StartsAt {
-		day := Day{timeOrZero(start), f.Seq}
+		day := Day{StartsAt: timeOrZero(start), Seq: f.Seq}
 		if i := d.dayIndex(day.StartsAt); i >= 0 {
-			day = d.Days[i]
+			day = d.Days[i] // keep the log sequence at which the date was first proposed
 		}
 		days = append(days, day)
 	}
 
-	d.Days, d.Chosen, d.Ended = days, time.Time{}, false
+	d.Days = days
+	d.Chosen, d.Ended = time.Time{}, false
 	if e.Link != nil {
 		d.Link = f.Words("link", e.Link)
 	}
 }
 
-// evolveAnswered adds an answer, or replaces the dates of an existing answer while keeping its name.
+// evolveAnswered stores a person's answer to the date poll. A changed answer replaces the dates but keeps the name.
 func (d *Dates) evolveAnswered(e *eventv1.DatesAnswered, f decider.Fact) {
 	answer := DatesAnswer{Answer: e.Answer, Name: f.Words("name", e.Name), Seq: f.Seq}
-	for _, day := range e.Can { // the dates on which the person can come
-		answer.Can = append(answer.Can, timeOrZero(day))
+	for _, start := range e.Can { // the dates on which the person can come
+		answer.Can = append(answer.Can, timeOrZero(start))
 	}
 
 	if i := d.answerIndex(e.Answer); i >= 0 {

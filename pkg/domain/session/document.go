@@ -28,8 +28,7 @@ const (
 	maxDocuments = 30
 )
 
-// Document is a picture or a PDF that was uploaded for a meeting. Its content is stored in an encrypted file outside
-// the event log.
+// Document is a picture or PDF uploaded for a meeting. Its content is in an encrypted file outside the event log.
 type Document struct {
 	Number uint32
 	// By is the participant who added the document. It is empty if that person is not a member of the group.
@@ -58,24 +57,26 @@ func (s *State) document(number uint32) (Document, error) {
 	return s.Documents[number-1], nil
 }
 
-// hideDocument decides the command that hides a document or shows it again. Hiding needs a reason.
+// hideDocument handles the HideDocument command, which hides a document or shows it again. Hiding needs a reason.
 func (s *State) hideDocument(c *commandv1.HideDocument) (proto.Message, error) {
+	hide := !c.Show
 	document, err := s.document(c.Number)
 	switch {
 	case err != nil:
 		return nil, err
 	case document.Withdrawn:
 		return nil, decider.Refuse("session/document-withdrawn")
-	case document.Hidden == !c.Show:
+	case document.Hidden == hide:
 		return nil, nil // already in the requested state
-	case !c.Show && c.Reason.GetSealed() == nil:
+	case hide && c.Reason.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-reason-missing")
 	}
 
 	return &eventv1.DocumentHidden{Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show}, nil
 }
 
-// forgetDocument decides the command that destroys a document because it shows or names a person. It needs a reason.
+// forgetDocument handles the ForgetDocument command, which destroys a document that shows or names a person. The
+// command must give a reason. It returns no event if the document is already destroyed (withdrawn).
 func (s *State) forgetDocument(c *commandv1.ForgetDocument) (proto.Message, error) {
 	document, err := s.document(c.Number)
 	if err != nil || document.Withdrawn {
@@ -88,7 +89,7 @@ func (s *State) forgetDocument(c *commandv1.ForgetDocument) (proto.Message, erro
 	return &eventv1.DocumentForgotten{Number: c.Number, Reason: c.Reason.GetSealed(), DestroyedKeys: document.keys()}, nil
 }
 
-// withdrawDocument decides the command by which the person who added a document destroys it.
+// withdrawDocument handles the WithdrawDocument command: the person who added a document destroys it.
 func (s *State) withdrawDocument(c *commandv1.WithdrawDocument, actor *eventv1.Actor) (proto.Message, error) {
 	document, err := s.document(c.Number)
 	switch {
@@ -106,7 +107,7 @@ func (s *State) withdrawDocument(c *commandv1.WithdrawDocument, actor *eventv1.A
 // keys returns the ids of the encryption keys that must be destroyed to erase the document.
 func (d Document) keys() [][]byte { return decider.Keys(d.Title.Sealed, d.Key.Sealed) }
 
-// addDocument decides the command that attaches an uploaded file to the meeting.
+// addDocument handles the AddDocument command, which attaches an uploaded file to the meeting.
 func (s *State) addDocument(c *commandv1.AddDocument, roll decision.Roll) (proto.Message, error) {
 	if _, enrolled := roll(c.By); c.By != "" && !enrolled {
 		return nil, decider.Refuse("session/not-enrolled", "participant", c.By)
@@ -119,11 +120,12 @@ func (s *State) addDocument(c *commandv1.AddDocument, roll decision.Roll) (proto
 		}
 	}
 
+	isIncomplete := c.File == "" || c.Key.GetSealed() == nil || c.Kind == eventv1.DocumentKind_DOCUMENT_KIND_UNSPECIFIED
+	hasInvalidSize := c.Bytes == 0 || c.Bytes > DocumentBytesMost
 	switch {
 	case c.Title.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-without-title")
-	case c.File == "", c.Key.GetSealed() == nil, c.Kind == eventv1.DocumentKind_DOCUMENT_KIND_UNSPECIFIED,
-		c.Bytes == 0, c.Bytes > DocumentBytesMost:
+	case isIncomplete || hasInvalidSize:
 		return nil, decider.Refuse("command/malformed") // the gateway checks the file first
 	case activeCount >= maxDocuments:
 		return nil, decider.Refuse("session/documents-too-many", "most", strconv.Itoa(maxDocuments))

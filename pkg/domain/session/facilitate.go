@@ -39,7 +39,7 @@ type Activity struct {
 	// At is when the activity began. Until is when it ended, or zero while it lasts.
 	At, Until time.Time
 	// Spoke and Passed count the people who spoke and who passed in a round. Notes counts the notes of a silent
-	// writing. Up, Between and Down count the thumbs in a show of thumbs.
+	// writing. Up, Between and Down count the thumbs up, sideways and down in a show of thumbs.
 	Spoke, Passed, Notes, Up, Between, Down uint32
 }
 
@@ -57,17 +57,20 @@ const (
 // maxThumbs is the maximum total count in a show of thumbs. No meeting has more people.
 const maxThumbs = 10_000
 
-// signalUnclear decides the command by which a participant anonymously signals that the current item is unclear. It
-// returns no event once there are as many signals as people present.
+// signalUnclear handles the AskClarity command: a participant anonymously signals that the current agenda item is
+// unclear. It returns no event once there are as many signals as people present.
 func (s *State) signalUnclear() (proto.Message, error) {
-	if err := s.RequireOpen(); err != nil || int(s.Unclear) >= len(s.presentPeople()) {
+	if err := s.RequireOpen(); err != nil {
 		return nil, err
+	}
+	if signalCount := int(s.Unclear); signalCount >= len(s.presentPeople()) {
+		return nil, nil
 	}
 	return &eventv1.ClarityAsked{Item: s.CurrentItem}, nil
 }
 
-// markExplained decides the command by which the facilitator marks the current item as explained, which clears the
-// "unclear" signals.
+// markExplained handles the GiveClarity command: the facilitator has explained the current agenda item, which clears
+// the participants' "I do not understand" signals. It returns no event if there are no signals.
 func (s *State) markExplained() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Unclear == 0 {
 		return nil, err
@@ -75,7 +78,7 @@ func (s *State) markExplained() (proto.Message, error) {
 	return &eventv1.ClarityGiven{Item: s.CurrentItem}, nil
 }
 
-// beginCircle decides the command that starts a round in which each person present gets one turn to speak.
+// beginCircle handles the BeginCircle command, which starts a round that gives everyone present one turn to speak.
 func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
@@ -88,7 +91,7 @@ func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
 
 	// Every second round starts with the remote participants and runs in reverse order of arrival, so that the same
 	// people are not always last.
-	if s.Circles%2 == 1 {
+	if earlierRounds := s.Circles; earlierRounds%2 == 1 {
 		slices.Reverse(speakers)
 		slices.SortStableFunc(speakers, func(a, b string) int { return s.remoteFirstRank(a) - s.remoteFirstRank(b) })
 	}
@@ -96,8 +99,8 @@ func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
 	return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.Form, Participants: speakers}, nil
 }
 
-// answerCircle decides the command that records that a person spoke or passed in the current round. It returns no event
-// unless that person is still waiting for their turn.
+// answerCircle handles the AnswerCircle command: a person spoke or passed in the current round of speaking turns (the
+// "circle"). It returns no event unless that person is still waiting for their turn.
 func (s *State) answerCircle(c *commandv1.AnswerCircle) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || !s.Circle.awaits(c.Participant) {
 		return nil, err
@@ -110,7 +113,8 @@ func (c *Circle) awaits(participant string) bool {
 	return c != nil && slices.Contains(c.Next, participant)
 }
 
-// beginWriting decides the command that starts a phase of silent writing. It returns no event if one is running.
+// beginWriting handles the BeginWriting command, which starts a phase in which everyone silently writes a note. It
+// returns no event if such a phase is already running.
 func (s *State) beginWriting() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Writing() != nil {
 		return nil, err
@@ -118,18 +122,19 @@ func (s *State) beginWriting() (proto.Message, error) {
 	return &eventv1.WritingBegun{Item: s.CurrentItem}, nil
 }
 
-// writeNote decides the command that counts one note in the current silent writing. It returns no event if none is
-// running, or if there are already as many notes as people present.
+// writeNote handles the WriteNote command, which counts one note in a phase of silent writing. It returns no event if
+// no such phase is running, or if there are already as many notes as people present.
 func (s *State) writeNote() (proto.Message, error) {
-	writing := s.Writing()
-	acceptsNote := writing != nil && int(writing.Notes) < len(s.presentPeople())
-	if err := s.RequireOpen(); err != nil || !acceptsNote {
+	if err := s.RequireOpen(); err != nil {
 		return nil, err
+	}
+	if writing := s.Writing(); writing == nil || int(writing.Notes) >= len(s.presentPeople()) {
+		return nil, nil
 	}
 	return &eventv1.NoteWritten{}, nil
 }
 
-// endWriting decides the command that ends the current silent writing. It returns no event if none is running.
+// endWriting handles the EndWriting command, which ends the running phase of silent writing, if there is one.
 func (s *State) endWriting() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Writing() == nil {
 		return nil, err
@@ -137,28 +142,32 @@ func (s *State) endWriting() (proto.Message, error) {
 	return &eventv1.WritingEnded{}, nil
 }
 
-// callTutor decides the command by which a participant who is present asks their tutor (support person) for help. If
-// c.Over is true, it ends the request instead. It returns no event if nothing changes.
-func (s *State) callTutor(c *commandv1.CallTutor) (proto.Message, error) {
+// setHelpRequest handles the CallTutor command, which opens or ends a participant's request for help from their tutor
+// (support person). It returns no event if nothing changes.
+func (s *State) setHelpRequest(c *commandv1.CallTutor) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
 	}
 
-	hasOpenHelpRequest := slices.Contains(s.Calls, c.Participant)
-	opensRequest := !c.Over && !hasOpenHelpRequest && s.isPresent(c.Participant)
-	endsRequest := c.Over && hasOpenHelpRequest
-	if !opensRequest && !endsRequest {
+	wantsHelp := !c.Over // Over is true to end the request
+	hasOpenRequest := slices.Contains(s.Calls, c.Participant)
+	if wantsHelp == hasOpenRequest {
+		return nil, nil
+	}
+	if wantsHelp && !s.isPresent(c.Participant) {
 		return nil, nil
 	}
 	return &eventv1.TutorCalled{Participant: c.Participant, Over: c.Over}, nil
 }
 
-// recordThumbs decides the command that records a show of thumbs: the numbers of thumbs up, sideways and down.
+// recordThumbs handles the TakeTemperature command, which records an informal show of thumbs: how many people pointed
+// up, sideways (Between) and down.
 func (s *State) recordThumbs(c *commandv1.TakeTemperature) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
 	}
-	if sum := uint64(c.Up) + uint64(c.Between) + uint64(c.Down); sum == 0 || sum > maxThumbs {
+	totalThumbs := uint64(c.Up) + uint64(c.Between) + uint64(c.Down)
+	if totalThumbs == 0 || totalThumbs > maxThumbs {
 		return nil, decider.Refuse("session/thumbs")
 	}
 	return &eventv1.TemperatureTaken{Item: s.CurrentItem, Up: c.Up, Between: c.Between, Down: c.Down}, nil
@@ -178,8 +187,8 @@ func (s *State) Writing() *Activity { return s.currentActivity(ActivityWriting) 
 
 // currentActivity returns the running facilitated activity of the given kind, such as ActivityRound, or nil.
 func (s *State) currentActivity(kind string) *Activity {
-	for i := range slices.Backward(s.Forms) {
-		if s.Forms[i].Kind == kind && s.Forms[i].Until.IsZero() {
+	for i, activity := range slices.Backward(s.Forms) {
+		if activity.Kind == kind && activity.Until.IsZero() {
 			return &s.Forms[i]
 		}
 	}
@@ -193,15 +202,14 @@ func (s *State) beginActivity(kind, item string, at time.Time) {
 
 // endActivities marks all running facilitated activities of the given kinds, such as breaks, as ended.
 func (s *State) endActivities(at time.Time, kinds ...string) {
-	for i, f := range s.Forms {
-		if f.Until.IsZero() && slices.Contains(kinds, f.Kind) {
+	for i, activity := range s.Forms {
+		if activity.Until.IsZero() && slices.Contains(kinds, activity.Kind) {
 			s.Forms[i].Until = at
 		}
 	}
 }
 
-// presentPeople returns the participants who are currently present, including remote ones, in the order of the
-// attendance list.
+// presentPeople returns the participants who are present now, in person or remotely, in attendance list order.
 func (s *State) presentPeople() []string {
 	var people []string
 	for _, seat := range s.Seats {
@@ -212,8 +220,7 @@ func (s *State) presentPeople() []string {
 	return people
 }
 
-// evolveFacilitation folds the events of the facilitation methods, such as rounds and silent writing. It ignores other
-// events.
+// evolveFacilitation folds the events of group activities, such as rounds and silent writing, and ignores the rest.
 func (s *State) evolveFacilitation(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
@@ -226,20 +233,21 @@ func (s *State) evolveFacilitation(f decider.Fact) {
 	case *eventv1.Event_WritingBegun:
 		s.beginActivity(ActivityWriting, e.WritingBegun.Item, at)
 	case *eventv1.Event_NoteWritten:
-		if w := s.Writing(); w != nil {
-			w.Notes++
+		if writing := s.Writing(); writing != nil {
+			writing.Notes++
 		}
 	case *eventv1.Event_WritingEnded:
 		s.endActivities(at, ActivityWriting)
-	case *eventv1.Event_TutorCalled:
+	case *eventv1.Event_TutorCalled: // a request for help was opened, or is over
 		s.Calls = withoutParticipant(s.Calls, e.TutorCalled.Participant)
 		if !e.TutorCalled.Over {
 			s.Calls = append(s.Calls, e.TutorCalled.Participant)
 		}
-	case *eventv1.Event_CircleBegun:
+	case *eventv1.Event_CircleBegun: // a round of speaking turns
 		begun := e.CircleBegun
 		s.endActivities(at, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut)
-		s.beginActivity(cmp.Or(activityKindByRound[begun.Form], ActivityRound), begun.Item, at)
+		kind := cmp.Or(activityKindByRound[begun.Form], ActivityRound)
+		s.beginActivity(kind, begun.Item, at)
 		s.Circle = &Circle{Form: begun.Form, Item: begun.Item, Next: slices.Clone(begun.Participants)}
 		s.Circles++
 	case *eventv1.Event_CircleAnswered:
@@ -253,15 +261,14 @@ func (s *State) evolveFacilitation(f decider.Fact) {
 	}
 }
 
-// activityKindByRound maps the special kinds of rounds to their value of Activity.Kind. All other rounds are
-// ActivityRound.
+// activityKindByRound gives the Activity.Kind of a meeting's opening and closing rounds of speaking turns. All other
+// rounds have the kind ActivityRound.
 var activityKindByRound = map[eventv1.CircleForm]string{
 	eventv1.CircleForm_CIRCLE_FORM_CHECK_IN:  ActivityCheckIn,
 	eventv1.CircleForm_CIRCLE_FORM_CHECK_OUT: ActivityCheckOut,
 }
 
-// evolveCircleAnswered records that a person has had their turn in the current round, and ends the round after the last
-// turn.
+// evolveCircleAnswered records that a person spoke or passed in the current round of speaking turns (the "circle").
 func (s *State) evolveCircleAnswered(e *eventv1.CircleAnswered, at time.Time) {
 	if circle := s.removeFromCircle(e.Participant); circle != nil {
 		circle.Heard = append(slices.Clone(circle.Heard), e.Participant)
@@ -277,30 +284,34 @@ func (s *State) evolveCircleAnswered(e *eventv1.CircleAnswered, at time.Time) {
 		}
 	}
 
-	if s.Circle == nil {
+	if s.Circle == nil { // that was the last turn
 		s.endActivities(at, ActivityRound, ActivityCheckIn, ActivityCheckOut)
 	}
 }
 
-// joinsRound reports whether an arriving person must be added to the current round of speaking turns (s.Circle). This
-// is the case if they have neither had a turn nor are waiting for one.
-func (s *State) joinsRound(seat *eventv1.ParticipantSeated) bool {
-	return s.Circle != nil && !seat.Absent && !s.isPresent(seat.Participant) &&
-		!slices.Contains(s.Circle.Heard, seat.Participant) && !s.Circle.awaits(seat.Participant)
+// mustJoinRound reports whether a person who arrives must be added to the current round of speaking turns (s.Circle).
+func (s *State) mustJoinRound(seat *eventv1.ParticipantSeated) bool {
+	isArriving := !seat.Absent && !s.isPresent(seat.Participant)
+	if s.Circle == nil || !isArriving {
+		return false
+	}
+
+	hadTurn := slices.Contains(s.Circle.Heard, seat.Participant)
+	return !hadTurn && !s.Circle.awaits(seat.Participant)
 }
 
-// removeFromCircle removes a person from those waiting for their turn in the current round, and sets s.Circle to nil if
-// no one is left. It returns the updated copy of the round, or nil if the person was not waiting.
+// removeFromCircle removes a person from the queue of the current round of speaking turns (s.Circle). It returns the
+// updated round, or nil if the person was not in the queue.
 func (s *State) removeFromCircle(participant string) *Circle {
 	if !s.Circle.awaits(participant) {
 		return nil
 	}
 
-	circle := *s.Circle
+	circle := *s.Circle // copy: clones of the state share the round
 	circle.Next = withoutParticipant(circle.Next, participant)
 	s.Circle = &circle
 	if len(circle.Next) == 0 {
-		s.Circle = nil
+		s.Circle = nil // the round is over, but the caller still gets its final state
 	}
 
 	return &circle
@@ -310,8 +321,8 @@ func withoutParticipant(people []string, participant string) []string {
 	return slices.DeleteFunc(slices.Clone(people), func(p string) bool { return p == participant })
 }
 
-// WithoutBreakSince returns the time since which the meeting has run without a break: the end of the last break, or
-// else the opening. It returns the zero time if the meeting is paused or not open.
+// WithoutBreakSince returns when the meeting's last break ended, or when the meeting opened if it has had no break. It
+// returns the zero time if the meeting is paused or not open.
 func (s *State) WithoutBreakSince() time.Time {
 	if s.Phase != Open || s.Paused {
 		return time.Time{}

@@ -16,19 +16,22 @@ import (
 // This file splits a plenary session into working groups (docs/rules/joint-documents.md). Each working group is a
 // session of its own. Its participants elect their speaker in the same way as any session elects a leader; see lead.go.
 
-// chooseGroup decides the command by which a participant of a plenary joins one of its working groups.
+// chooseGroup handles the ChooseWorkingGroup command: a participant of a plenary session joins one of its working
+// groups. It returns no event if they are already in that group.
 func (s *State) chooseGroup(c *commandv1.ChooseWorkingGroup, roll decision.Roll) (proto.Message, error) {
-	err := cmp.Or(s.requireNotOver(), checkEnrolled(roll, c.Participant))
-	if err != nil || s.Groups[c.Participant] == c.Group {
+	if err := cmp.Or(s.requireNotOver(), checkEnrolled(roll, c.Participant)); err != nil {
 		return nil, err
+	}
+	if s.Groups[c.Participant] == c.Group {
+		return nil, nil
 	}
 
 	group := &eventv1.WorkingGroup{Session: c.Group, Participants: []string{c.Participant}}
 	return &eventv1.WorkingGroupsAssigned{Groups: []*eventv1.WorkingGroup{group}}, nil
 }
 
-// assignGroups decides the command that distributes the participants who have no working group yet over the given
-// groups.
+// assignGroups handles the AssignWorkingGroups command, which distributes people evenly over the given working groups.
+// People who already have a group keep it.
 func (s *State) assignGroups(c *commandv1.AssignWorkingGroups) (proto.Message, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
@@ -38,32 +41,31 @@ func (s *State) assignGroups(c *commandv1.AssignWorkingGroups) (proto.Message, e
 	}
 
 	hasGroup := func(participant string) bool { return s.Groups[participant] != "" }
-	people := slices.DeleteFunc(slices.Clone(c.People), hasGroup)
-	if len(people) == 0 {
+	unassigned := slices.DeleteFunc(slices.Clone(c.People), hasGroup)
+	if len(unassigned) == 0 {
 		return nil, nil
 	}
 
-	return &eventv1.WorkingGroupsAssigned{Groups: distributeEvenly(people, c.Groups, s.Groups)}, nil
+	return &eventv1.WorkingGroupsAssigned{Groups: distributeEvenly(unassigned, c.Groups, s.Groups)}, nil
 }
 
-// distributeEvenly assigns each person in turn to the currently smallest group, preferring the first of equally small
-// ones. groupByMember holds the existing assignments, which count towards the sizes. It returns only the new
-// assignments.
+// distributeEvenly assigns each person in turn to the smallest working group; in a tie, the first group wins.
+// groupByMember holds the existing assignments, which count towards the sizes. It returns only the new assignments.
 func distributeEvenly(people, groups []string, groupByMember map[string]string) (assignments []*eventv1.WorkingGroup) {
-	sizes := map[string]int{}
+	sizeByGroup := map[string]int{}
 	for _, group := range groupByMember {
-		sizes[group]++
+		sizeByGroup[group]++
 	}
 
 	for _, group := range groups {
-		assignments = append(assignments, &eventv1.WorkingGroup{Session: group})
+		assignments = append(assignments, &eventv1.WorkingGroup{Session: group}) // a group's id is its session id
 	}
 
-	bySize := func(a, b *eventv1.WorkingGroup) int { return sizes[a.Session] - sizes[b.Session] }
+	bySize := func(a, b *eventv1.WorkingGroup) int { return sizeByGroup[a.Session] - sizeByGroup[b.Session] }
 	for _, participant := range people {
 		smallest := slices.MinFunc(assignments, bySize)
 		smallest.Participants = append(smallest.Participants, participant)
-		sizes[smallest.Session]++
+		sizeByGroup[smallest.Session]++
 	}
 
 	return slices.DeleteFunc(assignments, func(g *eventv1.WorkingGroup) bool { return len(g.Participants) == 0 })
@@ -86,7 +88,8 @@ func (s *State) evolveGroups(e *eventv1.WorkingGroupsAssigned) {
 // Speaker returns the spokesperson who reports on this working group to the plenary: its current or last leader. It
 // returns "" if there is none, or if the session is not a working group.
 func (s *State) Speaker() string {
-	if s.PartOf == "" || len(s.Leads) == 0 {
+	isWorkingGroup := s.PartOf != ""
+	if !isWorkingGroup || len(s.Leads) == 0 {
 		return ""
 	}
 	return s.Leads[len(s.Leads)-1].Participant

@@ -49,19 +49,22 @@ const minSupporters = 2
 // CountLeadSupport tallies the support for a participant's request to lead the meeting. It returns the eligible voters
 // who are still present, those of them who support the request, and the number of supporters needed.
 func (s *State) CountLeadSupport(request Ask) (present, agreed []string, needed int) {
-	present = slices.DeleteFunc(slices.Clone(request.Among), func(p string) bool { return !s.isPresent(p) })
+	eligibleVoters := slices.Clone(request.Among)
+	present = slices.DeleteFunc(eligibleVoters, func(p string) bool { return !s.isPresent(p) })
 	agreed = slices.DeleteFunc(slices.Clone(request.Agreed), func(p string) bool { return !slices.Contains(present, p) })
-	return present, agreed, max(len(present)/2+1, minSupporters)
+	majority := len(present)/2 + 1
+	return present, agreed, max(majority, minSupporters)
 }
 
-// withLeadChange returns fact as an event, followed by LeadGiven if a candidate for leading the meeting now has a
-// majority. A majority can arise because someone adds their support, or because a voter leaves.
-func (s *State) withLeadChange(fact proto.Message, at *timestamppb.Timestamp) []*eventv1.Event {
+// withLeadIfElected returns fact as an event. If fact gives a majority to a candidate for leading the meeting, it adds
+// a LeadGiven event. A majority can arise because someone adds their support, or because a voter leaves.
+func (s *State) withLeadIfElected(fact proto.Message, at *timestamppb.Timestamp) []*eventv1.Event {
 	afterFact := s.Clone()
 	Evolve(afterFact, decider.Fact{Event: eventv1.NewEvent(at, fact)})
 
 	for _, request := range afterFact.Asks { // the open requests to lead
-		if voters, supporters, needed := afterFact.CountLeadSupport(request); len(supporters) >= needed {
+		voters, supporters, needed := afterFact.CountLeadSupport(request)
+		if len(supporters) >= needed {
 			return decider.Events(at, fact, &eventv1.LeadGiven{
 				Participant: request.Participant, Agreed: uint32(len(supporters)), Present: uint32(len(voters)),
 			})
@@ -71,24 +74,26 @@ func (s *State) withLeadChange(fact proto.Message, at *timestamppb.Timestamp) []
 	return decider.Events(at, fact)
 }
 
-// handOverLead decides the command that makes a participant the leader of the meeting. An empty newLead returns the
-// lead to the facilitators.
-func (s *State) handOverLead(newLead string, roll decision.Roll) (proto.Message, error) {
-	isUnchanged := newLead == s.Lead && len(s.Asks) == 0
-	if err := s.requireNotOver(); err != nil || isUnchanged {
+// handOverLead handles the HandOverLead command, which makes a participant the leader of the meeting. An empty
+// newLeader returns the lead to the facilitators.
+func (s *State) handOverLead(newLeader string, roll decision.Roll) (proto.Message, error) {
+	if err := s.requireNotOver(); err != nil {
 		return nil, err
 	}
+	if newLeader == s.Lead && len(s.Asks) == 0 {
+		return nil, nil // the leader stays, and there are no open requests to lead that the event would clear
+	}
 
-	if newLead != "" {
-		if err := checkEnrolled(roll, newLead); err != nil {
+	if newLeader != "" {
+		if err := checkEnrolled(roll, newLeader); err != nil {
 			return nil, err
 		}
-		if s.Phase == Open && !s.isPresent(newLead) {
+		if s.Phase == Open && !s.isPresent(newLeader) {
 			return nil, decider.Refuse("session/lead-not-here")
 		}
 	}
 
-	return &eventv1.LeadGiven{Participant: newLead}, nil
+	return &eventv1.LeadGiven{Participant: newLeader}, nil
 }
 
 // leadRequestIndex returns the index in s.Asks of the candidate's request to lead the meeting, or -1.
@@ -96,20 +101,23 @@ func (s *State) leadRequestIndex(candidate string) int {
 	return slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == candidate })
 }
 
-// askToLead decides the command by which a participant asks to lead a meeting whose facilitators are absent. The people
-// present vote on the request. Those in c.CanLead, who already have the right to lead, do not vote.
+// askToLead handles the AskToLead command: a participant asks to lead a meeting whose facilitators are absent. The
+// people present vote on the request, except those who already have the right to lead (c.CanLead).
 func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message, error) {
+	if err := s.requireNotOver(); err != nil {
+		return nil, err
+	}
+
+	isBeforeStart := s.StartsAt.IsZero() || now.Before(s.StartsAt)
 	switch {
-	case s.HasEnded():
-		return nil, s.requireNotOver()
-	case s.Phase == Prepared && (s.StartsAt.IsZero() || now.Before(s.StartsAt)):
+	case s.Phase == Prepared && isBeforeStart:
 		return nil, decider.Refuse("session/lead-too-early") // the facilitators are not late yet
 	case !s.isPresent(c.Participant):
 		return nil, decider.Refuse("session/not-here")
 	case slices.Contains(c.CanLead, c.Participant):
 		return nil, decider.Refuse("session/leads-already")
 	case s.Lead == c.Participant || s.leadRequestIndex(c.Participant) >= 0:
-		return nil, nil
+		return nil, nil // already the leader, or already a candidate
 	}
 
 	voters := slices.DeleteFunc(s.presentPeople(), func(p string) bool { return slices.Contains(c.CanLead, p) })
@@ -120,36 +128,37 @@ func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message,
 	return &eventv1.LeadAsked{Participant: c.Participant, Among: voters}, nil
 }
 
-// agreeToLead decides the command by which a participant supports a candidate for leading the meeting. An empty c.With
-// withdraws their support.
+// agreeToLead handles the AgreeToLead command, which gives or withdraws support for a candidate to lead the meeting.
 func (s *State) agreeToLead(c *commandv1.AgreeToLead, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
 	}
 
-	fact := &eventv1.LeadAgreed{Participant: c.Participant, With: c.With}
-	if c.With == "" { // With is the candidate
-		if slices.ContainsFunc(s.Asks, func(a Ask) bool { return slices.Contains(a.Agreed, c.Participant) }) {
+	voter, candidate := c.Participant, c.With
+	fact := &eventv1.LeadAgreed{Participant: voter, With: candidate}
+	if candidate == "" { // the voter withdraws their support
+		hasVotersSupport := func(request Ask) bool { return slices.Contains(request.Agreed, voter) }
+		if slices.ContainsFunc(s.Asks, hasVotersSupport) {
 			return decider.Events(at, fact), nil
 		}
 		return nil, nil
 	}
 
-	i := s.leadRequestIndex(c.With)
+	i := s.leadRequestIndex(candidate)
 	switch {
-	case i < 0 && s.Lead == c.With:
+	case i < 0 && s.Lead == candidate:
 		return nil, nil // the candidate has already won
 	case i < 0:
 		return nil, decider.Refuse("session/lead-not-asked")
-	case !s.isPresent(c.Participant):
+	case !s.isPresent(voter):
 		return nil, decider.Refuse("session/not-here")
-	case !slices.Contains(s.Asks[i].Among, c.Participant): // not entitled to vote on this request
+	case !slices.Contains(s.Asks[i].Among, voter): // not entitled to vote on this request
 		return nil, decider.Refuse("session/lead-no-say")
-	case slices.Contains(s.Asks[i].Agreed, c.Participant):
-		return nil, nil
+	case slices.Contains(s.Asks[i].Agreed, voter):
+		return nil, nil // already a supporter
 	}
 
-	return s.withLeadChange(fact, at), nil
+	return s.withLeadIfElected(fact, at), nil
 }
 
 // evolveLead folds the events about who leads the meeting. It ignores other events.
@@ -157,12 +166,13 @@ func (s *State) evolveLead(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_LeadAsked:
 		candidate := e.LeadAsked.Participant
-		s.withdrawSupport(candidate)
+		s.withdrawSupport(candidate) // a candidate supports only their own request
 		s.Asks = append(s.Asks, Ask{Participant: candidate, Among: e.LeadAsked.Among, Agreed: []string{candidate}})
 	case *eventv1.Event_LeadAgreed:
-		s.withdrawSupport(e.LeadAgreed.Participant)
-		if i := s.leadRequestIndex(e.LeadAgreed.With); i >= 0 {
-			s.Asks[i].Agreed = append(s.Asks[i].Agreed, e.LeadAgreed.Participant)
+		voter, candidate := e.LeadAgreed.Participant, e.LeadAgreed.With
+		s.withdrawSupport(voter) // a voter supports at most one candidate
+		if i := s.leadRequestIndex(candidate); i >= 0 {
+			s.Asks[i].Agreed = append(s.Asks[i].Agreed, voter)
 		}
 	case *eventv1.Event_LeadGiven:
 		leadGiven := e.LeadGiven

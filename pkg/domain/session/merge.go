@@ -12,9 +12,9 @@ import (
 // This file updates the attendance list when two participants turn out to be the same person, and when such a merge is
 // undone (docs/rules/ownership.md, section 8).
 
-// Merge returns the events that replace a duplicate participant id with the person's remaining id in an open session.
-// If only the duplicate was present, the remaining id becomes present and holds the offices of both. If the duplicate
-// led the meeting, the remaining id takes over.
+// Merge returns the events that update an open meeting after two participant ids turn out to be the same person. The
+// duplicate id leaves the meeting. If only the duplicate was present, the remaining id arrives in its place. If the
+// duplicate led the meeting, the remaining id takes over.
 func (s *State) Merge(duplicate, remaining string, roll decision.Roll) (facts []proto.Message) {
 	i := s.seatIndex(duplicate)
 	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto != "" {
@@ -23,15 +23,15 @@ func (s *State) Merge(duplicate, remaining string, roll decision.Roll) (facts []
 
 	duplicateSeat := s.Seats[i]
 	if !duplicateSeat.Left && !s.isPresent(remaining) { // only the duplicate is present
-		seat := &eventv1.ParticipantSeated{
-			Participant: remaining, Offices: s.withOfficesOf(remaining, duplicateSeat.Offices),
-			Elsewhere: duplicateSeat.Elsewhere,
+		officesOfBoth := s.addOfficesOf(remaining, duplicateSeat.Offices) // such as chair or secretary
+		arrival := &eventv1.ParticipantSeated{
+			Participant: remaining, Offices: officesOfBoth, Elsewhere: duplicateSeat.Elsewhere,
 		}
 		if capacity, enrolled := roll(remaining); enrolled {
-			setCapacity(seat, capacity)
+			setCapacity(arrival, capacity)
 		}
 
-		facts = append(facts, seat)
+		facts = append(facts, arrival)
 	}
 
 	if s.Lead == duplicate {
@@ -41,9 +41,9 @@ func (s *State) Merge(duplicate, remaining string, roll decision.Roll) (facts []
 	return append(facts, &eventv1.ParticipantLeft{Participant: duplicate, MergedInto: remaining})
 }
 
-// withOfficesOf returns offices, extended by any other offices (such as chair or secretary) that the participant holds
-// in this session.
-func (s *State) withOfficesOf(participant string, offices []eventv1.Office) []eventv1.Office {
+// addOfficesOf returns the union of offices and the offices (such as chair or secretary) that the participant holds in
+// this session. It does not modify the argument.
+func (s *State) addOfficesOf(participant string, offices []eventv1.Office) []eventv1.Office {
 	if i := s.seatIndex(participant); i >= 0 {
 		for _, office := range s.Seats[i].Offices {
 			if !slices.Contains(offices, office) {
@@ -54,29 +54,32 @@ func (s *State) withOfficesOf(participant string, offices []eventv1.Office) []ev
 	return offices
 }
 
-// Split returns the events that undo the merge of a duplicate participant in an open session. It returns nil unless the
-// duplicate was present at the merge. The duplicate becomes present again, and the other participant leaves if only the
-// merge had made them present.
+// Split returns the events that undo the merge of two participant ids in an open meeting. The id that was merged away
+// (duplicate) becomes present again. The other id leaves if it was present only because of the merge.
 func (s *State) Split(duplicate string) (facts []proto.Message) {
 	i := s.seatIndex(duplicate)
-	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto == "" || !s.Seats[i].MergedHere {
+	if s.Phase != Open || i < 0 {
 		return nil
 	}
 
 	seat := s.Seats[i]
-	seated := &eventv1.ParticipantSeated{Participant: duplicate, Offices: seat.Offices, Elsewhere: seat.Elsewhere}
-	setCapacity(seated, seat.Capacity)
-	facts = []proto.Message{seated}
+	otherID, wasPresentAtMerge := seat.MergedInto, seat.MergedHere
+	if otherID == "" || !wasPresentAtMerge {
+		return nil
+	}
 
-	remainingIndex := s.seatIndex(seat.MergedInto)
-	// The merge made the other participant present if they arrived in the same commit in which the duplicate left.
-	seatedByMerge := s.isPresent(seat.MergedInto) && s.Seats[remainingIndex].MovedSeq == seat.MovedSeq
-	if !seatedByMerge {
+	arrival := &eventv1.ParticipantSeated{Participant: duplicate, Offices: seat.Offices, Elsewhere: seat.Elsewhere}
+	setCapacity(arrival, seat.Capacity)
+	facts = []proto.Message{arrival}
+
+	// MovedSeq is the commit of the last arrival or departure. For the duplicate, that commit is the merge.
+	otherArrivedByMerge := s.isPresent(otherID) && s.Seats[s.seatIndex(otherID)].MovedSeq == seat.MovedSeq
+	if !otherArrivedByMerge {
 		return facts
 	}
-	if s.Lead == seat.MergedInto {
+	if s.Lead == otherID {
 		facts = append(facts, &eventv1.LeadGiven{Participant: duplicate})
 	}
 
-	return append(facts, &eventv1.ParticipantLeft{Participant: seat.MergedInto})
+	return append(facts, &eventv1.ParticipantLeft{Participant: otherID})
 }

@@ -26,53 +26,56 @@ type Adoption struct {
 // MinutesApproved reports whether the group has approved the minutes.
 func (s *State) MinutesApproved() bool { return !s.Adoption.At.IsZero() }
 
-// approveMinutes decides the command by which an attendee approves the minutes of a closed session. A repeated approval
-// is recorded again, because an agenda item or a decision may have changed the minutes without the session knowing.
+// approveMinutes handles the ApproveMinutes command: an attendee approves the minutes of a closed session. A repeated
+// approval is recorded again, because the minutes also include agenda items and decisions, whose changes this state
+// does not show.
 func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("session/not-closed")
 	}
-	if i := s.seatIndex(c.Participant); i < 0 || s.Seats[i].Absent { // the attendance list also has people who never came
+	i := s.seatIndex(c.Participant)
+	attended := i >= 0 && !s.Seats[i].Absent
+	if !attended {
 		return nil, decider.Refuse("session/had-no-seat", "participant", c.Participant)
 	}
 	return &eventv1.MinutesApproved{Participant: c.Participant}, nil
 }
 
-// storeApproval records that the participant approved the minutes at the log sequence seq, replacing their earlier
-// approval.
+// storeApproval records that the participant approved the minutes at log sequence seq. It replaces their older entry.
 func (s *State) storeApproval(participant string, seq uint64) {
 	if i := slices.IndexFunc(s.Approvals, func(a Approval) bool { return a.Participant == participant }); i >= 0 {
 		s.Approvals[i].Seq = seq
 		return
 	}
-	s.Approvals = append(s.Approvals, Approval{participant, seq})
+	s.Approvals = append(s.Approvals, Approval{Participant: participant, Seq: seq})
 }
 
 // MajorityApprovesWith reports whether more than half of the attendees approve the minutes, counting the given
 // participant as approving. changedSeq is the log sequence of the last change to the minutes. Approvals from before
 // that change do not count.
 func (s *State) MajorityApprovesWith(participant string, changedSeq uint64) bool {
-	approvalCount, attendeeCount := 1, 0
+	approvalCount := 1 // the given participant
 	for _, approval := range s.Approvals {
 		if approval.Seq > changedSeq && approval.Participant != participant {
 			approvalCount++
 		}
 	}
 
+	attendeeCount := 0
 	for _, seat := range s.Seats {
 		if seat.Attended() {
 			attendeeCount++
 		}
 	}
-	for _, unnamed := range s.Unnamed {
-		attendeeCount += int(unnamed)
+	for _, count := range s.Unnamed { // attendees whom imported minutes count without naming them
+		attendeeCount += int(count)
 	}
 
 	return 2*approvalCount > attendeeCount
 }
 
-// AdoptMinutes returns the event by which a later session approves this session's minutes. It returns nil if they are
-// already approved. If the later session is already closed, the approval is dated at its opening instead of now.
+// AdoptMinutes returns the event that records that a later session approved this session's minutes. It returns nil if
+// the minutes are already approved.
 func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto.Message, error) {
 	switch {
 	case s.Phase != Closed:
@@ -83,11 +86,13 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 		return nil, decider.Refuse("session/not-open")
 	case !s.OpenedAt.Before(later.OpenedAt):
 		return nil, decider.Refuse("session/not-later")
-	case later.Phase == Closed:
-		now = later.OpenedAt
 	}
 
-	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(now)}, nil
+	approvedAt := now
+	if later.Phase == Closed { // the approval is being recorded afterwards
+		approvedAt = later.OpenedAt
+	}
+	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt)}, nil
 }
 
 // OffersApproval reports whether this session should begin by approving the minutes of the previous session. It is

@@ -1,7 +1,6 @@
 package session
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -23,8 +22,8 @@ type Seat struct {
 	// Capacity is the person's constituency and employment when they were added to the list. Later changes in the
 	// group do not affect this session.
 	decision.Capacity
-	// Late is true if the person declared their constituency or employment only after arriving. It does not mean that
-	// they arrived late.
+	// Late is true if the person declared their stakeholder group or employment only after arriving. Despite its name,
+	// it does not mean that they arrived late.
 	Late bool
 	// Left is true if the person is not present now. Absent is true if they were expected but never came, and Excused
 	// is true if they sent their apologies.
@@ -37,7 +36,8 @@ type Seat struct {
 	Seq uint64
 	// MergedInto is the id that replaced this participant after they turned out to be a duplicate, or empty.
 	MergedInto string
-	// MergedHere is true if this participant was present when they were merged into another id as a duplicate.
+	// MergedHere is true if this entry is a duplicate of another participant, and was marked as present when the two
+	// were merged.
 	MergedHere bool
 	// MovedSeq and MovedAt are the log sequence and the time of the person's last arrival or departure. They are zero
 	// if the person never came.
@@ -72,13 +72,17 @@ func (s *State) isPresent(participant string) bool {
 	return i >= 0 && !s.Seats[i].Left
 }
 
-// seatParticipants decides the command that adds people to the attendance list, as present or as expected but absent.
-// It also handles the return of people who had left.
+// seatParticipants handles the SeatParticipants command, which adds people to the attendance list, as present or as
+// expected but absent. It also handles the return of people who had left.
 func (s *State) seatParticipants(
 	c *commandv1.SeatParticipants, actor *eventv1.Actor, roll decision.Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
+	if err := s.requireNotOver(); err != nil {
+		return nil, err
+	}
+
 	seats, err := checkSeats(c.Seats, roll)
-	if err := cmp.Or(s.requireNotOver(), err); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	if len(seats) == 0 {
@@ -87,20 +91,22 @@ func (s *State) seatParticipants(
 
 	for _, seat := range seats {
 		i := s.seatIndex(seat.Participant)
-		if i >= 0 && seat.Absent {
+		isListed := i >= 0
+		if isListed && seat.Absent {
 			continue // never mark a person as absent who is already on the list
 		}
-		if i >= 0 && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {
-			seat.Offices = s.Seats[i].Offices // participants who return by themselves keep their offices
+		if isListed && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {
+			seat.Offices = s.Seats[i].Offices // a participant cannot change their own offices, such as chair
 		}
-		seat.CalledLast = s.joinsRound(seat) // a latecomer speaks last in a round of turns that is in progress
+		seat.CalledLast = s.mustJoinRound(seat) // a latecomer speaks last in a round of turns that is in progress
 		events = append(events, eventv1.NewEvent(at, seat))
 	}
 
 	return events, nil
 }
 
-// unseatParticipant decides the command that records a participant's departure from the meeting.
+// unseatParticipant handles the UnseatParticipant command, which records a participant's departure from the meeting.
+// The departure can give a majority to a candidate for leading the meeting.
 func (s *State) unseatParticipant(c *commandv1.UnseatParticipant, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
@@ -108,16 +114,16 @@ func (s *State) unseatParticipant(c *commandv1.UnseatParticipant, at *timestampp
 	if !s.isPresent(c.Participant) {
 		return nil, decider.Refuse("session/not-in-the-room", "participant", c.Participant)
 	}
-	return s.withLeadChange(&eventv1.ParticipantLeft{Participant: c.Participant}, at), nil
+	return s.withLeadIfElected(&eventv1.ParticipantLeft{Participant: c.Participant}, at), nil
 }
 
-// Leave returns the events that record the departure of a participant whose membership has ended. It returns nil if
-// they are not present or the session is over.
+// Leave returns the events that record the departure of a participant whose membership has ended, including any
+// resulting election of a meeting leader. It returns nil if the participant is not present or the session is over.
 func (s *State) Leave(participant string, at *timestamppb.Timestamp) []*eventv1.Event {
 	if s.HasEnded() || !s.isPresent(participant) {
 		return nil
 	}
-	return s.withLeadChange(&eventv1.ParticipantLeft{Participant: participant}, at)
+	return s.withLeadIfElected(&eventv1.ParticipantLeft{Participant: participant}, at)
 }
 
 // checkEnrolled returns an error if the participant is not on the group's roll (its list of enrolled participants).
@@ -150,9 +156,10 @@ func checkSeats(requested []*eventv1.ParticipantSeated, roll decision.Roll) ([]*
 	return seats, nil
 }
 
-// setCapacity copies a person's constituency and employment into their attendance event.
+// setCapacity copies a person's constituency (stakeholder group) and employment into their attendance event.
 func setCapacity(seat *eventv1.ParticipantSeated, c decision.Capacity) {
-	seat.Constituency, seat.EmployedByDepartment, seat.SpeaksFor = c.Constituency, c.EmployedByDepartment, c.Sides()
+	seat.Constituency, seat.EmployedByDepartment = c.Constituency, c.EmployedByDepartment
+	seat.SpeaksFor = c.Sides() // the constituencies that an organisation represents
 }
 
 // NoteCapacity returns the event that records the constituency and employment ("capacity") that an attendee declares
@@ -164,8 +171,9 @@ func (s *State) NoteCapacity(participant string, capacity decision.Capacity) *ev
 	}
 
 	seat := s.Seats[i]
-	fixedOnArrival := seat.Capacity != (decision.Capacity{}) && !seat.Late // Late: declared after arriving
-	if seat.Absent || fixedOnArrival || seat.Capacity == capacity {
+	hasDeclared, declaredAfterArrival := seat.Capacity != decision.Capacity{}, seat.Late
+	declaredBeforeArrival := hasDeclared && !declaredAfterArrival
+	if seat.Absent || declaredBeforeArrival || seat.Capacity == capacity {
 		return nil
 	}
 
@@ -178,7 +186,7 @@ func (s *State) NoteCapacity(participant string, capacity decision.Capacity) *ev
 func (s *State) evolveCapacityNoted(e *eventv1.CapacityNoted) {
 	if i := s.seatIndex(e.Participant); i >= 0 {
 		s.Seats[i].Capacity = decision.Capacity{Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment}
-		s.Seats[i].Late = true
+		s.Seats[i].Late = true // means "declared after arriving"
 	}
 }
 
@@ -188,11 +196,12 @@ func (s *State) evolveSeated(e *eventv1.ParticipantSeated, seq uint64, at time.T
 	i := s.seatIndex(e.Participant)
 	if i < 0 {
 		i = len(s.Seats)
-		// Start with Left set, so that setLeft below sees a change and records the arrival.
-		s.Seats = append(s.Seats, Seat{Participant: e.Participant, Left: true, Seq: seq, Capacity: decision.Capacity{
+		capacity := decision.Capacity{
 			Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment,
 			SpeaksFor: strings.Join(e.SpeaksFor, " "),
-		}})
+		}
+		// Start with Left set, so that setLeft below sees a change and records the arrival.
+		s.Seats = append(s.Seats, Seat{Participant: e.Participant, Left: true, Seq: seq, Capacity: capacity})
 	}
 
 	seat := &s.Seats[i]
@@ -208,12 +217,11 @@ func (s *State) evolveSeated(e *eventv1.ParticipantSeated, seq uint64, at time.T
 	}
 }
 
-// evolveLeft records a participant's departure. It also ends their lead of the meeting, their request to lead it, their
-// pending turn in a round, and their request for their tutor's help.
+// evolveLeft records a participant's departure from the meeting, and ends whatever depended on their presence.
 func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time) {
 	if i := s.seatIndex(e.Participant); i >= 0 {
 		seat := &s.Seats[i]
-		seat.MergedInto = e.MergedInto
+		seat.MergedInto = e.MergedInto                     // set if the id is a duplicate of another participant
 		seat.MergedHere = e.MergedInto != "" && !seat.Left // present when merged
 		seat.setLeft(true, seq, at)
 	}
@@ -221,13 +229,14 @@ func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time)
 	if s.Lead == e.Participant {
 		s.Lead = ""
 	}
+
+	// Drop their request to lead the meeting, their pending turn to speak, and their request for help.
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == e.Participant })
 	s.removeFromCircle(e.Participant)
 	s.Calls = withoutParticipant(s.Calls, e.Participant)
 }
 
-// setLeft sets whether the person is away. If that is a change, it records seq and at as their last arrival or
-// departure.
+// setLeft marks the person as away or present. A change is recorded as their last departure or arrival.
 func (s *Seat) setLeft(left bool, seq uint64, at time.Time) {
 	if s.Left != left {
 		s.Left, s.MovedSeq, s.MovedAt = left, seq, at

@@ -49,7 +49,8 @@ type State struct {
 	ClosedAt   time.Time
 	// WholeDay is true if only the date of the meeting is known. Its start and end times are then noon, Italian time.
 	WholeDay bool
-	// Unnamed is the number of attendees whom imported minutes count but do not name, by constituency code.
+	// Unnamed counts the attendees whom imported minutes mention without a name. Its keys are codes of stakeholder
+	// groups.
 	Unnamed map[string]uint32
 	// MovedFrom lists the start times from which the meeting was rescheduled, oldest first.
 	MovedFrom []time.Time
@@ -69,7 +70,7 @@ type State struct {
 	Items []string
 	// OpenedSeq is the log sequence of the commit that opened the session.
 	OpenedSeq uint64
-	// Corrections is the number of times that the session was corrected as a whole.
+	// Corrections is the number of times that the whole record of the session was replaced by a correction.
 	Corrections int
 	// CurrentItem is the agenda item under discussion, or empty. Paused is true during a break. Both are set only while
 	// the session is open.
@@ -97,7 +98,7 @@ type State struct {
 	// Unclear counts how often participants have signalled "I do not understand" since the current agenda item was last
 	// explained.
 	Unclear uint32
-	// Circle is the round in progress, in which each person gets one turn to speak, or nil.
+	// Circle is the round of speaking turns that is in progress, or nil. In a round, each person gets one turn.
 	Circle *Circle
 	// Circles is the number of rounds of speaking turns that have begun in this session.
 	Circles int
@@ -110,9 +111,10 @@ type State struct {
 	ResumedAt time.Time
 	// PartOf is the id of the plenary session if this session is one of its working groups, and empty otherwise.
 	PartOf string
-	// Groups maps each participant of a plenary to the session id of their working group.
+	// Groups maps each participant of this plenary session to the session id of their working group (breakout session).
 	Groups map[string]string
-	// Dates is the poll that finds the date of the meeting, or nil if there was none.
+	// Dates is the poll in which people say on which dates they can come to the meeting, or nil if there was no such
+	// poll.
 	Dates *Dates
 }
 
@@ -132,7 +134,7 @@ func (s *State) Clone() *State {
 	return &clone
 }
 
-// Decide returns the events that a command causes, or refuses the command.
+// Decide returns the events that a command causes in a session, or refuses the command. roll looks up group members.
 func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time) ([]*eventv1.Event, error) {
 	if s.Phase == Unknown && cmd.GetPrepareSession() == nil {
 		return nil, decider.Refuse("session/unknown")
@@ -204,7 +206,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_EndWriting:
 		return emit(s.endWriting())
 	case *commandv1.Command_CallTutor:
-		return emit(s.callTutor(c.CallTutor))
+		return emit(s.setHelpRequest(c.CallTutor))
 	case *commandv1.Command_TakeTemperature:
 		return emit(s.recordThumbs(c.TakeTemperature))
 
@@ -234,7 +236,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	return nil, decider.Refuse("session/not-its-command")
 }
 
-// prepare decides the command that announces a new meeting.
+// prepare handles the PrepareSession command, which announces a new meeting.
 func (s *State) prepare(c *commandv1.PrepareSession) (proto.Message, error) {
 	if s.Phase != Unknown {
 		return nil, decider.Refuse("session/already-prepared", "session", c.Session)
@@ -249,7 +251,7 @@ func (s *State) prepare(c *commandv1.PrepareSession) (proto.Message, error) {
 	}, nil
 }
 
-// describe decides the command that changes a meeting's title, kind, time or place.
+// describe handles the DescribeSession command, which changes a meeting's title, kind, time or place.
 func (s *State) describe(c *commandv1.DescribeSession) (proto.Message, error) {
 	if err := cmp.Or(s.requireNotOver(), checkDuration(c.Minutes)); err != nil {
 		return nil, err
@@ -266,21 +268,24 @@ func (s *State) setAgenda(c *commandv1.SetAgenda) (proto.Message, error) {
 	return &eventv1.AgendaSet{Items: c.Items}, nil
 }
 
-// open decides the command that starts the meeting. It returns no event if the meeting is already open.
+// open handles the OpenSession command, which starts the meeting. It returns no event if the meeting is already open.
 func (s *State) open(c *commandv1.OpenSession) (proto.Message, error) {
 	if s.Phase == Open {
 		return nil, nil
 	}
+	// Unnamed counts the attendees whom imported minutes do not name.
 	if err := cmp.Or(s.requireNotOver(), decision.CheckUnnamed(c.Unnamed)); err != nil {
 		return nil, err
 	}
 	return &eventv1.SessionOpened{WholeDay: c.WholeDay, Unnamed: c.Unnamed}, nil
 }
 
-// close decides the command that ends the meeting. The event is dated at c.EndedAt if that is set, and at the time of
-// the command otherwise.
-func (s *State) close(c *commandv1.CloseSession, at *timestamppb.Timestamp, now time.Time) ([]*eventv1.Event, error) {
-	endedAt := cmp.Or(c.EndedAt, at)
+// close handles the CloseSession command, which ends the meeting. The event is dated at c.EndedAt, or else at
+// commandTime. It returns no event if the meeting is already closed.
+func (s *State) close(
+	c *commandv1.CloseSession, commandTime *timestamppb.Timestamp, now time.Time,
+) ([]*eventv1.Event, error) {
+	endedAt := cmp.Or(c.EndedAt, commandTime)
 	switch {
 	case s.Phase == Closed:
 		return nil, nil
@@ -295,11 +300,14 @@ func (s *State) close(c *commandv1.CloseSession, at *timestamppb.Timestamp, now 
 	return decider.Events(endedAt, &eventv1.SessionClosed{}), nil
 }
 
-// correct decides the command that replaces a wrongly recorded session as a whole: its title, times, attendance list
-// and agenda.
+// correct handles the CorrectSession command, which replaces a wrongly recorded session as a whole: its title, times,
+// attendance list and agenda.
 func correct(c *commandv1.CorrectSession, roll decision.Roll) (proto.Message, error) {
 	seats, err := checkSeats(c.Seats, roll)
-	if err := cmp.Or(err, checkAgenda(c.Items), decision.CheckUnnamed(c.Unnamed)); err != nil {
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(checkAgenda(c.Items), decision.CheckUnnamed(c.Unnamed)); err != nil {
 		return nil, err
 	}
 
@@ -349,14 +357,15 @@ func checkAgenda(items []string) error {
 	return nil
 }
 
-// Evolve folds one event into the state.
+// Evolve folds one event into the state. Each of the helpers ignores the events that do not concern it.
 func Evolve(s *State, f decider.Fact) {
 	s.evolveLead(f)
 	s.evolveFacilitation(f)
 	s.evolveDates(f)
 	s.evolveProgress(f)
 
-	if s.evolveMinutesEvent(f) || s.evolveDocuments(f) {
+	changedMinutes := s.evolveMinutesEvent(f) || s.evolveDocuments(f)
+	if changedMinutes {
 		s.MinutesSeq = f.Seq
 	}
 }
@@ -390,13 +399,14 @@ func (s *State) evolveMinutesEvent(f decider.Fact) bool {
 		s.evolveLeft(e.ParticipantLeft, f.Seq, at)
 	case *eventv1.Event_AgendaSet:
 		s.Items = e.AgendaSet.Items
-		s.restoreItemAndPause(s.CurrentItem, s.Paused)
+		s.setItemAndPauseIfValid(s.CurrentItem, s.Paused) // the current item may have left the agenda
 	case *eventv1.Event_SessionReopened:
 		s.evolveReopened()
 	case *eventv1.Event_OpeningTakenBack:
-		s.Phase, s.OpenedAt, s.ClosedAt, s.OpenedSeq = Prepared, time.Time{}, time.Time{}, 0
-		s.Reached, s.Adoption = nil, Adoption{}
-		s.restoreItemAndPause("", false)
+		s.Phase = Prepared
+		s.OpenedAt, s.ClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, 0
+		s.Reached, s.Adoption = nil, Adoption{} // clear the discussed items and the approval of the minutes
+		s.CurrentItem, s.Paused = "", false
 	case *eventv1.Event_SessionClosed:
 		s.Phase, s.ClosedAt = Closed, at
 		s.Lead, s.Asks = "", nil // clear the leader and the requests to lead
@@ -404,7 +414,7 @@ func (s *State) evolveMinutesEvent(f decider.Fact) bool {
 		s.Unclear, s.Circle, s.Calls = 0, nil, nil
 		s.endActivities(at, ActivityUnclear, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut,
 			ActivityBreak)
-		s.restoreItemAndPause("", false)
+		s.CurrentItem, s.Paused = "", false
 	case *eventv1.Event_SessionCorrected:
 		s.evolveCorrected(e.SessionCorrected, f)
 	default:
@@ -421,6 +431,7 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	*s = State{
 		Phase: Prepared, Corrections: old.Corrections + 1,
 		Title: f.Words("title", e.Title), Kind: e.Kind, Items: e.Items, WholeDay: e.WholeDay, Unnamed: e.Unnamed,
+		// Kept from the old state:
 		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
@@ -441,13 +452,15 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	for _, seated := range e.Seats {
 		s.evolveSeated(seated, f.Seq, f.Event.OccurredAt.AsTime())
 		// If the correction leaves a person's presence unchanged, it must not count as a new arrival or departure.
-		if i := old.seatIndex(seated.Participant); i >= 0 && old.Seats[i].Left == seated.Absent {
-			seat := &s.Seats[len(s.Seats)-1]
+		i := old.seatIndex(seated.Participant)
+		samePresence := i >= 0 && old.Seats[i].Left == seated.Absent
+		if samePresence {
+			seat := &s.Seats[len(s.Seats)-1] // the entry that evolveSeated has just added
 			seat.MovedSeq, seat.MovedAt = old.Seats[i].MovedSeq, old.Seats[i].MovedAt
 		}
 	}
 
-	s.restoreItemAndPause(old.CurrentItem, old.Paused)
+	s.setItemAndPauseIfValid(old.CurrentItem, old.Paused)
 }
 
 func timeOrZero(at *timestamppb.Timestamp) time.Time {

@@ -7,8 +7,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// recordThemes decides the command that records the themes found in a focus group's contributions. The focus group must
-// be closed.
+// recordThemes handles the RecordGroupThemes command, which records the themes found in a focus group's contributions.
+// The focus group must be closed.
 func (s *State) recordThemes(c *commandv1.RecordGroupThemes) (*eventv1.ThemesRecorded, error) {
 	switch {
 	case s.Kind != eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP:
@@ -16,5 +16,6 @@ func (s *State) recordThemes(c *commandv1.RecordGroupThemes) (*eventv1.ThemesRec
 	case s.Phase != Closed:
 		return nil, decider.Refuse("themes/too-early")
 	}
-	return questionnaire.NewThemes(c.Themes, "")
+	const noQuestion = "" // unlike a questionnaire's themes, these belong to no question
+	return questionnaire.NewThemes(c.Themes, noQuestion)
 }
