@@ -4,10 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"tavolo/pkg/decider"
-	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
@@ -47,12 +44,4 @@ func (s *State) appendLabelIfChanged(f decider.Fact) {
 
 	label := Label{Scope: s.Scope, Area: s.Area, Stage: s.Stage, Seq: f.Seq, At: f.Event.OccurredAt.AsTime()}
 	s.Labels = append(slices.Clip(s.Labels), label) // Clip forces a copy, because clones of the state share the slice
-}
-
-// setLocationsPublic returns the event that makes the meeting locations public or private, or nil if nothing changes.
-func (s *State) setLocationsPublic(c *commandv1.PublishPlaces) proto.Message {
-	if c.Public == s.PublicPlaces {
-		return nil
-	}
-	return &eventv1.PlacesPublished{Public: c.Public}
 }

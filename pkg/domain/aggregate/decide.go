@@ -1,0 +1,183 @@
+package aggregate
+
+import (
+	"cmp"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	"tavolo/pkg/domain/initiative"
+	"tavolo/pkg/domain/item"
+	"tavolo/pkg/domain/jointdocument"
+	"tavolo/pkg/domain/questionnaire"
+	"tavolo/pkg/domain/session"
+	"tavolo/pkg/domain/workspace"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Load returns the current state of an aggregate in the same workspace. An aggregate without commits has an empty
+// state. The caller must not modify the result.
+type Load func(Key) (*Aggregate, error)
+
+// Decide returns the events that a command causes in an aggregate, or refuses the command. It modifies nothing.
+func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*eventv1.Event, error) {
+	if !wellFormed(cmd.ProtoReflect()) {
+		return nil, decider.Refuse("command/malformed")
+	}
+	if a.Kind == Workspace {
+		return workspace.Decide(a.Workspace, cmd, now)
+	}
+
+	workspaceState, err := loadWorkspace(cmd, load)
+	if err != nil {
+		return nil, err
+	}
+	if a.Kind == Initiative {
+		return initiative.Decide(a.Initiative, cmd, now)
+	}
+
+	initiativeKey, _ := a.InitiativeKey()
+	group, err := load(initiativeKey)
+	if err != nil {
+		return nil, err
+	}
+	if err := checkInInitiative(a, cmd, group, load); err != nil {
+		return nil, err
+	}
+
+	switch a.Kind {
+	case Session:
+		return decideSession(a, cmd, workspaceState, group.Initiative, load, now)
+	case Questionnaire:
+		respondents, err := questionnaireGroup(a, cmd, group.Initiative, load, now)
+		if err != nil {
+			return nil, err
+		}
+		return questionnaire.Decide(a.Questionnaire, cmd, respondents, now)
+	case JointDocument:
+		writers, err := loadDocumentGroup(a, cmd, group.Initiative, load)
+		if err != nil {
+			return nil, err
+		}
+		return jointdocument.Decide(a.JointDocument, cmd, writers, now)
+	case Item:
+		cmd = withPreMergeID(a.Item, cmd, group.Initiative) // in case the participant was merged with a duplicate
+		return item.Decide(a.Item, cmd, group.Initiative.Roll, now)
+	default:
+		return decideDecision(a, cmd, workspaceState, group, load, now)
+	}
+}
+
+// loadWorkspace returns the state of the workspace that a command addresses, or an error if it does not exist.
+func loadWorkspace(cmd *commandv1.Command, load Load) (*workspace.State, error) {
+	workspaceID, _, err := TargetOf(cmd)
+	if err != nil {
+		return nil, err
+	}
+
+	loaded, err := load(Key{Workspace, workspaceID})
+	if err != nil {
+		return nil, err
+	}
+	if !loaded.Workspace.Founded {
+		return nil, decider.Refuse("workspace/unknown", "workspace", workspaceID)
+	}
+
+	return loaded.Workspace, nil
+}
+
+// checkInInitiative runs the checks that apply to every command within an initiative (a group). The initiative must
+// exist, and the command's references must be valid.
+func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, load Load) error {
+	if !group.Initiative.Opened {
+		return decider.Refuse("initiative/unknown", "initiative", group.ID)
+	}
+
+	references := referenceChecker{target: a, group: group.Initiative, load: load}
+	if err := references.check(cmd); err != nil {
+		return err
+	}
+	if err := cmp.Or(checkImportedSources(group, cmd), checkNoFormerAttendee(cmd, group.Initiative)); err != nil {
+		return err
+	}
+
+	// Refuse new text by a participant whose data were erased ("forgotten").
+	if group.Initiative.AnyForgotten() && hasTextBy(cmd.ProtoReflect(), group.Initiative.IsErased) {
+		return decider.Refuse("initiative/forgotten")
+	}
+
+	return nil
+}
+
+// decideSession returns the events that a command causes in a meeting. It handles the commands that need other
+// aggregates, and passes the rest to package session.
+func decideSession(
+	a *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *initiative.State, load Load,
+	now time.Time,
+) ([]*eventv1.Event, error) {
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_SubmitInfluence: // survey answers are only validated here, and cause no event
+		return nil, checkInfluenceSurvey(a, c.SubmitInfluence, workspaceState, load, now)
+	case *commandv1.Command_AdoptMinutes:
+		return adoptMinutes(a, c.AdoptMinutes, load, now)
+	case *commandv1.Command_ApproveMinutes:
+		return approveMinutes(a, cmd, group, load, now)
+	case *commandv1.Command_AssignWorkingGroups: // fill in the attendees, on a copy of the command
+		cmd = proto.CloneOf(cmd)
+		cmd.GetAssignWorkingGroups().People = peopleToAssign(a.Session, group)
+	}
+
+	return session.Decide(a.Session, cmd, group.Roll, now)
+}
+
+// decideDecision returns the events that a command causes in a vote, given the current attendance of its meeting.
+func decideDecision(
+	a *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *Aggregate, load Load, now time.Time,
+) ([]*eventv1.Event, error) {
+	meeting, err := load(a.sessionKey())
+	if err != nil {
+		return nil, err
+	}
+	if err := decision.CheckMeetingNotEnded(a.Decision, meeting.Session.Meeting(), cmd); err != nil {
+		return nil, err
+	}
+	// A second call repeats a vote that missed its quorum, and must keep the terms and voters of that vote.
+	if cmd, err = applySecondCall(a, cmd, load, now); err != nil {
+		return nil, err
+	}
+
+	room := RoomOf(group, meeting) // the membership and the attendance
+	// Counts below these privacy thresholds are not published.
+	room.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
+	events, err := decision.DecideIn(a.Decision, cmd, room, now)
+	if err != nil || len(events) == 0 {
+		return events, err
+	}
+
+	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && a.Decision.Item != "" && !isImport(cmd)
+	if !opensLiveVoteOnItem {
+		return events, nil
+	}
+
+	// Also record who was consulted before the vote, in the agenda item's questionnaires and focus groups.
+	agendaItem, err := load(Key{Item, a.Decision.Item})
+	if err != nil {
+		return nil, err
+	}
+
+	consulted, err := consultedSources(agendaItem.Item, group.Initiative, load, now)
+	if consulted != nil {
+		events = append(events, eventv1.NewEvent(timestamppb.New(now), consulted))
+	}
+
+	return events, err
+}
+
+// isImport reports whether the command comes from an import of minutes rather than from a live meeting.
+func isImport(cmd *commandv1.Command) bool {
+	return cmd.Actor.GetCapacity() == eventv1.Capacity_CAPACITY_IMPORT
+}

@@ -1,0 +1,202 @@
+package initiative
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/decision"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Member is a person or an organisation that is enrolled in a group.
+type Member struct {
+	Participant string
+	// Ref is the encrypted short reference by which a minutes file or another program identifies the member.
+	Ref                  decider.Words
+	Name                 decider.Words
+	Constituency         string
+	EmployedByDepartment bool
+	// Body is the kind of organisation, such as "association", and is empty for a person. SpeaksFor holds the
+	// space-separated codes of the constituencies that the organisation represents.
+	Body, SpeaksFor string
+	// Consents holds the member's latest answer to each privacy consent, in the order in which they were first
+	// recorded.
+	Consents []Consent
+	// Since is when the member joined the group or last rejoined it.
+	Since time.Time
+	// Ending says how the membership ended. It is the zero value for a current member. See membership.go.
+	Ending Ending
+	// Forgotten is true if the member's personal data were erased.
+	Forgotten bool
+	// ForgottenBecause is the reason for erasing the member's data, if another person requested the erasure.
+	ForgottenBecause decider.Words
+	// destroyedKeys holds the ids of the member's encryption keys that an event has already marked for destruction.
+	destroyedKeys map[string]bool
+}
+
+// Roll looks up a participant in the member list and returns their constituency (stakeholder group) and employment. It
+// returns false if they were never enrolled. It has the signature of decision.Roll.
+func (s *State) Roll(participant string) (decision.Capacity, bool) {
+	i, ok := s.indexByID[participant]
+	if !ok {
+		return decision.Capacity{}, false
+	}
+	return s.Members[i].Capacity(), true
+}
+
+// Capacity returns the member's constituency (stakeholder group) and employment. For an organisation, the result also
+// has the constituencies that it represents.
+func (m *Member) Capacity() decision.Capacity {
+	return decision.Capacity{
+		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
+	}
+}
+
+// checkMember returns an error if the participant was never enrolled or has been erased. It accepts former members.
+func (s *State) checkMember(participant string) error {
+	if _, ok := s.indexByID[participant]; !ok {
+		return decider.Refuse("initiative/not-enrolled", "participant", participant)
+	}
+	if s.IsErased(participant) {
+		return decider.Refuse("initiative/forgotten")
+	}
+	return nil
+}
+
+// enrol handles the EnrolParticipants command, which adds people or organisations to the group. If one entry is
+// invalid, the whole command is refused.
+func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+	if len(c.Enrolments) == 0 {
+		return nil, decider.Refuse("initiative/nobody-named")
+	}
+
+	var events []*eventv1.Event
+	seen := map[string]bool{}
+	for _, enrolment := range c.Enrolments {
+		if enrolment.Participant == "" {
+			return nil, decider.Refuse("initiative/nobody-named")
+		}
+		if s.IsErased(enrolment.Participant) {
+			return nil, decider.Refuse("initiative/forgotten")
+		}
+		if _, isEnrolled := s.indexByID[enrolment.Participant]; isEnrolled || seen[enrolment.Participant] {
+			return nil, decider.Refuse("initiative/already-enrolled", "participant", enrolment.Participant)
+		}
+
+		seen[enrolment.Participant] = true
+		if err := checkConstituency(enrolment.Constituency); err != nil {
+			return nil, err
+		}
+		organisationKind, represented, err := normalizeOrganisation(enrolment.Body, enrolment.SpeaksFor)
+		if err != nil {
+			return nil, err
+		}
+
+		events = append(events, eventv1.NewEvent(at, &eventv1.ParticipantEnrolled{
+			Participant: enrolment.Participant, Ref: enrolment.Ref.GetSealed(), Name: enrolment.Name.GetSealed(),
+			Constituency: enrolment.Constituency, EmployedByDepartment: enrolment.EmployedByDepartment,
+			Body: organisationKind, SpeaksFor: represented,
+		}))
+	}
+
+	return events, nil
+}
+
+// evolveEnrolled adds a new member to the group.
+func (s *State) evolveEnrolled(e *eventv1.ParticipantEnrolled, f decider.Fact) {
+	if s.indexByID == nil {
+		s.indexByID = map[string]int{}
+	}
+
+	s.indexByID[e.Participant] = len(s.Members)
+	s.Members = append(s.Members, Member{
+		Participant: e.Participant, Ref: f.Words("ref", e.Ref), Name: f.Words("name", e.Name),
+		Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment,
+		Body: e.Body, SpeaksFor: strings.Join(e.SpeaksFor, " "), Since: f.Event.OccurredAt.AsTime(),
+	})
+}
+
+// renameParticipant handles the NameParticipant command, which replaces a member's name. The event lists the encryption
+// key of the old name, so that the key is destroyed.
+func (s *State) renameParticipant(c *commandv1.NameParticipant) (proto.Message, error) {
+	if err := s.checkMember(c.Participant); err != nil {
+		return nil, err
+	}
+	oldName := s.Members[s.indexByID[c.Participant]].Name
+	keys := decider.Keys(oldName.Sealed)
+	return &eventv1.ParticipantNamed{Participant: c.Participant, Name: c.Name.GetSealed(), DestroyedKeys: keys}, nil
+}
+
+// declareCapacity handles the DeclareCapacity command, which sets a member's constituency (stakeholder group) and
+// employment. For an organisation, it can also set the kind of organisation and the constituencies that it represents.
+func (s *State) declareCapacity(c *commandv1.DeclareCapacity) (proto.Message, error) {
+	if err := cmp.Or(s.checkMember(c.Participant), checkConstituency(c.Constituency)); err != nil {
+		return nil, err
+	}
+
+	member := s.Members[s.indexByID[c.Participant]]
+	requestedKind := cmp.Or(c.Body, member.Body) // Body is the kind of organisation
+	organisationKind, represented, err := normalizeOrganisation(requestedKind, c.SpeaksFor)
+	if err != nil {
+		return nil, err
+	}
+
+	// If the command sets only the constituency, an organisation keeps the constituencies that it represents.
+	if c.Body == "" && len(c.SpeaksFor) == 0 {
+		represented = strings.Fields(member.SpeaksFor)
+	}
+
+	return &eventv1.CapacityDeclared{
+		Participant: c.Participant, Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment,
+		Body: organisationKind, SpeaksFor: represented,
+	}, nil
+}
+
+// codePattern matches the codes that a department can define for its own stakeholder groups and privacy consents.
+var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
+
+// IsConstituency reports whether code is a well-formed code for a constituency (stakeholder group). It accepts the
+// empty code, which means undeclared.
+func IsConstituency(code string) bool { return code == "" || codePattern.MatchString(code) }
+
+// checkConstituency returns an error if code is not a well-formed code for a constituency (stakeholder group).
+func checkConstituency(code string) error {
+	if !IsConstituency(code) {
+		return decider.Refuse("initiative/constituency-malformed")
+	}
+	return nil
+}
+
+// Bodies lists the kinds of organisations that can be members of a group. These values are stored in the event log.
+var Bodies = []string{"association", "ward", "service", "cooperative", "institution", "committee", "other"}
+
+// Person is the value that a command gives as the kind of organisation to turn a member who was recorded as an
+// organisation into a person.
+const Person = "person"
+
+// normalizeOrganisation validates an organisation's kind and the codes of the stakeholder groups that it speaks for. It
+// returns the kind, and the codes sorted and without duplicates. For a person, both results are empty.
+func normalizeOrganisation(requestedKind string, speaksFor []string) (kind string, represented []string, err error) {
+	if requestedKind == "" || requestedKind == Person {
+		return "", nil, nil
+	}
+	if !slices.Contains(Bodies, requestedKind) { // Bodies lists the valid kinds
+		return "", nil, decider.Refuse("initiative/body-unknown")
+	}
+
+	for _, code := range speaksFor {
+		if !codePattern.MatchString(code) {
+			return "", nil, decider.Refuse("initiative/constituency-malformed")
+		}
+	}
+
+	return requestedKind, slices.Compact(slices.Sorted(slices.Values(speaksFor))), nil
+}

@@ -1,0 +1,29 @@
+package initiative
+
+import (
+	"google.golang.org/protobuf/proto"
+
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// setPublication returns the event that changes whether the group's decisions are public and whether its minutes show
+// names. It returns nil if nothing changes.
+func (s *State) setPublication(c *commandv1.SetPublication) proto.Message {
+	changesNameSetting := c.MinutesWithoutNames != nil && *c.MinutesWithoutNames != s.MinutesWithoutNames
+	if changesNameSetting {
+		return &eventv1.PublicationSet{Public: c.Public, MinutesWithoutNames: c.MinutesWithoutNames}
+	}
+	if c.Public != s.Public {
+		return &eventv1.PublicationSet{Public: c.Public}
+	}
+	return nil
+}
+
+// setLocationsPublic returns the event that makes the meeting locations public or private, or nil if nothing changes.
+func (s *State) setLocationsPublic(c *commandv1.PublishPlaces) proto.Message {
+	if c.Public == s.PublicPlaces {
+		return nil
+	}
+	return &eventv1.PlacesPublished{Public: c.Public}
+}

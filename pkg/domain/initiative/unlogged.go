@@ -1,0 +1,49 @@
+package initiative
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Unlogged is a member's report that a decision was taken outside Tavolo.
+type Unlogged struct {
+	// By is the participant who made the report.
+	By      string
+	Text    decider.Words
+	TakenOn string // yyyy-mm-dd, or empty if unknown
+	// At is when the report was made.
+	At time.Time
+	// Seq is the log sequence of the commit that recorded the report.
+	Seq uint64
+}
+
+// reportUnlogged handles the ReportUnloggedDecision command: a member reports a decision that was taken outside Tavolo.
+// Two reports of the same decision are not recognized as duplicates.
+func (s *State) reportUnlogged(c *commandv1.ReportUnloggedDecision, reportedAt time.Time) (proto.Message, error) {
+	if err := s.checkMember(c.By); err != nil {
+		return nil, err
+	}
+	if c.Text.GetSealed() == nil {
+		return nil, decider.Refuse("initiative/report-without-words")
+	}
+
+	if c.TakenOn != "" {
+		decisionDate, err := time.Parse(time.DateOnly, c.TakenOn)
+		if err != nil {
+			return nil, decider.Refuse("initiative/report-day")
+		}
+		if decisionDate.After(reportedAt.Add(maxTimeZoneOffset)) { // in the future in every time zone
+			return nil, decider.Refuse("initiative/report-ahead")
+		}
+	}
+
+	return &eventv1.UnloggedDecisionReported{By: c.By, Text: c.Text.GetSealed(), TakenOn: c.TakenOn}, nil
+}
+
+// maxTimeZoneOffset is the largest offset of any time zone from UTC. A user's date can be that far ahead.
+const maxTimeZoneOffset = 14 * time.Hour
