@@ -46,8 +46,8 @@ func (a *archive) add(name string, write func(w io.Writer) error) *archiveFile {
 	return file
 }
 
-// addBuffer adds a file whose content is read from the buffer at the time of compression, so the caller can still fill
-// it. It returns the buffer.
+// addBuffer adds a file whose content is in a buffer, and returns that buffer. The caller can keep writing to the
+// buffer until the file is compressed.
 func (a *archive) addBuffer(name string, content *bytes.Buffer) *bytes.Buffer {
 	a.add(name, func(w io.Writer) error {
 		_, err := content.WriteTo(w)
@@ -81,12 +81,12 @@ func (a *archive) Close() error {
 	}
 
 	slices.SortFunc(a.files, compareNames)
-	if b, ok := a.w.(*bytes.Buffer); ok { // growing step by step would copy the file several times
+	if buffer, ok := a.w.(*bytes.Buffer); ok { // allocate once, because growing in steps would copy the data repeatedly
 		size := 0
 		for _, file := range a.files {
 			size += file.compressed.Len() + bytesPerHeader
 		}
-		b.Grow(size)
+		buffer.Grow(size)
 	}
 
 	zipWriter := zip.NewWriter(a.w)
@@ -125,7 +125,8 @@ func (f *archiveFile) compress() error {
 	defer compressors.Put(compressor)
 	compressor.Reset(&f.compressed)
 
-	if err := f.write(io.MultiWriter(compressor, f)); err != nil {
+	output := io.MultiWriter(compressor, f) // f.Write tracks the size and the checksums
+	if err := f.write(output); err != nil {
 		return err
 	}
 
@@ -144,5 +145,7 @@ func (f *archiveFile) Write(p []byte) (int, error) {
 
 // dosTime converts t to the MS-DOS date and time that ZIP headers store, which has a resolution of two seconds.
 func dosTime(t time.Time) (date, clock uint16) {
-	return uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9), uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
+	date = uint16(t.Day() | int(t.Month())<<5 | (t.Year()-1980)<<9)
+	clock = uint16(t.Second()/2 | t.Minute()<<5 | t.Hour()<<11)
+	return date, clock
 }

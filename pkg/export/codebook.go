@@ -28,18 +28,20 @@ func WriteCodebook(w io.Writer, document *Document, lang string) error {
 	for _, table := range document.Tables {
 		fmt.Fprintf(&b, "\n## %s: %s (n = %d)\n", table.Name, table.In(lang), len(table.Rows))
 		for _, column := range table.Columns {
-			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", column.Name, column.In(lang), LabelsFor(kindKeys[column.Kind]).In(lang))
+			typeName := LabelsFor(kindKeys[column.Kind]).In(lang)
+			fmt.Fprintf(&b, "\n### %s\n\n%s. %s.", column.Name, column.Labels.In(lang), typeName)
 			if about := column.About.In(lang); about != "" {
 				b.WriteString(" " + about)
 			}
 
 			b.WriteString("\n")
-			if len(column.Values) > 0 {
+			if len(column.Values) > 0 { // a Markdown table lists each code's number in SPSS, the code, and its label
 				b.WriteString("\n| SPSS | " + LabelsFor(kindKeys[Code]).In(lang) + " | |\n|---|---|---|\n")
 			}
 
 			for i, value := range column.Values {
-				fmt.Fprintf(&b, "| %d | `%s` | %s |\n", i+1, value.Code, strings.ReplaceAll(value.In(lang), "|", "\\|"))
+				escapedLabel := strings.ReplaceAll(value.In(lang), "|", "\\|")
+				fmt.Fprintf(&b, "| %d | `%s` | %s |\n", i+1, value.Code, escapedLabel)
 			}
 		}
 	}
@@ -57,7 +59,7 @@ func WriteR(w io.Writer, document *Document, lang string) error {
 		fmt.Fprintf(&b, "na.strings = c(\"\", \"%s\"), stringsAsFactors = FALSE)\n", suppressedMarker)
 
 		for _, column := range table.Columns {
-			if len(column.Values) > 0 {
+			if len(column.Values) > 0 { // a column of codes becomes an R factor
 				var codes, labels []string
 				for _, value := range column.Values {
 					codes = append(codes, strconv.QuoteToASCII(value.Code))

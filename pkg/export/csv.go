@@ -8,10 +8,6 @@ import (
 	"time"
 )
 
-// This file writes tables as CSV. A text that looks like a formula gets a leading apostrophe, so that spreadsheets do
-// not execute it; negative numbers are left alone. A suppressed count is written as an asterisk, and a missing value as
-// an empty cell.
-
 // CSV holds the options for writing a table as CSV.
 type CSV struct {
 	// Spreadsheet selects semicolons, a byte order mark and decimal commas, as Italian spreadsheets expect. The
@@ -73,7 +69,7 @@ func (f CSV) formatCell(c *Column, cell any) string {
 	case string:
 		if f.Labels {
 			value = c.label(value, f.Lang)
-		} else if c.Numeric {
+		} else if c.Numeric { // a code such as -1 is a number, and must not be escaped as a formula
 			return value
 		}
 		return escapeFormula(value)
@@ -102,9 +98,10 @@ func formatTime(c *Column, t time.Time) string {
 	return formatUTC(t)
 }
 
-// escapeFormula adds an apostrophe to texts that a spreadsheet would treat as formulas.
+// escapeFormula prefixes an apostrophe to a text that a spreadsheet would otherwise execute as a formula.
 func escapeFormula(text string) string {
 	startsLikeFormula := strings.IndexAny(text, "=+-@\t\r\n＝＋－＠") == 0
+	// A leading apostrophe is doubled, so that a reader can always remove the first one.
 	if startsLikeFormula || strings.HasPrefix(text, "'") {
 		return "'" + text
 	}

@@ -12,9 +12,7 @@ import (
 	"tavolo/pkg/catalogue"
 )
 
-// This file exports the events of agenda items and decisions for researchers, as a table and in XES (IEEE 1849), the
-// format of process mining tools. Each XES trace follows one agenda item, from its proposal to the follow-up of its
-// decisions.
+// This file exports the events of agenda items and decisions for researchers, as a table and in XES (IEEE 1849).
 
 // eventsTable builds the table "events", with one row for each event of a session, an agenda item or a decision.
 func (e *Evaluation) eventsTable() Table {
@@ -24,12 +22,12 @@ func (e *Evaluation) eventsTable() Table {
 		columns(Moment, "occurred_at", "recorded_at"), columns(Integer, "sequence"),
 	))
 	for _, name := range []string{"item", "decision", "session"} {
-		table.Columns[table.columnIndex(name)].Longest = 0 // full ids have no length limit
+		table.column(name).Longest = 0 // no length limit, because these ids also contain their parents' ids
 	}
 
 	for _, department := range e.Events {
 		for _, event := range department.List {
-			var act any
+			var act any // what followed a decision, such as an objection or a reversal; nil for other events
 			if _, code := catalogue.Coded(event.Act); code != "" {
 				act = code
 			}
@@ -52,7 +50,8 @@ var (
 			"proposal_amended", "voting_stopped", "voting_resumed", "voting_cancelled",
 			"consensus_claimed", "tally_reported", "voting_closed", "act_recorded", "minutes_contested", "dispute_settled")
 	})
-	// actValues returns the kinds of act on a decision, such as an objection or a reversal, with their labels.
+	// actValues returns the codes and labels of the acts that can follow a decision, such as an objection or a
+	// reversal.
 	actValues = sync.OnceValue(func() []Value { return labelledValues("act/", codesWithPrefix("act/")...) })
 )
 
@@ -66,8 +65,7 @@ func codesWithPrefix(prefix string) (codes []string) {
 	return codes
 }
 
-// xesHeader is the start of an XES file. It opens the <log> element, and declares the extensions and the attributes
-// that all traces and events have.
+// xesHeader opens the <log> element of an XES file, and declares the extensions and the global attributes.
 //
 //go:embed xes-head.xml
 var xesHeader string
@@ -92,10 +90,32 @@ type (
 // Keys of the standard extensions of XES.
 const xesName, xesTimestamp = "concept:name", "time:timestamp"
 
-// WriteXES writes the table "events" as an XES log with one trace for each agenda item. Each event has a name in the
-// given language and a stable code. Events that belong to no agenda item, such as the opening of a session, are
-// omitted.
+// WriteXES writes the table "events" in XES, the XML format of process mining tools. Each agenda item becomes one trace
+// (a sequence of events). Events that belong to no agenda item, such as the opening of a session, are omitted.
 func WriteXES(w io.Writer, t *Table, lang string) error {
+	traces := buildTraces(t, lang)
+	if _, err := io.WriteString(w, xesHeader); err != nil {
+		return err
+	}
+
+	encoder := xml.NewEncoder(w)
+	encoder.Indent(" ", " ")
+	title := xesAttribute{xesName, t.Labels.In(lang)}
+	stringElement := xml.StartElement{Name: xml.Name{Local: "string"}}
+	if err := encoder.EncodeElement(title, stringElement); err != nil {
+		return err
+	}
+	if err := encoder.Encode(traces); err != nil {
+		return err
+	}
+
+	_, err := io.WriteString(w, "\n</log>")
+	return err
+}
+
+// buildTraces groups the rows of the table "events" into one XES trace for each agenda item. Each event gets a name in
+// the given language and a stable code.
+func buildTraces(t *Table, lang string) []*xesTrace {
 	itemColumn, eventColumn, actColumn := t.columnIndex("item"), t.columnIndex("event"), t.columnIndex("act")
 	timeColumn := t.columnIndex("occurred_at")
 
@@ -107,17 +127,18 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 			continue
 		}
 
-		caseID := row[0].(string) + "/" + item
-		trace := tracesByID[caseID]
+		workspace := row[0].(string)
+		traceID := workspace + "/" + item
+		trace := tracesByID[traceID]
 		if trace == nil {
-			trace = &xesTrace{String: []xesAttribute{{xesName, caseID}}}
-			tracesByID[caseID] = trace
+			trace = &xesTrace{String: []xesAttribute{{xesName, traceID}}}
+			tracesByID[traceID] = trace
 			orderedTraces = append(orderedTraces, trace)
 		}
 
 		code, occurredAt := row[eventColumn].(string), row[timeColumn].(time.Time)
 		label := t.Columns[eventColumn].label(code, lang)
-		if act, ok := row[actColumn].(string); ok {
+		if act, ok := row[actColumn].(string); ok { // what followed a decision, such as a reversal
 			label += ": " + t.Columns[actColumn].label(act, lang)
 		}
 
@@ -136,20 +157,5 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 		slices.SortStableFunc(trace.Events, func(a, b xesEvent) int { return a.occurredAt.Compare(b.occurredAt) })
 	}
 
-	if _, err := io.WriteString(w, xesHeader); err != nil {
-		return err
-	}
-
-	encoder := xml.NewEncoder(w)
-	encoder.Indent(" ", " ")
-	title := xml.StartElement{Name: xml.Name{Local: "string"}}
-	if err := encoder.EncodeElement(xesAttribute{xesName, t.In(lang)}, title); err != nil {
-		return err
-	}
-	if err := encoder.Encode(orderedTraces); err != nil {
-		return err
-	}
-
-	_, err := io.WriteString(w, "\n</log>")
-	return err
+	return orderedTraces
 }

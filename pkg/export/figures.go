@@ -11,21 +11,21 @@ import (
 // This file computes the totals of a vote from the API's view of a decision, and selects those that may be published.
 // Exported files and public pages both use it.
 
-// Thresholds returns the small-cell thresholds of a vote. A count of fewer people than a threshold must not be
-// published.
+// Thresholds returns a vote's privacy thresholds. A count of fewer people than a threshold must not be published.
 func Thresholds(decision *apiv1.DecisionView) disclosure.Thresholds {
 	return disclosure.ThresholdsOf(decision.SmallCells)
 }
 
-// Figures returns the totals of a vote that may be published under its own privacy thresholds. It returns none before
-// the vote closes, and none after a correction, because comparing the old and the new totals could reveal a ballot.
+// Figures returns the totals of a vote that may be published under the vote's own privacy thresholds. The result is
+// empty until the vote closes. It is also empty after a correction, because comparing the old and the new totals could
+// reveal a ballot.
 func Figures(view *apiv1.DecisionView) disclosure.Figures {
 	return publishableFigures(view, Thresholds(view))
 }
 
-// publishableFigures returns the totals of a vote that may be published under the given privacy thresholds. It returns
-// none before the vote closes, and none after a correction, because comparing the old and the new totals could reveal a
-// ballot.
+// publishableFigures returns the totals of a vote that may be published under the given privacy thresholds. The result
+// is empty until the vote closes. It is also empty after a correction, because comparing the old and the new totals
+// could reveal a ballot.
 func publishableFigures(decision *apiv1.DecisionView, thresholds disclosure.Thresholds) disclosure.Figures {
 	if decision.Phase != apiv1.DecisionPhase_DECISION_PHASE_CLOSED || decision.Corrections > 0 {
 		return disclosure.Figures{}
@@ -33,12 +33,13 @@ func publishableFigures(decision *apiv1.DecisionView, thresholds disclosure.Thre
 	return Count(decision).FiguresUnder(thresholds)
 }
 
-// Count returns the unredacted totals of a vote, overall and by constituency. Before voting opens, it uses the planned
-// electorate. Show the result only to people who may read the group's full record.
+// Count returns the unredacted totals of a vote, overall and by constituency (stakeholder group). Before voting opens,
+// it uses the planned electorate. Show the result only to people who may read the group's full record.
 func Count(decision *apiv1.DecisionView) disclosure.Vote {
 	voters, tally := Voters(decision), decision.Tally
 	vote := disclosure.Vote{
-		Voters: map[string]int{}, Parts: countByConstituency(decision, voters),
+		Voters:         map[string]int{}, // by constituency
+		Parts:          countByConstituency(decision, voters),
 		SimpleMajority: disclosure.IsSimpleMajority(decision.GetCharter().GetRule()),
 		All:            disclosure.Tally{For: int(tally.GetFor()), Against: int(tally.GetAgainst()), Abstain: int(tally.GetAbstain())},
 	}
@@ -50,7 +51,7 @@ func Count(decision *apiv1.DecisionView) disclosure.Vote {
 	return vote
 }
 
-// bindingStandings are the entitlements that include a vote.
+// bindingStandings are the kinds of voting right (standing) whose ballots count towards the result.
 var bindingStandings = []eventv1.Standing{
 	eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_CONSENT, eventv1.Standing_STANDING_VETO,
 	eventv1.Standing_STANDING_DELEGATED,
@@ -74,15 +75,15 @@ func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
 	return voters
 }
 
-// countByConstituency returns the totals of a vote for each constituency (stakeholder group). A secret vote has such
-// totals only where its rule counts a constituency separately. If any constituency with voters has no totals, the
-// result is nil.
+// countByConstituency returns the totals of a vote for each constituency (stakeholder group). It returns nil for a
+// secret vote if the totals of any voter's constituency are unknown.
 func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector) map[string]disclosure.Tally {
 	tallies := map[string]disclosure.Tally{}
 	if decision.Charter.GetSecret() {
+		// Secret ballots cannot be grouped. Totals exist only where the voting rule has a condition on one constituency.
 		for _, condition := range decision.Count.GetConditions() {
-			if len(condition.Of) == 1 {
-				tallies[condition.Of[0]] = disclosure.Tally{
+			if constituencies := condition.Of; len(constituencies) == 1 {
+				tallies[constituencies[0]] = disclosure.Tally{
 					For: int(condition.For), Against: int(condition.Against), Abstain: int(condition.Abstain),
 				}
 			}
@@ -97,14 +98,14 @@ func countByConstituency(decision *apiv1.DecisionView, voters []*eventv1.Elector
 		return tallies
 	}
 
-	choices := map[string]eventv1.Choice{}
+	choicesByVoter := map[string]eventv1.Choice{}
 	for _, ballot := range decision.Ballots {
-		choices[ballot.Participant] = ballot.Choice
+		choicesByVoter[ballot.Participant] = ballot.Choice
 	}
 
 	for _, voter := range voters {
 		tally := tallies[voter.Constituency]
-		switch choices[voter.Participant] {
+		switch choicesByVoter[voter.Participant] {
 		case eventv1.Choice_CHOICE_FOR:
 			tally.For++
 		case eventv1.Choice_CHOICE_AGAINST:

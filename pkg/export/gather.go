@@ -14,9 +14,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// This file collects the data for an export from the API. All requests ask for the same point in time. The Asker
-// enforces the caller's permissions.
-
 // Asker is the part of the API that an export queries. An implementation must apply the permissions of the user who
 // requested the export.
 type Asker interface {
@@ -36,24 +33,23 @@ func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest)
 	return GatherFor(ctx, api, filter, "")
 }
 
-// GatherFor is like Gather, but collects only the data for the named table. If table is "", it collects the data for
-// all tables.
+// GatherFor is like Gather, but collects only the data for the named table, or for all tables if table is "".
 func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
 	period := filter.Period
-	e := &Evaluation{
+	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
 		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
 	}
-	g := &gatherer{Evaluation: e, api: api, filter: filter, period: period, table: table}
+	g := &gatherer{Evaluation: evaluation, api: api, filter: filter, period: period, table: table}
 
 	var err error
-	if e.Departments, err = api.ListRoleLedger(ctx, filter); err != nil {
+	if evaluation.Departments, err = api.ListRoleLedger(ctx, filter); err != nil {
 		return nil, err
 	}
-	period.AsOf = e.Departments.AsOf // pin all further requests to the same point in time
+	period.AsOf = evaluation.Departments.AsOf // pin all further requests to the same point in time
 
 	if err := g.gatherTable3(ctx); err != nil {
 		return nil, err
@@ -69,8 +65,8 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 		}
 	}
 
-	e.HideSmall()
-	return e, nil
+	evaluation.HideSmall() // suppresses counts that could identify a department
+	return evaluation, nil
 }
 
 // gatherer fills an Evaluation for one call of GatherFor.
@@ -85,14 +81,19 @@ type gatherer struct {
 	// workspaceIDs are the departments in the export. Each is queried separately, because the size of a response is
 	// limited.
 	workspaceIDs []string
-	// departmentPeriod is period without its filters on departments and regions, for the requests to a single
-	// department.
+	// departmentPeriod is period without its department and region filters, for requests about one department.
 	departmentPeriod *apiv1.EvidencePeriod
 	progress         *progress
 }
 
 // needs reports whether the export includes the named table.
 func (g *gatherer) needs(table string) bool { return g.table == "" || g.table == table }
+
+// isAboutServiceUsers reports whether the export is about service users (the default) and not another group.
+func (g *gatherer) isAboutServiceUsers() bool {
+	group := cmp.Or(g.departmentPeriod.Who, evidence.Strict)
+	return evidence.UserView(group)
+}
 
 // perDepartment runs query in parallel for every department, and returns the responses in the order of g.workspaceIDs.
 // It returns nil if the export does not need the named table.
@@ -111,31 +112,31 @@ func perDepartment[T any](g *gatherer, table string, query func(workspace string
 	return responses, err
 }
 
-// planDepartmentRequests determines the departments to query, and starts progress reporting with the total number of
-// requests.
+// planDepartmentRequests determines which departments to query, and starts reporting the progress of those requests.
 func (g *gatherer) planDepartmentRequests(ctx context.Context) {
+	// Each request names its own department, so its period must not filter by department or region.
 	g.departmentPeriod = proto.CloneOf(g.period)
 	g.departmentPeriod.Departments, g.departmentPeriod.Regions = nil, nil
 	for _, row := range g.Departments.Rows {
 		g.workspaceIDs = append(g.workspaceIDs, row.Key)
 	}
 
-	requests := 0
+	requestCount := 0
 	for _, table := range []string{"findings", "events", "strength", "trends", "roles"} {
 		if g.needs(table) {
-			requests += len(g.workspaceIDs)
+			requestCount += len(g.workspaceIDs)
 		}
 	}
-	if slices.ContainsFunc(headlineTables, g.needs) {
-		requests += len(g.workspaceIDs)
+	if slices.ContainsFunc(headlineTables, g.needs) { // these tables share one request per department
+		requestCount += len(g.workspaceIDs)
 	}
-	g.progress = startProgress(ctx, requests)
+	g.progress = startProgress(ctx, requestCount)
 }
 
 // gatherTable3 queries the comparison with Table 3 of the published survey. It stores an empty response if the table is
 // not needed, or if a filter excludes some decisions.
 func (g *gatherer) gatherTable3(ctx context.Context) (err error) {
-	if isFiltered := g.Chosen != ""; isFiltered || !g.needs("table3") {
+	if filterText := g.Chosen; filterText != "" || !g.needs("table3") {
 		g.Table3 = &apiv1.GetTable3Response{Rules: g.Departments.Rules, AsOf: g.Departments.AsOf, Who: g.Departments.Who}
 		return nil
 	}
@@ -143,8 +144,7 @@ func (g *gatherer) gatherTable3(ctx context.Context) (err error) {
 	return err
 }
 
-// gatherFindings queries each department for its findings (procedural irregularities), and merges them into one
-// response.
+// gatherFindings queries each department for its findings (procedural irregularities), and merges the responses.
 func (g *gatherer) gatherFindings(ctx context.Context) error {
 	responses, err := perDepartment(g, "findings", func(workspace string) (*apiv1.ListFindingsResponse, error) {
 		return g.api.ListFindings(ctx, &apiv1.ListFindingsRequest{
@@ -156,11 +156,12 @@ func (g *gatherer) gatherFindings(ctx context.Context) error {
 		return err
 	}
 
-	g.Findings = &apiv1.ListFindingsResponse{}
-	for _, response := range responses { // accumulate the findings of all departments in the last response
-		response.Findings = append(g.Findings.Findings, response.Findings...)
-		g.Findings = response
+	merged := &apiv1.ListFindingsResponse{}
+	for _, response := range responses {
+		response.Findings = append(merged.Findings, response.Findings...)
+		merged = response // has all findings so far; its other fields come from the latest response
 	}
+	g.Findings = merged
 	return nil
 }
 
@@ -177,7 +178,7 @@ func (g *gatherer) gatherEvents(ctx context.Context) (err error) {
 // the API does not offer them, or if the export is about a group other than service users.
 func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
 	api, ok := g.api.(FigureAsker)
-	if !ok || !evidence.UserView(cmp.Or(g.departmentPeriod.Who, evidence.Strict)) {
+	if !ok || !g.isAboutServiceUsers() {
 		return nil
 	}
 
@@ -205,7 +206,8 @@ func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
 
 // gatherWorkspaces queries the departments' names and regions as they were at the end of the period.
 func (g *gatherer) gatherWorkspaces(ctx context.Context) (err error) {
-	req := &apiv1.ListWorkspacesRequest{AsOf: PlacedAt(g.period, g.period.AsOf.AsTime()), KnownAt: g.period.KnownAt}
+	periodEnd := PlacedAt(g.period, g.period.AsOf.AsTime())
+	req := &apiv1.ListWorkspacesRequest{AsOf: periodEnd, KnownAt: g.period.KnownAt}
 	g.Workspaces, err = g.api.ListWorkspaces(ctx, req)
 	return err
 }
@@ -294,11 +296,12 @@ func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
 	return strings.Join(conditions, ", ")
 }
 
+// fullID returns the id that identifies a decision within its workspace.
 func fullID(d *apiv1.DecisionRoles) string { return d.Initiative + ":" + d.Session + ":" + d.Id }
 
 // Votes fetches each decision of an evaluation and returns the totals that may be published, without any ballots. If
-// done is not nil, it is called after each decision.
-func Votes(ctx context.Context, api Asker, e *Evaluation, done func()) (*Published, error) {
+// onProgress is not nil, it is called after each decision.
+func Votes(ctx context.Context, api Asker, e *Evaluation, onProgress func()) (*Published, error) {
 	published := &Published{Departments: map[string]string{}}
 	for _, workspace := range e.Workspaces.GetWorkspaces() {
 		published.Departments[workspace.Id] = workspace.Name
@@ -314,13 +317,13 @@ func Votes(ctx context.Context, api Asker, e *Evaluation, done func()) (*Publish
 		vote := VoteOf(decision, view)
 		if len(e.Departments.GetRows()) > 1 { // apply the strictest privacy threshold of all departments
 			thresholds := Thresholds(view).AtLeast(e.smallCellThreshold())
-			// Recompute the publishable totals (Told) under that threshold.
-			vote.Told, vote.SmallCells = publishableFigures(view, thresholds), thresholds.Current()
+			vote.Told = publishableFigures(view, thresholds) // the totals that the public may be told
+			vote.SmallCells = thresholds.Current()
 		}
 
 		published.Votes = append(published.Votes, vote)
-		if done != nil {
-			done()
+		if onProgress != nil {
+			onProgress()
 		}
 	}
 
@@ -334,8 +337,11 @@ func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 		Session: decision.Initiative + ":" + decision.Session, Decision: fullID(decision),
 		Rule: enumCode(view.Charter.GetRule().GetMethod()), Outcome: enumCode(decision.Outcome),
 		Opened: timeOrZero(view.OpenedAt), Closed: timeOrZero(decision.ClosedAt),
-		Told: Figures(view), SmallCells: Thresholds(view).Current(), AbstainUnknown: view.Tally.GetAbstainUnknown(),
 		State: view.Summary.GetState(), Until: view.Summary.GetUntil(),
+
+		Told:           Figures(view),              // the totals that the public may be told
+		SmallCells:     Thresholds(view).Current(), // the smallest count of people that may be published
+		AbstainUnknown: view.Tally.GetAbstainUnknown(),
 	}
 
 	for _, judgement := range decision.Roles {
@@ -365,10 +371,10 @@ func (e *Evaluation) Open() *Document {
 		"who", "role", "rule", "reason", "state", "until", "origin",
 	}
 	for _, name := range publicColumns {
-		column := roles.columnIndex(name)
-		public.Columns = append(public.Columns, roles.Columns[column])
+		sourceIndex := roles.columnIndex(name)
+		public.Columns = append(public.Columns, roles.Columns[sourceIndex])
 		for i, row := range roles.Rows {
-			public.Rows[i] = append(public.Rows[i], row[column])
+			public.Rows[i] = append(public.Rows[i], row[sourceIndex])
 		}
 	}
 

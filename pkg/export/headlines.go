@@ -1,7 +1,6 @@
 package export
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -26,8 +25,7 @@ type HeadlineAsker interface {
 	ListHeadlines(context.Context, *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error)
 }
 
-// headlineTables names the exported tables that describe each department's median role. ListHeadlines supplies their
-// data.
+// headlineTables names the tables about each department's median role. Their data comes from ListHeadlines.
 var headlineTables = []string{"departments", "cautions", "checks", "votes", "proposals", "ballots"}
 
 // gatherHeadlines queries each department for its headline: the median role of its service users, with warnings and
@@ -36,7 +34,7 @@ var headlineTables = []string{"departments", "cautions", "checks", "votes", "pro
 func (g *gatherer) gatherHeadlines(ctx context.Context) error {
 	api, ok := g.api.(HeadlineAsker)
 	isNeeded := slices.ContainsFunc(headlineTables, g.needs)
-	if !ok || !isNeeded || !evidence.UserView(cmp.Or(g.departmentPeriod.Who, evidence.Strict)) {
+	if !ok || !isNeeded || !g.isAboutServiceUsers() {
 		return nil
 	}
 
@@ -44,7 +42,7 @@ func (g *gatherer) gatherHeadlines(ctx context.Context) error {
 		return api.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			WithRows: g.needs("votes") || g.needs("proposals"),
+			WithRows: g.needs("votes") || g.needs("proposals"), // also list the individual decisions and agenda items
 		})
 	})
 	for _, response := range responses {
@@ -54,8 +52,8 @@ func (g *gatherer) gatherHeadlines(ctx context.Context) error {
 	return err
 }
 
-// sampleSizeColumns returns the columns of the table "departments" that say how much data a department's median role is
-// based on.
+// sampleSizeColumns returns the columns that say how much data a department's statistics are based on, such as its
+// numbers of meetings and of service users.
 func sampleSizeColumns() []Column {
 	return slices.Concat(
 		columns(Integer, "meetings", "service_users"), codeColumns(yesNoValues(), "service_users_incomplete"),
@@ -64,30 +62,33 @@ func sampleSizeColumns() []Column {
 	)
 }
 
-// sampleSizeCells returns the cells that say how much data a department's median role is based on; see
-// sampleSizeColumns. They are empty if it has no data. The number of service users is suppressed if it is small, or if
-// the reader may not see it.
+// sampleSizeCells returns a department's cells for sampleSizeColumns, such as its numbers of meetings and of service
+// users. The cells are empty if there is no data about the department.
 func (e *Evaluation) sampleSizeCells(workspace string) []any {
 	i := slices.IndexFunc(e.Headlines, func(h *apiv1.Headline) bool { return h.Workspace == workspace })
 	if i < 0 {
 		return make([]any, len(sampleSizeColumns()))
 	}
 
-	headline, basis := e.Headlines[i], e.Headlines[i].Basis
-	var users any = int(basis.GetUsers())
-	if e.WithoutPeople || int(basis.GetUsers()) < e.smallCellThreshold() {
+	headline := e.Headlines[i] // the department's median role, with its sample size and warnings
+	sample := headline.Basis
+	var users any = int(sample.GetUsers())
+	isTooSmallToPublish := int(sample.GetUsers()) < e.smallCellThreshold() // a withheld number reads as 0
+	if e.WithoutPeople || isTooSmallToPublish {
 		users = Suppressed{}
 	}
 
-	var codes []string
+	var warningCodes []string
 	for _, caution := range headline.Cautions {
-		codes = append(codes, caution.Code)
+		warningCodes = append(warningCodes, caution.Code)
 	}
 
-	return append([]any{
-		int(basis.Meetings), users, yesOrNo(basis.UsersIncomplete), int(basis.HeldHere), int(basis.WrittenLater),
-		len(codes), strings.Join(slices.Compact(codes), " "), int(basis.Groups),
-	}, countCells(headline.NewUsers)...)
+	liveDecisions, importedDecisions := int(sample.HeldHere), int(sample.WrittenLater)
+	cells := []any{
+		int(sample.Meetings), users, yesOrNo(sample.UsersIncomplete), liveDecisions, importedDecisions,
+		len(warningCodes), strings.Join(slices.Compact(warningCodes), " "), int(sample.Groups),
+	}
+	return append(cells, countCells(headline.NewUsers)...)
 }
 
 // optionalCounts returns two cells with the numerator and the denominator of a share. If share is nil, both cells have
@@ -114,14 +115,14 @@ func (e *Evaluation) cautionsTable() Table {
 		columns(Day, "answered_on"), columns(Text, "decisions", "items"),
 	))
 
-	for _, headline := range e.Headlines {
-		for _, caution := range headline.Cautions {
-			table.Rows = append(table.Rows, slices.Concat(
-				[]any{headline.Workspace, caution.Code, caution.Subject},
-				optionalCounts(caution.Share, Suppressed{}), optionalCounts(caution.Others, nil),
-				[]any{italian.Caution(caution), english.Caution(caution), timeCell(caution.AnsweredAt)},
-				[]any{strings.Join(caution.Decisions, " "), strings.Join(caution.Items, " ")},
-			))
+	for _, department := range e.Headlines {
+		for _, caution := range department.Cautions {
+			row := []any{department.Workspace, caution.Code, caution.Subject}
+			row = append(row, optionalCounts(caution.Share, Suppressed{})...) // the API omits a share that it withholds
+			row = append(row, optionalCounts(caution.Others, nil)...)         // the same share for other participants, if any
+			row = append(row, italian.Caution(caution), english.Caution(caution), timeCell(caution.AnsweredAt))
+			row = append(row, strings.Join(caution.Decisions, " "), strings.Join(caution.Items, " "))
+			table.Rows = append(table.Rows, row)
 		}
 	}
 
@@ -141,7 +142,8 @@ func (e *Evaluation) checksTable() Table {
 	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
 	var checkValues []Value
 	for _, code := range evidence.CheckCodes {
-		labels := Labels{italian.CheckName(string(code), "…"), english.CheckName(string(code), "…")}
+		const anyGroup = "…" // one check's name mentions a group
+		labels := Labels{italian.CheckName(string(code), anyGroup), english.CheckName(string(code), anyGroup)}
 		checkValues = append(checkValues, Value{string(code), labels})
 	}
 
@@ -150,16 +152,16 @@ func (e *Evaluation) checksTable() Table {
 		codeColumns(roleValues(), "role"), columns(Integer, "cases", "n_none", "n_consultative", "n_decisive", "n_other"),
 	))
 
-	for _, headline := range e.Headlines {
-		for _, check := range headline.Checks {
-			row := []any{headline.Workspace, check.Code, check.Initiative, nilIfEmpty(check.Roles.GetRole())}
+	for _, department := range e.Headlines {
+		for _, check := range department.Checks {
+			row := []any{department.Workspace, check.Code, check.Initiative, nilIfEmpty(check.Roles.GetRole())}
 			counts := []uint32{check.Roles.GetCases()}
 			for _, r := range []role.Role{role.None, role.Consultative, role.Decisive, role.Other} {
 				counts = append(counts, check.Roles.GetDistribution()[string(r)])
 			}
 
 			for _, n := range counts {
-				if check.Roles == nil {
+				if check.Roles == nil { // the API withheld the result
 					row = append(row, Suppressed{})
 				} else {
 					row = append(row, int(n))
@@ -177,25 +179,27 @@ func originValues() []Value { return labelledValues("origin/", "held_here", "wri
 
 // votesTable builds the table "votes", with one row for each decision on which a department's median role is based.
 func (e *Evaluation) votesTable() Table {
-	effects := labelledValues("effect/",
+	implementationStates := labelledValues("effect/",
 		evidence.EffectNotAdopted, evidence.EffectUndated, evidence.EffectDueLater, evidence.EffectDone,
 		evidence.EffectNotDone)
 	table := *NewTable("votes", slices.Concat(
 		columns(Text, "workspace", "full_id", "item"), columns(Moment, "closed_at"), codeColumns(roleValues(), "role"),
 		codeColumns(reasonValues(), "reason"), codeColumns(yesNoValues(), "counted"), columns(Decimal, "power"),
-		codeColumns(originValues(), "origin"), codeColumns(effects, "effect"), columns(Text, "traits", "findings"),
+		codeColumns(originValues(), "origin"), codeColumns(implementationStates, "effect"),
+		columns(Text, "traits", "findings"),
 	))
-	table.Columns[table.columnIndex("traits")].Words = labelledValues("trait/", evidence.TraitCodes...)
+	table.column("traits").Words = labelledValues("trait/", evidence.TraitCodes...) // labels for this column's codes
 
-	for _, headline := range e.Headlines {
-		for _, vote := range headline.Votes {
+	for _, department := range e.Headlines {
+		for _, vote := range department.Votes {
 			var power any
 			if vote.Power != nil {
 				power = *vote.Power
 			}
+			countsInStatistics := !role.Reason(vote.Reason).Excludes()
 			table.Rows = append(table.Rows, []any{
-				headline.Workspace, vote.Decision, vote.Item, vote.ClosedAt.AsTime(), vote.Role, vote.Reason,
-				yesOrNo(!role.Reason(vote.Reason).Excludes()), power, enumCell(vote.Origin), vote.Effect,
+				department.Workspace, vote.Decision, vote.Item, vote.ClosedAt.AsTime(), vote.Role, vote.Reason,
+				yesOrNo(countsInStatistics), power, enumCell(vote.Origin), vote.Effect,
 				strings.Join(vote.Traits, " "), strings.Join(vote.Findings, " "),
 			})
 		}
@@ -213,19 +217,19 @@ func (e *Evaluation) proposalsTable() Table {
 		columns(Integer, "items"),
 	))
 
-	// Export only counts. A row for each item would tell anyone who knows its proposer whether that person is a service
-	// user.
-	for _, headline := range e.Headlines {
+	// Export only counts. With a row for each item, anyone who knows who proposed an item could learn whether that
+	// person is a service user.
+	for _, department := range e.Headlines {
 		for _, byUser := range []bool{true, false} {
 			for _, result := range results {
-				items := 0
-				for _, p := range headline.Proposals {
-					if p.ByUser == byUser && p.Result == result.Code {
-						items++
+				itemCount := 0
+				for _, proposal := range department.Proposals {
+					if proposal.ByUser == byUser && proposal.Result == result.Code {
+						itemCount++
 					}
 				}
-				if items > 0 {
-					table.Rows = append(table.Rows, []any{headline.Workspace, yesOrNo(byUser), result.Code, items})
+				if itemCount > 0 {
+					table.Rows = append(table.Rows, []any{department.Workspace, yesOrNo(byUser), result.Code, itemCount})
 				}
 			}
 		}
@@ -234,19 +238,20 @@ func (e *Evaluation) proposalsTable() Table {
 	return table
 }
 
-// ballotsTable builds the table "ballots", which says for each time span how often service users won a vote or all
-// abstained. The rate is given as a band (low, middle or high), and the exact numbers may be suppressed.
+// ballotsTable builds the table "ballots". For each time span, it says how often service users won a vote, and how
+// often they all abstained. Each rate is given as a band (low, middle or high), and its exact numbers may be
+// suppressed.
 func (e *Evaluation) ballotsTable() Table {
+	measures := labelledValues("measure/", evidence.VotesWon, evidence.AllAbstained)
+	bands := labelledValues("band/", evidence.BandLow, evidence.BandMiddle, evidence.BandHigh)
 	table := *NewTable("ballots", slices.Concat(
-		columns(Text, "workspace"), codeColumns(labelledValues("measure/", evidence.VotesWon, evidence.AllAbstained), "measure"),
-		columns(Moment, "span_from", "span_to"),
-		codeColumns(labelledValues("band/", evidence.BandLow, evidence.BandMiddle, evidence.BandHigh), "band"),
-		columns(Integer, "n", "base"),
+		columns(Text, "workspace"), codeColumns(measures, "measure"), columns(Moment, "span_from", "span_to"),
+		codeColumns(bands, "band"), columns(Integer, "n", "base"),
 	))
 
-	for _, headline := range e.Headlines {
-		for _, span := range headline.Ballots {
-			row := []any{headline.Workspace, span.Measure, timeCell(span.From), timeCell(span.To), span.Band}
+	for _, department := range e.Headlines {
+		for _, span := range department.Ballots {
+			row := []any{department.Workspace, span.Measure, timeCell(span.From), timeCell(span.To), span.Band}
 			table.Rows = append(table.Rows, append(row, optionalCounts(span.Share, Suppressed{})...))
 		}
 	}

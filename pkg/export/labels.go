@@ -19,9 +19,13 @@ func LabelsFor(key string, pairs ...string) Labels {
 	return labels
 }
 
-// NewTable returns an empty table with labels from catalogue.Exports. The table's label has the key table/<table>. Each
-// column that has no labels yet gets the label column/<table>.<column>, falling back to column/<column>, and the
-// explanation about/<table>.<column> if that exists.
+// joinLabels concatenates two texts in each language, with separator between them.
+func joinLabels(first Labels, separator string, second Labels) Labels {
+	return Labels{It: first.It + separator + second.It, En: first.En + separator + second.En}
+}
+
+// NewTable returns an empty table. It looks up the labels of the table and of its columns in the message catalogue. A
+// column that already has labels is left unchanged.
 func NewTable(name string, columns []Column) *Table {
 	for i := range columns {
 		column := &columns[i]
@@ -29,13 +33,13 @@ func NewTable(name string, columns []Column) *Table {
 			continue
 		}
 
-		qualified := name + "." + column.Name
+		qualifiedName := name + "." + column.Name
 		column.Labels = LabelsFor("column/" + column.Name)
-		if catalogue.Exports.Has("column/" + qualified) {
-			column.Labels = LabelsFor("column/" + qualified)
+		if catalogue.Exports.Has("column/" + qualifiedName) { // a label for this table overrides the general label
+			column.Labels = LabelsFor("column/" + qualifiedName)
 		}
-		if catalogue.Exports.Has("about/" + qualified) {
-			column.About = LabelsFor("about/" + qualified)
+		if catalogue.Exports.Has("about/" + qualifiedName) {
+			column.About = LabelsFor("about/" + qualifiedName)
 		}
 	}
 

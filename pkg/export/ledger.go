@@ -26,8 +26,8 @@ import (
 
 // Evaluation holds the API responses from which the tables of an export are built.
 type Evaluation struct {
-	// Roles has the role of service users in each decision, in the strict and the broad definition of that group. The
-	// roles of other groups are ignored.
+	// Roles has the role that service users played in each decision, such as consultative or decisive. The roles of
+	// other groups are ignored.
 	Roles *apiv1.ListRolesResponse
 	// Workspaces provides the names and regions of the departments.
 	Workspaces *apiv1.ListWorkspacesResponse
@@ -39,9 +39,9 @@ type Evaluation struct {
 	Findings *apiv1.ListFindingsResponse
 	// Headlines has each department's median role, with the data behind it, cross-checks and warnings.
 	Headlines []*apiv1.Headline
-	// WithoutPeople suppresses the number of distinct service users, even if it is above the small-cell threshold.
+	// WithoutPeople hides each department's number of service users, even if it is large enough to be published.
 	WithoutPeople bool
-	// Chosen is the filter that selected the decisions, as text such as "scope = area". It is "" if all decisions of
+	// Chosen describes the filter that selected the decisions, for example "scope = area". It is "" if all decisions of
 	// the period are included.
 	Chosen string
 	// From and To limit the period; zero means no limit.
@@ -53,13 +53,13 @@ type Evaluation struct {
 	// Regional is true if the export is limited to some regions. Small counts of departments must then be suppressed;
 	// see HideSmall.
 	Regional bool
-	// strengths has each department's statistics on the influence of service users, such as voting power and speaking
-	// time.
+	// strengths has each department's statistics on the influence of service users, such as their voting power.
 	strengths   []departmentFigures
-	trendSeries []*apiv1.ListTrendsResponse
+	trendSeries []*apiv1.ListTrendsResponse // quarterly statistics, one response for each department
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
-	// releasedPeople maps the index of a finding to the number of people affected, if Release approved its publication.
+	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
+	// numbers that Release approved for publication.
 	releasedPeople map[int]int
 	// hiddenOptions is true for the rows of Table 3, keyed by "question/answer", that HideSmall suppressed.
 	hiddenOptions map[string]bool
@@ -68,11 +68,11 @@ type Evaluation struct {
 // Document builds all the tables of the export.
 func (e *Evaluation) Document() *Document { return e.DocumentOf("") }
 
-// DocumentOf builds a document with only the named table, or with all tables if table is "". Building a table takes
+// DocumentOf builds a document with only the named table, or with all tables if tableName is "". Building a table takes
 // about as long as writing it, so ask only for what is needed.
-func (e *Evaluation) DocumentOf(table string) *Document {
+func (e *Evaluation) DocumentOf(tableName string) *Document {
 	document := e.newDocument("tavolo_evidence", "document/evidence")
-	roles := sync.OnceValue(e.rolesTable)
+	roles := sync.OnceValue(e.rolesTable) // built once, although two tables need it
 	decisions := func() Table { return decisionsTable(roles()) }
 
 	builders := []struct {
@@ -85,12 +85,12 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 		{"ballots", e.ballotsTable},
 	}
 	for _, builder := range builders {
-		if table == "" || table == builder.name {
+		if tableName == "" || tableName == builder.name {
 			document.Tables = append(document.Tables, builder.build())
 		}
 	}
 
-	if table == "decisions" && e.KnownAt != nil {
+	if tableName == "decisions" && e.KnownAt != nil { // an export as of a past time must match its published checksum
 		dropColumnsAddedLater(&document.Tables[0])
 	}
 
@@ -100,30 +100,33 @@ func (e *Evaluation) DocumentOf(table string) *Document {
 // dropColumnsAddedLater removes the columns after "session_kind" from the table of decisions. Published reports cite a
 // checksum of this table, which newer columns would change.
 func dropColumnsAddedLater(decisions *Table) {
-	width := decisions.columnIndex("session_kind") + 1
-	decisions.Columns = decisions.Columns[:width]
+	columnCount := decisions.columnIndex("session_kind") + 1
+	decisions.Columns = decisions.Columns[:columnCount]
 	for i, row := range decisions.Rows {
-		decisions.Rows[i] = row[:width]
+		decisions.Rows[i] = row[:columnCount]
 	}
 }
 
+// newDocument returns a document with the given tables, and with the paragraphs that explain how their data was
+// obtained.
 func (e *Evaluation) newDocument(name, titleKey string, tables ...Table) *Document {
 	return &Document{
 		Name: name, Title: LabelsFor(titleKey), At: e.Roles.AsOf.AsTime(), Method: e.methodParagraphs(), Tables: tables,
 	}
 }
 
-// roleValues returns the roles with their labels. Like the other lists of values, it is built on first use, because
-// reading the catalogue would slow down every start of the program.
+// roleValues returns the roles that service users can play in a decision, with their labels. The list is built on first
+// use, because reading the message catalogue would slow down every start of the program.
 var roleValues = sync.OnceValue(func() []Value {
 	return labelledValues("role/", role.None, role.Consultative, role.Decisive, role.Other)
 })
 
-// reasonValues returns every reason that can be given for a role, with its labels, in the order of role.Rules.
+// reasonValues returns the code and labels of every reason why someone can be assigned a role in a decision. Each
+// reason appears once, in the order of role.Rules.
 func reasonValues() []Value {
 	var codes []string
 	for _, rule := range role.Rules {
-		for _, result := range rule.Gives {
+		for _, result := range rule.Gives { // the results that this rule can produce
 			if !slices.Contains(codes, string(result.Reason)) {
 				codes = append(codes, string(result.Reason))
 			}
@@ -173,49 +176,72 @@ var maxColumnBytes = map[string]int{
 	"workspace": 64, "region": 64, "initiative": 64, "session": 64, "decision": 64, "option": 64, "quarter": 8,
 }
 
-// rolesTable builds the table "roles". It has two rows for each decision, with the role of service users in the strict
-// and in the broad definition of that group.
+// rolesTable builds the table "roles", which says what role service users played in each decision. A decision has two
+// rows: one for the strict and one for the broad definition of service users.
 func (e *Evaluation) rolesTable() Table {
-	views := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
-	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
-	sessionKinds := labelledValues("session_kind/",
-		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
-	table := *NewTable("roles", slices.Concat(
-		columns(Text, "workspace", "region", "initiative", "session", "decision"),
-		codeColumns(labelledValues("scope/", "strategic_planning", "area"), "scope"), codeColumns(areas, "area"),
-		codeColumns(labelledValues("stage/", "commission", "design", "deliver", "assess"), "stage"),
-		columns(Day, "closed_on"), codeColumns(labelledValues("outcome/", "adopted", "rejected", "no_decision"), "outcome"),
-		codeColumns(views, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
-		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
-		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
-		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(), "state"), columns(Day, "until"),
-		codeColumns(originValues(), "origin"),
-	))
-	table.Columns[table.columnIndex("flags")].Words = flagValues()
-	table.Columns[table.columnIndex("rule")].About = LabelsFor("about/rule-number", "version", role.Version)
-
+	table := newRolesTable()
 	for _, decision := range e.Roles.Decisions {
-		workspace := e.workspace(decision.Workspace)
-		state, until := summaryCells(decision.Summary)
+		region := e.workspace(decision.Workspace).GetRegion()
 		for _, judgement := range decision.Roles {
-			if !evidence.UserView(judgement.Who) {
-				continue
+			if isAboutServiceUsers := evidence.UserView(judgement.Who); isAboutServiceUsers {
+				table.Rows = append(table.Rows, roleRow(decision, region, judgement))
 			}
-			table.Rows = append(table.Rows, []any{
-				decision.Workspace, workspace.GetRegion(), decision.Initiative, decision.Session, decision.Id,
-				enumCell(decision.Scope), enumCell(decision.Area), enumCell(decision.Stage),
-				decision.ClosedAt.AsTime(), enumCell(decision.Outcome),
-				judgement.Who, judgement.Role, judgement.RoleAtDecision, int(judgement.Rule), judgement.Reason,
-				decimalCell(judgement.Power), strings.Join(role.Observations(judgement.Flags, judgement.CanStop), " "),
-				yesOrNo(!role.Reason(judgement.Reason).Excludes()),
-				isCertainCell(judgement.Prevent), isCertainCell(judgement.Initiate),
-				decimalCell(judgement.Prevent), decimalCell(judgement.Initiate),
-				enumCell(decision.SessionKind), state, until, enumCell(decision.Origin),
-			})
 		}
 	}
 
 	return table
+}
+
+// newRolesTable returns the table "roles" without rows. roleRow must list its cells in the order of these columns.
+func newRolesTable() Table {
+	scopes := labelledValues("scope/", "strategic_planning", "area")
+	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
+	stages := labelledValues("stage/", "commission", "design", "deliver", "assess")
+	outcomes := labelledValues("outcome/", "adopted", "rejected", "no_decision")
+	userDefinitions := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
+	sessionKinds := labelledValues("session_kind/",
+		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
+
+	table := *NewTable("roles", slices.Concat(
+		// The decision.
+		columns(Text, "workspace", "region", "initiative", "session", "decision"),
+		codeColumns(scopes, "scope"), codeColumns(areas, "area"), codeColumns(stages, "stage"),
+		columns(Day, "closed_on"), codeColumns(outcomes, "outcome"),
+		// The role and the voting power of service users.
+		codeColumns(userDefinitions, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
+		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
+		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
+		// More about the decision.
+		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(), "state"), columns(Day, "until"),
+		codeColumns(originValues(), "origin"),
+	))
+	table.column("flags").Words = flagValues() // labels for the codes in this text column
+	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
+
+	return table
+}
+
+// roleRow returns a row of the table "roles", in the order of newRolesTable's columns. judgement is the role that
+// service users played in the decision.
+func roleRow(decision *apiv1.DecisionRoles, region string, judgement *apiv1.Judgement) []any {
+	flags := strings.Join(role.Observations(judgement.Flags, judgement.CanStop), " ")
+	countsInStatistics := !role.Reason(judgement.Reason).Excludes()
+	// Coleman's indexes: the probabilities that the group can block a proposal, and that it can pass one.
+	powerToBlock, powerToPass := judgement.Prevent, judgement.Initiate
+	canAlwaysBlock, canPassAlone := isCertainCell(powerToBlock), isCertainCell(powerToPass)
+	currentState, nextDeadline := summaryCells(decision.Summary)
+
+	return []any{
+		decision.Workspace, region, decision.Initiative, decision.Session, decision.Id,
+		enumCell(decision.Scope), enumCell(decision.Area), enumCell(decision.Stage),
+		decision.ClosedAt.AsTime(), enumCell(decision.Outcome),
+
+		judgement.Who, judgement.Role, judgement.RoleAtDecision,
+		int(judgement.Rule), judgement.Reason, decimalCell(judgement.Power), flags,
+		yesOrNo(countsInStatistics), canAlwaysBlock, canPassAlone, decimalCell(powerToBlock), decimalCell(powerToPass),
+
+		enumCell(decision.SessionKind), currentState, nextDeadline, enumCell(decision.Origin),
+	}
 }
 
 func yesNoValues() []Value { return labelledValues("option/", "no", "yes") }
@@ -227,57 +253,55 @@ func yesOrNo(yes bool) string {
 	return "no"
 }
 
-// isCertainCell converts a voting power index, which is a probability, to a cell: "yes" if it is exactly 1, "no" if it
-// is less, and nil if it is undefined.
-func isCertainCell(index string) any {
-	if index == "" {
+// isCertainCell returns the cell "yes" if a probability, given as a fraction such as "2/3", is exactly 1, and "no" if
+// it is less. It returns nil if the probability is undefined.
+func isCertainCell(probability string) any {
+	if probability == "" {
 		return nil
 	}
-	return yesOrNo(index == "1")
+	return yesOrNo(probability == "1")
 }
 
 // decisionsTable pivots the table "roles" to one row for each decision. The columns for the strict and the broad
 // definition of service users are placed side by side, with the prefixes "strict_" and "broad_".
 func decisionsTable(roles Table) Table {
-	decisions := *NewTable("decisions", slices.Clone(roles.Columns[:leadingDecisionColumns]))
-	// The columns from session_kind on describe the decision, as the leading ones do, so they are not duplicated.
-	sessionKindColumn := roles.columnIndex("session_kind")
+	// Only the columns roleStart to roleEnd differ between the two rows of a decision. They follow the column "who",
+	// which names the row's definition. The columns before "who" and from roleEnd on describe the decision itself.
+	whoColumn := roles.columnIndex("who")
+	roleStart, roleEnd := whoColumn+1, roles.columnIndex("session_kind")
 
+	decisions := *NewTable("decisions", slices.Clone(roles.Columns[:whoColumn]))
 	for _, definition := range []string{"strict", "broad"} {
 		definitionLabels := LabelsFor("view/" + definition + "-short")
-		for _, column := range roles.Columns[leadingDecisionColumns+1 : sessionKindColumn] {
+		for _, column := range roles.Columns[roleStart:roleEnd] {
 			column.Name = definition + "_" + column.Name
-			column.Labels = Labels{column.It + ", " + definitionLabels.It, column.En + ", " + definitionLabels.En}
+			column.Labels = joinLabels(column.Labels, ", ", definitionLabels)
 			decisions.Columns = append(decisions.Columns, column)
 		}
 	}
-	decisions.Columns = append(decisions.Columns, roles.Columns[sessionKindColumn:]...)
+	decisions.Columns = append(decisions.Columns, roles.Columns[roleEnd:]...)
 
-	columnsPerDefinition := sessionKindColumn - leadingDecisionColumns - 1
-	rowByID := map[[4]any]int{}
+	columnsPerDefinition := roleEnd - roleStart
+	rowIndexByID := map[[4]any]int{}
 	for _, row := range roles.Rows {
 		id := [4]any{row[0], row[2], row[3], row[4]} // workspace, initiative, session, decision
-		rowIndex, ok := rowByID[id]
+		rowIndex, ok := rowIndexByID[id]
 		if !ok {
 			rowIndex = len(decisions.Rows)
-			rowByID[id] = rowIndex
-			cells := slices.Concat(row[:leadingDecisionColumns], make([]any, 2*columnsPerDefinition), row[sessionKindColumn:])
-			decisions.Rows = append(decisions.Rows, cells)
+			rowIndexByID[id] = rowIndex
+			emptyRoleCells := make([]any, 2*columnsPerDefinition)
+			decisions.Rows = append(decisions.Rows, slices.Concat(row[:whoColumn], emptyRoleCells, row[roleEnd:]))
 		}
 
-		offset := leadingDecisionColumns
-		if row[leadingDecisionColumns] == evidence.Broad {
-			offset += columnsPerDefinition
+		targetColumn := whoColumn // the strict_ columns start where "who" was, and the broad_ columns follow
+		if row[whoColumn] == evidence.Broad {
+			targetColumn += columnsPerDefinition
 		}
-		copy(decisions.Rows[rowIndex][offset:], row[leadingDecisionColumns+1:sessionKindColumn])
+		copy(decisions.Rows[rowIndex][targetColumn:], row[roleStart:roleEnd])
 	}
 
 	return decisions
 }
-
-// leadingDecisionColumns is the number of columns that describe the decision at the start of the table "roles". The
-// column "who" follows them.
-const leadingDecisionColumns = 10
 
 // workspace returns the department with the given id, or nil if there is none.
 func (e *Evaluation) workspace(id string) *apiv1.WorkspaceView {
@@ -293,7 +317,8 @@ func (e *Evaluation) workspace(id string) *apiv1.WorkspaceView {
 // enumCode returns a protobuf enum value in lowercase without its prefix, for example "area" for SCOPE_AREA. It returns
 // "" for the unspecified value.
 func enumCode(value fmt.Stringer) string {
-	_, code, _ := strings.Cut(strings.TrimPrefix(value.String(), "SESSION_"), "_")
+	name := strings.TrimPrefix(value.String(), "SESSION_") // the prefix SESSION_KIND_ has two words
+	_, code, _ := strings.Cut(name, "_")
 	if code == "UNSPECIFIED" {
 		return ""
 	}
@@ -302,10 +327,11 @@ func enumCode(value fmt.Stringer) string {
 
 // enumCell returns the cell for an enumeration value: its code, or nil if it is unspecified.
 func enumCell(value fmt.Stringer) any {
-	// A value that only a newer version of Tavolo knows prints as a number. Return that number, so that Table.Check
-	// rejects it.
-	if number := value.String(); !strings.Contains(number, "_") {
-		return number
+	// A value from a newer version of Tavolo has no name here, and prints as a number. Return that number, so that
+	// Table.Check rejects the table.
+	text := value.String()
+	if isUnknown := !strings.Contains(text, "_"); isUnknown {
+		return text
 	}
 	return nilIfEmpty(enumCode(value))
 }
@@ -320,34 +346,40 @@ func decimalCell(fraction string) any {
 	return f
 }
 
-// departmentsTable builds the table "departments", with each department's median role and its number of decisions by
-// role.
+// departmentsTable builds the table "departments". Each row has the median role of service users in one department's
+// decisions, and the number of decisions with each role.
 func (e *Evaluation) departmentsTable() Table {
 	table := *NewTable("departments", slices.Concat(
-		columns(Text, "workspace", "name", "region"), codeColumns(roleValues(), "role", "best", "worst"),
+		columns(Text, "workspace", "name", "region"),
+		codeColumns(roleValues(), "role", "best", "worst"),
 		columns(Integer, "included", "n_none", "n_consultative", "n_decisive", "n_other", "excluded"),
 		codeColumns(yesNoValues(), "too_few"), codeColumns(roleValues(), "frequent"), columns(Integer, "missing"),
 		codeColumns(roleValues(), "lowest", "highest"), columns(Text, "distinct_name"), sampleSizeColumns(),
 	))
 
-	for _, row := range e.Departments.GetRows() {
-		workspace := e.workspace(row.Key)
+	for _, department := range e.Departments.GetRows() {
+		workspace := e.workspace(department.Key)
 		excluded := 0
-		for _, n := range row.Excluded {
+		for _, n := range department.Excluded { // decisions left out of the median, by reason
 			excluded += int(n)
 		}
 
 		mostFrequent := ""
-		if len(row.Frequent) > 0 {
-			mostFrequent = row.Frequent[0]
+		if len(department.Frequent) > 0 {
+			mostFrequent = department.Frequent[0] // in a tie, the highest role is first
 		}
-		count := func(r role.Role) any { return int(row.Distribution[string(r)]) }
-		table.Rows = append(table.Rows, append([]any{
-			row.Key, workspace.GetName(), workspace.GetRegion(), row.Role, nilIfEmpty(row.Best), nilIfEmpty(row.Worst),
-			int(row.Included), count(role.None), count(role.Consultative), count(role.Decisive), count(role.Other),
-			excluded, yesOrNo(row.TooFew), nilIfEmpty(mostFrequent), int(row.Missing),
-			nilIfEmpty(row.Lowest), nilIfEmpty(row.Highest), DepartmentName(workspace),
-		}, e.sampleSizeCells(row.Key)...))
+		count := func(r role.Role) any { return int(department.Distribution[string(r)]) }
+		// Decisions with unknown participants are "missing". Including them could move the median within these bounds.
+		lowestMedian, highestMedian := nilIfEmpty(department.Lowest), nilIfEmpty(department.Highest)
+
+		row := []any{
+			department.Key, workspace.GetName(), workspace.GetRegion(),
+			department.Role, nilIfEmpty(department.Best), nilIfEmpty(department.Worst),
+			int(department.Included), count(role.None), count(role.Consultative), count(role.Decisive), count(role.Other),
+			excluded, yesOrNo(department.TooFew), nilIfEmpty(mostFrequent), int(department.Missing),
+			lowestMedian, highestMedian, DepartmentName(workspace),
+		}
+		table.Rows = append(table.Rows, append(row, e.sampleSizeCells(department.Key)...))
 	}
 
 	return table
@@ -360,8 +392,9 @@ func nilIfEmpty(code string) any {
 	return code
 }
 
-// table3Table builds the table "table3". For each answer in Table 3 of the published survey, it compares the share of
-// departments according to their recorded decisions with the published and the self-declared shares.
+// table3Table builds the table "table3", with a row for each answer in Table 3 of a published national survey. A row
+// has the share of departments with that answer from three sources: the recorded decisions ("evidenced"), the published
+// survey, and the departments' own replies ("declared").
 func (e *Evaluation) table3Table() Table {
 	table := *NewTable("table3", slices.Concat(
 		columns(Text, "item", "option"), columns(Integer, "n", "base"),
@@ -370,7 +403,8 @@ func (e *Evaluation) table3Table() Table {
 		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
 		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
 	))
-	table.Columns[0].Words, table.Columns[1].Words = table3Questions(), table3Answers()
+	table.column("item").Words = table3Questions() // Words has the labels for a column's codes
+	table.column("option").Words = table3Answers()
 
 	for _, option := range e.Table3.GetRows() {
 		row := []any{option.Item, option.Option}
@@ -380,17 +414,20 @@ func (e *Evaluation) table3Table() Table {
 			row = append(row, shareCells(option.Evidenced)...)
 		}
 
+		// Intervals around the evidenced share: for an unlimited population, for a finite one, and in the worst case.
 		for _, interval := range []*apiv1.TableInterval{option.Sampled, option.Finite, option.WorstCase} {
 			row = append(row, decimalCell(interval.GetLow()), decimalCell(interval.GetHigh()))
 		}
 
 		row = append(row, shareCells(option.Published)...)
-		var missing any
-		if option.Evidenced != nil {
-			missing = int(option.Missing)
-		}
+		row = append(row, decimalCell(option.Printed)) // the percentage exactly as the survey printed it
 
-		row = append(row, decimalCell(option.Printed), missing)
+		var departmentsWithoutData any
+		if option.Evidenced != nil {
+			departmentsWithoutData = int(option.Missing)
+		}
+		row = append(row, departmentsWithoutData)
+		// Possible is the range of the share if none or all of the departments without data had this answer.
 		row = append(row, decimalCell(option.Possible.GetLow()), decimalCell(option.Possible.GetHigh()))
 		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
 	}
@@ -398,12 +435,13 @@ func (e *Evaluation) table3Table() Table {
 	return table
 }
 
-// shareCells returns the numerator, the denominator and the percentage of a share, or three empty cells if s is nil.
-func shareCells(s *apiv1.TableShare) []any {
-	if s == nil {
+// shareCells returns the numerator, the denominator and the percentage of a share, or three empty cells if share is
+// nil.
+func shareCells(share *apiv1.TableShare) []any {
+	if share == nil {
 		return []any{nil, nil, nil}
 	}
-	return []any{int(s.N), int(s.Of), decimalCell(s.Percent)}
+	return []any{int(share.N), int(share.Of), decimalCell(share.Percent)}
 }
 
 // findingsTable builds the table "findings", with one row for each procedural irregularity. The number of people
@@ -416,28 +454,28 @@ func (e *Evaluation) findingsTable() Table {
 	))
 
 	for i, finding := range e.Findings.GetFindings() {
-		var people any = Suppressed{}
-		if n, ok := e.releasedPeople[i]; ok && n > 0 {
-			people = n
-		} else if finding.People == 0 { // not about people, or the number is redacted for this reader
-			people = nil
+		var peopleCell any = Suppressed{}
+		if count, isApproved := e.releasedPeople[i]; isApproved && count > 0 {
+			peopleCell = count
+		} else if finding.People == 0 { // the finding concerns no person, or the API withheld the number
+			peopleCell = nil
 		}
 		table.Rows = append(table.Rows, []any{
 			finding.Workspace, finding.Code, finding.At.AsTime(), strings.Join(finding.Decisions, " "), finding.Item,
-			people, correctionReasonCode(finding.Replacement),
+			peopleCell, correctionReasonCode(finding.Replacement),
 		})
 	}
 
 	return table
 }
 
-// correctionReasonCode returns a cell that says whether a reason was given for a correction. It returns nil for a
-// finding that is not about a correction.
-func correctionReasonCode(r *apiv1.Replacement) any {
+// correctionReasonCode returns a cell that says whether a reason was given when a vote's rule or ballots were
+// corrected. It returns nil if there was no correction.
+func correctionReasonCode(correction *apiv1.Replacement) any {
 	switch {
-	case r == nil:
+	case correction == nil:
 		return nil
-	case r.WithoutReason:
+	case correction.WithoutReason:
 		return "not_given"
 	}
 	return "given"
@@ -449,8 +487,8 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 	if w.GetName() == "" {
 		return w.GetId()
 	}
-	if w.Apart != "" {
-		return w.Name + " (" + w.Apart + ")"
+	if suffix := w.Apart; suffix != "" {
+		return w.Name + " (" + suffix + ")"
 	}
 	return w.Name
 }
@@ -463,17 +501,17 @@ func (e *Evaluation) methodParagraphs() []Labels {
 		from = e.From.UTC().Format(time.DateOnly)
 	}
 	if !e.To.IsZero() {
-		to = e.To.UTC().Add(-time.Second).Format(time.DateOnly)
+		to = e.To.UTC().Add(-time.Second).Format(time.DateOnly) // To is exclusive, so show the last included day
 	}
 
 	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)
 	source := LabelsFor("codebook/read", "at", formatUTC(e.Roles.AsOf.AsTime()), "known", formatUTC(knownAt.AsTime()),
 		"period", from+" – "+to, "rules", e.Roles.Rules)
-	if e.Chosen != "" {
-		filter := LabelsFor("codebook/filter", "filter", e.Chosen)
-		source = Labels{source.It + " " + filter.It, source.En + " " + filter.En}
+	if filter := e.Chosen; filter != "" {
+		source = joinLabels(source, " ", LabelsFor("codebook/filter", "filter", filter))
 	}
 
+	// The threshold is spelled out in words, so each language needs its own argument.
 	threshold := LabelsFor("number/" + strconv.Itoa(e.smallCellThreshold()))
 	suppression := Labels{
 		It: LabelsFor("codebook/unseen", "number", threshold.It).It,
@@ -484,10 +522,11 @@ func (e *Evaluation) methodParagraphs() []Labels {
 		LabelsFor("codebook/percentages"), suppression,
 	}
 
+	// Name the departments whose figures were received from other installations.
 	if received := e.Table3.GetReceived(); len(received) > 0 {
 		var names []string
-		for _, d := range received {
-			names = append(names, d.Name+" ("+d.AsOf.AsTime().Format(time.DateOnly)+")")
+		for _, department := range received {
+			names = append(names, department.Name+" ("+department.AsOf.AsTime().Format(time.DateOnly)+")")
 		}
 		paragraphs = append(paragraphs, LabelsFor("codebook/received", "list", strings.Join(names, ", ")))
 	}
@@ -495,10 +534,9 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	return paragraphs
 }
 
-// Table3Words returns the translated question and answer for a row of Table 3 of the published survey. item and option
-// are their codes.
-func Table3Words(item, option, lang string) (question, answer string) {
-	return labelOrCode(table3Questions(), item, lang), labelOrCode(table3Answers(), option, lang)
+// Table3Words returns the translated question and answer for a row of Table 3 of the published survey.
+func Table3Words(questionCode, answerCode, lang string) (question, answer string) {
+	return labelOrCode(table3Questions(), questionCode, lang), labelOrCode(table3Answers(), answerCode, lang)
 }
 
 // labelOrCode returns the label of a code, or the code itself if it is not among the values.

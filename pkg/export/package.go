@@ -89,7 +89,7 @@ func WritePackage(w io.Writer, document *Document, lang string) error {
 	}
 
 	bundle := &archive{w: w, modified: document.At}
-	add := func(name string, write func(io.Writer) error) *archiveFile {
+	addWithChecksum := func(name string, write func(io.Writer) error) *archiveFile {
 		file := bundle.add(name, write)
 		file.digest = sha256.New()
 		return file
@@ -97,21 +97,21 @@ func WritePackage(w io.Writer, document *Document, lang string) error {
 
 	for i := range document.Tables {
 		t := &document.Tables[i]
-		add("data/"+t.Name+".csv", func(w io.Writer) error { return CSV{}.Write(w, t) })
+		addWithChecksum("data/"+t.Name+".csv", func(w io.Writer) error { return CSV{}.Write(w, t) })
 	}
 	if err := bundle.compress(); err != nil { // computes the checksums that datapackage.json needs
 		return err
 	}
 
-	for i, file := range bundle.files {
+	for i, file := range bundle.files { // so far only the CSV files, in the order of the tables
 		descriptor.Resources = append(descriptor.Resources, newResource(&document.Tables[i], file, lang))
 	}
 
-	add("datapackage.json", func(w io.Writer) error { return writeJSON(w, descriptor) })
-	add("CODEBOOK.it.md", func(w io.Writer) error { return WriteCodebook(w, document, Italian) })
-	add("CODEBOOK.en.md", func(w io.Writer) error { return WriteCodebook(w, document, English) })
-	add("labels.R", func(w io.Writer) error { return WriteR(w, document, lang) })
-	if err := bundle.compress(); err != nil {
+	addWithChecksum("datapackage.json", func(w io.Writer) error { return writeJSON(w, descriptor) })
+	addWithChecksum("CODEBOOK.it.md", func(w io.Writer) error { return WriteCodebook(w, document, Italian) })
+	addWithChecksum("CODEBOOK.en.md", func(w io.Writer) error { return WriteCodebook(w, document, English) })
+	addWithChecksum("labels.R", func(w io.Writer) error { return WriteR(w, document, lang) })
+	if err := bundle.compress(); err != nil { // computes the remaining checksums
 		return err
 	}
 
@@ -131,28 +131,28 @@ func writeJSON(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// newResource returns the entry of datapackage.json for a table. content is the table's CSV file, which must already be
-// compressed so that its size and checksum are known.
-func newResource(table *Table, content *archiveFile, lang string) resource {
+// newResource returns the entry of datapackage.json for a table. csvFile must already be compressed, so that its size
+// and checksum are known.
+func newResource(table *Table, csvFile *archiveFile, lang string) resource {
 	r := resource{
 		Profile: "tabular-data-resource", Type: "table", Name: strings.ReplaceAll(table.Name, "_", "-"),
-		Path: content.name, Title: table.In(lang), Format: "csv", MediaType: "text/csv", Encoding: "utf-8",
-		Bytes: int(content.size), Hash: "sha256:" + hex.EncodeToString(content.digest.Sum(nil)),
+		Path: csvFile.name, Title: table.In(lang), Format: "csv", MediaType: "text/csv", Encoding: "utf-8",
+		Bytes: int(csvFile.size), Hash: "sha256:" + hex.EncodeToString(csvFile.digest.Sum(nil)),
 		Dialect: map[string]any{"delimiter": ",", "lineTerminator": "\r\n", "header": true},
 		Schema:  tableSchema{MissingValues: []string{"", suppressedMarker}},
 	}
 
 	for _, column := range table.Columns {
-		columnField := schemaField{Name: column.Name, Type: fieldTypes[column.Kind], Title: column.In(lang),
+		field := schemaField{Name: column.Name, Type: fieldTypes[column.Kind], Title: column.In(lang),
 			Description: column.About.In(lang)}
 		if len(column.Values) > 0 {
 			var codes []string
 			for _, v := range column.Values {
 				codes = append(codes, v.Code)
 			}
-			columnField.Constraints = map[string]any{"enum": codes}
+			field.Constraints = map[string]any{"enum": codes}
 		}
-		r.Schema.Fields = append(r.Schema.Fields, columnField)
+		r.Schema.Fields = append(r.Schema.Fields, field)
 	}
 
 	return r

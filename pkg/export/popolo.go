@@ -28,18 +28,17 @@ type Vote struct {
 	// Outcome is adopted, rejected or no_decision.
 	Outcome        string
 	Opened, Closed time.Time
-	// State is the code for what has become of the decision, for example that it awaits ratification. Until is the
-	// deadline of the step that it awaits, if any.
-	State, Until string
-	// Role is the role of service users (strictly defined) in the decision, and Reason is the code of the reason for
-	// that role.
+	// State is the code of the decision's current state, for example that it awaits ratification.
+	State string
+	// Until is the deadline of the decision's next step, such as ratification, or "" if there is none.
+	Until string
+	// Role is the role of service users (strictly defined) in the decision. Reason is the code that explains it.
 	Role, Reason string
-	// Told has the vote totals that the public may be told.
+	// Told has the vote totals that may be published. Totals that could reveal someone's ballot are left out.
 	Told disclosure.Figures
 	// AbstainUnknown is true if the minutes do not give the number of abstentions. The export then omits that number.
 	AbstainUnknown bool
-	// SmallCells is the smallest number of people that may be published as a count. Zero means the default,
-	// disclosure.People.
+	// SmallCells is the smallest number of people that may be published as a count. Zero means the default.
 	SmallCells int
 }
 
@@ -125,7 +124,8 @@ type popoloRole struct {
 // popoloResults maps the outcome of a decision to Popolo's word for it.
 var popoloResults = map[string]string{"adopted": "pass", "rejected": "fail"}
 
-// WritePopolo writes the votes as Popolo JSON, in the order in which they closed.
+// WritePopolo writes the votes, in the order in which they closed, in Popolo, a JSON format for parliamentary data.
+// Each vote becomes a motion and a vote event.
 func WritePopolo(w io.Writer, p *Published) error {
 	votes := slices.Clone(p.Votes)
 	slices.SortStableFunc(votes, func(a, b Vote) int {
@@ -161,39 +161,40 @@ func WritePopolo(w io.Writer, p *Published) error {
 			StartDate: opened, EndDate: closed, Result: result, UserRole: popoloRole{Role: vote.Role, Reason: vote.Reason},
 			GroupResults: []popoloGroupResult{}, Counts: []popoloCount{},
 		}
-		event.addTallies(&vote, organizations)
+		event.addTallies(&vote, organizations) // also adds an organization for each stakeholder group
 		file.VoteEvents = append(file.VoteEvents, event)
 	}
 
-	file.Organizations, file.Events = valuesByKey(organizations), valuesByKey(sessions)
+	file.Organizations, file.Events = valuesSortedByKey(organizations), valuesSortedByKey(sessions)
 	return writeJSON(w, file)
 }
 
-// addTallies adds the publishable totals of a vote to e, overall and for each constituency. It also adds each
-// constituency to organizations.
+// addTallies adds the publishable totals of a vote to e, overall and for each constituency (stakeholder group). It also
+// adds each constituency to organizations.
 func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popoloOrganization) {
-	if vote.Told.Tally == nil { // the totals may not be published
+	overall, talliesByConstituency := vote.Told.Tally, vote.Told.Parts
+	if overall == nil { // the totals may not be published
 		return
 	}
 
-	e.addCounts("", *vote.Told.Tally)
-	for _, code := range slices.Sorted(maps.Keys(vote.Told.Parts)) {
-		tally, name := vote.Told.Parts[code], cmp.Or(code, "undeclared")
-		group := vote.Workspace + "/constituency/" + name
-		organizations[group] = popoloOrganization{
-			ID: group, Name: name, Classification: "constituency", ParentID: vote.Workspace,
+	e.addCounts("", *overall)
+	for _, code := range slices.Sorted(maps.Keys(talliesByConstituency)) {
+		tally, name := talliesByConstituency[code], cmp.Or(code, "undeclared")
+		groupID := vote.Workspace + "/constituency/" + name
+		organizations[groupID] = popoloOrganization{
+			ID: groupID, Name: name, Classification: "constituency", ParentID: vote.Workspace,
 		}
 
-		result, value := "split", "split"
+		result, legacyResult := "split", "split"
 		switch {
 		case tally.For > tally.Against:
-			result, value = "pass", "approved"
+			result, legacyResult = "pass", "approved"
 		case tally.Against > tally.For:
-			result, value = "fail", "rejected"
+			result, legacyResult = "fail", "rejected"
 		}
 
-		e.GroupResults = append(e.GroupResults, popoloGroupResult{GroupID: group, Result: result, Value: value})
-		e.addCounts(group, tally)
+		e.GroupResults = append(e.GroupResults, popoloGroupResult{GroupID: groupID, Result: result, Value: legacyResult})
+		e.addCounts(groupID, tally)
 	}
 
 	if vote.AbstainUnknown {
@@ -211,9 +212,8 @@ func (e *popoloVoteEvent) addCounts(group string, tally disclosure.Tally) {
 
 func formatUTC(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// valuesByKey returns the values of a map sorted by key. The result is never nil, so that it is encoded as a JSON
-// array.
-func valuesByKey[T any](byKey map[string]T) []T {
+// valuesSortedByKey returns a map's values in key order. The result is never nil, so it encodes as a JSON array.
+func valuesSortedByKey[T any](byKey map[string]T) []T {
 	values := []T{}
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		values = append(values, byKey[key])

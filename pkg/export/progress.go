@@ -9,8 +9,8 @@ import (
 
 type progressKey struct{}
 
-// WithProgress returns a context that makes GatherFor call report each time one of its per-department requests
-// completes. The calls come from several goroutines, but never concurrently.
+// WithProgress returns a context that carries a progress callback. GatherFor calls report each time it has finished a
+// request about one department. The calls come from several goroutines, but never concurrently.
 func WithProgress(ctx context.Context, report func(done, total int)) context.Context {
 	return context.WithValue(ctx, progressKey{}, report)
 }
@@ -22,12 +22,12 @@ type progress struct {
 	report      func(done, total int)
 }
 
-// startProgress returns a counter for total requests, which reports to the callback that WithProgress stored in ctx, if
-// any.
+// startProgress returns a counter for the given total of requests. If ctx has a callback from WithProgress, the counter
+// reports to it.
 func startProgress(ctx context.Context, total int) *progress {
 	report, _ := ctx.Value(progressKey{}).(func(done, total int))
 	p := &progress{total: total, report: report}
-	p.add(0)
+	p.add(0) // report that nothing is done yet
 	return p
 }
 

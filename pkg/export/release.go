@@ -21,121 +21,130 @@ import (
 //
 // Until Release is called, a document shows no counts of people.
 
-// smallCellThreshold returns the smallest number of people that the export may show as a count. It is the highest
-// current setting among the export's departments. An older initiative can still require a higher threshold.
+// defaultThreshold is the smallest count of people that may be published, unless a department sets its own.
+const defaultThreshold = disclosure.People
+
+// smallCellThreshold returns the smallest number of people that the export may show as a count. Each department
+// (workspace) has its own setting, and the highest applies. An older initiative can still require a higher threshold.
 func (e *Evaluation) smallCellThreshold() int {
-	largest := 0
-	for _, w := range e.Workspaces.GetWorkspaces() {
-		if slices.ContainsFunc(e.Departments.GetRows(), func(r *apiv1.LedgerRow) bool { return r.Key == w.Id }) {
-			largest = max(largest, cmp.Or(int(w.SmallCells), disclosure.People))
+	highest := 0
+	for _, workspace := range e.Workspaces.GetWorkspaces() {
+		isThisWorkspace := func(row *apiv1.LedgerRow) bool { return row.Key == workspace.Id }
+		if slices.ContainsFunc(e.Departments.GetRows(), isThisWorkspace) { // the department is part of the export
+			threshold := cmp.Or(int(workspace.SmallCells), defaultThreshold)
+			highest = max(highest, threshold)
 		}
 	}
-	return cmp.Or(largest, disclosure.People)
+	return cmp.Or(highest, defaultThreshold)
 }
 
-// Release decides, for each finding, whether the export may show the number of people affected. It records the shown
-// numbers in store, so that later exports can be checked against them. It fails (disclosure/difference or
-// disclosure/other-table) if a comparison with earlier exports could identify people.
+// Release decides, for each finding (procedural irregularity), whether the export may show the number of people
+// affected. It records the shown numbers in store, so that later exports can be checked against them. It fails
+// (disclosure/difference or disclosure/other-table) if a comparison with earlier exports could identify people.
 func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
-	var findingIndexes []int
-	for n, finding := range e.Findings.GetFindings() {
+	var findingIndexes []int // the finding that each table was made from
+	for i, finding := range e.Findings.GetFindings() {
 		if finding.People <= 0 { // the finding concerns no person
 			continue
 		}
 
+		// The store checks tables, so each finding becomes a table with a single count.
 		name := strings.Join([]string{
 			"finding", finding.Workspace, finding.Code, finding.Item, strings.Join(finding.Decisions, " "),
 			finding.At.AsTime().Format("2006-01-02T15:04:05.000Z"),
 		}, "/")
-		tables = append(tables, releases.Table{
-			Name: name, Counts: disclosure.OneWay([]string{"people"}, []int{int(finding.People)}),
-			Threshold: max(cmp.Or(int(finding.SmallCells), disclosure.People), e.smallCellThreshold()),
-		})
-		findingIndexes = append(findingIndexes, n)
+		counts := disclosure.OneWay([]string{"people"}, []int{int(finding.People)})
+		findingThreshold := cmp.Or(int(finding.SmallCells), defaultThreshold)
+		threshold := max(findingThreshold, e.smallCellThreshold())
+		tables = append(tables, releases.Table{Name: name, Counts: counts, Threshold: threshold})
+		findingIndexes = append(findingIndexes, i)
 	}
 
-	protectedTables, err := store.Publish(ctx, tables, disclosure.People)
+	protectedTables, err := store.Publish(ctx, tables, defaultThreshold)
 	if err != nil {
 		return err
 	}
 
 	e.releasedPeople = map[int]int{}
 	for i, table := range protectedTables {
-		if n, ok := table.Shown("people"); ok {
-			e.releasedPeople[findingIndexes[i]] = n
+		if people, isShown := table.Shown("people"); isShown {
+			e.releasedPeople[findingIndexes[i]] = people
 		}
 	}
 
 	return nil
 }
 
-// Release records in store that the totals by constituency of these votes have been published, so that later exports
-// can be checked against them. It suppresses nothing itself, because disclosure.Vote has already done that.
+// Release records in store that each vote's totals by constituency (stakeholder group) have been published. Later
+// exports are checked against this record, because comparing two exports could reveal a ballot.
 func (p *Published) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
 	for _, vote := range p.Votes {
-		tallies := vote.Told.Parts
-		if tallies == nil {
+		talliesByGroup := vote.Told.Parts // Told has only the totals that may be published
+		if talliesByGroup == nil {
 			continue
 		}
 
-		groups := slices.Sorted(maps.Keys(tallies))
+		groups := slices.Sorted(maps.Keys(talliesByGroup))
 		var counts [][]int
 		for _, group := range groups {
-			counts = append(counts, []int{tallies[group].For, tallies[group].Against, tallies[group].Abstain})
+			tally := talliesByGroup[group]
+			counts = append(counts, []int{tally.For, tally.Against, tally.Abstain})
 		}
 
 		tables = append(tables, releases.Table{
-			Name: "vote/" + vote.Workspace + "/" + vote.Decision, AsIs: true, Threshold: vote.SmallCells,
+			Name: "vote/" + vote.Workspace + "/" + vote.Decision, Threshold: vote.SmallCells,
+			AsIs:   true, // suppress nothing more, because disclosure.Vote has already removed the small counts
 			Counts: disclosure.TwoWay(groups, []string{"yes", "no", "abstain"}, counts),
 		})
 	}
 
-	_, err := store.Publish(ctx, tables, disclosure.People)
+	_, err := store.Publish(ctx, tables, defaultThreshold)
 	return err
 }
 
-// Withhold removes the totals from every vote. Use it instead of Release if there is no store for recording what was
-// published.
+// Withhold removes the totals from every vote. Use it instead of Release if publications cannot be recorded.
 func (p *Published) Withhold() {
 	for i := range p.Votes {
-		p.Votes[i].Told = disclosure.Figures{}
+		p.Votes[i].Told = disclosure.Figures{} // Told holds the publishable totals
 	}
 }
 
-// findHiddenOptions returns, by "question/answer", whether a count of departments in Table 3 must be suppressed.
-// Nothing is suppressed in a national export. The count for "do_not_know" is known to be zero, because recorded
-// decisions never give that answer.
+// findHiddenOptions decides which answers in Table 3 of the survey must be suppressed because too few departments gave
+// them. The keys of the result have the form "question/answer". Nothing is suppressed in a national export.
 func (e *Evaluation) findHiddenOptions() map[string]bool {
 	hidden := map[string]bool{}
 	if !e.Regional {
 		return hidden
 	}
 
-	optionsByItem := map[string][]string{}
-	countsByItem := map[string][]int{}
+	answersByQuestion := map[string][]string{}
+	countsByQuestion := map[string][]int{}
 	for _, row := range e.Table3.GetRows() {
-		if row.Evidenced == nil {
+		if row.Evidenced == nil { // the recorded decisions cannot answer this question
 			continue
 		}
-		optionsByItem[row.Item] = append(optionsByItem[row.Item], row.Option)
-		countsByItem[row.Item] = append(countsByItem[row.Item], int(row.Evidenced.N))
+		answersByQuestion[row.Item] = append(answersByQuestion[row.Item], row.Option)
+		countsByQuestion[row.Item] = append(countsByQuestion[row.Item], int(row.Evidenced.N))
 	}
 
-	for item, options := range optionsByItem {
+	const minDepartments = disclosure.RegionalDepartments
+	for question, answers := range answersByQuestion {
+		counts := countsByQuestion[question]
 		// This question allows several answers, so its counts have no total and each can be checked separately.
-		if item == "areas" {
-			for i, option := range options {
-				hidden[item+"/"+option] = countsByItem[item][i] < disclosure.RegionalDepartments
+		if question == "areas" {
+			for i, answer := range answers {
+				hidden[question+"/"+answer] = counts[i] < minDepartments
 			}
 			continue
 		}
 
-		protected := disclosure.OneWay(options, countsByItem[item], "do_not_know").Protect(disclosure.RegionalDepartments)
-		for _, option := range options {
-			_, isShown := protected.Shown(option)
-			hidden[item+"/"+option] = !isShown
+		const alwaysZero = "do_not_know" // recorded decisions never give this answer
+		protected := disclosure.OneWay(answers, counts, alwaysZero).Protect(minDepartments)
+		for _, answer := range answers {
+			_, isShown := protected.Shown(answer)
+			hidden[question+"/"+answer] = !isShown
 		}
 	}
 
@@ -148,7 +157,9 @@ func (e *Evaluation) HideSmall() {
 	e.hiddenOptions = e.findHiddenOptions()
 	for _, row := range e.Table3.GetRows() {
 		if e.hiddenOptions[row.Item+"/"+row.Option] {
-			row.Evidenced, row.Sampled, row.Finite, row.WorstCase, row.Possible = nil, nil, nil, nil, nil
+			row.Evidenced = nil // the count and share of departments
+			// These intervals are computed from the count, and would reveal it.
+			row.Sampled, row.Finite, row.WorstCase, row.Possible = nil, nil, nil, nil
 		}
 	}
 }

@@ -17,16 +17,18 @@ import (
 // This file writes SPSS system files (.sav), uncompressed, little-endian and in UTF-8, because no Go library does. It
 // follows "System File Format" in the PSPP manual, and a test reads the result with PSPP.
 //
-// A code is stored as its 1-based position among the column's values, with a label in the chosen language. A missing
-// value is system-missing, and a suppressed count is the user-missing value -9. Texts over 255 bytes are truncated at a
-// character boundary.
+// A non-numeric code is stored as its 1-based position among the column's values, with a label in the chosen language.
+// A missing value is system-missing, and a suppressed count is the user-missing value -9. Texts over 255 bytes are
+// truncated at a character boundary.
 
 const (
 	// maxTextBytes and maxLabelBytes are limits of the format and of SPSS, in bytes.
 	maxTextBytes  = 255
 	maxLabelBytes = 120
-	// savSuppressed is the user-missing value that stands for a suppressed count.
+	// savSuppressed is written in place of a count that is hidden for privacy. The file declares it as a missing value.
 	savSuppressed = -9
+	// savSystemMissing is the number with which SPSS marks an empty numeric cell.
+	savSystemMissing = -math.MaxFloat64
 )
 
 // The record types of an SPSS file.
@@ -46,10 +48,10 @@ var savEpoch = time.Date(1582, 10, 14, 0, 0, 0, 0, time.UTC).Unix()
 // savVariable is a column of a table as an SPSS variable.
 type savVariable struct {
 	*Column
-	shortName     string
-	width         int // width in bytes of a text column; 0 for a numeric column
-	hasSuppressed bool
-	index         int // 1-based position of the variable's first 8-byte element in a row
+	shortName     string // V1, V2 and so on, because the basic record allows only 8 bytes for a name
+	width         int    // width in bytes of a text column; 0 for a numeric column
+	hasSuppressed bool   // at least one cell of the column is Suppressed
+	index         int    // 1-based position of the variable's first 8-byte element in a row
 }
 
 // elementCount returns the number of 8-byte elements that the variable occupies in each row.
@@ -96,35 +98,34 @@ func truncateAtWord(text string, n int) string {
 	return short + ellipsis
 }
 
-// WriteSAV writes a table as an SPSS file, with labels in the given language. date is stored as the file's creation
-// time.
-func WriteSAV(w io.Writer, t *Table, lang string, date time.Time) error {
+// WriteSAV writes a table as an SPSS file, with labels in the given language.
+func WriteSAV(w io.Writer, t *Table, lang string, createdAt time.Time) error {
 	if err := t.Check(); err != nil {
 		return err
 	}
 
-	variables, elements := savVariables(t)
-	s := &savWriter{}
-	s.writeHeader(t, lang, date, elements)
+	variables, elementsPerRow := savVariables(t)
+	records := &savWriter{}
+	records.writeHeader(t, lang, createdAt, elementsPerRow)
 	for i := range variables {
-		s.writeVariable(&variables[i], lang)
+		records.writeVariable(&variables[i], lang)
 	}
 	for i := range variables {
-		s.writeValueLabels(&variables[i], lang)
+		records.writeValueLabels(&variables[i], lang)
 	}
-	s.writeExtensions(variables)
-	s.writeInts(recordEnd, 0)
+	records.writeExtensions(variables)
+	records.writeInts(recordEnd, 0)
 
-	buffered := bufio.NewWriter(w)
-	if _, err := s.WriteTo(buffered); err != nil {
+	buffered := bufio.NewWriter(w) // each WriteTo below empties records, so that the next row can reuse it
+	if _, err := records.WriteTo(buffered); err != nil {
 		return err
 	}
 
 	for _, row := range t.Rows {
 		for i := range variables {
-			s.writeCell(&variables[i], row[i])
+			records.writeCell(&variables[i], row[i])
 		}
-		if _, err := s.WriteTo(buffered); err != nil {
+		if _, err := records.WriteTo(buffered); err != nil {
 			return err
 		}
 	}
@@ -133,60 +134,60 @@ func WriteSAV(w io.Writer, t *Table, lang string, date time.Time) error {
 }
 
 // savVariables returns an SPSS variable for each column of t, and the number of 8-byte elements in a row.
-func savVariables(t *Table) (variables []savVariable, elements int) {
+func savVariables(t *Table) (variables []savVariable, elementsPerRow int) {
 	for i := range t.Columns {
-		v := savVariable{Column: &t.Columns[i], shortName: "V" + strconv.Itoa(i+1), index: elements + 1}
+		v := savVariable{Column: &t.Columns[i], shortName: "V" + strconv.Itoa(i+1), index: elementsPerRow + 1}
 		v.hasSuppressed = slices.ContainsFunc(t.Rows, func(row []any) bool { return row[i] == Suppressed{} })
 		if v.Kind == Text {
-			v.width = cmp.Or(v.Longest, maxTextBytes) // fixed, because SPSS merges only files with equal widths
+			// The width does not depend on the data, because SPSS can merge only files with equal widths.
+			v.width = cmp.Or(v.Longest, maxTextBytes)
 		}
 
-		elements += v.elementCount()
+		elementsPerRow += v.elementCount()
 		variables = append(variables, v)
 	}
 
-	return variables, elements
+	return variables, elementsPerRow
 }
 
-// writeHeader writes the header record of an SPSS file. elements is the number of 8-byte elements in a row.
-func (s *savWriter) writeHeader(t *Table, lang string, date time.Time, elements int) {
-	s.WriteString("$FL2")
+// writeHeader writes the header record of an SPSS file. An element is 8 bytes of row data.
+func (s *savWriter) writeHeader(t *Table, lang string, createdAt time.Time, elementsPerRow int) {
+	s.WriteString("$FL2") // magic number
 	s.writeText("@(#) SPSS DATA FILE - Tavolo", 60)
 
-	// The fields are the layout code, the elements per row, compression (none), the weight variable (none) and the row
-	// count.
-	s.writeInts(2, int32(elements), 0, 0, int32(len(t.Rows)))
+	const layoutCode, uncompressed, noWeightVariable = 2, 0, 0
+	s.writeInts(layoutCode, int32(elementsPerRow), uncompressed, noWeightVariable, int32(len(t.Rows)))
 	s.writeFloat(100) // compression bias, unused
-	s.writeText(date.UTC().Format("02 Jan 06"), 9)
-	s.writeText(date.UTC().Format("15:04:05"), 8)
-	s.writeText(t.In(lang), 64)
-	s.Write(make([]byte, 3)) // padding
+	s.writeText(createdAt.UTC().Format("02 Jan 06"), 9)
+	s.writeText(createdAt.UTC().Format("15:04:05"), 8)
+	s.writeText(t.Labels.In(lang), 64) // the file's title
+	s.Write(make([]byte, 3))           // padding
 }
 
-// format returns the variable's SPSS print format, which packs the format type, the width and the decimals into one
-// byte each.
+// format returns the variable's SPSS print format: one byte each for the type, the width and the decimals.
 func (v *savVariable) format() int32 {
-	kind, width, decimals := int32(formatF), int32(8), int32(0)
+	formatType, width, decimals := int32(formatF), int32(8), int32(0)
 	switch v.Kind {
 	case Text:
-		kind, width = formatA, int32(v.width)
+		formatType, width = formatA, int32(v.width)
 	case Decimal:
 		width, decimals = 12, 4
 	case Day:
-		kind, width = formatSDate, 10
+		formatType, width = formatSDate, 10
 	case Moment:
-		kind, width = formatDateTime, 20
+		formatType, width = formatDateTime, 20
 	}
 
-	return kind<<16 | width<<8 | decimals
+	return formatType<<16 | width<<8 | decimals
 }
 
 // writeVariable writes the record that declares a variable, with its label and its user-missing values.
 func (s *savWriter) writeVariable(v *savVariable, lang string) {
 	missing := v.missingValues()
-	label := truncate(v.In(lang), maxTextBytes)
+	label := truncate(v.Labels.In(lang), maxTextBytes)
+	printFormat, writeFormat := v.format(), v.format()
 	const hasLabel = 1
-	s.writeInts(recordVariable, int32(v.width), hasLabel, int32(len(missing)), v.format(), v.format())
+	s.writeInts(recordVariable, int32(v.width), hasLabel, int32(len(missing)), printFormat, writeFormat)
 	s.writeText(v.shortName, 8)
 	s.writeInts(int32(len(label)))
 	s.writeText(label, (len(label)+3)/4*4) // padded to a multiple of 4 bytes
@@ -195,16 +196,18 @@ func (s *savWriter) writeVariable(v *savVariable, lang string) {
 		s.writeFloat(value)
 	}
 
-	for range v.elementCount() - 1 { // continuation records of a long text
-		s.writeInts(recordVariable, -1, 0, 0, 0, 0)
+	// A long text needs an otherwise empty continuation record for each further 8 bytes.
+	const continuationWidth = -1
+	for range v.elementCount() - 1 {
+		s.writeInts(recordVariable, continuationWidth, 0, 0, 0, 0)
 		s.writeText("", 8)
 	}
 }
 
-// missingValues returns the variable's user-missing values: the marker for suppressed counts, and any negative numeric
-// codes. SPSS allows at most three.
+// missingValues returns the numbers that SPSS must treat as missing in this variable: the marker for suppressed counts,
+// and any negative numeric codes. SPSS allows at most three.
 func (v *savVariable) missingValues() (values []float64) {
-	if v.hasSuppressed && v.width == 0 {
+	if isNumber := v.width == 0; isNumber && v.hasSuppressed {
 		values = append(values, savSuppressed)
 	}
 
@@ -241,7 +244,7 @@ func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 	if v.hasSuppressed {
 		labels = append(labels, labelled{savSuppressed, LabelsFor("workbook/suppressed").In(lang)})
 	}
-	if len(labels) == 0 || v.width > 0 {
+	if isText := v.width > 0; isText || len(labels) == 0 {
 		return
 	}
 
@@ -250,10 +253,12 @@ func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
 		label := truncateAtWord(entry.label, maxLabelBytes)
 		s.writeFloat(entry.value)
 		s.WriteByte(byte(len(label)))
-		s.writeText(label, (len(label)+8)/8*8-1) // with the length byte, padded to a multiple of 8 bytes
+		paddedSize := (1 + len(label) + 7) / 8 * 8 // the length byte and the label, rounded up to a multiple of 8
+		s.writeText(label, paddedSize-1)
 	}
 
-	s.writeInts(recordLabelledVariables, 1, int32(v.index))
+	const variableCount = 1 // the labels apply only to v
+	s.writeInts(recordLabelledVariables, variableCount, int32(v.index))
 }
 
 // writeExtensions writes the extension records: machine information, special float values, display settings, long
@@ -268,11 +273,11 @@ func (s *savWriter) writeExtensions(variables []savVariable) {
 	s.writeInts(noMachineCode, ieee754, compressionCode, littleEndian, utf8CodePage)
 
 	s.writeInts(recordExtension, machineFloats, 8, 3) // the system-missing, the highest and the lowest value
-	s.writeFloat(-math.MaxFloat64)
+	s.writeFloat(savSystemMissing)
 	s.writeFloat(math.MaxFloat64)
 	s.writeFloat(math.Nextafter(-math.MaxFloat64, 0))
 
-	s.writeInts(recordExtension, displayParameters, 4, int32(3*len(variables)))
+	s.writeInts(recordExtension, displayParameters, 4, int32(3*len(variables))) // measure, width and alignment of each
 	var names []string
 	for i := range variables {
 		const nominal, scale, left, right = 1, 3, 0, 1
@@ -294,8 +299,7 @@ func (s *savWriter) writeExtensions(variables []savVariable) {
 	s.WriteString("UTF-8")
 }
 
-// writeCell writes one cell of a data row, as padded text or as a float64. A nil cell becomes a blank text or the
-// system-missing value.
+// writeCell writes one cell of a data row, as padded text or as a float64.
 func (s *savWriter) writeCell(v *savVariable, cell any) {
 	switch value := cell.(type) {
 	case string:
@@ -303,13 +307,13 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 			s.writeText(truncate(value, v.width), 8*v.elementCount())
 			return
 		}
-		s.writeFloat(v.numericCode(v.valueIndex(value)))
+		s.writeFloat(v.numericCode(v.valueIndex(value))) // SPSS stores a code as a number
 	case int:
 		s.writeFloat(float64(value))
 	case float64:
 		s.writeFloat(value)
 	case time.Time:
-		if v.Kind == Day {
+		if v.Kind == Day { // drop the time of day
 			y, m, d := value.Date()
 			value = time.Date(y, m, d, 0, 0, 0, 0, time.UTC)
 		}
@@ -324,7 +328,7 @@ func (s *savWriter) writeCell(v *savVariable, cell any) {
 		if v.Kind == Text {
 			s.writeCell(v, "")
 		} else {
-			s.writeFloat(-math.MaxFloat64)
+			s.writeFloat(savSystemMissing)
 		}
 	}
 }

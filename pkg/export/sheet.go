@@ -51,12 +51,10 @@ func (b *workbook) writeRows(w io.Writer, t *Table, useLabels bool) error {
 	var buf []byte
 	for n, row := range t.Rows {
 		rowNumber := strconv.Itoa(n + 2)
-		buf = append(append(append(buf, `<row r="`...), rowNumber...), `">`...)
+		buf = appendStrings(buf, `<row r="`, rowNumber, `">`)
 		for i := range row {
 			if row[i] != nil {
-				buf = append(buf, cellPrefixes[i]...)
-				buf = append(buf, rowNumber...)
-				buf = append(buf, '"')
+				buf = appendStrings(buf, cellPrefixes[i], rowNumber, `"`) // for example <c r="B2"
 				buf = b.appendCell(buf, &t.Columns[i], row[i], useLabels)
 			}
 		}
@@ -74,6 +72,13 @@ func (b *workbook) writeRows(w io.Writer, t *Table, useLabels bool) error {
 	return err
 }
 
+func appendStrings(buf []byte, texts ...string) []byte {
+	for _, text := range texts {
+		buf = append(buf, text...)
+	}
+	return buf
+}
+
 // appendCell appends the rest of a worksheet cell to buf, which must end with the unclosed tag `<c r="A1"`.
 func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) []byte {
 	switch value := cell.(type) {
@@ -85,12 +90,12 @@ func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) [
 	case int:
 		buf = strconv.AppendInt(append(buf, `><v>`...), int64(value), 10)
 	case float64:
-		if math.IsNaN(value) || math.IsInf(value, 0) {
+		if math.IsNaN(value) || math.IsInf(value, 0) { // spreadsheets have no such numbers
 			return appendText(buf, strconv.FormatFloat(value, 'f', -1, 64))
 		}
 		buf = strconv.AppendFloat(append(buf, `><v>`...), value, 'f', -1, 64)
 	case time.Time:
-		if value.Before(earliestSheetDate) {
+		if value.Before(earliestSheetDate) { // spreadsheet programs disagree about such dates
 			return appendText(buf, formatTime(c, value))
 		}
 		if c.Kind == Day { // the date as written, independent of the time zone
@@ -98,10 +103,11 @@ func (b *workbook) appendCell(buf []byte, c *Column, cell any, useLabels bool) [
 		}
 		const secondsPerDay = 24 * 60 * 60
 		const unixEpochSerial = 25569 // the day number that spreadsheets give to 1 January 1970
-		buf = append(buf, ` s="`...)
+		serialDay := unixEpochSerial + float64(value.Unix())/secondsPerDay
+		buf = append(buf, ` s="`...) // the style that displays the number as a date
 		buf = strconv.AppendInt(buf, int64(b.dateStyles[c.Kind]), 10)
 		buf = append(buf, `"><v>`...)
-		buf = strconv.AppendFloat(buf, unixEpochSerial+float64(value.Unix())/secondsPerDay, 'f', -1, 64)
+		buf = strconv.AppendFloat(buf, serialDay, 'f', -1, 64)
 	default: // Suppressed
 		return appendText(buf, suppressedMarker)
 	}
@@ -117,18 +123,22 @@ var characterEscapePattern = regexp.MustCompile(`_x[0-9A-Fa-f]{4}_`)
 func appendText(buf []byte, text string) []byte {
 	buf = append(buf, ` t="inlineStr"><is><t`...)
 	if isPlainText(text) {
-		return append(append(append(buf, '>'), text...), `</t></is></c>`...)
+		return appendStrings(buf, `>`, text, `</t></is></c>`)
 	}
 
-	if len(text) > excelize.TotalCellChars {
-		if units := utf16.Encode([]rune(text)); len(units) > excelize.TotalCellChars {
-			text = strings.TrimSuffix(string(utf16.Decode(units[:excelize.TotalCellChars])), "\uFFFD")
+	const maxUnits = excelize.TotalCellChars // in UTF-16 code units
+	if len(text) > maxUnits {
+		if units := utf16.Encode([]rune(text)); len(units) > maxUnits {
+			text = string(utf16.Decode(units[:maxUnits]))
+			text = strings.TrimSuffix(text, "\uFFFD") // the remainder of a surrogate pair that was cut in two
 		}
 	}
 
-	var escaped bytes.Buffer
-	_ = xml.EscapeText(&escaped, []byte(characterEscapePattern.ReplaceAllString(text, "_x005F$0"))) // a Buffer never fails
-	return append(append(append(buf, ` xml:space="preserve">`...), escaped.Bytes()...), `</t></is></c>`...)
+	// Spreadsheets would decode text such as _x000A_, so escape its underscore (U+005F).
+	text = characterEscapePattern.ReplaceAllString(text, "_x005F$0")
+	var escaped strings.Builder
+	_ = xml.EscapeText(&escaped, []byte(text)) // a Builder never fails
+	return appendStrings(buf, ` xml:space="preserve">`, escaped.String(), `</t></is></c>`)
 }
 
 // isPlainText reports whether text can be written to a worksheet without escaping or truncation. It is a fast path,

@@ -27,12 +27,12 @@ type departmentFigures struct {
 
 // shareColumns returns two columns for each named share: <name>_n for the numerator and <name>_of for the denominator.
 func shareColumns(names ...string) (columns []Column) {
-	part, total := LabelsFor("share/column-part"), LabelsFor("share/column-total")
+	numerator, denominator := LabelsFor("share/column-part"), LabelsFor("share/column-total")
 	for _, name := range names {
 		share := LabelsFor("share/" + name)
 		columns = append(columns,
-			Column{Name: name + "_n", Labels: Labels{share.It + ": " + part.It, share.En + ": " + part.En}, Kind: Integer},
-			Column{Name: name + "_of", Labels: Labels{share.It + ": " + total.It, share.En + ": " + total.En}, Kind: Integer},
+			Column{Name: name + "_n", Labels: joinLabels(share, ": ", numerator), Kind: Integer},
+			Column{Name: name + "_of", Labels: joinLabels(share, ": ", denominator), Kind: Integer},
 		)
 	}
 
@@ -40,21 +40,21 @@ func shareColumns(names ...string) (columns []Column) {
 }
 
 // countCells returns the numerator and the denominator of a share as two cells. The cells are empty if the denominator
-// is 0. They are Suppressed if s is nil, because the API omits a share that the reader may not see.
-func countCells(s *apiv1.TableShare) []any {
-	if s != nil && s.Of == 0 {
+// is 0. They are Suppressed if share is nil, because the API omits a share that the reader may not see.
+func countCells(share *apiv1.TableShare) []any {
+	if share != nil && share.Of == 0 {
 		return []any{nil, nil}
 	}
-	return optionalCounts(s, Suppressed{})
+	return optionalCounts(share, Suppressed{})
 }
 
-// unlessWithheld returns nil if the share s is empty because its data were withheld from the reader, and s otherwise. A
-// nil share is exported as suppressed rather than as empty.
-func unlessWithheld(s *apiv1.TableShare, withheld bool) *apiv1.TableShare {
-	if withheld && s.GetOf() == 0 {
+// nilIfWithheld returns nil if share is empty (its denominator is 0) because the reader may not see its data. The
+// export then marks the share as suppressed instead of leaving it blank. Any other share is returned unchanged.
+func nilIfWithheld(share *apiv1.TableShare, isWithheld bool) *apiv1.TableShare {
+	if isWithheld && share.GetOf() == 0 {
 		return nil
 	}
-	return s
+	return share
 }
 
 // statisticCell returns the cell for a statistic, such as a median. The cell is empty if the sample size is 0.
@@ -69,34 +69,37 @@ func statisticCell(value float64, sampleSize uint32) any {
 // as voting power and speaking time.
 func (e *Evaluation) strengthTable() Table {
 	table := *NewTable("strength", slices.Concat(
-		columns(Text, "workspace", "region"), columns(Decimal, "median_power"),
-		columns(Integer, "with_power", "without_power"),
+		columns(Text, "workspace", "region"),
+		columns(Decimal, "median_power"), columns(Integer, "with_power", "without_power"),
 		shareColumns("conditional_success", "seconds", "turns", "agenda", "refused", "refused_others"),
 		shareColumns("answered", "implemented", "changed"), columns(Decimal, "gini", "median_days", "median_delay"),
 	))
 
 	for _, figures := range e.strengths {
-		row := []any{
-			figures.workspace, e.workspace(figures.workspace).GetRegion(), statisticCell(figures.MedianPower, figures.WithPower),
-			int(figures.WithPower), int(figures.WithoutPower),
-		}
+		region := e.workspace(figures.workspace).GetRegion()
+		// WithPower counts the decisions with a defined voting power, and WithoutPower those in which it was zero.
+		medianPower := statisticCell(figures.MedianPower, figures.WithPower)
+		row := []any{figures.workspace, region, medianPower, int(figures.WithPower), int(figures.WithoutPower)}
+
+		winsAgainstStaff := nilIfWithheld(figures.ConditionalSuccess, figures.SuccessWithheld)
 		shares := []*apiv1.TableShare{
-			unlessWithheld(figures.ConditionalSuccess, figures.SuccessWithheld),
-			figures.Seconds, figures.Turns, figures.Agenda, figures.Refused,
-			figures.RefusedOthers, figures.Answered, figures.Implemented, figures.Changed,
+			winsAgainstStaff, figures.Seconds, figures.Turns, figures.Agenda, figures.Refused, figures.RefusedOthers,
+			figures.Answered, figures.Implemented, figures.Changed,
 		}
 		for _, share := range shares {
 			row = append(row, countCells(share)...)
 		}
-		table.Rows = append(table.Rows, append(row, statisticCell(figures.Gini, figures.Seconds.GetOf()),
-			statisticCell(figures.MedianDays, figures.Answered.GetN()), statisticCell(figures.MedianDelay, figures.WithDate)))
+
+		speakingInequality := statisticCell(figures.Gini, figures.Seconds.GetOf())
+		daysToAnswer := statisticCell(figures.MedianDays, figures.Answered.GetN())
+		daysLate := statisticCell(figures.MedianDelay, figures.WithDate)
+		table.Rows = append(table.Rows, append(row, speakingInequality, daysToAnswer, daysLate))
 	}
 
 	return table
 }
 
-// trendsTable builds the table "trends", with one row of role counts and participation statistics for each department
-// and quarter.
+// trendsTable builds the table "trends", with role counts and participation statistics by department and quarter.
 func (e *Evaluation) trendsTable() Table {
 	table := *NewTable("trends", slices.Concat(
 		columns(Text, "workspace", "quarter"),
@@ -110,13 +113,15 @@ func (e *Evaluation) trendsTable() Table {
 		}
 
 		series := response.Series[0] // each request was for a single department
-		for _, point := range series.Points {
-			row := []any{series.Key, point.Key, int(point.Included)}
-			for _, share := range point.Shares {
-				row = append(row, int(share.GetShare().GetN()))
+		for _, quarter := range series.Points {
+			row := []any{series.Key, quarter.Key, int(quarter.Included)}
+			for _, roleShare := range quarter.Shares { // in the order of the n_… columns
+				row = append(row, int(roleShare.GetShare().GetN()))
 			}
-			row = append(row, countCells(unlessWithheld(point.ConditionalSuccess.GetShare(), point.SuccessWithheld))...)
-			for _, share := range []*apiv1.TrendShare{point.Answered, point.Implemented, point.Turns, point.Agenda} {
+
+			winsAgainstStaff := nilIfWithheld(quarter.ConditionalSuccess.GetShare(), quarter.SuccessWithheld)
+			row = append(row, countCells(winsAgainstStaff)...)
+			for _, share := range []*apiv1.TrendShare{quarter.Answered, quarter.Implemented, quarter.Turns, quarter.Agenda} {
 				row = append(row, countCells(share.GetShare())...)
 			}
 			table.Rows = append(table.Rows, row)

@@ -12,16 +12,16 @@ func stateValues() []Value { return labelledValues("outcome/", decision.Statuses
 
 // summaryCells returns two cells: the state of a decision, and the deadline of the step that it awaits, such as
 // ratification. A cell is nil if its value is unknown.
-func summaryCells(summary *feedv1.Summary) (state, until any) {
+func summaryCells(summary *feedv1.Summary) (state, deadline any) {
 	if summary.GetState() != "" {
 		state = summary.State
 	}
 
-	for _, layout := range []string{time.DateOnly, time.RFC3339} {
-		if day, err := time.Parse(layout, summary.GetUntil()); err == nil {
-			until = day
+	for _, layout := range []string{time.DateOnly, time.RFC3339} { // the deadline is either a date or a time
+		if parsed, err := time.Parse(layout, summary.GetUntil()); err == nil {
+			deadline = parsed
 		}
 	}
 
-	return state, until
+	return state, deadline
 }

@@ -10,9 +10,9 @@
 //	popolo.go    motions and votes for parliamentary monitoring tools
 //	ledger.go    the tables of an evaluation
 //
-// All formats use the same description, so their labels always agree. Tables contain no personal names, no free text,
-// and only the counts that package disclosure allows. Any other count is replaced by Suppressed, which each format
-// represents in its own way.
+// All formats use the same description, so their labels always agree. The tables that this package builds contain no
+// personal names, no free text, and only the counts that package disclosure allows. Any other count is replaced by
+// Suppressed, which each format represents in its own way.
 package export
 
 import (
@@ -71,13 +71,13 @@ type Column struct {
 	// Numeric is true if the codes in Values are integers. SPSS files then store those integers, and treat negative
 	// codes as missing values.
 	Numeric bool
-	// Words has the labels for a Text column whose cells are space-separated lists of codes. Outputs that use labels
-	// replace the codes with them; SPSS files and outputs for programs keep the codes.
+	// Words has the code labels for a Text column in which each cell is a space-separated list of codes. It is used
+	// only in exports that show labels. SPSS files and exports for programs keep the codes.
 	Words []Value
 	// About is an optional explanation in one or two sentences.
 	About Labels
-	// Longest is the width in bytes of a Text column in formats with fixed widths, which truncate longer texts. Zero
-	// means the format's maximum.
+	// Longest is the maximum length in bytes of a Text cell in fixed-width formats such as SPSS, which truncate longer
+	// texts. Zero means the format's own maximum.
 	Longest int
 }
 
@@ -120,30 +120,33 @@ func (t *Table) Check() error {
 	}
 
 	seen := map[string]bool{}
-	for _, c := range t.Columns {
-		if !namePattern.MatchString(c.Name) || seen[c.Name] {
-			return fmt.Errorf("export: %s: invalid or duplicate column name %q", t.Name, c.Name)
+	for _, column := range t.Columns {
+		if !namePattern.MatchString(column.Name) || seen[column.Name] {
+			return fmt.Errorf("export: table %s has the invalid or duplicate column name %q", t.Name, column.Name)
 		}
 
-		seen[c.Name] = true
-		if c.It == "" || c.En == "" {
-			return fmt.Errorf("export: %s.%s has no label", t.Name, c.Name)
+		seen[column.Name] = true
+		if column.It == "" || column.En == "" {
+			return fmt.Errorf("export: column %s.%s lacks an Italian or English label", t.Name, column.Name)
 		}
 
-		for _, v := range c.Values {
-			if v.It == "" || v.En == "" {
-				return fmt.Errorf("export: %s.%s: the value %q has no label", t.Name, c.Name, v.Code)
+		for _, value := range column.Values {
+			if value.It == "" || value.En == "" {
+				return fmt.Errorf("export: column %s.%s: code %q lacks an Italian or English label",
+					t.Name, column.Name, value.Code)
 			}
 		}
 	}
 
-	for n, row := range t.Rows {
+	for rowIndex, row := range t.Rows {
 		if len(row) != len(t.Columns) {
-			return fmt.Errorf("export: %s: row %d has %d cells, not %d", t.Name, n, len(row), len(t.Columns))
+			return fmt.Errorf("export: table %s: row %d has %d cells for %d columns",
+				t.Name, rowIndex, len(row), len(t.Columns))
 		}
-		for i := range row {
-			if !t.Columns[i].accepts(row[i]) {
-				return fmt.Errorf("export: %s.%s: row %d has a cell of the wrong type %T", t.Name, t.Columns[i].Name, n, row[i])
+		for i, cell := range row {
+			if column := &t.Columns[i]; !column.accepts(cell) {
+				return fmt.Errorf("export: column %s.%s: row %d has an unknown code or the wrong type (%T)",
+					t.Name, column.Name, rowIndex, cell)
 			}
 		}
 	}
@@ -155,14 +158,20 @@ func (t *Table) columnIndex(name string) int {
 	return slices.IndexFunc(t.Columns, func(c Column) bool { return c.Name == name })
 }
 
-// accepts reports whether cell has the Go type that the column's kind requires, and for a Code column whether it is a
-// known code.
+// column returns the column with the given name. It panics if there is none.
+func (t *Table) column(name string) *Column { return &t.Columns[t.columnIndex(name)] }
+
+// accepts reports whether cell has the Go type that the column's kind requires. In a Code column, the cell must also be
+// one of the column's codes.
 func (c *Column) accepts(cell any) bool {
 	switch value := cell.(type) {
 	case nil, Suppressed:
 		return true
 	case string:
-		return c.Kind == Text || (c.Kind == Code && c.valueIndex(value) >= 0)
+		if c.Kind == Code {
+			return c.valueIndex(value) >= 0
+		}
+		return c.Kind == Text
 	case int:
 		return c.Kind == Integer
 	case float64:
@@ -180,7 +189,7 @@ func (c *Column) label(text, lang string) string {
 	if c.Kind == Code {
 		return c.Values[c.valueIndex(text)].In(lang)
 	}
-	if len(c.Words) == 0 {
+	if len(c.Words) == 0 { // Words is set only if the column's cells are space-separated lists of codes
 		return text
 	}
 

@@ -16,31 +16,30 @@ import (
 	"tavolo/pkg/catalogue"
 )
 
-// This file writes Excel workbooks, with a sheet for each table, one for the data dictionary and one for the method.
-// Texts are stored as strings, so they are never evaluated as formulas.
-
 // maxSheetName is the longest sheet name that Excel allows, in characters.
 const maxSheetName = 31
 
-// WriteXLSX writes a document as an Excel workbook in the given language. If useLabels is true, the headers and cells
-// contain labels instead of codes.
+// WriteXLSX writes a document as an Excel workbook, with a sheet for each table, a data dictionary and the methodology.
+// If useLabels is true, the headers and cells contain labels in the given language instead of codes. Texts are stored
+// as strings, so they are never evaluated as formulas.
 func WriteXLSX(w io.Writer, document *Document, lang string, useLabels bool) (err error) {
 	file := excelize.NewFile()
 	defer func() { err = cmp.Or(err, file.Close()) }()
 
-	wrapped := &excelize.Alignment{WrapText: true, Vertical: "top"}
-	bold, err := file.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}, Alignment: wrapped})
+	wrapAtTop := &excelize.Alignment{WrapText: true, Vertical: "top"}
+	headerStyle, err := file.NewStyle(&excelize.Style{Font: &excelize.Font{Bold: true}, Alignment: wrapAtTop})
 	if err != nil {
 		return fmt.Errorf("create header style: %w", err)
 	}
 
-	wrap, err := file.NewStyle(&excelize.Style{Alignment: wrapped})
+	wrapStyle, err := file.NewStyle(&excelize.Style{Alignment: wrapAtTop})
 	if err != nil {
 		return fmt.Errorf("create text style: %w", err)
 	}
 
-	book := &workbook{File: file, headerStyle: bold, wrapStyle: wrap, lang: lang}
+	book := &workbook{File: file, headerStyle: headerStyle, wrapStyle: wrapStyle, lang: lang}
 	book.rowWriters = map[string]func(io.Writer) error{}
+	// excelize writes only the header of each table. This ZIP writer inserts the rows when the file is saved.
 	file.SetZipWriter(func(w io.Writer) excelize.ZipWriter {
 		return &sheetArchive{archive: archive{w: w}, rowWriters: book.rowWritersByPath()}
 	})
@@ -53,39 +52,39 @@ func WriteXLSX(w io.Writer, document *Document, lang string, useLabels bool) (er
 	}
 
 	for i := range document.Tables {
-		t := &document.Tables[i]
-		if err := t.Check(); err != nil {
+		table := &document.Tables[i]
+		if err := table.Check(); err != nil {
 			return err
 		}
 
-		sheet := truncate(t.Name, maxSheetName) // Check allows only ASCII in names
-		if key := "sheet/" + t.Name; catalogue.Exports.Has(key) {
-			sheet = LabelsFor(key).In(lang)
+		sheetName := truncate(table.Name, maxSheetName) // Check allows only ASCII in names
+		if key := "sheet/" + table.Name; catalogue.Exports.Has(key) {
+			sheetName = LabelsFor(key).In(lang)
 		}
-		if i == 0 {
-			sheet = LabelsFor("workbook/data").In(lang)
+		if i == 0 { // the main table's sheet is simply called "data"
+			sheetName = LabelsFor("workbook/data").In(lang)
 		}
-		if err := book.addTable(sheet, t, useLabels); err != nil {
-			return fmt.Errorf("add sheet %s: %w", sheet, err)
+		if err := book.addTable(sheetName, table, useLabels); err != nil {
+			return fmt.Errorf("create worksheet %s: %w", sheetName, err)
 		}
 	}
 
 	if err := book.addDictionary(document); err != nil {
-		return fmt.Errorf("add dictionary sheet: %w", err)
+		return fmt.Errorf("create data dictionary worksheet: %w", err)
 	}
 	if err := book.addMethod(document); err != nil {
-		return fmt.Errorf("add the worksheet that explains how the data was obtained: %w", err)
+		return fmt.Errorf("create methodology worksheet: %w", err)
 	}
 
 	file.Pkg.Store("docProps/core.xml", coreProperties(document.Title.In(lang), lang, document.At))
 	return file.Write(w)
 }
 
-// sheetArchive is the ZIP writer for a workbook. It inserts the rows of each table into the header-only sheet that
-// excelize writes.
+// sheetArchive is the ZIP writer for a workbook. excelize writes only the header row of each table's sheet, and
+// sheetArchive inserts the data rows.
 type sheetArchive struct {
 	archive
-	rowWriters map[string]func(io.Writer) error
+	rowWriters map[string]func(io.Writer) error // write the data rows, by the path of the sheet in the archive
 }
 
 // Create adds a file to the workbook's ZIP archive. If path is the sheet of a table, the table's rows are inserted when
@@ -95,9 +94,9 @@ func (a *sheetArchive) Create(path string) (io.Writer, error) {
 	if writeRows == nil {
 		return a.archive.Create(path)
 	}
-	sheet := new(bytes.Buffer)
-	a.add(path, func(w io.Writer) error { return insertRows(w, sheet.Bytes(), writeRows) })
-	return sheet, nil
+	headerOnlySheet := new(bytes.Buffer)
+	a.add(path, func(w io.Writer) error { return insertRows(w, headerOnlySheet.Bytes(), writeRows) })
+	return headerOnlySheet, nil
 }
 
 // rowWritersByPath returns b.rowWriters keyed by the path of each sheet in the ZIP archive. The value is nil for a
@@ -110,8 +109,9 @@ func (b *workbook) rowWritersByPath() map[string]func(io.Writer) error {
 	return byPath
 }
 
-// coreProperties returns the XML of a workbook's document properties. It replaces excelize's SetDocProps, whose XML has
-// no namespace prefixes. That XML is valid, but the widely used library exceljs rejects a workbook that contains it.
+// coreProperties returns the XML of a workbook's document properties, such as its title. excelize's SetDocProps is not
+// used, because it writes XML without namespace prefixes, which the widely used library exceljs rejects although it is
+// valid.
 func coreProperties(title, lang string, created time.Time) []byte {
 	escape := func(s string) string {
 		var b strings.Builder
@@ -134,15 +134,15 @@ func coreProperties(title, lang string, created time.Time) []byte {
 // Spreadsheet times have no zone, so they are stored in UTC and shown with a "Z".
 var dateFormats = map[Kind]string{Day: "yyyy-mm-dd", Moment: `yyyy-mm-dd"T"hh:mm:ss"Z"`}
 
-// earliestSheetDate is the first date on whose serial number all spreadsheet programs agree, since some treat 1900 as a
-// leap year. Earlier dates are written as text.
+// earliestSheetDate is the earliest date that is written as a spreadsheet date. Earlier dates are written as text,
+// because programs disagree on whether 1900 was a leap year, and would show different days.
 var earliestSheetDate = time.Date(1900, 3, 1, 0, 0, 0, 0, time.UTC)
 
 // workbook is an Excel file that is being written, with the ids of its cell styles.
 type workbook struct {
 	*excelize.File
 	headerStyle, wrapStyle int
-	dateStyles             [Moment + 1]int // styles by column type
+	dateStyles             [Moment + 1]int // indexed by Kind; only Day and Moment are used
 	lang                   string
 	// rowWriters maps the name of a sheet to the function that writes the data rows of its table.
 	rowWriters map[string]func(io.Writer) error
@@ -150,7 +150,8 @@ type workbook struct {
 
 // addSheet creates a sheet with a frozen header row and the given rows below it.
 func (b *workbook) addSheet(name string, widths []float64, header []string, rows [][]any) error {
-	// The first sheet reuses the empty sheet of a new workbook, because deleting that would parse all sheets again.
+	// A new workbook has an empty "Sheet1". The first call renames it, because deleting it would parse all sheets again.
+	// In later calls the rename does nothing, and NewSheet creates the sheet.
 	if err := b.SetSheetName("Sheet1", name); err != nil {
 		return err
 	}
@@ -193,17 +194,17 @@ func (b *workbook) addSheet(name string, widths []float64, header []string, rows
 	return stream.Flush()
 }
 
-// addTable creates the sheet for a table with only its header. The rows are added later, by the function stored in
-// b.rowWriters.
+// addTable creates a table's sheet with only the header. It registers a function that writes the rows later.
 func (b *workbook) addTable(name string, t *Table, useLabels bool) error {
 	header, widths := make([]string, len(t.Columns)), make([]float64, len(t.Columns))
 	for i, c := range t.Columns {
-		const narrow, wide = 14, 28
+		const narrow, wide = 14, 28 // column widths in characters
 		header[i], widths[i] = c.Name, narrow
 		if useLabels {
-			header[i] = c.In(b.lang)
+			header[i] = c.Labels.In(b.lang)
 		}
-		if c.Kind == Text || (c.Kind == Code && useLabels) {
+		showsCodeLabels := c.Kind == Code && useLabels
+		if c.Kind == Text || showsCodeLabels {
 			widths[i] = wide
 		}
 	}
@@ -214,16 +215,18 @@ func (b *workbook) addTable(name string, t *Table, useLabels bool) error {
 
 // addDictionary adds the sheet that describes every column and coded value of the document.
 func (b *workbook) addDictionary(document *Document) error {
-	const name, label, text = 22, 32, 60 // widths in characters
-	widths := []float64{name, name, label, name, name, text}
+	// The sheet's columns are: table, column, label, type, code, and explanation.
+	const narrow, medium, wide = 22, 32, 60 // characters
+	widths := []float64{narrow, narrow, medium, narrow, narrow, wide}
 	header := strings.Split(LabelsFor("workbook/dictionary-head").In(b.lang), "|")
 
 	var rows [][]any
 	for _, table := range document.Tables {
 		for _, column := range table.Columns {
-			kind, about := LabelsFor(kindKeys[column.Kind]).In(b.lang), b.wrappedCell(column.About.In(b.lang))
-			rows = append(rows, []any{table.Name, column.Name, column.In(b.lang), kind, nil, about})
-			for _, value := range slices.Concat(column.Values, column.Words) {
+			typeName := LabelsFor(kindKeys[column.Kind]).In(b.lang)
+			explanation := b.wrappedCell(column.About.In(b.lang))
+			rows = append(rows, []any{table.Name, column.Name, column.Labels.In(b.lang), typeName, nil, explanation})
+			for _, value := range slices.Concat(column.Values, column.Words) { // every code that the column can contain
 				rows = append(rows, []any{table.Name, column.Name, nil, nil, value.Code, b.wrappedCell(value.In(b.lang))})
 			}
 		}
@@ -233,19 +236,19 @@ func (b *workbook) addDictionary(document *Document) error {
 	return b.addSheet(LabelsFor("workbook/dictionary").In(b.lang), widths, header, rows)
 }
 
-// addMethod adds the sheet that explains how the data was obtained, followed by the signed checkpoints if there are
-// any.
+// addMethod adds the methodology sheet, which explains how the data was obtained.
 func (b *workbook) addMethod(document *Document) error {
 	var rows [][]any
 	for _, paragraph := range document.Method {
 		rows = append(rows, []any{b.wrappedCell(paragraph.In(b.lang))})
 	}
-	if document.Sealed != "" {
-		rows = append(rows, []any{b.wrappedCell(document.Sealed)})
+	if checkpoints := document.Sealed; checkpoints != "" { // signed hashes of the event logs
+		rows = append(rows, []any{b.wrappedCell(checkpoints)})
 	}
 
 	const width = 110 // characters
-	return b.addSheet(LabelsFor("workbook/method").In(b.lang), []float64{width}, []string{document.Title.In(b.lang)}, rows)
+	header := []string{document.Title.In(b.lang)}
+	return b.addSheet(LabelsFor("workbook/method").In(b.lang), []float64{width}, header, rows)
 }
 
 func (b *workbook) wrappedCell(text string) excelize.Cell {
