@@ -16,17 +16,17 @@ import (
 // the decision is in its text.
 
 type atomFeed struct {
-	XMLName     xml.Name         `xml:"http://www.w3.org/2005/Atom feed"`
-	Lang        string           `xml:"xml:lang,attr"`
-	History     string           `xml:"xmlns:fh,attr"`
-	ID          string           `xml:"id"`
-	Title       string           `xml:"title"`
-	Updated     string           `xml:"updated"`
-	Author      atomAuthor       `xml:"author"`
-	Links       []atomLink       `xml:"link"`
-	Archive     *struct{}        `xml:"fh:archive"`
-	Checkpoints *atomCheckpoints `xml:"checkpoints"`
-	Entries     []atomEntry      `xml:"entry"`
+	XMLName          xml.Name         `xml:"http://www.w3.org/2005/Atom feed"`
+	Lang             string           `xml:"xml:lang,attr"`
+	HistoryNamespace string           `xml:"xmlns:fh,attr"`
+	ID               string           `xml:"id"`
+	Title            string           `xml:"title"`
+	Updated          string           `xml:"updated"`
+	Author           atomAuthor       `xml:"author"`
+	Links            []atomLink       `xml:"link"`
+	Archive          *struct{}        `xml:"fh:archive"`
+	Checkpoints      *atomCheckpoints `xml:"checkpoints"`
+	Entries          []atomEntry      `xml:"entry"`
 }
 
 // atomCheckpoints holds the signed checkpoints of the event log, for `tavolo verify`. Feed readers ignore the element
@@ -65,7 +65,7 @@ type atomText struct {
 	Text string `xml:",chardata"`
 }
 
-// historyNamespace is the namespace of RFC 5005.
+// historyNamespace is the XML namespace for paged and archived feeds (RFC 5005).
 const historyNamespace = "http://purl.org/syndication/history/1.0"
 
 // checkpointsNamespace is the XML namespace of the checkpoints element.
@@ -82,9 +82,9 @@ func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint6
 	}
 
 	document := atomFeed{
-		Lang: languageTag(lang), History: historyNamespace, ID: Tag(site.Authority, "feeds/"+page.Subscription),
-		Title: removeInvalidXML(site.title(lang)), Updated: formatTime(time.Unix(0, 0)),
-		Author: atomAuthor{Name: "Tavolo"},
+		Lang: languageTag(lang), HistoryNamespace: historyNamespace, ID: Tag(site.Authority, "feeds/"+page.Subscription),
+		Title: removeInvalidXML(site.title(lang)), Author: atomAuthor{Name: "Tavolo"},
+		Updated: formatTime(time.Unix(0, 0)), // raised below to the time of the latest entry
 		Links: []atomLink{
 			{Rel: "self", Type: mediaType, Href: pageURL(before)},
 			{Rel: "alternate", Type: "text/html", Href: site.link(homePath)},
@@ -98,9 +98,11 @@ func Atom(site Site, lang string, page *feedv1.PullResponse, before, limit uint6
 	}
 
 	if page.More && len(page.Entries) > 0 {
-		older := pageURL(page.Entries[len(page.Entries)-1].N)
+		oldestNumber := page.Entries[len(page.Entries)-1].N
+		olderPage := pageURL(oldestNumber)
 		document.Links = append(document.Links,
-			atomLink{Rel: "prev-archive", Type: mediaType, Href: older}, atomLink{Rel: "next", Type: mediaType, Href: older})
+			atomLink{Rel: "prev-archive", Type: mediaType, Href: olderPage},
+			atomLink{Rel: "next", Type: mediaType, Href: olderPage})
 	}
 
 	for _, combined := range combineFollowUps(page.Entries) {
@@ -127,7 +129,7 @@ func newAtomEntry(site Site, lang string, combined combinedEntry) atomEntry {
 		Content: atomText{Type: "text", Text: removeInvalidXML(contentText(lang, source))},
 	}
 
-	if source.About != source.Id {
+	if source.About != source.Id { // About is the id of the first entry about the same decision
 		entry.Links = append(entry.Links, atomLink{Rel: "related", Href: source.About})
 	}
 	for _, tag := range tags(source) {

@@ -7,12 +7,10 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// CloudEvents 1.0 in structured JSON form, for webhooks and NATS.
-
 const (
 	// CloudEventType is the HTTP content type of a CloudEvent in structured JSON form.
 	CloudEventType = "application/cloudevents+json; charset=utf-8"
-	// typePrefix and typeVersion surround the kind of the entry: it.tavolo.decision.recorded.v1.
+	// typePrefix and typeVersion are the start and end of a CloudEvent's type, as in it.tavolo.decision.recorded.v1.
 	typePrefix, typeVersion = "it.tavolo.decision.", ".v1"
 	testType                = "it.tavolo.webhook.test.v1"
 )
@@ -26,14 +24,12 @@ type cloudEvent struct {
 	Time        string `json:"time,omitempty"`
 	ContentType string `json:"datacontenttype"`
 	Schema      string `json:"dataschema,omitempty"`
-	// Sequence is the CloudEvents extension "sequence". It has the entry's number, zero-padded so that it sorts as
-	// text.
+	// Sequence is the CloudEvents extension "sequence", and has the entry's number in the feed.
 	Sequence string          `json:"sequence,omitempty"`
 	Data     json.RawMessage `json:"data"`
 }
 
-// CloudEvent encodes a feed entry as a CloudEvent. The event's id is the entry's id, and its source is a tag URI of the
-// workspace.
+// CloudEvent encodes a feed entry as a CloudEvent 1.0 in structured JSON form, for webhooks and NATS.
 func CloudEvent(site Site, numbered *feedv1.NumberedEntry) ([]byte, error) {
 	data, err := JSON(numbered)
 	if err != nil {
@@ -41,11 +37,12 @@ func CloudEvent(site Site, numbered *feedv1.NumberedEntry) ([]byte, error) {
 	}
 
 	entry := numbered.Entry
+	eventType := typePrefix + enumCode(entry.Kind.String(), "ENTRY_KIND_") + typeVersion
 	return encodeJSON(cloudEvent{
 		SpecVersion: "1.0", ID: entry.Id, Source: Tag(site.Authority, entry.Workspace),
-		Type: typePrefix + enumCode(entry.Kind.String(), "ENTRY_KIND_") + typeVersion, Subject: entry.Decision,
-		Time: formatTime(entry.RecordedAt.AsTime()), ContentType: "application/json",
-		Sequence: fmt.Sprintf("%020d", numbered.N), Data: data,
+		Type: eventType, Subject: entry.Decision, Time: formatTime(entry.RecordedAt.AsTime()),
+		ContentType: "application/json", Data: data,
+		Sequence: fmt.Sprintf("%020d", numbered.N), // zero-padded, so that it sorts as text
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 // are separate entries so that programs receive both. If they were recorded at almost the same time, as when old
 // minutes are imported, people get a single entry.
 
-// combineWithin is how soon after a decision its follow-up must be recorded for the two entries to be merged.
+// combineWithin is how soon after a decision a follow-up must be recorded for a feed to show both as one entry.
 const combineWithin = time.Minute
 
 // combinedEntry is a feed entry about a decision, possibly merged with later entries about the same decision.
@@ -23,14 +23,17 @@ type combinedEntry struct {
 	published, updated time.Time
 }
 
-// amend replaces the content of c with a later correction or deletion of the same decision. c keeps its id, so that
-// feed readers show it as updated. It also keeps its question and wording if the correction has none.
+// amend replaces the content of the feed entry c with a later correction or deletion of the same decision.
 func (c *combinedEntry) amend(correction *feedv1.Entry) {
 	amended := proto.CloneOf(correction)
-	amended.Id, amended.About, amended.Page = c.Entry.Id, c.Entry.About, c.Entry.Page
-	amended.Question = cmp.Or(correction.Question, c.Entry.Question)
+	original := c.Entry
+	// Keep the original's id and links, so that feed readers show the same entry as updated.
+	amended.Id, amended.About, amended.Page = original.Id, original.About, original.Page
+	// Keep the original's question and wording if the correction has none.
+	amended.Question = cmp.Or(correction.Question, original.Question)
 	if amended.Summary != nil && amended.Summary.Wording == "" {
-		amended.Summary.Wording, amended.Summary.Amended = feedv1.Wording(c.Entry), c.Entry.Summary.GetAmended()
+		amended.Summary.Wording = feedv1.Wording(original)
+		amended.Summary.Amended = original.Summary.GetAmended()
 	}
 
 	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: amended}
@@ -45,13 +48,14 @@ func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
 	return isFollowUp && isImmediate && c.Entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK
 }
 
-// merge updates c with the decision's state from a follow-up entry. The other fields stay, because only the original
-// entry has the vote totals.
+// merge copies the decision's latest state from a follow-up entry into c. The other fields of c stay unchanged, because
+// only the original entry has the vote totals.
 func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	merged := proto.CloneOf(c.Entry)
-	// Became lists the follow-ups so far, and Proof has the sequences of the commits that support the entry.
-	merged.Became, merged.Roles, merged.Proof = followUp.Became, followUp.Roles, followUp.Proof
-	merged.Outcome, merged.Contested, merged.Summary = followUp.Outcome, followUp.Contested, followUp.Summary
+	merged.Became = followUp.Became // all follow-ups so far
+	merged.Proof = followUp.Proof   // the positions in the event log that support the entry
+	merged.Outcome, merged.Summary = followUp.Outcome, followUp.Summary
+	merged.Roles, merged.Contested = followUp.Roles, followUp.Contested
 	if followUp.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
 		merged.Kind = followUp.Kind
 	}
@@ -60,9 +64,9 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	c.updated = followUp.RecordedAt.AsTime()
 }
 
-// combineFollowUps merges each follow-up into its decision's entry if it was recorded right after the decision. A
-// correction stays a separate entry, but also updates the decision's entry. The input and the result are sorted newest
-// first.
+// combineFollowUps shortens a feed for human readers. A follow-up (such as an implementation) that was recorded right
+// after its decision is merged into the decision's entry. A correction stays a separate entry, but also updates the
+// decision's entry. The input and the result are sorted newest first.
 func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
 	for _, numbered := range slices.Backward(entries) { // oldest first
 		entry := numbered.Entry
@@ -80,7 +84,7 @@ func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry
 		}
 
 		recordedAt := entry.RecordedAt.AsTime()
-		combined = append(combined, combinedEntry{numbered, recordedAt, recordedAt})
+		combined = append(combined, combinedEntry{NumberedEntry: numbered, published: recordedAt, updated: recordedAt})
 	}
 
 	slices.Reverse(combined)

@@ -61,8 +61,7 @@ type Site struct {
 	Sealed string
 }
 
-// paths returns the URL path of the feed in the given format ("atom" or "json"), and that of the page that explains the
-// feed.
+// paths returns the URL paths of the feed in a format ("atom" or "json") and of the page that explains the feed.
 func (s Site) paths(format string) (path, homePath string) {
 	if s.Path == "" {
 		return "/v1/feeds/" + format, "/feeds"
@@ -77,8 +76,8 @@ func (s Site) link(path string) string { return s.Base + (&url.URL{Path: path}).
 func (s Site) Query(path string, pairs ...string) string {
 	var parameters []string
 	for pair := range slices.Chunk(pairs, 2) {
-		if pair[1] != "" {
-			parameters = append(parameters, pair[0]+"="+url.QueryEscape(pair[1]))
+		if name, value := pair[0], pair[1]; value != "" {
+			parameters = append(parameters, name+"="+url.QueryEscape(value))
 		}
 	}
 
@@ -89,13 +88,19 @@ func (s Site) Query(path string, pairs ...string) string {
 	return s.link(path) + "?" + strings.Join(parameters, "&")
 }
 
-// Matches reports whether a feed entry passes the filters in a subscription's scope. area is an eventv1.Area and
-// firstOutcome is an eventv1.Outcome; a negative value passes that filter. firstOutcome comes from the decision's first
-// entry, so that a later change of outcome does not hide the decision from a subscriber.
+// Matches reports whether a feed entry passes the filters in a subscription's scope. An empty filter accepts
+// everything.
+//
+// area is an eventv1.Area and firstOutcome is an eventv1.Outcome; a negative value skips that filter. firstOutcome
+// comes from the decision's first entry, so that a later change of outcome does not hide the decision from a
+// subscriber.
 func Matches(scope *feedv1.FeedScope, workspace, initiative string, area, firstOutcome int32) bool {
-	inPlaces := len(scope.GetPlaces()) == 0 || slices.ContainsFunc(scope.Places, func(p *feedv1.FeedPlace) bool {
-		return p.Workspace == workspace && (p.Initiative == "" || p.Initiative == initiative)
-	})
+	// A place is a whole workspace, or one initiative in a workspace.
+	containsEntry := func(place *feedv1.FeedPlace) bool {
+		inInitiative := place.Initiative == "" || place.Initiative == initiative
+		return place.Workspace == workspace && inInitiative
+	}
+	inPlaces := len(scope.GetPlaces()) == 0 || slices.ContainsFunc(scope.Places, containsEntry)
 
 	areas, outcomes := scope.GetAreas(), scope.GetOutcomes()
 	inAreas := len(areas) == 0 || area < 0 || slices.Contains(areas, eventv1.Area(area))

@@ -12,8 +12,6 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// This file encodes entries as JSON, which the other formats embed. The same entry always gives the same bytes.
-
 var jsonOptions = protojson.MarshalOptions{UseProtoNames: false, EmitDefaultValues: true}
 
 // JSON encodes a message as compact JSON. The output is deterministic, unlike that of protojson, which varies its
@@ -45,7 +43,8 @@ func Entries(site Site, page *feedv1.PullResponse, limit uint32) ([]byte, error)
 		entries = append(entries, data)
 	}
 
-	next := site.Query("/v1/feeds/entries", "after", formatUint(page.CompleteTo), "limit", formatNonZero(uint64(limit)))
+	cursor := formatUint(page.CompleteTo)
+	next := site.Query("/v1/feeds/entries", "after", cursor, "limit", formatNonZero(uint64(limit)))
 
 	return encodeJSON(struct {
 		Subscription string            `json:"subscription"`
@@ -53,7 +52,7 @@ func Entries(site Site, page *feedv1.PullResponse, limit uint32) ([]byte, error)
 		CompleteTo   string            `json:"completeTo"`
 		More         bool              `json:"more"`
 		Next         string            `json:"next"`
-	}{page.Subscription, entries, formatUint(page.CompleteTo), page.More, next})
+	}{page.Subscription, entries, cursor, page.More, next})
 }
 
 // encodeJSON encodes v as JSON without escaping < and &.

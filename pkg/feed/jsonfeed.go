@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
@@ -40,8 +41,8 @@ type jsonItem struct {
 	Tavolo      json.RawMessage `json:"_tavolo"`
 }
 
-// JSONFeed formats one page of entries as a JSON Feed. page must have been pulled with newest_first. before is the
-// exclusive upper bound on the entry numbers in that request, or 0 for the newest page.
+// JSONFeed formats one page of entries, sorted newest first, as a JSON Feed. before and limit are the paging parameters
+// of the request: the page has entries with numbers below before, or the newest entries if before is 0.
 func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit uint64) ([]byte, error) {
 	path, homePath := site.paths("json")
 	pageURL := func(before uint64) string {
@@ -52,15 +53,17 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 		Version: jsonFeedVersion, Title: site.title(lang), HomePage: site.link(homePath), Language: languageTag(lang),
 		FeedURL: pageURL(before), Items: []jsonItem{},
 	}
-	if site.Sealed != "" && before == 0 { // only on the newest page, because older pages must never change
+	// Only the newest page has the event log's signed checkpoints (Sealed), because older pages must never change.
+	if site.Sealed != "" && before == 0 {
 		document.Tavolo = &jsonCheckpoints{site.Sealed}
 	}
 	if page.More && len(page.Entries) > 0 {
-		document.NextURL = pageURL(page.Entries[len(page.Entries)-1].N)
+		oldestNumber := page.Entries[len(page.Entries)-1].N
+		document.NextURL = pageURL(oldestNumber)
 	}
 
 	for _, combined := range combineFollowUps(page.Entries) {
-		data, err := JSON(combined.NumberedEntry)
+		entryJSON, err := JSON(combined.NumberedEntry)
 		if err != nil {
 			return nil, err
 		}
@@ -69,7 +72,7 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 		document.Items = append(document.Items, jsonItem{
 			ID: entry.Id, URL: site.link(entry.Page), Title: Title(lang, entry), ContentText: contentText(lang, entry),
 			Published: formatTime(combined.published), Modified: dateModified(combined), Tags: tags(entry),
-			Language: languageTag(lang), Tavolo: data,
+			Language: languageTag(lang), Tavolo: entryJSON,
 		})
 	}
 
@@ -95,10 +98,10 @@ func languageTag(lang string) string {
 // tags returns the category tags of an entry, such as "outcome:adopted", by which programs can filter a feed.
 func tags(e *feedv1.Entry) []string {
 	codes := []string{enumCode(e.Kind.String(), "ENTRY_KIND_"), "workspace:" + e.Workspace, "initiative:" + e.Initiative}
-	if e.Outcome != 0 {
+	if e.Outcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		codes = append(codes, "outcome:"+enumCode(e.Outcome.String(), "OUTCOME_"))
 	}
-	if e.Area != 0 {
+	if e.Area != eventv1.Area_AREA_UNSPECIFIED {
 		codes = append(codes, "area:"+enumCode(e.Area.String(), "AREA_"))
 	}
 

@@ -2,6 +2,7 @@ package feed
 
 import (
 	_ "embed"
+
 	"google.golang.org/protobuf/encoding/protojson"
 
 	feedv1 "tavolo/proto/tavolo/feed/v1"

@@ -26,20 +26,21 @@ func (l translator) text(key string, pairs ...string) string {
 
 // label returns the translated name of a protobuf enum value, or "" if the value is unspecified.
 func (l translator) label(e protoreflect.Enum) string {
-	list, code := catalogue.Coded(e)
+	enumName, code := catalogue.Coded(e)
 	if code == "" {
 		return ""
 	}
-	return l.text(strings.TrimSuffix(list, "_kind") + "/" + code)
+	keyPrefix := strings.TrimSuffix(enumName, "_kind") // for example, the keys for ActKind start with "act/"
+	return l.text(keyPrefix + "/" + code)
 }
 
-// groupName returns the translated name of a group that has a role, given its code such as "users:strict" or
-// "constituency:family". For a constituency that a department defined itself, it returns the code.
-func (l translator) groupName(who string) string {
-	code, isConstituency := strings.CutPrefix(who, "constituency:")
+// groupName returns the translated name of a stakeholder group, given a code such as "users:strict" or
+// "constituency:family". A constituency that a department defined itself has no translation, so its code is returned.
+func (l translator) groupName(groupCode string) string {
+	code, isConstituency := strings.CutPrefix(groupCode, "constituency:")
 	switch {
 	case !isConstituency:
-		return l.text("feed/" + strings.ReplaceAll(who, ":", "-"))
+		return l.text("feed/" + strings.ReplaceAll(groupCode, ":", "-"))
 	case catalogue.Feeds.Has("constituency/" + code):
 		return l.text("constituency/" + code)
 	}
@@ -57,13 +58,17 @@ func (l translator) constituencies(codes []string) string {
 	return strings.Join(names, ", ")
 }
 
-// title returns the translated title of the feed, including its subject (s.Of) if it has one.
+// title returns the translated title of the feed. It names the feed's subject, such as a department, if there is one.
 func (s Site) title(lang string) string {
-	if s.Of == "" {
-		return translator(lang).text("feed/title")
+	if subject := s.Of; subject != "" {
+		return translator(lang).text("feed/title-of", "what", subject)
 	}
-	return translator(lang).text("feed/title-of", "what", s.Of)
+	return translator(lang).text("feed/title")
 }
+
+// isolateDirection wraps user-written text in Unicode isolates where needed, so that its right-to-left characters
+// cannot reorder the sentence around it.
+func isolateDirection(text string) string { return typed.Own(text) }
 
 // optionMethods are the voting methods that choose among several options instead of between yes and no.
 var optionMethods = []eventv1.Method{
@@ -74,15 +79,15 @@ var optionMethods = []eventv1.Method{
 func (l translator) result(e *feedv1.Entry) string {
 	switch {
 	case len(e.Chosen) > 0:
-		return typed.Own(strings.Join(e.Chosen, ", ")) // Own isolates right-to-left text
+		return isolateDirection(strings.Join(e.Chosen, ", "))
 	case e.Outcome == eventv1.Outcome_OUTCOME_REJECTED && slices.Contains(optionMethods, e.Rule.GetMethod()):
 		return l.text("feed/chosen-nothing")
 	}
 	return l.label(e.Outcome)
 }
 
-// stateAfterVote returns the translated current state of a decision, such as "reversed". It returns "" if the state is
-// simply the outcome of the vote, or if there is no outcome.
+// stateAfterVote returns the translated state of a decision if that state has changed since the vote, for example to
+// "reversed". It returns "" if the state still equals the vote's outcome, or if there is no outcome.
 func (l translator) stateAfterVote(e *feedv1.Entry) string {
 	_, outcome := catalogue.Coded(e.Outcome)
 	if state := feedv1.State(e); outcome != "" && state != outcome {
@@ -91,33 +96,32 @@ func (l translator) stateAfterVote(e *feedv1.Entry) string {
 	return ""
 }
 
-// headline returns the first part of an entry's title: the result of the vote, the decision's new state, or the kind of
-// event.
+// headline returns the start of an entry's title: the vote's result, the decision's new state, or the kind of event.
 func (l translator) headline(e *feedv1.Entry) string {
-	state := l.stateAfterVote(e)
+	state := l.stateAfterVote(e) // "" unless the state has changed since the vote
 	switch e.Kind {
 	case feedv1.EntryKind_ENTRY_KIND_RECORDED:
-		if state != "" && len(e.Chosen) > 0 {
+		if state != "" && len(e.Chosen) > 0 { // name the winning options as well as the new state
 			return l.result(e) + " (" + state + ")"
 		}
 		return cmp.Or(state, l.result(e), l.label(e.Kind))
 	case feedv1.EntryKind_ENTRY_KIND_REVERSED:
 		return cmp.Or(state, l.label(e.Kind))
 	case feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP:
-		if len(e.Became) > 0 {
-			return cmp.Or(state, l.label(e.Became[len(e.Became)-1].Kind))
+		if followUps := e.Became; len(followUps) > 0 {
+			latest := followUps[len(followUps)-1]
+			return cmp.Or(state, l.label(latest.Kind))
 		}
 	}
 
 	return l.label(e.Kind)
 }
 
-// Title returns the one-line title of a feed entry: what happened, the wording of the decision, and the group and
-// department.
+// Title returns a feed entry's one-line title: what happened, the decision's wording, and the group and department.
 func Title(lang string, entry *feedv1.Entry) string {
 	title := translator(lang).headline(entry)
 	if wording := feedv1.Wording(entry); wording != "" {
-		title += ": " + typed.Own(wording)
+		title += ": " + isolateDirection(wording)
 	}
 	if origin := groupAndDepartment(entry); origin != "" {
 		title += " – " + origin
@@ -126,26 +130,27 @@ func Title(lang string, entry *feedv1.Entry) string {
 	return title
 }
 
-// groupAndDepartment returns "group, department", omitting an empty name. Right-to-left text in the names is isolated.
+// groupAndDepartment returns "group, department", omitting an empty name.
 func groupAndDepartment(entry *feedv1.Entry) string {
-	names := []string{typed.Own(entry.Group), typed.Own(entry.Department)}
+	names := []string{isolateDirection(entry.Group), isolateDirection(entry.Department)}
 	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
 }
 
 // Decided returns one sentence about how much say service users had in a decision, such as "Service users decided." It
-// returns "" if nothing was decided, the minutes are disputed, or their role is unknown.
+// returns "" if nothing was decided, if the minutes are disputed, or if the role of service users is unknown.
 func Decided(lang string, entry *feedv1.Entry) string {
 	locale := translator(lang)
 	isDecided := entry.Outcome == eventv1.Outcome_OUTCOME_ADOPTED || entry.Outcome == eventv1.Outcome_OUTCOME_REJECTED
 	if !isDecided || entry.Contested {
 		return ""
 	}
-	if holder := entry.Rule.GetHolder(); holder != "" { // one person from this stakeholder group decided alone
-		return locale.text("feed/decided-holder", "who", locale.constituency(holder))
+	if deciderGroup := entry.Rule.GetHolder(); deciderGroup != "" { // one person from this group decided alone
+		return locale.text("feed/decided-holder", "who", locale.constituency(deciderGroup))
 	}
 
 	for _, role := range entry.Roles {
-		if role.Who != "users:strict" { // service users who are not employed or managed by the department
+		const serviceUsers = "users:strict" // excludes people whom the department employs or manages
+		if role.Who != serviceUsers {
 			continue
 		}
 
@@ -164,8 +169,10 @@ func Decided(lang string, entry *feedv1.Entry) string {
 	return ""
 }
 
+// contentText returns the title and the body of a feed entry as lines of plain text.
 func contentText(lang string, entry *feedv1.Entry) string {
-	return strings.Join(append([]string{Title(lang, entry)}, Lines(lang, entry)...), "\n")
+	lines := append([]string{Title(lang, entry)}, Lines(lang, entry)...)
+	return strings.Join(lines, "\n")
 }
 
 // Lines returns the body of a feed entry as translated sentences. They describe the decision's outcome, voting rule,
@@ -178,8 +185,8 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	if deadline := entry.Summary.GetUntil(); deadline != "" { // the deadline of the next step
 		lines = append(lines, locale.text("feed/until", "day", deadline))
 	}
-	if sentence := Decided(lang, entry); sentence != "" {
-		lines = append(lines, sentence)
+	if whoDecided := Decided(lang, entry); whoDecided != "" {
+		lines = append(lines, whoDecided)
 	}
 	if entry.ClosedAt != nil { // the entry's own timestamps say when it was recorded, not decided
 		lines = append(lines, locale.text("feed/closed-on", "day", entry.ClosedAt.AsTime().UTC().Format(time.DateOnly)))
@@ -191,8 +198,8 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	if ruleText := RuleInWords(lang, entry.Rule); ruleText != "" {
 		lines = append(lines, locale.text("feed/rule", "rule", ruleText))
 	}
-	if len(entry.Asked) > 0 { // the stakeholder groups that were consulted before the vote
-		lines = append(lines, locale.text("feed/asked", "who", locale.constituencies(entry.Asked)))
+	if consultedGroups := entry.Asked; len(consultedGroups) > 0 {
+		lines = append(lines, locale.text("feed/asked", "who", locale.constituencies(consultedGroups)))
 	}
 
 	for _, role := range entry.Roles {
@@ -208,7 +215,7 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 			"for", formatUint(tally.For), "against", formatUint(tally.Against), "abstain", formatUint(tally.Abstain)))
 	}
 
-	for _, followUp := range entry.Became {
+	for _, followUp := range entry.Became { // what happened after the vote, such as the implementation
 		sentence := followUp.At.AsTime().UTC().Format(time.DateOnly) + ": " + locale.label(followUp.Kind)
 		if followUp.Due != "" {
 			sentence += " (" + followUp.Due + ")"
@@ -226,14 +233,14 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 // outcomeSentence returns the outcome of a vote as a sentence, followed by the reason for it if there is one.
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	sentence := l.text("feed/outcome", "outcome", l.result(e))
-	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0
+	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0 // Chosen lists winning options
 	if wonYesNoVote && l.stateAfterVote(e) != "" {
 		sentence = l.text("feed/group-said-yes") // "adopted" would contradict a current state such as "reversed"
 	}
 
 	reason := l.label(e.OutcomeReason)
-	if e.Undecided != "" { // the code of the reason why nothing was decided
-		reason = l.text("outcome_reason/" + e.Undecided)
+	if noDecisionReason := e.Undecided; noDecisionReason != "" {
+		reason = l.text("outcome_reason/" + noDecisionReason)
 	}
 	if reason == "" {
 		return sentence
@@ -241,9 +248,8 @@ func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	return sentence + " " + reason + "."
 }
 
-// ReleasedRuleInWords returns the description of a voting rule by language, for the field rule_in_words of an entry.
-// Programs may compare these sentences, so they keep the wording of earlier releases even when the screens change
-// theirs.
+// ReleasedRuleInWords describes a voting rule in Italian and English, for an entry's field rule_in_words. It uses the
+// frozen wording of earlier releases, because programs may compare these sentences.
 func ReleasedRuleInWords(rule *feedv1.DecisionRule) map[string]string {
 	return map[string]string{
 		catalogue.Italian: RuleInWords(catalogue.Released(catalogue.Italian), rule),
@@ -269,7 +275,7 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 		groups := locale.constituencies(groupRule.Of)
 		sentences = append(sentences, groups+": "+ruletext.Threshold(lang, groupRule.Threshold, groupRule.Base))
 		if groupRule.MinPresent > 0 {
-			sentences = append(sentences, ruletext.Present(lang, groups, groupRule.MinPresent))
+			sentences = append(sentences, ruletext.Present(lang, groups, groupRule.MinPresent)) // the groups' quorum
 		}
 	}
 
@@ -278,19 +284,18 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 		sentences = append(sentences, ruletext.Threshold(lang, rule.Threshold, rule.Base))
 	}
 
-	sentences = append(sentences, ruletext.Conditions(
-		lang, locale.constituencies(rule.Veto), locale.constituencies(rule.RequiresFor), rule.MinMembersFor,
-	)...)
+	vetoGroups, requiredSupporters := locale.constituencies(rule.Veto), locale.constituencies(rule.RequiresFor)
+	sentences = append(sentences, ruletext.Conditions(lang, vetoGroups, requiredSupporters, rule.MinMembersFor)...)
 	if rule.Call == decision.SecondCall { // a repeated vote with a lower quorum
 		sentences = append(sentences, locale.text("outcome_reason/second_call")+".")
 	}
 
 	sentences = append(sentences, ruletext.Quorum(lang, rule.Quorum, locale.constituency)...)
-	if tie := locale.label(rule.Tie); tie != "" {
-		if rule.Chair != "" {
-			tie += " (" + locale.constituency(rule.Chair) + ")"
+	if tieBreak := locale.label(rule.Tie); tieBreak != "" {
+		if rule.Chair != "" { // the stakeholder group of the person who breaks a tie
+			tieBreak += " (" + locale.constituency(rule.Chair) + ")"
 		}
-		sentences = append(sentences, tie+".")
+		sentences = append(sentences, tieBreak+".")
 	}
 
 	if rule.Secret {
