@@ -26,21 +26,22 @@ func (answer Answer) Empty() bool {
 // tickedValue is the value in LimeSurvey's responses for a ticked option of a multiple-choice question.
 const tickedValue = "Y"
 
-// column has the three names under which LimeSurvey can export the same column of responses.
+// column identifies a column of responses. LimeSurvey has three naming schemes for columns, so it holds all three
+// names.
 type column struct {
 	code         string // from the question codes that the author chose, such as age
 	numberedName string // from the ids of the survey, group and question, such as 7X1X3
 	idName       string // from the ids of the question and subquestion, such as Q3_S31
 }
 
-// firstVersionWithIDs is the DBVersion of LimeSurvey 7, the first version that names response columns like Q3_S31. An
-// author could choose the same text as a question code, so only the version shows which is meant.
+// firstVersionWithIDs is the DBVersion of LimeSurvey 7, the first version that names response columns by ids, such as
+// Q3_S31. In older files, such a name can only be a question code that the author chose.
 const firstVersionWithIDs = 700
 
-// forSubquestion returns the response column of one subquestion of the question c.
+// forSubquestion returns the response column of a subquestion. c is the column of its parent question.
 func (c column) forSubquestion(subquestion record) column {
-	title := subquestion["title"]
-	return column{code: c.code + "_" + title, numberedName: c.numberedName + title, idName: c.idName + "_S" + subquestion["qid"]}
+	code, id := subquestion["title"], subquestion["qid"] // LimeSurvey calls a question's code its "title"
+	return column{code: c.code + "_" + code, numberedName: c.numberedName + code, idName: c.idName + "_S" + id}
 }
 
 // textField returns the response column of a question's extra text field. name is "other" or "comment".
@@ -48,8 +49,7 @@ func (c column) textField(name string) column {
 	return column{code: c.code + "_" + name, numberedName: c.numberedName + name, idName: c.idName + "_C" + name}
 }
 
-// commentField returns the response column that holds the respondent's comment on an option. c is the option's own
-// column.
+// commentField returns the response column with the comment on an option. c is the option's own column.
 func (c column) commentField() column {
 	idName := c.idName + "_Ccomment"
 	// The comment on the option "Other" is named "_Cothercomment".
@@ -72,8 +72,11 @@ func (s *Survey) readAnswers(data []byte) error {
 
 	responses := tables["responses"]
 	columnName := s.columnNamer(responses)
-	_, hasSubmitDates := tables[headerTable][0]["responses.submitdate"]
-	hasSubmitDates = hasSubmitDates || slices.ContainsFunc(responses, func(r record) bool { return r["submitdate"] != "" })
+	// If the file has no column for the submission date, every response counts as submitted.
+	metadata := tables[headerTable][0]
+	_, declaresSubmitDate := metadata["responses.submitdate"]
+	hasSubmitDates := declaresSubmitDate ||
+		slices.ContainsFunc(responses, func(r record) bool { return r["submitdate"] != "" })
 
 	for _, response := range responses {
 		row := s.readRow(func(c column) (string, bool) {
@@ -91,16 +94,16 @@ func (s *Survey) readAnswers(data []byte) error {
 	return nil
 }
 
-// numberedColumn matches a response column that is named by numeric ids, such as _7X1X3. It has the underscore because
-// an XML name cannot begin with a digit.
-var numberedColumn = regexp.MustCompile(`^_\d+X\d+X\d+`)
+// numberedColumnPattern matches a response column that is named by numeric ids, such as _7X1X3. The underscore is there
+// because an XML name cannot begin with a digit.
+var numberedColumnPattern = regexp.MustCompile(`^_\d+X\d+X\d+`)
 
 // columnNamer returns a function that gives a column's name as it appears in these responses. LimeSurvey has three
 // naming schemes (see column), and the function uses the one that the file was exported with.
 func (s *Survey) columnNamer(responses []record) func(column) string {
 	for _, response := range responses {
 		for name := range response {
-			if numberedColumn.MatchString(name) {
+			if numberedColumnPattern.MatchString(name) {
 				return func(c column) string { return "_" + c.numberedName }
 			}
 		}
@@ -112,12 +115,12 @@ func (s *Survey) columnNamer(responses []record) func(column) string {
 	return func(c column) string { return c.code }
 }
 
-// readRow returns one respondent's answers to the questions that were shown. cell gives the value of each column in
-// that response.
-func (s *Survey) readRow(cell cellReader) Row {
+// readRow returns one respondent's answers to the questions that were shown. readCell returns the value of a column in
+// that respondent's response.
+func (s *Survey) readRow(readCell cellReader) Row {
 	row := Row{}
 	for _, question := range s.Questions {
-		if answer, shown := question.answer(cell); shown {
+		if answer, shown := question.answer(readCell); shown {
 			row[question.Code] = answer
 		}
 	}
@@ -125,11 +128,11 @@ func (s *Survey) readRow(cell cellReader) Row {
 }
 
 // answer extracts the answer to q from one response. shown is false if the respondent was not shown the question.
-func (q *Question) answer(cell cellReader) (answer Answer, shown bool) {
-	if q.Kind == Several {
+func (q *Question) answer(readCell cellReader) (answer Answer, shown bool) {
+	if q.Kind == Several { // multiple choice, with a column for each option
 		for _, option := range q.Options {
-			value, ok := cell(option.column)
-			shown = shown || ok
+			value, hasColumn := readCell(option.column)
+			shown = shown || hasColumn
 			hasOtherText := option.Code == otherOption && value != "" // "Other" stores the typed text instead of a tick
 			if value == tickedValue || hasOtherText {
 				answer.Options = append(answer.Options, option.Code)
@@ -138,10 +141,10 @@ func (q *Question) answer(cell cellReader) (answer Answer, shown bool) {
 		return answer, shown
 	}
 
-	value, shown := cell(q.column)
+	value, shown := readCell(q.column)
 	switch {
-	case value == "":
-	case q.Kind == One:
+	case value == "": // not answered
+	case q.Kind == One: // single choice
 		answer.Options = []string{value}
 	case q.Kind == Number:
 		if n, err := strconv.ParseFloat(value, 64); err == nil {

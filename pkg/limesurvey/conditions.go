@@ -23,23 +23,25 @@ func (file *surveyFile) relevance(q record) string {
 	return cmp.Or(strings.TrimSpace(q["relevance"]), file.attributes(q["qid"])["relevance"])
 }
 
-// displayCondition returns the expression under which LimeSurvey shows a question, combining its own condition with
-// that of its group. For a hidden question or an old-style condition, it returns a description that parseCondition
-// rejects, so that it appears in a Note.
+// displayCondition returns the expression under which LimeSurvey shows a question. It combines the question's own
+// condition with the condition of its group.
+//
+// A hidden question and an old-style condition have no expression. For them the result is a plain description, which
+// the import then reports as an unsupported condition.
 func (file *surveyFile) displayCondition(q record) string {
 	if file.attributes(q["qid"])["hidden"] == "1" {
 		return "hidden"
 	}
 
 	questionCondition, groupCondition := file.relevance(q), ""
-	for _, g := range file.tables["groups"] {
-		if g["gid"] == q["gid"] {
-			groupCondition = strings.TrimSpace(g["grelevance"])
+	for _, group := range file.tables["groups"] {
+		if group["gid"] == q["gid"] {
+			groupCondition = strings.TrimSpace(group["grelevance"])
 		}
 	}
-	for _, c := range file.tables["conditions"] { // older files have only this table
-		if c["qid"] == q["qid"] && isAlwaysTrue(questionCondition) {
-			questionCondition = "conditions: " + c["cfieldname"]
+	for _, oldCondition := range file.tables["conditions"] { // older files have only this table
+		if oldCondition["qid"] == q["qid"] && isAlwaysTrue(questionCondition) {
+			questionCondition = "conditions: " + oldCondition["cfieldname"]
 		}
 	}
 
@@ -53,26 +55,29 @@ func (file *surveyFile) displayCondition(q record) string {
 	return groupCondition + " and " + questionCondition
 }
 
-// resolveConditions converts LimeSurvey's display conditions to the fields AskedIf and AnyOf of the questions. Only
-// conditions on the options of a single earlier question are supported. For any other condition, it adds a Note and the
-// question is always asked.
+// resolveConditions converts LimeSurvey's display conditions to the fields AskedIf and AnyOf of the questions. A
+// condition is supported only if it tests the options of a single earlier question. An unsupported condition produces a
+// Note, and its question is always asked.
 func (s *Survey) resolveConditions(file *surveyFile) {
-	for position, row := range file.sortedQuestions() {
-		expression := file.displayCondition(row)
-		questionIndex := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Source == row["title"] })
+	for sourceIndex, source := range file.sortedQuestions() {
+		// One LimeSurvey question may have been imported as several questions, which all have its code as their Source.
+		sourceCode, expression := source["title"], file.displayCondition(source)
+		questionIndex := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Source == sourceCode })
 		if isAlwaysTrue(expression) || questionIndex < 0 {
 			continue
 		}
 
-		askedIf, anyOf := s.parseCondition(expression, s.Questions[:questionIndex])
+		earlierQuestions := s.Questions[:questionIndex]
+		askedIf, anyOf := s.parseCondition(expression, earlierQuestions)
 		if askedIf == "" {
-			s.Notes = append(s.Notes, Note{row["title"], position + 1, UnknownCondition, expression})
+			note := Note{Question: sourceCode, At: sourceIndex + 1, Reason: UnknownCondition, Detail: expression}
+			s.Notes = append(s.Notes, note)
 			continue
 		}
 
 		for i := range s.Questions {
 			// Skip an "other" or comment field that already depends on its option.
-			if q := &s.Questions[i]; q.Source == row["title"] && q.AskedIf == "" {
+			if q := &s.Questions[i]; q.Source == sourceCode && q.AskedIf == "" {
 				q.AskedIf, q.AnyOf = askedIf, anyOf
 			}
 		}
@@ -88,8 +93,10 @@ func (s *Survey) parseCondition(expression string, earlier []Question) (askedIf 
 			return "", nil
 		}
 
-		question, option := s.findOption(earlier, match[1], match[2])
-		if question == "" || (askedIf != "" && question != askedIf) {
+		columnName, value := match[1], match[2]
+		question, option := s.findOption(earlier, columnName, value)
+		isDifferentQuestion := askedIf != "" && question != askedIf
+		if question == "" || isDifferentQuestion {
 			return "", nil
 		}
 		askedIf, anyOf = question, append(anyOf, option)
@@ -99,21 +106,21 @@ func (s *Survey) parseCondition(expression string, earlier []Question) (askedIf 
 }
 
 // findOption returns the codes of the question and the option that the comparison `name == value` refers to. It returns
-// empty strings if nothing matches. It also does if the match is ambiguous, which happens when name is the code of one
-// question and the id of another.
+// empty strings unless exactly one option matches.
 func (s *Survey) findOption(questions []Question, name, value string) (question, option string) {
 	isNamed := func(c column) bool {
-		return name == c.code || name == c.numberedName || (name == c.idName && s.version >= firstVersionWithIDs)
+		matchesID := s.version >= firstVersionWithIDs && name == c.idName
+		return name == c.code || name == c.numberedName || matchesID
 	}
 
 	for _, q := range questions {
 		for _, o := range q.Options {
-			isAnswer := q.Kind == One && isNamed(q.column) && o.Code == value
-			isTicked := q.Kind == Several && isNamed(o.column) && value == tickedValue
-			if !isAnswer && !isTicked {
+			matchesSingleChoice := q.Kind == One && isNamed(q.column) && o.Code == value
+			matchesCheckbox := q.Kind == Several && isNamed(o.column) && value == tickedValue
+			if !matchesSingleChoice && !matchesCheckbox {
 				continue
 			}
-			if question != "" {
+			if question != "" { // a second match: name is the code of one question and the id of another
 				return "", ""
 			}
 			question, option = q.Code, o.Code

@@ -59,16 +59,15 @@ type Question struct {
 	Options []Option
 	// AskedIf is the code of an earlier question on which this one depends, or "" if it is always asked.
 	AskedIf string
-	// AnyOf lists option codes of the question AskedIf. This question is asked only if one of them was chosen.
+	// AnyOf lists option codes of the earlier question that AskedIf names. This question is asked only if the
+	// respondent chose at least one of those options.
 	AnyOf []string
 	// Source is the code of the original LimeSurvey question. Several questions can have the same Source, for example
 	// the rows of an array question.
 	Source string
-	// Box is true if this question was made from an extra text box of a LimeSurvey question, for "other" or for a
-	// comment.
+	// Box is true if this question was made from the text box for "other" or for a comment in a LimeSurvey question.
 	Box bool
-	// column is the response column with the answers. In a multiple-choice question, each option has its own column
-	// instead.
+	// column is the response column with the answers. Multiple-choice questions have a column per option instead.
 	column column
 }
 
@@ -82,8 +81,7 @@ type Option struct {
 type Note struct {
 	// Question is the code of the affected question. It is empty for a note about the whole survey.
 	Question string
-	// At is the 1-based position of the affected question in the LimeSurvey file, or 0 for a note about the whole
-	// survey.
+	// At is the 1-based position of the affected question in the file, or 0 for a note about the whole survey.
 	At     int
 	Reason Reason
 	// Detail quotes the LimeSurvey question type, expression or settings concerned.
@@ -98,8 +96,8 @@ const (
 	UnknownType Reason = "type"
 	// UnknownCondition means that the display condition is not supported, so the question is always asked.
 	UnknownCondition Reason = "condition"
-	// LostFilter means that a filter was dropped, which showed some rows or options only after certain answers. They
-	// are now always shown.
+	// LostFilter means that some rows or options were shown only after certain answers. The import drops that filter,
+	// so they are always shown.
 	LostFilter Reason = "filter"
 	// LostLimit means that a validation of the answer, such as "at most three", was dropped.
 	LostLimit Reason = "limit"
@@ -120,7 +118,7 @@ var errUnreadable = decider.Refuse("limesurvey/unreadable")
 // Read parses a .lss or .lsa file. It fails with the code limesurvey/unreadable for any other file, and with
 // limesurvey/no-questions for a survey without questions.
 func Read(data []byte) (*Survey, error) {
-	if !bytes.HasPrefix(data, []byte("PK")) {
+	if isZIP := bytes.HasPrefix(data, []byte("PK")); !isZIP {
 		return readStructure(data)
 	}
 
@@ -133,7 +131,8 @@ func Read(data []byte) (*Survey, error) {
 	var responses []byte
 	for _, f := range archive.File {
 		name := strings.ToLower(f.Name)
-		if !strings.HasSuffix(name, ".lss") && !strings.HasSuffix(name, "_responses.lsr") {
+		isStructure, isResponses := strings.HasSuffix(name, ".lss"), strings.HasSuffix(name, "_responses.lsr")
+		if !isStructure && !isResponses {
 			continue // skips the list of participants, among other files
 		}
 		if strings.HasPrefix(name, "__macosx/") { // attributes that macOS adds when it packs files
@@ -145,7 +144,7 @@ func Read(data []byte) (*Survey, error) {
 			return nil, errUnreadable
 		}
 
-		if strings.HasSuffix(name, ".lsr") {
+		if isResponses {
 			responses = content
 		} else if survey, err = readStructure(content); err != nil {
 			return nil, err
@@ -185,7 +184,7 @@ type record map[string]string
 // writes UTF-8, but Windows editors may save a file differently.
 func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
 	switch strings.ToLower(label) {
-	case "utf-16": // already decoded, because these files have a byte-order mark
+	case "utf-16": // readTables has already converted the input to UTF-8, based on its byte-order mark
 		return in, nil
 	case "windows-1252", "iso-8859-1":
 		return charmap.Windows1252.NewDecoder().Reader(in), nil
@@ -193,25 +192,26 @@ func decodeDeclared(label string, in io.Reader) (io.Reader, error) {
 	return nil, errUnreadable
 }
 
-// headerTable is the name of a pseudo-table in the result of readTables. Its only record holds the file's metadata: the
-// top-level elements, such as DBVersion, and an empty entry "table.field" for each declared column.
+// headerTable is the key under which readTables returns a file's metadata, as a table with a single record. The record
+// has the top-level elements, such as DBVersion, and an empty field "table.column" for each declared column.
 const headerTable = ""
 
 // readTables parses a LimeSurvey XML document into its rows, by table name. Each table has the form
 // <table><rows><row><field>value</field>…. Data outside the rows is returned under the key headerTable.
 func readTables(data []byte) (map[string][]record, error) {
-	tables := map[string][]record{headerTable: {{}}}
-	var path []string // open elements
-	var row record
+	metadata := record{}
+	tables := map[string][]record{headerTable: {metadata}}
+	var path []string // the names of the open elements, outermost first
+	var row record    // nil outside a <row>
 	var text strings.Builder
 	hasElement := false
 
-	utf8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
-	decoder := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), utf8))
+	toUTF8 := unicode.BOMOverride(encoding.Nop.NewDecoder())
+	decoder := xml.NewDecoder(transform.NewReader(bytes.NewReader(data), toUTF8))
 	decoder.CharsetReader = decodeDeclared
 	for {
 		token, err := decoder.Token()
-		if errors.Is(err, io.EOF) && hasElement { // an archive without responses has a table without rows
+		if errors.Is(err, io.EOF) && hasElement { // rows are not required, because a survey may have no responses
 			return tables, nil
 		}
 		if err != nil {
@@ -229,17 +229,20 @@ func readTables(data []byte) (map[string][]record, error) {
 			text.Write(element)
 		case xml.EndElement:
 			path = path[:len(path)-1] // now ends with the parent of the closed element
+			name := element.Name.Local
+			isInRow := row != nil && len(path) > 0 && path[len(path)-1] == "row"
 			switch {
-			case element.Name.Local == "row" && len(path) >= 2: // the end of a row
+			case name == "row" && len(path) >= 2: // <table><rows><row>
 				table := path[len(path)-2]
 				tables[table] = append(tables[table], row)
 				row = nil
-			case row != nil && len(path) > 0 && path[len(path)-1] == "row": // a field of the current row
-				row[element.Name.Local] = text.String()
-			case element.Name.Local == "fieldname" && len(path) >= 2: // a column that the table declares
-				tables[headerTable][0][path[len(path)-2]+"."+strings.TrimSpace(text.String())] = ""
+			case isInRow:
+				row[name] = text.String()
+			case name == "fieldname" && len(path) >= 2: // <table><fields><fieldname> declares a column
+				table, field := path[len(path)-2], strings.TrimSpace(text.String())
+				metadata[table+"."+field] = ""
 			case len(path) == 1: // a top-level element, such as DBVersion
-				tables[headerTable][0][element.Name.Local] = strings.TrimSpace(text.String())
+				metadata[name] = strings.TrimSpace(text.String())
 			}
 		}
 	}

@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// unsupportedAttributes lists the LimeSurvey question attributes that Tavolo cannot import and that affect what
-// respondents see or can answer, by the kind of loss. Other attributes affect only the layout and are dropped silently.
+// unsupportedAttributes lists the LimeSurvey question attributes that the import drops with a warning, grouped by the
+// reason that the warning gives. They affect what respondents see or can answer. Other attributes affect only the
+// layout, and are dropped silently.
 var unsupportedAttributes = map[Reason][]string{
 	LostFilter: {"array_filter", "array_filter_exclude"},
 	LostLimit: {
@@ -20,17 +21,15 @@ var unsupportedAttributes = map[Reason][]string{
 	LostContent: {"prefix", "suffix", "location_mapservice"},
 }
 
-// neutralValues are the values with which an attribute has no effect.
+// neutralValues are the values that turn a LimeSurvey question attribute off.
 var neutralValues = []string{"", "0", "N", "normal"}
 
-// mediaPattern matches the HTML elements, such as images and links, that are lost when a text is converted to plain
-// text.
+// mediaPattern matches the HTML elements, such as images and links, that are lost in conversion to plain text.
 var mediaPattern = regexp.MustCompile(`(?i)<(script|img|video|audio|iframe|object|embed|a)[\s>]`)
 
-// addLossNotes adds a Note about each LimeSurvey feature that the import drops, first for the questions and then for
-// the survey as a whole.
+// addLossNotes adds a Note for each LimeSurvey feature that the import drops, from a question or the whole survey.
 func (s *Survey) addLossNotes(file *surveyFile) {
-	for position, q := range file.sortedQuestions() {
+	for i, q := range file.sortedQuestions() {
 		if kindByType[q["type"]] == "" { // an unsupported question type, which already has a Note
 			continue
 		}
@@ -39,7 +38,8 @@ func (s *Survey) addLossNotes(file *surveyFile) {
 		for _, reason := range []Reason{LostFilter, LostLimit, WholeNumbers, LostOrder, LostExpression, LostContent} {
 			if details, isLost := losses[reason]; isLost {
 				slices.Sort(details)
-				s.Notes = append(s.Notes, Note{q["title"], position + 1, reason, strings.Join(slices.Compact(details), ", ")})
+				detail := strings.Join(slices.Compact(details), ", ")
+				s.Notes = append(s.Notes, Note{Question: q["title"], At: i + 1, Reason: reason, Detail: detail})
 			}
 		}
 	}
@@ -61,21 +61,24 @@ func (file *surveyFile) losses(q record) map[Reason][]string {
 
 	for reason, names := range unsupportedAttributes {
 		for _, name := range names {
-			addIf(!slices.Contains(neutralValues, attributes[name]), reason, name+" = "+attributes[name])
+			isActive := !slices.Contains(neutralValues, attributes[name])
+			addIf(isActive, reason, name+" = "+attributes[name])
 		}
 	}
 
 	hasDefault := func(row record) bool { return row["qid"] == q["qid"] }
 	addIf(slices.ContainsFunc(file.tables["defaultvalues"], hasDefault), LostContent, "defaultvalues")
 	addIf(strings.TrimSpace(q["preg"]) != "", LostLimit, "preg") // validation by regular expression
-	addIf(kindByType[q["type"]] == Number && attributes["num_value_int_only"] != "1", WholeNumbers)
+	acceptsDecimals := kindByType[q["type"]] == Number && attributes["num_value_int_only"] != "1"
+	addIf(acceptsDecimals, WholeNumbers) // Tavolo accepts only integers
 	addIf(plainText(file.rawText(q, "help")) != "", LostContent, "help")
 	addIf(strings.TrimSpace(file.rawText(q, "script")) != "", LostContent, "script")
 
 	texts := []string{file.rawText(q, "question"), attributes["other_replace_text"]}
 	for _, subquestion := range file.subquestions(q) {
 		texts = append(texts, file.rawText(subquestion, "question"))
-		addIf(!isAlwaysTrue(file.relevance(subquestion)), LostFilter, subquestion["title"]+": "+file.relevance(subquestion))
+		displayCondition := file.relevance(subquestion)
+		addIf(!isAlwaysTrue(displayCondition), LostFilter, subquestion["title"]+": "+displayCondition)
 	}
 	for _, option := range file.options(q["qid"]) {
 		texts = append(texts, option.Text)
@@ -83,18 +86,18 @@ func (file *surveyFile) losses(q record) map[Reason][]string {
 
 	// Look for computed expressions and embedded media in all texts of the question.
 	for _, text := range texts {
-		expression := expressionPattern.FindString(scriptPattern.ReplaceAllString(text, " "))
+		withoutScripts := scriptPattern.ReplaceAllString(text, " ")
+		expression := expressionPattern.FindString(withoutScripts)
 		addIf(expression != "", LostExpression, expression)
 		for _, element := range mediaPattern.FindAllStringSubmatch(text, -1) {
-			addIf(true, LostContent, "<"+strings.ToLower(element[1])+">")
+			losses[LostContent] = append(losses[LostContent], "<"+strings.ToLower(element[1])+">")
 		}
 	}
 
 	return losses
 }
 
-// unsupportedSurveyFields lists the survey-wide settings that Tavolo does not import, as pairs of LimeSurvey table and
-// field.
+// unsupportedSurveyFields lists the survey-wide settings that are not imported, as LimeSurvey {table, field} pairs.
 var unsupportedSurveyFields = [][2]string{
 	{"surveys", "additional_languages"}, {"surveys_languagesettings", "surveyls_description"},
 	{"surveys_languagesettings", "surveyls_welcometext"}, {"surveys_languagesettings", "surveyls_endtext"},
@@ -102,20 +105,20 @@ var unsupportedSurveyFields = [][2]string{
 	{"groups", "randomization_group"}, {"questions", "mandatory"}, {"quota", "qlimit"}, {"assessments", "minimum"},
 }
 
-// surveyLosses returns the names of the survey-wide LimeSurvey features that this survey uses and that Tavolo cannot
+// surveyLosses returns the names of the survey-wide features, such as quotas, that the file uses but Tavolo cannot
 // import.
 func (file *surveyFile) surveyLosses() (names []string) {
 	for _, field := range unsupportedSurveyFields {
 		table, fieldName := field[0], field[1]
 		// "N" is LimeSurvey's value for a setting that is turned off.
 		isUsed := func(row record) bool { return !slices.Contains([]string{"", "N"}, plainText(row[fieldName])) }
-		name := strings.TrimPrefix(fieldName, "surveyls_")
+		featureName := strings.TrimPrefix(fieldName, "surveyls_")
 		// These two features are known by the name of their table rather than of a field.
 		if table == "quota" || table == "assessments" {
-			name = table
+			featureName = table
 		}
-		if slices.ContainsFunc(file.tables[table], isUsed) && !slices.Contains(names, name) {
-			names = append(names, name)
+		if slices.ContainsFunc(file.tables[table], isUsed) && !slices.Contains(names, featureName) {
+			names = append(names, featureName)
 		}
 	}
 

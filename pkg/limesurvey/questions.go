@@ -36,10 +36,11 @@ const (
 	limeYes = "Y"
 )
 
-// translate returns the English text of a built-in option in Italian if the survey is in Italian, and otherwise
-// unchanged. LimeSurvey files do not contain these texts.
+// translate localizes the English text of a built-in option, such as "Yes", because LimeSurvey files do not contain
+// these texts. Only Italian surveys get a translation; for other languages the text is returned unchanged.
 func (file *surveyFile) translate(text string) string {
-	if key := "option/" + strings.ToLower(text); strings.HasPrefix(file.language, "it") && catalogue.Exports.Has(key) {
+	key := "option/" + strings.ToLower(text)
+	if strings.HasPrefix(file.language, "it") && catalogue.Exports.Has(key) {
 		return catalogue.Exports.Say(catalogue.Italian, key)
 	}
 	return text
@@ -64,10 +65,13 @@ type surveyFile struct {
 // readStructure parses a LimeSurvey structure file (.lss) into a Survey without responses.
 func readStructure(data []byte) (*Survey, error) {
 	tables, err := readTables(data)
-	switch {
-	case err == nil && len(tables["questions"]) == 0 && len(tables["surveys"]) > 0:
-		return nil, decider.Refuse("limesurvey/no-questions")
-	case err != nil || len(tables["questions"]) == 0:
+	if err != nil {
+		return nil, errUnreadable
+	}
+	if len(tables["questions"]) == 0 {
+		if isSurvey := len(tables["surveys"]) > 0; isSurvey {
+			return nil, decider.Refuse("limesurvey/no-questions")
+		}
 		return nil, errUnreadable
 	}
 
@@ -76,33 +80,35 @@ func readStructure(data []byte) (*Survey, error) {
 		file.language = surveys[0]["language"]
 	}
 
-	s := &Survey{version: parseInt(tables[headerTable][0]["DBVersion"])}
-	for _, r := range tables["surveys_languagesettings"] {
-		if s.Title == "" || r["surveyls_language"] == file.language {
-			s.Title = plainText(r["surveyls_title"])
+	metadata := tables[headerTable][0]
+	survey := &Survey{version: parseInt(metadata["DBVersion"])}
+	for _, settings := range tables["surveys_languagesettings"] { // prefer the title in the base language
+		if survey.Title == "" || settings["surveyls_language"] == file.language {
+			survey.Title = plainText(settings["surveyls_title"])
 		}
 	}
 
-	for position, q := range file.sortedQuestions() {
-		file.addQuestion(s, q, position+1)
+	for i, q := range file.sortedQuestions() {
+		file.addQuestion(survey, q, i+1)
 	}
 
-	s.resolveConditions(&file)
-	s.addLossNotes(&file)
-	return s, nil
+	survey.resolveConditions(&file)
+	survey.addLossNotes(&file)
+	return survey, nil
 }
 
-// sortedQuestions returns the top-level questions in the order in which they are shown: by group, and then by their
-// order within the group.
+// sortedQuestions returns the top-level questions in display order: by group, and then by position in the group.
 func (file *surveyFile) sortedQuestions() []record {
-	order := map[string]int{}
+	orderByGroupID := map[string]int{}
 	for _, group := range file.tables["groups"] {
-		order[group["gid"]] = parseInt(group["group_order"])
+		orderByGroupID[group["gid"]] = parseInt(group["group_order"])
 	}
 
 	// Top-level questions have no parent id, or the parent id 0.
 	questions := file.children(file.tables["questions"], "", "0")
-	slices.SortStableFunc(questions, func(a, b record) int { return cmp.Compare(order[a["gid"]], order[b["gid"]]) })
+	slices.SortStableFunc(questions, func(a, b record) int {
+		return cmp.Compare(orderByGroupID[a["gid"]], orderByGroupID[b["gid"]])
+	})
 	return questions
 }
 
@@ -124,7 +130,8 @@ func parseInt(text string) int { n, _ := strconv.Atoi(text); return n }
 func (file *surveyFile) children(rows []record, parentIDs ...string) (questions []record) {
 	seen := map[string]bool{}
 	for _, q := range rows {
-		if slices.Contains(parentIDs, q["parent_qid"]) && !file.isTranslation(q) && !seen[q["qid"]] {
+		isChild := slices.Contains(parentIDs, q["parent_qid"])
+		if isChild && !file.isTranslation(q) && !seen[q["qid"]] {
 			seen[q["qid"]] = true
 			questions = append(questions, q)
 		}
@@ -138,9 +145,9 @@ func (file *surveyFile) children(rows []record, parentIDs ...string) (questions 
 // question's own row or, since LimeSurvey 4, in the table question_l10ns.
 func (file *surveyFile) rawText(q record, field string) string {
 	text := q[field]
-	for _, translation := range file.tables["question_l10ns"] {
-		if translation["qid"] == q["qid"] && !file.isTranslation(translation) {
-			text = cmp.Or(translation[field], text)
+	for _, localized := range file.tables["question_l10ns"] {
+		if localized["qid"] == q["qid"] && !file.isTranslation(localized) { // use only the survey's base language
+			text = cmp.Or(localized[field], text)
 		}
 	}
 	return text
@@ -158,7 +165,8 @@ func (file *surveyFile) subquestions(q record) []record {
 func (file *surveyFile) attributes(qid string) record {
 	attributes := record{}
 	for _, row := range file.tables["question_attributes"] {
-		if value := strings.TrimSpace(row["value"]); row["qid"] == qid && value != "" && !file.isTranslation(row) {
+		value := strings.TrimSpace(row["value"])
+		if row["qid"] == qid && value != "" && !file.isTranslation(row) {
 			attributes[row["attribute"]] = value
 		}
 	}
@@ -177,9 +185,12 @@ func (file *surveyFile) options(qid string) (options []Option) {
 
 		seen[answer["code"]] = true
 		text := answer["answer"]
-		for _, l10n := range file.tables["answer_l10ns"] {
-			if answer["aid"] != "" && l10n["aid"] == answer["aid"] && (text == "" || l10n["language"] == file.language) {
-				text = l10n["answer"]
+		for _, localized := range file.tables["answer_l10ns"] { // since LimeSurvey 4, the texts have their own table
+			if answer["aid"] == "" || localized["aid"] != answer["aid"] {
+				continue
+			}
+			if text == "" || localized["language"] == file.language { // prefer the base language
+				text = localized["answer"]
 			}
 		}
 
@@ -192,33 +203,24 @@ func (file *surveyFile) options(qid string) (options []Option) {
 // addQuestion converts a LimeSurvey question and appends the result to survey. An array question becomes one question
 // for each row, and each "other" or comment field becomes an extra text question. An unsupported type becomes a Note.
 func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
-	kind, ok := kindByType[q["type"]]
+	limeType := q["type"]
+	kind, ok := kindByType[limeType]
 	if !ok {
-		survey.Notes = append(survey.Notes, Note{q["title"], position, UnknownType, q["type"]})
+		survey.Notes = append(survey.Notes, Note{Question: q["title"], At: position, Reason: UnknownType, Detail: limeType})
 		return
 	}
 
-	question := Question{Code: q["title"], Source: q["title"], Kind: kind, Text: file.text(q)}
-	question.column = column{code: q["title"], numberedName: q["sid"] + "X" + q["gid"] + "X" + q["qid"], idName: "Q" + q["qid"]}
-	for _, o := range fixedOptions[q["type"]] {
-		question.Options = append(question.Options, Option{Code: o.Code, Text: file.translate(o.Text)})
-	}
-	if len(question.Options) == 0 && kind == One {
-		for _, o := range file.options(q["qid"]) {
-			question.Options = append(question.Options, Option{Code: o.Code, Text: plainText(o.Text)})
-		}
-	}
-
+	question := file.newQuestion(q, kind)
 	subquestions := file.subquestions(q)
 	switch {
-	case kind == Several:
+	case kind == Several: // multiple choice: each subquestion is an option
 		for _, subquestion := range subquestions {
 			option := Option{
 				Code: subquestion["title"], Text: file.text(subquestion), column: question.column.forSubquestion(subquestion),
 			}
 			question.Options = append(question.Options, option)
 		}
-	case strings.Contains(arrayTypes, q["type"]) && len(subquestions) > 0:
+	case strings.Contains(arrayTypes, limeType) && len(subquestions) > 0: // each subquestion is a row of the array
 		for _, subquestion := range subquestions {
 			row := question
 			row.column = question.column.forSubquestion(subquestion)
@@ -228,20 +230,41 @@ func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
 		return
 	}
 
-	if q["other"] == limeYes && strings.Contains(otherTypes, q["type"]) {
-		text := cmp.Or(plainText(file.attributes(q["qid"])["other_replace_text"]), file.translate(otherText))
+	hasOtherOption := q["other"] == limeYes && strings.Contains(otherTypes, limeType)
+	if hasOtherOption {
+		customText := plainText(file.attributes(q["qid"])["other_replace_text"])
+		text := cmp.Or(customText, file.translate(otherText))
 		question.Options = append(question.Options, Option{otherOption, text, question.column.textField("other")})
 	}
 
-	survey.Questions = append(append(survey.Questions, question), file.textFieldQuestions(question, q["type"])...)
+	survey.Questions = append(survey.Questions, question)
+	survey.Questions = append(survey.Questions, file.textFieldQuestions(question, limeType)...)
+}
+
+// newQuestion converts the LimeSurvey question q, without its subquestions and its option "Other".
+func (file *surveyFile) newQuestion(q record, kind Kind) Question {
+	code := q["title"] // LimeSurvey calls a question's code its "title"
+	question := Question{Code: code, Source: code, Kind: kind, Text: file.text(q)}
+	// The responses to the question are in a column with one of these three names.
+	question.column = column{code: code, numberedName: q["sid"] + "X" + q["gid"] + "X" + q["qid"], idName: "Q" + q["qid"]}
+
+	for _, option := range fixedOptions[q["type"]] { // built-in options, such as yes and no
+		question.Options = append(question.Options, Option{Code: option.Code, Text: file.translate(option.Text)})
+	}
+	if len(question.Options) == 0 && kind == One { // single choice with the author's own options
+		for _, option := range file.options(q["qid"]) {
+			question.Options = append(question.Options, Option{Code: option.Code, Text: plainText(option.Text)})
+		}
+	}
+
+	return question
 }
 
 // otherTypes are the LimeSurvey question types, one character each, that can have the option "Other".
 const otherTypes = "L!MP"
 
-// textFieldQuestions returns a separate text question for each "other" or comment field of a choice question. If the
-// field belongs to an option, its question is asked only when that option is chosen. limeType is LimeSurvey's
-// one-character question type.
+// textFieldQuestions returns a separate text question for each "other" or comment box of a choice question. A box that
+// belongs to an option is shown only when that option is chosen. limeType is LimeSurvey's one-character question type.
 func (file *surveyFile) textFieldQuestions(question Question, limeType string) (fields []Question) {
 	add := func(c column, label string, requiredOptions ...string) {
 		field := Question{
@@ -253,17 +276,17 @@ func (file *surveyFile) textFieldQuestions(question Question, limeType string) (
 		fields = append(fields, field)
 	}
 
-	comment := file.translate("Comment")
+	commentLabel := file.translate("Comment")
 	for _, option := range question.Options {
 		if option.Code == otherOption {
 			add(option.column, option.Text, option.Code)
 		}
 		if limeType == "P" { // several answers, with a comment on each
-			add(option.column.commentField(), option.Text+": "+comment, option.Code)
+			add(option.column.commentField(), option.Text+": "+commentLabel, option.Code)
 		}
 	}
 	if limeType == "O" { // one answer, with a comment
-		add(question.column.textField("comment"), comment)
+		add(question.column.textField("comment"), commentLabel)
 	}
 
 	return fields
@@ -278,10 +301,10 @@ var (
 	spacePattern      = regexp.MustCompile(`[\s\x{a0}]+`)
 )
 
-// plainText converts LimeSurvey HTML to plain text. It removes tags and scripts, and replaces each expression with
-// "[…]".
+// plainText converts LimeSurvey HTML to plain text. It removes tags and scripts, and turns expressions into "[…]".
 func plainText(text string) string {
 	text = scriptPattern.ReplaceAllString(text, " ")
+	// Each pass replaces the innermost expressions.
 	for depth := 0; depth < maxExpressionNesting && expressionPattern.MatchString(text); depth++ {
 		text = expressionPattern.ReplaceAllString(text, "[…]")
 	}
