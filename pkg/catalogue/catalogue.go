@@ -57,17 +57,16 @@ var (
 	codeBook = embeddedBook("codes")
 )
 
-// Languages returns the supported languages. Italian and English have every text, and easy Italian falls back to
-// Italian.
+// Languages returns the supported languages: Italian, English and easy Italian.
 func Languages() []string { return []string{Italian, English, EasyItalian} }
 
-// Released returns a pseudo-language for Italian or English whose texts keep the wording of earlier releases, from
-// <language>/released.json. Use it for texts in the API that programs may compare, never for screens. Texts that are
-// not in that file fall back to the language itself.
+// Released returns the language tag that selects the frozen wording of earlier releases (<language>/released.json).
+// lang must be Italian or English. Use the tag for API texts that programs may compare, never for screens. A text that
+// has no frozen version falls back to lang.
 func Released(lang string) string { return lang + "-x-released" }
 
-// Codes returns the sorted keys of the book "codes" that have a text in lang itself, not through a fallback. An unknown
-// language is treated as English.
+// Codes returns the sorted keys of the shared messages (the book "codes") that are translated into lang. Keys that only
+// a fallback language has are omitted. An unknown language is treated as English.
 func Codes(lang string) []string { return codeBook.Codes(lang) }
 
 // JSON returns the texts of all codes in a language, including fallbacks, as one object with sorted keys. The bytes
@@ -97,14 +96,15 @@ type Book struct {
 
 // Has reports whether b, or the shared book "codes", has a text for code.
 func (b Book) Has(code string) bool {
-	_, found := b.find(code, Italian)
+	_, found := b.find(code, Italian) // Italian has every text
 	return found
 }
 
 // Codes returns the book's own sorted codes in a language, without fallbacks.
 func (b Book) Codes(lang string) []string { return slices.Clone(b.translation(lang).codes()) }
 
-// Sentence is like the package-level Sentence, but looks for the text in b first.
+// Sentence returns the translated text for a code, with its placeholders replaced by args. It looks in b, and then in
+// the shared book "codes". An unknown code gives a generic message that contains the code.
 func (b Book) Sentence(code, lang string, args map[string]string) string {
 	text, found := b.find(code, lang)
 	if !found {
@@ -124,11 +124,11 @@ func (b Book) Say(lang, code string, pairs ...string) string {
 	return b.Sentence(code, lang, args)
 }
 
-// Template returns a text with its placeholders unfilled, for callers that insert the arguments themselves. If the code
-// has no text, it returns the same message as Sentence.
+// Template returns a text with its placeholders unfilled, for callers that insert the arguments themselves. An unknown
+// code gives a generic message that contains the code.
 func (b Book) Template(lang, code string) string {
 	if text, found := b.find(code, lang); found {
-		return text.other
+		return text.other // the plural form, or the only form
 	}
 
 	return b.Sentence(code, lang, nil)

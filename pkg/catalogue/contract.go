@@ -7,7 +7,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-var wordBoundary = regexp.MustCompile(`([a-z])([A-Z])`)
+var camelCaseBoundary = regexp.MustCompile(`([a-z])([A-Z])`)
 
 // Coded splits a protobuf enum value into the lowercase name of its type and its own code, as catalogue keys spell
 // them. For example, ACT_KIND_IMPLEMENTED gives "act_kind" and "implemented". Both results are empty for an unspecified
@@ -18,6 +18,8 @@ func Coded(e protoreflect.Enum) (enumName, code string) {
 		return "", ""
 	}
 
-	enumName = strings.ToLower(wordBoundary.ReplaceAllString(string(e.Descriptor().Name()), "${1}_${2}"))
-	return enumName, strings.TrimPrefix(strings.ToLower(string(value.Name())), enumName+"_")
+	typeName := string(e.Descriptor().Name())
+	enumName = strings.ToLower(camelCaseBoundary.ReplaceAllString(typeName, "${1}_${2}")) // ActKind gives act_kind
+	valueName := strings.ToLower(string(value.Name()))
+	return enumName, strings.TrimPrefix(valueName, enumName+"_")
 }

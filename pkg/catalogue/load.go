@@ -25,18 +25,19 @@ func embeddedBook(name string) Book {
 	return newBook(files, func(lang string) string { return lang + "/" + name + "*.json" })
 }
 
-// newBook returns a Book that lazily loads each language from the files that match the glob pattern(lang).
-func newBook(files fs.FS, pattern func(lang string) string) Book {
-	italian := sync.OnceValue(func() *translation { return load(files, pattern(Italian), nil) })
-	english := sync.OnceValue(func() *translation { return load(files, pattern(English), nil) })
-	variant := func(pattern string, base func() *translation) func() *translation {
-		return sync.OnceValue(func() *translation { return load(files, pattern, base()) })
+// newBook returns a Book that loads each language on first use. globFor returns the glob pattern of a language's files.
+func newBook(files fs.FS, globFor func(lang string) string) Book {
+	italian := sync.OnceValue(func() *translation { return load(files, globFor(Italian), nil) })
+	english := sync.OnceValue(func() *translation { return load(files, globFor(English), nil) })
+	// A variant, such as easy Italian, has only some texts, and takes the others from its fallback language.
+	variant := func(glob string, fallback func() *translation) func() *translation {
+		return sync.OnceValue(func() *translation { return load(files, glob, fallback()) })
 	}
 
 	return Book{translations: map[string]func() *translation{
 		Italian:           italian,
 		English:           english,
-		EasyItalian:       variant(pattern(EasyItalian), italian),
+		EasyItalian:       variant(globFor(EasyItalian), italian),
 		Released(Italian): variant(Italian+"/released.json", italian),
 		Released(English): variant(English+"/released.json", english),
 	}}
@@ -94,7 +95,7 @@ func (t *translation) json() []byte {
 	entries := make(map[string]any, len(texts))
 	for code, text := range texts {
 		entries[code] = text.other
-		if text.one != "" {
+		if text.one != "" { // the text has a singular and a plural form
 			entries[code] = map[string]string{"one": text.one, "other": text.other}
 		}
 	}

@@ -18,7 +18,8 @@ var (
 	placeholderPattern = regexp.MustCompile(`\{\{\.([a-z_]+)\}\}`)
 	// vowelNumberPattern matches a leading 8 or 11. Their Italian names, "otto" and "undici", start with a vowel.
 	vowelNumberPattern = regexp.MustCompile(`^(8|11)\b`)
-	// articlePattern matches an Italian article at the end of a text that must be elided before a vowel.
+	// articlePattern matches a trailing Italian article, such as "il" or "dal", that takes an apostrophe before a
+	// vowel.
 	articlePattern = regexp.MustCompile(`(?i)\b(il|al|dal|del) $`)
 )
 
@@ -40,24 +41,26 @@ func (t text) fill(args map[string]string) string {
 	}
 
 	var filled strings.Builder
-	end := 0
+	consumed := 0 // the number of bytes of form that have been processed
 	for _, match := range placeholderPattern.FindAllStringSubmatchIndex(form, -1) {
-		argument := cmp.Or(typed.Own(args[form[match[2]:match[3]]]), missingArgument)
-		filled.WriteString(elide(form[end:match[0]], argument))
+		start, end, name := match[0], match[1], form[match[2]:match[3]]
+		argument := cmp.Or(typed.Own(args[name]), missingArgument) // Own isolates right-to-left text
+		filled.WriteString(elideArticle(form[consumed:start], argument))
 		filled.WriteString(argument)
-		end = match[1]
+		consumed = end
 	}
-	if end == 0 {
+	if consumed == 0 { // there are no placeholders
 		return form
 	}
 
-	filled.WriteString(form[end:])
+	filled.WriteString(form[consumed:])
 	return filled.String()
 }
 
-// elide returns prefix with its final Italian article elided if the argument that follows starts with 8 or 11, as in
-// "l'8 marzo" and "dall'11 aprile". The client has the same rule in web/src/words.ts.
-func elide(prefix, argument string) string {
+// elideArticle shortens an Italian article at the end of prefix if the following argument starts with the number 8 or
+// 11, which are spoken with an initial vowel. For example, "il 8 marzo" becomes "l'8 marzo". The client has the same
+// rule in web/src/words.ts.
+func elideArticle(prefix, argument string) string {
 	if !vowelNumberPattern.MatchString(argument) {
 		return prefix
 	}
@@ -69,7 +72,7 @@ func elide(prefix, argument string) string {
 		case "Il ":
 			return "L'"
 		}
-		return strings.TrimSpace(article) + "l'"
+		return strings.TrimSpace(article) + "l'" // for example, "dal " becomes "dall'"
 	})
 }
 
@@ -87,12 +90,12 @@ func (t *text) UnmarshalJSON(data []byte) error {
 		return fmt.Errorf("decode plural forms %s: %w", data, err)
 	}
 	if forms.One == nil || forms.Other == nil {
-		return fmt.Errorf("text is neither a string nor {one, other}: %s", data)
+		return fmt.Errorf("decode translation %s: want a string, or an object with the plural forms one and other", data)
 	}
 
-	firstArgument := placeholderPattern.FindStringSubmatch(*forms.Other)
+	firstArgument := placeholderPattern.FindStringSubmatch(*forms.Other) // by convention, this is the count
 	if firstArgument == nil {
-		return fmt.Errorf("text with plural forms has no argument for the count: %s", data)
+		return fmt.Errorf("decode translation %s: the plural form has no placeholder for the count", data)
 	}
 
 	*t = text{one: *forms.One, other: *forms.Other, countArg: firstArgument[1]}
