@@ -24,8 +24,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// maxPixels is the largest accepted picture, which is more than phone cameras produce. The limit is needed because a
-// small file can decode to a picture that is too large for a phone to show.
+// maxPixels is the number of pixels in the largest accepted picture, and is more than phone cameras produce. The limit
+// is needed because a small file can decode to a picture that is too large for a phone to show.
 const maxPixels = 100_000_000
 
 // Look validates an uploaded file and detects its type from its content. It returns the type and the content to store,
@@ -37,13 +37,14 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 	var kind eventv1.DocumentKind
 	var stripMetadata func([]byte) []byte
 	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xd8\xff")):
+	case bytes.HasPrefix(data, []byte(jpegSignature)):
 		kind, stripMetadata = eventv1.DocumentKind_DOCUMENT_KIND_JPEG, cleanJPEG
 	case bytes.HasPrefix(data, []byte(pngSignature)):
 		kind, stripMetadata = eventv1.DocumentKind_DOCUMENT_KIND_PNG, cleanPNG
 	case bytes.HasPrefix(data, []byte("%PDF-")):
 		const trailerBytes = 2048 // some programs append a few bytes after the end marker
-		if !bytes.Contains(data[max(0, len(data)-trailerBytes):], []byte("%%EOF")) {
+		trailer := data[max(0, len(data)-trailerBytes):]
+		if !bytes.Contains(trailer, []byte("%%EOF")) {
 			return kind, nil, decider.Refuse("session/document-damaged")
 		}
 		return eventv1.DocumentKind_DOCUMENT_KIND_PDF, data, nil
@@ -51,14 +52,17 @@ func Look(data []byte) (eventv1.DocumentKind, []byte, error) {
 		return kind, nil, decider.Refuse("session/document-kind")
 	}
 
-	data = stripMetadata(data)
+	data = stripMetadata(data) // nil if the picture is truncated, which makes decoding fail
 	config, _, err := image.DecodeConfig(bytes.NewReader(data))
-	if err != nil || config.Width <= 0 || config.Height <= 0 || config.Width > maxPixels/config.Height {
+	isReadable := err == nil && config.Width > 0 && config.Height > 0
+	if !isReadable || config.Width > maxPixels/config.Height { // divides, because width × height could overflow
 		return 0, nil, decider.Refuse("session/document-damaged")
 	}
 
 	return kind, data, nil
 }
+
+const jpegSignature = "\xff\xd8\xff"
 
 // Markers of JPEG (ITU-T T.81, table B.1).
 const (
@@ -74,6 +78,7 @@ const (
 func cleanJPEG(data []byte) []byte {
 	cleaned := make([]byte, 0, len(data))
 	cleaned = append(cleaned, 0xff, markerBegin)
+	// Each segment has 0xff, a marker byte, and a two-byte length that counts itself and the content.
 	for pos := 2; ; {
 		for bytes.HasPrefix(data[pos:], []byte{0xff, 0xff}) { // padding
 			pos++
@@ -90,8 +95,9 @@ func cleanJPEG(data []byte) []byte {
 			return nil
 		}
 
-		end := pos + 2 + int(binary.BigEndian.Uint16(data[pos+2:]))
-		if end > len(data) || end < pos+4 {
+		length := int(binary.BigEndian.Uint16(data[pos+2:]))
+		end := pos + 2 + length
+		if length < 2 || end > len(data) {
 			return nil
 		}
 
@@ -100,27 +106,28 @@ func cleanJPEG(data []byte) []byte {
 		isPlainJFIF := marker == markerJFIF && bytes.HasPrefix(content, []byte("JFIF\x00")) &&
 			len(content) == jfifBytesWithoutThumbnail
 		isColourProfile := marker == markerICC && bytes.HasPrefix(content, []byte("ICC_PROFILE\x00"))
+		isApplicationData := marker >= markerJFIF && marker <= markerLastApp
 
 		switch {
 		case isPlainJFIF, isColourProfile, marker == markerAdobe:
 			cleaned = append(cleaned, segment...)
 		case marker == markerExif:
 			cleaned = append(cleaned, orientationSegment(content)...)
-		case marker >= markerJFIF && marker <= markerLastApp, marker == markerComment: // metadata is dropped
+		case isApplicationData, marker == markerComment: // metadata is dropped
 		default:
 			cleaned = append(cleaned, segment...)
 		}
 
 		pos = end
-		if marker == markerScan {
+		if marker == markerScan { // the compressed image data follows this segment
 			pos += scanLength(data[pos:])
 			cleaned = append(cleaned, data[end:pos]...)
 		}
 	}
 }
 
-// scanLength returns the length of the compressed JPEG image data at the start of data. The image data ends at the
-// first marker that is neither an escaped 0xff nor a restart marker, or else at the end of data.
+// scanLength returns the length of the compressed JPEG image data at the start of data. The image data ends at the next
+// real marker, or at the end of data.
 func scanLength(data []byte) int {
 	for pos := 0; ; pos += 2 {
 		next := bytes.IndexByte(data[pos:], 0xff)
@@ -133,8 +140,8 @@ func scanLength(data []byte) int {
 		}
 
 		marker := data[pos+1]
-		isEscape := marker == 0
-		isRestart := marker >= 0xd0 && marker <= 0xd7
+		isEscape := marker == 0                       // 0xff 0x00 stands for a data byte 0xff
+		isRestart := marker >= 0xd0 && marker <= 0xd7 // restart markers are part of the image data
 		if !isEscape && !isRestart {
 			return pos
 		}
@@ -144,40 +151,45 @@ func scanLength(data []byte) int {
 // orientationSegment returns a new JPEG Exif segment that contains only the orientation tag from exif. It returns nil
 // if the orientation is normal, missing or invalid.
 func orientationSegment(exif []byte) []byte {
-	body, ok := bytes.CutPrefix(exif, []byte("Exif\x00\x00"))
-	if !ok || len(body) < 8 {
+	tiff, ok := bytes.CutPrefix(exif, []byte("Exif\x00\x00"))
+	const tiffHeaderBytes = 8 // byte order, magic number, and the offset of the directory of tags
+	if !ok || len(tiff) < tiffHeaderBytes {
 		return nil
 	}
 
 	var order binary.ByteOrder = binary.BigEndian
-	if bytes.HasPrefix(body, []byte("II")) {
+	if bytes.HasPrefix(tiff, []byte("II")) { // "Intel" byte order
 		order = binary.LittleEndian
 	}
 
-	const entryBytes, orientationTag = 12, 0x0112
-	pos := int(order.Uint32(body[4:]))
-	if pos < 8 || pos+2 > len(body) {
+	// The directory has a two-byte count and then the entries. An entry starts with its tag.
+	const entryBytes, valueOffset, orientationTag = 12, 8, 0x0112
+	directoryStart := int(order.Uint32(tiff[4:]))
+	if directoryStart < tiffHeaderBytes || directoryStart+2 > len(tiff) {
 		return nil
 	}
 
-	entryCount := int(order.Uint16(body[pos:]))
+	entryCount := int(order.Uint16(tiff[directoryStart:]))
 	for i := range entryCount {
-		entryStart := pos + 2 + i*entryBytes
-		if entryStart+entryBytes > len(body) {
+		entryStart := directoryStart + 2 + i*entryBytes
+		if entryStart+entryBytes > len(tiff) {
 			return nil
 		}
-		if order.Uint16(body[entryStart:]) != orientationTag {
+		if order.Uint16(tiff[entryStart:]) != orientationTag {
 			continue
 		}
 
-		orientation := order.Uint16(body[entryStart+8:])
+		orientation := order.Uint16(tiff[entryStart+valueOffset:])
 		if orientation < 2 || orientation > 8 { // 1 is the normal orientation, and Exif defines none above 8
 			return nil
 		}
 
 		const headers = "\xff\xe1\x00\x22" + "Exif\x00\x00" + "MM\x00\x2a\x00\x00\x00\x08" // JPEG segment, Exif, TIFF
-		const oneEntry = "\x00\x01" + "\x01\x12\x00\x03\x00\x00\x00\x01\x00"               // up to the low byte of its value
-		return append([]byte(headers+oneEntry), byte(orientation), 0, 0, 0, 0, 0, 0)
+		// The directory has one entry, with the orientation tag, the type uint16, and one value.
+		const directory = "\x00\x01" + "\x01\x12" + "\x00\x03" + "\x00\x00\x00\x01"
+		const ending = "\x00\x00" + "\x00\x00\x00\x00" // padding, no further directory
+		segment := binary.BigEndian.AppendUint16([]byte(headers+directory), orientation)
+		return append(segment, ending...)
 	}
 
 	return nil
@@ -195,14 +207,14 @@ var visibleChunks = map[string]bool{
 // cleanPNG keeps only the chunks that are needed to show a picture. It returns nil for an incomplete picture.
 func cleanPNG(data []byte) []byte {
 	cleaned := append(make([]byte, 0, len(data)), pngSignature...)
-	const frameBytes = 12 // length, name and checksum
+	const frameBytes = 12 // a chunk has a length, a name, its data and a checksum; all but the data take 4 bytes each
 	for pos := len(pngSignature); pos+frameBytes <= len(data); {
-		length := int(binary.BigEndian.Uint32(data[pos:]))
-		if length > len(data)-pos-frameBytes {
+		dataLength := int(binary.BigEndian.Uint32(data[pos:]))
+		if dataLength > len(data)-pos-frameBytes {
 			return nil
 		}
 
-		name, end := string(data[pos+4:pos+8]), pos+frameBytes+length
+		name, end := string(data[pos+4:pos+8]), pos+frameBytes+dataLength
 		if visibleChunks[name] {
 			cleaned = append(cleaned, data[pos:end]...)
 		}

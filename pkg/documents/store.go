@@ -41,18 +41,22 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", "", fmt.Errorf("documents: create folder: %w", err)
 	}
-	if err := writeNew(path, vault.SealFile(secret, workspace, name, content)); err != nil {
+	encrypted := vault.SealFile(secret, workspace, name, content)
+	if err := writeNew(path, encrypted); err != nil {
 		return "", "", fmt.Errorf("documents: store file: %w", errors.Join(err, remove(path)))
 	}
 
-	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) { // the folders may be new and need a sync, too
+	// The file's folders may be new, so sync each of them, up to the root of the store.
+	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) {
 		if err := atomicfile.SyncDir(dir); err != nil {
 			return "", "", err
 		}
 		if isRoot := len(dir) <= len(filepath.Clean(s.dir)); isRoot {
-			return name, base64.RawURLEncoding.EncodeToString(secret[:]), nil
+			break
 		}
 	}
+
+	return name, base64.RawURLEncoding.EncodeToString(secret[:]), nil
 }
 
 // Get returns the decrypted content of a file. It fails with the code session/document-lost if the file is missing, and
@@ -63,7 +67,7 @@ func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
 
-	sealed, err := os.ReadFile(s.path(workspace, session, name))
+	encrypted, err := os.ReadFile(s.path(workspace, session, name))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, decider.Refuse("session/document-lost")
 	}
@@ -71,7 +75,7 @@ func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
 		return nil, fmt.Errorf("documents: read file: %w", err)
 	}
 
-	return vault.OpenFile(vault.Key(secret), workspace, name, sealed)
+	return vault.OpenFile(vault.Key(secret), workspace, name, encrypted)
 }
 
 // Remove deletes a file. A missing file is not an error.
@@ -82,7 +86,7 @@ func (s *Store) Remove(workspace, session, name string) error {
 // Sessions returns the ids of the sessions (meetings) that have stored files, by workspace.
 func (s *Store) Sessions() (map[string][]string, error) {
 	sessions := map[string][]string{}
-	folders, err := filepath.Glob(filepath.Join(s.dir, "*", "*"))
+	folders, err := filepath.Glob(filepath.Join(s.dir, "*", "*")) // <workspace>/<session>
 	for _, folder := range folders {
 		workspace := filepath.Base(filepath.Dir(folder))
 		sessionID := strings.ReplaceAll(filepath.Base(folder), ".", ":") // folder names have dots in place of colons
@@ -94,6 +98,7 @@ func (s *Store) Sessions() (map[string][]string, error) {
 // path returns the path of a stored file. The colons in the session id become dots, which is reversible because ids
 // contain no dots or slashes (pkg/domain/aggregate checks that).
 func (s *Store) path(workspace, session, name string) string {
+	// Base strips any leading folders from each part.
 	folder := filepath.Base(strings.ReplaceAll(session, ":", "."))
 	return filepath.Join(s.dir, filepath.Base(workspace), folder, filepath.Base(name))
 }
