@@ -35,12 +35,11 @@ const (
 	maxNameLength = 200 // bytes
 )
 
-// File has the statistics of all departments of one sender. A newer file replaces the sender's previous file
-// completely.
+// File has the statistics of all departments of one sender. It completely replaces that sender's previous file.
 type File struct {
 	// AsOf is the time at which the statistics were computed, by the sender's clock.
 	AsOf time.Time `json:"asOf"`
-	// Rules is the version of the role rules.
+	// Rules is the version of the rules by which the roles of service users were determined.
 	Rules       string       `json:"rules"`
 	Departments []Department `json:"departments"`
 
@@ -67,22 +66,25 @@ type Figures struct {
 	Table3 evidence.Answers `json:"table3"`
 }
 
-// NewFigures builds the statistics of one department from two API responses: row has its median role, and table has its
-// answers to the national survey's Table 3. table must cover only that department.
+// NewFigures builds the statistics of one department from two API responses. row has the median role of its service
+// users. table has its answers to Table 3 of the national survey, and must cover only that department.
 func NewFigures(row *apiv1.LedgerRow, table *apiv1.GetTable3Response) Figures {
 	f := Figures{Table3: table3Answers(table)}
-	if !row.TooFew {
+	if hasEnoughDecisions := !row.TooFew; hasEnoughDecisions {
 		f.Median = role.Role(row.Role)
 	}
 	return f
 }
 
-// table3Answers returns the answers of a single department from a Table 3 that covers only that department. Its answers
-// are the rows with a count above zero.
+// table3Answers extracts a department's answers to the national survey from table, which counts the departments that
+// gave each answer. table must cover only that department, so that every count is 0 or 1.
 func table3Answers(table *apiv1.GetTable3Response) evidence.Answers {
-	answers := evidence.Answers{TooFew: table.TooFew > 0, Silent: table.Silent > 0}
+	answers := evidence.Answers{
+		TooFew: table.TooFew > 0, // too few decisions for a median role
+		Silent: table.Silent > 0, // no session and no decision on strategic planning
+	}
 	for _, row := range table.Rows {
-		if row.GetEvidenced().GetN() == 0 {
+		if row.GetEvidenced().GetN() == 0 { // the recorded decisions do not give this answer
 			continue
 		}
 
@@ -107,41 +109,42 @@ func Sign(f File, key *history.Key) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("encode figures: %w", err)
 	}
-	return key.SignText(formatPrefix + strconv.Itoa(formatVersion) + "\n" + key.Public() + "\n" + string(content) + "\n")
+	formatLine := formatPrefix + strconv.Itoa(formatVersion)
+	return key.SignText(formatLine + "\n" + key.Public() + "\n" + string(content) + "\n")
 }
 
 // Open parses a file and verifies its signature against the public key in the file itself. The caller must check that
 // it trusts that key. Errors have the code figures/unreadable, figures/newer-format or figures/unsigned.
 func Open(text string) (file File, err error) {
-	unreadable := decider.Refuse("figures/unreadable")
-	firstLine, rest, _ := strings.Cut(text, "\n")
-	versionText, hasPrefix := strings.CutPrefix(firstLine, formatPrefix)
+	errUnreadable := decider.Refuse("figures/unreadable")
+	formatLine, rest, _ := strings.Cut(text, "\n")
+	versionText, hasPrefix := strings.CutPrefix(formatLine, formatPrefix)
 	version, err := strconv.Atoi(versionText)
 
 	switch {
 	case !hasPrefix || err != nil || version < 1:
-		return file, unreadable
+		return file, errUnreadable
 	case version > formatVersion:
 		return file, decider.Refuse("figures/newer-format")
 	}
 
-	key, _, _ := strings.Cut(rest, "\n")
-	signed, err := history.OpenText(text, key)
+	publicKey, _, _ := strings.Cut(rest, "\n")
+	verifiedText, err := history.OpenText(text, publicKey)
 	if err != nil {
 		return file, decider.Refuse("figures/unsigned")
 	}
 
-	content := strings.TrimPrefix(signed, firstLine+"\n"+key+"\n")
+	content := strings.TrimPrefix(verifiedText, formatLine+"\n"+publicKey+"\n")
 	if err := json.Unmarshal([]byte(content), &file); err != nil || !file.valid() {
-		return File{}, unreadable
+		return File{}, errUnreadable
 	}
 
-	file.Key = key
+	file.Key = publicKey
 	return file, nil
 }
 
-// valid reports whether f has a time, lists each department once with names of acceptable length, and uses only answers
-// that exist in the survey.
+// valid reports whether f is well-formed. It must have a timestamp and list each department only once. Names must not
+// be too long, and every answer must be one that the survey offers.
 func (f File) valid() bool {
 	seen := map[string]bool{}
 	for _, department := range f.Departments {
@@ -164,11 +167,13 @@ func (f File) valid() bool {
 
 // validAnswers reports whether every answer is one that the national survey offers, and no area is listed twice.
 func validAnswers(answers evidence.Answers) bool {
-	valid := func(item, code string) bool { return code == "" || evidence.IsAnswer(item, code) }
+	isEmptyOrValid := func(question, code string) bool { return code == "" || evidence.IsAnswer(question, code) }
 	for i, area := range answers.Areas {
-		if !evidence.IsAnswer("areas", area) || slices.Contains(answers.Areas[:i], area) {
+		isDuplicate := slices.Contains(answers.Areas[:i], area)
+		if isDuplicate || !evidence.IsAnswer("areas", area) {
 			return false
 		}
 	}
-	return valid("role", answers.Role) && valid("tools", answers.Tools) && valid("engages", answers.Engages)
+	return isEmptyOrValid("role", answers.Role) && isEmptyOrValid("tools", answers.Tools) &&
+		isEmptyOrValid("engages", answers.Engages)
 }

@@ -22,8 +22,8 @@ const (
 	maxClockSkew = 10 * time.Minute
 )
 
-// Receive verifies that the text of a file was signed with the sender's public key, and stores it in dir, replacing
-// that sender's previous file.
+// Receive accepts a signed file of statistics from another installation. It verifies the file against senderKey, the
+// sender's public key, and stores it in dir in place of that sender's previous file.
 //
 // Besides the errors of Open, it fails with these codes:
 //
@@ -31,24 +31,24 @@ const (
 //   - figures/future: the file is dated in the future.
 //   - figures/outdated: a newer file of this sender is already stored.
 //   - figures/other-sender: a department in the file belongs to another sender.
-func Receive(dir, text, key string, now time.Time) (File, error) {
+func Receive(dir, text, senderKey string, now time.Time) (File, error) {
 	file, err := Open(text)
 	switch {
 	case err != nil:
 		return file, err
-	case file.Key != strings.TrimSpace(key):
+	case file.Key != strings.TrimSpace(senderKey):
 		return file, decider.Refuse("figures/other-key")
 	case file.AsOf.After(now.Add(maxClockSkew)):
 		return file, decider.Refuse("figures/future", "found", file.AsOf.Format(time.RFC3339))
 	}
 
-	stored, _, err := Received(dir)
+	storedFiles, _, err := Received(dir)
 	if err != nil {
 		return file, err
 	}
 
-	for _, earlier := range stored {
-		if earlier.Key == file.Key {
+	for _, earlier := range storedFiles {
+		if isSameSender := earlier.Key == file.Key; isSameSender {
 			if file.AsOf.Before(earlier.AsOf) {
 				return file, decider.Refuse("figures/outdated",
 					"found", file.AsOf.Format(time.RFC3339), "when", earlier.AsOf.Format(time.RFC3339))
@@ -56,18 +56,19 @@ func Receive(dir, text, key string, now time.Time) (File, error) {
 			continue
 		}
 
-		for _, d := range file.Departments {
-			if earlier.hasDepartment(d.ID) {
-				return file, decider.Refuse("figures/other-sender", "workspace", d.ID, "file", senderPath(dir, earlier.Key))
+		for _, department := range file.Departments {
+			if earlier.hasDepartment(department.ID) {
+				return file, decider.Refuse("figures/other-sender",
+					"workspace", department.ID, "file", senderPath(dir, earlier.Key))
 			}
 		}
 	}
 
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return file, fmt.Errorf("create folder for figures: %w", err)
+		return file, fmt.Errorf("create folder for received statistics files: %w", err)
 	}
 
-	return file, history.WriteWhole(senderPath(dir, file.Key), text)
+	return file, history.WriteWhole(senderPath(dir, file.Key), text) // an atomic write
 }
 
 func (f File) hasDepartment(id string) bool {
@@ -81,12 +82,12 @@ func senderPath(dir, key string) string {
 	return filepath.Join(dir, keyHash+fileSuffix)
 }
 
-// Received returns the stored file of each sender, and the paths of the stored files that fail verification. Both are
-// empty if dir does not exist.
-func Received(dir string) (files []File, damaged []string, err error) {
+// Received reads the statistics files in dir, one for each sender. It returns the valid files, and the paths of the
+// files that fail verification. Both are empty if dir does not exist.
+func Received(dir string) (files []File, damagedPaths []string, err error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "*"+fileSuffix))
 	if err != nil {
-		return nil, nil, fmt.Errorf("list received figures: %w", err)
+		return nil, nil, fmt.Errorf("list received statistics files: %w", err)
 	}
 
 	for _, path := range paths {
@@ -95,15 +96,15 @@ func Received(dir string) (files []File, damaged []string, err error) {
 			continue // deleted meanwhile
 		}
 		if err != nil {
-			return nil, nil, fmt.Errorf("read received figures: %w", err)
+			return nil, nil, fmt.Errorf("read received statistics file: %w", err)
 		}
 
-		if f, err := Open(string(text)); err != nil {
-			damaged = append(damaged, path)
+		if file, err := Open(string(text)); err != nil {
+			damagedPaths = append(damagedPaths, path)
 		} else {
-			files = append(files, f)
+			files = append(files, file)
 		}
 	}
 
-	return files, damaged, nil
+	return files, damagedPaths, nil
 }
