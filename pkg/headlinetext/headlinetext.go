@@ -16,7 +16,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Writer describes a department's median role, and the figures that qualify it, in one language.
+// Writer produces translated sentences about the median role of service users in a department's decisions.
 type Writer struct {
 	Language string
 	// Groups has the titles of initiatives by id. An initiative without a title appears with its id.
@@ -34,33 +34,37 @@ func (w Writer) translate(key string, pairs ...any) string {
 
 func (w Writer) roleName(code string) string { return strings.ToLower(w.translate("role/" + code)) }
 
-// groupTitle returns a group's title, or its id if it has none, made safe for insertion into a sentence.
-func (w Writer) groupTitle(id string) string { return typed.Own(cmp.Or(w.Groups[id], id)) }
+// groupTitle returns a group's title, or its id if it has no title.
+func (w Writer) groupTitle(id string) string {
+	title := cmp.Or(w.Groups[id], id)
+	return typed.Own(title) // isolates right-to-left text, so that it cannot reorder the sentence
+}
 
 // Basis describes the data behind a median role: the numbers of decisions, meetings and service users, how the
 // decisions were recorded, and how many were left out.
 func (w Writer) Basis(basis *apiv1.Basis) string {
 	// A service user who belongs to several groups is counted once in each, and the sentence must say so.
 	isCountedPerGroup := basis.Groups > 1 && basis.GetUsers() > 1
-	users := w.translate("page/basis-users", "n", basis.GetUsers())
+	usersSentence := w.translate("page/basis-users", "n", basis.GetUsers())
 	switch {
 	case basis.Users == nil:
-		users = w.translate("page/basis-users-withheld")
+		usersSentence = w.translate("page/basis-users-withheld")
 	case basis.UsersIncomplete && basis.GetUsers() == 0:
-		users = w.translate("page/basis-users-unknown")
+		usersSentence = w.translate("page/basis-users-unknown")
 	case isCountedPerGroup && basis.UsersIncomplete:
-		users = w.translate("page/basis-users-by-group-at-least", "n", basis.GetUsers())
+		usersSentence = w.translate("page/basis-users-by-group-at-least", "n", basis.GetUsers())
 	case isCountedPerGroup:
-		users = w.translate("page/basis-users-by-group", "n", basis.GetUsers())
+		usersSentence = w.translate("page/basis-users-by-group", "n", basis.GetUsers())
 	case basis.UsersIncomplete:
-		users = w.translate("page/basis-users-at-least", "n", basis.GetUsers())
+		usersSentence = w.translate("page/basis-users-at-least", "n", basis.GetUsers())
 	}
 
+	decisions := w.translate("page/basis-decisions", "n", basis.Decisions)
+	meetings := w.translate("page/basis-meetings", "n", basis.Meetings)
 	return strings.Join([]string{
-		w.translate("page/basis", "decisions", w.translate("page/basis-decisions", "n", basis.Decisions),
-			"meetings", w.translate("page/basis-meetings", "n", basis.Meetings)),
-		users,
-		w.translate("page/basis-origin", "here", basis.HeldHere, "later", basis.WrittenLater),
+		w.translate("page/basis", "decisions", decisions, "meetings", meetings),
+		usersSentence,
+		w.translate("page/basis-origin", "here", basis.HeldHere, "later", basis.WrittenLater), // live, or from minutes
 		w.translate("page/basis-left-out", "n", basis.LeftOut),
 	}, " ")
 }
@@ -69,14 +73,17 @@ func (w Writer) Basis(basis *apiv1.Basis) string {
 // confidence interval of the change.
 func (w Writer) Direction(direction *apiv1.Direction) string {
 	difference := direction.GetDifference()
-	if difference == nil {
+	if difference == nil { // too few decisions
 		return w.translate("page/direction-too_few")
 	}
 
-	return w.translate("page/direction-"+direction.Code) + " " + w.translate("page/direction-numbers-"+direction.Role,
-		"before", difference.Second.GetN(), "before_all", difference.Second.GetOf(),
-		"after", difference.First.GetN(), "after_all", difference.First.GetOf(),
+	laterShare, earlierShare := difference.First, difference.Second // the difference is First minus Second
+	verdict := w.translate("page/direction-" + direction.Code)
+	numbers := w.translate("page/direction-numbers-"+direction.Role,
+		"before", earlierShare.GetN(), "before_all", earlierShare.GetOf(),
+		"after", laterShare.GetN(), "after_all", laterShare.GetOf(),
 		"low", w.Points(difference.Interval.GetLow()), "high", w.Points(difference.Interval.GetHigh()))
+	return verdict + " " + numbers
 }
 
 // Points formats a difference in percentage points, such as "-1.5", with an explicit sign and the language's decimal
@@ -108,36 +115,36 @@ func (w Writer) CheckResult(check *apiv1.RoleCheck, stakeholderGroupsHidden bool
 	switch {
 	case check.Roles == nil && stakeholderGroupsHidden:
 		return w.translate("page/figure-withheld")
-	case check.Roles == nil: // service users marked too few agenda items as important
+	case check.Roles == nil: // the check uses items that service users marked as important, and there are too few
 		return w.translate("page/check-few-marks")
-	case check.Roles.Role == "":
+	case check.Roles.Role == "": // too few cases for a median
 		return w.translate("page/check-too-few", "n", check.Roles.Cases)
 	}
 
-	return w.translate("page/check-result", "role", w.translate("role/"+check.Roles.Role),
-		"n", check.Roles.Distribution[check.Roles.Role], "all", check.Roles.Cases)
+	median := check.Roles.Role
+	return w.translate("page/check-result",
+		"role", w.translate("role/"+median), "n", check.Roles.Distribution[median], "all", check.Roles.Cases)
 }
 
-// Caution returns the sentence for a warning about a department's median role, with the numbers behind it unless they
-// are withheld.
+// Caution returns the sentence for a warning about a department's median role, with the numbers behind it.
 func (w Writer) Caution(caution *apiv1.Caution) string {
 	key := "page/caution-" + caution.Code
-	if caution.Share == nil { // the exact numbers are withheld
+	if caution.Share == nil { // the exact numbers are withheld, so give only a rough range
 		return w.translate(key + "-band")
 	}
 
 	pairs := []any{"n", caution.Share.N, "all", caution.Share.Of}
 	switch evidence.CautionCode(caution.Code) {
-	case evidence.Fragile:
+	case evidence.Fragile: // another way of computing the median gives a lower role
 		pairs = append(pairs, "check", w.CheckName(caution.Subject, caution.Initiative), "role", w.roleName(caution.Role))
-	case evidence.NotInvited:
+	case evidence.NotInvited: // the role is higher in the decisions to which service users were invited
 		pairs = append(pairs, "role", w.roleName(caution.Role))
-	case evidence.FrequentFinding:
+	case evidence.FrequentFinding: // one procedural irregularity occurs often
 		pairs = append(pairs, "finding", w.translate("finding/"+caution.Subject))
 	}
 
 	sentence := w.translate(key, pairs...)
-	if others := caution.Others; others != nil {
+	if others := caution.Others; others != nil { // the same share for the other participants
 		sentence += " " + w.translate("page/caution-others", "n", others.N, "all", others.Of)
 	}
 
