@@ -20,8 +20,7 @@ import (
 	"github.com/rivo/uniseg"
 )
 
-// IsControl reports whether c is a control character that texts must not contain: C0 except tab and line ends,
-// DEL, and C1.
+// IsControl reports whether c is a forbidden control character: C0 (except tab and line ends), DEL or C1.
 func IsControl(c rune) bool {
 	isC0 := c < ' ' && c != '\n' && c != '\t' && c != '\r'
 	isDELOrC1 := c >= 0x7f && c <= 0x9f
@@ -35,8 +34,9 @@ const (
 	lineSeparators    = "\u2028\u2029"
 )
 
-// BreakLines replaces each unusual line break (vertical tab, form feed, NEL, U+2028 and U+2029) with replacement.
-// Simply removing them would join the adjacent words.
+// BreakLines replaces existing line breaks; despite its name, it neither wraps text nor inserts breaks. Each vertical
+// tab, form feed, NEL, U+2028 and U+2029 becomes replacement, because removing them would join the adjacent words. LF
+// and CR are left alone.
 func BreakLines(s, replacement string) string {
 	return replaceAny(s, lineBreakControls+lineSeparators, replacement)
 }
@@ -59,11 +59,11 @@ func replaceAny(s, chars, replacement string) string {
 	return b.String()
 }
 
-// Text cleans up user input. It replaces unusual line breaks, such as U+2028, with "\n", and removes control
-// characters.
+// Text cleans up user input. It removes control characters, and turns unusual line breaks such as U+2028 into "\n".
 func Text(s string) string { return WithoutControls(replaceAny(s, lineSeparators, "\n")) }
 
-// WithoutControls is like Text, but keeps the separators U+2028 and U+2029, for files that must be read back unchanged.
+// WithoutControls removes control characters from s, except tabs and line ends. Vertical tab, form feed and NEL become
+// "\n". Unlike Text, it keeps U+2028 and U+2029, for files that must be read back unchanged.
 func WithoutControls(s string) string {
 	s = replaceAny(s, lineBreakControls, "\n")
 	if !strings.ContainsFunc(s, IsControl) {
@@ -84,9 +84,9 @@ var lineBreakPattern = regexp.MustCompile(`[\t\r\n]+`)
 // spaces, and trims the result.
 func Line(s string) string { return strings.TrimSpace(lineBreakPattern.ReplaceAllString(Text(s), " ")) }
 
-// maxRunesPerCharacter is the average number of code points per character above which Count stops treating them as one.
-// The longest common characters (flags, families) have seven. Without this limit, a single letter could carry a page of
-// accents.
+// maxRunesPerCharacter makes Count charge at least one character for every ten code points. Without this limit, a
+// single letter could carry a page of accents. The longest common characters (flag and family emoji) have seven code
+// points.
 const maxRunesPerCharacter = 10
 
 // Count returns the number of user-perceived characters (grapheme clusters) in s. An abnormally long cluster, such as a
@@ -121,12 +121,16 @@ var (
 	bidiMarkPattern = regexp.MustCompile(`[` + bidiMarks + `]`)
 )
 
-// Own isolates the direction of user-written text, so that right-to-left characters cannot reorder the sentence around
-// it. It removes direction marks and wraps s in a Unicode first strong isolate. Text that needs no isolation is
-// returned unchanged.
+// Own prepares user-written text for insertion into a sentence, so that its right-to-left characters cannot reorder the
+// words around it. It removes direction marks and wraps s in a Unicode isolate (U+2068 … U+2069). Text that needs no
+// isolation is returned unchanged.
 func Own(s string) string {
-	// Right-to-left text that is already inside an isolate is harmless.
-	if !bidiPattern.MatchString(s) || !bidiPattern.MatchString(isolatedPattern.ReplaceAllString(s, "")) {
+	if !bidiPattern.MatchString(s) {
+		return s
+	}
+
+	outsideIsolates := isolatedPattern.ReplaceAllString(s, "")
+	if !bidiPattern.MatchString(outsideIsolates) { // all right-to-left text is already isolated
 		return s
 	}
 	return "\u2068" + bidiMarkPattern.ReplaceAllString(s, "") + "\u2069"
