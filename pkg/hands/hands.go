@@ -33,14 +33,14 @@ func (h *Hands) serve(f func()) {
 	for {
 		f()
 		select {
-		case h.idle <- struct{}{}:
+		case h.idle <- struct{}{}: // take one of the slots for idle goroutines
 		default:
 			return // enough goroutines are idle
 		}
 
 		select {
 		case f = <-h.work:
-			<-h.idle
+			<-h.idle // free the slot
 		case <-h.stopped:
 			return
 		}
