@@ -40,16 +40,16 @@ type Alias struct {
 	Method string
 	// Path is the URL path. Each name in braces is a field of the method's request.
 	Path string
-	// File is true if the response is a bare minutes file instead of a JSON message.
+	// File is true if the response is a file with meeting minutes instead of a JSON message.
 	File bool
 }
 
-var pathParameter = regexp.MustCompile(`\{([a-z_]+)\}`)
+var pathParameterPattern = regexp.MustCompile(`\{([a-z_]+)\}`)
 
 // Fields returns the names of the request fields that appear in braces in a.Path, in order.
 func (a Alias) Fields() (names []string) {
-	for _, m := range pathParameter.FindAllStringSubmatch(a.Path, -1) {
-		names = append(names, m[1])
+	for _, match := range pathParameterPattern.FindAllStringSubmatch(a.Path, -1) {
+		names = append(names, match[1])
 	}
 	return names
 }
@@ -115,15 +115,16 @@ func procedurePath(m protoreflect.MethodDescriptor) string {
 
 // isReadOnly reports whether a method is declared as free of side effects.
 func isReadOnly(m protoreflect.MethodDescriptor) bool {
-	o, ok := m.Options().(*descriptorpb.MethodOptions)
-	return ok && o.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
+	options, ok := m.Options().(*descriptorpb.MethodOptions)
+	return ok && options.GetIdempotencyLevel() == descriptorpb.MethodOptions_NO_SIDE_EFFECTS
 }
 
-// takesCommand reports whether the request of a method is one of the commands that the ledger executes.
+// takesCommand reports whether the method's request is a command, that is, a variant of the Command message.
 func takesCommand(m protoreflect.MethodDescriptor) bool {
-	bodies := (*commandv1.Command)(nil).ProtoReflect().Descriptor().Oneofs().ByName("of").Fields()
-	return slices.ContainsFunc(elements(bodies), func(body protoreflect.FieldDescriptor) bool {
-		return body.Message().FullName() == m.Input().FullName()
+	command := (*commandv1.Command)(nil).ProtoReflect().Descriptor()
+	variants := command.Oneofs().ByName("of").Fields() // "of" is the name of Command's oneof
+	return slices.ContainsFunc(elements(variants), func(variant protoreflect.FieldDescriptor) bool {
+		return variant.Message().FullName() == m.Input().FullName()
 	})
 }
 

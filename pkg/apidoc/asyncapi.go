@@ -46,10 +46,12 @@ func AsyncAPI(version string) ([]byte, error) {
 	}
 	nestedObject(outline, "info")["version"] = orUnversioned(version)
 
-	document := &asyncDocument{
-		schemas: schemas{byName: nestedObject(outline, "components", "schemas")}, files: files,
-		channels: nestedObject(outline, "channels"), operations: nestedObject(outline, "operations"),
-		messages: nestedObject(outline, "components", "messages"),
+	document := &asyncDocument{ // its maps are parts of outline, so that the additions below change outline
+		schemas:    schemas{byName: nestedObject(outline, "components", "schemas")},
+		channels:   nestedObject(outline, "channels"),
+		operations: nestedObject(outline, "operations"),
+		messages:   nestedObject(outline, "components", "messages"),
+		files:      files,
 	}
 	document.addPayloads()
 	document.addSubjects(services)
@@ -63,15 +65,15 @@ func AsyncAPI(version string) ([]byte, error) {
 // fillPlaceholders replaces the {{…}} placeholders in the hand-written AsyncAPI outline with values from the code. None
 // of the values needs escaping in JSON.
 func fillPlaceholders(outline string) string {
-	var words, forms []string
+	var topicKinds, topicSyntaxes []string
 	for _, topic := range Topics {
-		words = append(words, topic.Word)
-		forms = append(forms, topic.Word+":<"+topic.ID+">")
+		topicKinds = append(topicKinds, topic.Word)
+		topicSyntaxes = append(topicSyntaxes, topic.Word+":<"+topic.ID+">") // such as "roles:<the initiative's id>"
 	}
 
 	return strings.NewReplacer(
-		"{{topic words}}", strings.Join(words, "|"),
-		"{{topic forms}}", strings.Join(forms, ", "),
+		"{{topic words}}", strings.Join(topicKinds, "|"),
+		"{{topic forms}}", strings.Join(topicSyntaxes, ", "),
 		"{{delivery attempts}}", strconv.Itoa(feed.DeliveryAttempts),
 		"{{changed subject}}", announce.Changed("{workspace}", "{initiative}"),
 	).Replace(outline)
@@ -105,7 +107,7 @@ func (a *asyncDocument) findMessage(name protoreflect.FullName) protoreflect.Mes
 type Topic struct {
 	// Word is the kind of topic, such as "decision".
 	Word string
-	// ID is the documentation text that says which id follows the colon, such as "the decision's full id".
+	// ID describes, for the documentation, the id after the colon, such as "the decision's full id".
 	ID string
 	// Message is the full name of the protobuf message that the topic delivers.
 	Message string
@@ -128,26 +130,29 @@ var Topics = []Topic{
 	{"proposals", "the session's full id", "tavolo.api.v1.ProposalsView"},
 }
 
-// addPayloads adds the schemas of the live documents and of the feed entries.
+// addPayloads adds the schemas of the views that WebSocket clients receive, and the schema of a feed entry.
 func (a *asyncDocument) addPayloads() {
-	var documents []object
+	var viewSchemas []object
 	for _, topic := range Topics {
-		documents = append(documents, a.ref(a.findMessage(protoreflect.FullName(topic.Message))))
+		view := a.findMessage(protoreflect.FullName(topic.Message))
+		viewSchemas = append(viewSchemas, a.ref(view))
 	}
-	nestedObject(a.messages, "snapshot", "payload", "properties", "snapshot", "properties", "data")["anyOf"] = documents
+	snapshotData := nestedObject(a.messages, "snapshot", "payload", "properties", "snapshot", "properties", "data")
+	snapshotData["anyOf"] = viewSchemas
 
-	a.ref(a.findMessage("tavolo.feed.v1.NumberedEntry")) // only adds the schema; the outline has the reference
+	a.ref(a.findMessage("tavolo.feed.v1.NumberedEntry")) // registers the schema; asyncapi.json already refers to it
 }
 
-// addSubjects adds a channel for each documented NATS request: commands, encryption, and the read-only methods of the
-// API.
+// addSubjects documents the NATS request subjects: the commands to the ledger service, three methods of the people
+// service, and the read-only methods of the API.
 func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 	commands := ledgercall.Commands("{workspace}")
 	a.addRequest(ledgercall.Service.Prefix, commands.Subject,
 		commands.Request.Descriptor(), commands.Response.Descriptor())
 
 	peopleMethods := []call.Description{
-		peoplecall.Seal.Description, peoplecall.Open.Description, peoplecall.Enrol.Description,
+		peoplecall.Seal.Description, peoplecall.Open.Description, // encrypt and decrypt texts
+		peoplecall.Enrol.Description,
 	}
 	for _, method := range peopleMethods {
 		a.addRequest(method.Subject, method.Subject, method.Request.Descriptor(), method.Response.Descriptor())
@@ -156,17 +161,18 @@ func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 	for _, service := range services {
 		for _, method := range elements(service.Methods()) {
 			if isReadOnly(method) {
-				a.addRequest(Question(method), Question(method), method.Input(), method.Output())
+				querySubject := Question(method)
+				a.addRequest(querySubject, querySubject, method.Input(), method.Output())
 			}
 		}
 	}
 }
 
-// addRequest adds a channel and an operation with the given name for a request-reply subject. address is the NATS
-// subject.
-func (a *asyncDocument) addRequest(name, address string, input, output protoreflect.MessageDescriptor) {
-	addMessage := func(compiled protoreflect.MessageDescriptor) object {
-		message := a.findMessage(compiled.FullName())
+// addRequest documents a NATS request-reply subject. It adds an AsyncAPI channel and an operation, both called name,
+// and the messages for input and output.
+func (a *asyncDocument) addRequest(name, subject string, input, output protoreflect.MessageDescriptor) {
+	addMessage := func(withoutComments protoreflect.MessageDescriptor) object {
+		message := a.findMessage(withoutComments.FullName())
 		fullName := string(message.FullName())
 		a.messages[fullName] = object{
 			"name": fullName, "title": firstSentence(comment(message)), "contentType": "application/protobuf",
@@ -174,22 +180,23 @@ func (a *asyncDocument) addRequest(name, address string, input, output protorefl
 		}
 		return object{"$ref": "#/components/messages/" + fullName}
 	}
-	request, response := addMessage(input), addMessage(output)
+	requestRef, responseRef := addMessage(input), addMessage(output)
 
 	channel := object{
-		"address": address, "servers": []object{{"$ref": "#/servers/bus"}},
-		"messages": object{"request": request, "answer": response},
+		"address": subject, "servers": []object{{"$ref": "#/servers/bus"}},
+		"messages": object{"request": requestRef, "answer": responseRef},
 		"description": "A refusal is answered with its code in the header Nats-Service-Error-Code and its " +
 			"arguments, as JSON, in Tavolo-Args.",
 	}
-	if strings.Contains(address, "{workspace}") {
+	if strings.Contains(subject, "{workspace}") {
 		channel["parameters"] = object{"workspace": object{"description": "The workspace's id."}}
 	}
 	a.channels[name] = channel
 
 	channelRef := "#/channels/" + name
+	inputComment := comment(a.findMessage(input.FullName()))
 	a.operations[name] = object{
-		"action": "receive", "summary": firstSentence(comment(a.findMessage(input.FullName()))),
+		"action": "receive", "summary": firstSentence(inputComment),
 		"channel": object{"$ref": channelRef}, "messages": []object{{"$ref": channelRef + "/messages/request"}},
 		"reply": object{"messages": []object{{"$ref": channelRef + "/messages/answer"}}},
 	}

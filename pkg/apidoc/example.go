@@ -16,8 +16,6 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 )
 
-// This file generates an example request for each method, with plausible values chosen by field name.
-
 //go:embed examples.json
 var examplesJSON []byte
 
@@ -25,8 +23,8 @@ var examplesJSON []byte
 type exampleChoices struct {
 	// Values has the example value for each field.
 	Values map[string]string
-	// Omitted lists the fields to leave out of examples, because they concern other people or are filled in by the
-	// server.
+	// Omitted lists the fields to leave out of example requests: those that the server fills in, and those that concern
+	// people other than the sender.
 	Omitted []string
 	// Oneofs has the field to set for each oneof. The default is its first field.
 	Oneofs map[protoreflect.FullName]protoreflect.Name
@@ -34,8 +32,8 @@ type exampleChoices struct {
 	Enums map[protoreflect.FullName]protoreflect.Name
 }
 
-// examples returns the decoded examples.json.
-var examples = sync.OnceValue(func() (choices exampleChoices) {
+// loadExampleChoices returns the decoded examples.json.
+var loadExampleChoices = sync.OnceValue(func() (choices exampleChoices) {
 	if err := json.Unmarshal(examplesJSON, &choices); err != nil {
 		panic("apidoc: decode examples.json: " + err.Error())
 	}
@@ -45,35 +43,37 @@ var examples = sync.OnceValue(func() (choices exampleChoices) {
 // maxExampleDepth is the number of levels of nested messages that an example shows.
 const maxExampleDepth = 4
 
-// example returns an example request as JSON.
+// example returns an example request as JSON, with plausible values that are chosen by field name.
 func example(m protoreflect.MessageDescriptor) ([]byte, error) {
-	return protojson.Marshal(exampleMessage(m, "", 0))
+	const noParentField, depth = "", 0
+	return protojson.Marshal(exampleMessage(m, noParentField, depth))
 }
 
-// exampleMessage returns a message with an example value in each field. valueName is the name of the field that
+// exampleMessage returns a message with an example value in each field. parentField is the name of the field that
 // contains the message, or "" at the top level.
 func exampleMessage(
-	descriptor protoreflect.MessageDescriptor, valueName protoreflect.Name, depth int,
+	descriptor protoreflect.MessageDescriptor, parentField protoreflect.Name, depth int,
 ) *dynamicpb.Message {
+	choices := loadExampleChoices()
 	msg := dynamicpb.NewMessage(descriptor)
 	for _, field := range elements(descriptor.Fields()) {
 		if oneof := field.ContainingOneof(); oneof != nil {
-			chosenField := cmp.Or(examples().Oneofs[oneof.FullName()], oneof.Fields().Get(0).Name())
+			chosenField := cmp.Or(choices.Oneofs[oneof.FullName()], oneof.Fields().Get(0).Name())
 			if field.Name() != chosenField {
 				continue
 			}
 		}
 
-		omitted := slices.Contains(examples().Omitted, string(field.Name())) ||
-			slices.Contains(examples().Omitted, qualifiedName(field))
+		omitted := slices.Contains(choices.Omitted, string(field.Name())) ||
+			slices.Contains(choices.Omitted, qualifiedName(field))
 		tooDeep := field.Message() != nil && depth == maxExampleDepth
 		if omitted || tooDeep {
 			continue
 		}
 
-		valueName := valueName
-		if field.Name() != "clear" { // Text.clear uses the example of the field that contains the Text
-			valueName = field.Name()
+		valueName := field.Name()
+		if valueName == "clear" { // the plaintext inside a Text wrapper takes the example of the outer field
+			valueName = parentField
 		}
 
 		switch {
@@ -94,10 +94,11 @@ func qualifiedName(field protoreflect.FieldDescriptor) string {
 	return string(field.Parent().Name() + "." + field.Name())
 }
 
-// exampleValue returns a value for a field. valueName is the key in examples.json: the field's own name or, inside a
-// Text, the name of the field that contains the Text.
+// exampleValue returns an example value for a field. valueName is the key under which examples.json may list a value,
+// usually the field's name.
 func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Name, depth int) protoreflect.Value {
-	text := cmp.Or(examples().Values[qualifiedName(field)], examples().Values[string(valueName)])
+	choices := loadExampleChoices()
+	text := cmp.Or(choices.Values[qualifiedName(field)], choices.Values[string(valueName)])
 
 	switch field.Kind() {
 	case protoreflect.BoolKind:
@@ -105,11 +106,11 @@ func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Nam
 	case protoreflect.Int32Kind, protoreflect.Sint32Kind, protoreflect.Sfixed32Kind:
 		return protoreflect.ValueOfInt32(1)
 	case protoreflect.Uint32Kind, protoreflect.Fixed32Kind:
-		return protoreflect.ValueOfUint32(uint32(parseCount(text)))
+		return protoreflect.ValueOfUint32(uint32(positiveNumberOrOne(text)))
 	case protoreflect.Int64Kind, protoreflect.Sint64Kind, protoreflect.Sfixed64Kind:
 		return protoreflect.ValueOfInt64(1)
 	case protoreflect.Uint64Kind, protoreflect.Fixed64Kind:
-		return protoreflect.ValueOfUint64(parseCount(text))
+		return protoreflect.ValueOfUint64(positiveNumberOrOne(text))
 	case protoreflect.FloatKind:
 		return protoreflect.ValueOfFloat32(1)
 	case protoreflect.DoubleKind:
@@ -118,14 +119,15 @@ func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Nam
 		return protoreflect.ValueOfBytes([]byte("format: tavolo-minutes/1\n"))
 	case protoreflect.EnumKind:
 		values := field.Enum().Values()
-		if v := values.ByName(examples().Enums[field.Enum().FullName()]); v != nil {
-			return protoreflect.ValueOfEnum(v.Number())
+		if chosen := values.ByName(choices.Enums[field.Enum().FullName()]); chosen != nil {
+			return protoreflect.ValueOfEnum(chosen.Number())
 		}
 		firstSpecified := values.Get(min(1, values.Len()-1)) // index 0 is the unspecified value
 		return protoreflect.ValueOfEnum(firstSpecified.Number())
 	case protoreflect.MessageKind, protoreflect.GroupKind:
 		if field.Message().FullName() == timestampName {
-			return protoreflect.ValueOfMessage(timestamppb.New(time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC)).ProtoReflect())
+			exampleTime := timestamppb.New(time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC))
+			return protoreflect.ValueOfMessage(exampleTime.ProtoReflect())
 		}
 		return protoreflect.ValueOfMessage(exampleMessage(field.Message(), valueName, depth+1))
 	default:
@@ -133,8 +135,8 @@ func exampleValue(field protoreflect.FieldDescriptor, valueName protoreflect.Nam
 	}
 }
 
-// parseCount parses a positive number. It returns 1 for any other text.
-func parseCount(text string) uint64 {
+// positiveNumberOrOne parses text as a positive number. It returns 1 for any other text.
+func positiveNumberOrOne(text string) uint64 {
 	count, _ := strconv.ParseUint(text, 10, 64)
 	return max(count, 1)
 }

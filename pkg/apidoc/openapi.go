@@ -21,8 +21,8 @@ var openAPIOutline []byte
 type openAPIBuilder struct {
 	schemas
 	Document   object
-	Parameters struct{ Language, Person, CommandID, Encoding, Base64 object }
-	Responses  struct{ File, Refusal object }
+	Parameters struct{ Language, Person, CommandID, Encoding, Base64 object } // shared headers and query parameters
+	Responses  struct{ File, Refusal object }                                 // a file download, and an error
 }
 
 // OpenAPI returns the OpenAPI 3.1 document. It has every API method at its Connect path, and the given aliases.
@@ -32,17 +32,18 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 		return nil, err
 	}
 
-	b := &openAPIBuilder{}
-	if err := json.Unmarshal(openAPIOutline, b); err != nil {
+	builder := &openAPIBuilder{}
+	if err := json.Unmarshal(openAPIOutline, builder); err != nil {
 		return nil, fmt.Errorf("apidoc: decode openapi.json: %w", err)
 	}
 
-	b.schemas = schemas{
-		byName: nestedObject(b.Document, "components", "schemas"), usedInRequests: map[protoreflect.FullName]bool{},
+	builder.schemas = schemas{
+		byName:         nestedObject(builder.Document, "components", "schemas"),
+		usedInRequests: map[protoreflect.FullName]bool{},
 	}
 	for _, service := range services {
 		for _, method := range elements(service.Methods()) {
-			b.markInRequest(method.Input())
+			builder.markInRequest(method.Input()) // first, because the schemas of requests have no required fields
 		}
 	}
 
@@ -50,35 +51,35 @@ func OpenAPI(version string, aliases []Alias) ([]byte, error) {
 	for _, service := range services {
 		tags = append(tags, object{"name": string(service.Name()), "description": comment(service)})
 		for _, method := range elements(service.Methods()) {
-			operations, err := b.operations(method)
+			pathItem, err := builder.pathItem(method)
 			if err != nil {
 				return nil, err
 			}
-			paths[procedurePath(method)] = operations
+			paths[procedurePath(method)] = pathItem
 			for _, alias := range aliases {
 				if alias.Method == string(method.FullName()) {
-					paths[alias.Path] = object{"get": b.aliasOperation(alias, method)}
+					paths[alias.Path] = object{"get": builder.aliasOperation(alias, method)}
 				}
 			}
 		}
 	}
 
-	b.Document["tags"], b.Document["paths"] = tags, paths
-	nestedObject(b.Document, "info")["version"] = orUnversioned(version)
-	return json.MarshalIndent(b.Document, "", "  ")
+	builder.Document["tags"], builder.Document["paths"] = tags, paths
+	nestedObject(builder.Document, "info")["version"] = orUnversioned(version)
+	return json.MarshalIndent(builder.Document, "", "  ")
 }
 
 func orUnversioned(version string) string { return cmp.Or(version, "unversioned") }
 
-// operations returns the OpenAPI path item of a method: a POST operation, and also a GET operation if the method is
+// pathItem returns the OpenAPI path item of a method: a POST operation, and also a GET operation if the method is
 // read-only.
-func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (object, error) {
-	sample, err := example(method.Input())
+func (b *openAPIBuilder) pathItem(method protoreflect.MethodDescriptor) (object, error) {
+	exampleJSON, err := example(method.Input())
 	if err != nil {
 		return nil, err
 	}
 
-	request := object{"schema": b.ref(method.Input()), "example": json.RawMessage(sample)}
+	requestContent := object{"schema": b.ref(method.Input()), "example": json.RawMessage(exampleJSON)}
 	parameters := []object{b.Parameters.Language, b.Parameters.Person}
 	if takesCommand(method) {
 		parameters = append(parameters, b.Parameters.CommandID)
@@ -87,18 +88,18 @@ func (b *openAPIBuilder) operations(method protoreflect.MethodDescriptor) (objec
 	post := b.baseOperation(method, string(method.Name()))
 	post["parameters"] = parameters
 	post["requestBody"] = object{"required": true, "content": object{
-		"application/json":  request,
+		"application/json":  requestContent,
 		"application/proto": object{"schema": object{"type": "string", "contentMediaType": "application/proto"}},
 	}}
 	operations := object{"post": post}
 
 	if isReadOnly(method) {
-		message := object{
+		messageParameter := object{
 			"name": "message", "in": "query", "required": true, "description": "The request; base64url with base64=1.",
-			"content": object{"application/json": request},
+			"content": object{"application/json": requestContent},
 		}
 		get := b.baseOperation(method, string(method.Name())+"ByGet")
-		get["parameters"] = []object{b.Parameters.Encoding, message, b.Parameters.Base64, b.Parameters.Language}
+		get["parameters"] = []object{b.Parameters.Encoding, messageParameter, b.Parameters.Base64, b.Parameters.Language}
 		operations["get"] = get
 	}
 
@@ -124,7 +125,7 @@ func (b *openAPIBuilder) baseOperation(method protoreflect.MethodDescriptor, id 
 	}
 
 	if requiredGrant(method) == "anyone" {
-		operation["security"] = []object{}
+		operation["security"] = []object{} // an empty list means that no authentication is needed
 	}
 
 	return operation
@@ -135,12 +136,12 @@ func (b *openAPIBuilder) baseOperation(method protoreflect.MethodDescriptor, id 
 func (b *openAPIBuilder) aliasOperation(alias Alias, method protoreflect.MethodDescriptor) object {
 	operation := b.baseOperation(method, string(method.Name())+"ByAddress")
 	parameters := []object{b.Parameters.Language}
-	inPath := alias.Fields()
+	pathFields := alias.Fields()
 	for _, field := range elements(method.Input().Fields()) {
 		parameter := object{
 			"name": string(field.Name()), "in": "query", "schema": b.valueSchema(field), "description": comment(field),
 		}
-		if slices.Contains(inPath, string(field.Name())) {
+		if slices.Contains(pathFields, string(field.Name())) {
 			parameter["in"], parameter["required"] = "path", true
 		} else if field.Message() != nil && field.Message().FullName() == timestampName {
 			parameter["schema"] = object{"type": "string", "anyOf": []object{{"format": "date-time"}, {"format": "date"}}}

@@ -12,16 +12,16 @@ import (
 
 var (
 	//go:embed page.html
-	pageText string
+	pageTemplateSource string
 	//go:embed page.css
-	style []byte
+	styleSheet []byte
 
-	pageTemplate = template.Must(template.New("page").Parse(pageText))
+	pageTemplate = template.Must(template.New("page").Parse(pageTemplateSource))
 )
 
 // Style returns the page's style sheet, which is served as /docs.css. The page contains no inline styles, so that
 // the Content Security Policy can forbid them.
-func Style() []byte { return style }
+func Style() []byte { return styleSheet }
 
 // The data for the page template.
 type (
@@ -30,11 +30,12 @@ type (
 		Methods           []pageMethod
 	}
 	pageMethod struct {
-		Name, Description, Path, Grant string
-		ReadOnly                       bool
-		Addresses                      []string
-		Example                        string
-		Request, Response              pageMessage
+		Name, Description, Path string
+		Grant                   string // the permission level that the method requires
+		ReadOnly                bool
+		Addresses               []string // REST-style alternatives to Path
+		Example                 string   // an example request, as JSON
+		Request, Response       pageMessage
 	}
 	pageMessage struct {
 		Name, Description string
@@ -77,25 +78,25 @@ func Page(version string, aliases []Alias) ([]byte, error) {
 }
 
 // newPageMethod returns the template data for one API method, including an example request and the method's aliases.
-func newPageMethod(m protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error) {
-	sample, err := example(m.Input())
+func newPageMethod(descriptor protoreflect.MethodDescriptor, aliases []Alias) (pageMethod, error) {
+	exampleJSON, err := example(descriptor.Input())
 	if err != nil {
 		return pageMethod{}, err
 	}
 
 	var indented bytes.Buffer
-	if err := json.Indent(&indented, sample, "", "  "); err != nil {
-		return pageMethod{}, fmt.Errorf("apidoc: indent example of %s: %w", m.Name(), err)
+	if err := json.Indent(&indented, exampleJSON, "", "  "); err != nil {
+		return pageMethod{}, fmt.Errorf("apidoc: indent example of %s: %w", descriptor.Name(), err)
 	}
 
 	method := pageMethod{
-		Name: string(m.Name()), Description: comment(m), Path: procedurePath(m),
-		Grant: requiredGrant(m), ReadOnly: isReadOnly(m),
-		Example: indented.String(), Request: newPageMessage(m.Input()), Response: newPageMessage(m.Output()),
+		Name: string(descriptor.Name()), Description: comment(descriptor), Path: procedurePath(descriptor),
+		Grant: requiredGrant(descriptor), ReadOnly: isReadOnly(descriptor), Example: indented.String(),
+		Request: newPageMessage(descriptor.Input()), Response: newPageMessage(descriptor.Output()),
 	}
-	for _, a := range aliases {
-		if a.Method == string(m.FullName()) {
-			method.Addresses = append(method.Addresses, a.Path)
+	for _, alias := range aliases {
+		if alias.Method == string(descriptor.FullName()) {
+			method.Addresses = append(method.Addresses, alias.Path)
 		}
 	}
 

@@ -23,8 +23,8 @@ func nestedObject(parent object, path ...string) object {
 // schemas collects the JSON schemas of the messages and enums that a document refers to.
 type schemas struct {
 	byName object
-	// usedInRequests is the set of messages that clients can send. The server always writes default values, so in all
-	// other messages the fields without explicit presence are marked as required. If the map is nil, no field is.
+	// usedInRequests is the set of messages that clients can send. Their schemas have no required fields. If the map is
+	// nil, no schema has required fields.
 	usedInRequests map[protoreflect.FullName]bool
 }
 
@@ -62,32 +62,32 @@ func (s *schemas) ref(d protoreflect.Descriptor) object {
 
 // messageSchema returns the JSON schema of a protobuf message.
 func (s *schemas) messageSchema(message protoreflect.MessageDescriptor) object {
-	properties, required := object{}, []string{}
-	for _, f := range elements(message.Fields()) {
-		properties[f.JSONName()] = s.fieldSchema(f)
-		if !f.HasPresence() {
-			required = append(required, f.JSONName())
+	properties, alwaysWritten := object{}, []string{}
+	for _, field := range elements(message.Fields()) {
+		properties[field.JSONName()] = s.fieldSchema(field)
+		if !field.HasPresence() { // the server writes such a field even if it has the default value
+			alwaysWritten = append(alwaysWritten, field.JSONName())
 		}
 	}
 
 	schema := object{"type": "object", "properties": properties, "additionalProperties": false}
 	sentByServerOnly := s.usedInRequests != nil && !s.usedInRequests[message.FullName()]
-	if sentByServerOnly && len(required) > 0 {
-		schema["required"] = required
+	if sentByServerOnly && len(alwaysWritten) > 0 {
+		schema["required"] = alwaysWritten
 	}
-	if c := comment(message); c != "" {
-		schema["description"] = c
+	if description := comment(message); description != "" {
+		schema["description"] = description
 	}
 
-	var oneofs []any
+	var oneofConstraints []any
 	for _, oneof := range elements(message.Oneofs()) {
 		if !oneof.IsSynthetic() {
-			oneofs = append(oneofs, atMostOne(oneof))
+			oneofConstraints = append(oneofConstraints, atMostOne(oneof))
 		}
 	}
 
-	if len(oneofs) > 0 {
-		schema["allOf"] = oneofs
+	if len(oneofConstraints) > 0 {
+		schema["allOf"] = oneofConstraints
 	}
 
 	return schema
@@ -115,8 +115,8 @@ func (s *schemas) fieldSchema(f protoreflect.FieldDescriptor) object {
 		schema = s.valueSchema(f)
 	}
 
-	if c := comment(f); c != "" {
-		schema["description"] = c
+	if description := comment(f); description != "" {
+		schema["description"] = description
 	}
 
 	return schema
@@ -152,12 +152,12 @@ func (s *schemas) valueSchema(f protoreflect.FieldDescriptor) object {
 }
 
 // enumSchema returns the schema of an enumeration, with a description of each value.
-func enumSchema(e protoreflect.EnumDescriptor) object {
+func enumSchema(enum protoreflect.EnumDescriptor) object {
 	var names []string
-	description := comment(e)
-	for _, v := range elements(e.Values()) {
-		names = append(names, string(v.Name()))
-		description += "\n* `" + string(v.Name()) + "`: " + comment(v)
+	description := comment(enum)
+	for _, value := range elements(enum.Values()) {
+		names = append(names, string(value.Name()))
+		description += "\n* `" + string(value.Name()) + "`: " + comment(value)
 	}
 
 	return object{"type": "string", "enum": names, "description": description}
