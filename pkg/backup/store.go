@@ -57,10 +57,10 @@ type List struct {
 	Format  string    `json:"format"`
 	Name    string    `json:"name"`
 	TakenAt time.Time `json:"taken_at"`
-	// Rank is a sequence number that orders backups, even if the system clock was wrong. It is 0 in backups from
-	// earlier versions of Tavolo.
+	// Rank orders the backups even if the system clock was wrong: a later backup has a higher Rank. It is 0 in backups
+	// from earlier versions of Tavolo.
 	Rank int64 `json:"rank,omitempty"`
-	// Logs contains the sequence of the last included commit of each workspace.
+	// Logs maps each workspace id to the sequence number of the last event log commit in the backup.
 	Logs  map[string]uint64 `json:"logs,omitempty"`
 	Files []File            `json:"files"`
 }
@@ -75,14 +75,14 @@ func (list List) Size() (bytes int64) {
 
 // Commits returns the total number of commits in the backup's event logs.
 func (list List) Commits() (commits uint64) {
-	for _, last := range list.Logs {
-		commits += last
+	for _, lastSeq := range list.Logs {
+		commits += lastSeq // sequences start at 1 and have no gaps
 	}
 	return commits
 }
 
-// NextRank returns the Rank for a new backup, which is higher than that of all earlier backups. It is normally the
-// start time in Unix seconds, so that backups in different folders can be compared.
+// NextRank returns the sort key (List.Rank) for a new backup. It is normally the start time in Unix seconds, so that
+// backups in different folders can be compared. It always exceeds the ranks of the earlier backups.
 func NextRank(start time.Time, earlier []List) int64 {
 	rank := max(1, start.Unix())
 	for _, list := range earlier {
@@ -91,8 +91,8 @@ func NextRank(start time.Time, earlier []List) int64 {
 	return rank
 }
 
-// newestFirst is a comparison function that sorts backups from newest to oldest. It compares their names last, because
-// a name is a timestamp and the system clock may have been wrong.
+// newestFirst is a comparison function that sorts backups from newest to oldest. The name is only the last tie-breaker,
+// because it is a timestamp and the system clock may have been wrong.
 func newestFirst(a, b List) int {
 	return cmp.Or(cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Commits(), a.Commits()), cmp.Compare(b.Name, a.Name))
 }
@@ -116,6 +116,7 @@ func (s *Store) remove(path string) error {
 	return os.Remove(path)
 }
 
+// reportAdded calls the progress callback, if there is one. It always returns file and a nil error.
 func (s *Store) reportAdded(file File) (File, error) {
 	if s.Added != nil {
 		s.Added(file)
@@ -138,9 +139,9 @@ func Make(dir string) (*Store, error) {
 		return nil, fmt.Errorf("backup: lock folder: %w", err)
 	}
 
-	leftovers, err := filepath.Glob(filepath.Join(dir, contentFolder, temporaryPrefix+"*"))
-	for _, path := range leftovers {
-		err = errors.Join(err, erase.RemoveAll(path)) // they may contain keys
+	temporaryFolders, err := filepath.Glob(filepath.Join(dir, contentFolder, temporaryPrefix+"*"))
+	for _, path := range temporaryFolders {
+		err = errors.Join(err, erase.RemoveAll(path)) // overwrites the files, which may contain keys
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("backup: remove temporary files: %w", err), filelock.Release(lock))
@@ -165,25 +166,25 @@ func (s *Store) contentPath(sum string) string {
 	return filepath.Join(s.dir, contentFolder, sum[:2], sum)
 }
 
-// Add stores a file under the name path. write must create the file's content at the temporary path that it is given,
-// which is on the same disk as the store.
+// Add stores a file in the backup under the name path. It calls write, which must create the file at the given
+// temporary path. That temporary path is on the same disk as the store.
 func (s *Store) Add(path string, write func(to string) error) (File, error) {
 	file := File{Path: filepath.ToSlash(path)}
-	folder, err := os.MkdirTemp(filepath.Join(s.dir, contentFolder), temporaryPrefix)
+	tempFolder, err := os.MkdirTemp(filepath.Join(s.dir, contentFolder), temporaryPrefix)
 	if err != nil {
 		return File{}, fmt.Errorf("backup: create temporary folder: %w", err)
 	}
-	defer os.RemoveAll(folder)
+	defer os.RemoveAll(tempFolder)
 
-	temporary := filepath.Join(folder, "new")
-	defer s.remove(temporary) // fails if moveIntoStore has moved the file
+	tempFile := filepath.Join(tempFolder, "new")
+	defer s.remove(tempFile) // fails harmlessly if the file was moved into the store
 
-	err = write(temporary)
+	err = write(tempFile)
 	if err == nil {
-		file.SHA256, file.Size, err = hashAndSync(temporary)
+		file.SHA256, file.Size, err = hashAndSync(tempFile)
 	}
 	if err == nil && !s.isStored(file) {
-		err = s.moveIntoStore(file, temporary)
+		err = s.moveIntoStore(file, tempFile)
 	}
 	if err != nil {
 		return File{}, fmt.Errorf("backup: add %s: %w", file.Path, err)
@@ -239,8 +240,8 @@ func (s *Store) moveIntoStore(file File, temporary string) error {
 	return atomicfile.SyncDir(folder, filepath.Dir(folder))
 }
 
-// Finish completes a backup by writing its List. It fails with the code backup/in-use if a backup with the same name,
-// that is from the same second, exists.
+// Finish completes a backup by writing its manifest, list. It fails with the code backup/in-use if a backup with the
+// same name exists, which means that both started in the same second.
 func (s *Store) Finish(list List) error {
 	list.Format = Format
 	data, err := json.MarshalIndent(list, "", " ")
@@ -260,9 +261,9 @@ func (s *Store) Finish(list List) error {
 	return nil
 }
 
-// Lists returns the manifests of all backups, newest first. It fails with the code backup/damaged if any is unreadable,
-// because it would then be unknown which content is still needed. It fails with backup/newer if one has an unknown
-// format.
+// Lists returns the manifests of all backups, newest first. If any manifest is unreadable, Lists fails with the code
+// backup/damaged, because nobody could tell which stored files that backup needs. An unknown format fails with
+// backup/newer.
 func (s *Store) Lists() ([]List, error) {
 	entries, err := os.ReadDir(s.dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -271,9 +272,9 @@ func (s *Store) Lists() ([]List, error) {
 
 	var lists []List
 	for _, entry := range entries {
-		name, isList := strings.CutSuffix(entry.Name(), manifestSuffix)
-		if _, err := time.Parse(nameLayout, name); !isList || err != nil {
-			continue
+		name, isJSON := strings.CutSuffix(entry.Name(), manifestSuffix)
+		if _, err := time.Parse(nameLayout, name); !isJSON || err != nil {
+			continue // not a manifest, whose name is a timestamp
 		}
 
 		path := filepath.Join(s.dir, entry.Name())
@@ -301,10 +302,11 @@ func (s *Store) Lists() ([]List, error) {
 // or damaged file (backup/damaged).
 func (s *Store) Restore(list List, dir string) error {
 	for _, file := range list.Files {
-		if !filepath.IsLocal(filepath.FromSlash(file.Path)) || len(file.SHA256) != 2*sha256.Size {
+		relativePath := filepath.FromSlash(file.Path)
+		if !filepath.IsLocal(relativePath) || len(file.SHA256) != hex.EncodedLen(sha256.Size) {
 			return decider.Refuse("backup/damaged", "file", filepath.Join(s.dir, list.Name+manifestSuffix))
 		}
-		if err := s.restoreFile(file, filepath.Join(dir, filepath.FromSlash(file.Path))); err != nil {
+		if err := s.restoreFile(file, filepath.Join(dir, relativePath)); err != nil {
 			return err
 		}
 	}
@@ -347,31 +349,31 @@ func (s *Store) restoreFile(file File, path string) error {
 	return nil
 }
 
-// Prune removes all but the keep newest backups, together with the content that no remaining backup needs. It returns
-// the number of removed backups.
+// Prune keeps the given number of newest backups and removes the others, together with the content that no remaining
+// backup needs. It returns the number of removed backups.
 func (s *Store) Prune(keep int) (removed int, err error) {
-	lists, err := s.Lists()
-	if err != nil || len(lists) <= keep {
+	manifests, err := s.Lists()
+	if err != nil || len(manifests) <= keep {
 		return 0, err
 	}
 
-	needed := map[string]bool{}
-	for _, list := range lists[:keep] {
-		for _, file := range list.Files {
-			needed[file.SHA256] = true
+	neededChecksums := map[string]bool{}
+	for _, manifest := range manifests[:keep] {
+		for _, file := range manifest.Files {
+			neededChecksums[file.SHA256] = true
 		}
 	}
 
-	for _, list := range lists[keep:] { // remove the manifests first, so that none refers to missing content
-		if err := os.Remove(filepath.Join(s.dir, list.Name+manifestSuffix)); err != nil {
+	for _, manifest := range manifests[keep:] { // remove the manifests first, so that none refers to missing content
+		if err := os.Remove(filepath.Join(s.dir, manifest.Name+manifestSuffix)); err != nil {
 			return removed, fmt.Errorf("backup: remove manifest: %w", err)
 		}
 		removed++
 	}
 
-	parts := filepath.Join(s.dir, contentFolder)
-	return removed, filepath.WalkDir(parts, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && !needed[entry.Name()] {
+	contentDir := filepath.Join(s.dir, contentFolder)
+	return removed, filepath.WalkDir(contentDir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && !neededChecksums[entry.Name()] {
 			err = s.remove(path)
 		}
 		return err
