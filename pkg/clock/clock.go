@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// Tolerated is the maximum clock skew. A system clock that is further behind the latest recorded event counts as wrong.
+// Tolerated is how far the system clock may lag behind the latest recorded event before the clock counts as wrong.
 const Tolerated = time.Minute
 
 // Steady is a clock that never returns a time before the latest recorded event. It is safe for concurrent use.
 type Steady struct {
-	system func() time.Time
-	latest atomic.Int64 // time of the latest recorded event in Unix nanoseconds, or 0
+	system           func() time.Time
+	latestEventNanos atomic.Int64 // time of the latest recorded event in Unix nanoseconds, or 0
 }
 
 // New returns a clock that is based on system, or on the system clock if system is nil.
@@ -30,8 +30,8 @@ func New(system func() time.Time) *Steady {
 func (c *Steady) Saw(recorded time.Time) {
 	nanos := recorded.UnixNano()
 	for {
-		latest := c.latest.Load()
-		if nanos <= latest || c.latest.CompareAndSwap(latest, nanos) {
+		latest := c.latestEventNanos.Load()
+		if nanos <= latest || c.latestEventNanos.CompareAndSwap(latest, nanos) {
 			return
 		}
 	}
@@ -40,16 +40,16 @@ func (c *Steady) Saw(recorded time.Time) {
 // Now returns the system time, or the time of the latest recorded event if that is later.
 func (c *Steady) Now() time.Time {
 	now := c.system()
-	if latest := c.latest.Load(); latest > now.UnixNano() {
+	if latest := c.latestEventNanos.Load(); latest > now.UnixNano() {
 		return time.Unix(0, latest).In(now.Location())
 	}
 	return now
 }
 
-// Behind returns how far the system clock lags behind the latest recorded event. It returns 0 if the lag is at most
-// Tolerated.
+// Behind returns how far the system clock lags behind the latest recorded event. It returns 0 if the lag is within the
+// allowed clock skew, Tolerated.
 func (c *Steady) Behind() time.Duration {
-	latest := c.latest.Load()
+	latest := c.latestEventNanos.Load()
 	if latest == 0 {
 		return 0
 	}
