@@ -20,10 +20,12 @@ import (
 // the code folder/other-owner, if the process runs as root in another user's folder, because that user could not open
 // the files that root creates.
 func CheckPermissions(dir string, accept AcceptedLosses) error {
-	if uid := Owner(filepath.Join(dir, "log")); os.Geteuid() == 0 && uid > 0 && !accept.OtherOwner {
-		return decider.Refuse(
-			"folder/other-owner", "folder", dir, "owner", UserName(uid), "command", "sudo -u "+UserName(uid)+" tavolo …",
-		)
+	ownerUID := Owner(filepath.Join(dir, LogFolder))
+	isRootInUserFolder := os.Geteuid() == 0 && ownerUID > 0
+	if isRootInUserFolder && !accept.OtherOwner {
+		owner := UserName(ownerUID)
+		command := "sudo -u " + owner + " tavolo …"
+		return decider.Refuse("folder/other-owner", "folder", dir, "owner", owner, "command", command)
 	}
 
 	for _, name := range Entries {
@@ -35,7 +37,7 @@ func CheckPermissions(dir string, accept AcceptedLosses) error {
 	return nil
 }
 
-// checkEntryPermissions checks an entry of the data folder and everything below it.
+// checkEntryPermissions returns an error if this process lacks access to dir/name or to anything below it.
 func checkEntryPermissions(dir, name string) error {
 	root, err := filepath.EvalSymlinks(filepath.Join(dir, name)) // the entry may be a link to another disk
 	if errors.Is(err, fs.ErrNotExist) {
@@ -47,11 +49,12 @@ func checkEntryPermissions(dir, name string) error {
 
 	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err == nil {
-			relative, _ := filepath.Rel(root, path)
-			rights := requiredRights(filepath.ToSlash(filepath.Join(name, relative)), entry.IsDir())
+			pathInEntry, _ := filepath.Rel(root, path)
+			pathInDataFolder := filepath.ToSlash(filepath.Join(name, pathInEntry))
+			rights := requiredRights(pathInDataFolder, entry.IsDir())
 			err = unix.Faccessat(unix.AT_FDCWD, path, rights, unix.AT_EACCESS)
 		}
-		// Ignore a file that has vanished. Another tavolo must be running then, which the folder's lock will report.
+		// A file vanishes only if another tavolo process is running. Taking the folder's lock will report that.
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return permissionRefusal(dir, path)
 		}
@@ -104,7 +107,7 @@ func Owner(path string) int {
 	return -1
 }
 
-// UserName returns the name of a user, or the number if there is none.
+// UserName returns the name of the user with the given id, or the id as text if the lookup fails.
 func UserName(uid int) string {
 	if u, err := user.LookupId(strconv.Itoa(uid)); err == nil {
 		return u.Username

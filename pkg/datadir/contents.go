@@ -28,10 +28,10 @@ type Contents struct {
 	streams []natsfiles.Stored
 	// lastSeqs has the sequence of the last intact commit, by workspace.
 	lastSeqs map[string]uint64
-	// parts has the relative paths of the databases and folders that exist besides the event log.
-	parts []string
-	// keysWereUsed is true if the event log's folder is missing although the key store has encrypted texts, which
-	// proves that a log was lost.
+	// existingParts has the relative paths of the databases and folders that exist besides the event log.
+	existingParts []string
+	// keysWereUsed is true if the key store has been used to encrypt texts, which proves that an event log once
+	// existed. It is set only if the event log's folder is missing.
 	keysWereUsed bool
 	// hasLogFolder is true if the NATS server's store directory exists.
 	hasLogFolder bool
@@ -39,35 +39,36 @@ type Contents struct {
 	Checkpoints *history.Last
 	// Trees has the Merkle tree over the commits of each workspace.
 	Trees map[string]*history.RecordTree
-	// Tails has the encoded last commits of each workspace, newest first. There are at most tailCommits.
+	// Tails has the last commits of each workspace, still encoded, newest first. Each list has at most tailCommits
+	// entries.
 	Tails map[string][][]byte
 	// differsFromCheckpoint is true for each workspace whose log does not match its last signed checkpoint.
 	differsFromCheckpoint map[string]bool
 }
 
-// Survey scans a data folder, including every commit of its event logs, without changing anything. hasEncrypted must
+// Survey scans a data folder, including every commit of its event logs, without changing anything. keyStoreWasUsed must
 // report whether the key store in keysDir has ever encrypted a text.
-func Survey(dir string, hasEncrypted func(keysDir string) (bool, error)) (c Contents, err error) {
+func Survey(dir string, keyStoreWasUsed func(keysDir string) (bool, error)) (c Contents, err error) {
 	if c.Checkpoints, err = history.ReadLast(filepath.Join(dir, CheckpointsFolder)); err != nil {
 		return c, err
 	}
 
 	c.Trees, c.differsFromCheckpoint = map[string]*history.RecordTree{}, map[string]bool{}
 	c.Tails = map[string][][]byte{}
-	logs := map[string]*scannedLog{}
+	scansByWorkspace := map[string]*scannedLog{}
 
-	c.streams, err = natsfiles.SurveyStreams(filepath.Join(dir, "log"), func(stream string) natsfiles.Each {
+	newCommitHandler := func(stream string) natsfiles.Each {
 		workspace := strings.TrimPrefix(stream, "LOG_")
 		scanned := &scannedLog{checkpoint: c.lastCheckpoint(workspace)}
-		logs[workspace] = scanned
+		scansByWorkspace[workspace] = scanned
 		return func(_ string, seq uint64, commit []byte) { scanned.addCommit(seq, commit) }
-	})
-	if err != nil {
+	}
+	if c.streams, err = natsfiles.SurveyStreams(filepath.Join(dir, LogFolder), newCommitHandler); err != nil {
 		return c, err
 	}
 
-	for workspace, scanned := range logs {
-		if scanned.tree != nil {
+	for workspace, scanned := range scansByWorkspace {
+		if scanned.tree != nil { // the log has commits
 			c.Trees[workspace], c.differsFromCheckpoint[workspace] = scanned.tree, scanned.differsFromCheckpoint
 			c.Tails[workspace] = scanned.newestFirst()
 		}
@@ -80,12 +81,12 @@ func Survey(dir string, hasEncrypted func(keysDir string) (bool, error)) (c Cont
 		}
 	}
 
-	c.parts = ExistingParts(dir)
+	c.existingParts = ExistingParts(dir)
 	_, err = os.Stat(filepath.Join(dir, "log", "jetstream"))
 	c.hasLogFolder = err == nil
 	// Without a log folder, only the key store can tell a new installation from a lost log.
-	if !c.hasLogFolder && slices.Contains(c.parts, KeysPart) {
-		c.keysWereUsed, err = hasEncrypted(filepath.Join(dir, "keys"))
+	if !c.hasLogFolder && slices.Contains(c.existingParts, KeysPart) {
+		c.keysWereUsed, err = keyStoreWasUsed(filepath.Join(dir, "keys"))
 		return c, err
 	}
 
@@ -107,14 +108,18 @@ const tailCommits = 50
 
 // newestFirst returns the commits in the ring buffer, from newest to oldest.
 func (l *scannedLog) newestFirst() (commits [][]byte) {
-	for seq := l.lastSeq; seq > 0 && l.lastSeq-seq < tailCommits && l.tail[seq%tailCommits] != nil; seq-- {
-		commits = append(commits, l.tail[seq%tailCommits])
+	for seq := l.lastSeq; seq > 0 && len(commits) < tailCommits; seq-- {
+		commit := l.tail[seq%tailCommits]
+		if commit == nil {
+			break
+		}
+		commits = append(commits, commit)
 	}
 	return commits
 }
 
-// addCommit adds the next commit to the Merkle tree, and keeps a copy if it may be among the log's last commits. At the
-// sequence of the last signed checkpoint, it checks the tree against that checkpoint's root hash.
+// addCommit adds the log's next commit to the Merkle tree and to the ring buffer of last commits. When it reaches the
+// last signed checkpoint, it compares the tree's root hash with the checkpoint.
 func (l *scannedLog) addCommit(seq uint64, commit []byte) {
 	if l.tree == nil {
 		l.tree = &history.RecordTree{}
@@ -122,11 +127,13 @@ func (l *scannedLog) addCommit(seq uint64, commit []byte) {
 
 	l.tree.Add(commit)
 	l.lastSeq = seq
-	if seq+tailCommits > l.checkpoint.Size { // skip commits that are too old to be in the tail
-		l.tail[seq%tailCommits] = append(l.tail[seq%tailCommits][:0], commit...)
+	checkpointSeq := l.checkpoint.Size
+	if seq+tailCommits > checkpointSeq { // older commits would be overwritten anyway, so do not copy them
+		slot := seq % tailCommits
+		l.tail[slot] = append(l.tail[slot][:0], commit...)
 	}
 
-	if l.checkpoint.Size == seq {
+	if seq == checkpointSeq {
 		root, err := l.tree.Root()
 		l.differsFromCheckpoint = err != nil || root != l.checkpoint.Root
 	}
@@ -140,8 +147,9 @@ func (c *Contents) lastCheckpoint(workspace string) history.Signed {
 	return c.Checkpoints.Of[workspace]
 }
 
-// requiredCommits returns the number of commits that each workspace's log must have at least. That is the size of its
-// last signed checkpoint. If it has none, as after an upgrade or a restore, it is the number in the manifest.
+// requiredCommits returns the minimum number of commits that each workspace's log must have. The number comes from the
+// workspace's last signed checkpoint. Without a checkpoint, as after an upgrade or a restore, it comes from the
+// manifest.
 func (c *Contents) requiredCommits(manifest *Manifest) map[string]uint64 {
 	required := map[string]uint64{}
 	if manifest.isReliable() {
@@ -149,16 +157,16 @@ func (c *Contents) requiredCommits(manifest *Manifest) map[string]uint64 {
 	}
 
 	if c.Checkpoints != nil {
-		for workspace, signed := range c.Checkpoints.Of {
-			required[workspace] = signed.Size
+		for workspace, checkpoint := range c.Checkpoints.Of {
+			required[workspace] = checkpoint.Size
 		}
 	}
 
 	return required
 }
 
-// ExistingParts returns the relative paths of the databases and folders that exist in a data folder, out of those that
-// the manifest tracks.
+// ExistingParts returns the relative paths of the databases and of the uploads folder that currently exist in the data
+// folder dir.
 func ExistingParts(dir string) (parts []string) {
 	for _, part := range []string{KeysPart, AccountsPart, FeedsPart, ReleasesPart, FilesFolder} {
 		if _, err := os.Stat(filepath.Join(dir, part)); err == nil {
@@ -171,32 +179,32 @@ func ExistingParts(dir string) (parts []string) {
 // Verify returns an error if the data folder has lost data, unless the operator accepts that loss. It compares the
 // folder with its manifest and its signed checkpoints.
 //
-// In a copy of the folder, the manifest can be newer than the other files. A missing feeds database, releases database
-// or files folder is then not an error, and its name is returned in missing.
+// If the folder is a copy, its manifest can be newer than its other files. In that case a missing feeds database,
+// releases database or files folder is not an error; Verify only lists it in missing.
 func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) (missing []string, err error) {
 	if !accept.LostLog {
 		if err := c.verifyLogs(filepath.Join(dir, LogFolder), manifest); err != nil {
 			return nil, err
 		}
 	}
-	if err := c.verifyKeys(dir, accept); err != nil {
+	if err := c.verifyKeysAndAccounts(dir, accept); err != nil {
 		return nil, err
 	}
 
 	for _, part := range []struct {
-		name, code   string
-		lossAccepted bool
+		name, errorCode string
+		lossAccepted    bool
 	}{
 		{FeedsPart, "folder/feeds-missing", accept.LostFeeds},
 		{FilesFolder, "folder/files-missing", accept.LostFiles},
 		{ReleasesPart, "folder/releases-missing", accept.LostReleases},
 	} {
-		isLost := slices.Contains(manifest.parts(), part.name) && !slices.Contains(c.parts, part.name)
+		isLost := slices.Contains(manifest.parts(), part.name) && !slices.Contains(c.existingParts, part.name)
 		if part.lossAccepted || !isLost {
 			continue
 		}
 		if manifest.isOriginal {
-			return nil, decider.Refuse(part.code, "file", filepath.Join(dir, part.name))
+			return nil, decider.Refuse(part.errorCode, "file", filepath.Join(dir, part.name))
 		}
 		missing = append(missing, part.name)
 	}
@@ -208,11 +216,11 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 // checkpoint.
 func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 	for _, stream := range c.streams {
-		if stream.Fault != "" {
+		if stream.Fault != "" { // the path of a corrupted file
 			return decider.Refuse("folder/log-damaged", "file", stream.Fault)
 		}
 	}
-	if !c.hasLogFolder && c.keysWereUsed {
+	if !c.hasLogFolder && c.keysWereUsed { // used keys prove that a log once existed
 		return decider.Refuse("folder/log-missing", "folder", logDir)
 	}
 
@@ -231,19 +239,20 @@ func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
 	return nil
 }
 
-// verifyKeys returns an error if the folder has event logs but lacks the key store or the accounts.
-func (c Contents) verifyKeys(dir string, accept AcceptedLosses) error {
+// verifyKeysAndAccounts returns an error if the folder has event logs but lacks the key store or the accounts database.
+func (c Contents) verifyKeysAndAccounts(dir string, accept AcceptedLosses) error {
 	if len(c.lastSeqs) == 0 || accept.LostKeys {
 		return nil
 	}
 
-	if !slices.Contains(c.parts, KeysPart) {
-		// If the key-encryption key still exists, the people service gives a more precise error.
+	if !slices.Contains(c.existingParts, KeysPart) {
+		// Fail here only if the key-encryption key is missing too. Otherwise the service that opens the key store
+		// reports a more precise error later.
 		if _, err := os.Stat(filepath.Join(dir, KEKFile)); err != nil {
 			return decider.Refuse("folder/keys-missing", "folder", filepath.Join(dir, KeysFolder))
 		}
 	}
-	if !accept.LostAccounts && !slices.Contains(c.parts, AccountsPart) {
+	if !accept.LostAccounts && !slices.Contains(c.existingParts, AccountsPart) {
 		return decider.Refuse("folder/accounts-missing", "file", filepath.Join(dir, AccountsPart))
 	}
 
@@ -259,27 +268,30 @@ func (c *Contents) checkpointDay(ws string) string {
 	return c.lastCheckpoint(ws).At.Local().Format(time.DateOnly)
 }
 
-// SurveyServer is like Survey for an external NATS server, whose files are not accessible. It reads every commit
-// through log, and compares them with the signed checkpoints in the folder checkpoints. If a workspace's log does not
-// match, it fails with the code folder/outside-log-changed, unless acceptLost is true.
-func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, acceptLost bool) (c Contents, err error) {
+// SurveyServer checks the event logs on an external NATS server, whose files are not accessible. It reads every commit,
+// and compares each log with its signed checkpoint in checkpointsDir. A mismatch fails with the code
+// folder/outside-log-changed, unless acceptLost is true.
+func SurveyServer(
+	ctx context.Context, log *eventlog.Log, checkpointsDir string, acceptLost bool,
+) (c Contents, err error) {
 	c.Trees, c.differsFromCheckpoint = map[string]*history.RecordTree{}, map[string]bool{}
-	if c.Checkpoints, err = history.ReadLast(checkpoints); err != nil {
+	if c.Checkpoints, err = history.ReadLast(checkpointsDir); err != nil {
 		return c, err
 	}
 
-	lastSeqs, err := log.LastsByName(ctx) // by name, because a cluster omits a stream from its list during an election
+	// Look up each stream by name, because a cluster's list of streams can be incomplete during an election.
+	lastSeqs, err := log.LastsByName(ctx)
 	if err != nil {
 		return c, err
 	}
 
-	for ws, last := range lastSeqs {
-		if last == 0 {
+	for ws, lastSeq := range lastSeqs {
+		if lastSeq == 0 {
 			continue
 		}
 
 		scanned := &scannedLog{checkpoint: c.lastCheckpoint(ws)}
-		for recorded, err := range log.Read(ctx, ws, 1, last) {
+		for recorded, err := range log.Read(ctx, ws, 1, lastSeq) {
 			if err != nil {
 				return c, err
 			}
@@ -295,7 +307,8 @@ func SurveyServer(ctx context.Context, log *eventlog.Log, checkpoints string, ac
 
 	for _, ws := range slices.Sorted(maps.Keys(c.Checkpoints.Of)) {
 		tree := c.Trees[ws]
-		if tree != nil && tree.Size() >= c.lastCheckpoint(ws).Size && !c.differsFromCheckpoint[ws] {
+		reachesCheckpoint := tree != nil && tree.Size() >= c.lastCheckpoint(ws).Size
+		if reachesCheckpoint && !c.differsFromCheckpoint[ws] {
 			continue
 		}
 		if !acceptLost {

@@ -20,18 +20,18 @@ func SameDisk(a, b string) bool {
 // tavolo with sudo. found is always false if root owns the folder.
 func ForeignFile(dir string) (path string, found bool) {
 	folderOwner := Owner(dir + string(filepath.Separator)) // the trailing separator resolves dir if it is a symlink
-	for _, entry := range Entries {
-		_ = filepath.WalkDir(filepath.Join(dir, entry), func(file string, info fs.DirEntry, err error) error {
+	for _, entry := range Entries {                        // the files and subfolders that Tavolo creates
+		_ = filepath.WalkDir(filepath.Join(dir, entry), func(filePath string, info fs.DirEntry, err error) error {
 			if err != nil || info.Type()&fs.ModeSymlink != 0 {
 				return nil // skip missing entries and symlinks
 			}
-			if uid := Owner(file); uid >= 0 && uid != folderOwner {
-				path, found = file, true
+			if uid := Owner(filePath); uid >= 0 && uid != folderOwner {
+				path, found = filePath, true
 				return fs.SkipAll
 			}
 			return nil
 		})
 	}
 
-	return path, found && folderOwner > 0 // root can use the files of every user
+	return path, found && folderOwner > 0 // uid 0 is root, which can use the files of every user
 }

@@ -15,7 +15,7 @@ import (
 // corresponds to a command-line flag.
 type AcceptedLosses struct {
 	LostLog      bool // whole event logs, or their last commits
-	LostKeys     bool // the encryption keys of names and texts; also accepts an outdated key store
+	LostKeys     bool // the keys that decrypt names and texts are missing, or their store is outdated
 	LostAccounts bool // the database of user accounts
 	LostFeeds    bool // the feed subscriptions
 	LostReleases bool // the history of published statistics
@@ -27,46 +27,49 @@ type AcceptedLosses struct {
 // recover them.
 const lostFolder = "lost"
 
-// ResetBaseline makes the data folder usable again after the operator has accepted a data loss, and returns the new
-// manifest. It moves the damaged parts of the event logs aside, and deletes the derived files that must be rebuilt.
+// ResetBaseline makes the data folder usable again after the operator has accepted a data loss. It moves the damaged
+// parts of the event logs aside, and deletes the derived files that must be rebuilt. It returns a new manifest that
+// keeps only the record of lost encryption keys (Unreadable).
 func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Logger) (*Manifest, error) {
 	var staleFiles []string
 	if !c.hasLogFolder {
 		staleFiles, _ = filepath.Glob(filepath.Join(dir, "views", "*.db*"))
 	}
 
-	// The NATS index of a shortened log would leave a gap in the sequences, and its views database would reject it.
-	markIncomplete := func(ws string) {
-		if tree := c.Trees[ws]; tree != nil {
+	// markIncomplete flags a workspace's log as having lost commits, and schedules two stale files for deletion: the
+	// NATS index, which would leave a gap in the sequences, and the views database, which would reject a shorter log.
+	markIncomplete := func(workspace string) {
+		if tree := c.Trees[workspace]; tree != nil {
 			tree.Incomplete = true
 		}
-		index := filepath.Join(streamFolder(filepath.Join(dir, LogFolder), ws), "msgs", "index.db")
-		viewsDB := filepath.Join(dir, "views", ws+".db")
+		index := filepath.Join(streamFolder(filepath.Join(dir, LogFolder), workspace), "msgs", "index.db")
+		viewsDB := filepath.Join(dir, "views", workspace+".db")
 		staleFiles = append(staleFiles, index, viewsDB, viewsDB+"-wal", viewsDB+"-shm")
 	}
 
-	for ws, required := range c.requiredCommits(manifest) {
-		if c.lastSeqs[ws] >= required && !c.differsFromCheckpoint[ws] {
+	for workspace, required := range c.requiredCommits(manifest) {
+		isIntact := c.lastSeqs[workspace] >= required && !c.differsFromCheckpoint[workspace]
+		if isIntact {
 			continue
 		}
-		markIncomplete(ws)
-		if c.Trees[ws] == nil && c.Checkpoints != nil {
+		markIncomplete(workspace)
+		if c.Trees[workspace] == nil && c.Checkpoints != nil {
 			logger.Warn("serve: a department's event log is lost; only its last signed checkpoint remains",
-				"workspace", ws, "checkpoint", c.lastCheckpoint(ws).Text)
+				"workspace", workspace, "checkpoint", c.lastCheckpoint(workspace).Text)
 		}
 	}
 
 	lostDir := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
 	for _, stream := range c.streams {
-		moved, err := stream.CutOff(lostDir)
+		wasTruncated, err := stream.CutOff(lostDir)
 		if err != nil {
 			return nil, fmt.Errorf("truncate damaged stream %s: %w", stream.Name, err)
 		}
-		if moved {
-			ws := strings.TrimPrefix(stream.Name, "LOG_")
-			markIncomplete(ws)
+		if wasTruncated {
+			workspace := strings.TrimPrefix(stream.Name, "LOG_")
+			markIncomplete(workspace)
 			logger.Warn("serve: truncated a damaged event log and saved the removed messages",
-				"workspace", ws, "last", c.lastSeqs[ws], "folder", lostDir)
+				"workspace", workspace, "last", c.lastSeqs[workspace], "folder", lostDir)
 		}
 	}
 

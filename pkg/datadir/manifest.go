@@ -13,12 +13,6 @@ import (
 	"tavolo/internal/atomicfile"
 )
 
-// The manifest records what a data folder contains, so that a later start can detect what is missing. It is stored next
-// to the event log, so a restored log comes with the manifest from the same time.
-//
-// The manifest is optional. If it is missing or unreadable, startup assumes nothing about the folder's earlier
-// contents.
-
 const (
 	ManifestFile = "manifest.json"
 	// OutsideFile is the name of the manifest when the event log is on an external NATS server.
@@ -30,17 +24,19 @@ const (
 	ManifestTimeout = 5 * time.Second
 )
 
-// Manifest records what a data folder contains, so that the next start can detect lost data.
+// Manifest records what a data folder contains, so that the next start can detect lost data. It is stored next to the
+// event log, so a restored log comes with the manifest from the same time. If the manifest is missing or unreadable,
+// startup assumes nothing about the folder's earlier contents.
 type Manifest struct {
 	// Stopped is true if the manifest was written at shutdown, so that no commit followed it.
 	Stopped bool `json:"stopped"`
-	// Logs has the sequence of each workspace's last commit. It is set only for an external NATS server and in a
-	// backup; elsewhere the signed checkpoints record the sequences.
+	// Logs has the sequence of each workspace's last commit. It is set only in a backup, or if the event log is on an
+	// external NATS server. Otherwise the signed checkpoints record these sequences.
 	Logs map[string]uint64 `json:"logs,omitempty"`
 	// Parts lists the databases and folders that existed besides the event log; see ExistingParts.
 	Parts []string `json:"parts,omitempty"`
-	// Unreadable records an accepted loss of encryption keys. For each workspace, it has the last sequence whose texts
-	// may be impossible to decrypt.
+	// Unreadable is set after the operator has accepted a loss of encryption keys. It maps each workspace to a commit
+	// sequence; texts up to that commit may be impossible to decrypt.
 	Unreadable map[string]uint64 `json:"unreadable,omitempty"`
 	// FileIdentity is the inode and creation time of the manifest file when it was written. A mismatch shows that the
 	// file is a copy.
@@ -49,7 +45,7 @@ type Manifest struct {
 	isOriginal bool // the file was neither copied nor restored
 }
 
-// IsOriginal reports whether the manifest was read from the very file that Tavolo wrote, and not from a copy or a
+// IsOriginal reports whether the manifest was read from the file that Tavolo itself wrote, and not from a copy or a
 // restored backup.
 func (m *Manifest) IsOriginal() bool { return m.isOriginal }
 
@@ -111,7 +107,7 @@ type ManifestWriter struct {
 	failureLogged bool
 }
 
-// Update rewrites the manifest if its content has changed. stopped must be true only at shutdown. An error, usually a
+// Update rewrites the manifest if its content has changed. stopped must be true only at shutdown. A failure, usually a
 // full disk, is only logged, so that people can continue to work.
 func (w *ManifestWriter) Update(stopped bool) {
 	err := w.writeIfChanged(stopped)
@@ -124,13 +120,13 @@ func (w *ManifestWriter) Update(stopped bool) {
 // writeIfChanged builds the current manifest, and writes it if it differs from the last one written.
 func (w *ManifestWriter) writeIfChanged(stopped bool) (err error) {
 	current := Manifest{Stopped: stopped, Parts: ExistingParts(w.Dir), Unreadable: w.Unreadable}
-	if w.Lasts != nil {
+	if readLastSeqs := w.Lasts; readLastSeqs != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), ManifestTimeout)
 		defer cancel()
-		if current.Logs, err = w.Lasts(ctx); err != nil {
+		if current.Logs, err = readLastSeqs(ctx); err != nil {
 			return err
 		}
-		maps.DeleteFunc(current.Logs, func(_ string, last uint64) bool { return last == 0 })
+		maps.DeleteFunc(current.Logs, func(_ string, lastSeq uint64) bool { return lastSeq == 0 }) // omit empty logs
 	}
 
 	if reflect.DeepEqual(current, w.lastWritten) {

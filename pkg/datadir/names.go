@@ -6,7 +6,8 @@ const (
 	KeysFolder = "keys"
 	// CheckpointsFolder has the signed checkpoints of the event logs. It may be a link to another disk or machine.
 	CheckpointsFolder = "checkpoints"
-	// WitnessFolder has the signed checkpoints that other installations have deposited here.
+	// WitnessFolder has the signed checkpoints of other installations, which are stored here so that a later rewrite of
+	// their event logs can be detected.
 	WitnessFolder = "witness"
 	// FiguresFolder has the statistics that were received from departments on other machines.
 	FiguresFolder = "figures"
@@ -14,7 +15,7 @@ const (
 	KEKFile = "keys/kek"
 	// SigningKeyFile is the file in the keys folder that has the key for signing checkpoints.
 	SigningKeyFile = "signing"
-	// OperatorTokenFile has the token with which programs use the whole API.
+	// OperatorTokenFile has the bearer token that gives a program access to the whole API.
 	OperatorTokenFile = "operator-token"
 	// MetricsTokenFile has a token for monitoring: it gives access to the metrics of the machine and nothing else.
 	MetricsTokenFile = "metrics-token"
@@ -24,16 +25,17 @@ const (
 
 // The databases and folders that can be lost independently of the event log, as paths relative to the data folder.
 const (
-	KeysPart      = "keys/keys.db"
-	AccountsPart  = "keys/accounts.db"
-	FeedsPart     = "feeds/feeds.db"
-	ReleasesPart  = "releases.db"
-	FilesFolder   = "files"
-	BallotsFolder = "ballots" // the keys that decrypt the ballots of secret votes in progress
-	AnswersFolder = "answers" // complete responses to the anonymous questionnaires in progress
+	KeysPart      = "keys/keys.db"     // the database of encryption keys
+	AccountsPart  = "keys/accounts.db" // the database of user accounts
+	FeedsPart     = "feeds/feeds.db"   // the database of feed subscriptions
+	ReleasesPart  = "releases.db"      // the database of published statistics
+	FilesFolder   = "files"            // the uploaded photos and documents
+	BallotsFolder = "ballots"          // the keys that decrypt the ballots of secret votes in progress
+	AnswersFolder = "answers"          // complete responses to the anonymous questionnaires in progress
 )
 
-// Entries are the entries of a data folder that Tavolo creates. The checks ignore all others, such as lost+found.
+// Entries are the files and subfolders that Tavolo creates in a data folder. The startup checks ignore anything else,
+// such as lost+found.
 var Entries = []string{
 	LogFolder, KeysFolder, "feeds", FilesFolder, WitnessFolder, FiguresFolder, BallotsFolder, AnswersFolder, "views",
 	CheckpointsFolder,

@@ -27,8 +27,8 @@ import (
 const (
 	// ReserveFile is a placeholder file that is deleted when the disk is full, to free enough space for Tavolo to start.
 	ReserveFile = "reserve"
-	// ReserveBytes is the size of the reserve file. It is also the free space that accepting a command requires, which
-	// is more than the largest batch adds to the views.
+	// ReserveBytes is the size of the reserve file. Commands are accepted only while this much space is also free,
+	// which is more than the largest batch of commands adds to the views.
 	ReserveBytes = 16 << 20
 	// minReserve is the smallest size in bytes at which a reserve file is worth creating.
 	minReserve = 4 << 20
@@ -67,7 +67,7 @@ func NewDiskSpace(dir string, logger *slog.Logger) *DiskSpace {
 func (d *DiskSpace) reservePath() string { return filepath.Join(d.dir, ReserveFile) }
 
 // maintainReserve creates or grows the reserve file, a placeholder that is deleted to free space when the disk is full.
-// If ReserveBytes do not fit and there is no file yet, it creates a smaller one.
+// On a nearly full disk, it leaves an existing file as it is, or creates a file smaller than ReserveBytes.
 func (d *DiskSpace) maintainReserve() {
 	free, err := FreeBytes(d.dir)
 	if err != nil {
@@ -79,18 +79,19 @@ func (d *DiskSpace) maintainReserve() {
 		currentSize = uint64(info.Size())
 	}
 
-	size := uint64(ReserveBytes)
-	if free < size+reserveMargin {
-		if currentSize > 0 || free < minReserve+reserveMargin {
+	targetSize := uint64(ReserveBytes)
+	if free < targetSize+reserveMargin {
+		smallReserveFits := free >= minReserve+reserveMargin
+		if currentSize > 0 || !smallReserveFits {
 			return
 		}
-		size = free - reserveMargin
+		targetSize = free - reserveMargin
 	}
 
-	if currentSize >= size {
+	if currentSize >= targetSize {
 		return
 	}
-	if err := writeReserve(d.reservePath(), size); err != nil {
+	if err := writeReserve(d.reservePath(), targetSize); err != nil {
 		d.logger.Warn("serve: failed to reserve emergency disk space", "error", err)
 	}
 }
@@ -111,7 +112,8 @@ func (d *DiskSpace) Check() error {
 		return nil // the free space is unknown; the log itself reports a full disk
 	}
 
-	// Require ReserveBytes of free space, plus whatever the reserve file is missing, because the next start may need it.
+	// Require ReserveBytes for the running program, and ReserveBytes again for the next start. The reserve file, a
+	// placeholder that can be deleted, counts towards the second amount.
 	needed := uint64(2 * ReserveBytes)
 	if info, err := os.Stat(d.reservePath()); err == nil {
 		needed -= min(uint64(info.Size()), ReserveBytes)
@@ -160,10 +162,11 @@ func lowSpaceRefusal(free, total uint64) error {
 	if !IsLow(free, total) {
 		return nil
 	}
-	return decider.Refuse("folder/disk-low", "megabytes", strconv.FormatUint(free>>20, 10))
+	freeMiB := free >> 20
+	return decider.Refuse("folder/disk-low", "megabytes", strconv.FormatUint(freeMiB, 10))
 }
 
-// Watch keeps the reserve file in place until ctx ends; see maintainReserve.
+// Watch periodically restores the reserve file, which sets aside emergency disk space, until ctx ends.
 func (d *DiskSpace) Watch(ctx context.Context) {
 	tick := time.NewTicker(watchInterval)
 	defer tick.Stop()
@@ -197,17 +200,18 @@ func DiskUsage(dir string) (free, total uint64, err error) {
 // writeReserve creates a file of the given size. It writes random bytes, so that a compressing file system cannot store
 // it in less space.
 func writeReserve(path string, size uint64) error {
-	file, err := os.OpenFile(path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+	tempPath := path + ".new"
+	file, err := os.OpenFile(tempPath, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
 
 	_, err = io.CopyN(file, rand.Reader, int64(size))
 	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(path+".new", path)
+		err = os.Rename(tempPath, path)
 	}
 	if err != nil {
-		_ = os.Remove(path + ".new") // a partial reserve is of no use
+		_ = os.Remove(tempPath) // a partial reserve is of no use
 	}
 
 	return err
