@@ -19,21 +19,22 @@ func Remove(path string) error {
 	return errors.Join(overwrite(path), os.Remove(path))
 }
 
-// Replace renames file to path and overwrites the old content of path. At any time path has the old or the new file.
-func Replace(file, path string) error {
-	old := path + ".old"
-	if err := ignoreMissing(Remove(old)); err != nil { // left by a crash
+// Replace atomically renames newFile to path, and then overwrites the replaced file's content with zeros.
+func Replace(newFile, path string) error {
+	oldLink := path + ".old"
+	if err := ignoreMissing(Remove(oldLink)); err != nil { // left by a crash
 		return err
 	}
 
-	if err := ignoreMissing(os.Link(path, old)); err != nil {
+	// A hard link keeps the old content reachable after the rename, so that Remove can overwrite it.
+	if err := ignoreMissing(os.Link(path, oldLink)); err != nil {
 		return err
 	}
-	if err := os.Rename(file, path); err != nil {
+	if err := os.Rename(newFile, path); err != nil {
 		return err
 	}
 
-	return ignoreMissing(Remove(old))
+	return ignoreMissing(Remove(oldLink))
 }
 
 func ignoreMissing(err error) error {
@@ -59,7 +60,7 @@ func RemoveAll(folder string) error {
 func overwrite(path string) error {
 	info, err := os.Lstat(path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
-		return nil // os.Remove reports an invalid path
+		return nil // nothing to overwrite; if the path is invalid, the caller's os.Remove reports that
 	}
 	if stat, ok := info.Sys().(*syscall.Stat_t); ok && stat.Nlink > 1 {
 		return nil
