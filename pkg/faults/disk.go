@@ -37,10 +37,10 @@ const (
 	Write Kind = iota
 	Truncate
 	Sync   // fsync or fdatasync, of a file or a folder
-	Make   // a file or folder
-	Rename // replaces an existing target
-	Link   // adds a second name
-	Remove // a file or an empty folder
+	Make   // creates a file or folder
+	Rename // renames a file or folder, replacing an existing target
+	Link   // creates a hard link
+	Remove // removes a file or an empty folder
 )
 
 func (k Kind) String() string {
@@ -50,7 +50,7 @@ func (k Kind) String() string {
 // Op is one operation of a program. Operations are atomic and strictly ordered.
 type Op struct {
 	Kind Kind
-	// Path is relative to the folder, as the file was named at that time.
+	// Path is the file's name at the time of the operation, relative to the recorded folder.
 	Path string
 	// To is the new name in a Rename or Link.
 	To string
@@ -60,7 +60,7 @@ type Op struct {
 	targetParent *node // the folder that contains To
 	offset       int64 // offset of a Write, length after a Truncate
 	data         []byte
-	// failed marks a Sync that was refused.
+	// failed is true for a Sync that returned an injected error.
 	failed bool
 }
 
@@ -87,32 +87,33 @@ type Disk struct {
 
 	mu           sync.Mutex // guards the fields below
 	ops          []Op
-	nodes        map[uint64]*node // by inode
+	nodesByInode map[uint64]*node
 	initialNames map[string]*node // initial files by path
-	refuse       func(Op) syscall.Errno
+	injectError  func(Op) syscall.Errno
 }
 
+// newDisk returns a Disk whose initial state is the current content of the folder root.
 func newDisk(root string) (*Disk, error) {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
 		return nil, fmt.Errorf("faults: resolve path of recorded folder: %w", err)
 	}
 
-	d := &Disk{root: root, nodes: map[uint64]*node{}, initialNames: map[string]*node{}}
+	d := &Disk{root: root, nodesByInode: map[uint64]*node{}, initialNames: map[string]*node{}}
 	return d, filepath.Walk(root, func(path string, info os.FileInfo, err error) error {
 		if err != nil {
 			return err
 		}
 
-		n := &node{isFolder: info.IsDir(), mode: info.Mode().Perm()}
-		if !n.isFolder {
-			if n.initial, err = os.ReadFile(path); err != nil {
+		entry := &node{isFolder: info.IsDir(), mode: info.Mode().Perm()}
+		if !entry.isFolder {
+			if entry.initial, err = os.ReadFile(path); err != nil {
 				return err
 			}
 		}
 
-		d.nodes[inode(info)] = n
-		d.initialNames[d.relativePath(path)] = n
+		d.nodesByInode[inode(info)] = entry
+		d.initialNames[d.relativePath(path)] = entry
 		return nil
 	})
 }
@@ -142,12 +143,12 @@ func (d *Disk) Ops() []Op {
 	return d.ops[:len(d.ops):len(d.ops)]
 }
 
-// Refuse injects disk errors: f is called before each operation, which fails if f returns a non-zero errno. A nil f
-// ends the injection. As on Linux, the data of a failed Sync is lost, even if a later Sync succeeds.
-func (d *Disk) Refuse(f func(Op) syscall.Errno) {
+// Refuse injects disk errors. inject is called before each operation, and a non-zero result makes the operation fail.
+// Passing nil ends the injection. As on Linux, the data of a failed Sync is lost, even if a later Sync succeeds.
+func (d *Disk) Refuse(inject func(Op) syscall.Errno) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.refuse = f
+	d.injectError = inject
 }
 
 // Keep selects how much unsynced data survives a simulated power cut.
@@ -171,8 +172,7 @@ type Cut struct {
 	Keep Keep
 	// Seed determines which unsynced data survives if Keep is Some.
 	Seed uint64
-	// Lies reports whether the disk ignores syncs of the file at path while reporting success. If Lies is nil, all
-	// syncs work.
+	// Lies reports whether the disk only pretends to sync the file at path. If Lies is nil, all syncs work.
 	Lies func(path string) bool
 }
 
@@ -187,18 +187,19 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 	rng := rand.New(rand.NewPCG(cut.Seed, uint64(cut.At)))
 
 	// The creations, renames and removals among the first durableOps operations survive.
-	durableOps := cut.At
+	durableOps := len(ops)
 	if cut.Keep != All {
 		durableOps = durableNameChanges(ops, cut.Lies)
-		if cut.Keep == Some {
-			durableOps += rng.IntN(cut.At - durableOps + 1)
+		if cut.Keep == Some { // a random number of the unsynced operations survives too
+			unsyncedOps := len(ops) - durableOps
+			durableOps += rng.IntN(unsyncedOps + 1)
 		}
 	}
 
-	names := namesAfter(d.initialNames, ops[:durableOps])
-	content := contentAfter(ops, cut, rng)
-	for _, path := range slices.Sorted(maps.Keys(names)) { // folders come before their content
-		entry := names[path]
+	nodesByPath := namesAfter(d.initialNames, ops[:durableOps])
+	contentOf := contentAfter(ops, cut, rng)
+	for _, path := range slices.Sorted(maps.Keys(nodesByPath)) { // folders come before their content
+		entry := nodesByPath[path]
 		if skip != nil && skip(path) {
 			continue
 		}
@@ -206,7 +207,7 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 		target := filepath.Join(dir, path)
 		var err error
 		if !entry.isFolder {
-			err = os.WriteFile(target, content(entry), entry.mode)
+			err = os.WriteFile(target, contentOf(entry), entry.mode)
 		} else if path != "." {
 			err = os.Mkdir(target, entry.mode|0o700)
 		}
@@ -223,7 +224,7 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 func (d *Disk) Same(ignoreContent func(path string) bool) error {
 	ops := d.Ops()
 	nodesByPath := namesAfter(d.initialNames, ops)
-	content := contentAfter(ops, Cut{At: len(ops), Keep: All}, nil)
+	contentOf := contentAfter(ops, Cut{At: len(ops), Keep: All}, nil)
 
 	var errs []error
 	seen := map[string]bool{}
@@ -244,8 +245,9 @@ func (d *Disk) Same(ignoreContent func(path string) bool) error {
 			return nil
 		}
 
-		want := content(entry)
-		if got, err := os.ReadFile(filepath.Join(d.root, path)); err != nil || string(got) != string(want) {
+		want := contentOf(entry)
+		got, err := os.ReadFile(filepath.Join(d.root, path))
+		if err != nil || string(got) != string(want) {
 			errs = append(errs, fmt.Errorf("%s differs from the recording: got %d bytes, want %d (read error: %v)",
 				path, len(got), len(want), err))
 		}

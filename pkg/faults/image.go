@@ -17,8 +17,8 @@ type Image struct {
 	file string
 }
 
-// Mounted creates an image of the given size for one test. It skips the test if the process may not mount it or
-// mkfs.ext4 is missing.
+// Mounted creates and mounts an ext4 disk image of the given size for one test. It skips the test if the process may
+// not mount the image or mkfs.ext4 is missing.
 func Mounted(t testing.TB, megabytes int) *Image {
 	t.Helper()
 
@@ -37,8 +37,8 @@ func Mounted(t testing.TB, megabytes int) *Image {
 		}
 	}
 
-	// A program that a parallel test is just starting has copies of all open files for a moment, which keeps the file
-	// system busy. A lazy unmount detaches it at once, and the kernel frees it when the last copy is closed.
+	// Unmount lazily, because the file system can be busy for a moment: a child process that a parallel test is
+	// starting briefly holds copies of all open files.
 	t.Cleanup(func() {
 		if output, err := exec.Command("umount", "--lazy", image.Dir).CombinedOutput(); err != nil {
 			t.Errorf("umount: %v %s", err, output)
@@ -48,7 +48,7 @@ func Mounted(t testing.TB, megabytes int) *Image {
 	return image
 }
 
-// Raw returns the whole disk as it is now.
+// Raw syncs the file system and returns the bytes of the whole disk image.
 func (i *Image) Raw(t testing.TB) []byte {
 	t.Helper()
 	if output, err := exec.Command("sync", "--file-system", i.Dir).CombinedOutput(); err != nil {

@@ -7,20 +7,23 @@ import (
 	"strings"
 )
 
-// Reconstruction of the disk after a cut: first the names, then the content of each file.
-
-// durableNameChanges returns the length of the prefix of ops whose directory changes (creations, renames, links and
-// removals) survive a power cut. Syncing a file or folder makes its latest directory change durable, and all earlier
-// ones. Syncs of paths for which ignoresSync returns true have no effect.
+// durableNameChanges returns n such that the directory changes (creations, renames, links and removals) in ops[:n]
+// survive a power cut. Syncing a file or folder persists its latest directory change and every change before that. A
+// sync has no effect if ignoresSync returns true for its path.
 func durableNameChanges(ops []Op, ignoresSync func(string) bool) (durable int) {
-	lastNameChange := map[*node]int{} // by file or folder: the number of the operation
+	lastChange := map[*node]int{} // by file or folder: the number of operations up to its latest directory change
 	for i, op := range ops {
 		switch op.Kind {
 		case Make, Rename, Link, Remove:
-			lastNameChange[op.node], lastNameChange[op.parent], lastNameChange[op.targetParent] = i+1, i+1, i+1
+			for _, affected := range []*node{op.node, op.parent, op.targetParent} {
+				lastChange[affected] = i + 1
+			}
 		case Sync:
-			if !op.failed && (ignoresSync == nil || !ignoresSync(op.Path)) {
-				durable = max(durable, lastNameChange[op.node])
+			if op.failed {
+				continue
+			}
+			if ignoresSync == nil || !ignoresSync(op.Path) {
+				durable = max(durable, lastChange[op.node])
 			}
 		}
 	}
@@ -30,39 +33,39 @@ func durableNameChanges(ops []Op, ignoresSync func(string) bool) (durable int) {
 
 // namesAfter returns the files and folders that exist after the operations, by path.
 func namesAfter(initial map[string]*node, ops []Op) map[string]*node {
-	names := maps.Clone(initial)
+	nodesByPath := maps.Clone(initial)
 	for _, op := range ops {
 		switch op.Kind {
 		case Make:
-			names[op.Path] = op.node
+			nodesByPath[op.Path] = op.node
 		case Link:
-			names[op.To] = op.node
+			nodesByPath[op.To] = op.node
 		case Remove:
-			delete(names, op.Path)
+			delete(nodesByPath, op.Path)
 		case Rename:
-			delete(names, op.Path)
-			names[op.To] = op.node
-			if op.node.isFolder {
-				for path, n := range maps.Clone(names) {
-					if rest, inside := strings.CutPrefix(path, op.Path+"/"); inside {
-						delete(names, path)
-						names[op.To+"/"+rest] = n
+			delete(nodesByPath, op.Path)
+			nodesByPath[op.To] = op.node
+			if op.node.isFolder { // its content moves with it
+				for path, child := range maps.Clone(nodesByPath) {
+					if pathInFolder, inside := strings.CutPrefix(path, op.Path+"/"); inside {
+						delete(nodesByPath, path)
+						nodesByPath[op.To+"/"+pathInFolder] = child
 					}
 				}
 			}
 		}
 	}
 
-	return names
+	return nodesByPath
 }
 
-// file holds two versions of a file: in the page cache, which the program sees, and on the disk.
-type file struct {
+// simulatedFile holds two versions of a file: the one in the page cache, which the program sees, and the one on the
+// disk.
+type simulatedFile struct {
 	cached, onDisk []byte
 	// dirty holds the numbers of the pages for which the disk has an older version.
 	dirty map[int64]bool
-	// pendingTruncation is the smallest length to which the file was truncated in the page cache but not yet on disk,
-	// or -1 if there is none.
+	// pendingTruncation is the length to which the on-disk file must still be truncated, or -1 if there is none.
 	pendingTruncation int64
 	// writebackChance is the probability that the system writes a page to disk without a sync.
 	writebackChance float64
@@ -74,9 +77,9 @@ func contentAfter(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
 	return func(n *node) []byte {
 		f := files[n]
 		switch {
-		case f == nil:
+		case f == nil: // no operation changed the file
 			return n.initial
-		case powerCut.Keep == All:
+		case powerCut.Keep == All: // unsynced data survives too
 			return f.cached
 		default:
 			return f.onDisk
@@ -84,24 +87,26 @@ func contentAfter(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
 	}
 }
 
-// filesAfter replays ops, and returns the cached and the on-disk content of each file that they changed. It calls freed
-// with the data that each truncation removes.
-func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, freed func([]byte)) map[*node]*file {
-	files := map[*node]*file{}
+// filesAfter replays ops, and returns the cached and the on-disk content of each file that they changed. It calls
+// onTruncated with the data that each truncation removes.
+func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, onTruncated func([]byte)) map[*node]*simulatedFile {
+	files := map[*node]*simulatedFile{}
 	for _, op := range ops {
-		changesContent := op.Kind == Write || op.Kind == Truncate || (op.Kind == Sync && !op.node.isFolder)
+		isFileSync := op.Kind == Sync && !op.node.isFolder
+		changesContent := op.Kind == Write || op.Kind == Truncate || isFileSync
 		if !changesContent {
 			continue
 		}
 
 		f := files[op.node]
 		if f == nil {
-			f = &file{
+			f = &simulatedFile{
 				cached: slices.Clone(op.node.initial), onDisk: slices.Clone(op.node.initial),
 				dirty: map[int64]bool{}, pendingTruncation: -1,
 			}
-			if powerCut.Keep == Some {
-				f.writebackChance = []float64{0, 0.1, 0.5, 0.9}[rng.IntN(4)]
+			if powerCut.Keep == Some { // a random part of the unsynced data survives
+				chances := []float64{0, 0.1, 0.5, 0.9}
+				f.writebackChance = chances[rng.IntN(len(chances))]
 			}
 			files[op.node] = f
 		}
@@ -109,23 +114,19 @@ func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, freed func([]byte)) map[
 		switch op.Kind {
 		case Write:
 			f.write(op.offset, op.data)
-
-			// Simulate the kernel writing some pages to disk before any sync.
-			end := op.offset + int64(len(op.data))
-			for page := op.offset / pageSize; powerCut.Keep == Some && page*pageSize < end; page++ {
-				if rng.Float64() < f.writebackChance {
-					f.writeBack(page)
-				}
+			if powerCut.Keep == Some {
+				f.writeBackRandomly(op, rng)
 			}
 		case Truncate:
-			freed(f.cached[min(op.offset, int64(len(f.cached))):])
-			freed(f.onDisk[min(op.offset, int64(len(f.onDisk))):])
-			f.resize(op.offset)
+			newSize := op.offset
+			onTruncated(f.cached[min(newSize, int64(len(f.cached))):])
+			onTruncated(f.onDisk[min(newSize, int64(len(f.onDisk))):])
+			f.resize(newSize)
 		case Sync:
 			switch {
 			case op.failed: // Linux then considers the pages written and does not retry
 				clear(f.dirty)
-			case powerCut.Lies == nil || !powerCut.Lies(op.Path):
+			case powerCut.Lies == nil || !powerCut.Lies(op.Path): // a "lying" disk ignores the sync
 				f.sync()
 			}
 		}
@@ -134,8 +135,18 @@ func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, freed func([]byte)) map[
 	return files
 }
 
+// writeBackRandomly simulates the kernel flushing some of the pages of a write to disk before any sync.
+func (f *simulatedFile) writeBackRandomly(write Op, rng *rand.Rand) {
+	end := write.offset + int64(len(write.data))
+	for page := write.offset / pageSize; page*pageSize < end; page++ {
+		if rng.Float64() < f.writebackChance {
+			f.writeBack(page)
+		}
+	}
+}
+
 // write stores data in the simulated page cache, and marks the affected pages as dirty.
-func (f *file) write(offset int64, data []byte) {
+func (f *simulatedFile) write(offset int64, data []byte) {
 	end := offset + int64(len(data))
 	if end > int64(len(f.cached)) {
 		f.cached = resized(f.cached, end)
@@ -148,8 +159,10 @@ func (f *file) write(offset int64, data []byte) {
 
 // resize truncates or extends the file in the simulated page cache. The disk changes only at the next writeback or
 // sync.
-func (f *file) resize(size int64) {
-	if size < int64(len(f.cached)) && (f.pendingTruncation < 0 || size < f.pendingTruncation) {
+func (f *simulatedFile) resize(size int64) {
+	shrinks := size < int64(len(f.cached))
+	isSmallestTruncation := f.pendingTruncation < 0 || size < f.pendingTruncation // negative: none is pending
+	if shrinks && isSmallestTruncation {
 		f.pendingTruncation = size
 	}
 
@@ -159,23 +172,23 @@ func (f *file) resize(size int64) {
 
 // writeBack copies one page from the simulated page cache to the simulated disk. It first applies any pending
 // truncation.
-func (f *file) writeBack(page int64) {
+func (f *simulatedFile) writeBack(page int64) {
 	if f.pendingTruncation >= 0 {
 		f.onDisk = resized(f.onDisk, min(f.pendingTruncation, int64(len(f.onDisk))))
 		f.pendingTruncation = -1
 	}
 
-	from, to := page*pageSize, min((page+1)*pageSize, int64(len(f.cached)))
-	if to > int64(len(f.onDisk)) {
-		f.onDisk = resized(f.onDisk, to)
+	start, end := page*pageSize, min((page+1)*pageSize, int64(len(f.cached)))
+	if end > int64(len(f.onDisk)) {
+		f.onDisk = resized(f.onDisk, end)
 	}
 
-	copy(f.onDisk[from:to], f.cached[from:to])
+	copy(f.onDisk[start:end], f.cached[start:end])
 	delete(f.dirty, page)
 }
 
 // sync simulates fsync: it writes the dirty pages and the file's length to the simulated disk.
-func (f *file) sync() {
+func (f *simulatedFile) sync() {
 	for _, page := range slices.Sorted(maps.Keys(f.dirty)) {
 		f.writeBack(page)
 	}

@@ -71,8 +71,8 @@ var recordedCalls = []uint32{
 // unsupportedCalls fail as if the kernel did not support them, so that programs fall back to recordedCalls.
 var unsupportedCalls = []uint32{unix.SYS_COPY_FILE_RANGE, unix.SYS_IO_URING_SETUP, unix.SYS_OPENAT2}
 
-// seccompFilter returns the BPF program that selects the calls to record. It ignores files that are opened without
-// O_CREAT and O_TRUNC.
+// seccompFilter returns the BPF program that selects the system calls to intercept. It intercepts openat only if the
+// flags include O_CREAT or O_TRUNC.
 func seccompFilter() []unix.SockFilter {
 	ret := func(action uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: action}
@@ -81,21 +81,22 @@ func seccompFilter() []unix.SockFilter {
 	load := func(offset uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 	}
-	skipUnless := func(nr uint32) unix.SockFilter {
-		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: nr, Jf: 1}
+	skipNextUnless := func(syscallNumber uint32) unix.SockFilter {
+		return unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: syscallNumber, Jf: 1}
 	}
 
 	const syscallNumberOffset, openFlagsOffset = 0, 32 // in the kernel's struct seccomp_data
 	program := []unix.SockFilter{load(syscallNumberOffset)}
-	for _, nr := range recordedCalls {
-		program = append(program, skipUnless(nr), ret(unix.SECCOMP_RET_USER_NOTIF))
+	for _, syscallNumber := range recordedCalls {
+		program = append(program, skipNextUnless(syscallNumber), ret(unix.SECCOMP_RET_USER_NOTIF))
 	}
 
-	for _, nr := range unsupportedCalls {
-		program = append(program, skipUnless(nr), ret(unix.SECCOMP_RET_ERRNO|uint32(unix.ENOSYS)))
+	for _, syscallNumber := range unsupportedCalls {
+		program = append(program, skipNextUnless(syscallNumber), ret(unix.SECCOMP_RET_ERRNO|uint32(unix.ENOSYS)))
 	}
 
 	return append(program,
+		// Jf is the number of instructions to skip if the test fails. Both jumps lead to SECCOMP_RET_ALLOW.
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_OPENAT, Jf: 3},
 		load(openFlagsOffset),
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.O_CREAT | unix.O_TRUNC, Jf: 1},
@@ -103,8 +104,9 @@ func seccompFilter() []unix.SockFilter {
 		ret(unix.SECCOMP_RET_ALLOW))
 }
 
-// Launch replaces the current process with a recorded program: args[0] with the arguments args. The process that
-// Run starts must call it first. It returns only on error.
+// Launch installs the seccomp filter that lets the parent process record disk operations, and then executes the program
+// args[0] in place of this process. The child process that Run starts must call Launch first. Launch returns only on
+// error.
 func Launch(args []string) error {
 	runtime.LockOSThread()
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
@@ -112,10 +114,10 @@ func Launch(args []string) error {
 	}
 
 	instructions := seccompFilter()
-	program := unix.SockFprog{Len: uint16(len(instructions)), Filter: &instructions[0]}
+	filter := unix.SockFprog{Len: uint16(len(instructions)), Filter: &instructions[0]}
 	listener, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER,
 		unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|unix.SECCOMP_FILTER_FLAG_WAIT_KILLABLE_RECV,
-		uintptr(unsafe.Pointer(&program)))
+		uintptr(unsafe.Pointer(&filter)))
 	if errno != 0 {
 		return fmt.Errorf("faults: install seccomp filter: %w", errno)
 	}
@@ -127,10 +129,10 @@ func Launch(args []string) error {
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
-// Run starts cmd, whose process must call Launch, and records its operations below root until it ends. It returns
-// ErrNowhere if the system does not support recording.
+// Run starts cmd and records, in the background, its disk operations below root. The started process must call Launch.
+// Run returns ErrNowhere if the system does not support recording.
 func Run(cmd *exec.Cmd, root string) (*Disk, error) {
-	d, err := newDisk(root)
+	disk, err := newDisk(root)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +141,8 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("faults: create socket pair: %w", err)
 	}
-	defer unix.Close(pair[0])
+	parentSocket := pair[0]
+	defer unix.Close(parentSocket)
 
 	childSocket := os.NewFile(uintptr(pair[1]), "listener")
 	cmd.ExtraFiles = []*os.File{childSocket}
@@ -149,13 +152,14 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 		return nil, fmt.Errorf("faults: start program: %w", err)
 	}
 
+	// Receive the file descriptor (4 bytes) of the seccomp listener, which Launch sends in a control message.
 	control := make([]byte, unix.CmsgSpace(4))
-	_, n, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), control, 0)
-	if err != nil || n == 0 {
+	_, controlBytes, _, _, err := unix.Recvmsg(parentSocket, make([]byte, 1), control, 0)
+	if err != nil || controlBytes == 0 {
 		return nil, errors.Join(ErrNowhere, err, cmd.Wait())
 	}
 
-	messages, err := unix.ParseSocketControlMessage(control[:n])
+	messages, err := unix.ParseSocketControlMessage(control[:controlBytes])
 	if err != nil {
 		return nil, fmt.Errorf("faults: parse control message: %w", err)
 	}
@@ -165,30 +169,32 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 		return nil, fmt.Errorf("faults: parse file descriptor of seccomp listener: %w", err)
 	}
 
-	process, err := unix.PidfdOpen(cmd.Process.Pid, 0)
+	pidFD, err := unix.PidfdOpen(cmd.Process.Pid, 0)
 	if err != nil {
 		return nil, fmt.Errorf("faults: open process descriptor: %w", err)
 	}
 
-	w := &watcher{disk: d, listener: fds[0], process: process, pid: cmd.Process.Pid}
+	w := &watcher{disk: disk, listener: fds[0], pidFD: pidFD, pid: cmd.Process.Pid}
 	go w.watch()
-	return d, nil
+	return disk, nil
 }
 
 // watcher intercepts the file system calls of one program with seccomp, executes them on the program's behalf, and
 // records them.
 type watcher struct {
-	disk              *Disk
-	listener, process int // file descriptors: the seccomp listener, and the program's pidfd
-	pid               int
+	disk            *Disk
+	listener, pidFD int // file descriptors: the seccomp listener, and the program's pidfd
+	pid             int
 }
 
 // watch receives, executes and answers the program's system calls until the program ends.
 func (w *watcher) watch() {
-	runtime.LockOSThread() // SYNC_WAKE_UP switches directly between threads, so this goroutine keeps its thread
-	defer unix.Close(w.listener)
-	defer unix.Close(w.process)
 
+	defer unix.Close(w.listener)
+	defer unix.Close(w.pidFD)
+
+	// For speed, ask the kernel to switch directly between the program's thread and this one.
+	runtime.LockOSThread()
 	_, _, _ = unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), notifyFlags, unix.SECCOMP_USER_NOTIF_FD_SYNC_WAKE_UP)
 	for {
 		ready := []unix.PollFd{{Fd: int32(w.listener), Events: unix.POLLIN}}
@@ -209,7 +215,7 @@ func (w *watcher) watch() {
 		case err == errResponded:
 			continue
 		case err == errNotRecorded:
-			resp.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE
+			resp.flags = unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE // the kernel executes the call as usual
 		case err != nil:
 			errno := unix.EIO // unless err wraps an error number
 			errors.As(err, &errno)
@@ -228,10 +234,10 @@ func (w *watcher) ioctl(request uintptr, arg unsafe.Pointer) syscall.Errno {
 }
 
 var (
-	// errNotRecorded means that the kernel should execute the intercepted system call as usual.
+	// errNotRecorded tells the watcher to let the kernel execute the intercepted system call as usual.
 	errNotRecorded = errors.New("the system call does not concern the recorded folder")
-	// errResponded means that the intercepted system call has already been answered.
-	errResponded = errors.New("response already sent")
+
+	errResponded = errors.New("the intercepted system call has already been answered")
 )
 
 // execute performs and records an intercepted system call, and returns its result. It returns errNotRecorded if the
@@ -240,27 +246,28 @@ func (w *watcher) execute(call *notification) (int64, error) {
 	args := call.args
 	cwd := int32(unix.AT_FDCWD)
 	dirFD := func(i int) int32 { return int32(args[i]) }
+	const unused, currentPosition = 0, -1
 
-	switch call.nr {
+	switch call.nr { // args has the arguments in the order of each call's man page
 	case unix.SYS_WRITE:
-		return w.executeOnProgramFile(call, Op{Kind: Write, offset: -1}, args[1], args[2]) // -1: the file's position
+		return w.executeOnProgramFile(call, Op{Kind: Write, offset: currentPosition})
 	case unix.SYS_TRUNCATE:
 		return w.truncate(call)
 	case unix.SYS_PWRITE64:
-		return w.executeOnProgramFile(call, Op{Kind: Write, offset: int64(args[3])}, args[1], args[2])
+		return w.executeOnProgramFile(call, Op{Kind: Write, offset: int64(args[3])})
 	case unix.SYS_FSYNC, unix.SYS_FDATASYNC:
-		return w.executeOnProgramFile(call, Op{Kind: Sync}, 0, 0)
+		return w.executeOnProgramFile(call, Op{Kind: Sync})
 	case unix.SYS_FTRUNCATE:
-		return w.executeOnProgramFile(call, Op{Kind: Truncate, offset: int64(args[1])}, 0, 0)
+		return w.executeOnProgramFile(call, Op{Kind: Truncate, offset: int64(args[1])})
 	case unix.SYS_FALLOCATE:
-		return 0, unix.EOPNOTSUPP // programs then write instead, or do without
+		return 0, unix.EOPNOTSUPP // programs then write zeros, or skip the preallocation
 	case unix.SYS_OPENAT:
 		return w.open(call)
 	case unix.SYS_RENAME:
 		return w.changeName(call, Rename, cwd, args[0], cwd, args[1])
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
 		if call.nr == unix.SYS_RENAMEAT2 && args[4] != 0 {
-			return 0, unix.EINVAL
+			return 0, unix.EINVAL // flags such as RENAME_EXCHANGE are not supported
 		}
 		return w.changeName(call, Rename, dirFD(0), args[1], dirFD(2), args[3])
 	case unix.SYS_LINK:
@@ -268,21 +275,22 @@ func (w *watcher) execute(call *notification) (int64, error) {
 	case unix.SYS_LINKAT:
 		return w.changeName(call, Link, dirFD(0), args[1], dirFD(2), args[3])
 	case unix.SYS_UNLINK, unix.SYS_RMDIR:
-		return w.changeName(call, Remove, cwd, args[0], 0, 0)
+		return w.changeName(call, Remove, cwd, args[0], unused, unused)
 	case unix.SYS_UNLINKAT:
-		return w.changeName(call, Remove, dirFD(0), args[1], 0, 0)
+		return w.changeName(call, Remove, dirFD(0), args[1], unused, unused)
 	case unix.SYS_MKDIR:
-		return w.changeName(call, Make, cwd, args[0], 0, args[1])
+		return w.changeName(call, Make, cwd, args[0], unused, args[1])
 	case unix.SYS_MKDIRAT:
-		return w.changeName(call, Make, dirFD(0), args[1], 0, args[2])
+		return w.changeName(call, Make, dirFD(0), args[1], unused, args[2])
 	}
 
 	return 0, errNotRecorded
 }
 
-// truncate executes truncate(2), which names its file by a path.
+// truncate executes and records an intercepted truncate(path, length).
 func (w *watcher) truncate(call *notification) (int64, error) {
-	path, err := w.readPath(unix.AT_FDCWD, call.args[0])
+	pathAddress, length := call.args[0], int64(call.args[1])
+	path, err := w.readPath(unix.AT_FDCWD, pathAddress)
 	if err != nil {
 		return 0, err
 	}
@@ -292,20 +300,23 @@ func (w *watcher) truncate(call *notification) (int64, error) {
 		return 0, err
 	}
 
-	return w.executeOnDescriptor(call, fd, Op{Kind: Truncate, offset: int64(call.args[1])}, 0, 0)
+	return w.executeOnDescriptor(call, fd, Op{Kind: Truncate, offset: length})
 }
 
-// executeOnProgramFile executes an operation on an open file of the program.
-func (w *watcher) executeOnProgramFile(call *notification, op Op, address, size uint64) (int64, error) {
-	fd, err := unix.PidfdGetfd(w.process, int(int32(call.args[0])), 0)
+// executeOnProgramFile executes an intercepted call whose first argument is a file descriptor of the recorded program.
+// It duplicates that descriptor into this process.
+func (w *watcher) executeOnProgramFile(call *notification, op Op) (int64, error) {
+	programFD := int32(call.args[0])
+	fd, err := unix.PidfdGetfd(w.pidFD, int(programFD), 0)
 	if err != nil {
 		return 0, errNotRecorded // the kernel will return the same error
 	}
-	return w.executeOnDescriptor(call, fd, op, address, size)
+	return w.executeOnDescriptor(call, fd, op)
 }
 
-// executeOnDescriptor executes an operation on fd, records it, and closes fd.
-func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address, size uint64) (int64, error) {
+// executeOnDescriptor executes and records an intercepted write, truncation or sync on fd, and closes fd. It returns
+// the number of bytes written, or errNotRecorded if the file is outside the recorded folder.
+func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op) (int64, error) {
 	defer unix.Close(fd)
 
 	var stat unix.Stat_t
@@ -320,7 +331,7 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if op.node = d.nodes[stat.Ino]; op.node == nil {
+	if op.node = d.nodesByInode[stat.Ino]; op.node == nil {
 		return 0, errNotRecorded
 	}
 
@@ -328,11 +339,12 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	op.Path = strings.TrimSuffix(d.relativePath(name), " (deleted)")
 	flags, _ := unix.FcntlInt(uintptr(fd), unix.F_GETFL, 0)
 	if op.Kind == Write {
-		op.data = make([]byte, size)
-		if err := w.readMemory(address, op.data); err != nil {
+		dataAddress, dataSize := call.args[1], call.args[2]
+		op.data = make([]byte, dataSize)
+		if err := w.readMemory(dataAddress, op.data); err != nil {
 			return 0, err
 		}
-		if op.offset < 0 {
+		if op.offset < 0 { // write(2) has no offset argument
 			op.offset, _ = unix.Seek(fd, 0, io.SeekCurrent)
 			if flags&unix.O_APPEND != 0 {
 				op.offset = stat.Size
@@ -363,7 +375,8 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 
 	op.data = op.data[:written]
 	d.ops = append(d.ops, op)
-	if op.Kind == Write && flags&(unix.O_SYNC|unix.O_DSYNC) != 0 {
+	syncsEachWrite := flags&(unix.O_SYNC|unix.O_DSYNC) != 0
+	if op.Kind == Write && syncsEachWrite {
 		if err := d.recordSync(Op{Kind: Sync, Path: op.Path, node: op.node}); err != nil {
 			return 0, err
 		}
@@ -372,7 +385,8 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op, address
 	return int64(written), nil
 }
 
-// recordSync records a Sync, also a refused one, and returns its refusal. The caller holds the lock.
+// recordSync records a Sync operation even if it fails, and returns the injected error, if any. The caller must hold
+// d.mu.
 func (d *Disk) recordSync(op Op) error {
 	err := d.injectedError(op)
 	op.failed = err != nil
@@ -380,19 +394,21 @@ func (d *Disk) recordSync(op Op) error {
 	return err
 }
 
-// injectedError returns the error with which an operation must fail, if any. The caller holds the lock.
+// injectedError returns the error that a test has injected for op, if any. The caller must hold d.mu.
 func (d *Disk) injectedError(op Op) error {
-	if d.refuse != nil {
-		if errno := d.refuse(op); errno != 0 {
+	if d.injectError != nil {
+		if errno := d.injectError(op); errno != 0 {
 			return errno
 		}
 	}
 	return nil
 }
 
-// open opens a file with O_CREAT or O_TRUNC and passes the descriptor to the program.
+// open executes and records an intercepted openat with O_CREAT or O_TRUNC, and passes the new descriptor to the
+// program. On success it returns errResponded, because passing the descriptor also answers the call.
 func (w *watcher) open(call *notification) (int64, error) {
-	path, err := w.readPath(int32(call.args[0]), call.args[1])
+	dirFD, pathAddress, flags, mode := int32(call.args[0]), call.args[1], int(call.args[2]), uint32(call.args[3])
+	path, err := w.readPath(dirFD, pathAddress)
 	if err != nil {
 		return 0, err
 	}
@@ -406,15 +422,16 @@ func (w *watcher) open(call *notification) (int64, error) {
 		return 0, errNotRecorded
 	}
 
-	flags, relative := int(call.args[2]), d.relativePath(path)
-	before, statErr := os.Stat(path)
-	if statErr != nil {
+	relative := d.relativePath(path)
+	infoBefore, statErr := os.Stat(path)
+	isNewFile := statErr != nil
+	if isNewFile {
 		if err := d.injectedError(Op{Kind: Make, Path: relative}); err != nil {
 			return 0, err
 		}
 	}
 
-	fd, err := unix.Open(path, flags|unix.O_CLOEXEC, uint32(call.args[3]))
+	fd, err := unix.Open(path, flags|unix.O_CLOEXEC, mode)
 	if err != nil {
 		return 0, err
 	}
@@ -425,17 +442,17 @@ func (w *watcher) open(call *notification) (int64, error) {
 		return 0, err
 	}
 
-	if statErr != nil {
+	if isNewFile {
 		created := &node{mode: os.FileMode(stat.Mode & 0o777)}
-		d.nodes[stat.Ino] = created
+		d.nodesByInode[stat.Ino] = created
 		d.ops = append(d.ops, Op{Kind: Make, Path: relative, node: created, parent: parent})
-	} else if flags&unix.O_TRUNC != 0 && before.Size() > 0 {
-		d.ops = append(d.ops, Op{Kind: Truncate, Path: relative, node: d.nodes[stat.Ino]})
+	} else if flags&unix.O_TRUNC != 0 && infoBefore.Size() > 0 {
+		d.ops = append(d.ops, Op{Kind: Truncate, Path: relative, node: d.nodesByInode[stat.Ino]})
 	}
 
-	add := addFD{id: call.id, flags: unix.SECCOMP_ADDFD_FLAG_SEND, src: uint32(fd)}
-	add.fdFlags = uint32(flags & unix.O_CLOEXEC)
-	if errno := w.ioctl(notifyAddFD, unsafe.Pointer(&add)); errno != 0 && errno != unix.ENOENT {
+	request := addFD{id: call.id, flags: unix.SECCOMP_ADDFD_FLAG_SEND, src: uint32(fd)}
+	request.fdFlags = uint32(flags & unix.O_CLOEXEC)
+	if errno := w.ioctl(notifyAddFD, unsafe.Pointer(&request)); errno != 0 && errno != unix.ENOENT {
 		return 0, errno
 	}
 
@@ -463,7 +480,7 @@ func (w *watcher) changeName(
 
 	target := ""
 	if kind == Rename || kind == Link {
-		d.mu.Unlock()
+		d.mu.Unlock() // reading the program's memory needs no lock
 		target, err = w.readPath(targetDirFD, targetOrMode)
 		d.mu.Lock()
 		if err != nil {
@@ -471,13 +488,13 @@ func (w *watcher) changeName(
 		}
 		op.To, op.targetParent = d.relativePath(target), d.parentNode(target)
 		if op.targetParent == nil {
-			return 0, unix.EXDEV // as between two disks
+			return 0, unix.EXDEV // the target is outside the recorded folder; fail as if it were on another disk
 		}
 	}
 
 	info, statErr := os.Lstat(path)
 	if statErr == nil {
-		op.node = d.nodes[inode(info)]
+		op.node = d.nodesByInode[inode(info)]
 	}
 	if err := d.injectedError(op); err != nil {
 		return 0, err
@@ -491,8 +508,8 @@ func (w *watcher) changeName(
 	case Link:
 		err = unix.Link(path, target)
 	case Remove:
-		removesFolder := call.nr == unix.SYS_RMDIR || (call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0)
-		if removesFolder {
+		hasRemoveDirFlag := call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0
+		if call.nr == unix.SYS_RMDIR || hasRemoveDirFlag {
 			err = unix.Rmdir(path)
 		} else {
 			err = unix.Unlink(path)
@@ -508,7 +525,7 @@ func (w *watcher) changeName(
 			return 0, err
 		}
 		op.node = &node{isFolder: true, mode: info.Mode().Perm()}
-		d.nodes[inode(info)] = op.node
+		d.nodesByInode[inode(info)] = op.node
 	}
 
 	d.ops = append(d.ops, op)
@@ -527,17 +544,18 @@ func (d *Disk) parentNode(path string) *node {
 		return nil
 	}
 
-	return d.nodes[inode(info)]
+	return d.nodesByInode[inode(info)]
 }
 
-// readPath reads a path from the program's memory and makes it absolute.
+// readPath reads a NUL-terminated path from the recorded program's memory, and makes it absolute.
 func (w *watcher) readPath(dirFD int32, address uint64) (string, error) {
 	text := make([]byte, 0, 256)
 	const alignment = 64 // a chunk ends at a multiple of this, so that it never reaches past the last mapped page
 	chunk := make([]byte, alignment)
 	for len(text) < unix.PathMax {
 		position := address + uint64(len(text))
-		chunk = chunk[:alignment-position%alignment]
+		bytesToBoundary := alignment - position%alignment
+		chunk = chunk[:bytesToBoundary]
 		if err := w.readMemory(position, chunk); err != nil {
 			return "", err
 		}
@@ -571,7 +589,8 @@ func (w *watcher) readMemory(address uint64, buf []byte) error {
 	for len(buf) > 0 {
 		local := []unix.Iovec{{Base: &buf[0]}}
 		local[0].SetLen(len(buf))
-		n, err := unix.ProcessVMReadv(w.pid, local, []unix.RemoteIovec{{Base: uintptr(address), Len: len(buf)}}, 0)
+		remote := []unix.RemoteIovec{{Base: uintptr(address), Len: len(buf)}}
+		n, err := unix.ProcessVMReadv(w.pid, local, remote, 0)
 		if err != nil {
 			return err
 		}
