@@ -18,10 +18,10 @@ import (
 // not copied, to complete such a batch.
 
 const (
-	headerBatch       = "\r\nNats-Batch-Id:"
-	headerBatchCommit = "\r\nNats-Batch-Commit:"
-	// The server writes a stream's metadata (meta.inf) and its checksum (meta.sum) as two files. A read between the two
-	// writes sees a mismatch, and is retried.
+	batchIDHeader     = "\r\nNats-Batch-Id:"
+	batchCommitHeader = "\r\nNats-Batch-Commit:"
+	// metaReadAttempts limits the attempts to read a stream's metadata (meta.inf) with a matching checksum (meta.sum).
+	// The server writes them one after the other, so they can briefly differ.
 	metaReadAttempts = 20
 	metaRetryDelay   = 50 * time.Millisecond
 )
@@ -40,8 +40,9 @@ func CopyLogs(dir string, put func(path string, content []byte) error) (lastSeqs
 		name := filepath.Base(folder)
 		relative, err := filepath.Rel(dir, folder)
 		if err == nil {
+			workspace := strings.TrimPrefix(name, logStreamPrefix)
 			putRelative := func(path string, content []byte) error { return put(filepath.Join(relative, path), content) }
-			lastSeqs[strings.TrimPrefix(name, logStreamPrefix)], err = copyLog(name, folder, putRelative)
+			lastSeqs[workspace], err = copyLog(name, folder, putRelative)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("natsfiles: copy %s: %w", name, err)
@@ -63,8 +64,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, err
 	}
 
-	// A batch can span several files. So heldBack buffers the file with the last complete commit and all files after
-	// it.
+	// An unfinished batch can span several files. So hold back the file that has the latest complete commit, and all
+	// later files, until another complete commit shows that their batch was finished.
 	var heldBack [][]byte
 	var firstHeld int     // index in blocks of heldBack[0]
 	var completeBytes int // offset in heldBack[0] at which its last complete commit ends
@@ -89,9 +90,10 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 
 		var intactBytes, stopReason int
 		checksumKey := blockChecksumKey(name, number)
-		lastReadSeq, intactBytes, stopReason = readRecords(checksumKey, data, lastReadSeq, func(uint64, []byte) {})
+		lastReadSeq, intactBytes, stopReason = readRecords(checksumKey, data, lastReadSeq, ignoreMessage)
 		isLastBlock := i == len(blocks)-1
-		if stopReason == endGap || (stopReason == endTorn && !isLastBlock) {
+		tornInMiddle := stopReason == endTorn && !isLastBlock // only the last file may end in a partial write
+		if stopReason == endGap || tornInMiddle {
 			return 0, decider.Refuse("folder/log-damaged", "file", path)
 		}
 
@@ -109,7 +111,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, nil
 	}
 
-	return lastSeq, put(blockFile(blocks[firstHeld]), heldBack[0][:completeBytes])
+	upToLastCommit := heldBack[0][:completeBytes]
+	return lastSeq, put(blockFile(blocks[firstHeld]), upToLastCommit)
 }
 
 // blockFile returns the path of a stream's nth message file, relative to the stream's folder.
@@ -118,7 +121,7 @@ func blockFile(n int) string { return filepath.Join("msgs", strconv.Itoa(n)+".bl
 // copyMetaFiles passes a stream's metadata (meta.inf) and its checksum (meta.sum) to put. It retries while they do not
 // match, because the server may be rewriting them.
 func copyMetaFiles(folder string, put func(path string, content []byte) error) error {
-	for try := 1; ; try++ {
+	for attempt := 1; ; attempt++ {
 		meta, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
 		if err != nil {
 			return err
@@ -136,7 +139,7 @@ func copyMetaFiles(folder string, put func(path string, content []byte) error) e
 			return put("meta.sum", sum)
 		}
 
-		if try == metaReadAttempts {
+		if attempt == metaReadAttempts {
 			return decider.Refuse("folder/log-damaged", "file", filepath.Join(folder, "meta.inf"))
 		}
 
@@ -144,34 +147,33 @@ func copyMetaFiles(folder string, put func(path string, content []byte) error) e
 	}
 }
 
-// lastCompleteCommit returns the sequence and the end offset of the last message in data that does not leave an atomic
-// batch unfinished. It returns zeros if there is none. data must consist of intact records.
-func lastCompleteCommit(data []byte) (last uint64, end int) {
-	le := binary.LittleEndian
+// lastCompleteCommit finds the last message in data that either stands alone or ends an atomic batch. It returns that
+// message's sequence and end offset, or zeros if there is none. data must consist of intact records.
+func lastCompleteCommit(data []byte) (lastSeq uint64, endOffset int) {
 	for offset := 0; offset < len(data); {
-		record := data[offset:]
-		length := int(le.Uint32(record) &^ hasHeadersFlag)
-		offset += length
-		if inOpenBatch(record[:length]) {
+		size := recordSize(data[offset:])
+		record := data[offset : offset+size]
+		offset += size
+		if inOpenBatch(record) {
 			continue
 		}
-		if seq := le.Uint64(record[sequenceOffset:]); seq&(tombstoneFlag|erasedFlag) == 0 {
-			last, end = seq, offset
+		if seq := recordSequence(record); seq&(tombstoneFlag|erasedFlag) == 0 { // not a deleted message
+			lastSeq, endOffset = seq, offset
 		}
 	}
 
-	return last, end
+	return lastSeq, endOffset
 }
 
 // inOpenBatch reports whether an intact record is part of an atomic batch, but not its final message.
 func inOpenBatch(record []byte) bool {
-	le := binary.LittleEndian
-	if le.Uint32(record)&hasHeadersFlag == 0 {
+	if !recordHasHeaders(record) {
 		return false
 	}
 
-	offset := recordHeadSize + int(le.Uint16(record[subjectSizeOffset:]))
-	headerSize := int(le.Uint32(record[offset:]))
-	headers := record[offset+4 : offset+4+headerSize]
-	return bytes.Contains(headers, []byte(headerBatch)) && !bytes.Contains(headers, []byte(headerBatchCommit))
+	subjectSize := int(binary.LittleEndian.Uint16(record[subjectSizeOffset:]))
+	afterSubject := record[recordHeadSize+subjectSize:] // the length of the headers, then the headers
+	headersSize := int(binary.LittleEndian.Uint32(afterSubject))
+	headers := afterSubject[headersLengthSize:][:headersSize]
+	return bytes.Contains(headers, []byte(batchIDHeader)) && !bytes.Contains(headers, []byte(batchCommitHeader))
 }

@@ -2,7 +2,7 @@ package natsfiles
 
 import (
 	"bytes"
-	"encoding/binary"
+
 	"strconv"
 )
 
@@ -13,47 +13,48 @@ import (
 // batchSequenceHeader is the header in which the server stores a message's sequence within its batch.
 var batchSequenceHeader = []byte("\r\nNats-Batch-Sequence: ")
 
-// damageWasAcknowledged tells real data loss from a write that a crash interrupted. data starts at a damaged message,
-// and lastSeq is the sequence before it. The result is true if an intact message from a later write follows, because
-// the server must then have acknowledged the damaged message.
+// damageWasAcknowledged reports whether a damaged message is real data loss, and not just a write that a crash
+// interrupted. It searches data, which starts at the damaged message, for an intact message from a later write. The
+// server starts a later write only after it has acknowledged the previous one. lastSeq is the sequence before the
+// damage.
 func damageWasAcknowledged(checksumKey string, data []byte, lastSeq uint64) bool {
-	le := binary.LittleEndian
-	for offset := 1; offset+recordHeadSize+checksumSize <= len(data); offset++ {
-		seq := le.Uint64(data[offset+sequenceOffset:])
-		if seq <= lastSeq+1 || seq > lastSeq+uint64(len(data)) { // most offsets are not the start of a message
+	damagedSeq, maxPlausibleSeq := lastSeq+1, lastSeq+uint64(len(data))
+	for offset := 1; offset+minRecordSize <= len(data); offset++ { // try every byte as the start of a record
+		seq := recordSequence(data[offset:])
+		if seq <= damagedSeq || seq > maxPlausibleSeq {
 			continue
 		}
 
-		lengthField := le.Uint32(data[offset:])
-		size := int(lengthField &^ hasHeadersFlag)
-		if size > len(data)-offset || size < recordHeadSize+checksumSize {
+		size := recordSize(data[offset:])
+		if size > len(data)-offset || size < minRecordSize {
 			continue
 		}
 
 		record := data[offset : offset+size]
-		_, intactBytes, end := readRecords(checksumKey, record, seq-1, func(uint64, []byte) {})
-		if end != endIntact || intactBytes != size {
+		_, intactBytes, stopReason := readRecords(checksumKey, record, seq-1, ignoreMessage)
+		if stopReason != endIntact || intactBytes != size {
 			continue
 		}
 
-		inLaterWrite := lengthField&hasHeadersFlag == 0 || batchStart(record, seq) > lastSeq+1 // not in the damaged batch
-		if inLaterWrite {
+		// A batch is a single write. Only messages with headers can be part of a batch.
+		inDamagedBatch := recordHasHeaders(record) && batchStart(record, seq) <= damagedSeq
+		if !inDamagedBatch {
 			return true
 		}
-		offset += size - 1
+		offset += size - 1 // skip this record; the loop adds the last byte
 	}
 
 	return false
 }
 
-// batchStart returns the sequence of the first message in the atomic batch that a record belongs to. seq is the
-// record's own sequence, which is returned if the record is not in a batch.
+// batchStart returns the sequence of the first message in the record's atomic batch. seq is the record's own sequence.
+// If the record is not in a batch, batchStart returns seq.
 func batchStart(record []byte, seq uint64) uint64 {
-	_, value, _ := bytes.Cut(record, batchSequenceHeader)
-	digits, _, _ := bytes.Cut(value, []byte("\r\n"))
-	position, err := strconv.ParseUint(string(digits), 10, 32)
-	if err != nil || position > seq {
+	_, afterHeaderName, _ := bytes.Cut(record, batchSequenceHeader)
+	digits, _, _ := bytes.Cut(afterHeaderName, []byte("\r\n"))
+	positionInBatch, err := strconv.ParseUint(string(digits), 10, 32)
+	if err != nil || positionInBatch > seq {
 		return seq
 	}
-	return seq - position + 1
+	return seq - positionInBatch + 1 // positions start at 1
 }

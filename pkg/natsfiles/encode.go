@@ -26,15 +26,16 @@ type Message struct {
 	Data   []byte
 }
 
-// EncodeLog converts the messages of a stream to the files of a JetStream store, and passes them to put as CopyLogs
-// does. It is for logs on a remote server. configJSON is the stream's configuration. The result never ends inside an
-// atomic batch, and last is the sequence of its last message.
+// EncodeLog backs up an event log that is on a remote server. It converts the stream's messages to the files of a
+// JetStream store, and calls put with the relative path and content of each file. configJSON is the stream's
+// configuration. An unfinished atomic batch at the end is omitted; lastSeq is the sequence of the last included
+// message.
 //
 // EncodeLog produces the files by restoring the messages into a temporary server, so the system's temporary directory
 // needs space for one log. The same messages always give the same message files.
 func EncodeLog(
 	stream string, configJSON []byte, messages iter.Seq2[Message, error], put func(path string, content []byte) error,
-) (last uint64, err error) {
+) (lastSeq uint64, err error) {
 	config := &server.StreamConfig{}
 	if err := json.Unmarshal(configJSON, config); err != nil {
 		return 0, fmt.Errorf("natsfiles: decode configuration of %s: %w", stream, err)
@@ -59,29 +60,29 @@ func EncodeLog(
 // restoreSnapshot starts a temporary in-process NATS server with its store in dir, and creates a stream with the given
 // messages in it.
 func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2[Message, error]) error {
-	const maxPayload = 8 << 20 // as on the server that had the messages
+	const maxPayload = 8 << 20 // 8 MiB, the same limit as on the source server
 
-	temporary, err := server.NewServer(&server.Options{
+	tempServer, err := server.NewServer(&server.Options{
 		JetStream: true, StoreDir: dir, MaxPayload: maxPayload, DontListen: true, NoSigs: true, NoLog: true,
 	})
 	if err != nil {
 		return fmt.Errorf("natsfiles: create temporary server: %w", err)
 	}
-	temporary.Start()
-	defer temporary.WaitForShutdown()
-	defer temporary.Shutdown()
+	tempServer.Start()
+	defer tempServer.WaitForShutdown()
+	defer tempServer.Shutdown()
 
 	reader, writer := io.Pipe()
-	written := make(chan error, 1)
+	writeResult := make(chan error, 1)
 	go func() {
 		err := writeSnapshot(writer, messages)
 		_ = writer.CloseWithError(err) // always returns nil
-		written <- err
+		writeResult <- err
 	}()
 
-	_, err = temporary.GlobalAccount().RestoreStreamV2(config, reader)
-	_ = reader.Close() // ends the writer if the server gave up
-	if writeErr := <-written; writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
+	_, err = tempServer.GlobalAccount().RestoreStreamV2(config, reader)
+	_ = reader.Close() // unblocks the goroutine if the restore stopped early
+	if writeErr := <-writeResult; writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
 		return writeErr
 	}
 	if err != nil {
@@ -96,7 +97,7 @@ func restoreSnapshot(dir string, config *server.StreamConfig, messages iter.Seq2
 func writeSnapshot(w io.Writer, messages iter.Seq2[Message, error]) error {
 	compressor := s2.NewWriter(w, s2.WriterUncompressed(), s2.WriterConcurrency(1))
 	snapshot := archive.NewWriter(compressor)
-	add := func(msg Message, timestamp int64) error {
+	writeEntry := func(msg Message, timestamp int64) error {
 		err := snapshot.WriteHeader(&archive.Header{
 			Name: msg.Subject, Timestamp: timestamp, Sequence: msg.Seq,
 			HeaderSize: int64(len(msg.Header)), PayloadSize: int64(len(msg.Data)),
@@ -107,18 +108,20 @@ func writeSnapshot(w io.Writer, messages iter.Seq2[Message, error]) error {
 		return err
 	}
 
-	if err := add(Message{Subject: "state.json", Data: []byte(`{"first_seq":1}`)}, 0); err != nil {
+	const noTimestamp = 0
+	emptyState := Message{Subject: "state.json", Data: []byte(`{"first_seq":1}`)}
+	if err := writeEntry(emptyState, noTimestamp); err != nil {
 		return err
 	}
 
 	for msg, err := range messages {
 		if err == nil {
-			err = add(msg, msg.Time.UnixNano())
+			err = writeEntry(msg, msg.Time.UnixNano())
 		}
 		if err != nil {
 			return err
 		}
 	}
 
-	return errors.Join(add(Message{}, 0), snapshot.Close(), compressor.Close())
+	return errors.Join(writeEntry(Message{}, noTimestamp), snapshot.Close(), compressor.Close())
 }

@@ -1,7 +1,6 @@
 package natsfiles
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
@@ -10,9 +9,9 @@ import (
 
 // RepeatLastWrites rewrites and syncs the last message or batch of every stream. Call it before the server starts.
 //
-// When a sync fails, Linux keeps the data in its page cache but never writes it to disk. The server stops at that
-// point. After a restart, it would read the message from the cache and append further messages after it, and a later
-// power cut would leave a hole in the middle of the stream.
+// This repairs a failed fsync from the previous run, after which Linux keeps the data in its page cache but never
+// writes it to disk. The restarted server would read the message from the cache and append more messages. A later power
+// cut would then leave a hole in the middle of the stream.
 func RepeatLastWrites(dir string) error {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
@@ -23,7 +22,8 @@ func RepeatLastWrites(dir string) error {
 	for _, folder := range folders {
 		blocks, err := listBlocks(folder)
 		if err == nil && len(blocks) > 0 {
-			err = repeatLastWrite(filepath.Join(folder, blockFile(blocks[len(blocks)-1])), &buffer)
+			newestFile := blockFile(blocks[len(blocks)-1])
+			err = repeatLastWrite(filepath.Join(folder, newestFile), &buffer)
 		}
 		if err != nil {
 			return fmt.Errorf("natsfiles: rewrite and sync last message of stream %s: %w", filepath.Base(folder), err)
@@ -54,15 +54,14 @@ func repeatLastWrite(path string, buffer *[]byte) error {
 // lastWriteOffset returns the offset of the last message in a message file. If that message is part of an atomic batch,
 // it returns the offset of the batch's first message.
 func lastWriteOffset(data []byte) (start int) {
-	le := binary.LittleEndian
-	for offset := 0; len(data)-offset >= recordHeadSize+checksumSize; {
-		size := int(le.Uint32(data[offset:]) &^ hasHeadersFlag)
-		if size < recordHeadSize+checksumSize || size > len(data)-offset {
+	for offset := 0; len(data)-offset >= minRecordSize; {
+		size := recordSize(data[offset:])
+		if size < minRecordSize || size > len(data)-offset {
 			break
 		}
 
 		record := data[offset : offset+size]
-		if seq := le.Uint64(record[sequenceOffset:]); batchStart(record, seq) == seq {
+		if seq := recordSequence(record); batchStart(record, seq) == seq { // stands alone, or starts a batch
 			start = offset
 		}
 		offset += size

@@ -46,9 +46,9 @@ func WriteMissingChecksums(dir string) error {
 	return nil
 }
 
-// DropDamaged deletes each stream in the services' account, such as the deadline timers, whose metadata is damaged. The
-// server would skip such a stream at every start, whereas the services rebuild a missing one from the event logs.
-// DropDamaged also resets the consumers of these streams; see removeCursor.
+// DropDamaged deletes the services' auxiliary streams (such as the deadline timers) that have damaged metadata. The
+// server would skip a damaged stream at every start, whereas the services rebuild a deleted stream from the event logs.
+// DropDamaged also resets the position of every consumer of an auxiliary stream.
 func DropDamaged(dir string) error {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", ServicesAccount, "streams", "*"))
 	if err != nil {
@@ -58,11 +58,11 @@ func DropDamaged(dir string) error {
 	for _, folder := range folders {
 		stream := filepath.Base(folder)
 		intact, err := checksumMatches(folder, stream)
-		consumers, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // the pattern is valid
-		for _, consumer := range consumers {
-			matches, readErr := checksumMatches(consumer, stream+"/"+filepath.Base(consumer))
-			intact = intact && matches
-			err = errors.Join(err, readErr, removeCursor(consumer))
+		consumerDirs, _ := filepath.Glob(filepath.Join(folder, "obs", "*")) // JetStream stores consumers in "obs"
+		for _, consumerDir := range consumerDirs {
+			consumerIntact, readErr := checksumMatches(consumerDir, stream+"/"+filepath.Base(consumerDir))
+			intact = intact && consumerIntact
+			err = errors.Join(err, readErr, removeCursor(consumerDir))
 		}
 		if err != nil {
 			return fmt.Errorf("natsfiles: check stream %s: %w", stream, err)

@@ -10,8 +10,6 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// This file checks that the store directory is private and survives a power cut, and locks it for a single process.
-
 const (
 	// storeMode denies other users of the machine access to the streams.
 	storeMode = 0o700
@@ -19,7 +17,7 @@ const (
 	// would destroy the store.
 	lockFile = "tavolo.lock"
 	// allowInMemoryEnv is the environment variable that allows a store on an in-memory file system. `task test` sets
-	// it, because syncs are free there.
+	// it, because fsync takes no time in memory.
 	allowInMemoryEnv = "TAVOLO_TEST_IN_MEMORY"
 )
 
@@ -36,16 +34,17 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 		return nil, fmt.Errorf("bus: read permissions of JetStream directory: %w", err)
 	}
 
-	if mode := info.Mode().Perm(); mode&0o002 != 0 {
+	const worldWritable = 0o002
+	if mode := info.Mode().Perm(); mode&worldWritable != 0 {
 		return nil, fmt.Errorf("%w: all users may write %s; run chmod o-w on it or choose another directory",
 			decider.Refuse("bus/store-writable", "mode", fmt.Sprintf("%04o", mode)), dir)
 	}
 
-	volatile, err := inMemory(dir)
+	isInMemory, err := inMemory(dir)
 	if err != nil {
 		return nil, fmt.Errorf("bus: detect file system of JetStream directory: %w", err)
 	}
-	if volatile && !temporary && os.Getenv(allowInMemoryEnv) == "" {
+	if isInMemory && !temporary && os.Getenv(allowInMemoryEnv) == "" {
 		return nil, fmt.Errorf("%w: %s is in memory (tmpfs) and would not survive a power cut; choose one on a disk",
 			decider.Refuse("bus/store-volatile"), dir)
 	}

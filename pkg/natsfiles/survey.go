@@ -34,14 +34,14 @@ type Stored struct {
 	Log bool
 	// Last is the sequence of the last intact message, or 0 if there is none.
 	Last uint64
-	// Fault is the path of a corrupted file, or "" if there is none. A last message that a crash interrupted does not
-	// count, because it was never acknowledged.
+	// Fault is the path of a corrupted file, or "" if there is none. A last message that a crash left incomplete is not
+	// a fault, because it was never acknowledged.
 	Fault string
 
 	folder       string
 	blockNumbers []int // numbers of the message files, in order
-	firstDamaged int   // index in blockNumbers of the first damaged file, or its length if none
-	intactBytes  int64 // length of the intact part of that file
+	firstDamaged int   // index in blockNumbers of the first damaged file; len(blockNumbers) if there is none
+	intactBytes  int64 // length of the intact part of the first damaged file
 }
 
 // The layout of a record in the server's message files (nats-server 2.15). A record consists of its length (whose
@@ -50,12 +50,26 @@ type Stored struct {
 const (
 	sequenceOffset    = 4
 	subjectSizeOffset = 20
-	recordHeadSize    = 22
+	recordHeadSize    = 22 // bytes before the subject
+	headersLengthSize = 4  // size of the field that holds the length of the headers
 	checksumSize      = 8
-	hasHeadersFlag    = 1 << 31
-	tombstoneFlag     = 1 << 62 // flag in the sequence field: the record has no message
-	erasedFlag        = 1 << 63
+	minRecordSize     = recordHeadSize + checksumSize
+	hasHeadersFlag    = 1 << 31 // flag in the length field
+	tombstoneFlag     = 1 << 62 // flag in the sequence field: the record marks a message as deleted
+	erasedFlag        = 1 << 63 // flag in the sequence field: the message was erased
 )
+
+// recordSize returns the length in bytes of the JetStream record at the start of data.
+func recordSize(data []byte) int { return int(binary.LittleEndian.Uint32(data) &^ hasHeadersFlag) }
+
+func recordHasHeaders(record []byte) bool {
+	return binary.LittleEndian.Uint32(record)&hasHeadersFlag != 0
+}
+
+func recordSequence(record []byte) uint64 { return binary.LittleEndian.Uint64(record[sequenceOffset:]) }
+
+// ignoreMessage is a no-op callback, for callers of readRecords that only verify the records.
+func ignoreMessage(uint64, []byte) {}
 
 // Accounts of the server. Each has a folder of streams.
 const (
@@ -74,7 +88,8 @@ type Each func(stream string, seq uint64, body []byte)
 // the streams and every message of the event logs. onMessage, if not nil, is called for each intact message. A missing
 // directory has no streams.
 func Survey(dir string, onMessage Each) ([]Stored, error) {
-	return survey(dir, 1, func(string) Each { return onMessage })
+	const concurrency = 1
+	return survey(dir, concurrency, func(string) Each { return onMessage })
 }
 
 // SurveyStreams is like Survey, but scans several streams in parallel. newCallback returns the callback for the
@@ -83,7 +98,8 @@ func SurveyStreams(dir string, newCallback func(stream string) Each) ([]Stored, 
 	return survey(dir, runtime.GOMAXPROCS(0), newCallback)
 }
 
-// survey implements Survey and SurveyStreams. It scans up to concurrency streams at a time.
+// survey checks every stream in a JetStream store directory for damage, up to concurrency streams at a time.
+// newCallback returns the function that receives a stream's intact messages.
 func survey(dir string, concurrency int, newCallback func(stream string) Each) ([]Stored, error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
@@ -93,9 +109,9 @@ func survey(dir string, concurrency int, newCallback func(stream string) Each) (
 	results := make([]*Stored, len(folders))
 	errs := make([]error, len(folders))
 	var readers sync.WaitGroup
-	buffers := make(chan []byte, concurrency) // read buffers; their number also limits the concurrency
+	idleBuffers := make(chan []byte, concurrency) // a pool of read buffers that also acts as a semaphore
 	for range concurrency {
-		buffers <- nil
+		idleBuffers <- nil
 	}
 
 	for i, folder := range folders {
@@ -105,9 +121,9 @@ func survey(dir string, concurrency int, newCallback func(stream string) Each) (
 		}
 
 		onMessage := newCallback(name)
-		buffer := <-buffers
+		buffer := <-idleBuffers
 		readers.Go(func() {
-			defer func() { buffers <- buffer }()
+			defer func() { idleBuffers <- buffer }()
 			results[i], errs[i] = surveyStream(folder, onMessage, &buffer)
 		})
 	}
@@ -132,16 +148,18 @@ func survey(dir string, concurrency int, newCallback func(stream string) Each) (
 func surveyStream(folder string, onMessage Each, buffer *[]byte) (stream *Stored, err error) {
 	name := filepath.Base(folder)
 	account := filepath.Base(filepath.Dir(filepath.Dir(folder))) // folder is <account>/streams/<name>
-	stream = &Stored{Name: name, Log: strings.HasPrefix(name, logStreamPrefix) && account == LogAccount, folder: folder}
+	isEventLog := strings.HasPrefix(name, logStreamPrefix) && account == LogAccount
+	stream = &Stored{Name: name, Log: isEventLog, folder: folder}
 	if stream.blockNumbers, err = listBlocks(folder); err != nil {
 		return nil, err
 	}
 
-	stream.firstDamaged = len(stream.blockNumbers)
-	if account == ServicesAccount { // DropDamaged removes damaged streams of services at startup
-		return stream, nil
+	stream.firstDamaged = len(stream.blockNumbers) // past the end: no damaged file so far
+	if account == ServicesAccount {
+		return stream, nil // needs no check: if such a stream is damaged, startup deletes and rebuilds it
 	}
-	if stream.Fault, err = checkMetaFiles(folder, len(stream.blockNumbers) > 0); err != nil {
+	hasMessages := len(stream.blockNumbers) > 0
+	if stream.Fault, err = checkMetaFiles(folder, hasMessages); err != nil {
 		return nil, err
 	}
 	if stream.Log && stream.Fault == "" {
@@ -151,7 +169,7 @@ func surveyStream(folder string, onMessage Each, buffer *[]byte) (stream *Stored
 	return stream, err
 }
 
-// listBlocks returns the numbers of the non-empty message files, in order.
+// listBlocks returns the numbers of a stream's non-empty message files (msgs/<number>.blk), in order.
 func listBlocks(folder string) (numbers []int, err error) {
 	entries, err := os.ReadDir(filepath.Join(folder, "msgs"))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -159,11 +177,13 @@ func listBlocks(folder string) (numbers []int, err error) {
 	}
 
 	for _, entry := range entries {
-		number, isBlock := strings.CutSuffix(entry.Name(), ".blk")
-		info, infoErr := entry.Info()
-		n, parseErr := strconv.Atoi(number)
-		if isBlock && parseErr == nil && infoErr == nil && info.Size() > 0 {
-			numbers = append(numbers, n)
+		digits, isBlock := strings.CutSuffix(entry.Name(), ".blk")
+		number, parseErr := strconv.Atoi(digits)
+		if !isBlock || parseErr != nil {
+			continue
+		}
+		if info, err := entry.Info(); err == nil && info.Size() > 0 {
+			numbers = append(numbers, number)
 		}
 	}
 
@@ -171,13 +191,16 @@ func listBlocks(folder string) (numbers []int, err error) {
 	return numbers, err
 }
 
-// checkMetaFiles returns the path of a stream's metadata file (meta.inf) if the file is missing or fails its checksum,
-// and otherwise "". It tolerates both for a stream without messages, because a crash may have interrupted its creation.
+// checkMetaFiles checks a stream's metadata file, meta.inf. It returns the file's path if the file is missing, empty or
+// fails its checksum, and otherwise "". A stream without messages always passes, because a crash may have interrupted
+// its creation.
 func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err error) {
-	meta, err := os.ReadFile(filepath.Join(folder, "meta.inf"))
-	if errors.Is(err, fs.ErrNotExist) || (err == nil && len(meta) == 0) {
+	metaPath := filepath.Join(folder, "meta.inf")
+	meta, err := os.ReadFile(metaPath)
+	isEmpty := err == nil && len(meta) == 0
+	if errors.Is(err, fs.ErrNotExist) || isEmpty {
 		if hasMessages {
-			return filepath.Join(folder, "meta.inf"), nil
+			return metaPath, nil
 		}
 		return "", nil
 	}
@@ -187,11 +210,11 @@ func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err er
 
 	sum, err := os.ReadFile(filepath.Join(folder, "meta.sum"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil // WriteMissingChecksums writes it
+		return "", nil // not damage: WriteMissingChecksums creates the file at startup
 	}
 
 	if err == nil && hasMessages && string(sum) != metaChecksum(filepath.Base(folder), meta) {
-		return filepath.Join(folder, "meta.inf"), nil
+		return metaPath, nil
 	}
 
 	return "", err
@@ -218,7 +241,7 @@ func (s *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
 		if stopReason != endIntact {
 			s.firstDamaged, s.intactBytes = i, int64(intactBytes)
 			isLastBlock := i == len(s.blockNumbers)-1
-			// A crash explains only an unacknowledged write at the very end of the log.
+			// An unacknowledged write at the very end of the log is normal after a crash. Anything else is corruption.
 			if stopReason == endGap || !isLastBlock || damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
 				s.Fault = s.blockPath(i)
 			}
@@ -257,7 +280,7 @@ func (s *Stored) blockPath(i int) string {
 }
 
 // CutOff truncates a damaged event log after its last intact message, and saves the affected files below lostDir.
-// Without it, the NATS server would lose more than the damaged part. moved is false if nothing was damaged.
+// Otherwise the NATS server would discard more than the damaged part. moved is false if nothing was damaged.
 func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
 	lostDir = filepath.Join(lostDir, s.Name)
 	noDamagedMessage := s.firstDamaged == len(s.blockNumbers)
@@ -277,8 +300,10 @@ func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
 
 	for i := len(s.blockNumbers) - 1; i >= s.firstDamaged; i-- { // backwards, so that an interruption creates no new gap
 		path := s.blockPath(i)
-		if i > s.firstDamaged || s.intactBytes == 0 {
-			if err := os.Rename(path, filepath.Join(lostDir, filepath.Base(path))); err != nil {
+		savedPath := filepath.Join(lostDir, filepath.Base(path))
+		dropsWholeFile := i > s.firstDamaged || s.intactBytes == 0
+		if dropsWholeFile {
+			if err := os.Rename(path, savedPath); err != nil {
 				return true, err
 			}
 			continue
@@ -286,7 +311,7 @@ func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
 
 		data, err := os.ReadFile(path)
 		if err == nil {
-			err = os.WriteFile(filepath.Join(lostDir, filepath.Base(path)), data, 0o600)
+			err = os.WriteFile(savedPath, data, 0o600)
 		}
 		if err == nil {
 			err = os.Truncate(path, s.intactBytes)
@@ -316,51 +341,47 @@ const (
 // intact part of data, and why it stopped: endIntact, endTorn or endGap.
 func readRecords(
 	checksumKey string, data []byte, lastSeq uint64, handle func(seq uint64, body []byte),
-) (_ uint64, intactBytes, end int) {
-	le := binary.LittleEndian
+) (lastIntactSeq uint64, intactBytes, stopReason int) {
 	hash := newHash(checksumKey)
 	var sum [checksumSize]byte
 	for len(data) > 0 {
-		if len(data) < recordHeadSize+checksumSize {
+		if len(data) < minRecordSize {
 			return lastSeq, intactBytes, endTorn
 		}
 
-		length := uint64(le.Uint32(data))
-		hasHeaders := length&hasHeadersFlag != 0
-		length &^= hasHeadersFlag
-		subjectSize := uint64(le.Uint16(data[subjectSizeOffset:]))
-		bodyStart := recordHeadSize + subjectSize
+		// A record is: fixed-size head, subject, length of the headers (optional), headers and message, checksum.
+		length, hasHeaders := uint64(recordSize(data)), recordHasHeaders(data)
+		subjectEnd := recordHeadSize + uint64(binary.LittleEndian.Uint16(data[subjectSizeOffset:]))
+		bodyStart := subjectEnd
 		if hasHeaders {
-			bodyStart += 4 // the length of the headers
+			bodyStart += headersLengthSize
 		}
 		if length > uint64(len(data)) || bodyStart+checksumSize > length {
 			return lastSeq, intactBytes, endTorn
 		}
 
+		seqAndTime, subject := data[sequenceOffset:subjectSizeOffset], data[recordHeadSize:subjectEnd]
+		body, storedSum := data[bodyStart:length-checksumSize], data[length-checksumSize:length]
 		hash.Reset()
-		subject := data[recordHeadSize : recordHeadSize+subjectSize]
-		for _, part := range [...][]byte{
-			data[sequenceOffset:subjectSizeOffset], subject, data[bodyStart : length-checksumSize],
-		} {
+		for _, part := range [...][]byte{seqAndTime, subject, body} {
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
-		if !bytes.Equal(hash.Sum(sum[:0]), data[length-checksumSize:length]) {
+		if !bytes.Equal(hash.Sum(sum[:0]), storedSum) {
 			return lastSeq, intactBytes, endTorn
 		}
 
-		seq := le.Uint64(data[sequenceOffset:])
+		seq := recordSequence(data)
 		switch {
 		case seq&(tombstoneFlag|erasedFlag) != 0: // the record contains no message
 		case seq != lastSeq+1:
 			return lastSeq, intactBytes, endGap
 		default:
 			lastSeq = seq
-			message := data[bodyStart : length-checksumSize]
-			if hasHeaders {
-				headerSize := int(le.Uint32(data[bodyStart-4:]))
-				message = message[min(headerSize, len(message)):]
+			if hasHeaders { // strip them
+				headersSize := int(binary.LittleEndian.Uint32(data[subjectEnd:]))
+				body = body[min(headersSize, len(body)):]
 			}
-			handle(seq, message)
+			handle(seq, body)
 		}
 
 		data, intactBytes = data[length:], intactBytes+int(length)
@@ -369,21 +390,15 @@ func readRecords(
 	return lastSeq, intactBytes, endIntact
 }
 
-// blockChecksumKey returns the name with which the server keys the checksums in a stream's message file.
+// blockChecksumKey returns the string from which the NATS server derives the hash key for the checksums in one message
+// file of a stream.
 func blockChecksumKey(stream string, number int) string { return fmt.Sprintf("%s-%d", stream, number) }
 
 // metaChecksum returns the expected content of meta.sum for the given content of meta.inf.
 func metaChecksum(name string, meta []byte) string {
-	return hex.EncodeToString(checksum(name, meta))
-}
-
-// checksum computes the server's checksum, which is keyed with a name.
-func checksum(name string, parts ...[]byte) []byte {
 	hash := newHash(name)
-	for _, part := range parts {
-		_, _ = hash.Write(part) // a hash accepts every write
-	}
-	return hash.Sum(nil)
+	_, _ = hash.Write(meta) // a hash accepts every write
+	return hex.EncodeToString(hash.Sum(nil))
 }
 
 // newHash returns the HighwayHash with which the server computes checksums, keyed with the SHA-256 of name.
@@ -391,7 +406,7 @@ func newHash(name string) *highwayhash.Digest64 {
 	key := sha256.Sum256([]byte(name))
 	hash, err := highwayhash.NewDigest64(key[:])
 	if err != nil {
-		panic("natsfiles: " + err.Error()) // only for a key of the wrong length
+		panic("natsfiles: create checksum hash: " + err.Error()) // only for a key of the wrong length
 	}
 	return hash
 }
