@@ -36,7 +36,10 @@ var nonPublicRanges = mustParsePrefixes(
 var embeddedIPv4 = []struct {
 	prefix netip.Prefix
 	offset int
-}{{netip.MustParsePrefix("64:ff9b::/96"), 12}, {netip.MustParsePrefix("2002::/16"), 2}}
+}{
+	{prefix: netip.MustParsePrefix("64:ff9b::/96"), offset: 12}, // NAT64
+	{prefix: netip.MustParsePrefix("2002::/16"), offset: 2},     // 6to4
+}
 
 func mustParsePrefixes(texts ...string) (prefixes []netip.Prefix) {
 	for _, s := range texts {
@@ -54,8 +57,9 @@ func IsPublic(addr netip.Addr) bool {
 	addr = addr.Unmap()
 	for _, embedding := range embeddedIPv4 {
 		if embedding.prefix.Contains(addr) {
-			bytes := addr.As16()
-			return IsPublic(netip.AddrFrom4([4]byte(bytes[embedding.offset:])))
+			ipv6Bytes := addr.As16()
+			ipv4Bytes := [4]byte(ipv6Bytes[embedding.offset:])
+			return IsPublic(netip.AddrFrom4(ipv4Bytes))
 		}
 	}
 
@@ -67,8 +71,11 @@ func IsPublic(addr netip.Addr) bool {
 // address in allowed, and for a loopback address if allowLoopback is set.
 func Reaches(address string, allowLoopback bool, allowed ...netip.AddrPort) bool {
 	target, err := netip.ParseAddrPort(address)
+	if err != nil {
+		return false
+	}
 	isAllowedLoopback := allowLoopback && target.Addr().Unmap().IsLoopback()
-	return err == nil && (IsPublic(target.Addr()) || isAllowedLoopback || isAllowed(target, allowed))
+	return IsPublic(target.Addr()) || isAllowedLoopback || isAllowed(target, allowed)
 }
 
 func isAllowed(target netip.AddrPort, allowed []netip.AddrPort) bool {
@@ -80,19 +87,21 @@ func isAllowed(target netip.AddrPort, allowed []netip.AddrPort) bool {
 // NewClient returns an HTTP client that connects only to public addresses and to those in allowed. Requests to other
 // addresses fail with errForbidden. Tests set allowLoopback to also allow this machine.
 func NewClient(allowLoopback bool, errForbidden error, allowed ...netip.AddrPort) *http.Client {
-	dialer := &net.Dialer{Timeout: dialTimeout, Control: func(_, address string, _ syscall.RawConn) error {
-		if !Reaches(address, allowLoopback, allowed...) {
+	checkResolvedAddress := func(_, address string, _ syscall.RawConn) error {
+		if isPermitted := Reaches(address, allowLoopback, allowed...); !isPermitted {
 			return errForbidden
 		}
 		return nil
-	}}
+	}
+	dialer := &net.Dialer{Timeout: dialTimeout, Control: checkResolvedAddress}
 
+	const requestTimeout, maxHeaderBytes = Within, AnswerMost
 	return &http.Client{
-		Timeout:       Within,
+		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
-			Proxy: nil, DialContext: dialer.DialContext, DisableCompression: true,
-			TLSHandshakeTimeout: dialTimeout, ResponseHeaderTimeout: Within, MaxResponseHeaderBytes: AnswerMost,
+			Proxy: nil, DialContext: dialer.DialContext, DisableCompression: true, TLSHandshakeTimeout: dialTimeout,
+			ResponseHeaderTimeout: requestTimeout, MaxResponseHeaderBytes: maxHeaderBytes,
 			MaxConnsPerHost: 4, MaxIdleConnsPerHost: 1, MaxIdleConns: 64, IdleConnTimeout: time.Minute,
 		},
 	}
@@ -103,10 +112,14 @@ func NewClient(allowLoopback bool, errForbidden error, allowed ...netip.AddrPort
 //
 // The addresses in allowed pass both checks, even with plain http. allowLoopback, meant for tests, accepts http and
 // this machine.
-func Check(text string, allowLoopback bool, allowed ...netip.AddrPort) (malformed, internal bool) {
-	u, err := url.Parse(text)
-	if err != nil || len(text) > maxURLBytes || (u.Scheme != "https" && u.Scheme != "http") ||
-		u.Hostname() == "" || u.User != nil || u.Fragment != "" || u.Opaque != "" {
+func Check(rawURL string, allowLoopback bool, allowed ...netip.AddrPort) (malformed, internal bool) {
+	u, err := url.Parse(rawURL)
+	if err != nil || len(rawURL) > maxURLBytes {
+		return true, false
+	}
+	isWebScheme := u.Scheme == "https" || u.Scheme == "http"
+	hasForbiddenPart := u.User != nil || u.Fragment != "" || u.Opaque != ""
+	if !isWebScheme || u.Hostname() == "" || hasForbiddenPart {
 		return true, false
 	}
 	if target, err := netip.ParseAddrPort(u.Host); err == nil && isAllowed(target, allowed) {

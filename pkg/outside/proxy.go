@@ -15,12 +15,12 @@ import (
 // lookupTimeout limits the DNS lookup that decides whether a request goes through the proxy.
 const lookupTimeout = time.Second
 
-// WithProxy returns a copy of a client from NewClient that sends requests for public hosts through a proxy. If proxy is
-// nil, it returns client itself.
+// WithProxy returns a copy of client that sends requests for public hosts through a proxy. client must come from
+// NewClient. If proxy is nil, WithProxy returns client itself.
 //
-// A request for a host with an internal address is still dialled directly, and so fails unless the operator has allowed
-// that address. The proxy resolves each name again, including names that this machine cannot resolve, so the proxy must
-// also block internal destinations.
+// Requests for internal hosts bypass the proxy, so that client's own address check rejects them unless the operator has
+// allowed the address. The proxy must also block internal destinations, because it resolves each name again, including
+// names that this machine cannot resolve.
 func WithProxy(client *http.Client, proxy *url.URL) *http.Client {
 	if proxy == nil {
 		return client
@@ -33,7 +33,7 @@ func WithProxy(client *http.Client, proxy *url.URL) *http.Client {
 	proxied.OnProxyConnectResponse = checkTunnel
 
 	routed := *client
-	routed.Transport = proxyRouter{direct, proxied, net.DefaultResolver.LookupNetIP}
+	routed.Transport = proxyRouter{direct: direct, proxied: proxied, lookup: net.DefaultResolver.LookupNetIP}
 	return &routed
 }
 
@@ -43,7 +43,8 @@ func checkTunnel(_ context.Context, _ *url.URL, _ *http.Request, response *http.
 	if response.StatusCode == http.StatusOK {
 		return nil
 	}
-	return &net.OpError{Op: "proxyconnect", Net: "tcp", Err: fmt.Errorf("status %d", response.StatusCode)}
+	rejection := fmt.Errorf("the proxy rejected CONNECT with status %d", response.StatusCode)
+	return &net.OpError{Op: "proxyconnect", Net: "tcp", Err: rejection}
 }
 
 // proxyRouter chooses for each request whether it goes through the proxy.
@@ -65,8 +66,8 @@ func (r proxyRouter) CloseIdleConnections() {
 	r.proxied.CloseIdleConnections()
 }
 
-// isInternal reports whether host is, or resolves to, a non-public IP address. If the lookup fails, it judges by the
-// form of the name.
+// isInternal reports whether host is, or resolves to, a non-public IP address. If the DNS lookup fails, host counts as
+// internal unless it looks like a public domain name.
 func (r proxyRouter) isInternal(ctx context.Context, host string) bool {
 	if addr, err := netip.ParseAddr(host); err == nil {
 		return !IsPublic(addr)
@@ -87,8 +88,8 @@ func (r proxyRouter) isInternal(ctx context.Context, host string) bool {
 // proxy could interpret any other name as a machine on its local network, or as an abbreviated IP address.
 func isPublicName(host string) bool {
 	host = strings.ToLower(strings.TrimSuffix(host, "."))
-	dot := strings.LastIndexByte(host, '.')
-	topLevelDomain := host[dot+1:]
+	lastDot := strings.LastIndexByte(host, '.')
+	topLevelDomain := host[lastDot+1:]
 	startsWithLetter := topLevelDomain >= "a" // digits sort before "a"
-	return dot > 0 && startsWithLetter && topLevelDomain != "localhost"
+	return lastDot > 0 && startsWithLetter && topLevelDomain != "localhost"
 }
