@@ -28,8 +28,8 @@ CREATE TABLE IF NOT EXISTS release (
   PRIMARY KEY (name, cells)
 ) STRICT, WITHOUT ROWID;`
 
-// Store is the database of published statistics. It remembers each published table, so that later tables cannot be
-// combined with it to reveal small counts.
+// Store is the database of published statistics. It remembers each published table, so that it can reject a new table
+// that would reveal small counts when compared with an earlier one.
 type Store struct{ db *sqlite.DB }
 
 // Open opens the database in a data folder.
@@ -48,8 +48,8 @@ type Table struct {
 	// Name identifies the table across publications.
 	Name   string
 	Counts *disclosure.Table
-	// AsIs is true if the caller has already suppressed the sensitive cells, for example with disclosure.Vote. Publish
-	// then suppresses nothing more, and only checks the table against earlier publications.
+	// AsIs is true if the caller has already suppressed the sensitive cells. Publish then only checks the table against
+	// earlier publications.
 	AsIs bool
 	// Threshold is the count below which a cell is suppressed. If it is 0, the threshold passed to Publish applies.
 	Threshold int
@@ -61,10 +61,12 @@ type publishedTable struct {
 	Cells []disclosure.Cell `json:"cells"`
 }
 
-// Publish suppresses the counts below threshold, records the tables as published, and returns them with the suppression
-// applied. Call it before releasing any data. If a table combined with an earlier publication would reveal too much,
-// Publish records nothing and fails with the code disclosure/difference or disclosure/other-table.
-func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*disclosure.Table, error) {
+// Publish hides the counts below the threshold in each table, records the tables as published, and returns the
+// resulting tables. Call it before releasing any data.
+//
+// If comparing a table with an earlier publication would reveal a small count, Publish records nothing and fails with
+// the code disclosure/difference or disclosure/other-table.
+func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold int) ([]*disclosure.Table, error) {
 	var protectedTables []*disclosure.Table
 	err := s.db.Write(ctx, func(tx *sql.Tx) error {
 		protectedTables = nil
@@ -74,24 +76,24 @@ func (s *Store) Publish(ctx context.Context, tables []Table, threshold int) ([]*
 				return fmt.Errorf("load previously published statistics: %w", err)
 			}
 
-			threshold := cmp.Or(table.Threshold, threshold)
+			threshold := cmp.Or(table.Threshold, defaultThreshold)
 			protected := table.Counts
-			if table.AsIs {
+			if table.AsIs { // the caller has already hidden the small counts, so only compare
 				err = disclosure.Compare(table.Counts, earlier, threshold)
-			} else {
+			} else { // hide the small counts, then compare
 				protected, err = disclosure.Next(table.Counts, earlier, threshold)
 			}
 			if err != nil {
 				return err
 			}
 
-			cells, err := json.Marshal(publishedTable{Names: protected.Names, Cells: protected.Cells})
+			tableJSON, err := json.Marshal(publishedTable{Names: protected.Names, Cells: protected.Cells})
 			if err != nil {
 				return fmt.Errorf("encode published statistics: %w", err)
 			}
 
 			const insert = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`
-			if _, err := tx.ExecContext(ctx, insert, table.Name, string(cells)); err != nil {
+			if _, err := tx.ExecContext(ctx, insert, table.Name, string(tableJSON)); err != nil {
 				return fmt.Errorf("store published statistics: %w", err)
 			}
 
@@ -113,12 +115,12 @@ func loadPublications(ctx context.Context, tx *sql.Tx, name string) (tables []*d
 	defer func() { _ = rows.Close() }()
 
 	for rows.Next() {
-		var cells string
-		if err := rows.Scan(&cells); err != nil {
+		var tableJSON string
+		if err := rows.Scan(&tableJSON); err != nil {
 			return nil, err
 		}
 		var stored publishedTable
-		if err := json.Unmarshal([]byte(cells), &stored); err != nil {
+		if err := json.Unmarshal([]byte(tableJSON), &stored); err != nil {
 			return nil, err
 		}
 		tables = append(tables, &disclosure.Table{Names: stored.Names, Cells: stored.Cells})
