@@ -28,9 +28,9 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// Seal replaces every plaintext in the commands with its ciphertext, using a single request to the people service. It
-// removes control characters and drops empty texts. Each ciphertext is bound to the id of its top-level command, even
-// inside the steps of a correction, because that id becomes the id of the commit.
+// Seal encrypts every plaintext in the commands in place, with a single request to the people service, which holds the
+// keys. It removes control characters and drops empty texts. Each ciphertext is bound to the id of its top-level
+// command, even in nested commands, because that id becomes the id of the commit.
 //
 // Seal fails with the code command/sealed-by-client if a command already contains ciphertext, whose content could not
 // be checked. It fails with command/without-id if a command has texts but no id. Other errors are those of bus.Call.
@@ -44,16 +44,16 @@ func Seal(ctx context.Context, nc *nats.Conn, workspace string, commands ...*com
 		}
 	}
 
-	sealed, err := requestSealing(ctx, nc, workspace, collector.plaintexts)
+	ciphertexts, err := requestSealing(ctx, nc, workspace, collector.plaintexts)
 	if err != nil {
 		return err
 	}
 
-	for _, remove := range collector.removeEmpty {
+	for _, remove := range collector.emptyTextRemovers {
 		remove()
 	}
-	for i, text := range collector.texts {
-		text.Form = &commandv1.Text_Sealed{Sealed: sealed[i]}
+	for i, text := range collector.textFields {
+		text.Form = &commandv1.Text_Sealed{Sealed: ciphertexts[i]}
 	}
 
 	return nil
@@ -79,23 +79,23 @@ func requestSealing(
 // textCollector finds the plaintexts in commands. It does not modify the commands, because they must stay unchanged if
 // the encryption fails.
 type textCollector struct {
-	commitID    string
-	plaintexts  []*peoplev1.Words
-	texts       []*commandv1.Text // the fields to update; plaintexts[i] is the content of texts[i]
-	removeEmpty []func()          // each removes one empty text
+	commitID          string
+	plaintexts        []*peoplev1.Words
+	textFields        []*commandv1.Text // the fields to update; plaintexts[i] is the content of textFields[i]
+	emptyTextRemovers []func()          // each removes one empty text
 }
 
 var (
-	textName   = (*commandv1.Text)(nil).ProtoReflect().Descriptor().FullName()
-	sealedName = (*eventv1.Sealed)(nil).ProtoReflect().Descriptor().FullName()
+	textTypeName   = (*commandv1.Text)(nil).ProtoReflect().Descriptor().FullName()
+	sealedTypeName = (*eventv1.Sealed)(nil).ProtoReflect().Descriptor().FullName()
 )
 
 // visit recursively collects the texts in the populated fields of a message.
 func (c *textCollector) visit(message protoreflect.Message) (err error) {
 	switch message.Descriptor().FullName() {
-	case sealedName:
+	case sealedTypeName: // ciphertext, which a client must not send
 		return decider.Refuse("command/sealed-by-client")
-	case textName:
+	case textTypeName: // a Text in an ordinary field never gets here; see the call of addText below
 		return errors.New("sealing: cannot encrypt a Text that is a direct element of a list or map")
 	}
 
@@ -103,8 +103,8 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 		switch {
 		case field.IsMap():
 			if field.MapValue().Message() != nil {
-				value.Map().Range(func(_ protoreflect.MapKey, value protoreflect.Value) bool {
-					err = c.visit(value.Message())
+				value.Map().Range(func(_ protoreflect.MapKey, element protoreflect.Value) bool {
+					err = c.visit(element.Message())
 					return err == nil
 				})
 			}
@@ -113,7 +113,7 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 			for i := 0; i < value.List().Len() && err == nil; i++ {
 				err = c.visit(value.List().Get(i).Message())
 			}
-		case field.Message().FullName() == textName:
+		case field.Message().FullName() == textTypeName:
 			err = c.addText(message, field, value.Message())
 		default:
 			err = c.visit(value.Message())
@@ -125,8 +125,7 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 	return err
 }
 
-// addText collects the Text in one field of parent, together with the person who owns it. An empty text is scheduled
-// for removal instead.
+// addText queues the Text in one field of parent for encryption. An empty text is queued for removal instead.
 func (c *textCollector) addText(
 	parent protoreflect.Message, field protoreflect.FieldDescriptor, value protoreflect.Message,
 ) error {
@@ -135,30 +134,45 @@ func (c *textCollector) addText(
 		return fmt.Errorf("sealing: field %s has type %T, want *commandv1.Text", field.FullName(), value.Interface())
 	}
 
-	content := typed.Text(text.GetClear())
+	content := typed.Text(text.GetClear()) // the plaintext, without control characters
 	switch {
 	case text.GetSealed() != nil:
 		return decider.Refuse("command/sealed-by-client")
 	case content == "":
-		c.removeEmpty = append(c.removeEmpty, func() { parent.Clear(field) })
+		c.emptyTextRemovers = append(c.emptyTextRemovers, func() { parent.Clear(field) })
 		return nil
 	case c.commitID == "":
 		return decider.Refuse("command/without-id")
 	}
 
-	owner := ""
-	if ownerFieldName, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string); ownerFieldName != "" {
-		ownerField := parent.Descriptor().Fields().ByName(protoreflect.Name(ownerFieldName))
-		if ownerField == nil || ownerField.Kind() != protoreflect.StringKind {
-			return fmt.Errorf("sealing: %s: words_of names %q, which is not a string field", field.FullName(), ownerFieldName)
-		}
-		if owner = parent.Get(ownerField).String(); questionnaire.IsOutside(owner) {
-			owner = "" // an external organisation has no personal data to erase
-		}
+	owner, err := textOwner(parent, field)
+	if err != nil {
+		return err
 	}
 
 	plaintext := &peoplev1.Words{Subject: owner, Commit: c.commitID, Field: string(field.Name()), Text: content}
 	c.plaintexts = append(c.plaintexts, plaintext)
-	c.texts = append(c.texts, text)
+	c.textFields = append(c.textFields, text)
 	return nil
+}
+
+// textOwner returns the id of the person who owns the text in a field of parent, or "" if no person does. The field's
+// protobuf option words_of gives the name of the sibling field that holds this id.
+func textOwner(parent protoreflect.Message, field protoreflect.FieldDescriptor) (string, error) {
+	ownerFieldName, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string)
+	if ownerFieldName == "" {
+		return "", nil
+	}
+
+	ownerField := parent.Descriptor().Fields().ByName(protoreflect.Name(ownerFieldName))
+	if ownerField == nil || ownerField.Kind() != protoreflect.StringKind {
+		return "", fmt.Errorf("sealing: option words_of of field %s refers to %q, which is not a string field",
+			field.FullName(), ownerFieldName)
+	}
+
+	owner := parent.Get(ownerField).String()
+	if questionnaire.IsOutside(owner) {
+		return "", nil // an external organisation has no personal data to erase
+	}
+	return owner, nil
 }
