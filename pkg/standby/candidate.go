@@ -18,12 +18,12 @@ const (
 	takeoverAfter = leaseTTL + 200*time.Millisecond
 	// renewalGrace is the time that a live leader gets to renew the lease after JetStream recovers from an outage.
 	renewalGrace = 3 * time.Second
-	// renewalsProvingClone is the number of lease renewals under this machine's id that prove that another running
-	// process has the same id. A single renewal could be the last write of this machine's previous process.
+	// renewalsProvingClone is the number of lease renewals after which a candidate concludes that a running clone uses
+	// this machine's id. One renewal is not enough: it could be the last write of this machine's previous process.
 	renewalsProvingClone = 2
 )
 
-// Candidate is a machine that wants to become the leader. Acquire uses its settings and callbacks.
+// Candidate is a machine that wants to become the leader. Its fields configure Acquire.
 type Candidate struct {
 	Conn *nats.Conn
 	// Root is the path of the data folder, and ID is the folder's unique id. If Root is empty, Acquire cannot detect
@@ -37,7 +37,8 @@ type Candidate struct {
 	// Begin is called once, as soon as it is known whether another machine is the leader. If Begin fails, Acquire
 	// returns its error.
 	Begin func(otherIsLeader bool) error
-	// Prepare is called just before an attempt to take the lease. It must stop acknowledging the former leader's writes.
+	// Prepare is called just before an attempt to take the lease. It must make this machine stop acknowledging the
+	// former leader's writes.
 	Prepare func()
 	// Resume undoes Prepare. It is called if the attempt fails, for example because another machine was faster.
 	Resume func()
@@ -46,15 +47,15 @@ type Candidate struct {
 	Logger *slog.Logger
 }
 
-// leaseWatch tracks how long ago the lease that a candidate is polling was last renewed.
+// leaseWatch tracks a candidate's successive reads of the leader lease, to tell when the lease has expired.
 type leaseWatch struct {
 	leaseState
 	// seq is the stream sequence of the lease's latest version.
 	seq uint64
 	// firstSeenAt is when the candidate first read this version of the lease.
 	firstSeenAt time.Time
-	// latestWriteStart is the latest time at which the leader can have started to write this version. The lease expires
-	// takeoverAfter later.
+	// latestWriteStart is an upper bound on the time at which the leader began to write this version of the lease. The
+	// lease expires at latestWriteStart + takeoverAfter.
 	latestWriteStart time.Time
 	lastReadFailed   bool // the previous read failed
 	// hadOutage is true if any read has failed since the candidate first read this version.
@@ -69,37 +70,47 @@ func (w *leaseWatch) noteFailedRead() { w.lastReadFailed, w.hadOutage = true, tr
 // observe records one read of the lease, which took from start to end, and reports whether the lease has expired.
 // leaderSilent is true if the leader has also stopped sending replication messages.
 func (w *leaseWatch) observe(lease leaseState, seq uint64, start, end time.Time, leaderSilent bool) (expired bool) {
-	if previous := *w; w.firstSeenAt.IsZero() || seq != w.seq {
-		w.leaseState, w.seq, w.firstSeenAt, w.latestWriteStart, w.renewals = lease, seq, end, end, 0
-		w.hadOutage = false
-		if lease.ProcessID == previous.ProcessID {
-			w.renewals = previous.renewals + 1
-		}
-
-		// A failed leader's last renewal often becomes readable only after a JetStream election, and not always at the
-		// first read. Backdate it, using the leader's uptime in the last two renewals, so that the election does not
-		// delay the takeover.
-		isNextRenewal := lease.ProcessID == previous.ProcessID && seq == previous.seq+1
-		if previous.hadOutage && leaderSilent && isNextRenewal && previous.LeaderUptime != 0 {
-			betweenRenewals := lease.LeaderUptime - previous.LeaderUptime
-			w.latestWriteStart = previous.firstSeenAt.Add(min(betweenRenewals, end.Sub(previous.firstSeenAt)))
-		}
+	if w.firstSeenAt.IsZero() || seq != w.seq {
+		w.noteNewVersion(lease, seq, end, leaderSilent)
 	}
 
-	// If JetStream was unavailable but the leader is alive, give the leader renewalGrace to renew the lease.
-	graceStart := start.Add(renewalGrace - takeoverAfter)
-	if w.lastReadFailed && !leaderSilent && w.latestWriteStart.Before(graceStart) {
-		w.latestWriteStart = graceStart
+	// If JetStream was unavailable but the leader is alive, postpone the expiry so that the leader can renew the lease.
+	expiry, graceEnd := w.latestWriteStart.Add(takeoverAfter), start.Add(renewalGrace)
+	if w.lastReadFailed && !leaderSilent && expiry.Before(graceEnd) {
+		w.latestWriteStart = graceEnd.Add(-takeoverAfter)
 	}
 	w.lastReadFailed = false
 
 	return start.Sub(w.latestWriteStart) >= takeoverAfter
 }
 
+// noteNewVersion records a version of the lease that was first read at readAt, and estimates when it was written.
+// leaderSilent is true if the leader has stopped sending replication messages.
+func (w *leaseWatch) noteNewVersion(lease leaseState, seq uint64, readAt time.Time, leaderSilent bool) {
+	previous := *w
+	w.leaseState, w.seq = lease, seq
+	w.firstSeenAt, w.latestWriteStart = readAt, readAt
+	w.renewals, w.hadOutage = 0, false
+	if lease.ProcessID != previous.ProcessID {
+		return
+	}
+	w.renewals = previous.renewals + 1
+
+	// A JetStream outage can hide a dead leader's last renewal for several reads. Backdate that renewal, so that the
+	// outage does not delay the takeover. Each renewal carries the leader's uptime, except in older versions of Tavolo.
+	mayBeSeenLate := previous.hadOutage && leaderSilent
+	knowsInterval := seq == previous.seq+1 && previous.LeaderUptime != 0
+	if mayBeSeenLate && knowsInterval {
+		betweenWrites := lease.LeaderUptime - previous.LeaderUptime
+		betweenReads := readAt.Sub(previous.firstSeenAt)
+		w.latestWriteStart = previous.firstSeenAt.Add(min(betweenWrites, betweenReads))
+	}
+}
+
 // Acquire blocks until this machine holds the lease and may act as the leader.
 //
-// It refuses to lead from a cloned data folder. The code is standby/twin if a running leader has the same folder id,
-// and standby/older-copy if the folder lacks an acknowledged change.
+// It fails if the data folder is a clone. The code is standby/twin if a running leader has the same folder id, and
+// standby/older-copy if the folder lacks an acknowledged change.
 func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	lease, processID := &Lease{id: c.ID}, rand.Text()
 	var watch leaseWatch
@@ -114,7 +125,9 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			continue
 		}
 
-		expired := watch.observe(current, seq, readStart, time.Now(), watch.hadOutage && c.Silent())
+		readEnd := time.Now()
+		leaderSilent := watch.hadOutage && c.Silent() // matters only after a JetStream outage
+		expired := watch.observe(current, seq, readStart, readEnd, leaderSilent)
 		isOwnClaim := current.ProcessID == processID // an earlier claim succeeded, but its response was lost
 		isFree := expired || current.Released || isOwnClaim
 		ledByOther := current.Leader != "" && current.Leader != c.ID
@@ -134,7 +147,8 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 
 		hasCompleteCopy := current.CompleteStandby == c.ID
 		mayFailOver := isFree && hasCompleteCopy
-		if ledByOther && !c.TakeOver && !mayFailOver {
+		mayReplaceLeader := c.TakeOver || mayFailOver // TakeOver forces the replacement
+		if ledByOther && !mayReplaceLeader {
 			if expired && !loggedWarning {
 				loggedWarning = true
 				c.Logger.Warn("standby: cannot take over from the stopped leader without a full replica; restart the leader")
@@ -143,14 +157,16 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 		}
 
 		folderVersion := readFolderVersion(c.Root)
-		if folderVersion < current.MinFolderVersion && c.Root != "" && !c.TakeOver {
+		isOutdatedFolder := c.Root != "" && folderVersion < current.MinFolderVersion
+		if isOutdatedFolder && !c.TakeOver {
 			return nil, decider.Refuse("standby/older-copy", "folder", c.Root)
 		}
 		if !isOwnClaim {
-			lease.previous, lease.inherited = current, ledByOther && !c.TakeOver
+			lease.previous = current
+			lease.inherited = ledByOther && !c.TakeOver // an orderly failover, with a complete copy
 		}
 
-		c.Prepare()
+		c.Prepare() // stops acknowledging the former leader's writes
 		lease.seq = seq
 		lease.state = leaseState{
 			Leader: c.ID, ProcessID: processID, MinFolderVersion: min(folderVersion, current.MinFolderVersion),
@@ -160,7 +176,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			return lease, nil
 		}
 		c.Logger.Debug("standby: failed to acquire the lease", "error", err)
-		c.Resume()
+		c.Resume() // undoes Prepare
 	}
 
 	return nil, ctx.Err()
@@ -168,36 +184,37 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 
 // read returns the stored lease and its stream sequence. On the first call, it creates or opens the JetStream stream
 // that stores the lease.
-func (c Candidate) read(ctx context.Context, l *Lease) (last leaseState, seq uint64, err error) {
-	if l.stream == nil {
-		if l.js, err = jetstream.New(c.Conn, jetstream.WithDefaultTimeout(requestTimeout)); err != nil {
-			return last, 0, err
+func (c Candidate) read(ctx context.Context, lease *Lease) (stored leaseState, seq uint64, err error) {
+	if lease.stream == nil {
+		if lease.js, err = jetstream.New(c.Conn, jetstream.WithDefaultTimeout(requestTimeout)); err != nil {
+			return stored, 0, err
 		}
 
-		l.stream, err = l.js.CreateStream(ctx, jetstream.StreamConfig{
+		lease.stream, err = lease.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: leaseStream, Subjects: []string{leaseSubject}, Storage: jetstream.FileStorage,
 			Replicas: max(1, c.Replicas), MaxMsgsPerSubject: 1, Discard: jetstream.DiscardOld, DenyDelete: true,
 		})
 		if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) { // the stream exists with a different number of replicas
-			l.stream, err = l.js.Stream(ctx, leaseStream)
+			lease.stream, err = lease.js.Stream(ctx, leaseStream)
 		}
 		if err != nil {
-			return last, 0, err
+			return stored, 0, err
 		}
 	}
 
-	return l.read(ctx)
+	return lease.read(ctx)
 }
 
 // claim writes the lease for the first time in this process. If that succeeds, it starts renewing the lease in the
 // background.
 func (l *Lease) claim(ctx context.Context) error {
 	l.heldCtx, l.markLost = context.WithCancel(context.Background())
-	if err := l.write(ctx, func(*leaseState) {}); err != nil {
+	if err := l.write(ctx, leaveUnchanged); err != nil {
 		return err
 	}
 
-	ctx, l.stopRenewing = context.WithCancel(l.heldCtx)
-	go l.renew(ctx)
+	renewCtx, stopRenewing := context.WithCancel(l.heldCtx)
+	l.stopRenewing = stopRenewing
+	go l.renew(renewCtx)
 	return nil
 }

@@ -21,13 +21,13 @@ const (
 	idFile = "standby-id"
 	// copyMarkerFile exists while the folder's databases are replicas that a Follower writes.
 	copyMarkerFile = "standby-copy"
-	// versionFile holds the folder's version, a counter that increases with each acknowledged change. A clone of the
-	// folder keeps the version that it had when it was made, which reveals that it is outdated.
+	// versionFile holds the data folder's version, a counter that increases with each acknowledged change. A lower
+	// version reveals an outdated clone of the folder.
 	versionFile = "standby-mark"
 )
 
-// ID returns the unique id of the data folder root. If the folder has no id yet, ID generates one and sets created; the
-// caller stores it with SaveID. Such a folder has never had a standby.
+// ID returns the unique id of the data folder root. A folder that was never used with a standby has no id yet. ID then
+// generates one and returns created = true, and the caller must store the id with SaveID.
 func ID(root string) (id string, created bool, err error) {
 	data, err := os.ReadFile(filepath.Join(root, idFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -61,14 +61,17 @@ func writeFolderVersion(root string, version uint64) error {
 }
 
 // HasStoppedLeading reports whether a data folder has been used with a standby, but no leader is running on it now. A
-// running leader touches the folder's version file every second. The function watches the file for up to timeout, and
-// returns false as soon as the file is recent or missing.
+// running leader touches the folder's version file every second, so the result is true if that file stays stale for the
+// whole timeout.
 func HasStoppedLeading(ctx context.Context, root string, timeout time.Duration) bool {
 	for start := time.Now(); ; sleep(ctx, pollInterval) {
 		info, err := os.Stat(filepath.Join(root, versionFile))
-		stopped := err == nil && time.Since(info.ModTime()).Abs() >= leaseTTL
-		if !stopped || time.Since(start) >= timeout || ctx.Err() != nil {
-			return stopped
+		isStale := err == nil && time.Since(info.ModTime()).Abs() >= leaseTTL
+		if !isStale {
+			return false
+		}
+		if time.Since(start) >= timeout || ctx.Err() != nil {
+			return true
 		}
 	}
 }

@@ -29,7 +29,7 @@ type Follower struct {
 	logger            *slog.Logger
 
 	stop          func()
-	running       sync.WaitGroup
+	goroutines    sync.WaitGroup
 	currentConn   atomic.Pointer[tls.Conn]
 	storeMu       sync.Mutex   // held while a connection is served, so that two never write at once
 	lastMessageAt atomic.Int64 // value of uptime() when the last message arrived
@@ -41,24 +41,27 @@ func NewFollower(root, id, address string, config *tls.Config, logger *slog.Logg
 }
 
 // Silent reports whether the leader has sent no message for silentAfter.
-func (f *Follower) Silent() bool { return uptime()-time.Duration(f.lastMessageAt.Load()) > silentAfter }
+func (f *Follower) Silent() bool {
+	sinceLastMessage := uptime() - time.Duration(f.lastMessageAt.Load())
+	return sinceLastMessage > silentAfter
+}
 
 // Start listens for the leader's connections and serves them in the background.
 func (f *Follower) Start() error {
 	listener, err := net.Listen("tcp", f.address)
 	if err != nil {
-		return fmt.Errorf("standby: listen: %w", err)
+		return fmt.Errorf("standby: listen for the leader's connections: %w", err)
 	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	f.stop = func() { cancel(); _ = listener.Close() }
-	f.running.Go(func() {
+	f.goroutines.Go(func() {
 		for {
 			conn, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			f.running.Go(func() { f.serve(ctx, tls.Server(conn, f.config)) })
+			f.goroutines.Go(func() { f.serve(ctx, tls.Server(conn, f.config)) })
 		}
 	})
 
@@ -69,14 +72,15 @@ func (f *Follower) Start() error {
 // leader.
 func (f *Follower) Stop() {
 	f.stop()
-	f.running.Wait()
+	f.goroutines.Wait()
 }
 
 // serve stores and acknowledges the messages on one connection from the leader. It first closes the previous
 // connection, which the leader must have abandoned.
 func (f *Follower) serve(ctx context.Context, conn *tls.Conn) {
 	defer conn.Close()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	stopCloseOnCancel := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	defer stopCloseOnCancel()
 
 	_ = conn.SetReadDeadline(time.Now().Add(idleTimeout))
 	if err := conn.Handshake(); err != nil {
@@ -91,7 +95,8 @@ func (f *Follower) serve(ctx context.Context, conn *tls.Conn) {
 	defer f.storeMu.Unlock()
 
 	receiver := &receiver{root: f.root, trackedFiles: map[string]fs.FileInfo{}}
-	for decoder, encoder := gob.NewDecoder(conn), gob.NewEncoder(conn); ; {
+	decoder, encoder := gob.NewDecoder(conn), gob.NewEncoder(conn)
+	for {
 		var msg message
 		_ = conn.SetReadDeadline(time.Now().Add(idleTimeout))
 		if decoder.Decode(&msg) != nil {
@@ -101,7 +106,7 @@ func (f *Follower) serve(ctx context.Context, conn *tls.Conn) {
 
 		reply := response{ID: f.id}
 		if err := receiver.receive(msg); err != nil {
-			f.logger.Error("standby: failed to store the copy", "file", msg.File, "error", err)
+			f.logger.Error("standby: failed to store data replicated from the leader", "file", msg.File, "error", err)
 			reply.Error = err.Error()
 		}
 		if encoder.Encode(reply) != nil {

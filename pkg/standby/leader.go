@@ -21,10 +21,12 @@ const (
 	// leaseUpdateTimeout limits the time for recording in the lease whether the standby has a complete copy. It is long
 	// enough for a JetStream election.
 	leaseUpdateTimeout = 10 * time.Second
-	// disconnectGrace is how long the leader waits after losing the standby before it records in the lease that no
-	// complete copy exists. If the leader is in fact losing its whole network, the standby must still be allowed to
-	// take over.
+	// disconnectGrace is how long the leader waits, after losing the connection, before it revokes the standby's right
+	// to take over. The leader itself may be losing its network, and then the standby must still be able to take over.
 	disconnectGrace = time.Second
+
+	// noMachine is the machine id that is stored in the lease while no standby has a complete copy.
+	noMachine = ""
 
 	// The paths of the small files that are replicated in addition to the databases. KEK means key-encryption key.
 	kekFile, erasureListFile, feedsKeyFile = "keys/kek", "keys/forgotten", "feeds/key"
@@ -39,14 +41,14 @@ type Leader struct {
 	logger        *slog.Logger
 
 	databases            sync.Map      // set of the open *sqlite.DB
-	changes              atomic.Uint64 // writes to small files, plus writes to databases that have been closed
-	stopping             atomic.Bool   // a database has been closed, so a new full copy would lack it
+	changes              atomic.Uint64 // number of writes to non-database files and to databases that are now closed
+	stopping             atomic.Bool   // a database has been closed, so no complete copy can be sent any more
 	versionMu            sync.Mutex    // guards changesAtLastVersion; held while the folder version is increased
 	changesAtLastVersion uint64        // the number of changes when the folder version was last increased
 
 	mu                 sync.Mutex // guards the fields below; held while a message is sent
 	link               *link      // nil while the standby is unreachable
-	standbyMayTakeOver bool       // the lease records, or may record, that the standby's copy is complete
+	standbyMayTakeOver bool       // the stored lease may say that the standby has a complete copy
 	disconnectedAt     time.Time
 }
 
@@ -67,7 +69,7 @@ func (l *Leader) Add(db *sqlite.DB) {
 // Remove implements sqlite.Mirror. It stops replicating db, which is being closed.
 func (l *Leader) Remove(db *sqlite.DB) {
 	l.stopping.Store(true)
-	l.changes.Add(db.Writes())
+	l.changes.Add(db.Writes()) // keep counting db's commits, so that the total never decreases
 	l.databases.Delete(db)
 }
 
@@ -108,27 +110,31 @@ func (l *Leader) relativePath(path string) string {
 	return filepath.ToSlash(name)
 }
 
-// Check returns an error unless a service may send its response: this machine must still hold the lease, and the
-// standby must not be able to take over without the data. Call it before each response.
+// Check must be called before a service sends a response. It waits until the commits in progress are replicated, and
+// returns an error unless this machine still holds the leader lease.
 //
-// Check waits for the commits that are being replicated. If anything has changed, it also increases the data folder's
-// version on both machines and in the lease.
+// If data has changed, Check also increases the data folder's version on both machines and in the lease, so that an
+// outdated copy of the folder cannot become the leader.
 func (l *Leader) Check() error {
 	changes := l.awaitReplicatedChanges()
 
 	l.versionMu.Lock()
 	defer l.versionMu.Unlock()
-	if err := l.lease.Valid(); err != nil || changes <= l.changesAtLastVersion {
+	if err := l.lease.Valid(); err != nil {
 		return err
+	}
+	if changes <= l.changesAtLastVersion {
+		return nil
 	}
 
 	// Write the new version to both data folders before the lease, so that an up-to-date folder never looks older than
 	// the lease.
-	changes, version := l.awaitReplicatedChanges(), l.lease.nextFolderVersion()
+	changes = l.awaitReplicatedChanges() // include the changes made while waiting for versionMu
+	version := l.lease.nextFolderVersion()
 	if writeFolderVersion(l.root, version) != nil {
 		return l.lease.Valid() // a full disk must not stop queries
 	}
-	if err := l.replicate(message{Kind: kindPing, At: int64(version)}); err != nil {
+	if err := l.replicate(pingMessage(version)); err != nil {
 		return err
 	}
 
@@ -146,15 +152,17 @@ func (l *Leader) Check() error {
 // since this process started.
 func (l *Leader) awaitReplicatedChanges() uint64 {
 	changes := l.changes.Load()
-	for db := range l.databases.Range {
-		changes += db.(*sqlite.DB).Writes()
-		db.(*sqlite.DB).Settled()
+	for key := range l.databases.Range {
+		db := key.(*sqlite.DB)
+		changes += db.Writes()
+		db.Settled() // blocks until the transaction in progress, if any, is replicated
 	}
 	return changes
 }
 
 // replicate sends msg to the standby and waits for its acknowledgement. If the standby is unreachable, replicate
-// records in the lease that the standby may no longer take over. If that also fails, this machine gives up the lease.
+// records in the lease that the standby may no longer take over. If the lease cannot be written either, this machine
+// stops being the leader.
 func (l *Leader) replicate(msg message) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -163,10 +171,12 @@ func (l *Leader) replicate(msg message) error {
 		return nil
 	}
 
+	// Wait first: if this machine is the one that is losing its network, the standby must be able to take over.
 	time.Sleep(time.Until(l.disconnectedAt.Add(disconnectGrace)))
-	if err := l.recordCompleteCopy(""); err != nil {
+	if err := l.recordCompleteCopy(noMachine); err != nil {
 		l.lease.markLost() // the standby could take over without this commit, so stop responding
-		return fmt.Errorf("%w: %w", decider.Refuse("bus/timeout", "service", "people"), err)
+		refusal := decider.Refuse("bus/timeout", "service", "people")
+		return fmt.Errorf("%w: the standby is unreachable, and recording that in the lease failed: %w", refusal, err)
 	}
 
 	l.logger.Warn("standby: the standby machine is unreachable; continuing without replication")
@@ -184,17 +194,21 @@ func (l *Leader) send(msg message) bool {
 	return l.link != nil
 }
 
-// recordCompleteCopy records in the lease that the machine with the given id has a complete copy of the data. An empty
-// id means that no machine has one. The caller must hold l.mu.
+// recordCompleteCopy records in the lease that the machine with the given id has a complete copy of the data, and so
+// may take over. id may be noMachine. The caller must hold l.mu.
 func (l *Leader) recordCompleteCopy(id string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaseUpdateTimeout)
 	defer cancel()
 
 	err := l.lease.update(ctx, func(s *leaseState) { s.CompleteStandby = id })
 
-	// A failed write may or may not have reached the lease, so after an error assume that the standby can take over
-	// if either the old or the new lease allows it.
-	l.standbyMayTakeOver = id != "" || (err != nil && l.standbyMayTakeOver)
+	// A write that returned an error may still have been stored. So assume that a grant always takes effect, and that
+	// a revocation takes effect only on success.
+	if id != noMachine {
+		l.standbyMayTakeOver = true
+	} else if err == nil {
+		l.standbyMayTakeOver = false
+	}
 	return err
 }
 
@@ -212,7 +226,8 @@ func (l *Leader) dropLink(cause error) {
 func (l *Leader) Run(ctx context.Context) {
 	var lastWarning string
 	for ; ctx.Err() == nil; sleep(ctx, renewInterval) {
-		_ = os.Chtimes(filepath.Join(l.root, versionFile), time.Time{}, time.Now()) // for HasStoppedLeading
+		// Touch the version file, so that other processes can see that a leader is running.
+		_ = os.Chtimes(filepath.Join(l.root, versionFile), time.Time{}, time.Now())
 
 		l.mu.Lock()
 		skipCopy := l.sendPing() || l.stopping.Load()
@@ -220,7 +235,10 @@ func (l *Leader) Run(ctx context.Context) {
 
 		if skipCopy {
 			lastWarning = ""
-		} else if err := l.copyAll(ctx); err != nil && ctx.Err() == nil && err.Error() != lastWarning {
+			continue
+		}
+		err := l.copyAll(ctx)
+		if err != nil && ctx.Err() == nil && err.Error() != lastWarning { // do not repeat the same warning
 			lastWarning = err.Error()
 			l.logger.Warn("standby: failed to copy the data to the standby machine", "error", err)
 		}
@@ -234,7 +252,7 @@ func (l *Leader) Run(ctx context.Context) {
 // sendPing sends the standby the version counter of this data folder, and reports whether the standby responded. The
 // caller must hold l.mu.
 func (l *Leader) sendPing() bool {
-	return l.send(message{Kind: kindPing, At: int64(readFolderVersion(l.root))})
+	return l.send(pingMessage(readFolderVersion(l.root)))
 }
 
 // copyAll connects to the standby and sends it a full copy of the data. It then records in the lease that the standby's
@@ -251,11 +269,11 @@ func (l *Leader) copyAll(ctx context.Context) (err error) {
 	}()
 
 	start := time.Now()
-	hello, err := newLink.send(message{Kind: kindHello})
+	helloReply, err := newLink.send(message{Kind: kindHello})
 	if err != nil {
 		return err
 	}
-	if hello.ID == l.lease.id { // do not overwrite the other folder, which may be the newer one
+	if helloReply.ID == l.lease.id { // do not overwrite the standby's folder, which may be newer
 		return errors.New("standby: both machines have the same data folder id, because one folder is a clone of the other")
 	}
 
@@ -268,7 +286,7 @@ func (l *Leader) copyAll(ctx context.Context) (err error) {
 	if !l.sendPing() || l.stopping.Load() {
 		return errors.New("standby: the connection was lost or the services stopped while copying the data")
 	}
-	if err := l.recordCompleteCopy(hello.ID); err != nil {
+	if err := l.recordCompleteCopy(helloReply.ID); err != nil {
 		return err
 	}
 
@@ -276,30 +294,31 @@ func (l *Leader) copyAll(ctx context.Context) (err error) {
 	return nil
 }
 
-// copyFiles sends the standby a snapshot of each database over newLink. It then starts replicating new commits over
-// newLink, and sends the files that are not databases.
+// copyFiles sends the standby a snapshot of each database over newLink. It then makes newLink the connection for all
+// new commits, and finally sends the files that are not databases.
 func (l *Leader) copyFiles(ctx context.Context, newLink *link) error {
 	l.mu.Lock()
-	err := l.recordCompleteCopy("") // the old copy is about to be replaced
+	err := l.recordCompleteCopy(noMachine) // the standby must not take over while its copy is being replaced
 	l.mu.Unlock()
 	if err != nil {
 		return err
 	}
 
 	var snapshots []*sqlite.Snapshot
-	for db := range l.databases.Range {
-		snapshot, err := db.(*sqlite.DB).Snapshot(ctx)
+	for key := range l.databases.Range {
+		db := key.(*sqlite.DB)
+		snapshot, err := db.Snapshot(ctx)
 		if err != nil {
 			return err
 		}
 		defer snapshot.Close()
 
 		snapshots = append(snapshots, snapshot)
-		if err := newLink.copyFile(l.relativePath(db.(*sqlite.DB).Path()), snapshot.Read()); err != nil {
+		if err := newLink.copyFile(l.relativePath(db.Path()), snapshot.Read()); err != nil {
 			return err
 		}
 	}
-	if _, err := newLink.send(message{Kind: kindSwap}); err != nil {
+	if _, err := newLink.send(message{Kind: kindSwap}); err != nil { // the standby installs the new copies
 		return err
 	}
 
@@ -307,14 +326,14 @@ func (l *Leader) copyFiles(ctx context.Context, newLink *link) error {
 	l.link = newLink
 	l.mu.Unlock()
 
-	for _, snapshot := range snapshots {
+	for _, snapshot := range snapshots { // Follow sends the commits made since the snapshot
 		err = errors.Join(err, snapshot.Follow(), snapshot.Close())
 	}
 	return errors.Join(err, l.copySmallFiles())
 }
 
-// copySmallFiles sends the standby every replicated file that is not a database: keys, the list of erasures, and the
-// answers to open questionnaires.
+// copySmallFiles sends the standby every replicated file that is not a database: the key files, the list of erased
+// personal data, and the answers to open questionnaires.
 func (l *Leader) copySmallFiles() error {
 	root := os.DirFS(l.root)
 	names, _ := fs.Glob(root, retiredKEKPattern) // the pattern is valid
@@ -329,7 +348,8 @@ func (l *Leader) copySmallFiles() error {
 	})
 
 	for _, name := range append(names, kekFile, erasureListFile, feedsKeyFile) {
-		err = errors.Join(err, l.File(filepath.Join(l.root, name)))
+		sendErr := l.File(filepath.Join(l.root, name))
+		err = errors.Join(err, sendErr)
 	}
 	return err
 }

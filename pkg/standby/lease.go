@@ -31,10 +31,10 @@ const (
 	leaseStream, leaseSubject = "LEASE", "lease"
 	// renewInterval is how often the leader renews the lease and pings the standby.
 	renewInterval = time.Second
-	// leaseTTL is how long the leader may respond to requests after it started a successful renewal. The standby waits
+	// leaseTTL is how long the lease is valid, counted from the start of its last successful renewal. The standby waits
 	// a little longer before it takes over.
 	leaseTTL = 4 * time.Second
-	// pollInterval is how often the standby reads the lease, and the pause after a failed write.
+	// pollInterval is how often the standby reads the lease. It is also the pause before a failed write is retried.
 	pollInterval = 100 * time.Millisecond
 	// requestTimeout limits one request to JetStream, which does not respond during an election.
 	requestTimeout = 900 * time.Millisecond
@@ -59,13 +59,13 @@ type Lease struct {
 	js     jetstream.JetStream
 	stream jetstream.Stream
 
-	id        string     // of this machine
+	id        string     // id of this machine
 	previous  leaseState // the lease before this process claimed it
-	inherited bool       // this machine took over from the other one, with a complete copy
+	inherited bool       // this machine took over from the other machine, and had a complete copy of the data
 
 	mu    sync.Mutex // guards state and seq; held during a write
 	state leaseState // what the next write stores
-	seq   uint64
+	seq   uint64     // stream sequence of the stored lease, which the next write expects
 
 	// validUntil is the value of uptime() at which the lease expires.
 	validUntil atomic.Int64
@@ -87,7 +87,7 @@ func sleep(ctx context.Context, duration time.Duration) {
 }
 
 // read returns the stored lease and its stream sequence. The sequence is 0 if no lease has been written yet.
-func (l *Lease) read(ctx context.Context) (last leaseState, seq uint64, err error) {
+func (l *Lease) read(ctx context.Context) (stored leaseState, seq uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
@@ -95,17 +95,17 @@ func (l *Lease) read(ctx context.Context) (last leaseState, seq uint64, err erro
 		return l.stream.GetLastMsgForSubject(ctx, leaseSubject)
 	})
 	if errors.Is(err, jetstream.ErrMsgNotFound) {
-		return last, 0, nil
+		return stored, 0, nil
 	}
 	if err != nil {
-		return last, 0, fmt.Errorf("read leader lease: %w", err)
+		return stored, 0, fmt.Errorf("read leader lease: %w", err)
 	}
 
-	return last, msg.Sequence, json.Unmarshal(msg.Data, &last)
+	return stored, msg.Sequence, json.Unmarshal(msg.Data, &stored)
 }
 
-// write applies change to the lease and makes one attempt to store it. After an error the lease may or may not have
-// been stored; the change is included in every later write. If another process has taken the lease, write marks it as
+// write applies change to the lease and makes one attempt to store it. After an error, the lease may or may not have
+// been stored, and later writes include the change. If another process has taken the lease, write marks the lease as
 // lost.
 func (l *Lease) write(ctx context.Context, change func(*leaseState)) error {
 	l.mu.Lock()
@@ -125,17 +125,25 @@ func (l *Lease) write(ctx context.Context, change func(*leaseState)) error {
 		return nil
 	}
 
-	if errors.Is(err, &jetstream.APIError{ErrorCode: jetstream.JSErrCodeStreamWrongLastSequence}) {
-		if last, seq, err := l.read(ctx); err == nil && last.ProcessID == l.state.ProcessID {
+	isConflict := errors.Is(err, &jetstream.APIError{ErrorCode: jetstream.JSErrCodeStreamWrongLastSequence})
+	if isConflict {
+		stored, seq, readErr := l.read(ctx)
+		switch {
+		case readErr != nil: // the next write will find out who holds the lease
+		case stored.ProcessID == l.state.ProcessID:
 			l.seq = seq // an earlier write of this process succeeded, but its response was lost
-		} else if err == nil {
+		default:
 			l.markLost()
 		}
 	}
 	return fmt.Errorf("write leader lease: %w", err)
 }
 
-// update repeats write until it succeeds, the lease is lost, or ctx ends.
+// leaveUnchanged is the change to pass to Lease.write in order to store the lease as it is.
+func leaveUnchanged(*leaseState) {}
+
+// update applies change to the lease and stores it. It retries until the write succeeds, the lease is lost, or ctx
+// ends.
 func (l *Lease) update(ctx context.Context, change func(*leaseState)) error {
 	for ; l.heldCtx.Err() == nil; sleep(ctx, pollInterval) {
 		if err := l.write(ctx, change); err == nil || ctx.Err() != nil {
@@ -147,14 +155,14 @@ func (l *Lease) update(ctx context.Context, change func(*leaseState)) error {
 
 // renew rewrites the lease every renewInterval until ctx ends or the lease is lost.
 func (l *Lease) renew(ctx context.Context) {
-	for ctx.Err() == nil && l.update(ctx, func(*leaseState) {}) == nil {
+	for ctx.Err() == nil && l.update(ctx, leaveUnchanged) == nil {
 		sleep(ctx, renewInterval)
 	}
 }
 
-// nextFolderVersion returns a version number for the data folder that is higher than all earlier ones. It is at least
-// the lease's stream sequence, so it also exceeds a version that a crashed process wrote to its folder but not to the
-// lease.
+// nextFolderVersion returns a version number for the data folder that is higher than all earlier ones. A crashed
+// process may have written a version to its folder but not to the lease. The lease's stream sequence exceeds that
+// version too.
 func (l *Lease) nextFolderVersion() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -163,17 +171,18 @@ func (l *Lease) nextFolderVersion() uint64 {
 
 // Valid returns nil while this machine holds the lease, and ErrLost if another machine may have taken over.
 func (l *Lease) Valid() error {
-	if l.heldCtx.Err() != nil || int64(uptime()) >= l.validUntil.Load() {
+	if l.heldCtx.Err() != nil || uptime() >= time.Duration(l.validUntil.Load()) {
 		return ErrLost
 	}
 	return nil
 }
 
-// Inherited reports whether this machine took over from the other machine while it had a complete copy of the data.
+// Inherited reports whether this machine became the leader through a failover, with a complete copy of the former
+// leader's data.
 func (l *Lease) Inherited() bool { return l.inherited }
 
-// HadStandby reports whether this machine was also the previous leader, and its standby had a complete copy at the end
-// of that term.
+// HadStandby reports whether the previous lease also named this machine as the leader, and named a standby with a
+// complete copy of the data.
 func (l *Lease) HadStandby() bool {
 	return l.previous.Leader == l.id && l.previous.CompleteStandby != ""
 }
@@ -190,15 +199,15 @@ func (l *Lease) Release(ctx context.Context) error {
 	return l.release(ctx, func(s *leaseState) { s.Released = true })
 }
 
-// GiveBack releases the lease after a failed start, and restores the leader and standby that the lease named before. If
-// the other machine was the leader, it can lead again, and this machine needs Candidate.TakeOver to lead.
+// GiveBack releases the lease after a failed start, and restores the previous leader's name in it. If that was the
+// other machine, it can lead again; this machine can then lead only by force (Candidate.TakeOver).
 func (l *Lease) GiveBack(ctx context.Context) error {
 	return l.release(ctx, func(s *leaseState) {
 		*s = leaseState{
 			Leader: l.previous.Leader, ProcessID: s.ProcessID, MinFolderVersion: l.previous.MinFolderVersion,
 			Released: true,
 		}
-		if l.HadStandby() { // the standby's copy is still complete, so it may take over
+		if l.HadStandby() { // this machine led before too; its standby still has a complete copy and may take over
 			s.CompleteStandby = l.previous.CompleteStandby
 		}
 	})

@@ -22,7 +22,7 @@ type messageKind int
 const (
 	kindHello    messageKind = 1 // asks for the id of the standby's data folder
 	kindBegin    messageKind = 2 // starts a new full copy of a database
-	kindContent  messageKind = 3 // carries the next chunk of that copy
+	kindContent  messageKind = 3 // carries the next chunk of a database's full copy
 	kindSwap     messageKind = 4 // replaces the old copies of the databases with the new ones
 	kindLogPart  messageKind = 5 // appends to a database's write-ahead log
 	kindEmptyLog messageKind = 6 // checkpoints the write-ahead log into the database
@@ -42,6 +42,11 @@ type message struct {
 	Data []byte
 }
 
+// pingMessage returns a ping that tells the standby the version counter of the leader's data folder.
+func pingMessage(folderVersion uint64) message {
+	return message{Kind: kindPing, At: int64(folderVersion)}
+}
+
 // response is the standby's acknowledgement of a message.
 type response struct {
 	ID    string // id of the standby's data folder
@@ -53,7 +58,8 @@ const (
 	ackTimeout = 2 * time.Second
 	// checkpointTimeout replaces ackTimeout for a message that makes the standby checkpoint a write-ahead log.
 	checkpointTimeout = 5 * time.Second
-	// copyTimeout replaces ackTimeout during a full copy, when the standby syncs whole databases and erases the old ones.
+	// copyTimeout limits the wait for an acknowledgement during a full copy. It is long because the standby syncs whole
+	// databases and erases the old ones.
 	copyTimeout = 10 * time.Minute
 	// chunkBytes is the maximum size of the piece of a database that one message carries.
 	chunkBytes = 1 << 20
@@ -71,17 +77,18 @@ func dial(address string, config *tls.Config) (*link, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to the standby: %w", err)
 	}
-	return &link{conn, gob.NewEncoder(conn), gob.NewDecoder(conn)}, nil
+	return &link{conn: conn, encoder: gob.NewEncoder(conn), decoder: gob.NewDecoder(conn)}, nil
 }
 
 // send sends a message to the standby and waits for its acknowledgement.
 func (l *link) send(msg message) (reply response, err error) {
+	isPartOfFullCopy := msg.Kind == kindBegin || msg.Kind == kindContent || msg.Kind == kindSwap
+	startsNewWAL := msg.Kind == kindLogPart && msg.At == 0 // At is the offset in the write-ahead log
 	timeout := ackTimeout
 	switch {
-	case msg.Kind == kindBegin || msg.Kind == kindContent || msg.Kind == kindSwap:
+	case isPartOfFullCopy:
 		timeout = copyTimeout
-	case msg.Kind == kindEmptyLog, msg.Kind == kindLogPart && msg.At == 0:
-		// The standby runs a checkpoint for these messages. Offset 0 starts a new write-ahead log.
+	case msg.Kind == kindEmptyLog || startsNewWAL: // the standby must checkpoint its write-ahead log first
 		timeout = checkpointTimeout
 	}
 
@@ -97,18 +104,25 @@ func (l *link) send(msg message) (reply response, err error) {
 
 // copyFile sends the standby a full copy of the database with the given name, in chunks.
 func (l *link) copyFile(name string, source io.Reader) error {
-	_, err := l.send(message{Kind: kindBegin, File: name})
-	for chunk := new(bytes.Buffer); err == nil; chunk.Reset() {
-		if size, err := chunk.ReadFrom(io.LimitReader(source, chunkBytes)); err != nil || size == 0 {
+	if _, err := l.send(message{Kind: kindBegin, File: name}); err != nil {
+		return err
+	}
+
+	var chunk bytes.Buffer
+	for {
+		chunk.Reset()
+		size, err := chunk.ReadFrom(io.LimitReader(source, chunkBytes))
+		if err != nil || size == 0 {
+			return err // nil at the end of source
+		}
+		if _, err := l.send(message{Kind: kindContent, File: name, Data: chunk.Bytes()}); err != nil {
 			return err
 		}
-		_, err = l.send(message{Kind: kindContent, File: name, Data: chunk.Bytes()})
 	}
-	return err
 }
 
-// WriteKey creates a file with a new TLS certificate and its private key. Both machines need the same file, because
-// each accepts connections only from a peer that has it.
+// WriteKey creates a file with a new TLS certificate and its private key. The leader and the standby need the same
+// file, because each accepts only a peer that presents this certificate.
 func WriteKey(path string) error {
 	_, certificates, err := bus.NewCertificates([]string{"standby"})
 	if err != nil {
@@ -124,7 +138,8 @@ func ReadKey(path string) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("standby: read TLS key file: %w", err)
 	}
-	if info.Mode().Perm()&0o077 != 0 {
+	const groupAndOtherBits = 0o077
+	if info.Mode().Perm()&groupAndOtherBits != 0 {
 		return nil, decider.Refuse("standby/key-open", "file", path)
 	}
 

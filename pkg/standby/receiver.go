@@ -18,7 +18,10 @@ import (
 // mirroredFolders are the subfolders of the standby's data folder that the leader may write to.
 var mirroredFolders = []string{"keys", "ballots", "feeds", answersFolder}
 
-const newSuffix, walSuffix = ".new", "-wal"
+const (
+	newSuffix = ".new" // suffix of a file that is still being received
+	walSuffix = "-wal" // suffix of a SQLite write-ahead log
+)
 
 // receiver applies the replication messages of one connection to the standby's data folder.
 type receiver struct {
@@ -27,14 +30,14 @@ type receiver struct {
 	trackedFiles map[string]fs.FileInfo // state of each file after the receiver last wrote it, by path
 }
 
-// receive stores a replication message, and fails if another program has modified the replicated files. It checks the
-// files before the write, which could hide such a change, and again afterwards, so that the acknowledgement is true.
-// After an error the leader sends a new full copy.
+// receive stores a replication message. It fails if another program has modified the replicated files, and the leader
+// then sends a new full copy.
 func (r *receiver) receive(msg message) error {
-	if err := r.checkUnchanged(); err != nil {
+	if err := r.checkUnchanged(); err != nil { // check first, because the write could hide a modification
 		return err
 	}
-	return errors.Join(r.store(msg), r.checkUnchanged())
+	storeErr := r.store(msg)
+	return errors.Join(storeErr, r.checkUnchanged()) // check again, so that only an intact copy is acknowledged
 }
 
 // checkUnchanged returns an error if any tracked file was modified, replaced or removed since the receiver last wrote
@@ -42,8 +45,8 @@ func (r *receiver) receive(msg message) error {
 func (r *receiver) checkUnchanged() error {
 	for path, expected := range r.trackedFiles {
 		actual, err := os.Stat(path)
-		isUnchanged := err == nil && os.SameFile(expected, actual) &&
-			actual.Size() == expected.Size() && actual.ModTime().Equal(expected.ModTime())
+		isSameFile := err == nil && os.SameFile(expected, actual)
+		isUnchanged := isSameFile && actual.Size() == expected.Size() && actual.ModTime().Equal(expected.ModTime())
 		if !isUnchanged {
 			return fmt.Errorf("standby: another program changed or removed %s", filepath.Base(path))
 		}
@@ -63,35 +66,39 @@ func (r *receiver) trackFile(path string) (size int64, err error) {
 
 // store applies one replication message to the data folder. It rejects paths outside mirroredFolders.
 func (r *receiver) store(msg message) error {
-	path := filepath.Join(r.root, filepath.FromSlash(msg.File))
-	folder, _, _ := strings.Cut(msg.File, "/")
-
-	switch kind := msg.Kind; {
-	case kind == kindHello:
+	switch msg.Kind { // the messages that have no file name
+	case kindHello:
 		return nil
-	case kind == kindPing:
-		return writeFolderVersion(r.root, uint64(msg.At))
-	case kind == kindSwap:
+	case kindPing:
+		return writeFolderVersion(r.root, uint64(msg.At)) // a ping carries the leader's folder version
+	case kindSwap:
 		return r.installCopies()
-	case !filepath.IsLocal(msg.File) || !slices.Contains(mirroredFolders, folder):
+	}
+
+	folder, _, _ := strings.Cut(msg.File, "/")
+	if !filepath.IsLocal(msg.File) || !slices.Contains(mirroredFolders, folder) {
 		return fmt.Errorf("standby: %q is outside the mirrored folders", msg.File)
-	case kind == kindBegin:
+	}
+
+	path := filepath.Join(r.root, filepath.FromSlash(msg.File))
+	switch msg.Kind {
+	case kindBegin: // starts the full copy of a database, and marks the data folder as a replica
 		r.stagedPaths = append(r.stagedPaths, path)
 		markerErr := atomicfile.WriteIfMissing(filepath.Join(r.root, copyMarkerFile), nil)
-		return errors.Join(markerErr, createFile(path+newSuffix, nil, 0))
-	case kind == kindContent:
+		return errors.Join(markerErr, createEmptyFile(path+newSuffix))
+	case kindContent:
 		return appendTo(path+newSuffix, msg.Data)
-	case kind == kindLogPart:
+	case kindLogPart:
 		return r.appendLog(path, msg.At, msg.Data)
-	case kind == kindEmptyLog:
+	case kindEmptyLog:
 		return r.checkpoint(path)
-	case kind == kindFile:
+	case kindFile:
 		return r.replaceFile(path, msg)
-	case kind == kindRemove:
+	case kindRemove:
 		delete(r.trackedFiles, path)
 		return removeFiles(path)
 	}
-	return fmt.Errorf("standby: unknown message kind %d, from a newer version", msg.Kind)
+	return fmt.Errorf("standby: unknown message kind %d; the leader may run a newer version of Tavolo", msg.Kind)
 }
 
 // installCopies replaces each database with its newly received copy. The old files are overwritten before removal,
@@ -109,9 +116,9 @@ func (r *receiver) installCopies() error {
 		}
 	}
 
-	// Remove the retired keys and the answers too. The leader next sends those that still exist.
-	retired, _ := filepath.Glob(filepath.Join(r.root, retiredKEKPattern)) // the pattern is valid
-	err := errors.Join(removeFiles(retired...), erase.RemoveAll(filepath.Join(r.root, answersFolder)))
+	// Also remove the retired key files and the questionnaire answers. The leader will resend the ones it still has.
+	retiredKeyFiles, _ := filepath.Glob(filepath.Join(r.root, retiredKEKPattern)) // the pattern is valid
+	err := errors.Join(removeFiles(retiredKeyFiles...), erase.RemoveAll(filepath.Join(r.root, answersFolder)))
 	for _, path := range r.stagedPaths {
 		err = errors.Join(err, atomicfile.SyncDir(filepath.Dir(path)))
 	}
@@ -125,7 +132,7 @@ func (r *receiver) appendLog(path string, offset int64, part []byte) error {
 		if err := r.checkpoint(path); err != nil {
 			return err
 		}
-		if err := errors.Join(createFile(path+walSuffix, nil, 0), atomicfile.SyncDir(filepath.Dir(path))); err != nil {
+		if err := errors.Join(createEmptyFile(path+walSuffix), atomicfile.SyncDir(filepath.Dir(path))); err != nil {
 			return err
 		}
 	}
@@ -133,8 +140,9 @@ func (r *receiver) appendLog(path string, offset int64, part []byte) error {
 	if err := appendTo(path+walSuffix, part); err != nil {
 		return err
 	}
-	if size, err := r.trackFile(path + walSuffix); err != nil || size != offset+int64(len(part)) {
-		return errors.Join(err, fmt.Errorf("standby: write-ahead log of %s did not end at offset %d",
+	expectedSize := offset + int64(len(part))
+	if size, err := r.trackFile(path + walSuffix); err != nil || size != expectedSize {
+		return errors.Join(err, fmt.Errorf("standby: the write-ahead log of %s has the wrong size after appending at %d",
 			filepath.Base(path), offset))
 	}
 	return nil
@@ -143,7 +151,7 @@ func (r *receiver) appendLog(path string, offset int64, part []byte) error {
 // checkpoint moves the write-ahead log of the database at path into the database, and removes the log.
 func (r *receiver) checkpoint(path string) error {
 	delete(r.trackedFiles, path+walSuffix)
-	if err := sqlite.Settle(path); err != nil {
+	if err := sqlite.Settle(path); err != nil { // runs the checkpoint and erases the log
 		return err
 	}
 	_, err := r.trackFile(path)
@@ -152,8 +160,10 @@ func (r *receiver) checkpoint(path string) error {
 
 // replaceFile atomically replaces a small file with the content of msg.
 func (r *receiver) replaceFile(path string, msg message) error {
-	temporary, isAnswer := path+newSuffix, strings.HasPrefix(msg.File, answersFolder)
-	if isAnswer { // hide the temporary file, or the ballots service would count it as an answer
+	temporary := path + newSuffix
+	isAnswer := strings.HasPrefix(msg.File, answersFolder) // a response to a questionnaire
+	if isAnswer {
+		// Use a dot file, or the temporary file would be counted as a response.
 		temporary = filepath.Join(filepath.Dir(path), "."+filepath.Base(temporary))
 	}
 	if err := createFile(temporary, msg.Data, msg.At); err != nil {
@@ -162,7 +172,7 @@ func (r *receiver) replaceFile(path string, msg message) error {
 
 	rename := os.Rename
 	if msg.File == kekFile {
-		rename = erase.Replace
+		rename = erase.Replace // also overwrites the old key-encryption key on disk
 	}
 	err := errors.Join(rename(temporary, path), atomicfile.SyncDir(filepath.Dir(path)))
 	if err == nil && !isAnswer { // there are too many answer files to check them with every message
@@ -171,17 +181,21 @@ func (r *receiver) replaceFile(path string, msg message) error {
 	return err
 }
 
-// createFile writes and syncs a file, with its modification time set to modified (Unix seconds). It first erases any
-// file that an earlier attempt left at path.
-func createFile(path string, data []byte, modified int64) error {
+// createFile writes and syncs a file, and sets its modification time. It first erases any file that an earlier attempt
+// left at path.
+func createFile(path string, data []byte, modifiedUnix int64) error {
 	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), removeFiles(path)); err != nil {
 		return err
 	}
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		return err
 	}
-	return errors.Join(os.Chtimes(path, time.Unix(0, 0), time.Unix(modified, 0)), appendTo(path, nil))
+	timesErr := os.Chtimes(path, time.Unix(0, 0), time.Unix(modifiedUnix, 0))
+	syncErr := appendTo(path, nil) // appends nothing, only syncs
+	return errors.Join(timesErr, syncErr)
 }
+
+func createEmptyFile(path string) error { return createFile(path, nil, 0) }
 
 // appendTo appends to an existing file, and syncs it.
 func appendTo(path string, data []byte) error {
