@@ -23,7 +23,7 @@ func oneIf(condition bool) float64 {
 	return 0
 }
 
-// unixSeconds returns t in Unix seconds. It returns 0 for the zero time, so that an alert on the metric's age fires.
+// unixSeconds returns t in Unix seconds. It returns 0 for the zero time, so that monitoring treats "never" as very old.
 func unixSeconds(t time.Time) float64 {
 	if t.IsZero() {
 		return 0
@@ -86,10 +86,10 @@ func (c *stateCollector) Describe(ch chan<- *prometheus.Desc) {
 }
 
 func (c *stateCollector) Collect(ch chan<- prometheus.Metric) {
-	s := c.state()
+	state := c.state()
 	for i, metric := range metrics {
-		if v, ok := metric.value(s); ok {
-			ch <- prometheus.MustNewConstMetric(c.descs[i], prometheus.GaugeValue, v)
+		if value, ok := metric.value(state); ok {
+			ch <- prometheus.MustNewConstMetric(c.descs[i], prometheus.GaugeValue, value)
 		}
 	}
 }
@@ -97,12 +97,12 @@ func (c *stateCollector) Collect(ch chan<- prometheus.Metric) {
 // Metrics returns an HTTP handler that serves the server's health and the process's own metrics in the Prometheus text
 // format. It calls state for each request.
 func Metrics(state func() State) http.Handler {
-	c := &stateCollector{state: state}
+	collector := &stateCollector{state: state}
 	for _, metric := range metrics {
-		c.descs = append(c.descs, prometheus.NewDesc(metric.name, metric.help, nil, nil))
+		collector.descs = append(collector.descs, prometheus.NewDesc(metric.name, metric.help, nil, nil))
 	}
 
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(c, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	registry.MustRegister(collector, collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{DisableCompression: true}) // the reverse proxy compresses
 }

@@ -30,14 +30,14 @@ const (
 // lines, which at worst delays a prediction by a few days.
 func ReadRooms(text string) (history Rooms) {
 	for line := range strings.Lines(text) {
-		day, free, _ := strings.Cut(strings.TrimSpace(line), " ")
-		date, err := time.Parse(time.DateOnly, day)
-		bytes, freeErr := strconv.ParseUint(free, 10, 64)
-		if err != nil || freeErr != nil {
+		dateText, freeText, _ := strings.Cut(strings.TrimSpace(line), " ")
+		date, dateErr := time.Parse(time.DateOnly, dateText)
+		freeBytes, freeErr := strconv.ParseUint(freeText, 10, 64)
+		if dateErr != nil || freeErr != nil {
 			continue
 		}
 		if len(history) == 0 || date.After(history[len(history)-1].Day) {
-			history = append(history, Room{Day: date, Free: bytes})
+			history = append(history, Room{Day: date, Free: freeBytes})
 		}
 	}
 
@@ -45,22 +45,23 @@ func ReadRooms(text string) (history Rooms) {
 }
 
 func (history Rooms) String() string {
-	var b strings.Builder
-	for _, r := range history {
-		b.WriteString(r.Day.Format(time.DateOnly) + " " + strconv.FormatUint(r.Free, 10) + "\n")
+	var text strings.Builder
+	for _, entry := range history {
+		text.WriteString(entry.Day.Format(time.DateOnly) + " " + strconv.FormatUint(entry.Free, 10) + "\n")
 	}
-	return b.String()
+	return text.String()
 }
 
-// With adds today's free disk space to the history, and drops entries beyond maxHistoryDays. It returns the history
-// unchanged and false if there already is an entry for today or a later day.
+// With returns the history with an entry for today's free disk space, limited to the newest maxHistoryDays entries, and
+// true. If there already is an entry for today or a later day, it returns the unchanged history and false.
 func (history Rooms) With(now time.Time, free uint64) (Rooms, bool) {
 	today := now.UTC().Truncate(day)
 	if len(history) > 0 && !today.After(history[len(history)-1].Day) {
 		return history, false
 	}
 	history = append(slices.Clip(history), Room{Day: today, Free: free})
-	return history[max(0, len(history)-maxHistoryDays):], true
+	excess := max(0, len(history)-maxHistoryDays)
+	return history[excess:], true
 }
 
 // Lasts predicts the time until the disk is full, from the average rate at which free space has shrunk since the oldest
@@ -70,12 +71,13 @@ func (history Rooms) Lasts(now time.Time, free uint64) time.Duration {
 		return 0
 	}
 
-	days := now.Sub(history[0].Day).Hours() / 24
-	if days < minHistoryDays {
+	daysObserved := now.Sub(history[0].Day).Hours() / 24
+	if daysObserved < minHistoryDays {
 		return 0
 	}
 
-	bytesPerDay := float64(history[0].Free-free) / days
+	bytesPerDay := float64(history[0].Free-free) / daysObserved
 	daysLeft := float64(free) / bytesPerDay
-	return time.Duration(min(daysLeft, 36500)) * day // capped at a hundred years
+	const maxDays = 100 * 365
+	return time.Duration(min(daysLeft, maxDays)) * day
 }

@@ -35,15 +35,15 @@ type State struct {
 	// ViewsBehind is the longest time that any read model has been lagging behind the event log, or 0 if all are up to
 	// date.
 	ViewsBehind time.Duration
-	// Backup and Drill are the times of the last successful `tavolo backup` and `tavolo restore --drill` (a test
-	// restore). Each is zero if this data folder has no record of one.
+	// Backup and Drill are the times of the last successful backup and of the last successful test restore (`tavolo
+	// restore --drill`). Each is zero if this data folder has no record of one.
 	Backup, Drill time.Time
 	// BackupFailed is the time of the last failed `tavolo backup`, or zero if there was none.
 	BackupFailed time.Time
 	// BackupSkipped is the last time that `tavolo backup` did nothing because this machine was the standby.
 	BackupSkipped time.Time
 	Mail          Mail
-	// Push describes the delivery of browser notifications. It reuses the type Mail, whose field Set does not apply.
+	// Push describes the delivery of browser notifications. It reuses the type Mail, but ignores Mail.Set.
 	Push Mail
 	// Certificate is the expiry time of the TLS certificate that Tavolo serves, or zero if it serves none.
 	Certificate time.Time
@@ -80,9 +80,9 @@ type Standby struct {
 type Witness struct {
 	// Kept is the number of event logs for which checkpoints are stored.
 	Kept int
-	// Broken is the number of those logs that contradict their stored checkpoints.
+	// Broken is the number of event logs that contradict the checkpoints stored for them.
 	Broken int
-	// Oldest is when the least recently updated log last got a checkpoint.
+	// Oldest is the time of the last checkpoint from the event log that has been silent the longest.
 	Oldest time.Time
 }
 
@@ -108,13 +108,13 @@ type Mail struct {
 	Answer string
 }
 
-// Failing reports whether the last delivery failed or a server refuses a message that is still in the queue.
+// Failing reports whether the last delivery failed, or whether a message that a server rejected is still in the queue.
 func (result Mail) Failing() bool { return result.Answer != "" || result.Failed.After(result.Sent) }
 
 const (
 	day = 24 * time.Hour
-	// diskWarningPeriod is how long before the disk is predicted to be full the operator is warned. Public offices need
-	// that long to buy a disk.
+	// diskWarningPeriod is how much advance warning the operator gets of a full disk. Public offices need that long to
+	// buy a disk.
 	diskWarningPeriod = 60 * day
 	// maxBackupAge is the age of the last backup at which the operator is warned. Backups run every night, and a single
 	// missed backup is tolerable.
@@ -126,15 +126,15 @@ const (
 	maxDrillAge = 183 * day
 	// certificateWarningPeriod is how long before expiry the operator is warned, so that a manual renewal is possible.
 	certificateWarningPeriod = 14 * day
-	// maxWitnessAge is how long another department may go without sending a new checkpoint before the operator is
-	// warned. Departments send one every night, or bring one every month.
+	// maxWitnessAge is how long another department may go without sending a checkpoint of its event log before the
+	// operator is warned. Checkpoints arrive every night over the network, or every month by hand.
 	maxWitnessAge = 40 * day
 	// maxViewDelay is how long a view may be outdated without a warning. A rebuild after an upgrade takes minutes.
 	maxViewDelay = 10 * time.Minute
-	// moveWarningPeriod is how long a change of the public address is listed as a problem.
+	// moveWarningPeriod is how long the operator is warned after the server's public URL has changed.
 	moveWarningPeriod = 14 * day
-	// pagesWarningRatio is the share of the limit on open pages at which the operator is warned. At the limit, no
-	// further page loads.
+	// pagesWarningRatio is the fraction of the maximum number of connected browser pages at which the operator is
+	// warned. At the maximum, no further page loads.
 	pagesWarningRatio = 0.8
 )
 
@@ -145,8 +145,8 @@ type Matter struct {
 	Of string
 	// Todo is true if the check failed and the operator has to act.
 	Todo bool
-	// Says is the translatable status message. Despite its type, it is also set for a check that passed. Its argument
-	// "day" has the form yyyy-mm-dd.
+	// Says is the translatable status message. Its type is an error type, but it is set for passed checks too. Dates in
+	// its arguments have the form yyyy-mm-dd.
 	Says *decider.Refusal
 }
 
@@ -155,14 +155,18 @@ func (m Matter) IsAdvice() bool {
 	return m.Says.Code == "upkeep/backup-first" || m.Says.Code == "upkeep/drill-first"
 }
 
-// passedCheck returns the result of a health check that needs no action. pairs are the message's arguments as
-// alternating names and values.
+// passedCheck returns the result of a health check that needs no action. pairs alternates argument names and values.
 func passedCheck(check, code string, pairs ...string) Matter {
-	sentence := &decider.Refusal{Code: code, Args: map[string]string{}}
+	message := &decider.Refusal{Code: code, Args: map[string]string{}} // used as a translatable text, not as an error
 	for pair := range slices.Chunk(pairs, 2) {
-		sentence.Args[pair[0]] = pair[1]
+		message.Args[pair[0]] = pair[1]
 	}
-	return Matter{check, false, sentence}
+	return Matter{Of: check, Says: message}
+}
+
+// failedCheck returns the result of a health check that requires the operator to act.
+func failedCheck(check string, warning *decider.Refusal) Matter {
+	return Matter{Of: check, Todo: true, Says: warning}
 }
 
 // formatDay returns the date in the server's time zone.
@@ -176,54 +180,56 @@ func (s State) Matters() []Matter {
 	}
 
 	if !s.Certificate.IsZero() {
-		end := formatDay(s.Certificate)
+		expiry := formatDay(s.Certificate)
 		if s.Certificate.Before(s.At.Add(certificateWarningPeriod)) {
-			results = append(results, Matter{"certificate", true, decider.Refuse("upkeep/certificate-ends", "day", end)})
+			results = append(results, failedCheck("certificate", decider.Refuse("upkeep/certificate-ends", "day", expiry)))
 		} else {
-			results = append(results, passedCheck("certificate", "upkeep/certificate", "day", end))
+			results = append(results, passedCheck("certificate", "upkeep/certificate", "day", expiry))
 		}
 	}
 
-	if percent := strconv.Itoa(int(s.Pages*100 + 0.5)); s.Pages >= pagesWarningRatio {
-		results = append(results, Matter{"pages", true, decider.Refuse("upkeep/pages-many", "percent", percent)})
+	percent := strconv.Itoa(int(s.Pages*100 + 0.5)) // connected browser pages, as a rounded percentage of the limit
+	if s.Pages >= pagesWarningRatio {
+		results = append(results, failedCheck("pages", decider.Refuse("upkeep/pages-many", "percent", percent)))
 	} else {
 		results = append(results, passedCheck("pages", "upkeep/pages", "percent", percent))
 	}
 
-	if s.Moved.From != "" && s.At.Sub(s.Moved.At) < moveWarningPeriod {
-		results = append(results, Matter{"address", true, s.Moved.Explain()})
+	if s.Moved.From != "" && s.At.Sub(s.Moved.At) < moveWarningPeriod { // the public URL changed recently
+		results = append(results, failedCheck("address", s.Moved.Explain()))
 	}
 
-	if s.SingleCopy {
-		results = append(results, Matter{"copies", true, decider.Refuse("upkeep/single-copy")})
+	if s.SingleCopy { // an event log is not replicated in the cluster
+		results = append(results, failedCheck("copies", decider.Refuse("upkeep/single-copy")))
 	}
-	if s.ServerAway {
-		results = append(results, Matter{"copies", true, decider.Refuse("upkeep/server-away")})
+	if s.ServerAway { // a server of the cluster is unreachable or lagging
+		results = append(results, failedCheck("copies", decider.Refuse("upkeep/server-away")))
 	}
 
 	if s.Standby.Complete {
 		results = append(results, passedCheck("standby", "upkeep/standby"))
-	} else if s.Standby.Set {
-		results = append(results, Matter{"standby", true, decider.Refuse("upkeep/standby-away")})
+	} else if s.Standby.Set { // a standby machine is configured, but lacks a complete copy
+		results = append(results, failedCheck("standby", decider.Refuse("upkeep/standby-away")))
 	}
 
-	if s.Witness.Kept > 0 {
+	if s.Witness.Kept > 0 { // this server stores checkpoints for other departments
 		results = append(results, s.checkWitness())
 	}
 
 	return results
 }
 
-// checkWitness checks the checkpoints that this server stores for other departments. It warns if a department's log
-// contradicts them, or if a department has stopped sending new ones.
+// checkWitness checks the event log checkpoints that this server stores for other departments. It warns if a
+// department's log contradicts a stored checkpoint, or if a department has stopped sending checkpoints.
 func (s State) checkWitness() Matter {
-	switch oldest := formatDay(s.Witness.Oldest); {
+	oldestUpdateDay := formatDay(s.Witness.Oldest)
+	switch {
 	case s.Witness.Broken > 0:
-		return Matter{"witness", true, decider.Refuse("upkeep/witness-broken")}
+		return failedCheck("witness", decider.Refuse("upkeep/witness-broken"))
 	case s.At.Sub(s.Witness.Oldest) > maxWitnessAge:
-		return Matter{"witness", true, decider.Refuse("upkeep/witness-silent", "day", oldest)}
+		return failedCheck("witness", decider.Refuse("upkeep/witness-silent", "day", oldestUpdateDay))
 	default:
-		return passedCheck("witness", "upkeep/witness", "day", oldest)
+		return passedCheck("witness", "upkeep/witness", "day", oldestUpdateDay)
 	}
 }
 
@@ -234,18 +240,20 @@ func (s State) Todo() []Matter {
 
 // checkDisk warns if commands cannot be stored, or if the disk is low on space or is predicted to be full soon.
 func (s State) checkDisk() Matter {
-	freeGiB, daysLeft := strconv.FormatUint(s.Disk.Free>>30, 10), strconv.Itoa(int(s.Disk.Lasts/day))
+	timeUntilFull := s.Disk.Lasts // 0 if there is no prediction
+	daysLeft := strconv.Itoa(int(timeUntilFull / day))
+	freeGiB := strconv.FormatUint(s.Disk.Free>>30, 10)
 	var refusal *decider.Refusal
 	switch {
 	case errors.As(s.Refused, &refusal):
-		return Matter{"disk", true, refusal} // usually a full disk; whatever the reason, nothing can be recorded
-	case s.Disk.Whole == 0: // the event log is on another machine
+		return failedCheck("disk", refusal) // commands are being rejected, usually because the disk is full
+	case s.Disk.Whole == 0: // no disk size is known, because the event log is on another machine
 		return passedCheck("disk", "upkeep/disk-elsewhere")
 	case errors.As(s.Disk.Low, &refusal):
-		return Matter{"disk", true, refusal}
-	case s.Disk.Lasts > 0 && s.Disk.Lasts < diskWarningPeriod:
-		return Matter{"disk", true, decider.Refuse("upkeep/disk-soon", "gigabytes", freeGiB, "days", daysLeft)}
-	case s.Disk.Lasts > 0 && s.Disk.Lasts < 3*365*day: // mention the prediction only if it is under three years
+		return failedCheck("disk", refusal)
+	case timeUntilFull > 0 && timeUntilFull < diskWarningPeriod:
+		return failedCheck("disk", decider.Refuse("upkeep/disk-soon", "gigabytes", freeGiB, "days", daysLeft))
+	case timeUntilFull > 0 && timeUntilFull < 3*365*day: // mention the prediction only if it is under three years
 		return passedCheck("disk", "upkeep/disk-lasts", "gigabytes", freeGiB, "days", daysLeft)
 	}
 
@@ -255,10 +263,10 @@ func (s State) checkDisk() Matter {
 // checkClock warns if the system clock has jumped ahead or lags behind the latest recorded event.
 func (s State) checkClock() Matter {
 	if s.ClockJumped {
-		return Matter{"clock", true, decider.Refuse("upkeep/clock-jumped")}
+		return failedCheck("clock", decider.Refuse("upkeep/clock-jumped"))
 	}
 	if s.ClockBehind > 0 {
-		return Matter{"clock", true, decider.Refuse("gateway/clock-behind")}
+		return failedCheck("clock", decider.Refuse("gateway/clock-behind"))
 	}
 	return passedCheck("clock", "upkeep/clock")
 }
@@ -273,11 +281,11 @@ func (s State) checkViews() Matter {
 		return passedCheck("views", "upkeep/views-soon")
 	}
 
-	return Matter{"views", true, decider.Refuse("upkeep/views-behind", "minutes", minutes)}
+	return failedCheck("views", decider.Refuse("upkeep/views-behind", "minutes", minutes))
 }
 
-// backsUpElsewhere reports whether the other machine is responsible for backups. That is the case if this machine
-// recently skipped its latest backup because it was the standby.
+// backsUpElsewhere reports whether the leader machine makes the backups instead of this machine. That is the case if
+// the latest backup run here was recent, and was skipped because this machine was the standby.
 func (s State) backsUpElsewhere() bool {
 	lastRunWasSkipped := s.BackupSkipped.After(s.Backup) && s.BackupSkipped.After(s.BackupFailed)
 	return lastRunWasSkipped && s.At.Sub(s.BackupSkipped).Abs() <= maxBackupAge
@@ -289,13 +297,13 @@ func (s State) checkBackup() Matter {
 	case s.backsUpElsewhere():
 		return passedCheck("backup", "upkeep/backup-elsewhere")
 	case s.BackupFailed.After(s.Backup):
-		return Matter{"backup", true, decider.Refuse("upkeep/backup-failed", "day", formatDay(s.BackupFailed))}
-	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstBackupGrace:
+		return failedCheck("backup", decider.Refuse("upkeep/backup-failed", "day", formatDay(s.BackupFailed)))
+	case s.Backup.IsZero() && s.At.Sub(s.Since) < firstBackupGrace: // a new installation
 		return passedCheck("backup", "upkeep/backup-first")
 	case s.Backup.IsZero():
-		return Matter{"backup", true, decider.Refuse("upkeep/backup-none")}
+		return failedCheck("backup", decider.Refuse("upkeep/backup-none"))
 	case s.At.Sub(s.Backup).Abs() > maxBackupAge: // a date in the future must not hide that backups have ended
-		return Matter{"backup", true, decider.Refuse("upkeep/backup-old", "day", formatDay(s.Backup))}
+		return failedCheck("backup", decider.Refuse("upkeep/backup-old", "day", formatDay(s.Backup)))
 	}
 
 	return passedCheck("backup", "upkeep/backup", "day", formatDay(s.Backup))
@@ -303,16 +311,17 @@ func (s State) checkBackup() Matter {
 
 // checkDrill warns if a test restore of a backup (a drill) is overdue.
 func (s State) checkDrill() Matter {
+	installationAge := s.At.Sub(s.Since)
+	isFirstDrillDue := !s.Backup.IsZero() && installationAge >= maxDrillAge
 	switch {
 	case s.backsUpElsewhere():
 		return passedCheck("drill", "upkeep/drill-elsewhere")
-	case s.Drill.IsZero() && (s.Backup.IsZero() || s.At.Sub(s.Since) < maxDrillAge):
-		// There is no backup to test yet, or the installation is too new for a drill to be overdue.
+	case s.Drill.IsZero() && !isFirstDrillDue:
 		return passedCheck("drill", "upkeep/drill-first")
 	case s.Drill.IsZero():
-		return Matter{"drill", true, decider.Refuse("upkeep/drill-none")}
+		return failedCheck("drill", decider.Refuse("upkeep/drill-none"))
 	case s.At.Sub(s.Drill) > maxDrillAge:
-		return Matter{"drill", true, decider.Refuse("upkeep/drill-old", "day", formatDay(s.Drill))}
+		return failedCheck("drill", decider.Refuse("upkeep/drill-old", "day", formatDay(s.Drill)))
 	}
 
 	return passedCheck("drill", "upkeep/drill", "day", formatDay(s.Drill))
@@ -321,13 +330,13 @@ func (s State) checkDrill() Matter {
 // checkMail warns if the last e-mail failed, or if a server rejects a queued e-mail.
 func (s State) checkMail() Matter {
 	switch {
-	case !s.Mail.Set:
+	case !s.Mail.Set: // no mail server is configured
 		return passedCheck("mail", "upkeep/mail-none")
 	case s.Mail.Answer != "": // the SMTP status of a rejection
 		refusal := decider.Refuse("upkeep/mail-refused", "day", formatDay(s.Mail.Failed), "answer", s.Mail.Answer)
-		return Matter{"mail", true, refusal}
+		return failedCheck("mail", refusal)
 	case s.Mail.Failing():
-		return Matter{"mail", true, decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed))}
+		return failedCheck("mail", decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed)))
 	case s.Mail.Sent.IsZero():
 		return passedCheck("mail", "upkeep/mail-unused")
 	}
@@ -340,9 +349,9 @@ func (s State) checkPush() Matter {
 	switch {
 	case s.Push.Answer != "": // the status of a rejection
 		refusal := decider.Refuse("upkeep/push-refused", "day", formatDay(s.Push.Failed), "answer", s.Push.Answer)
-		return Matter{"push", true, refusal}
+		return failedCheck("push", refusal)
 	case s.Push.Failing():
-		return Matter{"push", true, decider.Refuse("upkeep/push-failed", "day", formatDay(s.Push.Failed))}
+		return failedCheck("push", decider.Refuse("upkeep/push-failed", "day", formatDay(s.Push.Failed)))
 	}
 
 	return passedCheck("push", "upkeep/push", "day", formatDay(s.Push.Sent))
