@@ -12,7 +12,7 @@ import "crypto/subtle"
 // labelFile is the domain separation label for encrypted files. It must never change.
 const labelFile = "tavolo/vault/1 file"
 
-// fileHeaderBytes is the length of the part before the nonce.
+// fileHeaderBytes is the length of an encrypted file's header: one version byte and the key id.
 const fileHeaderBytes = 1 + len(KeyID{})
 
 // SealFile encrypts the content of a file. The result can be decrypted only with the same workspace and name.
@@ -28,12 +28,15 @@ func SealFile(key Key, workspace, name string, content []byte) []byte {
 // differs, or if the file was modified.
 func OpenFile(key Key, workspace, name string, sealed []byte) ([]byte, error) {
 	id := key.ID()
-	if len(sealed) < fileHeaderBytes || sealed[0] != Version ||
-		subtle.ConstantTimeCompare(id[:], sealed[1:fileHeaderBytes]) != 1 {
+	if len(sealed) < fileHeaderBytes {
+		return nil, decryptionError()
+	}
+	version, storedKeyID, ciphertext := sealed[0], sealed[1:fileHeaderBytes], sealed[fileHeaderBytes:]
+	if version != Version || subtle.ConstantTimeCompare(id[:], storedKeyID) != 1 {
 		return nil, decryptionError()
 	}
 
-	content, err := newGCM(key).Open(nil, nil, sealed[fileHeaderBytes:], fileAdditionalData(id, workspace, name))
+	content, err := newGCM(key).Open(nil, nil, ciphertext, fileAdditionalData(id, workspace, name))
 	if err != nil {
 		return nil, decryptionError()
 	}

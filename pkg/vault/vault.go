@@ -38,11 +38,13 @@ import (
 const (
 	// Version is the version of the format that Seal writes. Later programs must still read it.
 	Version = 1
-	// paddingBlock is the number of bytes to whose multiple a text is padded. Most names fit in one block, so the
-	// length does not reveal which name it is.
+	// paddingBlock is the block size in bytes for padding texts. Most names fit in one block, so the length of a
+	// ciphertext does not reveal which name it holds.
 	paddingBlock = 64
 	// gcmOverhead is the length that encryption adds to the padded text: nonce (12 bytes) and tag (16 bytes).
 	gcmOverhead = 12 + 16
+	// paddingMarker is the first byte of the padding; the rest is zeros (ISO/IEC 7816-4).
+	paddingMarker = 0x80
 )
 
 // Domain separation labels for derived values and additional data. Stored data depends on them, so they must never
@@ -70,7 +72,7 @@ func NewKey() (k Key) {
 func (k Key) ID() (id KeyID) {
 	derived, err := hkdf.Key(sha256.New, k[:], nil, labelKeyID, len(id))
 	if err != nil {
-		panic("vault: " + err.Error()) // only for a length over 8,160 bytes
+		panic("vault: derive key id: " + err.Error()) // only for a length over 8,160 bytes
 	}
 	copy(id[:], derived)
 	return id
@@ -100,14 +102,13 @@ func Seal(key Key, place Place, text string) (*eventv1.Sealed, error) {
 	}
 
 	id := key.ID()
-	sealed := newGCM(key).Seal(nil, nil, pad(text), place.additionalData(id))
+	ciphertext := newGCM(key).Seal(nil, nil, pad(text), place.additionalData(id))
 
-	return &eventv1.Sealed{KeyId: id[:], Version: Version, Ciphertext: sealed}, nil
+	return &eventv1.Sealed{KeyId: id[:], Version: Version, Ciphertext: ciphertext}, nil
 }
 
-// Open decrypts the output of Seal. It fails with the code vault/does-not-open if the key or the position differs or
-// the ciphertext was modified, without revealing which. It fails with vault/unknown-version for an unknown format. It
-// is safe to call with any input.
+// Open decrypts the output of Seal, and is safe to call with any input. A wrong key, a wrong place and a modified
+// ciphertext all fail with the same code, vault/does-not-open. An unknown format fails with vault/unknown-version.
 func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
 	if sealed.GetVersion() != Version {
 		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(sealed.GetVersion()), 10))
@@ -134,7 +135,10 @@ func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
 func decryptionError() error { return decider.Refuse("vault/does-not-open") }
 
 // SealedSize returns the length of the ciphertext for a text of textBytes bytes.
-func SealedSize(textBytes int) int { return (textBytes/paddingBlock+1)*paddingBlock + gcmOverhead }
+func SealedSize(textBytes int) int { return paddedSize(textBytes) + gcmOverhead }
+
+// paddedSize returns the smallest multiple of paddingBlock that is greater than textBytes.
+func paddedSize(textBytes int) int { return (textBytes/paddingBlock + 1) * paddingBlock }
 
 func (p Place) additionalData(id KeyID) []byte {
 	version := binary.BigEndian.AppendUint32(nil, Version)
@@ -162,30 +166,30 @@ func joinLengthPrefixed(parts ...string) []byte {
 func newGCM(key Key) cipher.AEAD {
 	block, err := aes.NewCipher(key[:])
 	if err != nil {
-		panic("vault: " + err.Error()) // only for a wrong key length
+		panic("vault: create AES cipher: " + err.Error()) // only for a wrong key length
 	}
 
 	gcm, err := cipher.NewGCMWithRandomNonce(block)
 	if err != nil {
-		panic("vault: " + err.Error()) // only for a cipher other than AES
+		panic("vault: create GCM: " + err.Error()) // only for a cipher other than AES
 	}
 
 	return gcm
 }
 
-// pad adds 0x80 and zeros up to the next multiple of paddingBlock (ISO/IEC 7816-4). It adds at least one byte, so that
-// unpad is unambiguous.
+// pad appends paddingMarker and then zeros, up to the next multiple of paddingBlock. The marker is always added, so
+// that unpad can find the end of the text.
 func pad(text string) []byte {
-	padded := make([]byte, (len(text)/paddingBlock+1)*paddingBlock)
+	padded := make([]byte, paddedSize(len(text)))
 	copy(padded, text)
-	padded[len(text)] = 0x80
+	padded[len(text)] = paddingMarker
 	return padded
 }
 
 // unpad removes the padding that pad added. It returns false if the padding is invalid.
 func unpad(padded []byte) (string, bool) {
 	padded = bytes.TrimRight(padded, "\x00")
-	if len(padded) == 0 || padded[len(padded)-1] != 0x80 {
+	if len(padded) == 0 || padded[len(padded)-1] != paddingMarker {
 		return "", false
 	}
 	return string(padded[:len(padded)-1]), true

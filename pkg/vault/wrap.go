@@ -28,12 +28,12 @@ type epochKey struct {
 	gcm   cipher.AEAD
 }
 
-// NewKEK returns a KEK whose current key is secret, with the given epoch number. It can also unwrap the keys that any
-// of the earlier KEKs wrapped.
+// NewKEK returns a key-encryption key with the given secret and epoch (generation number). The result can also unwrap
+// the keys that the earlier KEKs wrapped.
 func NewKEK(epoch uint32, secret Key, earlier ...*KEK) *KEK {
-	epochs := []epochKey{{epoch, newGCM(secret)}}
-	for _, k := range earlier {
-		epochs = append(epochs, *k.epochs.Load()...)
+	epochs := []epochKey{{epoch: epoch, gcm: newGCM(secret)}}
+	for _, earlierKEK := range earlier {
+		epochs = append(epochs, *earlierKEK.epochs.Load()...)
 	}
 
 	k := &KEK{}
@@ -60,19 +60,19 @@ type Owner struct {
 	Workspace string
 	// Subject is the pseudonym of the text's author, empty for texts of the whole workspace.
 	Subject string
-	// Record distinguishes the text from the other texts of the same Subject.
+	// Record identifies the text among all texts of the same author (Subject).
 	Record string
 }
 
-// Wrap encrypts key with the current key-encryption key, bound to owner and id. The result has 60 bytes. id must be
-// key.ID(); it is a parameter because computing it takes as long as wrapping.
+// Wrap encrypts key with the current key-encryption key. The result has 60 bytes, and can be unwrapped only with the
+// same owner and id. id must be key.ID(); the caller passes it because computing it takes as long as wrapping.
 func (k *KEK) Wrap(owner Owner, id KeyID, key Key) []byte { return k.current().wrap(owner, id, key) }
 
 // Unwrap decrypts the output of Wrap. It fails with the code vault/does-not-open if the owner or id differs, or if the
 // key-encryption key that wrapped it has been destroyed.
 func (k *KEK) Unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err error) {
-	for _, e := range *k.epochs.Load() {
-		if key, err = e.unwrap(owner, id, wrapped); err == nil {
+	for _, generation := range *k.epochs.Load() {
+		if key, err = generation.unwrap(owner, id, wrapped); err == nil {
 			return key, nil
 		}
 	}
@@ -112,9 +112,9 @@ func (e epochKey) additionalData(owner Owner, id KeyID) []byte {
 	return joinLengthPrefixed(labelKey, string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
 }
 
-// BlindIndex returns the 32-byte lookup key for a participant's short id ref, such as "u1", so that the key store can
-// find the id without storing it. It is an HMAC-SHA256 (RFC 2104), because short ids are so easy to guess that a plain
-// hash would hide nothing. The result differs between initiatives and workspaces, and is case-sensitive.
+// BlindIndex returns a 32-byte lookup key for ref, a participant's short id such as "u1". With it, the key store can
+// look up ref without storing ref itself. It is an HMAC-SHA256 (RFC 2104), because a plain hash of a short id is easy
+// to guess. The result depends on the workspace and the initiative, and is case-sensitive.
 func BlindIndex(key Key, workspace, initiative, ref string) []byte {
 	mac := hmac.New(sha256.New, key[:])
 	mac.Write(joinLengthPrefixed(labelIndex, workspace, initiative, ref))
