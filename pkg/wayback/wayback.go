@@ -39,9 +39,10 @@ var (
 
 func init() {
 	for line := range strings.Lines(wordsFile) {
-		it, en, _ := strings.Cut(strings.TrimSpace(line), " ")
-		wordIndex[normalize(it)], wordIndex[normalize(en)] = len(wordList), len(wordList)
-		wordList = append(wordList, Word{it, en})
+		italian, english, _ := strings.Cut(strings.TrimSpace(line), " ")
+		index := len(wordList)
+		wordIndex[normalize(italian)], wordIndex[normalize(english)] = index, index
+		wordList = append(wordList, Word{It: italian, En: english})
 	}
 }
 
@@ -77,14 +78,14 @@ var articles = []string{"il", "lo", "la", "i", "gli", "le", "l", "un", "una", "t
 // Length words.
 func Read(typed string) ([]Word, error) {
 	var words []Word
-	parts := strings.FieldsFunc(typed, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.Is(unicode.Mn, r) })
-	for _, part := range parts {
-		if part = normalize(part); part == "" || slices.Contains(articles, part) {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.Is(unicode.Mn, r) } // Mn: accents
+	for _, token := range strings.FieldsFunc(typed, isSeparator) {
+		if token = normalize(token); token == "" || slices.Contains(articles, token) {
 			continue
 		}
 
-		index, ok := find(part)
-		if !ok && len(words) < Length {
+		index, ok := find(token)
+		if !ok && len(words) < Length { // surplus words are only counted, and reported below
 			return nil, decider.Refuse("account/word-unknown", "number", strconv.Itoa(len(words)+1))
 		}
 		words = append(words, wordList[index])
@@ -105,21 +106,21 @@ func find(word string) (index int, ok bool) {
 	}
 
 	found := false
-	for candidate, i := range wordIndex {
+	for candidate, candidateIndex := range wordIndex {
 		if !oneTypoApart(word, candidate) {
 			continue
 		}
-		if found && i != index { // ambiguous; the Italian and English forms of a word share an index
+		if found && candidateIndex != index { // two different words are equally close
 			return 0, false
 		}
-		index, found = i, true
+		index, found = candidateIndex, true
 	}
 
 	return index, found
 }
 
-// oneTypoApart reports whether two words differ by one extra, missing or wrong letter, or by two swapped neighbouring
-// letters.
+// oneTypoApart reports whether two words differ by at most one typo: an extra, missing or wrong letter, or two swapped
+// neighbouring letters.
 func oneTypoApart(a, b string) bool {
 	short, long := []rune(a), []rune(b)
 	if len(short) > len(long) {
@@ -133,18 +134,21 @@ func oneTypoApart(a, b string) bool {
 	for len(short) > 0 && short[0] == long[0] {
 		short, long = short[1:], long[1:]
 	}
-	if len(short) < len(long) {
+	switch {
+	case len(short) < len(long): // an extra letter
 		return slices.Equal(short, long[1:])
+	case len(short) == 0, slices.Equal(short[1:], long[1:]): // equal words, or one wrong letter
+		return true
 	}
 
-	swapped := len(short) > 1 && short[0] == long[1] && short[1] == long[0] && slices.Equal(short[2:], long[2:])
-	return len(short) == 0 || slices.Equal(short[1:], long[1:]) || swapped
+	firstTwoSwapped := len(short) > 1 && short[0] == long[1] && short[1] == long[0]
+	return firstTwoSwapped && slices.Equal(short[2:], long[2:])
 }
 
-// accentRemover removes accents that the list, or a keyboard's corrections, can contain.
+// accentRemover removes the accents that can occur in the word list, or that a keyboard's autocorrection can add.
 var accentRemover = strings.NewReplacer(
 	"à", "a", "á", "a", "è", "e", "é", "e", "ì", "i", "í", "i", "ò", "o", "ó", "o", "ù", "u", "ú", "u",
-	"\u0300", "", "\u0301", "") // combining accents, which some keyboards send
+	"\u0300", "", "\u0301", "")
 
 // normalize converts a word to lowercase and removes its accents.
 func normalize(word string) string { return accentRemover.Replace(strings.ToLower(word)) }
