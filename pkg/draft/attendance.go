@@ -96,106 +96,52 @@ func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
 	return max(named, uint64(draft.Present))
 }
 
-// lateArrival matches a clause which says that someone in a list of the absent arrived later.
-var lateArrival = lazy(`(?i)[^;]*\b(?:raggiung\pL+|arriva(?:no)?|entra(?:no)?|arrived|joined)\b[^;]*`)
-
-// exceptionWord matches words such as "except", after which a list names the people to whom its label does not apply.
-var exceptionWord = lazy(`(?i)\b(?:tranne|eccetto|eccezione|esclus[oaie]|except|exception)\b`)
-
-// readList fills in the people of an attendance list, and suggests the lines that may hold something else. If two lists
-// disagree about a person's presence, the first list is filled in and the line of the second is suggested.
+// readList fills in the people of an attendance list if the whole list is plain. Otherwise it suggests every line.
 func (b *builder) readList(list *section) {
-	var form listForm
-	cameInPerson := map[string]bool{} // by name
-	for _, entry := range list.sentences {
-		people := parseEntries(entry.text)
-		form.add(entry.text, people)
-		for _, person := range people {
-			cameInPerson[person.Name] = cameInPerson[person.Name] || !person.ByProxy
-		}
-	}
+	form := newListForm(list)
+	isCertain := b.isChosenText || b.isPlainList(list, form)
+	listStart, namesPeople := len(b.draft.People), false
 
-	listStart, isOfMeeting := len(b.draft.People), b.isListOfMeeting(list)
 	for i, entry := range list.sentences {
-		text := entry.text
-		if list.presence == absent && lateArrival().MatchString(text) {
-			b.suggestPeopleIn(entry)
-			text = lateArrival().ReplaceAllString(text, "")
-		}
+		people := parseEntries(entry.text)
+		namesPeople = namesPeople || len(people) > 0
 
-		if len(parseEntries(text)) > 0 && !b.isChosenText &&
-			(!isOfMeeting || b.hasUnclearEnd(list, i) || b.hasUnclearParts(list, text, form)) {
+		switch {
+		case b.isChosenText:
+			people = withoutJobs(parseEntries(finalTick().ReplaceAllString(entry.text, "")))
+		case len(people) == 0:
+		case !isCertain, b.mayBeHeading(list, i):
 			b.suggestPeopleIn(entry)
 			continue
-		}
-
-		people, isComplete := b.selectPeople(text, form)
-		if !isComplete {
-			b.suggestPeopleIn(entry)
+		default:
+			namedInLine := len(people)
+			oddNames := b.findOddNames(entry.text, people, form)
+			people = slices.DeleteFunc(people, func(p *apiv1.GuessedPerson) bool {
+				return oddNames[p.Name] || mayIncludeAffiliation(p.Name) || sharesSurname(p.Name, entry.text)
+			})
+			if len(people) < namedInLine {
+				b.suggestPeopleIn(entry)
+			}
 		}
 
 		for _, person := range people {
-			if person.ByProxy && cameInPerson[person.Name] { // the person gave a proxy, but came after all
-				b.suggest(entry)
-				continue
-			}
-
 			person.Line = uint32(entry.line)
 			person.ByProxy = person.ByProxy || list.presence == byProxy
-			person.Absent = person.Absent || person.ByProxy || list.presence == absent
+			person.Absent = list.isAbsent(person)
 
-			if listed := b.draft.People[b.roster.add(person, listStart)]; listed.Absent != person.Absent {
-				b.suggest(entry)
-			} else if listed != person {
-				listed.ByProxy = listed.ByProxy || person.ByProxy
-			}
+			listed := b.draft.People[b.roster.add(person, listStart)]
+			listed.ByProxy = listed.ByProxy || listed.Absent && person.ByProxy
 		}
 	}
 
-	if _, ok := b.firstListItem[list.presence]; !ok && len(b.draft.People) > listStart {
+	if _, ok := b.firstListItem[list.presence]; !ok && namesPeople {
 		b.firstListItem[list.presence] = list.item
 	}
 }
 
-// selectPeople returns the people to fill in from one line of an attendance list. isComplete is false if the line may
-// name further people.
-func (b *builder) selectPeople(line string, form listForm) (people []*apiv1.GuessedPerson, isComplete bool) {
-	parsed := parseEntries(line)
-
-	switch {
-	case b.isChosenText:
-		return withoutJobs(parseEntries(finalTick().ReplaceAllString(line, ""))), true
-	case len(parsed) == 0:
-		return nil, true
-	case !b.isPlainLine(line, parsed, form):
-		return nil, false
-	}
-
-	parsedCount := len(parsed)
-	people = slices.DeleteFunc(form.withoutFragments(line, parsed), func(person *apiv1.GuessedPerson) bool {
-		return !b.vocabulary.isPlainName(person.Name) || hasSuspectSpelling(person.Name) ||
-			mayIncludeAffiliation(person.Name) || b.isLoneWord(person, line, form)
-	})
-	return people, len(people) == parsedCount
-}
-
-// isPlainLine reports whether a line of an attendance list holds only plain names and harmless descriptions.
-func (b *builder) isPlainLine(line string, people []*apiv1.GuessedPerson, form listForm) bool {
-	const namesPerDoubt = 20 // in so long a line, one doubtful name says nothing about the others
-
-	doubtfulNames := 0
-	for _, person := range people {
-		if !b.vocabulary.isPlainName(person.Name) {
-			doubtfulNames++
-		}
-	}
-	isHeading := strings.HasSuffix(line, ":")
-	if isHeading || exceptionWord().MatchString(line) || doubtfulNames > len(people)/namesPerDoubt {
-		return false
-	}
-
-	isOneDescribedPerson := len(people) == 1 && leadingName(line) == people[0].Name
-	return form.fits(line, people) && !mayQualifyPresence(line, form) && (isOneDescribedPerson || hasOnlyPeople(line))
+// isAbsent reports whether the label of a list, or a note beside the name, says that a person did not come.
+func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
+	return person.Absent || person.ByProxy || s.presence == absent || s.presence == byProxy
 }
 
 // suggestPeopleIn suggests a line as a list of people, and notes that the draft's attendance is incomplete.
@@ -255,7 +201,18 @@ var officeStatements = []struct {
 // readOffices assigns the offices (chair, secretary, …) that the opening sentences state to people who are listed as
 // present. It never adds a person.
 func (b *builder) readOffices(opening []sentence) {
+	const maxLinesBelowList = 6 // further down, an office is usually the result of an election
+
+	if len(b.draft.People) == 0 {
+		return
+	}
+	lastListLine := int(b.draft.People[len(b.draft.People)-1].Line)
+
 	for _, s := range opening {
+		if s.line > lastListLine+maxLinesBelowList {
+			break
+		}
+
 		for _, statement := range officeStatements {
 			match := statement.words().FindStringSubmatch(s.text)
 			if match == nil {
@@ -270,5 +227,22 @@ func (b *builder) readOffices(opening []sentence) {
 				person.Offices = append(person.Offices, statement.office)
 			}
 		}
+	}
+}
+
+// dropDoubtfulOffices removes the offices of absent people, and each office that several people hold. Such a title
+// names a position in the organisation or elsewhere, not a task in this meeting.
+func (b *builder) dropDoubtfulOffices() {
+	holders := map[eventv1.Office]int{}
+	for _, person := range b.draft.People {
+		for _, office := range person.Offices {
+			holders[office]++
+		}
+	}
+
+	for _, person := range b.draft.People {
+		person.Offices = slices.DeleteFunc(person.Offices, func(office eventv1.Office) bool {
+			return person.Absent || holders[office] > 1
+		})
 	}
 }

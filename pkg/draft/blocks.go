@@ -24,6 +24,7 @@ type block struct {
 	// line is the number of the line in the document, from 1.
 	line   int
 	text   string   // without its bullet, number or heading mark
+	bullet string   // the indentation and the sign of a list entry, which differ between nested lists
 	number int      // 0 if the block has none
 	cells  []string // the cells, if the block is a table row
 
@@ -74,40 +75,7 @@ func splitBlocks(lines []string) (blocks []block) {
 		}
 	}
 
-	markChapters(blocks)
 	return blocks
-}
-
-// chapterMark matches the number of a heading without a full stop: "2 Bilancio", "2.1 Entrate".
-var chapterMark = lazy(`^(\d{1,2})(\.\d)?\s+\p{Lu}`)
-
-// markChapters turns short lines that are numbered 1, 2, 2.1, 3 and so on into headings. It changes nothing unless the
-// numbering reaches 2, because a single line can start with a number by chance.
-func markChapters(blocks []block) {
-	var chapters []*block
-	lastNumber := 0
-
-	for i := range blocks {
-		next := &blocks[i]
-		match := chapterMark().FindStringSubmatch(next.text)
-		if match == nil || next.kind != blockParagraph || len(next.text) > maxPlainHeading || endsSentence(next.text) {
-			continue
-		}
-
-		number, _ := strconv.Atoi(match[1])
-		_, title, _ := strings.Cut(next.text, " ")
-		continuesNumbering := match[2] == "" && number == lastNumber+1 || match[2] != "" && number == lastNumber
-		if continuesNumbering && !isNameList(title, true) {
-			chapters, lastNumber = append(chapters, next), number
-		}
-	}
-
-	if lastNumber > 1 {
-		for _, chapter := range chapters {
-			_, chapter.text, _ = strings.Cut(chapter.text, " ")
-			chapter.kind = blockHeading
-		}
-	}
 }
 
 // frontMatterLength returns the number of lines of the front matter, which is the metadata between two "---" lines at
@@ -139,6 +107,8 @@ func parseBlock(line string) block {
 		parsed.kind, parsed.text = blockHeading, parsed.text[len(mark):]
 	} else if mark := bulletMark().FindString(parsed.text); mark != "" {
 		parsed.kind, parsed.text = blockBullet, parsed.text[len(mark):]
+		indentation := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+		parsed.bullet = indentation + strings.Trim(mark, " abcdefghijklmnopqrstuvwxyz")
 	}
 
 	kind, match := blockItem, itemMark().FindStringSubmatch(parsed.text)

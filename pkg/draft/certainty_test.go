@@ -57,7 +57,7 @@ func TestVote_HasAllItsTotalsOrNone(t *testing.T) {
 		"Presenti 9 favorevoli 5 contrari 3 astenuti 1":                                         "5-3-1 unspecified",
 		"La tenda è approvata con 6 voti favorevoli.":                                           "adopted",
 		"La tenda è approvata con due astenuti.":                                                "adopted",
-		"Tenda: 5 favorevoli, 1 contrario.\nSedie: 2 favorevoli, 4 contrari.":                   "5-1-0 unspecified; 2-4-0 unspecified",
+		"Tenda: 5 favorevoli, 1 contrario.\nBilancio: 2 favorevoli, 4 contrari.":                "5-1-0 unspecified; 2-4-0 unspecified",
 		"La tenda è approvata con 5 favorevoli e 1 contrario.\nÈ eletta Ada Riva.":              "5-1-0 adopted; adopted",
 	} {
 		if got := results(t, discussion); got != want {
@@ -131,7 +131,8 @@ func TestDay_IsFilledInOrOffered(t *testing.T) {
 		{"a.txt", "Direttivo del 9 giugno 2026\nSala rossa", "2026-06-09 []"},
 		{"a.txt", "Spring 2026\nMarch 19 Minutes", " [2026-03-19]"},
 		{"a.txt", "Approved 4 July 2026\nPresent: Ada Riva\nMeeting of 6 June 2026", " [2026-07-04 2026-06-06]"},
-		{"verbale20260619.txt", "Circolo Aurora", "2026-06-19 []"},
+		{"verbale20260619.txt", "Circolo Aurora", " [2026-06-19]"},
+		{"verbale20260619.txt", "Circolo Aurora\nLodi, 19 giugno 2026", "2026-06-19 []"},
 		{"2026-06-30-resoconto.txt", "Circolo Aurora", " [2026-06-30]"},
 		{"verbale 2026-07-14.txt", "Riunione del 9 giugno 2026", " [2026-06-09 2026-07-14]"},
 	} {

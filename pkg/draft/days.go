@@ -19,6 +19,8 @@ const maxOfferedDays = 4
 var (
 	// dateLabel matches a label such as "Data:". In lower case, such a label is usually metadata of the file.
 	dateLabel = lazy(`^\W*(?:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:`)
+	// link matches the address of a page or the name of a file.
+	link = lazy(`://|www\.|\]\(|\.(?:pdf|md|html?|docx?)\b`)
 	// timestamp matches a time with seconds after a date. Only programs write such times.
 	timestamp = lazy(`^[ T]\d\d:\d\d:\d\d`)
 	// letterPlace matches the town before the date of a letter: "Lodi, 30 giugno 2026".
@@ -84,6 +86,9 @@ func (b *builder) statesMeetingDay(sentences []sentence, found date) bool {
 			meetingWord().MatchString(s.text) && len(s.text) <= maxMeetingTitle && !endsSentence(s.text)
 	}
 
+	if link().MatchString(text) { // the address of a page often has the day of its publication
+		return false
+	}
 	if dateLabel().MatchString(text) || convening().MatchString(text) || isMeetingTitle(sentences[last]) {
 		return true
 	}
@@ -144,8 +149,8 @@ var (
 )
 
 // checkDayAgainstFileName compares the draft's day with the date in the file name. It clears the day if the two
-// disagree. If the draft has no day, the file name can supply one. If the day remains unknown, the draft offers the
-// dates found in the file name and in the first lines.
+// disagree. If the draft has no day, the file name can confirm the first date of the text. If the day remains
+// unknown, the draft offers the dates found in the file name and in the first lines.
 func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string) {
 	if len(draft.Days) > 0 { // an attendance register already offers the days of its columns
 		return
@@ -160,7 +165,7 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 
 	daysInText := daysAtStart(draft.Text, name)
 	nameStatesDay := len(daysInName) == 1 && namesMeetingDay(name)
-	if dayInText == "" && nameStatesDay && (len(daysInText) == 0 || daysInText[0] == daysInName[0]) {
+	if dayInText == "" && nameStatesDay && cellAt(daysInText, 0) == daysInName[0] {
 		draft.Day = &apiv1.Guess{Value: daysInName[0]}
 		return
 	}

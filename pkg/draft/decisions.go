@@ -19,10 +19,12 @@ type candidate struct {
 	statement statement
 	votes     votes
 
+	after string // the sentence that follows the candidate, or ""
+
 	isResolutionList bool // the sentences continue a formula such as "L'assemblea DELIBERA"
-	lacksSubject     bool // the sentences give a result, but it is not certain what the result refers to
 	followsRival     bool // an amendment or a withdrawn motion stands shortly before the result
 	followsResult    bool // the sentence before the candidate gave a result, which the candidate may only spell out
+	followsOnlyProse bool // only whole sentences precede the candidate in its section, so no heading was missed
 }
 
 // text returns the sentences of the candidate as one text.
@@ -50,7 +52,7 @@ func (c *candidate) absorb(next *candidate, hasSubject bool) bool {
 		return false
 	}
 
-	c.sentences = append(c.sentences, next.sentences...)
+	c.sentences, c.after = append(c.sentences, next.sentences...), next.after
 	c.votes.merge(next.votes)
 
 	switch {
@@ -115,7 +117,7 @@ func findVoteOnList(before *candidate) *candidate {
 // addResolution adds one resolution to a candidate whose vote adopts a whole list. The first resolution that states a
 // decision gives the outcome.
 func (c *candidate) addResolution(point *candidate) {
-	c.sentences, c.isResolutionList, c.lacksSubject = append(c.sentences, point.sentences...), true, false
+	c.sentences, c.isResolutionList = append(c.sentences, point.sentences...), true
 	if c.statement.certainty != stated && point.statement.certainty == stated {
 		c.statement = point.statement
 	}
@@ -126,6 +128,7 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 	var previous *candidate // the candidate of the previous sentence
 	introducingVerb := ""   // the verb of the current list of resolutions, or "" outside such a list
 	var listVote *candidate // the vote that adopts the current list as a whole, if there is one
+	firstUnfinished := slices.IndexFunc(sentences, func(s sentence) bool { return !endsSentence(s.text) })
 
 	for i, s := range sentences {
 		// A sentence such as "L'assemblea DELIBERA" starts a list of resolutions. It is completed with a dummy
@@ -152,7 +155,10 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 		}
 
 		next := &candidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
-		next.isResolutionList = introducingVerb != ""
+		next.isResolutionList, next.followsOnlyProse = introducingVerb != "", firstUnfinished < 0 || firstUnfinished >= i
+		if i+1 < len(sentences) {
+			next.after = sentences[i+1].text
+		}
 		next.statement = parseStatement(p, meeting, len(next.votes.counts) > 0 || previous != nil && !hasSubject(p))
 		if next.statement.certainty == stated && next.votes.isEmpty() && hasSubject(p) && !next.statement.unanimous &&
 			needsConfirmation(sentences, i, introducingVerb != "") {
@@ -173,11 +179,9 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 
 		// A bare result ("Approvato.") refers to the sentences before it, or else to the title of its agenda item.
 		isBareResult := i > 0 && !hasSubject(p)
-		next.lacksSubject = isBareResult && !p.has("verbale", "minutes")
 		if previous == nil && isBareResult {
 			proposal := findProposal(sentences[:i])
 			next.sentences = slices.Clone(sentences[proposal : i+1])
-			next.lacksSubject = next.lacksSubject && !isProposal(sentences[proposal].text)
 		}
 		if i > 0 && !isBareResult && secondsProposal(s.text, sentences[i-1].text) {
 			next.sentences = slices.Clone(sentences[i-1 : i+1])
@@ -195,7 +199,7 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 }
 
 // needsConfirmation reports whether the context of a deciding sentence makes it doubtful, so that it is only suggested.
-// That is so for a quoted proposal and for a sentence cut by a line break. In a list of resolutions, it is also so for
+// That is so for a quoted proposal. In a list of resolutions, it is also so for
 // formalities and for later points without a deciding verb, which mostly carry out the first point.
 func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) bool {
 	text, before := sentences[index].text, ""
@@ -204,7 +208,7 @@ func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) 
 	}
 
 	if !isResolutionPoint {
-		return introducesQuotation(before) || isFragment(sentences, index)
+		return introducesQuotation(before)
 	}
 
 	hasVerdict := slices.ContainsFunc(foldedWords(text), func(word string) bool { return verbs[word].form == infinitive })
@@ -214,12 +218,10 @@ func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) 
 
 // readDecisions fills in the decisions that have enough evidence, and suggests the other candidates.
 func (b *builder) readDecisions(doc outline, meeting body) {
-	voters, topics := countVoters(b.draft), indexTopics(doc.items)
+	voters := countVoters(b.draft)
 	if b.lacksPeople {
 		voters = uint64(b.draft.Present)
 	}
-
-	openLines := findOpenLines(doc.allBlocks)
 
 	var filledIn decisionWordings
 	for _, part := range doc.sections {
@@ -228,11 +230,15 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 		}
 
 		for _, found := range findCandidates(part.sentences, meeting, b.roster) {
+			item := part.item
+			if !b.canFileUnder(doc, item, found) {
+				item = noItem
+			}
+
 			labelText, _, _ := strings.Cut(found.sentences[0].text, ":")
 			if b.isChosenText && isDecisionLabel(labelText) { // a person has marked the sentence as a decision
 				found.votes.readChosenScore(found.text())
-			} else if !found.isSupported(doc.title(part.item)) || found.mayContinueBelow(openLines) ||
-				!found.hasCertainWording(b.canFileUnder(doc, part.item, found)) || !filledIn.addIfNew(found) {
+			} else if !b.isCertainDecision(found, doc, item) || !filledIn.addIfNew(found) {
 				b.suggestCandidate(found)
 				continue
 			}
@@ -245,13 +251,6 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 				b.covered[s], b.decisionLines[s.line] = true, append(b.decisionLines[s.line], s.text)
 			}
 
-			item := part.item
-			if item == noItem {
-				item = topics.match(decision.Words)
-			}
-			if !b.canFileUnder(doc, item, found) {
-				item = noItem
-			}
 			b.addDecision(item, decision)
 		}
 	}
@@ -294,15 +293,12 @@ func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, ha
 		if decision.Tally == nil {
 			decision.PartialTally = c.votes.partialTally()
 		}
-	case isAgreed && c.votes.isEmpty(), c.votes.isEmpty() && consensusWording().MatchString(decision.Words):
+	case isAgreed && c.votes.isEmpty():
 		decision.How = apiv1.HowDecided_HOW_DECIDED_AGREED
 	}
 
 	return decision, c.votes.isEmpty() || decision.Tally != nil || decision.Ballots != nil
 }
-
-// consensusWording matches verbs that state a consensus.
-var consensusWording = lazy(`(?i)\b(?:it was agreed|were agreed|si concorda|si conviene)\b`)
 
 // ballots returns a ballot for each voter whom the candidate names, ordered by person.
 func (c *candidate) ballots() (ballots []*apiv1.GuessedBallot) {
@@ -316,41 +312,6 @@ func (c *candidate) ballots() (ballots []*apiv1.GuessedBallot) {
 		return cmp.Or(cmp.Compare(a.Person, b.Person), cmp.Compare(a.Choice, b.Choice))
 	})
 	return ballots
-}
-
-// topics maps each word stem to the indexes of the agenda items whose titles contain it.
-type topics map[string][]int
-
-func indexTopics(titles []sentence) topics {
-	index := topics{}
-	for item, title := range titles {
-		for stem := range stems(title.text) {
-			index[stem] = append(index[stem], item)
-		}
-	}
-	return index
-}
-
-// match returns the agenda item whose title shares the most word stems with a text. Stems that occur in several titles
-// are ignored. It returns noItem if no item matches or several match equally.
-func (t topics) match(text string) int {
-	sharedByItem := map[int]int{}
-	for stem := range stems(text) {
-		if items := t[stem]; len(items) == 1 {
-			sharedByItem[items[0]]++
-		}
-	}
-
-	best, mostShared := noItem, 0
-	for item, count := range sharedByItem {
-		if count > mostShared {
-			best, mostShared = item, count
-		} else if count == mostShared {
-			best = noItem
-		}
-	}
-
-	return best
 }
 
 // stems returns the first six letters of each long word of a text, so that different endings compare as equal. It omits

@@ -5,12 +5,8 @@ import (
 	"strings"
 )
 
-// A deciding verb with the right subject is not enough to fill in a decision. Each check in this file excludes one kind
-// of wrong decision from being filled in. A candidate that fails a check is suggested instead.
-
-// maxDecisionTokens is the number of words and signs beyond which a candidate is usually several decisions that the
-// layout of a PDF has run together.
-const maxDecisionTokens = 110
+// A deciding verb with the right subject is not enough to fill in a decision. Its text must also be whole and plain,
+// and must say what was decided, or stand directly under the title that does. Every other candidate is suggested.
 
 var (
 	// adjournment matches a motion that only ends or interrupts the meeting.
@@ -18,112 +14,157 @@ var (
 	// reportTitle matches the title of an agenda item under which people report what happened elsewhere.
 	reportTitle = lazy(`(?i)\b(?:reports?|updates?|correspondence|matters arising|announcements|news|comunicazioni` +
 		`|aggiornament[oi]|notizie|e-?mail votes)\b`)
+	// catchAllTitle matches the title of an agenda item that does not say what its decisions are about.
+	catchAllTitle = lazy(`(?i)\b(?:business|elections?|motions?|votes?|matters|items|aob|other|varie)\b`)
 	// rivalMotion matches the words for a second motion that competes with the one being decided.
 	rivalMotion = lazy(`(?i)\b(?:amendments?|to amend|to table|died|withdr[ae]wn?` +
 		`|emendament[oi]|controproposta|ritirat[ao])\b`)
-	// arithmetic matches a calculation, whose numbers are not all totals of the vote.
-	arithmetic = lazy(`\d ?[-+] ?\d+ ?=`)
+	// dissent matches the words for an exception to a result that has no totals.
+	dissent = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|abst[ae]\pL+|recus\pL+|oppos\pL+|against)\b`)
 )
 
-// isSupported reports whether the document has enough evidence to fill in the candidate as a decision. itemTitle is
-// the title of the agenda item under which the candidate stands.
-func (c *candidate) isSupported(itemTitle string) bool {
-	text := c.text()
-	words := newPhrase(text).words
+// isCertainDecision reports whether a candidate can be filled in. item is the index of the agenda item to which the
+// candidate certainly belongs, or noItem.
+func (b *builder) isCertainDecision(c *candidate, doc outline, item int) bool {
+	text, title := c.text(), doc.title(item)
 	isStated := c.statement.certainty == stated
-	isVote := c.statement.certainty != elsewhere && c.votes.isVote() && !pollWords.anyIn(words)
+	isVote := c.statement.certainty != elsewhere && c.votes.isVote() && !pollWords.anyIn(foldedWords(text))
+	lacksItsItem := item == noItem && b.hasCertainItems
+
+	// English minutes also count shows of hands and candidates' votes, so their totals need a stated result.
+	hasOpenVotes := c.votes.unclear || b.isEnglish && !c.votes.isEmpty() && !(isVote && isStated)
 
 	switch {
-	case !isStated && !isVote, adjournment().MatchString(text), arithmetic().MatchString(text):
+	case !isStated && !isVote, lacksItsItem, adjournment().MatchString(text + " " + title):
 		return false
 	case c.isResolutionList:
-		return true
-	case (len(c.sentences) > 1 || c.lacksSubject) && (c.followsRival || hasRivalMotion(c.sentences)):
+		return strings.HasSuffix(text, ".") || strings.HasSuffix(text, ";")
+	case !c.hasPlainText(doc.continuedLines), c.followsResult, c.hasRival(), hasOpenVotes:
 		return false
-	case c.lacksSubject && !isVote && c.votes.isEmpty(), c.followsResult, len(words) > maxDecisionTokens, c.isIncomplete():
+	case c.votes.isEmpty() && dissent().MatchString(text+" "+c.after):
 		return false
 	}
 
-	isActOfMeeting := !c.votes.isEmpty() || c.statement.unanimous || proposalNouns.anyIn(words)
-	return isActOfMeeting || !reportTitle().MatchString(itemTitle)
+	hasTopic := title != "" && !reportTitle().MatchString(title) && !catchAllTitle().MatchString(title)
+	isUnderTopic := hasTopic && doc.origins[item].firstTextLine == c.sentences[0].line
+	return c.isActOfMeeting(title, b.isEnglish) && c.saysWhatWasDecided(isUnderTopic)
 }
 
 // rivalReach is the number of sentences before a result that are searched for a rival motion.
 const rivalReach = 4
 
-// hasRivalMotion reports whether one of the sentences mentions an amendment or a withdrawn motion. A result near such a
-// sentence can belong to either motion.
+// hasRival reports whether the result of a candidate of several sentences may belong to another motion.
+func (c *candidate) hasRival() bool {
+	return len(c.sentences) > 1 && (c.followsRival || hasRivalMotion(c.sentences))
+}
+
+// hasRivalMotion reports whether one of the sentences mentions an amendment or a withdrawn motion.
 func hasRivalMotion(sentences []sentence) bool {
 	return slices.ContainsFunc(sentences, func(s sentence) bool { return rivalMotion().MatchString(s.text) })
 }
 
 var (
-	// runOn matches text that has run into a decision: the number of a minute, a bullet, or a sentence that starts
-	// without a full stop before it.
-	runOn = lazy(`^\d+/\d+ |\s•\s|\s[iv]+\.\s|[\pL\d)] (?:It was|The \pL|All agreed|Il \p{Ll}|La \p{Ll})|</?\w+>`)
-	// formality matches the words that say how or by whom a proposal was put and settled, but not what it was.
-	formality = lazy(`(?i:\b(?:proposed|moved|seconded)(?: by)?|\bcllr)(?: \p{Lu}[\pL'.-]*)*` +
-		`|(?i:\b(?:as (?:written|presented|submitted)|voice|made|taken|they|acceptance|unanim\pL*))`)
-	// dissent matches the words for an exception to a unanimous result, or for a rival candidate.
-	dissent = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|with abstention)\b`)
+	// plainSentence matches a sentence that starts with a capital letter, and has only letters, numbers and ordinary
+	// punctuation.
+	plainSentence = lazy(`^(?:\p{Lu}|\d+ \p{Ll}|\(\p{Lu})[\pL\d .,;:'"“”«»()/%&£$€°→–-]*$`)
+	// runOn matches a sentence that starts without a full stop before it, and a heading or a label inside a sentence.
+	runOn = lazy(`[\pL\d)] (?:It was|The \pL|All agreed|Motion |Il \p{Ll}|La \p{Ll})|\p{Lu}{4,}:? \p{Lu}`)
 )
 
-// hasCertainWording reports whether the text of the candidate is certainly the proposal that was decided, and nothing
-// else. hasItem says whether the candidate stands under a filled-in item, whose title can be the subject of a bare
-// result such as "Approvato."
-func (c *candidate) hasCertainWording(hasItem bool) bool {
-	if c.isResolutionList {
-		return true
-	}
+// hasPlainText reports whether the candidate consists of a few short, whole sentences in neighbouring lines. A line can
+// end anywhere, so the candidate must end in a full stop, in totals or in a bare result.
+func (c *candidate) hasPlainText(continuedLines map[int]bool) bool {
+	const maxWords, maxLineDistance = 60, 3
 
-	// A leading date usually marks a decision that was taken between two meetings.
-	text := c.text()
-	if date, ok := findDate(text); ok && date.start == 0 {
-		return false
-	}
-	isRunOn := func(s sentence) bool { return runOn().MatchString(s.text) }
-	if slices.ContainsFunc(c.sentences, isRunOn) || dissent().MatchString(text) {
-		return false
-	}
-
-	namesProposal := hasSubject(newPhrase(formality().ReplaceAllString(text, " ")))
-	return hasItem || namesProposal && !(startsLower(text) && !listMark().MatchString(text))
-}
-
-// isIncomplete reports whether the candidate breaks off in the middle of a sentence, or only introduces a list.
-func (c *candidate) isIncomplete() bool {
-	first, last := c.sentences[0].text, c.sentences[len(c.sentences)-1].text
-	startsMidSentence := startsLower(first) && !listMark().MatchString(first)
-
-	return startsMidSentence && c.lacksSubject || strings.HasSuffix(last, ":") || finalLinkingWord().MatchString(last) ||
-		listVerb().MatchString(last)
-}
-
-// findOpenLines returns, by line number, the text of each long line whose last sentence may continue in the next line.
-// Such a line has no final punctuation, and the line directly below is neither a list entry, a heading nor a label.
-func findOpenLines(blocks []block) map[int]string {
-	openLines := map[int]string{}
-	for i := 1; i < len(blocks); i++ {
-		above, below := blocks[i-1], blocks[i]
-		isOpen := len(above.text) >= minPageWidth && !endsSentence(above.text) && !strings.HasSuffix(above.text, ";")
-		isPlainText := below.kind == blockParagraph && !listMark().MatchString(below.text) &&
-			!labelMark().MatchString(below.text)
-		if isOpen && isPlainText && below.line == above.line+1 {
-			openLines[above.line] = above.text
+	for i, s := range c.sentences {
+		isDistant := i > 0 && s.line > c.sentences[i-1].line+maxLineDistance
+		isFragment := continuedLines[s.line-1] || continuedLines[s.line] && !endsSentence(s.text)
+		isRunOn := runOn().MatchString(strings.TrimPrefix(s.text, "RESOLVED"))
+		if isDistant || isFragment || isRunOn || !plainSentence().MatchString(s.text) {
+			return false
 		}
 	}
-	return openLines
+
+	text, last := c.text(), c.sentences[len(c.sentences)-1].text
+	endsInResult := !c.votes.isEmpty() || len(c.sentences) > 1 && !hasSubject(newPhrase(last))
+	isEnded := strings.HasSuffix(last, ".") || endsInResult && !strings.HasSuffix(last, ":")
+	return isEnded && len(strings.Fields(text)) <= maxWords && strings.Count(text, "(") == strings.Count(text, ")")
 }
 
-// mayContinueBelow reports whether the wording of the candidate may be cut off, because it ends one of the lines that
-// findOpenLines returned. A candidate that ends in its totals or in a bare result is complete.
-func (c *candidate) mayContinueBelow(openLines map[int]string) bool {
-	last := c.sentences[len(c.sentences)-1]
-	return strings.HasSuffix(openLines[last.line], last.text) && c.votes.isEmpty() && hasSubject(newPhrase(last.text))
+var (
+	// informalDecision matches the only English sentences that are filled in without a motion, a vote or unanimity.
+	informalDecision = lazy(`^(?:It was|The \pL+) (?:agreed|decided|resolved) (?:to|that) `)
+	// openOutcome matches the English words with which an adopted text can also refuse or postpone its subject.
+	openOutcome = lazy(`(?i)\b(?:not |next|later|future|further|until|wait|hold|pending|revisit|table)`)
+)
+
+// isActOfMeeting reports whether the candidate is an act of this meeting, and not news or a passing agreement. Votes,
+// unanimity and the words of a motion show that. Without them, it needs the title of its agenda item, or the Italian
+// present tense, which minutes use only for the acts of the meeting.
+func (c *candidate) isActOfMeeting(title string, isEnglish bool) bool {
+	text := c.text()
+	if isEnglish && c.statement.outcome == adopted && openOutcome().MatchString(text) {
+		return false
+	}
+
+	words := foldedWords(text)
+	isMotion := slices.ContainsFunc(words, func(word string) bool { return proposalNouns[word] && word != "it" })
+	isLabelled := decisionLabels[cellAt(words, 0)] && title != "" // "Decision: …"
+
+	switch {
+	case !c.votes.isEmpty(), c.statement.unanimous, isMotion, isLabelled:
+		return true
+	case isEnglish:
+		return title != "" && informalDecision().MatchString(text)
+	case reportTitle().MatchString(title):
+		return false
+	}
+
+	isPast := slices.ContainsFunc(words, func(word string) bool { return auxiliaries[word]&auxPast != 0 })
+	return title != "" || !isPast && !strings.Contains(strings.ToLower(text), "si è ")
+}
+
+var (
+	// proposedAction matches a proposal that is spelt out after its verb, in English or in Italian: "moved to buy a
+	// tent", "decide di aprire il sabato", "La richiesta del pulmino".
+	proposedAction = lazy(`(?i:\b(?:motion(?:ed)?|mov(?:ed?|es)|proposed|agreed|decided|resolved)\b)[^.]*?` +
+		` (?:to|[Tt]hat) \p{Ll}{2,}(?: [^\s.,;]+){2}` +
+		`|(?i:\b(?:deci[ds]|deliber|stabili|conv[ie]+n|concord|propo[ns]|approv))[^.]* ` +
+		`(?:di \p{Ll}+r(?:e|si)|che) [^\s.,;]+ [^\s.,;]+` +
+		`|^La (?:richiesta|proposta|domanda) d\pL+ \p{Ll}`)
+	// emptyAction matches the words after "to" or "that" that name no proposal: "to a vote", "to accept the offer".
+	emptyAction = lazy(`\bto (?:(?:a|the) (?:vote|\pL+ and)|(?:accept|approve|adopt|support) (?:the|as) \pL+[.,;])`)
+	// routineSubject matches the subjects of routine approvals and elections, which need no further explanation.
+	routineSubject = lazy(`(?i)\b(?:minutes|agenda|accounts|financials` +
+		`|verbale|bilancio|rendiconto|calendario|elett[oaie])\b`)
+	// pointingWord matches the words that refer to an earlier sentence for their meaning.
+	pointingWord = lazy(`(?i)\b(?:this|these|those|them|they|he|she|him|both|same|above|such|said|following|so` +
+		`|quest[oaie]|quell[oaie]|tal[ei]|ciò|suddett\pL|sopra|seguent[ei])\b|\b(?:to \pL+|that) it\b`)
+)
+
+// saysWhatWasDecided reports whether the first sentence of the candidate words the proposal without referring to other
+// text. Directly under the title of its topic (isUnderTopic), the candidate can be a bare result like "Approvato."
+func (c *candidate) saysWhatWasDecided(isUnderTopic bool) bool {
+	first := c.sentences[0].text
+	if date, ok := findDate(first); ok && date.start == 0 { // a decision that was taken between two meetings
+		return false
+	}
+
+	// A first sentence that neither proposes nor decides is only part of the discussion.
+	p := newPhrase(first)
+	givesResult := isResult(first) || !parseVotes(p, nil).isEmpty() || !hasSubject(p)
+	isPartOfDecision := len(c.sentences) == 1 || isProposal(first) || givesResult
+	if !isPartOfDecision || isUnderTopic {
+		return isPartOfDecision
+	}
+
+	spellsOutAction := proposedAction().MatchString(first) && !emptyAction().MatchString(first)
+	namesProposal := spellsOutAction || routineSubject().MatchString(first)
+	return namesProposal && !pointingWord().MatchString(first)
 }
 
 // requesting matches the verbs with which someone puts a matter before the meeting, other than those of a motion.
-var requesting = lazy(`(?i)\b(?:propos|(?:ri)?chied|illustra|presenta|sottopone|request|recommend|presented|submitted)`)
+var requesting = lazy(`(?i)\b(?:proposta|(?:ri)?chied|illustra|presenta |sottopone|si vota\b|mette ai voti)`)
 
 // isProposal reports whether a sentence words a proposal or a request, so that a later bare result ("Approvato.") can
 // refer to it. Any other sentence before a result is often only a detail of the discussion.

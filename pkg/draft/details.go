@@ -21,15 +21,15 @@ const (
 	clock = `(\d{1,2})(?:[:.,]([0-5]\d))?(?:\s*([ap]\.?m\b))?`
 	// placeEnd is the part of a pattern that matches the first words after the name of a place. A full stop inside a
 	// sentence does not end the name, because it belongs to an abbreviation.
-	placeEnd = `(?:\s+(?:si|alle|dalle|con|per|in data|il giorno|ha luogo|ore|sono)\b|[,;]|$)`
+	placeEnd = `(?:,?\s+(?:si|alle|dalle|con|per|in data|in seconda|il giorno|ha luogo|ore|sono)\b|;|$)`
 )
 
 var (
 	meetingWord = lazy(`(?i)verbale|riunion|incontro|seduta|assemblea|adunanza|presenze|minutes|meeting|\bnotes\b`)
 	minutesOf   = lazy(`(?i)^verbale (?:n\S* ?\d+ )?(?:di|del|dell'|della|degli)\b`)
 	// convening matches the opening formula of minutes: "Il giorno 14 aprile si è riunito …".
-	convening = lazy(`(?i)` + opensMeeting + `|\bheld\b|^\W*(?-i:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:` +
-		`|seconda convocazione`)
+	convening = lazy(`(?i)` + opensMeeting + `|\b(?:meeting|minutes|agm)\b.*\bheld\b|^\W*held\b` +
+		`|^\W*(?-i:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:|seconda convocazione`)
 	// meetingOpens matches the opening formulas that cannot refer to an earlier meeting.
 	meetingOpens = lazy(`(?i)` + opensMeeting)
 	// otherOccasion matches words which show that a date or hour after them belongs to another document or meeting.
@@ -49,18 +49,22 @@ var (
 		`(?:tolta|sciolt|termin|chiu[ds]|conclu[ds]|scioglie|ended|closed|adjourned)` +
 		`|\b(?:chiu[ds]|conclud|sciolt|scioglie|toglie)\pL+ (?:la|l')\s?(?:seduta|riunione|assemblea|incontro)`)
 
+	// calledToOrder matches the English formulas that give the real start of a meeting.
+	calledToOrder = lazy(`(?i)\bto order\b|\bmeeting (?:was )?(?:opened|started|began|commenced)`)
+
 	// startWord matches the words that announce the starting hour.
 	startWord = lazy(`(?i)\b(?:inizi|apert|apre|cominci|open|start|beg[aiu]n|commenc|to order)`)
 
 	placeName = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
-		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)(?:\s+(?:on|with|from)\b|[,.;]|$)` +
+		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)(?:,?\s+(?:on|with|from|at)\b|;|$)` +
 		`|\bnella\s+(sala\s+.+?)` + placeEnd + `|\b(?:presso|nella sede di|nei locali del?l?a?)\s+(.+?)` + placeEnd)
-	remotePlace = lazy(`(?i)\b(in videoconferenza|online|da remoto|su zoom|su meet|via zoom|by video)\b`)
+	remotePlace = lazy(`(?i)\b(in videoconferenza|da remoto)\b`)
 	placeLabel  = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location|presso)\b`)
 
 	headCount = lazy(`(?i)\b(?:presenti|partecipa\pL*|attended by|present)\b(?: di persona)?(?: [oe] per delega)?` +
 		`\s*:?\s*(?:n\.?|in)?\s*([\pL\d]+)(?:\s+(?:persone|soci|partecipanti|componenti|genitori|familiari` +
-		`|associati|iscritti|people|members)\b)|^\W*(?:presenti|partecipanti|present)\s*:?\s*(\d+)\s*(?:[.,;]|$)`)
+		`|associati|iscritti|people|members)(?:\.?$| \(| su | di cui ))` +
+		`|^\W*(?:presenti|partecipanti|present)\s*:?\s*(\d+)\s*\.?$`)
 )
 
 // newGuess returns a value for the draft, with the line of the sentence from which it was read.
@@ -71,7 +75,7 @@ func newGuess(value string, source sentence) *apiv1.Guess {
 // readDetails fills in the title, day, hours, place and number of people from the opening sentences. The closing hour
 // can stand anywhere outside an annex.
 func (b *builder) readDetails(opening []sentence, doc outline) {
-	b.readTitle(opening)
+	b.readTitle(doc)
 
 	opening = dropFirstCall(opening)
 	b.readDay(opening, doc)
@@ -82,11 +86,27 @@ func (b *builder) readDetails(opening []sentence, doc outline) {
 			s.text = s.text[:other[0]]
 		}
 		b.readHours(s)
-		b.readPlace(s)
+		if !doc.continuedLines[s.line] {
+			b.readPlace(s)
+		}
 	}
 
 	if b.draft.Until == nil {
 		b.readClosingHour(doc)
+	}
+	b.dropContradictedStart(doc)
+}
+
+// dropContradictedStart clears the starting hour if a sentence calls the meeting to order at another hour. The first
+// hour was then only the planned one.
+func (b *builder) dropContradictedStart(doc outline) {
+	for _, next := range doc.allBlocks {
+		if b.draft.From == nil || next.line == int(b.draft.From.Line) || !calledToOrder().MatchString(next.text) {
+			continue
+		}
+		if anyTime().MatchString(next.text) && b.findHour(startHour, next.asSentence()).GetValue() != b.draft.From.Value {
+			b.draft.From = nil
+		}
 	}
 }
 
@@ -109,15 +129,17 @@ func (b *builder) readClosingHour(doc outline) {
 	}
 }
 
-// readTitle fills in the title from the first line that names the meeting. Other lines at the top are skipped, because
-// they are usually a letterhead.
-func (b *builder) readTitle(opening []sentence) {
-	const maxLetterheadLines = 8
+// readTitle fills in the title from the first line that names the meeting. Below the first line, and anywhere in a PDF,
+// only a date shows that a line is the whole title, and not a letterhead, a topic or part of a longer heading.
+func (b *builder) readTitle(doc outline) {
+	const maxLetterheadLines = 4
 
-	for i, s := range opening[:min(len(opening), maxLetterheadLines)] {
-		startsLine, endsLine := i == 0 || opening[i-1].line != s.line, i+1 == len(opening) || opening[i+1].line != s.line
+	for i, next := range doc.allBlocks[:min(len(doc.allBlocks), maxLetterheadLines)] {
+		s, hasDate := next.asSentence(), dayIn(next.text) != ""
+		isHeading := (next.kind == blockParagraph || next.kind == blockHeading) && len(next.sentences()) == 1
+		isWhole := !doc.continuedLines[s.line] && !doc.continuedLines[s.line-1] && (hasDate || i == 0 && !b.isPDF)
 		_, isLabel := parseLabel(s.text, false)
-		if isLabel || !startsLine || !endsLine || isProse(s.text) || !isPlainTitle(s.text) {
+		if !isHeading || !isWhole || isLabel || isProse(s.text) || !isPlainTitle(s.text) {
 			continue
 		}
 
@@ -126,7 +148,7 @@ func (b *builder) readTitle(opening []sentence) {
 			b.draft.Title = newGuess(s.text, s)
 			return
 		}
-		if b.draft.Title == nil && startsWithBody(s.text) && (i == 0 && isNameOfBody(s.text) || dayIn(s.text) != "") {
+		if b.draft.Title == nil && startsWithBody(s.text) && (hasDate || isNameOfBody(s.text)) {
 			b.draft.Title = newGuess(s.text, s)
 		}
 	}

@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -21,7 +22,7 @@ var (
 	// page header, a notice or an agenda item.
 	notInTitle = lazy(`(?i)\b(?:page|pagina|held (?:at|in)|tenuta|room|date|time|start\w*|ended|reading|approv\w+` +
 		`|next|previous|last|adjourn\w*|oggetto|prossim\w+|precedente|convocazione|notice|agenda|link|id` +
-		`|goals?|attend\w+|v\d)\b|\d:\d\d|\d ?[ap]\.?m\b|[!?]|(?:[:,]|\s[ae])$`)
+		`|goals?|attend\w+|v\d)\b|\d\pL{3}|\d:\d\d|\d ?[ap]\.?m\b|[!?]|(?:[:,–-]|\s(?:[ae]|at|on))$`)
 	// titleWord matches a whole word for a meeting or for its minutes.
 	titleWord = lazy(`(?i)\b(?:verbale|riunione|incontro|seduta|assemblea|adunanza|presenze|minutes|meeting|notes)\b`)
 )
@@ -31,9 +32,35 @@ var (
 func isPlainTitle(line string) bool {
 	const maxWords = 12
 
-	return len(strings.Fields(line)) <= maxWords && !startsLower(line) && !proseWord().MatchString(line) &&
-		!markup().MatchString(line) && !notInTitle().MatchString(line)
+	saysWhichMeeting := slices.ContainsFunc(foldedWords(line), func(word string) bool { return !genericTitleWords[word] })
+	return saysWhichMeeting && len(strings.Fields(line)) <= maxWords && !startsLower(line) &&
+		!proseWord().MatchString(line) && !markup().MatchString(line) && !notInTitle().MatchString(line)
 }
+
+// genericTitleWords make up the headings that fit any minutes, and so name no particular meeting.
+var genericTitleWords = newWordSet(articleList, prepositionList,
+	"minutes meeting notes draft official final verbale riunione incontro seduta bozza")
+
+// findContinuedLines returns the numbers of the lines whose text may continue in the line directly below. Such a line
+// has no final punctuation, and either it ends in a linking word or the next line starts in the middle of a sentence.
+func findContinuedLines(blocks []block) map[int]bool {
+	continued := map[int]bool{}
+	for i := 1; i < len(blocks); i++ {
+		above, below := blocks[i-1], blocks[i]
+		if below.kind != blockParagraph || endsSentence(above.text) || strings.HasSuffix(above.text, ";") {
+			continue
+		}
+
+		isEntry := listMark().MatchString(below.text) || oneWordLabel().MatchString(below.text)
+		startsMidSentence := !isEntry && (startsLower(below.text) || continuingWord().MatchString(below.text))
+		continued[above.line] = startsMidSentence || strings.HasSuffix(above.text, ",") ||
+			finalLinkingWord().MatchString(above.text)
+	}
+	return continued
+}
+
+// continuingWord matches the start of a line that continues a heading in capitals or in title case.
+var continuingWord = lazy(`(?i)^(?:of|held|and|del|della|dei|tenutasi)\b`)
 
 // namesMeeting reports whether a word for the meeting starts or ends a line, apart from a date. In "Forum on meeting
 // times", the meeting is only part of a topic.
@@ -50,6 +77,8 @@ var (
 	// hourLabel matches the label of a line that gives the hours of the meeting.
 	hourLabel = lazy(`(?i)^\W*(?:(?:data e |date (?:and|&) |meeting )?(?:start )?(?:ora|orario|time)` +
 		`|(?:ora (?:di )?)?inizio|data|date|quando|when)\s*:|^\W*(?:dalle|ore|alle ore \S+ sono presenti)\b`)
+	// anyTime matches a time that cannot be a date or a plain number.
+	anyTime         = lazy(`(?i)\d:\d\d(?: ?[ap]\.?m\b)?|\d ?[ap]\.?m\b`)
 	italianHourWord = lazy(`(?i)\b(?:ore|alle|dalle)\b`)
 	// interruption matches the words which show that a meeting is closed only for a while or only in part.
 	interruption = lazy(`(?i)\b(?:to allow|public|pubblico|session|until|reconven\w+|resum\w+|break` +
@@ -76,7 +105,8 @@ func (b *builder) findHour(hour pattern, s sentence) *apiv1.Guess {
 			times = append(times, match)
 		}
 	}
-	if len(times) != 1 {
+	isRange := hourRange().MatchString(s.text) || endLabel().MatchString(s.text)
+	if len(times) != 1 || !isRange && len(anyTime().FindAllString(s.text, 2)) > 1 {
 		return nil
 	}
 
@@ -102,7 +132,7 @@ func (b *builder) certainTime(hours, minutes, meridiem string) string {
 
 var (
 	// notInPlace matches what shows that the name of a place has run into other text, or is cut off or a placeholder.
-	notInPlace = lazy(`(?i):|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b`)
+	notInPlace = lazy(`(?i):|\d ?[ap]\.?m\b|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b`)
 	// mixedAttendance matches the words which show that a meeting was not only online.
 	mixedAttendance = lazy(`(?i)\b(?:presenza|anche|mista|person|hybrid|also|both)\b`)
 )

@@ -3,6 +3,8 @@ package draft_test
 import (
 	"strings"
 	"testing"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 func TestTitle_IsOnlyAHeadingThatNamesTheMeeting(t *testing.T) {
@@ -31,6 +33,8 @@ func TestHours_AreFilledInOnlyIfCertain(t *testing.T) {
 		"The meeting opened at 7.30pm.\nThe meeting closed at 9pm.":              "19:30-21:00",
 		"Date and time: 10 June 2026, 13:00":                                     "13:00-",
 		"The meeting opened at 7:08.\nThe meeting closed at 8:52.":               "-",
+		"Time: 6:30pm\nThe meeting was called to order at 6:45pm.\nIt rained.":   "-",
+		"The meeting opened around 3:30pm and ended at 4:25pm.":                  "-",
 		"The mayor speaks in the park at 7pm":                                    "-",
 		"The meeting was closed at 8.30pm to allow the public to ask questions.": "-",
 	} {
@@ -89,6 +93,16 @@ func TestDecision_IsSuggestedIfItsWordingIsUncertain(t *testing.T) {
 		if parsed := readText(t, opening+"\n"+text); len(parsed.Items) > 0 || len(parsed.Unused) == 0 {
 			t.Errorf("%q: got items %v and suggestions %v, want only suggestions", text, parsed.Items, parsed.Unused)
 		}
+	}
+}
+
+func TestOffice_NeedsOnePresentHolder(t *testing.T) {
+	t.Parallel()
+
+	people := readText(t, opening+"Present: Ann Reed (Chair), Tom Hale (Chair)\nAbsent: Eve Moss (Secretary)").People
+	got := formatDraft(&apiv1.ReadDocumentResponse{People: people})
+	if want := "- Ann Reed\n- Tom Hale\n- Eve Moss, away\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -28,7 +28,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Read extracts a draft from a file. If the file name contains a date, that date can confirm, supply or contradict the
+// Read extracts a draft from a file. If the file name contains a date, that date can confirm or contradict the
 // day of the meeting.
 func Read(name string, data []byte) (*apiv1.ReadDocumentResponse, error) {
 	return Answer(&apiv1.ReadDocumentRequest{Name: name, File: data})

@@ -30,7 +30,8 @@ func TestDay_NeedsEvidenceAndNoRival(t *testing.T) {
 		"date: 2026-08-26\nAllotment society":                                        "",
 		"Board meeting\nThe minutes of the meeting held on 5 May 2026 were read.":    "",
 		"Board meeting\nThe annual meeting will be held on 7 July 2026.":             "",
-		"Board meeting, 9 June 2026\nThe fair was held on 5 May 2026 in the square.": "",
+		"Board meeting, 9 June 2026\nThe fair was held on 5 May 2026 in the square.": "2026-06-09",
+		"Board meeting\nNotice: https://example.org/2026/05/20/meeting":              "",
 	} {
 		parsed := readText(t, text)
 		if got := parsed.Day.GetValue(); got != want || got == "" && len(parsed.Days) == 0 {
@@ -48,6 +49,9 @@ func TestTitle_SkipsTheLetterhead(t *testing.T) {
 		"Circolo Aurora ODV\nPresenti: Ada Riva":                           "",
 		"Gruppo orto\nPresenti: Ada Riva":                                  "Gruppo orto",
 		"Garden committee\nPresent: Ann Reed":                              "Garden committee",
+		"Topics\n- Allotment meeting":                                      "",
+		"Meeting Minutes\nPresent: Ann Reed":                               "",
+		"Minutes of the parish meeting at\nThe Old School":                 "",
 		"Garden committee budget\nPresent: Ann Reed":                       "",
 		"Meeting called to order at 7:24PM\nPresent: Ann Reed":             "",
 		"The meeting was held in the library.\nPresent: Ann Reed":          "",
@@ -103,7 +107,7 @@ func TestPeople_AreSuggestedOnce(t *testing.T) {
 
 	for _, list := range []string{
 		"Present: Alderman Reed, Alderman Hale",
-		"Present\tApologies\nAnn Reed, Tom Hale\tEve Moss\nJoe Bell\tMeg Lowe",
+		"Present\tApologies\nAlderman Reed\tEve Moss\n\tMeg Lowe",
 	} {
 		parsed := readText(t, "Minutes of the meeting of the board\n\n"+list+"\n\n1. Fair\nIt went well.")
 		if got := suggested(parsed, apiv1.Suggestion_SUGGESTION_PEOPLE); len(got) != 1 {
@@ -127,20 +131,32 @@ func TestPeople_DoubtfulEntriesAreSuggested(t *testing.T) {
 	const title = "Minutes of the meeting of the board\n"
 
 	for list, want := range map[string]string{
-		"Present: Ann Reed, Tom McNeill, Mary Ann Shaw, Eve O'Dell":                "Ann Reed; Tom McNeill; Mary Ann Shaw; Eve O'Dell",
-		"Present:\n- [x] Ann Reed\n- [ ] Tom Hale":                                 "Ann Reed; Tom Hale (absent)",
-		"Present: Ann Reed, Tom HaleY, Eve Moss":                                   "Ann Reed; Eve Moss; suggested",
-		"Present: Ann Reed, Tom Hale Northfield, Eve Moss":                         "Ann Reed; Eve Moss; suggested",
-		"Present:\n- Ann Reed\n- Tom Hale (could not come)":                        "Ann Reed; suggested",
-		"Present:\n- Ann Reed\n- Bright Futures - Tom Hale":                        "Ann Reed; suggested",
-		"Present:\n✓ Ann Reed\n✗ Tom Hale":                                         "Ann Reed; suggested",
-		"Present:\nAnn Reed\nKitchen Rota\nThe rota has gaps.":                     "Ann Reed; suggested",
-		"Present:\nAnn Reed, Bright Futures\nTom Hale, Green Acres":                "suggested",
-		"Present: Ann Reed, Tom Hale, Mary Ann\nShaw, Eve Moss, Joe Bell":          "Eve Moss; Joe Bell; suggested",
-		"Present: Alderman Reed, Alderman Hale":                                    "suggested",
-		"Absent: Ann Reed, Tom Hale Guests: Eve Moss":                              "suggested",
-		"Expected attendees: Ann Reed, Tom Hale":                                   "suggested",
-		"Present: Ann Reed\n\n1. Trip\nParticipants: Tom Hale, Eve Moss, Joe Bell": "Ann Reed; suggested",
+		"Present: Ann Reed, Tom McNeill, Mary Ann Shaw, Eve O'Dell":                                  "Ann Reed; Tom McNeill; Mary Ann Shaw; Eve O'Dell",
+		"Present:\n- [x] Ann Reed\n- [ ] Tom Hale":                                                   "Ann Reed; Tom Hale (absent)",
+		"Present: Ann Reed, Tom HaleY, Eve Moss":                                                     "suggested",
+		"Present: Ann Reed, Tom Hale Northfield, Eve Moss":                                           "Ann Reed; Eve Moss; suggested",
+		"Present:\n- Ann Reed\n- Tom Hale (could not come)":                                          "suggested",
+		"Present:\n- Ann Reed\n- Bright Futures - Tom Hale":                                          "suggested",
+		"Present:\n✓ Ann Reed\n✗ Tom Hale":                                                           "suggested",
+		"Present:\nAnn Reed\nKitchen Rota\nThe rota has gaps.":                                       "Ann Reed; suggested",
+		"Present:\nAnn Reed, Bright Futures\nTom Hale, Green Acres":                                  "suggested",
+		"Present: Ann Reed, Tom Hale, Mary Ann\nShaw, Eve Moss, Joe Bell":                            "suggested",
+		"Present:\n- [ ] Ann Reed\n- [ ] Tom Hale":                                                   "suggested",
+		"Present:\n- Ann Reed*\n- Tom Hale\n- Eve Moss":                                              "suggested",
+		"Present:\n- Ann Reed - Y\n- Tom Hale\n- Eve Moss":                                           "suggested",
+		"Present:\n- AR Ann Reed\n- TH Tom Hale":                                                     "suggested",
+		"- Present\n  - Ann Reed\n  - Tom Hale\n- Spring Fair\n  - it rained":                        "Ann Reed; Tom Hale; suggested",
+		"Apologies\n\nSpring Fair\n\nIt rained.":                                                     "suggested",
+		"Present (in bold): Ann Reed, Tom Hale":                                                      "suggested",
+		"Present: Ann Reed, Tom Hale\nApologies: Tom Hale":                                           "suggested",
+		"Present: Ann Reed, Tom Hale\n\nTom Hale was absent.":                                        "suggested",
+		"Present: Ann Reed\nAbsent: Tom Hale\n\nTom joined for the vote.":                            "Ann Reed; suggested",
+		"Present: Ann Reed, Tom Hale, Eve Moss, Joe Bell, Meg Lowe, Ian":                             "Ann Reed; Tom Hale; Eve Moss; Joe Bell; Meg Lowe; suggested",
+		"\nName\tPresent\nAnn Reed\tx\nTom Hale\tabroad\n\nThe fair went well, as it did last year.": "suggested",
+		"Present: Alderman Reed, Alderman Hale":                                                      "suggested",
+		"Absent: Ann Reed, Tom Hale Guests: Eve Moss":                                                "suggested",
+		"Expected attendees: Ann Reed, Tom Hale":                                                     "suggested",
+		"Present: Ann Reed\n\n1. Trip\nParticipants: Tom Hale, Eve Moss, Joe Bell":                   "Ann Reed; suggested",
 	} {
 		parsed := readText(t, title+list)
 
@@ -194,6 +210,8 @@ func TestDecision_IsSuggestedInAnyWords(t *testing.T) {
 		"All others present, Ann Reed too, were in favour.": true,
 		"This was appr oved.":                               true,
 		"Ada Riva: 21":                                      true,
+		"The fee will be raised in May.":                    true,
+		"RESHUFFLED":                                        true,
 		"Il comitato discute a lungo.":                      false,
 		"Si ricorda la festa di settembre.":                 false,
 		"Letto, approvato e sottoscritto.":                  false,
@@ -201,6 +219,21 @@ func TestDecision_IsSuggestedInAnyWords(t *testing.T) {
 		parsed := readText(t, opening+"\n1. Sala\nCandidature\n"+line+"\nSe ne riparla con calma in autunno.")
 		if got := slices.Contains(suggested(parsed, apiv1.Suggestion_SUGGESTION_DECISION), line); got != want {
 			t.Errorf("%q: got suggested = %t, want %t", line, got, want)
+		}
+	}
+}
+
+func TestDecision_IsSuggestedByItsPosition(t *testing.T) {
+	t.Parallel()
+
+	for text, want := range map[string]string{
+		"The members resolved:\n- a new gate\n- blue paint":    "blue paint",
+		"Election of officers\nTreasurer: Ann Reed":            "Treasurer: Ann Reed",
+		"Ann moved that the\n\nhall opens on Sundays as well.": "hall opens on Sundays as well.",
+	} {
+		got := suggested(readText(t, "Minutes of the committee\n\n"+text), apiv1.Suggestion_SUGGESTION_DECISION)
+		if !slices.Contains(got, want) {
+			t.Errorf("%q: got suggestions %q, want %q among them", text, got, want)
 		}
 	}
 }
@@ -237,6 +270,12 @@ func TestDecision_IsSuggestedWithoutItsWholeWording(t *testing.T) {
 		"The committee decided to share the takings among",
 		"The committee decided to give the old benches to Saint\nMartin School",
 		"The hall is cold.\n\nSome want a stove.\n\nVote taken and passed unanimously",
+		"Approved by unanimous consent.",
+		"Ann moved to accept the offer. Motion carried.",
+		"Ann moved to keep these as they are. Motion carried.",
+		"Ann moved to buy a new tent. Motion carried unanimously. Tom abstained.",
+		"All agreed to discuss the roof at the next meeting.",
+		"The committee approved several locations.",
 		"- The hall closes at nine henceforth.\n- Ann Reed brought a cake for everyone.",
 	} {
 		parsed := readText(t, "Minutes of the committee\n\n"+text)

@@ -89,7 +89,10 @@ func (l *pdfLine) continues(above *pdfLine, width, rightEdge float64) bool {
 func groupLines(characters []character) (lines []*pdfLine) {
 	slices.SortStableFunc(characters, func(a, b character) int { return cmp.Compare(b.y, a.y) })
 	for _, c := range characters {
-		if len(lines) == 0 || lines[len(lines)-1].y-c.y > c.size/3 {
+		switch {
+		case len(lines) > 0 && lines[len(lines)-1].isSuperscriptOf(c):
+			lines[len(lines)-1].y = c.y
+		case len(lines) == 0 || lines[len(lines)-1].y-c.y > c.size/3:
 			lines = append(lines, &pdfLine{y: c.y})
 		}
 
@@ -101,6 +104,17 @@ func groupLines(characters []character) (lines []*pdfLine) {
 		line.splitCells()
 	}
 	return slices.DeleteFunc(lines, func(line *pdfLine) bool { return len(line.cells) == 0 })
+}
+
+// isSuperscriptOf reports whether a line has only a few small letters that are raised above the line of a character, as
+// the "th" of "8th" is.
+func (l *pdfLine) isSuperscriptOf(c character) bool {
+	const maxLetters, maxSize, maxRise = 12, 0.8, 0.55 // size and rise are multiples of the character's font size
+
+	isOther := func(raised character) bool {
+		return raised.size > maxSize*c.size || raised.text != " " && !startsLower(raised.text)
+	}
+	return len(l.characters) <= maxLetters && l.y-c.y <= maxRise*c.size && !slices.ContainsFunc(l.characters, isOther)
 }
 
 func (l *pdfLine) right() float64 { return l.cells[len(l.cells)-1].right }

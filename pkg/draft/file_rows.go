@@ -70,6 +70,7 @@ func parseCSV(text string, lines []string) [][]string {
 func parsePastedTable(lines []string) (rows [][]string) {
 	const minRows, maxCellWords = 3, 5
 
+	isRunningText := func(cell string) bool { return len(strings.Fields(cell)) > maxListLine }
 	tableRows, hasHeadings := 0, false
 	for _, line := range lines {
 		if strings.TrimSpace(line) == "" || isTableRule(line) {
@@ -78,6 +79,9 @@ func parsePastedTable(lines []string) (rows [][]string) {
 
 		cells := splitCells(strings.TrimRight(line, "\t"))
 		hasHeadings = hasHeadings || hasNameColumn(cells)
+		if !hasHeadings && slices.ContainsFunc(cells, isRunningText) { // minutes that are laid out as a table
+			return nil
+		}
 
 		// Tabs before a single text, or after the number or bullet of a list entry, only indent that text.
 		isIndentedText := strings.HasPrefix(line, "\t") && countFilled(cells) == 1 ||

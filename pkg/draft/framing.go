@@ -43,31 +43,6 @@ func (c clause) isRuleOrOpinion() bool {
 			quotingWords.anyIn(before.words[:colon])
 }
 
-// maxPlainSentence is the most tokens that a sentence without votes may have. A longer one is often several sentences
-// run together.
-const maxPlainSentence = 60
-
-// hasUnclearBounds reports whether a sentence without votes breaks off or is very long. The parser may then have missed
-// a date or a condition that belongs to the verb.
-func (c clause) hasUnclearBounds() bool {
-	last := c.at(len(c.words) - 1)
-	return !c.hasVotes && (articles[last] || prepositions[last] || len(c.words) > maxPlainSentence)
-}
-
-// isFragment reports whether the sentence at an index is only part of a sentence that a line break has split. The other
-// part may hold a date or a condition that changes its meaning.
-func isFragment(sentences []sentence, index int) bool {
-	isCut := func(above, below string) bool {
-		return !endsSentence(above) && !strings.HasSuffix(above, ";") && !listMark().MatchString(below) &&
-			(startsLower(below) || finalLinkingWord().MatchString(above) || strings.HasSuffix(above, ","))
-	}
-
-	text := sentences[index].text
-	return strings.Count(text, "(") != strings.Count(text, ")") ||
-		index > 0 && isCut(sentences[index-1].text, text) ||
-		index+1 < len(sentences) && isCut(text, sentences[index+1].text)
-}
-
 // agreesOnFact reports whether the clause has the form "agreed that …" and no votes. That form can express a shared
 // opinion as well as a decision.
 func (c clause) agreesOnFact() bool {

@@ -21,7 +21,8 @@ const (
 // itemOrigin is the evidence for the title of an item.
 type itemOrigin struct {
 	source itemSource
-	number int // the number before the title, or 0
+	number int  // the number before the title, or 0
+	isCut  bool // the line goes on after the title, so the end of the title is a guess
 
 	firstTextLine int // the line in which the text under the title starts, or 0 if there is no text
 }
@@ -29,7 +30,7 @@ type itemOrigin struct {
 // findCertainItems reports for each item of an outline whether it is certainly an agenda item. That is so for the
 // entries of a labelled agenda. Without an agenda, it is so for several headings that are numbered 1, 2, 3 without a
 // gap or a second list. In both cases all the titles must be plain, because otherwise the list may be something else.
-func findCertainItems(doc outline) []bool {
+func findCertainItems(doc outline, isEnglish bool) []bool {
 	source := fromNumber
 	if slices.ContainsFunc(doc.origins, func(origin itemOrigin) bool { return origin.source == fromAgenda }) {
 		source = fromAgenda
@@ -38,6 +39,9 @@ func findCertainItems(doc outline) []bool {
 	isCertain, noneCertain := make([]bool, len(doc.items)), make([]bool, len(doc.items))
 	titles, discussedTitles := 0, 0
 	for i, origin := range doc.origins {
+		if origin.source == fromMarkings && source == fromNumber && titles > 0 { // the numbers were an inner list
+			return noneCertain
+		}
 		if origin.source != source {
 			continue
 		}
@@ -46,7 +50,11 @@ func findCertainItems(doc outline) []bool {
 		if namesNoTopic(doc.items[i].text) { // the other titles of the list can still be items
 			continue
 		}
-		if source == fromNumber && origin.number != titles || !isPlainItem(doc.items[i].text, source) {
+
+		isInOrder := origin.number == titles || source == fromAgenda && origin.number == 0
+		isWhole := !origin.isCut && !doc.continuedLines[doc.items[i].line]
+		mayBeLong := source == fromAgenda && !isEnglish // under "Agenda", long entries are often the notes themselves
+		if !isInOrder || !isWhole || !isPlainItem(doc.items[i].text, mayBeLong) {
 			return noneCertain
 		}
 		if origin.firstTextLine > 0 {
@@ -55,11 +63,38 @@ func findCertainItems(doc outline) []bool {
 		isCertain[i] = true
 	}
 
-	// Numbered lines without text between them are an ordinary list.
-	if source == fromNumber && (discussedTitles < 2 || 2*discussedTitles < titles) {
+	if titles < 2 { // mostly the start of an agenda that was cut off
+		return noneCertain
+	}
+
+	// Numbered lines without text between them are an ordinary list. Titles that start after the discussion are an
+	// inner list, or the agenda of the next meeting.
+	isDiscussed := discussedTitles >= 2 && 2*discussedTitles >= titles
+	if source == fromNumber && !isDiscussed || startsLate(doc, isCertain) {
 		return noneCertain
 	}
 	return isCertain
+}
+
+// startsLate reports whether more text than an opening has stands before the first certain item.
+func startsLate(doc outline, isCertain []bool) bool {
+	const maxSentences = 12
+
+	first := slices.Index(isCertain, true)
+	if first < 0 {
+		return false
+	}
+
+	sentences := 0
+	for _, part := range doc.sections {
+		isText := part.kind == sectionOpening || part.kind == sectionDiscussion
+		for _, s := range part.sentences {
+			if isText && s.line < doc.items[first].line {
+				sentences++
+			}
+		}
+	}
+	return sentences > maxSentences
 }
 
 var (
@@ -69,7 +104,7 @@ var (
 	// partOfMinutes matches the heading of a part of the document, which is not a topic of the meeting.
 	partOfMinutes = lazy(`(?i)^(?:verbale(?: della riunione)?|argoment[oi]|decisioni(?: prese)?|decisions?|agenda` +
 		`|ordine del giorno|present[ei]?|discussione?|notes)$|\b(?:sintesi|riassunto|summary|informazioni generali` +
-		`|partecipanti|attendees)\b`)
+		`|partecipanti|attendees|decisioni|conclusion[is]?)\b`)
 	// bareReference matches a title that is only the number of an item: "Agenda item 4/12".
 	bareReference = lazy(`(?i)^(?:(?:agenda|item|minute|topic|no|punto|argomento|delibera|n)\PL+)+$`)
 	// remark matches an exclamation, thanks, or a note of the hour at which something happened.
@@ -81,12 +116,12 @@ func namesNoTopic(title string) bool {
 	return bareReference().MatchString(title) || remark().MatchString(title) || meetingEnd().MatchString(title)
 }
 
-// isPlainItem reports whether a text is the whole title of an item and nothing else. Outside a labelled agenda, a title
+// isPlainItem reports whether a text is the whole title of an item and nothing else. Unless mayBeLong is set, a title
 // must also be short and start with a capital letter.
-func isPlainItem(title string, source itemSource) bool {
+func isPlainItem(title string, mayBeLong bool) bool {
 	const maxHeadingWords = 8
 
-	if source != fromAgenda && (len(strings.Fields(title)) > maxHeadingWords || startsLower(title)) {
+	if !mayBeLong && (len(strings.Fields(title)) > maxHeadingWords || startsLower(title)) {
 		return false
 	}
 
@@ -96,19 +131,26 @@ func isPlainItem(title string, source itemSource) bool {
 		!isResult(title) && !namesNoTopic(title) && strings.Count(title, "(") == strings.Count(title, ")")
 }
 
-// canFileUnder reports whether a candidate can be filed under the title of an item. An item that is not certain needs a
-// plain title, and either the file format must mark that title as a heading or the candidate must directly follow the
-// title or its last decision.
+// canFileUnder reports whether a candidate certainly belongs to the item of its section. That is so under a heading of
+// the file format or of a whole numbering. Under any other title, the candidate must directly follow the title or its
+// last decision, because the parser may have missed a later heading.
 func (b *builder) canFileUnder(doc outline, item int, found *candidate) bool {
 	if item == noItem {
 		return false
 	}
 
-	origin, line := doc.origins[item], found.sentences[0].line
+	origin, title, line := doc.origins[item], doc.items[item], found.sentences[0].line
 	filed := b.draft.Items[item].Decisions
 	followsDecision := len(filed) > 0 && line <= int(filed[len(filed)-1].Line)+1
-	isHeadingOfCandidate := origin.source == fromMarkings || origin.firstTextLine == line || followsDecision
-	return b.isCertainItem[item] || isHeadingOfCandidate && isPlainItem(doc.title(item), origin.source)
+	isDirectlyBelow := origin.firstTextLine == line || followsDecision
+	if b.isCertainItem[item] {
+		return origin.source == fromNumber || isDirectlyBelow || found.followsOnlyProse
+	}
+
+	isWhole := !origin.isCut && !doc.continuedLines[title.line]
+	mayBeAnyLine := b.isPDF && origin.number != item+1 // a PDF has many short or numbered lines that are no headings
+	isHeading := origin.source == fromMarkings || isDirectlyBelow && !mayBeAnyLine
+	return isWhole && isHeading && isPlainItem(title.text, false)
 }
 
 // dropUncertainItems removes the uncertain items that have no decision from the draft.

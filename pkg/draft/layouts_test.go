@@ -23,7 +23,6 @@ func TestPeople_InAlignedLists(t *testing.T) {
 		"label in the first row":    "Presenti: ...... Ugo Bassi\tCircolo Aurora\nLeo Dini (LD) Circolo Aurora\n\nAssenti:\tPia Conti",
 		"no heading over names":     "\tPresente\tAssente\nUgo Bassi\tX\t\nLeo Dini\tin videoconferenza\t\nPia Conti\t\tX",
 		"guests after the absent":   "Present: Ugo Bassi, Leo Dini\nAbsent: Pia Conti\nGuests: Ivo Sala and Lia Tosco",
-		"late arrivals":             "Presenti: Ugo Bassi, Leo Dini\nAssenti: Pia Conti; Ivo Sala e Lia Tosco arrivano alle 18.",
 		"descriptions after colons": "Present: Ugo Bassi: Parks and Gardens; Leo Dini: Library\nAbsent: Pia Conti",
 		"loose Markdown list":       "## Roll call\n### Officers Present\n- Ugo Bassi\n\n- Leo Dini\n### Officers Absent\n- Pia Conti",
 	} {
@@ -138,7 +137,10 @@ func TestPDF_LaysOutParagraphsAndColumns(t *testing.T) {
 	const long = "Dopo una lunga discussione il gruppo ha deciso di com"
 
 	for name, c := range map[string]struct{ page, want string }{
-		"narrow paragraph":    {line(72, 700, long+"-") + line(72, 686, "prare la tenda."), long + "prare la tenda."},
+		"narrow paragraph": {line(72, 700, long+"-") + line(72, 686, "prare la tenda."), long + "prare la tenda."},
+		"superscript": {
+			line(72, 700, "the 8") + "BT /F1 7 Tf 99.5 704 Td (th) Tj ET\n" + line(112, 700, "of May"), "the 8th of May",
+		},
 		"aligned with spaces": {line(72, 700, "Ugo Bassi            Leo Dini"), "Ugo Bassi\tLeo Dini"},
 		"no heading over names": {
 			line(250, 700, "Presente") + line(400, 700, "Assente") + line(72, 686, "Ugo Bassi") + line(260, 686, "X") +

@@ -271,7 +271,9 @@ func splitDescribedName(text string) (name, description string) {
 // describe sets the stakeholder group, the offices and the absence that the words beside a person's name state.
 func describe(person *apiv1.GuessedPerson, description string) {
 	person.Constituency = cmp.Or(person.Constituency, certainConstituencyIn(description))
-	person.Offices = append(person.Offices, officesIn(description)...)
+	if !officeElsewhere().MatchString(description) {
+		person.Offices = append(person.Offices, officesIn(description)...)
+	}
 
 	if words := foldedWords(description); len(words) <= 2 && absenceNote().MatchString(description) {
 		person.Absent = true

@@ -10,7 +10,7 @@ import (
 )
 
 // Capital letters alone do not make a person: attendance lists also hold job titles, organisations and places. A line
-// is filled in only if all its entries are plain names in the form that the rest of its list has.
+// is plain only if all its entries are plain names in the form that the rest of its list has.
 
 // maxPlainName is the most words that a name may have, not counting particles such as "de". A longer name may be two
 // people.
@@ -18,7 +18,7 @@ const maxPlainName = 3
 
 var (
 	// presenceMarks are the contents of attendance cells. They follow the name when a table has lost its columns.
-	presenceMarks = newWordSet("si sì no x p a ag")
+	presenceMarks = newWordSet("si sì no x p a ag y n yes")
 
 	capitalsWord = lazy(`(?:^|[^\pL.])\p{Lu}{2,}(?:$|[^\pL.])`)
 	abbreviation = lazy(`\pL\p{Ll}+\.`)
@@ -73,6 +73,13 @@ type listForm struct {
 	withCapitals      int    // people with a word in capitals, as in "Ada RIVA"
 }
 
+func newListForm(list *section) (form listForm) {
+	for _, entry := range list.sentences {
+		form.add(entry.text, parseEntries(entry.text))
+	}
+	return form
+}
+
 // add counts a line of the list and the people that were parsed from it.
 func (f *listForm) add(line string, people []*apiv1.GuessedPerson) {
 	if len(people) > 0 {
@@ -111,13 +118,14 @@ func (f *listForm) fits(line string, people []*apiv1.GuessedPerson) bool {
 	return !slices.ContainsFunc(people, func(p *apiv1.GuessedPerson) bool { return acronyms.anyIn(foldedWords(p.Name)) })
 }
 
-// withoutFragments removes one-word names from a line if the list mostly has full names. Such a word can be a place, or
-// part of a name that a comma or a line break cut off. The word stays if it has a title ("Mrs Reed") or a stakeholder
-// group, or if it is the first entry of the list.
-func (f *listForm) withoutFragments(line string, people []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
+// findFragments returns the one-word names of a line if the list mostly has full names. Such a word can be a place, or
+// part of a name that a comma or a line break cut off. The word is accepted if it has a title ("Mrs Reed") or a
+// stakeholder group, or if it is the first entry of the list.
+func (f *listForm) findFragments(line string, people []*apiv1.GuessedPerson) wordSet {
+	fragments := wordSet{}
 	isSurnameFirst := isPaired(strings.Split(line, ";")) // "Riva, Ada; Dini, Leo"
 	if !isSurnameFirst && 2*f.fullNames < f.people {
-		return people
+		return fragments
 	}
 
 	acceptedWords := titledSurnames(line)
@@ -125,9 +133,13 @@ func (f *listForm) withoutFragments(line string, people []*apiv1.GuessedPerson) 
 		acceptedWords[people[0].Name] = true
 	}
 
-	return slices.DeleteFunc(people, func(p *apiv1.GuessedPerson) bool {
-		return !strings.Contains(p.Name, " ") && !acceptedWords[p.Name] && p.Constituency == ""
-	})
+	for _, person := range people {
+		isAccepted := acceptedWords[person.Name] || person.Constituency != "" || sharesSurname(person.Name, line)
+		if !strings.Contains(person.Name, " ") && !isAccepted {
+			fragments[person.Name] = true
+		}
+	}
+	return fragments
 }
 
 // wordsInCapitals returns the words of a line, outside brackets, that have only capital letters.
@@ -190,5 +202,6 @@ var jobWords = newWordSet("officer councillor councilor engineer captain lieuten
 	"public parish borough district department association society club group team services trust school university",
 	"mr mrs ms dr cr clr cllr rev revd sir fr chairwoman chairperson alderman aldermen alderperson supervisor supervisors",
 	"senator selectman selectmen deputy interim acting vp ceo marshal planner librarian principal maestra maestro",
-	"police ltd inc person ambasciatore console professore dottore revisore referente delegato rappresentante",
+	"pastor elder judge coach delegate governor regent police ltd inc person ambasciatore console professore dottore",
+	"revisore referente delegato rappresentante",
 	"coordinatore coordinatrice ministero fondazione consorzio circolo gruppo istituto ufficio società srl spa onlus")

@@ -51,12 +51,17 @@ func constituencyIn(description string) string {
 }
 
 // vagueRole matches the words that name a stakeholder group only in some bodies. For example, a director can be any
-// member of a board, and "family commitments" is a reason for an absence.
-var vagueRole = lazy(`(?i)\b(?:director|council(?:lor)?|family (?:commitment|reason|matter|emergenc|illness)\w*)\b`)
+// member of a board, an "ospite" can be a guest, and "family commitments" is a reason for an absence.
+var vagueRole = lazy(`(?i)\b(?:director|council(?:lor)?|staff|ospit[ei]|universit\pL+|association|family \pL+)`)
 
-// certainConstituencyIn is like constituencyIn, but ignores the words that are too vague to fill in a group.
+// certainConstituencyIn is like constituencyIn, but the word for the group must be one of the first two words of the
+// description, and must not be vague.
 func certainConstituencyIn(description string) string {
-	return constituencyIn(vagueRole().ReplaceAllString(description, ""))
+	words := strings.Fields(description)
+	if vagueRole().MatchString(description) || constituencyIn(strings.Join(words[:min(len(words), 2)], " ")) == "" {
+		return ""
+	}
+	return constituencyIn(description)
 }
 
 // officeTitles match the titles of offices in the meeting itself. They do not match offices elsewhere, such as
@@ -69,6 +74,9 @@ var officeTitles = map[eventv1.Office]pattern{
 	eventv1.Office_OFFICE_FACILITATOR: officeTitle(`facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator`),
 	eventv1.Office_OFFICE_COORDINATOR: officeTitle(`coordinat(?:ore|rice)|coordinator`),
 }
+
+// officeElsewhere matches a description that also names another group, as in "Chair, Finance Committee".
+var officeElsewhere = lazy(`,.*\p{Lu}\pL+ \p{Lu}`)
 
 // officeTitle returns a pattern that matches a text consisting only of one of the titles, with an optional article.
 func officeTitle(titles string) pattern {

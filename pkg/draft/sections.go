@@ -52,11 +52,12 @@ type outline struct {
 	sections []*section
 
 	vocabulary vocabulary
-	isOneLine  bool
+	isOneLine  bool // the document is a single line that starts with a label
 
-	allBlocks      []block    // the whole document, whichever sections its blocks belong to
-	nearAttendance []sentence // see findNearAttendance
-	underDecisions []sentence // see findUnderDecisions
+	continuedLines map[int]bool // see findContinuedLines
+	allBlocks      []block      // the whole document, whichever sections its blocks belong to
+	nearAttendance []sentence   // see findNearAttendance
+	underDecisions []sentence   // see findUnderDecisions
 }
 
 // title returns the title of an agenda item, or "" for noItem.
@@ -86,7 +87,8 @@ type outliner struct {
 func splitSections(blocks []block) outline {
 	o := &outliner{blocks: blocks, item: noItem, byTitle: map[string]int{}, repeats: map[string]int{}}
 	o.nearAttendance, o.underDecisions = findNearAttendance(blocks), findUnderDecisions(blocks)
-	o.allBlocks, o.vocabulary, o.isOneLine = blocks, newVocabulary(blocks), len(blocks) == 1
+	o.allBlocks, o.vocabulary, o.continuedLines = blocks, newVocabulary(blocks), findContinuedLines(blocks)
+	o.isOneLine = len(blocks) == 1 && labelMark().MatchString(blocks[0].text)
 	for _, next := range blocks {
 		o.repeats[next.text]++
 	}

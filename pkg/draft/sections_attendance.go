@@ -33,6 +33,11 @@ var (
 		"visitors voting consiglio direttivo comitato interni esterni")
 )
 
+// isLabelWord reports whether a word states a presence, or is neutral in the label of a list.
+func isLabelWord(word string) bool {
+	return labelFillers[word] || presentWords[word] || absentWords[word] || proxyWords[word]
+}
+
 // label is a text that introduces a list of people, such as "Presenti:".
 type label struct {
 	presence presence
@@ -44,9 +49,6 @@ type label struct {
 // neutral words, because "alla gita partecipano:" is not about the meeting.
 func parseLabel(text string, inOpening bool) (label, bool) {
 	p := newPhrase(text)
-	isLabelWord := func(word string) bool {
-		return labelFillers[word] || presentWords[word] || absentWords[word] || proxyWords[word]
-	}
 
 	// The label ends at its colon, or where the first name or number starts.
 	end := 0
@@ -141,7 +143,7 @@ func (o *outliner) takeAttendance(start block) bool {
 	}
 
 	if last := labels[len(labels)-1]; last.presence != unstated {
-		o.continueList(last)
+		o.continueList(last, start)
 	}
 
 	return true
@@ -174,7 +176,7 @@ func (o *outliner) takeLabelledRow() bool {
 
 	o.take()
 	o.addList(rowLabel.presence, row.asSentence(), sentence{row.line, rowLabel.rest})
-	o.continueList(rowLabel)
+	o.continueList(rowLabel, row)
 	return true
 }
 
@@ -205,7 +207,7 @@ func (o *outliner) addList(stated presence, label sentence, entries ...sentence)
 
 // continueList adds the table or the lines of names below a label to the latest attendance section. The list ends at an
 // empty line, at another label, or where the formatting of the lines changes.
-func (o *outliner) continueList(above label) {
+func (o *outliner) continueList(above label, labelBlock block) {
 	if above.rest == "" && len(o.blocks) > 0 && o.blocks[0].kind == blockRow {
 		o.takeTable(above.presence)
 		return
@@ -213,6 +215,10 @@ func (o *outliner) continueList(above label) {
 
 	list := o.sections[len(o.sections)-1]
 	previous := block{text: above.rest}
+	if above.rest == "" {
+		previous.bullet = labelBlock.bullet
+	}
+
 	for isFirst := above.rest == ""; len(o.blocks) > 0; isFirst = false {
 		next := o.blocks[0]
 		if next.kind == blockRow && !hasNameColumn(next.cells) && !next.afterGap && !isFirst {
@@ -222,7 +228,9 @@ func (o *outliner) continueList(above label) {
 		if _, isLabel := parseLabel(next.text, false); isLabel || startsGroup || !continuesList(previous, next, isFirst) {
 			isBeforeText := !isLabel && !next.afterGap && (next.kind == blockBullet || len(next.text) > maxPlainHeading ||
 				endsSentence(next.text) && !strings.HasSuffix(next.text, ":"))
-			list.mayEndInHeading = previous.line > 0 && previous.kind == blockParagraph && isBeforeText
+			// A single line after a gap may be the heading that follows an empty list. The first sentence is the label's.
+			isOnlyLine := above.rest == "" && len(list.sentences) == 2 && previous.afterGap
+			list.mayEndInHeading = previous.line > 0 && previous.kind != blockBullet && (isBeforeText || isOnlyLine)
 			return
 		}
 
@@ -233,17 +241,19 @@ func (o *outliner) continueList(above label) {
 }
 
 // continuesList reports whether the next block is a further line of an attendance list. isFirst is set if the list has
-// no entry yet.
+// no entry yet; previous then has the bullet of the label.
 func continuesList(previous, next block, isFirst bool) bool {
 	if next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow ||
 		agendaLabel().MatchString(next.text) {
 		return false
 	}
 	if isFirst {
-		return isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text)
+		isNextTopic := next.number > 1 || next.kind == blockBullet && next.bullet == previous.bullet
+		return !isNextTopic && (isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text))
 	}
 
-	sameForm := next.kind == previous.kind && (next.number == 0 || next.number == previous.number+1)
+	sameForm := next.kind == previous.kind && next.bullet == previous.bullet &&
+		(next.number == 0 || next.number == previous.number+1)
 	if next.afterGap && next.kind != blockBullet || !sameForm || len(next.sentences()) > 1 {
 		return false
 	}

@@ -62,7 +62,7 @@ func (o *outliner) takeAgenda(start block) bool {
 
 		// A line without a bullet or a number can be any text below the label. Under the English label, bullets are
 		// often the notes themselves.
-		origin := itemOrigin{source: fromAgenda}
+		origin := itemOrigin{source: fromAgenda, number: next.number, isCut: len(next.sentences()) > 1}
 		if next.kind == blockParagraph || next.kind == blockBullet && newPhrase(start.text).has("agenda") {
 			origin.source = fromLayout
 		}
@@ -128,7 +128,7 @@ func (o *outliner) takeHeading(next block) bool {
 	}
 
 	o.lastNumber = next.number
-	origin := itemOrigin{number: next.number}
+	origin := itemOrigin{number: next.number, isCut: len(sentences) > 0}
 	if next.number > 0 {
 		origin.source = fromNumber
 	} else if next.kind == blockHeading {

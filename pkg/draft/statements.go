@@ -192,8 +192,7 @@ func (c clause) judge() (certainty, eventv1.Outcome) {
 
 	level := c.judgeSubject()
 	outcome, isClear := c.outcome()
-	if level == stated && (!isClear || !c.isComplete() || c.isRuleOrOpinion() || c.agreesOnFact() || c.isNarrated() ||
-		c.hasUnclearBounds()) {
+	if level == stated && (!isClear || !c.isComplete() || c.isRuleOrOpinion() || c.agreesOnFact() || c.isNarrated()) {
 		return possible, 0
 	}
 

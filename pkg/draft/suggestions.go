@@ -75,22 +75,9 @@ func (b *builder) suggestRemainder(doc outline) {
 	}
 }
 
-// suggestPeople suggests the lines that may name participants who are not filled in. These are lines of attendance
-// lists, and lines near a word for attendance.
+// suggestPeople suggests the lines that may name participants who are not filled in. These are the lines near a word
+// for attendance.
 func (b *builder) suggestPeople(doc outline) {
-	for _, part := range doc.sections {
-		if part.kind != sectionAttendance {
-			continue
-		}
-
-		for _, s := range part.sentencesWithLabel() {
-			isSuggested := s == part.label && b.covered[part.sentences[0]] // the same line without its label
-			if !isSuggested && b.hasLostEntry(s, part) {
-				b.suggestAs(maybePeople, s)
-			}
-		}
-	}
-
 	// A name that occurs in more than two lines is probably an organisation, not a person.
 	repeats := map[string]int{}
 	for _, s := range doc.nearAttendance {
@@ -120,23 +107,6 @@ func (b *builder) suggestPeople(doc outline) {
 			b.suggestAs(maybePeople, s)
 		}
 	}
-}
-
-// hasLostEntry reports whether parsing a line of an attendance list as a whole yields fewer people than parsing each of
-// its entries alone.
-func (b *builder) hasLostEntry(s sentence, list *section) bool {
-	if s == list.label {
-		s = list.sentences[0]
-	}
-
-	names := 0
-	for _, entry := range splitEntries(s.text) {
-		if parsePerson(entry) != nil {
-			names++
-		}
-	}
-
-	return names > len(parseEntries(s.text))
 }
 
 // removeFilled returns a text without the values that are already filled in: the day, the hours, the place, the names

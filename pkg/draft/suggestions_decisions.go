@@ -7,8 +7,8 @@ import (
 )
 
 // Decisions can be worded in any way, so the search for suggestions does not rely on the grammar that fills in
-// decisions. It uses four independent signs: a deciding word, the meeting as the subject of an action, the votes of an
-// election, and the position of a sentence under a heading.
+// decisions. It uses independent signs: a deciding word, the meeting as the subject of an action, the lines of an
+// election, and the position of a sentence under a heading or next to another suggestion.
 
 var (
 	// decidingWord matches the word families of deciding, voting, electing, assenting and refusing.
@@ -20,7 +20,13 @@ var (
 		`|seconded|selected|authori[sz]ed|in favou?r|agree[ds]?\b|in agreement|vot(?:e|ing)|motion|moved|resolved` +
 		`|resolution|postpone|defer|object(?:s|ed|ion)|consensus|elected|appointed|tabled|carried|adopted|accepted` +
 		`|ratified|endorsed|rejected|denied|refused|granted|unopposed|co-?opted|chose|opted|settled on` +
-		`|go(?:es)? ahead|go with|signed off|true (?:and \pL+ )?record|ayes?\b|nem\.? con)`)
+		`|go(?:es)? ahead|go with|signed off|true (?:and \pL+ )?record|ayes?\b|nem\.? con` +
+		`|pass(?:ed|es)\b|carries|fail(?:ed|s)\b|defeated|withdr[ae]w|declined|nomin(?:at|ee)|winners?\b|preferit` +
+		`|appoint|adopts?\b|accepts?\b|agreeing|resolves?\b|moves\b|move (?:to|that)\b` +
+		`|seconds?\b|seconder|proposer|proposed|abst[ae]i?n|opposed|concur|assented` +
+		`|resched|cancell?ed|shelved|put off|on hold|held over|carry over|to table|waived|awarded|allocated|sworn|majority` +
+		`|okay(?:ed)?\b|ok'd|lgtm|vetoed|upheld|overturned|rescind|delegated|mandated|conven[ou]t|accetta\b|nomina\b` +
+		`|conferma\b|annullat|sospes[oa]|aggiorna(?:t[oa])? a)`)
 
 	// conclusionWording matches the phrases that end a discussion without a deciding verb: an assent, the lack of an
 	// objection, or an arrangement from now on.
@@ -29,7 +35,16 @@ var (
 		`|(?:after|following) (?:\pL+ ){0,2}(?:discussion|debate)|(?:no ?one|nobody|none) (?:was )?(?:against|opposed)` +
 		`|happy (?:for|to|with)|takes? over as|from now on|will (?:stay|remain) (?:at|as)|re-?elect|m/s/[cp]\b` +
 		`|henceforth|with (?:immediate )?effect|effective immediately|d'ora innanzi|con effetto (?:immediato|da)` +
-		`|a decorrere da)`)
+		`|a decorrere da|going forward|\bis (?:now |our |the )+(?:new )?(?:president|chair|secretary|treasurer|coordinator)` +
+		`|(?:will|to) (?:be|serve|continue|remain|stay on|take over)(?: on)? (?:as|the new|our)\b|volunteered)` +
+		`|^\W*(?:outcome|result|conclusion|esito|risultat[oi]|conclusione)\W*:`)
+
+	// commitment matches a sentence in which the group says what it will do: "We will …", "The fee will be raised".
+	commitment = lazy(`(?i)\b(?:we|board|committee|council|club|group)(?:'ll| will| shall| won't| (?:is|are) going to)\b` +
+		`|\b(?:will|shall) (?:not |now |no longer )?be \pL+ed\b|\b(?:verr(?:à|anno)|sar(?:à|anno)) \pL+[aiu]t[oaie]\b`)
+
+	// bareVerdict matches a line that is only a word in capitals with the ending of a result: "RESCHEDULED".
+	bareVerdict = lazy(`^\W*\p{Lu}{3,}(?:ED|AT[OA])\W*$`)
 
 	// courtesy matches the verbs of thanks and reminders, which often follow the decision of an agenda item.
 	courtesy = lazy(`(?i)\b(?:ringrazi|ricorda|thank|remind)`)
@@ -40,7 +55,7 @@ var (
 	// impersonalAction matches a clause without a named subject in which the meeting can act: "Si sposta la riunione",
 	// "Viene creato un gruppo", "It was proposed". One of its groups is the verb.
 	impersonalAction = lazy(`(?i)(?:^\W*|[,:;] )(?:(?:quindi|pertanto|infine|inoltre|dunque),? )?` +
-		`(?:si(?: è| sono)?|viene|vengono) (?:(?:quindi|pertanto|infine|inoltre|poi) )?(\pL+)` +
+		`(?:si(?: è| sono)?|viene|vengono|(?:è|sono) stat[oaie]) (?:(?:quindi|pertanto|infine|inoltre|poi) )?(\pL+)` +
 		`|\bit was (?:also |then |therefore )?(\pL+ed) (?:to|that)\b`)
 
 	// reportingVerb matches the verbs with which a meeting talks or listens, and forms of "to be".
@@ -60,6 +75,11 @@ var (
 	// electionWord matches the words that announce an election, including the offices that are usually elected.
 	electionWord = lazy(`(?i)\b(?:elect|elez|candida|nomin|ballot|scrutin|spoglio|vot[eia]|chair|president|secretary` +
 		`|segretari|treasurer|tesorier)`)
+	// electing matches the words for the election itself.
+	electing = lazy(`(?i)\b(?:elect(?:ion|ed|ing)|elez|elett|nominat|slate|new (?:board|committee|officers)|voted)`)
+	// electedOfficer matches a line with an office and a name: "Treasurer: Ann Reed", "Ann Reed is Treasurer".
+	electedOfficer = lazy(`(?i:chair|president|secretar|segretari|treasurer|tesorier|officer|director|member|consiglier)` +
+		`\pL*\W+\p{Lu}|\p{Lu}\pL+\W+(?:(?:is|are|as|for|the) )*(?i:vice|chair|president|secretar|treasurer|tesorier)`)
 	// candidateVotes matches a line with a candidate and a number of votes: "Ada Riva: 21".
 	candidateVotes = lazy(`^\p{Lu}[\pL'. ]{1,40}?(?:\(.*\))?[\s:,–-]+` +
 		`(?:voti:? )?[1-9]\d{0,2}(?: (?:vot\pL+|preferenze))?\W?$`)
@@ -106,7 +126,38 @@ func (b *builder) suggestDecisions(doc outline, meeting body) {
 
 	b.suggestByWords(doc, meeting)
 	b.suggestElections(doc.allBlocks)
+	b.suggestContinuations(doc)
 	b.suggestItemEndings(doc)
+}
+
+// suggestContinuations suggests the lines that complete a suggested decision: the other part of a sentence that a line
+// break has split, and the entries of the list that a suggested sentence introduces with a colon.
+func (b *builder) suggestContinuations(doc outline) {
+	const maxEntries = 8
+
+	endsInDecision := func(next block) bool {
+		decisions := b.decisionLines[next.line]
+		return len(decisions) > 0 && strings.HasSuffix(next.text, decisions[len(decisions)-1])
+	}
+
+	remainingEntries := 0
+	for i := 1; i < len(doc.allBlocks); i++ {
+		above, below := doc.allBlocks[i-1], doc.allBlocks[i]
+		isSplit := doc.continuedLines[above.line]
+
+		switch {
+		case endsInDecision(above) && strings.HasSuffix(above.text, ":"):
+			remainingEntries = maxEntries
+		case below.kind != above.kind || below.kind == blockParagraph && !listMark().MatchString(below.text):
+			remainingEntries = 0
+		}
+
+		isEntry := remainingEntries > 0 && below.kind != blockHeading
+		remainingEntries--
+		if sentences := below.sentences(); len(sentences) > 0 && (isEntry || isSplit && endsInDecision(above)) {
+			b.suggestDecision(sentences[0])
+		}
+	}
 }
 
 // suggestByWords suggests the sentences with a deciding word or an action of the meeting. It searches the blocks and
@@ -124,16 +175,16 @@ func (b *builder) suggestByWords(doc outline, meeting body) {
 			p := newPhrase(s.text)
 			isRecital := recitalWords[p.at(0)] && strings.HasSuffix(s.text, ";")
 			hasWord := decidingWord().MatchString(s.text) || conclusionWording().MatchString(s.text) ||
-				splitDecidingWord().MatchString(strings.ReplaceAll(s.text, " ", ""))
+				splitDecidingWord().MatchString(strings.ReplaceAll(s.text, " ", "")) || bareVerdict().MatchString(s.text)
 			isTopic := topicTitle().MatchString(s.text) && len(s.text) <= maxPlainHeading && !isResult(s.text)
 
 			switch {
 			case isRecital, isTopic:
 			case annexLines[s.line]:
-				if isResult(s.text) {
+				if hasWord && (isResult(s.text) || proposalWording().MatchString(s.text) || !hasSubject(p)) {
 					b.suggestDecision(s)
 				}
-			case hasWord, meetingActs(p, meeting):
+			case hasWord, commitment().MatchString(s.text), meetingActs(p, meeting):
 				b.suggestDecision(s)
 			}
 		}
@@ -175,21 +226,24 @@ func meetingActs(p phrase, meeting body) bool {
 	return false
 }
 
-// suggestElections suggests the lines that give the votes of a candidate, if a word for an election stands shortly above.
+// suggestElections suggests the lines that give the votes of a candidate or the holder of an office, if a word for an
+// election stands shortly above.
 func (b *builder) suggestElections(blocks []block) {
 	const maxDistance = 4 // blocks between the word and a line, or between two lines
 
-	distance := maxDistance
+	distance, isElection := maxDistance, false
 	for _, next := range blocks {
 		distance++
 		name, _, _ := strings.Cut(next.asSentence().text, ":")
 		isCandidate := candidateVotes().MatchString(next.asSentence().text) && leadingName(name) != "" &&
 			months[cellAt(foldedWords(name), 0)] == 0 && !pageFooter().MatchString(next.text)
 
-		if isCandidate && distance <= maxDistance {
+		isElected := isElection && electedOfficer().MatchString(next.text)
+		if (isCandidate || isElected) && distance <= maxDistance {
 			b.suggestDecision(next.asSentence())
 			distance = 0
 		} else if electionWord().MatchString(next.text) {
+			isElection = electing().MatchString(next.text) || isElection && distance <= maxDistance
 			distance = 0
 		}
 	}

@@ -27,7 +27,6 @@ type table struct {
 
 	heading       presence // the presence that a label above the table states for its people
 	day           string   // the day to read from a register of several meetings; "" lets chooseDay pick one
-	inferredCells bool     // the cells were guessed from text positions, as in a PDF
 	hasAttendance bool     // a column shows who was present
 	isAnnounced   bool     // the headings or the text above the table have a word for attendance
 	suggestedRows []int    // the body rows that may name a person, but are only suggested
@@ -68,13 +67,12 @@ func readSheet(cells [][]string, day string) *apiv1.ReadDocumentResponse {
 		for _, list := range lists {
 			b.readList(list)
 		}
-		b.suggestPeople(outline{sections: lists})
 		b.suggestRemainder(outline{sections: lists})
 		return b.draft
 	}
 
 	isAnnounced := hasNameColumn(cells[tableStart]) && mentionsAttendance(rows[:tableStart+1])
-	b.draft.Items = b.readTable(&section{rows: rows[tableStart:], presence: heading, isAnnounced: isAnnounced}, day, false)
+	b.draft.Items = b.readTable(&section{rows: rows[tableStart:], presence: heading, isAnnounced: isAnnounced}, day)
 	return b.draft
 }
 
@@ -162,11 +160,8 @@ func (b *builder) readDetailRow(row block) {
 
 // readTable fills in the people of a table, and returns an agenda item for each column of votes. The rows of the
 // section must start with the column headings.
-func (b *builder) readTable(part *section, day string, inferredCells bool) []*apiv1.GuessedItem {
-	t := &table{
-		builder: b, rows: part.rows, heading: part.presence, isAnnounced: part.isAnnounced,
-		day: day, inferredCells: inferredCells,
-	}
+func (b *builder) readTable(part *section, day string) []*apiv1.GuessedItem {
+	t := &table{builder: b, rows: part.rows, heading: part.presence, isAnnounced: part.isAnnounced, day: day}
 	if len(t.rows) > 1 && hasNameColumn(t.rows[1].cells) {
 		t.head = 1
 	}

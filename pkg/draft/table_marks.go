@@ -21,6 +21,9 @@ const (
 	dashes     = "-–—−_./"
 )
 
+// maxMarkWords is the most words that a cell may have to count as a mark of presence, as in "presente in video".
+const maxMarkWords = 3
+
 var attendsRemotely = lazy(`(?i)\b(?:(?:video|tele)conferenza|online|da remoto|remote(?:ly)?)\b`)
 
 // markWords maps the words and abbreviations of attendance cells to their meaning.
@@ -60,6 +63,8 @@ func parseMarks(cells []string) []mark {
 			marks[i] = markNo
 		case votesByProxy().MatchString(cell):
 			marks[i] = markProxy
+		case len(strings.Fields(cell)) > maxMarkWords:
+			marks[i] = markUnclear
 		case rowPresent().MatchString(cell), attendsRemotely().MatchString(cell):
 			marks[i] = markYes
 		default:

@@ -11,13 +11,43 @@ import (
 var totalRow = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
 
 // readPeople fills in the person of each body row. It returns, for each row, the person's index in the draft, or -1 if
-// the row has no person.
+// the row has no person. A table within a text is filled in only as a whole, because one doubtful row shows that the
+// table may be something else. In a spreadsheet, only the doubtful rows are suggested.
 func (t *table) readPeople() []int {
-	indexes := slices.Repeat([]int{-1}, len(t.rows)-t.head-1)
-	t.hasAttendance = t.attendanceFilled()
-	start, heading, recordsAttendance := len(t.draft.People), t.heading, t.recordsAttendance()
+	people, doubtfulRows := t.parseRows()
+	isDoubtfulTable := t.isRunningText && len(doubtfulRows) > 0
 
-	for row := range indexes {
+	indexes, start := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
+	for row, person := range people {
+		source := t.bodyRow(row)
+
+		switch {
+		case person == nil:
+		case isDoubtfulTable, doubtfulRows[row]:
+			t.suggestPeopleIn(source.asSentence())
+			t.suggestedRows = append(t.suggestedRows, row)
+		case row > 0 && indexes[row-1] >= 0 && t.draft.People[indexes[row-1]].Name == person.Name:
+			indexes[row] = indexes[row-1] // one cell that is merged over several rows
+			t.suggestInRow(row, source.text)
+		default:
+			indexes[row] = t.roster.add(person, start)
+			if t.draft.People[indexes[row]].Absent != person.Absent {
+				t.suggestInRow(row, source.text)
+			}
+		}
+	}
+
+	return indexes
+}
+
+// parseRows returns the person of each body row, or nil for a row without a person. doubtfulRows has the rows whose
+// name or presence may be misread.
+func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int]bool) {
+	people, doubtfulRows = make([]*apiv1.GuessedPerson, len(t.rows)-t.head-1), map[int]bool{}
+	t.hasAttendance = t.attendanceFilled()
+	heading, recordsAttendance := t.heading, t.recordsAttendance()
+
+	for row := range people {
 		source := t.bodyRow(row)
 		if found, ok := parseLabel(source.text, false); ok && found.rest == "" && countFilled(source.cells) == 1 {
 			heading = found.presence // the label applies to the rows below it
@@ -38,28 +68,17 @@ func (t *table) readPeople() []int {
 		isClear := t.setAttendance(person, row)
 		person.ByProxy = person.ByProxy || heading == byProxy
 		person.Absent = person.Absent || heading == absent || heading == byProxy
+		people[row] = person
 
 		isListedPerson := (recordsAttendance || heading != unstated) && t.isName(person.Name)
-		mayBeMisread := t.inferredCells && (!isClear || !hasOnlyFullName(person))
-		if !isListedPerson || mayBeMisread || !person.Absent && t.mayDenyPresence(person, row) {
-			t.suggestPeopleIn(source.asSentence())
-			t.suggestedRows = append(t.suggestedRows, row)
-			continue
-		}
-
-		if row > 0 && indexes[row-1] >= 0 && t.draft.People[indexes[row-1]].Name == person.Name {
-			indexes[row] = indexes[row-1] // one cell that is merged over several rows
-			t.suggestInRow(row, source.text)
-			continue
-		}
-
-		indexes[row] = t.roster.add(person, start)
-		if t.draft.People[indexes[row]].Absent != person.Absent {
-			t.suggestInRow(row, source.text)
+		mayBeMisread := t.isPDF && (!isClear || !hasOnlyFullName(person))
+		mayBeAbsent := !person.Absent && t.mayDenyPresence(person, row)
+		if !isListedPerson || mayBeMisread || mayBeAbsent || t.claims.contradict(person.Name, person.Absent) {
+			doubtfulRows[row] = true
 		}
 	}
 
-	return indexes
+	return people, doubtfulRows
 }
 
 // readPerson reads the name, the constituency and the offices in a row.
@@ -136,7 +155,7 @@ func (t *table) setAttendance(person *apiv1.GuessedPerson, row int) (isClear boo
 	}
 
 	source := t.bodyRow(row)
-	mayBeShifted := t.inferredCells && countFilled(source.cells) < countFilled(t.rows[t.head].cells)
+	mayBeShifted := t.isPDF && countFilled(source.cells) < countFilled(t.rows[t.head].cells)
 	if mayBeShifted || isPresent && isAbsent {
 		t.suggestInRow(row, source.text)
 	}

@@ -155,12 +155,12 @@ day: 2024-09-09
 `},
 		{"a resident council", "l.docx", docx(t, wordText("Verbale del Consiglio degli Ospiti",
 			"In data 22/02/2024, alle ore 10:30, si è riunito il Consiglio degli Ospiti della Residenza Le Querce.",
-			"Erano presenti: Ada Riva (ospite), Bruno Sasso (ospite) e l'educatrice Carla Neri.", "", "1. Uscita al mare",
+			"Erano presenti: Ada Riva (utente), Bruno Sasso (ospite) e l'educatrice Carla Neri.", "", "1. Uscita al mare",
 			"Il Consiglio approva a maggioranza: favorevoli 2, contrario Bruno Sasso.")), `title: Verbale del Consiglio degli Ospiti
 day: 2024-02-22
 from: 10:30
 - Ada Riva, user
-- Bruno Sasso, user
+- Bruno Sasso
 - Carla Neri, professional
 * Uscita al mare
   > Il Consiglio approva a maggioranza: favorevoli 2, contrario Bruno Sasso. [counted 2-1-0] adopted
@@ -276,7 +276,7 @@ present: 9
   > Voto punto 2 [named Ada:- Bruno:0 Carlo:+] unspecified
 `},
 		{"a motion carried in its own sentence", "c.txt", []byte(`Minutes - Service User Council - 9 Feb 2024
-Present: Ann Smith, Bob Jones, Carol White (staff)
+Present: Ann Smith, Bob Jones, Carol White (nurse)
 Absent: none
 
 Item 1: Garden
