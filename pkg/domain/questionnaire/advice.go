@@ -8,12 +8,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// AddPerson adds one person with the given capacity to the count of their constituency (stakeholder group), and returns
-// the updated counts.
-func AddPerson(counts []*eventv1.ConstituencyCount, capacity decision.Capacity) []*eventv1.ConstituencyCount {
-	counts, count := findOrAddCount(counts, capacity.Constituency)
+// AddPerson counts one more person in their constituency (stakeholder group), and returns the updated counts.
+// membership gives the person's constituency and says whether the department employs them.
+func AddPerson(counts []*eventv1.ConstituencyCount, membership decision.Capacity) []*eventv1.ConstituencyCount {
+	counts, count := findOrAddCount(counts, membership.Constituency)
 	count.People++
-	if capacity.EmployedByDepartment {
+	if membership.EmployedByDepartment {
 		count.Employed++
 	}
 	return counts
@@ -22,7 +22,7 @@ func AddPerson(counts []*eventv1.ConstituencyCount, capacity decision.Capacity) 
 // constituencyCounts is a list with one number of people for each constituency.
 type constituencyCounts = []*eventv1.ConstituencyCount
 
-// findOrAddCount returns the entry for the constituency, and the list with that entry appended if it was missing.
+// findOrAddCount finds a constituency's entry in counts, or appends a new entry. It returns the list and the entry.
 func findOrAddCount(counts constituencyCounts, constituency string) (constituencyCounts, *eventv1.ConstituencyCount) {
 	for _, count := range counts {
 		if count.Constituency == constituency {
@@ -37,36 +37,37 @@ func compareConstituencies(a, b *eventv1.ConstituencyCount) int {
 	return cmp.Compare(a.Constituency, b.Constituency)
 }
 
-// Consulted summarizes the questionnaire as a consultation: how many people of each constituency were asked and how
-// many answered. It reveals no more than the published result. It returns nil if anyone with the link could answer,
-// because it is then unknown who was asked.
+// Consulted returns the questionnaire's turnout: how many people of each constituency (stakeholder group) were asked,
+// and how many answered. It reveals no more than the published result. It returns nil if the questionnaire has a public
+// link, because nobody then knows who was asked.
 func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK {
 		return nil
 	}
 
-	source := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
-	if s.Named() {
+	turnout := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
+	if s.Named() { // not anonymous, so the respondents are known
 		respondents := s.OncePerPerson(group.Person).Respondents
-		source.Answered = uint32(len(respondents))
+		turnout.Answered = uint32(len(respondents))
 		for _, respondent := range respondents {
-			if !IsOutside(respondent) {
-				capacity, _ := group.Roll(respondent)
-				source.Respondents = append(source.Respondents, respondent)
-				source.AnsweredBy = AddPerson(source.AnsweredBy, capacity)
+			if !IsOutside(respondent) { // only members of the group have a constituency
+				membership, _ := group.Roll(respondent)
+				turnout.Respondents = append(turnout.Respondents, respondent)
+				turnout.AnsweredBy = AddPerson(turnout.AnsweredBy, membership)
 			}
 		}
-		return source
+		return turnout
 	}
 
-	for _, r := range s.Results() { // anonymous: use each constituency's largest count on any question
-		for _, c := range r.Constituencies {
+	// Anonymous results have only counts per question, so take each constituency's largest count.
+	for _, result := range s.Results() {
+		for _, subtotal := range result.Constituencies {
 			var count *eventv1.ConstituencyCount
-			source.AnsweredBy, count = findOrAddCount(source.AnsweredBy, c.Constituency)
-			count.People = max(count.People, c.Answered)
+			turnout.AnsweredBy, count = findOrAddCount(turnout.AnsweredBy, subtotal.Constituency)
+			count.People = max(count.People, subtotal.Answered)
 		}
 	}
 
-	slices.SortFunc(source.AnsweredBy, compareConstituencies)
-	return source
+	slices.SortFunc(turnout.AnsweredBy, compareConstituencies)
+	return turnout
 }

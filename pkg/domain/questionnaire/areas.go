@@ -11,8 +11,8 @@ import (
 
 // Areas divides Italy's regions into the five areas for which the national survey of 2025 reported its response rate.
 var Areas = func() *territory.Partition {
-	built, err := territory.PartitionsWith()
-	areas, ok := built.Named(territory.Macro5)
+	builtInPartitions, err := territory.PartitionsWith()
+	areas, ok := builtInPartitions.Named(territory.Macro5)
 	if err != nil || !ok {
 		panic("questionnaire: failed to load the embedded list of Italy's geographic areas named " + territory.Macro5)
 	}
@@ -25,31 +25,30 @@ func AreaCode(region string) string {
 	return area.Code
 }
 
-// countAreas returns, for each geographic area, the number of organisations that answered and the residents whom they
-// serve. It returns nil unless all recipients are organisations. It also returns nil if any respondent is unknown,
-// which happens after a restore from a backup.
-func (s *State) countAreas(respondents []string) []*eventv1.AreaTurnout {
-	if !s.OfOrganisations() || slices.Contains(respondents, "") {
+// countAreas returns, for each geographic area, how many organisations answered and how many residents they serve. It
+// returns nil if the questionnaire also asks people, or if a respondent's id was lost in a restore from a backup.
+func (s *State) countAreas(respondentIDs []string) []*eventv1.AreaTurnout {
+	hasUnknownRespondent := slices.Contains(respondentIDs, "")
+	if !s.OfOrganisations() || hasUnknownRespondent {
 		return nil
 	}
 
 	turnoutByArea := map[string]*eventv1.AreaTurnout{}
 	for i, organisation := range s.Outside {
-		if !slices.Contains(respondents, OutsideID(i)) {
+		if hasAnswered := slices.Contains(respondentIDs, OutsideID(i)); !hasAnswered {
 			continue
 		}
 
-		code := AreaCode(organisation.Region)
-		if turnoutByArea[code] == nil {
-			turnoutByArea[code] = &eventv1.AreaTurnout{Area: code}
+		area := AreaCode(organisation.Region)
+		if turnoutByArea[area] == nil {
+			turnoutByArea[area] = &eventv1.AreaTurnout{Area: area}
 		}
-		turnoutByArea[code].Answered++
+		turnoutByArea[area].Answered++
 		if !organisation.WithoutTerritory {
-			turnoutByArea[code].Residents += uint64(organisation.Residents)
+			turnoutByArea[area].Residents += uint64(organisation.Residents)
 		}
 	}
 
-	return slices.SortedFunc(maps.Values(turnoutByArea), func(a, b *eventv1.AreaTurnout) int {
-		return cmp.Compare(a.Area, b.Area)
-	})
+	byAreaCode := func(a, b *eventv1.AreaTurnout) int { return cmp.Compare(a.Area, b.Area) }
+	return slices.SortedFunc(maps.Values(turnoutByArea), byAreaCode)
 }

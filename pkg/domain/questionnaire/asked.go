@@ -9,12 +9,11 @@ import (
 
 // This file counts the people whom a questionnaire asks, by constituency.
 
-// Group provides the data about an initiative's members that commands for a questionnaire need.
+// Group describes the members of the group that runs a questionnaire. The command handlers need these data.
 type Group struct {
-	// Members lists the group's current members. Present lists those who attend or attended the questionnaire's
-	// meeting, if it has one.
+	// Members lists the group's current members. Present lists the attendees of the questionnaire's meeting, if any.
 	Members, Present []string
-	// Takes reports whether the participant is a current member, whose answers the group therefore accepts.
+	// Takes reports whether the group takes answers from the participant, who must be a current member.
 	Takes func(participant string) bool
 	// Person returns the id into which a duplicate participant was merged, or the same id if there was no merge.
 	Person func(participant string) string
@@ -25,15 +24,14 @@ type Group struct {
 // countByConstituency returns how many of the participants belong to each constituency, sorted by constituency code.
 func (g Group) countByConstituency(participants []string) (counts []*eventv1.ConstituencyCount) {
 	for _, participant := range participants {
-		capacity, _ := g.Roll(participant)
-		counts = AddPerson(counts, capacity)
+		membership, _ := g.Roll(participant) // looks the participant up in the member list
+		counts = AddPerson(counts, membership)
 	}
 	slices.SortFunc(counts, compareConstituencies)
 	return counts
 }
 
-// containsPerson reports whether participants contains the respondent, or another id that was merged with the
-// respondent's.
+// containsPerson reports whether the respondent is in participants, possibly under a merged duplicate id.
 func (g Group) containsPerson(participants []string, respondent string) bool {
 	return slices.ContainsFunc(participants, func(p string) bool { return g.Person(p) == g.Person(respondent) })
 }
@@ -45,8 +43,8 @@ func totalPeople(asked []*eventv1.ConstituencyCount) (people uint32) {
 	return people
 }
 
-// AskedBy returns the number of people who were asked, broken down by constituency. It prefers the numbers recorded
-// when the questionnaire closed to those recorded when it opened.
+// AskedBy returns how many people of each constituency (stakeholder group) were asked. It uses the counts from the
+// close of the questionnaire if there are any, and the counts from its opening otherwise.
 func (s *State) AskedBy() []*eventv1.ConstituencyCount {
 	if asked := s.Closing.GetAsked(); len(asked) > 0 {
 		return asked
@@ -57,7 +55,7 @@ func (s *State) AskedBy() []*eventv1.ConstituencyCount {
 // Asked returns the total number of people who were asked, or 0 if anyone with the link can answer.
 func (s *State) Asked() (people uint32) {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LISTED { // recipients can be added after the opening
-		return uint32(s.listLength())
+		return uint32(s.recipientCount())
 	}
 	return totalPeople(s.AskedBy())
 }
@@ -66,7 +64,7 @@ func (s *State) Asked() (people uint32) {
 // counted under the empty constituency code.
 func countRecipients(added *eventv1.RecipientsAdded, group Group) []*eventv1.ConstituencyCount {
 	counts := group.countByConstituency(added.Participants)
-	outsiderCount := added.People + uint32(len(added.Organisations))
+	outsiderCount := added.People + uint32(len(added.Organisations)) // People counts only non-members
 	if outsiderCount == 0 {
 		return counts
 	}

@@ -19,14 +19,15 @@ type Correction struct {
 	Before, After decider.Words
 }
 
-// correct decides the command that changes the wording of a question or an option while the questionnaire is open.
+// correct handles the CorrectWording command, which rewords a question or an option while the questionnaire is open.
 func (s *State) correct(c *commandv1.CorrectWording, now time.Time) (proto.Message, error) {
 	if !s.isOpen(now) {
 		return nil, decider.Refuse("questionnaire/not-open")
 	}
 
 	i := s.questionIndex(c.Question)
-	if i < 0 || s.Questions[i].wording(c.Option) == nil || c.Text.GetSealed() == nil {
+	targetExists := i >= 0 && s.Questions[i].wording(c.Option) != nil
+	if !targetExists || c.Text.GetSealed() == nil {
 		return nil, decider.Refuse("command/malformed")
 	}
 
@@ -37,15 +38,15 @@ func (s *State) questionIndex(code string) int {
 	return slices.IndexFunc(s.Questions, func(q Question) bool { return q.Code == code })
 }
 
-// wording returns a pointer to the title of the option with the given code, or to the question's text if option is "".
-// It returns nil if the option is unknown or is a built-in one without a title.
-func (q *Question) wording(option string) *decider.Words {
-	if option == "" {
+// wording returns a pointer to an option's title, or to the question's text if optionCode is "". It returns nil if the
+// option is unknown, or if it is built in and so has no title.
+func (q *Question) wording(optionCode string) *decider.Words {
+	if optionCode == "" {
 		return &q.Text
 	}
 
 	for i, o := range q.Options {
-		if o.Code == option && o.Title.Sealed != nil {
+		if o.Code == optionCode && o.Title.Sealed != nil {
 			return &q.Options[i].Title
 		}
 	}

@@ -14,24 +14,24 @@ import (
 
 // This file deletes the texts that respondents wrote. The counts stay.
 
-// deleteText decides the command that destroys one published free-text answer of an anonymous questionnaire. It does
-// not apply to named answers, which only their author can withdraw.
+// deleteText handles the DeleteAnswerText command, which makes one published free-text answer unreadable by destroying
+// its key. It applies only to anonymous answers; other answers can be withdrawn only by their author.
 func (s *State) deleteText(c *commandv1.DeleteAnswerText) (proto.Message, error) {
 	texts := s.Texts[c.Question]
-	if c.Number == 0 || int(c.Number) > len(texts) {
+	if c.Number == 0 || int(c.Number) > len(texts) { // texts are numbered from 1
 		return nil, decider.Refuse("questionnaire/no-such-text")
 	}
 
-	text := texts[c.Number-1].Sealed
-	if text == nil {
+	ciphertext := texts[c.Number-1].Sealed
+	if ciphertext == nil { // already deleted
 		return nil, nil
 	}
 
-	return &eventv1.AnswerTextDeleted{Question: c.Question, Number: c.Number, DestroyedKeys: decider.Keys(text)}, nil
+	return &eventv1.AnswerTextDeleted{Question: c.Question, Number: c.Number, DestroyedKeys: decider.Keys(ciphertext)}, nil
 }
 
-// forget decides the command that destroys all free-text answers and the table of individual responses. The
-// questionnaire must no longer be collecting answers.
+// forget handles the ForgetAnswers command, which destroys the keys of all free-text answers and of the table of
+// individual responses. The questionnaire must no longer be collecting answers.
 func (s *State) forget(now time.Time) (proto.Message, error) {
 	if s.Phase == Open && !s.HasEnded(now) {
 		return nil, decider.Refuse("questionnaire/still-open")
@@ -49,7 +49,7 @@ func (s *State) PersonalKeys() [][]byte {
 		return nil
 	}
 
-	encryptedTexts := []*eventv1.Sealed{s.Rows.Sealed}
+	encryptedTexts := []*eventv1.Sealed{s.Rows.Sealed} // Rows is the table
 	for _, question := range slices.Sorted(maps.Keys(s.Texts)) {
 		for _, text := range s.Texts[question] {
 			encryptedTexts = append(encryptedTexts, text.Sealed)
@@ -67,7 +67,8 @@ func (s *State) PersonalKeys() [][]byte {
 
 // foldDeletedText clears one published free-text answer.
 func (s *State) foldDeletedText(e *eventv1.AnswerTextDeleted) {
-	if texts := slices.Clone(s.Texts[e.Question]); e.Number > 0 && int(e.Number) <= len(texts) {
+	texts := slices.Clone(s.Texts[e.Question])
+	if e.Number > 0 && int(e.Number) <= len(texts) { // texts are numbered from 1
 		texts[e.Number-1] = decider.Words{} // leave a gap, so that the other texts keep their numbers
 		s.Texts[e.Question] = texts
 	}

@@ -18,16 +18,18 @@ func (s *State) Results() []*eventv1.QuestionResult {
 	return s.protectFollowUps(s.Closing.GetResults(), s.Closing.GetAnswered())
 }
 
-// protectFollowUps withholds each result of a follow-up question that would reveal a hidden count of the earlier
-// question. What is withheld depends only on published data, so the withholding itself reveals nothing.
+// protectFollowUps returns the results without the counts of follow-up questions that would reveal a hidden count. A
+// follow-up is asked only after certain answers to an earlier question, so its number of answers shows how many people
+// gave those. The choice of what to withhold depends only on published data, so it reveals nothing itself.
 func (s *State) protectFollowUps(results []*eventv1.QuestionResult, respondents uint32) []*eventv1.QuestionResult {
-	if s.OfOrganisations() {
+	if s.OfOrganisations() { // the answers of organisations are not personal data
 		return results
 	}
 
 	results = slices.Clone(results)
 	for _, q := range s.Questions { // in order, so that an earlier question is protected before its follow-ups
-		followUpIndex, earlierIndex := indexOfResult(results, q.Code), indexOfResult(results, q.AskedIf)
+		followUpIndex := indexOfResult(results, q.Code)
+		earlierIndex := indexOfResult(results, q.AskedIf) // -1 if q is not a follow-up
 		if followUpIndex >= 0 && earlierIndex >= 0 {
 			results[followUpIndex] = q.protectFollowUp(results[followUpIndex], results[earlierIndex], respondents)
 		}
@@ -40,15 +42,17 @@ func indexOfResult(results []*eventv1.QuestionResult, question string) int {
 	return slices.IndexFunc(results, func(r *eventv1.QuestionResult) bool { return r.Question == question })
 }
 
-// protectFollowUp returns the part of a follow-up question's result that may be published. The number of people who
-// answered a follow-up reveals how they answered the earlier question. A count is therefore kept only if earlier, the
-// published result of that question, already shows the same information.
+// protectFollowUp returns the publishable part of the result of the follow-up question q. Only people who gave certain
+// answers to an earlier question are asked q, so the counts of q reveal how many gave those answers. The counts are
+// kept only where earlier, the published result of the earlier question, already shows that.
 func (q *Question) protectFollowUp(result, earlier *eventv1.QuestionResult, respondents uint32) *eventv1.QuestionResult {
+	isPublishedInEarlier := map[string]bool{} // by constituency
+	for _, subtotal := range earlier.Constituencies {
+		isPublishedInEarlier[subtotal.Constituency] = true
+	}
 	result = proto.CloneOf(result)
 	result.Constituencies = slices.DeleteFunc(result.Constituencies, func(subtotal *eventv1.ConstituencyResult) bool {
-		return !slices.ContainsFunc(earlier.Constituencies, func(c *eventv1.ConstituencyResult) bool {
-			return c.Constituency == subtotal.Constituency
-		})
+		return !isPublishedInEarlier[subtotal.Constituency]
 	})
 
 	revealsHiddenCount := result.Answered > 0 && !q.triggerCountsArePublic(earlier, respondents)
@@ -71,8 +75,7 @@ func (q *Question) triggerCountsArePublic(earlier *eventv1.QuestionResult, respo
 		return coveredRespondents > 0 && coveredRespondents == respondents
 	}
 
-	// A count with a Bound was published only as "almost all" or "few or none".
-	isInexactTrigger := func(c *eventv1.OptionCount) bool { return c.Bound != 0 && slices.Contains(q.AnyOf, c.Option) }
-	return earlier.Telling == eventv1.AnswerTelling_ANSWER_TELLING_COUNTS &&
-		!slices.ContainsFunc(earlier.Counts, isInexactTrigger)
+	triggers := q.AnyOf
+	isInexactTrigger := func(c *eventv1.OptionCount) bool { return isInexact(c) && slices.Contains(triggers, c.Option) }
+	return hasCounts(earlier) && !slices.ContainsFunc(earlier.Counts, isInexactTrigger)
 }

@@ -14,7 +14,7 @@ import (
 
 // Listed is an organisation from an uploaded list of survey recipients.
 type Listed struct {
-	// Name and Region describe the organisation. Address is its e-mail address, or empty.
+	// Name and Region are the organisation's name and region. Address is its e-mail address, or empty.
 	Name, Address, Region string
 	// Residents is the population of the area that the organisation serves.
 	Residents uint32
@@ -50,17 +50,17 @@ const (
 type ListProblem struct {
 	// Row is the index of the row, counted from 0.
 	Row int
-	// Name is the organisation's name. Found is the content of the invalid cell, or empty.
+	// Name is the name of the organisation in that row. Found is the content of the invalid cell, or empty.
 	Name, Found string
 	Fault       ListFault
 }
 
-// column is the meaning of a column in an uploaded list of organisations.
-type column int
+// columnKind is the meaning of a column in an uploaded list of organisations.
+type columnKind int
 
 const (
 	// otherColumn is a column that Tavolo does not recognize.
-	otherColumn column = iota
+	otherColumn columnKind = iota
 	nameColumn
 	// addressColumn holds the e-mail address.
 	addressColumn
@@ -70,11 +70,10 @@ const (
 	territoryColumn
 )
 
-// headingPrefixes lists, for each kind of column, the prefixes by which its heading is recognized, in lower case and
-// with letters only. If several headings match the same kind, the one with the earlier prefix wins. This matters
-// because tables of departments often also have a postal address or the name of a director.
+// headingPrefixes lists the prefixes that identify the heading of each kind of column, in lower case and with letters
+// only. Each list starts with the best prefix, so that "email" beats "address" in a table that has both headings.
 var headingPrefixes = []struct {
-	column   column
+	kind     columnKind
 	prefixes []string
 }{
 	{territoryColumn, []string{"territor", "haunterritorio", "serveunterritorio", "servesaterritory", "servesterritory"}},
@@ -88,24 +87,25 @@ var headingPrefixes = []struct {
 	}},
 }
 
-// parseHeading returns the kind of column that a heading denotes, or otherColumn. rank is the index of the matching
-// prefix in headings, where lower is better.
-func parseHeading(heading string) (col column, rank int) {
+// parseHeading returns the kind of column that a heading denotes, or otherColumn. A lower rank means a better match.
+func parseHeading(heading string) (kind columnKind, rank int) {
 	// A region or an e-mail address is data, not a heading.
 	if _, isRegion := findRegion(heading); isRegion || strings.Contains(heading, "@") {
 		return otherColumn, 0
 	}
 
-	heading = strings.Map(func(r rune) rune {
+	lowerCaseLetters := strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
 	}, heading)
 
-	for _, h := range headingPrefixes {
-		if i := slices.IndexFunc(h.prefixes, func(p string) bool { return strings.HasPrefix(heading, p) }); i >= 0 {
-			return h.column, i
+	for _, candidate := range headingPrefixes {
+		for i, prefix := range candidate.prefixes {
+			if strings.HasPrefix(lowerCaseLetters, prefix) {
+				return candidate.kind, i
+			}
 		}
 	}
 
@@ -116,28 +116,29 @@ func parseHeading(heading string) (col column, rank int) {
 // after a title. Without headings, the first cell is the name and the other cells are recognized by their content. If
 // any row is invalid, it returns all problems and no organisations.
 func ReadList(rows [][]string) (organisations []Listed, problems []ListProblem) {
-	firstRow, columns := findHeadings(rows)
+	firstDataRow, columns := findHeadings(rows)
 	seenNames := map[string]bool{}
-	for n, row := range rows {
-		if n < firstRow || strings.TrimSpace(strings.Join(row, "")) == "" {
+	for i, row := range rows {
+		isBlank := strings.TrimSpace(strings.Join(row, "")) == ""
+		if i < firstDataRow || isBlank {
 			continue
 		}
 
 		organisation, fault, badCell := readRow(row, columns)
-		nameKey := strings.ToLower(strings.Join(strings.Fields(organisation.Name), " "))
-		if isTotal(nameKey) && organisation.Address == "" && organisation.Region == "" {
+		normalizedName := strings.ToLower(strings.Join(strings.Fields(organisation.Name), " "))
+		isTotalsRow := isTotal(normalizedName) && organisation.Address == "" && organisation.Region == ""
+		if isTotalsRow {
 			continue
 		}
-		if fault == "" && seenNames[nameKey] {
+		if fault == "" && seenNames[normalizedName] {
 			fault = NameTwice
 		}
+		seenNames[normalizedName] = true
 
-		seenNames[nameKey] = true
 		if fault != "" {
-			problems = append(problems, ListProblem{n, organisation.Name, badCell, fault})
+			problems = append(problems, ListProblem{Row: i, Name: organisation.Name, Found: badCell, Fault: fault})
 			continue
 		}
-
 		organisations = append(organisations, organisation)
 	}
 
@@ -155,11 +156,12 @@ func isTotal(name string) bool {
 
 // findHeadings looks for the row of headings, which may follow a title and a few notes. It returns the index of the
 // first data row and the kind of each column. If there are no headings, it returns 0 and nil.
-func findHeadings(rows [][]string) (firstRow int, columns []column) {
-	const maxRowsAbove, maxCellsAbove = 10, 2
-	for n, row := range rows[:min(len(rows), maxRowsAbove+1)] {
+func findHeadings(rows [][]string) (firstDataRow int, columns []columnKind) {
+	const maxIntroRows, maxCellsPerIntroRow = 10, 2 // limits for the title and notes above the headings
+	candidateRows := rows[:min(len(rows), maxIntroRows+1)]
+	for i, row := range candidateRows {
 		if columns = readHeadings(row); len(columns) > 0 {
-			return n + 1, columns
+			return i + 1, columns
 		}
 
 		filledCells := 0
@@ -169,7 +171,8 @@ func findHeadings(rows [][]string) (firstRow int, columns []column) {
 			}
 		}
 
-		if filledCells > maxCellsAbove || strings.Contains(strings.Join(row, ""), "@") {
+		hasEmailAddress := strings.Contains(strings.Join(row, ""), "@")
+		if filledCells > maxCellsPerIntroRow || hasEmailAddress {
 			break // the data has begun
 		}
 	}
@@ -179,34 +182,36 @@ func findHeadings(rows [][]string) (firstRow int, columns []column) {
 
 // readHeadings returns the kind of each column if row is a row of headings, and nil otherwise. A row of headings needs
 // a name column and at least one other known column.
-func readHeadings(row []string) []column {
-	columns := make([]column, len(row))
-	type choice struct{ cell, rank int } // if several cells name the same kind of column, the lowest rank wins
-	bestByKind := map[column]choice{}
+func readHeadings(row []string) []columnKind {
+	type match struct{ index, rank int } // if several cells name the same kind of column, the lowest rank wins
+	bestByKind := map[columnKind]match{}
 	for i, cell := range row {
 		kind, rank := parseHeading(cell)
-		if chosen, found := bestByKind[kind]; kind != otherColumn && (!found || rank < chosen.rank) {
-			bestByKind[kind] = choice{i, rank}
+		if kind == otherColumn {
+			continue
 		}
-	}
-
-	for kind, chosen := range bestByKind {
-		columns[chosen.cell] = kind
+		if best, found := bestByKind[kind]; !found || rank < best.rank {
+			bestByKind[kind] = match{index: i, rank: rank}
+		}
 	}
 
 	if _, hasNameColumn := bestByKind[nameColumn]; !hasNameColumn || len(bestByKind) < 2 {
 		return nil
 	}
 
+	columns := make([]columnKind, len(row))
+	for kind, best := range bestByKind {
+		columns[best.index] = kind
+	}
 	return columns
 }
 
-// readRow parses one row into an organisation. If the row has several errors, it reports the error in the name if there
-// is one, and otherwise the first error. columns is empty if the table has no headings.
-func readRow(row []string, columns []column) (organisation Listed, fault ListFault, badCell string) {
+// readRow parses one spreadsheet row into an organisation. columns is empty if the table has no headings. An error in
+// the name takes precedence; otherwise fault is the row's first error.
+func readRow(row []string, columns []columnKind) (organisation Listed, fault ListFault, badCell string) {
 	var parsed listRow
 	for i, cell := range row {
-		cell = strings.TrimSpace(strings.ReplaceAll(cell, "\u00a0", " "))
+		cell = strings.TrimSpace(strings.ReplaceAll(cell, "\u00a0", " ")) // non-breaking spaces
 		var cellFault ListFault
 		switch {
 		case cell == "":
@@ -220,17 +225,23 @@ func readRow(row []string, columns []column) (organisation Listed, fault ListFau
 		}
 	}
 
-	parsed.WithoutTerritory = parsed.hasTerritory == "no" || (parsed.hasTerritory == "" && parsed.Residents == 0)
-	switch {
-	case parsed.Name == "":
-		return parsed.Listed, NameMissing, ""
-	case strings.Contains(parsed.Name, "@"):
-		return parsed.Listed, NameHasAddress, ""
-	case fault == "" && parsed.hasTerritory == "yes" && parsed.Residents == 0:
-		return parsed.Listed, ResidentsMissing, ""
+	parsed.WithoutTerritory = parsed.hasTerritory == "no"
+	if parsed.hasTerritory == "" { // the row does not say whether the organisation serves a geographic area
+		parsed.WithoutTerritory = parsed.Residents == 0
 	}
 
-	return parsed.Listed, fault, badCell
+	organisation = parsed.Listed
+	lacksResidents := parsed.hasTerritory == "yes" && parsed.Residents == 0
+	switch {
+	case organisation.Name == "":
+		return organisation, NameMissing, ""
+	case strings.Contains(organisation.Name, "@"):
+		return organisation, NameHasAddress, ""
+	case fault == "" && lacksResidents:
+		return organisation, ResidentsMissing, ""
+	}
+
+	return organisation, fault, badCell
 }
 
 // listRow is an organisation whose row is being parsed.
@@ -241,9 +252,9 @@ type listRow struct {
 }
 
 // set parses a cell into the field for its column. It returns the cell's error, or "" if it is valid.
-func (r *listRow) set(col column, cell string) ListFault {
+func (r *listRow) set(kind columnKind, cell string) ListFault {
 	var ok bool
-	switch col {
+	switch kind {
 	case nameColumn:
 		r.Name = cell
 	case addressColumn:
@@ -255,7 +266,8 @@ func (r *listRow) set(col column, cell string) ListFault {
 			return WrongRegion
 		}
 	case residentsColumn:
-		if r.Residents, ok = WholeNumber(cell, ".,"); !ok { // accept both separators, because the table's language is unknown
+		const thousandsSeparators = ".," // both, because the table's language is unknown
+		if r.Residents, ok = WholeNumber(cell, thousandsSeparators); !ok {
 			return WrongResidents
 		}
 	case territoryColumn:
@@ -269,17 +281,17 @@ func (r *listRow) set(col column, cell string) ListFault {
 	return ""
 }
 
-// guessColumn guesses the kind of column from a cell's index and content, for a table without headings.
-func guessColumn(i int, cell string) column {
+// guessColumn guesses the kind of column from a cell's position and content, for a table without headings.
+func guessColumn(cellIndex int, cell string) columnKind {
 	_, isRegion := findRegion(cell)
 	switch {
-	case i == 0 && !isAddress(cell):
+	case cellIndex == 0 && !isAddress(cell):
 		return nameColumn
 	case strings.Contains(cell, "@"):
 		return addressColumn
-	case yesOrNo(cell) != "":
+	case yesOrNo(cell) != "": // the only yes/no column says whether the organisation serves a territory
 		return territoryColumn
-	case strings.IndexFunc(cell, unicode.IsLetter) < 0:
+	case !strings.ContainsFunc(cell, unicode.IsLetter): // presumably a number
 		return residentsColumn
 	case isRegion:
 		return regionColumn
@@ -291,7 +303,7 @@ func guessColumn(i int, cell string) column {
 // findRegion returns the official Italian name of the region that cell names, and whether there is one.
 func findRegion(cell string) (string, bool) {
 	region, ok := territory.Find(cell)
-	return region.It, ok
+	return region.It, ok // It is the Italian name
 }
 
 // yesOrNo normalizes an Italian or English yes/no cell to "yes" or "no". It returns "" for anything else.

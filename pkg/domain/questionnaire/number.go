@@ -8,21 +8,22 @@ import (
 
 var (
 	digitsPattern = regexp.MustCompile(`^\d{1,9}$`)
-	// groupedPattern matches a number with thousands separators, and captures the separators.
-	groupedPattern = regexp.MustCompile(`^[1-9]\d{0,2}(\D)\d{3}(?:(\D)\d{3})?$`)
+	// groupedNumberPattern matches a number with thousands separators, and captures the separators.
+	groupedNumberPattern = regexp.MustCompile(`^[1-9]\d{0,2}(\D)\d{3}(?:(\D)\d{3})?$`)
 )
 
-// thousandsMarks lists the thousands separators that are accepted in every language: spaces and apostrophes.
-const thousandsMarks = " \u00a0\u202f'’"
+// commonSeparators lists the thousands separators that are accepted in every language: spaces and apostrophes.
+const commonSeparators = " \u00a0\u202f'’"
 
-// WholeNumber parses an integer from 0 to MostNumber. Thousands may be separated by a space, an apostrophe or one of
-// the characters in separators. It rejects decimals and irregular digit groups, because ignoring their separators would
-// change the number.
-func WholeNumber(text, separators string) (number uint32, ok bool) {
+// WholeNumber parses an integer from 0 to 999,999,999. Thousands may be separated by a space, an apostrophe or a
+// character in extraSeparators. It rejects decimals and irregular groups, such as "1.5" and "12 34".
+func WholeNumber(text, extraSeparators string) (number uint32, ok bool) {
 	text = strings.TrimSpace(text)
-	if match := groupedPattern.FindStringSubmatch(text); match != nil {
+	if match := groupedNumberPattern.FindStringSubmatch(text); match != nil {
 		separator, secondSeparator := match[1], match[2]
-		if strings.Contains(thousandsMarks+separators, separator) && (secondSeparator == "" || secondSeparator == separator) {
+		isAllowed := strings.Contains(commonSeparators+extraSeparators, separator)
+		isConsistent := secondSeparator == "" || secondSeparator == separator
+		if isAllowed && isConsistent {
 			text = strings.ReplaceAll(text, separator, "")
 		}
 	}

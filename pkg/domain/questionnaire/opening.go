@@ -13,9 +13,10 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// open decides the command that creates and opens a questionnaire. An anonymous questionnaire needs an encrypted ballot
-// box for its answers. If box is nil, open fails with decision/box-missing, and bus.Record then resends the command
-// through the ballots service, which creates the box.
+// open handles the OpenQuestionnaire command, which creates a questionnaire and opens it for answers.
+//
+// box is the encrypted store for anonymous answers. If it is needed but nil, open fails with decision/box-missing, and
+// bus.Record resends the command through the ballots service, which creates the box.
 func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now time.Time) ([]proto.Message, error) {
 	closesAt := c.ClosesAt.AsTime()
 	switch {
@@ -42,69 +43,75 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		Anonymity: c.Anonymity, Respondents: c.Respondents, ClosesAt: c.ClosesAt, Breakdown: c.Breakdown,
 	}
 
-	facts := []proto.Message{created, questionsSet}
-	switch c.Respondents {
+	payloads := []proto.Message{created, questionsSet}
+	switch c.Respondents { // who is asked
 	case eventv1.Respondents_RESPONDENTS_GROUP:
 		opened.Asked = group.countByConstituency(group.Members)
 	case eventv1.Respondents_RESPONDENTS_PRESENT:
 		created.Session = c.Session
 		opened.Asked = group.countByConstituency(group.Present)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
-		recipients, err := new(State).newRecipients(c.Recipients, group)
+		recipients, err := new(State).newRecipients(c.Recipients, group) // the list starts empty
 		if err != nil {
 			return nil, err
 		}
-		facts = append(facts, recipients)
+		payloads = append(payloads, recipients)
 		opened.Asked = countRecipients(recipients, group)
 	case eventv1.Respondents_RESPONDENTS_LINK:
 		opened.Link = c.Link.GetSealed()
 		if opened.Link == nil {
-			return nil, decider.Refuse("command/malformed") // the gateway generates the link
+			return nil, decider.Refuse("command/malformed") // the gateway should have generated the link
 		}
 	default:
 		return nil, decider.Refuse("command/malformed")
 	}
 
-	constituenciesUnknown := opened.Link != nil || len(c.Recipients.GetOrganisations()) > 0
-	if opened.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED && constituenciesUnknown {
+	hasPublicLink := opened.Link != nil
+	wantsResultsByConstituency := opened.Breakdown != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED
+	constituenciesUnknown := hasPublicLink || len(c.Recipients.GetOrganisations()) > 0
+	if wantsResultsByConstituency && constituenciesUnknown {
 		return nil, decider.Refuse("questionnaire/no-constituencies")
 	}
 
-	if c.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
+	isAnonymous := c.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED
+	namesUnknown := hasPublicLink || c.Recipients.GetPeople() > 0 // People counts unnamed outsiders
+	if isAnonymous {
 		if err := setUpAnonymity(opened, c, box); err != nil {
 			return nil, err
 		}
-	} else if opened.Link != nil || c.Recipients.GetPeople() > 0 { // Tavolo does not know these respondents' names
+	} else if namesUnknown {
 		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
 
-	return append(facts, opened), nil
+	return append(payloads, opened), nil
 }
 
-// setUpAnonymity checks that enough people are asked for the answers to stay anonymous. It then adds to terms the
-// encrypted ballot box that will hold the answers.
+// setUpAnonymity checks that enough people are asked for the answers to stay anonymous. It then completes the event
+// opened with box, the encrypted store that will hold the answers.
 func setUpAnonymity(opened *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
-	isText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
+	keepsIndividualResponses := c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS // not only totals
+	isFreeText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
 	minAsked := FewestAsked
-	if c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS && slices.ContainsFunc(c.Questions, isText) {
+	if keepsIndividualResponses && slices.ContainsFunc(c.Questions, isFreeText) {
 		minAsked = FewestForTexts
 	}
 
+	audienceIsKnown := opened.Link == nil // a public link reaches an unknown number of people
 	switch {
 	case c.Anonymity == eventv1.Anonymity_ANONYMITY_UNSPECIFIED:
 		return decider.Refuse("command/malformed")
-	case opened.Link == nil && totalPeople(opened.Asked) < uint32(minAsked):
+	case audienceIsKnown && totalPeople(opened.Asked) < uint32(minAsked):
 		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(minAsked))
 	case box == nil:
 		return decider.Refuse("decision/box-missing")
 	}
-
 	opened.Box = box
+
+	// A survey may ask departments what role service users have there. In that case, EvidencedRoles tells them that
+	// their answers will be compared with their event logs.
 	asksAboutUsersRole := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
 		return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 	})
-
-	// Announce that the departments' answers about the role of service users will be compared with their event logs.
 	opened.EvidencedRoles = asksAboutUsersRole && len(c.Recipients.GetOrganisations()) > 0
 
 	return nil
@@ -119,8 +126,7 @@ func checkPeriod(from, until time.Time) error {
 	return nil
 }
 
-// newQuestionsSet validates the questions and assigns their codes. At least one of them must expect an answer, that is,
-// must not be a note.
+// newQuestionsSet validates the questions and assigns their codes. At least one question must expect an answer.
 func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet, error) {
 	errQuestionCount := decider.Refuse("questionnaire/how-many-questions",
 		"most", strconv.Itoa(MostQuestions), "found", strconv.Itoa(len(questions)))
@@ -145,19 +151,19 @@ func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet,
 	return set, nil
 }
 
-// newQuestion validates a question and assigns codes to it and to its options. earlier lists the questions that precede
-// it.
+// newQuestion validates a question and assigns codes to it and its options. earlier lists the preceding questions.
 func newQuestion(q *commandv1.NewQuestion, earlier []*eventv1.Question) (*eventv1.Question, error) {
 	number := strconv.Itoa(len(earlier) + 1)
 	needsOptions := q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE ||
 		q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
+	optionCountIsValid := minOptions <= len(q.Options) && len(q.Options) <= MostOptions
 	lacksTitle := func(o *commandv1.NewOption) bool { return o.Title.GetSealed() == nil }
 	switch {
 	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_UNSPECIFIED, !needsOptions && len(q.Options) > 0:
 		return nil, decider.Refuse("command/malformed")
 	case q.Text.GetSealed() == nil:
 		return nil, decider.Refuse("questionnaire/question-empty", "number", number)
-	case needsOptions && (len(q.Options) < minOptions || len(q.Options) > MostOptions):
+	case needsOptions && !optionCountIsValid:
 		return nil, decider.Refuse("questionnaire/how-many-options",
 			"number", number, "fewest", strconv.Itoa(minOptions), "most", strconv.Itoa(MostOptions),
 			"found", strconv.Itoa(len(q.Options)))
@@ -172,34 +178,41 @@ func newQuestion(q *commandv1.NewQuestion, earlier []*eventv1.Question) (*eventv
 		})
 	}
 
-	return question, addCondition(question, q, earlier)
+	err := addFollowUpCondition(question, q, earlier)
+	return question, err
 }
 
-// hasValidSurveyCodes reports whether the SameAs codes of a question and its options are empty or exist in the national
-// survey of 2025. The codes are stored unencrypted, so they must not contain free text.
+// hasValidSurveyCodes checks the optional SameAs codes, which link a question and its options to their counterparts in
+// the national survey of 2025. Each code must exist there: it is stored unencrypted, so it must not be free text.
 func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
 	surveyQuestion, found := survey2025.Find(q.SameAs)
-	isUnknownOption := func(o *commandv1.NewOption) bool {
-		hasCode := func(option survey2025.Option) bool { return option.Code == o.SameAs }
-		return o.SameAs != "" && !slices.ContainsFunc(surveyQuestion.Options, hasCode)
+	if q.SameAs != "" && !found {
+		return false
 	}
-	return (found || q.SameAs == "") && !slices.ContainsFunc(q.Options, isUnknownOption)
+	for _, option := range q.Options {
+		isCounterpart := func(o survey2025.Option) bool { return o.Code == option.SameAs }
+		if option.SameAs != "" && !slices.ContainsFunc(surveyQuestion.Options, isCounterpart) {
+			return false
+		}
+	}
+	return true
 }
 
-// addCondition validates q's condition, if it has one, and copies it to question. The question is then asked only of
-// respondents who chose one of the given options in an earlier question.
-func addCondition(question *eventv1.Question, q *commandv1.NewQuestion, earlier []*eventv1.Question) error {
-	if q.AskedIf == 0 && len(q.AnyOf) == 0 {
+// addFollowUpCondition validates the optional condition in input and copies it to question. A question with a condition
+// is asked only of respondents who chose one of the trigger options in an earlier question.
+func addFollowUpCondition(question *eventv1.Question, input *commandv1.NewQuestion, earlier []*eventv1.Question) error {
+	earlierNumber, triggerOptions := input.AskedIf, input.AnyOf // questions are numbered from 1
+	if earlierNumber == 0 && len(triggerOptions) == 0 {
 		return nil
 	}
-	if q.AskedIf == 0 || int(q.AskedIf) > len(earlier) || len(q.AnyOf) == 0 {
+	if earlierNumber == 0 || int(earlierNumber) > len(earlier) || len(triggerOptions) == 0 {
 		return decider.Refuse("command/malformed")
 	}
 
-	earlierQuestion := earlier[q.AskedIf-1]
-	for _, n := range q.AnyOf {
-		code := strconv.Itoa(int(n))
-		if !slices.ContainsFunc(foldOptions(decider.Fact{}, earlierQuestion), func(o Option) bool { return o.Code == code }) {
+	earlierQuestion := earlier[earlierNumber-1]
+	for _, optionNumber := range triggerOptions {
+		code := strconv.Itoa(int(optionNumber))
+		if !hasOption(optionsWithoutTitles(earlierQuestion), code) {
 			return decider.Refuse("command/malformed")
 		}
 		question.AnyOf = append(question.AnyOf, code)
@@ -212,15 +225,16 @@ func addCondition(question *eventv1.Question, q *commandv1.NewQuestion, earlier 
 // wholeDays returns a duration in days, rounded up.
 func wholeDays(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * time.Hour)) }
 
-// replaceBox decides the command that gives an open anonymous questionnaire a new box (encrypted store for the answers)
-// after the key of the old box was lost. It is allowed only for questionnaires that keep individual responses, not for
-// those with totals only.
-func (s *State) replaceBox(box *commandv1.BoxWork) (proto.Message, error) {
+// replaceBox handles the ReplaceAnswerBox command. It gives an open anonymous questionnaire a new box (the encrypted
+// store for its answers) after the key of the old box was lost. A questionnaire that keeps only totals is refused.
+func (s *State) replaceBox(fromBallotsService *commandv1.BoxWork) (proto.Message, error) {
+	newBox := fromBallotsService.GetBox()
+	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("questionnaire/not-open")
-	case s.Terms.GetAnonymity() != eventv1.Anonymity_ANONYMITY_ANONYMOUS, box.GetBox() == nil:
+	case !keepsIndividualResponses, newBox == nil:
 		return nil, decider.Refuse("command/malformed")
 	}
-	return &eventv1.AnswerBoxReplaced{Box: box.Box}, nil
+	return &eventv1.AnswerBoxReplaced{Box: newBox}, nil
 }

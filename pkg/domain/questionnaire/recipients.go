@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/territory"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
@@ -38,53 +37,54 @@ type Recipient struct {
 	Department string
 }
 
-// OutsideID returns the respondent id of the recipient at the given index in State.Outside.
+// OutsideID returns the respondent id of a recipient from outside the group, such as "#1" for State.Outside[0].
 func OutsideID(index int) string { return outsidePrefix + strconv.Itoa(index+1) }
 
 // IsOutside reports whether a respondent id belongs to a recipient outside the group, who needs a code to answer.
 func IsOutside(respondent string) bool { return strings.HasPrefix(respondent, outsidePrefix) }
 
-// OfOrganisations reports whether all recipients are organisations. Their answers are not personal data, so small
-// counts need not be hidden.
+// OfOrganisations reports whether all recipients are organisations, whose answers need no privacy protection.
 func (s *State) OfOrganisations() bool {
 	isPerson := func(r Recipient) bool { return r.Organisation.Sealed == nil }
 	return len(s.Participants) == 0 && len(s.Outside) > 0 && !slices.ContainsFunc(s.Outside, isPerson)
 }
 
-// MayAnswer reports whether a respondent is among the people whom the questionnaire asks. Except for outside recipients
-// and people with the link, the respondent must be a current member of the group (group.Takes).
+// MayAnswer reports whether a respondent is among the people whom the questionnaire asks.
 func (s *State) MayAnswer(respondent string, group Group) bool {
+	isMember := group.Takes
 	switch s.Terms.GetRespondents() {
-	case eventv1.Respondents_RESPONDENTS_LINK: // the respondent is a participant id or a device id
+	case eventv1.Respondents_RESPONDENTS_LINK: // anyone with the public link, identified by participant id or device id
 		return respondent != "" && !IsOutside(respondent)
-	case eventv1.Respondents_RESPONDENTS_LISTED:
+	case eventv1.Respondents_RESPONDENTS_LISTED: // a list of recipients, who may be from outside the group
 		if IsOutside(respondent) {
 			return s.hasOutsideRecipient(respondent)
 		}
-		return group.Takes(respondent) && group.containsPerson(s.Participants, respondent)
-	case eventv1.Respondents_RESPONDENTS_PRESENT:
-		return group.Takes(respondent) && group.containsPerson(group.Present, respondent)
+		return isMember(respondent) && group.containsPerson(s.Participants, respondent)
+	case eventv1.Respondents_RESPONDENTS_PRESENT: // the attendees of a meeting
+		return isMember(respondent) && group.containsPerson(group.Present, respondent)
 	}
 
-	return group.Takes(respondent)
+	return isMember(respondent)
 }
 
-// hasOutsideRecipient reports whether respondent is the OutsideID of a recipient. It rejects other spellings of the
-// same number, such as "#01", with which one recipient could answer twice.
+// hasOutsideRecipient reports whether an id such as "#1" belongs to a recipient from outside the group.
 func (s *State) hasOutsideRecipient(respondent string) bool {
 	number, err := strconv.Atoi(strings.TrimPrefix(respondent, outsidePrefix))
-	return err == nil && number >= 1 && number <= len(s.Outside) && respondent == OutsideID(number-1)
+	if err != nil || number < 1 || number > len(s.Outside) {
+		return false
+	}
+	return respondent == OutsideID(number-1) // rejects spellings such as "#01", which would allow a second answer
 }
 
-// newRecipients validates additional recipients and returns the event that adds them to the list. It skips participants
-// who are already listed.
+// newRecipients validates recipients and returns the event that adds them. It skips participants already on the list.
 func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1.RecipientsAdded, error) {
-	added := &eventv1.RecipientsAdded{People: c.GetPeople()}
+	added := &eventv1.RecipientsAdded{People: c.GetPeople()} // the number of unnamed people from outside the group
 	for _, participant := range c.GetParticipants() {
-		if !group.Takes(participant) {
+		if isMember := group.Takes(participant); !isMember {
 			return nil, decider.Refuse("questionnaire/not-a-participant")
 		}
-		if !group.containsPerson(s.Participants, participant) && !group.containsPerson(added.Participants, participant) {
+		isListed := group.containsPerson(s.Participants, participant) || group.containsPerson(added.Participants, participant)
+		if !isListed {
 			added.Participants = append(added.Participants, participant)
 		}
 	}
@@ -97,11 +97,11 @@ func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1
 		added.Organisations = append(added.Organisations, organisation)
 	}
 
-	additions := len(added.Participants) + len(added.Organisations) + int(added.People)
-	switch total := s.listLength() + additions; {
-	case additions == 0:
+	addedCount := len(added.Participants) + len(added.Organisations) + int(added.People)
+	if addedCount == 0 {
 		return nil, decider.Refuse("questionnaire/no-recipients")
-	case total > MostRecipients:
+	}
+	if total := s.recipientCount() + addedCount; total > MostRecipients {
 		return nil, decider.Refuse("questionnaire/too-many-recipients",
 			"most", strconv.Itoa(MostRecipients), "found", strconv.Itoa(total))
 	}
@@ -112,11 +112,12 @@ func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1
 // newOrganisation validates a recipient organisation. Its region is stored unencrypted, so it must be the official name
 // of a region and not free text.
 func newOrganisation(o *commandv1.NewOrganisation) (*eventv1.Organisation, error) {
-	region, isRegion := territory.Find(o.Region)
+	officialName, isRegion := findRegion(o.Region)
+	hasOfficialRegion := isRegion && o.Region == officialName
 	switch {
 	case o.Name.GetSealed() == nil:
 		return nil, decider.Refuse("command/malformed")
-	case o.Region != "" && (!isRegion || region.It != o.Region):
+	case o.Region != "" && !hasOfficialRegion:
 		return nil, decider.Refuse("questionnaire/unknown-region")
 	}
 
@@ -126,26 +127,25 @@ func newOrganisation(o *commandv1.NewOrganisation) (*eventv1.Organisation, error
 	}, nil
 }
 
-// listLength returns the total number of recipients, inside and outside the group.
-func (s *State) listLength() int { return len(s.Participants) + len(s.Outside) }
+// recipientCount returns the total number of recipients, inside and outside the group.
+func (s *State) recipientCount() int { return len(s.Participants) + len(s.Outside) }
 
-// addRecipients decides the command that adds recipients to an open questionnaire. People outside the group can be
-// added only to an anonymous questionnaire, because Tavolo does not know their names.
+// addRecipients handles the AddRecipients command, which extends the list of recipients of an open questionnaire.
 func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.Time) (proto.Message, error) {
+	addsUnnamedOutsiders := c.Recipients.GetPeople() > 0
 	switch {
 	case !s.isOpen(now):
 		return nil, decider.Refuse("questionnaire/not-open")
 	case s.Terms.Respondents != eventv1.Respondents_RESPONDENTS_LISTED:
 		return nil, decider.Refuse("questionnaire/no-list")
-	case s.Named() && c.Recipients.GetPeople() > 0:
+	case s.Named() && addsUnnamedOutsiders: // a non-anonymous questionnaire needs every respondent's name
 		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
 
 	return s.newRecipients(c.Recipients, group)
 }
 
-// giveCodes decides the command that issues printed answer codes. In a questionnaire with named answers, members get no
-// code and must sign in, because the person who prints a code could use it to answer in their name.
+// giveCodes handles the GiveAnswerCodes command, which issues printed access codes for answering without signing in.
 func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Time) (proto.Message, error) {
 	if !s.isOpen(now) {
 		return nil, decider.Refuse("questionnaire/not-open")
@@ -160,6 +160,7 @@ func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Ti
 		case seen[respondent] || !s.MayAnswer(respondent, group):
 			return nil, decider.Refuse("questionnaire/not-asked")
 		case s.Named() && !IsOutside(respondent):
+			// For non-anonymous answers, members must sign in. Whoever prints a code could answer in their name.
 			return nil, decider.Refuse("questionnaire/code-with-name")
 		}
 		seen[respondent] = true
@@ -171,7 +172,8 @@ func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Ti
 // foldRecipients appends members, outside people and organisations to the list of recipients.
 func (s *State) foldRecipients(e *eventv1.RecipientsAdded, f decider.Fact) {
 	s.Participants = append(s.Participants, e.Participants...)
-	s.Outside = append(s.Outside, make([]Recipient, e.People)...) // a person outside the group is an empty Recipient
+	unnamedOutsiders := make([]Recipient, e.People) // only their number is known, so each entry is empty
+	s.Outside = append(s.Outside, unnamedOutsiders...)
 	for _, o := range e.Organisations {
 		s.Outside = append(s.Outside, Recipient{
 			Organisation: f.Words("name", o.Name), Region: o.Region, Residents: o.Residents,

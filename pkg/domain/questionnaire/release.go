@@ -13,73 +13,58 @@ import (
 )
 
 const (
-	// minAnswersToPublish is the minimum number of anonymous answers for which a result is published. Below it, readers
-	// learn only that there were too few.
+	// minAnswersToPublish is how many anonymous answers a question needs for its result to be published.
 	minAnswersToPublish = 5
-	// minAnswersForExactCounts is the minimum number of anonymous answers needed to publish nearly unanimous counts
-	// exactly.
+	// minAnswersForExactCounts is how many anonymous answers are needed to publish nearly unanimous counts exactly.
 	minAnswersForExactCounts = 10
+	// noPrivacyMinimum replaces minAnswersToPublish where no count needs to be hidden, so that one answer is enough.
+	noPrivacyMinimum = 1
 )
 
-// SealedAnswers holds one respondent's answers to an anonymous questionnaire, after the ballots service has decrypted
-// them for the close.
+// SealedAnswers holds one respondent's answers to an anonymous questionnaire. Despite the name, they are not encrypted:
+// the ballots service has decrypted them to close the questionnaire.
 type SealedAnswers struct {
 	Respondent string
 	// Constituency is the respondent's current stakeholder group, or empty.
 	Constituency string
-	// WithCode is true if the answers were submitted with a printed code.
+	// WithCode is true if the respondent used a printed access code to submit the answers.
 	WithCode bool
 	Answers  []*commandv1.SecretAnswer
-	// Evidenced is set by AddRoles if the respondent is a department. It is the role of service users according to that
-	// department's event log.
+	// Evidenced is the role that service users have in the responding department, according to its event log. AddRoles
+	// sets it, and only if the respondent is a department.
 	Evidenced string
 }
 
-// AnonymizeAnswers anonymizes the answers when a questionnaire closes, like drawing ballots from a box. It separates
-// the answers from their respondents and sorts each list, so that different lists cannot be matched up. It omits the
-// free texts of questions with too few answers.
+// AnonymizeAnswers separates the answers from their respondents when an anonymous questionnaire closes. It sorts each
+// resulting list by content, so that the order does not link the answers of one person. It omits the free texts of
+// questions with too few answers.
 //
-// stillCounts must return false for a respondent who was erased. That respondent's answers are skipped.
+// isIncluded must return false for a respondent who was erased. That respondent's answers are skipped.
 func (s *State) AnonymizeAnswers(
-	sealed []SealedAnswers, stillCounts func(respondent string) bool,
+	submissions []SealedAnswers, isIncluded func(respondent string) bool,
 ) *commandv1.DrawnAnswers {
-	anonymized := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()}
+	anonymized := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()} // the id of the store that held the answers
 	var rows []Row
 	var respondents []string
-	answersByConstituency := map[string]*commandv1.ConstituencyAnswers{}
-	for _, submission := range sealed {
-		if len(submission.Answers) == 0 || !stillCounts(submission.Respondent) {
+	answersByConstituency := map[string][]*commandv1.SecretAnswer{}
+	for _, submission := range submissions {
+		if len(submission.Answers) == 0 || !isIncluded(submission.Respondent) {
 			continue
 		}
 
 		anonymized.Answered++
 		respondents = append(respondents, submission.Respondent)
-		if submission.WithCode {
+		if submission.WithCode { // submitted with a printed access code
 			anonymized.WithCode++
 		}
 
-		row := Row{Constituency: submission.Constituency, Answers: map[string]Given{}, evidencedRole: submission.Evidenced}
-		for _, a := range submission.Answers {
-			if a.Words != "" {
-				text := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: a.Words}}
-				anonymized.Texts = append(anonymized.Texts, &commandv1.DrawnText{Question: a.Question, Text: text})
-				continue
-			}
-
-			answer := &commandv1.SecretAnswer{
-				Question: a.Question, Options: slices.Sorted(slices.Values(a.Options)), Number: a.Number,
-			}
-			row.Answers[a.Question] = Given{answer.Options, answer.Number}
-			anonymized.Answers = append(anonymized.Answers, answer)
-
-			if answersByConstituency[row.Constituency] == nil {
-				answersByConstituency[row.Constituency] = &commandv1.ConstituencyAnswers{Constituency: row.Constituency}
-			}
-			constituency := answersByConstituency[row.Constituency]
-			constituency.Answers = append(constituency.Answers, answer)
-		}
-
+		row, answers, texts := splitSubmission(submission)
 		rows = append(rows, row)
+		anonymized.Answers = append(anonymized.Answers, answers...)
+		anonymized.Texts = append(anonymized.Texts, texts...)
+		if len(answers) > 0 {
+			answersByConstituency[row.Constituency] = append(answersByConstituency[row.Constituency], answers...)
+		}
 	}
 
 	anonymized.Roles = s.countRoles(rows)
@@ -88,21 +73,45 @@ func (s *State) AnonymizeAnswers(
 	slices.SortFunc(anonymized.Answers, compareMessages)
 	slices.SortFunc(anonymized.Texts, compareMessages)
 
-	if s.Terms.GetBreakdown() != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED {
+	if s.Terms.GetBreakdown() != eventv1.Breakdown_BREAKDOWN_UNSPECIFIED { // results are wanted per constituency
 		for _, code := range slices.Sorted(maps.Keys(answersByConstituency)) {
-			slices.SortFunc(answersByConstituency[code].Answers, compareMessages)
-			anonymized.Constituencies = append(anonymized.Constituencies, answersByConstituency[code])
+			constituency := &commandv1.ConstituencyAnswers{Constituency: code, Answers: answersByConstituency[code]}
+			slices.SortFunc(constituency.Answers, compareMessages)
+			anonymized.Constituencies = append(anonymized.Constituencies, constituency)
 		}
 	}
 
-	if s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS && len(rows) >= s.minAnswers() {
-		anonymized.Rows = &commandv1.Text{Form: &commandv1.Text_Clear{Clear: s.responsesCSV(rows)}}
+	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS // not only totals
+	if keepsIndividualResponses && len(rows) >= s.minAnswers() {
+		anonymized.Rows = plaintext(s.responsesCSV(rows))
 	}
 
 	return anonymized
 }
 
-// dropRareTexts removes the free-text answers of every question that has fewer than minAnswers of them.
+// splitSubmission separates a respondent's free texts from the other answers, which are choices and numbers. It returns
+// those other answers twice: as a table row and as a list. No result contains the respondent's id.
+func splitSubmission(s SealedAnswers) (row Row, answers []*commandv1.SecretAnswer, texts []*commandv1.DrawnText) {
+	row = Row{Constituency: s.Constituency, Answers: map[string]Given{}, evidencedRole: s.Evidenced}
+	for _, a := range s.Answers {
+		if freeText := a.Words; freeText != "" {
+			texts = append(texts, &commandv1.DrawnText{Question: a.Question, Text: plaintext(freeText)})
+			continue
+		}
+
+		options := slices.Sorted(slices.Values(a.Options))
+		row.Answers[a.Question] = Given{Options: options, Number: a.Number}
+		answers = append(answers, &commandv1.SecretAnswer{Question: a.Question, Options: options, Number: a.Number})
+	}
+	return row, answers, texts
+}
+
+// plaintext wraps a string as a command text that is not yet encrypted.
+func plaintext(text string) *commandv1.Text {
+	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
+}
+
+// dropRareTexts removes all free-text answers to a question if that question has fewer than minAnswers such answers.
 func dropRareTexts(texts []*commandv1.DrawnText, minAnswers int) []*commandv1.DrawnText {
 	countByQuestion := map[string]int{}
 	for _, t := range texts {
@@ -113,14 +122,13 @@ func dropRareTexts(texts []*commandv1.DrawnText, minAnswers int) []*commandv1.Dr
 
 // minAnswers returns the number of answers that a question needs for its result to be published.
 func (s *State) minAnswers() int {
-	if s.OfOrganisations() {
-		return 1
+	if s.OfOrganisations() { // the answers of organisations are not personal data
+		return noPrivacyMinimum
 	}
 	return minAnswersToPublish
 }
 
-// compareMessages orders protobuf messages by their encoding, which gives an order that does not depend on who sent
-// them or when.
+// compareMessages orders protobuf messages by their encoding, so that the order reveals neither sender nor time.
 func compareMessages[M proto.Message](a, b M) int {
 	encode := func(m M) []byte {
 		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(m) // cannot fail: no message has required fields
@@ -129,15 +137,14 @@ func compareMessages[M proto.Message](a, b M) int {
 	return bytes.Compare(encode(a), encode(b))
 }
 
-// tally summarizes the answers to one question: the number of respondents, the count of each option, and the numeric
-// answers.
+// tally summarizes the answers to one question.
 type tally struct {
 	respondents uint32
 	byOption    map[string]uint32
 	numbers     []uint32
 }
 
-// tally counts those of the answers that belong to the question.
+// tally counts the answers to q, and ignores answers to other questions.
 func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 	t := tally{byOption: map[string]uint32{}}
 	for _, a := range answers {
@@ -160,48 +167,61 @@ func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 // reveal an individual's answer (docs/rules/asking.md).
 func (s *State) Release(anonymized *commandv1.DrawnAnswers) (results []*eventv1.QuestionResult) {
 	for _, q := range s.Questions {
-		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
+		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE { // a note is only read, not answered
 			results = append(results, s.questionResult(&q, anonymized))
 		}
 	}
 	return s.protectFollowUps(results, anonymized.Answered)
 }
 
-// questionResult returns the publishable result of one question. Depending on the questionnaire's terms, it contains
-// the overall counts, the counts per constituency, or both.
+// questionResult returns the publishable result of one question. Depending on the questionnaire's Breakdown setting, it
+// contains the overall counts, the counts per constituency (stakeholder group), or both.
 func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) *eventv1.QuestionResult {
-	var texts []*eventv1.ReleasedText
-	for _, text := range anonymized.Texts {
-		if text.Question == q.Code {
-			texts = append(texts, &eventv1.ReleasedText{Text: text.Text.GetSealed()})
+	var freeTexts []*eventv1.ReleasedText
+	for _, answer := range anonymized.Texts {
+		if answer.Question == q.Code {
+			freeTexts = append(freeTexts, &eventv1.ReleasedText{Text: answer.Text.GetSealed()})
 		}
 	}
 
 	answerTally := q.tally(anonymized.Answers)
-	answerTally.respondents += uint32(len(texts))
+	answerTally.respondents += uint32(len(freeTexts))
 	result := q.publishableResult(answerTally, s.minAnswers())
-	result.Texts = texts
+	result.Texts = freeTexts
 
 	constituencyResults := q.publishableByConstituency(anonymized)
-	switch breakdown := s.Terms.GetBreakdown(); {
-	case breakdown == eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
+	switch s.Terms.GetBreakdown() {
+	case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
 		// Add the counts per constituency only if all constituencies can be published and the overall counts are exact.
 		// Otherwise readers could compute the hidden numbers by subtraction or addition.
-		totalIsExact := result.Telling == eventv1.AnswerTelling_ANSWER_TELLING_COUNTS &&
-			!slices.ContainsFunc(result.Counts, func(c *eventv1.OptionCount) bool { return c.Bound != 0 })
+		totalIsExact := hasCounts(result) && !slices.ContainsFunc(result.Counts, isInexact)
 		allArePublishable := len(constituencyResults) == q.countConstituencies(anonymized)
 		addsInformation := len(constituencyResults) > 1 // a single constituency would only repeat the overall counts
 		if allArePublishable && totalIsExact && addsInformation {
 			result.Constituencies = constituencyResults
 		}
-	case breakdown == eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY && len(texts) == 0:
-		result = q.withheldResult()
+	case eventv1.Breakdown_BREAKDOWN_CONSTITUENCIES_ONLY:
+		if len(freeTexts) > 0 { // free texts are never split by constituency
+			return result
+		}
+		result = q.withheldResult() // drop the overall counts
 		if len(constituencyResults) > 0 {
-			result.Telling, result.Constituencies = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, constituencyResults
+			result.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS // the result has counts after all
+			result.Constituencies = constituencyResults
 		}
 	}
 
 	return result
+}
+
+// hasCounts reports whether a result gives counts, rather than only "too few answered" or "almost all chose the same".
+func hasCounts(result *eventv1.QuestionResult) bool {
+	return result.Telling == eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
+}
+
+// isInexact reports whether an option's count was replaced by a vague statement, such as "almost all" or "few or none".
+func isInexact(count *eventv1.OptionCount) bool {
+	return count.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
 }
 
 // withheldResult returns a result for the question that says only that too few people answered.
@@ -209,9 +229,9 @@ func (q *Question) withheldResult() *eventv1.QuestionResult {
 	return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 }
 
-// publishableResult returns the publishable overall result of a question. With fewer than minAnswers answers, it is
-// withheld. With fewer than minAnswersForExactCounts, nearly unanimous counts are replaced by "almost all" or "few or
-// none", and quartiles are omitted.
+// publishableResult turns the tally of a question into a result that reveals no person's answer. With fewer than
+// minAnswers answers, the result is withheld. In a small sample, nearly unanimous counts are replaced by "almost all"
+// or "few or none", and quartiles are omitted.
 func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionResult {
 	if int(t.respondents) < minAnswers || t.respondents == 0 {
 		return q.withheldResult()
@@ -220,13 +240,12 @@ func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionR
 	result := &eventv1.QuestionResult{
 		Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Answered: t.respondents,
 	}
-
-	// minAnswers is 1 only for a survey of organisations, whose answers need no protection.
-	isSmallSample := t.respondents < minAnswersForExactCounts && minAnswers > 1
+	needsPrivacy := minAnswers > noPrivacyMinimum
+	protectSmallSample := needsPrivacy && t.respondents < minAnswersForExactCounts
 
 	if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-		result.Median = Quantile(t.numbers, 1, 2)
-		if !isSmallSample {
+		result.Median = median(t.numbers)
+		if !protectSmallSample {
 			result.LowerQuartile, result.UpperQuartile = Quantile(t.numbers, 1, 4), Quantile(t.numbers, 3, 4)
 		}
 		return result
@@ -235,12 +254,14 @@ func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionR
 	allowsSeveral := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 	for _, option := range q.Options {
 		count := &eventv1.OptionCount{Option: option.Code, People: t.byOption[option.Code]}
-		switch almostAll := count.People >= t.respondents-1; {
-		case isSmallSample && allowsSeveral && count.People <= 1:
+		fewOrNone, almostAll := count.People <= 1, count.People >= t.respondents-1
+		switch {
+		case !protectSmallSample: // keep the exact count
+		case allowsSeveral && fewOrNone:
 			count.People, count.Bound = 0, eventv1.CountBound_COUNT_BOUND_FEW_OR_NONE
-		case isSmallSample && allowsSeveral && almostAll:
+		case allowsSeveral && almostAll:
 			count.People, count.Bound = 0, eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
-		case isSmallSample && almostAll:
+		case almostAll: // single choice: the result only names the option that almost all chose
 			result.Telling, result.AlmostAll = eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL, option.Code
 		}
 		result.Counts = append(result.Counts, count)
@@ -263,10 +284,10 @@ func (q *Question) countConstituencies(anonymized *commandv1.DrawnAnswers) (n in
 	return n
 }
 
-// publishableByConstituency returns the question's result for each constituency that can be published without revealing
-// a person's answer. A constituency needs at least five answers, and must not be unanimous or unanimous but for one
-// person.
+// publishableByConstituency returns the question's result for each constituency (stakeholder group). It omits a
+// constituency whose result could reveal a person's answer: one with too few answers, or with nearly unanimous ones.
 func (q *Question) publishableByConstituency(anonymized *commandv1.DrawnAnswers) (results []*eventv1.ConstituencyResult) {
+	allowsSeveral := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 	for _, c := range anonymized.Constituencies {
 		answerTally := q.tally(c.Answers)
 		if answerTally.respondents < minAnswersToPublish {
@@ -275,16 +296,19 @@ func (q *Question) publishableByConstituency(anonymized *commandv1.DrawnAnswers)
 
 		result := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: answerTally.respondents}
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-			result.Median = Quantile(answerTally.numbers, 1, 2)
+			result.Median = median(answerTally.numbers)
 		}
 
+		isSmallSample := answerTally.respondents < minAnswersForExactCounts
 		revealsIndividual := false
 		for _, o := range q.Options {
 			people := answerTally.byOption[o.Code]
-			// If several choices are allowed, not ticking an option is an answer too, which a small group can reveal.
-			almostNone := q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL && people <= 1 &&
-				answerTally.respondents < minAnswersForExactCounts
-			revealsIndividual = revealsIndividual || people >= answerTally.respondents-1 || almostNone
+			almostAllChose := people >= answerTally.respondents-1
+			// If several choices are allowed, not ticking an option is an answer too, which a small sample can reveal.
+			revealsNonChoice := allowsSeveral && isSmallSample && people <= 1
+			if almostAllChose || revealsNonChoice {
+				revealsIndividual = true
+			}
 			result.Counts = append(result.Counts, &eventv1.OptionCount{Option: o.Code, People: people})
 		}
 

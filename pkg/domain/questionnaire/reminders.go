@@ -22,29 +22,32 @@ const (
 // shortReminderRules schedules the single reminder of a questionnaire that ends before its first regular reminder. The
 // first matching entry applies. Questionnaires normally end at midnight, so the reminder goes out at noon.
 var shortReminderRules = []struct {
-	openFor time.Duration // the questionnaire is open for at least this long
-	lead    time.Duration // the reminder is sent this long before the end
+	minOpenTime time.Duration // the questionnaire is open for at least this long
+	beforeEnd   time.Duration // the reminder is sent this long before the end
 }{
-	{72 * time.Hour, 36 * time.Hour},
-	{24 * time.Hour, 12 * time.Hour},
+	{minOpenTime: 72 * time.Hour, beforeEnd: 36 * time.Hour},
+	{minOpenTime: 24 * time.Hour, beforeEnd: 12 * time.Hour},
 }
 
-// Reminders returns the times, in order, at which recipients who have not answered are reminded automatically. That is
-// every ReminderInterval, at most maxReminders times, or once shortly before the end of a shorter questionnaire.
+// Reminders returns the times, in order, at which recipients who have not answered are reminded automatically. They are
+// reminded every ReminderInterval. If the questionnaire ends sooner, they get at most one reminder, near its end.
 func Reminders(opened, closes time.Time) (times []time.Time) {
-	for n := range time.Duration(maxReminders) {
-		if at := opened.Add((n + 1) * ReminderInterval); at.Before(closes) {
-			times = append(times, at)
-		}
+	next := opened.Add(ReminderInterval)
+	for len(times) < maxReminders && next.Before(closes) {
+		times = append(times, next)
+		next = next.Add(ReminderInterval)
+	}
+	if len(times) > 0 {
+		return times
 	}
 
 	for _, rule := range shortReminderRules {
-		if len(times) == 0 && closes.Sub(opened) >= rule.openFor {
-			times = append(times, closes.Add(-rule.lead))
+		if closes.Sub(opened) >= rule.minOpenTime {
+			return []time.Time{closes.Add(-rule.beforeEnd)}
 		}
 	}
 
-	return times
+	return nil
 }
 
 // AllReminders returns the times of the automatic reminders and of those that facilitators requested, in order.
@@ -54,13 +57,12 @@ func AllReminders(opened, closes time.Time, requested []time.Time) []time.Time {
 	return times
 }
 
-// remind decides the command by which a facilitator requests an extra reminder for the recipients who have not
-// answered.
+// remind handles the RemindRespondents command: a facilitator asks to remind the recipients who have not answered.
 func (s *State) remind(now time.Time) (proto.Message, error) {
 	switch {
 	case !s.isOpen(now):
 		return nil, decider.Refuse("questionnaire/not-open")
-	case s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK:
+	case s.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK: // a public link has no recipients to remind
 		return nil, decider.Refuse("questionnaire/no-list")
 	case len(s.RemindedAt) > 0 && now.Sub(s.RemindedAt[len(s.RemindedAt)-1]) < RemindAgainAfter:
 		return nil, decider.Refuse("questionnaire/just-reminded")

@@ -7,9 +7,9 @@ import (
 
 // This file determines who counts as having answered a questionnaire with named answers.
 
-// submission describes the latest time that a respondent sent their answers.
+// submission describes a respondent's most recent submission of answers.
 type submission struct {
-	// seq is the log sequence of that commit.
+	// seq is the log sequence of the commit that stored the answers.
 	seq uint64
 	// unfinished is true if the respondent saved their answers to continue later.
 	unfinished bool
@@ -18,55 +18,58 @@ type submission struct {
 // HasBegun reports whether a respondent saved incomplete answers to continue later, and has not finished since.
 func (s *State) HasBegun(respondent string) bool { return s.submissions[respondent].unfinished }
 
-// HasAnswered reports whether a respondent has submitted named answers. Unfinished answers count only once the
-// questionnaire has ended.
+// HasAnswered reports whether a respondent gave non-anonymous answers. Unfinished answers count only after the end.
 func (s *State) HasAnswered(respondent string, now time.Time) bool {
-	return len(s.Answers[respondent]) > 0 && (s.HasEnded(now) || !s.HasBegun(respondent))
+	hasAnswers, isUnfinished := len(s.Answers[respondent]) > 0, s.HasBegun(respondent)
+	return hasAnswers && (s.HasEnded(now) || !isUnfinished)
 }
 
 // Turnout returns the number of respondents who have answered, and the number who saved unfinished answers. After the
 // questionnaire has ended, an unfinished response is in both counts.
-func (s *State) Turnout(now time.Time) (answered, begun uint32) {
+func (s *State) Turnout(now time.Time) (answered, unfinished uint32) {
 	for _, respondent := range s.Respondents {
 		if s.HasAnswered(respondent, now) {
 			answered++
 		}
 		if s.HasBegun(respondent) {
-			begun++
+			unfinished++
 		}
 	}
-	return answered, begun
+	return answered, unfinished
 }
 
-// OncePerPerson returns a read-only view of the state in which participants who were merged into one person count as a
-// single respondent, with their latest answers. person maps a participant id to the id into which it was merged. s
-// itself keeps all answers, because a merge can be undone.
-func (s *State) OncePerPerson(person func(participant string) string) *State {
-	if !slices.ContainsFunc(s.Respondents, func(respondent string) bool { return person(respondent) != respondent }) {
+// OncePerPerson returns a read-only view of the state in which each person is a single respondent. A person who
+// answered under duplicate participant ids keeps only the latest answers. s keeps all answers, because a merge of
+// duplicates can be undone. personOf maps a participant id to the id into which it was merged.
+func (s *State) OncePerPerson(personOf func(participant string) string) *State {
+	isDuplicate := func(respondent string) bool { return personOf(respondent) != respondent }
+	if !slices.ContainsFunc(s.Respondents, isDuplicate) {
 		return s
 	}
 
-	deduplicated := *s
-	deduplicated.Respondents = nil
-	deduplicated.Answers, deduplicated.submissions = map[string][]Answer{}, map[string]submission{}
+	view := *s
+	view.Respondents = nil
+	view.Answers, view.submissions = map[string][]Answer{}, map[string]submission{}
 	for _, respondent := range s.Respondents {
-		personID := person(respondent)
-		previous, isSeen := deduplicated.submissions[personID]
+		person := personOf(respondent)
+		latest, isSeen := view.submissions[person]
 		if !isSeen {
-			deduplicated.Respondents = append(deduplicated.Respondents, personID)
+			view.Respondents = append(view.Respondents, person)
 		}
-		if current := s.submissions[respondent]; current.seq >= previous.seq {
-			deduplicated.Answers[personID], deduplicated.submissions[personID] = s.Answers[respondent], current
+		if candidate := s.submissions[respondent]; candidate.seq >= latest.seq {
+			view.Answers[person], view.submissions[person] = s.Answers[respondent], candidate
 		}
 	}
 
-	return &deduplicated
+	return &view
 }
 
-// duplicateRespondents returns the other respondent ids that belong to the same person as respondent, because the
-// participants were merged.
-func (s *State) duplicateRespondents(respondent string, group Group) []string {
-	return slices.DeleteFunc(slices.Clone(s.Respondents), func(other string) bool {
-		return other == respondent || group.Person(other) != group.Person(respondent)
-	})
+// duplicateRespondents returns the same person's other respondent ids, which exist if participants were merged.
+func (s *State) duplicateRespondents(respondent string, group Group) (duplicates []string) {
+	for _, id := range s.Respondents {
+		if id != respondent && group.Person(id) == group.Person(respondent) {
+			duplicates = append(duplicates, id)
+		}
+	}
+	return duplicates
 }

@@ -15,16 +15,16 @@ import (
 // roleQuestionCode is the code of the question about the role of service users in the national survey of 2025.
 const roleQuestionCode = "role"
 
-// loggedRoleColumn is a heading in the table of individual responses. Its column has the role of service users
-// according to the responding department's event log.
+// loggedRoleColumn is the heading of a column in the table of survey responses. The column shows the role that service
+// users have in each responding department, according to the department's event log.
 const loggedRoleColumn = "evidenced_role"
 
-// evidencedRoles lists the roles of service users that an event log can show. If more counts must be hidden, the first
-// role is hidden first. The values repeat constants of package role, which cannot be imported because it depends on
-// this package.
+// evidencedRoles lists the roles that service users can have according to an event log, in the order in which their
+// counts are hidden for privacy. The values copy constants of package role, to avoid an import cycle.
 var evidencedRoles = []string{"other", "none", "consultative", "decisive"}
 
-// roleQuestion returns the question that repeats the national survey's question on the role of service users, or nil.
+// roleQuestion returns the single-choice question about the role of service users, or nil if there is none. SameAs
+// marks it as a copy of that question in the national survey.
 func (s *State) roleQuestion() *Question {
 	i := slices.IndexFunc(s.Questions, func(q Question) bool {
 		return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
@@ -39,120 +39,131 @@ func (s *State) roleQuestion() *Question {
 // their answers about the role of service users are compared with their event logs. It returns nil unless the
 // respondents were told of this comparison in advance.
 func (s *State) DepartmentsToCompare() []string {
-	if !s.Terms.GetEvidencedRoles() || s.roleQuestion() == nil || !s.OfOrganisations() {
+	comparisonWasAnnounced := s.Terms.GetEvidencedRoles()
+	if !comparisonWasAnnounced || s.roleQuestion() == nil || !s.OfOrganisations() {
 		return nil
 	}
 
 	departments := map[string]bool{}
-	for _, r := range s.Outside {
-		if r.Department != "" {
-			departments[r.Department] = true
+	for _, organisation := range s.Outside {
+		if organisation.Department != "" {
+			departments[organisation.Department] = true
 		}
 	}
 
 	return slices.Sorted(maps.Keys(departments))
 }
 
-// AddRoles attaches to each department's answers the role of service users that its event log shows. evidenced holds
-// these roles by workspace id.
+// AddRoles labels each surveyed department's answers with the role that service users have in that department,
+// according to its event log.
 //
-// A rare role would identify the respondent. So nothing is attached if any role, including "unknown", applies to only
-// one or two of the listed organisations.
-func (s *State) AddRoles(answers []SealedAnswers, evidenced map[string]string) {
-	listedByRole, roleByRespondent := map[string]int{}, map[string]string{}
+// A rare role would identify the respondent. So no answers are labelled if any role, including "" for unknown, applies
+// to only one or two recipients of the survey.
+func (s *State) AddRoles(answers []SealedAnswers, roleByDepartment map[string]string) {
+	recipientsByRole, roleByRespondent := map[string]int{}, map[string]string{}
 	seenDepartments := map[string]bool{}
-	for i, recipient := range s.Outside {
-		role := evidenced[recipient.Department]
+	for i, recipient := range s.Outside { // the surveyed organisations
+		role := roleByDepartment[recipient.Department]
 		if seenDepartments[recipient.Department] { // a department that is listed twice gets its role only once
 			role = ""
 		}
 		seenDepartments[recipient.Department] = true
-		listedByRole[role]++
+		recipientsByRole[role]++
 		roleByRespondent[OutsideID(i)] = role
 	}
 
-	for _, n := range listedByRole {
-		if n < disclosure.RegionalDepartments {
-			return
-		}
+	if hasRareRole(recipientsByRole) {
+		return
 	}
-
 	for i := range answers {
 		answers[i].Evidenced = roleByRespondent[answers[i].Respondent]
 	}
 }
 
-// canShowRoles reports whether the table of individual responses may have a column with each responding department's
-// role of service users. A rare role would identify the department, so each role must occur in at least three rows. At
-// least one row must have a role.
-func canShowRoles(rows []Row) bool {
-	countByRole := map[string]int{}
-	for _, r := range rows {
-		countByRole[r.evidencedRole]++
-	}
+// minDepartments is the smallest count of departments that may be published. A smaller count could identify them.
+const minDepartments = disclosure.RegionalDepartments
 
-	for _, n := range countByRole {
-		if n < disclosure.RegionalDepartments {
-			return false
+// hasRareRole reports whether some role applies to so few departments that it could identify them.
+func hasRareRole(departmentsByRole map[string]int) bool {
+	for _, count := range departmentsByRole {
+		if count < minDepartments {
+			return true
 		}
 	}
-
-	allHaveRole := countByRole[""] == 0 && len(rows) > 0
-	return len(countByRole) > 1 || allHaveRole
+	return false
 }
 
-// countRoles cross-tabulates the responding departments by two roles of service users: the one that they declared, and
-// the one that their event log shows (the evidenced role). It omits each evidenced role whose counts would reveal a
-// department's answer.
+// canShowRoles reports whether a table with one row per responding department may show the role that service users have
+// in each department. At least one row must have a role, and no role may be so rare that it identifies a department.
+func canShowRoles(rows []Row) bool {
+	countByRole := map[string]int{}
+	for _, row := range rows {
+		countByRole[row.evidencedRole]++
+	}
+
+	someRowHasRole := countByRole[""] < len(rows)
+	return someRowHasRole && !hasRareRole(countByRole)
+}
+
+// countRoles builds a table that compares what departments say about the role of service users with what their event
+// logs show (the "evidenced" role). Each cell counts the departments with one answer and one evidenced role. An
+// evidenced role is omitted if its counts would reveal a department's answer.
 func (s *State) countRoles(rows []Row) (counts []*eventv1.RoleCount) {
 	question := s.roleQuestion()
-	if question == nil || !slices.ContainsFunc(rows, func(r Row) bool { return r.evidencedRole != "" }) {
+	hasRole := func(r Row) bool { return r.evidencedRole != "" }
+	if question == nil || !slices.ContainsFunc(rows, hasRole) {
 		return nil
-	}
-
-	countAnswers := func(option string, roles ...string) (n int) {
-		for _, r := range rows {
-			if slices.Contains(roles, r.evidencedRole) && slices.Contains(r.Answers[question.Code].Options, option) {
-				n++
-			}
-		}
-		return n
-	}
-
-	summarize := func(roles ...string) (answered, largestCount int) {
-		for _, o := range question.Options {
-			n := countAnswers(o.Code, roles...)
-			answered, largestCount = answered+n, max(largestCount, n)
-		}
-		return answered, largestCount
-	}
-	exposesDepartment := func(roles ...string) bool {
-		answered, largestCount := summarize(roles...)
-		return answered > 0 && (answered < disclosure.RegionalDepartments || largestCount >= answered-1)
 	}
 
 	omittedRoles := []string{""} // departments without an evidenced role are never shown
 	var shownRoles []string
-	for _, evidenced := range evidencedRoles {
-		if exposesDepartment(evidenced) {
-			omittedRoles = append(omittedRoles, evidenced)
-		} else if answered, _ := summarize(evidenced); answered > 0 {
-			shownRoles = append(shownRoles, evidenced)
+	for _, role := range evidencedRoles {
+		answers := question.tallyForRoles(rows, role)
+		if answers.exposesDepartment() {
+			omittedRoles = append(omittedRoles, role)
+		} else if answers.respondents > 0 {
+			shownRoles = append(shownRoles, role)
 		}
 	}
 
 	// Readers can compute the sum of the omitted counts from the totals, so omit more roles until that sum is safe too.
-	for len(shownRoles) > 0 && exposesDepartment(omittedRoles...) {
-		omittedRoles, shownRoles = append(omittedRoles, shownRoles[0]), shownRoles[1:]
+	for len(shownRoles) > 0 && question.tallyForRoles(rows, omittedRoles...).exposesDepartment() {
+		omittedRoles = append(omittedRoles, shownRoles[0])
+		shownRoles = shownRoles[1:]
 	}
 
-	for _, evidenced := range shownRoles {
+	for _, role := range shownRoles {
+		answers := question.tallyForRoles(rows, role)
 		for _, o := range question.Options {
-			counts = append(counts, &eventv1.RoleCount{
-				Option: o.Code, Evidenced: evidenced, Departments: uint32(countAnswers(o.Code, evidenced)),
-			})
+			counts = append(counts, &eventv1.RoleCount{Option: o.Code, Evidenced: role, Departments: answers.byOption[o.Code]})
 		}
 	}
 
 	return counts
+}
+
+// tallyForRoles counts the departments' answers to a single-choice question. It includes only the departments in which
+// service users have one of the given roles, according to the department's event log.
+func (q *Question) tallyForRoles(rows []Row, roles ...string) tally {
+	t := tally{byOption: map[string]uint32{}}
+	for _, row := range rows {
+		for _, option := range q.Options {
+			choseOption := slices.Contains(row.Answers[q.Code].Options, option.Code)
+			if choseOption && slices.Contains(roles, row.evidencedRole) {
+				t.byOption[option.Code]++
+				t.respondents++
+			}
+		}
+	}
+	return t
+}
+
+// exposesDepartment reports whether a tally of departments' answers could reveal the answer of one department. It could
+// if few departments answered, or if all of them or all but one chose the same option.
+func (t tally) exposesDepartment() bool {
+	if t.respondents == 0 {
+		return false
+	}
+	largestCount := slices.Max(slices.Collect(maps.Values(t.byOption)))
+	return t.respondents < minDepartments || largestCount >= t.respondents-1
 }

@@ -17,24 +17,27 @@ func Quantile[N integer](values []N, num, den int) float64 {
 		return 0
 	}
 
+	// The quantile lies remainder/den of the way from sorted[index] to the next value.
 	sorted := slices.Sorted(slices.Values(values))
-	position := (len(sorted) - 1) * num
-	low := float64(sorted[position/den])
-	remainder := position % den
+	scaledIndex := (len(sorted) - 1) * num
+	index, remainder := scaledIndex/den, scaledIndex%den
 	if remainder == 0 {
-		return low
+		return float64(sorted[index])
 	}
 
-	return low + (float64(sorted[position/den+1])-low)*float64(remainder)/float64(den)
+	low, high := float64(sorted[index]), float64(sorted[index+1])
+	return low + (high-low)*float64(remainder)/float64(den)
 }
+
+func median[N integer](values []N) float64 { return Quantile(values, 1, 2) }
 
 // ExpandRatings expands the counts for each point of a rating scale into a list of individual ratings. Points are
 // numbered from 1, so {2, 0, 1} gives {1, 1, 3}.
-func ExpandRatings(counts []int) (answers []int) {
+func ExpandRatings(counts []int) (ratings []int) {
 	for i, people := range counts {
-		answers = append(answers, slices.Repeat([]int{i + 1}, people)...)
+		ratings = append(ratings, slices.Repeat([]int{i + 1}, people)...)
 	}
-	return answers
+	return ratings
 }
 
 func sumCounts(counts []int) (people int) {
@@ -72,16 +75,17 @@ func Consensus(counts []int) float64 {
 		return 0
 	}
 
-	mean := 0.0
-	for i, n := range counts {
-		mean += float64(i*n) / float64(people)
+	meanPoint := 0.0
+	for point, n := range counts {
+		meanPoint += float64(point*n) / float64(people)
 	}
 
-	consensus := 1.0
-	for i, n := range counts {
+	consensus, scaleWidth := 1.0, float64(len(counts)-1)
+	for point, n := range counts {
 		if n > 0 {
 			share := float64(n) / float64(people)
-			consensus += share * math.Log2(1-math.Abs(float64(i)-mean)/float64(len(counts)-1))
+			distance := math.Abs(float64(point) - meanPoint)
+			consensus += share * math.Log2(1-distance/scaleWidth)
 		}
 	}
 
@@ -111,12 +115,12 @@ func StatusOf(counts []int) Status {
 		return NotAssessed
 	}
 
-	prevails := func(side, opposite int) bool { return 100*side >= 75*people && 100*opposite <= 15*people }
-	low, high := counts[0]+counts[1], counts[3]+counts[4]
+	prevails := func(majority, minority int) bool { return 100*majority >= 75*people && 100*minority <= 15*people }
+	disagreeing, agreeing := counts[0]+counts[1], counts[3]+counts[4]
 	switch {
-	case prevails(high, low):
+	case prevails(agreeing, disagreeing):
 		return Agreed
-	case prevails(low, high):
+	case prevails(disagreeing, agreeing):
 		return Refused
 	}
 
@@ -130,11 +134,12 @@ type Stratum struct{ Chose, Answered, Asked int }
 // minStratumAnswers is the minimum number of answers in a stratum. A stratum with fewer is merged with its neighbour.
 const minStratumAnswers = 5
 
-// normalQuantile is the z-value of a two-sided 95% confidence interval.
-const normalQuantile = 1.959963984540054
+// z95 is the z-value of a two-sided 95% confidence interval.
+const z95 = 1.959963984540054
 
-// Estimate returns a stratified estimate of the share of all surveyed organisations that would choose an option, with
-// its 95% confidence interval. ok is false if there are no answers.
+// Estimate extrapolates from the organisations that answered a survey to all that were asked. It returns the stratified
+// estimate of the share that would choose an option, with its 95% confidence interval. ok is false if there are no
+// answers.
 func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 	mergedStrata := mergeSmallStrata(strata)
 	totalAnswered, totalAsked := 0, 0
@@ -152,61 +157,65 @@ func Estimate(strata []Stratum) (share, low, high float64, ok bool) {
 			continue
 		}
 		weight := float64(stratum.Asked) / float64(totalAsked)
-		p := float64(stratum.Chose) / float64(stratum.Answered)
-		share += weight * p
+		stratumShare := float64(stratum.Chose) / float64(stratum.Answered)
+		share += weight * stratumShare
 		if stratum.Answered > 1 {
 			finiteCorrection := 1 - float64(stratum.Answered)/float64(stratum.Asked)
-			variance += weight * weight * finiteCorrection * p * (1 - p) / float64(stratum.Answered-1)
+			variance += weight * weight * finiteCorrection * stratumShare * (1 - stratumShare) / float64(stratum.Answered-1)
 		}
 	}
 
+	var effectiveSampleSize float64
 	switch {
-	case totalAnswered >= totalAsked:
+	case totalAnswered >= totalAsked: // everyone answered, so the share is exact
 		return share, share, share, true
 	case variance > 0:
-		low, high = wilson(share, share*(1-share)/variance)
-	default: // with zero variance, take the effective sample size from the finite population correction
-		low, high = wilson(share, float64(totalAnswered*(totalAsked-1))/float64(totalAsked-totalAnswered))
+		effectiveSampleSize = share * (1 - share) / variance
+	default: // the formula above would divide by zero, so use only the finite population correction
+		effectiveSampleSize = float64(totalAnswered*(totalAsked-1)) / float64(totalAsked-totalAnswered)
 	}
 
+	low, high = wilsonInterval(share, effectiveSampleSize)
 	return share, low, high, true
 }
 
 // mergeSmallStrata merges each stratum that has fewer than minStratumAnswers answers with a neighbouring stratum.
 func mergeSmallStrata(strata []Stratum) (merged []Stratum) {
+	isLargeEnough := func(s Stratum) bool { return s.Answered >= minStratumAnswers }
 	for _, s := range strata {
-		last := len(merged) - 1
-		if last < 0 || (s.Answered >= minStratumAnswers && merged[last].Answered >= minStratumAnswers) {
+		if len(merged) == 0 {
 			merged = append(merged, s)
-			continue
+		} else if previous := &merged[len(merged)-1]; isLargeEnough(s) && isLargeEnough(*previous) {
+			merged = append(merged, s)
+		} else {
+			previous.Chose += s.Chose
+			previous.Answered += s.Answered
+			previous.Asked += s.Asked
 		}
-		merged[last].Chose += s.Chose
-		merged[last].Answered += s.Answered
-		merged[last].Asked += s.Asked
 	}
 	return merged
 }
 
-// wilson returns the 95% Wilson score interval of a share, for the effective sample size answers.
-func wilson(share, answers float64) (low, high float64) {
-	zSquared := normalQuantile * normalQuantile
-	middle := (share + zSquared/(2*answers)) / (1 + zSquared/answers)
-	halfWidth := normalQuantile / (1 + zSquared/answers) * math.Sqrt(share*(1-share)/answers+zSquared/(4*answers*answers))
-	return max(middle-halfWidth, 0), min(middle+halfWidth, 1)
+// wilsonInterval returns the 95% Wilson score interval of a share that was observed in a sample of size n.
+func wilsonInterval(share, n float64) (low, high float64) {
+	zSquared := z95 * z95
+	denominator := 1 + zSquared/n
+	centre := (share + zSquared/(2*n)) / denominator
+	halfWidth := z95 / denominator * math.Sqrt(share*(1-share)/n+zSquared/(4*n*n))
+	return max(centre-halfWidth, 0), min(centre+halfWidth, 1)
 }
 
-// minMedianDistance is the number of scale points by which the median answers of two constituencies must differ to be
-// reported as a disagreement.
+// minMedianDistance is how many scale points two groups' median ratings must differ by to count as a disagreement.
 const minMedianDistance = 2
 
-// ConstituenciesDiffer reports whether the median answers of any two constituencies are at least minMedianDistance
-// scale points apart. Each element of constituencies holds the counts of one constituency.
-func ConstituenciesDiffer(constituencies [][]int) bool {
+// ConstituenciesDiffer reports whether the median ratings of any two constituencies (stakeholder groups) are at least
+// minMedianDistance scale points apart. Each histogram counts one constituency's answers per point of the scale.
+func ConstituenciesDiffer(histograms [][]int) bool {
 	lowest, highest := math.Inf(1), math.Inf(-1)
-	for _, counts := range constituencies {
+	for _, counts := range histograms {
 		if sumCounts(counts) > 0 {
-			median := Quantile(ExpandRatings(counts), 1, 2)
-			lowest, highest = min(lowest, median), max(highest, median)
+			medianRating := median(ExpandRatings(counts))
+			lowest, highest = min(lowest, medianRating), max(highest, medianRating)
 		}
 	}
 

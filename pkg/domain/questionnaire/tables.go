@@ -11,9 +11,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file builds the table of individual responses ("whole answers"), which has one row per respondent, and the
-// frequency tables that follow from it. "Not asked", "not answered" and "do not know" are kept as three different
-// values.
+// This file builds the table of individual responses ("whole answers"), with one row per respondent, and the frequency
+// tables. "Not asked", "not answered" and "do not know" are kept as three different values.
 
 // NotAsked and NotAnswered are the codes for missing values in exported data files.
 const NotAsked, NotAnswered = -8, -7
@@ -24,11 +23,10 @@ type Row struct {
 	Constituency string
 	// Answers holds the answers by question code. A question without an entry was not answered.
 	Answers map[string]Given
-	// evidencedRole is the role that service users have in the responding department according to its event log, or
-	// empty.
+	// evidencedRole is the role of service users that the responding department's event log shows, or empty.
 	evidencedRole string
-	// Shown is the set of the codes of the questions that the respondent was asked. If it is nil, the set follows from
-	// the questions' conditions.
+	// Shown is the set of the questions that the respondent was asked, by code. If it is nil, the respondent's answers
+	// determine which follow-up questions were asked.
 	Shown map[string]bool
 }
 
@@ -43,7 +41,8 @@ func (r *Row) wasAsked(q *Question) bool {
 	if r.Shown != nil {
 		return r.Shown[q.Code]
 	}
-	return q.isAskedAfter(r.Answers[q.AskedIf].Options)
+	earlierAnswer := r.Answers[q.AskedIf] // the answer on which q depends, if q is a follow-up question
+	return q.isAskedAfter(earlierAnswer.Options)
 }
 
 // Table is the frequency table of one question.
@@ -60,8 +59,7 @@ type Table struct {
 // TableLine is a row of a frequency table.
 type TableLine struct {
 	Option string
-	// People is the number of respondents who chose the option. Tenths is their share of Table.Base in tenths of a
-	// percent, rounded half up.
+	// People counts those who chose the option. Tenths is their share of all who answered, in tenths of a percent.
 	People, Tenths int
 }
 
@@ -70,7 +68,7 @@ func TenthsOfPercent(n, base int) int {
 	if base == 0 {
 		return 0
 	}
-	return (2000*n + base) / (2 * base)
+	return (2000*n + base) / (2 * base) // 1000*n/base + 1/2, in integer arithmetic
 }
 
 // FormatPercent formats tenths of a percent with one decimal, so 344 gives "34.4".
@@ -93,7 +91,7 @@ func Tables(questions []Question, rows []Row) (tables []Table) {
 			case len(chosenOptions) == 0:
 				table.NotAnswered++
 			default:
-				table.Base++
+				table.Base++ // the denominator of the percentages
 				for _, code := range chosenOptions {
 					countByOption[code]++
 				}
@@ -102,7 +100,8 @@ func Tables(questions []Question, rows []Row) (tables []Table) {
 
 		for _, o := range q.Options {
 			people := countByOption[o.Code]
-			table.Options = append(table.Options, TableLine{o.Code, people, TenthsOfPercent(people, table.Base)})
+			line := TableLine{Option: o.Code, People: people, Tenths: TenthsOfPercent(people, table.Base)}
+			table.Options = append(table.Options, line)
 		}
 
 		tables = append(tables, table)
@@ -128,9 +127,9 @@ func Columns(questions []Question) (columns []Column) {
 	for _, q := range questions {
 		switch q.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_NOTE, eventv1.QuestionKind_QUESTION_KIND_TEXT:
-		case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
+		case eventv1.QuestionKind_QUESTION_KIND_SEVERAL: // several choices are allowed, so each option gets a column
 			for _, o := range q.Options {
-				columns = append(columns, Column{q.Code, o.Code})
+				columns = append(columns, Column{Question: q.Code, Option: o.Code})
 			}
 		default:
 			columns = append(columns, Column{Question: q.Code})
@@ -140,8 +139,9 @@ func Columns(questions []Question) (columns []Column) {
 	return columns
 }
 
-// Value returns the respondent's value in column c: the numeric answer, the code of the chosen option, 0 or 1 for an
-// option of a question with several choices, or NotAsked or NotAnswered.
+// Value returns the respondent's cell in column c of the exported table of responses. The cell holds a numeric answer
+// or an option's code. If the question allows several choices, each option has its own column, with 1 for chosen and 0
+// for not chosen. A missing answer is NotAsked or NotAnswered.
 func (r *Row) Value(questions []Question, c Column) int {
 	i := slices.IndexFunc(questions, func(q Question) bool { return q.Code == c.Question })
 	answer, answered := r.Answers[c.Question]
@@ -152,7 +152,7 @@ func (r *Row) Value(questions []Question, c Column) int {
 		return NotAnswered
 	case answer.Number != nil:
 		return int(*answer.Number)
-	case c.Option == "":
+	case c.Option == "": // a single-choice question, so Options holds one numeric code
 		code, _ := strconv.Atoi(strings.Join(answer.Options, ""))
 		return code
 	case slices.Contains(answer.Options, c.Option):
@@ -162,25 +162,27 @@ func (r *Row) Value(questions []Question, c Column) int {
 	return 0
 }
 
-// constituencyColumn is the heading of the optional first column in the table of individual responses. It holds the
-// respondent's constituency.
+// constituencyColumn is the heading of the optional first column in the table of individual responses.
 const constituencyColumn = "constituency"
 
-// NamesConstituency reports whether the table of individual responses may show the constituency code next to a
-// response. The questionnaire must have asked several constituencies, each with at least five people. code must be one
-// of them, because any other could identify a single person who joined later.
+// NamesConstituency reports whether an anonymous response may be labelled with the given constituency (stakeholder
+// group). The questionnaire must have asked several constituencies, each with at least five people.
 func (s *State) NamesConstituency(code string) bool {
-	asked := s.AskedBy()
-	return len(asked) > 1 &&
-		!slices.ContainsFunc(asked, func(c *eventv1.ConstituencyCount) bool { return c.People < minAnswersToPublish }) &&
-		slices.ContainsFunc(asked, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == code })
+	askedCounts := s.AskedBy()
+	isTooSmall := func(c *eventv1.ConstituencyCount) bool { return c.People < minAnswersToPublish }
+	if len(askedCounts) < 2 || slices.ContainsFunc(askedCounts, isTooSmall) {
+		return false
+	}
+	// A constituency that is not in these counts could identify a single person who joined later.
+	return slices.ContainsFunc(askedCounts, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == code })
 }
 
 // responsesCSV returns the table of individual responses as CSV, sorted by content. Two optional columns come first:
 // the respondent's constituency, and the role of service users in the responding department. Each is omitted if it
 // could identify a respondent.
 func (s *State) responsesCSV(rows []Row) string {
-	withConstituency := !slices.ContainsFunc(rows, func(r Row) bool { return !s.NamesConstituency(r.Constituency) })
+	mustHideConstituency := func(r Row) bool { return !s.NamesConstituency(r.Constituency) }
+	withConstituency := !slices.ContainsFunc(rows, mustHideConstituency)
 	withRoles := canShowRoles(rows)
 	leadingCells := func(constituency, role string) (line []string) {
 		if withConstituency {
@@ -192,18 +194,19 @@ func (s *State) responsesCSV(rows []Row) string {
 		return line
 	}
 
-	columns, lines := Columns(s.Questions), [][]string{}
-	for _, r := range rows {
-		line := leadingCells(r.Constituency, r.evidencedRole)
-		for _, c := range columns {
-			line = append(line, strconv.Itoa(r.Value(s.Questions, c)))
-		}
-		lines = append(lines, line)
-	}
-
+	columns := Columns(s.Questions)
 	heading := leadingCells(constituencyColumn, loggedRoleColumn)
 	for _, c := range columns {
 		heading = append(heading, c.Name())
+	}
+
+	var lines [][]string
+	for _, row := range rows {
+		line := leadingCells(row.Constituency, row.evidencedRole)
+		for _, c := range columns {
+			line = append(line, strconv.Itoa(row.Value(s.Questions, c)))
+		}
+		lines = append(lines, line)
 	}
 
 	return formatResponses(heading, lines)
@@ -212,13 +215,13 @@ func (s *State) responsesCSV(rows []Row) string {
 // ProtectRows removes the constituency column from a CSV table of individual responses if it could reveal a person's
 // answer. The column stays only if each constituency has at least five rows and is not nearly unanimous on any
 // question. This is needed for tables that earlier versions of Tavolo stored.
-func ProtectRows(file string) (string, error) {
-	records, err := csv.NewReader(strings.NewReader(file)).ReadAll()
+func ProtectRows(csvText string) (string, error) {
+	records, err := csv.NewReader(strings.NewReader(csvText)).ReadAll()
 	if err != nil {
 		return "", fmt.Errorf("parse the CSV table of individual responses: %w", err)
 	}
 	if len(records) == 0 || records[0][0] != constituencyColumn {
-		return file, nil
+		return csvText, nil
 	}
 
 	return formatResponses(records[0], records[1:]), nil
@@ -227,7 +230,8 @@ func ProtectRows(file string) (string, error) {
 // formatResponses formats a table of responses as CSV. It drops the constituency column if that could reveal a person's
 // answer. It sorts the rows only afterwards, because their order would otherwise reveal the dropped column.
 func formatResponses(heading []string, lines [][]string) string {
-	if len(heading) > 0 && heading[0] == constituencyColumn && constituencyRevealsAnswers(heading, lines) {
+	hasConstituencyColumn := len(heading) > 0 && heading[0] == constituencyColumn
+	if hasConstituencyColumn && constituencyRevealsAnswers(heading, lines) {
 		heading = heading[1:]
 		for i := range lines {
 			lines[i] = lines[i][1:]
@@ -236,47 +240,47 @@ func formatResponses(heading []string, lines [][]string) string {
 	slices.SortFunc(lines, slices.Compare)
 
 	var file bytes.Buffer
-	_ = csv.NewWriter(&file).WriteAll(slices.Insert(lines, 0, heading)) // writing to a buffer cannot fail
+	records := slices.Insert(lines, 0, heading)
+	_ = csv.NewWriter(&file).WriteAll(records) // writing to a buffer cannot fail
 	return file.String()
 }
 
-// constituencyRevealsAnswers reports whether showing the constituency, the first cell of each line, could reveal a
-// person's answer. That is the case if a constituency has fewer than five rows, or if it is unanimous or unanimous but
-// for one row in some column.
+// constituencyRevealsAnswers reports whether the first column of a table of anonymous responses, the respondent's
+// constituency (stakeholder group), could reveal a person's answer. It could if a constituency has fewer than five
+// rows, or if all its rows or all but one have the same value in some column.
 func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
-	type question struct{ constituency, column string }
-	rowsByConstituency, valueCounts := map[string]int{}, map[question]map[string]int{}
+	type answer struct{ constituency, column, value string }
+	sizeByConstituency, countByAnswer := map[string]int{}, map[answer]int{}
 	for _, line := range lines {
-		rowsByConstituency[line[0]]++
+		constituency := line[0]
+		sizeByConstituency[constituency]++
 		for i, value := range line {
+			isQuestionColumn := i > 0 && heading[i] != loggedRoleColumn
 			isMissing := value == strconv.Itoa(NotAsked) || value == strconv.Itoa(NotAnswered)
-			if i == 0 || heading[i] == loggedRoleColumn || isMissing {
-				continue
-			}
-
-			key := question{line[0], heading[i]}
-			if valueCounts[key] == nil {
-				valueCounts[key] = map[string]int{}
-			}
-			valueCounts[key][value]++
-		}
-	}
-
-	for key, counts := range valueCounts {
-		people := rowsByConstituency[key.constituency]
-		for value, count := range counts {
-			// A "0" in the column of a multiple-choice option means that the option was not ticked. In a large
-			// constituency, almost everyone may have that value without being exposed.
-			isUnticked := value == "0" && strings.Contains(key.column, "_") // only such columns contain "_"
-			if count >= people-1 && !(isUnticked && people >= minAnswersForExactCounts) {
-				return true
+			if isQuestionColumn && !isMissing {
+				countByAnswer[answer{constituency: constituency, column: heading[i], value: value}]++
 			}
 		}
 	}
 
-	return slices.ContainsFunc(lines, func(line []string) bool {
-		return rowsByConstituency[line[0]] < minAnswersToPublish
-	})
+	for _, size := range sizeByConstituency {
+		if size < minAnswersToPublish {
+			return true
+		}
+	}
+
+	for a, count := range countByAnswer {
+		size := sizeByConstituency[a.constituency]
+		// A column such as "q1_2" is the checkbox for one option, and "0" means unticked. In a large constituency, it
+		// exposes nobody if almost everyone left a box unticked.
+		isUntickedBox := a.value == "0" && strings.Contains(a.column, "_")
+		isHarmless := isUntickedBox && size >= minAnswersForExactCounts
+		if count >= size-1 && !isHarmless {
+			return true
+		}
+	}
+
+	return false
 }
 
 // Unit is an organisation that a survey asked, with the data that are needed to compute the survey's coverage.
@@ -290,33 +294,31 @@ type Unit struct {
 	Residents uint64
 }
 
-// Coverage holds the counts behind a survey's response rate (Answered out of Listed organisations) and its population
-// coverage (Covered out of Residents).
+// Coverage holds the counts behind a survey's response rate and its population coverage.
 type Coverage struct {
 	// Answered is the number of organisations that responded, out of the Listed ones that were asked.
 	Answered, Listed int
-	// Covered is the number of residents whom the responding organisations serve, and Residents the number whom all
-	// listed organisations serve.
+	// Covered is the population served by the organisations that responded. Residents is the population served by all
+	// organisations that were asked.
 	Covered, Residents uint64
 }
 
-// CoverageOf computes the response rate and the population coverage over the organisations for which include returns
-// true.
-func CoverageOf(units []Unit, include func(Unit) bool) (coverage Coverage) {
-	for _, unit := range units {
-		if !include(unit) {
+// CoverageOf computes the response rate and population coverage of the organisations that include accepts.
+func CoverageOf(organisations []Unit, include func(Unit) bool) (coverage Coverage) {
+	for _, organisation := range organisations {
+		if !include(organisation) {
 			continue
 		}
 
 		coverage.Listed++
-		if unit.Answered {
+		if organisation.Answered {
 			coverage.Answered++
 		}
 
-		if !unit.WithoutTerritory {
-			coverage.Residents += unit.Residents
-			if unit.Answered {
-				coverage.Covered += unit.Residents
+		if !organisation.WithoutTerritory {
+			coverage.Residents += organisation.Residents
+			if organisation.Answered {
+				coverage.Covered += organisation.Residents // residents whose organisation answered
 			}
 		}
 	}

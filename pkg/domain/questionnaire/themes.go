@@ -12,8 +12,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// MostThemes is the maximum number of themes for one set of texts. It is limited because each theme can become a
-// question in a new questionnaire.
+// MostThemes limits the themes of one set of texts, because each can become a question in a new questionnaire.
 const MostThemes = 60
 
 // Themes holds the themes that two people identified in a set of free texts, and how well they agreed.
@@ -30,44 +29,44 @@ type Theme struct {
 	Texts uint32
 }
 
-// NewThemes validates a list of themes and returns the event that records them, the most frequent first. The caller
-// must check that the texts to which they refer exist.
+// NewThemes validates the themes that were found in a question's free-text answers. It returns the event that records
+// them, the most frequent first. The caller must check that the question has such answers.
 func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded, error) {
 	if len(c.GetList()) == 0 || len(c.List) > MostThemes {
 		return nil, decider.Refuse("themes/how-many",
 			"most", strconv.Itoa(MostThemes), "count", strconv.Itoa(len(c.GetList())))
 	}
 
-	e := &eventv1.ThemesRecorded{Question: question, Agreement: c.Agreement}
+	recorded := &eventv1.ThemesRecorded{Question: question, Agreement: c.Agreement}
 	for _, theme := range c.List {
 		if theme.Text.GetSealed() == nil {
 			return nil, decider.Refuse("command/malformed")
 		}
-		e.Themes = append(e.Themes, &eventv1.Theme{Text: theme.Text.GetSealed(), Texts: theme.Texts})
+		recorded.Themes = append(recorded.Themes, &eventv1.Theme{Text: theme.Text.GetSealed(), Texts: theme.Texts})
 	}
 
-	slices.SortStableFunc(e.Themes, func(a, b *eventv1.Theme) int { return cmp.Compare(b.Texts, a.Texts) })
-	return e, nil
+	mostFrequentFirst := func(a, b *eventv1.Theme) int { return cmp.Compare(b.Texts, a.Texts) } // Texts is a count
+	slices.SortStableFunc(recorded.Themes, mostFrequentFirst)
+	return recorded, nil
 }
 
 // FoldThemes returns the themes in the ThemesRecorded event f.
 func FoldThemes(f decider.Fact) *Themes {
 	e := f.Event.GetThemesRecorded()
-	t := &Themes{Agreement: e.Agreement}
+	themes := &Themes{Agreement: e.Agreement}
 	for _, theme := range e.Themes {
-		t.List = append(t.List, Theme{f.Words("text", theme.Text), theme.Texts})
+		themes.List = append(themes.List, Theme{Text: f.Words("text", theme.Text), Texts: theme.Texts})
 	}
-	return t
+	return themes
 }
 
-// recordThemes decides the command that records the themes found in the answers to a free-text question. isOver says
-// whether the questionnaire has ended, which is required.
-func (s *State) recordThemes(c *commandv1.RecordThemes, isOver bool) (proto.Message, error) {
+// recordThemes handles the RecordThemes command, which stores the themes found in a question's free-text answers.
+func (s *State) recordThemes(c *commandv1.RecordThemes, hasEnded bool) (proto.Message, error) {
 	isThisTextQuestion := func(q Question) bool {
 		return q.Code == c.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	}
 	switch {
-	case !isOver:
+	case !hasEnded:
 		return nil, decider.Refuse("themes/too-early")
 	case !slices.ContainsFunc(s.Questions, isThisTextQuestion):
 		return nil, decider.Refuse("themes/no-texts")

@@ -1,0 +1,109 @@
+package questionnaire
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Evolve folds one event into the state.
+func Evolve(s *State, f decider.Fact) {
+	at := f.Event.OccurredAt.AsTime()
+	switch e := f.Event.Fact.(type) {
+	case *eventv1.Event_QuestionnaireCreated:
+		created := e.QuestionnaireCreated
+		s.Item, s.Session, s.Repeats = created.Item, created.Session, created.Repeats
+		s.Title, s.Purpose = f.Words("title", created.Title), f.Words("purpose", created.Purpose)
+		s.Sender, s.ReplyTo = f.Words("sender", created.Sender), f.Words("reply_to", created.ReplyTo)
+	case *eventv1.Event_QuestionsSet:
+		s.Questions = foldQuestions(f, e.QuestionsSet.Questions)
+	case *eventv1.Event_QuestionnaireOpened:
+		s.Phase, s.Terms = Open, e.QuestionnaireOpened
+		s.OpenedAt, s.ClosesAt = at, e.QuestionnaireOpened.ClosesAt.AsTime()
+		s.Link = f.Words("link", e.QuestionnaireOpened.Link)
+		s.ClosedSeq = f.Seq // a fallback, because a non-anonymous questionnaire can expire without a closing event
+	case *eventv1.Event_AnswerBoxReplaced:
+		s.BoxReplacedAt = at
+		s.Terms = proto.CloneOf(s.Terms)
+		s.Terms.Box = e.AnswerBoxReplaced.Box
+	case *eventv1.Event_ThemesRecorded:
+		if s.Themes == nil {
+			s.Themes = map[string]*Themes{}
+		}
+		s.Themes[e.ThemesRecorded.Question] = FoldThemes(f)
+	case *eventv1.Event_AnswersSubmitted:
+		s.foldAnswers(e.AnswersSubmitted, f)
+	case *eventv1.Event_AnswersWithdrawn:
+		withdrawnID := e.AnswersWithdrawn.Respondent
+		delete(s.Answers, withdrawnID)
+		delete(s.submissions, withdrawnID)
+		s.Respondents = slices.DeleteFunc(s.Respondents, func(respondent string) bool { return respondent == withdrawnID })
+	case *eventv1.Event_AnswerTextDeleted:
+		s.foldDeletedText(e.AnswerTextDeleted)
+	case *eventv1.Event_AnswersForgotten:
+		s.foldForgotten()
+	case *eventv1.Event_RecipientsAdded:
+		s.foldRecipients(e.RecipientsAdded, f)
+	case *eventv1.Event_AnswerCodesGiven:
+		if s.Codes == nil {
+			s.Codes = map[string]uint64{}
+		}
+		for _, respondent := range e.AnswerCodesGiven.Respondents {
+			s.Codes[respondent] = f.Seq
+		}
+	case *eventv1.Event_ClosingTimeMoved:
+		s.ClosesAt = e.ClosingTimeMoved.ClosesAt.AsTime()
+	case *eventv1.Event_WordingCorrected:
+		s.foldCorrection(e.WordingCorrected, f)
+	case *eventv1.Event_ReminderRequested:
+		s.RemindedAt = append(slices.Clip(s.RemindedAt), at)
+	case *eventv1.Event_QuestionnaireClosed:
+		s.foldClosed(e.QuestionnaireClosed, f)
+	case *eventv1.Event_QuestionnaireCancelled:
+		s.Phase, s.KeyLost = Cancelled, e.QuestionnaireCancelled.KeyLost
+		s.CancelledBecause = f.Words("reason", e.QuestionnaireCancelled.Reason)
+	case *eventv1.Event_ReplyPublished:
+		s.Reply, s.ReplyText, s.RepliedAt = e.ReplyPublished, f.Words("text", e.ReplyPublished.Text), at
+	}
+}
+
+// foldAnswers stores a respondent's non-anonymous answers in place of their previous ones.
+func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
+	if s.Answers == nil {
+		s.Answers = map[string][]Answer{}
+	}
+	if s.submissions == nil {
+		s.submissions = map[string]submission{}
+	}
+	if _, ok := s.Answers[e.Respondent]; !ok {
+		s.Respondents = append(s.Respondents, e.Respondent)
+	}
+
+	answers := make([]Answer, len(e.Answers))
+	for i, a := range e.Answers {
+		freeText := f.Words("text", a.Text).By(e.Respondent) // a reference to the encrypted text, with its author
+		answers[i] = Answer{Question: a.Question, Options: a.Options, Text: freeText, Number: a.Number}
+	}
+	s.Answers[e.Respondent] = answers
+	s.submissions[e.Respondent] = submission{seq: f.Seq, unfinished: e.Unfinished}
+}
+
+// foldClosed marks the questionnaire as closed and stores its published result.
+func (s *State) foldClosed(e *eventv1.QuestionnaireClosed, f decider.Fact) {
+	s.Phase, s.Closing, s.ClosedSeq = Closed, e, f.Seq
+	s.Rows = f.Words("rows", e.Rows) // a reference to the encrypted table of individual responses
+
+	if closedAt := f.Event.OccurredAt.AsTime(); closedAt.Before(s.ClosesAt) { // closed before its deadline
+		s.ClosesAt = closedAt
+	}
+
+	s.Texts = map[string][]decider.Words{} // the free-text answers, by question code
+	for _, result := range e.Results {
+		for _, answer := range result.Texts {
+			s.Texts[result.Question] = append(s.Texts[result.Question], f.Words("text", answer.Text))
+		}
+	}
+}

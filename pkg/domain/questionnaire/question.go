@@ -1,0 +1,111 @@
+package questionnaire
+
+import (
+	"slices"
+	"strconv"
+
+	"tavolo/pkg/decider"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Question is one question of a questionnaire.
+type Question struct {
+	// Code identifies the question within its questionnaire.
+	Code    string
+	Kind    eventv1.QuestionKind
+	Text    decider.Words
+	Options []Option
+	// AskedIf makes this a follow-up question. It is the code of an earlier question, whose answer decides whether this
+	// question is shown. It is empty for a question that is always shown.
+	AskedIf string
+	// AnyOf lists the codes of the options that trigger this follow-up question. A respondent sees the question only
+	// after choosing one of these options in the earlier question, AskedIf.
+	AnyOf []string
+	// SameAs is the code of the same question in the national survey of 2025 (see package survey2025), or empty.
+	SameAs string
+	// Corrections lists the changes to the wording of the question and its options, oldest first.
+	Corrections []Correction
+}
+
+// Option is a possible answer to a question. Scale points and "none of these" have no Title; clients word them.
+type Option struct {
+	Code  string
+	Title decider.Words
+	// SameAs is the code of the same option in the national survey of 2025, or empty.
+	SameAs string
+}
+
+// IsAsked reports whether the question is shown to a respondent. optionsByQuestion holds the options that the
+// respondent has chosen so far, by question code.
+func (q *Question) IsAsked(optionsByQuestion map[string][]string) bool {
+	return q.isAskedAfter(optionsByQuestion[q.AskedIf]) // AskedIf is the earlier question on which q depends
+}
+
+// isAskedAfter reports whether the question is shown to a respondent. A follow-up question is shown only after certain
+// answers to an earlier question. earlierChoices lists the options that the respondent chose in that earlier question.
+func (q *Question) isAskedAfter(earlierChoices []string) bool {
+	isFollowUp := q.AskedIf != ""
+	triggersFollowUp := func(option string) bool { return slices.Contains(q.AnyOf, option) }
+	return !isFollowUp || slices.ContainsFunc(earlierChoices, triggersFollowUp)
+}
+
+// Accepts reports whether an answer is valid for the question's kind. chosen lists the codes of the answer's options,
+// and number is nil unless the answer is numeric.
+func (q *Question) Accepts(chosen []string, hasText bool, number *uint32) bool {
+	isChosen := map[string]bool{}
+	for _, code := range chosen {
+		if isChosen[code] || !hasOption(q.Options, code) {
+			return false
+		}
+		isChosen[code] = true
+	}
+
+	switch {
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER:
+		hasValidNumber := number != nil && *number <= MostNumber
+		return hasValidNumber && !hasText && len(chosen) == 0
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE, number != nil: // a note is only read, not answered
+		return false
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT:
+		return hasText && len(chosen) == 0
+	case q.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
+		isContradictory := isChosen[NoneOfThese] && len(chosen) > 1
+		return !hasText && len(chosen) > 0 && !isContradictory
+	}
+
+	return !hasText && len(chosen) == 1 // a single choice, or a point on a scale
+}
+
+func hasOption(options []Option, code string) bool {
+	return slices.ContainsFunc(options, func(o Option) bool { return o.Code == code })
+}
+
+// foldQuestions converts the questions in the event f to their form in the state.
+func foldQuestions(f decider.Fact, questions []*eventv1.Question) (folded []Question) {
+	for _, q := range questions {
+		folded = append(folded, Question{
+			Code: q.Code, Kind: q.Kind, Text: f.Words("text", q.Text), Options: foldOptions(f, q),
+			AskedIf: q.AskedIf, AnyOf: q.AnyOf, SameAs: q.SameAs,
+		})
+	}
+	return folded
+}
+
+// foldOptions returns a question's own options, followed by the built-in options of its kind: "none of these" or the
+// points of the scale. f is the event that contains the question.
+func foldOptions(f decider.Fact, q *eventv1.Question) (options []Option) {
+	for _, o := range q.Options {
+		options = append(options, Option{Code: o.Code, Title: f.Words("title", o.Title), SameAs: o.SameAs})
+	}
+
+	switch q.Kind {
+	case eventv1.QuestionKind_QUESTION_KIND_SEVERAL:
+		options = append(options, Option{Code: NoneOfThese})
+	case eventv1.QuestionKind_QUESTION_KIND_SCALE:
+		for i := range scalePoints {
+			options = append(options, Option{Code: strconv.Itoa(i + 1)})
+		}
+	}
+
+	return options
+}
