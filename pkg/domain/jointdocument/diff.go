@@ -10,54 +10,60 @@ const (
 	// maxDiffCells limits the dynamic-programming table of a comparison to 16 MB. If more than about 1,000 words lie
 	// between the first and the last change, all of them count as changed.
 	maxDiffCells = 4 << 20
-	// minSharedWords is the number of words from which a phrase in two texts is taken to be copied rather than a
-	// coincidence.
+	// minSharedWords is how many words a shared phrase needs to count as copied, rather than as a coincidence.
 	minSharedWords = 3
 )
 
-// Edit is one step of a diff: the text Kept stays unchanged, and the text Removed that follows it is replaced by Added.
-// Each field can be empty.
+// Edit is one step of a diff: Kept stays unchanged, and then Removed is replaced by Added. Each field can be empty.
 type Edit struct{ Kept, Removed, Added string }
 
 // Diff returns the edits that turn before into after, comparing whole words. If the unchanged text between two changes
 // is too short to be meaningful, such as a single space, the two changes are merged into one.
 func Diff(before, after string) []Edit {
-	edits := align(tokens(before), tokens(after))
+	edits := align(tokenize(before), tokenize(after))
 
 	keptBytes := 0
 	for _, edit := range edits {
 		keptBytes += len(edit.Kept)
 	}
+	isMostlyRewritten := 2*keptBytes < min(len(before), len(after))
 	minKeptWords := 1
-	if 2*keptBytes < min(len(before), len(after)) { // mostly rewritten, so short matches are coincidences
+	if isMostlyRewritten { // short matches are then coincidences
 		minKeptWords = minSharedWords
 	}
 
 	var mergedEdits []Edit
 	for i, edit := range edits {
-		isUnchangedTail := i == len(edits)-1 && edit.Removed == "" && edit.Added == "" && minKeptWords == 1
-		switch {
-		case countWords(edit.Kept) >= minKeptWords, isUnchangedTail:
+		changesNothing := edit.Removed == "" && edit.Added == ""
+		keepsEnding := i == len(edits)-1 && changesNothing && !isMostlyRewritten // for example, a final full stop
+		if countWords(edit.Kept) >= minKeptWords || keepsEnding {
 			mergedEdits = append(mergedEdits, edit)
-		case i == 0:
-			mergedEdits = append(mergedEdits, Edit{Removed: edit.Kept + edit.Removed, Added: edit.Kept + edit.Added})
-		default:
-			mergedEdits[len(mergedEdits)-1].Removed += edit.Kept + edit.Removed
-			mergedEdits[len(mergedEdits)-1].Added += edit.Kept + edit.Added
+			continue
 		}
+
+		// Too little is kept. Treat it as removed and added again, as part of the previous edit.
+		if i == 0 {
+			mergedEdits = append(mergedEdits, Edit{})
+		}
+		previous := &mergedEdits[len(mergedEdits)-1]
+		previous.Removed += edit.Kept + edit.Removed
+		previous.Added += edit.Kept + edit.Added
 	}
 
 	return mergedEdits
 }
 
-// align returns the edits that turn the tokens before into the tokens after while keeping the most bytes unchanged.
+// align returns the edits that turn one list of tokens into another, keeping as many bytes unchanged as possible.
 func align(before, after []string) (edits []Edit) {
 	matches := matchTokens(before, after)
-	end := match{len(before), len(after)}
-	for position := (match{}); position != end; {
-		keptFrom := position.before
-		for len(matches) > 0 && matches[0] == position {
-			position, matches = match{position.before + 1, position.after + 1}, matches[1:]
+	var cursor indexPair
+	end := indexPair{len(before), len(after)}
+	for cursor != end {
+		// Each edit keeps a run of matching tokens, and then replaces everything up to the next match.
+		keptFrom := cursor.before
+		for len(matches) > 0 && matches[0] == cursor {
+			cursor = indexPair{cursor.before + 1, cursor.after + 1}
+			matches = matches[1:]
 		}
 
 		nextMatch := end
@@ -65,66 +71,70 @@ func align(before, after []string) (edits []Edit) {
 			nextMatch = matches[0]
 		}
 		edits = append(edits, Edit{
-			Kept:    strings.Join(before[keptFrom:position.before], ""),
-			Removed: strings.Join(before[position.before:nextMatch.before], ""),
-			Added:   strings.Join(after[position.after:nextMatch.after], ""),
+			Kept:    strings.Join(before[keptFrom:cursor.before], ""),
+			Removed: strings.Join(before[cursor.before:nextMatch.before], ""),
+			Added:   strings.Join(after[cursor.after:nextMatch.after], ""),
 		})
-		position = nextMatch
+		cursor = nextMatch
 	}
 
 	return edits
 }
 
-// match locates a token that two texts share. before is its index in the old text, and after its index in the new text.
-type match struct{ before, after int }
+// indexPair is a position in two token lists: before is an index in the old list, and after an index in the new list.
+type indexPair struct{ before, after int }
 
-// matchTokens returns the tokens that two texts share, in order. It matches their common prefix and suffix directly,
-// and runs the expensive commonTokens only on the rest.
-func matchTokens(before, after []string) (matches []match) {
-	shorter := min(len(before), len(after))
-	head, tail := 0, 0
-	for ; head < shorter && before[head] == after[head]; head++ {
-		matches = append(matches, match{head, head})
+// matchTokens returns the positions of the tokens that two texts share, in order. It matches their common prefix and
+// suffix directly, and runs the expensive commonTokens only on the middle.
+func matchTokens(before, after []string) (matches []indexPair) {
+	shorterLen := min(len(before), len(after))
+	prefixLen := 0
+	for prefixLen < shorterLen && before[prefixLen] == after[prefixLen] {
+		matches = append(matches, indexPair{prefixLen, prefixLen})
+		prefixLen++
 	}
-	for head+tail < shorter && before[len(before)-1-tail] == after[len(after)-1-tail] {
-		tail++
+	suffixLen := 0
+	for prefixLen+suffixLen < shorterLen && before[len(before)-1-suffixLen] == after[len(after)-1-suffixLen] {
+		suffixLen++
 	}
 
-	for _, m := range commonTokens(before[head:len(before)-tail], after[head:len(after)-tail]) {
-		matches = append(matches, match{head + m.before, head + m.after})
+	suffixStart := indexPair{len(before) - suffixLen, len(after) - suffixLen}
+	for _, m := range commonTokens(before[prefixLen:suffixStart.before], after[prefixLen:suffixStart.after]) {
+		matches = append(matches, indexPair{prefixLen + m.before, prefixLen + m.after})
 	}
-	for i := tail; i > 0; i-- {
-		matches = append(matches, match{len(before) - i, len(after) - i})
+	for i := range suffixLen {
+		matches = append(matches, indexPair{suffixStart.before + i, suffixStart.after + i})
 	}
 
 	return matches
 }
 
-// commonTokens returns the longest common subsequence of the two token lists, measured in bytes. It returns nil if the
-// lists are too long to compare.
-func commonTokens(before, after []string) (matches []match) {
-	width := len(after) + 1
-	if (len(before)+1)*width > maxDiffCells {
+// commonTokens returns the common subsequence with the most bytes, or nil if the token lists are too long to compare.
+func commonTokens(before, after []string) (matches []indexPair) {
+	height, width := len(before)+1, len(after)+1
+	if height*width > maxDiffCells {
 		return nil
 	}
 
-	sharedBytes := make([]int32, (len(before)+1)*width) // the bytes that before[i:] and after[j:] share, at i*width+j
+	// sharedBytes[cell(i, j)] is the length in bytes of the longest common subsequence of before[i:] and after[j:].
+	sharedBytes := make([]int32, height*width)
+	cell := func(i, j int) int { return i*width + j }
 	for i := range slices.Backward(before) {
 		for j := range slices.Backward(after) {
 			if before[i] == after[j] {
-				sharedBytes[i*width+j] = sharedBytes[(i+1)*width+j+1] + int32(len(before[i]))
+				sharedBytes[cell(i, j)] = sharedBytes[cell(i+1, j+1)] + int32(len(before[i]))
 			} else {
-				sharedBytes[i*width+j] = max(sharedBytes[(i+1)*width+j], sharedBytes[i*width+j+1])
+				sharedBytes[cell(i, j)] = max(sharedBytes[cell(i+1, j)], sharedBytes[cell(i, j+1)])
 			}
 		}
 	}
 
-	for i, j := 0, 0; i < len(before) && j < len(after); {
+	for i, j := 0, 0; i < len(before) && j < len(after); { // follow the best path through the table
 		switch {
 		case before[i] == after[j]:
-			matches = append(matches, match{i, j})
+			matches = append(matches, indexPair{i, j})
 			i, j = i+1, j+1
-		case sharedBytes[(i+1)*width+j] >= sharedBytes[i*width+j+1]:
+		case sharedBytes[cell(i+1, j)] >= sharedBytes[cell(i, j+1)]:
 			i++
 		default:
 			j++
@@ -134,21 +144,23 @@ func commonTokens(before, after []string) (matches []match) {
 	return matches
 }
 
-// tokens splits a text into tokens. Each word is one token, and so is each space or punctuation character.
-func tokens(text string) (result []string) {
-	start, inWord := 0, false
+// tokenize splits a text into tokens. Each word is one token, and so is each space or punctuation character.
+func tokenize(text string) (tokens []string) {
+	tokenStart, previousIsInWord := 0, false
 	for i, r := range text {
-		if i > 0 && !(inWord && isInWord(r)) {
-			result, start = append(result, text[start:i]), i
+		continuesWord := previousIsInWord && isInWord(r)
+		if i > 0 && !continuesWord {
+			tokens = append(tokens, text[tokenStart:i])
+			tokenStart = i
 		}
-		inWord = isInWord(r)
+		previousIsInWord = isInWord(r)
 	}
 
 	if text != "" {
-		result = append(result, text[start:])
+		tokens = append(tokens, text[tokenStart:])
 	}
 
-	return result
+	return tokens
 }
 
 // isInWord reports whether r can be part of a word: a letter, a digit or a combining mark.

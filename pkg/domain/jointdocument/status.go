@@ -9,8 +9,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// StatusOf returns the status of a passage, such as agreed or refused, that follows from the decision d on it. The
-// status is open if d is nil, disputed or without a result.
+// StatusOf returns the status that the decision d gives a passage. It is open if d is nil, disputed or has no result.
 func StatusOf(d *decision.State) eventv1.PassageStatus {
 	if d == nil || d.Disputed {
 		return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
@@ -35,130 +34,145 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 // allInFavour reports whether at least one vote was cast and all votes were in favour. It returns false for a secret
 // vote, because showing unanimity would reveal how each person voted.
 func allInFavour(d *decision.State) bool {
-	isSecret := d.Charter.GetSecret() || d.Box != nil
-	return !isSecret && d.Tally.GetFor() > 0 && d.Tally.GetAgainst() == 0 && d.Tally.GetAbstain() == 0
+	isSecret := d.Charter.GetSecret() || d.Box != nil // the vote's rules say so, or it has an encrypted ballot box
+	hasOtherVotes := d.Tally.GetAgainst() != 0 || d.Tally.GetAbstain() != 0
+	return !isSecret && d.Tally.GetFor() > 0 && !hasOtherVotes
 }
 
-// objectionStands reports whether a participant raised an objection with a reason, and it was neither withdrawn nor
-// integrated into the text. A dismissed objection still counts.
+// objectionStands reports whether someone's reasoned objection to a decision remains. An objection ends when it is
+// withdrawn or integrated into the text, but not when it is dismissed.
 func objectionStands(d *decision.State) bool {
 	isOpenByObjector := map[string]bool{}
-	for _, a := range d.Acts {
-		switch a.Kind {
+	for _, act := range d.Acts { // the procedural steps, oldest first
+		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_OBJECTION_RAISED:
-			isOpenByObjector[a.Objector] = a.Reason != nil && !d.Superseded(a)
+			replacedByLaterBallot := d.Superseded(act)
+			isOpenByObjector[act.Objector] = act.Reason != nil && !replacedByLaterBallot
 		case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN:
-			isOpenByObjector[a.Objector] = false
+			isOpenByObjector[act.Objector] = false
 		}
 	}
 
-	return slices.Contains(slices.Collect(maps.Values(isOpenByObjector)), true)
+	return slices.Contains(slices.Collect(maps.Values(isOpenByObjector)), true) // any objection is open
 }
 
 // Items returns the ids of the agenda items under which the group discusses and decides a passage.
 func (s *State) Items(p Passage) (items []string) {
-	for _, text := range p.Texts {
-		if item := s.Text(text).Item; item != "" {
+	for _, revision := range p.Texts { // in an imported document, a revision names the item that decided it
+		if item := s.Text(revision).Item; item != "" {
 			items = append(items, item)
 		}
 	}
 
-	for _, t := range p.Tabled {
-		items = append(items, t.Item)
+	for _, referral := range p.Tabled { // each time that someone put the passage on the agenda
+		items = append(items, referral.Item)
 	}
 
 	return items
 }
 
-// DecidedBy returns the full id of the decision that determines a passage's status. That is the latest finished vote on
-// the passage's current revision. It returns "" if there is none, or if the passage has conflicting revisions.
-func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (id string) {
+// DecidedBy returns the full id of the latest finished vote on a passage's current revision. That vote determines the
+// passage's status. It returns "" if there is no such vote, or if the passage has conflicting revisions.
+func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (latestID string) {
 	if len(p.Texts) != 1 {
 		return ""
 	}
 
-	text := s.Text(p.Texts[0])
-	items := s.Items(p)
-	var lastSeq uint64
-	for decisionID, d := range decisions {
+	revision := s.Text(p.Texts[0])
+	agendaItems := s.Items(p)
+	var latestSeq uint64
+	for id, d := range decisions {
+		if !hasEnded(d) || !slices.Contains(agendaItems, d.Item) {
+			continue
+		}
+		// A vote is about this revision if it began after the revision was written. In an imported document, the
+		// revision instead names the agenda item that decided it.
 		startSeq := voteStartSeq(d)
-		// A vote is about this revision if it began after the revision was written. In a document that predates Tavolo,
-		// the revision instead names the agenda item that decided it.
-		isAboutText := startSeq > text.Seq || d.Item == text.Item
-		isLatest := startSeq > lastSeq || (startSeq == lastSeq && decisionID > id)
-		if hasEnded(d) && isAboutText && slices.Contains(items, d.Item) && isLatest {
-			id, lastSeq = decisionID, startSeq
+		isAboutRevision := startSeq > revision.Seq || d.Item == revision.Item
+		winsTie := startSeq == latestSeq && id > latestID // keeps the result independent of map order
+		isLatest := startSeq > latestSeq || winsTie
+		if isAboutRevision && isLatest {
+			latestID, latestSeq = id, startSeq
 		}
 	}
 
-	return id
+	return latestID
 }
 
 // Rejected reports whether the group voted a passage down, so that it is left out of published versions. It is always
-// false for a document that predates Tavolo (see PredatesTavolo).
+// false for a document that the group agreed on before it used Tavolo.
 func (s *State) Rejected(p Passage, decisions map[string]*decision.State) bool {
-	return !s.PredatesTavolo() &&
-		StatusOf(decisions[s.DecidedBy(p, decisions)]) == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED
+	if s.PredatesTavolo() {
+		return false
+	}
+	latestVote := decisions[s.DecidedBy(p, decisions)]
+	return StatusOf(latestVote) == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED
 }
 
-// Disputed reports whether a participant objects to a passage and the group has not decided on it yet. One decision
-// settles all objections to the same revision. withdrawn reports whether an agenda item was withdrawn, which ends its
-// objection.
-func (s *State) Disputed(p Passage, decisions map[string]*decision.State, withdrawn func(item string) bool) bool {
-	items := s.Items(p)
-	var writtenSeq uint64
-	for _, text := range p.Texts {
-		writtenSeq = max(writtenSeq, s.Text(text).Seq)
+// Disputed reports whether a passage has an objection that no vote has settled yet. A participant objects by putting
+// the passage on the agenda. The objection also ends if its agenda item is withdrawn.
+func (s *State) Disputed(p Passage, decisions map[string]*decision.State, isWithdrawn func(item string) bool) bool {
+	agendaItems := s.Items(p)
+	var lastEditSeq uint64
+	for _, revision := range p.Texts {
+		lastEditSeq = max(lastEditSeq, s.Text(revision).Seq)
 	}
 
-	return slices.ContainsFunc(p.Tabled, func(tabled AgendaReferral) bool {
-		if !tabled.Disputes || withdrawn(tabled.Item) {
+	isOpenObjection := func(referral AgendaReferral) bool {
+		if !referral.Disputes || isWithdrawn(referral.Item) {
 			return false
 		}
-		// A finished vote settles the objection if it began after the objection, or after the current revision was
-		// written.
 		for _, d := range decisions {
-			if hasEnded(d) && slices.Contains(items, d.Item) && voteStartSeq(d) > min(tabled.Seq, writtenSeq) {
+			// A finished vote settles the objection if it began after the objection, or after the passage's last edit.
+			isFinishedVoteOnPassage := hasEnded(d) && slices.Contains(agendaItems, d.Item)
+			if isFinishedVoteOnPassage && voteStartSeq(d) > min(referral.Seq, lastEditSeq) {
 				return false
 			}
 		}
 		return true
-	})
+	}
+	return slices.ContainsFunc(p.Tabled, isOpenObjection) // Tabled lists who put the passage on the agenda
 }
 
-// VotedOn returns the numbers of the revisions on which the decision d votes, in document order. It takes each passage
-// on d's agenda item as it read when the vote began, or as it reads now if the vote has not begun.
-func (s *State) VotedOn(d *decision.State) (texts []uint32) {
+// VotedOn returns the numbers of the passage revisions that the decision d is about, in document order. These are the
+// revisions that were current when voting began, for each passage on d's agenda item.
+func (s *State) VotedOn(d *decision.State) (revisions []uint32) {
 	startSeq := voteStartSeq(d)
-	if d.Phase == decision.Posed { // voting has not begun
+	if d.Phase == decision.Posed { // voting has not begun, so use the revisions that are current now
 		startSeq = math.MaxUint64
 	}
 
-	for _, p := range s.Passages {
-		isOnAgendaItem := slices.ContainsFunc(p.Tabled, func(t AgendaReferral) bool { return t.Item == d.Item })
+	for _, passage := range s.Passages {
+		isOnAgendaItem := slices.ContainsFunc(passage.Tabled, func(r AgendaReferral) bool { return r.Item == d.Item })
 		if !isOnAgendaItem {
 			continue
 		}
-		for i, text := range s.Texts {
-			wasCurrent := text.Seq < startSeq && (text.Until == 0 || text.Until > startSeq)
-			if text.Passage == p.Number && wasCurrent {
-				texts = append(texts, uint32(i+1))
+		for i, revision := range s.Texts {
+			wasWritten := revision.Seq < startSeq
+			wasReplacedOrRemoved := revision.Until != 0 && revision.Until <= startSeq
+			if revision.Passage == passage.Number && wasWritten && !wasReplacedOrRemoved {
+				revisions = append(revisions, uint32(i+1))
 			}
 		}
 	}
 
-	return texts
+	return revisions
 }
 
 // hasEnded reports whether the vote has closed or the question was deferred.
 func hasEnded(d *decision.State) bool {
+	switch d.Phase {
+	case decision.Closed:
+		return true
+	case decision.Struck, decision.Cancelled: // the decision is void
+		return false
+	}
 	isDeferral := func(a decision.Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED }
-	isVoid := d.Phase == decision.Struck || d.Phase == decision.Cancelled
-	return d.Phase == decision.Closed || (!isVoid && slices.ContainsFunc(d.Acts, isDeferral))
+	return slices.ContainsFunc(d.Acts, isDeferral)
 }
 
-// voteStartSeq returns the log sequence at which the vote opened. If it never opened, or if a correction has recorded
-// the opening again, it returns the sequence at which the question was first posed.
+// voteStartSeq returns the log sequence at which voting opened. It falls back to the decision's first event if voting
+// never opened. It also does so for a corrected decision, because a correction records the opening again, later.
 func voteStartSeq(d *decision.State) uint64 {
 	if d.OpenedSeq == 0 || d.Corrections > 0 {
 		return d.FirstSeq

@@ -1,0 +1,173 @@
+package jointdocument
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/timestamppb"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Decide returns the events that a command causes, or refuses the command.
+func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*eventv1.Event, error) {
+	payloads, err := dispatch(s, cmd, group)
+	if err != nil || len(payloads) == 0 {
+		return nil, err
+	}
+	occurredAt := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	return decider.Events(occurredAt, payloads...), nil
+}
+
+// dispatch passes a command to its handler, and returns the payloads of the resulting events.
+func dispatch(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, error) {
+	if c := cmd.GetCreateJointDocument(); c != nil {
+		switch {
+		case s.Created:
+			return nil, decider.Refuse("jointdocument/already-created")
+		case c.Title.GetSealed() == nil:
+			return nil, decider.Refuse("jointdocument/title-missing")
+		}
+		return []proto.Message{&eventv1.JointDocumentCreated{Title: c.Title.GetSealed(), Source: c.Source.GetSealed()}}, nil
+	}
+
+	if !s.Created {
+		return nil, decider.Refuse("jointdocument/unknown")
+	}
+
+	switch c := cmd.Of.(type) {
+	case *commandv1.Command_WritePassage:
+		return s.write(c.WritePassage, group)
+	case *commandv1.Command_MovePassage:
+		return s.move(c.MovePassage, group)
+	case *commandv1.Command_RemovePassage:
+		return s.remove(c.RemovePassage, group)
+	case *commandv1.Command_TablePassage:
+		return s.putOnAgenda(c.TablePassage, group)
+	case *commandv1.Command_PublishVersion:
+		return s.publish(c.PublishVersion, group)
+	case *commandv1.Command_StateEndorsement:
+		return s.endorse(c.StateEndorsement, group)
+	}
+
+	return nil, decider.Refuse("jointdocument/not-its-command")
+}
+
+// write handles the WritePassage command, which adds a passage or a new revision of a passage. The new revision
+// replaces only the revisions that its author had seen, so two simultaneous edits are both kept.
+func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
+	authorIsMember := group.Takes(c.By)
+	hasNewWords := c.Text.GetSealed() != nil
+	isUnknownPassage := func(number uint32) bool { return number != 0 && s.passage(number) == nil }
+	// A document that was agreed before the group used Tavolo can import a passage's agenda item and status.
+	importsItem, importsStatus := c.Item != "", c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED
+
+	switch {
+	case !authorIsMember:
+		return nil, decider.Refuse("jointdocument/not-participant")
+	case !hasNewWords && len(c.Pieces) == 0: // pieces reuse words of earlier revisions
+		return nil, decider.Refuse("jointdocument/text-missing")
+	case !s.piecesAreValid(c.Passage, c.Pieces, hasNewWords):
+		return nil, decider.Refuse("command/malformed")
+	case isUnknownPassage(c.Passage), isUnknownPassage(c.After), !s.hasRevisions(c.Passage, c.Replaces):
+		return nil, decider.Refuse("jointdocument/passage-unknown")
+	case (importsItem || importsStatus) && !s.PredatesTavolo():
+		return nil, decider.Refuse("jointdocument/without-source")
+	case importsStatus && c.StatedIn.GetSealed() == nil: // StatedIn cites the source of the status
+		return nil, decider.Refuse("jointdocument/status-without-source")
+	}
+
+	passageNumber := cmp.Or(c.Passage, uint32(len(s.Passages)+1)) // c.Passage is 0 for a new passage
+	revisionNumber := uint32(len(s.Texts) + 1)
+	return []proto.Message{&eventv1.PassageWritten{
+		Passage: passageNumber, Number: revisionNumber, Text: c.Text.GetSealed(), Replaces: c.Replaces, After: c.After,
+		By: c.By, Item: c.Item, Stated: c.Stated, StatedIn: c.StatedIn.GetSealed(), Pieces: c.Pieces,
+	}}, nil
+}
+
+// hasRevisions reports whether all the numbers are current or earlier revisions of the passage.
+func (s *State) hasRevisions(passage uint32, numbers []uint32) bool {
+	isUnknown := func(number uint32) bool { return !s.hasRevision(passage, number) }
+	return !slices.ContainsFunc(numbers, isUnknown)
+}
+
+// hasRevision reports whether the passage has a current or earlier revision with the given number.
+func (s *State) hasRevision(passage, number uint32) bool {
+	return number > 0 && int(number) <= len(s.Texts) && s.Text(number).Passage == passage
+}
+
+// piecesAreValid reports whether every piece is a non-empty byte range in a revision of the passage. If allowNewText is
+// true, a piece may also refer to the revision that is being written, which has the number 0.
+func (s *State) piecesAreValid(passage uint32, pieces []*eventv1.PassagePiece, allowNewText bool) bool {
+	for _, piece := range pieces {
+		revision := piece.GetText()
+		isNewText := revision == 0 && allowNewText
+		if !isNewText && !s.hasRevision(passage, revision) {
+			return false
+		}
+		if piece.GetStart() >= piece.GetEnd() {
+			return false
+		}
+		if !s.piecesAreValid(passage, piece.Replaces, false) { // the words that a piece replaces cannot be new text
+			return false
+		}
+	}
+	return true
+}
+
+// move handles the MovePassage command. It puts a passage after the passage c.After, or first if c.After is 0.
+func (s *State) move(c *commandv1.MovePassage, group Group) ([]proto.Message, error) {
+	senderIsMember := group.Takes(c.By)
+	fromIndex, afterIndex := s.passageIndex(c.Passage), s.passageIndex(c.After) // -1 if there is no such passage
+	switch {
+	case !senderIsMember:
+		return nil, decider.Refuse("jointdocument/not-participant")
+	case fromIndex < 0, c.After != 0 && afterIndex < 0:
+		return nil, decider.Refuse("jointdocument/passage-unknown")
+	case afterIndex == fromIndex, afterIndex == fromIndex-1: // the passage is already in that position
+		return nil, nil
+	}
+
+	return []proto.Message{&eventv1.PassageMoved{Passage: c.Passage, After: c.After, By: c.By}}, nil
+}
+
+// remove handles the RemovePassage command. It removes only the listed revisions, so a simultaneous edit survives.
+func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message, error) {
+	senderIsMember := group.Takes(c.By)
+	passage := s.passage(c.Passage)
+	isCurrentRevision := func(number uint32) bool { return slices.Contains(passage.Texts, number) }
+	switch {
+	case !senderIsMember:
+		return nil, decider.Refuse("jointdocument/not-participant")
+	case passage == nil, !s.hasRevisions(c.Passage, c.Texts):
+		return nil, decider.Refuse("jointdocument/passage-unknown")
+	case !slices.ContainsFunc(c.Texts, isCurrentRevision): // all were already removed or replaced
+		return nil, nil
+	}
+
+	return []proto.Message{&eventv1.PassageRemoved{Passage: c.Passage, Texts: c.Texts, By: c.By}}, nil
+}
+
+// putOnAgenda handles the TablePassage command, which links a passage to an agenda item for discussion. The sender can
+// add an objection to the passage. Repeating the command causes no event.
+func (s *State) putOnAgenda(c *commandv1.TablePassage, group Group) ([]proto.Message, error) {
+	senderIsMember := group.Takes(c.By)
+	passage := s.passage(c.Passage)
+	isSameReferral := func(r AgendaReferral) bool { return r.Item == c.Item && r.By == c.By }
+	switch {
+	case !senderIsMember:
+		return nil, decider.Refuse("jointdocument/not-participant")
+	case passage == nil || len(passage.Texts) == 0: // unknown or removed
+		return nil, decider.Refuse("jointdocument/passage-unknown")
+	case slices.ContainsFunc(passage.Tabled, isSameReferral):
+		return nil, nil
+	}
+
+	return []proto.Message{
+		&eventv1.PassageTabled{Passage: c.Passage, Item: c.Item, By: c.By, Objection: c.Objection.GetSealed()},
+	}, nil
+}

@@ -1,0 +1,98 @@
+package jointdocument
+
+import (
+	"slices"
+
+	"tavolo/pkg/decider"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Evolve folds one event into the state.
+func Evolve(s *State, f decider.Fact) {
+	at := f.Event.OccurredAt.AsTime()
+	switch e := f.Event.Fact.(type) {
+	case *eventv1.Event_JointDocumentCreated:
+		s.Created, s.Title = true, f.Words("title", e.JointDocumentCreated.Title)
+		s.Source = f.Words("source", e.JointDocumentCreated.Source)
+	case *eventv1.Event_PassageWritten:
+		s.foldWritten(e.PassageWritten, f)
+	case *eventv1.Event_PassageMoved:
+		s.Change++ // the number of edits
+		oldIndex := s.passageIndex(e.PassageMoved.Passage)
+		passage := s.Passages[oldIndex]
+		s.Passages = slices.Delete(s.Passages, oldIndex, oldIndex+1)
+		newIndex := s.passageIndex(e.PassageMoved.After) + 1 // 0 if the passage moves to the start
+		s.Passages = slices.Insert(s.Passages, newIndex, passage)
+	case *eventv1.Event_PassageRemoved:
+		s.foldRemoved(e.PassageRemoved, f)
+	case *eventv1.Event_PassageTabled: // a participant put the passage on the agenda
+		referral := e.PassageTabled
+		passage := s.passage(referral.Passage)
+		passage.Tabled = append(slices.Clone(passage.Tabled), AgendaReferral{
+			Item: referral.Item, By: referral.By, Seq: f.Seq,
+			Disputes: referral.Objection != nil, Objection: f.Words("objection", referral.Objection).By(referral.By),
+		})
+	case *eventv1.Event_VersionPublished:
+		s.Versions = append(s.Versions, Version{At: at, Passages: e.VersionPublished.Passages})
+	case *eventv1.Event_EndorsementStated:
+		version := &s.Versions[e.EndorsementStated.Version-1]
+		version.setEndorsement(Endorsement{EndorsementStated: e.EndorsementStated, At: at})
+	}
+}
+
+// foldWritten adds a revision to a new or existing passage, and retires the revisions that it replaces.
+func (s *State) foldWritten(e *eventv1.PassageWritten, f decider.Fact) {
+	s.Change++ // the number of edits
+
+	revision := Text{
+		Passage: e.Passage, Words: f.Words("text", e.Text), Pieces: e.Pieces,
+		By: e.By, Seq: f.Seq, WrittenAt: f.Event.OccurredAt.AsTime(),
+		Item: e.Item, Stated: e.Stated, StatedIn: f.Words("stated_in", e.StatedIn),
+	}
+	if len(e.Replaces) > 0 {
+		revision.Replaces = slices.Max(e.Replaces) // the latest of the replaced revisions
+	}
+	s.Texts = append(s.Texts, revision)
+
+	if s.passage(e.Passage) == nil {
+		position := len(s.Passages)
+		if i := s.passageIndex(e.After); i >= 0 {
+			position = i + 1
+		}
+		s.Passages = slices.Insert(s.Passages, position, Passage{Number: e.Passage})
+	}
+
+	passage := s.passage(e.Passage)
+	stillCurrent := withoutRevisions(passage.Texts, e.Replaces)
+	passage.Texts = append(stillCurrent, e.Number)
+	s.retireRevisions(e.Replaces, f.Seq)
+}
+
+// foldRemoved removes the listed revisions from their passage. They stay in s.Texts as history.
+func (s *State) foldRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
+	s.Change++ // the number of edits
+	passage := s.passage(e.Passage)
+	removedRevisions := e.Texts
+	for _, number := range passage.Texts { // the passage's current revisions
+		if slices.Contains(removedRevisions, number) {
+			s.Texts[number-1].RemovedAt = f.Event.OccurredAt.AsTime()
+		}
+	}
+	passage.Texts = withoutRevisions(passage.Texts, removedRevisions)
+	s.retireRevisions(removedRevisions, f.Seq)
+}
+
+// retireRevisions records that the commit seq replaced or removed the revisions with the given numbers. It skips
+// revisions that an earlier commit already retired.
+func (s *State) retireRevisions(numbers []uint32, seq uint64) {
+	for _, number := range numbers {
+		if revision := &s.Texts[number-1]; revision.Until == 0 {
+			revision.Until = seq
+		}
+	}
+}
+
+// withoutRevisions returns a copy of a list of revision numbers without the unwanted ones.
+func withoutRevisions(numbers, unwanted []uint32) []uint32 {
+	return slices.DeleteFunc(slices.Clone(numbers), func(number uint32) bool { return slices.Contains(unwanted, number) })
+}

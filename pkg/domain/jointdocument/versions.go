@@ -1,0 +1,171 @@
+package jointdocument
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"tavolo/pkg/decider"
+	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+)
+
+// Version is a published snapshot of a joint document.
+type Version struct {
+	At       time.Time
+	Passages []*eventv1.PublishedPassage
+	// Endorsements holds each organisation's latest answer, in the order in which the organisations first answered.
+	Endorsements []Endorsement
+}
+
+// Endorsement says whether an organisation endorses a published version.
+type Endorsement struct {
+	*eventv1.EndorsementStated
+	At time.Time
+}
+
+// publish handles the PublishVersion command, which publishes the draft as a new version.
+func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Message, error) {
+	if c.Change != s.Change { // Change counts edits, so the draft was edited after the sender read it
+		return nil, decider.Refuse("jointdocument/changed")
+	}
+
+	passages, err := s.passagesToPublish(c.Dissent, group)
+	if err != nil {
+		return nil, err
+	}
+
+	versionCount := len(s.Versions)
+	isUnchanged := versionCount > 0 && slices.EqualFunc(passages, s.Versions[versionCount-1].Passages, samePassage)
+	isNotOrganisation := func(id string) bool { return !group.Organisation(id) }
+	switch {
+	case len(passages) == 0:
+		return nil, decider.Refuse("jointdocument/empty")
+	case isUnchanged:
+		return nil, decider.Refuse("jointdocument/unchanged")
+	case len(c.EndorsedBy) > 0 && !s.PredatesTavolo(): // only an imported document can arrive with endorsements
+		return nil, decider.Refuse("jointdocument/without-source")
+	case slices.ContainsFunc(c.EndorsedBy, isNotOrganisation):
+		return nil, decider.Refuse("jointdocument/not-organisation")
+	}
+
+	version := uint32(versionCount + 1)
+	payloads := []proto.Message{&eventv1.VersionPublished{Version: version, Passages: passages}}
+	for _, organisation := range c.EndorsedBy {
+		payloads = append(payloads, &eventv1.EndorsementStated{
+			Version: version, Organisation: organisation, Endorsement: eventv1.Endorsement_ENDORSEMENT_YES,
+		})
+	}
+
+	return payloads, nil
+}
+
+// passagesToPublish returns the passages of the draft that belong in a new version. It omits a passage that the group
+// rejected, unless keptAsDissent lists its number.
+func (s *State) passagesToPublish(keptAsDissent []uint32, group Group) (passages []*eventv1.PublishedPassage, err error) {
+	for i, passage := range s.Draft() {
+		position := strconv.Itoa(i + 1)
+		switch {
+		case len(passage.Texts) > 1: // simultaneous edits left conflicting revisions
+			return nil, decider.Refuse("jointdocument/several-texts", "passage", position)
+		case s.Disputed(passage, group.Decisions, group.Withdrawn): // an objection is still undecided
+			return nil, decider.Refuse("jointdocument/disputed", "passage", position)
+		case s.Rejected(passage, group.Decisions) && !slices.Contains(keptAsDissent, passage.Number):
+			continue
+		}
+		passages = append(passages, &eventv1.PublishedPassage{
+			Text: passage.Texts[0], Decision: s.DecidedBy(passage, group.Decisions),
+		})
+	}
+	return passages, nil
+}
+
+func samePassage(a, b *eventv1.PublishedPassage) bool {
+	return a.Text == b.Text && a.Decision == b.Decision
+}
+
+// endorse handles the StateEndorsement command: a delegate says whether their organisation endorses a published
+// version. A yes or no is accepted only for the latest version, but an answer about any version can be withdrawn.
+func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Message, error) {
+	isWithdrawal := c.Endorsement == eventv1.Endorsement_ENDORSEMENT_WITHDRAWN
+	switch {
+	case c.Version == 0 || int(c.Version) > len(s.Versions):
+		return nil, decider.Refuse("jointdocument/version-unknown")
+	case !group.Organisation(c.Organisation):
+		return nil, decider.Refuse("jointdocument/not-organisation")
+	case !group.Represents(c.By, c.Organisation):
+		return nil, decider.Refuse("jointdocument/not-delegate")
+	case c.Endorsement == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED:
+		return nil, decider.Refuse("command/malformed")
+	case int(c.Version) < len(s.Versions) && !isWithdrawal:
+		return nil, decider.Refuse("jointdocument/newer-version", "version", strconv.Itoa(len(s.Versions)))
+	}
+
+	previousAnswer := s.Versions[c.Version-1].Endorsement(c.Organisation)
+	nothingToWithdraw := isWithdrawal && previousAnswer == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED
+	if previousAnswer == c.Endorsement || nothingToWithdraw {
+		return nil, nil
+	}
+
+	return []proto.Message{&eventv1.EndorsementStated{
+		Version: c.Version, Organisation: c.Organisation, Endorsement: c.Endorsement, By: c.By,
+	}}, nil
+}
+
+// Endorsement returns the organisation's latest answer about this version, or ENDORSEMENT_UNSPECIFIED if it gave none.
+func (v Version) Endorsement(organisation string) eventv1.Endorsement {
+	for _, e := range v.Endorsements {
+		if e.Organisation == organisation {
+			return e.Endorsement
+		}
+	}
+	return eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED
+}
+
+// setEndorsement stores an organisation's answer in place of its previous one.
+func (v *Version) setEndorsement(e Endorsement) {
+	v.Endorsements = slices.Clone(v.Endorsements) // clones of the state share the slice
+	for i, earlier := range v.Endorsements {
+		if earlier.Organisation == e.Organisation {
+			v.Endorsements[i] = e
+			return
+		}
+	}
+	v.Endorsements = append(v.Endorsements, e)
+}
+
+// Change describes one passage in a comparison of two versions. Before and After are the numbers of its revisions in
+// the two versions, or 0 if the passage is not in that version.
+type Change struct{ Passage, Before, After uint32 }
+
+// Compare compares two versions of the document. Each version is given as the numbers of its passages' revisions, in
+// document order. It returns one Change per passage, in the order of the later version.
+func (s *State) Compare(earlier, later []uint32) (changes []Change) {
+	earlierRevisionByPassage := map[uint32]uint32{}
+	for _, revision := range earlier {
+		earlierRevisionByPassage[s.Text(revision).Passage] = revision
+	}
+
+	isInLater := map[uint32]bool{} // by passage
+	for _, revision := range later {
+		passage := s.Text(revision).Passage
+		changes = append(changes, Change{Passage: passage, Before: earlierRevisionByPassage[passage], After: revision})
+		isInLater[passage] = true
+	}
+
+	// Insert each removed passage after the passage that used to precede it.
+	insertAt := 0
+	for _, revision := range earlier {
+		passage := s.Text(revision).Passage
+		if isInLater[passage] {
+			insertAt = slices.IndexFunc(changes, func(c Change) bool { return c.Passage == passage }) + 1
+		} else {
+			changes = slices.Insert(changes, insertAt, Change{Passage: passage, Before: revision})
+			insertAt++
+		}
+	}
+
+	return changes
+}
