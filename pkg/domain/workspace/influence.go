@@ -15,8 +15,7 @@ import (
 // maxInfluenceYears is the maximum length, in years, of one period of the survey on perceived influence.
 const maxInfluenceYears = 1
 
-// InfluencePeriod is a period during which participants are asked, after each meeting, how much influence service users
-// had.
+// InfluencePeriod is a period in which participants rate the influence of service users after each meeting.
 type InfluencePeriod struct {
 	OpenedAt, ClosesAt time.Time
 	// Box is the id of the encrypted ballot box in which the ballots service keeps the answers.
@@ -25,7 +24,7 @@ type InfluencePeriod struct {
 	Result *eventv1.InfluencePeriodClosed
 }
 
-// Influence returns the current period of the survey on perceived influence, or nil if none is open.
+// Influence returns the open period of the survey on service users' influence, or nil. An open period has no Result.
 func (s *State) Influence() *InfluencePeriod {
 	if n := len(s.InfluencePeriods); n > 0 && s.InfluencePeriods[n-1].Result == nil {
 		return &s.InfluencePeriods[n-1]
@@ -33,54 +32,62 @@ func (s *State) Influence() *InfluencePeriod {
 	return nil
 }
 
-// openInfluencePeriod decides the command that starts a period of the survey on perceived influence.
+// openInfluencePeriod handles the OpenInfluencePeriod command. It starts a period in which participants are asked,
+// after each meeting, how much influence service users had.
 func (s *State) openInfluencePeriod(
 	c *commandv1.OpenInfluencePeriod, cmd *commandv1.Command, now time.Time,
 ) (proto.Message, error) {
-	closesAt, latestEnd := c.ClosesAt.AsTime(), now.AddDate(maxInfluenceYears, 0, 1)
+	if err := s.requireFounded(c.Workspace); err != nil {
+		return nil, err
+	}
+
+	closesAt := c.ClosesAt.AsTime()
+	latestEnd := now.AddDate(maxInfluenceYears, 0, 1) // with one day of tolerance
+	answerBox := cmd.Box.GetBox()                     // the ballots service's encrypted store for the answers
 	switch {
-	case !s.Founded:
-		return nil, s.requireFounded(c.Workspace)
 	case s.Influence() != nil:
 		return nil, decider.Refuse("influence/already-open")
 	case c.ClosesAt == nil || !closesAt.After(now) || closesAt.After(latestEnd):
 		return nil, decider.Refuse("influence/closing-time")
-	case cmd.Box.GetBox() == nil: // the encrypted ballot box for the answers has not been created yet
+	case answerBox == nil:
 		return nil, decider.Refuse("decision/box-missing") // the command is then resent through the ballots service
 	}
 
-	return &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: c.ClosesAt}, nil
+	return &eventv1.InfluencePeriodOpened{Box: answerBox, ClosesAt: c.ClosesAt}, nil
 }
 
-// closeInfluencePeriod decides the command that ends the current period of the survey on perceived influence. It
-// records the result that the ballots service counted, or an empty result if the key to the answers was lost. It also
-// opens the next period if the command asks for one.
+// closeInfluencePeriod handles the CloseInfluencePeriod command. It ends the current period of the survey on service
+// users' influence, and records the result. It also opens the next period if the command asks for one.
 func (s *State) closeInfluencePeriod(
 	c *commandv1.CloseInfluencePeriod, cmd *commandv1.Command, now time.Time,
 ) ([]*eventv1.Event, error) {
-	period := s.Influence()
-	if err := s.requireFounded(c.Workspace); err != nil || period == nil {
+	if err := s.requireFounded(c.Workspace); err != nil {
 		return nil, err
 	}
+	period := s.Influence()
+	if period == nil { // no period is open
+		return nil, nil
+	}
 
-	// cmd.Box is attached by the ballots service, which keeps each period's answers in an encrypted ballot box.
-	result := cmd.Box.GetInfluence().GetResult()
-	if cmd.Box.GetKeyLost() {
+	// The ballots service keeps each period's answers in an encrypted box. It counts them and fills in cmd.Box.
+	counted := cmd.Box.GetInfluence()
+	result := counted.GetResult()
+	if cmd.Box.GetKeyLost() { // the answers cannot be decrypted, so the result is empty
 		result = &eventv1.InfluencePeriodClosed{}
-	} else if result == nil || cmd.Box.GetInfluence().Box != period.Box {
+	} else if result == nil || counted.Box != period.Box { // this period's box has not been counted
 		return nil, decider.Refuse("decision/box-closed")
 	}
 
-	at := timestamppb.New(now)
-	if nextEnd := c.NextClosesAt; nextEnd != nil && nextEnd.AsTime().After(now) && cmd.Box.GetBox() != nil {
-		return decider.Events(at, result, &eventv1.InfluencePeriodOpened{Box: cmd.Box.Box, ClosesAt: nextEnd}), nil
+	payloads := []proto.Message{result}
+	wantsNextPeriod := c.NextClosesAt != nil && c.NextClosesAt.AsTime().After(now)
+	if nextBox := cmd.Box.GetBox(); wantsNextPeriod && nextBox != nil {
+		payloads = append(payloads, &eventv1.InfluencePeriodOpened{Box: nextBox, ClosesAt: c.NextClosesAt})
 	}
 
-	return decider.Events(at, result), nil
+	return decider.Events(timestamppb.New(now), payloads...), nil
 }
 
-// evolveInfluence folds the events that open and close a period of the survey on perceived influence. It ignores other
-// events.
+// evolveInfluence folds only the events that open and close a period of the survey on service users' influence.
 func (s *State) evolveInfluence(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {

@@ -18,36 +18,40 @@ type Restore struct {
 	Explanation eventv1.RestoreExplanation // the reason that was given for the restore
 }
 
-// explainRestore decides the command that gives the reason for a restore from a backup. c.Entry is the log sequence of
-// the restore's entry, or 0 for the latest restore. Repeating the same reason causes no event.
+// explainRestore handles the ExplainRestore command, which records why the event log was restored from a backup.
+// Repeating the same explanation causes no event.
 func (s *State) explainRestore(c *commandv1.ExplainRestore) (proto.Message, error) {
-	i := len(s.Restores) - 1
-	if c.Entry > 0 {
-		i = slices.IndexFunc(s.Restores, func(r Restore) bool { return r.Seq == c.Entry })
+	if err := s.requireFounded(c.Workspace); err != nil {
+		return nil, err
 	}
 
+	index := len(s.Restores) - 1 // by default, the latest restore
+	if c.Entry > 0 {             // the command selects a restore by its log sequence
+		index = slices.IndexFunc(s.Restores, func(r Restore) bool { return r.Seq == c.Entry })
+	}
+
+	_, isKnownExplanation := eventv1.RestoreExplanation_name[int32(c.Explanation)]
 	switch {
-	case !s.Founded:
-		return nil, s.requireFounded(c.Workspace)
-	case i < 0 && c.Entry > 0:
+	case index < 0 && c.Entry > 0:
 		return nil, decider.Refuse("workspace/not-a-restore", "entry", strconv.FormatUint(c.Entry, 10))
-	case i < 0:
+	case index < 0:
 		return nil, decider.Refuse("workspace/no-restore")
-	case eventv1.RestoreExplanation_name[int32(c.Explanation)] == "" || c.Explanation == 0:
+	case !isKnownExplanation || c.Explanation == eventv1.RestoreExplanation_RESTORE_EXPLANATION_UNSPECIFIED:
 		return nil, decider.Refuse("command/malformed")
-	case s.Restores[i].Explanation == c.Explanation:
+	case s.Restores[index].Explanation == c.Explanation:
 		return nil, nil
 	}
 
-	restore := s.Restores[i]
+	restore := s.Restores[index]
 	return &eventv1.RestoreReported{Kept: restore.Kept, Explains: restore.Seq, Explanation: c.Explanation}, nil
 }
 
-// evolveRestore records a restore from a backup. If e.Explains is set, the event instead adds a reason to the earlier
-// restore with that log sequence.
+// evolveRestore folds a RestoreReported event. The event either reports a new restore from a backup, or explains an
+// earlier restore. e.Explains is the log sequence of that earlier restore, or 0.
 func (s *State) evolveRestore(e *eventv1.RestoreReported, seq uint64) {
 	if e.Explains == 0 {
-		s.Restores = append(slices.Clip(s.Restores), Restore{Seq: seq, Kept: e.Kept}) // clones share the slice
+		restore := Restore{Seq: seq, Kept: e.Kept}            // Kept is the number of commits in the backup
+		s.Restores = append(slices.Clip(s.Restores), restore) // Clip forces a copy, because cloned states share the slice
 		return
 	}
 

@@ -17,11 +17,9 @@ import (
 // Statistics and decisions are kept indefinitely, because they contain no names.
 
 const (
-	// RetentionWarning is the time from setting a retention period to the first deletion. Most groups meet at least
-	// once in that time.
+	// RetentionWarning is the notice period before the first deletion. Most groups meet at least once in that time.
 	RetentionWarning = 30 * 24 * time.Hour
-	// minRetentionMonths and maxRetentionMonths limit a retention period. With a shorter period, a group would lose
-	// data that it still needs.
+	// minRetentionMonths and maxRetentionMonths limit a retention period. A shorter one would delete data still in use.
 	minRetentionMonths, maxRetentionMonths = 6, 600
 )
 
@@ -38,11 +36,11 @@ type Retention struct {
 	GoneAt time.Time
 }
 
-// Cutoff returns the time before which the retention period is over, so that older data may be deleted. ok is false if
-// nothing may be deleted, because there is no retention period or it has not taken effect yet.
-func (r Retention) Cutoff(now time.Time) (before time.Time, ok bool) {
-	before = now.AddDate(0, -int(r.Months), 0)
-	return before, r.Months > 0 && !now.Before(r.BeginsAt)
+// Cutoff returns the time before which data are old enough to be deleted. ok is false if nothing may be deleted,
+// because no retention period is set or the period has not taken effect yet.
+func (r Retention) Cutoff(now time.Time) (cutoff time.Time, ok bool) {
+	cutoff = now.AddDate(0, -int(r.Months), 0)
+	return cutoff, r.Months > 0 && !now.Before(r.BeginsAt)
 }
 
 // Retained returns the kinds of personal data for which a retention period can be set.
@@ -53,40 +51,40 @@ func Retained() []eventv1.PersonalData {
 	}
 }
 
-// CheckPeriod returns the error workspace/retention-months if a retention period is too short or too long. It accepts
-// 0, which means unlimited.
+// CheckPeriod returns an error if a retention period is too short or too long. It accepts 0, which means unlimited.
 func CheckPeriod(months uint32) error {
-	if months != 0 && (months < minRetentionMonths || months > maxRetentionMonths) {
-		return decider.Refuse(
-			"workspace/retention-months", "count", strconv.Itoa(int(months)), "least", strconv.Itoa(minRetentionMonths),
-			"most", strconv.Itoa(maxRetentionMonths),
-		)
+	isInRange := minRetentionMonths <= months && months <= maxRetentionMonths
+	if months == 0 || isInRange {
+		return nil
 	}
-	return nil
+	return decider.Refuse("workspace/retention-months", "count", strconv.Itoa(int(months)),
+		"least", strconv.Itoa(minRetentionMonths), "most", strconv.Itoa(maxRetentionMonths))
 }
 
-// stateRetention decides the command that sets the retention period for one kind of personal data. Deletions begin
-// RetentionWarning after now, even if the command is backdated.
-func (s *State) stateRetention(c *commandv1.StateRetention, now time.Time) (proto.Message, error) {
-	switch {
-	case !s.Founded:
-		return nil, s.requireFounded(c.Workspace)
-	case c.Data == eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED || int(c.Data) >= len(s.Retention):
-		return nil, decider.Refuse("command/malformed")
-	case c.Basis.GetSealed() == nil:
-		return nil, decider.Refuse("workspace/retention-basis-missing")
+// setRetention handles the StateRetention command, which sets the retention period for one kind of personal data.
+// Deletions begin after a notice period, which starts now even if the command is backdated.
+func (s *State) setRetention(c *commandv1.StateRetention, now time.Time) (proto.Message, error) {
+	if err := s.requireFounded(c.Workspace); err != nil {
+		return nil, err
 	}
 
+	dataKind, legalBasis := c.Data, c.Basis.GetSealed()
+	switch {
+	case dataKind == eventv1.PersonalData_PERSONAL_DATA_UNSPECIFIED || int(dataKind) >= len(s.Retention): // unknown kind
+		return nil, decider.Refuse("command/malformed")
+	case legalBasis == nil:
+		return nil, decider.Refuse("workspace/retention-basis-missing")
+	}
 	if err := CheckPeriod(c.Months); err != nil {
 		return nil, err
 	}
 
-	fact := &eventv1.RetentionStated{Data: c.Data, Months: c.Months, Basis: c.Basis.GetSealed()}
-	if c.Months > 0 {
-		fact.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
+	setting := &eventv1.RetentionStated{Data: dataKind, Months: c.Months, Basis: legalBasis}
+	if c.Months > 0 { // 0 means that the data are never deleted
+		setting.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
 	}
 
-	return fact, nil
+	return setting, nil
 }
 
 // evolveRetention folds the events that set a retention period or report deletions. It ignores other events.
@@ -94,7 +92,7 @@ func (s *State) evolveRetention(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_RetentionStated:
 		setting := e.RetentionStated
-		if int(setting.Data) < len(s.Retention) {
+		if int(setting.Data) < len(s.Retention) { // Data is the kind of personal data
 			retention := &s.Retention[setting.Data]
 			retention.Months = setting.Months
 			retention.Basis = f.Words("basis", setting.Basis)
@@ -106,7 +104,7 @@ func (s *State) evolveRetention(f decider.Fact) {
 	case *eventv1.Event_RetentionReported:
 		report := e.RetentionReported
 		if int(report.Data) < len(s.Retention) {
-			s.Retention[report.Data].Gone += report.Count
+			s.Retention[report.Data].Gone += report.Count // the number of deletions
 			s.Retention[report.Data].GoneAt = f.Event.OccurredAt.AsTime()
 		}
 	}

@@ -1,7 +1,6 @@
 package workspace
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -31,36 +30,41 @@ type SmallCells struct {
 // the latest setting, or the default if there is none.
 func (s *State) Threshold() int {
 	if len(s.SmallCells) == 0 {
-		return disclosure.People
+		return disclosure.People // the default threshold
 	}
 	return s.SmallCells[len(s.SmallCells)-1].Threshold
 }
 
-// ThresholdsSince returns the privacy thresholds that apply to an initiative: the threshold at its creation, and each
-// later increase. Decreases are ignored, because new votes of the same people would then reveal counts that were
-// hidden.
+// ThresholdsSince returns the privacy thresholds of an initiative (a working group); counts of people below a threshold
+// are not published. The list has the department's threshold at the initiative's creation, and each later increase.
+// Decreases are ignored, because new votes of the same people would then reveal counts that were hidden.
 //
-// initiativeSeq is the log sequence of the initiative's first commit, or 0 if it is being created now.
-func (s *State) ThresholdsSince(initiativeSeq uint64) disclosure.Thresholds {
-	thresholds := disclosure.Thresholds{disclosure.People}
-	for _, setting := range s.SmallCells {
-		if initiativeSeq == 0 || setting.Seq < initiativeSeq {
+// createdSeq is the log sequence of the initiative's first commit, or 0 if it is being created now.
+func (s *State) ThresholdsSince(createdSeq uint64) disclosure.Thresholds {
+	thresholds := disclosure.Thresholds{disclosure.People} // the default threshold
+	for _, setting := range s.SmallCells {                 // the department's settings, oldest first
+		predatesInitiative := createdSeq == 0 || setting.Seq < createdSeq
+		if predatesInitiative {
 			thresholds[0] = setting.Threshold
 		} else {
-			thresholds = thresholds.AtLeast(setting.Threshold)
+			thresholds = thresholds.AtLeast(setting.Threshold) // appends only an increase
 		}
 	}
 
 	return thresholds
 }
 
-// setSmallCells decides the command that sets the privacy threshold, below which counts of people are not published. It
-// takes effect now, even if the command is backdated.
+// setSmallCells handles the SetSmallCells command, which sets the privacy threshold: smaller counts of people are not
+// published. It takes effect now, even if the command is backdated.
 func (s *State) setSmallCells(c *commandv1.SetSmallCells) (proto.Message, error) {
-	threshold := int(c.Threshold)
-	err := cmp.Or(s.requireFounded(c.Workspace), disclosure.CheckThreshold(threshold))
-	if err != nil || threshold == s.Threshold() {
+	if err := s.requireFounded(c.Workspace); err != nil {
 		return nil, err
+	}
+	if err := disclosure.CheckThreshold(int(c.Threshold)); err != nil {
+		return nil, err
+	}
+	if int(c.Threshold) == s.Threshold() { // unchanged
+		return nil, nil
 	}
 	return &eventv1.SmallCellsSet{Threshold: c.Threshold}, nil
 }

@@ -8,8 +8,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// suggestedFile holds the suggested retention periods. The web client reads the same file, to offer them when a
-// department is created.
+// suggestedFile holds the suggested retention periods. The web client also reads it, to offer them to new departments.
 //
 //go:embed suggested.json
 var suggestedFile []byte
@@ -26,11 +25,10 @@ type Suggestion struct {
 // For returns the suggested retention period for a kind of data, in months.
 func (s Suggestion) For(data eventv1.PersonalData) uint32 { return s.Months[data.String()] }
 
-// Suggested returns the recommended retention periods. It panics if the embedded file is invalid, which would mean a
-// broken build.
+// Suggested returns the recommended retention periods. It panics if the build embedded an invalid file.
 var Suggested = sync.OnceValue(func() (s Suggestion) {
 	if err := json.Unmarshal(suggestedFile, &s); err != nil {
-		panic(err)
+		panic("workspace: parse the embedded suggested retention periods: " + err.Error())
 	}
 	return s
 })

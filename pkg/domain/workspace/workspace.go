@@ -24,7 +24,7 @@ type State struct {
 	Founded bool
 	Name    decider.Words
 	Region  string
-	// Places is the history of the department's region and of its closure, oldest first.
+	// Places records, oldest first, when the department was created, changed its region or closed.
 	Places []Place
 	// Retention holds the retention period for each kind of data, indexed by eventv1.PersonalData.
 	Retention [int(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS) + 1]Retention
@@ -38,7 +38,7 @@ type State struct {
 	Answers []Answer
 }
 
-// Place is a department's region and status from the time From onwards.
+// Place is an entry in a department's history: its region, and whether it is closed, from a certain time onwards.
 type Place struct {
 	// From is when this region and status began to apply.
 	From   time.Time
@@ -49,8 +49,8 @@ type Place struct {
 	MergedInto string
 }
 
-// At returns the department's region and status at the given time. For a time before the workspace was created, it
-// returns the first entry, because minutes of older meetings can be imported.
+// At returns the department's region and status at the given time. Minutes can be imported for meetings that are older
+// than the workspace, so an earlier time gets the first entry of the history.
 func (s *State) At(at time.Time) Place {
 	var place Place
 	for i, candidate := range s.Places {
@@ -61,8 +61,7 @@ func (s *State) At(at time.Time) Place {
 	return place
 }
 
-// FoundedAt returns the time of the earliest entry in the department's history, normally the creation of its workspace.
-// It returns the zero time if there is none.
+// FoundedAt returns when the department's history begins, normally the creation of its workspace, or the zero time.
 func (s *State) FoundedAt() time.Time {
 	if len(s.Places) == 0 {
 		return time.Time{}
@@ -70,11 +69,11 @@ func (s *State) FoundedAt() time.Time {
 	return s.Places[0].From
 }
 
-// addToRegionHistory inserts an entry into the history of the department's region, replacing any entry with the same
-// time. s.Region follows the entry with the latest time, so that importing old minutes does not restore an old region.
-func (s *State) addToRegionHistory(p Place) {
-	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(other Place) bool { return other.From.Equal(p.From) })
-	s.Places = append(s.Places, p)
+// addToRegionHistory inserts an entry into the history of the department's region. It replaces any entry with the same
+// time. The current region comes from the latest entry, so importing old minutes does not bring back an old region.
+func (s *State) addToRegionHistory(entry Place) {
+	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(other Place) bool { return other.From.Equal(entry.From) })
+	s.Places = append(s.Places, entry)
 	slices.SortFunc(s.Places, func(a, b Place) int { return a.From.Compare(b.From) })
 	s.Region = s.Places[len(s.Places)-1].Region
 }
@@ -84,32 +83,34 @@ func (s *State) Clone() *State { c := *s; return &c }
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, error) {
-	at := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
-	emit, emitNow := decider.Emitter(at), decider.Emitter(timestamppb.New(now))
+	// Both helpers turn a handler's (payload, error) into events. Only some commands may be backdated.
+	commandTime := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	emitAtCommandTime := decider.Emitter(commandTime)
+	emitAtNow := decider.Emitter(timestamppb.New(now))
 
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_FoundWorkspace:
-		return emit(s.create(c.FoundWorkspace))
+		return emitAtCommandTime(s.create(c.FoundWorkspace))
 	case *commandv1.Command_DescribeWorkspace:
-		return s.describe(c.DescribeWorkspace, at, now)
+		return s.describe(c.DescribeWorkspace, commandTime, now)
 	case *commandv1.Command_ReportRestore:
-		fact := &eventv1.RestoreReported{Kept: c.ReportRestore.Kept, Checkpoint: c.ReportRestore.Checkpoint}
-		return emit(fact, s.requireFounded(c.ReportRestore.Workspace))
+		report := &eventv1.RestoreReported{Kept: c.ReportRestore.Kept, Checkpoint: c.ReportRestore.Checkpoint}
+		return emitAtCommandTime(report, s.requireFounded(c.ReportRestore.Workspace))
 	case *commandv1.Command_ExplainRestore:
-		return emitNow(s.explainRestore(c.ExplainRestore))
+		return emitAtNow(s.explainRestore(c.ExplainRestore))
 	case *commandv1.Command_OpenInfluencePeriod:
-		return emitNow(s.openInfluencePeriod(c.OpenInfluencePeriod, cmd, now))
+		return emitAtNow(s.openInfluencePeriod(c.OpenInfluencePeriod, cmd, now))
 	case *commandv1.Command_CloseInfluencePeriod:
 		return s.closeInfluencePeriod(c.CloseInfluencePeriod, cmd, now)
 	case *commandv1.Command_AnswerCaution:
-		return emitNow(s.answerCaution(c.AnswerCaution, now))
+		return emitAtNow(s.answerCaution(c.AnswerCaution, now))
 	case *commandv1.Command_StateRetention:
-		return emitNow(s.stateRetention(c.StateRetention, now))
+		return emitAtNow(s.setRetention(c.StateRetention, now))
 	case *commandv1.Command_SetSmallCells:
-		return emitNow(s.setSmallCells(c.SetSmallCells))
+		return emitAtNow(s.setSmallCells(c.SetSmallCells))
 	case *commandv1.Command_ReportRetention:
-		fact := &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count}
-		return emit(fact, s.requireFounded(c.ReportRetention.Workspace))
+		report := &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count}
+		return emitAtCommandTime(report, s.requireFounded(c.ReportRetention.Workspace))
 	}
 
 	return nil, decider.Refuse("workspace/not-its-command")
@@ -123,7 +124,7 @@ func (s *State) requireFounded(id string) error {
 	return nil
 }
 
-// create decides the command that creates the workspace.
+// create handles the FoundWorkspace command, which creates ("founds") the workspace.
 func (s *State) create(c *commandv1.FoundWorkspace) (proto.Message, error) {
 	if s.Founded {
 		return nil, decider.Refuse("workspace/already-founded", "workspace", c.Workspace)
@@ -131,29 +132,34 @@ func (s *State) create(c *commandv1.FoundWorkspace) (proto.Message, error) {
 	return &eventv1.WorkspaceFounded{Name: c.Name.GetSealed(), Region: c.Region}, nil
 }
 
-// describe decides the command that changes the department's name or region, or closes the department. The event is
-// dated at c.Since if that is set, and at the time of the command otherwise.
+// describe handles the DescribeWorkspace command, which changes the department's name or region, or closes the
+// department. The change takes effect at c.Since if that is set, and at commandTime otherwise.
 func (s *State) describe(
-	c *commandv1.DescribeWorkspace, at *timestamppb.Timestamp, now time.Time,
+	c *commandv1.DescribeWorkspace, commandTime *timestamppb.Timestamp, now time.Time,
 ) ([]*eventv1.Event, error) {
+	if err := s.requireFounded(c.Workspace); err != nil {
+		return nil, err
+	}
+
+	// A department can be merged only when it closes, and only into another department.
+	isValidMerger := c.Closed && c.MergedInto != c.Workspace && isWorkspaceID(c.MergedInto)
 	switch {
-	case !s.Founded:
-		return nil, s.requireFounded(c.Workspace)
-	case c.MergedInto != "" && (!c.Closed || c.MergedInto == c.Workspace || !isID(c.MergedInto)):
+	case c.MergedInto != "" && !isValidMerger:
 		return nil, decider.Refuse("command/malformed")
 	case c.Since != nil && c.Since.AsTime().After(now):
 		return nil, decider.Refuse("workspace/since-later")
 	}
 
-	return decider.Events(cmp.Or(c.Since, at), &eventv1.WorkspaceDescribed{
+	effectiveAt := cmp.Or(c.Since, commandTime)
+	return decider.Events(effectiveAt, &eventv1.WorkspaceDescribed{
 		Name: c.Name.GetSealed(), Region: c.Region, Closed: c.Closed, MergedInto: c.MergedInto,
 	}), nil
 }
 
-// isID reports whether text has the form of a workspace id. The id is stored unencrypted, so it must not contain free
-// text.
-func isID(text string) bool {
-	return len(text) <= 64 && strings.Trim(text, "abcdefghijklmnopqrstuvwxyz0123456789-_") == ""
+// isWorkspaceID reports whether text has the form of a workspace id. It keeps free text out of an unencrypted field.
+func isWorkspaceID(text string) bool {
+	const maxLength, allowedCharacters = 64, "abcdefghijklmnopqrstuvwxyz0123456789-_"
+	return len(text) <= maxLength && strings.Trim(text, allowedCharacters) == ""
 }
 
 // Evolve folds one event into the state.
