@@ -30,13 +30,12 @@ const (
 	ThresholdLeast = 3
 	// ThresholdMost is the highest privacy threshold that a department can choose.
 	ThresholdMost = 10
-	// RegionalDepartments is the threshold for counts of departments in regional tables. The national table has no
-	// threshold, because the survey that it repeats published counts as small as 4 and 1.
+	// RegionalDepartments is the privacy threshold for counts of departments in regional tables. The national table has
+	// no threshold, because it repeats a survey that published counts as small as 4 and 1.
 	RegionalDepartments = 3
 )
 
-// CheckThreshold returns an error if a privacy threshold for counts of people is outside the range that a department
-// may choose.
+// CheckThreshold returns an error if a department may not choose this privacy threshold for counts of people.
 func CheckThreshold(threshold int) error {
 	if threshold < ThresholdLeast || threshold > ThresholdMost {
 		return decider.Refuse("disclosure/threshold", "found", strconv.Itoa(threshold),
@@ -46,10 +45,10 @@ func CheckThreshold(threshold int) error {
 }
 
 // Thresholds lists all privacy thresholds that a group has had, in ascending order. Counts of people below a threshold
-// are hidden. The last threshold is current, and an empty list means the default, People.
+// are hidden. The last threshold is current. An empty list stands for the default threshold, the constant People.
 //
-// They are applied one after another, so that raising the threshold can only hide more cells. Otherwise a new table
-// could show a cell that the old one hid, and comparing the two could reveal small counts.
+// The thresholds are applied one after another, so that raising the threshold can only hide more cells. Otherwise a new
+// table could show a cell that the old one hid, and comparing the two could reveal small counts.
 type Thresholds []int
 
 // ThresholdsOf converts the thresholds in a protobuf message to Thresholds.
@@ -62,7 +61,7 @@ func ThresholdsOf(numbers []uint32) (thresholds Thresholds) {
 
 // Numbers converts the thresholds for use in a protobuf message. It returns nil if only the default threshold applies.
 func (t Thresholds) Numbers() (numbers []uint32) {
-	if len(t) == 1 && t[0] == People {
+	if len(t) == 1 && t[0] == People { // People is the default threshold
 		return nil
 	}
 	for _, n := range t {
@@ -74,13 +73,12 @@ func (t Thresholds) Numbers() (numbers []uint32) {
 // Current returns the threshold that applies now.
 func (t Thresholds) Current() int {
 	if len(t) == 0 {
-		return People
+		return People // the default threshold
 	}
 	return t[len(t)-1]
 }
 
-// AtLeast returns the list with threshold appended if it is higher than the current one, and the unchanged list
-// otherwise.
+// AtLeast appends threshold to the list if it is higher than the current threshold. Otherwise it returns t unchanged.
 func (t Thresholds) AtLeast(threshold int) Thresholds {
 	if threshold <= t.Current() {
 		return t
@@ -88,7 +86,7 @@ func (t Thresholds) AtLeast(threshold int) Thresholds {
 	return append(slices.Clip(t.orDefault()), threshold)
 }
 
-// orDefault returns t, or the default threshold if t is empty.
+// orDefault returns t, or a list with only the default threshold (the constant People) if t is empty.
 func (t Thresholds) orDefault() Thresholds {
 	if len(t) == 0 {
 		return Thresholds{People}
@@ -111,8 +109,7 @@ type Table struct {
 	// Cells holds the counts and the totals. A two-way table is stored row by row, each row followed by its total, and
 	// the column totals form the last row.
 	Cells []Cell
-	// Names holds the name of each cell. Names must be stable, because successive publications of a table are compared
-	// cell by cell.
+	// Names holds each cell's name. Names must be stable, because published versions are compared cell by cell.
 	Names []string
 	// lines lists the rows and columns, each as a sum of cells.
 	lines []sumLine
@@ -127,24 +124,23 @@ type sumLine struct {
 	total int
 	// parts holds the indexes of the cells that add up to the total.
 	parts []int
-	// partsArePositive is true if the line's balance is defined as parts minus total, and false if as total minus
-	// parts. The signs are chosen so that raising a cell always increases the balance of one of its two lines and
-	// decreases the other.
+	// partsArePositive gives the sign of the line's equation: parts - total = 0 if true, and total - parts = 0 if
+	// false. The signs make every cell positive in one of its two lines and negative in the other.
 	partsArePositive bool
 }
 
-// Total is the name of the total in a one-way table. In a two-way table it is used as the row or column part of the
-// name of a total.
+// Total is the name of a one-way table's total. A two-way table uses it in names such as "row/total".
 const Total = "total"
 
-// OneWay returns a table with one row of counts and their total. structural lists the categories that cannot contain
-// anyone.
-func OneWay(names []string, counts []int, structural ...string) *Table {
+// OneWay returns a table with one row of counts and their total. structuralZeros names the categories that cannot
+// contain anyone, so that their zeros need not be hidden.
+func OneWay(names []string, counts []int, structuralZeros ...string) *Table {
 	table := &Table{}
 	sum := 0
-	row := sumLine{total: len(names)}
+	row := sumLine{total: len(names)} // the index of the total, which follows the counts
 	for i, name := range names {
-		table.add(name, Cell{Count: counts[i], Structural: counts[i] == 0 && slices.Contains(structural, name)})
+		isStructuralZero := counts[i] == 0 && slices.Contains(structuralZeros, name)
+		table.add(name, Cell{Count: counts[i], Structural: isStructuralZero})
 		row.parts = append(row.parts, i)
 		sum += counts[i]
 	}
@@ -156,54 +152,68 @@ func OneWay(names []string, counts []int, structural ...string) *Table {
 	return table
 }
 
-// TwoWay returns a table of counts with the totals of its rows and columns. Each cell is named "row/column". structural
-// lists the cells that cannot contain anyone.
-func TwoWay(rows, columns []string, counts [][]int, structural ...string) *Table {
-	table := &Table{}
-	width := len(columns) + 1
-	columnTotals := make([]int, width)
+// TwoWay returns a table of counts with the totals of its rows and columns. Each cell is named "row/column".
+// structuralZeros names the cells that cannot contain anyone, so that their zeros need not be hidden.
+func TwoWay(rows, columns []string, counts [][]int, structuralZeros ...string) *Table {
+	table := &Table{lines: twoWayLines(len(rows), len(columns))}
+	columnTotals, grandTotal := make([]int, len(columns)), 0
 	for i, row := range rows {
-		sum := 0
+		rowTotal := 0
 		for j, column := range columns {
-			name := row + "/" + column
-			table.add(name, Cell{Count: counts[i][j], Structural: counts[i][j] == 0 && slices.Contains(structural, name)})
-			sum += counts[i][j]
-			columnTotals[j] += counts[i][j]
+			name, count := row+"/"+column, counts[i][j]
+			isStructuralZero := count == 0 && slices.Contains(structuralZeros, name)
+			table.add(name, Cell{Count: count, Structural: isStructuralZero})
+			rowTotal += count
+			columnTotals[j] += count
 		}
-		columnTotals[len(columns)] += sum
-		table.add(row+"/"+Total, Cell{Count: sum})
+		table.add(row+"/"+Total, Cell{Count: rowTotal})
+		grandTotal += rowTotal
 	}
 
-	for j, column := range append(slices.Clone(columns), Total) {
+	for j, column := range columns {
 		table.add(Total+"/"+column, Cell{Count: columnTotals[j]})
 	}
-
-	for i := range len(rows) + 1 {
-		line := sumLine{total: i*width + len(columns), partsArePositive: i < len(rows)}
-		for j := range columns {
-			line.parts = append(line.parts, i*width+j)
-		}
-		table.lines = append(table.lines, line)
-	}
-
-	for j := range width {
-		line := sumLine{total: len(rows)*width + j, partsArePositive: j == len(columns)}
-		for i := range rows {
-			line.parts = append(line.parts, i*width+j)
-		}
-		table.lines = append(table.lines, line)
-	}
+	table.add(Total+"/"+Total, Cell{Count: grandTotal})
 
 	table.markStructuralTotals()
 	return table
 }
 
-// markStructuralTotals marks the total of a row or column as a structural zero if all of its cells are structural
-// zeros.
+// twoWayLines returns the sum equations of a two-way table: one for each row and each column, including the last row
+// and the last column, which hold the totals.
+//
+// partsArePositive is the sign of an equation. The signs are chosen so that every cell is positive in one of its two
+// equations and negative in the other.
+func twoWayLines(rowCount, columnCount int) (lines []sumLine) {
+	totalsRow, totalsColumn := rowCount, columnCount
+	cellIndex := func(row, column int) int { return row*(columnCount+1) + column }
+
+	for row := range rowCount + 1 {
+		line := sumLine{total: cellIndex(row, totalsColumn), partsArePositive: row != totalsRow}
+		for column := range columnCount {
+			line.parts = append(line.parts, cellIndex(row, column))
+		}
+		lines = append(lines, line)
+	}
+
+	for column := range columnCount + 1 {
+		line := sumLine{total: cellIndex(totalsRow, column), partsArePositive: column == totalsColumn}
+		for row := range rowCount {
+			line.parts = append(line.parts, cellIndex(row, column))
+		}
+		lines = append(lines, line)
+	}
+
+	return lines
+}
+
+// markStructuralTotals marks the total of a row or column as a structural zero (a count that can only be zero) if all
+// of its cells are structural zeros.
 func (t *Table) markStructuralTotals() {
-	for _, l := range t.lines {
-		if !slices.ContainsFunc(l.parts, func(i int) bool { return !t.Cells[i].Structural }) {
-			t.Cells[l.total].Structural = true
+	canBeNonZero := func(i int) bool { return !t.Cells[i].Structural }
+	for _, line := range t.lines {
+		if !slices.ContainsFunc(line.parts, canBeNonZero) {
+			t.Cells[line.total].Structural = true
 		}
 	}
 }
@@ -212,8 +222,8 @@ func (t *Table) add(name string, c Cell) {
 	t.Names, t.Cells = append(t.Names, name), append(t.Cells, c)
 }
 
-// cells returns the indexes of the cells in a row or column, with the total last.
-func (l *sumLine) cells() []int { return append(slices.Clone(l.parts), l.total) }
+// contains reports whether the cell with the given index is in the row or column, or is its total.
+func (l *sumLine) contains(cell int) bool { return cell == l.total || slices.Contains(l.parts, cell) }
 
 // Shown returns the count in the cell with the given name. ok is false if the cell is hidden or does not exist.
 func (t *Table) Shown(name string) (count int, ok bool) {
@@ -232,35 +242,39 @@ func (t *Table) Protect(threshold int) *Table {
 		return protected
 	}
 
-	for i := range protected.Cells {
-		c := &protected.Cells[i]
-		c.Hidden = c.Hidden || (!c.Structural && c.Count < threshold)
+	for i, cell := range protected.Cells {
+		if cell.Count < threshold && !cell.Structural { // a structural zero can only be zero, so it reveals nothing
+			protected.Cells[i].Hidden = true
+		}
 	}
 
-	for protected.hideOneMore(threshold) { // until the table is safe
+	for protected.hideOneMore(threshold) { // repeat until no hidden count can be computed
 	}
 
 	return protected
 }
 
-// hideOneMore hides one additional cell if a hidden count can still be computed from the visible ones. It reports
-// whether it hid a cell.
+// hideOneMore hides another cell if a reader could still compute a hidden count. It reports whether it hid a cell.
 func (t *Table) hideOneMore(threshold int) bool {
-	for _, line := range t.lines {
+	for _, line := range t.lines { // each row and column on its own
 		if !t.lineIsSafe(&line, threshold) && t.hideNextCell(&line) {
 			return true
 		}
 	}
 
-	for i := range t.Cells {
-		if !t.Cells[i].Hidden || !t.isDetermined(i) {
+	// A reader may also compute a hidden cell by combining several rows and columns.
+	for i, cell := range t.Cells {
+		if !cell.Hidden || !t.isDetermined(i) {
 			continue
 		}
-		for _, containsCell := range []bool{true, false} { // try the cell's own row and column first
-			for _, line := range t.lines {
-				if slices.Contains(line.cells(), i) == containsCell && t.hideNextCell(&line) {
-					return true
-				}
+		for _, line := range t.lines { // prefer the cell's own row and column
+			if line.contains(i) && t.hideNextCell(&line) {
+				return true
+			}
+		}
+		for _, line := range t.lines {
+			if !line.contains(i) && t.hideNextCell(&line) {
+				return true
 			}
 		}
 	}
@@ -268,41 +282,44 @@ func (t *Table) hideOneMore(threshold int) bool {
 	return false
 }
 
-// lineIsSafe reports whether the hidden cells of a row or column cannot be computed from its visible cells. A line is
-// safe if none or several of its cells are hidden.
-//
-// If the total is visible, the reader also knows the sum of the hidden cells. That sum must then be neither below the
-// threshold nor the largest sum that small cells can have. For example, under a threshold of 5, two small cells with
-// the sum 8 must both be 4.
-func (t *Table) lineIsSafe(l *sumLine, threshold int) bool {
-	hiddenCount, hiddenSum := t.hiddenParts(l)
-	if t.Cells[l.total].Hidden {
-		return hiddenCount > 0
+// lineIsSafe reports whether a row or column keeps its hidden counts secret from a reader who sees its other cells.
+func (t *Table) lineIsSafe(line *sumLine, threshold int) bool {
+	hiddenCells, hiddenSum := t.hiddenParts(line)
+	if t.Cells[line.total].Hidden {
+		return hiddenCells > 0 // otherwise the visible cells add up to the hidden total
+	}
+	if hiddenCells == 0 {
+		return true
 	}
 
-	sumRevealsNothing := hiddenSum >= threshold && hiddenSum != hiddenCount*(threshold-1)
-	return hiddenCount == 0 || (hiddenCount > 1 && sumRevealsNothing)
+	// The reader gets hiddenSum by subtraction. That sum must not be small itself, and must not pin down the cells. For
+	// example, two counts below 5 with the sum 8 must both be 4.
+	largestSmallCount := threshold - 1
+	sumRevealsCells := hiddenCells == 1 || hiddenSum == hiddenCells*largestSmallCount
+	return hiddenSum >= threshold && !sumRevealsCells
 }
 
 // hiddenParts returns the number of hidden cells in a row or column, and the sum of their counts. It ignores the total.
-func (t *Table) hiddenParts(l *sumLine) (hidden, sum int) {
-	for _, i := range l.parts {
+func (t *Table) hiddenParts(line *sumLine) (cellCount, sum int) {
+	for _, i := range line.parts {
 		if t.Cells[i].Hidden {
-			hidden++
+			cellCount++
 			sum += t.Cells[i].Count
 		}
 	}
-	return hidden, sum
+	return cellCount, sum
 }
 
-// hideNextCell hides one more cell of a row or column, and reports whether there was one to hide. It takes the first
-// visible cell after the first hidden one, wrapping around at the end, and the total if no other cell is left. The
-// choice depends on the position only, because choosing by size would give a bound on the hidden count.
-func (t *Table) hideNextCell(l *sumLine) bool {
-	firstHidden := max(slices.IndexFunc(l.parts, func(i int) bool { return t.Cells[i].Hidden }), 0)
-	for _, i := range slices.Concat(l.parts[firstHidden:], l.parts[:firstHidden], []int{l.total}) {
-		if c := &t.Cells[i]; !c.Hidden && !c.Structural {
-			c.Hidden = true
+// hideNextCell hides one more cell of a row or column. It returns false if no cell is left to hide. It chooses the cell
+// by position, because choosing by size would tell readers something about the hidden counts.
+func (t *Table) hideNextCell(line *sumLine) bool {
+	// Start at the first hidden cell, if any, and wrap around. Try the total last.
+	isHidden := func(i int) bool { return t.Cells[i].Hidden }
+	start := max(slices.IndexFunc(line.parts, isHidden), 0)
+	candidates := slices.Concat(line.parts[start:], line.parts[:start], []int{line.total})
+	for _, i := range candidates {
+		if cell := &t.Cells[i]; !cell.Hidden && !cell.Structural { // readers know that a structural cell is zero
+			cell.Hidden = true
 			return true
 		}
 	}
@@ -310,75 +327,81 @@ func (t *Table) hideNextCell(l *sumLine) bool {
 	return false
 }
 
-// isDetermined reports whether a reader can compute a hidden cell from the visible ones, knowing that counts are not
-// negative.
+// isDetermined reports whether a reader can compute a hidden cell from the visible ones. The reader can do so if the
+// cell could be neither one higher nor one lower.
 //
-// It treats rows and columns as the nodes of a graph, and hidden cells as its edges. Changing the cell by one creates a
-// surplus in one of its lines and a deficit in the other. The changed value is possible if the surplus can be moved to
-// the deficit by adjusting other hidden cells, without making any of them negative.
+// Changing the cell by one breaks the sums of its row and its column: one gets a surplus, and the other a deficit. The
+// changed value is possible if other hidden cells can be adjusted to pass the surplus on to the deficit.
 func (t *Table) isDetermined(cell int) bool {
-	growingLine, shrinkingLine := t.linesAround(cell)
-	if t.canPassSurplus(growingLine, shrinkingLine, cell) { // the cell could be one higher
+	surplusLine, deficitLine := t.linesAround(cell) // if the cell is raised; lowering it swaps them
+	if couldBeHigher := t.canPassSurplus(surplusLine, deficitLine, cell); couldBeHigher {
 		return false
 	}
 
-	couldBeLower := t.canLower(cell) && t.canPassSurplus(shrinkingLine, growingLine, cell)
+	couldBeLower := t.canLower(cell) && t.canPassSurplus(deficitLine, surplusLine, cell)
 	return !couldBeLower
 }
 
 // canLower reports whether the cell's count could be one lower: it is positive, or the table allows negative counts.
 func (t *Table) canLower(cell int) bool { return t.allowsNegative || t.Cells[cell].Count > 0 }
 
-// noLine is a placeholder index for a row or column that does not exist, since a cell of a one-way table has no column.
-// It imposes no sum on its cells.
+// noLine is the index that stands for a missing row or column. For example, a cell of a one-way table has no column. A
+// missing line puts no constraint on its cells.
 const noLine = -1
 
-// linesAround returns the indexes in t.lines of the row and the column that contain a cell. grows is the line whose
-// balance (see sumLine) increases when the cell is raised, and shrinks is the line whose balance decreases. A missing
-// line is noLine.
-func (t *Table) linesAround(cell int) (grows, shrinks int) {
-	grows, shrinks = noLine, noLine
-	for n, l := range t.lines {
-		isPart, isTotal := slices.Contains(l.parts, cell), l.total == cell
-		switch {
-		case !isPart && !isTotal:
-		case isPart == l.partsArePositive:
-			grows = n
-		default:
-			shrinks = n
+// linesAround returns the indexes in t.lines of a cell's row and column. Each line is an equation whose signed terms
+// add up to zero. The cell is a positive term in one line, and a negative term in the other. So raising the cell gives
+// the first line a surplus and the second a deficit. A line that does not exist is noLine.
+func (t *Table) linesAround(cell int) (surplusLine, deficitLine int) {
+	surplusLine, deficitLine = noLine, noLine
+	for i, line := range t.lines {
+		if !line.contains(cell) {
+			continue
+		}
+		isPositiveTerm := line.partsArePositive
+		if cell == line.total { // a total has the opposite sign of its parts
+			isPositiveTerm = !isPositiveTerm
+		}
+		if isPositiveTerm {
+			surplusLine = i
+		} else {
+			deficitLine = i
 		}
 	}
 
-	return grows, shrinks
+	return surplusLine, deficitLine
 }
 
-// canPassSurplus reports whether one extra unit in the line (row or column) from can be moved to the line to, by
-// adjusting hidden cells other than exceptCell. Adjusting a cell moves the unit between the cell's row and its column;
-// see linesAround. The search is breadth-first.
-func (t *Table) canPassSurplus(from, to, exceptCell int) bool {
-	visited, queue := map[int]bool{from: true}, []int{from}
+// canPassSurplus reports whether adjusting hidden cells can move a surplus of one from the sum of fromLine to the sum
+// of toLine. A line is a row or a column. This is a breadth-first search in a graph whose nodes are the lines. Each
+// hidden cell except fixedCell is an edge between its row and its column.
+func (t *Table) canPassSurplus(fromLine, toLine, fixedCell int) bool {
+	visited, queue := map[int]bool{fromLine: true}, []int{fromLine}
+	visit := func(line int) {
+		if !visited[line] {
+			visited[line] = true
+			queue = append(queue, line)
+		}
+	}
+
 	for len(queue) > 0 {
 		currentLine := queue[0]
 		queue = queue[1:]
-
-		if currentLine == to {
+		if currentLine == toLine {
 			return true
 		}
 
-		for i, c := range t.Cells {
-			if !c.Hidden || i == exceptCell {
+		for i, cell := range t.Cells {
+			if !cell.Hidden || i == fixedCell {
 				continue
 			}
-
-			grows, shrinks := t.linesAround(i)
-			if currentLine == shrinks && !visited[grows] {
-				visited[grows] = true
-				queue = append(queue, grows)
+			// Raising the cell moves one unit from losingLine to gainingLine. Lowering it moves the unit back.
+			gainingLine, losingLine := t.linesAround(i)
+			if currentLine == losingLine {
+				visit(gainingLine)
 			}
-
-			if currentLine == grows && t.canLower(i) && !visited[shrinks] {
-				visited[shrinks] = true
-				queue = append(queue, shrinks)
+			if currentLine == gainingLine && t.canLower(i) {
+				visit(losingLine)
 			}
 		}
 	}

@@ -8,30 +8,34 @@ package disclosure
 type Counts struct {
 	// Total is true if the numbers of votes for, against and abstaining may be shown.
 	Total bool
-	// Sides is true if the votes for, against and abstaining may also be shown for each constituency (stakeholder
-	// group).
+	// Sides is true if the tally of each constituency (stakeholder group) may also be shown.
 	Sides bool
 }
 
-// ForEvaluators returns which counts of the vote an evaluator may see. It withholds them if the ballots have weights,
-// if fewer people than the threshold voted, or if the vote was unanimous or had a single dissenter. If only unanimous
-// counts were withheld, the withholding itself would reveal the unanimity.
+// ForEvaluators returns which counts of the vote an evaluator may see. It withholds all counts if the ballots have
+// weights, if fewer people than the threshold voted, or if the vote was unanimous or had a single dissenter. A single
+// dissenter is included so that withheld counts do not prove unanimity.
 func (v Vote) ForEvaluators(threshold int) Counts {
-	showsTotal := !v.Weighted && v.All.voters() >= threshold && !v.All.almostUnanimous()
-	return Counts{showsTotal, showsTotal && CanShowTallies(v.Parts, threshold)}
+	overall, byConstituency := v.All, v.Parts
+	if v.Weighted || overall.voters() < threshold || overall.almostUnanimous() {
+		return Counts{}
+	}
+	return Counts{Total: true, Sides: CanShowTallies(byConstituency, threshold)} // Sides: the tally of each constituency
 }
 
 // almostUnanimous reports whether all voters, or all but one, chose the same.
 func (t Tally) almostUnanimous() bool { return max(t.For, t.Against, t.Abstain) >= t.voters()-1 }
 
-// HidesPreference reports whether the overall tally leaves open what a subgroup of the voters preferred. That is the
-// case if the subgroup could have been mostly in favour, and could also have been mostly against.
+// HidesPreference reports whether a reader of the overall tally cannot tell how a subgroup of the voters leaned. That
+// is the case if the subgroup could have had more votes for than against, and also more against than for.
 func (t Tally) HidesPreference(subgroupSize int) bool {
-	// canPrefer reports whether the subgroup could have preferred the choice with the total chosen. It assumes that as
-	// many of its voters as possible made that choice, and as few as possible the opposite one.
-	canPrefer := func(chosen, opposite int) bool {
-		chosen = min(chosen, subgroupSize)
-		return chosen > max(0, min(subgroupSize-chosen-t.Abstain, opposite))
+	// couldPrefer tests the best case for one side. The subgroup casts as many votes for that side as the tally allows,
+	// then as many abstentions, and only the rest for the other side.
+	couldPrefer := func(sideTotal, otherSideTotal int) bool {
+		votesForSide := min(sideTotal, subgroupSize)
+		remainingVoters := subgroupSize - votesForSide - t.Abstain
+		votesForOtherSide := max(0, min(remainingVoters, otherSideTotal))
+		return votesForSide > votesForOtherSide
 	}
-	return canPrefer(t.For, t.Against) && canPrefer(t.Against, t.For)
+	return couldPrefer(t.For, t.Against) && couldPrefer(t.Against, t.For)
 }

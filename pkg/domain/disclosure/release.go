@@ -9,10 +9,10 @@ import (
 // This file protects a table that is published repeatedly. Two releases that are each safe can, when compared, reveal
 // the few people who were added in between.
 
-// Next prepares another publication of a table, with its small counts hidden. earlier must hold all earlier
-// publications of the table, for any period.
+// Next returns the next version of a table to publish, with its small counts hidden. earlier must hold all versions
+// that were published before, for any period.
 //
-// It returns an error if a comparison with one of them would reveal a small or hidden count. The caller should then
+// It returns an error if a reader could learn a small or hidden count by comparing the versions. The caller should then
 // keep publishing the last version.
 func Next(t *Table, earlier []*Table, threshold int) (*Table, error) {
 	protected := t.Protect(threshold)
@@ -26,9 +26,9 @@ func Next(t *Table, earlier []*Table, threshold int) (*Table, error) {
 	return protected, nil
 }
 
-// Compare checks that publishing t is safe given its earlier publications. It returns an error if they have different
-// cells, or if subtracting one from t would reveal a small or hidden count. t must already have its small counts
-// hidden; see Protect.
+// Compare checks that the table t is safe to publish after its earlier versions. It returns an error if a version has
+// different cells, or if the difference between a version and t would reveal a small or hidden count. t must already
+// have its small counts hidden; see Protect.
 func Compare(t *Table, earlier []*Table, threshold int) error {
 	for _, old := range earlier {
 		if !slices.Equal(old.Names, t.Names) {
@@ -42,39 +42,43 @@ func Compare(t *Table, earlier []*Table, threshold int) error {
 	return nil
 }
 
-// differenceRevealsCount reports whether subtracting an earlier publication, old, from t reveals a small or a hidden
-// count. It treats the difference as a table of its own, in which a cell is hidden if either table hides it.
+// differenceRevealsCount reports whether subtracting an older published version from t reveals a small or hidden count.
 func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
-	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
-	isSmall := func(n int) bool { return n != 0 && n < threshold && n > -threshold }
-	for i := range difference.Cells {
-		cell, oldCell := &difference.Cells[i], old.Cells[i]
-		cell.Count -= oldCell.Count
-		cell.Structural = cell.Structural && oldCell.Structural
-		cell.Hidden = cell.Hidden || oldCell.Hidden
-		difference.allowsNegative = difference.allowsNegative || cell.Count < 0
-		if !cell.Hidden && isSmall(cell.Count) {
-			return true
-		}
-	}
+	difference := t.minus(old)
+	isSmall := func(n int) bool { return n != 0 && -threshold < n && n < threshold }
 
+	// A visible total gives away the sum of the hidden cells in its row or column.
 	for _, line := range difference.lines {
-		hiddenCount, hiddenSum := difference.hiddenParts(&line)
-		if hiddenCount > 0 && !difference.Cells[line.total].Hidden && isSmall(hiddenSum) {
+		hiddenCells, hiddenSum := difference.hiddenParts(&line)
+		totalIsVisible := !difference.Cells[line.total].Hidden
+		if hiddenCells > 0 && totalIsVisible && isSmall(hiddenSum) {
 			return true
 		}
 	}
 
 	for i, cell := range difference.Cells {
-		if !cell.Hidden || !difference.isDetermined(i) {
+		if cell.Hidden && !difference.isDetermined(i) { // the reader can neither see nor compute this difference
 			continue
 		}
-		// The difference in this cell can be computed. If one table shows the cell, that gives the other's hidden
-		// count.
-		if isSmall(cell.Count) || t.Cells[i].Hidden != old.Cells[i].Hidden {
+		// If only one table hides the cell, the other table and the difference give the hidden count.
+		isHiddenInOneTable := t.Cells[i].Hidden != old.Cells[i].Hidden
+		if isSmall(cell.Count) || isHiddenInOneTable {
 			return true
 		}
 	}
 
 	return false
+}
+
+// minus returns the table t - old, cell by cell. A cell of the result is hidden if either table hides it.
+func (t *Table) minus(old *Table) *Table {
+	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
+	for i := range difference.Cells {
+		cell, oldCell := &difference.Cells[i], old.Cells[i]
+		cell.Count -= oldCell.Count
+		cell.Structural = cell.Structural && oldCell.Structural // true for a count that can only be zero
+		cell.Hidden = cell.Hidden || oldCell.Hidden
+		difference.allowsNegative = difference.allowsNegative || cell.Count < 0
+	}
+	return difference
 }

@@ -28,7 +28,10 @@ func CanShowTallies(byConstituency map[string]Tally, threshold int) bool {
 // is not a service user.
 func revealsNonMembership(total Tally, byConstituency map[string]Tally) bool {
 	for _, t := range byConstituency {
-		if t.For == 0 && total.For > 0 || t.Against == 0 && total.Against > 0 || t.Abstain == 0 && total.Abstain > 0 {
+		lacksFor := t.For == 0 && total.For > 0
+		lacksAgainst := t.Against == 0 && total.Against > 0
+		lacksAbstention := t.Abstain == 0 && total.Abstain > 0
+		if lacksFor || lacksAgainst || lacksAbstention {
 			return true
 		}
 	}

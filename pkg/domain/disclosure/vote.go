@@ -17,11 +17,11 @@ type Vote struct {
 	// Weighted is true if any ballot has a weight above one. The totals are then never published, because a sum of
 	// weights can reveal whose ballots it contains.
 	Weighted bool
-	// SimpleMajority is the result of IsSimpleMajority for the rule of the vote.
+	// SimpleMajority is true if the proposal only needs more votes for than against; see IsSimpleMajority.
 	SimpleMajority bool
 	// All is the tally of all ballots.
 	All Tally
-	// Parts holds the tally of each constituency that has a voter. It is nil if these tallies are unknown.
+	// Parts holds the tally of each constituency (stakeholder group) that has a voter. It is nil if unknown.
 	Parts map[string]Tally
 }
 
@@ -45,101 +45,117 @@ func (v Vote) Figures(threshold int) Figures { return v.FiguresUnder(Thresholds{
 // FiguresUnder returns the counts of the vote that may be published under all of the given privacy thresholds. It omits
 // every count that, alone or combined with the others, reveals something about fewer people than a threshold.
 func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
-	voters := 0
+	electorateSize := 0
 	for _, n := range v.Voters {
-		voters += n
+		electorateSize += n
 	}
-
-	if voters == 0 {
+	if electorateSize == 0 {
 		return figures
 	}
 
-	codes := slices.Sorted(maps.Keys(v.Voters))
-	names, counts := make([]string, len(codes)), make([]int, len(codes))
-	for i, code := range codes {
-		names[i], counts[i] = "of "+code, v.Voters[code] // the prefix avoids a clash with a constituency named "total"
+	constituencies := slices.Sorted(maps.Keys(v.Voters))
+	cellNames, sizes := make([]string, len(constituencies)), make([]int, len(constituencies))
+	for i, code := range constituencies {
+		cellNames[i] = "of " + code // the prefix avoids a clash with a constituency named "total"
+		sizes[i] = v.Voters[code]
 	}
 
-	table := OneWay(names, counts)
-	allowed := publishable{tally: true, constituencyTallies: true, voterCounts: true}
+	sizeTable := OneWay(cellNames, sizes)
+	allowed := permissions{tally: true, constituencyTallies: true, voterCounts: true}
 	for _, threshold := range thresholds.orDefault() {
-		table = table.Protect(threshold)
-		allowed = allowed.and(v.publishable(threshold, voters))
+		sizeTable = sizeTable.Protect(threshold) // hides the sizes of small constituencies
+		allowed = allowed.intersect(v.permissionsUnder(threshold, electorateSize))
 	}
 
 	if allowed.tally {
 		figures.Tally = &v.All
 	}
 	if allowed.constituencyTallies {
-		figures.Parts = v.Parts
+		figures.Parts = v.Parts // the tally of each constituency
 	}
 	if !allowed.voterCounts {
 		return figures
 	}
-	if n, ok := table.Shown(Total); ok {
-		figures.Voters = &n
+	if total, ok := sizeTable.Shown(Total); ok {
+		figures.Voters = &total
 	}
 
 	figures.Sizes = map[string]int{}
-	for i, code := range codes {
-		if n, ok := table.Shown(names[i]); ok {
-			figures.Sizes[code] = n
+	for i, code := range constituencies {
+		if size, ok := sizeTable.Shown(cellNames[i]); ok {
+			figures.Sizes[code] = size
 		}
 	}
 
 	return figures
 }
 
-// publishable says which counts of a vote may be published.
-type publishable struct {
+// permissions says which counts of a vote may be published.
+type permissions struct {
 	tally               bool // the overall numbers for, against and abstaining
-	constituencyTallies bool // the same numbers for each constituency
+	constituencyTallies bool // the numbers for, against and abstaining in each constituency
 	voterCounts         bool // the numbers of people entitled to vote
 }
 
-// and returns the counts that both p and other allow.
-func (p publishable) and(other publishable) publishable {
-	return publishable{
+// intersect returns the permissions that both p and other grant.
+func (p permissions) intersect(other permissions) permissions {
+	return permissions{
 		tally:               p.tally && other.tally,
 		constituencyTallies: p.constituencyTallies && other.constituencyTallies,
 		voterCounts:         p.voterCounts && other.voterCounts,
 	}
 }
 
-// publishable returns which counts of the vote may be published under one threshold. voters is the number of people
-// entitled to vote.
-func (v Vote) publishable(threshold, voters int) (allowed publishable) {
+// permissionsUnder returns which counts of the vote may be published under one privacy threshold.
+func (v Vote) permissionsUnder(threshold, electorateSize int) (allowed permissions) {
+	overall, byConstituency := v.All, v.Parts
 	isSmall := func(n int) bool { return n > 0 && n < threshold }
-	ballotCount := v.All.voters()
-	hasFewNonVoters := func(code string) bool { return isSmall(v.Voters[code] - v.Parts[code].voters()) }
 
-	forEvaluators := v.ForEvaluators(threshold) // evaluators also see public data, so their limits apply here too
-	allowed.tally = forEvaluators.Total || !v.Weighted && ballotCount >= threshold && v.onlyOneAbstained()
-	allowed.constituencyTallies = forEvaluators.Sides && !revealsNonMembership(v.All, v.Parts) &&
-		!slices.ContainsFunc(slices.Collect(maps.Keys(v.Voters)), hasFewNonVoters)
+	// Evaluators also read public data, so start from what they may see.
+	forEvaluators := v.ForEvaluators(threshold)
+	allowed.tally, allowed.constituencyTallies = forEvaluators.Total, forEvaluators.Sides
 
-	// The number of voters and the tally together give the number of non-voters, which must not be small.
-	allowed.voterCounts = !allowed.tally || !isSmall(voters-ballotCount)
+	// That hides nearly unanimous tallies. As an exception, show a tally whose only deviation is one abstention.
+	if !v.Weighted && overall.voters() >= threshold && v.onlyOneAbstained() {
+		allowed.tally = true
+	}
+	if revealsNonMembership(overall, byConstituency) {
+		allowed.constituencyTallies = false
+	}
+
+	// Readers can subtract the ballots from the number of eligible voters. That must not single out a few non-voters.
+	for code, eligible := range v.Voters {
+		if isSmall(eligible - byConstituency[code].voters()) {
+			allowed.constituencyTallies = false
+		}
+	}
+	revealsFewNonVoters := allowed.tally && isSmall(electorateSize-overall.voters())
+	allowed.voterCounts = !revealsFewNonVoters
+
 	return allowed
 }
 
-// onlyOneAbstained reports whether a vote by simple majority was unanimous except for one abstention.
+// onlyOneAbstained reports whether a vote by simple majority was unanimous except for one abstention. Such a tally may
+// be published, although other nearly unanimous tallies are hidden.
 //
-// Such totals may be published although they are nearly unanimous. Hidden totals such as 7 to 0 and 6 to 1 still look
-// alike to a reader, because a simple majority gives them the same outcome. Under a stricter rule, the outcome could
-// tell them apart.
+// The exception is safe because a hidden tally could still be either 7 to 0 or 6 to 1. Under a stricter rule than a
+// simple majority, the outcome of the vote could tell those two apart.
 func (v Vote) onlyOneAbstained() bool {
-	const fewestVoters = 4 // with fewer voters, a single ballot against could change the outcome
-	return v.SimpleMajority && v.All.voters() >= fewestVoters && v.All.Abstain == 1 && min(v.All.For, v.All.Against) == 0
+	const minVoters = 4 // with fewer voters, a single ballot against could change the outcome
+	tally := v.All
+	othersAgree := min(tally.For, tally.Against) == 0
+	isUnanimousButForOneAbstention := tally.Abstain == 1 && othersAgree
+	return v.SimpleMajority && tally.voters() >= minVoters && isUnanimousButForOneAbstention
 }
 
-// IsSimpleMajority reports whether the rule adopts a proposal whenever it gets more votes for than against, with no
-// veto or other condition.
+// IsSimpleMajority reports whether more votes for than against adopt a proposal under the rule. It ignores the quorum.
 func IsSimpleMajority(rule *eventv1.Rule) bool {
-	moreThanHalf := rule.GetThreshold().GetOf() == nil || rule.GetThreshold().GetMajority()
-	ofCastBallots := rule.GetBase() == eventv1.Base_BASE_UNSPECIFIED || rule.GetBase() == eventv1.Base_BASE_CAST
-	extraConditions := len(rule.GetVeto()) + len(rule.GetRequiresFor()) + len(rule.GetConstituencies()) +
-		int(rule.GetMinMembersFor())
+	threshold, base := rule.GetThreshold(), rule.GetBase()
+	needsMoreThanHalf := threshold.GetOf() == nil || threshold.GetMajority() // an unset threshold means a majority
+	countsCastBallots := base == eventv1.Base_BASE_UNSPECIFIED || base == eventv1.Base_BASE_CAST
+	isMajorityOfCast := rule.GetMethod() == eventv1.Method_METHOD_MAJORITY && needsMoreThanHalf && countsCastBallots
 
-	return rule.GetMethod() == eventv1.Method_METHOD_MAJORITY && moreThanHalf && ofCastBallots && extraConditions == 0
+	someoneCanBlock := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0
+	hasExtraMinimums := len(rule.GetConstituencies()) > 0 || rule.GetMinMembersFor() > 0
+	return isMajorityOfCast && !someoneCanBlock && !hasExtraMinimums
 }
