@@ -20,8 +20,7 @@ import (
 const (
 	// AnswerFor is how long after a meeting its participants can answer the questions on perceived influence.
 	AnswerFor = 7 * 24 * time.Hour
-	// minRespondents is the minimum number of respondents that a constituency needs for its results to be published. A
-	// department can require more.
+	// minRespondents is how many respondents a constituency needs for published results. A department can require more.
 	minRespondents = 5
 	// extentScalePoints is the number of points on the scale of the question "how much did service users count?".
 	extentScalePoints = 5
@@ -30,22 +29,24 @@ const (
 // roleRanks orders the roles from None to Decisive. Roles that cannot be compared, such as Other, have rank 0.
 var roleRanks = map[role.Role]int{role.None: 1, role.Consultative: 2, role.Decisive: 3}
 
-// perceivedRanks orders the roles that a respondent can choose from lowest to highest. The numbers match roleRanks, so
-// that the two can be compared.
+// perceivedRanks ranks the roles that a respondent can attribute to service users, from lowest to highest. It uses the
+// same numbers as roleRanks, so that a perceived role can be compared with the role in the event log.
 var perceivedRanks = map[eventv1.PerceivedRole]int{
 	eventv1.PerceivedRole_PERCEIVED_ROLE_NONE:         1,
 	eventv1.PerceivedRole_PERCEIVED_ROLE_CONSULTATIVE: 2,
 	eventv1.PerceivedRole_PERCEIVED_ROLE_DECISIVE:     3,
 }
 
-// MeetingRole returns the role of service users in a meeting: the lower median of their roles in its decisions. It
-// returns Other if no decision has the role None, Consultative or Decisive, and "" if there are no decisions.
-func MeetingRole(decisions []role.Role) role.Role {
-	rankedRoles := slices.DeleteFunc(slices.Clone(decisions), func(r role.Role) bool { return roleRanks[r] == 0 })
-	switch {
-	case len(decisions) == 0:
+// MeetingRole returns the role that service users had in a meeting, given their role in each of its decisions. The
+// result is the lower median on the scale None, Consultative, Decisive. It is Other if no role is on that scale, and ""
+// if there are no decisions.
+func MeetingRole(decisionRoles []role.Role) role.Role {
+	if len(decisionRoles) == 0 {
 		return ""
-	case len(rankedRoles) == 0:
+	}
+	isOffScale := func(r role.Role) bool { return roleRanks[r] == 0 }
+	rankedRoles := slices.DeleteFunc(slices.Clone(decisionRoles), isOffScale)
+	if len(rankedRoles) == 0 {
 		return role.Other
 	}
 
@@ -63,19 +64,21 @@ func AsksUntil(meeting *session.State, hasDecision bool, now time.Time) time.Tim
 	return until
 }
 
-// Check validates a participant's answers on perceived influence. The meeting must still accept answers, the
-// participant must have attended it, and at least one question must have a valid answer.
+// Check validates a participant's answers to the three questions on how much influence service users had in a meeting.
 func Check(c *commandv1.SubmitInfluence, meeting *session.State, hasDecision bool, now time.Time) error {
-	wasPresent := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool {
+	acceptsAnswers := !AsksUntil(meeting, hasDecision, now).IsZero()
+	attended := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool {
 		return s.Participant == c.Participant && !s.Absent
 	})
+	skippedAllQuestions := c.Role == 0 && c.Extent == 0 && c.Same == 0
+	ratingIsOffScale := c.Extent > extentScalePoints
 
 	switch {
-	case AsksUntil(meeting, hasDecision, now).IsZero():
+	case !acceptsAnswers:
 		return decider.Refuse("influence/not-asked-now")
-	case !wasPresent:
+	case !attended:
 		return decider.Refuse("influence/not-at-the-meeting")
-	case c.Extent > extentScalePoints, c.Role == 0 && c.Extent == 0 && c.Same == 0: // out of range, or all unanswered
+	case ratingIsOffScale || skippedAllQuestions:
 		return decider.Refuse("command/malformed")
 	}
 
@@ -95,10 +98,11 @@ type Answer struct {
 	Same eventv1.SameWithout
 }
 
-// Count returns the publishable results of a period's answers on perceived influence. A constituency is included only
-// if at least five of its people answered, or threshold people if that is more. A question is omitted if all of them,
-// or all but one, gave the same answer. There is no overall result, because a hidden constituency could be computed
-// from it.
+// Count returns the publishable results of one period of the survey on service users' influence. Results are given per
+// constituency (stakeholder group). There is no overall result, because it would reveal the omitted constituencies.
+//
+// A constituency is omitted if it has fewer respondents than the privacy threshold, or fewer than five. A question is
+// omitted if all respondents of the constituency, or all but one, gave the same answer.
 func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 	minPeople := max(minRespondents, threshold)
 	people, byConstituency := map[string]bool{}, map[string][]Answer{}
@@ -117,8 +121,7 @@ func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 	return periodResult
 }
 
-// countConstituency returns the publishable results for the answers of one constituency, or nil if fewer than minPeople
-// people answered.
+// countConstituency returns one constituency's publishable results, or nil if fewer than minPeople people answered.
 func countConstituency(code string, answers []Answer, minPeople int) *eventv1.InfluenceResult {
 	people := map[string]bool{}
 	roleComparisons, sameOutcomeCounts, extentCounts := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
@@ -145,52 +148,53 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 	}
 
 	result := &eventv1.InfluenceResult{Constituency: code, People: uint32(len(people)), Answers: uint32(len(answers))}
-	if roleComparisons.isReleasable(minPeople) {
+	if roleComparisons.isPublishable(minPeople) {
 		const higher, equal, lower = 1, 0, -1 // the results of cmp.Compare
 		result.Roles = &eventv1.PerceivedCounts{
-			Higher: roleComparisons.answers[higher], Equal: roleComparisons.answers[equal],
-			Lower: roleComparisons.answers[lower],
+			Higher: roleComparisons.answersByChoice[higher], Equal: roleComparisons.answersByChoice[equal],
+			Lower: roleComparisons.answersByChoice[lower],
 		}
 	}
-	if extentCounts.isReleasable(minPeople) {
-		result.Extent = questionnaire.Quantile(extentRatings, 1, 2) // the median
+	if extentCounts.isPublishable(minPeople) {
+		result.Extent = questionnaire.Quantile(extentRatings, 1, 2) // the 1/2 quantile is the median
 	}
-	if sameOutcomeCounts.isReleasable(minPeople) {
+	if sameOutcomeCounts.isPublishable(minPeople) {
 		result.Same = &eventv1.SameCounts{
-			Yes:       sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
-			No:        sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_NO)],
-			DoNotKnow: sameOutcomeCounts.answers[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
+			Yes:       sameOutcomeCounts.answersByChoice[int(eventv1.SameWithout_SAME_WITHOUT_YES)],
+			No:        sameOutcomeCounts.answersByChoice[int(eventv1.SameWithout_SAME_WITHOUT_NO)],
+			DoNotKnow: sameOutcomeCounts.answersByChoice[int(eventv1.SameWithout_SAME_WITHOUT_DO_NOT_KNOW)],
 		}
 	}
 
 	return result
 }
 
-// choiceCounts counts the answers to one question. It counts distinct people separately from answers, because a person
-// answers once per meeting.
+// choiceCounts counts both the answers to a question and the distinct people, who each answer once per meeting.
 type choiceCounts struct {
-	answers     map[int]uint32          // number of answers, by choice
-	people      map[int]map[string]bool // set of people who ever made the choice, by choice
-	respondents map[string]bool         // set of all people who answered
+	answersByChoice map[int]uint32          // number of answers, by choice
+	peopleByChoice  map[int]map[string]bool // set of people who ever made the choice, by choice
+	respondents     map[string]bool         // set of all people who answered
 }
 
 func newChoiceCounts() *choiceCounts {
-	return &choiceCounts{answers: map[int]uint32{}, people: map[int]map[string]bool{}, respondents: map[string]bool{}}
+	return &choiceCounts{
+		answersByChoice: map[int]uint32{}, peopleByChoice: map[int]map[string]bool{}, respondents: map[string]bool{},
+	}
 }
 
-func (c *choiceCounts) add(chosen int, person string) {
-	if c.people[chosen] == nil {
-		c.people[chosen] = map[string]bool{}
+func (c *choiceCounts) add(choice int, person string) {
+	if c.peopleByChoice[choice] == nil {
+		c.peopleByChoice[choice] = map[string]bool{}
 	}
-	c.answers[chosen]++
-	c.people[chosen][person] = true
+	c.answersByChoice[choice]++
+	c.peopleByChoice[choice][person] = true
 	c.respondents[person] = true
 }
 
-// isReleasable reports whether the question's counts may be published: at least minPeople people answered, and no
-// choice was made by all of them or by all but one.
-func (c *choiceCounts) isReleasable(minPeople int) bool {
-	for _, people := range c.people {
+// isPublishable reports whether the question's counts may be published. At least minPeople people must have answered.
+// No choice may have been made by all of them or by all but one, because that would reveal their answers.
+func (c *choiceCounts) isPublishable(minPeople int) bool {
+	for _, people := range c.peopleByChoice {
 		if len(people) >= len(c.respondents)-1 {
 			return false
 		}
@@ -198,12 +202,13 @@ func (c *choiceCounts) isReleasable(minPeople int) bool {
 	return len(c.respondents) >= minPeople
 }
 
-// Gap returns the share of answers that name a higher role than the event log shows, minus the share that name a lower
-// one. The result is in [-1,1]. ok is false if there are no comparable answers.
+// Gap measures how much respondents overrate the role of service users, from -1 to 1. It is the share of answers that
+// name a higher role than the event log shows, minus the share that name a lower role. ok is false if there are no
+// answers to compare.
 func Gap(c *eventv1.PerceivedCounts) (gap float64, ok bool) {
-	n := int(c.GetHigher() + c.GetEqual() + c.GetLower())
-	if n == 0 {
+	answerCount := int(c.GetHigher() + c.GetEqual() + c.GetLower())
+	if answerCount == 0 {
 		return 0, false
 	}
-	return float64(int(c.Higher)-int(c.Lower)) / float64(n), true
+	return float64(int(c.Higher)-int(c.Lower)) / float64(answerCount), true
 }
