@@ -25,35 +25,32 @@ import (
 
 // Refusal is an error with a stable code and a translatable message. It is used to reject commands and other requests.
 type Refusal struct {
-	// Code has the form area/reason, for example decision/not-open. It is part of the API, and is never renamed or
-	// reused.
+	// Code has the form area/reason, such as decision/not-open. It is part of the API: never rename or reuse it.
 	Code string
-	// Args are the values for the placeholders of the message. They are logged, so they must contain only ids, codes
-	// and numbers, never names or free text.
+	// Args fill the message's placeholders. They are logged, so they may hold only ids, codes and numbers.
 	Args map[string]string
-	// Told has the message arguments that must not be logged, such as texts that users wrote. Only the sender of the
-	// command sees them. A key with a language suffix, such as "problems@it", applies only in that language.
+	// Told holds the private message arguments, such as texts that users wrote. They are shown only to the sender of
+	// the command, and are never logged. A key such as "problems@it" applies only in the language after the "@".
 	Told map[string]string
 }
 
-// Telling sets the message arguments that are shown to the sender but never logged, and returns r. pairs are
-// alternating names and values.
+// Telling sets message arguments that the sender sees but that are never logged. pairs alternates names and values.
 func (r *Refusal) Telling(pairs ...string) *Refusal {
-	r.Told = Refuse("", pairs...).Args
+	r.Told = pairsToMap(pairs)
 	return r
 }
 
-// ArgsIn returns all arguments for the message in the given language, both Args and the private ones in Told.
+// ArgsIn returns all arguments for the refusal's message in the given language: the loggable Args and the private ones.
 func (r *Refusal) ArgsIn(lang string) map[string]string {
 	args := maps.Clone(r.Args)
 	if args == nil {
 		args = map[string]string{}
 	}
 
-	baseLang, _, _ := strings.Cut(lang, "-")
-	for key, value := range r.Told {
-		name, language, _ := strings.Cut(key, "@")
-		if language == "" || language == baseLang {
+	baseLang, _, _ := strings.Cut(lang, "-") // "it" for "it-CH"
+	for key, value := range r.Told {         // the private arguments
+		name, onlyInLang, _ := strings.Cut(key, "@") // a key such as "problems@it" applies to one language
+		if onlyInLang == "" || onlyInLang == baseLang {
 			args[name] = value
 		}
 	}
@@ -63,15 +60,19 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 
 // Refuse returns a Refusal with the given code. pairs are the message arguments as alternating names and values.
 func Refuse(code string, pairs ...string) *Refusal {
-	refusal := &Refusal{Code: code}
-	for pair := range slices.Chunk(pairs, 2) {
-		if refusal.Args == nil {
-			refusal.Args = map[string]string{}
-		}
-		refusal.Args[pair[0]] = pair[1]
-	}
+	return &Refusal{Code: code, Args: pairsToMap(pairs)}
+}
 
-	return refusal
+// pairsToMap converts alternating names and values to a map. It returns nil if there are no pairs.
+func pairsToMap(pairs []string) map[string]string {
+	if len(pairs) == 0 {
+		return nil
+	}
+	valueByName := map[string]string{}
+	for pair := range slices.Chunk(pairs, 2) {
+		valueByName[pair[0]] = pair[1]
+	}
+	return valueByName
 }
 
 // Error returns the code and Args, for logs. Users see the translated message from package catalogue instead.
@@ -108,20 +109,18 @@ func Events(at *timestamppb.Timestamp, payloads ...proto.Message) []*eventv1.Eve
 	return events
 }
 
-// Emitter returns a helper for Decide functions whose rules produce at most one event. The helper takes a rule's event
-// payload and error, and returns the payload as an Event that occurred at the given time. A nil payload means that the
-// command is accepted but changes nothing.
-func Emitter(at *timestamppb.Timestamp) func(fact proto.Message, err error) ([]*eventv1.Event, error) {
-	return func(fact proto.Message, err error) ([]*eventv1.Event, error) {
-		if err != nil || fact == nil {
+// Emitter returns a function that converts a command handler's result, one event payload or an error, to the result of
+// Decide. The event gets the given time. A nil payload gives no events: the command is accepted but changes nothing.
+func Emitter(at *timestamppb.Timestamp) func(payload proto.Message, err error) ([]*eventv1.Event, error) {
+	return func(payload proto.Message, err error) ([]*eventv1.Event, error) {
+		if err != nil || payload == nil {
 			return nil, err
 		}
-		return Events(at, fact), nil
+		return Events(at, payload), nil
 	}
 }
 
-// Fact is an event together with the metadata of its commit. Seq and Commit are empty while the command that causes it
-// is still being decided.
+// Fact is an event with the metadata of its commit. Seq and Commit are empty until the event is stored.
 type Fact struct {
 	// Seq is the sequence of the commit in the workspace's log.
 	Seq uint64
@@ -154,13 +153,12 @@ func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
 type Words struct {
 	// Commit is the id of the commit that contains the text.
 	Commit string
-	// Field is the name of the event's field that contains the text. Together with Commit, it is authenticated by the
-	// encryption.
+	// Field is the name of the event's field that contains the text. The encryption authenticates Field and Commit, so
+	// both are needed to decrypt the text.
 	Field string
 	// Sealed is the ciphertext with the id of its key.
 	Sealed *eventv1.Sealed
-	// Of is the pseudonym of the text's author, who can object to the text being shown. It is empty for a text of the
-	// whole group.
+	// Of is the pseudonym of the author, who can object to the text being shown. It is empty for a group's own text.
 	Of string
 	// Hidden is true if the facilitator has hidden the text from everyone.
 	Hidden bool
@@ -172,11 +170,11 @@ func (w Words) By(participant string) Words {
 	return w
 }
 
-// Keys returns the ids of the keys that must be destroyed to make the texts unreadable.
+// Keys returns the ids of the keys that encrypt the texts. Destroying these keys makes the texts unreadable.
 func Keys(texts ...*eventv1.Sealed) (keys [][]byte) {
-	for _, s := range texts {
-		if len(s.GetKeyId()) > 0 {
-			keys = append(keys, s.KeyId)
+	for _, text := range texts {
+		if len(text.GetKeyId()) > 0 {
+			keys = append(keys, text.KeyId)
 		}
 	}
 	return keys

@@ -49,39 +49,40 @@ type Scenario[S any] struct {
 func For[S any](t testing.TB, rules Rules[S]) Scenario[S] { return Scenario[S]{t: t, rules: rules} }
 
 // At wraps an event payload in an Event that occurred at the given time instead of Now.
-func At(when time.Time, fact proto.Message) *eventv1.Event {
-	return eventv1.NewEvent(timestamppb.New(when), fact)
+func At(when time.Time, payload proto.Message) *eventv1.Event {
+	return eventv1.NewEvent(timestamppb.New(when), payload)
 }
 
 // By returns a commit with the given events, attributed to actor.
-func By(actor *eventv1.Actor, facts ...proto.Message) *eventv1.Commit {
-	c := &eventv1.Commit{Actor: actor}
-	for _, f := range facts {
-		c.Events = append(c.Events, toEvent(f))
+func By(actor *eventv1.Actor, events ...proto.Message) *eventv1.Commit {
+	commit := &eventv1.Commit{Actor: actor}
+	for _, event := range events {
+		commit.Events = append(commit.Events, toEvent(event))
 	}
-	return c
+	return commit
 }
 
 // Given returns a copy of the scenario with more events in its history. Each argument becomes one commit. A plain
 // payload occurs at Now and has no actor; use At or By to set those.
-func (s Scenario[S]) Given(facts ...proto.Message) Scenario[S] {
+func (s Scenario[S]) Given(events ...proto.Message) Scenario[S] {
 	s.history = append([]*eventv1.Commit{}, s.history...)
-	for _, f := range facts {
-		c, ok := f.(*eventv1.Commit)
-		if !ok {
-			c = By(nil, f)
+	for _, event := range events {
+		commit, isCommit := event.(*eventv1.Commit)
+		if !isCommit {
+			commit = By(nil, event)
 		}
-		s.history = append(s.history, c)
+		s.history = append(s.history, commit)
 	}
 
 	return s
 }
 
-func toEvent(fact proto.Message) *eventv1.Event {
-	if e, ok := fact.(*eventv1.Event); ok {
+// toEvent wraps an event payload in an Event that occurred at Now. It returns a whole Event unchanged.
+func toEvent(payload proto.Message) *eventv1.Event {
+	if e, ok := payload.(*eventv1.Event); ok {
 		return e
 	}
-	return At(Now, fact)
+	return At(Now, payload)
 }
 
 // Outcome is the result of a command.
@@ -92,41 +93,37 @@ type Outcome struct {
 	err      error
 }
 
-// State returns the state after folding the scenario's history. Each commit is first encoded and decoded, as it would
-// be in the event log.
+// State folds the scenario's history into a state. It first encodes and decodes each commit, as the event log does.
 func (s Scenario[S]) State() *S {
 	s.t.Helper()
 	state := new(S)
-	for i, c := range s.history {
-		c = roundTrip(s.t, c)
-		c.Id = fmt.Sprint("c", i+1)
-		for _, f := range decider.FactsOf(uint64(i+1), c) {
-			s.rules.Evolve(state, f)
+	for i, commit := range s.history {
+		seq := uint64(i + 1)
+		commit = roundTrip(s.t, commit)
+		commit.Id = fmt.Sprint("c", seq)
+		for _, fact := range decider.FactsOf(seq, commit) {
+			s.rules.Evolve(state, fact)
 		}
 	}
 
 	return state
 }
 
-// When runs Decide on a command, which is either a command body or a whole *commandv1.Command. It fails the test if
-// Decide modifies the state or the command.
+// When runs Decide on a command or a command body. It fails the test if Decide modifies the state or the command.
 func (s Scenario[S]) When(command proto.Message) Outcome {
 	s.t.Helper()
 
-	cmd, ok := command.(*commandv1.Command)
-	if !ok {
-		cmd = Command(command)
-	}
-
-	cmd = roundTrip(s.t, cmd)
-	original, state := proto.CloneOf(cmd), s.State()
+	cmd := roundTrip(s.t, Command(command))
+	cmdBefore := proto.CloneOf(cmd)
+	state := s.State()
 	outcome := Outcome{t: s.t, scenario: s.describe(cmd)}
 	outcome.events, outcome.err = s.rules.Decide(state, cmd)
 
-	if diff := Differ(s.State(), state); diff != "" {
+	stateBefore := s.State() // folded again from the history
+	if diff := Differ(stateBefore, state); diff != "" {
 		s.t.Fatalf("%sDecide changed the state (-before +after):\n%s", outcome.scenario, diff)
 	}
-	if diff := Differ(original, cmd); diff != "" {
+	if diff := Differ(cmdBefore, cmd); diff != "" {
 		s.t.Fatalf("%sDecide changed the command (-before +after):\n%s", outcome.scenario, diff)
 	}
 
@@ -137,9 +134,8 @@ func (s Scenario[S]) When(command proto.Message) Outcome {
 	return outcome
 }
 
-// Then fails the test unless the command produced exactly the given events. The time of an event is compared only if it
-// was set with At.
-func (outcome Outcome) Then(facts ...proto.Message) {
+// Then fails the test unless the command produced exactly the expected events. Only times set with At are compared.
+func (outcome Outcome) Then(expected ...proto.Message) {
 	outcome.t.Helper()
 
 	if outcome.err != nil {
@@ -147,12 +143,13 @@ func (outcome Outcome) Then(facts ...proto.Message) {
 	}
 
 	var want []*eventv1.Event
-	for i, f := range facts {
-		e := toEvent(f)
-		if _, hasTime := f.(*eventv1.Event); !hasTime && i < len(outcome.events) {
-			e.OccurredAt = outcome.events[i].OccurredAt
+	for i, message := range expected {
+		event := toEvent(message)
+		_, hasTime := message.(*eventv1.Event) // a bare payload has no time
+		if !hasTime && i < len(outcome.events) {
+			event.OccurredAt = outcome.events[i].OccurredAt // copy the actual time, so that it always matches
 		}
-		want = append(want, roundTrip(outcome.t, e))
+		want = append(want, roundTrip(outcome.t, event))
 	}
 
 	if diff := Differ(want, outcome.events); diff != "" {
@@ -163,14 +160,15 @@ func (outcome Outcome) Then(facts ...proto.Message) {
 // Refused fails the test unless the command was rejected with the given code and produced no events.
 func (outcome Outcome) Refused(code string) {
 	outcome.t.Helper()
-	var r *decider.Refusal
+	var refusal *decider.Refusal
 	switch {
 	case outcome.err == nil:
 		outcome.t.Fatalf("%sgot %s, want the refusal %s", outcome.scenario, eventNames(outcome.events), code)
-	case !errors.As(outcome.err, &r) || r.Code != code:
+	case !errors.As(outcome.err, &refusal) || refusal.Code != code:
 		outcome.t.Fatalf("%sgot %v, want the refusal %s", outcome.scenario, outcome.err, code)
 	case len(outcome.events) > 0:
-		outcome.t.Fatalf("%srefused %s, but got the events %s, want none", outcome.scenario, code, eventNames(outcome.events))
+		outcome.t.Fatalf("%sgot the refusal %s together with the events %s, want no events",
+			outcome.scenario, code, eventNames(outcome.events))
 	}
 }
 
@@ -183,8 +181,8 @@ type Answer struct {
 // Refused fails the test unless a.Err is a *decider.Refusal with the given code.
 func (a Answer) Refused(code string) {
 	a.T.Helper()
-	var r *decider.Refusal
-	if !errors.As(a.Err, &r) || r.Code != code {
+	var refusal *decider.Refusal
+	if !errors.As(a.Err, &refusal) || refusal.Code != code {
 		a.T.Errorf("got the error %v, want the refusal %s", a.Err, code)
 	}
 }
@@ -212,22 +210,24 @@ func Differ(want, got any, ignoredFields ...string) string {
 	}
 
 	isIgnored := func(p cmp.Path) bool {
-		return slices.Contains(ignoredFields, strings.TrimPrefix(p.Last().String(), "."))
+		fieldName := strings.TrimPrefix(p.Last().String(), ".")
+		return slices.Contains(ignoredFields, fieldName)
 	}
-	everyField := cmp.Exporter(func(reflect.Type) bool { return true })
-	return cmp.Diff(want, got, protocmp.Transform(), everyField, cmp.FilterPath(isIgnored, cmp.Ignore()))
+	includeUnexported := cmp.Exporter(func(reflect.Type) bool { return true })
+	return cmp.Diff(want, got, protocmp.Transform(), includeUnexported, cmp.FilterPath(isIgnored, cmp.Ignore()))
 }
 
+// roundTrip encodes and decodes a protobuf message, as storing or sending it would.
 func roundTrip[M proto.Message](t testing.TB, m M) M {
 	t.Helper()
 	raw, err := proto.Marshal(m)
 	if err != nil {
-		t.Fatalf("encode %v: %v", m, err)
+		t.Fatalf("encode the protobuf message %v: %v", m, err)
 	}
 
 	decoded := m.ProtoReflect().New().Interface()
 	if err := proto.Unmarshal(raw, decoded); err != nil {
-		t.Fatalf("decode %v: %v", m, err)
+		t.Fatalf("decode the protobuf message %v after encoding it: %v", m, err)
 	}
 
 	return decoded.(M)
@@ -253,10 +253,10 @@ func eventNames(events []*eventv1.Event) string {
 		return "nothing"
 	}
 
-	var list []string
+	var names []string
 	for _, e := range events {
-		list = append(list, e.Name())
+		names = append(names, e.Name())
 	}
 
-	return strings.Join(list, ", ")
+	return strings.Join(names, ", ")
 }

@@ -13,26 +13,27 @@ const (
 	maxRounds     = 300
 )
 
-// Draws checks a property with at least the given number of rounds of 100 random cases. The environment variable
-// TAVOLO_DRAWS can raise the minimum number of cases.
+// Draws runs a property test for at least minRounds rounds of 100 random cases. The environment variable TAVOLO_DRAWS
+// can raise the minimum number of cases.
 //
-// The optional function uncovered describes the situations that no case has hit yet. Draws adds rounds until it returns
-// "", and fails the test after maxRounds.
-func Draws(t *testing.T, rounds int, property func(*rapid.T), uncovered func() string) {
+// The optional function missingCoverage describes the situations that no case has hit yet, or returns "" if there are
+// none. Draws adds rounds until nothing is missing, and fails the test if maxRounds are not enough.
+func Draws(t *testing.T, minRounds int, property func(*rapid.T), missingCoverage func() string) {
 	t.Helper()
-	if n, err := strconv.Atoi(os.Getenv("TAVOLO_DRAWS")); err == nil {
-		rounds = max(rounds, n/drawsPerRound)
+	if minCases, err := strconv.Atoi(os.Getenv("TAVOLO_DRAWS")); err == nil {
+		minRounds = max(minRounds, minCases/drawsPerRound)
 	}
-	if uncovered == nil {
-		uncovered = func() string { return "" }
+	if missingCoverage == nil {
+		missingCoverage = func() string { return "" }
 	}
 
-	for n := 0; n < rounds || (n < maxRounds && uncovered() != ""); n++ {
+	needsExtraRound := func(round int) bool { return round < maxRounds && missingCoverage() != "" }
+	for round := 0; round < minRounds || needsExtraRound(round); round++ {
 		rapid.Check(t, property)
 	}
 
-	if gap := uncovered(); gap != "" {
-		t.Errorf("the generated cases never covered these situations: %s", gap)
+	if missing := missingCoverage(); missing != "" {
+		t.Errorf("the generated cases never covered these situations: %s", missing)
 	}
 }
 
@@ -42,12 +43,13 @@ func Few(t *testing.T, n int, property func(*rapid.T)) {
 	t.Helper()
 
 	if os.Getenv("TAVOLO_DRAWS") != "" {
-		Draws(t, 1, property, nil)
+		const minRounds = 1
+		Draws(t, minRounds, property, nil)
 		return
 	}
 
-	// rapid's number of cases is a global flag, so skip the remaining calls after n cases have passed. After a failure,
-	// run every call, because rapid must repeat and shrink the failing case.
+	// rapid's number of cases is a global flag, so this test cannot lower it. Instead, the calls after n passing cases
+	// do nothing. After a failure every call runs, because rapid must repeat and shrink the failing case.
 	casesStarted, casesPassed := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
 		if casesStarted == n && casesPassed == n {

@@ -6,11 +6,11 @@ import (
 	"google.golang.org/protobuf/runtime/protoimpl"
 )
 
-// maxDepth stops the recursion of identical on cyclic values.
+// maxDepth limits how deeply the function identical compares nested values, so that it stops on cyclic values.
 const maxDepth = 100
 
-// identical is like reflect.DeepEqual, but ignores the internal caches of protobuf messages. It is a fast path before
-// cmp.Diff, which may still find two values equal when identical returns false.
+// identical is like reflect.DeepEqual, but ignores the internal caches of protobuf messages. It is only a fast path: if
+// it returns false, the slower cmp.Diff may still find the values equal.
 func identical(a, b reflect.Value, depth int) bool {
 	if !a.IsValid() || !b.IsValid() {
 		return a.IsValid() == b.IsValid()
@@ -25,11 +25,15 @@ func identical(a, b reflect.Value, depth int) bool {
 	case reflect.Interface:
 		return identical(a.Elem(), b.Elem(), depth+1)
 	case reflect.Struct:
+		// A protobuf message has two internal caches: its first field, a MessageState, and the field sizeCache.
 		isMessage := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
 		for i := range a.NumField() {
+			isMessageState := isMessage && i == 0
 			isSizeCache := isMessage && a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache"
-			isCache := (isMessage && i == 0) || isSizeCache
-			if !isCache && !identical(a.Field(i), b.Field(i), depth+1) {
+			if isMessageState || isSizeCache {
+				continue
+			}
+			if !identical(a.Field(i), b.Field(i), depth+1) {
 				return false
 			}
 		}
