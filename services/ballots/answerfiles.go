@@ -46,9 +46,9 @@ type answerFiles struct {
 	kek *vault.KEK
 	// mirror copies each file to the standby machine. It is nil if there is no standby.
 	mirror sqlite.Mirror
-	// rewrapping is locked while rewrap rewrites a file with a new KEK. All other changes take the read lock, so that
+	// rewrapMu is locked while rewrap re-encrypts a file with a new KEK. All other writers take the read lock, so that
 	// rewrap cannot overwrite newer answers with older ones.
-	rewrapping sync.RWMutex
+	rewrapMu sync.RWMutex
 }
 
 // answerFile identifies a file by its questionnaire and its name.
@@ -83,8 +83,8 @@ func (a *answerFiles) mirrorFile(file answerFile) error {
 // put encrypts a respondent's answers with a new key and replaces their file. If there are no answers, it erases the
 // file. size is the length in bytes to which the answers are padded.
 func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, size int) error {
-	a.rewrapping.RLock()
-	defer a.rewrapping.RUnlock()
+	a.rewrapMu.RLock()
+	defer a.rewrapMu.RUnlock()
 
 	if len(answers.Answers) == 0 {
 		if err := erase.Remove(a.path(file)); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -99,19 +99,21 @@ func (a *answerFiles) put(file answerFile, answers *ballotsv1.StoredAnswers, siz
 	}
 
 	key := vault.NewKey()
-	return a.write(file, a.kek.Wrap(file.owner(), key.ID(), key), vault.SealFile(key, file.workspace, file.name, padded))
+	wrappedKey := a.kek.Wrap(file.owner(), key.ID(), key)
+	encryptedAnswers := vault.SealFile(key, file.workspace, file.name, padded)
+	return a.write(file, wrappedKey, encryptedAnswers)
 }
 
 // write replaces a file atomically, syncs it, and copies it to the standby. It sets the file's times to 1970, so that
 // they do not reveal when the respondent answered.
-func (a *answerFiles) write(file answerFile, wrappedKey, sealed []byte) error {
+func (a *answerFiles) write(file answerFile, wrappedKey, encryptedAnswers []byte) error {
 	if err := os.MkdirAll(a.folder(file.aggregateRef), 0o700); err != nil {
 		return fmt.Errorf("ballots: create directory for answer files: %w", err)
 	}
 
 	keyLength := binary.BigEndian.AppendUint16(nil, uint16(len(wrappedKey)))
 	err := atomicfile.WriteFunc(a.path(file), func(temporary *os.File) error {
-		_, err := temporary.Write(slices.Concat(keyLength, wrappedKey, sealed))
+		_, err := temporary.Write(slices.Concat(keyLength, wrappedKey, encryptedAnswers))
 		return errors.Join(err, os.Chtimes(temporary.Name(), time.Unix(0, 0), time.Unix(0, 0)))
 	})
 	if err != nil {
@@ -144,13 +146,15 @@ func (a *answerFiles) readParts(file answerFile) (keyID vault.KeyID, wrappedKey,
 	if err != nil {
 		return keyID, nil, nil, fmt.Errorf("ballots: read answer file: %w", err)
 	}
-	const keyStart = 2 // after the key's length
+
+	// Layout: key length (2 bytes), encrypted key, encrypted answers.
+	const keyStart = 2
 	if len(content) < keyStart {
 		return keyID, nil, nil, errDamaged
 	}
 
 	keyEnd := keyStart + int(binary.BigEndian.Uint16(content))
-	idStart := keyEnd + 1 // the sealed part begins with a version byte and the key id
+	idStart := keyEnd + 1 // the encrypted answers begin with a version byte, followed by the key id
 	if len(content) < idStart+len(keyID) {
 		return keyID, nil, nil, errDamaged
 	}
@@ -160,7 +164,7 @@ func (a *answerFiles) readParts(file answerFile) (keyID vault.KeyID, wrappedKey,
 
 // read returns the decrypted answers in a file.
 func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
-	keyID, wrappedKey, sealed, err := a.readParts(file)
+	keyID, wrappedKey, encryptedAnswers, err := a.readParts(file)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +172,7 @@ func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
 	if err != nil {
 		return nil, err
 	}
-	padded, err := vault.OpenFile(key, file.workspace, file.name, sealed)
+	padded, err := vault.OpenFile(key, file.workspace, file.name, encryptedAnswers)
 	if err != nil {
 		return nil, err
 	}
@@ -179,8 +183,8 @@ func (a *answerFiles) read(file answerFile) (*ballotsv1.StoredAnswers, error) {
 
 // removeAll erases all answer files of a questionnaire, here and on the standby.
 func (a *answerFiles) removeAll(ref aggregateRef) error {
-	a.rewrapping.RLock()
-	defer a.rewrapping.RUnlock()
+	a.rewrapMu.RLock()
+	defer a.rewrapMu.RUnlock()
 
 	files, err := a.list(ref)
 	if err != nil {
@@ -191,7 +195,7 @@ func (a *answerFiles) removeAll(ref aggregateRef) error {
 	}
 
 	for _, file := range files {
-		if err := a.mirrorFile(file); err != nil {
+		if err := a.mirrorFile(file); err != nil { // mirrors the deletion
 			return err
 		}
 	}
@@ -202,7 +206,7 @@ func (a *answerFiles) removeAll(ref aggregateRef) error {
 // eachQuestionnaire calls visit for every questionnaire that has a folder of answer files. It continues after an error,
 // and returns all errors joined.
 func (a *answerFiles) eachQuestionnaire(visit func(aggregateRef) error) error {
-	folders, err := filepath.Glob(filepath.Join(a.dir, "*", "*"))
+	folders, err := filepath.Glob(filepath.Join(a.dir, "*", "*")) // <workspace>/<questionnaire>
 	for _, folder := range folders {
 		key := aggregate.Key{Kind: aggregate.Questionnaire, ID: filepath.Base(folder)}
 		workspace := filepath.Base(filepath.Dir(folder))
@@ -221,10 +225,11 @@ func usesAnswerFiles(form *questionnaire.State) bool {
 // answerFileName returns the name of a respondent's answer file. For an anonymous device that answers through a public
 // link, it is a hash of the device's id. For everyone else it is a MAC of their id under the ballot box's key.
 func answerFileName(form snapshot, group *aggregate.Aggregate, box *box, respondent string) string {
-	_, enrolled := group.Initiative.Roll(respondent)
-	isDevice := form.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK && !enrolled
+	_, wasEnrolled := group.Initiative.Roll(respondent)
+	hasPublicLink := form.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK
+	isDevice := hasPublicLink && !wasEnrolled
 	if !isDevice {
-		return box.key.secret.pseudonym("answers\x00" + respondent)
+		return box.key.secrets.pseudonym("answers\x00" + respondent)
 	}
 
 	sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + form.ID + "\x00" + respondent))
@@ -244,17 +249,19 @@ func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *bo
 
 	answers := &ballotsv1.StoredAnswers{Answers: entry.Answers, WithCode: len(entry.Code) > 0}
 	enrolment, _ := group.Initiative.Roll(entry.Participant)
-	// Store the constituency only if it is large enough to keep the respondent anonymous.
+	// Store the constituency (stakeholder group) only if it is large enough to keep the respondent anonymous.
 	if form.Questionnaire.NamesConstituency(enrolment.Constituency) {
 		answers.Constituency = enrolment.Constituency
 	}
 
 	defer crashPoint("answers stored")
-	return s.answers.put(answerFile{ref, answerFileName(form, group, box, entry.Participant)}, answers, box.paddedSize)
+	file := answerFile{aggregateRef: ref, name: answerFileName(form, group, box, entry.Participant)}
+	return s.answers.put(file, answers, box.paddedSize)
 }
 
-// listRestoredAnswers returns the answer files that were restored from a backup. They are the files that match no
-// respondent in the current box, because the earlier box and its key were lost.
+// listRestoredAnswers returns the answer files of a questionnaire that were restored from a backup. Backups have
+// neither the ballot box nor its key, so after a restore the questionnaire gets a new box. The restored files are those
+// that match no respondent in the new box.
 func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box *box) ([]answerFile, error) {
 	form, err := s.aggregates.latest(ctx, ref)
 	if err != nil || form.Questionnaire.BoxReplacedAt.IsZero() {
@@ -297,25 +304,26 @@ func (s *Service) readRestoredAnswers(
 	return answers, err
 }
 
-// replaceBox opens a new ballot box for an open questionnaire whose key is lost, as it is after a restore. The earlier
-// answers remain in their files. It does nothing if the key exists or the questionnaire is over.
+// replaceBox opens a new ballot box for an open questionnaire whose key is lost, for example after a restore from a
+// backup. The earlier answers remain in their files. It does nothing if the key exists or the questionnaire is over.
 func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
-	s.replacing.Lock()
-	defer s.replacing.Unlock()
+	s.replaceBoxMu.Lock()
+	defer s.replaceBoxMu.Unlock()
 
 	form, err := s.aggregates.latest(ctx, ref)
 	if err != nil || form.Questionnaire.Phase != questionnaire.Open {
 		return err
 	}
-	if key, err := s.keys.find(ctx, form.Questionnaire.Terms.GetBox().GetId()); err != nil || key != nil {
+	boxID := form.Questionnaire.Terms.GetBox().GetId()
+	if key, err := s.keys.find(ctx, boxID); err != nil || key != nil {
 		return err // the key is not lost, or another request has replaced it
 	}
 
 	s.logger.Warn("ballots: questionnaire encryption key is missing; creating a new key", "questionnaire", ref.ID)
-	_, err = s.openBox(ctx, ref, asSystemCommand(&commandv1.Command{Of: &commandv1.Command_ReplaceAnswerBox{
+	cmd := asSystemCommand(&commandv1.Command{Of: &commandv1.Command_ReplaceAnswerBox{
 		ReplaceAnswerBox: &commandv1.ReplaceAnswerBox{Workspace: ref.workspace, Questionnaire: ref.ID},
-	}}))
-
+	}})
+	_, err = s.openBox(ctx, ref, cmd)
 	return err
 }
 

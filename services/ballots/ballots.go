@@ -48,8 +48,8 @@ const (
 	// reconcileInterval is how often reconcileAll runs even if nothing has changed. It retries closes that were
 	// interrupted, for example because the ledger was unavailable.
 	reconcileInterval = 5 * time.Second
-	// pendingKeyTTL is how long a new key is kept if the log does not show that its vote was opened. It is longer than
-	// any command can take, so the opening has failed by then.
+	// pendingKeyTTL is how long the key of a new ballot box is kept while the log does not show that its vote has
+	// opened. It is longer than any command can take, so after this time the command to open the vote must have failed.
 	pendingKeyTTL = 2 * bus.AnswerWithin
 )
 
@@ -81,8 +81,8 @@ type Options struct {
 	// Blind allows opening blind votes, in which not even this service learns who cast which ballot. Blind votes that
 	// are already open continue even if it is false.
 	Blind bool
-	// TakenOver is true after a failover from another machine. Start then returns as soon as the stream of ballots is
-	// available, and finishes interrupted closes in the background.
+	// TakenOver is true if this machine has just taken over from a failed one. Start then returns as soon as the stream
+	// of ballots is available, and finishes closing votes in the background.
 	TakenOver bool
 }
 
@@ -97,26 +97,26 @@ type Service struct {
 	logger     *slog.Logger
 	allowBlind bool
 
-	casts        batcher[aggregateRef, *commandv1.Command, castResult] // ballots of signed-in voters and printed codes
-	blindBallots batcher[votingBox, *ballotsv1.Paper, error]           // ballots of blind votes, already checked
+	castBatcher  batcher[aggregateRef, *commandv1.Command, castResult] // ballots of signed-in voters and printed codes
+	blindBatcher batcher[votingBox, *ballotsv1.Paper, error]           // ballots of blind votes, already checked
 
 	mu    sync.Mutex // guards boxes, the cache of open ballot boxes by id
 	boxes map[string]*box
 
-	replacing sync.Mutex // serializes replaceBox
+	replaceBoxMu sync.Mutex // serializes replaceBox
 
-	stopServing func()
-	changes     *nats.Subscription // to the announcements of new commits
-	wakeup      chan struct{}      // makes watch run reconcileAll at once
-	cancel      context.CancelFunc // stops watch
-	done        chan struct{}      // closed when watch has returned
+	stopServing         func()
+	commitNotifications *nats.Subscription // calls wakeAfterCommit
+	wakeup              chan struct{}      // makes watch run reconcileAll at once
+	cancel              context.CancelFunc // stops watch
+	done                chan struct{}      // closed when watch has returned
 }
 
 // crashPoint is called at each point where a crash could interrupt the work. Tests kill the process there.
 var crashPoint = func(string) {}
 
-// Start finishes any closes that an earlier process left incomplete, and then handles requests in the background until
-// Stop is called.
+// Start finishes closing any votes that an earlier process left half closed, and then handles requests in the
+// background until Stop is called.
 func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	s := &Service{
 		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowBlind: o.Blind,
@@ -132,7 +132,8 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 	s.aggregates = newAggregateCache(log)
-	s.casts.run, s.blindBallots.run = s.castBatch, s.putBlindBallots
+	s.castBatcher.run = s.castBatch
+	s.blindBatcher.run = s.putBlindBallots
 
 	if s.stream, err = openBallotStream(ctx, o); err != nil {
 		return nil, fmt.Errorf("ballots: open the ballot stream: %w", err)
@@ -141,7 +142,8 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 
-	if o.TakenOver { // do not wait, because one department's log may still be electing its leader
+	// After a failover, reconcile in the background, because a department's log may still be electing its leader.
+	if o.TakenOver {
 		s.wake()
 	} else if err := s.reconcileAll(ctx); err != nil {
 		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
@@ -150,7 +152,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, fmt.Errorf("ballots: delete ballots whose decryption key no longer exists: %w", err)
 	}
 
-	if s.changes, err = o.Conn.Subscribe(announce.AnyInitiative, s.wakeAfterCommit); err != nil {
+	if s.commitNotifications, err = o.Conn.Subscribe(announce.AnyInitiative, s.wakeAfterCommit); err != nil {
 		return nil, fmt.Errorf("ballots: subscribe to commit notifications: %w", err)
 	}
 	s.stopServing, err = bus.ServeEndpoints(o.Conn, bus.Ballots, o.Version,
@@ -171,7 +173,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 // Stop waits for requests in progress and closes the key store.
 func (s *Service) Stop() error {
 	s.stopServing()
-	_ = s.changes.Unsubscribe() // the connection closes anyway
+	_ = s.commitNotifications.Unsubscribe() // the connection closes anyway
 	s.cancel()
 	<-s.done
 	return s.keys.db.Close()
@@ -185,16 +187,17 @@ func (s *Service) wake() {
 	}
 }
 
-// wakeAfterCommit triggers a check for ended votes if a change notification reports a new commit. Other notifications,
-// such as turnout updates, have no data. They are ignored, because no vote ends without a commit.
-func (s *Service) wakeAfterCommit(announcement *nats.Msg) {
-	if len(announcement.Data) > 0 {
+// wakeAfterCommit triggers a check for ended votes when a notification reports a new commit. It ignores notifications
+// without data, such as turnout updates, because no vote ends without a commit.
+func (s *Service) wakeAfterCommit(notification *nats.Msg) {
+	if len(notification.Data) > 0 {
 		s.wake()
 	}
 }
 
-// watch runs reconcileAll after every wake and every reconcileInterval, until ctx ends. This completes interrupted
-// closes, and cleans up after votes that were closed by another process, cancelled or struck from the record.
+// watch runs reconcileAll every reconcileInterval and after every call of wake, until ctx ends. This finishes closing
+// half-closed votes, and cleans up after votes that were closed by another process, cancelled or struck from the
+// record.
 func (s *Service) watch(ctx context.Context) {
 	defer close(s.done)
 
@@ -213,21 +216,21 @@ func (s *Service) watch(ctx context.Context) {
 	}
 }
 
-// reconcileAll compares every stored key with the state of its vote, questionnaire or influence period in the log. It
-// completes closes that are due or were interrupted, and destroys keys that are no longer needed. It continues after an
-// error, and returns the first one.
+// reconcileAll checks the key of every ballot box against the event log. A box belongs to a vote, a questionnaire or a
+// period of the survey on perceived influence. reconcileAll closes the boxes that are due or half closed, and destroys
+// the keys that are no longer needed. It continues after an error, and returns the first error.
 func (s *Service) reconcileAll(ctx context.Context) error {
 	keys, err := s.keys.list(ctx)
 	if err != nil {
 		return err
 	}
 
-	firstErr := s.deleteFinishedCodes(ctx)
+	firstErr := s.deleteExpiredCodes(ctx)
 	for _, key := range keys {
 		reconcile := s.reconcileVote
 		if isQuestionnaire(key.ownerID) {
 			reconcile = s.reconcileQuestionnaire
-		} else if key.ownerID == key.workspace { // see boxKey.ownerID
+		} else if key.ownerID == key.workspace { // only the survey's box belongs to a whole workspace
 			reconcile = s.reconcileInfluence
 		}
 		firstErr = cmp.Or(firstErr, reconcile(ctx, key))
@@ -236,8 +239,9 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.boxes, func(id string, _ *box) bool { // evict boxes whose key no longer exists
-		return !slices.ContainsFunc(keys, func(key *boxKey) bool { return key.boxID == id })
+	maps.DeleteFunc(s.boxes, func(boxID string, _ *box) bool { // evict boxes whose key no longer exists
+		hasKey := slices.ContainsFunc(keys, func(key *boxKey) bool { return key.boxID == boxID })
+		return !hasKey
 	})
 
 	return firstErr
@@ -246,12 +250,12 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 // purgeKeylessBoxes deletes the ballots of boxes whose key no longer exists. Such ballots remain if the process crashes
 // in the middle of destroyBox.
 func (s *Service) purgeKeylessBoxes(ctx context.Context) error {
-	boxes, err := s.stream.boxes(ctx)
+	boxIDs, err := s.stream.boxIDs(ctx)
 	if err != nil {
 		return err
 	}
 
-	for id := range boxes {
+	for id := range boxIDs {
 		key, err := s.keys.find(ctx, id)
 		if err == nil && key == nil {
 			err = s.stream.purge(ctx, id)
@@ -267,18 +271,18 @@ func (s *Service) purgeKeylessBoxes(ctx context.Context) error {
 // execute handles the commands that the ledger cannot execute alone, because they need a secret key or the encrypted
 // ballots.
 func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	workspace, key, err := aggregate.TargetOf(cmd)
+	workspace, aggregateKey, err := aggregate.TargetOf(cmd)
 	if err != nil {
 		return nil, err
 	}
 
-	ref := aggregateRef{workspace, key}
+	ref := aggregateRef{workspace, aggregateKey}
 	switch cmd.Of.(type) {
 	case *commandv1.Command_OpenVoting, *commandv1.Command_OpenQuestionnaire, *commandv1.Command_OpenInfluencePeriod:
 		return s.openBox(ctx, ref, cmd)
 	case *commandv1.Command_CastSecretBallot:
 		return s.cast(ctx, ref, cmd)
-	case *commandv1.Command_TakeBallotPaper:
+	case *commandv1.Command_TakeBallotPaper: // a "ballot paper" is an anonymous voting token
 		return s.issueToken(ctx, ref, cmd)
 	case *commandv1.Command_CloseVoting:
 		return s.closeVote(ctx, ref, cmd)
@@ -311,12 +315,12 @@ func asSystemCommand(cmd *commandv1.Command) *commandv1.Command {
 	return cmd
 }
 
-// openBox creates the key of a new ballot box on disk, and then sends cmd to the ledger with the public key attached.
-// If the ledger refuses cmd, openBox destroys the key. If the ledger's answer is lost, the key stays, and reconcileAll
-// later checks the log.
+// openBox handles a command that opens a secret vote, a questionnaire or a survey period. It stores the key of a new
+// ballot box on disk, and sends cmd to the ledger with the public key attached. If the ledger refuses cmd, openBox
+// destroys the key. If the ledger's answer is lost, the key stays until reconcileAll has checked the log.
 func (s *Service) openBox(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	blind := cmd.GetOpenVoting().GetBlind()
-	if blind && !s.allowBlind {
+	isBlind := cmd.GetOpenVoting().GetBlind() // voters use anonymous tokens instead of their ids
+	if isBlind && !s.allowBlind {
 		return nil, decider.Refuse("ballots/blind-off")
 	}
 
@@ -326,9 +330,10 @@ func (s *Service) openBox(ctx context.Context, ref aggregateRef, cmd *commandv1.
 	}
 	crashPoint("key")
 
-	cmd.Box = &commandv1.BoxWork{Box: key.publicBox()}
-	if blind {
-		if cmd.Box.Box.PaperKey, err = key.secret.newSigningKey(); err != nil {
+	publicBox := key.publicBox()
+	cmd.Box = &commandv1.BoxWork{Box: publicBox}
+	if isBlind {
+		if publicBox.PaperKey, err = key.secrets.newSigningKey(); err != nil { // signs the voting tokens
 			return nil, err
 		}
 	}
@@ -351,9 +356,9 @@ func isDefiniteRefusal(err error) bool {
 	return code != "" && !strings.HasPrefix(code, "bus/")
 }
 
-// findBox returns the ballot box with this id from the cache, or loads its key and caches it. It returns nil if the key
-// does not exist. size is the length in bytes to which the box pads its ballots.
-func (s *Service) findBox(ctx context.Context, id string, size int) (*box, error) {
+// findBox returns the ballot box with this id, or nil if its key does not exist. It caches the box. paddedBytes is the
+// length to which the box pads its ballots.
+func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*box, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -362,7 +367,7 @@ func (s *Service) findBox(ctx context.Context, id string, size int) (*box, error
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = &box{stream: s.stream, key: key, paddedSize: size, ballots: map[string]*ballotsv1.Paper{}}
+		s.boxes[id] = &box{stream: s.stream, key: key, paddedSize: paddedBytes, ballots: map[string]*ballotsv1.Paper{}}
 	}
 
 	return s.boxes[id], nil
@@ -394,7 +399,7 @@ func (s *Service) turnout(
 	ctx context.Context, req *ballotsv1.TurnoutRequest,
 ) (_ *ballotsv1.TurnoutResponse, err error) {
 	var box *box
-	var restoredFiles []answerFile
+	var restoredFiles []answerFile // answers that came from a backup, and so are not in the box
 	ref := boxOwner(req.Workspace, req.Decision)
 	if ref.Kind == aggregate.Decision {
 		_, box, err = s.loadVote(ctx, ref)

@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// maxBatch limits the number of requests in a batch, so that a bundle of ballots stays below a megabyte.
+	// maxBatch limits the number of requests in a batch, so that the message with a batch's ballots stays below a
+	// megabyte.
 	maxBatch = 256
 	// batchPause is the pause after a batch that had several requests. More requests are then likely to follow, and the
 	// pause lets the next batch collect them.
@@ -74,7 +75,7 @@ func (b *batcher[Key, Request, Result]) do(ctx context.Context, key Key, request
 func (b *batcher[Key, Request, Result]) runAll(key Key) {
 	for batch := b.take(key); batch != nil; batch = b.take(key) {
 		b.runBatch(key, batch)
-		if len(batch) > 1 && b.queueLength(key) < largeBatch {
+		if len(batch) > 1 && b.queueLength(key) < largeBatch { // under load, let the next batch fill up
 			time.Sleep(batchPause)
 		}
 	}
@@ -86,14 +87,14 @@ func (b *batcher[Key, Request, Result]) take(key Key) []*queued[Request, Result]
 	defer b.mu.Unlock()
 
 	waiting := b.queues[key]
-	n := min(len(waiting), maxBatch)
-	if n == 0 {
+	batchSize := min(len(waiting), maxBatch)
+	if batchSize == 0 {
 		delete(b.queues, key)
 		return nil
 	}
 
-	b.queues[key] = waiting[n:]
-	return waiting[:n]
+	b.queues[key] = waiting[batchSize:]
+	return waiting[:batchSize]
 }
 
 // queueLength returns the number of requests that wait for the next batch of a key.
@@ -124,7 +125,8 @@ func (b *batcher[Key, Request, Result]) runBatch(key Key, batch []*queued[Reques
 	}
 
 	for i, entry := range batch {
-		if entry.err = err; err == nil {
+		entry.err = err
+		if err == nil {
 			entry.result = results[i]
 		}
 		close(entry.done)
@@ -139,8 +141,8 @@ func (b *batcher[Key, Request, Result]) runRecovering(
 	ctx context.Context, key Key, requests []Request,
 ) (results []Result, err error) {
 	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("%w: %T\n%s", errPanicked, p, debug.Stack())
+		if recovered := recover(); recovered != nil {
+			err = fmt.Errorf("%w: the panic value has type %T\n%s", errPanicked, recovered, debug.Stack())
 		}
 	}()
 	return b.run(ctx, key, requests)

@@ -32,8 +32,8 @@ const (
 )
 
 // issueToken gives a voter an anonymous voting token (a "ballot paper" in the API). It records in the log that the
-// voter took a token, and then returns the token's blind signature. After a crash between the two steps, the client
-// retries and gets the signature then.
+// voter took a token, and then signs the token without seeing it (a blind signature). If the process crashes between
+// the two steps, the client's retry gets the signature.
 func (s *Service) issueToken(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
@@ -52,14 +52,14 @@ func (s *Service) issueToken(
 		return nil, cmp.Or(err, errVoteOver)
 	}
 
-	// Check that the log has this very token. A receipt does not prove it, because the ledger returns the earlier
-	// receipt for a repeated command id, even if the command now contains a different token.
-	blinded := cmd.GetTakeBallotPaper().Blinded
-	if !vote.MaySign(blinded) {
+	// Sign the token only if the log records it. The receipt does not prove that: for a repeated command id, the ledger
+	// returns the earlier receipt even if the token differs.
+	blindedToken := cmd.GetTakeBallotPaper().Blinded
+	if !vote.MaySign(blindedToken) {
 		return nil, decider.Refuse("decision/paper-taken")
 	}
 
-	receipt.BlindSignature, err = box.key.secret.signToken(vote.Box.PaperKey, blinded)
+	receipt.BlindSignature, err = box.key.secrets.signToken(vote.Box.PaperKey, blindedToken)
 	return receipt, err
 }
 
@@ -76,8 +76,9 @@ func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPape
 		return nil, err
 	}
 
-	voterName := "paper " + hex.EncodeToString(req.Paper.Serial) // the space rules out a clash with a participant id
-	receipt := ballotReceipt(vote.Box.GetId(), voterName+" "+req.Id)
+	// The token's serial number stands in for the participant id. No real id contains a space.
+	anonymousID := "paper " + hex.EncodeToString(req.Paper.Serial)
+	receipt := ballotReceipt(vote.Box.GetId(), anonymousID+" "+req.Id)
 	switch {
 	case wasCounted(vote, receipt):
 		return withBallotReceipt(receipt), nil
@@ -86,7 +87,7 @@ func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPape
 	case box == nil:
 		return nil, errVoteOver
 	}
-	if stored, err := box.hasReceipt(ctx, voterName, receipt); err != nil || stored {
+	if isRetry, err := box.hasReceipt(ctx, anonymousID, receipt); err != nil || isRetry {
 		return withBallotReceipt(receipt), err
 	}
 
@@ -96,10 +97,11 @@ func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPape
 	}
 
 	token := &eventv1.BallotPaper{Serial: req.Paper.Serial, Signature: req.Paper.Signature} // without unknown fields
-	putErr, err := s.blindBallots.do(ctx, votingBox{ref, box}, &ballotsv1.Paper{
-		Participant: voterName, Choice: req.Choice, Selection: selection, Receipt: receipt, BallotPaper: token,
-	})
-	return withBallotReceipt(receipt), cmp.Or(err, putErr)
+	ballot := &ballotsv1.Paper{
+		Participant: anonymousID, Choice: req.Choice, Selection: selection, Receipt: receipt, BallotPaper: token,
+	}
+	ballotErr, batchErr := s.blindBatcher.do(ctx, votingBox{ref, box}, ballot)
+	return withBallotReceipt(receipt), cmp.Or(batchErr, ballotErr)
 }
 
 // putBlindBallots adapts putBundle to the signature of batcher.run.
@@ -111,10 +113,10 @@ func (s *Service) putBlindBallots(ctx context.Context, vote votingBox, ballots [
 // reference to the decision.
 func (s *Service) checkToken(ctx context.Context, req *apiv1.CastBallotPaperRequest) (ref aggregateRef, err error) {
 	// Build a dummy command, to validate the ids in the same way as for other ballots.
-	ref.workspace, ref.Key, err = aggregate.TargetOf(&commandv1.Command{Of: &commandv1.Command_CastSecretBallot{
+	dummyCmd := &commandv1.Command{Of: &commandv1.Command_CastSecretBallot{
 		CastSecretBallot: &commandv1.CastSecretBallot{Workspace: req.Workspace, Decision: req.Decision},
-	}})
-	if err != nil {
+	}}
+	if ref.workspace, ref.Key, err = aggregate.TargetOf(dummyCmd); err != nil {
 		return ref, err
 	}
 	if len(req.Id) < minBallotIDBytes || len(req.Id) > maxBallotIDBytes {

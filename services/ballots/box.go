@@ -20,7 +20,7 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// maxPutAttempts limits how often putAll tries to write while other processes keep writing to the same box first.
+// maxPutAttempts is how often putAll tries a write that conflicts with another process's write to the same ballot box.
 const maxPutAttempts = 20
 
 // box is the ballot box of one secret vote, questionnaire or period of the influence survey. The encrypted ballots are
@@ -28,15 +28,15 @@ const maxPutAttempts = 20
 type box struct {
 	stream     *ballotStream
 	key        *boxKey
-	paddedSize int // in bytes, to which every ballot is padded
+	paddedSize int // length in bytes to which every ballot is padded
 
-	finishing    sync.Mutex // serializes counting and closing; guards waitingSince
-	waitingSince time.Time  // when the views service first failed to answer during the close; zero if never
-	storing      sync.Mutex // serializes writes of answers, so that the box and the answer file agree
+	closeMu           sync.Mutex // serializes counting and closing; guards viewsFailingSince
+	viewsFailingSince time.Time  // when the views service first failed to answer during the close; zero if never
+	answersMu         sync.Mutex // serializes writes of answers, so that the box and the answer file agree
 
 	mu           sync.Mutex                  // guards the fields below
-	loaded       bool                        // the fields below reflect the whole stream
-	lastSequence uint64                      // of the last message that was read or written
+	loaded       bool                        // true if the box's messages were read to the end
+	lastSequence uint64                      // stream sequence of the last message read or written
 	ballots      map[string]*ballotsv1.Paper // the current ballot of each participant, without the choice
 	closeCommand *commandv1.Command          // the command that closed the box; nil while it is open
 }
@@ -62,15 +62,15 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 		}
 
 		if msg.Subject == closeSubject(b.key.boxID) {
-			closing := &commandv1.Command{}
-			if err := proto.Unmarshal(msg.Data, closing); err != nil {
+			closeCommand := &commandv1.Command{}
+			if err := proto.Unmarshal(msg.Data, closeCommand); err != nil {
 				return fmt.Errorf("ballots: decode the command that closed the ballot box: %w", err)
 			}
-			b.lastSequence, b.closeCommand = msg.Sequence, closing
+			b.lastSequence, b.closeCommand = msg.Sequence, closeCommand
 			continue
 		}
 
-		ballots, err := b.key.secret.openMessage(msg.Subject, msg.Data)
+		ballots, err := b.key.secrets.openMessage(msg.Subject, msg.Data)
 		if err != nil {
 			return fmt.Errorf("ballots: decrypt ballot: %w", err)
 		}
@@ -81,18 +81,18 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 	}
 }
 
-// remember adds a ballot that is stored at a stream sequence to b.ballots, without its choice. The caller must hold
-// b.mu.
-func (b *box) remember(p *ballotsv1.Paper, sequence uint64) {
+// remember records a ballot in memory, without its choice. sequence is the ballot's position in the stream. The caller
+// must hold b.mu.
+func (b *box) remember(ballot *ballotsv1.Paper, sequence uint64) {
 	b.lastSequence = sequence
-	b.ballots[p.Participant] = &ballotsv1.Paper{
-		InPerson: p.InPerson, Receipt: p.Receipt, Replaced: p.Replaced, Code: p.Code,
+	b.ballots[ballot.Participant] = &ballotsv1.Paper{
+		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced, Code: ballot.Code,
 	}
 }
 
-// load brings the in-memory state of the box up to date with the stream, unless b.loaded is set. It resumes where an
-// earlier, timed-out load stopped, because after a failover no single request may have time to read everything. The
-// caller must hold b.mu.
+// load reads the unread messages of the box from the stream, unless b.loaded is set. If an earlier load timed out, it
+// continues where that load stopped. This matters after a failover, when one request may be too short to read all
+// ballots. The caller must hold b.mu.
 func (b *box) load(ctx context.Context) error {
 	if b.loaded {
 		return nil
@@ -103,7 +103,8 @@ func (b *box) load(ctx context.Context) error {
 // hasReceipt reports whether receipt belongs to ballot, or to one of the earlier ballots that it replaced. ballot may
 // be nil.
 func hasReceipt(ballot *ballotsv1.Paper, receipt []byte) bool {
-	return bytes.Equal(ballot.GetReceipt(), receipt) || containsBytes(ballot.GetReplaced(), receipt[:replacedBytes])
+	replacedPrefixes := ballot.GetReplaced() // only the start of an earlier ballot's receipt is kept
+	return bytes.Equal(ballot.GetReceipt(), receipt) || containsBytes(replacedPrefixes, receipt[:replacedBytes])
 }
 
 // hasReceipt reports whether the participant's current or an earlier ballot has this receipt.
@@ -135,8 +136,8 @@ func (b *box) usedCode(ctx context.Context, participant string, hash []byte) (bo
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
-	prefix := b.ballots[participant].GetCode()
-	return err == nil && len(prefix) > 0 && bytes.HasPrefix(hash, prefix), err
+	hashPrefix := b.ballots[participant].GetCode() // empty if the ballot was not cast with a code
+	return err == nil && len(hashPrefix) > 0 && bytes.HasPrefix(hash, hashPrefix), err
 }
 
 // put stores a ballot. When put returns nil, the ballot is on disk and will be counted unless the participant
@@ -162,13 +163,13 @@ func (b *box) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
 			return refusals
 		}
 
-		subject, sealed, err := b.key.secret.sealMessage(b.key.boxID, accepted, b.paddedSize)
+		subject, encrypted, err := b.key.secrets.sealMessage(b.key.boxID, accepted, b.paddedSize)
 		if err != nil {
 			return failAll(err)
 		}
 
-		precondition := jetstream.WithExpectLastSequenceForSubject(b.lastSequence, allSubjects(b.key.boxID))
-		ack, err := b.stream.publish(ctx, subject, sealed, precondition)
+		ifBoxUnchanged := jetstream.WithExpectLastSequenceForSubject(b.lastSequence, allSubjects(b.key.boxID))
+		ack, err := b.stream.publish(ctx, subject, encrypted, ifBoxUnchanged)
 		if err == nil {
 			for _, ballot := range accepted {
 				b.remember(ballot, ack.Sequence)
@@ -187,8 +188,8 @@ func (b *box) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
 	return failAll(decider.Refuse("eventlog/conflict"))
 }
 
-// admit decides which of the incoming ballots to store, and returns the last valid ballot of each participant. refusals
-// has an error, or nil, for each incoming ballot. The caller must hold b.mu.
+// admit decides which of the incoming ballots to store. accepted has the last valid ballot of each participant, and
+// refusals has an error, or nil, for each incoming ballot. The caller must hold b.mu.
 func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, refusals []error) {
 	latestByParticipant := map[string]*ballotsv1.Paper{}
 	refusals = make([]error, len(incoming))
@@ -199,7 +200,7 @@ func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, r
 			continue
 		case b.closeCommand != nil:
 			refusals[i] = errVoteOver
-		case earlier != nil:
+		case earlier != nil: // a changed ballot, which keeps the earlier receipts so that late retries are recognized
 			refusals[i] = checkReplacement(earlier, ballot)
 			ballot.Replaced = append(slices.Clone(earlier.Replaced), earlier.Receipt[:replacedBytes])
 		}
@@ -216,8 +217,9 @@ func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, r
 // cannot replace a ballot that the participant cast in person. A printed code cannot replace a ballot that the
 // participant cast while signed in. A ballot can be changed at most maxReplaced times.
 func checkReplacement(earlier, next *ballotsv1.Paper) error {
-	codeReplacesSignIn := len(earlier.Code) == 0 && len(next.Code) > 0
-	if earlier.InPerson && (!next.InPerson || codeReplacesSignIn) {
+	proxyReplacesVoter := earlier.InPerson && !next.InPerson
+	codeReplacesSignIn := earlier.InPerson && len(earlier.Code) == 0 && len(next.Code) > 0
+	if proxyReplacesVoter || codeReplacesSignIn {
 		return decider.Refuse("decision/own-ballot", "participant", next.Participant)
 	}
 	if len(earlier.Replaced) == maxReplaced {
@@ -228,8 +230,8 @@ func checkReplacement(earlier, next *ballotsv1.Paper) error {
 
 // writeMarker closes the box by writing the close marker to the stream, unless a marker exists already. The marker
 // contains the closing command, so that any process can finish the close after a crash.
-func (b *box) writeMarker(ctx context.Context, closing *commandv1.Command) error {
-	data, err := marshal(closing)
+func (b *box) writeMarker(ctx context.Context, closeCommand *commandv1.Command) error {
+	data, err := marshal(closeCommand)
 	if err != nil {
 		return err
 	}
@@ -237,7 +239,7 @@ func (b *box) writeMarker(ctx context.Context, closing *commandv1.Command) error
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	b.loaded = false
+	b.loaded = false // makes the next load read the marker
 	if err := b.stream.markClosed(ctx, b.key.boxID, data); err != nil {
 		return err
 	}
@@ -255,8 +257,8 @@ func (b *box) isClosed(ctx context.Context) (bool, error) {
 }
 
 // readClosed decrypts a closed box. It returns the last ballot of each participant, in the order of the stream, and the
-// closing command from the marker. It returns errVoteOver if the box has no marker with such a command.
-func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, closing *commandv1.Command, err error) {
+// command that closed the box. It returns errVoteOver if the stream has no such command.
+func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, closeCmd *commandv1.Command, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -270,10 +272,10 @@ func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, closi
 		return nil, nil, err
 	}
 	if b.closeCommand == nil || b.closeCommand.Of == nil {
-		return nil, nil, errVoteOver // the box is still open, or purge wrote an empty marker
+		return nil, nil, errVoteOver // the box is still open, or was purged without a close command
 	}
 
-	// A bundle stays in the stream even if one of its ballots is replaced later.
+	// Drop replaced ballots. They remain in the stream if they share a message with other ballots.
 	wasReplaced := func(p *ballotsv1.Paper) bool { return latestByParticipant[p.Participant] != p }
 	return slices.DeleteFunc(ballots, wasReplaced), proto.CloneOf(b.closeCommand), nil
 }

@@ -16,10 +16,10 @@ import (
 // nothing about when they arrived.
 
 const (
-	// bundlePrefix marks the NATS subject of a message that holds several ballots (a bundle). It starts the subject's
-	// last token, which for a single ballot is a hexadecimal pseudonym.
+	// bundlePrefix starts the last token of the NATS subject of a bundle, which is a message with several ballots. For
+	// a single ballot, that token is a hexadecimal pseudonym.
 	bundlePrefix = "bundle-"
-	// countBytes is the size of the number of ballots at the start of a bundle.
+	// countBytes is the size of the field at the start of a bundle that holds its number of ballots.
 	countBytes = 4
 )
 
@@ -42,8 +42,9 @@ func (s *boxSecrets) sealMessage(
 		byPseudonym[s.pseudonym(ballot.Participant)] = ballot
 	}
 
-	plain := binary.BigEndian.AppendUint32(make([]byte, 0, countBytes+len(ballots)*size), uint32(len(ballots)))
-	for _, pseudonym := range slices.Sorted(maps.Keys(byPseudonym)) {
+	plain := make([]byte, 0, countBytes+len(ballots)*size)
+	plain = binary.BigEndian.AppendUint32(plain, uint32(len(ballots)))
+	for _, pseudonym := range slices.Sorted(maps.Keys(byPseudonym)) { // sorted, to hide the order of arrival
 		padded, err := marshalPadded(byPseudonym[pseudonym], size)
 		if err != nil {
 			return "", nil, err
@@ -55,9 +56,11 @@ func (s *boxSecrets) sealMessage(
 	return ballotSubject(boxID, bundlePrefix+rand.Text()), sealed, err
 }
 
-// openMessage decrypts a message from sealMessage and returns its ballots. The subject shows whether it is a bundle.
-func (s *boxSecrets) openMessage(subject string, sealed []byte) (papers []*ballotsv1.Paper, err error) {
-	if !strings.HasPrefix(subject[strings.LastIndexByte(subject, '.')+1:], bundlePrefix) {
+// openMessage decrypts a message from sealMessage. The message holds one ballot, or a bundle of ballots of equal
+// length; its subject shows which.
+func (s *boxSecrets) openMessage(subject string, sealed []byte) (ballots []*ballotsv1.Paper, err error) {
+	lastToken := subject[strings.LastIndexByte(subject, '.')+1:]
+	if !strings.HasPrefix(lastToken, bundlePrefix) {
 		ballot, err := s.open(sealed)
 		return []*ballotsv1.Paper{ballot}, err
 	}
@@ -70,18 +73,18 @@ func (s *boxSecrets) openMessage(subject string, sealed []byte) (papers []*ballo
 		return nil, errDamaged
 	}
 
-	count, ballots := int(binary.BigEndian.Uint32(plain)), plain[countBytes:]
-	if count == 0 || len(ballots)%count != 0 {
+	count, paddedBallots := int(binary.BigEndian.Uint32(plain)), plain[countBytes:]
+	if count == 0 || len(paddedBallots)%count != 0 {
 		return nil, errDamaged
 	}
 
-	for padded := range slices.Chunk(ballots, len(ballots)/count) {
+	for padded := range slices.Chunk(paddedBallots, len(paddedBallots)/count) {
 		ballot := &ballotsv1.Paper{}
 		if err := unmarshalPadded(padded, ballot); err != nil {
 			return nil, err
 		}
-		papers = append(papers, ballot)
+		ballots = append(ballots, ballot)
 	}
 
-	return papers, nil
+	return ballots, nil
 }

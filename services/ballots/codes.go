@@ -40,10 +40,9 @@ CREATE TABLE IF NOT EXISTS code (
 `
 
 const (
-	// resultVisibility is how long respondents can view a closed questionnaire's result with their printed codes.
-	resultVisibility = 30 * 24 * time.Hour
-	// codePrefixBytes is the length of the prefix of a code's hash that is stored with a ballot, to mark the code as
-	// used.
+	// resultViewingPeriod is how long respondents can view a closed questionnaire's result with their printed codes.
+	resultViewingPeriod = 30 * 24 * time.Hour
+	// codePrefixBytes is how many bytes of a printed code's hash are stored with a ballot, to mark the code as used.
 	codePrefixBytes = 8
 )
 
@@ -52,24 +51,26 @@ var errCodeUnknown = decider.Refuse("ballots/code-unknown")
 
 // issuedCode is the stored form of a printed code.
 type issuedCode struct {
-	workspace, decision, participant string    // decision may also be the id of a questionnaire
-	sequence                         uint64    // of the commit that recorded the issuing of the code
-	hash                             vault.Key // SHA-256 of the code
+	workspace, ownerID, participant string    // ownerID is the id of the decision or questionnaire
+	sequence                        uint64    // log sequence of the commit that issued the code
+	hash                            vault.Key // SHA-256 of the code
 }
 
 // owner returns the identity to which the encrypted hash is bound, so that it cannot be moved to another participant or
 // vote.
 func (c issuedCode) owner() vault.Owner {
-	return vault.Owner{Workspace: c.workspace, Subject: c.participant, Record: "code " + c.decision}
+	return vault.Owner{Workspace: c.workspace, Subject: c.participant, Record: "code " + c.ownerID}
 }
 
-// issueCodes records in the log who gets printed codes, and then stores the hashes of the codes. If the command is
-// repeated, it must contain the same hashes, because new ones would invalidate codes that are already printed.
+// issueCodes issues printed codes, with which people vote or answer a questionnaire without signing in. It records the
+// recipients in the log, and then stores the hashes of the codes. A retry must contain the same hashes, because new
+// hashes would invalidate codes that are already printed.
 func (s *Service) issueCodes(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
-	recipients, hashes := cmd.GetGivePaperCodes().GetParticipants(), cmd.Box.GetCodes()
-	if answerCodes := cmd.GetGiveAnswerCodes(); answerCodes != nil {
+	hashes := cmd.Box.GetCodes()
+	recipients := cmd.GetGivePaperCodes().GetParticipants()          // for a vote
+	if answerCodes := cmd.GetGiveAnswerCodes(); answerCodes != nil { // for a questionnaire
 		recipients = answerCodes.Respondents
 	}
 	isMalformed := func(hash []byte) bool { return len(hash) != sha256.Size }
@@ -86,7 +87,7 @@ func (s *Service) issueCodes(
 	codes := make([]issuedCode, len(hashes))
 	for i, hash := range hashes {
 		codes[i] = issuedCode{
-			workspace: ref.workspace, decision: ref.ID, participant: recipients[i],
+			workspace: ref.workspace, ownerID: ref.ID, participant: recipients[i],
 			sequence: receipt.Sequence, hash: vault.Key(hash),
 		}
 	}
@@ -97,25 +98,27 @@ func (s *Service) issueCodes(
 // saveCodes stores the hashes of codes in one transaction, replacing each participant's older code. It refuses with
 // ballots/codes-shown if a participant already has a different code from the same or a later commit.
 func (k *keyStore) saveCodes(ctx context.Context, codes []issuedCode) error {
-	stored, err := k.readCodes(ctx, `TRUE`)
+	allCodes, err := k.readCodes(ctx, `TRUE`)
 	if err != nil {
 		return err
 	}
 
 	return sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
 		for _, code := range codes {
-			for _, other := range stored {
-				if other.owner() == code.owner() && other.sequence >= code.sequence && other.hash != code.hash {
+			for _, stored := range allCodes {
+				isSameParticipantAndVote := stored.owner() == code.owner()
+				if isSameParticipantAndVote && stored.sequence >= code.sequence && stored.hash != code.hash {
 					return decider.Refuse("ballots/codes-shown")
 				}
 			}
 
-			id := code.hash.ID()
+			keyID := code.hash.ID()
+			encryptedHash := k.kek.Wrap(code.owner(), keyID, code.hash)
 			err := tx.Exec(`INSERT INTO code (workspace, decision, participant, sequence, key_id, wrapped)
 				VALUES (?, ?, ?, ?, ?, ?)
 				ON CONFLICT DO UPDATE SET sequence = excluded.sequence, key_id = excluded.key_id, wrapped = excluded.wrapped
 				WHERE excluded.sequence > sequence`,
-				code.workspace, code.decision, code.participant, code.sequence, id[:], k.kek.Wrap(code.owner(), id, code.hash))
+				code.workspace, code.ownerID, code.participant, code.sequence, keyID[:], encryptedHash)
 			if err != nil {
 				return err
 			}
@@ -132,10 +135,10 @@ func (k *keyStore) readCodes(ctx context.Context, where string, args ...any) ([]
 		WHERE `+where+` ORDER BY workspace, decision, participant`, args...)
 
 	return sqlq.Values(query, func(row *sql.Rows, code *issuedCode) error {
-		var id, wrapped []byte
-		err := row.Scan(&code.workspace, &code.decision, &code.participant, &code.sequence, &id, &wrapped)
+		var keyID, encryptedHash []byte
+		err := row.Scan(&code.workspace, &code.ownerID, &code.participant, &code.sequence, &keyID, &encryptedHash)
 		if err == nil {
-			code.hash, err = k.unwrap(code.owner(), id, wrapped)
+			code.hash, err = k.unwrap(code.owner(), keyID, encryptedHash)
 		}
 		return err
 	})
@@ -157,7 +160,7 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 		if err != nil {
 			return codeState{}, err
 		}
-		notOpenYet := vote.Phase == decision.Posed
+		notOpenYet := vote.Phase == decision.Posed // the question is put, but voting has not started
 		expired := !notOpenYet && vote.Phase != decision.Open
 		return codeState{notOpenYet: notOpenYet, expired: expired, latestCodeSequence: vote.PaperCodeOf}, nil
 	}
@@ -171,15 +174,15 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 	expired := form.Phase != questionnaire.Open
 	// After a regular end, the codes stay valid for a while, so that respondents can view the result.
 	if form.HasEnded(now) {
-		expired = now.After(form.ClosesAt.Add(resultVisibility))
+		expired = now.After(form.ClosesAt.Add(resultViewingPeriod))
 	}
 
 	latestCodeSequence := func(respondent string) uint64 { return form.Codes[respondent] }
 	return codeState{expired: expired, latestCodeSequence: latestCodeSequence}, nil
 }
 
-// deleteFinishedCodes deletes the codes of votes and questionnaires that are over.
-func (s *Service) deleteFinishedCodes(ctx context.Context) error {
+// deleteExpiredCodes deletes the printed codes of votes and questionnaires that are over, once the codes have expired.
+func (s *Service) deleteExpiredCodes(ctx context.Context) error {
 	query := sqlq.Read(ctx, s.keys.db).Query(`SELECT DISTINCT workspace, decision FROM code`)
 	refsWithCodes, err := sqlq.Values(query, func(row *sql.Rows, ref *aggregateRef) error {
 		return row.Scan(&ref.workspace, &ref.ID)
@@ -188,22 +191,22 @@ func (s *Service) deleteFinishedCodes(ctx context.Context) error {
 		return err
 	}
 
-	var expired []aggregateRef
+	var expiredRefs []aggregateRef
 	for _, ref := range refsWithCodes {
 		state, err := s.loadCodeState(ctx, boxOwner(ref.workspace, ref.ID))
 		if err != nil {
 			return err
 		}
 		if state.expired {
-			expired = append(expired, ref)
+			expiredRefs = append(expiredRefs, ref)
 		}
 	}
-	if len(expired) == 0 {
+	if len(expiredRefs) == 0 {
 		return nil
 	}
 
 	err = sqlq.Write(ctx, s.keys.db, func(tx sqlq.Conn) error {
-		for _, ref := range expired {
+		for _, ref := range expiredRefs {
 			if err := tx.Exec(`DELETE FROM code WHERE workspace = ? AND decision = ?`, ref.workspace, ref.ID); err != nil {
 				return err
 			}
@@ -211,18 +214,19 @@ func (s *Service) deleteFinishedCodes(ctx context.Context) error {
 		return nil
 	})
 
-	return cmp.Or(err, s.keys.db.EmptyLog(ctx))
+	walErr := s.keys.db.EmptyLog(ctx) // SQLite's write-ahead log may still hold the deleted rows
+	return cmp.Or(err, walErr)
 }
 
-// findCode returns the stored code with this hash, if it is the latest code of its participant. Otherwise it returns
-// errCodeUnknown. For a valid code whose vote has not opened yet, it returns ballots/code-early.
+// findCode returns the printed voting code with this hash. It returns errCodeUnknown unless the code is its
+// participant's latest one, and ballots/code-early if its vote has not opened yet.
 func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error) {
 	if len(hash) != sha256.Size {
 		return nil, errCodeUnknown
 	}
 
-	id := vault.Key(hash).ID()
-	candidates, err := s.keys.readCodes(ctx, `key_id = ?`, id[:])
+	keyID := vault.Key(hash).ID()
+	candidates, err := s.keys.readCodes(ctx, `key_id = ?`, keyID[:])
 	if err != nil {
 		return nil, err
 	}
@@ -237,7 +241,7 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error
 		return nil, errCodeUnknown
 	}
 
-	state, err := s.loadCodeState(ctx, boxOwner(match.workspace, match.decision))
+	state, err := s.loadCodeState(ctx, boxOwner(match.workspace, match.ownerID))
 	switch {
 	case err != nil:
 		return nil, err
@@ -251,20 +255,20 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error
 }
 
 // lookUpCode returns the vote and the participant that a printed code belongs to, and whether the code was used. It
-// does not reveal whether the participant voted in another way. Otherwise the person who issued the codes could check
-// on every participant.
+// does not reveal whether the participant voted without the code, because the person who issued the codes could then
+// find out who has voted.
 func (s *Service) lookUpCode(ctx context.Context, req *ballotsv1.CodeRequest) (*ballotsv1.CodeResponse, error) {
 	code, err := s.findCode(ctx, req.Code)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &ballotsv1.CodeResponse{Workspace: code.workspace, Decision: code.decision, Participant: code.participant}
-	if isQuestionnaire(code.decision) { // people can change their answers with the same code
+	resp := &ballotsv1.CodeResponse{Workspace: code.workspace, Decision: code.ownerID, Participant: code.participant}
+	if isQuestionnaire(code.ownerID) { // its code is never used up, so that people can change their answers
 		return resp, nil
 	}
 
-	_, box, err := s.loadVote(ctx, boxOwner(code.workspace, code.decision))
+	_, box, err := s.loadVote(ctx, boxOwner(code.workspace, code.ownerID))
 	if err != nil || box == nil {
 		return nil, cmp.Or[error](err, errCodeUnknown)
 	}
@@ -273,8 +277,9 @@ func (s *Service) lookUpCode(ctx context.Context, req *ballotsv1.CodeRequest) (*
 	return resp, err
 }
 
-// checkCode verifies that hash is the valid printed code of this participant for this vote or questionnaire. It returns
-// the prefix of the hash to store with the ballot. If hash is empty, no code was used, and it returns nil.
+// checkCode verifies that hash belongs to the participant's valid printed code for this vote or questionnaire. It
+// returns the first bytes of the hash, which are stored with the ballot. An empty hash means that no code was used;
+// checkCode then returns nil.
 func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant string, hash []byte) ([]byte, error) {
 	if len(hash) == 0 {
 		return nil, nil
@@ -284,7 +289,7 @@ func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant s
 	if err != nil {
 		return nil, err
 	}
-	if code.workspace != ref.workspace || code.decision != ref.ID || code.participant != participant {
+	if code.workspace != ref.workspace || code.ownerID != ref.ID || code.participant != participant {
 		return nil, errCodeUnknown
 	}
 
@@ -296,8 +301,8 @@ func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant s
 func (s *Service) checkBallotCode(
 	ctx context.Context, ref aggregateRef, box *box, participant string, hash []byte,
 ) ([]byte, error) {
-	prefix, err := s.checkCode(ctx, ref, participant, hash)
-	if err != nil || prefix == nil {
+	hashPrefix, err := s.checkCode(ctx, ref, participant, hash)
+	if err != nil || hashPrefix == nil {
 		return nil, err
 	}
 
@@ -306,5 +311,5 @@ func (s *Service) checkBallotCode(
 		return nil, decider.Refuse("ballots/code-used")
 	}
 
-	return prefix, err
+	return hashPrefix, err
 }

@@ -14,13 +14,13 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// maxWaitForViews is how long closing a survey is retried while the views service does not answer. After that, the
-// survey closes without role statistics, because respondents were promised a result.
+// maxWaitForViews is how long the closing of a survey waits for an unavailable views service. After that, the survey
+// closes without the statistics from that service, because respondents were promised a result.
 const maxWaitForViews = 2 * time.Minute
 
-// fetchRecordedRoles returns the role that service users had according to the recorded decisions, in the year before a
-// survey's close. The result has an entry for each department to compare with the survey's answers, by workspace id.
-// The caller must hold box.finishing.
+// fetchRecordedRoles asks the views service how much say (which "role") service users had in each surveyed department.
+// The role is derived from the decisions of the year before the survey closed. The result is keyed by workspace id. The
+// caller must hold box.closeMu.
 func (s *Service) fetchRecordedRoles(
 	ctx context.Context, survey *questionnaire.State, box *box,
 ) (map[string]string, error) {
@@ -29,19 +29,23 @@ func (s *Service) fetchRecordedRoles(
 	if now.Before(end) {
 		end = now
 	}
-	year := &apiv1.EvidencePeriod{From: timestamppb.New(end.AddDate(-1, 0, 0)), To: timestamppb.New(end), CaughtUp: true}
+	lastYear := &apiv1.EvidencePeriod{
+		From: timestamppb.New(end.AddDate(-1, 0, 0)), To: timestamppb.New(end),
+		CaughtUp: true, // wait until the views have read the whole log
+	}
 
 	rolesByDepartment := map[string]string{}
 	for _, department := range survey.DepartmentsToCompare() {
 		// "Table 3" is the report of the views service that contains this role.
-		table, err := bus.Call(ctx, s.conn, query.GetTable3, &apiv1.GetTable3Request{Workspace: department, Period: year})
+		request := &apiv1.GetTable3Request{Workspace: department, Period: lastYear}
+		table, err := bus.Call(ctx, s.conn, query.GetTable3, request)
 		if decider.CodeOf(err) == "workspace/unknown" { // the listed department does not use this installation
 			continue
 		}
 		if err != nil {
 			// Return the error so that the close is retried, but give up after maxWaitForViews.
-			box.waitingSince = cmp.Or(box.waitingSince, now)
-			if now.Sub(box.waitingSince) < maxWaitForViews {
+			box.viewsFailingSince = cmp.Or(box.viewsFailingSince, now)
+			if now.Sub(box.viewsFailingSince) < maxWaitForViews {
 				return nil, err
 			}
 			s.logger.Error("ballots: failed to query the views service; closing the survey without role statistics",
@@ -50,7 +54,8 @@ func (s *Service) fetchRecordedRoles(
 		}
 
 		for _, row := range table.Rows {
-			if row.Item == "role" && row.GetEvidenced().GetN() > 0 {
+			isShownByLog := row.GetEvidenced().GetN() > 0
+			if row.Item == "role" && isShownByLog {
 				rolesByDepartment[department] = row.Option
 			}
 		}

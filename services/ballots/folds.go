@@ -22,8 +22,7 @@ const maxCachedAggregates = 256
 // are not written to the log.
 type aggregateCache struct {
 	log *eventlog.Log
-	// lastSequences reads the last sequence of a workspace's log once for all concurrent requests. Its key is the
-	// workspace.
+	// lastSequences lets concurrent requests share one query for the last sequence of a log. It batches by workspace.
 	lastSequences batcher[string, struct{}, uint64]
 
 	mu    sync.Mutex // guards cache; cached states are replaced, never modified
@@ -32,13 +31,13 @@ type aggregateCache struct {
 
 // newAggregateCache returns an empty cache for the aggregates in log.
 func newAggregateCache(log *eventlog.Log) *aggregateCache {
-	f := &aggregateCache{log: log}
+	cache := &aggregateCache{log: log}
 	// One query for the last sequence answers all waiting callers.
-	f.lastSequences.run = func(ctx context.Context, workspace string, waiting []struct{}) ([]uint64, error) {
-		last, err := f.lastSequence(ctx, workspace)
+	cache.lastSequences.run = func(ctx context.Context, workspace string, waiting []struct{}) ([]uint64, error) {
+		last, err := cache.lastSequence(ctx, workspace)
 		return slices.Repeat([]uint64{last}, len(waiting)), err
 	}
-	return f
+	return cache
 }
 
 // cachedAggregate is an entry of the aggregate cache.
@@ -56,8 +55,8 @@ type aggregateRef struct {
 // snapshot is the current state of an aggregate, with access to the other aggregates of its workspace.
 type snapshot struct {
 	*aggregate.Aggregate
-	// load returns another aggregate in a state that is at least as recent, without querying the log's last sequence
-	// again.
+	// load returns another aggregate of the same workspace, in a state at least as recent as this snapshot. It does not
+	// query the log's last sequence again.
 	load func(aggregate.Key) (*aggregate.Aggregate, error)
 }
 
@@ -96,19 +95,19 @@ func (c *aggregateCache) lastSequence(ctx context.Context, workspace string) (ui
 	return last, err
 }
 
-// snapshotAt returns an aggregate that includes at least its commits up to the log sequence last.
-func (c *aggregateCache) snapshotAt(ctx context.Context, ref aggregateRef, last uint64) (snapshot, error) {
+// snapshotAt returns a snapshot of an aggregate that includes at least its commits up to the log sequence lastSeq.
+func (c *aggregateCache) snapshotAt(ctx context.Context, ref aggregateRef, lastSeq uint64) (snapshot, error) {
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
-		return c.loadUpTo(ctx, aggregateRef{ref.workspace, key}, last)
+		return c.loadUpTo(ctx, aggregateRef{ref.workspace, key}, lastSeq)
 	}
 	state, err := load(ref.Key)
 
 	return snapshot{state, load}, err
 }
 
-// loadUpTo returns the state of an aggregate, including at least its commits up to the log sequence last. It reads only
-// the commits that are not in the cache yet.
-func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, last uint64) (*aggregate.Aggregate, error) {
+// loadUpTo returns the state of an aggregate, including at least its commits up to the log sequence lastSeq. It reads
+// only the commits that are not in the cache yet.
+func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, lastSeq uint64) (*aggregate.Aggregate, error) {
 	c.mu.Lock()
 	cached, isCached := c.cache[ref]
 	c.mu.Unlock()
@@ -116,7 +115,7 @@ func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, last ui
 	state := cached.Aggregate
 	if !isCached {
 		state = aggregate.New(ref.Key)
-	} else if cached.upTo == last { // not >=, because Load below must detect a log that has shrunk
+	} else if cached.upTo == lastSeq { // not >=, because Load below must detect a log that has shrunk
 		return state, nil
 	}
 
@@ -126,7 +125,7 @@ func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, last ui
 	}
 
 	if len(commits) > 0 {
-		state = state.Clone()
+		state = state.Clone() // other requests may be reading the cached state
 	}
 	for _, stored := range commits {
 		if err := state.Apply(stored.Seq, stored.Commit); err != nil {
@@ -139,7 +138,7 @@ func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, last ui
 	if c.cache == nil || len(c.cache) >= maxCachedAggregates {
 		c.cache = map[aggregateRef]cachedAggregate{}
 	}
-	c.cache[ref] = cachedAggregate{state, last}
+	c.cache[ref] = cachedAggregate{state, lastSeq}
 
 	return state, nil
 }
@@ -171,7 +170,8 @@ func (s snapshot) decision() (*decision.State, error) {
 		return nil, err
 	}
 
-	return s.WithRoom(aggregate.RoomOf(group, session)).Decision, nil
+	membersAndAttendance := aggregate.RoomOf(group, session)
+	return s.WithRoom(membersAndAttendance).Decision, nil
 }
 
 // decide checks a command against the domain rules without recording it, and returns the refusal, if any. If ref is a

@@ -25,8 +25,8 @@ import (
 // ends, this service counts the answers, compares them with the roles that the recorded decisions show, and starts the
 // next period of the same length.
 
-// influenceSize is the length in bytes to which every answer to the influence survey is padded. It includes 512 bytes
-// for the ids of a session and a participant.
+// influenceSize is the length in bytes to which every answer to the influence survey is padded. The dummy option of 512
+// bytes reserves room for the ids of a session and a participant.
 var influenceSize = paddedSize([]string{string(make([]byte, 512))})
 
 // errNoPeriod refuses an answer to the influence survey while that survey is not open.
@@ -60,7 +60,7 @@ func (s *Service) submitInfluence(
 	}
 
 	period, box, err := s.loadPeriod(ctx, session.workspace)
-	// An open survey period without a ballot box has lost its encryption key.
+	// Answers are collected in one ballot box per survey period. An open period without a box has lost its key.
 	isKeyLost := err == nil && period != nil && box == nil
 	if isKeyLost {
 		if err := s.restartPeriod(ctx, session.workspace, period); err != nil {
@@ -72,10 +72,10 @@ func (s *Service) submitInfluence(
 		return nil, cmp.Or[error](err, errNoPeriod)
 	}
 
-	submission := cmd.GetSubmitInfluence()
+	answer := cmd.GetSubmitInfluence()
+	entryID := session.ID + " " + answer.Participant // one entry per meeting and participant
 	err = box.put(ctx, &ballotsv1.Paper{
-		Participant: session.ID + " " + submission.Participant, Influence: submission,
-		Receipt: ballotReceipt(period.Box, cmd.Id),
+		Participant: entryID, Influence: answer, Receipt: ballotReceipt(period.Box, cmd.Id),
 	})
 	if errors.Is(err, errVoteOver) {
 		err = errNoPeriod
@@ -84,7 +84,8 @@ func (s *Service) submitInfluence(
 	return &commandv1.Receipt{}, err
 }
 
-// closePeriodCommand returns the command that closes a department's period and opens the next one.
+// closePeriodCommand returns the command that closes the current period of a department's influence survey, and opens a
+// new period that ends at nextEnd.
 func closePeriodCommand(workspaceID string, nextEnd time.Time) *commandv1.Command {
 	return asSystemCommand(&commandv1.Command{Of: &commandv1.Command_CloseInfluencePeriod{
 		CloseInfluencePeriod: &commandv1.CloseInfluencePeriod{Workspace: workspaceID, NextClosesAt: timestamppb.New(nextEnd)},
@@ -94,22 +95,23 @@ func closePeriodCommand(workspaceID string, nextEnd time.Time) *commandv1.Comman
 // restartPeriod replaces a period of the influence survey whose key is lost, for example after a restore. It closes the
 // period without a result, and opens a new one with a new key and the same end date.
 func (s *Service) restartPeriod(ctx context.Context, workspaceID string, period *workspace.InfluencePeriod) error {
-	key, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock())
+	newKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the workspace itself owns the box
 	if err != nil {
 		return err
 	}
 
 	s.logger.Error("ballots: influence survey encryption key is missing; discarding its answers and restarting it",
 		"workspace", workspaceID)
-	closing := closePeriodCommand(workspaceID, period.ClosesAt)
-	closing.Box = &commandv1.BoxWork{KeyLost: true, Box: key.publicBox()}
+	closeCmd := closePeriodCommand(workspaceID, period.ClosesAt)
+	closeCmd.Box = &commandv1.BoxWork{KeyLost: true, Box: newKey.publicBox()}
 
-	_, err = s.sendToLedger(ctx, workspaceID, closing)
+	_, err = s.sendToLedger(ctx, workspaceID, closeCmd)
 	return err
 }
 
-// reconcileInfluence checks a stored key against the state of its period of the influence survey. It closes the period
-// if its time is up or a close was interrupted. It destroys the key if the period is over or was never opened.
+// reconcileInfluence checks the key of a ballot box against the current period of the survey on perceived influence. It
+// destroys the key if the key's period is over or was never opened. It closes a period that is half closed or whose
+// time is up.
 func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
 	period, box, err := s.loadPeriod(ctx, key.workspace)
 	if err != nil {
@@ -118,10 +120,13 @@ func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
 
 	now := s.clock()
 	isCurrentKey := period != nil && period.Box == key.boxID
-	if !isCurrentKey && (key.isPendingTooLong(now) || s.isKeyOfAnyPeriod(ctx, key)) {
-		return s.destroyBox(ctx, key.boxID)
+	if !isCurrentKey {
+		if key.isPendingTooLong(now) || s.isKeyOfAnyPeriod(ctx, key) {
+			return s.destroyBox(ctx, key.boxID)
+		}
+		return nil // the command that opens the key's period may still be in progress
 	}
-	if !isCurrentKey || box == nil {
+	if box == nil {
 		return nil
 	}
 
@@ -133,7 +138,8 @@ func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
 		if now.Before(period.ClosesAt) {
 			return nil
 		}
-		if err := box.writeMarker(ctx, closePeriodCommand(key.workspace, nextPeriodEnd(period, now))); err != nil {
+		closeCmd := closePeriodCommand(key.workspace, nextPeriodEnd(period, now))
+		if err := box.writeMarker(ctx, closeCmd); err != nil {
 			return err
 		}
 	}
@@ -141,28 +147,29 @@ func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
 	return s.finishPeriod(ctx, box)
 }
 
-// nextPeriodEnd returns the end of the survey period that follows period. The next period has the same length, and
-// starts at the planned end of period. If it would be over already, it starts now instead.
-func nextPeriodEnd(period *workspace.InfluencePeriod, now time.Time) time.Time {
-	next := addPeriod(period, period.ClosesAt)
-	if !next.After(now) { // the server was off for a whole period
-		next = addPeriod(period, now)
+// nextPeriodEnd returns the end of the survey period that follows current. The next period has the same length, and
+// starts at the planned end of current. If such a period would be over already, it starts now instead.
+func nextPeriodEnd(current *workspace.InfluencePeriod, now time.Time) time.Time {
+	nextEnd := addPeriod(current, current.ClosesAt)
+	if !nextEnd.After(now) { // the server was off for a whole period
+		nextEnd = addPeriod(current, now)
 	}
-	return next
+	return nextEnd
 }
 
-// addPeriod returns from plus the length of period. If the period lasted a whole number of months, it adds calendar
-// months, so that the end dates do not drift.
-func addPeriod(period *workspace.InfluencePeriod, from time.Time) time.Time {
-	const tolerance = 24 * time.Hour // a period can open a little late, when the previous one is closed
+// addPeriod adds the length of a survey period to start. If the period lasted a whole number of months, it adds
+// calendar months, so that the end dates do not drift.
+func addPeriod(period *workspace.InfluencePeriod, start time.Time) time.Time {
+	const tolerance = 24 * time.Hour // a period may open a little late, after the previous one has closed
 	for months := 1; months <= 12; months++ {
-		if period.OpenedAt.AddDate(0, months, 0).Sub(period.ClosesAt).Abs() < tolerance {
-			return from.AddDate(0, months, 0)
+		calendarEnd := period.OpenedAt.AddDate(0, months, 0)
+		if calendarEnd.Sub(period.ClosesAt).Abs() < tolerance {
+			return start.AddDate(0, months, 0)
 		}
 	}
 
 	length := period.ClosesAt.Sub(period.OpenedAt)
-	return from.Add(max(length, length.Round(time.Hour)))
+	return start.Add(max(length, length.Round(time.Hour))) // rounds to the nearest hour, but never down
 }
 
 // isKeyOfAnyPeriod reports whether any period of the influence survey, open or closed, uses this key. It returns false
@@ -176,8 +183,8 @@ func (s *Service) isKeyOfAnyPeriod(ctx context.Context, key *boxKey) bool {
 // finishPeriod ends a period of the influence survey after its ballot box was closed. It counts the answers, and
 // records the result and the opening of the next period in one commit. It then destroys the old key and the answers.
 func (s *Service) finishPeriod(ctx context.Context, box *box) error {
-	box.finishing.Lock()
-	defer box.finishing.Unlock()
+	box.closeMu.Lock()
+	defer box.closeMu.Unlock()
 
 	workspaceID := box.key.workspace
 	answers, closeCommand, err := box.readClosed(ctx)
@@ -189,14 +196,15 @@ func (s *Service) finishPeriod(ctx context.Context, box *box) error {
 		return err
 	}
 
-	nextKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock())
+	nextKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the workspace itself owns the box
 	if err != nil {
 		return err
 	}
 	crashPoint("next key")
 
 	closeCommand.Box = &commandv1.BoxWork{
-		Influence: &commandv1.DrawnInfluence{Box: box.key.boxID, Result: result}, Box: nextKey.publicBox(),
+		Influence: &commandv1.DrawnInfluence{Box: box.key.boxID, Result: result}, // for the period that ends
+		Box:       nextKey.publicBox(),                                           // for the next period
 	}
 	if _, err := s.sendToLedger(ctx, workspaceID, closeCommand); err != nil {
 		return err
@@ -217,36 +225,41 @@ func (s *Service) countInfluence(
 	}
 
 	var answers []influence.Answer
-	sessionRoles := map[string]role.Role{} // by session
+	rolesBySession := map[string]role.Role{}
 	for _, entry := range entries {
-		submission := entry.Influence
-		session, err := department.load(aggregate.Key{Kind: aggregate.Session, ID: submission.GetSession()})
+		influenceAnswer := entry.Influence
+		session, err := department.load(aggregate.Key{Kind: aggregate.Session, ID: influenceAnswer.GetSession()})
 		if err != nil {
 			return nil, err
 		}
-		group, err := snapshot{session, department.load}.loadInitiative()
+		sessionSnapshot := snapshot{Aggregate: session, load: department.load}
+		group, err := sessionSnapshot.loadInitiative()
 		if err != nil {
 			return nil, err
 		}
-		if group.Initiative.IsErased(submission.GetParticipant()) {
+		if group.Initiative.IsErased(influenceAnswer.GetParticipant()) {
 			continue
 		}
 
-		// Look up the role that the log shows for service users in this meeting. If it shows none, the answer still
-		// counts, but is not compared with a role.
-		if _, cached := sessionRoles[session.ID]; !cached {
-			if sessionRoles[session.ID], err = aggregate.EvidencedRole(session, department.load, s.clock()); err != nil {
+		// Look up how much say service users had in this meeting according to the log. If the log does not show that,
+		// the answer still counts, but is not compared with the log.
+		if _, cached := rolesBySession[session.ID]; !cached {
+			if rolesBySession[session.ID], err = aggregate.EvidencedRole(session, department.load, s.clock()); err != nil {
 				return nil, err
 			}
 		}
 
-		enrolment, _ := group.Initiative.Roll(submission.Participant)
+		enrolment, _ := group.Initiative.Roll(influenceAnswer.Participant)
 		answers = append(answers, influence.Answer{
-			Person:       group.ID + " " + group.Initiative.CanonicalID(submission.Participant),
+			Person:       group.ID + " " + group.Initiative.CanonicalID(influenceAnswer.Participant),
 			Constituency: enrolment.Constituency,
-			Evidenced:    sessionRoles[session.ID], Role: submission.Role, Extent: submission.Extent, Same: submission.Same,
+			Evidenced:    rolesBySession[session.ID],
+			Role:         influenceAnswer.Role,
+			Extent:       influenceAnswer.Extent,
+			Same:         influenceAnswer.Same, // would the outcome have been the same without service users?
 		})
 	}
 
-	return influence.Count(answers, department.Workspace.Threshold()), nil
+	privacyThreshold := department.Workspace.Threshold()
+	return influence.Count(answers, privacyThreshold), nil
 }

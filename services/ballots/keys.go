@@ -56,9 +56,9 @@ type keyStore struct {
 // boxKey holds the decrypted keys of one ballot box, and identifies the box and the vote that it belongs to.
 type boxKey struct {
 	boxID, workspace string
-	ownerID          string // the id of the decision or questionnaire, or of the workspace for an influence period
+	ownerID          string // id of the decision or questionnaire; for the influence survey, the workspace id
 	created          time.Time
-	secret           *boxSecrets
+	secrets          *boxSecrets
 }
 
 // owner returns the identity to which the encrypted secret is bound, so that it cannot be moved to another vote.
@@ -68,7 +68,7 @@ func (k *boxKey) owner() vault.Owner {
 
 // publicBox returns the id and the public key of the box, as the event log records them.
 func (k *boxKey) publicBox() *eventv1.Box {
-	return &eventv1.Box{Id: k.boxID, Key: k.secret.private.PublicKey().Bytes()}
+	return &eventv1.Box{Id: k.boxID, Key: k.secrets.private.PublicKey().Bytes()}
 }
 
 // isPendingTooLong reports whether the key is older than pendingKeyTTL. If the log still has no vote for such a key,
@@ -90,23 +90,24 @@ func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, erro
 }
 
 // create generates the id and the secret of a new ballot box. The secret is synced to disk before create returns.
-func (k *keyStore) create(ctx context.Context, workspace, decision string, now time.Time) (_ *boxKey, err error) {
-	vote := &boxKey{boxID: rand.Text(), workspace: workspace, ownerID: decision, created: now}
-	key := vault.NewKey()
-	if vote.secret, err = deriveBoxSecrets(key, vote); err != nil {
+func (k *keyStore) create(ctx context.Context, workspace, ownerID string, now time.Time) (_ *boxKey, err error) {
+	key := &boxKey{boxID: rand.Text(), workspace: workspace, ownerID: ownerID, created: now}
+	secret := vault.NewKey()
+	if key.secrets, err = deriveBoxSecrets(secret, key); err != nil {
 		return nil, err
 	}
 
-	id := key.ID()
-	return vote, sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
+	secretID := secret.ID()
+	return key, sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
+		encryptedSecret := k.kek.Wrap(key.owner(), secretID, secret)
 		return tx.Exec(`INSERT INTO vote (box, workspace, decision, key_id, wrapped, created) VALUES (?, ?, ?, ?, ?, ?)`,
-			vote.boxID, workspace, decision, id[:], k.kek.Wrap(vote.owner(), id, key), now.Unix())
+			key.boxID, workspace, ownerID, secretID[:], encryptedSecret, now.Unix())
 	})
 }
 
 // find returns the key of the box with this id, or nil if there is none.
-func (k *keyStore) find(ctx context.Context, box string) (*boxKey, error) {
-	keys, err := k.read(ctx, `WHERE box = ?`, box)
+func (k *keyStore) find(ctx context.Context, boxID string) (*boxKey, error) {
+	keys, err := k.read(ctx, `WHERE box = ?`, boxID)
 	if err != nil || len(keys) == 0 {
 		return nil, err
 	}
@@ -123,24 +124,24 @@ func (k *keyStore) read(ctx context.Context, clause string, args ...any) ([]*box
 	query := sqlq.Read(ctx, k.db).Query(
 		`SELECT box, workspace, decision, key_id, wrapped, created FROM vote `+clause, args...)
 
-	return sqlq.Messages(query, func(row *sql.Rows, vote *boxKey) error {
-		var id, wrapped []byte
+	return sqlq.Messages(query, func(row *sql.Rows, key *boxKey) error {
+		var secretID, encryptedSecret []byte
 		var created int64
-		if err := row.Scan(&vote.boxID, &vote.workspace, &vote.ownerID, &id, &wrapped, &created); err != nil {
+		if err := row.Scan(&key.boxID, &key.workspace, &key.ownerID, &secretID, &encryptedSecret, &created); err != nil {
 			return err
 		}
-		vote.created = time.Unix(created, 0)
+		key.created = time.Unix(created, 0)
 
-		key, err := k.unwrap(vote.owner(), id, wrapped)
+		secret, err := k.unwrap(key.owner(), secretID, encryptedSecret)
 		if err == nil {
-			vote.secret, err = deriveBoxSecrets(key, vote)
+			key.secrets, err = deriveBoxSecrets(secret, key)
 		}
 
 		return err
 	})
 }
 
-// unwrap decrypts a key that was read from the database with the KEK.
+// unwrap decrypts a stored key with the KEK (key-encryption key).
 func (k *keyStore) unwrap(owner vault.Owner, id, wrapped []byte) (vault.Key, error) {
 	if len(id) != len(vault.KeyID{}) {
 		return vault.Key{}, errDamaged
@@ -150,8 +151,8 @@ func (k *keyStore) unwrap(owner vault.Owner, id, wrapped []byte) (vault.Key, err
 
 // destroy deletes the key of a box so that it cannot be recovered from the disk. After the deletion it rewrites the
 // whole database file, which is small, because SQLite may have left copies of the row when it reorganized its pages.
-func (k *keyStore) destroy(ctx context.Context, box string) error {
-	err := sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error { return tx.Exec(`DELETE FROM vote WHERE box = ?`, box) })
+func (k *keyStore) destroy(ctx context.Context, boxID string) error {
+	err := sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error { return tx.Exec(`DELETE FROM vote WHERE box = ?`, boxID) })
 	if err != nil {
 		return err
 	}
@@ -166,18 +167,20 @@ type boxSecrets struct {
 }
 
 // deriveBoxSecrets derives the keys of a ballot box from its stored secret.
-func deriveBoxSecrets(key vault.Key, vote *boxKey) (*boxSecrets, error) {
-	s := &boxSecrets{info: []byte("tavolo/ballot/1\x00" + vote.workspace + "\x00" + vote.ownerID + "\x00" + vote.boxID)}
+func deriveBoxSecrets(secret vault.Key, key *boxKey) (*boxSecrets, error) {
+	info := "tavolo/ballot/1\x00" + key.workspace + "\x00" + key.ownerID + "\x00" + key.boxID
+	secrets := &boxSecrets{info: []byte(info)}
 
-	seed, err := hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 key pair", 64)
+	const seedBytes = 64
+	seed, err := hkdf.Key(sha256.New, secret[:], nil, "tavolo/box/1 key pair", seedBytes)
 	if err == nil {
-		s.private, err = hpke.MLKEM768X25519().DeriveKeyPair(seed)
+		secrets.private, err = hpke.MLKEM768X25519().DeriveKeyPair(seed)
 	}
 	if err == nil {
-		s.pseudonymKey, err = hkdf.Key(sha256.New, key[:], nil, "tavolo/box/1 places", sha256.Size)
+		secrets.pseudonymKey, err = hkdf.Key(sha256.New, secret[:], nil, "tavolo/box/1 places", sha256.Size)
 	}
 
-	return s, err
+	return secrets, err
 }
 
 // pseudonym returns the MAC of a participant id, under which their ballot is stored. Without the box's key, it cannot
@@ -191,8 +194,8 @@ func (s *boxSecrets) pseudonym(participant string) string {
 const (
 	// receiptBytes is the length of a receipt, long enough to rule out collisions.
 	receiptBytes = 16
-	// replacedBytes is the length of the receipt prefix that is kept for a replaced ballot, to recognize a delayed
-	// retry of that ballot.
+	// replacedBytes is how many bytes of a ballot's receipt are kept after the voter has replaced that ballot. They
+	// serve to recognize a delayed retry of the old ballot.
 	replacedBytes = 8
 	// maxReplaced is how often a participant can change a ballot.
 	maxReplaced = 40
@@ -204,12 +207,13 @@ const (
 // ballot's length reveals nothing. It is enough for a ballot that marks every option and was changed maxReplaced times.
 func paddedSize(options []string) int {
 	const fixedFieldBytes, bytesPerOption, blockBytes = 512, 16, 256
+	const bytesPerChange = replacedBytes + 2 // the start of the old receipt, plus its protobuf tag and length
 
-	size := fixedFieldBytes + maxReplaced*(replacedBytes+2) // each has a protobuf tag and length
+	size := fixedFieldBytes + maxReplaced*bytesPerChange
 	for _, id := range append(options, "none") {
 		size += len(id) + bytesPerOption
 	}
-	return (size + blockBytes - 1) / blockBytes * blockBytes // rounded up
+	return (size + blockBytes - 1) / blockBytes * blockBytes // rounded up to whole blocks
 }
 
 // marshal encodes m deterministically, so that a repeated message has the same bytes.
@@ -235,11 +239,14 @@ func marshalPadded(m proto.Message, size int) ([]byte, error) {
 
 // unmarshalPadded decodes the result of marshalPadded into m.
 func unmarshalPadded(padded []byte, m proto.Message) error {
-	if len(padded) < lengthBytes || int(binary.BigEndian.Uint32(padded)) > len(padded)-lengthBytes {
+	if len(padded) < lengthBytes {
 		return errDamaged
 	}
-	length := binary.BigEndian.Uint32(padded)
-	return proto.Unmarshal(padded[lengthBytes:][:length], m)
+	length, body := binary.BigEndian.Uint32(padded), padded[lengthBytes:]
+	if int(length) > len(body) {
+		return errDamaged
+	}
+	return proto.Unmarshal(body[:length], m)
 }
 
 // seal encrypts a ballot, padded to size bytes.

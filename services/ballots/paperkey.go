@@ -39,27 +39,25 @@ func (s *boxSecrets) newSigningKey() (*eventv1.PaperKey, error) {
 		return nil, err
 	}
 
-	sealed, err := hpke.Seal(
-		s.private.PublicKey(), hpke.HKDFSHA256(), hpke.AES256GCM(), s.signingKeyInfo(), x509.MarshalPKCS1PrivateKey(key),
-	)
-
+	der := x509.MarshalPKCS1PrivateKey(key)
+	sealed, err := hpke.Seal(s.private.PublicKey(), hpke.HKDFSHA256(), hpke.AES256GCM(), s.signingKeyInfo(), der)
 	return &eventv1.PaperKey{Modulus: key.N.Bytes(), Sealed: sealed}, err
 }
 
 // signToken returns the blind signature of a blinded voting token. The signature is deterministic, so a repeated
 // request can be signed again and no signature needs to be stored.
-func (s *boxSecrets) signToken(k *eventv1.PaperKey, blinded []byte) ([]byte, error) {
-	encoded, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), s.signingKeyInfo(), k.GetSealed())
+func (s *boxSecrets) signToken(signingKey *eventv1.PaperKey, blindedToken []byte) ([]byte, error) {
+	der, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), s.signingKeyInfo(), signingKey.GetSealed())
 	if err != nil {
 		return nil, err
 	}
 
-	key, err := x509.ParsePKCS1PrivateKey(encoded)
+	privateKey, err := x509.ParsePKCS1PrivateKey(der)
 	if err != nil {
 		return nil, err
 	}
 
-	return blindrsa.NewSigner(key).BlindSign(blinded)
+	return blindrsa.NewSigner(privateKey).BlindSign(blindedToken)
 }
 
 // isTokenSigned reports whether a voting token of a blind vote has a valid signature for this ballot box. It needs only
@@ -70,5 +68,6 @@ func isTokenSigned(token *eventv1.BallotPaper, box *eventv1.Box) bool {
 	}
 	public := &rsa.PublicKey{N: new(big.Int).SetBytes(box.PaperKey.Modulus), E: signingKeyExponent}
 	verifier, err := blindrsa.NewVerifier(blindrsa.SHA384PSSRandomized, public)
-	return err == nil && verifier.Verify(slices.Concat(token.Serial, []byte(box.Id)), token.Signature) == nil
+	signedMessage := slices.Concat(token.Serial, []byte(box.Id))
+	return err == nil && verifier.Verify(signedMessage, token.Signature) == nil
 }

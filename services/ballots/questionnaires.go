@@ -19,27 +19,28 @@ import (
 // answers of each respondent. At the close, one commit records the result, and the key is destroyed. This service, and
 // not the clerk, closes such a questionnaire at its closing time, because only this service can decrypt the answers.
 
-// errQuestionnaireOver is the refusal of answers after the close.
+// errQuestionnaireOver refuses answers that arrive after the questionnaire has closed.
 var errQuestionnaireOver = decider.Refuse("questionnaire/not-open")
 
-// answersSize returns the length in bytes to which all answers to a questionnaire are padded.
+// answersSize returns the length in bytes to which every response to a questionnaire is padded. It is enough for the
+// longest possible response.
 func answersSize(form *questionnaire.State) int {
-	var answerCodes []string
+	var possibleValues []string
 	textBytes := 0
 	for _, question := range form.Questions {
-		answerCodes = append(answerCodes, question.Code)
+		possibleValues = append(possibleValues, question.Code)
 		switch question.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
-			textBytes = questionnaire.MostTextBytes
+			textBytes = questionnaire.MostTextBytes // one limit for all texts together
 		case eventv1.QuestionKind_QUESTION_KIND_NUMBER:
-			answerCodes = append(answerCodes, strconv.Itoa(questionnaire.MostNumber))
+			possibleValues = append(possibleValues, strconv.Itoa(questionnaire.MostNumber)) // the largest number
 		}
 		for _, option := range question.Options {
-			answerCodes = append(answerCodes, option.Code)
+			possibleValues = append(possibleValues, option.Code)
 		}
 	}
 
-	return paddedSize(answerCodes) + textBytes
+	return paddedSize(possibleValues) + textBytes
 }
 
 // loadQuestionnaire returns a questionnaire and the ballot box that holds its encrypted answers. The box is nil if the
@@ -60,7 +61,7 @@ func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*que
 			return form, box, err
 		}
 
-		if attempt == 1 { // the questionnaire may have closed just now, so check the log again
+		if attempt == 1 { // the key is missing, perhaps because the questionnaire has just closed: read the log again
 			continue
 		}
 		// The key is lost. The questionnaire can continue with a new box only if its answers are also stored in files.
@@ -75,15 +76,17 @@ func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*que
 
 // cancelQuestionnaire cancels a questionnaire whose key is lost. It returns errKeyLost if that succeeds.
 func (s *Service) cancelQuestionnaire(ctx context.Context, ref aggregateRef) error {
-	s.logger.Error("ballots: the key of a questionnaire is lost; it is cancelled and has to be repeated",
+	s.logger.Error("ballots: the key of a questionnaire is lost; the questionnaire is cancelled and must be repeated",
 		"questionnaire", ref.ID)
-	return s.recordKeyLost(ctx, ref, &commandv1.Command{Of: &commandv1.Command_CancelQuestionnaire{
+	cancelCmd := &commandv1.Command{Of: &commandv1.Command_CancelQuestionnaire{
 		CancelQuestionnaire: &commandv1.CancelQuestionnaire{Workspace: ref.workspace, Questionnaire: ref.ID},
-	}})
+	}}
+	return s.recordKeyLost(ctx, ref, cancelCmd)
 }
 
-// submitAnswers stores a respondent's answers, which replace their earlier ones. It is idempotent: repeating the same
-// command changes nothing.
+// submitAnswers stores a respondent's answers to a questionnaire in its ballot box, replacing their earlier answers. If
+// the questionnaire keeps individual responses, it also writes them to a file, which backups include. Repeating the
+// same command changes nothing.
 func (s *Service) submitAnswers(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
@@ -105,7 +108,7 @@ func (s *Service) submitAnswers(
 		return nil, errCodeUnknown
 	}
 
-	if box == nil { // prefer the more specific refusal of the rules
+	if box == nil { // the questionnaire is not open; the domain rules may give a more specific reason
 		_, err := s.aggregates.decide(ctx, ref, cmd, s.clock())
 		return nil, cmp.Or[error](err, errQuestionnaireOver)
 	}
@@ -113,8 +116,8 @@ func (s *Service) submitAnswers(
 		return &commandv1.Receipt{}, s.putAnswers(ctx, ref, box, cmd, entry)
 	}
 
-	box.storing.Lock()
-	defer box.storing.Unlock()
+	box.answersMu.Lock()
+	defer box.answersMu.Unlock()
 	if err := s.putAnswers(ctx, ref, box, cmd, entry); err != nil {
 		return nil, err
 	}
@@ -133,7 +136,7 @@ func (s *Service) submitAnswers(
 func (s *Service) putAnswers(
 	ctx context.Context, ref aggregateRef, box *box, cmd *commandv1.Command, entry *ballotsv1.Paper,
 ) error {
-	if stored, err := box.hasReceipt(ctx, entry.Participant, entry.Receipt); err != nil || stored {
+	if isRetry, err := box.hasReceipt(ctx, entry.Participant, entry.Receipt); err != nil || isRetry {
 		return err
 	}
 	if _, err := s.aggregates.decide(ctx, ref, cmd, s.clock()); err != nil {
@@ -148,7 +151,8 @@ func (s *Service) putAnswers(
 	return err
 }
 
-// closeQuestionnaire writes the close marker, after which the box accepts no answers, and records the result.
+// closeQuestionnaire writes a marker to the ballot box, after which the box accepts no answers, and then records the
+// result. Without an open box, it just forwards cmd to the ledger.
 func (s *Service) closeQuestionnaire(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
@@ -167,12 +171,13 @@ func (s *Service) closeQuestionnaire(
 	return s.finishQuestionnaire(ctx, ref, box)
 }
 
-// finishQuestionnaire records the result of a closed box, and destroys the key and the answers.
+// finishQuestionnaire counts the answers in a closed ballot box and records the result. It then destroys the key and
+// the answers.
 func (s *Service) finishQuestionnaire(ctx context.Context, ref aggregateRef, box *box) (*commandv1.Receipt, error) {
-	box.finishing.Lock()
-	defer box.finishing.Unlock()
+	box.closeMu.Lock()
+	defer box.closeMu.Unlock()
 
-	answers, closing, err := box.readClosed(ctx)
+	answers, closeCmd, err := box.readClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -183,15 +188,15 @@ func (s *Service) finishQuestionnaire(ctx context.Context, ref aggregateRef, box
 
 	// Unless the result is already recorded, count the answers and encrypt their texts.
 	if state.Questionnaire.Phase == questionnaire.Open {
-		if closing.Box, err = s.countAnswers(ctx, state, box, answers); err != nil {
+		if closeCmd.Box, err = s.countAnswers(ctx, state, box, answers); err != nil {
 			return nil, err
 		}
-		if err := sealing.Seal(ctx, s.conn, ref.workspace, closing); err != nil {
+		if err := sealing.Seal(ctx, s.conn, ref.workspace, closeCmd); err != nil {
 			return nil, err
 		}
 	}
 
-	receipt, err := s.sendToLedger(ctx, ref.workspace, closing)
+	receipt, err := s.sendToLedger(ctx, ref.workspace, closeCmd)
 	if err != nil {
 		return nil, err
 	}
@@ -226,6 +231,7 @@ func (s *Service) countAnswers(
 		})
 	}
 
+	// A survey of departments may compare each answer with the role that service users had in the department's log.
 	rolesByDepartment, err := s.fetchRecordedRoles(ctx, state.Questionnaire, box)
 	if err != nil {
 		return nil, err
@@ -238,24 +244,24 @@ func (s *Service) countAnswers(
 	}
 
 	// A person whose two participant ids were merged counts once, and a person whose data was erased does not count.
-	counted := map[string]bool{}
+	seenPeople := map[string]bool{}
 	shouldCount := func(respondent string) bool {
 		if respondent == "" { // restored answers have no respondent
 			return true
 		}
 		person := group.Initiative.CanonicalID(respondent)
-		isFirst := !counted[person]
-		counted[person] = true
+		isFirst := !seenPeople[person]
+		seenPeople[person] = true
 		return isFirst && !group.Initiative.IsErased(respondent)
 	}
 
-	return &commandv1.BoxWork{
-		Answers: state.Questionnaire.AnonymizeAnswers(append(answers, restored...), shouldCount),
-	}, nil
+	anonymized := state.Questionnaire.AnonymizeAnswers(append(answers, restored...), shouldCount)
+	return &commandv1.BoxWork{Answers: anonymized}, nil
 }
 
-// reconcileQuestionnaire checks a stored key against the state of its questionnaire. It closes the questionnaire if its
-// time is up or a close was interrupted. It destroys the key if the questionnaire is over or was never opened.
+// reconcileQuestionnaire checks the key of a ballot box against the state of its questionnaire. It destroys the key if
+// the questionnaire is over or does not use this key. It closes a questionnaire that is half closed or whose time is
+// up.
 func (s *Service) reconcileQuestionnaire(ctx context.Context, key *boxKey) error {
 	ref := boxOwner(key.workspace, key.ownerID)
 	state, err := s.aggregates.latest(ctx, ref)
@@ -264,13 +270,16 @@ func (s *Service) reconcileQuestionnaire(ctx context.Context, key *boxKey) error
 	}
 
 	form := state.Questionnaire
-	isOver := form.Terms != nil && form.Phase != questionnaire.Open
+	isOver := form.Terms != nil && form.Phase != questionnaire.Open // Terms is nil until the questionnaire opens
 	isCurrentKey := form.Terms.GetBox().GetId() == key.boxID
-	if isOver || (!isCurrentKey && key.isPendingTooLong(s.clock())) {
+	if isOver {
 		return s.destroyBox(ctx, key.boxID)
 	}
-	if !isCurrentKey { // the command that opens or replaces the box may still be in progress
-		return nil
+	if !isCurrentKey {
+		if key.isPendingTooLong(s.clock()) {
+			return s.destroyBox(ctx, key.boxID)
+		}
+		return nil // the command that opens or replaces the box may still be in progress
 	}
 
 	box, err := s.findBox(ctx, key.boxID, answersSize(form))

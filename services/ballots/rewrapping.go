@@ -11,8 +11,8 @@ import (
 	"tavolo/pkg/vault"
 )
 
-// Rewrap re-encrypts all stored keys with the current KEK, after a key rotation. The earlier KEKs must be kept until it
-// has returned nil. It skips keys that cannot be decrypted.
+// Rewrap re-encrypts all stored keys with the current KEK (key-encryption key), after that key was rotated. The earlier
+// KEKs must be kept until Rewrap has returned nil. It skips keys that cannot be decrypted.
 func (s *Service) Rewrap(ctx context.Context) error {
 	if err := s.keys.rewrap(ctx); err != nil {
 		return err
@@ -25,7 +25,7 @@ func (s *Service) Rewrap(ctx context.Context) error {
 func (k *keyStore) rewrap(ctx context.Context) error {
 	type storedKey struct {
 		table, workspace, decision string
-		name                       string // the box or the participant
+		name                       string // the box id in the table vote; the participant id in the table code
 		id, wrapped                []byte
 	}
 
@@ -40,13 +40,14 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 		}
 
 		for _, key := range keys {
-			if len(key.id) != len(vault.KeyID{}) {
+			if len(key.id) != len(vault.KeyID{}) { // damaged
 				continue
 			}
 
+			// Each encrypted value is bound to its row (its owner).
 			owner := (&boxKey{workspace: key.workspace, ownerID: key.decision, boxID: key.name}).owner()
 			if key.table == "code" {
-				owner = issuedCode{workspace: key.workspace, decision: key.decision, participant: key.name}.owner()
+				owner = issuedCode{workspace: key.workspace, ownerID: key.decision, participant: key.name}.owner()
 			}
 			rewrapped, err := k.kek.Rewrap(owner, vault.KeyID(key.id), key.wrapped)
 			if err != nil || rewrapped == nil { // damaged, or already wrapped with the current KEK
@@ -66,11 +67,11 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 // rewrap re-encrypts the key in every answer file with the current KEK.
 func (a *answerFiles) rewrap() error {
 	return a.eachFile(func(file answerFile) error {
-		a.rewrapping.Lock()
-		defer a.rewrapping.Unlock()
+		a.rewrapMu.Lock()
+		defer a.rewrapMu.Unlock()
 
-		keyID, wrappedKey, sealed, err := a.readParts(file)
-		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errDamaged) { // it may have been removed meanwhile
+		keyID, wrappedKey, encryptedAnswers, err := a.readParts(file)
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errDamaged) { // removed since the listing, or unreadable
 			return nil
 		}
 		if err != nil {
@@ -82,7 +83,7 @@ func (a *answerFiles) rewrap() error {
 			return nil
 		}
 
-		return a.write(file, rewrapped, sealed)
+		return a.write(file, rewrapped, encryptedAnswers)
 	})
 }
 
@@ -97,8 +98,8 @@ func (a *answerFiles) eachFile(visit func(answerFile) error) error {
 	})
 }
 
-// CheckAnswers verifies that kek can decrypt the keys of all answer files in dir. It returns backup/answers-expired if
-// not, which happens with an old backup whose KEK has since been destroyed.
+// CheckAnswers verifies that kek can decrypt the keys of all answer files in dir. If not, it refuses with
+// backup/answers-expired. That happens with an old backup whose key-encryption key has since been destroyed.
 func CheckAnswers(dir string, kek *vault.KEK) error {
 	answers := &answerFiles{dir: dir, kek: kek}
 	return answers.eachFile(func(file answerFile) error {

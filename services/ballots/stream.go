@@ -29,7 +29,7 @@ const (
 	errCodeInProgress = 10164
 	// clusterAckWait is how long a write waits for its acknowledgement in a cluster, whose leader may have failed.
 	clusterAckWait = 2 * time.Second
-	// clusterRetryPause is the pause before a write that a cluster did not acknowledge is repeated.
+	// clusterRetryPause is the pause before retrying a write that the cluster did not acknowledge.
 	clusterRetryPause = 100 * time.Millisecond
 )
 
@@ -40,13 +40,13 @@ type ballotStream struct {
 }
 
 // allSubjects returns the wildcard subject that matches all messages of a box.
-func allSubjects(box string) string { return "box." + box + ".>" }
+func allSubjects(boxID string) string { return "box." + boxID + ".>" }
 
 // closeSubject returns the subject of a box's close marker.
-func closeSubject(box string) string { return "box." + box + ".close" }
+func closeSubject(boxID string) string { return "box." + boxID + ".close" }
 
 // ballotSubject returns the subject of a ballot. Both arguments can be wildcards.
-func ballotSubject(box, pseudonym string) string { return "box." + box + ".b." + pseudonym }
+func ballotSubject(boxID, pseudonym string) string { return "box." + boxID + ".b." + pseudonym }
 
 // openBallotStream returns the stream BOX, and creates it if it does not exist. It fails if an existing stream has
 // unexpected settings.
@@ -56,8 +56,8 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 		return nil, err
 	}
 
-	// After a failover, skip the check of the settings. The previous machine has made it, and it would have to wait for
-	// the election of the cluster's meta leader.
+	// After a failover, open the stream without checking its settings. The previous machine has checked them, and a new
+	// check would have to wait until the cluster has elected its meta leader.
 	if o.TakenOver {
 		stream, err := bus.AwaitLeader(ctx, o.Box, func(ctx context.Context) (jetstream.Stream, error) {
 			return js.Stream(ctx, streamName)
@@ -74,8 +74,8 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 	}
 	stream, err := js.CreateStream(ctx, config)
 	if errors.Is(err, jetstream.ErrStreamNameAlreadyInUse) {
-		// The operator may have changed the number of replicas. Retry with that number, so that the server checks only
-		// the other settings.
+		// The stream exists with other settings, but the operator may change the number of replicas. Retry with the
+		// existing number, so that the server checks only the other settings.
 		if stream, err = js.Stream(ctx, streamName); err == nil {
 			config.Replicas = stream.CachedInfo().Config.Replicas
 			stream, err = js.CreateStream(ctx, config)
@@ -86,9 +86,9 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 }
 
 // next returns the first message of a box whose stream sequence is at least from, or jetstream.ErrMsgNotFound.
-func (s *ballotStream) next(ctx context.Context, box string, from uint64) (*jetstream.RawStreamMsg, error) {
+func (s *ballotStream) next(ctx context.Context, boxID string, from uint64) (*jetstream.RawStreamMsg, error) {
 	return bus.AwaitLeader(ctx, s.js.Conn(), func(ctx context.Context) (*jetstream.RawStreamMsg, error) {
-		return s.stream.GetMsg(ctx, from, jetstream.WithGetMsgSubject(allSubjects(box)))
+		return s.stream.GetMsg(ctx, from, jetstream.WithGetMsgSubject(allSubjects(boxID)))
 	})
 }
 
@@ -131,30 +131,31 @@ func isConflict(err error) bool {
 	return ok && jsErr.APIError() != nil && jsErr.APIError().ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence
 }
 
-// purge deletes the ballots of a finished box. It leaves a close marker, and writes an empty one if there is none.
-// Without the marker, a process that has missed the end of the vote would see an empty box and accept a ballot that is
-// never counted.
-func (s *ballotStream) purge(ctx context.Context, box string) error {
-	if err := s.markClosed(ctx, box, nil); err != nil {
+// purge deletes the ballots of a finished box. It keeps the marker that closed the box, or writes an empty marker if
+// there is none. Otherwise a process that has missed the end of the vote would see an open, empty box, and accept a
+// ballot that is never counted.
+func (s *ballotStream) purge(ctx context.Context, boxID string) error {
+	if err := s.markClosed(ctx, boxID, nil); err != nil {
 		return err
 	}
-	if err := s.stream.Purge(ctx, jetstream.WithPurgeSubject(ballotSubject(box, ">"))); err != nil {
+	if err := s.stream.Purge(ctx, jetstream.WithPurgeSubject(ballotSubject(boxID, ">"))); err != nil {
 		return fmt.Errorf("ballots: delete ballots from the stream: %w", err)
 	}
 	return nil
 }
 
 // markClosed writes the close marker unless there is one already.
-func (s *ballotStream) markClosed(ctx context.Context, box string, closing []byte) error {
-	_, err := s.publish(ctx, closeSubject(box), closing, jetstream.WithExpectLastSequencePerSubject(0))
+func (s *ballotStream) markClosed(ctx context.Context, boxID string, closeCommand []byte) error {
+	ifNoMarker := jetstream.WithExpectLastSequencePerSubject(0)
+	_, err := s.publish(ctx, closeSubject(boxID), closeCommand, ifNoMarker)
 	if err != nil && !isConflict(err) {
 		return fmt.Errorf("ballots: mark ballot box as closed: %w", err)
 	}
 	return nil
 }
 
-// boxes returns the set of ids of all boxes that have ballots in the stream.
-func (s *ballotStream) boxes(ctx context.Context) (map[string]bool, error) {
+// boxIDs returns the set of ids of all boxes that have ballots in the stream.
+func (s *ballotStream) boxIDs(ctx context.Context) (map[string]bool, error) {
 	info, err := bus.AwaitLeader(ctx, s.js.Conn(), func(ctx context.Context) (*jetstream.StreamInfo, error) {
 		return s.stream.Info(ctx, jetstream.WithSubjectFilter(ballotSubject("*", "*")))
 	})
@@ -164,7 +165,7 @@ func (s *ballotStream) boxes(ctx context.Context) (map[string]bool, error) {
 
 	ids := map[string]bool{}
 	for subject := range info.State.Subjects {
-		boxID := strings.Split(subject, ".")[1]
+		boxID := strings.Split(subject, ".")[1] // box.<id>.b.<pseudonym>
 		ids[boxID] = true
 	}
 

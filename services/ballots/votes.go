@@ -51,23 +51,25 @@ func (s *Service) loadVoteFromSnapshot(
 
 	s.logger.Error("ballots: the key of a secret vote is lost; the vote is annulled and has to be held again",
 		"decision", ref.ID)
-	return nil, nil, s.recordKeyLost(ctx, ref, &commandv1.Command{Of: &commandv1.Command_CancelVoting{
+	cancelCmd := &commandv1.Command{Of: &commandv1.Command_CancelVoting{
 		CancelVoting: &commandv1.CancelVoting{Workspace: ref.workspace, Decision: ref.ID},
-	}})
+	}}
+	return nil, nil, s.recordKeyLost(ctx, ref, cancelCmd)
 }
 
-// recordKeyLost sends cancel, the command that cancels a vote or questionnaire whose key is lost, to the ledger. If
-// that succeeds it returns errKeyLost, which callers pass on to the client.
-func (s *Service) recordKeyLost(ctx context.Context, ref aggregateRef, cancel *commandv1.Command) error {
-	cancel.Correlation, cancel.Box = bus.Correlation(ctx), &commandv1.BoxWork{KeyLost: true}
-	_, err := s.sendToLedger(ctx, ref.workspace, asSystemCommand(cancel))
+// recordKeyLost cancels a vote or questionnaire whose key is lost, by sending cancelCmd to the ledger. On success it
+// returns errKeyLost, which callers pass on to the client.
+func (s *Service) recordKeyLost(ctx context.Context, ref aggregateRef, cancelCmd *commandv1.Command) error {
+	cancelCmd.Correlation = bus.Correlation(ctx)
+	cancelCmd.Box = &commandv1.BoxWork{KeyLost: true}
+	_, err := s.sendToLedger(ctx, ref.workspace, asSystemCommand(cancelCmd))
 	return cmp.Or(err, errKeyLost)
 }
 
 // findVoteBox returns the ballot box of an open secret vote, or nil if its key is missing.
 func (s *Service) findVoteBox(ctx context.Context, vote *decision.State) (*box, error) {
 	size := paddedSize(vote.OptionIDs())
-	if vote.Blind() {
+	if vote.Blind() { // each ballot also holds an anonymous voting token
 		size += tokenBytes
 	}
 	return s.findBox(ctx, vote.Box.Id, size)
@@ -87,18 +89,18 @@ func withBallotReceipt(receipt []byte) *commandv1.Receipt {
 
 // wasCounted reports whether the vote is closed, and receipt is among the published receipts of its counted ballots.
 func wasCounted(vote *decision.State, receipt []byte) bool {
-	// vote.Opened is what was published when the ballot box was opened for counting; it is nil before that.
-	return containsBytes(vote.Opened.GetReceipts(), receipt)
+	countedReceipts := vote.Opened.GetReceipts() // Opened is nil until the box is opened for counting
+	return containsBytes(countedReceipts, receipt)
 }
 
 func containsBytes(list [][]byte, wanted []byte) bool {
 	return slices.ContainsFunc(list, func(b []byte) bool { return bytes.Equal(b, wanted) })
 }
 
-// cast checks and stores a secret ballot, together with the other ballots of the vote that arrive at the same time. A
-// ballot that is already stored gets the same receipt again, even after the close.
+// cast checks and stores a secret ballot, and returns its receipt. Ballots of one vote that arrive at the same time are
+// handled as a batch. A retry of a stored ballot gets the same receipt again, even after the vote has closed.
 func (s *Service) cast(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	result, err := s.casts.do(ctx, ref, cmd)
+	result, err := s.castBatcher.do(ctx, ref, cmd)
 	if err := cmp.Or(err, result.err); err != nil {
 		return nil, err
 	}
@@ -142,11 +144,13 @@ func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*comma
 		}
 
 		ballot.Receipt = result.receipt
-		accepted, acceptedResults = append(accepted, ballot), append(acceptedResults, result)
+		accepted = append(accepted, ballot)
+		acceptedResults = append(acceptedResults, result)
 	}
 
 	if len(accepted) > 0 {
-		for i, err := range s.putBundle(ctx, votingBox{ref, box}, accepted) {
+		putErrs := s.putBundle(ctx, votingBox{ref, box}, accepted)
+		for i, err := range putErrs {
 			acceptedResults[i].err = err
 		}
 	}
@@ -163,7 +167,7 @@ func (s *Service) refuseUnlessCounted(
 		return nil
 	}
 
-	_, refusal := s.aggregates.decide(ctx, ref, cmd, s.clock()) // the rules know the more specific reason
+	_, refusal := s.aggregates.decide(ctx, ref, cmd, s.clock()) // the domain rules may give a more specific reason
 	return cmp.Or(refusal, errVoteOver)
 }
 
@@ -177,8 +181,8 @@ func refuseUnlessStored(ctx context.Context, box *box, cmd *commandv1.Command, r
 	return refusal
 }
 
-// checkBallot checks a secret ballot against the domain rules. If it was cast with a printed voting code, it also
-// verifies that code. It returns the ballot in its stored form, without the receipt.
+// checkBallot checks a secret ballot against the domain rules, and verifies its printed voting code, if any. It returns
+// the ballot in its stored form (a Paper), without the receipt.
 func (s *Service) checkBallot(
 	ctx context.Context, ref aggregateRef, state snapshot, box *box, cmd *commandv1.Command,
 ) (_ *ballotsv1.Paper, err error) {
@@ -189,9 +193,10 @@ func (s *Service) checkBallot(
 	request := cmd.GetCastSecretBallot()
 	ballot := &ballotsv1.Paper{
 		Participant: request.Participant, Choice: request.Choice,
-		InPerson: cmd.Actor.GetParticipant() == request.Participant,
+		InPerson: cmd.Actor.GetParticipant() == request.Participant, // not cast by a proxy
 	}
-	if ballot.Code, err = s.checkBallotCode(ctx, ref, box, request.Participant, cmd.Box.GetCode()); err != nil {
+	codeHash := cmd.Box.GetCode()
+	if ballot.Code, err = s.checkBallotCode(ctx, ref, box, request.Participant, codeHash); err != nil {
 		return nil, err
 	}
 
@@ -206,22 +211,22 @@ type votingBox struct {
 	*box
 }
 
-// putBundle stores ballots with one write, and returns the error of each. If it has stored any, it notifies clients
-// that the turnout has changed.
+// putBundle stores ballots with one write, and returns an error, or nil, for each ballot. If any ballot succeeds, it
+// notifies clients that the turnout has changed.
 func (s *Service) putBundle(ctx context.Context, vote votingBox, ballots []*ballotsv1.Paper) []error {
 	errs := vote.putAll(ctx, ballots)
 	if slices.Contains(errs, nil) {
 		initiativeKey, _ := vote.InitiativeKey()
-		announcement := nats.NewMsg(announce.Changed(vote.workspace, initiativeKey.ID))
-		announcement.Header.Set(bus.HeaderCalm, "1") // not urgent: the gateway may delay the refresh
-		_ = s.conn.PublishMsg(announcement)          // best effort, because it only refreshes the turnout
+		notification := nats.NewMsg(announce.Changed(vote.workspace, initiativeKey.ID))
+		notification.Header.Set(bus.HeaderCalm, "1") // not urgent: the gateway may delay the refresh
+		_ = s.conn.PublishMsg(notification)          // best effort, because it only refreshes the turnout
 	}
 
 	return errs
 }
 
-// closeVote writes the close marker of a secret vote, after which the box accepts no ballot, and then counts and
-// records the result. If it fails after writing the marker, reconcileVote retries until the log has the result.
+// closeVote closes a secret vote. It first writes a marker to the ballot box, after which the box accepts no ballots.
+// It then counts the ballots and records the result. If that fails, reconcileVote retries until the log has the result.
 func (s *Service) closeVote(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	_, box, err := s.loadVote(ctx, ref)
 	if err != nil {
@@ -236,7 +241,7 @@ func (s *Service) closeVote(ctx context.Context, ref aggregateRef, cmd *commandv
 	}
 
 	receipt, err := s.finishVote(ctx, ref, box)
-	if errors.Is(err, errVoteOver) { // another request closed it at the same moment
+	if errors.Is(err, errVoteOver) { // another request has just closed the vote
 		return s.sendToLedger(ctx, ref.workspace, cmd)
 	}
 
@@ -245,10 +250,10 @@ func (s *Service) closeVote(ctx context.Context, ref aggregateRef, cmd *commandv
 
 // finishVote counts the ballots of a closed box, records the result and destroys the key and the ballots.
 func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*commandv1.Receipt, error) {
-	box.finishing.Lock()
-	defer box.finishing.Unlock()
+	box.closeMu.Lock()
+	defer box.closeMu.Unlock()
 
-	stored, closing, err := box.readClosed(ctx)
+	storedBallots, closeCmd, err := box.readClosed(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -257,20 +262,19 @@ func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*
 		return nil, err
 	}
 
-	// Unless the result is already recorded, attach the ballots for the ledger to count. Draw separates them from their
-	// voters.
+	// Unless the result is already recorded, attach the anonymized ballots, which the ledger counts.
 	if vote.Phase == decision.Open && vote.Box.GetId() == box.key.boxID {
-		ballots := make([]decision.SecretBallot, len(stored))
-		for i, p := range stored {
+		ballots := make([]decision.SecretBallot, len(storedBallots))
+		for i, stored := range storedBallots {
 			ballots[i] = decision.SecretBallot{
-				Participant: p.Participant, Choice: p.Choice, Selection: p.Selection, InPerson: p.InPerson,
-				Receipt: p.Receipt, Paper: p.BallotPaper,
+				Participant: stored.Participant, Choice: stored.Choice, Selection: stored.Selection,
+				InPerson: stored.InPerson, Receipt: stored.Receipt, Paper: stored.BallotPaper,
 			}
 		}
-		closing.Box = &commandv1.BoxWork{Drawn: vote.AnonymizeBallots(ballots)}
+		closeCmd.Box = &commandv1.BoxWork{Drawn: vote.AnonymizeBallots(ballots)}
 	}
 
-	receipt, err := s.sendToLedger(ctx, ref.workspace, closing) // every process sends the same command id
+	receipt, err := s.sendToLedger(ctx, ref.workspace, closeCmd) // idempotent, because its id was stored in the box
 	if err != nil {
 		return nil, err
 	}
@@ -283,8 +287,8 @@ func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*
 	return receipt, nil
 }
 
-// reconcileVote checks a stored key against the state of its secret vote. It finishes a close that was interrupted. It
-// destroys the key if the vote is over or was never opened.
+// reconcileVote checks the key of a ballot box against the state of its secret vote. It destroys the key if the vote is
+// over or was never opened. It finishes closing a vote whose box is closed but not yet counted.
 func (s *Service) reconcileVote(ctx context.Context, key *boxKey) error {
 	ref := boxOwner(key.workspace, key.ownerID)
 	vote, err := s.aggregates.decision(ctx, ref)
@@ -292,7 +296,8 @@ func (s *Service) reconcileVote(ctx context.Context, key *boxKey) error {
 		return err
 	}
 
-	if vote.Box == nil && !key.isPendingTooLong(s.clock()) { // the command that opens the vote may still be in progress
+	mayStillOpen := vote.Box == nil && !key.isPendingTooLong(s.clock())
+	if mayStillOpen {
 		return nil
 	}
 	if vote.Box.GetId() != key.boxID || vote.Phase != decision.Open {
