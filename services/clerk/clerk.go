@@ -61,12 +61,12 @@ type Options struct {
 
 // Clerk is the running service. It sends commands when a deadline or a retention period ends.
 type Clerk struct {
-	conn   *nats.Conn
-	log    *eventlog.Log
-	logAPI jetstream.JetStream
-	timers *timers
-	clock  *clock.Steady
-	logger *slog.Logger
+	conn         *nats.Conn
+	log          *eventlog.Log
+	logJetStream jetstream.JetStream
+	timers       *timers
+	clock        *clock.Steady
+	logger       *slog.Logger
 
 	// commits delivers new commits to the handler that sets timers. dueTimers delivers fired timers to the handler that
 	// sends their commands.
@@ -84,7 +84,8 @@ type Clerk struct {
 // the clerk is reading the event log of every existing workspace.
 //
 // Several clerks may run at once, because the NATS server delivers each timer to only one of them. Start fails with
-// CodeTimersDrift, CodeTimersUnavailable, or eventlog.CodeUnavailable if it cannot list the logs.
+// CodeTimersDrift or CodeTimersUnavailable if the timer stream is unusable, and with eventlog.CodeUnavailable if it
+// cannot list the logs.
 func Start(ctx context.Context, options Options) (*Clerk, error) {
 	c := &Clerk{
 		conn: options.Conn, clock: clock.New(options.Clock), logger: cmp.Or(options.Logger, slog.Default()),
@@ -96,7 +97,7 @@ func Start(ctx context.Context, options Options) (*Clerk, error) {
 	if c.log, err = eventlog.New(c.conn); err != nil {
 		return nil, err
 	}
-	if c.logAPI, err = jetstream.NewWithAPIPrefix(c.conn, bus.LogAPI); err != nil {
+	if c.logJetStream, err = jetstream.NewWithAPIPrefix(c.conn, bus.LogAPI); err != nil {
 		return nil, fmt.Errorf("clerk: create JetStream client for the event log: %w", err)
 	}
 	if c.timers, err = openTimers(ctx, c.conn, options.Replicas); err != nil {
@@ -110,8 +111,9 @@ func Start(ctx context.Context, options Options) (*Clerk, error) {
 	c.workers.Go(func() { c.consumeDueTimers(ctx) })
 	c.workers.Go(func() { c.runPeriodically(ctx, erasureSchedule, c.eraseDuePeople) })
 	c.workers.Go(func() { c.runPeriodically(ctx, retentionSchedule, c.eraseAllExpired) })
-	err = c.followNewWorkspaces(ctx)
+	followErr := c.followNewWorkspaces(ctx)
 
+	// Start this goroutine even after an error, because Stop waits for it.
 	go func() {
 		defer close(c.done)
 		c.discoverWorkspaces(ctx)
@@ -119,9 +121,9 @@ func Start(ctx context.Context, options Options) (*Clerk, error) {
 		stopRouter()
 	}()
 
-	if err != nil {
+	if followErr != nil {
 		c.Stop()
-		return nil, err
+		return nil, followErr
 	}
 
 	return c, nil
@@ -143,7 +145,7 @@ func (c *Clerk) discoverWorkspaces(ctx context.Context) {
 	}
 }
 
-// followNewWorkspaces starts reading every workspace that has a log and is not yet followed.
+// followNewWorkspaces starts a goroutine that reads the event log of each workspace that has no such goroutine yet.
 func (c *Clerk) followNewWorkspaces(ctx context.Context) error {
 	listCtx, cancel := context.WithTimeout(ctx, discoverTimeout)
 	defer cancel()
@@ -170,11 +172,12 @@ type schedule struct {
 }
 
 // runPeriodically runs a task until ctx ends, each time with a new correlation id.
-func (c *Clerk) runPeriodically(ctx context.Context, s schedule, task func(context.Context) error) {
-	for wait := s.firstDelay; sleep(ctx, wait); wait = s.interval {
-		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.timeout)
+func (c *Clerk) runPeriodically(ctx context.Context, plan schedule, task func(context.Context) error) {
+	for wait := plan.firstDelay; sleep(ctx, wait); wait = plan.interval {
+		correlationID := uuid.Must(uuid.NewV7()).String()
+		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, correlationID), plan.timeout)
 		if err := task(runCtx); err != nil && ctx.Err() == nil {
-			c.logger.Warn(s.failureMessage, "error", err)
+			c.logger.Warn(plan.failureMessage, "error", err)
 		}
 		cancel()
 	}

@@ -41,8 +41,8 @@ var nothingToCloseCodes = map[string]bool{
 	"workspace/unknown":            true,
 }
 
-// errLogBehind is returned if the commit that set a timer is not yet in the replica that was read. In a cluster,
-// another replica may already have the commit.
+// errLogBehind is returned if a timer fires, but the replica of the event log that was read does not yet have the
+// commit that set the timer. This can happen in a cluster.
 var errLogBehind = errors.New("clerk: this event log replica does not yet contain the commit that set the timer")
 
 // dueTimersHandler returns the handler for timers that have fired. It retries a failed timer twice, which covers a
@@ -50,11 +50,11 @@ var errLogBehind = errors.New("clerk: this event log replica does not yet contai
 func (c *Clerk) dueTimersHandler() messaging.Handler {
 	retry := middleware.Retry{
 		MaxRetries: 2, InitialInterval: 200 * time.Millisecond, Multiplier: 2, MaxInterval: maxBackoff,
-		// Leaves time for a last attempt before ackWait ends. An attempt makes two requests, of at most
-		// bus.RequestTimeout each.
+		// The last attempt must end before the server redelivers the timer (ackWait). An attempt makes two requests, of
+		// at most bus.RequestTimeout each.
 		MaxElapsedTime: 20 * time.Second,
 		ShouldRetry: func(attempt middleware.RetryParams) bool {
-			return !errors.Is(attempt.Err, messaging.ErrPostponed)
+			return !errors.Is(attempt.Err, messaging.ErrPostponed) // a timer that fired early has not failed
 		},
 	}
 
@@ -79,7 +79,8 @@ func (c *Clerk) consumeDueTimers(ctx context.Context) {
 	}
 }
 
-// handleTimer sends the command of a due timer, if the timer still applies.
+// handleTimer handles a timer that has fired: it sends the timer's command, for example to close a vote. It drops a
+// timer that no longer applies, and postpones a timer whose deadline has not been reached.
 func (c *Clerk) handleTimer(msg *message.Message) error {
 	timer, err := decodeTimer(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil { // not written by a clerk, so a retry cannot help
@@ -121,9 +122,10 @@ func (c *Clerk) handleTimer(msg *message.Message) error {
 // readDeadline rebuilds the timer's decision from the event log. It returns the decision's current deadline, and
 // whether the timer still applies.
 func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Time, applies bool, err error) {
-	commits, err := c.log.Load(ctx, timer.workspace, string(aggregate.Decision), timer.decision, 0)
+	const fromStart = 0
+	commits, err := c.log.Load(ctx, timer.workspace, string(aggregate.Decision), timer.decision, fromStart)
 	if code := decider.CodeOf(err); code == eventlog.CodeNoWorkspace || code == eventlog.CodeMalformed {
-		return time.Time{}, false, nil
+		return time.Time{}, false, nil // a retry cannot help, so the timer is dropped
 	}
 	if err != nil {
 		return time.Time{}, false, err
@@ -131,14 +133,14 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 
 	replayed := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
 	for _, recorded := range commits {
-		// Keep the clock from running behind the event log.
+		// Saw ensures that the clock never returns a time before this commit.
 		c.clock.Saw(recorded.Commit.GetRecordedAt().AsTime())
 		if err := replayed.Apply(recorded.Seq, recorded.Commit); err != nil {
 			return time.Time{}, false, err
 		}
 	}
 	if replayed.Seq < timer.sequence() {
-		return time.Time{}, false, fmt.Errorf("%w: %s", errLogBehind, timer.id())
+		return time.Time{}, false, fmt.Errorf("%w (timer %s)", errLogBehind, timer.id())
 	}
 
 	deadline, applies = timer.currentDeadline(replayed.Decision)
@@ -149,27 +151,29 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 // the timer still applies, which depends on the kind of timer:
 //   - an implementation deadline applies while the decision is not implemented;
 //   - a proposed settlement of a dispute applies until it is answered;
-//   - a tie applies until its lot is drawn;
+//   - a tie applies until a random draw (a lot) has broken it;
 //   - a voting deadline applies while the same vote is open.
 func (t timer) currentDeadline(state *decision.State) (deadline time.Time, applies bool) {
 	switch {
-	case t.Promised > 0: // implementation deadline
+	case t.DueDateSeq > 0: // implementation deadline
 		summary := state.Summary()
-		end, err := decision.DueEnd(summary.Until)
-		isAwaited := summary.WaitsFor == decision.NextStepImplementation && t.Promised == state.DueSeq()
-		return end, err == nil && isAwaited
-	case t.Proposed > 0: // proposed settlement
+		deadline, err := decision.DueEnd(summary.Until)
+		awaitsImplementation := summary.WaitsFor == decision.NextStepImplementation
+		isLatestDueDate := t.DueDateSeq == state.DueSeq()
+		return deadline, err == nil && awaitsImplementation && isLatestDueDate
+	case t.ProposedSeq > 0: // proposed settlement
 		for _, dispute := range state.Disputes {
-			if dispute.By == t.ContestedBy && dispute.ProposedSeq == t.Proposed {
-				return dispute.LapsesAt(), !dispute.LapsesAt().IsZero()
+			if dispute.By == t.ContestedBy && dispute.ProposedSeq == t.ProposedSeq {
+				answerDeadline := dispute.LapsesAt() // zero if the proposal was answered
+				return answerDeadline, !answerDeadline.IsZero()
 			}
 		}
 		return time.Time{}, false
-	case t.Closed > 0: // tie
-		tieAwaitsLot := state.ClosedSeq == t.Closed && state.AwaitsLot() && state.Lot.Seed.Sealed != nil
-		return state.ClosedAt, tieAwaitsLot
-	default:
-		sameVoteIsOpen := state.Phase == decision.Open && state.OpenedSeq == t.Opened
+	case t.TiedSeq > 0: // tie
+		sameTieAwaitsDraw := state.ClosedSeq == t.TiedSeq && state.AwaitsLot()
+		return state.ClosedAt, sameTieAwaitsDraw && state.Lot.Seed.Sealed != nil // the draw needs its encrypted seed
+	default: // voting deadline
+		sameVoteIsOpen := state.Phase == decision.Open && state.OpenedSeq == t.OpenedSeq
 		return state.ClosesAt, sameVoteIsOpen && !state.ClosesAt.IsZero()
 	}
 }
@@ -182,18 +186,18 @@ func (c *Clerk) sendCommand(ctx context.Context, timer timer) (*commandv1.Receip
 
 	var body proto.Message
 	switch {
-	case timer.Promised > 0: // the decision was not implemented in time
+	case timer.DueDateSeq > 0: // the decision was not implemented in time
 		body = &commandv1.NoteMissedDeadline{Workspace: ws, Decision: timer.decision}
-	case timer.Proposed > 0: // a proposed settlement was not answered in time
+	case timer.ProposedSeq > 0: // a proposed settlement was not answered in time
 		body = &commandv1.LapseDispute{Workspace: ws, Decision: timer.decision, ContestedBy: timer.ContestedBy}
-	case timer.Closed > 0: // a vote ended in a tie
-		request := &apiv1.LotRequest{Workspace: ws, Decision: timer.decision, AtLeastSequence: timer.Closed}
+	case timer.TiedSeq > 0: // a vote ended in a tie: fetch the random seed, and draw the winner
+		request := &apiv1.LotRequest{Workspace: ws, Decision: timer.decision, AtLeastSequence: timer.TiedSeq}
 		lot, err := bus.Call(ctx, c.conn, query.Lot, request)
 		if err != nil {
 			return nil, err
 		}
 		body = &commandv1.DrawLot{Workspace: ws, Decision: timer.decision, Seed: lot.Seed}
-	default:
+	default: // the deadline for voting has passed
 		body = &commandv1.CloseVoting{Workspace: ws, Decision: timer.decision}
 	}
 

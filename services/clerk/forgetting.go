@@ -46,24 +46,25 @@ func (c *Clerk) eraseDuePeople(ctx context.Context) error {
 	return nil
 }
 
-// erasePerson erases a person's texts in each group in which they are a participant (person.Seats). It then asks the
-// people service to delete the account.
+// erasePerson erases a person's texts in each of their groups, and then asks the people service to delete their
+// account.
 func (c *Clerk) erasePerson(ctx context.Context, person *peoplev1.Leaving) error {
-	for _, seat := range person.Seats {
-		err := c.eraseParticipantTexts(ctx, person, seat)
-		if err != nil && !notRecordedCodes[decider.CodeOf(err)] {
-			return fmt.Errorf("erase a person's texts in workspace %s: %w", seat.Workspace, err)
+	for _, membership := range person.Seats {
+		err := c.eraseParticipantTexts(ctx, person, membership)
+		if err != nil && !notInLogCodes[decider.CodeOf(err)] {
+			return fmt.Errorf("erase a person's texts in workspace %s: %w", membership.Workspace, err)
 		}
 	}
 
 	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: person.Id}); err != nil {
 		return fmt.Errorf("complete a person's erasure in the people service: %w", err)
 	}
-	if person.Again { // a repetition after a restore; the first erasure was already counted and logged
+	if person.Again { // repeated in case a backup was restored; the first erasure was already counted and logged
 		return nil
 	}
 
-	if person.Unused && len(person.Seats) > 0 { // erased for inactivity, so it belongs in the retention report
+	erasedForInactivity := person.Unused
+	if erasedForInactivity && len(person.Seats) > 0 { // count one person in the retention report
 		err := c.recordRetention(ctx, person.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1)
 		if err != nil {
 			return err
@@ -74,17 +75,17 @@ func (c *Clerk) erasePerson(ctx context.Context, person *peoplev1.Leaving) error
 	return nil
 }
 
-// notRecordedCodes is the set of error codes for a participant who is not in the event log. Either the enrolment was
-// never recorded, or the log was restored from an older backup.
-var notRecordedCodes = map[string]bool{
+// notInLogCodes is the set of error codes for a participant, group or workspace that is not in the event log. Either it
+// was never recorded, or the log was restored from an older backup.
+var notInLogCodes = map[string]bool{
 	"initiative/not-enrolled": true, "initiative/unknown": true, "workspace/unknown": true,
 }
 
-// eraseParticipantTexts erases the texts of one participant (seat) of the person who is being erased. It repeats until
-// no text is left, because other people may enter new texts on the participant's behalf in the meantime.
-func (c *Clerk) eraseParticipantTexts(ctx context.Context, person *peoplev1.Leaving, seat *peoplev1.Seat) error {
+// eraseParticipantTexts erases a person's texts in one group. It repeats until no text is left, because other people
+// may enter new texts on the person's behalf in the meantime.
+func (c *Clerk) eraseParticipantTexts(ctx context.Context, person *peoplev1.Leaving, membership *peoplev1.Seat) error {
 	request := &apiv1.WordsOfRequest{
-		Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant,
+		Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	}
 
 	// Again marks an erasure that is repeated in case a backup was restored. Skip it if the event log already has it.
@@ -104,20 +105,21 @@ func (c *Clerk) eraseParticipantTexts(ctx context.Context, person *peoplev1.Leav
 		}
 
 		command := &commandv1.ForgetParticipant{
-			Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: seat.Participant, Keys: texts.Keys,
+			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
+			Keys: texts.Keys, // the encryption keys to destroy
 		}
 		if person.Reason != "" {
 			command.Reason = clearText(person.Reason)
 		}
 
-		receipt, err := c.record(ctx, seat.Workspace, person.Actor, command)
-		if err != nil || receipt.Commits == 0 {
+		receipt, err := c.sendAs(ctx, membership.Workspace, person.Actor, command)
+		if err != nil || receipt.Commits == 0 { // no commit means that nothing was left to erase
 			return err
 		}
 	}
 }
 
-// clearText wraps an unencrypted text for a command. Clerk.record encrypts it before sending.
+// clearText wraps an unencrypted text for a command. Clerk.sendAs encrypts the text before sending the command.
 func clearText(text string) *commandv1.Text {
 	return &commandv1.Text{Form: &commandv1.Text_Clear{Clear: text}}
 }

@@ -46,10 +46,11 @@ func (c *Clerk) commitsHandler(log messaging.Logger) messaging.Handler {
 // followLog delivers the commits of a workspace to the handler until ctx ends. After an error it pauses and continues
 // at the same commit.
 func (c *Clerk) followLog(ctx context.Context, ws string) {
-	// Every positionInterval-th commit is delivered too, so that the handler stores the read position.
 	isRelevant := func(seq uint64, subject, eventTypes string) bool {
 		isDecision := strings.HasPrefix(subject, "log."+ws+".decision.")
-		return (isDecision && eventTypes != ballotEventType) || seq%positionInterval == 0
+		maySetTimer := isDecision && eventTypes != ballotEventType
+		isCheckpoint := seq%positionInterval == 0 // the handler stores its read position at these commits
+		return maySetTimer || isCheckpoint
 	}
 
 	var nextSeq uint64 // 0 until the stored position is loaded
@@ -59,9 +60,9 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 			nextSeq, err = c.firstUnreadSequence(ctx, ws)
 		}
 		if err == nil {
-			from := nextSeq
-			nextSeq, err = c.commits.FollowLog(ctx, c.logAPI, ws, from, isRelevant)
-			if nextSeq > from { // progress resets the backoff
+			startSeq := nextSeq
+			nextSeq, err = c.commits.FollowLog(ctx, c.logJetStream, ws, startSeq, isRelevant)
+			if nextSeq > startSeq { // progress resets the backoff
 				pause = 0
 			}
 		}
@@ -69,11 +70,11 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 			return
 		}
 
-		level := slog.LevelWarn // usually a server restart
-		if decider.CodeOf(err) == eventlog.CodeHole {
+		level := slog.LevelWarn                       // usually a server restart
+		if decider.CodeOf(err) == eventlog.CodeHole { // a commit is missing from the log
 			level = slog.LevelError
 		}
-		c.logger.Log(ctx, level, "clerk: failed to read the event log; later deadlines have no timer yet",
+		c.logger.Log(ctx, level, "clerk: failed to read the event log, so timers for new deadlines are delayed; retrying",
 			"workspace", ws, "next", nextSeq, "error", err)
 	}
 }
@@ -82,31 +83,33 @@ func (c *Clerk) followLog(ctx context.Context, ws string) {
 // sequence after the stored position. If the log has a different commit at that position, the log was restored or
 // replaced, and firstUnreadSequence returns 1. Reading commits twice is harmless, but skipping one could lose a timer.
 func (c *Clerk) firstUnreadSequence(ctx context.Context, ws string) (uint64, error) {
-	stored, err := c.timers.loadPosition(ctx, ws)
+	lastRead, err := c.timers.loadPosition(ctx, ws)
 	if err != nil {
 		return 0, err
 	}
-	if stored.Seq == 0 {
+	if lastRead.Seq == 0 {
 		return 1, nil
 	}
 
-	for recorded, err := range c.log.Read(ctx, ws, stored.Seq, stored.Seq) {
+	// Read the single commit at the stored position. A missing commit (CodeHole) counts as a mismatch.
+	for recorded, err := range c.log.Read(ctx, ws, lastRead.Seq, lastRead.Seq) {
 		if err != nil && decider.CodeOf(err) != eventlog.CodeHole {
 			return 0, err
 		}
-		if err == nil && recorded.Commit.GetId() == stored.Commit {
-			return stored.Seq + 1, nil
+		if err == nil && recorded.Commit.GetId() == lastRead.Commit {
+			return lastRead.Seq + 1, nil
 		}
 	}
 
 	c.logger.Warn("clerk: the stored read position does not match the event log; reading from the beginning",
-		"workspace", ws, "position", stored.Seq)
+		"workspace", ws, "position", lastRead.Seq)
 	return 1, nil
 }
 
 // handleCommit sets a timer if the commit introduces a deadline, and stores how far the event log has been read.
 func (c *Clerk) handleCommit(msg *message.Message) error {
-	ws, seq := msg.Metadata.Get(messaging.KeyWorkspace), messaging.Number(msg, messaging.KeySequence)
+	ws := msg.Metadata.Get(messaging.KeyWorkspace)
+	seq := messaging.Number(msg, messaging.KeySequence)
 	commit, err := eventlog.Decode(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil {
 		return fmt.Errorf("clerk: decode commit %s: %w", msg.UUID, err)
@@ -131,33 +134,33 @@ func (c *Clerk) handleCommit(msg *message.Message) error {
 // with a deadline, closes a vote with a tie, proposes to settle a dispute, or sets a future implementation date.
 // Deadlines after latestDeadline get no timer.
 func timerForCommit(ws string, seq uint64, commit *eventv1.Commit) (t timer, deadline time.Time, needed bool) {
-	t = timer{workspace: ws, decision: commit.GetAggregateId(), Opened: seq, Correlation: commit.GetCorrelation()}
+	t = timer{workspace: ws, decision: commit.GetAggregateId(), OpenedSeq: seq, Correlation: commit.GetCorrelation()}
 
-	// Later events override earlier ones, because a correction may open and close a vote in one commit.
+	// The sequence field that is non-zero determines the kind of timer. Later events override earlier ones, because a
+	// correction may open and close a vote in one commit.
 	for _, event := range commit.GetEvents() {
 		switch fact := event.GetFact().(type) {
 		case *eventv1.Event_SettlementProposed:
-			t.Opened, t.Proposed = 0, seq
+			t.OpenedSeq, t.ProposedSeq = 0, seq
 			t.ContestedBy = fact.SettlementProposed.GetContestedBy()
 			return t, event.GetOccurredAt().AsTime().Add(decision.LapsesAfter), true
 		case *eventv1.Event_VotingOpened:
 			needed = fact.VotingOpened.GetClosesAt() != nil
 			deadline = fact.VotingOpened.GetClosesAt().AsTime()
 		case *eventv1.Event_VotingClosed:
-			// After a tie, the timer fires at once. readDeadline then checks whether the voting rule breaks ties by
-			// lot.
+			// A tie gets a timer that fires at once, in case the voting rule breaks ties by a random draw.
 			needed = fact.VotingClosed.GetReason() == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
 			if needed {
-				t.Opened, t.Closed = 0, seq
+				t.OpenedSeq, t.TiedSeq = 0, seq
 				deadline = event.GetOccurredAt().AsTime()
 			}
-		case *eventv1.Event_LotDrawn:
+		case *eventv1.Event_LotDrawn: // the tie is already broken
 			needed = false
 		case *eventv1.Event_ActRecorded: // may set the date by which the decision is to be implemented
-			end, err := decision.DueEnd(fact.ActRecorded.GetDue())
-			if err == nil && end.After(commit.GetRecordedAt().AsTime()) {
-				t.Opened, t.Closed, t.Promised = 0, 0, seq
-				deadline, needed = end, true
+			dueAt, err := decision.DueEnd(fact.ActRecorded.GetDue())
+			if err == nil && dueAt.After(commit.GetRecordedAt().AsTime()) {
+				t.OpenedSeq, t.TiedSeq, t.DueDateSeq = 0, 0, seq
+				deadline, needed = dueAt, true
 			}
 		}
 	}

@@ -41,14 +41,13 @@ func (c *Clerk) eraseAllExpired(ctx context.Context) error {
 	}
 
 	for _, ws := range workspaces {
-		erased, err := c.eraseExpired(ctx, ws)
-		// Repeat until nothing is left to erase.
-		for erased && err == nil {
-			erased, err = c.eraseExpired(ctx, ws)
+		erasedAny, err := c.eraseExpired(ctx, ws)
+		for erasedAny && err == nil { // repeat until nothing is left to erase
+			erasedAny, err = c.eraseExpired(ctx, ws)
 		}
 
 		code := decider.CodeOf(err)
-		notReady := code == bus.CodeUnavailable || notRecordedCodes[code] // a service is down, or the log is empty
+		notReady := code == bus.CodeUnavailable || notInLogCodes[code] // a service is down, or the log is empty
 		if err != nil && !notReady {
 			return fmt.Errorf("erase expired personal data of workspace %s: %w", ws, err)
 		}
@@ -64,18 +63,9 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 	if err != nil {
 		return false, err
 	}
-	legalBasis := func(data eventv1.PersonalData) string { return overdue.Basis[int32(data)] }
 
-	// overdue.Seats are the participants without recent activity. The people service warns them and schedules their
-	// erasure.
-	inactive := &peoplev1.UnusedRequest{
-		Workspace: ws, Since: overdue.UnusedSince, Reason: legalBasis(eventv1.PersonalData_PERSONAL_DATA_PEOPLE),
-	}
-	for _, seat := range overdue.Seats {
-		inactive.Seats = append(inactive.Seats,
-			&peoplev1.Seat{Workspace: ws, Initiative: seat.Initiative, Participant: seat.Participant})
-	}
-	scheduled, err := bus.Call(ctx, c.conn, peoplecall.ScheduleInactive, inactive)
+	// The people service warns inactive people and schedules their erasure.
+	scheduled, err := bus.Call(ctx, c.conn, peoplecall.ScheduleInactive, inactivePeopleRequest(ws, overdue))
 	if err != nil || scheduled.Held { // Held: the system clock jumped, so all erasures are paused
 		return false, err
 	}
@@ -85,7 +75,7 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 	for _, text := range overdue.Words {
 		textCommands = append(textCommands, &commandv1.ForgetContribution{
 			Workspace: ws, Item: text.Item, Session: text.Session, Number: text.Number,
-			Reason: clearText(legalBasis(eventv1.PersonalData_PERSONAL_DATA_WORDS)),
+			Reason: clearText(legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_WORDS)),
 		})
 	}
 	for _, id := range overdue.Questionnaires {
@@ -94,7 +84,7 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 	for _, document := range overdue.Documents {
 		documentCommands = append(documentCommands, &commandv1.ForgetDocument{
 			Workspace: ws, Session: document.Session, Number: document.Number,
-			Reason: clearText(legalBasis(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)),
+			Reason: clearText(legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)),
 		})
 	}
 
@@ -107,43 +97,62 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 	return erasedTexts || erasedDocuments, err
 }
 
+// inactivePeopleRequest builds the request that tells the people service which participants of a workspace have been
+// inactive for the whole retention period.
+func inactivePeopleRequest(ws string, overdue *apiv1.OverdueResponse) *peoplev1.UnusedRequest {
+	request := &peoplev1.UnusedRequest{
+		Workspace: ws, Since: overdue.UnusedSince, Reason: legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_PEOPLE),
+	}
+	for _, seat := range overdue.Seats { // a seat is a person's membership in one group
+		request.Seats = append(request.Seats,
+			&peoplev1.Seat{Workspace: ws, Initiative: seat.Initiative, Participant: seat.Participant})
+	}
+	return request
+}
+
+// legalBasis returns the legal reason for erasing one kind of expired personal data.
+func legalBasis(overdue *apiv1.OverdueResponse, kind eventv1.PersonalData) string {
+	return overdue.Basis[int32(kind)]
+}
+
 // sendErasures sends the erasure commands one by one, and records in the event log how many of them erased something.
 // It logs and skips a command that the ledger rejects, but stops at any other error.
 func (c *Clerk) sendErasures(
-	ctx context.Context, ws string, data eventv1.PersonalData, commands []proto.Message,
+	ctx context.Context, ws string, kind eventv1.PersonalData, commands []proto.Message,
 ) (erased bool, err error) {
-	var count uint32
+	var erasedCount uint32
 	for _, command := range commands {
-		receipt, err := c.record(ctx, ws, nil, command)
+		receipt, err := c.sendAs(ctx, ws, nil, command) // nil: the clerk itself is the actor
 		code := decider.CodeOf(err)
 		isRefusal := code != "" && code != bus.CodeUnavailable && ctx.Err() == nil
 		switch {
-		case err != nil && !isRefusal:
-			return count > 0, errors.Join(err, c.recordRetention(ctx, ws, data, count))
+		case err != nil && !isRefusal: // stop, but still record what was erased so far
+			return erasedCount > 0, errors.Join(err, c.recordRetention(ctx, ws, kind, erasedCount))
 		case err != nil:
 			c.logger.Error("clerk: the ledger rejected a command to erase expired personal data",
 				"workspace", ws, "code", code)
 		case receipt.Commits > 0:
-			count++
+			erasedCount++
 		}
 	}
 
-	return count > 0, c.recordRetention(ctx, ws, data, count)
+	return erasedCount > 0, c.recordRetention(ctx, ws, kind, erasedCount)
 }
 
 // recordRetention records in the event log that count items of one kind of personal data were erased because their
 // retention period ended.
-func (c *Clerk) recordRetention(ctx context.Context, ws string, data eventv1.PersonalData, count uint32) error {
+func (c *Clerk) recordRetention(ctx context.Context, ws string, kind eventv1.PersonalData, count uint32) error {
 	if count == 0 {
 		return nil
 	}
-	_, err := c.record(ctx, ws, nil, &commandv1.ReportRetention{Workspace: ws, Data: data, Count: count})
+	report := &commandv1.ReportRetention{Workspace: ws, Data: kind, Count: count}
+	_, err := c.sendAs(ctx, ws, nil, report) // nil: the clerk itself is the actor
 	return err
 }
 
-// record encrypts the texts in body and sends it to the ledger as a command from actor. If actor is nil, the clerk
+// sendAs encrypts the texts in body and sends it to the ledger as a command from actor. If actor is nil, the clerk
 // itself is the actor.
-func (c *Clerk) record(
+func (c *Clerk) sendAs(
 	ctx context.Context, ws string, actor *eventv1.Actor, body proto.Message,
 ) (*commandv1.Receipt, error) {
 	command := newCommand(body, bus.Correlation(ctx))

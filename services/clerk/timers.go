@@ -66,9 +66,9 @@ const (
 // nanoseconds since 1970.
 var latestDeadline = time.Unix(0, math.MaxInt64)
 
-// timersConfig is the required configuration of the TIMERS stream. Work-queue retention deletes acknowledged timers and
-// keeps messages that have no consumer. The limit of one message per subject lets a reopened vote replace its earlier
-// timer.
+// timersConfig is the required configuration of the TIMERS stream. Work-queue retention deletes a timer once it is
+// acknowledged, and keeps messages that have no consumer. With one message per subject, the timer of a reopened vote
+// replaces the earlier timer.
 var timersConfig = jetstream.StreamConfig{
 	Name:              streamTimers,
 	Subjects:          []string{"timer.>"},
@@ -82,46 +82,47 @@ var timersConfig = jetstream.StreamConfig{
 }
 
 // timer is the payload of a timer message. It stands for a vote's deadline, a tie, a proposed settlement of a dispute,
-// or an implementation deadline. Exactly one of Opened, Closed, Proposed and Promised is non-zero, and that field
-// determines the kind of timer.
+// or an implementation deadline. Exactly one of the four sequence fields is non-zero, and that field determines the
+// kind of timer.
 type timer struct {
 	// workspace and decision are not in the payload. They are parsed from the message's NATS subject.
 	workspace, decision string
-	// Opened is the sequence of the commit that opened the vote. The deadline itself is not stored; the clerk reads it
-	// from the event log when the timer fires.
-	Opened uint64 `json:"opened,omitempty"`
-	// Proposed is the sequence of the commit that proposed to settle a dispute about the decision. ContestedBy is the
-	// participant who raised that dispute. Both are empty for other timers.
-	Proposed    uint64 `json:"proposed,omitempty"`
+	// OpenedSeq is the sequence of the commit that opened the vote. The deadline itself is not stored; the clerk reads
+	// it from the event log when the timer fires.
+	OpenedSeq uint64 `json:"opened,omitempty"`
+	// ProposedSeq is the sequence of the commit that proposed to settle a dispute about the decision. ContestedBy is
+	// the participant who raised that dispute. Both are empty for other timers.
+	ProposedSeq uint64 `json:"proposed,omitempty"`
 	ContestedBy string `json:"contested_by,omitempty"`
-	// Closed is the sequence of the commit that closed a vote with a tie, which may have to be broken by drawing lots.
-	Closed uint64 `json:"closed,omitempty"`
-	// Promised is the sequence of the commit that set the date by which the decision is to be implemented.
-	Promised uint64 `json:"promised,omitempty"`
+	// TiedSeq is the sequence of the commit that closed a vote with a tie, which may have to be broken by drawing lots.
+	TiedSeq uint64 `json:"closed,omitempty"`
+	// DueDateSeq is the sequence of the commit that set the date by which the decision is to be implemented.
+	DueDateSeq uint64 `json:"promised,omitempty"`
 	// Correlation is the correlation id of the commit that set the timer. The timer's command gets the same id.
 	Correlation string `json:"correlation,omitempty"`
 }
 
 // subjectSuffix returns the last part of the timer's NATS subject. A timer replaces any earlier timer with the same
-// subject. Timers for settlements (Proposed) and implementation deadlines (Promised) add their sequence, so that they
-// do not replace the decision's other timers.
+// subject. So the timers for settlements and implementation deadlines, which must not replace the decision's other
+// timers, add their sequence.
 func (t timer) subjectSuffix() string {
-	name := t.workspace + "." + t.decision
-	if t.Proposed > 0 || t.Promised > 0 {
-		name += "." + strconv.FormatUint(t.sequence(), 10)
+	suffix := t.workspace + "." + t.decision
+	if t.ProposedSeq > 0 || t.DueDateSeq > 0 {
+		suffix += "." + strconv.FormatUint(t.sequence(), 10)
 	}
-	return name
+	return suffix
 }
 
 // sequence returns the sequence of the commit that set the timer. Only one of the four fields is non-zero.
-func (t timer) sequence() uint64 { return max(t.Opened, t.Proposed, t.Closed, t.Promised) }
+func (t timer) sequence() uint64 { return max(t.OpenedSeq, t.ProposedSeq, t.TiedSeq, t.DueDateSeq) }
 
 // id returns a unique id for the timer. It is recorded as the causation id of the commits that the timer causes.
 func (t timer) id() string {
 	return duePrefix + t.subjectSuffix() + "@" + strconv.FormatUint(t.sequence(), 10)
 }
 
-// decodeTimer parses the message of a fired timer. It fails with CodeTimerUnreadable.
+// decodeTimer parses the message of a fired timer, whose subject is timer.due.<workspace>.<decision>[.<sequence>]. It
+// fails with CodeTimerUnreadable.
 func decodeTimer(subject string, data []byte) (timer, error) {
 	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, duePrefix), ".")
 	decision, _, _ := strings.Cut(rest, ".")
@@ -193,10 +194,12 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 // replicas and placement, which the operator may choose.
 func checkTimersConfig(got jetstream.StreamConfig) error {
 	want := timersConfig
-	sameStorage := slices.Equal(got.Subjects, want.Subjects) && got.Retention == want.Retention &&
-		got.Storage == want.Storage && got.Discard == want.Discard && got.MaxMsgsPerSubject == want.MaxMsgsPerSubject
+	sameStorage := slices.Equal(got.Subjects, want.Subjects) && got.Storage == want.Storage
+	sameRetention := got.Retention == want.Retention && got.Discard == want.Discard &&
+		got.MaxMsgsPerSubject == want.MaxMsgsPerSubject
 	hasNoLimits := got.MaxAge == 0 && got.MaxMsgs <= 0 && got.MaxBytes <= 0
-	if sameStorage && hasNoLimits && got.AllowMsgSchedules && got.AllowDirect && !got.Sealed {
+	supportsTimers := got.AllowMsgSchedules && got.AllowDirect && !got.Sealed // a sealed stream is read-only
+	if sameStorage && sameRetention && hasNoLimits && supportsTimers {
 		return nil
 	}
 
@@ -222,13 +225,14 @@ func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 		return fmt.Errorf("clerk: encode timer: %w", err)
 	}
 
-	if epoch := time.Unix(0, 0); deadline.Before(epoch) { // times before 1678 would overflow the server's counter
+	// The server stores times as int64 nanoseconds, which a time before the year 1678 would overflow.
+	if epoch := time.Unix(0, 0); deadline.Before(epoch) {
 		deadline = epoch
 	}
 
 	msg := nats.NewMsg(pendingPrefix + t.subjectSuffix())
 	msg.Data = data
-	// The library's WithScheduleAt truncates to seconds, and so fires up to a second early.
+	// Set the headers by hand, because jetstream.WithScheduleAt truncates to seconds and so fires too early.
 	msg.Header.Set(jetstream.ScheduleHeader, "@at "+deadline.UTC().Format(time.RFC3339Nano))
 	msg.Header.Set(jetstream.ScheduleTargetHeader, duePrefix+t.subjectSuffix())
 
