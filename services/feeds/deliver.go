@@ -19,7 +19,7 @@ import (
 // Each webhook has its own goroutine. It waits until an entry is due and passes the entries one by one to the handler
 // in post.go. A failing entry therefore delays only the later entries of the same webhook.
 
-// delivery controls the goroutine of a webhook.
+// delivery controls the goroutine that delivers entries to one webhook.
 type delivery struct {
 	wake   chan struct{}
 	cancel context.CancelFunc
@@ -29,8 +29,8 @@ type delivery struct {
 // errWebhookEnded reports that a webhook was deleted or its subscription has ended, so that its goroutine must stop.
 var errWebhookEnded = errors.New("feeds: this webhook has ended")
 
-// resumeDeliveries starts the goroutine of every webhook that still has its secret. If a webhook's subscription ended
-// while the service was stopped, that goroutine deletes the secret and exits.
+// resumeDeliveries starts the delivery goroutine of every webhook that still has its signing secret. If a webhook's
+// subscription ended while the service was stopped, its goroutine deletes the secret and exits.
 func (s *Service) resumeDeliveries() error {
 	ids, err := s.store.query(s.ctx, `SELECT id FROM webhook WHERE length(secret) > 0`).Strings()
 	if err != nil {
@@ -45,11 +45,11 @@ func (s *Service) resumeDeliveries() error {
 }
 
 // startDelivery starts the goroutine of a webhook. If it is already running, startDelivery wakes it.
-func (s *Service) startDelivery(id string) {
+func (s *Service) startDelivery(webhookID string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if running := s.deliveries[id]; running != nil {
+	if running := s.deliveries[webhookID]; running != nil {
 		signal(running.wake)
 		return
 	}
@@ -59,23 +59,23 @@ func (s *Service) startDelivery(id string) {
 
 	ctx, cancel := context.WithCancel(s.ctx)
 	worker := &delivery{wake: make(chan struct{}, 1), cancel: cancel, done: make(chan struct{})}
-	s.deliveries[id] = worker
+	s.deliveries[webhookID] = worker
 
 	s.workers.Go(func() {
 		defer close(worker.done)
 		defer cancel()
-		s.runDelivery(ctx, id, worker.wake)
+		s.runDelivery(ctx, webhookID, worker.wake)
 
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		delete(s.deliveries, id)
+		delete(s.deliveries, webhookID)
 	})
 }
 
 // stopDelivery stops the deliveries to a webhook, interrupts a request in progress, and waits for the goroutine.
-func (s *Service) stopDelivery(id string) {
+func (s *Service) stopDelivery(webhookID string) {
 	s.mu.Lock()
-	running := s.deliveries[id]
+	running := s.deliveries[webhookID]
 	s.mu.Unlock()
 
 	if running != nil {
@@ -85,14 +85,14 @@ func (s *Service) stopDelivery(id string) {
 }
 
 // runDelivery delivers entries to one webhook until the webhook ends or ctx is cancelled.
-func (s *Service) runDelivery(ctx context.Context, id string, wake <-chan struct{}) {
+func (s *Service) runDelivery(ctx context.Context, webhookID string, wake <-chan struct{}) {
 	for {
-		wait, err := s.deliverNext(ctx, id)
+		wait, err := s.deliverNext(ctx, webhookID)
 		if ctx.Err() != nil || errors.Is(err, errWebhookEnded) {
 			return
 		}
 		if err != nil {
-			s.log.Warn("feeds: failed to deliver to a webhook, retrying", "webhook", id, "error", err)
+			s.log.Warn("feeds: failed to deliver to a webhook, retrying", "webhook", webhookID, "error", err)
 			wait = pollInterval
 		}
 
@@ -104,10 +104,10 @@ func (s *Service) runDelivery(ctx context.Context, id string, wake <-chan struct
 	}
 }
 
-// deliverNext makes one delivery attempt if an entry is due for a webhook. Dead letters that a manager asked to resend
-// go first. It returns how long to wait before the next call.
-func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duration, err error) {
-	webhook, err := s.loadTarget(ctx, id)
+// deliverNext makes one delivery attempt if an entry is due for a webhook. Rejected entries (dead letters) that a
+// manager asked to resend go first. It returns how long to wait before the next call.
+func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.Duration, err error) {
+	webhook, err := s.loadTarget(ctx, webhookID)
 	if decider.CodeOf(err) == "feeds/unknown" {
 		return 0, errWebhookEnded
 	}
@@ -115,7 +115,7 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 		return 0, err
 	}
 
-	reader, err := s.readerByID(ctx, webhook.subscription)
+	subscription, err := s.readerByID(ctx, webhook.subscription)
 	if subscriptionEnded(err) {
 		return 0, s.wipeEndedSubscription(ctx, webhook.subscription, decider.CodeOf(err))
 	}
@@ -123,75 +123,78 @@ func (s *Service) deliverNext(ctx context.Context, id string) (wait time.Duratio
 		return 0, err
 	}
 
-	idleWait := min(longestRetry, reader.expires.Sub(s.clock())) // wakes up at the expiry, to delete the secret
+	// Even an idle webhook wakes up when its subscription expires, to delete its secret.
+	idleWait := min(longestRetry, subscription.expires.Sub(s.clock()))
 	if !webhook.enabled {
 		return idleWait, nil
 	}
 	if wait := webhook.nextAttempt.Sub(s.clock()); wait > 0 {
 		return min(wait, idleWait), nil
 	}
-	resent, err := s.resendDeadLetter(ctx, id)
+	resent, err := s.resendDeadLetter(ctx, webhookID)
 	if resent || err != nil {
 		return 0, err
 	}
 
-	page, err := s.index.pageAfter(ctx, reader.scope, webhook.cursor, 1)
+	const oneEntry, noResendRequests = 1, 0
+	page, err := s.index.pageAfter(ctx, subscription.scope, webhook.cursor, oneEntry)
 	if err != nil {
 		return 0, err
 	}
 	if len(page.entries) > 0 {
-		return 0, s.attemptDelivery(ctx, id, page.entries[0], 0)
+		return 0, s.attemptDelivery(ctx, webhookID, page.entries[0], noResendRequests)
 	}
 
-	if page.completeTo > webhook.cursor { // skips entries outside the subscription's scope
-		err = s.advanceCursor(ctx, id, page.completeTo, keepStatus)
+	if page.resumeAfter > webhook.cursor { // skips entries outside the subscription's scope
+		err = s.advanceCursor(ctx, webhookID, page.resumeAfter, keepStatus)
 	}
-	if page.more {
+	if page.hasMore {
 		return 0, err
 	}
 
 	return idleWait, err
 }
 
-// resendDeadLetter resends the oldest dead letter (an entry that the receiver rejected) for which a manager has
-// requested that. It reports whether there was such an entry.
-func (s *Service) resendDeadLetter(ctx context.Context, id string) (found bool, err error) {
+// resendDeadLetter resends the oldest dead letter (an entry that the receiver rejected) that a manager has asked to
+// resend. It reports whether there was such an entry.
+func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found bool, err error) {
 	var ref entryRef
-	var resendRequests uint64
+	var resendRequests uint64 // the column "again"
 	found, err = s.store.query(ctx, `SELECT e.n, e.workspace, e.seq, d.again
-		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? AND again > 0 ORDER BY d.n LIMIT 1`, id).
+		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? AND again > 0 ORDER BY d.n LIMIT 1`, webhookID).
 		Find(&ref.number, &ref.workspace, &ref.seq, &resendRequests)
 	if !found {
 		return false, wrap("find dead letter", err)
 	}
 
-	entries, covered, err := s.index.read(ctx, []entryRef{ref})
+	entries, resolvedCount, err := s.index.loadEntries(ctx, []entryRef{ref})
 	switch {
-	case err != nil || covered == 0:
+	case err != nil || resolvedCount == 0: // 0: the views service does not have the entry yet
 		return false, err
 	case len(entries) == 0: // no longer public; it can be resent once its initiative is public again
 		return true, s.store.exec(ctx, "cancel resend",
-			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, id, int64(ref.number))
+			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, webhookID, int64(ref.number))
 	default:
-		return true, s.attemptDelivery(ctx, id, entries[0], resendRequests)
+		return true, s.attemptDelivery(ctx, webhookID, entries[0], resendRequests)
 	}
 }
 
-// attemptDelivery passes an entry to the handler, which posts it and stores the outcome. resendRequests is the number
-// of pending requests to resend a dead letter, and 0 for a new entry.
+// attemptDelivery passes an entry to the message handler that posts it to a webhook and stores the outcome.
+// resendRequests is 0 for a new entry. For an entry that the receiver rejected earlier, it is how often a manager has
+// asked to resend it.
 func (s *Service) attemptDelivery(
-	ctx context.Context, id string, entry *feedv1.NumberedEntry, resendRequests uint64,
+	ctx context.Context, webhookID string, entry *feedv1.NumberedEntry, resendRequests uint64,
 ) error {
 	payload, err := proto.Marshal(entry.Entry)
 	if err != nil {
 		return fmt.Errorf("encode entry %d: %w", entry.N, err)
 	}
 
-	msg := message.NewMessage(fmt.Sprint(id, "/", entry.N), payload)
-	msg.Metadata.Set(keyWebhook, id)
+	msg := message.NewMessage(fmt.Sprint(webhookID, "/", entry.N), payload)
+	msg.Metadata.Set(keyWebhook, webhookID)
 	messaging.SetNumber(msg, keyNumber, entry.N)
 	messaging.SetNumber(msg, keyResendRequests, resendRequests)
-	if !s.attempts.Deliver(ctx, msg) {
+	if !s.webhookAttempts.Deliver(ctx, msg) {
 		return fmt.Errorf("deliver feed entry %d to webhook: the result of the attempt was not stored", entry.N)
 	}
 
@@ -199,17 +202,17 @@ func (s *Service) attemptDelivery(
 }
 
 // wipeEndedSubscription deletes the secrets of all webhooks of an ended subscription. On success it returns
-// errWebhookEnded.
-func (s *Service) wipeEndedSubscription(ctx context.Context, subscription, reason string) error {
+// errWebhookEnded, which stops the calling delivery goroutine.
+func (s *Service) wipeEndedSubscription(ctx context.Context, subscriptionID, reason string) error {
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
-		_, err := s.wipeWebhooks(tx, subscription, reason)
+		_, err := s.wipeWebhooks(tx, subscriptionID, reason)
 		return err
 	})
 	return cmp.Or(err, errWebhookEnded)
 }
 
-// target is a webhook with its decrypted URL and secret, and the state of its deliveries.
-type target struct {
+// webhookTarget is a webhook with its decrypted URL and secret, and the state of its deliveries.
+type webhookTarget struct {
 	id, subscription, url, secret string
 	enabled                       bool
 	// cursor is the number of the last entry that was delivered or skipped.
@@ -222,18 +225,19 @@ type target struct {
 // loadTarget reads and decrypts a webhook.
 //
 // Refusals: feeds/unknown.
-func (s *Service) loadTarget(ctx context.Context, id string) (target, error) {
-	webhook := target{id: id}
+func (s *Service) loadTarget(ctx context.Context, id string) (webhookTarget, error) {
+	webhook := webhookTarget{id: id}
 	var sealedURL, sealedSecret []byte
-	var nextAttempt int64
+	var nextAttemptMillis int64
 	const query = `SELECT subscription, url, secret, enabled, cursor, failures, next_try FROM webhook WHERE id = ?`
 	err := s.store.query(ctx, query, id).ScanOr(decider.Refuse("feeds/unknown"),
-		&webhook.subscription, &sealedURL, &sealedSecret, &webhook.enabled, &webhook.cursor, &webhook.failures, &nextAttempt)
+		&webhook.subscription, &sealedURL, &sealedSecret,
+		&webhook.enabled, &webhook.cursor, &webhook.failures, &nextAttemptMillis)
 	if err != nil {
 		return webhook, err
 	}
 
-	webhook.nextAttempt = time.UnixMilli(nextAttempt)
+	webhook.nextAttempt = time.UnixMilli(nextAttemptMillis)
 	if webhook.url, err = s.store.unseal(id, "url", sealedURL); err != nil {
 		return webhook, err
 	}

@@ -56,7 +56,7 @@ type Options struct {
 	// Herald is the NATS connection for external feed readers. If it is nil, readers cannot connect over NATS. The
 	// caller closes it after Stop.
 	Herald *nats.Conn
-	// Issuer is the seed of the key that signs the NATS permissions of those readers (see bus.OpenDoor).
+	// Issuer is the seed of the key that signs the NATS permissions of external feed readers (see bus.OpenDoor).
 	Issuer string
 	// Dir is the folder of feeds.db and its key. Backups must include both.
 	Dir string
@@ -71,11 +71,10 @@ type Options struct {
 	Receivers []netip.AddrPort
 	// Clock returns the current time. Nil means the system clock.
 	Clock func() time.Time
-	// Retry returns how long to wait before retrying a webhook that has failed the given number of times. If it is nil,
-	// the function backoff is used.
+	// Retry returns how long to wait before retrying a webhook that has failed the given number of times. Nil means an
+	// exponential backoff.
 	Retry func(failures int) time.Duration
-	// Mirror copies each write of subscriptions and entry numbers to a standby machine before the write is confirmed.
-	// It may be nil.
+	// Mirror copies each write to feeds.db to a standby machine, before the write is confirmed. It may be nil.
 	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
@@ -83,25 +82,25 @@ type Options struct {
 
 // Service is the running feeds service.
 type Service struct {
-	options     Options
-	clock       func() time.Time
-	log         *slog.Logger
-	store       *store
-	notices     *notices
-	index       *entryIndex
-	client      *http.Client
-	attempts    *messaging.Subscriber // passes entries to the handler that posts them to webhooks
-	natsReaders *natsReaders          // nil if Options.Herald is nil
+	options         Options
+	clock           func() time.Time
+	log             *slog.Logger
+	store           *store
+	notices         *notices
+	index           *entryIndex
+	client          *http.Client
+	webhookAttempts *messaging.Subscriber // passes entries to the handler that posts them to webhooks
+	natsReaders     *natsReaders          // nil if Options.Herald is nil
 
-	ctx           context.Context // ends with Stop
-	cancel        context.CancelFunc
-	workers       sync.WaitGroup
-	changes       *nats.Subscription
-	stopEndpoints func()
-	stopRouter    func()
+	ctx                 context.Context // ends with Stop
+	cancel              context.CancelFunc
+	workers             sync.WaitGroup
+	changeNotifications *nats.Subscription
+	stopEndpoints       func()
+	stopRouter          func()
 
 	mu          sync.Mutex
-	newEntries  chan struct{}        // closed when there are new entries
+	newEntries  chan struct{}        // closed and replaced when there are new entries
 	pendingUses map[string]tokenUses // token uses that are not stored yet, by subscription id
 	// deliveries has the running goroutine of each webhook, by webhook id.
 	deliveries map[string]*delivery
@@ -119,7 +118,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 
 	s := &Service{
 		options: options, clock: options.Clock, log: cmp.Or(options.Logger, slog.Default()),
-		client: newClient(options.Loopback, options.Receivers...), attempts: messaging.NewSubscriber(),
+		client: newClient(options.Loopback, options.Receivers...), webhookAttempts: messaging.NewSubscriber(),
 		newEntries: make(chan struct{}), pendingUses: map[string]tokenUses{}, deliveries: map[string]*delivery{},
 	}
 
@@ -142,15 +141,18 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 
 // startWork starts the import of entries, the deliveries, the readers on NATS and the endpoints.
 func (s *Service) startWork(ctx context.Context) (err error) {
-	if _, err := s.store.subscriptionKeysSince(ctx); err != nil { // store that time before any new webhook is added
+	// The first call stores the current time as the start of per-subscription signing keys. That time must be earlier
+	// than any new webhook.
+	if _, err := s.store.subscriptionKeysSince(ctx); err != nil {
 		return err
 	}
 	if s.index, err = newEntryIndex(s.store, s.options.Conn, s.clock, s.authority); err != nil {
 		return err
 	}
 
-	s.changes, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
-		if msg.Header.Get(bus.HeaderCalm) == "" { // ballots and raised hands change no feed
+	s.changeNotifications, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
+		isMinorChange := msg.Header.Get(bus.HeaderCalm) != "" // such as a ballot or a raised hand; it changes no feed
+		if !isMinorChange {
 			ws, _ := announce.ParseChanged(msg.Subject)
 			s.index.markChanged(ws)
 		}
@@ -165,7 +167,7 @@ func (s *Service) startWork(ctx context.Context) (err error) {
 		return err
 	}
 
-	if s.options.Herald != nil {
+	if s.options.Herald != nil { // the NATS connection for external readers
 		if s.natsReaders, err = startNATSReaders(s); err != nil {
 			return err
 		}
@@ -187,8 +189,8 @@ func (s *Service) shutdown() error {
 	if s.natsReaders != nil {
 		s.natsReaders.stop()
 	}
-	if s.changes != nil {
-		_ = s.changes.Unsubscribe() // fails only if the connection is closed
+	if s.changeNotifications != nil {
+		_ = s.changeNotifications.Unsubscribe() // fails only if the connection is closed
 	}
 
 	s.cancel()
@@ -199,8 +201,8 @@ func (s *Service) shutdown() error {
 	return errors.Join(s.flushUses(context.Background()), s.notices.db.Close(), s.store.db.Close())
 }
 
-// followViews runs until the service stops. It numbers the new entries of the views, whenever a change is announced and
-// every pollInterval, and then notifies waiting readers.
+// followViews imports new feed entries from the views service, and notifies the waiting readers. It does so after every
+// change notification and every pollInterval, until the service stops.
 func (s *Service) followViews() {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
@@ -247,8 +249,8 @@ func (s *Service) watchNewEntries() <-chan struct{} {
 	return s.newEntries
 }
 
-// signal wakes the goroutine that waits on a channel with a buffer of one. If no goroutine is waiting, the next one to
-// wait wakes at once. signal never blocks.
+// signal wakes the goroutine that waits on wake, which must have a buffer of one. If no goroutine is waiting, the
+// signal stays in the buffer. signal never blocks.
 func signal(wake chan struct{}) {
 	select {
 	case wake <- struct{}{}:
@@ -262,14 +264,14 @@ func (s *Service) endpoints() []bus.Endpoint {
 		bus.Handle(feedcall.ListSubscriptions, s.listSubscriptions),
 		bus.Handle(feedcall.Revoke, s.revoke),
 		bus.Handle(feedcall.Pull, s.pull),
-		bus.Handle(feedcall.Entries, s.entries),
+		bus.Handle(feedcall.Entries, s.listEntries),
 		bus.Handle(feedcall.RecordRefusal, s.recordRefusal),
 		bus.Handle(feedcall.AddWebhook, s.addWebhook),
 		bus.Handle(feedcall.TestWebhook, s.testWebhook),
 		bus.Handle(feedcall.EnableWebhook, s.enableWebhook),
-		bus.Handle(feedcall.EndWebhook, s.endWebhook),
-		bus.Handle(feedcall.DeadLetters, s.deadLetters),
-		bus.Handle(feedcall.Replay, s.replay),
-		bus.Handle(feedcall.Keys, s.keys),
+		bus.Handle(feedcall.EndWebhook, s.deleteWebhook),
+		bus.Handle(feedcall.DeadLetters, s.listDeadLetters),
+		bus.Handle(feedcall.Replay, s.replayDeadLetters),
+		bus.Handle(feedcall.Keys, s.publicKeys),
 	}
 }

@@ -10,18 +10,18 @@ import (
 
 // pkg/outside keeps webhooks away from internal addresses.
 
-// newClient returns the HTTP client for all webhooks. It connects only to public addresses, to the internal receivers
-// that the operator has allowed, and, if loopback is set, to this machine.
-func newClient(loopback bool, receivers ...netip.AddrPort) *http.Client {
-	return outside.NewClient(loopback, decider.Refuse("feeds/webhook-address"), receivers...)
+// newClient returns the HTTP client for all webhooks. It connects only to public addresses, to the addresses in
+// allowedInternal, and, if allowLoopback is set, to this machine.
+func newClient(allowLoopback bool, allowedInternal ...netip.AddrPort) *http.Client {
+	return outside.NewClient(allowLoopback, decider.Refuse("feeds/webhook-address"), allowedInternal...)
 }
 
 // checkURL checks that a webhook URL uses https, has a public host, and contains no credentials. The addresses in
-// receivers are exempt from needing https and a public host, and so is this machine if loopback is set.
+// allowedInternal need neither https nor a public host. If allowLoopback is set, the same applies to this machine.
 //
 // Refusals: feeds/webhook-url (malformed), feeds/webhook-address (internal address).
-func checkURL(address string, loopback bool, receivers ...netip.AddrPort) error {
-	malformed, internal := outside.Check(address, loopback, receivers...)
+func checkURL(address string, allowLoopback bool, allowedInternal ...netip.AddrPort) error {
+	malformed, internal := outside.Check(address, allowLoopback, allowedInternal...)
 	switch {
 	case malformed:
 		return decider.Refuse("feeds/webhook-url")

@@ -17,28 +17,28 @@ import (
 
 const (
 	// subscriptionsPerWorkspace limits the active subscriptions of a department. It suffices for a dozen associations
-	// with two tokens each, even while old and new tokens overlap during their replacement every 90 days.
+	// with two tokens each. That holds even while old and new tokens overlap, as they do every 90 days.
 	subscriptionsPerWorkspace = 50
-	// webhooksPerWorkspace allows one webhook per subscription on average. Each webhook has a goroutine, so 61
-	// departments at the limit need 3,050 goroutines.
+	// webhooksPerWorkspace limits the webhooks of a department, to one per subscription on average. Each webhook has a
+	// goroutine, so 61 departments at the limit need 3,050 goroutines.
 	webhooksPerWorkspace = 50
 	// webhooksPerSubscription limits the webhooks of one subscription. It leaves room to add a webhook before removing
 	// its predecessor.
 	webhooksPerSubscription = 10
 )
 
-// liveSubscription is a subscription that is neither revoked nor expired, with its number of webhooks.
-type liveSubscription struct {
-	id         string
-	workspaces map[string]bool
-	webhooks   int
+// activeSubscription is a subscription that is neither revoked nor expired, with its number of webhooks.
+type activeSubscription struct {
+	id           string
+	workspaces   map[string]bool
+	webhookCount int
 }
 
-// scopeWorkspaces returns the set of workspaces against whose limits a subscription counts. A scope that lists no
-// workspace covers all of them, and counts against a separate limit with the key "".
-func scopeWorkspaces(s *feedv1.FeedScope) map[string]bool {
+// scopeWorkspaces returns the set of workspaces whose limits apply to a subscription with this scope. A scope that
+// lists no workspace covers all of them. Such scopes share a separate limit, under the key "".
+func scopeWorkspaces(scope *feedv1.FeedScope) map[string]bool {
 	workspaces := map[string]bool{}
-	for _, place := range s.GetPlaces() {
+	for _, place := range scope.GetPlaces() {
 		workspaces[place.Workspace] = true
 	}
 
@@ -49,14 +49,14 @@ func scopeWorkspaces(s *feedv1.FeedScope) map[string]bool {
 	return workspaces
 }
 
-func (s *Service) liveSubscriptions(tx sqlq.Conn) ([]liveSubscription, error) {
+func (s *Service) listActiveSubscriptions(tx sqlq.Conn) ([]activeSubscription, error) {
 	rows := tx.Query(`SELECT s.id, s.scope, count(w.id)
 		FROM subscription s LEFT JOIN webhook w ON w.subscription = s.id
 		WHERE s.revoked = 0 AND s.expires > ? GROUP BY s.id`, s.clock().Unix())
 
-	return sqlq.Values(rows, func(row *sql.Rows, subscription *liveSubscription) error {
+	return sqlq.Values(rows, func(row *sql.Rows, subscription *activeSubscription) error {
 		var encodedScope []byte
-		if err := row.Scan(&subscription.id, &encodedScope, &subscription.webhooks); err != nil {
+		if err := row.Scan(&subscription.id, &encodedScope, &subscription.webhookCount); err != nil {
 			return err
 		}
 		scope := &feedv1.FeedScope{}
@@ -68,13 +68,13 @@ func (s *Service) liveSubscriptions(tx sqlq.Conn) ([]liveSubscription, error) {
 
 // highestUsage returns the highest number of subscriptions, and the highest number of webhooks, that any one of the
 // given workspaces has.
-func highestUsage(live []liveSubscription, workspaces map[string]bool) (maxSubscriptions, maxWebhooks int) {
+func highestUsage(active []activeSubscription, workspaces map[string]bool) (maxSubscriptions, maxWebhooks int) {
 	for ws := range workspaces {
 		var subscriptions, webhooks int
-		for _, subscription := range live {
+		for _, subscription := range active {
 			if subscription.workspaces[ws] {
 				subscriptions++
-				webhooks += subscription.webhooks
+				webhooks += subscription.webhookCount
 			}
 		}
 		maxSubscriptions = max(maxSubscriptions, subscriptions)
@@ -87,12 +87,13 @@ func highestUsage(live []liveSubscription, workspaces map[string]bool) (maxSubsc
 // checkSubscriptionLimit refuses a new subscription with feeds/subscriptions-too-many if a workspace in its scope has
 // reached the limit. It must run in the transaction that adds the subscription.
 func (s *Service) checkSubscriptionLimit(tx sqlq.Conn, scope *feedv1.FeedScope) error {
-	live, err := s.liveSubscriptions(tx)
+	active, err := s.listActiveSubscriptions(tx)
 	if err != nil {
 		return err
 	}
 
-	if subscriptions, _ := highestUsage(live, scopeWorkspaces(scope)); subscriptions >= subscriptionsPerWorkspace {
+	subscriptionCount, _ := highestUsage(active, scopeWorkspaces(scope))
+	if subscriptionCount >= subscriptionsPerWorkspace {
 		return decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
 	}
 	return nil
@@ -102,20 +103,20 @@ func (s *Service) checkSubscriptionLimit(tx sqlq.Conn, scope *feedv1.FeedScope) 
 // workspaces has reached the limit. It must run in the transaction that adds the webhook.
 //
 // Refusals: feeds/subscription-ended, feeds/webhooks-too-many, feeds/webhooks-too-many-here.
-func (s *Service) checkWebhookLimit(tx sqlq.Conn, subscription string) error {
-	live, err := s.liveSubscriptions(tx)
+func (s *Service) checkWebhookLimit(tx sqlq.Conn, subscriptionID string) error {
+	active, err := s.listActiveSubscriptions(tx)
 	if err != nil {
 		return err
 	}
 
-	i := slices.IndexFunc(live, func(candidate liveSubscription) bool { return candidate.id == subscription })
+	i := slices.IndexFunc(active, func(candidate activeSubscription) bool { return candidate.id == subscriptionID })
 	if i < 0 {
 		return decider.Refuse("feeds/subscription-ended")
 	}
-	if live[i].webhooks >= webhooksPerSubscription {
+	if active[i].webhookCount >= webhooksPerSubscription {
 		return decider.Refuse("feeds/webhooks-too-many", "most", strconv.Itoa(webhooksPerSubscription))
 	}
-	if _, webhooks := highestUsage(live, live[i].workspaces); webhooks >= webhooksPerWorkspace {
+	if _, webhooks := highestUsage(active, active[i].workspaces); webhooks >= webhooksPerWorkspace {
 		return decider.Refuse("feeds/webhooks-too-many-here", "most", strconv.Itoa(webhooksPerWorkspace))
 	}
 

@@ -39,8 +39,9 @@ const (
 	requestsPerReader, requestsInTotal = 20, 2000
 	// requestsPerSecond and requestBurst limit how often a reader sends requests.
 	requestsPerSecond, requestBurst = 5, 60
-	// headerCompleteTo and headerCode are headers of the last message for a request. The first has the entry number
-	// after which the reader continues. The second, if present, has the code of the error that ended the request.
+	// headerCompleteTo and headerCode are headers of the final message that answers a reader's request.
+	// headerCompleteTo has the entry number after which the reader continues. headerCode, if present, has the code of
+	// the error that ended the request.
 	headerCompleteTo, headerCode = "Tavolo-Complete-To", "Nats-Service-Error-Code"
 )
 
@@ -48,9 +49,9 @@ const (
 type natsReaders struct {
 	service *Service
 	nc      *nats.Conn
-	// door authenticates readers when they connect.
-	door         *bus.Door
-	subscription *nats.Subscription
+	// authenticator checks the tokens of readers when they connect.
+	authenticator *bus.Door
+	subscription  *nats.Subscription
 
 	mu             sync.Mutex
 	requests       map[string]map[string]*readerRequest // by subscription and reply subject
@@ -60,6 +61,7 @@ type natsReaders struct {
 
 type readerRequest struct{ cancel context.CancelFunc }
 
+// startNATSReaders starts authenticating external feed readers on NATS and answering their requests.
 func startNATSReaders(service *Service) (*natsReaders, error) {
 	n := &natsReaders{
 		service: service, nc: service.options.Herald,
@@ -67,10 +69,10 @@ func startNATSReaders(service *Service) (*natsReaders, error) {
 	}
 
 	var err error
-	if n.subscription, err = n.nc.Subscribe(bus.Asks, n.handleRequest); err != nil {
+	if n.subscription, err = n.nc.Subscribe(bus.Asks, n.handleRequest); err != nil { // the requests of all readers
 		return nil, wrap("subscribe to requests of readers", err)
 	}
-	if n.door, err = bus.OpenDoor(n.nc, service.options.Issuer, n.admit); err != nil {
+	if n.authenticator, err = bus.OpenDoor(n.nc, service.options.Issuer, n.admit); err != nil {
 		_ = n.subscription.Unsubscribe() // fails only if the connection is closed
 		return nil, err
 	}
@@ -79,7 +81,7 @@ func startNATSReaders(service *Service) (*natsReaders, error) {
 }
 
 func (n *natsReaders) stop() {
-	n.door.Close()
+	n.authenticator.Close()
 	_ = n.subscription.Unsubscribe() // fails only if the connection is closed
 }
 
@@ -87,17 +89,17 @@ func (n *natsReaders) stop() {
 //
 // Refusals: feeds/token-missing, feeds/token-in-clear, and those of findReader. The reader does not see these codes,
 // because NATS only refuses the connection.
-func (n *natsReaders) admit(ctx context.Context, newcomer bus.Newcomer) (bus.Admission, error) {
+func (n *natsReaders) admit(ctx context.Context, client bus.Newcomer) (bus.Admission, error) {
 	switch {
-	case newcomer.Token == "":
+	case client.Token == "":
 		return bus.Admission{}, decider.Refuse("feeds/token-missing")
-	case newcomer.InClear:
+	case client.InClear: // sent without TLS
 		return bus.Admission{}, decider.Refuse("feeds/token-in-clear")
 	}
 
-	tokenHash := sha256.Sum256([]byte(newcomer.Token))
+	tokenHash := sha256.Sum256([]byte(client.Token))
 	reader, err := n.service.readerByToken(ctx, tokenHash[:])
-	n.service.recordTokenUse(reader, feed.Network(newcomer.Host), err)
+	n.service.recordTokenUse(reader, feed.Network(client.Host), err)
 
 	return bus.Admission{ID: reader.id, Until: reader.expires}, err
 }
@@ -105,9 +107,9 @@ func (n *natsReaders) admit(ctx context.Context, newcomer bus.Newcomer) (bus.Adm
 // handleRequest checks the limits for a reader's request, and starts a goroutine that streams the entries. It can trust
 // the subscription id in the subject, because NATS lets each reader publish only to its own subject.
 func (n *natsReaders) handleRequest(msg *nats.Msg) {
-	id := bus.ReaderOf(msg.Subject)
-	replySubject, isOwnSubject := bus.TellSubject(id, msg.Reply)
-	if !isOwnSubject {
+	subscriptionID := bus.ReaderOf(msg.Subject)
+	replySubject, isAllowed := bus.TellSubject(subscriptionID, msg.Reply)
+	if !isAllowed { // a reader must not direct entries to another reader's subject
 		return
 	}
 
@@ -124,15 +126,15 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 		return
 	}
 
-	if n.limiters[id] == nil {
-		n.limiters[id] = rate.NewLimiter(requestsPerSecond, requestBurst)
+	if n.limiters[subscriptionID] == nil {
+		n.limiters[subscriptionID] = rate.NewLimiter(requestsPerSecond, requestBurst)
 	}
 
-	previous := n.requests[id][replySubject] // a new request on the same reply subject replaces the earlier one
-	atStreamLimit := len(n.requests[id]) >= requestsPerReader || n.activeRequests >= requestsInTotal
+	previous := n.requests[subscriptionID][replySubject] // the new request replaces this one
+	atStreamLimit := len(n.requests[subscriptionID]) >= requestsPerReader || n.activeRequests >= requestsInTotal
 	switch {
-	case !n.limiters[id].Allow():
-		n.service.notices.count(id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
+	case !n.limiters[subscriptionID].Allow():
+		n.service.notices.count(subscriptionID, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
 		n.finish(replySubject, after, decider.Refuse("feeds/too-fast"))
 		return
 	case previous == nil && atStreamLimit:
@@ -146,31 +148,31 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 
 	ctx, cancel := context.WithTimeout(n.service.ctx, requestDuration)
 	request := &readerRequest{cancel}
-	if n.requests[id] == nil {
-		n.requests[id] = map[string]*readerRequest{}
+	if n.requests[subscriptionID] == nil {
+		n.requests[subscriptionID] = map[string]*readerRequest{}
 	}
 
-	n.requests[id][replySubject] = request
+	n.requests[subscriptionID][replySubject] = request
 	n.service.workers.Go(func() {
-		defer n.release(id, replySubject, request)
-		n.streamEntries(ctx, id, replySubject, after)
+		defer n.release(subscriptionID, replySubject, request)
+		n.streamEntries(ctx, subscriptionID, replySubject, after)
 	})
 }
 
 // release cancels a request and removes it from the active requests.
-func (n *natsReaders) release(id, replySubject string, request *readerRequest) {
+func (n *natsReaders) release(subscriptionID, replySubject string, request *readerRequest) {
 	request.cancel()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	if n.requests[id][replySubject] != request { // replaced by a newer request
+	if n.requests[subscriptionID][replySubject] != request { // replaced by a newer request
 		return
 	}
 
 	n.activeRequests--
-	delete(n.requests[id], replySubject)
-	if len(n.requests[id]) == 0 {
-		delete(n.requests, id)
+	delete(n.requests[subscriptionID], replySubject)
+	if len(n.requests[subscriptionID]) == 0 {
+		delete(n.requests, subscriptionID)
 	}
 }
 
@@ -193,31 +195,32 @@ func parseCursor(data []byte) (after uint64, err error) {
 	return after, nil
 }
 
-// streamEntries sends a reader the entries whose numbers are greater than after, and waits for new ones. It stops after
-// entriesPerRequest entries, when ctx ends, or when the subscription ends.
-func (n *natsReaders) streamEntries(ctx context.Context, id, replySubject string, after uint64) {
-	n.service.countUse(id)
+// streamEntries sends a reader the entries after cursor, and waits for new ones. It stops after entriesPerRequest
+// entries, when ctx ends, or when the subscription ends.
+func (n *natsReaders) streamEntries(ctx context.Context, subscriptionID, replySubject string, cursor uint64) {
+	n.service.countUse(subscriptionID)
 
 	for remaining := entriesPerRequest; ctx.Err() == nil; {
 		newEntries := n.service.watchNewEntries() // before reading, so that no entry is missed in between
-		page, err := n.sendPage(ctx, id, replySubject, after, min(remaining, pageSize))
+		page, err := n.sendPage(ctx, subscriptionID, replySubject, cursor, min(remaining, pageSize))
 		switch {
 		case subscriptionEnded(err):
-			n.finish(replySubject, after, err)
+			n.finish(replySubject, cursor, err)
 			return
 		case err == nil:
-			advanced := page.completeTo > after
-			after = page.completeTo
+			advanced := page.resumeAfter > cursor
+			cursor = page.resumeAfter
 			remaining -= len(page.entries)
 			if remaining <= 0 {
-				n.finish(replySubject, after, nil)
+				n.finish(replySubject, cursor, nil)
 				return
 			}
-			if page.more && advanced {
+			if page.hasMore && advanced {
 				continue
 			}
-		case ctx.Err() == nil: // do not return: without the final message, the reader would not send another request
-			n.service.log.Warn("feeds: failed to send entries to a reader on NATS", "subscription", id, "error", err)
+		case ctx.Err() == nil: // keep running, because the reader waits for a final message before it asks again
+			n.service.log.Warn("feeds: failed to send entries to a reader on NATS",
+				"subscription", subscriptionID, "error", err)
 		}
 
 		select {
@@ -226,15 +229,18 @@ func (n *natsReaders) streamEntries(ctx context.Context, id, replySubject string
 		}
 	}
 
-	if timedOut := ctx.Err() == context.DeadlineExceeded; timedOut && n.service.ctx.Err() == nil {
-		n.finish(replySubject, after, nil)
+	timedOut := ctx.Err() == context.DeadlineExceeded
+	if timedOut && n.service.ctx.Err() == nil { // no final message if the request was replaced or the service stops
+		n.finish(replySubject, cursor, nil)
 	}
 }
 
 // sendPage publishes the next page of a subscription's entries to a reader, and returns the page. It fails if the
 // subscription has ended.
-func (n *natsReaders) sendPage(ctx context.Context, id, replySubject string, after uint64, limit int) (page, error) {
-	reader, err := n.service.readerByID(ctx, id)
+func (n *natsReaders) sendPage(
+	ctx context.Context, subscriptionID, replySubject string, after uint64, limit int,
+) (page, error) {
+	reader, err := n.service.readerByID(ctx, subscriptionID)
 	if err != nil {
 		return page{}, err
 	}

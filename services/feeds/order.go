@@ -56,11 +56,11 @@ type entryIndex struct {
 	// wake is signalled when a workspace has to be polled.
 	wake       chan struct{}
 	entryCache *lru.Cache[uint64, cachedEntry] // by number
-	pageCache  *lru.Cache[string, refPage]     // by scope, number and limit: the entries below a number never change
+	pageCache  *lru.Cache[string, refPage]     // by scope, start and limit; the entries below a number never change
 
-	mu         sync.Mutex
-	changed    map[string]bool // workspaces to poll
-	allChanged bool            // poll every workspace
+	mu                sync.Mutex
+	changedWorkspaces map[string]bool // workspaces to poll
+	allChanged        bool            // poll every workspace
 }
 
 type cachedEntry struct {
@@ -68,10 +68,10 @@ type cachedEntry struct {
 	cachedAt time.Time
 }
 
-// refPage is a page of entry references. more reports whether older entries may follow.
+// refPage is a page of entry references. hasMore reports whether older entries may follow.
 type refPage struct {
-	refs []entryRef
-	more bool
+	refs    []entryRef
+	hasMore bool
 }
 
 func newEntryIndex(
@@ -85,35 +85,35 @@ func newEntryIndex(
 	pageCache, err := lru.New[string, refPage](pageCacheSize)
 	return &entryIndex{
 		store: store, nc: nc, clock: clock, authority: authority, wake: make(chan struct{}, 1), entryCache: entryCache,
-		pageCache: pageCache, changed: map[string]bool{}, allChanged: true,
+		pageCache: pageCache, changedWorkspaces: map[string]bool{}, allChanged: true,
 	}, err
 }
 
 // markChanged makes the service poll a workspace for new entries now.
-func (o *entryIndex) markChanged(ws string) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.changed[ws] = true
-	signal(o.wake)
+func (idx *entryIndex) markChanged(ws string) {
+	idx.mu.Lock()
+	defer idx.mu.Unlock()
+	idx.changedWorkspaces[ws] = true
+	signal(idx.wake)
 }
 
 // markAllChanged makes the next call of importEntries poll every workspace.
-func (o *entryIndex) markAllChanged() {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.allChanged = true
+func (idx *entryIndex) markAllChanged() {
+	idx.mu.Lock()
+	defer idx.mu.Unlock()
+	idx.allChanged = true
 }
 
-// importEntries requests the new entries of all changed workspaces from the views, and numbers them. It reports whether
-// there were any.
-func (o *entryIndex) importEntries(ctx context.Context) (imported bool, err error) {
-	o.mu.Lock()
-	changed, allChanged := o.changed, o.allChanged
-	o.changed, o.allChanged = map[string]bool{}, false
-	o.mu.Unlock()
+// importEntries fetches the new entries of all changed workspaces from the views service, and gives them global
+// numbers. It reports whether there were any.
+func (idx *entryIndex) importEntries(ctx context.Context) (imported bool, err error) {
+	idx.mu.Lock()
+	changed, allChanged := idx.changedWorkspaces, idx.allChanged
+	idx.changedWorkspaces, idx.allChanged = map[string]bool{}, false
+	idx.mu.Unlock()
 
 	if allChanged {
-		response, err := bus.Call(ctx, o.nc, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
+		response, err := bus.Call(ctx, idx.nc, query.ListWorkspaces, &apiv1.ListWorkspacesRequest{})
 		if err != nil {
 			return false, wrap("list workspaces", err) // the next regular poll covers all workspaces
 		}
@@ -123,7 +123,7 @@ func (o *entryIndex) importEntries(ctx context.Context) (imported bool, err erro
 	}
 
 	for _, ws := range slices.Sorted(maps.Keys(changed)) {
-		hadEntries, importErr := o.importWorkspace(ctx, ws)
+		hadEntries, importErr := idx.importWorkspace(ctx, ws)
 		imported = imported || hadEntries
 		err = errors.Join(err, importErr)
 	}
@@ -132,19 +132,20 @@ func (o *entryIndex) importEntries(ctx context.Context) (imported bool, err erro
 }
 
 // importWorkspace numbers the new entries of one workspace, page by page. It reports whether there were any.
-func (o *entryIndex) importWorkspace(ctx context.Context, ws string) (imported bool, err error) {
+func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported bool, err error) {
 	for {
 		request := &feedv1.FeedEntriesRequest{Workspace: ws, Limit: pageSize}
+		// Continue after the last imported entry. "released" is the sequence of the commit that made an entry public.
 		const lastEntry = `SELECT released, seq FROM entry WHERE workspace = ? ORDER BY released DESC, seq DESC LIMIT 1`
-		if _, err := o.store.query(ctx, lastEntry, ws).Find(&request.AfterReleased, &request.AfterSequence); err != nil {
+		if _, err := idx.store.query(ctx, lastEntry, ws).Find(&request.AfterReleased, &request.AfterSequence); err != nil {
 			return imported, wrap("read last entry", err)
 		}
 
-		response, err := bus.Call(ctx, o.nc, query.FeedEntries, request)
+		response, err := bus.Call(ctx, idx.nc, query.FeedEntries, request)
 		if err != nil || len(response.Entries) == 0 {
 			return imported, err
 		}
-		if err := o.assignNumbers(ctx, response.Entries); err != nil {
+		if err := idx.assignNumbers(ctx, response.Entries); err != nil {
 			return imported, err
 		}
 
@@ -157,9 +158,9 @@ func (o *entryIndex) importWorkspace(ctx context.Context, ws string) (imported b
 
 // assignNumbers gives entries the next numbers. The numbers are on disk when it returns, because a published number
 // must never be reused.
-func (o *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
+func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
 	numbers := make([]uint64, len(entries))
-	err := sqlq.Write(ctx, o.store.db, func(tx sqlq.Conn) error {
+	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
 		var lastNumber int64
 		if err := tx.Query(`SELECT coalesce(max(n), 0) FROM entry`).Scan(&lastNumber); err != nil {
 			return err
@@ -168,9 +169,11 @@ func (o *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Releas
 		for i, released := range entries {
 			entry := released.Entry
 			outcome := int64(entry.Outcome)
-			if entry.About != entry.Id { // subscriptions filter follow-up entries by the decision's first outcome
+			// A follow-up entry is stored with the first entry's outcome, so that a filter by outcome selects both.
+			isFollowUp := entry.About != entry.Id // About is the id of the decision's first entry
+			if isFollowUp {
 				const firstOutcome = `SELECT outcome FROM entry WHERE workspace = ? AND seq = ?`
-				if _, err := tx.Query(firstOutcome, entry.Workspace, firstSequence(entry)).Find(&outcome); err != nil {
+				if _, err := tx.Query(firstOutcome, entry.Workspace, firstEntrySequence(entry)).Find(&outcome); err != nil {
 					return err
 				}
 			}
@@ -192,18 +195,19 @@ func (o *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Releas
 	}
 
 	for i, released := range entries {
-		if !released.Withheld {
-			o.entryCache.Add(numbers[i], cachedEntry{entry: released.Entry, cachedAt: o.clock()})
+		if !released.Withheld { // a withheld entry is no longer public, and has no content
+			idx.entryCache.Add(numbers[i], cachedEntry{entry: released.Entry, cachedAt: idx.clock()})
 		}
 	}
 
 	return nil
 }
 
-// firstSequence returns the log sequence of the first entry about the same decision as entry. For a malformed id it
-// returns 0, which matches no entry.
-func firstSequence(entry *feedv1.Entry) uint64 {
-	lastField := entry.About[strings.LastIndex(entry.About, ":")+1:]
+// firstEntrySequence returns the log sequence of the first entry about the same decision as entry. For a malformed id
+// it returns 0, which matches no entry.
+func firstEntrySequence(entry *feedv1.Entry) uint64 {
+	firstEntryID := entry.About // ends with ":<sequence>"
+	lastField := firstEntryID[strings.LastIndex(firstEntryID, ":")+1:]
 	seq, _ := strconv.ParseUint(lastField, 10, 63)
 	return seq
 }
@@ -214,56 +218,59 @@ type entryRef struct {
 	workspace   string
 }
 
-// page is a list of entries for a reader. The reader continues after the number completeTo, and more reports whether
-// further entries may exist.
+// page is a list of entries for a reader. The reader continues after the entry number resumeAfter. hasMore reports
+// whether further entries may exist.
 type page struct {
-	entries    []*feedv1.NumberedEntry
-	completeTo uint64
-	more       bool
+	entries     []*feedv1.NumberedEntry
+	resumeAfter uint64
+	hasMore     bool
 }
 
 // pageAfter returns up to limit entries of a scope whose numbers are greater than after, oldest first. The page's
-// completeTo is the last number that was examined, even if no entry matched.
-func (o *entryIndex) pageAfter(ctx context.Context, scope *feedv1.FeedScope, after uint64, limit int) (page, error) {
-	refs, lastScanned, more, err := o.scan(ctx, scope, `n > ? ORDER BY n`, after, limit)
+// resumeAfter is the last number that was examined, even if no entry matched.
+func (idx *entryIndex) pageAfter(ctx context.Context, scope *feedv1.FeedScope, after uint64, limit int) (page, error) {
+	refs, lastScanned, hasMore, err := idx.scan(ctx, scope, `n > ? ORDER BY n`, after, limit)
 	if err != nil {
 		return page{}, err
 	}
 
-	entries, covered, err := o.read(ctx, refs)
+	entries, resolvedCount, err := idx.loadEntries(ctx, refs)
 	if err != nil {
 		return page{}, err
 	}
-	if covered < len(refs) { // the views are being rebuilt: the cursor waits before the first missing entry
-		return page{entries: entries, completeTo: refs[covered].number - 1, more: true}, nil
+	if resolvedCount < len(refs) { // the views are being rebuilt: stop before the first missing entry
+		return page{entries: entries, resumeAfter: refs[resolvedCount].number - 1, hasMore: true}, nil
 	}
 
-	return page{entries: entries, completeTo: max(after, lastScanned), more: more}, nil
+	return page{entries: entries, resumeAfter: max(after, lastScanned), hasMore: hasMore}, nil
 }
 
 // pageBefore returns up to limit entries of a scope whose numbers are less than before, newest first. If before is 0,
 // it starts with the newest entry.
-func (o *entryIndex) pageBefore(ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int) (page, error) {
+func (idx *entryIndex) pageBefore(
+	ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int,
+) (page, error) {
 	var collected []*feedv1.NumberedEntry
-	for { // repeats to replace the entries of initiatives that are no longer public
-		candidates, err := o.findPage(ctx, scope, before, limit)
+	for { // loadEntries drops entries that are no longer public, so one round may not fill the page
+		candidates, err := idx.findPage(ctx, scope, before, limit)
 		if err != nil {
 			return page{}, err
 		}
 
-		entries, covered, err := o.read(ctx, candidates.refs)
+		entries, resolvedCount, err := idx.loadEntries(ctx, candidates.refs)
 		if err != nil {
 			return page{}, err
 		}
-		if covered < len(candidates.refs) { // the views are being rebuilt
+		if resolvedCount < len(candidates.refs) { // the views are being rebuilt
 			return page{}, decider.Refuse("feeds/not-ready")
 		}
 
 		collected = append(collected, entries...)
-		if len(collected) >= limit || !candidates.more || len(candidates.refs) == 0 {
-			more := candidates.more || len(collected) > limit
+		isExhausted := !candidates.hasMore || len(candidates.refs) == 0
+		if len(collected) >= limit || isExhausted {
+			hasMore := candidates.hasMore || len(collected) > limit
 			collected = collected[:min(limit, len(collected))]
-			return page{entries: collected, more: more}, o.addStruckQuestions(ctx, collected)
+			return page{entries: collected, hasMore: hasMore}, idx.addStruckQuestions(ctx, collected)
 		}
 
 		before = candidates.refs[len(candidates.refs)-1].number
@@ -272,16 +279,16 @@ func (o *entryIndex) pageBefore(ctx context.Context, scope *feedv1.FeedScope, be
 
 // addStruckQuestions fills in the question of each entry that reports a decision as struck from the record. Such an
 // entry has no question itself, so the question is copied from the first entry about the same decision.
-func (o *entryIndex) addStruckQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
+func (idx *entryIndex) addStruckQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
 	for _, numbered := range entries {
 		entry := numbered.Entry
 		if entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK || entry.Question != "" {
 			continue
 		}
 
-		firstRef := entryRef{seq: firstSequence(entry), workspace: entry.Workspace}
+		firstRef := entryRef{seq: firstEntrySequence(entry), workspace: entry.Workspace}
 		const findNumber = `SELECT n FROM entry WHERE workspace = ? AND seq = ?`
-		isNumbered, err := o.store.query(ctx, findNumber, firstRef.workspace, firstRef.seq).Find(&firstRef.number)
+		isNumbered, err := idx.store.query(ctx, findNumber, firstRef.workspace, firstRef.seq).Find(&firstRef.number)
 		if err != nil {
 			return wrap("find first entry", err)
 		}
@@ -289,14 +296,15 @@ func (o *entryIndex) addStruckQuestions(ctx context.Context, entries []*feedv1.N
 			continue
 		}
 
-		firstEntries, _, err := o.read(ctx, []entryRef{firstRef})
+		firstEntries, _, err := idx.loadEntries(ctx, []entryRef{firstRef})
 		if err != nil {
 			return err
 		}
 		if len(firstEntries) > 0 {
-			entry.Question = firstEntries[0].Entry.Question
-			if summary := firstEntries[0].Entry.Summary; summary != nil && entry.Summary != nil {
-				entry.Summary.Wording, entry.Summary.Amended = summary.Wording, summary.Amended
+			firstEntry := firstEntries[0].Entry
+			entry.Question = firstEntry.Question
+			if firstEntry.Summary != nil && entry.Summary != nil {
+				entry.Summary.Wording, entry.Summary.Amended = firstEntry.Summary.Wording, firstEntry.Summary.Amended
 			}
 		}
 	}
@@ -304,14 +312,14 @@ func (o *entryIndex) addStruckQuestions(ctx context.Context, entries []*feedv1.N
 	return nil
 }
 
-// findPage returns references to the newest entries of a scope whose numbers are less than before. The result is cached
-// until there is a new entry, because clients poll often, and a narrow scope requires a scan of all entries.
-func (o *entryIndex) findPage(
+// findPage returns references to the newest entries of a scope whose numbers are less than before (0 means no upper
+// bound). It caches the result, because clients poll often, and a narrow scope requires a scan of all entries.
+func (idx *entryIndex) findPage(
 	ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int,
 ) (result refPage, err error) {
 	if before == 0 {
 		const nextNumber = `SELECT coalesce(max(n), 0) + 1 FROM entry`
-		if err := o.store.query(ctx, nextNumber).Scan(&before); err != nil {
+		if err := idx.store.query(ctx, nextNumber).Scan(&before); err != nil {
 			return result, wrap("read the last entry number", err)
 		}
 	}
@@ -321,33 +329,35 @@ func (o *entryIndex) findPage(
 		return result, err
 	}
 
-	key := strconv.FormatUint(before, 10) + " " + strconv.Itoa(limit) + " " + string(encodedScope)
-	if cached, ok := o.pageCache.Get(key); ok {
+	cacheKey := strconv.FormatUint(before, 10) + " " + strconv.Itoa(limit) + " " + string(encodedScope)
+	if cached, ok := idx.pageCache.Get(cacheKey); ok {
 		return cached, nil
 	}
 
-	// Scans without a match are skipped: an empty page would end the feed for the client.
-	result.more = true
+	// One scan reads a limited number of rows. Repeat until a row matches, because a client would take an empty page
+	// for the end of the feed.
+	result.hasMore = true
 	from := before
-	for result.more && len(result.refs) == 0 {
-		result.refs, from, result.more, err = o.scan(ctx, scope, `n < ? ORDER BY n DESC`, from, limit)
+	for result.hasMore && len(result.refs) == 0 {
+		result.refs, from, result.hasMore, err = idx.scan(ctx, scope, `n < ? ORDER BY n DESC`, from, limit)
 		if err != nil {
 			return result, err
 		}
 	}
 
-	o.pageCache.Add(key, result)
+	idx.pageCache.Add(cacheKey, result)
 	return result, nil
 }
 
-// scan reads rows of the table entry, and returns up to limit rows that match a scope. where is an SQL condition and
-// ordering, with one placeholder for from. scan also returns the last number that it examined, and whether rows remain.
-func (o *entryIndex) scan(
-	ctx context.Context, scope *feedv1.FeedScope, where string, from uint64, limit int,
-) (refs []entryRef, lastScanned uint64, more bool, err error) {
-	rows, err := o.store.db.Read().QueryContext(ctx,
-		`SELECT n, workspace, seq, initiative, area, outcome FROM entry WHERE `+where+` LIMIT ?`,
-		int64(min(from, maxEntryNumber)), maxScanRows+1)
+// scan returns references to up to limit entries that match a scope. It examines at most maxScanRows rows. clause is an
+// SQL condition and ordering, with one placeholder for from. scan also returns the last entry number that it examined,
+// and whether rows remain.
+func (idx *entryIndex) scan(
+	ctx context.Context, scope *feedv1.FeedScope, clause string, from uint64, limit int,
+) (refs []entryRef, lastScanned uint64, hasMore bool, err error) {
+	rows, err := idx.store.db.Read().QueryContext(ctx,
+		`SELECT n, workspace, seq, initiative, area, outcome FROM entry WHERE `+clause+` LIMIT ?`,
+		int64(min(from, maxEntryNumber)), maxScanRows+1) // one extra row shows whether more remain
 	if err != nil {
 		return nil, 0, false, wrap("scan entries", err)
 	}
@@ -375,13 +385,14 @@ func (o *entryIndex) scan(
 	return refs, lastScanned, false, rows.Err()
 }
 
-// read returns the content of the referenced entries, without those whose initiative is not public. It checks that with
-// the views on every call, even for cached entries. covered is the number of leading refs that were resolved; it is
-// less than len(refs) while the views are being rebuilt.
-func (o *entryIndex) read(
+// loadEntries returns the content of the referenced entries, omitting those whose initiative is no longer public. It
+// asks the views service what is public on every call, even for cached entries. It stops at the first entry that the
+// views lack, which happens while they are rebuilt. resolvedCount is the number of refs before that entry, or
+// len(refs).
+func (idx *entryIndex) loadEntries(
 	ctx context.Context, refs []entryRef,
-) (entries []*feedv1.NumberedEntry, covered int, err error) {
-	authority, err := o.authority(ctx)
+) (entries []*feedv1.NumberedEntry, resolvedCount int, err error) {
+	authority, err := idx.authority(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -394,7 +405,7 @@ func (o *entryIndex) read(
 	entriesByIndex := make([]*feedv1.ReleasedEntry, len(refs))
 	for ws, indexes := range indexesByWorkspace {
 		for chunk := range slices.Chunk(indexes, pageSize) {
-			if err := o.readWorkspace(ctx, ws, refs, chunk, entriesByIndex); err != nil {
+			if err := idx.loadWorkspaceEntries(ctx, ws, refs, chunk, entriesByIndex); err != nil {
 				return nil, 0, err
 			}
 		}
@@ -404,7 +415,7 @@ func (o *entryIndex) read(
 		switch {
 		case released == nil: // the views do not have it yet
 			return entries, i, nil
-		case !released.Withheld:
+		case !released.Withheld: // still public
 			entries = append(entries, withPublicIDs(authority, refs[i].number, released.Entry))
 		}
 	}
@@ -412,15 +423,15 @@ func (o *entryIndex) read(
 	return entries, len(refs), nil
 }
 
-// readWorkspace loads the entries of one workspace from the cache or the views. For each i in indexes, it stores the
-// entry of refs[i] in entriesByIndex[i].
-func (o *entryIndex) readWorkspace(
+// loadWorkspaceEntries loads the entries of one workspace from the cache or the views. For each i in indexes, it stores
+// the entry of refs[i] in entriesByIndex[i].
+func (idx *entryIndex) loadWorkspaceEntries(
 	ctx context.Context, ws string, refs []entryRef, indexes []int, entriesByIndex []*feedv1.ReleasedEntry,
 ) error {
 	request := &feedv1.FeedEntriesRequest{Workspace: ws}
 	for _, i := range indexes {
-		cached, ok := o.entryCache.Get(refs[i].number)
-		if ok && o.clock().Sub(cached.cachedAt) < cacheTTL {
+		cached, ok := idx.entryCache.Get(refs[i].number)
+		if ok && idx.clock().Sub(cached.cachedAt) < cacheTTL {
 			entriesByIndex[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
 			request.Cached = append(request.Cached, refs[i].seq)
 			continue
@@ -428,7 +439,7 @@ func (o *entryIndex) readWorkspace(
 		request.Sequences = append(request.Sequences, refs[i].seq)
 	}
 
-	response, err := bus.Call(ctx, o.nc, query.FeedEntries, request)
+	response, err := bus.Call(ctx, idx.nc, query.FeedEntries, request)
 	if err != nil {
 		return err
 	}
@@ -438,7 +449,8 @@ func (o *entryIndex) readWorkspace(
 		bySequence[released.Entry.Sequence] = released
 	}
 
-	// The views return a cached entry only if its initiative is no longer public. That answer overrides the cache.
+	// The response includes a cached entry only if that entry is no longer public (Withheld). It then overrides the
+	// cache.
 	for _, i := range indexes {
 		released := bySequence[refs[i].seq]
 		if released == nil {
@@ -446,22 +458,24 @@ func (o *entryIndex) readWorkspace(
 		}
 		entriesByIndex[i] = released
 		if !released.Withheld {
-			o.entryCache.Add(refs[i].number, cachedEntry{entry: released.Entry, cachedAt: o.clock()})
+			idx.entryCache.Add(refs[i].number, cachedEntry{entry: released.Entry, cachedAt: idx.clock()})
 		}
 	}
 
 	return nil
 }
 
-// withPublicIDs returns a copy of an entry with its number and with globally unique ids. The entry's own ids are unique
-// only within this installation.
+// withPublicIDs returns a copy of an entry with its number. It adds the host name (authority) to the entry's ids, which
+// are otherwise unique only within this installation.
 func withPublicIDs(authority string, number uint64, entry *feedv1.Entry) *feedv1.NumberedEntry {
 	public := proto.CloneOf(entry)
-	public.Id, public.About = feed.Tag(authority, entry.Id), feed.Tag(authority, entry.About)
+	public.Id = feed.Tag(authority, entry.Id)
+	public.About = feed.Tag(authority, entry.About) // the id of the first entry about the same decision
 	return &feedv1.NumberedEntry{N: number, Entry: public}
 }
 
-// checkScope refuses scopes with a missing workspace, or with an area or an outcome that the protocol does not define.
+// checkScope validates the filter (scope) of a subscription. It refuses a missing workspace, and an area or outcome
+// that is unspecified (0) or not defined in the protocol.
 func checkScope(scope *feedv1.FeedScope) error {
 	for _, place := range scope.GetPlaces() {
 		if place.Workspace == "" {

@@ -37,7 +37,7 @@ const (
 	// maxAttempts is how often an entry is posted before the webhook is disabled or the entry becomes a dead letter.
 	// The attempts span about a day and a half at most (see backoff).
 	maxAttempts = feed.DeliveryAttempts
-	// maxDeadLetters is the number of dead letters at which a webhook is disabled.
+	// maxDeadLetters is the number of dead letters (entries that the receiver rejected) at which a webhook is disabled.
 	maxDeadLetters = 1000
 	// firstRetry is the delay before the first retry. The delay doubles with each failure, up to longestRetry.
 	firstRetry, longestRetry = 5 * time.Second, 16 * time.Hour
@@ -63,10 +63,10 @@ func (s *Service) webhookHandler() messaging.Handler {
 	poisonQueue, _ := middleware.PoisonQueueWithFilter(deadLetterQueue{s}, "dead_letter", isRejected)
 
 	return messaging.Handler{
-		Name: "webhooks", Subscriber: s.attempts, Middleware: poisonQueue,
+		Name: "webhooks", Subscriber: s.webhookAttempts, Middleware: poisonQueue,
 		Handle: func(msg *message.Message) error {
 			err := s.handleAttempt(msg.Context(), msg)
-			return cmp.Or(msg.Context().Err(), err) // the router does not log a cancellation
+			return cmp.Or(msg.Context().Err(), err) // prefer the cancellation, which the router does not log
 		},
 	}
 }
@@ -82,7 +82,7 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 	if err != nil && decider.CodeOf(err) != "feeds/unknown" {
 		return err
 	}
-	if !webhook.enabled { // it has just been deleted or revoked
+	if !webhook.enabled { // also true for an unknown webhook: it has just been deleted or revoked
 		return nil
 	}
 
@@ -95,18 +95,19 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 	isLastAttempt := webhook.failures+1 >= maxAttempts
 	verdict := classify(response.status)
 	switch {
-	case verdict == accepted && isResend:
+	case verdict == accepted && isResend: // the entry was a dead letter, rejected at an earlier time
 		return s.store.exec(ctx, "delete dead letter",
 			`DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, webhook.id, int64(entry.N))
 	case verdict == accepted:
 		return s.advanceCursor(ctx, webhook.id, entry.N, response.status)
 	case verdict == rejected && (isResend || isLastAttempt):
 		messaging.SetNumber(msg, keyStatus, uint64(response.status))
-		return errRejected
-	case isLastAttempt || (verdict == endpointGone && !isResend):
+		return errRejected // the middleware stores the entry as a dead letter
+	case isLastAttempt, verdict == endpointGone && !isResend:
 		return s.disable(ctx, webhook.id, failureCode(response.status, postErr), response.status)
 	default:
-		nextAttempt := s.clock().Add(max(s.options.Retry(webhook.failures+1), response.retryAfter))
+		delay := max(s.options.Retry(webhook.failures+1), response.retryAfter)
+		nextAttempt := s.clock().Add(delay)
 		return s.store.exec(ctx, "schedule retry",
 			`UPDATE webhook SET failures = failures + 1, next_try = ?, status = ? WHERE id = ?`,
 			nextAttempt.UnixMilli(), response.status, webhook.id)
@@ -121,17 +122,17 @@ const keepStatus = 0
 const advanceCursorSQL = `UPDATE webhook
 	SET cursor = ?, failures = 0, next_try = 0, status = coalesce(nullif(?, 0), status) WHERE id = ?`
 
-// advanceCursor records that a webhook is done with all entries up to number, and resets its failures.
-func (s *Service) advanceCursor(ctx context.Context, id string, number uint64, status int) error {
-	return s.store.exec(ctx, "advance cursor", advanceCursorSQL, int64(number), status, id)
+// advanceCursor records that a webhook is done with all entries up to entryNumber, and resets its count of failures.
+func (s *Service) advanceCursor(ctx context.Context, webhookID string, entryNumber uint64, status int) error {
+	return s.store.exec(ctx, "advance cursor", advanceCursorSQL, int64(entryNumber), status, webhookID)
 }
 
 // disable stops the deliveries to a webhook until a manager enables it again. reason is the error code shown to
-// managers.
-func (s *Service) disable(ctx context.Context, id, reason string, status int) error {
-	s.log.Warn("feeds: a webhook was disabled", "webhook", id, "reason", reason, "status", status)
+// managers. A webhook whose secret was deleted has ended, and is left unchanged.
+func (s *Service) disable(ctx context.Context, webhookID, reason string, status int) error {
+	s.log.Warn("feeds: a webhook was disabled", "webhook", webhookID, "reason", reason, "status", status)
 	return s.store.exec(ctx, "disable webhook", `UPDATE webhook SET enabled = 0, reason = ?, next_try = 0, status = ?
-		WHERE id = ? AND length(secret) > 0`, reason, status, id)
+		WHERE id = ? AND length(secret) > 0`, reason, status, webhookID)
 }
 
 // deadLetterQueue is the message.Publisher for Watermill's poison queue. It stores the messages as dead letters.
@@ -144,38 +145,39 @@ func (q deadLetterQueue) Publish(_ string, messages ...*message.Message) error {
 
 func (deadLetterQueue) Close() error { return nil }
 
-// storeDeadLetter records that a receiver rejected an entry. For a resent dead letter, it updates the existing row.
-// Otherwise it adds a dead letter and moves the webhook's cursor past it, and disables the webhook if it now has
-// maxDeadLetters.
+// storeDeadLetter records that a receiver rejected an entry. If the entry was a dead letter already, it updates the
+// existing row. Otherwise it adds a dead letter and moves the webhook's cursor past the entry. It disables a webhook
+// that has reached maxDeadLetters.
 func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) error {
-	id := msg.Metadata.Get(keyWebhook)
-	number := int64(messaging.Number(msg, keyNumber))
+	webhookID := msg.Metadata.Get(keyWebhook)
+	entryNumber := int64(messaging.Number(msg, keyNumber))
 	status := int(messaging.Number(msg, keyStatus))
 
 	// The column "again" counts the pending requests to resend. Requests that arrived during this attempt stay pending.
 	if servedRequests := int64(messaging.Number(msg, keyResendRequests)); servedRequests > 0 {
 		return s.store.exec(ctx, "update dead letter",
 			`UPDATE dead_letter SET again = again - ?, status = ?, at = ? WHERE webhook = ? AND n = ?`,
-			servedRequests, status, s.clock().Unix(), id, number)
+			servedRequests, status, s.clock().Unix(), webhookID, entryNumber)
 	}
 
 	var deadLetterCount int
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		err := tx.Exec(`INSERT INTO dead_letter (webhook, n, status, at, again)
-			SELECT id, ?, ?, ?, 0 FROM webhook WHERE id = ? ON CONFLICT DO NOTHING`, number, status, s.clock().Unix(), id)
+			SELECT id, ?, ?, ?, 0 FROM webhook WHERE id = ? ON CONFLICT DO NOTHING`,
+			entryNumber, status, s.clock().Unix(), webhookID)
 		if err != nil {
 			return err
 		}
-		if err := tx.Exec(advanceCursorSQL, number, status, id); err != nil {
+		if err := tx.Exec(advanceCursorSQL, entryNumber, status, webhookID); err != nil {
 			return err
 		}
-		return tx.Query(`SELECT count(*) FROM dead_letter WHERE webhook = ?`, id).Scan(&deadLetterCount)
+		return tx.Query(`SELECT count(*) FROM dead_letter WHERE webhook = ?`, webhookID).Scan(&deadLetterCount)
 	})
 	if err != nil || deadLetterCount < maxDeadLetters {
 		return wrap("add dead letter", err)
 	}
 
-	return s.disable(ctx, id, "feeds/webhook-refuses", status)
+	return s.disable(ctx, webhookID, "feeds/webhook-refuses", status)
 }
 
 // response is the receiver's answer to a webhook request.
@@ -185,7 +187,7 @@ type response struct {
 }
 
 // postEntry posts an entry to a webhook as a CloudEvent.
-func (s *Service) postEntry(ctx context.Context, webhook target, entry *feedv1.NumberedEntry) (response, error) {
+func (s *Service) postEntry(ctx context.Context, webhook webhookTarget, entry *feedv1.NumberedEntry) (response, error) {
 	site, err := s.site(ctx)
 	if err != nil {
 		return response{}, err
@@ -196,18 +198,20 @@ func (s *Service) postEntry(ctx context.Context, webhook target, entry *feedv1.N
 		return response{}, err
 	}
 
-	// The id omits the host name, because dots separate the parts of the signed text.
-	return s.post(ctx, webhook, feed.ID(entry.Entry.Workspace, entry.Entry.Sequence), body)
+	// The message id has no host name, because the signature format uses dots as separators.
+	messageID := feed.ID(entry.Entry.Workspace, entry.Entry.Sequence)
+	return s.post(ctx, webhook, messageID, body)
 }
 
 // post signs and posts a message. It returns the response, or an error if there was none.
-func (s *Service) post(ctx context.Context, webhook target, id string, body []byte) (response, error) {
+func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID string, body []byte) (response, error) {
 	keys, err := s.store.signingKeys(ctx, webhook.id, webhook.subscription)
 	if err != nil {
 		return response{}, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, outside.Within)
+	const timeout, maxBodyBytes = outside.Within, outside.AnswerMost
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, webhook.url, bytes.NewReader(body))
@@ -216,7 +220,7 @@ func (s *Service) post(ctx context.Context, webhook target, id string, body []by
 	}
 	request.Header.Set("Content-Type", feed.CloudEventType)
 	request.Header.Set("User-Agent", "Tavolo")
-	if err := sign(request.Header, webhook.id, id, s.clock(), body, webhook.secret, keys...); err != nil {
+	if err := sign(request.Header, webhook.id, messageID, s.clock(), body, webhook.secret, keys...); err != nil {
 		return response{}, err
 	}
 
@@ -224,7 +228,7 @@ func (s *Service) post(ctx context.Context, webhook target, id string, body []by
 	if err != nil {
 		return response{}, err
 	}
-	_, _ = io.CopyN(io.Discard, reply.Body, outside.AnswerMost) // so that the connection can be reused
+	_, _ = io.CopyN(io.Discard, reply.Body, maxBodyBytes) // so that the connection can be reused
 
 	retryAfter := parseRetryAfter(reply.Header.Get("Retry-After"), s.clock())
 	return response{status: reply.StatusCode, retryAfter: retryAfter}, reply.Body.Close()
@@ -234,7 +238,7 @@ func (s *Service) post(ctx context.Context, webhook target, id string, body []by
 // to maxRetryAfter. It returns 0 if the value is invalid or in the past.
 func parseRetryAfter(header string, now time.Time) time.Duration {
 	var wait time.Duration
-	if seconds, err := strconv.ParseUint(header, 10, 31); err == nil {
+	if seconds, err := strconv.ParseUint(header, 10, 31); err == nil { // 31 bits cannot overflow a Duration
 		wait = time.Duration(seconds) * time.Second
 	} else if date, err := http.ParseTime(header); err == nil {
 		wait = date.Sub(now)
@@ -246,7 +250,8 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 // up to half, so that retries spread out.
 func backoff(failures int) time.Duration {
 	const maxDoublings = 20 // prevents an overflow
-	wait := min(longestRetry, firstRetry<<min(failures-1, maxDoublings))
+	doublings := min(failures-1, maxDoublings)
+	wait := min(longestRetry, firstRetry<<doublings)
 	return wait/2 + rand.N(wait/2)
 }
 

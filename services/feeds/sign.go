@@ -44,7 +44,8 @@ func publicKey(key ed25519.PrivateKey) string {
 // sign sets the id, timestamp and signature headers of a webhook request, as in Standard Webhooks. keys[0] must be the
 // subscription's key.
 func sign(
-	header http.Header, endpoint, id string, now time.Time, body []byte, secret string, keys ...ed25519.PrivateKey,
+	header http.Header, webhookID, messageID string, now time.Time, body []byte,
+	secret string, keys ...ed25519.PrivateKey,
 ) error {
 	secretKey, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, secretPrefix))
 	if err != nil {
@@ -52,23 +53,22 @@ func sign(
 	}
 
 	timestamp := strconv.FormatInt(now.Unix(), 10)
-	signedText := append([]byte(id+"."+timestamp+"."), body...)
+	signedText := append([]byte(messageID+"."+timestamp+"."), body...)
 	encode := base64.StdEncoding.EncodeToString
 
 	mac := hmac.New(sha256.New, secretKey)
 	mac.Write(signedText)
-	// v1 is an HMAC with the shared secret, and v1a is an Ed25519 signature with each key. v2a is an Ed25519 signature
-	// that also covers the endpoint.
-	signatures := "v1," + encode(mac.Sum(nil))
-	if len(keys) > 0 {
-		digest := sha256.Sum256(append([]byte(endpoint+"."), signedText...))
+	signatures := "v1," + encode(mac.Sum(nil)) // scheme v1: an HMAC with the shared secret
+
+	if len(keys) > 0 { // scheme v2a: also covers the webhook id
+		digest := sha256.Sum256(append([]byte(webhookID+"."), signedText...))
 		signatures += " v2a," + encode(ed25519.Sign(keys[0], digest[:]))
 	}
-	for _, key := range keys {
+	for _, key := range keys { // scheme v1a: for receivers that follow an earlier draft of the standard
 		signatures += " v1a," + encode(ed25519.Sign(key, signedText))
 	}
 
-	header.Set("Webhook-Id", id)
+	header.Set("Webhook-Id", messageID)
 	header.Set("Webhook-Timestamp", timestamp)
 	header.Set("Webhook-Signature", signatures)
 

@@ -70,8 +70,9 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		return s, err
 	}
 
-	// Earlier versions permanently stored "localhost" as the host name of entry ids. Without subscriptions, no reader
-	// depends on it, so it is deleted and the public host name can take its place.
+	// Entry ids contain a permanent host name (the "authority"), for which earlier versions stored "localhost". If
+	// there are no subscriptions, no reader knows these ids. So delete the value, and let the public host name replace
+	// it.
 	return s, s.exec(context.Background(), "reset authority",
 		`DELETE FROM fixed WHERE what = 'authority' AND value = ? AND NOT EXISTS (SELECT 1 FROM subscription)`,
 		[]byte(localAuthority))
@@ -89,7 +90,7 @@ func openKey(path string, databaseExists bool) (key vault.Key, err error) {
 		return key, atomicfile.Write(path, []byte(hex.EncodeToString(key[:])+"\n"))
 	case err != nil:
 		return key, wrap("read key", err)
-	case info.Mode().Perm()&0o077 != 0:
+	case info.Mode().Perm()&0o077 != 0: // other users have access to the file
 		return key, decider.Refuse("feeds/key-file-open", "file", keyFile)
 	}
 
@@ -108,12 +109,12 @@ func openKey(path string, databaseExists bool) (key vault.Key, err error) {
 
 // seal encrypts a text for one field of one row; it can be decrypted only for the same row and field. An empty text
 // gives nil.
-func (s *store) seal(row, field, text string) ([]byte, error) {
+func (s *store) seal(rowID, field, text string) ([]byte, error) {
 	if text == "" {
 		return nil, nil
 	}
 
-	sealed, err := vault.Seal(s.key, vault.Place{Workspace: databaseFile, Commit: row, Field: field}, text)
+	sealed, err := vault.Seal(s.key, encryptionContext(rowID, field), text)
 	if err != nil {
 		return nil, err
 	}
@@ -122,7 +123,7 @@ func (s *store) seal(row, field, text string) ([]byte, error) {
 }
 
 // unseal decrypts the result of seal.
-func (s *store) unseal(row, field string, data []byte) (string, error) {
+func (s *store) unseal(rowID, field string, data []byte) (string, error) {
 	if len(data) == 0 {
 		return "", nil
 	}
@@ -132,7 +133,13 @@ func (s *store) unseal(row, field string, data []byte) (string, error) {
 		return "", wrap("decode encrypted "+field, err)
 	}
 
-	return vault.Open(s.key, vault.Place{Workspace: databaseFile, Commit: row, Field: field}, sealed)
+	return vault.Open(s.key, encryptionContext(rowID, field), sealed)
+}
+
+// encryptionContext returns the location to which an encrypted value in the database is bound. vault.Place is made for
+// the event log, so the file name stands in for the workspace, and the row id for the commit.
+func encryptionContext(rowID, field string) vault.Place {
+	return vault.Place{Workspace: databaseFile, Commit: rowID, Field: field}
 }
 
 // exec runs one statement in a transaction of its own. operation names it in errors.
@@ -152,8 +159,8 @@ func wrap(operation string, err error) error {
 	return fmt.Errorf("feeds: %s: %w", operation, err)
 }
 
-// getOrCreate returns the permanent value with a name. If none is stored yet, it stores and returns the result of
-// create.
+// getOrCreate returns a named value that never changes once it is stored. If there is no such value yet, it stores and
+// returns the result of create.
 func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]byte, error)) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -180,7 +187,7 @@ func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]b
 	return value, nil
 }
 
-// lookup returns a permanent value, or nil if there is none yet.
+// lookup returns the named value that getOrCreate has stored, or nil if there is none yet.
 func (s *store) lookup(ctx context.Context, name string) (value []byte, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -195,8 +202,8 @@ func (s *store) lookup(ctx context.Context, name string) (value []byte, err erro
 
 // installationKey returns the signing key of this installation, and generates it on first use.
 func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error) {
-	const name = "signing"
-	sealed, err := s.getOrCreate(ctx, name, func() ([]byte, error) {
+	const name = "signing" // also serves as the row and field to which the encrypted seed is bound
+	encryptedSeed, err := s.getOrCreate(ctx, name, func() ([]byte, error) {
 		_, private, err := ed25519.GenerateKey(rand.Reader)
 		if err != nil {
 			return nil, err
@@ -207,12 +214,12 @@ func (s *store) installationKey(ctx context.Context) (ed25519.PrivateKey, error)
 		return nil, err
 	}
 
-	text, err := s.unseal(name, name, sealed)
+	hexSeed, err := s.unseal(name, name, encryptedSeed)
 	if err != nil {
 		return nil, err
 	}
 
-	seed, err := hex.DecodeString(text)
+	seed, err := hex.DecodeString(hexSeed)
 	if err != nil || len(seed) != ed25519.SeedSize {
 		return nil, decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
@@ -233,8 +240,8 @@ func (s *store) subscriptionKey(ctx context.Context, subscription string) (ed255
 	return ed25519.NewKeyFromSeed(mac.Sum(nil)), nil
 }
 
-// subscriptionKeysSince returns the time at which this installation began to use a key per subscription; the first call
-// stores the current time. Webhooks created before that time are also signed with the installation's key, because their
+// subscriptionKeysSince returns the time since which each subscription has its own signing key. The first call stores
+// the current time. Webhooks created before that time are also signed with the installation's key, because their
 // receivers know only that key.
 func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
 	value, err := s.getOrCreate(ctx, "own-keys", func() ([]byte, error) {
@@ -252,26 +259,26 @@ func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
 	return time.UnixMilli(millis), nil
 }
 
-// signingKeys returns the keys that sign the messages to a webhook: the subscription's key and, for an older webhook,
-// the installation's key.
-func (s *store) signingKeys(ctx context.Context, webhook, subscription string) ([]ed25519.PrivateKey, error) {
-	subscriptionKey, err := s.subscriptionKey(ctx, subscription)
+// signingKeys returns the keys that sign the messages to a webhook. The first is the subscription's key. A webhook that
+// is older than per-subscription keys also gets the installation's key.
+func (s *store) signingKeys(ctx context.Context, webhookID, subscriptionID string) ([]ed25519.PrivateKey, error) {
+	subscriptionKey, err := s.subscriptionKey(ctx, subscriptionID)
 	if err != nil {
 		return nil, err
 	}
 
-	since, err := s.subscriptionKeysSince(ctx)
+	subscriptionKeysSince, err := s.subscriptionKeysSince(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	id, err := uuid.Parse(webhook)
+	webhookUUID, err := uuid.Parse(webhookID)
 	if err != nil {
 		return nil, decider.Refuse("feeds/unknown")
 	}
 
-	createdAt := time.Unix(id.Time().UnixTime()) // a version 7 UUID contains its creation time
-	if !createdAt.Before(since) {
+	createdAt := time.Unix(webhookUUID.Time().UnixTime()) // a version 7 UUID contains its creation time
+	if !createdAt.Before(subscriptionKeysSince) {
 		return []ed25519.PrivateKey{subscriptionKey}, nil
 	}
 

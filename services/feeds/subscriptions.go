@@ -21,8 +21,8 @@ const (
 	// defaultLifetimeDays and maxLifetimeDays are the default and the longest lifetime of a subscription's token.
 	defaultLifetimeDays, maxLifetimeDays = 90, 366
 	maxLabelLength                       = 80
-	// maxScopePlaces limits the departments and groups that the scope of a subscription lists.
-	maxScopePlaces = 500
+	// maxScopeItems limits the departments and groups that the scope of a subscription lists.
+	maxScopeItems = 500
 	// defaultEntries is the default number of entries in a response, and maxEntries the maximum.
 	defaultEntries, maxEntries = 50, 500
 	// hashBytes is the length of a token's SHA-256 hash.
@@ -31,10 +31,10 @@ const (
 	flushInterval = 10 * time.Second
 )
 
-// tokenUses counts the uses of a token that are not stored yet. last is the time of the latest use.
+// tokenUses counts the uses of a subscription's token that are not stored yet.
 type tokenUses struct {
-	times uint64
-	last  time.Time
+	count      uint64
+	lastUsedAt time.Time
 }
 
 // subscribe creates a subscription. The caller generates the token and sends only its hash.
@@ -42,27 +42,30 @@ type tokenUses struct {
 // Refusals: feeds/label-too-long, feeds/days-out-of-range, feeds/scope-too-large, feeds/scope-without-workspace,
 // feeds/scope-malformed, feeds/subscriptions-too-many.
 func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeRequest) (*feedv1.Subscription, error) {
-	days := cmp.Or(request.Days, defaultLifetimeDays)
-	label := typed.Line(request.Label)
-	places := len(request.Scope.GetPlaces())
+	lifetimeDays := cmp.Or(request.Days, defaultLifetimeDays)
+	label := typed.Line(request.Label)           // trimmed, and on one line
+	scopeItems := len(request.Scope.GetPlaces()) // departments and groups
 
-	excess := typed.Over(label, maxLabelLength)
+	excessCharacters := typed.Over(label, maxLabelLength)
 	switch {
 	case len(request.Token) != hashBytes:
 		return nil, decider.Refuse("query/unreadable")
-	case excess > 0:
-		return nil, decider.Refuse("feeds/label-too-long", "over", fmt.Sprint(excess), "most", fmt.Sprint(maxLabelLength))
-	case days > maxLifetimeDays:
+	case excessCharacters > 0:
+		return nil, decider.Refuse("feeds/label-too-long",
+			"over", fmt.Sprint(excessCharacters), "most", fmt.Sprint(maxLabelLength))
+	case lifetimeDays > maxLifetimeDays:
 		return nil, decider.Refuse("feeds/days-out-of-range",
-			"found", fmt.Sprint(days), "most", fmt.Sprint(maxLifetimeDays))
-	case places > maxScopePlaces:
-		return nil, decider.Refuse("feeds/scope-too-large", "found", fmt.Sprint(places), "most", fmt.Sprint(maxScopePlaces))
+			"found", fmt.Sprint(lifetimeDays), "most", fmt.Sprint(maxLifetimeDays))
+	case scopeItems > maxScopeItems:
+		return nil, decider.Refuse("feeds/scope-too-large",
+			"found", fmt.Sprint(scopeItems), "most", fmt.Sprint(maxScopeItems))
 	}
 
 	if err := checkScope(request.Scope); err != nil {
 		return nil, err
 	}
-	if _, err := s.authority(ctx); err != nil { // fixes the host name in entry ids before anyone can read them
+	// Entry ids contain the host name. Store it permanently before the subscriber can read any entry.
+	if _, err := s.authority(ctx); err != nil {
 		return nil, err
 	}
 
@@ -79,13 +82,14 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	}
 
 	now := s.clock()
+	expiresAt := now.AddDate(0, 0, int(lifetimeDays))
 	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		if err := s.checkSubscriptionLimit(tx, scope); err != nil {
 			return err
 		}
 		return tx.Exec(`INSERT INTO subscription
 			(id, token, label, scope, created, expires, revoked, used, uses) VALUES (?, ?, ?, ?, ?, ?, 0, 0, 0)`,
-			id, request.Token, sealedLabel, encodedScope, now.Unix(), now.AddDate(0, 0, int(days)).Unix())
+			id, request.Token, sealedLabel, encodedScope, now.Unix(), expiresAt.Unix())
 	})
 	if err != nil {
 		return nil, err
@@ -98,8 +102,8 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 const localAuthority = "localhost"
 
 // authority returns the host name for the tag: URIs that identify entries. The first public host name is stored and
-// then never changes, because feed readers would treat entries with changed ids as new. Before that, it returns
-// localAuthority.
+// then never changes, because feed readers would treat entries with changed ids as new. Until the installation has a
+// public host name, it returns localAuthority.
 func (s *Service) authority(ctx context.Context) (string, error) {
 	publicURL, err := url.Parse(s.options.PublicURL)
 	if err != nil || publicURL.Hostname() == "" {
@@ -124,11 +128,12 @@ func (s *Service) loadSubscription(ctx context.Context, id string) (*feedv1.Subs
 	return response.Subscriptions[0], nil
 }
 
-// listSubscriptions returns all subscriptions that match the request, with their webhooks and notices.
+// listSubscriptions returns the subscriptions, with their webhooks and their notices of unusual token use. The request
+// may filter by subscription id and by webhook id.
 func (s *Service) listSubscriptions(
 	ctx context.Context, request *feedv1.SubscriptionsRequest,
 ) (*feedv1.SubscriptionsResponse, error) {
-	if err := s.flushUses(ctx); err != nil {
+	if err := s.flushUses(ctx); err != nil { // so that the use counts are current
 		return nil, err
 	}
 
@@ -161,33 +166,36 @@ func (s *Service) scanSubscription(row *sql.Rows, subscription *feedv1.Subscript
 		return err
 	}
 
-	label, err := s.store.unseal(subscription.Id, "label", sealedLabel)
-	subscription.Label, subscription.Scope = typed.Line(label), &feedv1.FeedScope{}
-	return cmp.Or(err, proto.Unmarshal(encodedScope, subscription.Scope))
+	label, labelErr := s.store.unseal(subscription.Id, "label", sealedLabel)
+	subscription.Label = typed.Line(label) // trimmed, and on one line
+	subscription.Scope = &feedv1.FeedScope{}
+	scopeErr := proto.Unmarshal(encodedScope, subscription.Scope)
+	return cmp.Or(labelErr, scopeErr)
 }
 
 // revoke ends a subscription, deletes the secrets of its webhooks and closes its streams. It is idempotent.
 func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionRequest) (*feedv1.Subscription, error) {
-	var webhooks []string
+	var webhookIDs []string
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) (err error) {
 		const update = `UPDATE subscription SET revoked = ? WHERE id = ? AND revoked = 0`
 		if err := tx.Exec(update, s.clock().Unix(), request.Id); err != nil {
 			return wrap("revoke subscription", err)
 		}
-		webhooks, err = s.wipeWebhooks(tx, request.Id, "feeds/token-revoked")
+		webhookIDs, err = s.wipeWebhooks(tx, request.Id, "feeds/token-revoked")
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	for _, id := range webhooks {
+	for _, id := range webhookIDs {
 		s.stopDelivery(id)
 	}
 
 	s.announceNewEntries() // makes open streams read again, and so notice the revocation
 	if s.natsReaders != nil {
-		if err := s.natsReaders.door.Dismiss(ctx, request.Id); err != nil { // the reader gets no more entries in any case
+		// Close the reader's NATS connections. Even if that fails, the reader gets no more entries.
+		if err := s.natsReaders.authenticator.Dismiss(ctx, request.Id); err != nil {
 			s.log.Warn("feeds: failed to disconnect a revoked reader", "subscription", request.Id, "error", err)
 		}
 	}
@@ -195,7 +203,7 @@ func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionReques
 	return s.loadSubscription(ctx, request.Id)
 }
 
-// reader is a subscription as seen by a client that reads entries with its token.
+// reader has the id, expiry and scope of a subscription: what is needed to serve entries to its client.
 type reader struct {
 	id      string
 	expires time.Time
@@ -214,22 +222,22 @@ func (s *Service) readerByToken(ctx context.Context, tokenHash []byte) (reader, 
 // subscription, it returns the id together with the refusal.
 //
 // Refusals: feeds/token-unknown, feeds/token-revoked, feeds/token-expired.
-func (s *Service) findReader(ctx context.Context, where string, arg any) (found reader, err error) {
+func (s *Service) findReader(ctx context.Context, where string, arg any) (subscription reader, err error) {
 	var encodedScope []byte
-	var expires, revoked int64
+	var expiresAt, revokedAt int64 // Unix seconds
 	err = s.store.query(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).
-		ScanOr(decider.Refuse("feeds/token-unknown"), &found.id, &encodedScope, &expires, &revoked)
+		ScanOr(decider.Refuse("feeds/token-unknown"), &subscription.id, &encodedScope, &expiresAt, &revokedAt)
 	switch {
 	case err != nil:
-		return found, err
-	case revoked != 0:
-		return found, decider.Refuse("feeds/token-revoked")
-	case s.clock().Unix() >= expires:
-		return found, decider.Refuse("feeds/token-expired")
+		return subscription, err
+	case revokedAt != 0:
+		return subscription, decider.Refuse("feeds/token-revoked")
+	case s.clock().Unix() >= expiresAt:
+		return subscription, decider.Refuse("feeds/token-expired")
 	}
 
-	found.scope, found.expires = &feedv1.FeedScope{}, time.Unix(expires, 0)
-	return found, proto.Unmarshal(encodedScope, found.scope)
+	subscription.scope, subscription.expires = &feedv1.FeedScope{}, time.Unix(expiresAt, 0)
+	return subscription, proto.Unmarshal(encodedScope, subscription.scope)
 }
 
 // subscriptionEnded reports whether err means that a subscription is unknown, revoked or expired. Any other error of
@@ -241,14 +249,14 @@ func subscriptionEnded(err error) bool {
 
 // pull returns a page of entries to the holder of a subscription's token, and counts the request as a use of the token.
 func (s *Service) pull(ctx context.Context, request *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	reader, err := s.readerByToken(ctx, request.Token)
-	if request.Network != "" { // set for new requests, and empty for open streams
-		s.recordTokenUse(reader, request.Network, err)
+	reader, tokenErr := s.readerByToken(ctx, request.Token)
+	if request.Network != "" { // the client's IP range; empty for the follow-up requests of an open stream
+		s.recordTokenUse(reader, request.Network, tokenErr)
 	}
-	if err != nil {
-		return nil, err
+	if tokenErr != nil {
+		return nil, tokenErr
 	}
-	if !request.Uncounted {
+	if !request.Uncounted { // an open stream counts only once
 		s.countUse(reader.id)
 	}
 
@@ -257,28 +265,28 @@ func (s *Service) pull(ctx context.Context, request *feedv1.PullRequest) (*feedv
 		return nil, err
 	}
 	response.Subscription = reader.id
-	response.Authority, err = s.authority(ctx)
+	response.Authority, err = s.authority(ctx) // the host name in entry ids
 
 	return response, err
 }
 
-// entries returns a page of feed entries. Unlike pull, it needs no subscription token. It serves the public feeds and
-// the people who manage subscriptions.
-func (s *Service) entries(ctx context.Context, request *feedv1.EntriesRequest) (*feedv1.PullResponse, error) {
+// listEntries returns a page of feed entries, and needs no subscription token. It serves the public feeds and the
+// people who manage subscriptions.
+func (s *Service) listEntries(ctx context.Context, request *feedv1.EntriesRequest) (*feedv1.PullResponse, error) {
 	if err := checkScope(request.Scope); err != nil {
 		return nil, err
 	}
 
 	response, err := s.readPage(ctx, request.Scope, request.After, request.Limit, request.NewestFirst)
-	if err == nil && request.NewestFirst { // only the public feeds need the host name
+	if err == nil && request.NewestFirst { // only the public feeds, which list the newest first, need the host name
 		response.Authority, err = s.authority(ctx)
 	}
 
 	return response, err
 }
 
-// readPage returns a page of the entries of a scope: those after the cursor, oldest first, or, if newestFirst is set,
-// those before the cursor, newest first.
+// readPage returns a page of the entries that match a scope. Normally these are the entries after the cursor, oldest
+// first. With newestFirst, they are the entries before the cursor, newest first.
 func (s *Service) readPage(
 	ctx context.Context, scope *feedv1.FeedScope, cursor uint64, limit uint32, newestFirst bool,
 ) (*feedv1.PullResponse, error) {
@@ -289,14 +297,16 @@ func (s *Service) readPage(
 
 	pageLimit := min(cmp.Or(limit, defaultEntries), maxEntries)
 	page, err := read(ctx, scope, cursor, int(pageLimit))
-	return &feedv1.PullResponse{Entries: page.entries, Scope: scope, CompleteTo: page.completeTo, More: page.more}, err
+	return &feedv1.PullResponse{
+		Entries: page.entries, Scope: scope, CompleteTo: page.resumeAfter, More: page.hasMore,
+	}, err
 }
 
 // countUse counts one use of a subscription's token in memory; see flushUses.
-func (s *Service) countUse(id string) {
+func (s *Service) countUse(subscriptionID string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.pendingUses[id] = tokenUses{times: s.pendingUses[id].times + 1, last: s.clock()}
+	s.pendingUses[subscriptionID] = tokenUses{count: s.pendingUses[subscriptionID].count + 1, lastUsedAt: s.clock()}
 }
 
 // flushUsesPeriodically calls flushUses every flushInterval until the service stops. Uses are stored in batches,
@@ -314,15 +324,15 @@ func (s *Service) flushUsesPeriodically() {
 	}
 }
 
-// flushUses stores the token uses and the notices that were counted since its last call. If storing the uses fails,
-// they are kept for the next call.
+// flushUses stores the counts of token uses, and the notices of unusual uses, that were collected in memory since its
+// last call. If storing the counts fails, it keeps them for the next call.
 func (s *Service) flushUses(ctx context.Context) error {
 	s.mu.Lock()
 	pending := s.pendingUses
 	s.pendingUses = map[string]tokenUses{}
 	s.mu.Unlock()
 
-	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // these notices may be lost
+	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // notices are not essential, so continue
 		s.log.Warn("feeds: failed to store notices about suspicious token activity", "error", err)
 	}
 	if len(pending) == 0 {
@@ -332,8 +342,8 @@ func (s *Service) flushUses(ctx context.Context) error {
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		const update = `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`
 		for id, uses := range pending {
-			lastMinute := uses.last.Truncate(time.Minute).Unix()
-			if err := tx.Exec(update, int64(uses.times), lastMinute, id); err != nil {
+			lastUseMinute := uses.lastUsedAt.Truncate(time.Minute).Unix()
+			if err := tx.Exec(update, int64(uses.count), lastUseMinute, id); err != nil {
 				return err
 			}
 		}
@@ -343,7 +353,7 @@ func (s *Service) flushUses(ctx context.Context) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		for id, uses := range pending {
-			s.pendingUses[id] = tokenUses{times: s.pendingUses[id].times + uses.times, last: uses.last}
+			s.pendingUses[id] = tokenUses{count: s.pendingUses[id].count + uses.count, lastUsedAt: uses.lastUsedAt}
 		}
 	}
 

@@ -18,7 +18,7 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// maxReplays is how many dead letters one request can resend.
+// maxReplays limits the number of rejected entries (dead letters) that one request to resend may list.
 const maxReplays = 1000
 
 // addWebhook adds a webhook to a subscription. The response contains the webhook's secret, which cannot be retrieved
@@ -29,11 +29,11 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 	if err := checkURL(request.Url, s.options.Loopback, s.options.Receivers...); err != nil {
 		return nil, err
 	}
-	if _, err := s.loadSubscription(ctx, request.Subscription); err != nil {
+	if _, err := s.loadSubscription(ctx, request.Subscription); err != nil { // it must exist
 		return nil, err
 	}
 
-	key, err := s.store.subscriptionKey(ctx, request.Subscription)
+	signingKey, err := s.store.subscriptionKey(ctx, request.Subscription)
 	if err != nil {
 		return nil, err
 	}
@@ -49,6 +49,7 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 		return nil, err
 	}
 
+	cursor := int64(min(request.After, maxEntryNumber)) // deliveries start after this entry
 	err = sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		if err := s.checkWebhookLimit(tx, request.Subscription); err != nil {
 			return err
@@ -56,7 +57,7 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 		return tx.Exec(`INSERT INTO webhook
 			(id, subscription, url, secret, enabled, reason, cursor, failures, next_try, status)
 			VALUES (?, ?, ?, ?, 1, '', ?, 0, 0, 0)`,
-			id, request.Subscription, sealedURL, sealedSecret, int64(min(request.After, maxEntryNumber)))
+			id, request.Subscription, sealedURL, sealedSecret, cursor)
 	})
 	if err != nil {
 		return nil, err
@@ -64,7 +65,7 @@ func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest
 
 	s.startDelivery(id)
 	webhook, err := s.loadWebhook(ctx, id)
-	return &feedv1.WebhookAdded{Webhook: webhook, Secret: secret, PublicKey: publicKey(key)}, err
+	return &feedv1.WebhookAdded{Webhook: webhook, Secret: secret, PublicKey: publicKey(signingKey)}, err
 }
 
 func (s *Service) loadWebhook(ctx context.Context, id string) (*feedv1.Webhook, error) {
@@ -90,26 +91,26 @@ func (s *Service) listWebhooks(ctx context.Context, where string, arg any) ([]*f
 
 func (s *Service) scanWebhook(rows *sql.Rows, webhook *feedv1.Webhook) error {
 	var sealedURL []byte
-	var nextAttempt int64
+	var nextAttemptMillis int64
 	err := rows.Scan(&webhook.Id, &webhook.Subscription, &sealedURL, &webhook.Enabled, &webhook.Reason, &webhook.Cursor,
-		&webhook.Failures, &nextAttempt, &webhook.Status, &webhook.DeadLetters)
+		&webhook.Failures, &nextAttemptMillis, &webhook.Status, &webhook.DeadLetters)
 	if err != nil {
 		return err
 	}
 
-	if nextAttempt > 0 {
-		webhook.NextTryAt = timestamppb.New(time.UnixMilli(nextAttempt))
+	if nextAttemptMillis > 0 {
+		webhook.NextTryAt = timestamppb.New(time.UnixMilli(nextAttemptMillis))
 	}
 	address, err := s.store.unseal(webhook.Id, "url", sealedURL)
-	webhook.Url = withoutParameters(address)
+	webhook.Url = withoutQuery(address) // the query may contain a secret
 
 	return err
 }
 
-// loadLiveTarget is like loadTarget, but refuses a webhook whose subscription has ended.
+// loadActiveTarget reads and decrypts a webhook, and refuses it if its subscription was revoked or has expired.
 //
 // Refusals: feeds/unknown, feeds/subscription-ended.
-func (s *Service) loadLiveTarget(ctx context.Context, id string) (target, error) {
+func (s *Service) loadActiveTarget(ctx context.Context, id string) (webhookTarget, error) {
 	webhook, err := s.loadTarget(ctx, id)
 	if err != nil {
 		return webhook, err
@@ -124,9 +125,9 @@ func (s *Service) loadLiveTarget(ctx context.Context, id string) (target, error)
 
 // testWebhook posts a test message to a webhook, and returns how the receiver responded.
 //
-// Refusals: those of loadLiveTarget.
+// Refusals: those of loadActiveTarget.
 func (s *Service) testWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookTested, error) {
-	webhook, err := s.loadLiveTarget(ctx, request.Webhook)
+	webhook, err := s.loadActiveTarget(ctx, request.Webhook)
 	if err != nil {
 		return nil, err
 	}
@@ -136,21 +137,21 @@ func (s *Service) testWebhook(ctx context.Context, request *feedv1.WebhookActReq
 		return nil, err
 	}
 
-	id := "test-" + uuid.Must(uuid.NewV7()).String()
-	body, err := feed.TestEvent(site, id)
+	messageID := "test-" + uuid.Must(uuid.NewV7()).String()
+	body, err := feed.TestEvent(site, messageID)
 	if err != nil {
 		return nil, err
 	}
 
-	response, err := s.post(ctx, webhook, id, body)
-	return &feedv1.WebhookTested{Status: uint32(response.status), Reason: failureCode(response.status, err)}, nil
+	response, postErr := s.post(ctx, webhook, messageID, body) // a failure is a result of the test, not an error
+	return &feedv1.WebhookTested{Status: uint32(response.status), Reason: failureCode(response.status, postErr)}, nil
 }
 
 // enableWebhook lets a disabled webhook continue after the last delivered entry.
 //
-// Refusals: those of loadLiveTarget.
+// Refusals: those of loadActiveTarget.
 func (s *Service) enableWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.Webhook, error) {
-	if _, err := s.loadLiveTarget(ctx, request.Webhook); err != nil {
+	if _, err := s.loadActiveTarget(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
 
@@ -168,9 +169,9 @@ func (s *Service) enableWebhook(ctx context.Context, request *feedv1.WebhookActR
 	return webhook, err
 }
 
-// endWebhook deletes a webhook with its secret and dead letters. When it returns, no request to the webhook is in
-// progress. Repeating it returns feeds/unknown.
-func (s *Service) endWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookEnded, error) {
+// deleteWebhook deletes a webhook with its secret and dead letters. When it returns, no request to the webhook is in
+// progress. For a webhook that is already deleted, it returns feeds/unknown.
+func (s *Service) deleteWebhook(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.WebhookEnded, error) {
 	if _, err := s.loadWebhook(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
@@ -189,8 +190,8 @@ func (s *Service) endWebhook(ctx context.Context, request *feedv1.WebhookActRequ
 	return &feedv1.WebhookEnded{}, nil
 }
 
-// deadLetters returns the entries that the receiver rejected.
-func (s *Service) deadLetters(
+// listDeadLetters returns the entries that a webhook's receiver has rejected.
+func (s *Service) listDeadLetters(
 	ctx context.Context, request *feedv1.WebhookActRequest,
 ) (*feedv1.DeadLettersResponse, error) {
 	if _, err := s.loadWebhook(ctx, request.Webhook); err != nil {
@@ -206,12 +207,14 @@ func (s *Service) deadLetters(
 	return &feedv1.DeadLettersResponse{DeadLetters: letters}, wrap("list dead letters", err)
 }
 
-// replay schedules a webhook's dead letters to be resent before any new entry. It selects the entry numbers in the
-// request, or all dead letters if the request has none.
+// replayDeadLetters schedules entries that a webhook's receiver has rejected (dead letters) to be resent before any new
+// entry. It selects the entry numbers in the request, or all dead letters if the request has none.
 //
-// Refusals: feeds/replay-too-many, and those of loadLiveTarget.
-func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest) (*feedv1.ReplayResponse, error) {
-	if _, err := s.loadLiveTarget(ctx, request.Webhook); err != nil {
+// Refusals: feeds/replay-too-many, and those of loadActiveTarget.
+func (s *Service) replayDeadLetters(
+	ctx context.Context, request *feedv1.WebhookActRequest,
+) (*feedv1.ReplayResponse, error) {
+	if _, err := s.loadActiveTarget(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
 	if count := len(request.Numbers); count > maxReplays {
@@ -228,6 +231,7 @@ func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest)
 
 	var replayed int64
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
+		// The column "again" counts the pending requests to resend.
 		result, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
 		if err == nil {
 			replayed, err = result.RowsAffected()
@@ -239,9 +243,9 @@ func (s *Service) replay(ctx context.Context, request *feedv1.WebhookActRequest)
 	return &feedv1.ReplayResponse{Replayed: uint32(replayed)}, wrap("schedule resend", err)
 }
 
-// keys returns the public key for verifying webhook signatures. With a token, that is the key of the token's
+// publicKeys returns the public key for verifying webhook signatures. With a token, that is the key of the token's
 // subscription. Without a token it is the installation's key, which the receivers of older webhooks use.
-func (s *Service) keys(ctx context.Context, request *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
+func (s *Service) publicKeys(ctx context.Context, request *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
 	key, err := s.keyForToken(ctx, request.Token)
 	if err != nil {
 		return nil, err
@@ -268,11 +272,11 @@ func (s *Service) site(ctx context.Context) (feed.Site, error) {
 	return feed.Site{Base: strings.TrimRight(s.options.PublicURL, "/"), Authority: authority}, err
 }
 
-// wipeWebhooks disables the webhooks of an ended subscription, and returns their ids. It deletes their secrets and the
-// query of their URLs, which may be secret too. Webhooks that were wiped before are skipped.
-func (s *Service) wipeWebhooks(tx sqlq.Conn, subscription, reason string) (ids []string, err error) {
-	rows := tx.Query(`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscription)
-	webhooks, err := sqlq.Values(rows, func(row *sql.Rows, webhook *target) (err error) {
+// wipeWebhooks disables the webhooks of an ended subscription, and returns their ids. It deletes each webhook's signing
+// secret, and the query string of its URL, which may hold another secret. It skips webhooks that are already wiped.
+func (s *Service) wipeWebhooks(tx sqlq.Conn, subscriptionID, reason string) (ids []string, err error) {
+	rows := tx.Query(`SELECT id, url FROM webhook WHERE subscription = ? AND length(secret) > 0`, subscriptionID)
+	webhooks, err := sqlq.Values(rows, func(row *sql.Rows, webhook *webhookTarget) (err error) {
 		var sealedURL []byte
 		if err = row.Scan(&webhook.id, &sealedURL); err == nil {
 			webhook.url, err = s.store.unseal(webhook.id, "url", sealedURL)
@@ -284,7 +288,7 @@ func (s *Service) wipeWebhooks(tx sqlq.Conn, subscription, reason string) (ids [
 	}
 
 	for _, webhook := range webhooks {
-		sealedURL, err := s.store.seal(webhook.id, "url", withoutParameters(webhook.url))
+		sealedURL, err := s.store.seal(webhook.id, "url", withoutQuery(webhook.url))
 		if err != nil {
 			return nil, err
 		}
@@ -301,8 +305,8 @@ func (s *Service) wipeWebhooks(tx sqlq.Conn, subscription, reason string) (ids [
 	return ids, nil
 }
 
-// withoutParameters returns a URL without its query and fragment.
-func withoutParameters(address string) string {
+// withoutQuery returns a URL without its query and fragment.
+func withoutQuery(address string) string {
 	parsed, err := url.Parse(address)
 	if err != nil { // cannot happen for an address that checkURL accepted
 		return ""
