@@ -34,31 +34,33 @@ const (
 // ReadsAsAdministrator reports whether the caller can read the target initiative (a group) only because they administer
 // the workspace, without being a member of the group.
 func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
-	return c.Account != "" && target.Initiative != "" && c.MembershipIn(target) == nil &&
-		c.GrantIn(InitiativeRef{Workspace: target.Workspace}) > apiv1.Grant_GRANT_READ
+	if c.Account == "" || target.Initiative == "" {
+		return false
+	}
+	isMember := c.MembershipIn(target) != nil
+	workspaceGrant := c.GrantIn(InitiativeRef{Workspace: target.Workspace})
+	return !isMember && workspaceGrant > apiv1.Grant_GRANT_READ // mere read access makes the caller an evaluator instead
 }
 
 // accessLog records which accesses were already logged today, so that each access is sent to the people service only
 // once a day.
 type accessLog struct {
-	mu sync.Mutex // guards the fields below
-	// day is the current UTC date, as YYYY-MM-DD.
-	day string
-	// logged is the set of accesses that were sent on that day, keyed by accessKey.
-	logged map[string]bool
+	mu     sync.Mutex      // guards the fields below
+	day    string          // the current UTC date, as YYYY-MM-DD
+	logged map[string]bool // the accesses that were sent on that day, keyed by accessKey
 }
 
 // maxLoggedAccesses is the maximum number of entries that accessLog remembers. Beyond it accessLog forgets them all, so
 // some accesses are sent twice, which is harmless.
 const maxLoggedAccesses = 50_000
 
-// notLogged removes from entries those that were already logged today for the account, and returns the rest. It starts
-// a new set on a new day, or when the set is too large.
+// notLogged returns the entries that were not yet logged today for the account. It filters the slice in place.
 func (l *accessLog) notLogged(account string, entries []*peoplev1.Opened) []*peoplev1.Opened {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	if today := time.Now().UTC().Format(time.DateOnly); l.day != today || len(l.logged) > maxLoggedAccesses {
+	today := time.Now().UTC().Format(time.DateOnly)
+	if l.day != today || len(l.logged) > maxLoggedAccesses { // start afresh
 		l.day, l.logged = today, map[string]bool{}
 	}
 
@@ -74,19 +76,19 @@ func (l *accessLog) markLogged(account string, entries []*peoplev1.Opened) {
 	}
 }
 
-// accessKey returns the key that identifies an access log entry of an account.
 func accessKey(account string, entry *peoplev1.Opened) string {
 	return strings.Join([]string{
 		account, entry.Workspace, entry.Initiative, entry.Kind, entry.About, strconv.FormatBool(entry.Administers),
 	}, "\n")
 }
 
-// LogRead writes a request to the access log, which shows a group's members who read their data from outside the group.
-// It logs evaluators, and administrators who are not members. It does nothing if the method declares no kind of log
-// entry.
+// LogRead writes a request to the access log, which tells a group which outsiders read its data. The outsiders are
+// evaluators (read-only reviewers) and administrators who are not members. Each method declares whether it logs them.
 func (g *Guard) LogRead(ctx context.Context, req *Request) {
-	caller, method := req.sender, req.Method
-	if caller.Account == "" || (method.LogEvaluator == "" && method.LogAdministrator == "") {
+	caller := req.sender
+	evaluatorKind, administratorKind := req.Method.LogEvaluator, req.Method.LogAdministrator // "" means do not log
+	isLoggedMethod := evaluatorKind != "" || administratorKind != ""
+	if caller.Account == "" || !isLoggedMethod {
 		return
 	}
 
@@ -102,16 +104,16 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	for _, target := range req.Targets {
 		entry := &peoplev1.Opened{Workspace: target.Workspace, Initiative: target.Initiative, About: subjectID}
 		switch {
-		case method.LogAdministrator != "" && caller.ReadsAsAdministrator(target):
-			entry.Kind, entry.Administers = method.LogAdministrator, true
-		case method.LogEvaluator == "" || target.Workspace == "" || !caller.Evaluates(target):
-			continue // the caller is not an evaluator here, or the method does not log evaluators
-		case method.LogEvaluator == LogFigures: // statistics cover the whole department, so the entry has no group
+		case administratorKind != "" && caller.ReadsAsAdministrator(target):
+			entry.Kind, entry.Administers = administratorKind, true
+		case evaluatorKind == "" || target.Workspace == "" || !caller.Evaluates(target):
+			continue // the method does not log evaluators, or the caller is not an evaluator here
+		case evaluatorKind == LogFigures: // statistics cover the whole workspace, so the entry names no group
 			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: LogFigures}
-		case method.LogEvaluator == LogFindings: // findings concern the whole department too
+		case evaluatorKind == LogFindings: // audit findings also cover the whole workspace
 			entry.Kind, entry.Initiative = LogFindings, ""
 		default:
-			entry.Kind = method.LogEvaluator
+			entry.Kind = evaluatorKind
 		}
 		entries = append(entries, entry)
 	}
@@ -123,7 +125,8 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 // fails, it only logs a warning, because a full disk must not block reading. The entries are then sent again on the
 // next access.
 func (g *Guard) LogAccess(ctx context.Context, caller Caller, entries ...*peoplev1.Opened) {
-	if entries = g.accessLog.notLogged(caller.Account, entries); len(entries) == 0 {
+	entries = g.accessLog.notLogged(caller.Account, entries)
+	if len(entries) == 0 {
 		return
 	}
 

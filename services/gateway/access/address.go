@@ -20,13 +20,14 @@ func (g *Guard) clientAddress(r *http.Request) string {
 		return r.RemoteAddr
 	}
 
-	hops := strings.Split(strings.Join(r.Header.Values("X-Forwarded-For"), ","), ",")
-	for _, hop := range slices.Backward(hops) {
-		previous, ok := ParseAddress(strings.TrimSpace(hop))
+	forwardedFor := strings.Join(r.Header.Values("X-Forwarded-For"), ",") // the header may occur several times
+	for _, hop := range slices.Backward(strings.Split(forwardedFor, ",")) {
+		hopAddress, ok := ParseAddress(strings.TrimSpace(hop))
 		if !ok {
 			break
 		}
-		if remote = previous; !g.isTrustedProxy(remote) {
+		remote = hopAddress
+		if !g.isTrustedProxy(remote) {
 			break
 		}
 	}
@@ -38,7 +39,8 @@ func (g *Guard) isTrustedProxy(address netip.Addr) bool {
 	return slices.ContainsFunc(g.Proxies, func(p netip.Prefix) bool { return p.Contains(address) })
 }
 
-// ParseAddress parses an IP address with or without a port.
+// ParseAddress parses an IP address with or without a port. It converts an IPv4-mapped IPv6 address to IPv4, and drops
+// any IPv6 zone.
 func ParseAddress(text string) (netip.Addr, bool) {
 	address, err := netip.ParseAddr(strings.Trim(text, "[]"))
 	if err != nil {
@@ -52,8 +54,7 @@ func ParseAddress(text string) (netip.Addr, bool) {
 	return address.Unmap().WithZone(""), true
 }
 
-// ParseProxies parses a list of IP addresses and CIDR networks. It returns the error gateway/trusted-proxy if an
-// element is neither.
+// ParseProxies parses IP addresses and CIDR networks. Any other text gives the error gateway/trusted-proxy.
 func ParseProxies(texts []string) (proxies []netip.Prefix, err error) {
 	for _, text := range texts {
 		if network, err := netip.ParsePrefix(text); err == nil {
@@ -83,24 +84,26 @@ func ParsePublicURL(address string) (*url.URL, error) {
 		return nil, nil
 	}
 
-	public, err := url.Parse(address)
-	if err != nil || !isWebOrigin(public) {
+	publicURL, err := url.Parse(address)
+	if err != nil || !isWebOrigin(publicURL) {
 		return nil, decider.Refuse("gateway/public-url")
 	}
 
-	public.Host, public.Path = strings.ToLower(public.Host), ""
-	return public, nil
+	publicURL.Host, publicURL.Path = strings.ToLower(publicURL.Host), ""
+	return publicURL, nil
 }
 
 // isWebOrigin reports whether a URL consists of http or https and a host, and nothing else.
 func isWebOrigin(u *url.URL) bool {
 	hasExtraParts := strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" || u.User != nil
-	return (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != "" && !hasExtraParts
+	isWebScheme := u.Scheme == "http" || u.Scheme == "https"
+	return isWebScheme && u.Hostname() != "" && !hasExtraParts
 }
 
 // BrowserOrigin returns the origin of a URL as a browser sends it: without the default port.
 func BrowserOrigin(u *url.URL) string {
-	if (u.Scheme == "https" && u.Port() == "443") || (u.Scheme == "http" && u.Port() == "80") {
+	hasDefaultPort := (u.Scheme == "https" && u.Port() == "443") || (u.Scheme == "http" && u.Port() == "80")
+	if hasDefaultPort {
 		return u.Scheme + "://" + strings.TrimSuffix(u.Host, ":"+u.Port())
 	}
 	return u.Scheme + "://" + u.Host

@@ -140,20 +140,24 @@ func (g *Guard) Authenticate(r *http.Request, reqCtx *RequestContext) (err error
 		return err
 	}
 	if g.OnTokenLookup != nil {
-		g.OnTokenLookup(reqCtx.Token, reqCtx.Device != "")
+		isKnownDevice := reqCtx.Device != ""
+		g.OnTokenLookup(reqCtx.Token, isKnownDevice)
 	}
 
-	// Reject requests from a page that was rendered for another account.
-	return reqCtx.ForPerson(r.Header.Get(headerPerson))
+	// On a shared device, reject requests from a page that was rendered for another account.
+	pageAccount := r.Header.Get(headerPerson)
+	return reqCtx.ForPerson(pageAccount)
 }
 
-// authenticateToken authenticates the operator or a program by the bearer token in the Authorization header.
+// authenticateToken authenticates a request by the bearer token in its Authorization header. The token is either a
+// program's API token or the server operator's token.
 func (g *Guard) authenticateToken(r *http.Request, authorization string) (Caller, error) {
 	token, isBearer := strings.CutPrefix(authorization, "Bearer ")
 	if isBearer && strings.HasPrefix(token, ProgramPrefix) {
 		return g.authenticateProgram(r, HashSecret(token))
 	}
-	if !isBearer || g.OperatorToken == "" || !SameSecret(token, g.OperatorToken) {
+	isOperator := isBearer && g.OperatorToken != "" && SameSecret(token, g.OperatorToken)
+	if !isOperator {
 		return Caller{}, decider.Refuse("account/token-unknown")
 	}
 
@@ -169,30 +173,32 @@ func (g *Guard) causedByPerson(r *http.Request) bool {
 
 // CallerForToken asks the people service who is signed in with a device token. It bypasses the cache.
 func (g *Guard) CallerForToken(ctx context.Context, token string) (Caller, error) {
-	caller, _, err := g.identify(ctx, HashSecret(token), false)
+	const isUserAction = false
+	caller, _, err := g.identify(ctx, HashSecret(token), isUserAction)
 	return caller, err
 }
 
 // cachedCaller returns the caller who is signed in with a device token, from the cache if possible. Callers on shared
 // devices are never cached.
 func (g *Guard) cachedCaller(r *http.Request, token string) (Caller, error) {
-	hash, now := sha256.Sum256([]byte(token)), time.Now()
-	caller, cached, generation := g.callers.get(hash, now.Add(-maxCallerAge(r.URL.Path)))
-	if cached {
+	tokenHash, now := sha256.Sum256([]byte(token)), time.Now()
+	oldestAllowed := now.Add(-maxCallerAge(r.URL.Path))
+	caller, isCached, generation := g.callers.get(tokenHash, oldestAllowed)
+	if isCached {
 		return caller, nil
 	}
 
-	caller, isPersonalDevice, err := g.identify(r.Context(), hash[:], g.causedByPerson(r))
+	caller, isPersonalDevice, err := g.identify(r.Context(), tokenHash[:], g.causedByPerson(r))
 	if err == nil && isPersonalDevice {
-		g.callers.put(hash, caller, now, generation)
+		g.callers.put(tokenHash, caller, now, generation)
 	}
 
 	return caller, err
 }
 
-// identify asks the people service who is signed in on the device with the given token hash. isUserAction is false for
-// automatic refreshes, which do not keep a shared device signed in. The result isPersonal is true if the device is not
-// shared.
+// identify asks the people service who is signed in on the device with the given token hash, and whether the device is
+// personal (not shared). isUserAction must be false for automatic refreshes, so that they do not keep a shared device
+// signed in.
 func (g *Guard) identify(
 	ctx context.Context, tokenHash []byte, isUserAction bool,
 ) (caller Caller, isPersonal bool, err error) {
@@ -203,10 +209,11 @@ func (g *Guard) identify(
 		return Caller{}, false, err
 	}
 
-	return Caller{
+	caller = Caller{
 		Device: identity.Device, Account: identity.Account, Administers: identity.Administers,
 		Memberships: identity.Memberships, RecentlyConfirmed: identity.LetIn,
-	}, identity.Personal, nil
+	}
+	return caller, identity.Personal, nil
 }
 
 // cookieName returns name with the __Host- prefix if the connection is encrypted, and unchanged otherwise.
@@ -257,9 +264,9 @@ func SameSecret(a, b string) bool {
 	return subtle.ConstantTimeCompare(HashSecret(a), HashSecret(b)) == 1
 }
 
-// NewSecret returns random bytes, encoded for a cookie or a link.
-func NewSecret(bytes int) string {
-	secret := make([]byte, bytes)
+// NewSecret returns a random secret of byteCount bytes, in URL-safe base64 for use in a cookie or a link.
+func NewSecret(byteCount int) string {
+	secret := make([]byte, byteCount)
 	rand.Read(secret) // never fails: the program ends if the system has no randomness
 	return base64.RawURLEncoding.EncodeToString(secret)
 }
@@ -268,8 +275,9 @@ func NewSecret(bytes int) string {
 // tell their devices apart and has no other effect.
 func deviceKind(userAgent string) string {
 	contains := func(s string) bool { return strings.Contains(userAgent, s) }
+	isAndroidTablet := contains("Android") && !contains("Mobile")
 	switch {
-	case contains("iPad"), contains("Tablet"), contains("Android") && !contains("Mobile"):
+	case contains("iPad"), contains("Tablet"), isAndroidTablet:
 		return "tablet"
 	case contains("Mobi"), contains("iPhone"):
 		return "phone"

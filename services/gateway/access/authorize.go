@@ -7,8 +7,8 @@ import (
 )
 
 // Authorize checks that the caller has the grant (permission level) that the method requires, and may act for the
-// people named in the request. A participant who is temporarily leading the meeting gets a second check with a
-// facilitator's rights, which then stay set in req.Caller.
+// people named in the request. If the caller is a participant who temporarily leads the meeting, it may raise
+// req.Caller to a facilitator's rights for the rest of the request.
 func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 	check := func() error {
 		if err := req.Permit(); err != nil {
@@ -20,11 +20,15 @@ func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 		return g.checkSpeaker(ctx, req)
 	}
 
-	if err := check(); err == nil || !g.leadsSession(ctx, req) {
+	err := check()
+	if err == nil {
+		return nil
+	}
+	if !g.leadsSession(ctx, req) {
 		return err
 	}
 
+	// The caller leads the meeting, so check again with a facilitator's rights.
 	req.Caller = req.Caller.asFacilitator(req.Target())
-
 	return check()
 }

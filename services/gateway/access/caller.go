@@ -25,7 +25,8 @@ type Caller struct {
 	// Administers is true if the caller is an administrator of all workspaces.
 	Administers bool
 	Memberships []*apiv1.Membership
-	// RecentlyConfirmed is true if a facilitator or meeting leader recently confirmed who is using this device.
+	// RecentlyConfirmed is true if a facilitator or meeting leader vouched for this device's user within the last 24
+	// hours. Such a device has limited rights.
 	RecentlyConfirmed bool
 }
 
@@ -39,8 +40,8 @@ type Audience struct {
 	// Evaluates is true for evaluators. They see roles, reasons and statistics, with participants replaced by numbers.
 	// They see no names, contributions or individual votes (see evaluators.go).
 	Evaluates bool
-	// OnlyReads is true if the caller has read-only access. Such a caller does not see which role a person had in a
-	// decision if that person refused consent to research.
+	// OnlyReads is true if the caller has read-only access. Such a caller sees a person's role in a decision only if
+	// that person has not refused consent to research.
 	OnlyReads bool
 }
 
@@ -73,7 +74,8 @@ func (c Caller) highestGrant() (highest apiv1.Grant) {
 	for _, m := range c.Memberships {
 		highest = max(highest, m.Grant)
 	}
-	return max(highest, c.GrantIn(InitiativeRef{}))
+	serverWideGrant := c.GrantIn(InitiativeRef{}) // that of the operator or a global administrator
+	return max(highest, serverWideGrant)
 }
 
 // ParticipantIn returns the caller's participant id in an initiative, or "" if the caller is not a participant there.
@@ -83,8 +85,9 @@ func (c Caller) ParticipantIn(target InitiativeRef) string {
 
 // Equal reports whether two callers have the same account, device and rights.
 func (c Caller) Equal(other Caller) bool {
-	return c.Operator == other.Operator && c.Program == other.Program && c.Device == other.Device &&
-		c.Account == other.Account && c.Administers == other.Administers &&
+	sameIdentity := c.Operator == other.Operator && c.Program == other.Program &&
+		c.Device == other.Device && c.Account == other.Account
+	return sameIdentity && c.Administers == other.Administers &&
 		slices.EqualFunc(c.Memberships, other.Memberships, func(a, b *apiv1.Membership) bool { return proto.Equal(a, b) })
 }
 
@@ -127,21 +130,27 @@ func (c Caller) ManagesScope(scope *feedv1.FeedScope) bool {
 	if len(scope.GetPlaces()) == 0 {
 		return c.Operator || c.Administers
 	}
-	return !slices.ContainsFunc(scope.Places, func(p *feedv1.FeedPlace) bool {
-		return !c.Facilitates(InitiativeRef{p.Workspace, p.Initiative})
-	})
+	for _, place := range scope.Places {
+		if !c.Facilitates(InitiativeRef{Workspace: place.Workspace, Initiative: place.Initiative}) {
+			return false
+		}
+	}
+	return true
 }
 
 // FormerParticipantIn returns the caller's former participant id in an initiative, or "" if there is none. A caller has
 // a former id if they joined twice and the two participants were merged.
 func (c Caller) FormerParticipantIn(target InitiativeRef) string {
-	return c.MembershipIn(target).GetSecond()
+	return c.MembershipIn(target).GetSecond() // the id from the second time that they joined
 }
 
 // MembershipIn returns the caller's membership in an initiative, or nil.
 func (c Caller) MembershipIn(target InitiativeRef) *apiv1.Membership {
+	if target.Initiative == "" { // the target is a whole workspace
+		return nil
+	}
 	for _, m := range c.Memberships {
-		if m.Workspace == target.Workspace && m.Initiative == target.Initiative && target.Initiative != "" {
+		if m.Workspace == target.Workspace && m.Initiative == target.Initiative {
 			return m
 		}
 	}

@@ -42,29 +42,29 @@ func maxCallerAge(path string) time.Duration {
 	return callerTTL
 }
 
-// get returns the cached caller for a token hash. The result fresh is true if the entry exists and is newer than since.
-// The returned generation must be passed to put.
-func (c *callerCache) get(token [sha256.Size]byte, since time.Time) (caller Caller, fresh bool, generation uint64) {
+// get returns the cached caller for a token hash. ok is true if the entry exists and is newer than cutoff. After a
+// miss, pass generation to put, which uses it to detect that the cache was cleared in between.
+func (c *callerCache) get(tokenHash [sha256.Size]byte, cutoff time.Time) (caller Caller, ok bool, generation uint64) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	cached := c.byToken[token]
-	return cached.caller, cached.readAt.After(since), c.generation
+	cached := c.byToken[tokenHash]
+	return cached.caller, cached.readAt.After(cutoff), c.generation
 }
 
 // put caches a caller. It does nothing if the cache was cleared after get returned the given generation, because the
 // caller's rights may have changed since.
-func (c *callerCache) put(token [sha256.Size]byte, caller Caller, now time.Time, generation uint64) {
+func (c *callerCache) put(tokenHash [sha256.Size]byte, caller Caller, now time.Time, generation uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
 	if c.generation != generation {
 		return
 	}
-	if c.byToken == nil || len(c.byToken) >= maxCachedCallers {
+	if c.byToken == nil || len(c.byToken) >= maxCachedCallers { // a full cache starts afresh
 		c.byToken = map[[sha256.Size]byte]cachedCaller{}
 	}
 
-	c.byToken[token] = cachedCaller{caller, now}
+	c.byToken[tokenHash] = cachedCaller{caller: caller, readAt: now}
 }
 
 // ForgetCallers clears the caller cache, so that each device's next request queries the people service again.

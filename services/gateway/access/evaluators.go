@@ -23,8 +23,8 @@ import (
 // groups. Evaluators see roles, reasons and statistics. Participants appear to them as "persona 7", without names,
 // contributions or votes. A group can share more by admitting the evaluator as an ordinary member.
 
-// pseudonym returns the label that evaluators see instead of a participant's name, such as "persona 7". The pseudonym
-// is the same in every language and on every page of an initiative.
+// pseudonym returns the label that evaluators see instead of a participant's name, such as "persona 7". The label is
+// the same in every language and on every page of a group. Number 0 means that the participant has no number.
 func pseudonym(number uint32) string {
 	if number == 0 {
 		return "persona"
@@ -62,19 +62,19 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 	return fields
 }()
 
-// clearContributions removes the text of each contribution, and sets the reason for the missing text to "only the group
-// may read it".
+// clearContributions removes the text of each contribution to a discussion, and records why the text is missing.
 func clearContributions(contributions []*apiv1.ContributionView) {
 	for _, c := range contributions {
 		if c.Text != "" || c.TextLeftOut { // TextLeftOut: there is a text, but it was omitted to save space
-			c.Text, c.TextLeftOut, c.WordsGone = "", false, apiv1.WordsGone_WORDS_GONE_OF_GROUP
+			c.Text, c.TextLeftOut = "", false
+			c.WordsGone = apiv1.WordsGone_WORDS_GONE_OF_GROUP // tells clients that only the group may read the text
 		}
 	}
 }
 
-// clearTextForEvaluator recursively clears the string fields that evaluators may not read, which are all except
-// evaluatorFields. It touches only messages of the API package. Nested event messages need no clearing, because their
-// strings are only ids and codes.
+// clearTextForEvaluator recursively clears every string field that is not on the allowlist evaluatorFields. It touches
+// only messages of the API package. Nested event messages need no clearing, because their strings are only ids and
+// codes.
 func clearTextForEvaluator(message protoreflect.Message) {
 	for field := range message.Range {
 		isAPIText := field.Kind() == protoreflect.StringKind && strings.HasPrefix(string(field.FullName()), APIPackage+".")
@@ -92,20 +92,20 @@ func clearTextForEvaluator(message protoreflect.Message) {
 // details. It keeps the participant's activity in the meeting and the kind of organisation, which is not personal data.
 func pseudonymize(person *apiv1.ParticipantView) {
 	person.Ref = pseudonym(person.Number)
-	person.Namesake, person.Consents, person.EmployedByDepartment = 0, nil, false
+	person.Namesake = 0 // the number that tells apart people with the same name
+	person.Consents, person.EmployedByDepartment = nil, false
 }
 
-// hideVotes removes from a decision how each participant voted or advised, and any counts from which an individual vote
-// could be inferred. The fact that a participant voted or advised stays visible. See figures.md, "What evaluators
-// read".
+// hideVotes redacts a decision for evaluators. It removes how each participant voted or advised, and any counts that
+// would reveal an individual vote. It keeps the fact that a participant voted or advised. See figures.md, "What
+// evaluators read".
 func hideVotes(decision *apiv1.DecisionView) {
 	WithholdCounts(decision)
-	if decision.Box != nil {
-		decision.Box.Blind = nil // evaluators may not read the list of blind-signed ballots
+	if ballotBox := decision.Box; ballotBox != nil {
+		ballotBox.Blind = nil // the progress of a secret vote that uses blind signatures
 	}
 
 	for _, ballot := range decision.Ballots {
-		// Keep who voted, but not how.
 		ballot.Choice, ballot.Selection, ballot.EnteredBy = eventv1.Choice_CHOICE_UNSPECIFIED, nil, ""
 	}
 
@@ -113,27 +113,32 @@ func hideVotes(decision *apiv1.DecisionView) {
 		advice.Advice, advice.Selection = eventv1.Choice_CHOICE_UNSPECIFIED, nil
 	}
 
-	// Acts are the recorded follow-ups to the decision. An objection among them would reveal a vote.
-	decision.Acts = slices.DeleteFunc(decision.Acts, func(act *apiv1.ActView) bool {
-		return isObjection(act.Act.GetKind())
-	})
-	for _, act := range decision.Acts {
-		if act.Act != nil {
-			act.Act.Objector = ""
-		}
-	}
-
-	if repetition := decision.AskedAgain; repetition != nil {
-		repetition.Objections = nil
-	}
+	removeObjections(decision)
 
 	for _, elector := range slices.Concat(decision.Electors, decision.PlannedElectors) {
 		elector.Mandate = "" // the name of a voting instruction that several voters share
 	}
 }
 
-// removeDisputedBallots removes the old and new choices of ballots that were disputed or corrected. The dispute itself
-// and its outcome stay visible.
+// removeObjections removes the objections and the objectors' ids from a decision, because an objection reveals a vote.
+func removeObjections(decision *apiv1.DecisionView) {
+	// Acts are the recorded follow-ups to the decision.
+	decision.Acts = slices.DeleteFunc(decision.Acts, func(followUp *apiv1.ActView) bool {
+		return isObjection(followUp.Act.GetKind())
+	})
+	for _, followUp := range decision.Acts {
+		if followUp.Act != nil {
+			followUp.Act.Objector = ""
+		}
+	}
+
+	if repeatedRound := decision.AskedAgain; repeatedRound != nil {
+		repeatedRound.Objections = nil
+	}
+}
+
+// removeDisputedBallots removes the old and new choices of disputed or corrected ballots. Each dispute and outcome
+// stays.
 func removeDisputedBallots(decision *apiv1.DecisionView) {
 	decision.CorrectedBallots = nil
 	for _, dispute := range decision.OpenDisputes {
@@ -147,15 +152,15 @@ func isObjection(kind eventv1.ActKind) bool {
 	return kind == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED || kind == eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN
 }
 
-// WithholdCounts removes a decision's vote counts if an individual's vote could be inferred from them. It always
-// removes the votes per option, which only group members may see. The feeds apply the same rule.
+// WithholdCounts removes a decision's vote counts if they would reveal an individual's vote to a reader outside the
+// group. It always removes the votes per option, which only group members may see. The feeds apply the same rule.
 func WithholdCounts(decision *apiv1.DecisionView) {
-	disclosed := export.Count(decision).ForEvaluators(export.Thresholds(decision).Current())
+	privacyThreshold := export.Thresholds(decision).Current()
+	mayShow := export.Count(decision).ForEvaluators(privacyThreshold) // which counts are safe to show
 
-	// Disclose no counts if a ballot was corrected, or if the voters' weights are unknown. They are unknown in very
-	// long meetings, whose view omits the list of voters.
-	if len(decision.Electors) == 0 || len(decision.CorrectedBallots) > 0 {
-		disclosed = disclosure.Counts{}
+	weightsUnknown := len(decision.Electors) == 0 // the view of a very long meeting omits the voters and their weights
+	if weightsUnknown || len(decision.CorrectedBallots) > 0 {
+		mayShow = disclosure.Counts{}
 	}
 
 	// If a ballot was corrected, the totals before and after the correction would reveal it.
@@ -163,10 +168,10 @@ func WithholdCounts(decision *apiv1.DecisionView) {
 		correction.TallyBefore, correction.TallyAfter = nil, nil
 	}
 
-	if !disclosed.Total {
+	if !mayShow.Total {
 		isClosedOptionVote := len(decision.Options) > 0 && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 		hasVotes := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
-		decision.CountsWithheld = isClosedOptionVote || hasVotes
+		decision.CountsWithheld = isClosedOptionVote || hasVotes // true only if there was something to withhold
 		decision.Tally = nil
 	}
 
@@ -178,32 +183,34 @@ func WithholdCounts(decision *apiv1.DecisionView) {
 		option.Votes, option.Advised = 0, 0
 	}
 
-	if decision.Count == nil {
-		return
+	if decision.Count != nil {
+		redactPassConditions(decision, mayShow)
 	}
+}
 
-	// Of the conditions for the vote to pass, keep only the thresholds, which come first. The others name individuals
-	// whose vote the rule requires.
+// redactPassConditions filters the conditions that a vote had to meet to pass, each of which contains vote counts. It
+// keeps only the required majorities whose counts may be disclosed. decision.Count must not be nil.
+func redactPassConditions(decision *apiv1.DecisionView, mayShow disclosure.Counts) {
+	// The required majorities come first. The remaining conditions name individuals whose vote the rule requires.
 	conditions := decision.Count.Conditions
-	thresholds := conditions[:min(Thresholds(decision.Charter.GetRule()), len(conditions))]
-
-	decision.Count.Conditions = slices.DeleteFunc(thresholds, func(c *apiv1.ConditionView) bool {
+	majorityCount := min(Thresholds(decision.Charter.GetRule()), len(conditions))
+	decision.Count.Conditions = slices.DeleteFunc(conditions[:majorityCount], func(c *apiv1.ConditionView) bool {
 		if isPerConstituency := len(c.Of) > 0; isPerConstituency {
-			return !disclosed.Sides
+			return !mayShow.Sides // Sides means the counts per constituency
 		}
-		return !disclosed.Total
+		return !mayShow.Total
 	})
 }
 
-// disclosedFlags lists the flags on a role judgement that are safe to show, because they depend only on the voting
-// rule, attendance or later events. All other flags reveal how people voted.
+// disclosedFlags lists the flags that are safe to show with a person's or group's role in a decision. They depend only
+// on the voting rule, attendance or later events. All other flags reveal how people voted.
 var disclosedFlags = []string{"recused", "weak", "zero_power", "entitled_absent", "agenda_others", "quorum_critical",
 	"consensus_unverified", "capacity_incomplete", "power_estimated", role.PowerLater,
 	"overridden", "implementation_refused", "not_implemented", "superseded_by_electorate", role.RuleRewritten}
 
-// removeBallotTraces removes the parts of a role judgement that reveal how people voted: whether the vote was pivotal,
-// and all flags that are not in disclosedFlags.
-func removeBallotTraces(j *apiv1.Judgement) {
+// removeVoteClues redacts a judgement (the role that a person or group had in a decision), so that it does not reveal
+// how people voted. It removes whether the vote was pivotal, and all flags that are not in disclosedFlags.
+func removeVoteClues(j *apiv1.Judgement) {
 	j.Pivotal, j.PivotalWithheld = "", true
 	j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return !slices.Contains(disclosedFlags, f) })
 }
@@ -217,8 +224,8 @@ func disclosedReason(reason string) string {
 	return reason
 }
 
-// withholdPersonRoles removes the roles of all individuals from a decision in which an objection was dismissed. Only
-// the objector would have a different role, so the list would reveal who objected. The roles of groups are kept.
+// withholdPersonRoles filters the roles that people and groups had in one decision. If an objection was dismissed, it
+// keeps only the groups' roles, because the objector's role would stand out from the other individuals'.
 func withholdPersonRoles(roles []*apiv1.Judgement) []*apiv1.Judgement {
 	if !slices.ContainsFunc(roles, isDismissedObjector) {
 		return roles
@@ -231,34 +238,35 @@ func isDismissedObjector(j *apiv1.Judgement) bool {
 	return j.Participant != "" && j.Reason == string(role.ObjectionDismissed)
 }
 
-// removeSensitiveMeasures removes the measures of influence that depend on how people voted (Margin and Success). If
-// aboutPerson is true, it also removes the two measures of voting power (Prevent and Initiate), which would reveal the
-// person's stakeholder group.
+// removeSensitiveMeasures redacts the measures of a person's or group's influence on a decision. strength may be nil.
 func removeSensitiveMeasures(strength *apiv1.Strength, aboutPerson bool) {
 	if strength == nil {
 		return
 	}
-	strength.Margin, strength.Success = 0, ""
+	strength.Margin, strength.Success = 0, "" // these depend on how people voted
 	if aboutPerson {
+		// These measure voting power, which would reveal the person's stakeholder group.
 		strength.Prevent, strength.Initiate = "", ""
 	}
 }
 
-// RestrictRoles rewrites a ListRoles request according to the reader's rights. Read-only users and evaluators get only
-// the roles that were released for research.
+// RestrictRoles rewrites a request for people's roles in decisions according to the reader's rights. Read-only users
+// and evaluators get only the roles that were released for research.
 func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
 	req.ForResearch = req.ForResearch || reader.OnlyReads || reader.Evaluates
-	// Move a filter for one person from the request to the reader, so that RedactRoles applies it after redaction.
-	// Otherwise the mere presence of a result could reveal something about that person.
-	if !reader.Facilitates && req.Who != "" && !role.IsGroup(req.Who) {
+
+	filtersByPerson := req.Who != "" && !role.IsGroup(req.Who)
+	if filtersByPerson && !reader.Facilitates {
+		// Leave the filtering to RedactRoles, which does it after redacting. If the query filtered, the mere presence
+		// of a result could reveal something about the person.
 		reader.onlyPerson, req.Who = req.Who, ""
 	}
 }
 
 // RestrictSession rewrites a GetSession request according to the reader's rights.
 func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
-	// FewSeats asks for a shortened participant list, and SeatOf selects whose entry it includes. Readers may select
-	// only their own entry.
+	// FewSeats asks for a shortened participant list, which includes the participant named in SeatOf. The client must
+	// not choose that participant. Facilitators get the full list anyway.
 	req.SeatOf = ""
 	if req.FewSeats && !reader.Facilitates {
 		req.SeatOf = reader.participant
@@ -279,16 +287,14 @@ func RestrictTrends(reader *Reader, req *apiv1.ListTrendsRequest) {
 	req.Period = reader.restrictPeriod(req.Period)
 }
 
-// restrictPeriod returns the period filter of a statistics request, restricted for the reader. For everyone except
-// facilitators it sets ForEvaluators, which makes the views service omit statistics that could reveal an individual's
-// vote. period may be nil.
+// restrictPeriod restricts the filter of a statistics request (period, which may be nil) for all but facilitators.
 func (r Reader) restrictPeriod(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	if r.Facilitates {
 		return period
 	}
 
 	period = cmp.Or(period, &apiv1.EvidencePeriod{})
-	period.ForEvaluators = true
+	period.ForEvaluators = true // omits statistics that could reveal a vote; despite the name, it applies to members too
 	return period
 }
 
@@ -298,16 +304,17 @@ func keepRolesOfPerson(list *apiv1.ListRolesResponse, person string) {
 	for _, decision := range list.Decisions {
 		decision.Roles = slices.DeleteFunc(decision.Roles, func(j *apiv1.Judgement) bool {
 			isGroup := j.Participant == ""
-			return isGroup || (j.Participant != person && j.Who != person)
+			matchesPerson := j.Participant == person || j.Who == person
+			return isGroup || !matchesPerson
 		})
 	}
 
 	list.Decisions = slices.DeleteFunc(list.Decisions, func(d *apiv1.DecisionRoles) bool { return len(d.Roles) == 0 })
 }
 
-// ProtectObjector keeps evaluators from learning who objected to a decision. If an objection was dismissed, it
-// rejects their requests to explain any individual's role, with the error role/persons-withheld. See
-// withholdPersonRoles.
+// ProtectObjector checks a request to explain someone's role in a decision, so that evaluators cannot learn who
+// objected. If the decision has a dismissed objection, the objector's role would stand out. It then refuses an
+// evaluator's request about any individual, with role/persons-withheld.
 func (g *Guard) ProtectObjector(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
 	if !req.Reader().Evaluates || role.IsGroup(whyReq.Who) {
 		return nil

@@ -7,11 +7,15 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// RestrictHeadlines rewrites a request for headlines (the report's key figures) as RestrictFigures does. In addition,
-// ordinary members and API tokens do not get the individual rows behind the figures.
+// RestrictHeadlines restricts a request for a report's key figures (headlines) to the reader's rights. Only
+// facilitators get figures that could reveal a vote. Ordinary members and API tokens do not get the rows behind the
+// figures.
 func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
 	req.Period = reader.restrictPeriod(req.Period)
-	req.WithRows = req.WithRows && !reader.isPlainMember() && reader.caller.Program == ""
+	usesAPIToken := reader.caller.Program != ""
+	if reader.isPlainMember() || usesAPIToken {
+		req.WithRows = false
+	}
 }
 
 // cautionsForMembers lists the warnings about a report's key figures that ordinary members may see. The other warnings
@@ -26,7 +30,7 @@ var cautionsForMembers = []evidence.CautionCode{
 // members it removes everything that could reveal a person's stakeholder group. For API tokens it removes the
 // references to individual decisions.
 func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
-	if r.caller.Program != "" {
+	if usesAPIToken := r.caller.Program != ""; usesAPIToken {
 		withholdCautionDetails(list)
 	}
 	if !r.isPlainMember() {
@@ -35,25 +39,31 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 
 	withholdUserCount(list.Basis)
 	for _, headline := range list.Headlines {
-		headline.NewUsers, headline.SidesWithheld = nil, true
-		headline.Ballots, headline.BallotsWithheld = nil, true
-		headline.Cautions = slices.DeleteFunc(headline.Cautions, func(c *apiv1.Caution) bool {
-			// OnlyMarked figures count only the agenda items that a service user marked as important.
-			isAboutMarkedDecisions := c.Subject == string(evidence.OnlyMarked)
-			return isAboutMarkedDecisions || !slices.Contains(cautionsForMembers, evidence.CautionCode(c.Code))
-		})
+		redactHeadlineForMember(headline)
+	}
+}
 
-		// Checks are the same figure, counted in other ways.
-		for _, check := range headline.Checks {
-			if check.Code == string(evidence.OnlyMarked) {
-				check.Roles = nil
-			}
-		}
+// redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
+func redactHeadlineForMember(headline *apiv1.Headline) {
+	headline.NewUsers, headline.SidesWithheld = nil, true  // meetings attended only by new service users
+	headline.Ballots, headline.BallotsWithheld = nil, true // how service users voted
 
-		withholdUserCount(headline.Basis)
-		for _, basis := range headline.Groups {
-			withholdUserCount(basis)
+	// Checks are variants of the figure, and cautions are warnings about it. Hide the variant that counts only the
+	// agenda items that a service user marked as important, and the warnings about that variant.
+	const markedItemsVariant = string(evidence.OnlyMarked)
+	headline.Cautions = slices.DeleteFunc(headline.Cautions, func(c *apiv1.Caution) bool {
+		isSafeKind := slices.Contains(cautionsForMembers, evidence.CautionCode(c.Code))
+		return c.Subject == markedItemsVariant || !isSafeKind
+	})
+	for _, variant := range headline.Checks {
+		if variant.Code == markedItemsVariant {
+			variant.Roles = nil
 		}
+	}
+
+	withholdUserCount(headline.Basis)
+	for _, groupBasis := range headline.Groups {
+		withholdUserCount(groupBasis)
 	}
 }
 

@@ -15,8 +15,8 @@ const LanguageCookie = "tavolo-language"
 // languageCookieSeconds is the lifetime of the language cookie: one year.
 const languageCookieSeconds = 365 * 24 * 60 * 60
 
-// NewLanguageCookie returns the cookie for a language. Only the server sets it, because Safari deletes the cookies and
-// the storage of scripts after seven days.
+// NewLanguageCookie returns the cookie that stores the user's language. The server sets it instead of JavaScript,
+// because Safari deletes anything that a script stored after seven days.
 func (rc *RequestContext) NewLanguageCookie(language string) *http.Cookie {
 	return &http.Cookie{
 		Name: LanguageCookie, Value: language, Path: "/", MaxAge: languageCookieSeconds, SameSite: http.SameSiteLaxMode,

@@ -27,7 +27,7 @@ import (
 // referencedSessions returns the ids of the sessions that a request refers to, either directly or as part of a decision
 // id (initiative:session:decision).
 func referencedSessions(message protoreflect.Message) (sessions []string) {
-	// Minutes are adopted in a later session than the one they describe. Only that later session counts.
+	// A session's minutes are adopted in a later session. Return only the later one, in which the command happens.
 	if adoption, ok := message.Interface().(*commandv1.AdoptMinutes); ok {
 		return []string{adoption.InSession}
 	}
@@ -35,7 +35,8 @@ func referencedSessions(message protoreflect.Message) (sessions []string) {
 	for _, name := range []protoreflect.Name{"session", "decision"} {
 		for _, id := range stringValues(message, name) {
 			if parts := strings.SplitN(id, ":", 3); len(parts) > 1 {
-				sessions = append(sessions, parts[0]+":"+parts[1])
+				initiative, session := parts[0], parts[1]
+				sessions = append(sessions, initiative+":"+session)
 			}
 		}
 	}
@@ -48,27 +49,25 @@ func referencedSessions(message protoreflect.Message) (sessions []string) {
 // that the request refers to.
 func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 	target, participant := req.Target(), req.Participant()
-	if req.Method.LeaderMay == nil || !req.Method.LeaderMay(req.Message) {
+	isAllowedForLeaders := req.Method.LeaderMay != nil && req.Method.LeaderMay(req.Message)
+	if !isAllowedForLeaders {
 		return false
 	}
-	if participant == "" || req.Caller.GrantIn(target) != apiv1.Grant_GRANT_TAKE_PART {
-		return false
-	}
-	if slices.ContainsFunc(req.Targets, func(other InitiativeRef) bool { return other != target }) {
+	isOrdinaryParticipant := participant != "" && req.Caller.GrantIn(target) == apiv1.Grant_GRANT_TAKE_PART
+	spansSeveralGroups := slices.ContainsFunc(req.Targets, func(other InitiativeRef) bool { return other != target })
+	if !isOrdinaryParticipant || spansSeveralGroups {
 		return false
 	}
 
 	ledSessions, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant,
 	})
-	// On an error report false, so that the caller gets the original authorization error even if the views service is
-	// down.
 	if err != nil {
-		return false
+		return false // the client then gets the original authorization error instead of this one
 	}
 
-	return len(ledSessions.Sessions) > 0 &&
-		containsAll(ledSessions.Sessions, referencedSessions(req.Message.ProtoReflect()))
+	requestedSessions := referencedSessions(req.Message.ProtoReflect())
+	return len(ledSessions.Sessions) > 0 && containsAll(ledSessions.Sessions, requestedSessions)
 }
 
 // asFacilitator returns a copy of c whose grant in the target initiative is raised to facilitator.
@@ -101,8 +100,7 @@ type leaderKey struct {
 	target  InitiativeRef
 }
 
-// recordCommand notes that the account sent a command as a meeting leader in the target at the time now. It also
-// removes expired entries.
+// recordCommand notes that the account has just sent a command as a meeting leader. It also removes expired entries.
 func (l *recentLeaders) recordCommand(account string, target InitiativeRef, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -112,14 +110,14 @@ func (l *recentLeaders) recordCommand(account string, target InitiativeRef, now 
 	}
 
 	maps.DeleteFunc(l.lastCommand, func(_ leaderKey, last time.Time) bool { return now.Sub(last) > presenceTimeout })
-	l.lastCommand[leaderKey{account, target}] = now
+	l.lastCommand[leaderKey{account: account, target: target}] = now
 }
 
 // ledRecently reports whether the account sent a leader command in the target within presenceTimeout.
 func (l *recentLeaders) ledRecently(account string, target InitiativeRef, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	last, ok := l.lastCommand[leaderKey{account, target}]
+	last, ok := l.lastCommand[leaderKey{account: account, target: target}]
 	return ok && now.Sub(last) <= presenceTimeout
 }
 
@@ -131,9 +129,9 @@ func (g *Guard) RecordLeaderActivity(req *Request) {
 	}
 }
 
-// RequireLeadersAbsent lets a participant ask to lead a meeting only while its facilitators and its current leader are
-// all absent. It also overwrites cmd.CanLead with the ids of those absent people, because the client must not choose
-// them.
+// RequireLeadersAbsent checks a participant's request to lead a meeting. It refuses the request while a facilitator or
+// the current leader is present. It also fills cmd.CanLead with the ids of the facilitators and the current leader,
+// because the client must not choose that list.
 func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *commandv1.AskToLead) error {
 	view, err := g.querySession(ctx, req)
 	if err != nil {
@@ -148,23 +146,21 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 		return err
 	}
 
-	// A working group (a breakout of a larger meeting) may choose its own leader even while a facilitator is present.
-	isWorkingGroup := view.Session.GetPartOf() != ""
+	isBreakout := view.Session.GetPartOf() != "" // a working group within a larger meeting
 
 	cmd.CanLead = nil
 	for _, member := range members.Grants {
 		isLeader := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
-		if member.Grant < apiv1.Grant_GRANT_FACILITATE && !isLeader {
+		isFacilitator := member.Grant >= apiv1.Grant_GRANT_FACILITATE
+		if !isFacilitator && !isLeader {
 			continue
 		}
 
 		if member.Participant == req.Participant() {
 			return decider.Refuse("session/leads-already")
 		}
-		// A leader is present only if they acted recently and have the meeting open, so a sleeping phone does not
-		// count. A leader who returns can cancel the request.
-		ledRecently := g.recentLeaders.ledRecently(member.Account, target, time.Now())
-		if !isWorkingGroup && ledRecently && g.Sockets.HasOpen(member.Account, cmd.Workspace, cmd.Session) {
+		// A breakout may choose its own leader even while a facilitator is present.
+		if !isBreakout && g.isLeaderPresent(member.Account, target, cmd) {
 			return decider.Refuse("session/leader-here")
 		}
 
@@ -174,4 +170,11 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 	}
 
 	return nil
+}
+
+// isLeaderPresent reports whether the account recently acted as a leader and still has the meeting of cmd open in a
+// browser. Requiring both excludes a sleeping phone. A leader who returns can still cancel the request to take over.
+func (g *Guard) isLeaderPresent(account string, target InitiativeRef, cmd *commandv1.AskToLead) bool {
+	return g.recentLeaders.ledRecently(account, target, time.Now()) &&
+		g.Sockets.HasOpen(account, cmd.Workspace, cmd.Session)
 }

@@ -24,7 +24,7 @@ func (r Reader) RedactGroup(view *apiv1.GroupView) {
 	}
 }
 
-// RedactOrigin redacts, for evaluators, the texts of the meeting in which a decision was taken.
+// RedactOrigin redacts the meeting in which a decision was taken. It removes the texts that evaluators may not read.
 func (r Reader) RedactOrigin(origin *apiv1.DecisionOrigin) {
 	if r.Evaluates && origin.Session != nil {
 		clearTextForEvaluator(origin.Session.ProtoReflect())
@@ -49,10 +49,11 @@ func (r Reader) RedactMeetings(list *apiv1.ListGroupMeetingsResponse) {
 		return
 	}
 
-	// Files is set only in the list of meetings with attachments. Evaluators may not see that list at all.
-	if slices.ContainsFunc(list.Meetings, func(m *apiv1.GroupMeeting) bool { return m.Files > 0 }) {
+	// Evaluators may not learn which meetings have attachments. Files is set only if the request filtered by that.
+	isFilteredByAttachments := slices.ContainsFunc(list.Meetings, func(m *apiv1.GroupMeeting) bool { return m.Files > 0 })
+	if isFilteredByAttachments {
 		list.Meetings = nil
-		list.Extent.Number, list.Extent.Pages, list.Extent.Total = 1, 1, 0 // one empty page
+		list.Extent.Number, list.Extent.Pages, list.Extent.Total = 1, 1, 0 // pagination: page 1 of 1, no entries
 	}
 	clearTextForEvaluator(list.ProtoReflect())
 }
@@ -60,7 +61,7 @@ func (r Reader) RedactMeetings(list *apiv1.ListGroupMeetingsResponse) {
 // RedactTasks empties a group's list of tasks if the reader is an evaluator.
 func (r Reader) RedactTasks(list *apiv1.ListGroupTasksResponse) {
 	if r.Evaluates {
-		list.Tasks, list.Extent = nil, &apiv1.ListExtent{Number: 1, Pages: 1}
+		list.Tasks, list.Extent = nil, &apiv1.ListExtent{Number: 1, Pages: 1} // pagination: page 1 of 1, no entries
 	}
 }
 

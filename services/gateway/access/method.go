@@ -29,8 +29,8 @@ type Method struct {
 type Rules struct {
 	// NeedsAccount restricts the method to signed-in people. API tokens and signed-out devices are rejected.
 	NeedsAccount bool
-	// Speaker defines on whose behalf a participant may call the method. Every method that requires only
-	// GRANT_TAKE_PART must have such a rule.
+	// Speaker defines on whose behalf a participant may call the method. It is mandatory if ordinary participants may
+	// call the method (GRANT_TAKE_PART).
 	Speaker *SpeakerRule
 	// LeaderMay reports whether a participant who temporarily leads a meeting may send this message with a
 	// facilitator's rights. A nil function means never.
@@ -48,17 +48,18 @@ type Rules struct {
 // access option, or if participants may call the method but the rules have no SpeakerRule.
 func NewMethod(descriptor protoreflect.MethodDescriptor, rules Rules) (*Method, error) {
 	accessOption, _ := proto.GetExtension(descriptor.Options(), apiv1.E_Access).(*apiv1.Access)
+	procedure := "/" + string(descriptor.Parent().FullName()) + "/" + string(descriptor.Name())
 	method := &Method{
-		Descriptor: descriptor, Procedure: "/" + string(descriptor.Parent().FullName()) + "/" + string(descriptor.Name()),
+		Descriptor: descriptor, Procedure: procedure,
 		Grant: accessOption.GetGrant(), allowsAnonymous: accessOption.GetAnyone(), Rules: rules,
 	}
 
 	hasGrant := method.Grant != apiv1.Grant_GRANT_UNSPECIFIED
 	switch {
-	case method.allowsAnonymous == hasGrant:
+	case method.allowsAnonymous == hasGrant: // both or neither
 		return nil, errors.New(`the proto option (tavolo.api.v1.access) must set exactly one of "grant" and "anyone"`)
 	case method.Grant == apiv1.Grant_GRANT_TAKE_PART && rules.Speaker == nil:
-		return nil, errors.New("GRANT_TAKE_PART needs Rules.Speaker, which says whom the caller may act for")
+		return nil, errors.New("a method that participants may call needs Rules.Speaker, to limit whom they may act for")
 	}
 
 	return method, nil

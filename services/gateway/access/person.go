@@ -5,12 +5,10 @@ import (
 )
 
 // On a shared device, a page can stay open in another tab, or come back with the back button, after a different person
-// has signed in. To keep such a page from acting as the new person, its requests include the id of the account that the
-// page was rendered for. The request is rejected if a different account is signed in.
+// has signed in. Each page therefore sends the id of its account, so that it cannot act as the new person.
 
 const (
-	// headerPerson is the HTTP header in which a page sends the id of the account that it was rendered for. Programs
-	// and older pages omit it.
+	// headerPerson is the HTTP header with the account that a page was rendered for. Programs and older pages omit it.
 	headerPerson = "Tavolo-Person"
 	// FieldPerson is the form field or query parameter in which a page sends the id of the account that it was rendered
 	// for. Forms without JavaScript and links to a person's own data use it.

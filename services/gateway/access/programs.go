@@ -11,9 +11,6 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// This file authenticates programs that use an API token with limited rights. Such a token is accepted only by the
-// methods whose Rules.Token matches its right, and by ProgramFeeds.
-
 // ProgramPrefix is the prefix of every API token. It distinguishes API tokens from the operator token and from feed
 // subscription tokens.
 const ProgramPrefix = "tavolo_"
@@ -43,11 +40,13 @@ func (g *Guard) authenticateProgram(r *http.Request, hash []byte) (Caller, error
 	}
 
 	method := g.Methods[r.URL.Path]
-	if method == nil || method.Token == apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED || method.Token != token.Right {
+	acceptsTokens := method != nil && method.Token != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED
+	if !acceptsTokens || method.Token != token.Right {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
 
-	return Caller{Program: token.Id, Memberships: []*apiv1.Membership{{
+	membership := &apiv1.Membership{
 		Workspace: token.Workspace, Initiative: token.Initiative, Grant: programGrants[token.Right],
-	}}}, nil
+	}
+	return Caller{Program: token.Id, Memberships: []*apiv1.Membership{membership}}, nil
 }

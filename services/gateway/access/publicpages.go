@@ -11,31 +11,33 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Thresholds returns how many thresholds a vote must reach to pass under the rule. A simple rule has one. A rule by
-// constituencies has one for each constituency, and optionally an overall threshold. They come first in a decision's
-// list of conditions.
+// Thresholds returns the number of separate majorities that a vote needs to pass under the rule. A simple rule needs
+// one. A rule by constituencies needs one in each constituency, and optionally one overall. These majorities come first
+// in a decision's list of conditions.
 func Thresholds(rule *eventv1.Rule) int {
 	if rule.GetMethod() != eventv1.Method_METHOD_CONSTITUENCIES {
 		return 1
 	}
-	if rule.Threshold != nil {
+	if needsOverallMajority := rule.Threshold != nil; needsOverallMajority {
 		return len(rule.Constituencies) + 1
 	}
 	return len(rule.Constituencies)
 }
 
-// PublicRoles returns the roles in a decision that may be published: those of stakeholder groups that are too large to
-// identify a person. The copies have no flags, because some flags reveal how a group voted.
+// PublicRoles returns copies of the roles in a decision that may be published. A role may be published if it belongs to
+// a stakeholder group that is too large to identify a person. The copies omit the flags, because some flags reveal how
+// a group voted.
 func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public []*apiv1.Judgement) {
 	for _, role := range roles {
-		// For service users two voters are enough, because the public page exists to show their role. Other groups must
-		// reach the threshold below which counts of people are suppressed.
+		// For service users ("users:…") two voters are enough, because the public page exists to show their role. Other
+		// groups ("constituency:…") must reach the decision's privacy threshold.
 		minSize := 2
 		if strings.HasPrefix(role.Who, "constituency:") {
 			minSize = export.Thresholds(decision).Current()
 		}
 
-		if role.Participant == "" && groupSize(decision.Electors, role.Who) >= minSize {
+		isGroup := role.Participant == ""
+		if isGroup && groupSize(decision.Electors, role.Who) >= minSize {
 			public = append(public, &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason})
 		}
 	}
@@ -46,12 +48,14 @@ func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public
 // groupSize returns how many of the electors belong to a stakeholder group, such as "constituency:family".
 func groupSize(electors []*eventv1.Elector, group string) (size int) {
 	for _, elector := range electors {
-		isMember := group == "constituency:"+elector.Constituency
+		var isMember bool
 		switch group {
 		case evidence.Strict: // service users in the narrow sense
 			isMember = elector.Constituency == "user" && !elector.EmployedByDepartment
 		case evidence.Broad: // service users, family members and peer support workers
 			isMember = slices.Contains([]string{"user", "family", "psw"}, elector.Constituency)
+		default:
+			isMember = group == "constituency:"+elector.Constituency
 		}
 		if isMember {
 			size++

@@ -24,16 +24,20 @@ import (
 
 // RedactWorkspaces removes the workspaces and initiatives that the reader may not read.
 func (r Reader) RedactWorkspaces(list *apiv1.ListWorkspacesResponse) {
-	list.Workspaces = slices.DeleteFunc(list.Workspaces, func(w *apiv1.WorkspaceView) bool {
+	for _, w := range list.Workspaces {
 		w.Initiatives = slices.DeleteFunc(w.Initiatives, func(i *apiv1.InitiativeSummary) bool {
-			return r.caller.GrantIn(InitiativeRef{w.Id, i.Id}) < apiv1.Grant_GRANT_READ
+			return r.caller.GrantIn(InitiativeRef{Workspace: w.Id, Initiative: i.Id}) < apiv1.Grant_GRANT_READ
 		})
+	}
+
+	// A workspace stays if the reader may read one of its initiatives, or the workspace as a whole.
+	list.Workspaces = slices.DeleteFunc(list.Workspaces, func(w *apiv1.WorkspaceView) bool {
 		return len(w.Initiatives) == 0 && r.caller.GrantIn(InitiativeRef{Workspace: w.Id}) < apiv1.Grant_GRANT_READ
 	})
 }
 
-// RedactInitiative redacts the participants of an initiative. For evaluators it also removes tasks, attachments,
-// contributions and vote totals.
+// RedactInitiative redacts the participants of an initiative (a group). If the reader is an evaluator (an outside
+// reviewer), it also removes tasks, attachments, contributions and vote totals.
 func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 	if r.Evaluates {
 		view.Tasks = nil
@@ -49,14 +53,15 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 	}
 
 	r.redactPeople(view.Participants)
-	r.sortSides(view.Sides)
+	r.sortSides(view.Sides) // the original order would reveal a participant's stakeholder group
 }
 
 // RedactSession redacts the view of a meeting: its participants, the queue of speakers, the speaking times, and the
 // agenda with its decisions.
 func (r Reader) RedactSession(view *apiv1.SessionView) {
-	if r.Evaluates {
-		view.Tasks, view.Waiting, view.Documents, view.Dates = nil, nil, nil, nil
+	if r.Evaluates { // an outside reviewer
+		view.Tasks, view.Documents = nil, nil
+		view.Waiting, view.Dates = nil, nil // pending requests to the facilitator, and the date poll
 		for _, item := range view.Items {
 			item.Attachments, item.Sources = nil, nil
 			clearContributions(item.Contributions)
@@ -64,10 +69,10 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 		clearTextForEvaluator(view.ProtoReflect())
 	}
 
-	r.redactPeople(view.Seats)
+	r.redactPeople(view.Seats) // the attendance list
 	r.redactHeadCounts(view)
 	r.redactNextSpeaker(view.Floor)
-	view.Talk = r.Talk(view)
+	view.Talk = r.Talk(view) // the redacted speaking times
 
 	for _, document := range view.Documents {
 		if !r.maySeePrivateData(document.By) {
@@ -86,21 +91,21 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 	}
 }
 
-// RedactQuestionnaires removes from each questionnaire what the reader may not see: its answer link, its individual
-// recipients, and the roles recorded in the surveyed departments. For evaluators it also redacts the results.
+// RedactQuestionnaires removes from each questionnaire what the reader may not see.
 func (r Reader) RedactQuestionnaires(list *apiv1.ListQuestionnairesResponse) {
-	for _, view := range list.Questionnaires {
-		if !EvaluatesAll(r.caller, view) {
-			view.Roles = nil
+	for _, questionnaire := range list.Questionnaires {
+		// Roles contains data from each surveyed department, so the reader needs read access to all of them.
+		if !EvaluatesAll(r.caller, questionnaire) {
+			questionnaire.Roles = nil
 		}
 		if r.Evaluates {
-			redactQuestionnaireResult(view)
+			redactQuestionnaireResult(questionnaire)
 		}
-		if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-			view.Link = ""
+		if questionnaire.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
+			questionnaire.Link = "" // the link for answering
 		}
 		if !r.Facilitates { // only facilitators may see which individuals were invited
-			view.Recipients = slices.DeleteFunc(view.Recipients, isPerson)
+			questionnaire.Recipients = slices.DeleteFunc(questionnaire.Recipients, isPerson)
 		}
 	}
 }
@@ -108,8 +113,8 @@ func (r Reader) RedactQuestionnaires(list *apiv1.ListQuestionnairesResponse) {
 // isPerson reports whether a questionnaire's recipient is an individual rather than an organisation.
 func isPerson(recipient *apiv1.RecipientView) bool { return recipient.Organisation == "" }
 
-// RedactContributions removes the reason why a contribution was hidden, unless the reader wrote the contribution or is
-// a facilitator. For evaluators it also removes the text of all contributions.
+// RedactContributions redacts the contributions to a discussion. Evaluators see no texts. Only the author and
+// facilitators see the reason why a contribution was hidden.
 func (r Reader) RedactContributions(list *apiv1.ListContributionsResponse) {
 	if r.Evaluates {
 		clearContributions(list.Contributions)
@@ -129,10 +134,9 @@ func (r Reader) RedactDecision(view *apiv1.DecisionView) {
 	r.redactVoters(view)
 }
 
-// RedactOwnBallots redacts the voter entries that come with the reader's ballots. If the reader votes as another
-// person's proxy, this hides that person's stakeholder group.
+// RedactOwnBallots hides the stakeholder groups of the people for whom the reader votes by proxy.
 func (r Reader) RedactOwnBallots(ballots *apiv1.GetOwnBallotsResponse) {
-	for _, decision := range ballots.Lines {
+	for _, decision := range ballots.Lines { // one element per open vote
 		r.redactElectors(decision.Electors)
 	}
 }
@@ -143,7 +147,8 @@ func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 		r.redactDecisionRoles(decision)
 	}
 
-	if r.onlyPerson != "" { // filter after redacting, so that another person's short id matches nothing
+	if r.onlyPerson != "" {
+		// Filter only after redacting, so that searching for a redacted id finds nothing.
 		keepRolesOfPerson(list, r.onlyPerson)
 	}
 }
@@ -174,14 +179,17 @@ func (r Reader) RedactEvents(list *apiv1.ListEventsResponse) {
 	}
 }
 
-// EvaluatesAll reports whether the caller has read access to every department that a survey was sent to. A survey's
-// result includes the decision roles recorded in those departments. Without this check a facilitator could read any
-// department's roles by adding it as a recipient and answering for it.
+// EvaluatesAll reports whether the caller has at least read access to every department that a survey was sent to. The
+// check is needed because a survey's result includes those departments' own statistics on decision roles. Otherwise a
+// facilitator could read any department's statistics by adding it as a recipient and answering for it.
 func EvaluatesAll(caller Caller, survey *apiv1.QuestionnaireView) bool {
-	return !slices.ContainsFunc(survey.Recipients, func(recipient *apiv1.RecipientView) bool {
+	for _, recipient := range survey.Recipients {
 		department := InitiativeRef{Workspace: recipient.Department}
-		return recipient.Department != "" && caller.GrantIn(department) < apiv1.Grant_GRANT_READ
-	})
+		if recipient.Department != "" && caller.GrantIn(department) < apiv1.Grant_GRANT_READ {
+			return false
+		}
+	}
+	return true
 }
 
 // redactPeople redacts a list of participants. Evaluators see only numbered pseudonyms. Ordinary members see what each
@@ -193,7 +201,7 @@ func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
 			continue
 		}
 
-		person.Number = 0 // the number in the pseudonym that evaluators see
+		person.Number = 0 // only evaluators need the pseudonym's number
 		if !r.Facilitates {
 			person.Alike = nil // participants with similar names, who may be duplicates
 		}
@@ -206,45 +214,51 @@ func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
 // hidePrivateFields removes the details of a participant that other members may not see. The name and the stakeholder
 // group depend on the participant's consents.
 func hidePrivateFields(person *apiv1.ParticipantView) {
-	agreedToShowGroup := HasConsent(person.Consents, initiative.CapacityBesideName, true)
+	const agreed, refused = true, false
+	agreedToShowGroup := HasConsent(person.Consents, initiative.CapacityBesideName, agreed)
 	// Only an explicit refusal hides the name here. The minutes are stricter, and also hide people not yet asked.
-	refusedName := HasConsent(person.Consents, initiative.NameInMinutes, false)
+	refusedName := HasConsent(person.Consents, initiative.NameInMinutes, refused)
 
-	person.Consents, person.ForgottenBecause = nil, ""
+	person.Consents = nil
+	person.ForgottenBecause = "" // why the person's data was erased
 	if person.MembershipEnd != nil {
 		person.MembershipEnd.Reason = ""
 	}
 	if !agreedToShowGroup {
-		person.Constituency, person.EmployedByDepartment, person.Body, person.SpeaksFor = "", false, "", nil
+		person.Constituency, person.EmployedByDepartment = "", false
+		person.Body, person.SpeaksFor = "", nil // for an organisation: its kind, and the groups that it represents
 	}
 
 	if refusedName {
 		person.Name = ""
 	}
 	if person.Name != "" {
-		person.Ref = "" // imported short ids such as "u4" reveal the stakeholder group, and the name is enough
+		person.Ref = "" // the name is enough, and a short id can reveal the group ("u4" is a service user)
 	}
 }
 
-// HasConsent reports whether consents contains an explicit answer for the consent with this code. It looks for an
-// agreement if wantGiven is true, and for a refusal otherwise.
+// HasConsent reports whether a person explicitly gave the consent with this code (if wantGiven is true), or explicitly
+// refused it (if wantGiven is false).
 func HasConsent(consents []*eventv1.ConsentStated, code string, wantGiven bool) bool {
 	return slices.ContainsFunc(consents, func(c *eventv1.ConsentStated) bool {
 		return c.Consent == code && c.Given == wantGiven && !c.Unasked
 	})
 }
 
-// Talk returns the meeting's speaking times, per person and per stakeholder group, as the reader may see them.
-// Facilitators get them unchanged. Others get the group totals rounded to minutes, because exact totals and the times
-// per person together would reveal who is in which group.
+// Talk returns the meeting's speaking times, per person and per stakeholder group, redacted for the reader.
+// Facilitators get them unchanged. For others the group totals are rounded or removed, because exact totals could be
+// matched with the times per person to reveal who is in which group.
 func (r Reader) Talk(view *apiv1.SessionView) []*apiv1.TalkTime {
-	times, threshold := view.Talk, cmp.Or(view.SmallCells, disclosure.People)
-	isGroupTotal := func(talk *apiv1.TalkTime) bool { return strings.HasPrefix(talk.Who, "constituency:") }
-	switch {
-	case r.Facilitates:
+	times := view.Talk
+	if r.Facilitates {
 		return times
-	case slices.ContainsFunc(times, func(t *apiv1.TalkTime) bool { return isGroupTotal(t) && t.People < threshold }):
-		// One group is too small. Remove all group totals, because a single missing total could be computed.
+	}
+
+	minGroupSize := cmp.Or(view.SmallCells, disclosure.People) // the meeting's privacy threshold, or the default
+	isGroupTotal := func(talk *apiv1.TalkTime) bool { return strings.HasPrefix(talk.Who, "constituency:") }
+	isSmallGroup := func(talk *apiv1.TalkTime) bool { return isGroupTotal(talk) && talk.People < minGroupSize }
+	if slices.ContainsFunc(times, isSmallGroup) {
+		// Remove all group totals, because a single missing total could be computed from the others.
 		return slices.DeleteFunc(times, isGroupTotal)
 	}
 
@@ -266,8 +280,7 @@ func (r Reader) redactNextSpeaker(floor *apiv1.FloorView) {
 	}
 }
 
-// redactHiddenReasons removes the reason why each contribution was hidden, unless the reader wrote the contribution or
-// is a facilitator.
+// redactHiddenReasons removes the reason why each contribution was hidden, except for its author and facilitators.
 func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {
 	for _, contribution := range contributions {
 		if !r.maySeePrivateData(contribution.By) {
@@ -284,11 +297,11 @@ func (r Reader) redactVoters(decision *apiv1.DecisionView) {
 		removeDisputedBallots(decision)
 	}
 
-	r.sortSides(decision.Sides)
+	r.sortSides(decision.Sides) // the original order would reveal a voter's stakeholder group
 	r.redactElectors(slices.Concat(decision.Electors, decision.PlannedElectors))
 	for _, quorum := range decision.QuorumsNow {
-		// The number of people present in a constituency drops when one of them leaves, which would reveal that
-		// person's constituency.
+		// Hide the attendance per stakeholder group (constituency). It drops when someone leaves, which would reveal
+		// that person's group.
 		if quorum.Constituency != "" && !r.Facilitates {
 			quorum.Present = nil
 		}
@@ -329,7 +342,8 @@ func (r Reader) RedactWhy(explanation *apiv1.WhyResponse) {
 		aboutPerson := explanation.Judgement.GetParticipant() != ""
 		removeSensitiveMeasures(explanation.Strength, aboutPerson)
 		if aboutPerson {
-			// Obstacles are the reasons why the role was not decisive. They must not reveal an objection or advice.
+			// Obstacles say why the person did not have a decisive role. They must not reveal that the person objected,
+			// or what they advised.
 			explanation.Obstacles = slices.DeleteFunc(explanation.Obstacles, func(obstacle *apiv1.Obstacle) bool {
 				return obstacle.Reason == string(role.ObjectionDismissed)
 			})
@@ -341,7 +355,8 @@ func (r Reader) RedactWhy(explanation *apiv1.WhyResponse) {
 
 	r.redactStrength(explanation)
 	r.redactJudgement(explanation.Judgement)
-	if !r.Facilitates && role.IsGroup(explanation.Judgement.GetWho()) {
+	aboutGroup := role.IsGroup(explanation.Judgement.GetWho())
+	if aboutGroup && !r.Facilitates {
 		redactGroupEvidence(explanation)
 	}
 }
@@ -353,23 +368,25 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 		return
 	}
 	if r.Evaluates {
-		removeBallotTraces(judgement)
+		removeVoteClues(judgement)
 	}
 
-	if judgement.Participant == "" {
+	if isGroup := judgement.Participant == ""; isGroup {
 		r.redactGroupRole(judgement)
 	} else if !r.maySeePrivateData(judgement.Participant) {
 		// These measure voting power. When groups vote separately, people with equal power are in the same group.
 		judgement.Power, judgement.Shapley, judgement.Pivotal = "", "", ""
 		if r.Evaluates {
-			judgement.Who, judgement.Reason = pseudonym(judgement.Number), disclosedReason(judgement.Reason)
+			judgement.Who = pseudonym(judgement.Number)
+			judgement.Reason = disclosedReason(judgement.Reason)
 			return // keep the number, which is how evaluators tell people apart
 		}
-		judgement.Who = judgement.Participant // replaces the short id, which often starts with the group's initial
+		// Who holds a short id that can reveal the group ("u4" is a service user). Replace it with the opaque id.
+		judgement.Who = judgement.Participant
 		removeFlags(judgement, revealingPersonFlags...)
 	}
 
-	judgement.Number = 0
+	judgement.Number = 0 // the pseudonym's number is not needed
 }
 
 // RedactSubscriptions removes the subscriptions that the reader does not manage.

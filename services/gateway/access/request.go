@@ -8,9 +8,7 @@ import (
 )
 
 // This file checks grants (permission levels). Every API method declares the lowest grant that it needs. A grant covers
-// an initiative or a whole workspace. The caller needs that grant in every initiative that the request refers to, or in
-// the whole workspace if the request refers only to a workspace. The rules for acting on another person's behalf are in
-// speakers.go.
+// an initiative or a whole workspace. The rules for acting on another person's behalf are in speakers.go.
 
 // APIPackage is the protobuf package that contains the API's services.
 const APIPackage = "tavolo.api.v1"
@@ -41,8 +39,8 @@ func (r *Request) Target() InitiativeRef { return firstTarget(r.Targets) }
 // participant there.
 func (r *Request) Participant() string { return r.Caller.ParticipantIn(r.Target()) }
 
-// Reader returns the Reader that redacts the response for the caller. If the request has several targets, it combines
-// the restrictions of all of them.
+// Reader returns the Reader that redacts the response for the caller. If the request concerns several groups (targets),
+// the strictest redaction among them applies.
 func (r *Request) Reader() Reader {
 	audience := r.Caller.Audience(r.Target())
 	for _, target := range r.Targets {
@@ -64,14 +62,16 @@ func (r *Request) Permit() error {
 		return decider.Refuse("account/signed-out")
 	}
 
-	// Some requests, such as ListWorkspaces, have no target. For those the grant in any one place is enough, and the
-	// response or the resulting commands are checked later.
-	permitted := r.Method.Grant != apiv1.Grant_GRANT_UNSPECIFIED && r.Caller.highestGrant() >= r.Method.Grant
-	for _, target := range r.Targets {
-		permitted = permitted && r.Caller.GrantIn(target) >= r.Method.Grant
-	}
-	if !permitted {
+	// The caller needs the grant somewhere, even if the request has no target (such as ListWorkspaces). For those
+	// requests, the response or the resulting commands are checked later.
+	required := r.Method.Grant
+	if required == apiv1.Grant_GRANT_UNSPECIFIED || r.Caller.highestGrant() < required {
 		return NotPermitted(r.Method.Procedure)
+	}
+	for _, target := range r.Targets {
+		if r.Caller.GrantIn(target) < required {
+			return NotPermitted(r.Method.Procedure)
+		}
 	}
 
 	return nil

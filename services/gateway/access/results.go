@@ -9,10 +9,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
+// These values of QuestionView.Telling tell clients why a question shows no result.
+const (
+	reasonNoResult      = eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED
+	reasonTooFewAnswers = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
+)
+
 // redactQuestionnaireResult reduces a questionnaire to what evaluators may read: the questions, the group's reply, and
 // the answer counts if it is anonymous. Small counts are suppressed (see docs/rules/asking.md).
 func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
-	minCount := int(cmp.Or(questionnaire.SmallCells, disclosure.People))
+	minCount := int(cmp.Or(questionnaire.SmallCells, disclosure.People)) // its own privacy threshold, or the default
 	onlyOrganisations := len(questionnaire.Recipients) > 0 && !slices.ContainsFunc(questionnaire.Recipients, isPerson)
 	if onlyOrganisations {
 		minCount = 0 // small counts of organisations expose no person
@@ -23,22 +29,25 @@ func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
 	questionnaire.ForEvaluators = true
 	questionnaire.Sender, questionnaire.ReplyTo = "", "" // these fields can contain a person's name
 	questionnaire.Link, questionnaire.CancelledBecause = "", ""
-	questionnaire.AskedBy, questionnaire.WithCode = nil, 0
+	questionnaire.AskedBy = nil // the number of people asked in each stakeholder group
+	questionnaire.WithCode = 0  // the number of people who answered with a printed access code
 
 	for _, question := range questionnaire.Questions {
+		// Remove the individual answers, and the themes drawn from them.
 		question.Texts, question.TextNumbers, question.Authors, question.Numbers, question.Themes = nil, nil, nil, nil, nil
 		switch {
 		// If respondents are named, a change in the counts would expose a respondent who withdraws.
 		case questionnaire.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED)
+			withholdResult(question, reasonNoResult)
 		case !onlyOrganisations && revealsHiddenCount(question, questionnaire.Questions):
-			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW)
+			withholdResult(question, reasonTooFewAnswers)
 		case question.Answered == 0: // the question has only per-constituency results, or no result
 			suppressSmallConstituencies(question, minCount)
 		case int(question.Answered) < minCount:
-			withholdResult(question, eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW)
+			withholdResult(question, reasonTooFewAnswers)
 		default:
-			question.Constituencies = nil // a suppressed count could be computed from the total and the others
+			// Show only the overall result. With the results per constituency, a suppressed count could be computed.
+			question.Constituencies = nil
 			suppressSmallCounts(question, minCount)
 		}
 	}
@@ -48,26 +57,33 @@ func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
 // That happens if the follow-up is asked only of people who chose an option whose count is suppressed. The parent
 // question must already have been redacted.
 func revealsHiddenCount(question *apiv1.QuestionView, questions []*apiv1.QuestionView) bool {
-	parentIndex := slices.IndexFunc(questions, func(q *apiv1.QuestionView) bool { return q.Code == question.AskedIf })
-	hasNoResult := question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED
-	if question.AskedIf == "" || parentIndex < 0 || hasNoResult {
+	parentCode, triggeringOptions := question.AskedIf, question.AnyOf
+	parentIndex := slices.IndexFunc(questions, func(q *apiv1.QuestionView) bool { return q.Code == parentCode })
+	isFollowUp := parentCode != "" && parentIndex >= 0
+	hasResult := question.Telling != reasonNoResult
+	if !isFollowUp || !hasResult {
 		return false
 	}
 
 	parent := questions[parentIndex]
-	return parent.Answered == 0 || slices.ContainsFunc(parent.Options, func(o *apiv1.OptionResult) bool {
+	if parent.Answered == 0 { // the parent shows no overall counts at all
+		return true
+	}
+	return slices.ContainsFunc(parent.Options, func(o *apiv1.OptionResult) bool {
 		isSuppressed := o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
-		return isSuppressed && slices.Contains(question.AnyOf, o.Code)
+		return isSuppressed && slices.Contains(triggeringOptions, o.Code)
 	})
 }
 
 // withholdResult removes all results from a question. It stores reason in question.Telling, which tells clients why no
 // result is shown.
 func withholdResult(question *apiv1.QuestionView, reason eventv1.AnswerTelling) {
-	question.Telling, question.Answered, question.Constituencies = reason, 0, nil
+	question.Telling = reason
+	question.Answered, question.Constituencies = 0, nil
 	question.Median, question.LowerQuartile, question.UpperQuartile = 0, 0, 0
 	for _, option := range question.Options {
-		option.People, option.Bound, option.AlmostAll, option.ChosenBy = 0, 0, false, nil
+		option.People, option.ChosenBy = 0, nil
+		option.Bound, option.AlmostAll = 0, false // the approximations that stand in for an exact count
 	}
 }
 
@@ -83,8 +99,10 @@ func suppressSmallCounts(question *apiv1.QuestionView, threshold int) {
 		counts = append(counts, int(option.People))
 	}
 
-	for i, hidden := range hiddenCounts(question.Kind, counts, int(question.Answered), threshold) {
-		if option := question.Options[i]; hidden && option.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED {
+	mustHide := countsToHide(question.Kind, counts, int(question.Answered), threshold)
+	for i, option := range question.Options {
+		showsExactCount := option.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
+		if mustHide[i] && showsExactCount {
 			option.People, option.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
 		}
 	}
@@ -98,7 +116,7 @@ func suppressSmallConstituencies(question *apiv1.QuestionView, threshold int) {
 		return int(c.Answered) < threshold
 	})
 	if hadResults && len(question.Constituencies) == 0 {
-		question.Telling = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW // tells clients why there is no result
+		question.Telling = reasonTooFewAnswers // tells clients why there is no result
 	}
 
 	for _, result := range question.Constituencies {
@@ -106,31 +124,35 @@ func suppressSmallConstituencies(question *apiv1.QuestionView, threshold int) {
 		for _, count := range result.Counts {
 			counts = append(counts, int(count.People))
 		}
-		for i, hidden := range hiddenCounts(question.Kind, counts, int(result.Answered), threshold) {
-			if hidden {
-				result.Counts[i].People, result.Counts[i].Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
+		mustHide := countsToHide(question.Kind, counts, int(result.Answered), threshold)
+		for i, count := range result.Counts {
+			if mustHide[i] {
+				count.People, count.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
 			}
 		}
 	}
 }
 
-// hiddenCounts reports, for each option of a question, whether its count must be suppressed. It assumes that readers
-// know the total number of respondents (answered).
-func hiddenCounts(kind eventv1.QuestionKind, counts []int, answered, threshold int) []bool {
-	hidden := make([]bool, len(counts))
+// countsToHide reports, for each option of a question, whether its count must be suppressed to protect fewer than
+// threshold people. It assumes that readers know the total number of respondents.
+func countsToHide(kind eventv1.QuestionKind, counts []int, respondents, threshold int) []bool {
+	mustHide := make([]bool, len(counts))
 	if kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL { // multiple choice: each option is a yes/no question
-		for i, people := range counts {
-			hidden[i] = people < threshold || answered-people < threshold
+		for i, chosenBy := range counts {
+			mustHide[i] = chosenBy < threshold || respondents-chosenBy < threshold
 		}
-		return hidden
+		return mustHide
 	}
 
-	table := disclosure.OneWay(make([]string, len(counts)), counts).Protect(threshold)
+	// Build a table of the counts followed by their total. Protect hides the small cells, and further cells from which
+	// those could be computed.
+	blankLabels := make([]string, len(counts))
+	table := disclosure.OneWay(blankLabels, counts).Protect(threshold)
 	total := table.Cells[len(counts)]
 	for i := range counts {
 		// Readers know the total. So if Protect had to hide the total, every count must be hidden instead.
-		hidden[i] = table.Cells[i].Hidden || total.Hidden
+		mustHide[i] = table.Cells[i].Hidden || total.Hidden
 	}
 
-	return hidden
+	return mustHide
 }

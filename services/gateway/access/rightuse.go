@@ -15,8 +15,7 @@ import (
 // /w/{workspace}/rights. The people service stores only that day, not how often or for what the right was used. Nothing
 // is recorded for ordinary participants.
 
-// rightUses is the set of access rights that were already used today. It ensures that each use is reported to the
-// people service only once a day.
+// rightUses is the set of access rights already used today, so that the people service hears of each only once a day.
 type rightUses struct {
 	mu        sync.Mutex // guards the fields below
 	day       string
@@ -26,11 +25,11 @@ type rightUses struct {
 // rightUse identifies an account's access right by the workspace or initiative in which the right applies.
 type rightUse struct {
 	account string
-	right   InitiativeRef
+	scope   InitiativeRef
 }
 
-// isFirstUseToday marks a right as used on a day, and reports whether it was not marked before.
-func (u *rightUses) isFirstUseToday(use rightUse, day string) bool {
+// markUsed records that an access right was used on the given day, and reports whether this is its first use that day.
+func (u *rightUses) markUsed(use rightUse, day string) (isFirstUse bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -52,12 +51,12 @@ func (u *rightUses) forget(use rightUse) {
 	delete(u.usedToday, use)
 }
 
-// accessRightScope returns the workspace or initiative of the access right that lets the caller act in target. Only
-// rights to a whole workspace and the rights of facilitators count. So ok is false for ordinary participants, API
-// tokens and callers without access.
-func (c Caller) accessRightScope(target InitiativeRef) (right InitiativeRef, ok bool) {
+// accessRightScope returns where the caller holds the access right that lets them act in target: a whole workspace or
+// one initiative. Only workspace-wide rights and facilitators' rights are tracked, so ok is false for ordinary
+// participants, API tokens and callers without access.
+func (c Caller) accessRightScope(target InitiativeRef) (scope InitiativeRef, ok bool) {
 	if c.Account == "" || target.Workspace == "" {
-		return right, false
+		return scope, false
 	}
 	if c.Administers {
 		return InitiativeRef{Workspace: target.Workspace}, true
@@ -65,31 +64,42 @@ func (c Caller) accessRightScope(target InitiativeRef) (right InitiativeRef, ok 
 
 	var best *apiv1.Membership // has the highest grant; on a tie, the membership in the initiative wins
 	for _, m := range c.Memberships {
-		isBetter := best == nil || m.Grant > best.Grant || (m.Grant == best.Grant && m.Initiative != "")
-		if covers(m, target) && isBetter {
+		if !covers(m, target) {
+			continue
+		}
+		winsTie := best != nil && m.Grant == best.Grant && m.Initiative != ""
+		if best == nil || m.Grant > best.Grant || winsTie {
 			best = m
 		}
 	}
-
-	if best == nil || (best.Initiative != "" && best.Grant < apiv1.Grant_GRANT_FACILITATE) {
-		return right, false
+	if best == nil {
+		return scope, false
 	}
 
-	return InitiativeRef{best.Workspace, best.Initiative}, true
+	isOrdinaryParticipant := best.Initiative != "" && best.Grant < apiv1.Grant_GRANT_FACILITATE
+	if isOrdinaryParticipant {
+		return scope, false
+	}
+
+	return InitiativeRef{Workspace: best.Workspace, Initiative: best.Initiative}, true
 }
 
 // RecordRightsUsed tells the people service, once a day, that the caller used their access rights for the request's
 // targets. If that fails, the request still succeeds, and the next request tries again.
 func (g *Guard) RecordRightsUsed(ctx context.Context, req *Request) {
 	for _, target := range req.Targets {
-		right, ok := req.sender.accessRightScope(target)
-		use := rightUse{req.sender.Account, right}
-		if !ok || !g.rightUses.isFirstUseToday(use, time.Now().UTC().Format(time.DateOnly)) {
+		scope, isTracked := req.sender.accessRightScope(target)
+		if !isTracked {
+			continue
+		}
+		use := rightUse{account: req.sender.Account, scope: scope}
+		today := time.Now().UTC().Format(time.DateOnly)
+		if isFirstUse := g.rightUses.markUsed(use, today); !isFirstUse {
 			continue
 		}
 
 		_, err := bus.Call(ctx, g.Conn, peoplecall.RecordRightUse, &peoplev1.RightUsedRequest{
-			Account: use.account, Workspace: right.Workspace, Initiative: right.Initiative,
+			Account: use.account, Workspace: scope.Workspace, Initiative: scope.Initiative,
 		})
 		if err != nil {
 			g.rightUses.forget(use)

@@ -44,11 +44,11 @@ func (r Reader) redactGroupRole(judgement *apiv1.Judgement) {
 		return
 	}
 
-	// The evidence lists the members' ballots and contributions. Evaluators lose it too, because an evaluator can also
-	// be a member.
+	// The evidence points to the ballots and contributions of the people in the group. Hide it from evaluators as well,
+	// because an evaluator can also be a member.
 	judgement.Evidence = nil
 	if r.isPlainMember() {
-		removeBallotTraces(judgement)
+		removeVoteClues(judgement)
 		removeFlags(judgement, revealingGroupFlags...)
 	}
 }
@@ -60,36 +60,41 @@ var decisionEvents = []string{
 	"consensus_claimed", "voting_closed", "lot_drawn", "decision_corrected", "ballot_corrected", "minutes_contested",
 }
 
-// redactGroupEvidence filters the commits (Proof) that are cited as evidence for a stakeholder group's role, so that
-// they identify no individual. It keeps the commits about the decision as a whole, and the follow-up actions after the
-// vote.
+// redactGroupEvidence redacts the explanation of a stakeholder group's role in a decision, so that it identifies no
+// individual. The explanation cites commits of the event log (Proof). Only two kinds stay: commits about the decision
+// as a whole, and follow-up actions after the vote.
 func redactGroupEvidence(explanation *apiv1.WhyResponse) {
-	var proofs []*apiv1.Proof
+	var keptCommits []*apiv1.Proof
 	votingClosed := false
-	for _, proof := range explanation.Proof {
-		hasEvent := func(event string) bool { return slices.Contains(proof.Events, event) }
+	for _, commit := range explanation.Proof {
+		hasEvent := func(event string) bool { return slices.Contains(commit.Events, event) }
 		votingClosed = votingClosed || hasEvent("voting_closed")
 		// An action recorded before voting closed is an individual's objection.
 		isFollowUp := votingClosed && hasEvent("act_recorded")
-		if isFollowUp || slices.ContainsFunc(decisionEvents, hasEvent) {
-			proof.Ballots = nil
-			proofs = append(proofs, proof)
-			explanation.Judgement.Evidence = append(explanation.Judgement.Evidence, proof.Sequence)
+		isAboutWholeDecision := slices.ContainsFunc(decisionEvents, hasEvent)
+		if isFollowUp || isAboutWholeDecision {
+			commit.Ballots = nil
+			keptCommits = append(keptCommits, commit)
+			explanation.Judgement.Evidence = append(explanation.Judgement.Evidence, commit.Sequence)
 		}
 	}
 
-	explanation.Proof = proofs
+	explanation.Proof = keptCommits
 }
 
 // redactStrength limits the measures of influence (Strength) that an ordinary member sees in the explanation of a role.
 // Prevent and Initiate measure voting power. Margin is the number of ballots that would have changed the outcome.
 func (r Reader) redactStrength(explanation *apiv1.WhyResponse) {
 	strength, participant := explanation.Strength, explanation.Judgement.GetParticipant()
-	switch {
-	case strength == nil || !r.isPlainMember() || r.maySeePrivateData(participant): // nothing to hide
-	case participant == "": // a stakeholder group: keep only the voting power, which follows from the voting rule
+	if strength == nil || !r.isPlainMember() || r.maySeePrivateData(participant) {
+		return
+	}
+
+	if isGroup := participant == ""; isGroup {
+		// Keep only the group's voting power, which follows from the voting rule.
 		explanation.Strength = &apiv1.Strength{Prevent: strength.Prevent, Initiate: strength.Initiate}
-	default: // another person
+	} else {
+		// For another person, these measures would reveal their stakeholder group.
 		strength.Prevent, strength.Initiate, strength.Margin = "", "", 0
 	}
 }
@@ -110,13 +115,14 @@ func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
 
 	var visible []*apiv1.FindingView
 	for _, finding := range list.Findings {
-		isAboutGroup := finding.People != 0 || len(finding.Groups) > 0
+		countsPeople, namesGroup := finding.People != 0, len(finding.Groups) > 0
+		isAboutGroup := countsPeople || namesGroup
 		if isAboutGroup {
 			finding.Evidence = nil
 		}
 		if isAboutGroup && r.isPlainMember() {
 			finding.People = 0
-			isSafeForMembers := len(finding.Groups) > 0 && slices.Contains(memberVisibleFindings, evidence.Code(finding.Code))
+			isSafeForMembers := namesGroup && slices.Contains(memberVisibleFindings, evidence.Code(finding.Code))
 			if !isSafeForMembers {
 				continue
 			}
@@ -144,13 +150,16 @@ func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
 	}
 
 	disclosed := &apiv1.GetFiguresResponse{
-		AsOf: figures.AsOf, KnownAt: figures.KnownAt, BallotsWithheld: true, Gini: figures.Gini,
-		SuccessWithheld: true, SidesWithheld: true,
-		MedianPower: figures.MedianPower, WithPower: figures.WithPower, WithoutPower: figures.WithoutPower,
+		AsOf: figures.AsOf, KnownAt: figures.KnownAt,
+		BallotsWithheld: true, SuccessWithheld: true, SidesWithheld: true,
+		// Voting power under the rules.
+		Gini: figures.Gini, MedianPower: figures.MedianPower, WithPower: figures.WithPower,
+		WithoutPower: figures.WithoutPower,
+		// Implementation of decisions.
 		Implemented: figures.Implemented, Overdue: figures.Overdue, ImplementationRefused: figures.ImplementationRefused,
 		MedianDelay: figures.MedianDelay, WithDate: figures.WithDate, DueLater: figures.DueLater,
 	}
-	proto.Reset(figures)
+	proto.Reset(figures) // replace the message's content in place
 	proto.Merge(figures, disclosed)
 }
 
@@ -163,44 +172,51 @@ func (r Reader) RedactTrends(trends *apiv1.ListTrendsResponse) {
 
 	for _, series := range trends.Series {
 		for _, point := range series.Points {
-			point.ConditionalSuccess, point.Answered, point.Turns, point.Agenda = nil, nil, nil, nil
-			point.DaysToAdmission, point.Admitted = 0, 0
+			point.ConditionalSuccess = nil               // how often service users won a vote against the professionals
+			point.Answered = nil                         // how often their advice got a response
+			point.Turns, point.Agenda = nil, nil         // their share of speaking turns and of agenda items
+			point.DaysToAdmission, point.Admitted = 0, 0 // how fast their proposals reached an agenda
 			point.SuccessWithheld, point.SidesWithheld = true, true
 		}
 	}
 }
 
-// hidesShortID reports whether the reader looked up another person's role by short id, such as "u4", and may not see
-// the result. Short ids often start with the initial of the stakeholder group, so the result would reveal the person's
-// group.
-func (r Reader) hidesShortID(requested string, judgement *apiv1.Judgement) bool {
+// hidesShortID reports whether the result of looking up a role (judgement) must be hidden from the reader. That is so
+// if the reader looked up another person by short id. A short id often reveals the stakeholder group ("u4" is a service
+// user), and the result would link it to the person.
+func (r Reader) hidesShortID(requestedID string, judgement *apiv1.Judgement) bool {
 	participant := judgement.GetParticipant()
-	isShortID := requested != "" && participant != "" && requested != participant
+	isShortID := requestedID != "" && participant != "" && requestedID != participant
 	return isShortID && !r.maySeePrivateData(participant)
 }
 
-// RequireOwnShortID keeps non-facilitators from looking up another person's role by short id, such as "u4" (see
-// hidesShortID). It returns role/not-judged, the same error as for an unknown id, so that the error reveals nothing.
+// RequireOwnShortID checks a request to explain someone's role in a decision. Only facilitators may identify another
+// person by short id, because that id can reveal the stakeholder group ("u4" is a service user). Others get
+// role/not-judged, the same error as for an unknown id, so that the error reveals nothing.
 func (g *Guard) RequireOwnShortID(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
 	reader := req.Reader()
 	if role.IsGroup(whyReq.Who) || reader.maySeePrivateData(whyReq.Who) {
 		return nil
 	}
 
+	// Run the query to find out which person whyReq.Who refers to.
 	response, err := bus.Call(ctx, g.Conn, query.Why, whyReq)
-	if err == nil && reader.hidesShortID(whyReq.Who, response.Judgement) {
+	if err != nil {
+		return err
+	}
+	if reader.hidesShortID(whyReq.Who, response.Judgement) {
 		return decider.Refuse("role/not-judged")
 	}
 
-	return err
+	return nil
 }
 
 // redactHeadCounts hides the number of attendees per stakeholder group (view.Sides) from ordinary members until the
 // meeting ends. Members see people arrive one by one, so a growing count would reveal the newcomer's group.
 func (r Reader) redactHeadCounts(view *apiv1.SessionView) {
 	hasEnded, hasTemporaryLeader := view.Session.GetClosedAt() != nil, view.Lead.GetParticipant() != ""
-	// A member who temporarily leads the meeting needs the counts to set a voting rule. All members share one live
-	// document, so they all keep the counts in that case.
+	// A member who temporarily leads the meeting needs the counts to set a voting rule. All members receive the same
+	// live updates, so in that case they all see the counts.
 	if r.isPlainMember() && !hasEnded && !hasTemporaryLeader {
 		view.Sides = nil
 	}
@@ -208,8 +224,8 @@ func (r Reader) redactHeadCounts(view *apiv1.SessionView) {
 	r.sortSides(view.Sides)
 }
 
-// sortSides sorts the sides (stakeholder groups) by code, unless the reader is a facilitator. The views list the sides
-// in the order of the participants, which would reveal the side of the first participant.
+// sortSides sorts the stakeholder groups (sides) by code, unless the reader is a facilitator. Their original order
+// follows the list of participants, so it would reveal the first participant's group.
 func (r Reader) sortSides(sides []*apiv1.SideView) {
 	if !r.Facilitates {
 		slices.SortFunc(sides, func(a, b *apiv1.SideView) int { return strings.Compare(a.Constituency, b.Constituency) })

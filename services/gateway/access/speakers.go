@@ -30,54 +30,59 @@ type SpeakerRule struct {
 	// InPerson requires participants to send the request themselves. Neither a facilitator nor the operator may send it
 	// for them.
 	InPerson bool
-	// NotFacilitator forbids facilitators and the secretary to send the request for another person. The operator still
-	// may, in order to act for people without a device.
+	// NotFacilitator stops facilitators and the secretary from sending the request for another person. The operator
+	// still may, in order to act for people without a device.
 	NotFacilitator bool
-	// Anonymous stores the command without its author. Even "a facilitator" is not stored, because a group often has
-	// only one.
+	// Anonymous stores the command without its author. The author's capacity is omitted too, because "facilitator"
+	// would identify the person in a group with only one facilitator.
 	Anonymous bool
 	// Refusal is the error code to return when the rule is violated. The default is gateway/for-oneself.
 	Refusal string
-	// Check is an optional extra check. It is skipped for callers who may enter requests for others.
+	// Check is an optional extra check. It is skipped if the rule lets the caller enter requests for anyone, as it
+	// normally does for facilitators.
 	Check func(g *Guard, ctx context.Context, req *Request) error
 }
 
-// checkSpeaker returns an error if the caller acts on behalf of another person (the speaker) and the method's
-// SpeakerRule does not allow that.
+// checkSpeaker checks that the caller may act for each person on whose behalf the request is made (the speakers),
+// according to the method's SpeakerRule. It also records in the request who entered it.
 func (g *Guard) checkSpeaker(ctx context.Context, req *Request) (err error) {
 	rule := req.Method.Speaker
-	// The operator may act for anyone, in order to record what happened outside Tavolo.
-	if rule == nil || (req.Caller.Operator && !rule.InPerson) {
+	if rule == nil {
+		return nil
+	}
+	// The operator may record what happened outside Tavolo for anyone, unless the rule requires the person themselves.
+	if req.Caller.Operator && !rule.InPerson {
 		return nil
 	}
 
-	participant := req.Participant()
-	speakers, otherSpeakers := findSpeakers(req)
+	callerID := req.Participant()
+	speakerFields, otherIDs := findSpeakers(req)
 
 	// Facilitators may enter data for others, and for some methods the meeting's secretary may too.
 	mayEnterForOthers := req.Caller.Facilitates(req.Target())
-	speaksForOthers := participant != "" && len(otherSpeakers) > 0
-	if rule.Secretary && !mayEnterForOthers && speaksForOthers {
+	actsForOthers := callerID != "" && len(otherIDs) > 0
+	if rule.Secretary && !mayEnterForOthers && actsForOthers {
 		if mayEnterForOthers, err = g.isSecretary(ctx, req); err != nil {
 			return err
 		}
 	}
 
-	if err := setEnteredBy(speakers, participant, mayEnterForOthers); err != nil {
+	if err := setEnteredBy(speakerFields, callerID, mayEnterForOthers); err != nil {
 		return err
 	}
-	if mayEnterForOthers && !rule.InPerson && !rule.NotFacilitator {
+	ruleForbidsEntryForOthers := rule.InPerson || rule.NotFacilitator
+	if mayEnterForOthers && !ruleForbidsEntryForOthers {
 		return nil
 	}
 
 	// Otherwise the caller may act only for the people whom they represent as a proxy or tutor.
 	var represented []string
-	if rule.Represented != nil && speaksForOthers {
+	if rule.Represented != nil && actsForOthers {
 		if represented, err = rule.Represented(g, ctx, req); err != nil {
 			return err
 		}
 	}
-	if !containsAll(represented, otherSpeakers) {
+	if !containsAll(represented, otherIDs) {
 		return decider.Refuse(cmp.Or(rule.Refusal, "gateway/for-oneself"))
 	}
 
@@ -88,45 +93,47 @@ func (g *Guard) checkSpeaker(ctx context.Context, req *Request) (err error) {
 	return nil
 }
 
-// findSpeakers returns the request fields that say on whose behalf the request is made (the speakers). It also returns
-// the ids in those fields that are not the caller's own.
-func findSpeakers(req *Request) (speakers []fieldRef, others []string) {
+// findSpeakers returns the request fields that name the people on whose behalf the request is made (the speakers).
+// otherIDs lists the ids in those fields that are not the caller's own.
+func findSpeakers(req *Request) (speakers []fieldRef, otherIDs []string) {
 	for _, path := range req.Method.Speaker.Fields {
-		speakers = append(speakers, fieldRefs(req.Message.ProtoReflect(), strings.Split(path, "."))...)
+		fields := fieldRefs(req.Message.ProtoReflect(), strings.Split(path, "."))
+		speakers = append(speakers, fields...)
 	}
 
 	callerID, formerID := req.Participant(), req.Caller.FormerParticipantIn(req.Target())
 	for _, speaker := range speakers {
-		// After a merge of two participants, a page that is still open may send the caller's former id.
+		// If the caller joined twice and the duplicates were merged, an open page may still send the former id.
 		if speaker.isParticipant(formerID) {
 			speaker.message.Set(speaker.field, protoreflect.ValueOfString(callerID))
 		}
 		if !speaker.isParticipant(callerID) {
-			others = append(others, speaker.value())
+			otherIDs = append(otherIDs, speaker.value())
 		}
 	}
 
-	return speakers, others
+	return speakers, otherIDs
 }
 
-// setEnteredBy sets the field entered_by next to each speaker field. It gets the caller's id if the caller entered the
-// data for another person. It is cleared if the speaker or their proxy holder entered the data.
+// setEnteredBy records who typed in the data of a request. Each element of speakers is a field that names the person
+// whom the data belongs to. If the caller entered the data for another person, the sibling field entered_by gets the
+// caller's id. If the person or their proxy holder entered it, entered_by is cleared.
 func setEnteredBy(speakers []fieldRef, callerID string, mayEnterForOthers bool) error {
 	for _, speaker := range speakers {
-		enteredBy := speaker.message.Descriptor().Fields().ByName("entered_by")
-		if enteredBy == nil {
+		enteredByField := speaker.message.Descriptor().Fields().ByName("entered_by")
+		if enteredByField == nil {
 			continue
 		}
 
-		typist := ""
+		enteredBy := ""
 		if mayEnterForOthers && !speaker.isParticipant(callerID) {
-			// The caller has no participant id to record, so the entry would look like the speaker's own.
+			// Refuse a caller without a participant id, because the entry would look like the speaker's own.
 			if callerID == "" && speaker.value() != "" {
 				return decider.Refuse("gateway/without-seat")
 			}
-			typist = callerID
+			enteredBy = callerID
 		}
-		speaker.message.Set(enteredBy, protoreflect.ValueOfString(typist))
+		speaker.message.Set(enteredByField, protoreflect.ValueOfString(enteredBy))
 	}
 
 	return nil
@@ -150,15 +157,15 @@ func (f fieldRef) isParticipant(participant string) bool {
 	return participant != "" && f.value() == participant
 }
 
-// fieldRefs returns the fields of message that the path of field names leads to. If the path passes through a repeated
-// field, every element is followed. Missing nested messages are created empty.
+// fieldRefs returns the fields of message at a path of field names, such as ["ballots", "participant"]. If the path
+// passes through a repeated field, it follows every element. It creates missing nested messages as empty ones.
 func fieldRefs(message protoreflect.Message, path []string) (refs []fieldRef) {
 	field := message.Descriptor().Fields().ByName(protoreflect.Name(path[0]))
 	switch {
 	case field == nil: // unreachable: a test checks every path
 		panic("gateway: protobuf message " + string(message.Descriptor().Name()) + " has no field " + path[0])
 	case len(path) == 1:
-		return []fieldRef{{message, field}}
+		return []fieldRef{{message: message, field: field}}
 	case !field.IsList():
 		return fieldRefs(message.Mutable(field).Message(), path[1:])
 	}
@@ -171,12 +178,11 @@ func fieldRefs(message protoreflect.Message, path []string) (refs []fieldRef) {
 	return refs
 }
 
-// querySession fetches the view of the meeting that the request refers to. The view includes at least the caller's own
-// attendance entry.
+// querySession fetches the meeting that the request refers to, including at least the caller's own attendance entry.
 func (g *Guard) querySession(ctx context.Context, req *Request) (*apiv1.SessionView, error) {
+	sessionID := req.Message.(interface{ GetSession() string }).GetSession()
 	return bus.Call(ctx, g.Conn, query.GetSession, &apiv1.GetSessionRequest{
-		Workspace: req.Target().Workspace, Session: req.Message.(interface{ GetSession() string }).GetSession(),
-		SeatOf: req.Participant(),
+		Workspace: req.Target().Workspace, Session: sessionID, SeatOf: req.Participant(),
 	})
 }
 
@@ -187,9 +193,9 @@ func (g *Guard) isSecretary(ctx context.Context, req *Request) (bool, error) {
 		return false, err
 	}
 
-	return slices.ContainsFunc(view.Seats, func(seat *apiv1.ParticipantView) bool {
-		return seat.Participant == req.Participant() && seat.Present &&
-			slices.Contains(seat.Offices, eventv1.Office_OFFICE_SECRETARY)
+	return slices.ContainsFunc(view.Seats, func(attendee *apiv1.ParticipantView) bool {
+		isCaller := attendee.Participant == req.Participant()
+		return isCaller && attendee.Present && slices.Contains(attendee.Offices, eventv1.Office_OFFICE_SECRETARY)
 	}), nil
 }
 
@@ -202,9 +208,10 @@ func (g *Guard) RequireAttendance(ctx context.Context, req *Request) error {
 		return err
 	}
 
-	participant := req.Participant()
-	for _, seat := range view.Seats {
-		if participant != "" && seat.Participant == participant && !seat.Absent {
+	callerID := req.Participant()
+	for _, attendee := range view.Seats {
+		isCaller := callerID != "" && attendee.Participant == callerID
+		if isCaller && !attendee.Absent {
 			return nil
 		}
 	}
@@ -212,22 +219,24 @@ func (g *Guard) RequireAttendance(ctx context.Context, req *Request) error {
 	return decider.Refuse("gateway/not-at-session")
 }
 
-// ProxyGivers returns the participants who gave the caller their proxy in the decision of a request.
+// ProxyGivers returns the ids of the participants for whom the caller may vote by proxy, in the decision that the
+// request names.
 func (g *Guard) ProxyGivers(ctx context.Context, req *Request) (givers []string, err error) {
-	participant := req.Participant()
-	if participant == "" {
+	callerID := req.Participant()
+	if callerID == "" {
 		return nil, nil
 	}
 
-	view, err := bus.Call(ctx, g.Conn, query.GetDecision, &apiv1.GetDecisionRequest{
-		Workspace: req.Target().Workspace, Decision: req.Message.(interface{ GetDecision() string }).GetDecision(),
+	decisionID := req.Message.(interface{ GetDecision() string }).GetDecision()
+	decision, err := bus.Call(ctx, g.Conn, query.GetDecision, &apiv1.GetDecisionRequest{
+		Workspace: req.Target().Workspace, Decision: decisionID,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	for _, elector := range view.Electors {
-		if elector.GetProxy().GetTo() == participant {
+	for _, elector := range decision.Electors {
+		if elector.GetProxy().GetTo() == callerID {
 			givers = append(givers, elector.Participant)
 		}
 	}
@@ -243,14 +252,14 @@ func (g *Guard) Tutees(ctx context.Context, req *Request) ([]string, error) {
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant(), CaughtUp: true,
 	})
 
-	return tutoring.ChosenBy, err
+	return tutoring.ChosenBy, err // bus.Call never returns a nil response
 }
 
 // RequireNoOffices rejects a request to join a meeting if it also assigns an office, such as secretary. The check is
 // skipped for facilitators, who may assign offices.
 func (*Guard) RequireNoOffices(_ context.Context, req *Request, cmd *commandv1.SeatParticipants) error {
-	for _, seat := range cmd.Seats {
-		if len(seat.Offices) > 0 {
+	for _, attendee := range cmd.Seats {
+		if len(attendee.Offices) > 0 {
 			return NotPermitted(req.Method.Procedure)
 		}
 	}
@@ -260,16 +269,18 @@ func (*Guard) RequireNoOffices(_ context.Context, req *Request, cmd *commandv1.S
 
 // RequireProposer returns gateway/for-oneself unless the caller proposed the agenda item that cmd withdraws.
 func (g *Guard) RequireProposer(ctx context.Context, req *Request, cmd *commandv1.WithdrawItem) error {
-	view, err := bus.Call(ctx, g.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
-		Workspace: cmd.Workspace, Initiative: req.Target().Initiative, Recent: true, Including: []string{cmd.Item},
+	group, err := bus.Call(ctx, g.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
+		Workspace: cmd.Workspace, Initiative: req.Target().Initiative,
+		Recent: true, Including: []string{cmd.Item}, // skips the group's older history, except for this item
 	})
 	if err != nil {
 		return err
 	}
 
-	participant := req.Participant()
-	for _, item := range view.Items {
-		if participant != "" && item.Id == cmd.Item && item.ProposedBy == participant {
+	callerID := req.Participant()
+	for _, item := range group.Items {
+		isProposedByCaller := callerID != "" && item.ProposedBy == callerID
+		if item.Id == cmd.Item && isProposedByCaller {
 			return nil
 		}
 	}
@@ -281,15 +292,16 @@ func (g *Guard) RequireProposer(ctx context.Context, req *Request, cmd *commandv
 // caller holds that person's proxy.
 func (g *Guard) RequireObjector(ctx context.Context, req *Request, cmd *commandv1.RecordAct) error {
 	objector := cmd.Act.GetObjector()
-	if !isObjection(cmd.Act.GetKind()) || objector == "" || objector == req.Participant() {
+	isForAnotherPerson := objector != "" && objector != req.Participant()
+	if !isObjection(cmd.Act.GetKind()) || !isForAnotherPerson {
 		return nil
 	}
 
-	givers, err := g.ProxyGivers(ctx, req)
+	proxyGivers, err := g.ProxyGivers(ctx, req)
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(givers, objector) {
+	if !slices.Contains(proxyGivers, objector) {
 		return decider.Refuse("gateway/for-oneself")
 	}
 

@@ -13,9 +13,9 @@ import (
 // idFields lists the request fields that hold ids of the form "initiative:rest".
 var idFields = []protoreflect.Name{"session", "item", "decision", "items", "questionnaire", "jointdocument"}
 
-// Targets returns the initiatives or workspaces in which a request needs permission. It collects the initiatives that
-// the request and its nested messages name, directly or as the prefix of an id such as "initiative:session". If there
-// are none, it returns the selected departments or the request's workspace.
+// Targets returns the initiatives (groups) or workspaces in which a request needs permission. The request and its
+// nested messages can name an initiative directly, or as the prefix of an id such as "initiative:session". A message
+// that names no initiative targets its workspace, or the departments that it selects.
 func Targets(req proto.Message) []InitiativeRef { return appendTargets(nil, req.ProtoReflect()) }
 
 // Target returns the first element of Targets(req), or the zero value if there is none.
@@ -31,8 +31,9 @@ func firstTarget(targets []InitiativeRef) InitiativeRef {
 // appendTargets appends the initiatives and workspaces that message and its nested messages refer to. Only messages
 // with a workspace field contribute targets.
 func appendTargets(targets []InitiativeRef, message protoreflect.Message) []InitiativeRef {
-	if workspace := stringValues(message, "workspace"); len(workspace) > 0 {
-		targets = append(targets, directTargets(message, workspace[0])...)
+	if values := stringValues(message, "workspace"); len(values) > 0 {
+		workspace := values[0] // the field is never repeated
+		targets = append(targets, directTargets(message, workspace)...)
 	}
 	for nested := range NestedMessages(message) {
 		targets = appendTargets(targets, nested)
@@ -46,7 +47,7 @@ func NestedMessages(message protoreflect.Message) iter.Seq[protoreflect.Message]
 	return func(yield func(protoreflect.Message) bool) {
 		message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 			switch {
-			case field.Message() == nil || field.IsMap():
+			case field.Message() == nil || field.IsMap(): // skip scalars and maps
 			case field.IsList():
 				for i := range value.List().Len() {
 					if !yield(value.List().Get(i).Message()) {
@@ -61,12 +62,11 @@ func NestedMessages(message protoreflect.Message) iter.Seq[protoreflect.Message]
 	}
 }
 
-// directTargets returns the initiatives that the top-level fields of a message refer to. If there are none, it returns
-// the workspace itself.
+// directTargets returns the initiatives that a message's top-level fields refer to, or else the workspaces it covers.
 func directTargets(message protoreflect.Message, workspace string) (targets []InitiativeRef) {
 	for _, initiative := range stringValues(message, "initiative") {
 		if initiative != "" {
-			targets = append(targets, InitiativeRef{workspace, initiative})
+			targets = append(targets, InitiativeRef{Workspace: workspace, Initiative: initiative})
 		}
 	}
 
@@ -74,16 +74,16 @@ func directTargets(message protoreflect.Message, workspace string) (targets []In
 	for _, name := range idFields {
 		for _, id := range stringValues(message, name) {
 			if initiative, _, found := strings.Cut(id, ":"); found {
-				targets = append(targets, InitiativeRef{workspace, initiative})
+				targets = append(targets, InitiativeRef{Workspace: workspace, Initiative: initiative})
 			}
 		}
 	}
 
 	// A statistics query without a workspace may list departments (workspaces) in its period filter. The response
 	// covers only those, so they are the targets.
-	selection, hasPeriod := message.Interface().(interface{ GetPeriod() *apiv1.EvidencePeriod })
-	if len(targets) == 0 && workspace == "" && hasPeriod {
-		for _, department := range selection.GetPeriod().GetDepartments() {
+	statisticsQuery, isStatisticsQuery := message.Interface().(interface{ GetPeriod() *apiv1.EvidencePeriod })
+	if len(targets) == 0 && workspace == "" && isStatisticsQuery {
+		for _, department := range statisticsQuery.GetPeriod().GetDepartments() {
 			targets = append(targets, InitiativeRef{Workspace: department})
 		}
 	}
@@ -95,7 +95,8 @@ func directTargets(message protoreflect.Message, workspace string) (targets []In
 	return targets
 }
 
-// stringValues returns the values of a string field, single or repeated; nil if the message has no such field.
+// stringValues returns the values of a single or repeated string field. It returns nil if the message has no such
+// field.
 func stringValues(message protoreflect.Message, name protoreflect.Name) (values []string) {
 	field := message.Descriptor().Fields().ByName(name)
 	if field == nil || field.Kind() != protoreflect.StringKind {
