@@ -16,9 +16,9 @@
 // which turns it into one NATS request. A command goes to the ledger with its texts encrypted, and a query goes to the
 // views. The gateway has no persistent state. It only holds open sockets, rate limit counters and short-lived caches.
 //
-// The cookie of a device or the operator's token identifies the caller (access/authenticate.go). A
-// caller without either may only look up an invitation and redeem it. Without a public
-// address the gateway listens on the loopback interface only.
+// A device cookie or a bearer token identifies the caller (access/authenticate.go). An anonymous caller may use only
+// what is public, for example to redeem an invitation. Without a public address the gateway listens on the loopback
+// interface only.
 //
 // The gateway contains no business rules: the ledger decides commands, the views compute responses, and package
 // catalogue provides the error messages.
@@ -83,8 +83,9 @@ type Options struct {
 	// Releases remembers which counts of people were already published in export files. If it is nil, exports contain
 	// no counts of people.
 	Releases *releases.Store
-	// Checkpoint returns a signed checkpoint of a workspace's event log. If since is not 0, it adds a proof that the
-	// log still starts with the commits that it had at size since. If Checkpoint is nil, checkpoints are not available.
+	// Checkpoint returns a signed checkpoint (size and root hash) of a workspace's event log. If since is not 0, it
+	// adds a proof that the first `since` commits have not changed. If Checkpoint is nil, checkpoints are not
+	// available.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
 	// History writes the hashes of all commits of a workspace, for verifying a checkpoint. If it is nil, that file is
 	// not available.
@@ -106,10 +107,10 @@ type Options struct {
 	Documents *documents.Store
 	// Web serves the web client on every path outside the API. If it is nil, those paths respond with 404.
 	Web http.Handler
-	// Style is the address of the style sheet for pages without JavaScript. If empty, they have none.
+	// Style is the URL of the style sheet for pages without JavaScript. If it is empty, those pages are unstyled.
 	Style string
-	// Client is the version of the web client. Every response carries it (Tavolo-Client), so that an open page
-	// notices an update. If empty, the header is missing.
+	// Client is the version of the web client. Every response carries it in the header Tavolo-Client, so that an open
+	// page notices an update. If it is empty, the header is omitted.
 	Client string
 	// Version is the version of the program, for /version and the API reference.
 	Version string
@@ -129,8 +130,8 @@ type Limits struct {
 // DefaultLimits apply unless Options.Limits is set.
 var DefaultLimits = Limits{Edge: edge.DefaultLimits, Live: live.DefaultLimits}
 
-// ImportPermit is a callback that authorizes the import of a minutes file. It checks that the sender may import into
-// the initiative, and may send each of the commands that the file was converted into.
+// ImportPermit is a callback that authorizes the import of a minutes file. The file is converted into commands. The
+// callback checks that the sender may import into the group (initiative) and may send each of those commands.
 type ImportPermit = rpc.ImportPermit
 
 // Gateway is the running service.
@@ -148,7 +149,7 @@ type Gateway struct {
 	files    *files.Files
 	server   *http.Server
 	listener net.Listener
-	serving  sync.WaitGroup
+	serving  sync.WaitGroup // the background goroutines that Stop waits for
 }
 
 // readyTimeout limits how long /readyz waits for the views and ledger services. It is shorter than the timeout of
@@ -202,7 +203,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 		return err
 	}
 
-	public, err := access.ParsePublicURL(options.PublicURL)
+	publicURL, err := access.ParsePublicURL(options.PublicURL)
 	if err != nil {
 		return err
 	}
@@ -215,7 +216,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
 		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,
-		Methods: map[string]*access.Method{}, Public: public, Proxies: proxies,
+		Methods: map[string]*access.Method{}, Public: publicURL, Proxies: proxies,
 	}
 	for _, method := range methods {
 		g.guard.Methods[method.Procedure] = method.Method
@@ -224,8 +225,9 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.edge = edge.New(edge.Config{
 		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Client: options.Client,
 	})
-	g.replies.Refused = g.edge.LogProxyFault
-	g.guard.OnTokenLookup = g.edge.NoteDevice
+	// The edge depends on the replies and the guard, so they can call back into it only through hooks.
+	g.replies.OnRefusal = g.edge.LogProxyFault
+	g.guard.OnTokenLookup = g.edge.UpdateDeviceLimits
 
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
@@ -246,7 +248,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 		return err
 	}
 	g.guard.Sockets = g.hub
-	g.api.SetFreshness = g.hub.SetFreshness
+	g.api.SetFreshness = g.hub.SetFreshness // the hub knows how far the read models lag behind the event log
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
@@ -259,8 +261,9 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 
 	g.site = &site.Site{
 		Conn: options.Conn, Limits: limits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
-		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.web, ServerState: g.stateForAdmin,
-		CodeKey: []byte(access.NewSecret(access.TokenBytes)),
+		Files: g.files, Style: options.Style, ReadersURL: options.ReadersURL, Web: g.serveWebClient,
+		ServerState: g.healthForAdmin,
+		CodeKey:     []byte(access.NewSecret(access.TokenBytes)),
 	}
 
 	handler, err := g.newHandler()
@@ -274,7 +277,7 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 			options.Logger.Error("gateway: HTTP server failed", "error", err)
 		}
 	})
-	g.serving.Go(g.files.RemoveAllWithdrawnDocuments)
+	g.serving.Go(g.files.RemoveAllWithdrawnDocuments) // periodic cleanup until Stop
 
 	return nil
 }
@@ -288,8 +291,8 @@ func (g *Gateway) Handler() http.Handler { return g.server.Handler }
 // LiveCounts returns the current numbers of WebSockets and of the topics that they subscribe to.
 func (g *Gateway) LiveCounts() live.Counts { return g.hub.Counts() }
 
-// Stop accepts no new requests, closes every socket with code 1001 and waits for running requests until ctx ends;
-// then it closes their connections. It may be called more than once.
+// Stop shuts the gateway down. It stops accepting requests, closes every WebSocket with code 1001 (going away), and
+// waits for running requests. If ctx ends first, it closes their connections. Stop may be called more than once.
 func (g *Gateway) Stop(ctx context.Context) error {
 	g.cancel()
 	g.files.StopListening()
@@ -300,63 +303,67 @@ func (g *Gateway) Stop(ctx context.Context) error {
 		err = errors.Join(err, g.server.Close())
 	}
 
-	g.files.WaitForStreams() // Shutdown ignores hijacked connections; each ends within streamWriteTimeout
+	// Shutdown does not wait for streaming responses, because they hijack their connections. Each stream ends within
+	// streamWriteTimeout.
+	g.files.WaitForStreams()
 	g.serving.Wait()
 	return err
 }
 
-// newHandler registers all routes, and wraps them in the middleware of package edge (limits, headers and origin
-// checks).
+// newHandler registers all routes, and wraps them in the edge middleware (limits, headers and origin checks).
 func (g *Gateway) newHandler() (http.Handler, error) {
 	mux := http.NewServeMux()
 	for _, method := range g.api.Methods {
-		mux.Handle(method.Procedure, g.edge.Limited(g.guard.Authenticated(g.api.Handler(method))))
+		handler := g.api.Handler(method)
+		mux.Handle(method.Procedure, g.edge.Limited(g.guard.Authenticated(handler)))
 	}
 
-	for _, alias := range rpc.Aliases {
+	for _, alias := range rpc.Aliases { // REST-style URLs for queries
 		handler, err := g.api.Alias(alias)
 		if err != nil {
 			return nil, err
 		}
 		if alias == rpc.SessionAlias {
-			handler = g.files.CalendarOr(handler)
+			handler = g.files.CalendarOr(handler) // with the suffix .ics, the same URL serves a calendar file
 		}
 		mux.Handle("GET "+alias.Path, g.edge.Limited(g.guard.Authenticated(handler)))
 	}
 
-	g.site.Register(mux, PageRoutes(g.options.Documents != nil))
-	g.fileRoutes(mux)
+	storesDocuments := g.options.Documents != nil
+	g.site.Register(mux, PageRoutes(storesDocuments))
+	g.registerFileRoutes(mux)
 	g.files.FeedRoutes(mux)
 
-	for path, handler := range g.api.Reference() {
+	for path, handler := range g.api.Reference() { // the API documentation
 		mux.Handle("GET "+path, g.edge.Limited(handler))
 	}
 
 	mux.Handle("GET /v1/live", g.guard.Authenticated(g.replies.Serve(g.hub.Serve)))
-	mux.Handle("POST /v1/ballot-box", g.edge.Limited(g.replies.Serve(g.api.BallotBox))) // never authenticated
+	// The ballot box is never authenticated, because a secret ballot must not be linked to its voter.
+	mux.Handle("POST /v1/ballot-box", g.edge.Limited(g.replies.Serve(g.api.BallotBox)))
 
 	mux.HandleFunc("GET /livez", reportAlive)
-	mux.Handle("GET /readyz", g.edge.Limited(g.replies.Serve(g.ready)))
-	mux.Handle("GET /metrics", g.edge.Limited(g.replies.Serve(g.metrics())))
+	mux.Handle("GET /readyz", g.edge.Limited(g.replies.Serve(g.serveReadiness)))
+	mux.Handle("GET /metrics", g.edge.Limited(g.replies.Serve(g.metricsHandler())))
 	mux.HandleFunc("GET /version", func(w http.ResponseWriter, _ *http.Request) {
 		reply.WriteJSON(w, http.StatusOK, map[string]string{"version": g.options.Version, "go": runtime.Version()})
 	})
 
 	mux.Handle("/v1/", http.HandlerFunc(g.notFound))
-	mux.Handle("/", g.edge.Files(http.HandlerFunc(g.web)))
+	mux.Handle("/", g.edge.LimitedStatic(http.HandlerFunc(g.serveWebClient)))
 
 	return g.edge.Wrap(site.KeepInputAcrossLanguages(mux)), nil
 }
 
-// web serves the web client. API paths get a JSON "not found" error instead, so that a misspelt method name does not
-// return an HTML page.
-func (g *Gateway) web(w http.ResponseWriter, r *http.Request) {
+// serveWebClient serves the web client. API paths get a JSON "not found" error instead, so that a misspelt method name
+// does not return an HTML page.
+func (g *Gateway) serveWebClient(w http.ResponseWriter, r *http.Request) {
 	if g.options.Web == nil || rpc.IsProcedure(r.URL.Path) {
 		g.notFound(w, r)
 		return
 	}
 
-	if site.RedirectChangedLink(w, r) {
+	if site.RedirectChangedLink(w, r) { // a mail program mangled the link
 		return
 	}
 

@@ -11,24 +11,25 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// listen opens the gateway's listener, with TLS if the options contain a certificate. public is the server's public
-// URL. If it is nil, only a loopback address is allowed.
-func listen(options Options, public *url.URL) (net.Listener, error) {
+// listen opens the gateway's listener, with TLS if the options contain a certificate. If the server has no public URL
+// (publicURL is nil), only a loopback address is allowed.
+func listen(options Options, publicURL *url.URL) (net.Listener, error) {
 	var certificates []tls.Certificate
 	if options.TLSCert != "" || options.TLSKey != "" {
 		certificate, err := tls.LoadX509KeyPair(options.TLSCert, options.TLSKey)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", decider.Refuse("gateway/certificate"), err)
+			return nil, fmt.Errorf("%w: load TLS certificate and key: %w", decider.Refuse("gateway/certificate"), err)
 		}
 		certificates = append(certificates, certificate)
 	}
 
-	listener, err := listenTCP(options.Listen, public == nil)
+	loopbackOnly := publicURL == nil
+	listener, err := listenTCP(options.Listen, loopbackOnly)
 	if err != nil {
 		return nil, err
 	}
 
-	if public != nil && public.Scheme == "http" && !access.IsLoopback(public.Hostname()) {
+	if publicURL != nil && publicURL.Scheme == "http" && !access.IsLoopback(publicURL.Hostname()) {
 		options.Logger.Warn("gateway: the public address is not encrypted: " +
 			"others on the network can read names, texts and votes, and steal sign-in cookies; use https")
 	}
@@ -41,30 +42,30 @@ func listen(options Options, public *url.URL) (net.Listener, error) {
 	}), nil
 }
 
-// listenTCP opens a TCP listener on address. If loopbackOnly is true, it rejects addresses that other machines can
-// reach.
+// listenTCP opens a TCP listener on address. With loopbackOnly, it rejects addresses that other machines can reach.
 func listenTCP(address string, loopbackOnly bool) (net.Listener, error) {
-	cannotListen := decider.Refuse("gateway/listen", "address", address)
-	notLoopback := decider.Refuse("gateway/loopback-only", "address", address)
+	errCannotListen := decider.Refuse("gateway/listen", "address", address)
+	errNotLoopback := decider.Refuse("gateway/loopback-only", "address", address)
 
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return nil, fmt.Errorf("%w: the listen address must be host:port, for example 127.0.0.1:8080", cannotListen)
+		return nil, fmt.Errorf("%w: the listen address must be host:port, for example 127.0.0.1:8080", errCannotListen)
 	}
 	if loopbackOnly && !access.IsLoopback(host) {
 		return nil, fmt.Errorf("%w: without a public address the gateway listens on 127.0.0.1, [::1] or localhost only",
-			notLoopback)
+			errNotLoopback)
 	}
 
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", cannotListen, err)
+		return nil, fmt.Errorf("%w: open TCP listener: %w", errCannotListen, err)
 	}
 
 	// Check the bound address too, because the name localhost may resolve to a non-loopback address.
 	bound, isTCP := listener.Addr().(*net.TCPAddr)
-	if loopbackOnly && (!isTCP || !bound.IP.IsLoopback()) {
-		return nil, errors.Join(notLoopback, listener.Close())
+	isBoundToLoopback := isTCP && bound.IP.IsLoopback()
+	if loopbackOnly && !isBoundToLoopback {
+		return nil, errors.Join(errNotLoopback, listener.Close())
 	}
 
 	return listener, nil

@@ -36,18 +36,20 @@ func PageRoutes(storesDocuments bool) []site.Route {
 	return routes
 }
 
-// fileRoutes registers the routes for downloads and uploads. They are rate-limited and authenticated like pages.
-func (g *Gateway) fileRoutes(mux *http.ServeMux) {
+// registerFileRoutes registers the routes for downloads and uploads. They are rate-limited and authenticated like
+// pages.
+func (g *Gateway) registerFileRoutes(mux *http.ServeMux) {
 	handle := func(pattern string, serve reply.Handler) {
-		mux.Handle(pattern, g.site.Handler(site.File, func(r *site.Request) error { return serve(r.Writer, r.Request) }, nil))
+		serveFile := func(r *site.Request) error { return serve(r.Writer, r.Request) }
+		mux.Handle(pattern, g.site.Handler(site.File, serveFile, nil)) // nil selects the default error response (JSON)
 	}
 
 	g.files.PublicFeedRoutes(handle)
 	g.files.ExportRoutes(handle)
 	g.files.CheckpointRoutes(handle)
 	handle("GET /v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics", g.files.OwnTasks)
-	handle("GET /me/data.html", g.files.OwnData(true)) // the caller's personal data, as HTML or as JSON
-	handle("GET /me/data.json", g.files.OwnData(false))
+	handle("GET /me/data.html", g.files.OwnData(true))  // the caller's personal data as an HTML page
+	handle("GET /me/data.json", g.files.OwnData(false)) // the same data as JSON
 
 	if g.options.Documents != nil {
 		handle("POST /v1/workspaces/{workspace}/sessions/{session}/documents", g.addDocument)

@@ -19,17 +19,10 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// The state of the server, for the operator:
-//
-// /status     a page for administrators: the problems that need attention, with instructions
-// /v1/status  the same list as data, which the client shows on their start page
-// /metrics    the figures for Prometheus, with a token that permits nothing else
-//
+// metricsHandler returns the handler of /metrics, which serves Prometheus metrics to requests with the metrics token.
 // Requests from the local machine need the token too, because behind a proxy all requests come from there.
-
-// metrics returns the handler of /metrics, which serves Prometheus metrics to requests with the metrics token.
-func (g *Gateway) metrics() reply.Handler {
-	metrics := upkeep.Metrics(func() upkeep.State { return g.state(context.Background()) })
+func (g *Gateway) metricsHandler() reply.Handler {
+	prometheusHandler := upkeep.Metrics(func() upkeep.State { return g.health(context.Background()) })
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		switch {
@@ -39,16 +32,16 @@ func (g *Gateway) metrics() reply.Handler {
 			return decider.Refuse("account/token-unknown")
 		}
 
-		metrics.ServeHTTP(w, r)
+		prometheusHandler.ServeHTTP(w, r)
 		return nil
 	}
 }
 
-// stateForAdmin returns the server's health. It returns an error unless the caller administers all workspaces.
-func (g *Gateway) stateForAdmin(r *http.Request) (zero upkeep.State, err error) {
+// healthForAdmin returns the server's health for /status and /v1/status. The caller must administer all workspaces.
+func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error) {
 	caller := access.CallerFrom(r.Context())
 	switch {
-	case g.options.Upkeep == nil:
+	case g.options.Upkeep == nil: // health reporting is not configured
 		return zero, decider.Refuse("gateway/not-found")
 	case !caller.Authenticated():
 		return zero, decider.Refuse("account/signed-out")
@@ -56,27 +49,30 @@ func (g *Gateway) stateForAdmin(r *http.Request) (zero upkeep.State, err error) 
 		return zero, decider.Refuse("gateway/not-permitted", "method", "Status")
 	}
 
-	return g.state(r.Context()), nil
+	return g.health(r.Context()), nil
 }
 
-// state returns the server's health. It starts from Options.Upkeep, and adds the WebSocket usage, how far the read
-// models (views) lag behind the event log, and whether the ledger can write.
-func (g *Gateway) state(ctx context.Context) upkeep.State {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), readyTimeout)
+// health returns the server's health. It takes the report from Options.Upkeep, and adds the WebSocket usage, how far
+// the read models (views) lag behind the event log, and whether the ledger can write.
+func (g *Gateway) health(ctx context.Context) upkeep.State {
+	ctx, cancel := healthCheckContext(ctx)
 	defer cancel()
 
 	state := g.options.Upkeep()
-	state.Pages = g.hub.Usage()
+	state.Pages = g.hub.Usage() // open browser pages, as a fraction of the limit
 
+	// state.Refused holds only one error. A failure of the views takes precedence, because then nothing can be read.
 	progress, err := g.viewProgress(ctx)
 	if err != nil {
-		state.Refused = g.replies.RefusalFor(ctx, err) // reported in preference to a ledger error: nothing can be read
+		state.Refused = g.replies.RefusalFor(ctx, err)
 	}
 
-	for _, workspace := range progress.GetStandings() {
-		state.ClockBehind = max(state.ClockBehind, time.Duration(workspace.ClockBehindSeconds)*time.Second)
-		if workspace.CurrentUntil != nil {
-			state.ViewsBehind = max(state.ViewsBehind, state.At.Sub(workspace.CurrentUntil.AsTime()), time.Second)
+	for _, workspace := range progress.GetStandings() { // one entry per workspace
+		clockLag := time.Duration(workspace.ClockBehindSeconds) * time.Second
+		state.ClockBehind = max(state.ClockBehind, clockLag)
+		if workspace.CurrentUntil != nil { // set only while the views lag
+			viewLag := state.At.Sub(workspace.CurrentUntil.AsTime())
+			state.ViewsBehind = max(state.ViewsBehind, viewLag, time.Second) // never 0, which would mean up to date
 		}
 	}
 
@@ -85,6 +81,12 @@ func (g *Gateway) state(ctx context.Context) upkeep.State {
 	}
 
 	return state
+}
+
+// healthCheckContext returns a context with a new correlation id that expires after readyTimeout.
+func healthCheckContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	correlationID := uuid.Must(uuid.NewV7()).String()
+	return context.WithTimeout(bus.WithCorrelation(ctx, correlationID), readyTimeout)
 }
 
 // viewProgress asks the views how far they have processed the event log of each workspace.
@@ -102,10 +104,11 @@ func reportAlive(w http.ResponseWriter, _ *http.Request) {
 	reply.WriteJSON(w, http.StatusOK, map[string]string{"status": "ok"})
 }
 
-// ready serves /readyz. It responds with "ready" if the ledger can write and all views are up to date, with a warning
-// if the operator should fix something. Otherwise it returns an error, which contains no personal data.
-func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) error {
-	ctx, cancel := context.WithTimeout(bus.WithCorrelation(r.Context(), uuid.Must(uuid.NewV7()).String()), readyTimeout)
+// serveReadiness serves /readyz. It responds with "ready" if the ledger can write and all read models (views) are up to
+// date, and adds a warning if the operator should fix something. If the server is not ready, it returns an error, which
+// contains no personal data.
+func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
+	ctx, cancel := healthCheckContext(r.Context())
 	defer cancel()
 
 	progress, err := g.viewProgress(ctx)
@@ -121,18 +124,19 @@ func (g *Gateway) ready(w http.ResponseWriter, r *http.Request) error {
 	lang := reply.Language(r.Header)
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
-			response["warning"] = g.replies.SentenceFor(g.replies.RefusalFor(r.Context(), err), lang)
+			warning := g.replies.RefusalFor(r.Context(), err)
+			response["warning"] = g.replies.SentenceFor(warning, lang)
 		}
 	}
 
-	// Unverified is set if a view has stopped reading the event log, and CurrentUntil if a view lags behind.
-	for _, workspace := range progress.Standings {
-		if workspace.Unverified != "" || workspace.CurrentUntil != nil {
+	for _, workspace := range progress.Standings { // one entry per workspace
+		viewHasStopped, viewLags := workspace.Unverified != "", workspace.CurrentUntil != nil
+		if viewHasStopped || viewLags {
 			return decider.Refuse("gateway/views-behind")
 		}
 		if workspace.ClockBehindSeconds > 0 { // everything works, but the operator should set the clock
-			sentence := g.replies.SentenceFor(decider.Refuse("gateway/clock-behind"), lang)
-			response["warning"] = strings.TrimSpace(response["warning"] + " " + sentence)
+			clockWarning := g.replies.SentenceFor(decider.Refuse("gateway/clock-behind"), lang)
+			response["warning"] = strings.TrimSpace(response["warning"] + " " + clockWarning)
 		}
 	}
 

@@ -28,13 +28,13 @@ func AskForDate(options Options, question *DateQuestion) (*http.Server, error) {
 	}
 
 	pages := &site.Site{Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style}
-	questionPage := pages.Handler(site.OpenPage, question.Serve, nil)
+	questionPage := pages.Handler(site.OpenPage, question.Serve, nil) // needs no sign-in; nil: default error page
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", reportAlive)
-	mux.Handle("GET /assets/", g.edge.Files(http.HandlerFunc(g.web)))
+	mux.Handle("GET /assets/", g.edge.LimitedStatic(http.HandlerFunc(g.serveWebClient)))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		if strings.Contains(r.Header.Get("Accept"), "text/html") {
+		if isBrowser := strings.Contains(r.Header.Get("Accept"), "text/html"); isBrowser {
 			w.Header().Set(reply.HeaderCode, "clock/unconfirmed")
 			questionPage.ServeHTTP(w, r)
 		} else {

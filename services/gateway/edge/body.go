@@ -15,7 +15,7 @@ import (
 
 // Body returns a handler that checks the method and the content type of an API request, reads its body within the given
 // size and time, and then calls next. If allowGet is set, GET requests are passed on unchanged.
-func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.Handler) http.Handler {
+func (e *Edge) Body(allowGet bool, maxBytes int, timeout time.Duration, next http.Handler) http.Handler {
 	return e.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
 		switch {
 		case r.Method == http.MethodGet && allowGet:
@@ -28,7 +28,7 @@ func (e *Edge) Body(allowGet bool, limit int, timeout time.Duration, next http.H
 			return decider.Refuse("gateway/content-type")
 		}
 
-		data, err := e.Read(w, r, int64(limit), timeout)
+		data, err := e.Read(w, r, int64(maxBytes), timeout)
 		if err != nil {
 			w.Header().Set("Connection", "close") // do not wait for the rest of the body
 			return err
@@ -54,7 +54,7 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, timeout
 	var tooLargeErr *http.MaxBytesError
 	switch {
 	case errors.As(err, &tooLargeErr):
-		return nil, tooLarge(limit+1, limit) // a chunked body has no length
+		return nil, tooLarge(limit+1, limit) // the size of a chunked body is unknown, but it exceeds the limit
 	case err != nil: // too slow, cut off or malformed
 		return nil, decider.Refuse("gateway/too-slow")
 	}
@@ -65,8 +65,10 @@ func (e *Edge) Read(w http.ResponseWriter, r *http.Request, limit int64, timeout
 // tooLarge returns the refusal for a body that exceeds a limit. Both sizes are in bytes.
 func tooLarge(size, limit int64) error {
 	const kib = 1 << 10
+	limitKiB := limit / kib
+	sizeKiB := (size + kib - 1) / kib // rounded up
 	return decider.Refuse("gateway/too-large",
-		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limit/kib), "size", fmt.Sprint((size+kib-1)/kib))
+		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limitKiB), "size", fmt.Sprint(sizeKiB))
 }
 
 // acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.
@@ -75,7 +77,11 @@ func acceptedType(contentType string) bool {
 		return true
 	}
 	mediaType, params, err := mime.ParseMediaType(contentType)
+	if err != nil {
+		return false
+	}
 	charset := strings.ToLower(params["charset"])
 	isUTF8 := charset == "" || charset == "utf-8"
-	return err == nil && (mediaType == "application/proto" || (mediaType == "application/json" && isUTF8))
+	isUTF8JSON := mediaType == "application/json" && isUTF8
+	return isUTF8JSON || mediaType == "application/proto"
 }

@@ -29,9 +29,9 @@ var compressedTypes = []string{
 	"text/html", "text/calendar", "application/atom+xml", "application/feed+json", "application/json",
 }
 
-// secretLinks match URLs that grant access to whoever knows them, and the JSON field in which the API returns such a
-// secret. Each pattern begins with a literal, which keeps the search fast.
-var secretLinks = []*regexp.Regexp{
+// secretLinkPatterns match URLs that grant access to whoever knows them, and the JSON field in which the API returns
+// such a secret. Each pattern begins with a literal, which keeps the search fast.
+var secretLinkPatterns = []*regexp.Regexp{
 	regexp.MustCompile(`/ask/[^/"\s]+/[^/"\s]+/[^/"\s]`), regexp.MustCompile(`/when/[^/"\s]+/[^/"\s]+/[^/"\s]`),
 	regexp.MustCompile(`/news/[^/"\s]`), regexp.MustCompile(`/enter#[^"\s]`), regexp.MustCompile(`"link":"[^"]`),
 	regexp.MustCompile(`/confirm/[^/"\s]+/[^/"\s]+/[^/"\s]`),
@@ -46,7 +46,8 @@ const maxGzippedBodies, maxGzippedBytes = 64, 256 << 10
 // outdated.
 var gzippedByETag, _ = lru.New[string, []byte](maxGzippedBodies) // fails only for a size that is not positive
 
-// Compress implements reply.Compressor with gzip.
+// Compress returns the body gzipped and sets the matching headers. It returns the body unchanged if it is small or of
+// another media type, if the client does not accept gzip, or if compression could leak a secret.
 func (w *responseWriter) Compress(body []byte) []byte {
 	header := w.Header()
 	mediaType, _, _ := strings.Cut(header.Get("Content-Type"), ";")
@@ -94,7 +95,8 @@ func acceptsGzip(r *http.Request) bool {
 	for encoding := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
 		name, weight, hasWeight := strings.Cut(strings.ReplaceAll(encoding, " ", ""), ";q=")
 		if strings.EqualFold(name, "gzip") {
-			return !hasWeight || strings.Trim(weight, "0.") != ""
+			isZeroWeight := hasWeight && strings.Trim(weight, "0.") == "" // "0", "0.0" and so on
+			return !isZeroWeight
 		}
 	}
 
@@ -110,17 +112,20 @@ func mayRevealSecret(r *http.Request, body []byte) bool {
 	}
 
 	// Another site can make a signed-in browser request a page with text of its choice in the query string.
-	site := r.Header.Get("Sec-Fetch-Site")
-	if r.Header.Get("Cookie") != "" && site != "same-origin" && site != "none" && hasFreeText(r) {
+	fetchSite := r.Header.Get("Sec-Fetch-Site") // "none" means that the user opened the URL directly
+	mayBeCrossSite := fetchSite != "same-origin" && fetchSite != "none"
+	mayBeSignedIn := r.Header.Get("Cookie") != ""
+	if mayBeSignedIn && mayBeCrossSite && hasFreeText(r) {
 		return true
 	}
 
-	return slices.ContainsFunc(secretLinks, func(link *regexp.Regexp) bool { return link.Match(body) })
+	return slices.ContainsFunc(secretLinkPatterns, func(link *regexp.Regexp) bool { return link.Match(body) })
 }
 
-// plainQuery matches the query strings that contain only a language or a log sequence.
-var plainQuery = regexp.MustCompile(`^((lang=(it|en|it-x-facile)|at=\d+)&?)*$`)
+// harmlessQueryPattern matches query strings that contain only a language or an event log position, such as
+// lang=it&at=42.
+var harmlessQueryPattern = regexp.MustCompile(`^((lang=(it|en|it-x-facile)|at=\d+)&?)*$`)
 
 // hasFreeText reports whether the query string of a request may contain text that an attacker chose. That matters
 // because every page repeats its query string in its links to other languages.
-func hasFreeText(r *http.Request) bool { return !plainQuery.MatchString(r.URL.RawQuery) }
+func hasFreeText(r *http.Request) bool { return !harmlessQueryPattern.MatchString(r.URL.RawQuery) }

@@ -20,9 +20,9 @@ import (
 
 // deviceLimit holds the rate and concurrency limits of one device.
 type deviceLimit struct {
-	requests *rate.Limiter // all requests
-	queries  *rate.Limiter // all requests except those for static files
-	slots    chan struct{} // a slot for each request in progress
+	allRequests     *rate.Limiter
+	dynamicRequests *rate.Limiter // a stricter limit, from which static files are exempt
+	slots           chan struct{} // a slot for each request in progress
 }
 
 // findDevice returns the limits of a known device, or nil.
@@ -34,18 +34,18 @@ func (e *Edge) findDevice(token string) *deviceLimit {
 	return device
 }
 
-// NoteDevice records the result of authenticating a device token. A valid token (isDevice) gets its own limits; an
-// invalid token loses them.
-func (e *Edge) NoteDevice(token string, isDevice bool) {
+// UpdateDeviceLimits is called after a device token was authenticated. It creates separate rate limits for a valid
+// token, and removes those of an invalid token.
+func (e *Edge) UpdateDeviceLimits(token string, isValid bool) {
 	perSecond := rate.Limit(e.Limits.DevicePerSecond)
 	switch {
-	case !isDevice:
+	case !isValid:
 		e.devices.Remove(token)
 	case !e.devices.Contains(token):
-		e.devices.ContainsOrAdd(token, &deviceLimit{
-			requests: rate.NewLimiter(perSecond, e.Limits.DeviceBurst),
-			queries:  rate.NewLimiter(perSecond, e.Limits.DeviceQueryBurst),
-			slots:    make(chan struct{}, e.Limits.DeviceConcurrency),
+		e.devices.ContainsOrAdd(token, &deviceLimit{ // checks again, in case a concurrent request has added the token
+			allRequests:     rate.NewLimiter(perSecond, e.Limits.DeviceBurst),
+			dynamicRequests: rate.NewLimiter(perSecond, e.Limits.DeviceQueryBurst),
+			slots:           make(chan struct{}, e.Limits.DeviceConcurrency),
 		})
 	}
 }
@@ -54,9 +54,9 @@ func (e *Edge) NoteDevice(token string, isDevice bool) {
 // reports whether the request is allowed.
 func (e *Edge) withinRate(reqCtx *access.RequestContext) bool {
 	if device := e.findDevice(reqCtx.UnverifiedToken); device != nil {
-		return device.requests.Allow()
+		return device.allRequests.Allow()
 	}
-	return e.buckets.Allow(reqCtx.Remote)
+	return e.addressBuckets.Allow(reqCtx.Remote)
 }
 
 // requestQueue limits the number of requests in progress, and the number that wait for their turn.
@@ -79,7 +79,7 @@ func (q *requestQueue) enter(ctx context.Context) bool {
 
 // acquireSlot takes a slot of a semaphore. It returns false if none becomes free before the timeout or the end of ctx.
 func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration) bool {
-	select {
+	select { // fast path without a timer
 	case slots <- struct{}{}:
 		return true
 	default:
@@ -98,15 +98,15 @@ func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration
 	return false
 }
 
-// enter waits until both the device and the gateway allow another concurrent request. The caller must call release when
-// the request is done. isQuery is false for requests for static files, which do not count against the device's limit
-// for queries.
-func (e *Edge) enter(ctx context.Context, isQuery bool) (release func(), err error) {
+// acquireSlots waits until both the device and the gateway as a whole allow another concurrent request. The caller must
+// call release when the request is done. isDynamic is false for static files, which are exempt from the device's
+// stricter rate limit.
+func (e *Edge) acquireSlots(ctx context.Context, isDynamic bool) (release func(), err error) {
 	device := e.findDevice(access.FromContext(ctx).UnverifiedToken)
-	if device == nil { // the request counts by its address
-		device = &deviceLimit{queries: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
+	if device == nil { // an unknown device is limited by IP address elsewhere, so give it limits that never block
+		device = &deviceLimit{dynamicRequests: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
 	}
-	if isQuery && !device.queries.Allow() {
+	if isDynamic && !device.dynamicRequests.Allow() {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
 	if !acquireSlot(ctx, device.slots, e.Limits.DeviceWaitTimeout) {
@@ -114,9 +114,13 @@ func (e *Edge) enter(ctx context.Context, isQuery bool) (release func(), err err
 	}
 
 	if !e.queue.enter(ctx) {
-		<-device.slots
+		<-device.slots // release the device's slot
 		return nil, decider.Refuse("gateway/busy")
 	}
 
-	return func() { <-e.queue.slots; <-device.slots }, nil
+	release = func() {
+		<-e.queue.slots
+		<-device.slots
+	}
+	return release, nil
 }

@@ -27,15 +27,16 @@ type proxyFaults struct {
 // all other errors.
 func (e *Edge) LogProxyFault(r *http.Request, err error) {
 	code := decider.CodeOf(err)
-	if cause, remedy := e.proxyFault(r, code); cause != "" && e.proxyFaults.claimLogTurn(cause) {
+	cause, remedy := e.diagnoseProxyFault(r, code)
+	if cause != "" && e.proxyFaults.shouldLog(cause) {
 		e.Logger.Warn("gateway: refusing requests because of their origin or host",
 			"code", code, "cause", cause, "remedy", remedy)
 	}
 }
 
-// claimLogTurn reports whether a cause may be logged now, because it was not logged within proxyFaultInterval. If so,
-// it records the cause as logged.
-func (p *proxyFaults) claimLogTurn(cause string) bool {
+// shouldLog throttles the log to one line per cause and proxyFaultInterval. It reports whether the cause may be logged
+// now, and if so records the time.
+func (p *proxyFaults) shouldLog(cause string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -47,10 +48,10 @@ func (p *proxyFaults) claimLogTurn(cause string) bool {
 	return true
 }
 
-// proxyFault returns the probable cause and the remedy for a request that was refused with code. Both are empty if the
-// refusal has nothing to do with a proxy or the public URL.
-func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
-	publicURL := "--public-url"
+// diagnoseProxyFault returns the probable cause and the remedy for a request that was refused with code. Both are empty
+// if the refusal has nothing to do with a proxy or the public URL.
+func (e *Edge) diagnoseProxyFault(r *http.Request, code string) (cause, remedy string) {
+	publicURL := "--public-url" // without a configured URL, the remedies name the flag instead
 	if e.Guard.Public != nil {
 		publicURL = e.Guard.Public.String()
 	}
@@ -73,6 +74,8 @@ func (e *Edge) proxyFault(r *http.Request, code string) (cause, remedy string) {
 			"open Tavolo at " + publicURL + ", or start it with the address that people type"
 	case code != "gateway/cross-origin":
 		return "", ""
+
+	// The remaining cases explain why the page's origin did not match the request's host.
 	case pageHost == "":
 		return "a browser's request does not say which page it comes from",
 			"configure the proxy to forward the headers Origin and Sec-Fetch-Site"

@@ -26,7 +26,8 @@ type Limits struct {
 	// Body and ImportBody limit the size of a request in bytes, also after decompression. ImportBody is for
 	// ImportMinutes and ReadDocument, which carry a file of up to 12 MiB as base64 in JSON.
 	Body, ImportBody int
-	// ListBody is the limit for requests that list people: an assembly of 2,000 takes up to 400 KiB.
+	// ListBody is the size limit in bytes for requests that list people. An assembly of 2,000 people needs up to 400
+	// KiB.
 	ListBody int
 	// HeaderTimeout limits the time to send the headers (slowloris);
 	// BodyTimeout and ImportTimeout limit the time for a body.
@@ -50,7 +51,8 @@ type Limits struct {
 	// machine share the address.
 	PerSecond float64
 	Burst     int
-	// Addresses limits how many remote addresses are tracked, and how many devices.
+	// Addresses is the maximum number of IP addresses whose rate limits are kept in memory. The same maximum applies to
+	// devices.
 	Addresses int
 }
 
@@ -65,8 +67,8 @@ var DefaultLimits = Limits{
 }
 
 const (
-	// headerBytes limits the headers of a request; net/http adds 4 KiB.
-	headerBytes = 16 << 10
+	// maxHeaderBytes limits the size of a request's headers. net/http allows 4 KiB more.
+	maxHeaderBytes = 16 << 10
 	// idleTimeout is how long an unused connection stays open.
 	idleTimeout = 2 * time.Minute
 	// responseTimeout limits the time in which a client must read a response.
@@ -90,28 +92,29 @@ var securityHeaders = http.Header{
 	"Vary":                         {"Accept-Language"},
 }
 
-// headerClient carries the version of the web client (Options.Client).
+// headerClient is the response header with the version of the web client (Config.Client).
 const headerClient = "Tavolo-Client"
 
-// strictTransport is sent over TLS: one year, without includeSubDomains. A department often gives Tavolo its main
-// host, and other hosts below it still use plain HTTP.
+// strictTransport is the Strict-Transport-Security value: one year, without includeSubDomains. Subdomains are excluded
+// because a health department often runs Tavolo on its main domain while its subdomains still use plain HTTP.
 const strictTransport = "max-age=31536000"
 
 // Edge checks and limits requests.
 type Edge struct {
 	Config
-	queue       requestQueue
-	devices     *lru.Cache[string, *deviceLimit] // recently active devices, by token
-	buckets     *Buckets
-	origin      *http.CrossOriginProtection
-	proxyFaults proxyFaults
+	queue          requestQueue
+	devices        *lru.Cache[string, *deviceLimit] // recently active devices, by token
+	addressBuckets *Buckets
+	crossOrigin    *http.CrossOriginProtection
+	proxyFaults    proxyFaults
 }
 
-// New returns an edge.
+// New returns an Edge that enforces config.Limits. It panics if Limits.Addresses is not positive.
 func New(config Config) *Edge {
-	origin := http.NewCrossOriginProtection()
-	if public := config.Guard.Public; public != nil { // trusts the public origin even if a proxy drops the port from Host
-		if err := origin.AddTrustedOrigin(access.BrowserOrigin(public)); err != nil {
+	crossOrigin := http.NewCrossOriginProtection()
+	// Trust the public origin explicitly, because it would not match Host if a proxy drops the port from that header.
+	if publicURL := config.Guard.Public; publicURL != nil {
+		if err := crossOrigin.AddTrustedOrigin(access.BrowserOrigin(publicURL)); err != nil {
 			panic("gateway: trust public origin: " + err.Error()) // unreachable: the URL was parsed
 		}
 	}
@@ -127,10 +130,10 @@ func New(config Config) *Edge {
 		queue: requestQueue{
 			slots: make(chan struct{}, limits.InFlight), maxWaiting: int64(limits.Waiting), timeout: limits.WaitTimeout,
 		},
-		devices:     devices,
-		buckets:     NewBuckets(limits.PerSecond, limits.Burst, limits.Addresses),
-		origin:      origin,
-		proxyFaults: proxyFaults{lastLogged: map[string]time.Time{}},
+		devices:        devices,
+		addressBuckets: NewBuckets(limits.PerSecond, limits.Burst, limits.Addresses),
+		crossOrigin:    crossOrigin,
+		proxyFaults:    proxyFaults{lastLogged: map[string]time.Time{}},
 	}
 }
 
@@ -140,19 +143,19 @@ func (e *Edge) Server(handler http.Handler) *http.Server {
 		Handler:           handler,
 		ReadHeaderTimeout: e.Limits.HeaderTimeout,
 		IdleTimeout:       idleTimeout,
-		MaxHeaderBytes:    headerBytes,
-		// net/http logs errors of single connections, which any client can cause at any rate.
+		MaxHeaderBytes:    maxHeaderBytes,
+		// Discard net/http's log of connection errors, because any client could flood it.
 		ErrorLog:                     log.New(io.Discard, "", 0),
 		DisableGeneralOptionsHandler: true,
 	}
 }
 
-// Wrap returns a handler that runs before every route. It sets the security headers and a correlation id, refuses the
-// requests that admit rejects, and recovers from panics.
+// Wrap returns the middleware that runs before every route. It sets the security headers and a correlation id, checks
+// the request's host, rate and origin, and recovers from panics.
 func (e *Edge) Wrap(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost {
-			growStack()
+			growStack() // an optimization: growing the stack now is cheaper than while decoding the body
 		}
 
 		w := &responseWriter{ResponseWriter: rw, request: r}
@@ -167,9 +170,10 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 			w.Header().Set("Strict-Transport-Security", strictTransport)
 		}
 
-		correlation := uuid.Must(uuid.NewV7()).String()
-		w.Header().Set(reply.HeaderCorrelation, correlation)
-		r = r.WithContext(access.NewContext(bus.WithCorrelation(r.Context(), correlation), reqCtx))
+		correlationID := uuid.Must(uuid.NewV7()).String()
+		w.Header().Set(reply.HeaderCorrelation, correlationID)
+		ctx := bus.WithCorrelation(r.Context(), correlationID)
+		r = r.WithContext(access.NewContext(ctx, reqCtx))
 		defer e.recoverPanic(w, r)
 
 		if r.ContentLength != 0 { // limits the time for reading or discarding the body
@@ -182,15 +186,15 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 		}
 
 		next.ServeHTTP(w, r)
-		if !w.hasBegun {
+		if !w.headersSent { // the handler wrote nothing; WriteHeader also sets the write deadline
 			w.WriteHeader(http.StatusOK)
 		}
 	})
 }
 
-// growStack grows the goroutine's stack to the size that decoding a request needs. The runtime shrinks the stack of an
-// idle connection. Growing it again deep inside the decoder copies all of the decoder's frames, which is 4 % of the
-// cost of a ballot.
+// growStack grows the goroutine's stack in advance to the size that decoding a request needs. The runtime shrinks the
+// stack of an idle connection, and growing it deep inside the decoder would copy all of the decoder's frames. That
+// copying took 4 % of the time to handle a ballot.
 //
 //go:noinline
 func growStack() {
@@ -207,7 +211,7 @@ func (e *Edge) admit(w http.ResponseWriter, r *http.Request) error {
 	case !e.withinRate(access.FromContext(r.Context())):
 		w.Header().Set("Retry-After", "1")
 		return decider.Refuse("gateway/too-fast")
-	case e.origin.Check(r) != nil:
+	case e.crossOrigin.Check(r) != nil:
 		return decider.Refuse("gateway/cross-origin")
 	}
 
@@ -217,20 +221,20 @@ func (e *Edge) admit(w http.ResponseWriter, r *http.Request) error {
 // recoverPanic must be deferred. It turns a handler's panic into an error response. It logs only the type of the panic
 // value and the stack, because the value may quote the request.
 func (e *Edge) recoverPanic(w *responseWriter, r *http.Request) {
-	cause := recover()
-	if cause == nil {
+	panicValue := recover()
+	if panicValue == nil {
 		return
 	}
-	if cause == http.ErrAbortHandler {
-		panic(cause)
+	if panicValue == http.ErrAbortHandler { // a deliberate abort, which net/http handles
+		panic(panicValue)
 	}
 
 	e.Logger.Error(
-		"gateway: handler panicked", "correlation", bus.Correlation(r.Context()), "panic", fmt.Sprintf("%T", cause),
+		"gateway: handler panicked", "correlation", bus.Correlation(r.Context()), "panic", fmt.Sprintf("%T", panicValue),
 		"stack", string(debug.Stack()),
 	)
 
-	if w.hasBegun {
+	if w.headersSent {
 		panic(http.ErrAbortHandler) // the response has begun; only closing the connection signals the error
 	}
 
@@ -242,21 +246,24 @@ func (e *Edge) Limited(next http.Handler) http.Handler { return e.LimitedOr(e.Re
 
 // LimitedOr is like Limited, but calls refuse to write a refusal.
 func (e *Edge) LimitedOr(refuse func(http.ResponseWriter, *http.Request, error), next http.Handler) http.Handler {
-	return e.withSlot(refuse, true, next)
+	const isDynamic = true
+	return e.limitConcurrency(refuse, isDynamic, next)
 }
 
-// Files is like Limited, for the static files of the web client. They do not count against a device's limit for
-// queries, because a page loads about forty of them.
-func (e *Edge) Files(next http.Handler) http.Handler {
-	return e.withSlot(e.Replies.Refuse, false, next)
+// LimitedStatic is like Limited, for the static files of the web client. They are exempt from a device's stricter rate
+// limit, because a page loads about forty of them.
+func (e *Edge) LimitedStatic(next http.Handler) http.Handler {
+	const isDynamic = false
+	return e.limitConcurrency(e.Replies.Refuse, isDynamic, next)
 }
 
-// withSlot returns a handler that calls next once enter has admitted the request, and otherwise calls refuse.
-func (e *Edge) withSlot(
-	refuse func(http.ResponseWriter, *http.Request, error), isQuery bool, next http.Handler,
+// limitConcurrency returns a handler that waits for a free slot and then calls next. If the request gets no slot, it
+// calls refuse instead. isDynamic is false for static files, which have a more generous rate limit.
+func (e *Edge) limitConcurrency(
+	refuse func(http.ResponseWriter, *http.Request, error), isDynamic bool, next http.Handler,
 ) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		release, err := e.enter(r.Context(), isQuery)
+		release, err := e.acquireSlots(r.Context(), isDynamic)
 		if err != nil {
 			w.Header().Set("Retry-After", "1")
 			refuse(w, r, err)
@@ -267,18 +274,18 @@ func (e *Edge) withSlot(
 	})
 }
 
-// responseWriter records whether the response has begun, and sets the write deadline when it begins.
+// responseWriter records whether the response headers were sent, and sets the write deadline when they are.
 type responseWriter struct {
 	http.ResponseWriter
-	request  *http.Request
-	hasBegun bool
+	request     *http.Request
+	headersSent bool
 }
 
 // WriteHeader sends the status and starts the write deadline.
 func (w *responseWriter) WriteHeader(status int) {
-	if !w.hasBegun {
-		w.hasBegun = true
-		// Fails only for writers without deadlines, in tests.
+	if !w.headersSent {
+		w.headersSent = true
+		// Ignore the error, which occurs only with test writers that do not support deadlines.
 		_ = http.NewResponseController(w.ResponseWriter).SetWriteDeadline(time.Now().Add(responseTimeout))
 	}
 	w.ResponseWriter.WriteHeader(status)
@@ -286,7 +293,7 @@ func (w *responseWriter) WriteHeader(status int) {
 
 // Write sends the status first if that has not happened.
 func (w *responseWriter) Write(p []byte) (int, error) {
-	if !w.hasBegun {
+	if !w.headersSent {
 		w.WriteHeader(http.StatusOK)
 	}
 	return w.ResponseWriter.Write(p)
@@ -294,7 +301,7 @@ func (w *responseWriter) Write(p []byte) (int, error) {
 
 // Hijack takes over the connection for a WebSocket.
 func (w *responseWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.hasBegun = true
+	w.headersSent = true
 	return http.NewResponseController(w.ResponseWriter).Hijack()
 }
 

@@ -62,7 +62,7 @@ func (rp *Replies) RefusalFor(ctx context.Context, err error) *decider.Refusal {
 // SentenceFor returns the translated message of a refusal, or its error code if there is no translation.
 func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
 	key := refusal.Code
-	if key == "gateway/unreadable" && refusal.Args["field"] != "" {
+	if key == "gateway/unreadable" && refusal.Args["field"] != "" { // use the variant of the message that names the field
 		key = "gateway/unreadable-field"
 	}
 	if sentence := rp.Sentence(key, lang, refusal.ArgsIn(lang)); sentence != "" {
@@ -72,22 +72,23 @@ func (rp *Replies) SentenceFor(refusal *decider.Refusal, lang string) string {
 	return refusal.Code
 }
 
-// ConnectError converts an error to a Connect error.
+// ConnectError converts err to a Connect error. The message is in the language that the request's header asks for, and
+// the stable error code is in the metadata and the details.
 func (rp *Replies) ConnectError(ctx context.Context, header http.Header, err error) *connect.Error {
 	refusal, lang := rp.RefusalFor(ctx, err), Language(header)
-	result := connect.NewError(statusForCode(refusal.Code).code, errors.New(rp.SentenceFor(refusal, lang)))
-	result.Meta().Set(HeaderCode, refusal.Code)
-	result.Meta().Set("Content-Language", lang)
+	connectCode, message := statusForCode(refusal.Code).code, rp.SentenceFor(refusal, lang)
+	connectErr := connect.NewError(connectCode, errors.New(message))
+	connectErr.Meta().Set(HeaderCode, refusal.Code)
+	connectErr.Meta().Set("Content-Language", lang)
 
 	if errorDetail, err := newDetail(refusal); err == nil {
-		result.AddDetail(errorDetail)
+		connectErr.AddDetail(errorDetail)
 	}
 
-	return result
+	return connectErr
 }
 
-// newDetail returns a Connect error detail with the refusal's code and arguments, for clients that cannot read response
-// headers.
+// newDetail returns a Connect error detail with the refusal's code and arguments, for clients that cannot read headers.
 func newDetail(refusal *decider.Refusal) (*connect.ErrorDetail, error) {
 	args := map[string]any{}
 	for name, value := range refusal.Args {
@@ -109,36 +110,37 @@ func (rp *Replies) Refuse(w http.ResponseWriter, r *http.Request, err error) {
 		Value string          `json:"value"`
 		Debug json.RawMessage `json:"debug,omitempty"`
 	}
-	type wire struct {
+	type wireError struct {
 		Code    string       `json:"code"`
 		Message string       `json:"message"`
 		Details []wireDetail `json:"details"`
 	}
 
-	if rp.Refused != nil {
-		rp.Refused(r, err)
+	if rp.OnRefusal != nil {
+		rp.OnRefusal(r, err)
 	}
 
-	refusal := rp.ConnectError(r.Context(), r.Header, err)
-	body := wire{Code: refusal.Code().String(), Message: refusal.Message()}
-	for _, detail := range refusal.Details() {
-		var debug json.RawMessage
+	connectErr := rp.ConnectError(r.Context(), r.Header, err)
+	body := wireError{Code: connectErr.Code().String(), Message: connectErr.Message()}
+	for _, detail := range connectErr.Details() {
+		var debugJSON json.RawMessage
 		if value, err := detail.Value(); err == nil {
-			debug, _ = EncodeJSON(value) // optional, because the field Value has the same content
+			debugJSON, _ = EncodeJSON(value) // on an error omit Debug, which is only a readable copy of Value
 		}
 		encoded := base64.RawStdEncoding.EncodeToString(detail.Bytes())
-		body.Details = append(body.Details, wireDetail{Type: detail.Type(), Value: encoded, Debug: debug})
+		body.Details = append(body.Details, wireDetail{Type: detail.Type(), Value: encoded, Debug: debugJSON})
 	}
 
-	maps.Copy(w.Header(), refusal.Meta())
-	WriteJSON(w, Status(refusal.Meta().Get(HeaderCode)), body)
+	maps.Copy(w.Header(), connectErr.Meta())
+	errorCode := connectErr.Meta().Get(HeaderCode)
+	WriteJSON(w, Status(errorCode), body)
 }
 
 // Language returns the supported language that the Accept-Language header ranks highest, or Italian if there is none.
 // On a tie the first one wins. Region subtags are ignored. Easy-to-read Italian is selected only by its full tag,
 // it-x-facile.
 func Language(header http.Header) string {
-	languages := catalogue.Languages()
+	supported := catalogue.Languages()
 	best, bestQuality := catalogue.Italian, 0.0
 	for _, item := range strings.Split(header.Get("Accept-Language"), ",") {
 		tag, params, _ := strings.Cut(item, ";")
@@ -151,10 +153,10 @@ func Language(header http.Header) string {
 		}
 
 		lang := strings.ToLower(strings.TrimSpace(tag))
-		if !slices.Contains(languages, lang) {
-			lang, _, _ = strings.Cut(lang, "-")
+		if !slices.Contains(supported, lang) {
+			lang, _, _ = strings.Cut(lang, "-") // for example, en-gb becomes en
 		}
-		if slices.Contains(languages, lang) && quality > bestQuality {
+		if slices.Contains(supported, lang) && quality > bestQuality {
 			best, bestQuality = lang, quality
 		}
 	}

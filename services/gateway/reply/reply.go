@@ -12,8 +12,8 @@ type Replies struct {
 	// Sentence returns the translated message for an error code and its arguments, or "" if there is no translation.
 	Sentence func(code, lang string, args map[string]string) string
 	Logger   *slog.Logger
-	// Refused is an optional hook that is called for every error that Refuse writes.
-	Refused func(r *http.Request, err error)
+	// OnRefusal is an optional hook that is called for every error that Refuse writes.
+	OnRefusal func(r *http.Request, err error)
 }
 
 // Handler is an HTTP handler that returns an error instead of writing it to the response.

@@ -23,8 +23,8 @@ import (
 // connectStatus is the Connect code and the HTTP status of a stable error code.
 type connectStatus struct {
 	code connect.Code
-	// status overrides the HTTP status in non-Connect responses. If it is 0, the status is derived from code.
-	status int
+	// httpOverride is the HTTP status for non-Connect responses. If it is 0, the status is derived from code.
+	httpOverride int
 }
 
 // connectStatuses maps error codes to their status. It lists only the exceptions to the general rules in statusForCode.
@@ -128,13 +128,13 @@ func statusForCode(code string) connectStatus {
 	area, name, _ := strings.Cut(code, "/")
 	isMalformed := strings.HasSuffix(name, "malformed")
 	lacksField := strings.Contains(name, "-without-") || strings.HasSuffix(name, "-missing")
-	isInputArea := slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, area)
+	isInputArea := slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, area) // these validate input
 	switch {
 	case name == "conflict":
 		return connectStatus{code: connect.CodeAborted}
-	case slices.Contains(internalAreas, area) && !isMalformed:
+	case slices.Contains(internalAreas, area) && !isMalformed: // a failure of the server, not of the request
 		return connectStatus{code: connect.CodeUnknown}
-	case name == "unknown":
+	case name == "unknown": // for example, session/unknown
 		return connectStatus{code: connect.CodeNotFound}
 	case isInputArea, lacksField, isMalformed:
 		return connectStatus{code: connect.CodeInvalidArgument}
@@ -143,20 +143,20 @@ func statusForCode(code string) connectStatus {
 	}
 }
 
-// IsTemporary reports whether a refusal is temporary, so that the same request may succeed later.
+// IsTemporary reports whether an error code describes a temporary failure, so that the same request may succeed later.
 func IsTemporary(code string) bool {
 	switch mapped := statusForCode(code); mapped.code {
 	case connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown, connect.CodeAborted:
 		return true
-	case connect.CodeResourceExhausted:
-		return mapped.status != http.StatusRequestEntityTooLarge
+	case connect.CodeResourceExhausted: // a rate limit passes, but a request that is too large stays too large
+		return mapped.httpOverride != http.StatusRequestEntityTooLarge
 	default:
 		return false
 	}
 }
 
-// httpStatus maps a Connect code to the status that the Connect protocol defines.
-var httpStatus = map[connect.Code]int{
+// httpStatusByConnectCode maps a Connect code to the HTTP status that the Connect protocol defines for it.
+var httpStatusByConnectCode = map[connect.Code]int{
 	connect.CodeInvalidArgument:    http.StatusBadRequest,
 	connect.CodeFailedPrecondition: http.StatusBadRequest,
 	connect.CodeNotFound:           http.StatusNotFound,
@@ -173,8 +173,8 @@ var httpStatus = map[connect.Code]int{
 // Status returns the HTTP status for an error code in a non-Connect response.
 func Status(code string) int {
 	mapped := statusForCode(code)
-	if mapped.status != 0 {
-		return mapped.status
+	if mapped.httpOverride != 0 {
+		return mapped.httpOverride
 	}
-	return httpStatus[mapped.code]
+	return httpStatusByConnectCode[mapped.code]
 }

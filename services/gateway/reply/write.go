@@ -26,7 +26,8 @@ func EncodeJSON(message proto.Message) ([]byte, error) {
 	return compact.Bytes(), err
 }
 
-// WriteMessage writes a message as JSON. After an error it has written nothing.
+// WriteMessage writes a protobuf message as a JSON response. If encoding fails, it writes nothing and returns the
+// error.
 func WriteMessage(w http.ResponseWriter, message proto.Message) error {
 	data, err := EncodeJSON(message)
 	if err != nil {
@@ -66,15 +67,16 @@ func WriteBytes(w http.ResponseWriter, status int, contentType string, data []by
 
 // WriteWithETag writes a response with an ETag of its content, or 304 if the client has it already.
 func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, data []byte) {
-	sum := sha256.Sum256(data)
-	tag := `"` + base64.RawURLEncoding.EncodeToString(sum[:16]) + `"`
+	hash := sha256.Sum256(data)
+	tag := `"` + base64.RawURLEncoding.EncodeToString(hash[:16]) + `"` // 128 bits are enough
 	header := w.Header()
 	header.Set("ETag", "W/"+tag) // weak, because it is the same in every encoding
 	header.Set("Cache-Control", "private, no-cache")
 	header.Set("Vary", "Authorization, Cookie, Accept-Language, Accept-Encoding")
 
-	for _, cached := range strings.Split(r.Header.Get("If-None-Match"), ",") {
-		if cached = strings.TrimPrefix(strings.TrimSpace(cached), "W/"); cached == tag || cached == "*" {
+	for _, item := range strings.Split(r.Header.Get("If-None-Match"), ",") {
+		clientTag := strings.TrimPrefix(strings.TrimSpace(item), "W/")
+		if clientTag == tag || clientTag == "*" {
 			w.WriteHeader(http.StatusNotModified)
 			return
 		}
@@ -86,7 +88,8 @@ func WriteWithETag(w http.ResponseWriter, r *http.Request, contentType string, d
 // SetAttachment makes the browser save the response as id.extension. Characters unsafe in file names become hyphens.
 func SetAttachment(w http.ResponseWriter, id, extension string) {
 	name := strings.Map(func(r rune) rune {
-		if r == ':' || r == '"' || r == '\\' || r < ' ' || r > '~' {
+		isPrintableASCII := ' ' <= r && r <= '~'
+		if !isPrintableASCII || strings.ContainsRune(`:"\`, r) {
 			return '-'
 		}
 		return r

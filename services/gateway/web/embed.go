@@ -34,8 +34,8 @@ import (
 //go:embed all:dist
 var dist embed.FS
 
-// notBuilt is the page at / if the program was built without the client.
-const notBuilt = `<!doctype html>
+// notBuiltPage is the page at / if the program was built without the client.
+const notBuiltPage = `<!doctype html>
 <html lang="en"><meta charset="utf-8"><title>Tavolo</title>
 <h1>The web client is not built</h1>
 <p>The API works. For the pages, run <code>task client</code> and build Tavolo again.</p>
@@ -62,11 +62,11 @@ const (
 // file is a file of the client with its encodings.
 type file struct {
 	contentType string
-	// These functions return the content in each encoding on demand, because keeping it all in memory would take 3 MiB.
-	plain, brotli, gzip func() []byte // brotli and gzip may be nil, or return nil if compression does not help
+	// plain, brotli and gzip return the content on demand, because keeping all files in memory would take 3 MiB. If an
+	// encoding is unavailable or saves nothing, its function is nil or returns nil.
+	plain, brotli, gzip func() []byte
 }
 
-// handler serves the web client's pages and static files.
 type handler struct {
 	files map[string]file // by path below dist
 }
@@ -80,7 +80,7 @@ func Handler() http.Handler {
 	return newHandler(client)
 }
 
-// Style returns the address of the client's style sheet; "" if the program was built without the client.
+// Style returns the URL of the client's style sheet, or "" if the program was built without the client.
 func Style() string { return findAsset("app-*.css") }
 
 // FrameStyle returns the URL of the style sheet for the common page layout and its components, or "" if the client was
@@ -99,8 +99,8 @@ func findAsset(pattern string) string {
 // entryScriptPattern captures the URL of the client's main script in index.html.
 var entryScriptPattern = regexp.MustCompile(`<script type="module" src="(/assets/[^"]+)">`)
 
-// Script returns the address of the client's entry script; "" if the program was built without the client. The
-// address changes with every change of the client, so that an open page can detect an update.
+// Script returns the URL of the client's entry script, or "" if the program was built without the client. The URL
+// contains a content hash, so an open page can use it to detect an update.
 func Script() string {
 	page, err := fs.ReadFile(dist, "dist/index.html")
 	if err != nil {
@@ -133,18 +133,19 @@ var screens = map[string]string{
 	"/following":                         "following",
 }
 
-// newHandler returns the handler that serves the client's pages and assets from the given file system. If the client
-// was not built, it serves a page that says so.
+// newHandler serves the client's pages and assets from a file system, or a notice if the client was not built.
 func newHandler(client fs.FS) http.Handler {
 	files, err := indexFiles(client)
-	if _, built := files["index.html"]; err != nil || !built {
-		files = map[string]file{"index.html": newFile("index.html", func() []byte { return []byte(notBuilt) })}
+	_, isBuilt := files["index.html"]
+	if err != nil || !isBuilt {
+		placeholder := newFile("index.html", func() []byte { return []byte(notBuiltPage) })
+		files = map[string]file{"index.html": placeholder}
 	}
 
 	h := &handler{files: files}
 	mux := http.NewServeMux()
-	for address, screen := range screens {
-		mux.HandleFunc("GET "+address, func(w http.ResponseWriter, r *http.Request) {
+	for pattern, screen := range screens {
+		mux.HandleFunc("GET "+pattern, func(w http.ResponseWriter, r *http.Request) {
 			h.servePage(w, r, screen, http.StatusOK)
 		})
 	}
@@ -163,14 +164,14 @@ func indexFiles(client fs.FS) (map[string]file, error) {
 		}
 
 		read := func() []byte {
-			data, _ := fs.ReadFile(client, name) // the file is embedded
+			data, _ := fs.ReadFile(client, name) // reading an embedded file cannot fail
 			return data
 		}
 
 		if plainName, isBrotli := strings.CutSuffix(name, ".br"); isBrotli {
-			plain := files[plainName] // WalkDir visited it before, in lexical order
-			plain.brotli = read
-			files[plainName] = plain
+			original := files[plainName] // already indexed, because WalkDir visits x before x.br
+			original.brotli = read
+			files[plainName] = original
 		} else {
 			files[name] = newFile(name, read)
 		}
@@ -184,10 +185,13 @@ func indexFiles(client fs.FS) (map[string]file, error) {
 // newFile returns a file whose gzip encoding is computed on first use. The gzip encoding is nil if it is not smaller
 // than the original, as with fonts.
 func newFile(name string, plain func() []byte) file {
-	contentTypes := map[string]string{
+	typeOverrides := map[string]string{
 		".js": "text/javascript; charset=utf-8", ".woff2": "font/woff2", ".svg": "image/svg+xml",
 	}
-	compressed := sync.OnceValue(func() []byte {
+	extension := path.Ext(name)
+	contentType := cmp.Or(typeOverrides[extension], mime.TypeByExtension(extension))
+
+	gzipOnce := sync.OnceValue(func() []byte {
 		data := plain()
 		if encoded := gzipped(data, gzip.BestCompression); len(encoded) < len(data) {
 			return encoded
@@ -195,9 +199,7 @@ func newFile(name string, plain func() []byte) file {
 		return nil
 	})
 
-	contentType := cmp.Or(contentTypes[path.Ext(name)], mime.TypeByExtension(path.Ext(name)))
-
-	return file{contentType: contentType, plain: plain, gzip: compressed}
+	return file{contentType: contentType, plain: plain, gzip: gzipOnce}
 }
 
 func gzipped(data []byte, level int) []byte {
@@ -230,10 +232,10 @@ func (f file) withResponses(responses map[string]json.RawMessage) (file, error) 
 		return f, err
 	}
 
-	const end = "</body>"
+	const bodyEndTag = "</body>"
 	now := time.Now().UTC().Format("2006-01-02T15:04:05.000Z") // the client synchronizes its clock with it
-	block := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
-	page := bytes.Replace(f.plain(), []byte(end), []byte(block+end), 1)
+	scriptBlock := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
+	page := bytes.Replace(f.plain(), []byte(bodyEndTag), []byte(scriptBlock+bodyEndTag), 1)
 
 	return file{
 		contentType: f.contentType,
@@ -242,16 +244,17 @@ func (f file) withResponses(responses map[string]json.RawMessage) (file, error) 
 	}, nil
 }
 
-// servePage serves the HTML page for a screen. There is one page per screen and language, which lists all the assets
-// that the screen needs, so that a slow connection can load them in parallel. This is only an optimization: every page
-// can show every screen.
+// servePage serves the HTML page for one screen of the single-page client. Any page could show any screen, but each
+// screen and language has its own page as an optimization: the page lists the assets that the screen needs, so that a
+// slow connection can load them in parallel.
 func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen string, status int) {
 	w.Header().Set("Cache-Control", revalidate)
 	w.Header().Add("Vary", "Cookie") // the middleware in package edge adds Accept-Language
 
 	page := h.screenPage(r, screen)
 	if responses := EmbeddedResponses(r); responses != nil {
-		if privatePage, err := page.withResponses(responses); err == nil { // otherwise the client requests the data itself
+		// A failure is harmless, because the client then requests the data itself.
+		if privatePage, err := page.withResponses(responses); err == nil {
 			w.Header().Set("Cache-Control", noStore)
 			page = privatePage
 		}
@@ -260,8 +263,7 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 	send(w, r, page, status)
 }
 
-// screenPage returns the HTML page for a screen in the user's language. It falls back to the default language and then
-// to index.html.
+// screenPage returns a screen's HTML page in the user's language, or else in the default language, or else index.html.
 func (h *handler) screenPage(r *http.Request, screen string) file {
 	lang := reply.Language(r.Header)
 	if cookie, err := r.Cookie(languageCookie); err == nil {
@@ -283,12 +285,14 @@ func (h *handler) serveAsset(w http.ResponseWriter, r *http.Request) {
 	name, isAsset := strings.CutPrefix(r.URL.Path, "/assets/")
 	asset, found := h.files["assets/"+name]
 	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead
+	wantsHTML := strings.Contains(r.Header.Get("Accept"), "text/html")
 	switch {
 	case isAsset && found && isRead:
 		w.Header().Set("Cache-Control", cacheForever)
 		send(w, r, asset, http.StatusOK)
-	case !isAsset && isRead && strings.Contains(r.Header.Get("Accept"), "text/html"):
-		h.servePage(w, r, "nowhere", http.StatusNotFound)
+	case !isAsset && isRead && wantsHTML:
+		const notFoundScreen = "nowhere"
+		h.servePage(w, r, notFoundScreen, http.StatusNotFound)
 	default:
 		http.Error(w, "not found", http.StatusNotFound)
 	}
@@ -299,23 +303,9 @@ func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 	w.Header().Add("Vary", "Accept-Encoding")
 	w.Header().Set("Content-Type", content.contentType)
 
-	var data []byte
-	acceptEncoding := r.Header.Get("Accept-Encoding")
-	encodings := []struct {
-		encoding string
-		data     func() []byte
-	}{{"br", content.brotli}, {"gzip", content.gzip}}
-	for _, encoded := range encodings {
-		if encoded.data != nil && accepts(acceptEncoding, encoded.encoding) {
-			if data = encoded.data(); data != nil {
-				w.Header().Set("Content-Encoding", encoded.encoding)
-				break
-			}
-		}
-	}
-
-	if data == nil {
-		data = content.plain()
+	data, encoding := content.bestEncoding(r.Header.Get("Accept-Encoding"))
+	if encoding != "" {
+		w.Header().Set("Content-Encoding", encoding)
 	}
 
 	w.Header().Set("Content-Length", strconv.Itoa(len(data)))
@@ -326,14 +316,35 @@ func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 	}
 }
 
-// accepts reports whether Accept-Encoding contains the encoding without q=0.
+// bestEncoding returns the file's content in the best encoding that the Accept-Encoding header allows: brotli, then
+// gzip, then uncompressed (encoding "").
+func (f file) bestEncoding(acceptEncoding string) (data []byte, encoding string) {
+	if f.brotli != nil && accepts(acceptEncoding, "br") {
+		if data := f.brotli(); data != nil {
+			return data, "br"
+		}
+	}
+	if f.gzip != nil && accepts(acceptEncoding, "gzip") {
+		if data := f.gzip(); data != nil {
+			return data, "gzip"
+		}
+	}
+	return f.plain(), ""
+}
+
+// accepts reports whether an Accept-Encoding header allows the encoding. A quality of zero ("gzip;q=0") forbids it.
 func accepts(header, encoding string) bool {
 	for _, item := range strings.Split(header, ",") {
 		name, params, _ := strings.Cut(item, ";")
-		if strings.EqualFold(strings.TrimSpace(name), encoding) {
-			quality, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(params), "q="), 64)
-			return params == "" || (err == nil && quality > 0)
+		if !strings.EqualFold(strings.TrimSpace(name), encoding) {
+			continue
 		}
+		if params == "" {
+			return true
+		}
+		qualityText := strings.TrimPrefix(strings.TrimSpace(params), "q=")
+		quality, err := strconv.ParseFloat(qualityText, 64)
+		return err == nil && quality > 0
 	}
 
 	return false
