@@ -12,31 +12,31 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Calendar returns a meeting as an iCalendar file (RFC 5545), or ok == false if the meeting has no date. address is the
+// Calendar returns a meeting as an iCalendar file (RFC 5545), or ok == false if the meeting has no date. pageURL is the
 // URL of the meeting's page, and now is the file's timestamp.
 //
 // The event's UID is stable and its SEQUENCE grows with the event log, so importing a newer file updates the event. A
 // cancelled meeting is kept, with the status CANCELLED.
-func Calendar(workspace string, view *apiv1.SessionView, address string, now time.Time) (data []byte, ok bool) {
-	session := view.GetSession()
-	if session.GetStartsAt() == nil {
+func Calendar(workspace string, view *apiv1.SessionView, pageURL string, now time.Time) (data []byte, ok bool) {
+	meeting := view.GetSession()
+	if meeting.GetStartsAt() == nil {
 		return nil, false
 	}
 
 	calendar := newCalendar()
-	event := calendar.AddEvent(session.Id + "@" + workspace + ".tavolo")
+	event := calendar.AddEvent(meeting.Id + "@" + workspace + ".tavolo")
 	event.SetDtStampTime(now)
 	event.SetSequence(int(view.Sequence))
-	event.SetSummary(session.Title)
-	event.SetStartAt(session.StartsAt.AsTime())
-	event.SetEndAt(endTime(session.StartsAt.AsTime(), session.Minutes))
+	event.SetSummary(meeting.Title)
+	event.SetStartAt(meeting.StartsAt.AsTime())
+	event.SetEndAt(endTime(meeting.StartsAt.AsTime(), meeting.Minutes))
 
-	if session.Place != "" {
-		event.SetLocation(session.Place)
+	if meeting.Place != "" {
+		event.SetLocation(meeting.Place)
 	}
 
-	event.SetURL(address)
-	if session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
+	event.SetURL(pageURL)
+	if meeting.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		event.SetStatus(ics.ObjectStatusCancelled)
 	}
 
@@ -66,23 +66,22 @@ type Meeting struct {
 // a thin line.
 const assumedDuration = 2 * time.Hour
 
-// endTime returns the end of a meeting that lasts the given minutes, or assumedDuration if minutes is 0.
-func endTime(start time.Time, minutes uint32) time.Time {
-	return start.Add(cmp.Or(time.Duration(minutes)*time.Minute, assumedDuration))
+// endTime returns when a meeting ends. If it has no planned length (plannedMinutes is 0), it lasts assumedDuration.
+func endTime(start time.Time, plannedMinutes uint32) time.Time {
+	return start.Add(cmp.Or(time.Duration(plannedMinutes)*time.Minute, assumedDuration))
 }
 
-// Public returns public meetings as an iCalendar file (RFC 5545). scope is the name of the department or initiative for
-// the calendar's title, or "" for all. stamp is the file's timestamp. If there are no meetings, the file contains a
-// time zone definition instead, because the format forbids an empty calendar.
-func Public(lang, scope string, meetings []Meeting, stamp time.Time) []byte {
+// Public returns public meetings as an iCalendar file (RFC 5545). scopeName is the department or group that the
+// calendar's title names, or "" for a calendar of all meetings. stamp is the file's timestamp.
+func Public(lang, scopeName string, meetings []Meeting, stamp time.Time) []byte {
 	calendar := newCalendar()
-	name := doc.Locale(lang).Say("page/feeds-calendar-all")
-	if scope != "" {
-		name = doc.Locale(lang).Say("page/feeds-calendar-of", "what", scope)
+	calendarName := doc.Locale(lang).Say("page/feeds-calendar-all")
+	if scopeName != "" {
+		calendarName = doc.Locale(lang).Say("page/feeds-calendar-of", "what", scopeName)
 	}
 
-	calendar.SetName(name)
-	calendar.SetXWRCalName(name)
+	calendar.SetName(calendarName)
+	calendar.SetXWRCalName(calendarName) // the older, non-standard property for the same name
 
 	for _, meeting := range meetings {
 		event := calendar.AddEvent(meeting.Session + "@" + meeting.Workspace + ".tavolo")
@@ -107,7 +106,7 @@ func Public(lang, scope string, meetings []Meeting, stamp time.Time) []byte {
 		}
 	}
 
-	if len(meetings) == 0 {
+	if len(meetings) == 0 { // the format forbids an empty calendar, so add a time zone definition as filler
 		utc := calendar.AddTimezone("Etc/UTC").AddStandard()
 		utc.AddProperty("DTSTART", "19700101T000000")
 		utc.AddProperty("TZOFFSETFROM", "+0000")
@@ -119,32 +118,34 @@ func Public(lang, scope string, meetings []Meeting, stamp time.Time) []byte {
 
 // Tasks returns an iCalendar file with a participant's tasks, as all-day events on their due dates. Tasks that have
 // ended are marked as cancelled. Each task has a stable UID, so importing a newer file updates the events.
-func Tasks(lang, workspace, participant, address string, group *apiv1.InitiativeView, now time.Time) []byte {
+func Tasks(lang, workspace, participant, pageURL string, group *apiv1.InitiativeView, now time.Time) []byte {
 	calendar := newCalendar()
 
 	for _, task := range group.GetTasks() {
-		day, err := time.Parse(time.DateOnly, task.Due)
-		if err != nil || task.Participant != participant || participant == "" {
+		dueDay, err := time.Parse(time.DateOnly, task.Due)
+		hasDueDate := err == nil
+		isOwnTask := participant != "" && task.Participant == participant
+		if !hasDueDate || !isOwnTask {
 			continue
 		}
 
-		event := calendar.AddEvent(
-			group.GetInitiative().GetId() + ":task:" + doc.Itoa(task.Number) + "@" + workspace + ".tavolo",
-		)
+		uid := group.GetInitiative().GetId() + ":task:" + doc.Itoa(task.Number) + "@" + workspace + ".tavolo"
+		event := calendar.AddEvent(uid)
 		event.SetDtStampTime(now)
 		event.SetSequence(int(group.Sequence))
 
-		title := "page/task-in-calendar"
-		if task.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED {
-			title = "page/calendar-task-over"
+		hasEnded := task.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED
+		titleKey := "page/task-in-calendar"
+		if hasEnded {
+			titleKey = "page/calendar-task-over"
 		}
 
-		event.SetSummary(doc.Locale(lang).Say(title, "text", task.Text))
-		event.SetAllDayStartAt(day)
-		event.SetAllDayEndAt(day.AddDate(0, 0, 1))
-		event.SetURL(address)
+		event.SetSummary(doc.Locale(lang).Say(titleKey, "text", task.Text))
+		event.SetAllDayStartAt(dueDay)
+		event.SetAllDayEndAt(dueDay.AddDate(0, 0, 1))
+		event.SetURL(pageURL)
 
-		if task.End != eventv1.TaskEnd_TASK_END_UNSPECIFIED {
+		if hasEnded {
 			event.SetStatus(ics.ObjectStatusCancelled)
 		}
 	}

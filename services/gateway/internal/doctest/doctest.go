@@ -28,8 +28,8 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 //go:embed testdata/*.json
 var responses embed.FS
 
-// loadResponse unmarshals testdata/<name>.json into response and returns it. The files are responses of the views for
-// the demo meeting.
+// loadResponse unmarshals testdata/<name>.json into response and returns it. The files contain recorded query responses
+// for a demo meeting.
 func loadResponse[M proto.Message](t *testing.T, name string, response M) M {
 	t.Helper()
 	data, err := responses.ReadFile("testdata/" + name + ".json")
@@ -131,8 +131,9 @@ func Locales() (locales []doc.Locale) {
 func WantUniqueIDs(t testing.TB, page string) {
 	t.Helper()
 	seenIDs := map[string]bool{}
-	for _, rest := range strings.Split(page, ` id="`)[1:] {
-		id, _, _ := strings.Cut(rest, `"`)
+	fragments := strings.Split(page, ` id="`)
+	for _, fragment := range fragments[1:] { // each fragment after the first starts with an id
+		id, _, _ := strings.Cut(fragment, `"`)
 		if seenIDs[id] {
 			t.Errorf("HTML id %q occurs more than once in the page", id)
 		}
@@ -148,22 +149,24 @@ func Want[T any](t testing.TB, label string, got, want T) {
 	}
 }
 
-// Unzip returns the entries of an office file by name, and their names in order.
-func Unzip(t testing.TB, file []byte) (entries map[string]string, names []string) {
+// Unzip unpacks a ZIP archive, such as an office document. It returns the contents by file name, and the names in
+// archive order.
+func Unzip(t testing.TB, file []byte) (contentByName map[string]string, names []string) {
 	t.Helper()
 	archive, err := zip.NewReader(bytes.NewReader(file), int64(len(file)))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	entries = map[string]string{}
+	contentByName = map[string]string{}
 	for _, entry := range archive.File {
 		content, err := fs.ReadFile(archive, entry.Name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		entries[entry.Name], names = string(content), append(names, entry.Name)
+		contentByName[entry.Name] = string(content)
+		names = append(names, entry.Name)
 	}
 
-	return entries, names
+	return contentByName, names
 }

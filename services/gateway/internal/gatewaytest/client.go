@@ -56,14 +56,14 @@ func (s *Server) Do(method, path, body string, headers ...string) Response {
 	defer func() { _ = response.Body.Close() }()
 
 	var content []byte
-	if response.StatusCode != http.StatusSwitchingProtocols { // the body is then the connection
+	if response.StatusCode != http.StatusSwitchingProtocols { // after an upgrade, reading the body would block
 		content, err = io.ReadAll(response.Body)
 		s.must(err)
 	}
 
+	requestSummary := fmt.Sprintf("%s %.200s %.200s %.100q", method, path, body, headers) // for failure messages
 	return Response{
-		Status: response.StatusCode, Header: response.Header, Body: string(content),
-		t: s.T, request: fmt.Sprintf("%s %.200s %.200s %.100q", method, path, body, headers),
+		Status: response.StatusCode, Header: response.Header, Body: string(content), t: s.T, request: requestSummary,
 	}
 }
 
@@ -136,7 +136,8 @@ func (r Response) WantStatus(status int) Response {
 func (r Response) WantCode(code string) Response {
 	r.t.Helper()
 	if r.Code() != "" && r.Header.Get("Content-Type") == "application/json" {
-		r.check(strings.Contains(fmt.Sprint(r.JSON()["details"]), r.Code()), "the code also in the details")
+		details := fmt.Sprint(r.JSON()["details"])
+		r.check(strings.Contains(details, r.Code()), "error details that contain the error code")
 	}
 	return r.check(r.Code() == code, "code %q", code)
 }

@@ -27,16 +27,16 @@ import (
 
 // startFakes starts fakes of all other services on the bus, and installs their default responses.
 func (s *Server) startFakes() {
-	s.serve(bus.Ledger, map[string]bus.Handler{
-		ledgercall.Service.Wildcard(): bus.Handle(ledgercall.Trial, s.record).Handler,
+	s.serve(bus.Ledger, map[string]bus.Handler{ // one handler serves all of the ledger's subjects
+		ledgercall.Service.Wildcard(): bus.Handle(ledgercall.Trial, s.handleBatch).Handler,
 	})
 
-	ballots := s.handlers(ballotcall.Service)
-	ballots[ballotcall.Execute.Subject] = bus.Handle(ballotcall.Execute,
-		func(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-			return s.record(ctx, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
-		}).Handler
-	s.serve(bus.Ballots, ballots)
+	forwardToLedger := func(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
+		return s.handleBatch(ctx, &commandv1.CommandBatch{Commands: []*commandv1.Command{cmd}})
+	}
+	ballotHandlers := s.handlers(ballotcall.Service)
+	ballotHandlers[ballotcall.Execute.Subject] = bus.Handle(ballotcall.Execute, forwardToLedger).Handler
+	s.serve(bus.Ballots, ballotHandlers)
 
 	_, s.StopFeeds = s.serve(bus.Feeds, s.handlers(feedcall.Service))
 	s.Views, _ = s.serve(bus.Views, s.handlers(query.Service))
@@ -48,7 +48,7 @@ func (s *Server) startFakes() {
 	Respond(s, peoplecall.Me, s.me)
 	Return(s, peoplecall.MakeIcon, &peoplev1.MakeIconResponse{Made: true})
 
-	var lastDraft []*peoplev1.QuestionnaireDraft
+	var lastDraft []*peoplev1.QuestionnaireDraft // the fake keeps only the draft that was saved last
 	Respond(s, peoplecall.QuestionnaireDrafts,
 		func(req *peoplev1.QuestionnaireDraftsRequest) (*peoplev1.QuestionnaireDraftsResponse, error) {
 			if draft := req.GetSave(); draft != nil {
@@ -131,7 +131,8 @@ func Hold[Req, Resp proto.Message](
 	s.T.Cleanup(release)
 
 	Respond(s, method, func(Req) (Resp, error) {
-		s.Mu.Unlock() // allows concurrent requests
+		// The fake calls this function with s.Mu held. Release it while blocking, so that other requests can run.
+		s.Mu.Unlock()
 		defer s.Mu.Lock()
 		arrivals <- struct{}{}
 		<-released
@@ -199,9 +200,9 @@ func (s *Server) RefuseCommands(code string, args ...string) {
 	s.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return nil, decider.Refuse(code, args...) }
 }
 
-// record implements the fake ledger. It stores the batch, unless it is a dry run (Trial). It responds with s.Ledger if
-// the test has set that function, and otherwise with the next sequence number.
-func (s *Server) record(_ context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+// handleBatch implements the fake ledger. It stores the batch, unless it is a dry run (Trial). It responds with
+// s.Ledger if the test has set that function, and otherwise with the next sequence number.
+func (s *Server) handleBatch(_ context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 	if len(batch.Ballots) > 0 { // rejecting batched ballots makes the gateway send them one by one
 		return nil, decider.Refuse("command/empty")
 	}
@@ -237,8 +238,8 @@ func seal(req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
 // enrol fakes the people service's assignment of participant ids. For example, the short id "u1" gets the id "p-of-u1".
 func enrol(req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
 	response := &peoplev1.EnrolResponse{}
-	for _, ref := range req.Refs {
-		response.Participants = append(response.Participants, "p-of-"+ref)
+	for _, shortID := range req.Refs {
+		response.Participants = append(response.Participants, "p-of-"+shortID)
 	}
 	return response, nil
 }
@@ -265,7 +266,7 @@ func (s *Server) me(req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
 
 // SignIn creates a signed-in account with the given memberships, using name as the device token. It returns the headers
 // that this account's browser would send, as alternating names and values.
-func (s *Server) SignIn(name string, memberships ...*apiv1.Membership) (browser []string) {
+func (s *Server) SignIn(name string, memberships ...*apiv1.Membership) (headers []string) {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 	s.Devices[name] = &peoplev1.IdentifyResponse{

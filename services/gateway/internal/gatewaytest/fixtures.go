@@ -70,15 +70,15 @@ func SessionPatch(title string, sequence int) string {
 
 // SetInitiative makes the fake views return the initiative "orari" with two participants, Ada and Bruno. Bruno has
 // refused consent to show his name and his contributions in the minutes.
-func (s *Server) SetInitiative(public bool) {
-	refusals := []*eventv1.ConsentStated{
+func (s *Server) SetInitiative(isPublic bool) {
+	refusedConsents := []*eventv1.ConsentStated{
 		{Participant: "p-bruno", Consent: "name_in_minutes"}, {Participant: "p-bruno", Consent: "words_in_minutes"},
 	}
 	group := &apiv1.InitiativeView{
-		Public: public, Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Orari"},
+		Public: isPublic, Initiative: &apiv1.InitiativeSummary{Id: "orari", Title: "Orari"},
 		Participants: []*apiv1.ParticipantView{
 			{Participant: "p-ada", Ref: "u1", Name: "Ada"},
-			{Participant: "p-bruno", Ref: "u2", Name: "Bruno", Consents: refusals},
+			{Participant: "p-bruno", Ref: "u2", Name: "Bruno", Consents: refusedConsents},
 		},
 	}
 	Return(s, query.GetInitiative, group)
@@ -93,15 +93,15 @@ func StartVoting(t testing.TB) *Server {
 	s.Devices["of-ada"] = &peoplev1.IdentifyResponse{
 		Device: "d1", Account: "a1", Memberships: []*apiv1.Membership{Member(TakePart, "p-ada")},
 	}
-	s.SetInitiative(false)
+	s.SetInitiative(false) // not public
 
-	const votes = eventv1.Standing_STANDING_BINDING_VOTE
+	const bindingVote = eventv1.Standing_STANDING_BINDING_VOTE
 	Return(s, query.GetDecision, &apiv1.DecisionView{
 		Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN,
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Implementer: "p-bruno"},
 		Electors: []*eventv1.Elector{
-			{Participant: "p-ada", Constituency: "user", Standing: votes},
-			{Participant: "p-bruno", Constituency: "user", Standing: votes, Proxy: &eventv1.Proxy{To: "p-ada"}},
+			{Participant: "p-ada", Constituency: "user", Standing: bindingVote},
+			{Participant: "p-bruno", Constituency: "user", Standing: bindingVote, Proxy: &eventv1.Proxy{To: "p-ada"}},
 		},
 	})
 	Return(s, query.GetOwnBallots, &apiv1.GetOwnBallotsResponse{Ballots: []*apiv1.OwnBallot{
@@ -158,6 +158,7 @@ func (s *Server) SetEvidence() {
 		Rules: "roles/1", AsOf: EvidenceTime,
 		Rows: []*apiv1.LedgerRow{{Key: "dsm", Role: "decisive", Included: 1, Distribution: map[string]uint32{"decisive": 1}}},
 	})
+	// "Table 3" is the report that repeats a table of a published survey.
 	Return(s, query.GetTable3, &apiv1.GetTable3Response{AsOf: EvidenceTime, Rows: []*apiv1.Table3Row{
 		{Item: "role", Option: "none", Evidenced: &apiv1.TableShare{N: 1, Of: 3, Percent: "33.3"}},
 	}})
@@ -190,18 +191,20 @@ func dividedDecision() *apiv1.DecisionView {
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
 	}
 
-	for i := range 13 {
-		voter, side, choice := Canary+string(rune('a'+i)), "user", eventv1.Choice_CHOICE_FOR
-		if i >= 7 {
-			side = "professional"
+	const serviceUsers, professionals = 7, 6
+	for i := range serviceUsers + professionals {
+		voter := Canary + string(rune('a'+i))
+		constituency, indexInGroup := "user", i
+		if i >= serviceUsers {
+			constituency, indexInGroup = "professional", i-serviceUsers
 		}
-		// The first two voters of each group vote against.
-		if i%7 < 2 {
+		choice := eventv1.Choice_CHOICE_FOR
+		if indexInGroup < 2 {
 			choice = eventv1.Choice_CHOICE_AGAINST
 		}
 
 		decision.Electors = append(decision.Electors, &eventv1.Elector{
-			Participant: voter, Constituency: side, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
+			Participant: voter, Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 		})
 		decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{Participant: voter, Choice: choice})
 	}

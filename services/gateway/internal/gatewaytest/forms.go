@@ -22,12 +22,12 @@ func (s *Server) Submit(path string, form url.Values, headers ...string) Respons
 	return s.Do(http.MethodPost, path, form.Encode(), headers...)
 }
 
-// commandField matches the hidden form field "command" and captures its value, the command id.
-var commandField = regexp.MustCompile(`name="command" value="([^"]+)"`)
+// commandFieldPattern matches the hidden form field "command" and captures its value, the command id.
+var commandFieldPattern = regexp.MustCompile(`name="command" value="([^"]+)"`)
 
 // FormIDs returns the command id from the hidden field "command" of each form in the response's HTML.
 func (r Response) FormIDs() (ids []string) {
-	for _, match := range commandField.FindAllStringSubmatch(r.Body, -1) {
+	for _, match := range commandFieldPattern.FindAllStringSubmatch(r.Body, -1) {
 		ids = append(ids, match[1])
 	}
 	return ids

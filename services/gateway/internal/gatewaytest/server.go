@@ -40,14 +40,15 @@ type Server struct {
 	Sequence uint64
 	// Devices are the signed-in devices, by token.
 	Devices map[string]*peoplev1.IdentifyResponse
-	// KnownSequence is bus.KnownSequence of the request that is being answered.
+	// KnownSequence is the event log position that the gateway sent with its latest request to a fake (see
+	// bus.KnownSequence).
 	KnownSequence uint64
-	// EmptySeats is the number of blank participants that SetSession adds to the session.
+	// EmptySeats is the number of blank participants that SetSession adds to the session, to make its JSON larger.
 	EmptySeats int
 
 	responses map[string]func(proto.Message) (proto.Message, error) // by subject
 
-	requestsMu sync.Mutex // separate, so that the functions of a test can read the requests
+	requestsMu sync.Mutex // guards requests; separate from Mu, so that test callbacks can read requests
 	requests   map[string][]proto.Message
 
 	bus *bus.Server
@@ -100,13 +101,15 @@ func Sentence(code, lang string, args map[string]string) string {
 	return sentence
 }
 
-// Eventually polls holds until it returns true, and stops the test after a minute. condition describes what the test
+// Eventually polls isDone until it returns true, and fails the test after a minute. description says what the test
 // waits for.
-func Eventually(t testing.TB, condition string, holds func() bool) {
+func Eventually(t testing.TB, description string, isDone func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+	deadline := time.Now().Add(time.Minute)
+	for !isDone() {
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting until %s", condition)
+			t.Fatalf("timed out waiting until %s", description)
 		}
+		time.Sleep(time.Millisecond)
 	}
 }

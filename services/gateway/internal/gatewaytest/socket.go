@@ -43,7 +43,7 @@ func (s *Server) DialWith(dialer *websocket.Dialer, headers ...string) *Socket {
 	_ = response.Body.Close()
 	s.T.Cleanup(func() { _ = conn.Close() })
 
-	return &Socket{s.T, conn}
+	return &Socket{T: s.T, Conn: conn}
 }
 
 // Handshake sends a WebSocket upgrade request and returns the HTTP response. If the upgrade succeeds, the connection is
@@ -75,7 +75,8 @@ func (s *Socket) Subscribe(topic string, since ...string) {
 	s.Send(`{"subscribe":{"workspace":"dsm","topic":"` + topic + `"` + cursor + `}}`)
 }
 
-// Read waits up to a minute for the next message.
+// Read waits up to a minute for the next message. On the wire a message is an object with one key, which is its kind,
+// such as {"patch": {…}}.
 func (s *Socket) Read() (message Message, err error) {
 	if err := s.Conn.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		return message, err
@@ -106,7 +107,8 @@ func (s *Socket) Next() Message {
 	if err != nil {
 		s.T.Fatal(err)
 	}
-	if message.Kind != "error" && message.Kind != "pong" && message.Workspace != "dsm" {
+	needsWorkspace := message.Kind != "error" && message.Kind != "pong"
+	if needsWorkspace && message.Workspace != "dsm" {
 		s.T.Errorf("got %v in the workspace %q, want dsm", message, message.Workspace)
 	}
 
@@ -120,7 +122,7 @@ func (s *Socket) Expect(kind, topic, sequence, data string) {
 
 	message := s.Next()
 	if message.Kind != kind || message.Topic != topic || message.Sequence != sequence {
-		s.T.Fatalf("got %v, want %s of %q at %q", message, kind, topic, sequence)
+		s.T.Fatalf("got WebSocket message %v, want kind %s for topic %q at sequence %q", message, kind, topic, sequence)
 	}
 	if data == "" {
 		return
@@ -131,7 +133,7 @@ func (s *Socket) Expect(kind, topic, sequence, data string) {
 		s.T.Fatal(err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		s.T.Fatalf("%s of %s (-want +got):\n%s", kind, topic, diff)
+		s.T.Fatalf("data of the %s message for topic %s (-want +got):\n%s", kind, topic, diff)
 	}
 }
 
@@ -140,7 +142,7 @@ func (s *Socket) ExpectError(topic, code string) Message {
 	s.T.Helper()
 	message := s.Next()
 	if message.Kind != "error" || message.Topic != topic || message.Code != code {
-		s.T.Fatalf("got %v, want the error %s of %q", message, code, topic)
+		s.T.Fatalf("got WebSocket message %v, want error %s for topic %q", message, code, topic)
 	}
 	return message
 }

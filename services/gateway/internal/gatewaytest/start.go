@@ -15,13 +15,14 @@ import (
 )
 
 // Start starts a gateway with fake services for a test. The optional functions modify the default limits.
-func Start(t testing.TB, changes ...func(*gateway.Limits)) *Server {
+func Start(t testing.TB, adjustLimits ...func(*gateway.Limits)) *Server {
 	t.Helper()
-	return StartWith(t, gateway.Options{}, changes...)
+	return StartWith(t, gateway.Options{}, adjustLimits...)
 }
 
-// StartWith is like Start, with options for the gateway.
-func StartWith(t testing.TB, options gateway.Options, changes ...func(*gateway.Limits)) *Server {
+// StartWith starts a gateway with the given options, a message bus and fake services. They all stop when the test ends.
+// The optional adjustLimits functions modify the default limits.
+func StartWith(t testing.TB, options gateway.Options, adjustLimits ...func(*gateway.Limits)) *Server {
 	t.Helper()
 
 	s := &Server{
@@ -41,8 +42,8 @@ func StartWith(t testing.TB, options gateway.Options, changes ...func(*gateway.L
 	t.Cleanup(s.Conn.Close)
 
 	limits := gateway.DefaultLimits
-	for _, change := range changes {
-		change(&limits)
+	for _, adjust := range adjustLimits {
+		adjust(&limits)
 	}
 
 	options.Conn, options.Listen, options.Limits = s.Conn, "127.0.0.1:0", &limits
@@ -52,7 +53,8 @@ func StartWith(t testing.TB, options gateway.Options, changes ...func(*gateway.L
 	return s
 }
 
-// StartGateway starts another gateway on the test's bus. It fills in the options that every test needs, except Listen.
+// StartGateway starts a gateway on the test's message bus, and stops it when the test ends. It fills in the options
+// that every test needs, but the caller must set options.Listen.
 func (s *Server) StartGateway(options gateway.Options) (*gateway.Gateway, error) {
 	if options.Conn == nil {
 		options.Conn = s.Connect(bus.Gateway)

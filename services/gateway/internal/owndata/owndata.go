@@ -39,14 +39,16 @@ type Draft struct {
 	Fields  url.Values `json:"fields"`
 }
 
-// texts returns what the person typed, each question followed by its options.
+// texts returns the non-empty texts that the person typed into the draft: its general fields, each question with its
+// options, and the organisations to ask.
 func (d Draft) texts() (texts []string) {
 	for _, name := range []string{"title", "sender", "purpose", "reply-to"} {
 		texts = append(texts, d.Fields.Get(name))
 	}
-	for i, question := range d.Fields["text"] {
-		if options := d.Fields["options"]; i < len(options) {
-			question += "\n" + options[i]
+	questions, optionsByQuestion := d.Fields["text"], d.Fields["options"] // parallel lists
+	for i, question := range questions {
+		if i < len(optionsByQuestion) {
+			question += "\n" + optionsByQuestion[i]
 		}
 		texts = append(texts, strings.TrimSpace(question))
 	}
@@ -69,7 +71,6 @@ type File struct {
 	Content []byte
 }
 
-// exportSection is a titled section of the HTML export.
 type exportSection struct {
 	Title string
 	Lines []exportEntry
@@ -87,7 +88,8 @@ var templates embed.FS
 
 var ownDataPage = template.Must(template.ParseFS(templates, "owndata.html"))
 
-// HTML writes the data as a single file without external resources.
+// HTML writes the personal data export as one self-contained HTML file. It has sections for the account, the devices,
+// the notification channels, each group that the person belongs to, and their questionnaire drafts.
 func (d Data) HTML(w io.Writer, lang string) error {
 	loc := doc.Locale(lang)
 	entrySince := func(what string, instant time.Time) exportEntry {
@@ -102,20 +104,19 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		devices.Lines = append(devices.Lines, entrySince(device.Kind, device.Since.AsTime()))
 	}
 
-	news := exportSection{Title: loc.Say("page/own-data-news")}
+	notifications := exportSection{Title: loc.Say("page/own-data-news")}
 	for _, channel := range d.News {
-		news.Lines = append(
-			news.Lines, entrySince(cmp.Or(channel.Mail, loc.Say("page/own-data-browser")), channel.Since.AsTime()),
-		)
+		emailOrBrowser := cmp.Or(channel.Mail, loc.Say("page/own-data-browser"))
+		notifications.Lines = append(notifications.Lines, entrySince(emailOrBrowser, channel.Since.AsTime()))
 	}
 
-	parts := []exportSection{account, devices, news}
-	for _, s := range d.Seats {
-		part := exportSection{Title: s.Record.Title}
-		for i, e := range s.Record.Entries {
-			part.Lines = append(part.Lines, describeEntry(loc, e, s.Files[i]))
+	sections := []exportSection{account, devices, notifications}
+	for _, group := range d.Seats {
+		section := exportSection{Title: group.Record.Title}
+		for i, event := range group.Record.Entries {
+			section.Lines = append(section.Lines, describeEntry(loc, event, group.Files[i]))
 		}
-		parts = append(parts, part)
+		sections = append(sections, section)
 	}
 
 	drafts := exportSection{Title: loc.Say("page/own-data-drafts")}
@@ -123,47 +124,47 @@ func (d Data) HTML(w io.Writer, lang string) error {
 		drafts.Lines = append(drafts.Lines, exportEntry{Summary: loc.Day(draft.SavedAt), Texts: draft.texts()})
 	}
 	if len(drafts.Lines) > 0 {
-		parts = append(parts, drafts)
+		sections = append(sections, drafts)
 	}
 
 	return ownDataPage.Execute(w, map[string]any{
 		"Lang": lang, "Title": loc.Say("page/own-data"), "Made": loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)),
-		"Parts": parts, "None": loc.Say("page/own-data-none"),
+		"Parts": sections, "None": loc.Say("page/own-data-none"),
 	})
 }
 
 // describeEntry formats one event about the person as a list item of their personal data export. file is the document
 // that was uploaded with the event, or the zero value.
 func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEntry {
-	parts := []string{loc.Moment(entry.At) + ": " + loc.Say("event/"+entry.Event)}
-	parts = append(parts, choiceLabels(loc, entry)...)
-	if entry.Kind != "initiative" && entry.Title != "" {
-		parts = append(parts, loc.Say("page/own-data-in", "title", entry.Title))
+	summaryParts := []string{loc.Moment(entry.At) + ": " + loc.Say("event/"+entry.Event)}
+	summaryParts = append(summaryParts, choiceLabels(loc, entry)...)
+	if entry.Kind != "initiative" && entry.Title != "" { // the initiative's title is already the section heading
+		summaryParts = append(summaryParts, loc.Say("page/own-data-in", "title", entry.Title))
 	}
 
-	listItem := exportEntry{Summary: strings.Join(parts, ", ")}
+	listItem := exportEntry{Summary: strings.Join(summaryParts, ", ")}
 	for _, text := range entry.Texts {
 		switch {
 		case text.Text == "": // the text was erased
 			text.Text = loc.Say("page/own-data-gone")
 		case text.Field == "degree": // an answer on the agreement scale
 			text.Text = loc.ScaleDegree(text.Text)
-		case text.Field == "none":
+		case text.Field == "none": // the answer "none of these"
 			text.Text = loc.Say("page/ask-none")
 		}
 		listItem.Texts = append(listItem.Texts, text.Text)
 	}
 
 	if file.Type != "" {
-		// The type was detected from the content, and is never HTML.
-		address := template.URL("data:" + file.Type + ";base64," + base64.StdEncoding.EncodeToString(file.Content))
+		// The data URL is safe, because the media type was detected from the content and is never HTML.
+		dataURL := template.URL("data:" + file.Type + ";base64," + base64.StdEncoding.EncodeToString(file.Content))
 		switch {
-		case len(file.Content) == 0:
+		case len(file.Content) == 0: // the file was too large to include
 			listItem.Texts = append(listItem.Texts, loc.Say("page/own-data-large"))
 		case strings.HasPrefix(file.Type, "image/"):
-			listItem.Image = address
+			listItem.Image = dataURL
 		default:
-			listItem.File = address
+			listItem.File = dataURL
 		}
 	}
 
@@ -173,24 +174,28 @@ func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEnt
 // choiceLabels returns the translated labels of the enum values in an entry's event, such as the choice in a vote or
 // the kind of a contribution. It returns nil if the event cannot be decoded.
 func choiceLabels(loc doc.Locale, entry *apiv1.OfOneEntry) (labels []string) {
-	// The entry has the name of the event type (Event) and the event's fields as JSON (Facts).
-	event := (&eventv1.Event{}).ProtoReflect()
-	eventField := event.Descriptor().Oneofs().ByName("fact").Fields().ByName(protoreflect.Name(entry.Event))
+	// entry.Event names the event's type, which is a field of the envelope's oneof. entry.Facts is the payload as JSON.
+	envelope := (&eventv1.Event{}).ProtoReflect()
+	eventTypes := envelope.Descriptor().Oneofs().ByName("fact").Fields()
+	eventField := eventTypes.ByName(protoreflect.Name(entry.Event))
 	if eventField == nil {
 		return nil
 	}
 
-	message := event.Mutable(eventField).Message()
-	if protojson.Unmarshal([]byte(entry.Facts), message.Interface()) != nil {
+	payload := envelope.Mutable(eventField).Message()
+	if protojson.Unmarshal([]byte(entry.Facts), payload.Interface()) != nil {
 		return nil
 	}
 
-	fields := message.Descriptor().Fields()
+	fields := payload.Descriptor().Fields()
 	for i := range fields.Len() {
-		if f := fields.Get(i); f.Enum() != nil && !f.IsList() && message.Has(f) {
-			if label := loc.EnumLabel(f.Enum(), message.Get(f).Enum()); label != "" {
-				labels = append(labels, label)
-			}
+		field := fields.Get(i)
+		isSingleEnum := field.Enum() != nil && !field.IsList()
+		if !isSingleEnum || !payload.Has(field) {
+			continue
+		}
+		if label := loc.EnumLabel(field.Enum(), payload.Get(field).Enum()); label != "" {
+			labels = append(labels, label)
 		}
 	}
 
