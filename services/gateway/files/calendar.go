@@ -18,7 +18,7 @@ import (
 // /v1/workspaces/{workspace}/sessions/{id}.ics. Ids contain no dot.
 const calendarSuffix = ".ics"
 
-const typeCalendar = "text/calendar; charset=utf-8"
+const calendarContentType = "text/calendar; charset=utf-8"
 
 // CalendarOr returns a handler that serves a session as a calendar file if the path ends in .ics, and otherwise calls
 // next. The two cannot be separate routes, because both paths match the same pattern.
@@ -34,20 +34,20 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 
 // OwnTasks serves the caller's tasks in an initiative as a calendar file.
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
-	target := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
-	participant := access.CallerFrom(r.Context()).ParticipantIn(target)
+	groupRef := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
+	participant := access.CallerFrom(r.Context()).ParticipantIn(groupRef)
 	group, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
-		Workspace: target.Workspace, Initiative: target.Initiative, Recent: true,
+		Workspace: groupRef.Workspace, Initiative: groupRef.Initiative, Recent: true,
 	})
 	if err != nil {
 		return err
 	}
 
-	address := pageURL(r, "/w/"+target.Workspace+"/i/"+target.Initiative)
-	data := calendar.Tasks(access.PageLanguage(w, r), target.Workspace, participant, address, group, time.Now())
+	groupURL := pageURL(r, "/w/"+groupRef.Workspace+"/i/"+groupRef.Initiative)
+	icsFile := calendar.Tasks(access.PageLanguage(w, r), groupRef.Workspace, participant, groupURL, group, time.Now())
 
-	reply.SetAttachment(w, target.Initiative, "ics")
-	reply.WriteBytes(w, http.StatusOK, typeCalendar, data)
+	reply.SetAttachment(w, groupRef.Initiative, "ics")
+	reply.WriteBytes(w, http.StatusOK, calendarContentType, icsFile)
 
 	return nil
 }
@@ -55,26 +55,26 @@ func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
 // serveCalendar serves a session as a calendar file.
 //
 // Refusal: gateway/no-day (no day is fixed for the session).
-func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, id string) error {
+func (fl *Files) serveCalendar(w http.ResponseWriter, r *http.Request, workspace, sessionID string) error {
 	view, err := rpc.GetSession.Call(r.Context(), fl.API, &apiv1.GetSessionRequest{
-		Workspace: workspace, Session: id,
+		Workspace: workspace, Session: sessionID,
 	})
 	if err != nil {
 		return err
 	}
 
-	address := pageURL(r, "/w/"+workspace+"/s/"+id)
+	sessionURL := pageURL(r, "/w/"+workspace+"/s/"+sessionID)
 	if session := view.GetSession(); session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		session.Title = calendar.CalledOffTitle(access.PageLanguage(w, r), session.Title)
 	}
 
-	data, ok := calendar.Calendar(workspace, view, address, time.Now())
-	if !ok {
+	icsFile, hasDate := calendar.Calendar(workspace, view, sessionURL, time.Now())
+	if !hasDate {
 		return decider.Refuse("gateway/no-day")
 	}
 
-	reply.SetAttachment(w, id, "ics")
-	reply.WriteBytes(w, http.StatusOK, typeCalendar, data)
+	reply.SetAttachment(w, sessionID, "ics")
+	reply.WriteBytes(w, http.StatusOK, calendarContentType, icsFile)
 	return nil
 }
 

@@ -20,19 +20,14 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Signed checkpoints (package history) let a reader prove later that the record was not changed:
-//
-// /v1/workspaces/{workspace}/checkpoint
-//     returns the current checkpoint; ?since=SIZE adds the proof that the record extends an earlier one.
-// /v1/workspaces/{workspace}/export/history.txt
-//     returns the hash of every commit, for `tavolo verify`.
-//
-// Both reveal only how much a department recorded, so every member of one of its groups may read them.
+// Signed checkpoints (package history) let a reader prove later that the event log was not changed. They reveal only
+// how much a department recorded, so every member of one of its groups may read them.
 
-// historyFile is the name of the download that lists the hashes of all commits of a workspace.
+// historyFile is the name of the download that lists the hashes of all commits of a workspace, for `tavolo verify`.
 const historyFile = "history.txt"
 
-// CheckpointRoutes registers the routes for checkpoints.
+// CheckpointRoutes registers the two routes with which members verify a workspace's event log. One returns a signed
+// checkpoint of the log, and the other returns the hashes of all commits.
 func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Handler)) {
 	queue := newExportQueue(exportsAtOnce, exportsWaiting)
 
@@ -41,12 +36,13 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Hand
 			return err
 		}
 
-		since, err := strconv.ParseUint(r.URL.Query().Get("since"), 10, 63)
+		// With ?since=, the response also proves that the log extends the log of that earlier size.
+		earlierSize, err := strconv.ParseUint(r.URL.Query().Get("since"), 10, 63)
 		if err != nil && r.URL.Query().Has("since") {
 			return badParameter("since")
 		}
 
-		checkpoint, err := fl.Checkpoint(r.Context(), r.PathValue("workspace"), since)
+		checkpoint, err := fl.Checkpoint(r.Context(), r.PathValue("workspace"), earlierSize)
 		if err != nil {
 			return err
 		}
@@ -72,8 +68,8 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Hand
 	})
 }
 
-// RecordStanding returns the current signed checkpoint of the department in the request's path. Only members of the
-// department may read it.
+// RecordStanding returns the current signed checkpoint of the event log of the department in the request's path. Only
+// members of the department may read it.
 func (fl *Files) RecordStanding(r *http.Request) (*history.Standing, error) {
 	if err := fl.requireMember(r); err != nil {
 		return nil, err
@@ -81,16 +77,17 @@ func (fl *Files) RecordStanding(r *http.Request) (*history.Standing, error) {
 	return fl.Checkpoint(r.Context(), r.PathValue("workspace"), 0)
 }
 
-// requireMember refuses callers who are not members of the department, and
-// every caller if checkpoints are not configured.
+// requireMember refuses a caller who is neither a member of the department nor has read access to it. It refuses every
+// caller if checkpoints are not configured.
 func (fl *Files) requireMember(r *http.Request) error {
 	caller, workspace := access.CallerFrom(r.Context()), r.PathValue("workspace")
 	isMember := slices.ContainsFunc(caller.Memberships, func(m *apiv1.Membership) bool { return m.Workspace == workspace })
+	hasReadAccess := caller.GrantIn(access.InitiativeRef{Workspace: workspace}) >= apiv1.Grant_GRANT_READ
 
 	switch {
 	case !caller.Authenticated():
 		return decider.Refuse("account/signed-out")
-	case !isMember && caller.GrantIn(access.InitiativeRef{Workspace: workspace}) < apiv1.Grant_GRANT_READ:
+	case !isMember && !hasReadAccess:
 		return decider.Refuse("gateway/not-permitted", "method", "Checkpoint")
 	case fl.Checkpoint == nil || fl.History == nil:
 		return decider.Refuse("gateway/not-found")
@@ -117,16 +114,20 @@ func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *histo
 // checkpointText returns the public key followed by a checkpoint of each department, for inclusion in a file. It
 // returns "" if a department has no checkpoint, or if the checkpoints are signed with different keys.
 func checkpointText(
-	ctx context.Context, workspaces []string, sign func(context.Context, string) *history.Standing,
+	ctx context.Context, workspaces []string, checkpointOf func(context.Context, string) *history.Standing,
 ) string {
-	var key, text string
-	for _, workspace := range slices.Compact(slices.Sorted(slices.Values(workspaces))) {
-		signed := sign(ctx, workspace)
-		if signed == nil || (key != "" && signed.Key != key) {
+	var publicKey, text string
+	distinctWorkspaces := slices.Compact(slices.Sorted(slices.Values(workspaces)))
+	for _, workspace := range distinctWorkspaces {
+		signed := checkpointOf(ctx, workspace)
+		if signed == nil {
 			return ""
 		}
-		if text == "" {
-			key, text = signed.Key, signed.Key+"\n"
+		if publicKey != "" && signed.Key != publicKey {
+			return ""
+		}
+		if text == "" { // the first checkpoint
+			publicKey, text = signed.Key, signed.Key+"\n"
 		}
 		text += "\n" + signed.Checkpoint
 	}
@@ -142,8 +143,8 @@ type dailyCheckpoints struct {
 	byDepartment map[string]*history.Standing
 }
 
-// todaysCheckpoints returns today's checkpoints of the departments that the entries belong to, in the format of
-// checkpointText.
+// todaysCheckpoints returns, as text, a signed checkpoint for each department that has one of the feed entries.
+// Checkpoints are cached for a day, because fresher ones would reveal when a department's groups are active.
 func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.NumberedEntry) string {
 	var workspaces []string
 	for _, entry := range entries {
@@ -176,17 +177,17 @@ func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *doc.Check
 
 	// Drawing a QR code takes several milliseconds, and the checkpoint changes only with a commit.
 	text := signed.Key + "\n\n" + signed.Checkpoint
-	if last, isCached := fl.checkpointQRs.Load(workspace); isCached && last.(*doc.Checkpoint).Text == text {
-		return last.(*doc.Checkpoint)
+	if cached, isCached := fl.checkpointQRs.Load(workspace); isCached && cached.(*doc.Checkpoint).Text == text {
+		return cached.(*doc.Checkpoint)
 	}
 
-	picture, err := rpc.DrawQR(text)
+	svg, err := rpc.DrawQR(text)
 	if err != nil {
 		return nil
 	}
 
 	checkpoint := &doc.Checkpoint{
-		Text: text, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(picture)),
+		Text: text, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(svg)),
 	}
 	fl.checkpointQRs.Store(workspace, checkpoint)
 

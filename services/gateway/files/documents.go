@@ -39,10 +39,10 @@ import (
 // headers that keep browsers from running it as a page.
 
 const (
-	// documentFormBytes limits the size of an upload's form fields other than the file.
-	documentFormBytes = 64 << 10
-	// documentTimeout limits the duration of an upload. It suffices for 8 MiB at 400 kbit/s.
-	documentTimeout = 3 * time.Minute
+	// maxFormFieldBytes limits the size of an upload's form fields other than the file.
+	maxFormFieldBytes = 64 << 10
+	// uploadTimeout limits the duration of an upload. It suffices for 8 MiB at 400 kbit/s.
+	uploadTimeout = 3 * time.Minute
 	// documentCleanupInterval is how often the gateway looks for withdrawn files that a crash left on disk.
 	documentCleanupInterval = 24 * time.Hour
 	// documentPolicy is the Content-Security-Policy of a document: no script, no form, no frame, no origin.
@@ -69,8 +69,9 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 	}
 
 	initiative, _, _ := strings.Cut(sessionID, ":")
-	caller, target := access.CallerFrom(ctx), access.InitiativeRef{Workspace: workspace, Initiative: initiative}
-	if caller.Evaluates(target) { // pictures of a session show people
+	caller, groupRef := access.CallerFrom(ctx), access.InitiativeRef{Workspace: workspace, Initiative: initiative}
+	// An evaluator (an outsider with read-only access) gets no documents, because photos of a session show people.
+	if caller.Evaluates(groupRef) {
 		return decider.Refuse("evidence/minutes-of-the-group")
 	}
 
@@ -87,7 +88,7 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	if caller.ReadsAsAdministrator(target) {
+	if caller.ReadsAsAdministrator(groupRef) { // an administrator who is not a member of the group
 		fl.Guard.LogAccess(ctx, caller, &peoplev1.Opened{
 			Workspace: workspace, Initiative: initiative, Kind: access.LogDocument, About: sessionID, Administers: true,
 		})
@@ -101,8 +102,11 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// queryDocument returns the names of a session's stored files. Unless number is 0, it also returns the file name and
-// the decryption key of the document with that number.
+// fileNamesOnly is the document number (0) for which queryDocument returns only the names of a session's files.
+const fileNamesOnly = 0
+
+// queryDocument returns the names of a session's stored files, and the file name and decryption key of the document
+// with the given number.
 func (fl *Files) queryDocument(
 	ctx context.Context, workspace, sessionID string, number uint32,
 ) (*apiv1.DocumentResponse, error) {
@@ -113,7 +117,9 @@ func (fl *Files) queryDocument(
 
 // documentForm is a parsed upload of a document.
 type documentForm struct {
-	Command, Title string
+	// Command is the form's hidden UUID, from which the command id is derived.
+	Command string
+	Title   string
 	// Input has everything typed into the page, so that it can be shown again after a refusal. It is nil if the body
 	// could not be read.
 	Input   *forms.Input
@@ -127,11 +133,11 @@ type documentForm struct {
 func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, documentForm, error) {
 	ctx, caller := r.Context(), access.CallerFrom(r.Context())
 	addCmd := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}
-	target := access.Target(addCmd)
+	groupRef := access.Target(addCmd)
 	if !caller.Authenticated() {
 		return nil, documentForm{}, decider.Refuse("account/signed-out")
 	}
-	if caller.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART { // before the file is read
+	if caller.GrantIn(groupRef) < apiv1.Grant_GRANT_TAKE_PART { // refuse early, without reading the upload
 		return nil, documentForm{}, decider.Refuse("gateway/not-permitted",
 			"method", string(proto.MessageName(addCmd).Name()))
 	}
@@ -141,29 +147,30 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 		return nil, form, err
 	}
 
-	kind, content, err := documents.Look(form.content)
+	kind, content, err := documents.Look(form.content) // detects the file type and strips a picture's metadata
 	if err != nil {
 		return nil, form, err
 	}
 
-	hash := sha256.Sum256(form.content)
-	id, ok := forms.CommandID(form.Command, "document", form.Title+"\n"+string(hash[:]))
+	// The same form with the same title and file gets the same command id, so that it is recorded only once.
+	fileHash := sha256.Sum256(form.content)
+	commandID, ok := forms.CommandID(form.Command, "document", form.Title+"\n"+string(fileHash[:]))
 	if !ok {
 		return nil, form, decider.Refuse("gateway/command-id")
 	}
 
-	addCmd.By, addCmd.Title = caller.ParticipantIn(target), rpc.ClearText(form.Title)
+	addCmd.By, addCmd.Title = caller.ParticipantIn(groupRef), rpc.ClearText(form.Title)
 	addCmd.Kind, addCmd.Bytes = kind, uint32(len(content))
 	receipt, err := fl.storeAndRecord(ctx, content, &commandv1.Command{
-		Id: id, Actor: caller.Actor(target), Correlation: bus.Correlation(ctx),
+		Id: commandID, Actor: caller.Actor(groupRef), Correlation: bus.Correlation(ctx),
 		Of: &commandv1.Command_AddDocument{AddDocument: addCmd},
 	})
 
 	return receipt, form, err
 }
 
-// storeAndRecord writes the content of a document to disk and then sends its command to the ledger. It deletes the file
-// again if it is certain that no event refers to it.
+// storeAndRecord writes an uploaded document to disk, and then sends the AddDocument command to the ledger service,
+// which records it in the event log. If the file was certainly not recorded, storeAndRecord deletes it again.
 func (fl *Files) storeAndRecord(
 	ctx context.Context, content []byte, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
@@ -172,24 +179,24 @@ func (fl *Files) storeAndRecord(
 	}
 
 	addCmd := cmd.GetAddDocument()
-	file, key, err := fl.Documents.Put(addCmd.Workspace, addCmd.Session, content)
+	fileName, decryptionKey, err := fl.Documents.Put(addCmd.Workspace, addCmd.Session, content)
 	if err != nil {
 		return nil, err
 	}
 
-	addCmd.File, addCmd.Key = file, rpc.ClearText(key)
+	addCmd.File, addCmd.Key = fileName, rpc.ClearText(decryptionKey)
 	receipt, err := fl.API.Send(ctx, addCmd.Workspace, cmd)
 	if err != nil && reply.IsTemporary(fl.Replies.RefusalFor(ctx, err).Code) {
-		return nil, err // the command may have been recorded
+		return nil, err // keep the file, because the command may have been recorded
 	}
 	if err != nil {
-		return nil, errors.Join(err, fl.Documents.Remove(addCmd.Workspace, addCmd.Session, file))
+		return nil, errors.Join(err, fl.Documents.Remove(addCmd.Workspace, addCmd.Session, fileName))
 	}
 
 	// If the same form was sent twice, the ledger recorded only the first command, and this second file is not needed.
-	recorded, err := fl.queryDocument(ctx, addCmd.Workspace, addCmd.Session, 0)
-	if err == nil && !slices.Contains(recorded.Files, file) {
-		if err := fl.Documents.Remove(addCmd.Workspace, addCmd.Session, file); err != nil {
+	recorded, err := fl.queryDocument(ctx, addCmd.Workspace, addCmd.Session, fileNamesOnly)
+	if err == nil && !slices.Contains(recorded.Files, fileName) {
+		if err := fl.Documents.Remove(addCmd.Workspace, addCmd.Session, fileName); err != nil {
 			fl.Logger.Warn("gateway: failed to delete the redundant file of a duplicate upload",
 				"workspace", addCmd.Workspace, "error", err)
 		}
@@ -205,11 +212,12 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 		return form, decider.Refuse("gateway/content-type")
 	}
 
-	data, err := fl.Edge.Read(w, r, session.DocumentBytesMost+documentFormBytes, documentTimeout)
+	const maxFileBytes = session.DocumentBytesMost
+	data, err := fl.Edge.Read(w, r, maxFileBytes+maxFormFieldBytes, uploadTimeout)
 	if err != nil {
 		w.Header().Set("Connection", "close") // do not wait for the rest of the body
 		if decider.CodeOf(err) == "gateway/too-large" {
-			err = tooLargeDocument(max(r.ContentLength, session.DocumentBytesMost+1))
+			err = tooLargeDocument(max(r.ContentLength, maxFileBytes+1)) // ContentLength may be unknown (-1)
 		}
 		return form, err
 	}
@@ -226,17 +234,20 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 		if err == nil {
 			value, err = io.ReadAll(part)
 		}
-
 		if err != nil {
 			return form, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
 
-		if part.FormName() != "file" && !form.Input.Add(part.FormName(), string(value)) {
-			continue // a field of another form of the page
+		if part.FormName() != "file" {
+			// The browser may also send the fields of the page's other forms.
+			belongsToUploadForm := form.Input.Add(part.FormName(), string(value))
+			if !belongsToUploadForm {
+				continue
+			}
 		}
 
 		switch part.FormName() {
-		case access.FieldPerson:
+		case access.FieldPerson: // the account that the form was rendered for; it must still be signed in
 			if err := access.FromContext(r.Context()).ForPerson(string(value)); err != nil {
 				return form, err
 			}
@@ -252,7 +263,7 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 	if len(form.content) == 0 {
 		return form, decider.Refuse("session/document-missing")
 	}
-	if len(form.content) > session.DocumentBytesMost {
+	if len(form.content) > maxFileBytes {
 		return form, tooLargeDocument(int64(len(form.content)))
 	}
 
@@ -262,9 +273,10 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 // tooLargeDocument returns the refusal for a file of the given size in bytes.
 func tooLargeDocument(size int64) error {
 	const megabyte = 1 << 20
+	const maxMegabytes = session.DocumentBytesMost / megabyte
+	megabytes := (size + megabyte - 1) / megabyte // rounded up
 	return decider.Refuse(
-		"session/document-too-large", "most", strconv.Itoa(session.DocumentBytesMost/megabyte),
-		"size", strconv.FormatInt((size+megabyte-1)/megabyte, 10),
+		"session/document-too-large", "most", strconv.Itoa(maxMegabytes), "size", strconv.FormatInt(megabytes, 10),
 	)
 }
 
@@ -276,7 +288,7 @@ func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, sessio
 		return
 	}
 
-	files, err := fl.queryDocument(ctx, workspace, sessionID, 0)
+	files, err := fl.queryDocument(ctx, workspace, sessionID, fileNamesOnly) // files is not nil, even after an error
 	for _, file := range files.Withdrawn {
 		err = errors.Join(err, fl.Documents.Remove(workspace, sessionID, file))
 	}

@@ -14,27 +14,29 @@ import (
 // and polls with that id while the file is being built.
 type exportProgress struct {
 	mu      sync.Mutex
-	running map[string]exportSteps
+	running map[string]exportSteps // keyed by the client's progress id
 }
 
+// exportSteps counts the finished steps and the total steps of an export.
 type exportSteps struct {
 	Done int `json:"done"`
 	All  int `json:"all"`
 }
 
-// progressID matches the id, in the form of a UUID, that a client chooses to poll an export's progress.
-var progressID = regexp.MustCompile(`^[0-9a-f-]{36}$`)
+// progressIDPattern matches the id, in the form of a UUID, that a client chooses to poll an export's progress.
+var progressIDPattern = regexp.MustCompile(`^[0-9a-f-]{36}$`)
 
 // track registers an export under the id in its ?progress= parameter, until end is called. It returns the request
 // without that parameter, and with a context that reports the export's steps. A request without a valid id is returned
 // unchanged.
 func (p *exportProgress) track(r *http.Request) (stripped *http.Request, end func()) {
 	id := r.URL.Query().Get("progress")
-	if !progressID.MatchString(id) {
+	if !progressIDPattern.MatchString(id) {
 		return r, func() {}
 	}
 
-	r = r.WithContext(export.WithProgress(r.Context(), func(done, all int) { p.set(id, exportSteps{done, all}) }))
+	onProgress := func(done, all int) { p.set(id, exportSteps{Done: done, All: all}) }
+	r = r.WithContext(export.WithProgress(r.Context(), onProgress))
 	p.set(id, exportSteps{})
 
 	return WithoutParameters(r, "progress"), func() {

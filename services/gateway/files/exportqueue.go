@@ -21,7 +21,7 @@ func newExportQueue(atOnce, waiting int) *exportQueue {
 func (q *exportQueue) run(w http.ResponseWriter, r *http.Request, export func() error) error {
 	select {
 	case q.slots <- struct{}{}:
-	default:
+	default: // all slots are busy, so take a place in the waiting line
 		select {
 		case q.waiting <- struct{}{}:
 		default:
@@ -39,11 +39,11 @@ func (q *exportQueue) run(w http.ResponseWriter, r *http.Request, export func() 
 	}
 
 	defer func() { <-q.slots }()
-
 	return export()
 }
 
-// exportLanguage returns the language for the labels in an export. Readers of easy Italian get standard Italian.
+// exportLanguage returns the language for the labels in an export: the user's language without its variant. For
+// example, easy-to-read Italian becomes "it".
 func exportLanguage(w http.ResponseWriter, r *http.Request) string {
 	lang, _, _ := strings.Cut(access.PageLanguage(w, r), "-")
 	return lang

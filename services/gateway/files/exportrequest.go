@@ -17,8 +17,8 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// ExportRequest parses the query parameters of a request for a workspace's export or report. It refuses unknown and
-// repeated parameters.
+// ExportRequest parses the query parameters of a request for a workspace's export or report. The result is the filter
+// that selects the decisions. It refuses unknown and repeated parameters.
 func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
 	for name, values := range parameters {
@@ -35,8 +35,9 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		return nil, err
 	}
 
-	parseEnum := func(name string, codes map[string]int32) int32 {
-		number, known := codes[parameters.Get(name)]
+	// parseEnum returns 0 for a missing parameter. For an unknown value it also sets err.
+	parseEnum := func(name string, numbersByValue map[string]int32) int32 {
+		number, known := numbersByValue[parameters.Get(name)]
 		if !known && parameters.Get(name) != "" {
 			err = badParameter(name)
 		}
@@ -63,23 +64,26 @@ var exportParameters = []string{
 // The values of the URL parameter "figures", which selects the version of the method for computing statistics. It keeps
 // cited statistics reproducible (docs/rules/figures.md, "Citations").
 const (
-	// figuresV1 classifies each decision by its group's current scope, area and stage. Citations of this version omit
-	// the parameter.
+	// figuresV1 is the old method for statistics: it classifies each decision by its group's current scope, area and
+	// stage. URLs that cite this version have no "figures" parameter.
 	figuresV1 = "1"
-	// CurrentFigures classifies each decision by the scope, area and stage that its group had when it was decided.
+	// CurrentFigures is the current method for statistics: it classifies each decision by the scope, area and stage
+	// that its group had at the time of the decision.
 	CurrentFigures = "2"
 )
 
-// looksLikeCitation reports whether a URL's parameters probably come from a generated citation. In a citation, both
-// asOf and knownAt include a time of day, whereas people choose whole days.
+// looksLikeCitation reports whether a URL was probably generated to cite statistics. In such a URL, both asOf and
+// knownAt include a time of day, whereas people type only dates.
 func looksLikeCitation(parameters url.Values) bool {
 	return len(parameters.Get("asOf")) > len(time.DateOnly) && len(parameters.Get("knownAt")) > len(time.DateOnly)
 }
 
-// parsePeriod parses the time parameters of an export or a report. Each is an instant or a day in UTC. The days in from
-// and to are both included. A day in asOf or knownAt means its last second, as on the command line.
+// parsePeriod parses the parameters that select the time range and the method of an export or a report. Each time is an
+// instant or a date in UTC. The dates in "from" and "to" are both included. A date in "asOf" or "knownAt" means the
+// last second of that day, as on the command line.
 func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error) {
-	// parseInstant parses a parameter. A day stands for its midnight plus dayOffset.
+	// parseInstant returns nil for a missing parameter, and sets err for an invalid one. A date without a time means
+	// the start of that day plus dayOffset.
 	parseInstant := func(name string, dayOffset time.Duration) *timestamppb.Timestamp {
 		text := parameters.Get(name)
 		if text == "" {
@@ -99,21 +103,22 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 
 	const endOfDay, lastSecond = 24 * time.Hour, 24*time.Hour - time.Second
 	period = &apiv1.EvidencePeriod{
-		Who: cmp.Or(parameters.Get("who"), evidence.Strict), CaughtUp: true,
-		From: parseInstant("from", 0), To: parseInstant("to", endOfDay),
+		Who:      cmp.Or(parameters.Get("who"), evidence.Strict), // the definition of "service users"
+		CaughtUp: true,                                           // wait for the latest commits
+		From:     parseInstant("from", 0), To: parseInstant("to", endOfDay),
 		AsOf:    cmp.Or(parseInstant("asOf", lastSecond), parseInstant("as_of", lastSecond)),
 		KnownAt: parseInstant("knownAt", lastSecond),
 	}
 
-	asOf, formerAsOf := parameters.Get("asOf"), parameters.Get("as_of")
-	if err == nil && asOf != "" && formerAsOf != "" && asOf != formerAsOf {
+	asOf, legacyAsOf := parameters.Get("asOf"), parameters.Get("as_of")
+	spellingsDisagree := asOf != "" && legacyAsOf != "" && asOf != legacyAsOf
+	if err == nil && spellingsDisagree {
 		err = badParameter("as_of")
 	}
 
-	// "figures" is the version of the method. Citations made under version 1, which LatestLabels selects, lack the
-	// parameter.
+	// "figures" is the version of the statistical method. Setting LatestLabels selects version 1.
 	switch parameters.Get("figures") {
-	case "":
+	case "": // URLs that cite version 1 lack the parameter
 		period.LatestLabels = looksLikeCitation(parameters)
 	case figuresV1:
 		period.LatestLabels = true

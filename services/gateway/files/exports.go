@@ -44,15 +44,16 @@ type exportFile struct {
 type exportData struct {
 	doc   *export.Document
 	table *export.Table
-	votes *export.Published
+	votes *export.Published // set only for votesFile
 	lang  string
 }
 
 const (
-	typeXLSX  = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
-	TypeCSV   = "text/csv; charset=utf-8"
-	typeSAV   = "application/x-spss-sav"
-	typeZIP   = "application/zip"
+	typeXLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+	TypeCSV  = "text/csv; charset=utf-8"
+	typeSAV  = "application/x-spss-sav"
+	typeZIP  = "application/zip"
+	// votesFile is the name of the export with the totals of votes, in the Popolo format.
 	votesFile = "tavolo-votes.json"
 )
 
@@ -66,7 +67,8 @@ var exportTables = []string{
 var exportFiles = func() map[string]exportFile {
 	files := map[string]exportFile{
 		"tavolo.xlsx": {typeXLSX, "", func(w io.Writer, data *exportData) error {
-			return export.WriteXLSX(w, data.doc, data.lang, true)
+			const useLabels = true
+			return export.WriteXLSX(w, data.doc, data.lang, useLabels)
 		}},
 		"tavolo-data.zip": {typeZIP, "", func(w io.Writer, data *exportData) error {
 			return export.WritePackage(w, data.doc, data.lang)
@@ -98,14 +100,13 @@ var exportFiles = func() map[string]exportFile {
 const (
 	// exportsAtOnce and exportsWaiting limit the running and the queued exports of single departments.
 	exportsAtOnce, exportsWaiting = 4, 8
-	// multiDepartmentAtOnce limits the running exports of several departments. An export of all departments takes 0.3
-	// GB.
+	// multiDepartmentAtOnce limits the concurrent exports that cover several departments, because one such export can
+	// need 0.3 GB of memory.
 	multiDepartmentAtOnce = 1
-	// openDataAtOnce and openDataWaiting limit the running and the queued builds of open data. Anyone may request it,
-	// so it has its own queue and cannot block evaluators.
+	// openDataAtOnce and openDataWaiting limit the running and the queued builds of open data. Open data has a separate
+	// queue, so that anonymous visitors cannot block the exports of signed-in users.
 	openDataAtOnce, openDataWaiting = 2, 4
-	// maxOpenDataRequests limits the requests for open data that are in progress, including those served from the
-	// cache.
+	// maxOpenDataRequests limits the concurrent requests for open data, including those served from the cache.
 	maxOpenDataRequests = 32
 	// exportRetryAfter is the value of Retry-After in seconds.
 	exportRetryAfter = "5"
@@ -113,30 +114,31 @@ const (
 
 // ExportRoutes registers the routes for exports, snapshots and open data.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
-	singleQueue := newExportQueue(exportsAtOnce, exportsWaiting)
-	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(singleQueue, ExportRequest, fl.serveExport))
-	handle("GET /v1/workspaces/{workspace}/snapshot", fl.queued(singleQueue, ExportRequest, fl.serveDepartmentSnapshot))
+	oneDepartmentQueue := newExportQueue(exportsAtOnce, exportsWaiting)
+	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(oneDepartmentQueue, ExportRequest, fl.serveExport))
+	handle("GET /v1/workspaces/{workspace}/snapshot",
+		fl.queued(oneDepartmentQueue, ExportRequest, fl.serveDepartmentSnapshot))
 
-	multiQueue := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
+	multiDepartmentQueue := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
 	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
 		req, place, err := fl.PlaceRequest(r)
 		if err != nil {
 			return err
 		}
-		return multiQueue.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
+		return multiDepartmentQueue.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
 	})
 
-	exportSeveral := fl.queued(multiQueue, fl.exportRequestForMany, fl.serveExport)
+	exportDepartments := fl.queued(multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
 	handle("GET /v1/export/progress/{id}", fl.exportProgress.show)
 	handle("GET /v1/export/{file}", func(w http.ResponseWriter, r *http.Request) error {
-		r, end := fl.exportProgress.track(r)
-		defer end()
-		return exportSeveral(w, r)
+		r, stopTracking := fl.exportProgress.track(r)
+		defer stopTracking()
+		return exportDepartments(w, r)
 	})
 
 	cache := newOpenDataCache()
 	handle("GET /open-data/{workspace}/download", func(w http.ResponseWriter, r *http.Request) error {
-		return cache.sending.run(w, r, func() error { return fl.openData(w, r, cache) })
+		return cache.requestQueue.run(w, r, func() error { return fl.serveOpenData(w, r, cache) })
 	})
 }
 
@@ -159,8 +161,7 @@ func (fl *Files) queued(
 	}
 }
 
-// serveExport builds the file named in the request's path and sends it as a download. If the caller is an evaluator, it
-// records the download in the access log.
+// serveExport builds the file named in the request's path and sends it as a download.
 func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest) error {
 	name := r.PathValue("file")
 	file, exists := exportFiles[name]
@@ -186,8 +187,9 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 	}
 
 	data.doc = evaluation.DocumentOf(file.table)
-	// Only these formats have a place for the signed checkpoints.
-	if file.contentType == typeXLSX || file.contentType == typeZIP || name == votesFile {
+	// Include the signed checkpoints of the event logs (Sealed), if the format has a place for them.
+	canHoldCheckpoints := file.contentType == typeXLSX || file.contentType == typeZIP || name == votesFile
+	if canHoldCheckpoints {
 		data.doc.Sealed = checkpointText(ctx, selectedDepartments(req), fl.currentCheckpoint)
 		if data.votes != nil {
 			data.votes.Sealed = data.doc.Sealed
@@ -203,21 +205,28 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 		return fmt.Errorf("write %s: %w", name, err)
 	}
 
-	var logEntries []*peoplev1.Opened
-	caller := access.CallerFrom(ctx)
-	for _, target := range access.Targets(req) {
-		if caller.Account != "" && caller.Evaluates(target) {
-			logEntries = append(logEntries, &peoplev1.Opened{Workspace: target.Workspace, Kind: access.LogFile, About: name})
-		}
-	}
+	fl.logEvaluatorDownload(ctx, req, name)
 
-	fl.Guard.LogAccess(ctx, caller, logEntries...)
-
-	stem, extension, _ := strings.Cut(cmp.Or(r.PathValue("workspace"), "tavolo-departments")+"-"+name, ".")
+	downloadName := cmp.Or(r.PathValue("workspace"), "tavolo-departments") + "-" + name
+	stem, extension, _ := strings.Cut(downloadName, ".")
 	reply.SetAttachment(w, stem, extension)
 	reply.WriteBytes(w, http.StatusOK, file.contentType, content.Bytes())
 
 	return nil
+}
+
+// logEvaluatorDownload records a download in the access log of each requested department in which the caller is an
+// evaluator (an outsider with read-only access).
+func (fl *Files) logEvaluatorDownload(ctx context.Context, req *apiv1.ListRoleLedgerRequest, fileName string) {
+	var entries []*peoplev1.Opened
+	caller := access.CallerFrom(ctx)
+	for _, target := range access.Targets(req) {
+		if caller.Account != "" && caller.Evaluates(target) {
+			entries = append(entries, &peoplev1.Opened{Workspace: target.Workspace, Kind: access.LogFile, About: fileName})
+		}
+	}
+
+	fl.Guard.LogAccess(ctx, caller, entries...)
 }
 
 // selectedDepartments returns the ids of the departments that a request covers.
@@ -228,33 +237,36 @@ func selectedDepartments(req *apiv1.ListRoleLedgerRequest) []string {
 	return req.Period.GetDepartments()
 }
 
-// applyDisclosureRules removes the counts of people that a file must not show, and records the remaining counts as
-// published. It does nothing for a file without such counts.
+// applyDisclosureRules keeps an export from revealing individuals when it is compared with earlier exports. The Release
+// methods check the file's counts of people against the store fl.Releases, and record them there as published. votes is
+// nil unless the file is the export of votes.
 func (fl *Files) applyDisclosureRules(
 	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
 ) error {
+	hasFindings := file.table == "" || file.table == "findings" // findings count the people affected
+
 	switch {
-	// Without a record of what was published earlier, no vote counts are safe to publish.
 	case votes != nil && fl.Releases == nil:
-		votes.Withhold()
+		votes.Withhold() // removes all totals, because they cannot be checked without the store
 	case votes != nil: // a file of votes contains no findings
 		return votes.Release(ctx, fl.Releases)
-	case fl.Releases != nil && (file.table == "" || file.table == "findings"):
+	case fl.Releases != nil && hasFindings:
 		return evaluation.Release(ctx, fl.Releases)
 	}
 
 	return nil
 }
 
-// exportRequestForMany parses a request for a file of several departments; see PlaceRequest. It refuses the file of
-// votes, which exists only for a single department.
-func (fl *Files) exportRequestForMany(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
+// parseMultiDepartmentRequest parses a request for an export that covers several departments. It refuses a request that
+// selects none, and a request for the file of votes, which exists only for a single department.
+func (fl *Files) parseMultiDepartmentRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
 	selectsNothing := strings.Trim(parameters.Get("departments"), ",") == "" && parameters.Get("place") == ""
 	if selectsNothing || r.PathValue("file") == votesFile {
 		return nil, badParameter("departments")
 	}
 
-	req, _, err := fl.placeRequest(r, parameters.Has("place"))
+	needsPlace := parameters.Has("place")
+	req, _, err := fl.placeRequest(r, needsPlace)
 	return req, err
 }

@@ -24,7 +24,7 @@ func clientNetwork(r *http.Request) string {
 	return feed.Network(address.String())
 }
 
-// feedTokenHash returns the hash of the feed token in a request; see readFeedToken.
+// feedTokenHash returns the hash of the feed token in the request's Authorization header.
 func feedTokenHash(r *http.Request) ([]byte, error) {
 	token, err := readFeedToken(r)
 	if err != nil {
@@ -62,15 +62,18 @@ func feedParameters(r *http.Request, cursorName string) (cursor uint64, limit ui
 
 	limit, lang = defaultPageSize, reply.Language(r.Header)
 	for name, values := range query {
-		number, parseErr := strconv.ParseUint(values[0], 10, 63)
-		switch {
-		case len(values) != 1 || !slices.Contains(allowedNames, name):
+		if len(values) != 1 || !slices.Contains(allowedNames, name) {
 			return 0, 0, "", unknownParameter(allowedNames)
+		}
+
+		number, parseErr := strconv.ParseUint(values[0], 10, 63)
+		isNumber := parseErr == nil
+		switch {
 		case name == "lang" && slices.Contains(catalogue.Languages(), values[0]):
 			lang = values[0]
-		case name == cursorName && parseErr == nil:
+		case name == cursorName && isNumber:
 			cursor = number
-		case name == "limit" && parseErr == nil && number > 0:
+		case name == "limit" && isNumber && number > 0:
 			limit = uint32(min(number, maxPageSize))
 		default:
 			return 0, 0, "", badParameter(name)
@@ -80,10 +83,11 @@ func feedParameters(r *http.Request, cursorName string) (cursor uint64, limit ui
 	return cursor, limit, lang, nil
 }
 
+// feedSite describes this server for the links and ids in a feed. authority is the host name in the feed's tag: URIs.
 func feedSite(r *http.Request, authority string) feed.Site {
 	return feed.Site{Base: access.FromContext(r.Context()).Base, Authority: authority}
 }
 
-// isTokenInvalid reports whether err means that a feed token is unknown, expired or revoked. Only such errors end a
-// stream; after others it retries, because the feeds service or NATS may be briefly unavailable.
+// isTokenInvalid reports whether err means that a feed token is unknown, expired or revoked. Unlike an outage of the
+// feeds service or NATS, such an error is not worth retrying.
 func isTokenInvalid(err error) bool { return strings.HasPrefix(decider.CodeOf(err), "feeds/token-") }

@@ -34,14 +34,13 @@ import (
 const (
 	// defaultPageSize and maxPageSize are the default and the maximum number of entries in a page.
 	defaultPageSize, maxPageSize = 50, 500
-	// tokenPerSecond and tokenBurst are the rate limit for the requests with one token.
-	tokenPerSecond, tokenBurst = 5, 60
-	// refusalReportsPerSecond limits how often the gateway tells the feeds service that a token has exceeded its rate
-	// limit.
+	// requestsPerTokenPerSecond and requestBurstPerToken are the rate limit for the requests with one token.
+	requestsPerTokenPerSecond, requestBurstPerToken = 5, 60
+	// refusalReportsPerSecond limits how often the gateway reports one rate-limited token to the feeds service.
 	refusalReportsPerSecond = 1.0 / 60
 )
 
-// afterAllEntries is a cursor beyond every entry. A request with it returns only the scope of the subscription.
+// afterAllEntries is a feed cursor beyond every entry. A request with it returns only the subscription's filters.
 const afterAllEntries = 1 << 62
 
 // feedHandler handles a request that carries a feed token. tokenHash is the hash of that token.
@@ -78,9 +77,9 @@ func (fl *Files) FeedRoutes(mux *http.ServeMux) {
 func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 	return fl.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
 		tokenHash, err := feedTokenHash(r)
-		if err == nil && !fl.feedState.buckets.Allow(hex.EncodeToString(tokenHash)) {
+		if err == nil && !fl.feedState.requestLimiter.Allow(hex.EncodeToString(tokenHash)) {
 			w.Header().Set("Retry-After", "10")
-			fl.reportRefused(r.Context(), tokenHash)
+			fl.reportRateLimited(r.Context(), tokenHash)
 			return decider.Refuse("feeds/too-fast")
 		}
 
@@ -100,9 +99,9 @@ func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 	})
 }
 
-// reportRefused reports to the feeds service, at a limited rate, that a token exceeded its rate limit.
-func (fl *Files) reportRefused(ctx context.Context, tokenHash []byte) {
-	if !fl.feedState.refusalReports.Allow(hex.EncodeToString(tokenHash)) {
+// reportRateLimited reports to the feeds service, at a limited rate, that a token exceeded its rate limit.
+func (fl *Files) reportRateLimited(ctx context.Context, tokenHash []byte) {
+	if !fl.feedState.reportLimiter.Allow(hex.EncodeToString(tokenHash)) {
 		return
 	}
 	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: tokenHash})
@@ -134,8 +133,8 @@ func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash [
 	return nil
 }
 
-// feedDocument returns the handler that serves a subscription's newest entries as an Atom or JSON feed, or older
-// entries if the request has ?before=.
+// feedDocument returns the handler that serves a subscription as an Atom or JSON feed. The feed has the newest entries,
+// or older entries if the request has ?before=.
 func (fl *Files) feedDocument(format feedFormat) feedHandler {
 	return func(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 		before, limit, lang, err := feedParameters(r, "before")
@@ -143,7 +142,8 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 			return err
 		}
 
-		// Only the first pull is counted as a use of the subscription, and reports the client's network.
+		// One HTTP request may pull several pages. Only the first pull counts as a use of the token, and reports the
+		// client's network to the feeds service.
 		network, isLaterPage := clientNetwork(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			req := &feedv1.PullRequest{
@@ -157,13 +157,13 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 		}
 
 		site := feedSite(r, page.Authority)
-		site.Of = fl.feedTitle(r.Context(), page.Scope)
+		site.Of = fl.feedTitle(r.Context(), page.Scope) // the feed's subject
 		if before == 0 {
 			// The newest page carries the signed checkpoints of the event logs.
 			site.Sealed = fl.todaysCheckpoints(r.Context(), page.Entries)
 		}
 
-		data, err := format.write(site, lang, page, before, linkedLimit(r, limit))
+		data, err := format.write(site, lang, page, before, limitForPageLinks(r, limit))
 		if err != nil {
 			return err
 		}
@@ -176,6 +176,7 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 
 // feedCalendar serves a calendar with the meetings of the public initiatives that a subscription covers.
 func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
+	// Request no entries. This call only checks the token and returns what the subscription covers.
 	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
 		Token: tokenHash, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
 	})
@@ -183,16 +184,18 @@ func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash 
 		return err
 	}
 
+	// Meetings have no outcome, so keep only the filters by department or group (Places) and by subject area.
+	const noOutcome = 0
 	scope := &feedv1.FeedScope{Places: page.Scope.GetPlaces(), Areas: page.Scope.GetAreas()}
 	isSubscribed := func(workspace string, group *apiv1.InitiativeSummary) bool {
-		return feed.Matches(scope, workspace, group.Id, int32(group.Area), 0)
+		return feed.Matches(scope, workspace, group.Id, int32(group.Area), noOutcome)
 	}
 	content, err := fl.buildPublicCalendar(r, fl.feedTitle(r.Context(), page.Scope), isSubscribed)
 	if err != nil {
 		return err
 	}
 
-	reply.WriteWithETag(w, r, typeCalendar, content)
+	reply.WriteWithETag(w, r, calendarContentType, content)
 	return nil
 }
 
@@ -209,7 +212,8 @@ func (fl *Files) feedKeys(w http.ResponseWriter, r *http.Request) error {
 
 // serveSample serves a feed with one invented decision, so that people can try their feed reader without a token.
 func (f feedFormat) serveSample(w http.ResponseWriter, r *http.Request) error {
-	data, err := f.write(feedSite(r, feed.SampleAuthority), reply.Language(r.Header), feed.Sample(), 0, 0)
+	const newestPage, noLimit = 0, 0
+	data, err := f.write(feedSite(r, feed.SampleAuthority), reply.Language(r.Header), feed.Sample(), newestPage, noLimit)
 	if err == nil {
 		reply.WriteWithETag(w, r, f.contentType, data)
 	}

@@ -33,43 +33,44 @@ const (
 	// heartbeatInterval is how often an idle stream sends a heartbeat. The stream also checks its token then, so a
 	// revoked token ends it within this time.
 	heartbeatInterval = 15 * time.Second
-	// streamsPerToken and maxStreams limit the open streams of one token and of all tokens together.
-	streamsPerToken, maxStreams = 20, 2000
+	// maxStreamsPerToken and maxStreams limit the open streams of one token and of all tokens together.
+	maxStreamsPerToken, maxStreams = 20, 2000
 	// streamWriteTimeout limits the time to write one entry.
 	streamWriteTimeout = 10 * time.Second
-	// reconnectDelay is the delay before a browser reconnects, in milliseconds.
-	reconnectDelay = 3000
+	// reconnectDelayMillis is the delay before a browser reconnects, in milliseconds.
+	reconnectDelayMillis = 3000
 )
 
 // feedState holds the rate limits and the open streams of feed readers, and notifies the streams of new entries.
 type feedState struct {
-	buckets        *edge.Buckets // limits the requests of a token
-	refusalReports *edge.Buckets // limits the refusals reported to the feeds service
-	subscription   *nats.Subscription
-	announcements  atomic.Uint64 // how often the feeds service has announced new entries
+	requestLimiter    *edge.Buckets // limits the requests of a token
+	reportLimiter     *edge.Buckets // limits the refusals reported to the feeds service
+	subscription      *nats.Subscription
+	announcementCount atomic.Uint64 // how often the feeds service has announced new entries
 
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced when there are new entries
-	// streams has the number of open streams by the hash of their token.
-	streams     map[string]int
-	streamCount int
-	openStreams sync.WaitGroup
+	// streamsByToken counts the open streams of each token. The key is the token's hash in hex.
+	streamsByToken map[string]int
+	streamCount    int
+	openStreams    sync.WaitGroup // lets shutdown wait for the streams
 }
 
+// newFeedState creates the rate limiters for feed readers, and subscribes to the announcements of new feed entries.
 func newFeedState(nc *nats.Conn, maxTrackedTokens int) (*feedState, error) {
 	f := &feedState{
-		buckets:        edge.NewBuckets(tokenPerSecond, tokenBurst, maxTrackedTokens),
-		refusalReports: edge.NewBuckets(refusalReportsPerSecond, 1, maxTrackedTokens),
-		changed:        make(chan struct{}), streams: map[string]int{},
+		requestLimiter: edge.NewBuckets(requestsPerTokenPerSecond, requestBurstPerToken, maxTrackedTokens),
+		reportLimiter:  edge.NewBuckets(refusalReportsPerSecond, 1, maxTrackedTokens),
+		changed:        make(chan struct{}), streamsByToken: map[string]int{},
 	}
 
 	var err error
 	f.subscription, err = nc.Subscribe(announce.FeedEntries, func(*nats.Msg) {
-		f.announcements.Add(1)
+		f.announcementCount.Add(1)
 
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		close(f.changed)
+		close(f.changed) // wakes all waiting streams
 		f.changed = make(chan struct{})
 	})
 	if err != nil {
@@ -88,32 +89,32 @@ func (f *feedState) nextChange() <-chan struct{} {
 
 // openStream registers a stream for a token, or refuses with feeds/too-many-streams. The returned context ends with the
 // request or when the gateway stops. The caller must call release when the stream ends.
-func (fl *Files) openStream(r *http.Request, token []byte) (ctx context.Context, release func(), err error) {
-	f, key := fl.feedState, hex.EncodeToString(token)
-	f.mu.Lock()
-	defer f.mu.Unlock()
+func (fl *Files) openStream(r *http.Request, tokenHash []byte) (ctx context.Context, release func(), err error) {
+	state, tokenKey := fl.feedState, hex.EncodeToString(tokenHash)
+	state.mu.Lock()
+	defer state.mu.Unlock()
 
-	if f.streams[key] >= streamsPerToken || f.streamCount >= maxStreams {
-		return nil, nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(streamsPerToken))
+	if state.streamsByToken[tokenKey] >= maxStreamsPerToken || state.streamCount >= maxStreams {
+		return nil, nil, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(maxStreamsPerToken))
 	}
 
-	f.streams[key]++
-	f.streamCount++
-	f.openStreams.Add(1)
+	state.streamsByToken[tokenKey]++
+	state.streamCount++
+	state.openStreams.Add(1)
 
 	ctx, cancel := context.WithCancel(r.Context())
-	stop := context.AfterFunc(fl.Ctx, cancel)
+	stopWatchingShutdown := context.AfterFunc(fl.Ctx, cancel)
 
 	return ctx, func() {
-		defer f.openStreams.Done()
-		stop()
+		defer state.openStreams.Done()
+		stopWatchingShutdown()
 		cancel()
 
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.streamCount--
-		if f.streams[key]--; f.streams[key] == 0 {
-			delete(f.streams, key)
+		state.mu.Lock()
+		defer state.mu.Unlock()
+		state.streamCount--
+		if state.streamsByToken[tokenKey]--; state.streamsByToken[tokenKey] == 0 {
+			delete(state.streamsByToken, tokenKey)
 		}
 	}, nil
 }
@@ -126,7 +127,7 @@ func (fl *Files) WaitForStreams() { fl.feedState.openStreams.Wait() }
 
 // feedEvents streams entries as server-sent events. Each event's id is the number of its entry, which a client sends
 // back as Last-Event-ID when it reconnects.
-func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte) error {
+func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	after, _, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
@@ -138,7 +139,7 @@ func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte
 		}
 	}
 
-	ctx, release, err := fl.openStream(r, token)
+	ctx, release, err := fl.openStream(r, tokenHash)
 	if err != nil {
 		return err
 	}
@@ -146,9 +147,10 @@ func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte
 
 	stream := &eventStream{w: w}
 	sendEntry := func(n uint64, entry []byte) error { return stream.write(fmt.Sprintf("id: %d\ndata: %s\n\n", n, entry)) }
+	sendHeartbeat := func() error { return stream.write(":\n\n") } // an empty comment, which clients ignore
 
-	err = fl.followFeed(ctx, token, clientNetwork(r), after, sendEntry, func() error { return stream.write(":\n\n") })
-	if !stream.begun {
+	err = fl.followFeed(ctx, tokenHash, clientNetwork(r), after, sendEntry, sendHeartbeat)
+	if !stream.headersSent { // an HTTP error response is still possible
 		return err
 	}
 
@@ -165,18 +167,19 @@ func (fl *Files) feedEvents(w http.ResponseWriter, r *http.Request, token []byte
 // eventStream writes server-sent events. It delays the HTTP headers until the first event, so that the handler can
 // still answer with an error status before that.
 type eventStream struct {
-	w     http.ResponseWriter
-	begun bool
+	w           http.ResponseWriter
+	headersSent bool
 }
 
+// write sends text to the client at once. The first call also sends the HTTP headers and the reconnection delay.
 func (s *eventStream) write(text string) error {
-	if !s.begun {
-		s.begun = true
+	if !s.headersSent {
+		s.headersSent = true
 		s.w.Header().Set("Content-Type", "text/event-stream")
 		s.w.Header().Set("Cache-Control", "no-store")
-		s.w.Header().Set("X-Accel-Buffering", "no")
+		s.w.Header().Set("X-Accel-Buffering", "no") // tells nginx not to buffer the stream
 		s.w.WriteHeader(http.StatusOK)
-		text = fmt.Sprintf("retry: %d\n\n", reconnectDelay) + text
+		text = fmt.Sprintf("retry: %d\n\n", reconnectDelayMillis) + text
 	}
 
 	control := http.NewResponseController(s.w)
@@ -184,8 +187,9 @@ func (s *eventStream) write(text string) error {
 		return fmt.Errorf("set write deadline: %w", err)
 	}
 
-	_, err := io.WriteString(s.w, text)
-	return asDisconnected(cmp.Or(err, control.Flush()))
+	_, writeErr := io.WriteString(s.w, text)
+	flushErr := control.Flush()
+	return asDisconnected(cmp.Or(writeErr, flushErr))
 }
 
 // asDisconnected converts any write error to errDisconnected.
@@ -211,18 +215,19 @@ func (fl *Files) streamError(ctx context.Context, err error) *decider.Refusal {
 	return fl.Replies.RefusalFor(ctx, err)
 }
 
-// feedLive serves the entries over a WebSocket. The client first sends its cursor, {"after":"n"}; the server then
+// feedLive streams feed entries over a WebSocket. The client first sends its cursor, {"after":"n"}. The server then
 // sends one {"n":…,"entry":{…}} per frame.
-func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, token []byte) error {
-	ctx, release, err := fl.openStream(r, token)
+func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
+	ctx, release, err := fl.openStream(r, tokenHash)
 	if err != nil {
 		return err
 	}
 	defer release()
 
-	// Refuse an invalid token while an HTTP response is still possible.
+	// Check the token before the upgrade, while an HTTP error response is still possible. This request returns no
+	// entries and does not count as a use of the token.
 	probe := &feedv1.PullRequest{
-		Token: token, After: afterAllEntries, Limit: 1, Uncounted: true, Network: clientNetwork(r),
+		Token: tokenHash, After: afterAllEntries, Limit: 1, Uncounted: true, Network: clientNetwork(r),
 	}
 	if _, err := bus.Call(ctx, fl.Conn, feedcall.Pull, probe); err != nil {
 		return err
@@ -243,15 +248,15 @@ func (fl *Files) feedLive(w http.ResponseWriter, r *http.Request, token []byte) 
 	}
 	defer func() { _ = conn.Close() }()
 
-	fl.streamToSocket(ctx, conn, token)
-
+	fl.streamToSocket(ctx, conn, tokenHash)
 	return nil
 }
 
 // streamToSocket reads the client's cursor and sends the entries after it, until the stream ends.
-func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token []byte) {
-	// Stops waiting for the cursor when the gateway stops.
-	defer context.AfterFunc(ctx, func() { _ = conn.NetConn().SetReadDeadline(time.Now()) })()
+func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, tokenHash []byte) {
+	// Interrupt the wait for the cursor if the gateway stops.
+	stopWatchingContext := context.AfterFunc(ctx, func() { _ = conn.NetConn().SetReadDeadline(time.Now()) })
+	defer stopWatchingContext()
 
 	after, err := readCursor(conn)
 	if err != nil {
@@ -272,20 +277,23 @@ func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token
 		_ = conn.SetWriteDeadline(time.Now().Add(streamWriteTimeout))
 		return asDisconnected(conn.WriteMessage(websocket.TextMessage, entry))
 	}
-	err = fl.followFeed(ctx, token, "", after, sendEntry, func() error {
+	sendPing := func() error {
 		return asDisconnected(conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(streamWriteTimeout)))
-	})
+	}
+	const noNetwork = "" // the handshake has already reported the client's network
+	err = fl.followFeed(ctx, tokenHash, noNetwork, after, sendEntry, sendPing)
 
-	reason := fl.streamError(ctx, err)
+	refusal := fl.streamError(ctx, err)
 	switch {
-	case reason != nil:
-		closeSocket(conn, websocket.ClosePolicyViolation, reason.Code)
+	case refusal != nil:
+		closeSocket(conn, websocket.ClosePolicyViolation, refusal.Code)
 	case fl.Ctx.Err() != nil:
 		closeSocket(conn, websocket.CloseGoingAway, "")
 	}
 }
 
-// readCursor reads the only message that a client sends, its cursor.
+// readCursor reads the only message that a client sends: the number of the last entry that it has. It then sets a read
+// deadline that each pong extends, so that a dead connection times out.
 func readCursor(conn *websocket.Conn) (after uint64, err error) {
 	conn.SetReadLimit(1 << 10)
 	_ = conn.SetReadDeadline(time.Now().Add(streamWriteTimeout))
@@ -301,7 +309,6 @@ func readCursor(conn *websocket.Conn) (after uint64, err error) {
 	if err := json.Unmarshal(data, &message); err != nil {
 		return 0, err
 	}
-
 	if message.After != "" {
 		if after, err = strconv.ParseUint(message.After.String(), 10, 63); err != nil {
 			return 0, err
@@ -317,39 +324,49 @@ func closeSocket(conn *websocket.Conn, code int, reason string) {
 	_ = conn.WriteControl(websocket.CloseMessage, websocket.FormatCloseMessage(code, reason), time.Now().Add(time.Second))
 }
 
-// followFeed sends the entries after a cursor, and then each new entry. It returns when the client disconnects, the
-// token becomes invalid, or the gateway stops. It buffers nothing: it requests the next page only after send has
-// returned. network is the client's network prefix (see clientNetwork).
+// sendEntries calls send with the number and the JSON of each entry. It stops at the first error.
+func sendEntries(entries []*feedv1.NumberedEntry, send func(n uint64, entry []byte) error) error {
+	for _, entry := range entries {
+		data, err := feed.JSON(entry)
+		if err != nil {
+			return err
+		}
+		if err := send(entry.N, data); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// followFeed sends the feed entries whose numbers are above after, and then each new entry. It returns when the client
+// disconnects, the token becomes invalid, or the gateway stops. It buffers nothing: it requests the next page only
+// after send has returned. network is the prefix of the client's IP address, or "".
 func (fl *Files) followFeed(
-	ctx context.Context, token []byte, network string, after uint64, send func(n uint64, entry []byte) error,
+	ctx context.Context, tokenHash []byte, network string, after uint64, send func(n uint64, entry []byte) error,
 	sendHeartbeat func() error,
 ) error {
 	heartbeat := time.NewTicker(heartbeatInterval)
 	defer heartbeat.Stop()
 
 	for isFirstPull := true; ; isFirstPull = false {
-		changed := fl.feedState.nextChange() // before the query, so that no entry is missed
+		newEntries := fl.feedState.nextChange() // before the query, so that no entry is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
-			Token: token, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull, Network: network,
+			Token: tokenHash, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull, Network: network,
 		})
-		network = "" // reported only once
+		network = "" // only the first pull reports the network, and counts as a use of the token
 
 		switch {
 		case ctx.Err() != nil:
 			return errDisconnected
 		case err != nil && (isFirstPull || isTokenInvalid(err)):
 			return err
-		case err == nil:
-			for _, entry := range page.Entries {
-				data, err := feed.JSON(entry)
-				if err == nil {
-					err = send(entry.N, data)
-				}
-				if err != nil {
-					return err
-				}
+		case err != nil: // probably a brief outage, so wait below and then try again
+		default:
+			if err := sendEntries(page.Entries, send); err != nil {
+				return err
 			}
-			hasAdvanced := page.CompleteTo > after // also if no entry matched this subscription
+			// CompleteTo is the next cursor. It advances even if the subscription filters out all new entries.
+			hasAdvanced := page.CompleteTo > after
 			after = max(after, page.CompleteTo)
 			if page.More && hasAdvanced {
 				continue
@@ -365,7 +382,7 @@ func (fl *Files) followFeed(
 		select {
 		case <-ctx.Done():
 			return errDisconnected
-		case <-changed:
+		case <-newEntries:
 		case <-heartbeat.C:
 			if err := sendHeartbeat(); err != nil {
 				return err

@@ -31,12 +31,14 @@ type Config struct {
 	API     *rpc.API
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
-	// Releases records which counts of people have been published in files, so that later files cannot be combined with
-	// them to reveal individuals.
+	// Releases records the published counts of people, so that later files cannot be combined with them to identify
+	// anyone.
 	Releases *releases.Store
-	// Checkpoint returns the signed state of a workspace's event log. History writes the hashes of all its commits.
+	// Checkpoint returns a signed checkpoint (the size and root hash) of a workspace's event log. Unless since is 0,
+	// the result includes a proof that the log extends the log of that earlier size.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
-	History    func(ctx context.Context, workspace string, w io.Writer) error
+	// History writes the hashes of all commits of a workspace.
+	History func(ctx context.Context, workspace string, w io.Writer) error
 }
 
 // Files has the HTTP handlers of this package and their caches.
@@ -45,13 +47,14 @@ type Files struct {
 	feedState        *feedState
 	dailyCheckpoints dailyCheckpoints
 	publicCache      publicCache
-	checkpointQRs    sync.Map // by workspace: the *doc.Checkpoint that minutes showed last
+	checkpointQRs    sync.Map // maps a workspace id to the *doc.Checkpoint that MinutesCheckpoint last built
 	exportProgress   exportProgress
 }
 
 // New returns the handlers, and subscribes to the announcements of new feed entries. StopListening ends the
 // subscription.
 func New(config Config) (*Files, error) {
-	state, err := newFeedState(config.Conn, config.Edge.Limits.Addresses)
+	maxTrackedTokens := config.Edge.Limits.Addresses // rate-limit as many feed tokens as IP addresses
+	state, err := newFeedState(config.Conn, maxTrackedTokens)
 	return &Files{Config: config, feedState: state}, err
 }

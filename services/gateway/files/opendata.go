@@ -19,11 +19,9 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// Anyone may download /open-data/{workspace}/download, a data package with the decisions of the department's public
-// initiatives and the roles that their public pages show. With ?format=popolo, the route returns their votes instead.
-//
-// Each file is cached until the workspace's next commit, and for at most openDataTTL. A client that already has the
-// file gets status 304. Many downloads therefore cost only one export.
+// Anyone may download /open-data/{workspace}/download. Each file is cached until the workspace's next commit, and for
+// at most openDataTTL. A client that already has the file gets status 304. Many downloads therefore cost only one
+// export.
 
 const (
 	// openDataTTL is how long a file is cached.
@@ -32,12 +30,12 @@ const (
 	maxOpenDataBytes = 32 << 20
 )
 
-// openDataCache caches the latest open data files. Its two queues limit the requests in progress and the concurrent
-// builds.
+// openDataCache caches the latest open data files, and limits the work for them.
 type openDataCache struct {
-	sending, writing *exportQueue
-	mu               sync.Mutex
-	files            []openDataFile // the oldest first
+	requestQueue *exportQueue // limits the requests in progress
+	buildQueue   *exportQueue // limits the concurrent builds of files
+	mu           sync.Mutex
+	files        []openDataFile // the oldest first
 }
 
 // openDataFile is a cached file.
@@ -52,8 +50,10 @@ type openDataFile struct {
 }
 
 func newOpenDataCache() *openDataCache {
+	const noWaiting = 0
 	return &openDataCache{
-		sending: newExportQueue(maxOpenDataRequests, 0), writing: newExportQueue(openDataAtOnce, openDataWaiting),
+		requestQueue: newExportQueue(maxOpenDataRequests, noWaiting),
+		buildQueue:   newExportQueue(openDataAtOnce, openDataWaiting),
 	}
 }
 
@@ -62,8 +62,8 @@ func (f *openDataFile) sameRequest(other *openDataFile) bool {
 	return f.workspace == other.workspace && f.format == other.format && f.lang == other.lang
 }
 
-// cached returns the cached file for the request and the log sequence in want, or a zero file if there is none. fresh
-// reports whether the file is younger than openDataTTL, and so may be served.
+// cached returns the cached file that has the same workspace, format, language and event log sequence as want, or a
+// zero file if there is none. fresh reports whether the file is younger than openDataTTL, and so may be served.
 func (c *openDataCache) cached(want *openDataFile, now time.Time) (last openDataFile, fresh bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -83,19 +83,22 @@ func (c *openDataCache) store(f openDataFile) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	c.files = append(slices.DeleteFunc(c.files, func(old openDataFile) bool { return old.sameRequest(&f) }), f)
+	c.files = slices.DeleteFunc(c.files, func(old openDataFile) bool { return old.sameRequest(&f) })
+	c.files = append(c.files, f)
+
 	size := 0
-	for i := len(c.files) - 1; i >= 0; i-- {
-		if size += len(c.files[i].data); size > maxOpenDataBytes {
+	for i := len(c.files) - 1; i >= 0; i-- { // from the newest to the oldest
+		size += len(c.files[i].data)
+		if size > maxOpenDataBytes {
 			c.files = slices.Delete(c.files, 0, i+1)
 			return
 		}
 	}
 }
 
-// openData serves the public data of a department. It refuses an unknown department and a department without public
-// data alike.
-func (fl *Files) openData(w http.ResponseWriter, r *http.Request, cache *openDataCache) error {
+// serveOpenData serves the public data of a department: a ZIP data package or, with ?format=popolo, the votes as Popolo
+// JSON. An unknown department and a department without public data get the same refusal.
+func (fl *Files) serveOpenData(w http.ResponseWriter, r *http.Request, cache *openDataCache) error {
 	want := openDataFile{workspace: r.PathValue("workspace"), format: r.URL.Query().Get("format")}
 	contentType, name, extension := "application/json", want.workspace+"-tavolo-votes", "json"
 	if want.format != "popolo" {
@@ -103,7 +106,7 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, cache *openDat
 		want.format, want.lang = "zip", exportLanguage(w, r)
 	}
 
-	department, err := fl.department(r.Context(), want.workspace)
+	department, err := fl.findDepartment(r.Context(), want.workspace)
 	if err != nil {
 		return err
 	}
@@ -111,11 +114,12 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, cache *openDat
 	want.sequence = department.Sequence
 	file, fresh := cache.cached(&want, time.Now())
 	if !fresh {
-		err := cache.writing.run(w, r, func() (err error) {
+		err := cache.buildQueue.run(w, r, func() (err error) {
 			if file, fresh = cache.cached(&want, time.Now()); fresh { // another request wrote it in the meantime
 				return nil
 			}
-			if file, err = fl.writeOpenData(r.Context(), department, want, file); err == nil {
+			expired := file
+			if file, err = fl.buildOpenData(r.Context(), department, want, expired); err == nil {
 				cache.store(file)
 			}
 			return err
@@ -130,20 +134,20 @@ func (fl *Files) openData(w http.ResponseWriter, r *http.Request, cache *openDat
 	return nil
 }
 
-// writeOpenData builds a department's open data and returns file with its content set. expired is the previously cached
+// buildOpenData builds a department's open data and returns file with its content set. expired is the previously cached
 // file for the same log sequence, if any.
-func (fl *Files) writeOpenData(
+func (fl *Files) buildOpenData(
 	ctx context.Context, department *apiv1.WorkspaceView, file, expired openDataFile,
 ) (openDataFile, error) {
 	file.writtenAt = time.Now()
-	evaluation, votes, err := fl.publicEvidence(ctx, department)
+	evaluation, votes, err := fl.collectOpenData(ctx, department)
 	if err != nil {
 		return file, err
 	}
 
 	if file.format == "popolo" {
-		// Release omits the counts that would reveal too much in comparison with earlier files, for example after a
-		// correction.
+		// Release records the vote totals as published. It fails if a comparison with earlier files would reveal too
+		// much, for example after a correction. Withhold then removes all totals.
 		if fl.Releases == nil || votes.Release(ctx, fl.Releases) != nil {
 			votes.Withhold()
 		}
@@ -153,28 +157,29 @@ func (fl *Files) writeOpenData(
 		return file, err
 	}
 
-	readAt := evaluation.Roles.AsOf
+	currentAsOf := evaluation.Roles.AsOf
 	writePackage := func(asOf *timestamppb.Timestamp) ([]byte, error) {
 		var content bytes.Buffer
 		evaluation.Roles.AsOf, file.asOf = asOf, asOf
-		err := export.WritePackage(&content, evaluation.Open(), file.lang)
+		openData := evaluation.Open() // only the table that may be published
+		err := export.WritePackage(&content, openData, file.lang)
 		return content.Bytes(), err
 	}
 
 	// If only the date would differ from the expired file, keep the old date, so that the ETag stays the same.
 	if expired.data != nil {
-		if file.data, err = writePackage(expired.asOf); err != nil || bytes.Equal(file.data, expired.data) {
+		file.data, err = writePackage(expired.asOf)
+		if err != nil || bytes.Equal(file.data, expired.data) {
 			return file, err
 		}
 	}
 
-	file.data, err = writePackage(readAt)
+	file.data, err = writePackage(currentAsOf)
 	return file, err
 }
 
-// department returns a department with its groups, without authorization. It refuses an unknown department with
-// gateway/not-found.
-func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.WorkspaceView, error) {
+// findDepartment returns a department with its groups, or the refusal gateway/not-found. It checks no permissions.
+func (fl *Files) findDepartment(ctx context.Context, workspace string) (*apiv1.WorkspaceView, error) {
 	workspaces, err := fl.API.Workspaces(ctx)
 	if err != nil {
 		return nil, err
@@ -191,7 +196,7 @@ func (fl *Files) department(ctx context.Context, workspace string) (*apiv1.Works
 // publicInitiatives returns the ids of a department's public initiatives. It refuses with gateway/not-found if there
 // are none.
 func (fl *Files) publicInitiatives(ctx context.Context, department *apiv1.WorkspaceView) ([]string, error) {
-	var public []string
+	var publicIDs []string
 	for _, initiative := range department.Initiatives {
 		view, err := rpc.GetInitiative.Unredacted(ctx, fl.API, &apiv1.GetInitiativeRequest{
 			Workspace: department.Id, Initiative: initiative.Id,
@@ -200,20 +205,20 @@ func (fl *Files) publicInitiatives(ctx context.Context, department *apiv1.Worksp
 			return nil, err
 		}
 		if view.Public {
-			public = append(public, initiative.Id)
+			publicIDs = append(publicIDs, initiative.Id)
 		}
 	}
 
-	if len(public) == 0 {
+	if len(publicIDs) == 0 {
 		return nil, decider.Refuse("gateway/not-found")
 	}
 
-	return public, nil
+	return publicIDs, nil
 }
 
-// publicEvidence returns the roles and the votes of all decisions in a department's public initiatives, limited to what
-// their public pages show.
-func (fl *Files) publicEvidence(
+// collectOpenData collects the open data about all decisions in a department's public initiatives: the role that each
+// stakeholder group had in a decision, and the vote totals. It includes only what the public pages show.
+func (fl *Files) collectOpenData(
 	ctx context.Context, department *apiv1.WorkspaceView,
 ) (*export.Evaluation, *export.Published, error) {
 	initiatives, err := fl.publicInitiatives(ctx, department)
@@ -236,19 +241,19 @@ func (fl *Files) publicEvidence(
 		}
 
 		evaluation.Roles.Rules, evaluation.Roles.AsOf = list.Rules, list.AsOf
-		for _, roles := range list.Decisions {
-			id := roles.Initiative + ":" + roles.Session + ":" + roles.Id
-			view, err := rpc.GetDecision.Unredacted(ctx, fl.API, &apiv1.GetDecisionRequest{
-				Workspace: department.Id, Decision: id,
+		for _, decision := range list.Decisions {
+			fullID := decision.Initiative + ":" + decision.Session + ":" + decision.Id
+			details, err := rpc.GetDecision.Unredacted(ctx, fl.API, &apiv1.GetDecisionRequest{
+				Workspace: department.Id, Decision: fullID,
 			})
 			if err != nil {
 				return nil, nil, err
 			}
 
-			roles.Roles = access.PublicRoles(view, roles.Roles)
-			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, roles)
-			vote := export.VoteOf(roles, view)
-			vote.Question = feedv1.Wording(view)
+			decision.Roles = access.PublicRoles(details, decision.Roles) // drops groups so small that they identify a person
+			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, decision)
+			vote := export.VoteOf(decision, details)
+			vote.Question = feedv1.Wording(details)
 			votes.Votes = append(votes.Votes, vote)
 		}
 	}

@@ -24,22 +24,24 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// A file with all data about a person (GDPR, articles 15 and 20). Only the
-// signed-in person gets it, not even the operator.
+// This file exports all data about a person (GDPR, articles 15 and 20). Only that person gets it, not even the
+// operator.
 
-// maxOwnFileBytes limits the total size of the photos and PDFs that are embedded in a person's data export. Further
-// documents are only listed, and remain available on the pages of their sessions.
-const maxOwnFileBytes = 32 << 20
+// maxEmbeddedDocumentBytes limits the total size of the photos and PDFs in a person's data export. Further documents
+// are only listed, and remain available on the pages of their sessions.
+const maxEmbeddedDocumentBytes = 32 << 20
 
-// OwnData returns the handler that serves all data about the signed-in person as a download: as HTML if asPage is set,
+// OwnData returns the handler that serves all data about the signed-in person as a download: as HTML if asHTML is set,
 // and otherwise as JSON.
-func (fl *Files) OwnData(asPage bool) reply.Handler {
+func (fl *Files) OwnData(asHTML bool) reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		reqCtx := access.FromContext(r.Context())
 		if reqCtx.Account == "" {
 			return decider.Refuse("account/signed-out")
 		}
-		if err := reqCtx.ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
+		// On a shared device, another user may have signed in since the download link was rendered.
+		linkAccount := r.URL.Query().Get(access.FieldPerson)
+		if err := reqCtx.ForPerson(linkAccount); err != nil {
 			return err
 		}
 
@@ -50,7 +52,7 @@ func (fl *Files) OwnData(asPage bool) reply.Handler {
 
 		var content bytes.Buffer
 		contentType, extension := "application/json", "json"
-		if asPage {
+		if asHTML {
 			contentType, extension = "text/html; charset=utf-8", "html"
 			err = data.HTML(&content, access.PageLanguage(w, r))
 		} else {
@@ -71,13 +73,13 @@ func (fl *Files) OwnData(asPage bool) reply.Handler {
 // collectOwnData collects the signed-in person's account, devices, notification settings, questionnaire drafts, and
 // their records in all current and former groups.
 func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestContext) (*owndata.Data, error) {
-	me, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
+	account, err := rpc.GetMe.Call(ctx, fl.API, &apiv1.GetMeRequest{})
 	if err != nil {
 		return nil, err
 	}
 
-	if me.Shared { // on a shared device, me.People lists other people, who do not belong in the export
-		me.People = nil
+	if account.Shared { // on a shared device, People lists other users, who do not belong in the export
+		account.People = nil
 	}
 
 	devices, err := rpc.ListDevices.Call(ctx, fl.API, &apiv1.ListDevicesRequest{})
@@ -85,7 +87,8 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		return nil, err
 	}
 
-	news, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, &peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true})
+	notifications, err := rpc.CallPeople(ctx, fl.API, peoplecall.News,
+		&peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true}) // Whole leaves email addresses unmasked
 	if err != nil {
 		return nil, err
 	}
@@ -96,7 +99,7 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		return nil, err
 	}
 
-	data := &owndata.Data{MadeAt: time.Now(), Account: me, Devices: devices.Devices, News: news.Ways}
+	data := &owndata.Data{MadeAt: time.Now(), Account: account, Devices: devices.Devices, News: notifications.Ways}
 	for _, draft := range drafts.Drafts {
 		fields, err := url.ParseQuery(draft.Form)
 		if err != nil {
@@ -105,17 +108,17 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		data.Drafts = append(data.Drafts, owndata.Draft{SavedAt: draft.SavedAt.AsTime(), Fields: fields})
 	}
 
-	remainingBytes := maxOwnFileBytes
-	for _, membership := range slices.Concat(me.Memberships, me.FormerMemberships) {
+	remainingBytes := maxEmbeddedDocumentBytes
+	for _, membership := range slices.Concat(account.Memberships, account.FormerMemberships) {
 		if membership.Participant == "" {
 			continue
 		}
 
-		seat, err := fl.collectGroupData(ctx, membership, &remainingBytes)
+		groupData, err := fl.collectGroupData(ctx, membership, &remainingBytes)
 		if err != nil {
 			return nil, err
 		}
-		data.Seats = append(data.Seats, seat)
+		data.Seats = append(data.Seats, groupData) // one "seat" for each group
 	}
 
 	return data, nil
@@ -125,27 +128,29 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 // person uploaded as long as they fit into *remainingBytes, and subtracts their size from it.
 func (fl *Files) collectGroupData(
 	ctx context.Context, membership *apiv1.Membership, remainingBytes *int,
-) (seat owndata.Seat, err error) {
-	seat.Workspace, seat.Initiative, seat.Files = membership.Workspace, membership.Initiative, map[int]owndata.File{}
-	seat.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
-		Workspace: seat.Workspace, Initiative: seat.Initiative, Participant: membership.Participant,
+) (groupData owndata.Seat, err error) {
+	workspace := membership.Workspace
+	groupData = owndata.Seat{Workspace: workspace, Initiative: membership.Initiative, Files: map[int]owndata.File{}}
+	groupData.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
+		Workspace: workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	})
 	if err != nil || fl.Documents == nil {
-		return seat, err
+		return groupData, err
 	}
 
-	for i, entry := range seat.Record.Entries {
+	for i, entry := range groupData.Record.Entries {
 		if entry.Event != "document_added" {
 			continue
 		}
 		added := &eventv1.DocumentAdded{}
-		if err := protojson.Unmarshal([]byte(entry.Facts), added); err != nil || added.By != membership.Participant {
+		eventJSON, sessionID := entry.Facts, entry.Id
+		if err := protojson.Unmarshal([]byte(eventJSON), added); err != nil || added.By != membership.Participant {
 			continue
 		}
 
-		document, err := fl.queryDocument(ctx, seat.Workspace, entry.Id, added.Number)
+		document, err := fl.queryDocument(ctx, workspace, sessionID, added.Number)
 		if err != nil {
-			return seat, err
+			return groupData, err
 		}
 		if document.File == "" {
 			continue // withdrawn or hidden
@@ -153,15 +158,15 @@ func (fl *Files) collectGroupData(
 
 		file := owndata.File{Type: documentTypes[document.Kind].contentType}
 		if int(added.Bytes) <= *remainingBytes {
-			if file.Content, err = fl.Documents.Get(seat.Workspace, entry.Id, document.File, document.Key); err != nil {
-				return seat, err
+			if file.Content, err = fl.Documents.Get(workspace, sessionID, document.File, document.Key); err != nil {
+				return groupData, err
 			}
 			*remainingBytes -= len(file.Content)
 		}
-		seat.Files[i] = file
+		groupData.Files[i] = file
 	}
 
-	return seat, nil
+	return groupData, nil
 }
 
 // writeOwnData writes a person's data as JSON. Protobuf messages have the same JSON form as in the API.
@@ -180,7 +185,7 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 		Type    string `json:"type"`
 		Content []byte `json:"content,omitempty"`
 	}
-	type seat struct {
+	type groupJSON struct { // the person's data in one group
 		Workspace  string            `json:"workspace"`
 		Initiative string            `json:"initiative"`
 		Title      string            `json:"title"`
@@ -193,27 +198,26 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 		Account json.RawMessage   `json:"account"`
 		Devices []json.RawMessage `json:"devices"`
 		Notices []json.RawMessage `json:"notices"`
-		Seats   []seat            `json:"seats"`
+		Seats   []groupJSON       `json:"seats"`
 		Drafts  []owndata.Draft   `json:"questionnaireDrafts,omitempty"`
 	}{MadeAt: data.MadeAt.UTC(), Account: encode(data.Account), Drafts: data.Drafts}
 
-	for _, message := range data.Devices {
-		document.Devices = append(document.Devices, encode(message))
+	for _, device := range data.Devices {
+		document.Devices = append(document.Devices, encode(device))
+	}
+	for _, notificationChannel := range data.News {
+		document.Notices = append(document.Notices, encode(notificationChannel))
 	}
 
-	for _, message := range data.News {
-		document.Notices = append(document.Notices, encode(message))
-	}
-
-	for _, ownSeat := range data.Seats {
-		entry := seat{Workspace: ownSeat.Workspace, Initiative: ownSeat.Initiative, Title: ownSeat.Record.Title}
-		for i, fact := range ownSeat.Record.Entries {
-			entry.Entries = append(entry.Entries, encode(fact))
-			if attached, ok := ownSeat.Files[i]; ok {
-				entry.Files = append(entry.Files, file{Entry: i, Type: attached.Type, Content: attached.Content})
+	for _, group := range data.Seats {
+		encodedGroup := groupJSON{Workspace: group.Workspace, Initiative: group.Initiative, Title: group.Record.Title}
+		for i, entry := range group.Record.Entries {
+			encodedGroup.Entries = append(encodedGroup.Entries, encode(entry))
+			if upload, ok := group.Files[i]; ok {
+				encodedGroup.Files = append(encodedGroup.Files, file{Entry: i, Type: upload.Type, Content: upload.Content})
 			}
 		}
-		document.Seats = append(document.Seats, entry)
+		document.Seats = append(document.Seats, encodedGroup)
 	}
 
 	if encodeErr != nil {

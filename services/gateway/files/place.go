@@ -16,9 +16,9 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// nation is the value of the URL parameter "place" that selects the whole country. Pages of the web client omit the
+// wholeCountry is the value of the URL parameter "place" that selects the whole country. Pages of the web client omit the
 // parameter instead.
-const nation = "nation"
+const wholeCountry = "nation"
 
 // Place is a territory (the country, a larger area or a region), with those of its departments that the caller may
 // read.
@@ -33,14 +33,15 @@ type Place struct {
 	Regions     []string
 	Departments []*apiv1.WorkspaceView
 
-	// readable are the ids of all departments that the caller may read, here and in other territories.
-	readable []string
+	// readableIDs lists the ids of all departments that the caller may read, including those outside this territory.
+	readableIDs []string
 }
 
 // title returns the name of the territory followed by the number of its departments.
 func (p *Place) title(lang string) string {
-	departments := export.LabelsFor("place/departments", "n", strconv.Itoa(len(p.Departments)))
-	return export.Labels{It: p.It, En: p.En}.In(lang) + " " + departments.In(lang)
+	name := export.Labels{It: p.It, En: p.En}
+	departmentCount := export.LabelsFor("place/departments", "n", strconv.Itoa(len(p.Departments)))
+	return name.In(lang) + " " + departmentCount.In(lang)
 }
 
 // NamedPlace returns the country (code "") or a region (such as region/03) with its names, but without departments.
@@ -54,14 +55,16 @@ func NamedPlace(code string) (place *Place, known bool) {
 // it to those departments. The other parameters are the same as for ExportRequest. A department counts for the
 // territory to which it belonged at the end of the period.
 func (fl *Files) PlaceRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *Place, error) {
-	return fl.placeRequest(r, true)
+	const needsPlace = true
+	return fl.placeRequest(r, needsPlace)
 }
 
-// placeRequest implements PlaceRequest. If needsPlace is false and the request lists its departments, it skips the
-// lookup of the territory and returns a nil Place.
+// placeRequest parses a request about several departments, which ?place= (a territory) and ?departments=a,b select. If
+// needsPlace is false and the request lists its departments, it skips the lookup of the territory and returns a nil
+// Place.
 func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
 	values := r.URL.Query()
-	code := strings.TrimPrefix(values.Get("place"), nation)
+	code := strings.TrimPrefix(values.Get("place"), wholeCountry) // the country's code is ""
 	selectedIDs := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
 
 	req, err := ExportRequest(WithoutParameters(r, "place", "departments"))
@@ -75,7 +78,7 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 		if err != nil || !needsPlace {
 			return req, nil, err
 		}
-		req.Period.Departments = nil
+		req.Period.Departments = nil // filled again below, from the territory
 	}
 
 	place, err := fl.findPlace(r.Context(), code, req.Period)
@@ -87,7 +90,7 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 		place.Departments = slices.DeleteFunc(place.Departments, func(department *apiv1.WorkspaceView) bool {
 			return !slices.Contains(selectedIDs, department.Id)
 		})
-		if len(place.Departments) < len(selectedIDs) {
+		if len(place.Departments) < len(selectedIDs) { // a selected department is not in the territory
 			return nil, nil, badParameter("departments")
 		}
 	}
@@ -100,9 +103,10 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 	// Include statistics from other Tavolo installations, unless the request lists its departments.
 	req.Period.OtherMachines = len(selectedIDs) == 0 && place.canHaveRemoteDepartments()
 	if len(place.Departments) == 0 {
-		// The territory has only remote departments. An empty list would mean all departments, so list the readable
-		// local ones, which the region filter then excludes.
-		req.Period.Departments = place.readable
+		// All departments of the territory are on other installations. An empty list would select every local
+		// department, including those that the caller may not read. So list the readable ones; the filter by region
+		// then excludes them.
+		req.Period.Departments = place.readableIDs
 	}
 
 	return req, place, nil
@@ -112,59 +116,65 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 // true for the country and for real regions and areas, and false for the placeholder "unknown region".
 func (p *Place) canHaveRemoteDepartments() bool { return p.Code == "" || len(p.Regions) > 0 }
 
-// findPlace returns the territory with a code, and those of its departments that the caller may read. Refusals:
-// account/signed-out, gateway/not-permitted, gateway/bad-parameter.
+// findPlace looks up a territory by its code, and fills in the departments there that the caller may read.
+//
+// Refusals: account/signed-out, gateway/not-permitted, gateway/bad-parameter, gateway/not-found.
 func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
+	periodEnd := export.PlacedAt(period, time.Now()) // a department's region can change over time
 	list, err := rpc.ListWorkspaces.Call(ctx, fl.API, &apiv1.ListWorkspacesRequest{
-		WithPartitions: true, AsOf: export.PlacedAt(period, time.Now()), KnownAt: period.KnownAt})
+		WithPartitions: true, // also list the ways in which regions are grouped into larger areas
+		AsOf:           periodEnd, KnownAt: period.KnownAt,
+	})
 	if err != nil {
 		return nil, err
 	}
 
-	place, contains, known := newPlace(code, list.Partitions)
+	place, containsRegion, known := newPlace(code, list.Partitions)
 	if !known {
 		return nil, badParameter("place")
 	}
 
-	var refusal error
+	var lastAccessErr error
 	for _, department := range list.Workspaces {
-		err := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id})
-		if err == nil {
-			place.readable = append(place.readable, department.Id)
+		accessErr := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id})
+		if accessErr == nil {
+			place.readableIDs = append(place.readableIDs, department.Id)
 		}
 
 		switch {
-		case !contains(department.RegionCode): // in another territory
-		case err != nil:
-			refusal = err
+		case !containsRegion(department.RegionCode): // in another territory
+		case accessErr != nil:
+			lastAccessErr = accessErr
 		default:
 			place.Departments = append(place.Departments, department)
 		}
 	}
 
 	if len(place.Departments) == 0 && !fl.hasRemoteDepartments(ctx, place) {
-		return nil, cmp.Or(refusal, error(decider.Refuse("gateway/not-found")))
+		return nil, cmp.Or(lastAccessErr, error(decider.Refuse("gateway/not-found")))
 	}
 
 	return place, nil
 }
 
-// hasRemoteDepartments reports whether this server has figures from other Tavolo installations for a territory.
+// hasRemoteDepartments reports whether this server has imported statistics about a territory from other Tavolo
+// installations.
 func (fl *Files) hasRemoteDepartments(ctx context.Context, place *Place) bool {
 	if !place.canHaveRemoteDepartments() {
 		return false
 	}
 
-	ledger, err := rpc.ListRoleLedger.Call(ctx, fl.API, &apiv1.ListRoleLedgerRequest{
+	statistics, err := rpc.ListRoleLedger.Call(ctx, fl.API, &apiv1.ListRoleLedgerRequest{
 		Level:  apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
-		Period: &apiv1.EvidencePeriod{Departments: place.readable, Regions: place.Regions, OtherMachines: true},
+		Period: &apiv1.EvidencePeriod{Departments: place.readableIDs, Regions: place.Regions, OtherMachines: true},
 	})
 
-	return err == nil && len(ledger.Received) > 0
+	return err == nil && len(statistics.Received) > 0 // Received lists the departments of other installations
 }
 
-// newPlace returns the territory with a code, and a function that reports whether a region lies in it. known is false
-// if no territory has this code.
+// newPlace returns the territory that code names: "" is the country, "region/03" a region, and "macro5/centre" an area
+// of the partition "macro5". A partition is one way of grouping regions into larger areas. contains reports whether a
+// region lies in the territory. known is false if no territory has this code.
 func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, contains func(string) bool, known bool) {
 	country := export.LabelsFor("place/country")
 	place = &Place{Code: code, It: country.It, En: country.En}
@@ -173,21 +183,22 @@ func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, con
 	}
 
 	partitionName, id, _ := strings.Cut(code, "/")
-	if id == unknownRegion {
+	if id == unknownRegion { // the pseudo-territory of departments without a known region
 		unknown := export.LabelsFor("place/unknown")
 		place.It, place.En, known = unknown.It, unknown.En, true
 	}
 
 	if partitionName == "region" {
 		region, found := territory.Find(id)
-		found = found && region.Code == id
-		if found {
+		isRealRegion := found && region.Code == id // Find also matches names, but only a code is valid here
+		if isRealRegion {
 			place.It, place.En, place.Regions = region.It, region.En, []string{id}
 		}
-		contains = func(code string) bool {
-			return cmp.Or(code, unknownRegion) == id || (found && parentRegion(code) == id)
+		contains = func(regionCode string) bool {
+			isProvinceOfRegion := isRealRegion && parentRegion(regionCode) == id
+			return cmp.Or(regionCode, unknownRegion) == id || isProvinceOfRegion
 		}
-		return place, contains, known || found
+		return place, contains, known || isRealRegion
 	}
 
 	i := slices.IndexFunc(partitions, func(p *apiv1.PartitionView) bool { return p.List == partitionName })
@@ -216,9 +227,10 @@ func parentRegion(code string) string {
 
 // findArea returns the code of the area that contains a region, or unknownRegion if none does.
 func findArea(areas []*apiv1.MacroAreaView, region string) string {
-	parent := parentRegion(region)
+	parent := parentRegion(region) // "" unless region is an autonomous province
 	for _, area := range areas {
-		if slices.Contains(area.Regions, region) || (parent != "" && slices.Contains(area.Regions, parent)) {
+		containsParent := parent != "" && slices.Contains(area.Regions, parent)
+		if slices.Contains(area.Regions, region) || containsParent {
 			return area.Code
 		}
 	}

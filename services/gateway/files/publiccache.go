@@ -22,14 +22,14 @@ import (
 const (
 	// maxPublicCacheBytes limits the memory of the cache. A full cache is emptied.
 	maxPublicCacheBytes = 64 << 20
-	// publicCacheEntryBytes is the approximate memory that an entry needs besides its key and content.
-	publicCacheEntryBytes = 128
+	// entryOverheadBytes is the approximate memory that an entry needs besides its key and content.
+	entryOverheadBytes = 128
 )
 
 // PublicContent returns the content that build produces, from the cache if possible. Callers must not modify it.
 //
-// The content may depend only on the parts of requestKey, on the time, and on the event log of workspace, or of all
-// workspaces if workspace is empty. In particular, it must be the same for every caller.
+// The content must be the same for every user. It may depend only on requestKey, the current time, and the workspace's
+// event log. If workspace is empty, it may depend on the logs of all workspaces.
 func (fl *Files) PublicContent(
 	ctx context.Context, workspace string, requestKey []string, build func() ([]byte, error),
 ) ([]byte, error) {
@@ -40,8 +40,9 @@ func (fl *Files) PublicContent(
 	return fl.publicCache.getOrBuild(key, build)
 }
 
-// publicCacheKey returns the cache key of a request at the current position of the views. It must be called before the
-// content is read, so that the content is never older than its key.
+// publicCacheKey returns the cache key of a request. The key includes how far the read models have processed the event
+// log of the workspace, or of all workspaces if workspace is empty. Call it before reading the content, so that the
+// content is never older than its key.
 func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKey []string) (publicContentKey, error) {
 	progress, err := bus.Call(ctx, fl.Conn, query.Progress, &apiv1.StandingRequest{})
 	if err != nil {
@@ -55,7 +56,8 @@ func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKe
 		}
 	}
 
-	return newPublicContentKey(fmt.Sprintf("%q", requestKey), positions.String(), time.Now()), nil
+	request := fmt.Sprintf("%q", requestKey) // quoted, so that the parts cannot run together
+	return newPublicContentKey(request, positions.String(), time.Now()), nil
 }
 
 // publicContentKey is the key of an entry in a publicCache.
@@ -75,7 +77,7 @@ func newPublicContentKey(request, logPositions string, now time.Time) publicCont
 type publicCache struct {
 	mu           sync.Mutex // guards the fields below
 	contentByKey map[publicContentKey][]byte
-	unixMinute   int64 // shared by all keys
+	unixMinute   int64 // the minute, counted from 1970, in which all entries were built
 	totalBytes   int
 }
 
@@ -94,7 +96,8 @@ func (c *publicCache) getOrBuild(key publicContentKey, build func() ([]byte, err
 	}
 
 	content, err := build()
-	// Without a log position, as for a workspace that the views have not opened yet, no commit would change the key.
+	// A key has no log position if the views have not opened the workspace yet. Do not cache under such a key, because
+	// a new commit would not invalidate the entry.
 	if err == nil && key.logPositions != "" {
 		c.put(key, content)
 	}
@@ -108,12 +111,14 @@ func (c *publicCache) put(key publicContentKey, content []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	size := len(key.request) + len(key.logPositions) + cap(content) + publicCacheEntryBytes
+	size := len(key.request) + len(key.logPositions) + cap(content) + entryOverheadBytes
 	if size > maxPublicCacheBytes {
 		return
 	}
 
-	if c.contentByKey == nil || c.unixMinute != key.unixMinute || c.totalBytes+size > maxPublicCacheBytes {
+	isNewMinute := c.unixMinute != key.unixMinute
+	isFull := c.totalBytes+size > maxPublicCacheBytes
+	if c.contentByKey == nil || isNewMinute || isFull {
 		c.contentByKey, c.unixMinute, c.totalBytes = map[publicContentKey][]byte{}, key.unixMinute, 0
 	}
 

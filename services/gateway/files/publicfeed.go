@@ -18,14 +18,8 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Feeds and calendars of public data, for anyone. They need no token and no
-// header, so that every feed reader and calendar can use them.
-//
-// /public/feed.atom, .json                            all public decisions
-// /public/calendar.ics                                all meetings of public initiatives
-// /public/{workspace}/feed.atom, .json, calendar.ics  those of one department
-//
-// They contain the same as a subscription to everything, and are cached (publiccache.go).
+// The feeds and calendars below /public/ need no token and no header, so that every feed reader and calendar can use
+// them. They contain the same as a subscription to everything or to one department, and are cached (publiccache.go).
 
 // PublicFeedRoutes registers the routes for public feeds and calendars.
 func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Handler)) {
@@ -38,15 +32,15 @@ func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Hand
 	}
 }
 
-// publicDepartment returns the department in the request's path, or an empty view if the path names none. It refuses an
-// unknown department and a department without public initiatives alike, with gateway/not-found.
+// publicDepartment returns the department in the request's path, or an empty view if the path names none. An unknown
+// department and a department without public initiatives get the same refusal, gateway/not-found.
 func (fl *Files) publicDepartment(r *http.Request) (*apiv1.WorkspaceView, error) {
 	id := r.PathValue("workspace")
 	if id == "" {
 		return &apiv1.WorkspaceView{}, nil
 	}
 
-	department, err := fl.department(r.Context(), id)
+	department, err := fl.findDepartment(r.Context(), id)
 	if err != nil {
 		return nil, err
 	}
@@ -65,21 +59,24 @@ func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler
 			return err
 		}
 
-		// The feeds service numbers a new entry shortly after its commit, so the log position alone is not enough.
-		key, err := fl.publicCacheKey(r.Context(), r.PathValue("workspace"), []string{
+		// A feed entry appears shortly after its commit. So the cache key must also change whenever the feeds service
+		// announces new entries.
+		announcementCount := fl.feedState.announcementCount.Load()
+		requestKey := []string{
 			access.FromContext(r.Context()).Base, r.URL.Path, lang,
-			fmt.Sprint(before, linkedLimit(r, limit), fl.feedState.announcements.Load()),
-		})
+			fmt.Sprint(before, limitForPageLinks(r, limit), announcementCount),
+		}
+		key, err := fl.publicCacheKey(r.Context(), r.PathValue("workspace"), requestKey)
 		if err != nil {
 			return err
 		}
 
 		content, isCached := fl.publicCache.get(key)
 		if !isCached {
-			err := queue.run(w, r, func() (err error) { // another request may build the feed while this one waits
-				content, err = fl.publicCache.getOrBuild(key, func() ([]byte, error) {
-					return fl.buildPublicFeed(r, format, lang, before, limit)
-				})
+			build := func() ([]byte, error) { return fl.buildPublicFeed(r, format, lang, before, limit) }
+			err := queue.run(w, r, func() (err error) {
+				// Check the cache again, because another request may have built the feed while this one waited.
+				content, err = fl.publicCache.getOrBuild(key, build)
 				return err
 			})
 			if err != nil {
@@ -110,10 +107,11 @@ func (fl *Files) buildPublicFeed(
 	}
 
 	site := feedSite(r, page.Authority)
-	site.Path, _, _ = strings.Cut(r.URL.Path, ".")
-	site.Home, site.Of = strings.TrimSuffix(site.Path, "/feed"), department.Name
+	site.Path, _, _ = strings.Cut(r.URL.Path, ".") // without the file extension, for example "/public/feed"
+	site.Home = strings.TrimSuffix(site.Path, "/feed")
+	site.Of = department.Name // the subject in the feed's title
 
-	return format.write(site, lang, page, before, linkedLimit(r, limit))
+	return format.write(site, lang, page, before, limitForPageLinks(r, limit))
 }
 
 // publicEntries returns a page of the public feed entries of a workspace, or of all workspaces if workspace is empty.
@@ -134,7 +132,7 @@ func (fl *Files) publicEntries(
 		return nil, err
 	}
 
-	page.Subscription = strings.TrimSuffix("public/"+workspace, "/")
+	page.Subscription = strings.TrimSuffix("public/"+workspace, "/") // a public feed has a name instead of a subscription
 	for _, numbered := range page.Entries {
 		access.RedactPublicEntry(numbered.Entry)
 	}
@@ -151,15 +149,16 @@ func (fl *Files) publicCalendar(w http.ResponseWriter, r *http.Request) error {
 			return nil, err
 		}
 
-		return fl.buildPublicCalendar(r, department.Name, func(workspace string, _ *apiv1.InitiativeSummary) bool {
-			return department.Id == "" || workspace == department.Id
-		})
+		isRequested := func(workspace string, _ *apiv1.InitiativeSummary) bool {
+			return department.Id == "" || workspace == department.Id // an empty id means all departments
+		}
+		return fl.buildPublicCalendar(r, department.Name, isRequested)
 	})
 	if err != nil {
 		return err
 	}
 
-	reply.WriteWithETag(w, r, typeCalendar, content)
+	reply.WriteWithETag(w, r, calendarContentType, content)
 	return nil
 }
 
@@ -190,9 +189,9 @@ func (fl *Files) buildPublicCalendar(
 		}
 
 		for _, meeting := range departmentMeetings {
-			group, _, _ := strings.Cut(meeting.Session, ":")
-			if groupTitle, isIncluded := titlesByGroup[group]; isIncluded {
-				address := pageURL(r, "/public/"+workspace.Id) + "?group=" + group
+			groupID, _, _ := strings.Cut(meeting.Session, ":") // a session's id starts with its group's id
+			if groupTitle, isIncluded := titlesByGroup[groupID]; isIncluded {
+				address := pageURL(r, "/public/"+workspace.Id) + "?group=" + groupID
 				meetings = append(meetings, calendar.Meeting{
 					PublicMeeting: meeting, Workspace: workspace.Id, Initiative: groupTitle, Address: address,
 				})
@@ -219,7 +218,7 @@ func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string 
 	}
 
 	var names []string
-	for _, place := range scope.Places {
+	for _, place := range scope.Places { // a place is a department, or one initiative in a department
 		for _, workspace := range workspaces {
 			if workspace.Id != place.Workspace {
 				continue
@@ -234,5 +233,6 @@ func (fl *Files) feedTitle(ctx context.Context, scope *feedv1.FeedScope) string 
 		}
 	}
 
-	return strings.Join(slices.DeleteFunc(names, func(name string) bool { return name == "" }), ", ")
+	names = slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	return strings.Join(names, ", ")
 }

@@ -26,7 +26,8 @@ func (fl *Files) PublicDecisions(
 func (fl *Files) PublicMeetings(
 	ctx context.Context, department *apiv1.WorkspaceView, from time.Time,
 ) ([]*apiv1.PublicMeeting, error) {
-	req := &apiv1.PublicMeetingsRequest{Workspace: department.Id, From: timestamppb.New(from.Truncate(24 * time.Hour))}
+	startOfDay := from.Truncate(24 * time.Hour) // so that requests share a cache entry
+	req := &apiv1.PublicMeetingsRequest{Workspace: department.Id, From: timestamppb.New(startOfDay)}
 	resp, err := cachedQuery(ctx, fl, department, rpc.PublicMeetings, req)
 	return resp.GetMeetings(), err
 }
@@ -41,7 +42,8 @@ func cachedQuery[Req, Resp proto.Message](
 		return resp, fmt.Errorf("encode public query: %w", err)
 	}
 
-	key := newPublicContentKey(fmt.Sprintf("%T %s", req, encodedRequest), fmt.Sprint(department.Sequence), time.Now())
+	requestKey, logPosition := fmt.Sprintf("%T %s", req, encodedRequest), fmt.Sprint(department.Sequence)
+	key := newPublicContentKey(requestKey, logPosition, time.Now())
 	encodedResponse, err := fl.publicCache.getOrBuild(key, func() ([]byte, error) {
 		fresh, err := query.Unredacted(ctx, fl.API, req)
 		if err != nil {
@@ -53,6 +55,7 @@ func cachedQuery[Req, Resp proto.Message](
 		return resp, err
 	}
 
-	resp = resp.ProtoReflect().New().Interface().(Resp) // each caller gets its own copy
+	// Decode into a new message of type Resp, so that each caller gets its own copy.
+	resp = resp.ProtoReflect().New().Interface().(Resp)
 	return resp, proto.Unmarshal(encodedResponse, resp)
 }

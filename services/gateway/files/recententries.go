@@ -9,20 +9,22 @@ import (
 )
 
 const (
-	// recentPeriod is the period that the newest page of a feed covers, because many readers never request older pages.
+	// recentPeriod is how far back the newest page of a feed reaches. It is long because many feed readers never
+	// request older pages.
 	recentPeriod = 30 * 24 * time.Hour
-	// maxRecentEntries limits the entries on the newest page, each of about 3 kB. Further entries are on the older
-	// pages.
+	// maxRecentEntries limits the entries (about 3 kB each) on the newest page of a feed. The rest go to older pages.
 	maxRecentEntries = 1000
 )
 
-// recentEntries returns the requested page of a feed, newest entry first. If the request is for the newest page and has
-// no limit, it calls pull repeatedly until the page covers recentPeriod.
+// recentEntries returns a page of a feed, newest entry first. before is the entry number that the page starts below, or
+// 0 for the newest page. If the newest page is requested without a limit, recentEntries calls pull repeatedly until the
+// page covers recentPeriod.
 func recentEntries(
 	r *http.Request, before uint64, pull func(before uint64) (*feedv1.PullResponse, error),
 ) (*feedv1.PullResponse, error) {
 	page, err := pull(before)
-	if err != nil || before > 0 || r.URL.Query().Has("limit") {
+	needsOnePull := before > 0 || r.URL.Query().Has("limit")
+	if err != nil || needsOnePull {
 		return page, err
 	}
 
@@ -30,7 +32,8 @@ func recentEntries(
 	isRecent := func(e *feedv1.NumberedEntry) bool { return e.Entry.RecordedAt.AsTime().After(since) }
 	lastBatch := page.Entries
 	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {
-		next, err := pull(lastBatch[len(lastBatch)-1].N)
+		oldestNumber := lastBatch[len(lastBatch)-1].N
+		next, err := pull(oldestNumber)
 		if err != nil {
 			return nil, err
 		}
@@ -41,9 +44,9 @@ func recentEntries(
 	return page, nil
 }
 
-// linkedLimit returns the limit to put into a feed's links to its other pages. It returns 0, for no limit, unless the
+// limitForPageLinks returns the limit to put into a feed's links to its other pages. It returns 0, for no limit, unless the
 // request itself has a limit.
-func linkedLimit(r *http.Request, limit uint32) uint64 {
+func limitForPageLinks(r *http.Request, limit uint32) uint64 {
 	if r.URL.Query().Has("limit") {
 		return uint64(limit)
 	}

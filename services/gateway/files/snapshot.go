@@ -32,45 +32,53 @@ type snapshot struct {
 	SHA256  string `json:"sha256"`
 	AsOf    string `json:"asOf"`
 	KnownAt string `json:"knownAt"`
-	Rules   string `json:"rules"`
+	// Rules is the version of the rules that classify the decisions.
+	Rules string `json:"rules"`
 	// Citation is in the language of the request.
 	Citation string `json:"citation"`
 }
 
 // snapshotSubject is the department or territory that a snapshot is about.
 type snapshotSubject struct {
-	// name is the prefix of the snapshot's name. title is the name of the department or territory in the citation.
-	name, title string
-	page, file  string // URL paths, without the leading slash
+	namePrefix string // the start of the snapshot's name
+	// title names the subject in the citation. It is a territory's name, or a department's id.
+	title string
+	// pagePath and filePath are the URL paths of the statistics page and of the CSV file, without the leading slash.
+	pagePath, filePath string
 	// table is the name of the exported table that the checksum is computed from.
 	table string
 }
 
+// serveDepartmentSnapshot serves a citable snapshot of one department's table of decisions.
 func (fl *Files) serveDepartmentSnapshot(
 	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest,
 ) error {
-	escaped := url.PathEscape(req.Workspace)
+	escapedID := url.PathEscape(req.Workspace)
 	return fl.serveSnapshot(w, r, req, snapshotSubject{
-		name: req.Workspace, title: req.Workspace, table: "decisions",
-		page: "w/" + escaped + "/audit", file: "v1/workspaces/" + escaped + "/export/decisions.csv",
+		namePrefix: req.Workspace, title: req.Workspace, table: "decisions",
+		pagePath: "w/" + escapedID + "/audit", filePath: "v1/workspaces/" + escapedID + "/export/decisions.csv",
 	})
 }
 
+// servePlaceSnapshot serves a citable snapshot of a territory's summary statistics, the export table named "table3".
 func (fl *Files) servePlaceSnapshot(
 	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, place *Place,
 ) error {
+	placeCode := cmp.Or(place.Code, wholeCountry) // for example "region/03"
 	return fl.serveSnapshot(w, r, req, snapshotSubject{
-		name: strings.ReplaceAll(cmp.Or(place.Code, nation), "/", "-") + "-table3", title: place.title(exportLanguage(w, r)),
-		table: "table3", page: "table3", file: "v1/export/table3.csv",
+		namePrefix: strings.ReplaceAll(placeCode, "/", "-") + "-table3", title: place.title(exportLanguage(w, r)),
+		table: "table3", pagePath: "table3", filePath: "v1/export/table3.csv",
 	})
 }
 
-// serveSnapshot serves the snapshot of the figures that a request selects.
+// serveSnapshot serves a JSON description with which the statistics that req selects can be cited: their fixed times,
+// their checksum, their URLs and a citation text.
 func (fl *Files) serveSnapshot(
 	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject,
 ) error {
 	period := req.Period
-	// LatestLabels selects the old method (figuresV1). Only an existing citation, which has KnownAt, may use it.
+	// LatestLabels selects the old statistical method. It is allowed only to reproduce an earlier snapshot, whose URL
+	// sets KnownAt.
 	period.LatestLabels = period.LatestLabels && period.KnownAt != nil
 	pinTimes(period)
 
@@ -79,20 +87,21 @@ func (fl *Files) serveSnapshot(
 		return err
 	}
 
+	table := &evaluation.DocumentOf(subject.table).Tables[0]
 	hash := sha256.New()
-	if err := (export.CSV{}).Write(hash, &evaluation.DocumentOf(subject.table).Tables[0]); err != nil {
+	if err := (export.CSV{}).Write(hash, table); err != nil {
 		return fmt.Errorf("compute the hash of table %s: %w", subject.table, err)
 	}
 
 	checksum := hex.EncodeToString(hash.Sum(nil))
 	day := period.KnownAt.AsTime().Format(time.DateOnly)
 	result := snapshot{
-		Name: subject.name + "-" + day + "-" + checksum[:8], SHA256: checksum,
+		Name: subject.namePrefix + "-" + day + "-" + checksum[:8], SHA256: checksum,
 		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
 	}
 	result.setAddresses(r, subject, period.LatestLabels)
 
-	title := subject.title
+	title := subject.title // if this is a department's id, prefer the department's name
 	for _, department := range evaluation.Workspaces.Workspaces {
 		if department.Id == subject.title && department.Name != "" {
 			title = department.Name
@@ -103,16 +112,16 @@ func (fl *Files) serveSnapshot(
 	})
 
 	reply.WriteJSON(w, http.StatusOK, result)
-
 	return nil
 }
 
-// pinTimes makes the times AsOf and KnownAt of a period explicit. It replaces a missing or future time by the next full
-// second, and drops fractions of a second, because a snapshot's URL has none.
+// pinTimes fixes the two times of a period, so that its statistics can be reproduced. A missing or future KnownAt
+// becomes the next full second. A missing or later AsOf becomes KnownAt. Fractions of a second are dropped, because a
+// snapshot's URL has none.
 func pinTimes(period *apiv1.EvidencePeriod) {
 	nextSecond := time.Now().UTC().Truncate(time.Second).Add(time.Second)
 	if period.KnownAt == nil || period.KnownAt.AsTime().After(nextSecond) {
-		period.KnownAt = timestamppb.New(nextSecond) // the views wait for it, so that recent commits are included
+		period.KnownAt = timestamppb.New(nextSecond) // queries wait until then, so they include the latest commits
 	}
 	if period.AsOf == nil || period.AsOf.AsTime().After(period.KnownAt.AsTime()) {
 		period.AsOf = period.KnownAt
@@ -121,28 +130,29 @@ func pinTimes(period *apiv1.EvidencePeriod) {
 	period.AsOf.Nanos, period.KnownAt.Nanos = 0, 0
 }
 
-// setAddresses sets the URLs of the snapshot's file and page. They keep the request's parameters, and add the
-// snapshot's times and the version of the statistical method (see CurrentFigures).
+// setAddresses sets the URLs of the snapshot's CSV file (File) and of its page (Address). Both keep the request's
+// parameters, and add the snapshot's times and the version of the statistical method ("figures").
 func (s *snapshot) setAddresses(r *http.Request, subject snapshotSubject, usesFiguresV1 bool) {
 	base, parameters := access.FromContext(r.Context()).Base+"/", r.URL.Query()
 	parameters.Del("lang")
-	parameters.Del("as_of")
+	parameters.Del("as_of") // the former name of asOf
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
 	parameters.Set("figures", CurrentFigures)
-	if usesFiguresV1 {
+	if usesFiguresV1 { // URLs of version 1 have no such parameter
 		parameters.Del("figures")
 	}
-	s.File = base + subject.file + "?" + parameters.Encode()
+	s.File = base + subject.filePath + "?" + parameters.Encode()
 
+	// Pages use "ws" instead of "departments", and omit "place" for the whole country.
 	if departments := parameters.Get("departments"); departments != "" {
 		parameters.Del("departments")
-		parameters.Set("ws", departments) // the name that pages of the client use
+		parameters.Set("ws", departments)
 	}
-	if parameters.Get("place") == nation {
+	if parameters.Get("place") == wholeCountry {
 		parameters.Del("place")
 	}
-	s.Address = base + subject.page + "?" + parameters.Encode()
+	s.Address = base + subject.pagePath + "?" + parameters.Encode()
 }
 
 // FormatTime formats a time for the URL of a snapshot: RFC 3339 in UTC.
