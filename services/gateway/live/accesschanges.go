@@ -10,26 +10,27 @@ import (
 	"tavolo/internal/call/announce"
 )
 
-// handleAccessChange handles a notification from the people service that a device signed out or that its rights
-// changed, by closing the device's sockets.
+// handleAccessChange handles two kinds of NATS message from the people service. A change notification says that a
+// device signed out or that its rights changed, so the hub closes the device's sockets. A count message says how many
+// notifications the service has sent, so that the hub can detect a lost one.
 //
-// The people service also publishes how many such notifications it has sent. If that number differs from the hub's own
-// count, a notification was lost, so the hub clears the caller cache and rechecks all sockets. Only the NATS
-// subscription's goroutine calls this method.
+// Only the NATS subscription's goroutine calls this method.
 func (h *Hub) handleAccessChange(m *nats.Msg) {
 	if m.Subject != announce.AccessCount {
 		h.accessChangeCount++
-		h.Guard.ForgetCallers()
-		h.closeDeviceSockets(announce.ParseAccessChanged(m.Subject))
+		h.Guard.ForgetCallers() // clears the cache of accounts and rights
+		device := announce.ParseAccessChanged(m.Subject)
+		h.closeDeviceSockets(device)
 		return
 	}
 
-	count, err := strconv.ParseUint(string(m.Data), 10, 64)
-	if err == nil && count == h.accessChangeCount {
+	sentCount, err := strconv.ParseUint(string(m.Data), 10, 64)
+	if err == nil && sentCount == h.accessChangeCount {
 		return
 	}
 
-	h.accessChangeCount = count
+	// A notification was lost, so all sockets must be rechecked.
+	h.accessChangeCount = sentCount
 	h.Guard.ForgetCallers()
 	signal(h.missedAccessChange)
 }
@@ -41,7 +42,7 @@ func (h *Hub) closeDeviceSockets(device string) {
 	defer h.mu.Unlock()
 	for s := range h.sockets {
 		if s.caller.Device == device {
-			s.end(closeAccessChanged, "")
+			s.startClosing(closeAccessChanged, "")
 		}
 	}
 }

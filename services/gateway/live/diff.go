@@ -32,9 +32,9 @@ func diffObjects(from, to map[string]any, diff func(name string, before, after a
 	return changes
 }
 
-// diffValues compares two JSON values. If both are objects, the change is the result of patch. Otherwise the change is
-// the new value.
-func diffValues(before, after any, patch func(from, to map[string]any) map[string]any) (change any, differs bool) {
+// diffValues compares two JSON values. If both are objects, the change is the result of patchObject. Otherwise the
+// change is the new value.
+func diffValues(before, after any, patchObject func(from, to map[string]any) map[string]any) (change any, differs bool) {
 	if sharesMemory(before, after) {
 		return nil, false
 	}
@@ -42,7 +42,7 @@ func diffValues(before, after any, patch func(from, to map[string]any) map[strin
 	oldObject, wasObject := before.(map[string]any)
 	newObject, isObject := after.(map[string]any)
 	if wasObject && isObject {
-		changes := patch(oldObject, newObject)
+		changes := patchObject(oldObject, newObject)
 		return changes, len(changes) > 0
 	}
 

@@ -8,8 +8,8 @@ import (
 
 // frame is a WebSocket message that is encoded once and can then be sent to any number of sockets.
 type frame struct {
-	prepared   *websocket.PreparedMessage
-	compressed bool // compressed for clients that support it
+	prepared       *websocket.PreparedMessage
+	shouldCompress bool // whether to compress the frame for clients that support it
 	// size is the length of the uncompressed JSON in bytes.
 	size int
 	// topic and sequence identify the document version that the frame delivers. They are unset for errors and pongs.

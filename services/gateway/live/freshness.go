@@ -22,8 +22,7 @@ const (
 	headerCurrentUntil = "Tavolo-Current-Until"
 	// freshnessInterval is how often the hub polls the progress of the views.
 	freshnessInterval = 2 * time.Second
-	// viewsSilenceLimit is how long the views service may fail to respond before clients are told that their data is
-	// out of date.
+	// viewsSilenceLimit is how long the views service may be silent before clients hear that their data is out of date.
 	viewsSilenceLimit = 3 * freshnessInterval
 )
 
@@ -45,8 +44,8 @@ type freshnessByWorkspace struct {
 	lastResponse time.Time // when the views last reported their progress; zero if they never did
 }
 
-// get returns the freshness of a workspace. If workspace is empty, it returns the freshness of the workspace that lags
-// most.
+// get returns how far the read models of a workspace lag behind the event log. If workspace is empty, it returns the
+// lag of the workspace that is furthest behind.
 func (f *freshnessByWorkspace) get(workspace string) freshness {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -55,18 +54,20 @@ func (f *freshnessByWorkspace) get(workspace string) freshness {
 		return f.byWorkspace[workspace]
 	}
 
-	oldest := freshness{}
+	furthestBehind := freshness{}
 	for _, entry := range f.byWorkspace {
-		if entry.isBehind() && (!oldest.isBehind() || entry.currentUntil.Before(oldest.currentUntil)) {
-			oldest = entry
+		if !entry.isBehind() {
+			continue
+		}
+		if !furthestBehind.isBehind() || entry.currentUntil.Before(furthestBehind.currentUntil) {
+			furthestBehind = entry
 		}
 	}
 
-	return oldest
+	return furthestBehind
 }
 
-// update stores a new progress report, keyed by workspace, and returns the entries that differ from the previous
-// report.
+// update stores a new progress report, keyed by workspace, and returns the entries that have changed.
 func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[string]freshness) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -140,7 +141,7 @@ func (h *Hub) watchFreshness() {
 // views lag.
 func parseProgress(progress *apiv1.StandingResponse) map[string]freshness {
 	report := map[string]freshness{}
-	for _, status := range progress.Standings {
+	for _, status := range progress.Standings { // one for each workspace
 		entry := freshness{}
 		if status.CurrentUntil != nil { // the views lag; Unverified is the error code if they have stopped
 			entry = freshness{currentUntil: status.CurrentUntil.AsTime(), code: status.Unverified}

@@ -27,10 +27,10 @@ type Hub struct {
 	Config
 	ctx                context.Context // canceled by Close
 	cancel             context.CancelFunc
-	changes            *nats.Subscription
-	accessChanges      *nats.Subscription
-	accessChangeCount  uint64        // how many access changes the hub has received
-	missedAccessChange chan struct{} // signals that an access change was lost
+	changeSubscription *nats.Subscription
+	accessSubscription *nats.Subscription
+	accessChangeCount  uint64        // how many notifications of changed rights the hub has received
+	missedAccessChange chan struct{} // signals that a notification of changed rights was lost
 	reconnects         chan nats.Status
 	readSlots          chan struct{} // a semaphore that limits concurrent queries to the views
 	freshness          freshnessByWorkspace
@@ -70,15 +70,19 @@ func New(config Config) (*Hub, error) {
 	}
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 
+	onChange := func(m *nats.Msg) {
+		canThrottle := m.Header.Get(bus.HeaderCalm) != "" // the change is not urgent
+		h.handleChange(m.Subject, m.Data, canThrottle)
+	}
+
 	var err error
-	if h.changes, err = h.Conn.Subscribe(announce.AllChanges, func(m *nats.Msg) {
-		h.handleChange(m.Subject, m.Data, m.Header.Get(bus.HeaderCalm) != "")
-	}); err != nil {
+	if h.changeSubscription, err = h.Conn.Subscribe(announce.AllChanges, onChange); err != nil {
 		return nil, fmt.Errorf("gateway: subscribe to change notifications: %w", err)
 	}
 
-	if h.accessChanges, err = h.Conn.Subscribe(announce.AnyAccessChange, h.handleAccessChange); err != nil {
-		return nil, errors.Join(fmt.Errorf("gateway: subscribe to permission changes: %w", err), h.changes.Unsubscribe())
+	if h.accessSubscription, err = h.Conn.Subscribe(announce.AnyAccessChange, h.handleAccessChange); err != nil {
+		err = fmt.Errorf("gateway: subscribe to permission changes: %w", err)
+		return nil, errors.Join(err, h.changeSubscription.Unsubscribe())
 	}
 
 	if err := h.Conn.Flush(); err != nil { // ensures that the subscriptions are active before New returns
@@ -108,7 +112,7 @@ func (h *Hub) watchConnection() {
 		case <-h.missedAccessChange:
 			h.recheckSockets()
 		case <-h.reconnects:
-			h.Guard.ForgetCallers()
+			h.Guard.ForgetCallers() // clears the cache of accounts and rights
 			h.recheckSockets()
 			h.mu.Lock()
 			for _, t := range h.topics {
@@ -141,11 +145,11 @@ func (h *Hub) handleChange(subject string, data []byte, canThrottle bool) {
 	}
 }
 
-// reserve counts a new socket against the per-device and overall limits. For the operator's programs device is empty,
-// and only the overall limit applies. The caller must call release when the socket has closed.
+// reserveSocket counts a new socket against the per-device and overall limits. For the operator's programs device is
+// empty, and only the overall limit applies. The caller must call release when the socket has closed.
 //
 // It fails with gateway/stopping, gateway/busy or gateway/too-many-sockets.
-func (h *Hub) reserve(device string) (release func(), err error) {
+func (h *Hub) reserveSocket(device string) (release func(), err error) {
 	limits := h.Limits
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -169,7 +173,6 @@ func (h *Hub) reserve(device string) (release func(), err error) {
 	if device != "" {
 		h.socketsByDevice[device]++
 	}
-
 	h.openSockets.Add(1)
 
 	return func() {
@@ -198,7 +201,7 @@ func (h *Hub) register(s *socket) {
 	closed := h.closed
 	h.mu.Unlock()
 	if closed {
-		s.end(CloseGoingAway, "")
+		s.startClosing(CloseGoingAway, "")
 	}
 }
 
@@ -219,11 +222,11 @@ func (h *Hub) Close(ctx context.Context) {
 
 	h.closed = true
 	for s := range h.sockets {
-		s.end(CloseGoingAway, "")
+		s.startClosing(CloseGoingAway, "")
 	}
 	h.mu.Unlock()
 
-	_, _ = h.changes.Unsubscribe(), h.accessChanges.Unsubscribe() // fails only if the connection is closed
+	_, _ = h.changeSubscription.Unsubscribe(), h.accessSubscription.Unsubscribe() // fails only if NATS is closed
 	h.cancel()
 
 	stopClosing := context.AfterFunc(ctx, func() {
@@ -242,7 +245,7 @@ func (h *Hub) Close(ctx context.Context) {
 
 // Counts contains the numbers of topics and sockets in a Hub.
 type Counts struct {
-	// Topics is the number of topics in memory. Stale is how many of them changed while they had no subscribers.
+	// Topics is the number of topics in memory. Stale is how many of them skipped a read for lack of subscribers.
 	Topics, Stale int
 	// Sockets is the number of open sockets. Closing is how many of them are being closed.
 	Sockets, Closing int
@@ -271,11 +274,13 @@ func (h *Hub) Counts() Counts {
 	return counts
 }
 
-// HasOpen reports whether the account has a socket that is subscribed to the session, which means that the meeting is
-// open in one of its browsers.
+// HasOpen reports whether the account has the session (a meeting) open in a browser, that is, whether one of its
+// sockets is subscribed to the session.
 func (h *Hub) HasOpen(account, workspace, session string) bool {
 	showsSession := func(key topicKey) bool {
-		return key.workspace == workspace && (key.name == "room:"+session || key.name == "session:"+session)
+		// A "room" topic is a session without its long lists.
+		isSessionTopic := key.name == "room:"+session || key.name == "session:"+session
+		return key.workspace == workspace && isSessionTopic
 	}
 
 	h.mu.Lock()
@@ -297,8 +302,10 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 		return nil, decider.Refuse("gateway/topic")
 	}
 
-	// A socket has no request context.
-	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, kind.Request(key.workspace, id, 0)); err != nil {
+	// Authorize the subscription like the query behind it. A socket has no request context to pass.
+	const anySequence = 0
+	query := kind.Request(key.workspace, id, anySequence)
+	if err := h.API.AuthorizeSubscription(context.Background(), s.caller, query); err != nil {
 		return nil, err
 	}
 
@@ -314,7 +321,7 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 		t = &topic{
 			hub: h, key: key, initiative: access.InitiativeRef{Workspace: key.workspace, Initiative: initiative},
 			isSnapshotRead: kind.isSnapshotRead, read: h.newReader(key, kind, id), changed: make(chan struct{}, 1),
-			subscribers: map[*socket]struct{}{}, waiting: map[*socket]uint64{}, unusedSince: time.Now(),
+			subscribers: map[*socket]struct{}{}, waitingSockets: map[*socket]uint64{}, unusedSince: time.Now(),
 		}
 
 		h.topics[key] = t
@@ -340,8 +347,9 @@ func (h *Hub) newReader(key topicKey, kind topicKind, id string) reader {
 		if mayOmitSeats {
 			ctx = bus.WithKnownSequence(ctx, seats.sequence)
 		}
-		addSeats := func(response proto.Message) { seats.storeOrFill(response, mayOmitSeats) }
+		query := kind.Request(key.workspace, id, minSequence)
+		beforeRedact := func(response proto.Message) { seats.storeOrFill(response, mayOmitSeats) }
 
-		return h.API.ReadFor(ctx, key.audience, kind.Request(key.workspace, id, minSequence), addSeats)
+		return h.API.ReadFor(ctx, key.audience, query, beforeRedact)
 	}
 }

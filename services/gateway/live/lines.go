@@ -36,7 +36,8 @@ type listPatch struct {
 	// By is the name of the field that identifies an element, or "" for a list of strings.
 	By      string   `json:"by,omitempty"`
 	Removed []string `json:"gone,omitempty"`
-	// Inserted contains runs of inserted elements. Each run starts with the id of the element that it follows.
+	// Inserted contains one slice for each run of consecutive new elements. The slice holds the id of the element that
+	// precedes the run ("" at the front of the list), and then the new elements.
 	Inserted [][]any `json:"put,omitempty"`
 	// Patched contains the patches of changed elements, by element id.
 	Patched map[string]any `json:"in,omitempty"`
@@ -62,19 +63,19 @@ func diffField(name string, before, after any) (change any, differs bool) {
 	return diffValues(before, after, elementwisePatch)
 }
 
-// diffList returns the patch that turns oldList into newList. key is the field that identifies an element, or "" for
-// a list of strings. If ids are not unique, or if a patch would save nothing, it returns newList itself.
-func diffList(key string, oldList, newList []any) (change any, differs bool) {
-	oldIndex, oldUnique := indexList(key, oldList)
-	newIndex, newUnique := indexList(key, newList)
+// diffList returns the patch that turns oldList into newList. idField is the field that identifies an element, or ""
+// for a list of strings. If ids are not unique, or if a patch would save nothing, it returns newList itself.
+func diffList(idField string, oldList, newList []any) (change any, differs bool) {
+	oldIndex, oldUnique := indexList(idField, oldList)
+	newIndex, newUnique := indexList(idField, newList)
 	if !oldUnique || !newUnique {
 		return newList, !reflect.DeepEqual(oldList, newList)
 	}
 
-	changes := listPatch{By: key, Patched: map[string]any{}}
+	changes := listPatch{By: idField, Patched: map[string]any{}}
 	var retainedIDs []string // in their old order
 	for _, id := range oldIndex.ids {
-		if _, isRetained := newIndex.position[id]; isRetained {
+		if _, isRetained := newIndex.positionByID[id]; isRetained {
 			retainedIDs = append(retainedIDs, id)
 		} else {
 			changes.Removed = append(changes.Removed, id)
@@ -82,16 +83,17 @@ func diffList(key string, oldList, newList []any) (change any, differs bool) {
 	}
 
 	// Consecutive inserted elements form a run, which starts with the id of the element before it.
-	inserted := elementsToInsert(retainedIDs, newIndex)
+	needsInsert := elementsToInsert(retainedIDs, newIndex)
 	for i, id := range newIndex.ids {
 		switch {
-		case !inserted[id]: // the element stays in place
-			if patch, differs := diffField("", oldList[oldIndex.position[id]], newList[i]); differs {
+		case !needsInsert[id]: // the element stays in place
+			oldElement := oldList[oldIndex.positionByID[id]]
+			if patch, differs := diffField("", oldElement, newList[i]); differs { // an element has no field name
 				changes.Patched[id] = patch
 			}
 		case i == 0: // start a run at the front of the list
 			changes.Inserted = append(changes.Inserted, []any{"", newList[i]})
-		case inserted[newIndex.ids[i-1]]: // extend the current run
+		case needsInsert[newIndex.ids[i-1]]: // extend the current run
 			lastRun := &changes.Inserted[len(changes.Inserted)-1]
 			*lastRun = append(*lastRun, newList[i])
 		default: // start a new run
@@ -102,25 +104,24 @@ func diffList(key string, oldList, newList []any) (change any, differs bool) {
 	switch {
 	case len(changes.Removed)+len(changes.Inserted)+len(changes.Patched) == 0:
 		return nil, false
-	case len(changes.Removed)+len(inserted) >= len(newList):
+	case len(changes.Removed)+len(needsInsert) >= len(newList): // resending the list is no longer than the patch
 		return newList, true
 	}
 
 	changes.Sum = orderChecksum(newIndex.ids)
-
 	return changes, true
 }
 
 // listIndex contains the ids of a list's elements in order, and the position of each id.
 type listIndex struct {
-	ids      []string
-	position map[string]int
+	ids          []string
+	positionByID map[string]int
 }
 
 // indexList maps the id of each element of a JSON list to its position. The id of an object is the value of its field
 // idField; any other element is its own id. ok is false if an id is missing or duplicated.
 func indexList(idField string, list []any) (index listIndex, ok bool) {
-	index.position = make(map[string]int, len(list))
+	index.positionByID = make(map[string]int, len(list))
 	for i, element := range list {
 		id := element
 		if object, isObject := element.(map[string]any); isObject {
@@ -135,35 +136,47 @@ func indexList(idField string, list []any) (index listIndex, ok bool) {
 			idText = id.String()
 		}
 
-		if _, isDuplicate := index.position[idText]; isDuplicate || idText == "" {
+		if _, isDuplicate := index.positionByID[idText]; isDuplicate || idText == "" {
 			return index, false
 		}
 
-		index.position[idText] = i
+		index.positionByID[idText] = i
 		index.ids = append(index.ids, idText)
 	}
 
 	return index, true
 }
 
-// elementsToInsert returns the ids of the elements that a patch must insert: all new elements, and the fewest old
-// elements that must move. retained lists the ids that are in both versions of the list, in their old order. index
-// describes the new list.
-func elementsToInsert(retained []string, index listIndex) map[string]bool {
-	inserted := make(map[string]bool)
-	for _, id := range index.ids {
-		inserted[id] = true
+// elementsToInsert returns the ids of the elements that a list patch must insert: all new elements, and as few moved
+// elements as possible. retainedIDs lists the ids that are in both versions of the list, in their old order.
+func elementsToInsert(retainedIDs []string, newList listIndex) map[string]bool {
+	toInsert := make(map[string]bool)
+	for _, id := range newList.ids {
+		toInsert[id] = true
 	}
 
-	// The longest subsequence that is already in the right order stays in place. Find it by patience sorting. ends[n]
-	// is the index in retained of the last element of the best subsequence of length n+1. predecessor[i] is the index
-	// of the element before retained[i] in its subsequence, or -1.
+	// The largest set of elements that kept their relative order can stay in place.
+	newPositions := make([]int, len(retainedIDs))
+	for i, id := range retainedIDs {
+		newPositions[i] = newList.positionByID[id]
+	}
+	for _, i := range longestIncreasingSubsequence(newPositions) {
+		delete(toInsert, retainedIDs[i])
+	}
+
+	return toInsert
+}
+
+// longestIncreasingSubsequence returns the indexes of a longest increasing subsequence of values, from the last to the
+// first. For example, for the values 5, 1, 2 it returns 2, 1. It uses patience sorting.
+func longestIncreasingSubsequence(values []int) (indexes []int) {
+	// ends[n] is the index of the smallest value that ends an increasing subsequence of length n+1.
 	var ends []int
-	predecessor := make([]int, len(retained))
-	for i, id := range retained {
-		length, _ := slices.BinarySearchFunc(ends, index.position[id], func(end, position int) int {
-			return index.position[retained[end]] - position
-		})
+	// predecessor[i] is the index of the value before values[i] in its subsequence, or -1.
+	predecessor := make([]int, len(values))
+	for i, value := range values {
+		// length is that of the longest subsequence that value can extend.
+		length, _ := slices.BinarySearchFunc(ends, value, func(end, target int) int { return values[end] - target })
 		predecessor[i] = -1
 		if length > 0 {
 			predecessor[i] = ends[length-1]
@@ -177,11 +190,11 @@ func elementsToInsert(retained []string, index listIndex) map[string]bool {
 
 	if len(ends) > 0 {
 		for i := ends[len(ends)-1]; i >= 0; i = predecessor[i] {
-			delete(inserted, retained[i])
+			indexes = append(indexes, i)
 		}
 	}
 
-	return inserted
+	return indexes
 }
 
 // orderChecksum returns a checksum of a list's element ids and their order. It hashes the UTF-16 code units of the

@@ -24,8 +24,8 @@ type Config struct {
 	API     *rpc.API
 }
 
-// signal sends to a channel with a buffer of one without blocking. Signals that arrive before the receiver wakes up are
-// coalesced.
+// signal wakes the receiver of a channel, and never blocks. The channel must have a buffer of one. Several signals that
+// arrive before the receiver wakes up count as one.
 func signal(wake chan struct{}) {
 	select {
 	case wake <- struct{}{}:
@@ -44,6 +44,5 @@ func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
 	}()
 
 	run()
-
 	return true
 }

@@ -55,15 +55,15 @@ type Limits struct {
 	// PerSecond and Burst limit the frames of one client, including pings and pongs.
 	PerSecond float64
 	Burst     int
-	// queueMessages and queueBytes limit a socket's send queue. A client that exceeds either is too slow and is
-	// disconnected.
+	// queueMessages and queueBytes limit a socket's send queue. A client that exceeds either is disconnected as too
+	// slow.
 	queueMessages, queueBytes int
 	// Ping is the interval between the server's pings. SilenceTimeout is how long a client may send nothing before it
 	// is disconnected.
 	Ping, SilenceTimeout time.Duration
 	// writeTimeout limits the time to write a frame; CloseTimeout limits the wait for the reply to a close frame.
 	writeTimeout, CloseTimeout time.Duration
-	// Pause is the minimum time between two pushes of a topic, so that a burst of changes becomes one push.
+	// Pause is the minimum time between two updates of a topic, so that a burst of changes is sent as one update.
 	Pause time.Duration
 	// ThrottledPause replaces Pause for frequent, non-urgent changes such as votes and raised hands. It applies only to
 	// clients that request element-by-element patches; see throttleInterval.
@@ -71,12 +71,11 @@ type Limits struct {
 	// RetryDelay is the delay before a topic's failed query is retried. RereadInterval is how often a topic reruns its
 	// query even without a change notification, because notifications can be lost.
 	RetryDelay, RereadInterval time.Duration
-	// IdleLifetime is how long a document without subscribers stays in memory, for
-	// clients that reconnect after a network failure.
+	// IdleLifetime is how long a topic without subscribers stays in memory, in case its clients reconnect.
 	IdleLifetime time.Duration
-	// maxPastVersions is the number of past patches that a document keeps for reconnecting clients.
+	// maxPastVersions is the number of recent patches that a topic keeps, so that reconnecting clients can catch up.
 	maxPastVersions int
-	// concurrentReads limits concurrent reads from the views.
+	// concurrentReads limits the concurrent queries to the views service.
 	concurrentReads int
 }
 
@@ -108,7 +107,8 @@ const (
 // throttleInterval returns the minimum time between two pushes of frequent changes, such as ballots, for a topic with
 // the given number of subscribers.
 func (l Limits) throttleInterval(subscribers int) time.Duration {
-	return max(l.ThrottledPause, min(time.Duration(subscribers)*throttlePerSubscriber, maxThrottleInterval))
+	scaled := min(time.Duration(subscribers)*throttlePerSubscriber, maxThrottleInterval)
+	return max(l.ThrottledPause, scaled)
 }
 
 // clientMessage is a message from a client. Exactly one of its fields is set.
@@ -118,7 +118,7 @@ type clientMessage struct {
 	Ping        *struct{}     `json:"ping"`
 }
 
-func (m *clientMessage) fieldsSet() (count int) {
+func (m *clientMessage) countSetFields() (count int) {
 	for _, isSet := range []bool{m.Subscribe != nil, m.Unsubscribe != nil, m.Ping != nil} {
 		if isSet {
 			count++
@@ -131,8 +131,7 @@ func (m *clientMessage) fieldsSet() (count int) {
 type subscription struct {
 	Workspace string `json:"workspace"`
 	Topic     string `json:"topic"`
-	// Since is the last event log sequence that the client has seen, as a decimal number, or "" if it has no earlier
-	// version.
+	// Since is the last event log sequence that the client has seen, in decimal, or "" if it has no earlier version.
 	Since string `json:"since"`
 	// Lines requests patches that describe lists element by element, instead of resending whole lists.
 	Lines bool `json:"lines"`
@@ -149,21 +148,21 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 
 	decodeErr := decoder.Decode(&message)
 	hasMoreValues := !errors.Is(decoder.Decode(&struct{}{}), io.EOF)
-	if decodeErr != nil || hasMoreValues || message.fieldsSet() != 1 {
+	if decodeErr != nil || hasMoreValues || message.countSetFields() != 1 {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 	if message.Ping != nil {
 		return message, 0, nil
 	}
 
-	target := cmp.Or(message.Subscribe, message.Unsubscribe)
-	if target.Since != "" {
-		if since, err = strconv.ParseUint(target.Since, 10, 64); err != nil {
+	body := cmp.Or(message.Subscribe, message.Unsubscribe)
+	if body.Since != "" {
+		if since, err = strconv.ParseUint(body.Since, 10, 64); err != nil {
 			return clientMessage{}, 0, decider.Refuse("gateway/message")
 		}
 	}
 
-	if !isValidID(target.Workspace) || !isValidID(target.Topic) {
+	if !isValidID(body.Workspace) || !isValidID(body.Topic) {
 		return clientMessage{}, 0, decider.Refuse("gateway/message")
 	}
 
@@ -176,8 +175,8 @@ func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && ut
 type topicKind struct {
 	// Request builds the query whose response is the topic's document.
 	Request func(workspace, id string, minSequence uint64) proto.Message
-	// isSnapshotRead is true if the query reads from one database snapshot, so that the response reflects exactly the
-	// sequence that it reports. Other responses may already include later commits.
+	// isSnapshotRead is true if the query reads from one database snapshot. The response then shows the state at
+	// exactly the event log sequence that it reports. Other responses may already include later commits.
 	isSnapshotRead bool
 }
 

@@ -15,11 +15,11 @@ import (
 
 // document is one version of the query result that a topic sends to its subscribers.
 type document struct {
-	response proto.Message  // the query's response
-	value    map[string]any // response as generic JSON values; numbers are json.Number
-	size     int            // approximate size of the JSON in bytes
-	// content is the encoded response without the fields that readTimeFields lists.
-	// Comparing bytes takes a tenth of the time of comparing messages.
+	response  proto.Message  // the query's response
+	jsonValue map[string]any // response as generic JSON values; numbers are json.Number
+	jsonSize  int            // approximate size of the JSON in bytes
+	// content is the binary encoding of response without its readTimeFields. It is used to detect changes, because
+	// comparing bytes is ten times faster than comparing messages.
 	content []byte
 	// sequence is the event log sequence that the response reports. The response includes that commit and possibly
 	// later ones. hasSequence is false if the response type has no sequence field.
@@ -32,20 +32,20 @@ type document struct {
 	redactionCount int
 }
 
-// readTimeFields lists the response fields that only say when the data was read. They are ignored when two documents
-// are compared.
+// readTimeFields lists the response fields that only say when the data was read. Comparisons ignore them.
 var readTimeFields = []protoreflect.Name{"sequence", "as_of"}
 
-// newDocument builds a document from a query's response. last is the previous version of the document, or nil. To save
-// time, its decoded JSON is reused for all parts that did not change.
-func newDocument(response proto.Message, last *document) (*document, error) {
+// newDocument builds a version of a live document from a query's response. previous is the version before it, or nil.
+// To save time, the unchanged parts of the previous version's JSON are reused.
+func newDocument(response proto.Message, previous *document) (*document, error) {
 	doc := &document{response: response, redactionCount: countRedactions(response)}
 	message := response.ProtoReflect()
-	field := message.Descriptor().Fields().ByName("sequence")
-	if field != nil && field.Kind() == protoreflect.Uint64Kind {
-		doc.sequence, doc.hasSequence = message.Get(field).Uint(), true
+	sequenceField := message.Descriptor().Fields().ByName("sequence")
+	if sequenceField != nil && sequenceField.Kind() == protoreflect.Uint64Kind {
+		doc.sequence, doc.hasSequence = message.Get(sequenceField).Uint(), true
 	}
 
+	// Leave out the fields that only say when the data was read, so that equal data has equal content.
 	stripped := proto.Clone(response)
 	clearReadTimeFields(stripped.ProtoReflect())
 
@@ -54,25 +54,27 @@ func newDocument(response proto.Message, last *document) (*document, error) {
 		return nil, fmt.Errorf("encode live document: %w", err)
 	}
 
-	if last != nil && last.sequence <= doc.sequence && bytes.Equal(last.content, doc.content) {
-		doc.unchangedFrom = last
-		doc.value, doc.response, doc.size = last.value, last.response, last.size
+	isUnchanged := previous != nil && previous.sequence <= doc.sequence && bytes.Equal(previous.content, doc.content)
+	if isUnchanged {
+		doc.unchangedFrom = previous
+		doc.jsonValue, doc.response, doc.jsonSize = previous.jsonValue, previous.response, previous.jsonSize
 		return doc, nil
 	}
 
-	var lastMessage protoreflect.Message
-	var lastValue map[string]any
-	if last != nil && last.response.ProtoReflect().Descriptor() == message.Descriptor() {
-		lastMessage, lastValue = last.response.ProtoReflect(), last.value
+	var previousMessage protoreflect.Message
+	var previousJSON map[string]any
+	if previous != nil && previous.response.ProtoReflect().Descriptor() == message.Descriptor() {
+		previousMessage, previousJSON = previous.response.ProtoReflect(), previous.jsonValue
 	}
-	if doc.value, err = decodeMessage(message, lastMessage, lastValue); err != nil {
+	if doc.jsonValue, err = messageToJSON(message, previousMessage, previousJSON); err != nil {
 		return nil, err
 	}
 
-	if lastMessage != nil { // estimate from the growth of the binary encoding, which avoids encoding the JSON
-		doc.size = last.size * (len(doc.content) + 1) / (len(last.content) + 1)
+	if previousMessage != nil {
+		// Avoid encoding the JSON: assume that it grew as much as the binary encoding. The 1 prevents division by zero.
+		doc.jsonSize = previous.jsonSize * (len(doc.content) + 1) / (len(previous.content) + 1)
 	} else {
-		doc.size = len(doc.json())
+		doc.jsonSize = len(doc.json())
 	}
 
 	return doc, nil
@@ -82,7 +84,7 @@ func newDocument(response proto.Message, last *document) (*document, error) {
 func (d *document) json() json.RawMessage {
 	data, err := reply.EncodeJSON(d.response)
 	if err != nil {
-		panic("gateway: encode snapshot: " + err.Error()) // unreachable: d.value was built from the same message
+		panic("gateway: encode snapshot: " + err.Error()) // unreachable: d.jsonValue was built from the same message
 	}
 	return data
 }
@@ -90,24 +92,25 @@ func (d *document) json() json.RawMessage {
 // countRedactions counts the corrected and removed contributions and the participants without a name in a response. The
 // number changes when a text or a name is erased.
 func countRedactions(response proto.Message) (count int) {
-	var people []*apiv1.ParticipantView
+	var participants []*apiv1.ParticipantView
 	switch view := response.(type) {
 	case *apiv1.InitiativeView:
-		people = view.Participants
+		participants = view.Participants
 	case *apiv1.SessionView:
-		people = view.Seats
+		participants = view.Seats
 		for _, item := range view.Items {
 			for _, contribution := range item.Contributions {
 				count += int(contribution.Corrections)
-				if contribution.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
+				isTextRemoved := contribution.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED
+				if isTextRemoved {
 					count++
 				}
 			}
 		}
 	}
 
-	for _, person := range people {
-		if person.Name == "" {
+	for _, participant := range participants {
+		if participant.Name == "" {
 			count++
 		}
 	}
@@ -115,8 +118,8 @@ func countRedactions(response proto.Message) (count int) {
 	return count
 }
 
-// clearReadTimeFields recursively clears the readTimeFields of a view and of the views nested in it, such as a
-// session's decisions. Other messages keep their sequence field, because there it refers to a commit as evidence.
+// clearReadTimeFields clears the fields that only say when a view was read ("sequence" and "as_of"), in message and in
+// all nested views. Messages that are not views keep their sequence field, because there it is data: it cites a commit.
 func clearReadTimeFields(message protoreflect.Message) {
 	switch message.Interface().(type) {
 	case *apiv1.InitiativeView, *apiv1.SessionView, *apiv1.DecisionView, *apiv1.ListRolesResponse:
@@ -132,14 +135,14 @@ func clearReadTimeFields(message protoreflect.Message) {
 	}
 }
 
-// patchTo returns the patch that turns d into next, or nil if their content is equal. If lines is true, the patch
-// describes lists element by element (see lines.go). Otherwise it is a JSON Merge Patch (RFC 7386).
-func (d *document) patchTo(next *document, lines bool) (json.RawMessage, error) {
+// patchTo returns the patch that turns d into next, or nil if their content is equal. If elementwise is true, the patch
+// describes lists element by element. Otherwise it is a JSON Merge Patch (RFC 7386), which replaces whole lists.
+func (d *document) patchTo(next *document, elementwise bool) (json.RawMessage, error) {
 	switch {
 	case next.unchangedFrom == d, bytes.Equal(d.content, next.content):
 		return nil, nil
-	case lines:
-		return json.Marshal(elementwisePatch(d.value, next.value))
+	case elementwise:
+		return json.Marshal(elementwisePatch(d.jsonValue, next.jsonValue))
 	}
-	return json.Marshal(mergePatch(d.value, next.value))
+	return json.Marshal(mergePatch(d.jsonValue, next.jsonValue))
 }

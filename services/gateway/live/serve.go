@@ -43,7 +43,7 @@ func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 		HandshakeTimeout:  h.Limits.writeTimeout,
 	}
 
-	release, err := h.reserve(reqCtx.Device)
+	release, err := h.reserveSocket(reqCtx.Device)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,6 @@ func (h *Hub) Serve(w http.ResponseWriter, r *http.Request) error {
 		topics: map[topicKey]*topic{}, lastWritten: map[string]uint64{},
 	}
 	client.serve()
-
 	return nil
 }
 
@@ -79,7 +78,8 @@ func (h *Hub) sameOrigin(r *http.Request, reqCtx *access.RequestContext) bool {
 	if len(origins) > 1 {
 		return false
 	}
-	if public := h.Guard.Public; public != nil && strings.EqualFold(origins[0], access.BrowserOrigin(public)) {
+	publicURL := h.Guard.Public
+	if publicURL != nil && strings.EqualFold(origins[0], access.BrowserOrigin(publicURL)) {
 		return true
 	}
 
@@ -89,8 +89,11 @@ func (h *Hub) sameOrigin(r *http.Request, reqCtx *access.RequestContext) bool {
 	}
 
 	origin, err := url.Parse(origins[0])
-	return err == nil && origin.Scheme == scheme && strings.EqualFold(origin.Host, r.Host) &&
-		origin.Path == "" && origin.User == nil
+	if err != nil {
+		return false
+	}
+	isBareOrigin := origin.Path == "" && origin.User == nil
+	return isBareOrigin && origin.Scheme == scheme && strings.EqualFold(origin.Host, r.Host)
 }
 
 // serve runs the socket's read and write loops until the socket closes, and then unsubscribes it from all topics.
@@ -105,7 +108,7 @@ func (s *socket) serve() {
 
 	var disconnected bool
 	s.hub.runRecovered("reading from a socket", func() { disconnected = s.read() })
-	s.end(noCloseFrame, "")
+	s.startClosing(noCloseFrame, "") // stops the write loop; no effect if the socket is already closing
 
 	for _, t := range s.subscriptions() {
 		t.leave(s)
@@ -113,7 +116,7 @@ func (s *socket) serve() {
 
 	writing.Wait()
 	if !disconnected {
-		s.drain()
+		s.drain() // lets the client receive the close frame
 	}
 
 	_ = s.conn.Close() // the connection ends whether or not this succeeds
@@ -134,21 +137,21 @@ func (s *socket) read() (disconnected bool) {
 		var netErr net.Error
 		switch {
 		case errors.Is(err, errTooFast):
-			s.end(closeTooFast, "gateway/too-fast")
+			s.startClosing(closeTooFast, "gateway/too-fast")
 			return false
-		case err != nil:
+		case err != nil: // a close frame or a network error means that the client is gone
 			return errors.As(err, &closeErr) || errors.As(err, &netErr)
 		case int64(len(data)) > limits.maxMessageBytes:
-			s.end(websocket.CloseMessageTooBig, "")
+			s.startClosing(websocket.CloseMessageTooBig, "")
 			return false
-		case s.countFrame() != nil:
-			s.end(closeTooFast, "gateway/too-fast")
+		case s.countFrame() != nil: // over the rate limit
+			s.startClosing(closeTooFast, "gateway/too-fast")
 			return false
 		case messageType != websocket.TextMessage:
-			s.end(closeNotText, "")
+			s.startClosing(closeNotText, "")
 			return false
 		case !utf8.Valid(data):
-			s.end(closeNotUTF8, "")
+			s.startClosing(closeNotUTF8, "")
 			return false
 		}
 
@@ -166,15 +169,17 @@ func (s *socket) answerPing(data string) error {
 
 	err := s.conn.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(time.Second))
 	var netErr net.Error
-	if errors.Is(err, websocket.ErrCloseSent) || (errors.As(err, &netErr) && netErr.Timeout()) {
+	isTimeout := errors.As(err, &netErr) && netErr.Timeout()
+	if errors.Is(err, websocket.ErrCloseSent) || isTimeout {
 		return nil
 	}
 
 	return err
 }
 
-// readMessage reads the next message, but at most one byte more than the size limit. The library's own limit is not
-// enough, because it counts compressed bytes, and a message can expand a thousandfold.
+// readMessage reads the next message. It stops one byte after the size limit, so that the caller can detect an
+// oversized message. The library's own limit is not enough, because it counts compressed bytes, and a message can
+// expand a thousandfold.
 func (s *socket) readMessage() (messageType int, data []byte, err error) {
 	messageType, reader, err := s.conn.NextReader()
 	if err != nil {
@@ -212,25 +217,25 @@ func (s *socket) handle(data []byte) {
 	case message.Ping != nil:
 		s.push(pong)
 	case message.Subscribe != nil:
-		s.subscribe(s.key(message.Subscribe), since)
+		s.subscribe(s.topicKeyFor(message.Subscribe), since)
 	default:
-		s.leave(s.key(message.Unsubscribe))
+		s.leave(s.topicKeyFor(message.Unsubscribe))
 	}
 }
 
 // leave unsubscribes the socket from a topic, whichever patch format the subscription uses.
 func (s *socket) leave(key topicKey) {
-	for _, format := range []bool{false, true} {
-		key.elementwise = format
+	for _, isElementwise := range []bool{false, true} { // the two patch formats
+		key.elementwise = isElementwise
 		if t := s.removeTopic(key); t != nil {
 			t.leave(s)
 		}
 	}
 }
 
-// key returns the topicKey for a subscription request. The key includes the caller's audience, which determines how the
-// topic is redacted.
-func (s *socket) key(requested *subscription) topicKey {
+// topicKeyFor returns the topicKey for a subscription request. The key includes the caller's audience (their class of
+// access rights), because that determines what is redacted from the topic.
+func (s *socket) topicKeyFor(requested *subscription) topicKey {
 	_, _, initiative, _ := splitTopic(requested.Topic)
 	audience := s.caller.Audience(access.InitiativeRef{Workspace: requested.Workspace, Initiative: initiative})
 	return topicKey{
@@ -245,14 +250,13 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 	// interleave.
 	otherFormat := key
 	otherFormat.elementwise = !key.elementwise
-	if s.isSubscribedToAny(func(followed topicKey) bool { return followed == otherFormat }) {
+	if s.isSubscribedToAny(func(subscribed topicKey) bool { return subscribed == otherFormat }) {
 		s.leave(otherFormat)
 	}
 
-	if !s.reserve(key) {
-		s.sendError(
-			decider.Refuse("gateway/too-many-subscriptions", "most", strconv.Itoa(s.hub.Limits.maxSubscriptions)), key,
-		)
+	if !s.reserveSubscription(key) {
+		limit := strconv.Itoa(s.hub.Limits.maxSubscriptions)
+		s.sendError(decider.Refuse("gateway/too-many-subscriptions", "most", limit), key)
 		return
 	}
 
@@ -270,14 +274,15 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if _, subscribed := s.topics[key]; subscribed { // otherwise the read failed and the client got an error
+	// If the topic's read has already failed, the reservation is gone and the client has received an error.
+	if _, isStillReserved := s.topics[key]; isStillReserved {
 		s.topics[key] = t
 	}
 }
 
-// reserve adds a placeholder for a new subscription to s.topics. It returns false if the socket already has the maximum
-// number of subscriptions.
-func (s *socket) reserve(key topicKey) bool {
+// reserveSubscription adds a placeholder for a new subscription to s.topics. It returns false if the socket already has
+// the maximum number of subscriptions.
+func (s *socket) reserveSubscription(key topicKey) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -296,7 +301,8 @@ func (s *socket) reserve(key topicKey) bool {
 // connection, and the client could lose the close frame.
 func (s *socket) drain() {
 	conn := s.conn.NetConn()
-	if halfCloser, ok := conn.(interface{ CloseWrite() error }); !ok || halfCloser.CloseWrite() != nil {
+	halfCloser, canHalfClose := conn.(interface{ CloseWrite() error })
+	if !canHalfClose || halfCloser.CloseWrite() != nil {
 		return
 	}
 	_ = conn.SetReadDeadline(time.Now().Add(s.hub.Limits.CloseTimeout))

@@ -24,10 +24,11 @@ import (
 // Close codes, in addition to those of RFC 6455 that the library sends (1002 protocol error, 1009 message too big).
 const (
 	CloseGoingAway = websocket.CloseGoingAway       // the gateway stops; the client may reconnect
-	closeNotText   = websocket.CloseUnsupportedData // a binary message
+	closeNotText   = websocket.CloseUnsupportedData // the client sent a binary message
 	closeNotUTF8   = websocket.CloseInvalidFramePayloadData
-	closeTooFast   = websocket.ClosePolicyViolation // reason gateway/too-fast
-	closeSlow      = 4000                           // reason "resume <topic> <sequence>"
+	closeTooFast   = websocket.ClosePolicyViolation // the client exceeded the rate limit
+	// closeSlow means that the client reads too slowly. The close reason is "resume <topic> <sequence>".
+	closeSlow = 4000
 	// closeAccessChanged means that the device's account or rights changed. The client should reconnect.
 	closeAccessChanged = 4001
 	noCloseFrame       = 0 // close the connection without sending a close frame
@@ -54,9 +55,9 @@ type socket struct {
 	topics      map[topicKey]*topic // the subscribed topics; a value is nil while Hub.subscribe runs
 	queue       []*frame
 	queuedBytes int
-	lastWritten map[string]uint64 // the last sequence written, by topic
+	lastWritten map[string]uint64 // by topic name: the event log sequence of the last frame sent
 	closing     bool
-	slowTopic   string // the topic whose message exceeded the queue
+	slowTopic   string // the topic of the frame that no longer fitted into the send queue
 	closeCode   int    // the code to send in the close frame
 	closeReason string
 }
@@ -64,23 +65,21 @@ type socket struct {
 // closeIfAccessChanged closes the socket if its device's account or rights have changed since it was opened. If the
 // people service does not respond, the socket stays open.
 func (s *socket) closeIfAccessChanged(ctx context.Context) {
-	if s.token == "" {
+	if s.token == "" { // the client is a program, which has no device to sign out
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(
-		bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String()), s.hub.Limits.writeTimeout,
-	)
+	ctx = bus.WithCorrelation(ctx, uuid.Must(uuid.NewV7()).String())
+	ctx, cancel := context.WithTimeout(ctx, s.hub.Limits.writeTimeout)
 	defer cancel()
 
 	if current, err := s.hub.Guard.CallerForToken(ctx, s.token); err == nil && !current.Equal(s.caller) {
-		s.end(closeAccessChanged, "")
+		s.startClosing(closeAccessChanged, "")
 	}
 }
 
 var errTooFast = errors.New("gateway: the client exceeded the frame rate limit")
 
-// isClosing reports whether the socket is being closed.
 func (s *socket) isClosing() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -135,7 +134,8 @@ func (s *socket) sendError(refusal *decider.Refusal, key topicKey) {
 	}
 
 	sentence := s.hub.Replies.SentenceFor(refusal, s.lang)
-	s.push(newFrame(map[string]body{"error": {refusal.Code, sentence, key.workspace, key.name}}))
+	content := body{Code: refusal.Code, Sentence: sentence, Workspace: key.workspace, Topic: key.name}
+	s.push(newFrame(map[string]body{"error": content}))
 }
 
 // push adds a frame to the queue without blocking. If the queue is full, the client is too slow and the socket closes.
@@ -144,11 +144,14 @@ func (s *socket) push(message *frame) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
+	tooManyFrames := len(s.queue) >= limits.queueMessages
+	// An empty queue accepts a frame of any size, so that a large snapshot can still be sent.
+	tooManyBytes := len(s.queue) > 0 && s.queuedBytes+message.size > limits.queueBytes
+
 	switch {
 	case s.closing:
 		return
-	// An empty queue accepts a frame of any size, so that a large snapshot can still be sent.
-	case len(s.queue) >= limits.queueMessages, len(s.queue) > 0 && s.queuedBytes+message.size > limits.queueBytes:
+	case tooManyFrames || tooManyBytes:
 		s.closing, s.closeCode, s.slowTopic = true, closeSlow, message.topic
 		s.queue, s.queuedBytes = nil, 0
 	default:
@@ -159,8 +162,8 @@ func (s *socket) push(message *frame) {
 	signal(s.wake)
 }
 
-// end starts closing the socket with the given close code, and drops the queued frames. Later calls have no effect.
-func (s *socket) end(code int, reason string) {
+// startClosing drops the queued frames and tells the write loop to send the close code. Later calls have no effect.
+func (s *socket) startClosing(code int, reason string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -175,12 +178,12 @@ func (s *socket) end(code int, reason string) {
 
 // write sends queued frames and periodic pings until the socket is closing, and then sends the close frame.
 func (s *socket) write() {
-	ping := time.NewTicker(s.hub.Limits.Ping)
-	defer ping.Stop()
+	pingTicker := time.NewTicker(s.hub.Limits.Ping)
+	defer pingTicker.Stop()
 
 	for {
 		select {
-		case <-ping.C:
+		case <-pingTicker.C:
 			if s.conn.WriteControl(websocket.PingMessage, nil, s.writeDeadline()) != nil {
 				s.abort()
 				return
@@ -189,8 +192,8 @@ func (s *socket) write() {
 		}
 
 		for {
-			message, ended := s.dequeue()
-			if ended {
+			message, isClosing := s.dequeue()
+			if isClosing {
 				s.sendClose()
 				return
 			}
@@ -206,11 +209,10 @@ func (s *socket) write() {
 	}
 }
 
-// writeFrame sends a frame and remembers its sequence, so that a client that is disconnected for being slow can be told
-// where to resume.
+// writeFrame sends a frame and remembers its event log sequence, so that a slow client can be told where to resume.
 func (s *socket) writeFrame(message *frame) error {
 	_ = s.conn.SetWriteDeadline(s.writeDeadline())
-	s.conn.EnableWriteCompression(message.compressed)
+	s.conn.EnableWriteCompression(message.shouldCompress)
 	if err := s.conn.WritePreparedMessage(message.prepared); err != nil {
 		return err
 	}
@@ -223,9 +225,8 @@ func (s *socket) writeFrame(message *frame) error {
 
 func (s *socket) writeDeadline() time.Time { return time.Now().Add(s.hub.Limits.writeTimeout) }
 
-// dequeue removes and returns the first queued frame, or nil if the queue is empty. The result ended is true if the
-// socket is closing.
-func (s *socket) dequeue() (f *frame, ended bool) {
+// dequeue removes and returns the first queued frame. It returns nil if the queue is empty or the socket is closing.
+func (s *socket) dequeue() (next *frame, isClosing bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -233,17 +234,17 @@ func (s *socket) dequeue() (f *frame, ended bool) {
 		return nil, s.closing
 	}
 
-	f = s.queue[0]
+	next = s.queue[0]
 	s.queue[0] = nil // lets the frame be collected
 	s.queue = s.queue[1:]
-	s.queuedBytes -= f.size
+	s.queuedBytes -= next.size
 
-	return f, false
+	return next, false
 }
 
 // abort closes the connection after a failed write, so that the next read fails.
 func (s *socket) abort() {
-	s.end(noCloseFrame, "")
+	s.startClosing(noCloseFrame, "")
 	_ = s.conn.Close()
 }
 

@@ -37,7 +37,7 @@ type topic struct {
 	hub            *Hub
 	key            topicKey
 	initiative     access.InitiativeRef
-	isSnapshotRead bool // a response shows exactly the sequence that it reports
+	isSnapshotRead bool // a response never includes commits after the sequence that it reports
 	read           reader
 	changed        chan struct{} // signals that the document may have changed
 	needsFullRead  atomic.Bool   // the next read must fetch the participant list too (see seatCache)
@@ -45,15 +45,15 @@ type topic struct {
 	mu                sync.Mutex
 	announcedSequence uint64 // the highest sequence that a change notification has reported
 	doc               *document
-	sequence          uint64        // the sequence sent with doc; it never decreases
+	sequence          uint64        // the event log sequence that clients get with doc; only reset lowers it
 	validRange        sequenceRange // the sequences at which doc is known to be current
 	pastVersions      []version
-	snapshot          *frame // doc as a frame, created when first needed
-	stale             bool   // doc may be out of date, because it is not reread without subscribers
+	snapshotFrame     *frame // doc as a frame, created when first needed
+	stale             bool   // a read was skipped for lack of subscribers, so doc may be out of date
 	reportedFailure   bool   // the last read failed, and subscribers were notified
-	sawOlderSequence  bool   // the last read returned a lower sequence than doc has
+	sawOlderSequence  bool   // the last read returned an older state than doc, and was discarded
 	subscribers       map[*socket]struct{}
-	waiting           map[*socket]uint64 // new subscribers that wait for a read, each with its client's last sequence
+	waitingSockets    map[*socket]uint64 // sockets that wait for a read, with the last sequence that each has seen
 	unusedSince       time.Time          // when the last subscriber left
 	lastPushAt        time.Time
 	hasDelayedRead    bool // wakeThrottled has started a timer for the next read
@@ -67,8 +67,8 @@ type reader func(ctx context.Context, minSequence uint64, mayOmitSeats bool) (pr
 type version struct {
 	// validRange is the range of event log sequences at which this version is known to have been current.
 	validRange sequenceRange
-	// next is the patch that turns this version into the following one.
-	next *frame
+	// patchToNext is the patch that turns this version into the following one.
+	patchToNext *frame
 }
 
 // sequenceRange is an inclusive range of event log sequences.
@@ -88,13 +88,14 @@ func (t *topic) wake() {
 	signal(t.changed)
 }
 
-// wakeThrottled schedules a reread of the document after a non-urgent change, no sooner than a minimum interval after
-// the last push.
+// wakeThrottled schedules a reread of the document after a non-urgent change. The reread is delayed until a minimum
+// interval has passed since the last push to subscribers.
 func (t *topic) wakeThrottled() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	wait := time.Until(t.lastPushAt.Add(t.hub.Limits.throttleInterval(len(t.subscribers))))
+	minInterval := t.hub.Limits.throttleInterval(len(t.subscribers))
+	wait := time.Until(t.lastPushAt.Add(minInterval))
 	switch {
 	case t.hasDelayedRead: // a timer is already running
 	case wait <= 0:
@@ -105,16 +106,17 @@ func (t *topic) wakeThrottled() {
 			t.mu.Lock()
 			defer t.mu.Unlock()
 			t.hasDelayedRead = false
-			// Skip the read if another read has picked up the change. Without a sequence that is unknown.
-			if t.announcedSequence > t.sequence || (t.doc != nil && !t.doc.hasSequence) {
+			// Another read may have picked up the change meanwhile. Only a document with a sequence can show that.
+			isChangePending := t.announcedSequence > t.sequence
+			lacksSequence := t.doc != nil && !t.doc.hasSequence
+			if isChangePending || lacksSequence {
 				signal(t.changed)
 			}
 		})
 	}
 }
 
-// recordAnnouncement stores the sequence from a change notification, so that the next read waits for the views to reach
-// it.
+// recordAnnouncement stores the event log sequence of a change notification. The next read must reach that sequence.
 func (t *topic) recordAnnouncement(sequence uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -127,8 +129,9 @@ func (t *topic) join(s *socket, since uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	if t.doc == nil || t.stale || t.reportedFailure || t.needsSecondRead(since) {
-		t.waiting[s] = since
+	isCurrent := t.doc != nil && !t.stale && !t.reportedFailure
+	if !isCurrent || t.needsSecondRead(since) {
+		t.waitingSockets[s] = since
 		t.wake()
 		return
 	}
@@ -136,9 +139,10 @@ func (t *topic) join(s *socket, since uint64) {
 	t.deliver(s, since)
 }
 
-// needsSecondRead reports whether a reconnecting client should wait for one more read of the document. since is the
-// last sequence that the client has seen. That read sets validRange, which may show that the client is already up to
-// date. The caller must hold t.mu.
+// needsSecondRead reports whether a reconnecting client should wait until the document has been read once more. Only a
+// second read shows at which event log sequences the document is valid (validRange), and so whether the client is
+// already up to date. since is the last sequence that the client has seen, or 0 for a new client. The caller must hold
+// t.mu.
 func (t *topic) needsSecondRead(since uint64) bool {
 	return since > 0 && t.doc.hasSequence && t.validRange.isEmpty()
 }
@@ -148,7 +152,7 @@ func (t *topic) leave(s *socket) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.subscribers, s)
-	delete(t.waiting, s)
+	delete(t.waitingSockets, s)
 	if t.isUnused() {
 		t.unusedSince = time.Now()
 	}
@@ -156,7 +160,7 @@ func (t *topic) leave(s *socket) {
 
 // isUnused reports whether the topic has neither subscribers nor sockets that wait to subscribe. The caller must hold
 // t.mu.
-func (t *topic) isUnused() bool { return len(t.subscribers) == 0 && len(t.waiting) == 0 }
+func (t *topic) isUnused() bool { return len(t.subscribers) == 0 && len(t.waitingSockets) == 0 }
 
 // isIdle reports whether the topic may be removed, because it has had no subscribers for IdleLifetime. If immediately
 // is true, it is enough that the topic has no subscribers now.
@@ -169,6 +173,7 @@ func (t *topic) isIdle(immediately bool) bool {
 
 // run reads the document whenever it may have changed, until the topic is removed.
 func (t *topic) run() {
+	const withoutDelay, afterIdleLifetime = true, false // when to remove a topic that has no subscribers
 	limits := t.hub.Limits
 	rereadTicker := time.NewTicker(limits.RereadInterval)
 	defer rereadTicker.Stop()
@@ -178,7 +183,7 @@ func (t *topic) run() {
 		case <-t.hub.ctx.Done():
 			return
 		case <-rereadTicker.C:
-			if t.hub.removeIdle(t, false) {
+			if t.hub.removeIdle(t, afterIdleLifetime) {
 				return
 			}
 			t.needsFullRead.Store(true)
@@ -186,13 +191,14 @@ func (t *topic) run() {
 		}
 
 		hasNoDocument := true
-		if !t.hub.runRecovered("reading a document", func() { hasNoDocument = t.refresh() }) {
+		panicked := !t.hub.runRecovered("reading a document", func() { hasNoDocument = t.refresh() })
+		if panicked {
 			t.mu.Lock()
-			t.fail(decider.Refuse(reply.CodeInternal))
+			t.handleReadFailure(decider.Refuse(reply.CodeInternal))
 			t.mu.Unlock()
 		}
 		// A topic that was never read successfully has nothing worth caching, so remove it at once.
-		if hasNoDocument && t.hub.removeIdle(t, true) {
+		if hasNoDocument && t.hub.removeIdle(t, withoutDelay) {
 			return
 		}
 
@@ -213,27 +219,27 @@ func (t *topic) refresh() (hasNoDocument bool) {
 		t.stale = true
 		return t.doc == nil
 	}
-	announced, last := t.announcedSequence, t.doc
+	announcedSequence, previous := t.announcedSequence, t.doc
 	t.mu.Unlock()
 
-	doc, err := t.fetch(announced, last)
+	doc, err := t.fetch(announcedSequence, previous)
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if err == nil {
-		err = t.accept(doc, announced)
+		err = t.applyRead(doc, announcedSequence)
 	}
 	if err != nil {
-		t.fail(err)
+		t.handleReadFailure(err)
 	}
 
 	return t.doc == nil
 }
 
-// fetch waits for a free read slot and reads the document at minSequence or later. last is the previous version, or
-// nil.
-func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
+// fetch waits for a free read slot, and reads the document at the event log sequence minSequence or later. previous is
+// the version that the topic has now, or nil.
+func (t *topic) fetch(minSequence uint64, previous *document) (*document, error) {
 	select {
 	case t.hub.readSlots <- struct{}{}:
 		defer func() { <-t.hub.readSlots }()
@@ -242,6 +248,7 @@ func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
 	}
 
 	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
+	// Unless a full read is due, the response may omit an unchanged participant list ("seats").
 	mayOmitSeats := !t.needsFullRead.Swap(false)
 	response, err := t.read(ctx, minSequence, mayOmitSeats)
 	if err != nil {
@@ -249,12 +256,13 @@ func (t *topic) fetch(minSequence uint64, last *document) (*document, error) {
 		return nil, err
 	}
 
-	return newDocument(response, last)
+	return newDocument(response, previous)
 }
 
-// accept processes a freshly read document. It pushes a patch if the document changed, and then subscribes the waiting
-// sockets. The caller must hold t.mu.
-func (t *topic) accept(doc *document, announcedBeforeRead uint64) error {
+// applyRead processes a freshly read document. It pushes a patch if the document changed, and then subscribes the waiting
+// sockets. announcedBeforeRead is the highest event log sequence that change notifications had reported before the
+// read. The caller must hold t.mu.
+func (t *topic) applyRead(doc *document, announcedBeforeRead uint64) error {
 	sequence := doc.sequence
 	if !doc.hasSequence {
 		sequence = max(announcedBeforeRead, t.sequence)
@@ -275,7 +283,7 @@ func (t *topic) accept(doc *document, announcedBeforeRead uint64) error {
 		t.reset(doc, sequence)
 		didPush = true
 		for s := range t.subscribers {
-			t.deliver(s, 0)
+			t.deliver(s, 0) // the sequence 0 forces a snapshot
 		}
 	default:
 		patch, err := t.doc.patchTo(doc, t.key.elementwise)
@@ -291,7 +299,7 @@ func (t *topic) accept(doc *document, announcedBeforeRead uint64) error {
 	}
 
 	t.sawOlderSequence, t.stale = false, false
-	// Subscribers were warned about a failed read. Tell them that their document is current again.
+	// If subscribers were warned about a failed read, tell them that their document is current again.
 	if t.reportedFailure && !didPush {
 		t.broadcast(t.newMessage("current", t.sequence, nil))
 	}
@@ -306,17 +314,17 @@ func (t *topic) accept(doc *document, announcedBeforeRead uint64) error {
 	return nil
 }
 
-// deliverToWaiting sends the document to the sockets that were waiting for a read, and subscribes them. After the
-// topic's first read, reconnecting clients may have to wait for a second read (see needsSecondRead). The caller must
+// deliverToWaiting sends the document to the sockets that were waiting for a read, and subscribes them. The caller must
 // hold t.mu.
 func (t *topic) deliverToWaiting(isFirstRead bool) {
-	for s, since := range t.waiting {
-		if isFirstRead && t.needsSecondRead(since) {
+	for s, lastSeenSequence := range t.waitingSockets {
+		// A reconnecting client waits for a second read, which may show that it does not need the whole document.
+		if isFirstRead && t.needsSecondRead(lastSeenSequence) {
 			t.wake()
 			continue
 		}
-		delete(t.waiting, s)
-		t.deliver(s, since)
+		delete(t.waitingSockets, s)
+		t.deliver(s, lastSeenSequence)
 	}
 }
 
@@ -329,7 +337,7 @@ func (t *topic) reset(doc *document, sequence uint64) {
 // pushChange makes doc the current version and broadcasts the patch that leads to it. The patch is also kept for
 // clients that reconnect later.
 func (t *topic) pushChange(doc *document, sequence uint64, patch json.RawMessage) {
-	kind := "patch"
+	kind := "patch" // the protocol has one message kind for each patch format
 	if t.key.elementwise {
 		kind = "change"
 	}
@@ -338,7 +346,7 @@ func (t *topic) pushChange(doc *document, sequence uint64, patch json.RawMessage
 	if doc.redactionCount != t.doc.redactionCount {
 		t.pastVersions = nil // older patches may contain erased texts, so they must not be replayed
 	} else {
-		t.pastVersions = append(t.pastVersions, version{validRange: t.validRange, next: message})
+		t.pastVersions = append(t.pastVersions, version{validRange: t.validRange, patchToNext: message})
 	}
 
 	t.setCurrent(doc, sequence)
@@ -349,14 +357,17 @@ func (t *topic) pushChange(doc *document, sequence uint64, patch json.RawMessage
 
 // setCurrent makes doc the current version of the document, as of the given event log sequence.
 func (t *topic) setCurrent(doc *document, sequence uint64) {
-	// The response may include commits after sequence, so a second read must establish its validRange. Require a new
-	// sequence, or a document that changes without a commit would be reread forever.
-	if !t.isSnapshotRead && doc.hasSequence && sequence > t.sequence {
+	// A read outside a database snapshot may include commits after sequence. A second read must then confirm at which
+	// sequences the document is valid.
+	needsConfirmation := !t.isSnapshotRead && doc.hasSequence
+	// Reread only if the sequence has advanced. Otherwise a document that changes without commits would loop forever.
+	if needsConfirmation && sequence > t.sequence {
 		t.wake()
 	}
 
 	doc.unchangedFrom = nil // lets the previous version be collected
-	t.doc, t.sequence, t.snapshot = doc, max(t.sequence, sequence), nil
+	t.doc, t.sequence = doc, max(t.sequence, sequence)
+	t.snapshotFrame = nil
 
 	t.validRange = emptyRange
 	if t.isSnapshotRead {
@@ -364,25 +375,28 @@ func (t *topic) setCurrent(doc *document, sequence uint64) {
 	}
 }
 
-// confirmUnchanged extends the current version's validRange to sequence, after a read found the document unchanged.
+// confirmUnchanged records that a read at the given event log sequence found the document unchanged. It extends the
+// range of sequences at which the document is known to be valid.
 func (t *topic) confirmUnchanged(sequence uint64) {
 	if t.validRange.isEmpty() {
 		t.validRange.from = sequence
 	}
 	t.validRange.until = sequence
 	if sequence > t.sequence {
-		t.sequence, t.snapshot = sequence, nil
+		t.sequence = sequence
+		t.snapshotFrame = nil // the cached frame carries the old sequence
 	}
 }
 
 // trimPastVersions drops the oldest versions when there are too many, or when their patches together are larger than
 // the whole document, which is then cheaper to send.
 func (t *topic) trimPastVersions() {
-	size := 0
-	for i := len(t.pastVersions) - 1; i >= 0; i-- {
-		size += t.pastVersions[i].next.size
-		if len(t.pastVersions)-i > t.hub.Limits.maxPastVersions || size > t.doc.size {
-			t.pastVersions = append([]version(nil), t.pastVersions[i+1:]...)
+	patchBytes := 0
+	for i := len(t.pastVersions) - 1; i >= 0; i-- { // from the newest to the oldest
+		patchBytes += t.pastVersions[i].patchToNext.size
+		versionCount := len(t.pastVersions) - i
+		if versionCount > t.hub.Limits.maxPastVersions || patchBytes > t.doc.jsonSize {
+			t.pastVersions = append([]version(nil), t.pastVersions[i+1:]...) // copy, to free the dropped versions
 			return
 		}
 	}
@@ -397,17 +411,18 @@ func (t *topic) deliver(s *socket, since uint64) {
 	t.subscribers[s] = struct{}{}
 }
 
-// framesSince returns the frames that bring a client up to date from the sequence since. These are the missed patches,
-// a "current" message if it missed nothing, or else a snapshot of the whole document.
+// framesSince returns the frames that bring a client up to date. since is the last event log sequence that the client
+// has seen, or 0. The frames are the missed patches, a "current" message if the client missed nothing, or else a
+// snapshot of the whole document.
 func (t *topic) framesSince(since uint64) []*frame {
 	if since > 0 && t.doc.hasSequence {
-		// Erasing a text changes a document without a commit, so two versions can match since. Use the older, because
-		// applying a patch twice is harmless.
+		// Two versions can be valid at the same sequence, because erasing a text changes a document without a commit.
+		// Start from the older version, because applying a patch twice is harmless.
 		for i, past := range t.pastVersions {
 			if past.validRange.contains(since) {
 				var frames []*frame
 				for _, later := range t.pastVersions[i:] {
-					frames = append(frames, later.next)
+					frames = append(frames, later.patchToNext)
 				}
 				return frames
 			}
@@ -418,25 +433,25 @@ func (t *topic) framesSince(since uint64) []*frame {
 		}
 	}
 
-	if t.snapshot == nil {
-		t.snapshot = t.newMessage("snapshot", t.sequence, t.doc.json())
+	if t.snapshotFrame == nil {
+		t.snapshotFrame = t.newMessage("snapshot", t.sequence, t.doc.json())
 	}
 
-	return []*frame{t.snapshot}
+	return []*frame{t.snapshotFrame}
 }
 
-// fail handles a failed read. Sockets that were waiting to subscribe get the error and are dropped. Existing
+// handleReadFailure handles a failed read. Sockets that were waiting to subscribe get the error and are dropped. Existing
 // subscribers are told once that the document may be out of date, and the read is retried. The caller must hold t.mu.
-func (t *topic) fail(err error) {
+func (t *topic) handleReadFailure(err error) {
 	if t.hub.ctx.Err() != nil {
 		return
 	}
 
 	refusal := t.hub.Replies.RefusalFor(t.hub.ctx, err)
-	for s := range t.waiting {
+	for s := range t.waitingSockets {
 		s.sendError(refusal, t.key)
 		s.removeTopic(t.key)
-		delete(t.waiting, s)
+		delete(t.waitingSockets, s)
 	}
 
 	if len(t.subscribers) == 0 {
@@ -462,8 +477,7 @@ func (t *topic) broadcast(f *frame) {
 	}
 }
 
-// newMessage builds a frame of the given kind, such as "patch" or "snapshot", for this topic. Long frames are
-// compressed.
+// newMessage builds a frame of the given kind, such as "patch" or "snapshot". Long frames are compressed.
 func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *frame {
 	type body struct {
 		Workspace string          `json:"workspace"`
@@ -472,12 +486,13 @@ func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *
 		Data      json.RawMessage `json:"data,omitempty"`
 	}
 
-	message := newFrame(map[string]body{kind: {t.key.workspace, t.key.name, strconv.FormatUint(sequence, 10), data}})
+	content := body{Workspace: t.key.workspace, Topic: t.key.name, Sequence: strconv.FormatUint(sequence, 10), Data: data}
+	message := newFrame(map[string]body{kind: content})
 	message.topic, message.sequence = t.key.name, sequence
-	// Never compress for facilitators, to prevent a side channel as in the CRIME attack. Their document contains each
-	// person's stakeholder group, along with text that participants type. A participant could type guesses and watch
-	// the size of a facilitator's traffic.
-	message.compressed = message.size >= reply.CompressFrom && !t.key.audience.Facilitates
+	// Never compress for facilitators, to prevent an attack like CRIME. A facilitator's document contains both
+	// confidential data (each person's stakeholder group) and text that participants type. A participant could type
+	// guesses and learn from the compressed size which guess is right.
+	message.shouldCompress = message.size >= reply.CompressFrom && !t.key.audience.Facilitates
 	return message
 }
 

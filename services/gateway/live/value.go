@@ -17,18 +17,18 @@ import (
 // from the previous version, so it is neither encoded nor compared again. For example, when one ballot is added to a
 // thousand, only that ballot is encoded.
 
-// decodeMessage converts a protobuf message to a generic JSON object. previous is the earlier version of the message,
-// or nil, and previousJSON is the result for that version. Unchanged parts of previousJSON are reused.
-func decodeMessage(message, previous protoreflect.Message, previousJSON map[string]any) (map[string]any, error) {
+// messageToJSON converts a protobuf message to a generic JSON object. To save work, it reuses the unchanged parts of an
+// earlier result: previous is the earlier version of the message, or nil, and previousJSON is its JSON object.
+func messageToJSON(message, previous protoreflect.Message, previousJSON map[string]any) (map[string]any, error) {
 	if isUnchanged, err := sameEncoding(message, previous); isUnchanged || err != nil {
 		return previousJSON, err
 	}
 
 	toEncode := message
-	if previous != nil { // encode only the scalar fields here; nested messages are decoded below
+	if previous != nil { // leave out the nested messages; the last loop converts them one by one
 		toEncode = message.New()
 		for field, value := range message.Range {
-			if !isObject(field) {
+			if !holdsMessages(field) {
 				toEncode.Set(field, value)
 			}
 		}
@@ -39,34 +39,38 @@ func decodeMessage(message, previous protoreflect.Message, previousJSON map[stri
 		return nil, err
 	}
 
-	decoded := map[string]any{}
+	object := map[string]any{}
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
-	if err := decoder.Decode(&decoded); err != nil || previous == nil {
-		return decoded, err
+	if err := decoder.Decode(&object); err != nil {
+		return object, err
+	}
+	if previous == nil { // the whole message was converted
+		return object, nil
 	}
 
 	for field, value := range message.Range {
 		name := field.JSONName()
 		switch {
-		case !isObject(field):
+		case !holdsMessages(field): // already converted above
 		case field.IsList():
-			previousValue, _ := previousJSON[name].([]any)
-			decoded[name], err = decodeList(idFieldByList[name], value.List(), previous.Get(field).List(), previousValue)
+			previousList := previous.Get(field).List()
+			previousListJSON, _ := previousJSON[name].([]any)
+			object[name], err = listToJSON(idFieldByList[name], value.List(), previousList, previousListJSON)
 		default:
-			var previousPart protoreflect.Message
-			previousValue, existed := previousJSON[name].(map[string]any)
+			var previousNested protoreflect.Message
+			previousNestedJSON, existed := previousJSON[name].(map[string]any)
 			if existed && previous.Has(field) {
-				previousPart = previous.Get(field).Message()
+				previousNested = previous.Get(field).Message()
 			}
-			decoded[name], err = decodeMessage(value.Message(), previousPart, previousValue)
+			object[name], err = messageToJSON(value.Message(), previousNested, previousNestedJSON)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
 
-	return decoded, nil
+	return object, nil
 }
 
 // sameEncoding reports whether two messages have the same deterministic binary encoding. It returns false if previous
@@ -86,69 +90,73 @@ func sameEncoding(message, previous protoreflect.Message) (bool, error) {
 	return bytes.Equal(encoded, previousEncoded), err
 }
 
-// isObject reports whether a field's values are messages that are encoded as JSON objects. It excludes maps and
-// well-known types such as timestamps, which are encoded as strings.
-func isObject(field protoreflect.FieldDescriptor) bool {
+// holdsMessages reports whether a field holds nested messages that become JSON objects. It is false for map fields, and for
+// well-known types such as timestamps, which become strings.
+func holdsMessages(field protoreflect.FieldDescriptor) bool {
 	return field.Message() != nil && !field.IsMap() &&
 		!strings.HasPrefix(string(field.Message().FullName()), "google.protobuf.")
 }
 
-// decodeList converts a list of protobuf messages to generic JSON values, reusing the unchanged elements of
-// previousJSON. Old and new elements are matched by their field key, or by index if key is empty. If nothing changed,
-// it returns previousJSON itself.
-func decodeList(key string, list, previous protoreflect.List, previousJSON []any) ([]any, error) {
+// listToJSON converts a list of protobuf messages to generic JSON values. previous is the earlier version of the list,
+// and previousJSON is its JSON, whose unchanged elements are reused. Old and new elements are matched by the field
+// idField, or by index if idField is empty. If nothing changed, listToJSON returns previousJSON itself.
+func listToJSON(idField string, list, previous protoreflect.List, previousJSON []any) ([]any, error) {
 	if len(previousJSON) != previous.Len() {
 		return nil, fmt.Errorf("decode list: previous version has %d elements as protobuf, but %d as JSON",
 			previous.Len(), len(previousJSON))
 	}
 
 	previousIndexByID := map[string]int{}
-	for i := 0; key != "" && i < previous.Len(); i++ {
-		previousIndexByID[elementID(key, previous.Get(i).Message())] = i
+	if idField != "" {
+		for i := range previous.Len() {
+			previousIndexByID[elementID(idField, previous.Get(i).Message())] = i
+		}
 	}
 
 	elements := make([]any, list.Len())
-	isUnchanged := list.Len() == previous.Len()
+	isListUnchanged := list.Len() == previous.Len()
 	for i := range elements {
 		element := list.Get(i).Message()
 		previousIndex, existed := i, i < previous.Len()
-		if key != "" {
-			previousIndex, existed = previousIndexByID[elementID(key, element)]
+		if idField != "" {
+			previousIndex, existed = previousIndexByID[elementID(idField, element)]
 		}
 
 		var previousElement protoreflect.Message
-		var decoded map[string]any
+		var previousElementJSON map[string]any
 		if existed {
 			previousElement = previous.Get(previousIndex).Message()
-			decoded, _ = previousJSON[previousIndex].(map[string]any)
+			previousElementJSON, _ = previousJSON[previousIndex].(map[string]any)
 		}
 
-		elementJSON, err := decodeMessage(element, previousElement, decoded)
+		elementJSON, err := messageToJSON(element, previousElement, previousElementJSON)
 		if err != nil {
 			return nil, err
 		}
 
 		elements[i] = elementJSON
-		isUnchanged = isUnchanged && existed && i == previousIndex && sameMap(elementJSON, decoded)
+		keptPosition := existed && i == previousIndex
+		isListUnchanged = isListUnchanged && keptPosition && sameMap(elementJSON, previousElementJSON)
 	}
 
-	if isUnchanged {
+	if isListUnchanged {
 		return previousJSON, nil
 	}
 
 	return elements, nil
 }
 
-// elementID returns the value of the list element's field whose JSON name is key, or "" if there is no such field.
-func elementID(key string, element protoreflect.Message) string {
-	if field := element.Descriptor().Fields().ByJSONName(key); field != nil {
+// elementID returns the id of a list element: the value of the field whose JSON name is idField. It returns "" if there
+// is no such field.
+func elementID(idField string, element protoreflect.Message) string {
+	if field := element.Descriptor().Fields().ByJSONName(idField); field != nil {
 		return element.Get(field).String()
 	}
 	return ""
 }
 
 // sharesMemory reports whether a and b are the very same map or slice. It does not compare contents. This is a fast
-// test for equality, because decodeMessage reuses unchanged values.
+// test for equality, because messageToJSON reuses unchanged values.
 func sharesMemory(a, b any) bool {
 	switch a := a.(type) {
 	case map[string]any:
@@ -156,12 +164,16 @@ func sharesMemory(a, b any) bool {
 		return ok && sameMap(a, b)
 	case []any:
 		b, ok := b.([]any)
-		return ok && len(a) == len(b) && len(a) > 0 && &a[0] == &b[0]
+		if !ok || len(a) != len(b) {
+			return false
+		}
+		return len(a) > 0 && &a[0] == &b[0]
 	}
 
 	return false
 }
 
+// sameMap reports whether a and b are the very same map, not just equal ones.
 func sameMap(a, b map[string]any) bool {
 	return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer()
 }

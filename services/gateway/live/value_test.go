@@ -143,5 +143,5 @@ func valueAfter(before, after proto.Message) (reused, fresh map[string]any, err 
 	}
 
 	whole, err := newDocument(after, nil)
-	return to.value, whole.value, err
+	return to.jsonValue, whole.jsonValue, err
 }
