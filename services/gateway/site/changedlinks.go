@@ -18,46 +18,51 @@ import (
 // invitations to a survey.
 var pathsWithSecrets = []string{"/enter", "/rispondi", "/answer"}
 
-// languageWithSecret matches a query such as "lang=it%23SECRET", in which a mail program encoded the # once or twice.
+// secretInQueryPattern matches a query such as "lang=it%23SECRET", in which a mail program encoded the # once or twice.
 // The first group captures the language parameter and the second group captures the secret.
-var languageWithSecret = regexp.MustCompile(`^(lang=[a-z-]+)%(?:25)?23(\w*)/?$`)
+var secretInQueryPattern = regexp.MustCompile(`^(lang=[a-z-]+)%(?:25)?23(\w*)/?$`)
 
 // restoreMangledLink undoes two changes that mail programs make to links: adding a trailing slash, and percent-encoding
 // the "#" before a secret. It returns "" if the link is intact.
 func restoreMangledLink(link *url.URL) string {
-	original := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery}
-	for _, hashSign := range []string{"#", "%23"} { // encoded once or twice
-		path, secret, found := strings.Cut(original.Path, hashSign)
-		if path = strings.TrimRight(path, "/"); found && slices.Contains(pathsWithSecrets, path) {
-			original.Path, original.Fragment = path, secret
+	restored := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery}
+	// Path is already decoded once, so it contains "%23" only if the mail program encoded the # twice.
+	for _, hashSign := range []string{"#", "%23"} {
+		path, secret, found := strings.Cut(restored.Path, hashSign)
+		path = strings.TrimRight(path, "/")
+		if found && slices.Contains(pathsWithSecrets, path) {
+			restored.Path, restored.Fragment = path, secret
 			break
 		}
 	}
 
 	// A survey link has the form "?lang=it#SECRET", so an encoded # moves the secret into the query instead of the
 	// path.
-	if match := languageWithSecret.FindStringSubmatch(link.RawQuery); match != nil &&
-		slices.Contains(pathsWithSecrets, original.Path) {
-		original.RawQuery, original.Fragment = match[1], match[2]
+	match := secretInQueryPattern.FindStringSubmatch(link.RawQuery)
+	if match != nil && slices.Contains(pathsWithSecrets, restored.Path) {
+		restored.RawQuery, restored.Fragment = match[1], match[2]
 	}
 
-	if original.Path == "" || original.Path == link.Path && original.RawQuery == link.RawQuery {
+	isHomePage := restored.Path == ""
+	isIntact := restored.Path == link.Path && restored.RawQuery == link.RawQuery
+	if isHomePage || isIntact {
 		return ""
 	}
 
-	return original.String()
+	return restored.String()
 }
 
 // RedirectChangedLink redirects to the original URL if a mail program mangled the link, and reports whether it did. The
 // redirect must not be cached, because it contains an invitation's secret.
 func RedirectChangedLink(w http.ResponseWriter, r *http.Request) bool {
-	original := restoreMangledLink(r.URL)
-	if original == "" || (r.Method != http.MethodGet && r.Method != http.MethodHead) {
+	restoredURL := restoreMangledLink(r.URL)
+	isGetOrHead := r.Method == http.MethodGet || r.Method == http.MethodHead
+	if restoredURL == "" || !isGetOrHead {
 		return false
 	}
 
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Location", original)
+	w.Header().Set("Location", restoredURL)
 	w.WriteHeader(http.StatusFound)
 
 	return true

@@ -22,9 +22,9 @@ import (
 // are valid at any time.
 const codeLength = 8
 
-// deriveCode derives a person's one-time code from the id of the issuing command. A resubmitted form therefore yields
-// the same codes, and codes that were already printed stay valid. A restart changes CodeKey, and the ballots service
-// then rejects the resubmitted form.
+// deriveCode returns a person's one-time paper code. The code is an HMAC of the command id and the person, so a
+// resubmitted form yields the same codes, and printed codes stay valid. After a restart CodeKey is different, so the
+// codes differ and the ballots service rejects the resubmitted form.
 func (s *Site) deriveCode(commandID, person string) string {
 	mac := hmac.New(sha256.New, s.CodeKey)
 	mac.Write([]byte(commandID + "\n" + person))
@@ -32,6 +32,7 @@ func (s *Site) deriveCode(commandID, person string) string {
 	base := big.NewInt(int64(len(rpc.CodeAlphabet)))
 	digit := new(big.Int)
 
+	// Write the lowest digits of the number with the characters of the alphabet.
 	code := make([]byte, codeLength)
 	for i := range code {
 		number.DivMod(number, base, digit)
@@ -44,21 +45,22 @@ func (s *Site) deriveCode(commandID, person string) string {
 // GiveCodes issues a one-time code to each person, to be handed out on paper. It sends command to the ballots service
 // with only the hashes of the codes. It returns the plaintext codes, keyed by person.
 func GiveCodes(r *Request, command *commandv1.Command, people []string) (map[string]string, error) {
-	codes := map[string]string{}
-	command.Box = &commandv1.BoxWork{}
+	codesByPerson := map[string]string{}
+	command.Box = &commandv1.BoxWork{} // extra data for the ballots service, which keeps the ballot box
 	for _, person := range people {
-		codes[person] = r.deriveCode(command.Id, person)
-		command.Box.Codes = append(command.Box.Codes, access.HashSecret(codes[person]))
+		codesByPerson[person] = r.deriveCode(command.Id, person)
+		command.Box.Codes = append(command.Box.Codes, access.HashSecret(codesByPerson[person]))
 	}
 
 	_, err := bus.Call(r.Context(), r.Conn, ballotcall.Execute, command)
-	return codes, err
+	return codesByPerson, err
 }
 
 // HashCode hashes a printed one-time code that a user typed in. It ignores case, spaces and hyphens.
 func HashCode(code string) []byte {
 	isSeparator := func(r rune) bool { return r == ' ' || r == '-' || r == '\u00a0' }
-	return access.HashSecret(strings.ToUpper(strings.Join(strings.FieldsFunc(code, isSeparator), "")))
+	withoutSeparators := strings.Join(strings.FieldsFunc(code, isSeparator), "")
+	return access.HashSecret(strings.ToUpper(withoutSeparators))
 }
 
 // LookUpCode returns the person to whom a paper code was issued, and the vote or questionnaire for which it is valid.

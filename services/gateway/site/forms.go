@@ -29,8 +29,7 @@ const (
 	TextForm = 256 << 10
 )
 
-// NewFormID returns a new UUID for the hidden field "command" of a form. The id of the form's command is derived from
-// it.
+// NewFormID returns a new UUID for a form's hidden field "command", from which the command's id is derived.
 func NewFormID() string { return uuid.Must(uuid.NewV7()).String() }
 
 // NewID derives the id of a new aggregate from the id of the command that creates it, so that submitting a form twice
@@ -47,14 +46,13 @@ func (r *Request) NewCommand(id string, actor *eventv1.Actor) *commandv1.Command
 
 // FormPage holds the callbacks of a page on which each form performs one action, such as withdrawing a document.
 type FormPage struct {
-	// Page builds the page. If a form was refused, the Reader carries the error message and the submitted input.
+	// Page builds the page. If a form was refused, the argument contains the error message and the submitted input.
 	Page func(forms.Reader) forms.Page
 	// Command returns the command for a form, or nil if the form does not belong to this page.
 	Command func(forms.Submitted) proto.Message
 	// Before sends any commands that must be recorded before the form's main command. It may be nil.
 	Before func(form forms.Submitted, send SendCommand) error
-	// Check validates a submitted form. It returns the error message to show, or "" if the form is valid. It may be
-	// nil.
+	// Check, if not nil, validates a submitted form. It returns the error message to show, or "" if the form is valid.
 	Check func(forms.Submitted) string
 	// Next is the address to redirect to after the command succeeds. If it is "", the same page is shown again.
 	Next string
@@ -72,7 +70,8 @@ func FormPageRoute(path string, load FormPageLoader) Route {
 	return Route{Path: path, Get: load.show, Post: load.Take}
 }
 
-// loadWithReader looks up the caller's permissions and passes them to load.
+// loadWithReader looks up the user who views the page and their permissions (a forms.Reader). It then calls load to get
+// the page's callbacks for that user.
 func (load FormPageLoader) loadWithReader(r *Request) (forms.Reader, FormPage, error) {
 	reader, err := LoadReader(r)
 	if err != nil {
@@ -84,33 +83,35 @@ func (load FormPageLoader) loadWithReader(r *Request) (forms.Reader, FormPage, e
 
 // show loads and renders the page for a GET request.
 func (load FormPageLoader) show(r *Request) error {
-	reader, formPage, err := load.loadWithReader(r)
+	viewer, formPage, err := load.loadWithReader(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, formPage.Page(reader))
+	return r.Show(http.StatusOK, formPage.Page(viewer))
 }
 
-// Take handles the POST of one of the page's forms. If the command is rejected, the form is shown again with the
-// reason. After a temporary failure, the form is shown with the same command id, so that retrying is safe.
+// Take handles the POST of one of the page's forms. If the command is rejected, Take shows the form again with the
+// reason. After a temporary failure, it shows a retry form with the same command id, so that the command cannot run
+// twice.
 func (load FormPageLoader) Take(r *Request) error {
 	values, err := r.ReadForm(TextForm)
 	if err != nil {
 		return err
 	}
 
-	field := func(name string) string { return typed.Line(values.Get(name)) }
+	singleLine := func(name string) string { return typed.Line(values.Get(name)) }
+	multilineText := strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n"))
 	form := forms.Submitted{
-		Command: field("command"), Act: field("do"), Subject: field("who"), Time: field("when"),
-		Text: strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n")),
+		Command: singleLine("command"), Act: singleLine("do"), Subject: singleLine("who"), Time: singleLine("when"),
+		Text: multilineText,
 	}
 	if err = load.submit(r, form); err == nil {
 		return nil
 	}
 
 	if refusal := r.Refusal(err); reply.IsTemporary(refusal.Code) {
-		if page, ok := forms.Unsent(r.Locale(), r.URL.Path, form); ok {
-			return r.OfferRetry(refusal, page)
+		if retryPage, ok := forms.Unsent(r.Locale(), r.URL.Path, form); ok {
+			return r.OfferRetry(refusal, retryPage)
 		}
 	}
 
@@ -120,28 +121,29 @@ func (load FormPageLoader) Take(r *Request) error {
 // submit validates a form, sends its commands and redirects. If the input is invalid or the command is refused, submit
 // renders the page with the error message. It returns all other errors.
 func (load FormPageLoader) submit(r *Request, form forms.Submitted) error {
-	reader, formPage, err := load.loadWithReader(r)
+	viewer, formPage, err := load.loadWithReader(r)
 	if err != nil {
 		return err
 	}
 
 	showProblem := func(status int, problem string) error {
-		reader.Problem, reader.Last = problem, form
-		if reloaded, err := load(r, reader); err == nil { // the data may have changed since the page was rendered
+		viewer.Problem, viewer.Last = problem, form       // Last refills the form with the user's input
+		if reloaded, err := load(r, viewer); err == nil { // the data may have changed since the page was rendered
 			formPage = reloaded
 		}
-		return r.Show(status, formPage.Page(reader))
+		return r.Show(status, formPage.Page(viewer))
 	}
 
-	commandID, valid := form.ID()
+	commandID, hasValidID := form.ID()
 	var command proto.Message
-	if valid { // Command may need the form's id, to derive the id of a new aggregate
+	if hasValidID { // Command may need the form's id, to derive the id of a new aggregate
 		command = formPage.Command(form)
 	}
-	if command == nil {
+	if command == nil { // the form is malformed, or the page no longer offers it
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
-	problem := form.Missing(r.Locale())
+
+	problem := form.Missing(r.Locale()) // the message about a missing required field, or ""
 	if problem == "" && formPage.Check != nil {
 		problem = formPage.Check(form)
 	}
@@ -152,14 +154,14 @@ func (load FormPageLoader) submit(r *Request, form forms.Submitted) error {
 	// Every command id is derived from the form. If a failure interrupts the sequence, submitting the form again skips
 	// the commands that were recorded and sends the remaining ones.
 	step := 0
-	send := func(command proto.Message) error {
+	sendStep := func(command proto.Message) error {
 		step++
 		stepID, _ := forms.CommandID(form.Command, commandID, strconv.Itoa(step))
 		_, err := r.API.Command(r.Context(), command, stepID)
 		return err
 	}
 	if formPage.Before != nil {
-		if err := formPage.Before(form, send); err != nil {
+		if err := formPage.Before(form, sendStep); err != nil {
 			return r.Explain(err, http.StatusConflict, showProblem)
 		}
 	}

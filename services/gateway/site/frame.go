@@ -25,9 +25,12 @@ func (r *Request) frame() doc.Frame {
 		pageURL.RawQuery = r.URL.RawQuery
 	}
 
+	// A submitted form stays tied to the account that it was rendered for, even if another user has signed in since.
+	accountID := cmp.Or(r.Visit().PageAccount, r.Visit().Account)
+
 	return doc.Frame{
 		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(),
-		Person: cmp.Or(r.Visit().PageAccount, r.Visit().Account), Reader: r.headerUser(), Trail: r.trail(),
+		Person: accountID, Reader: r.headerUser(), Trail: r.trail(),
 	}
 }
 
@@ -38,12 +41,13 @@ func (r *Request) headerUser() doc.Reader {
 		return doc.Reader{CannotSignIn: true}
 	}
 
-	reader := doc.NewReader(r.callerProfile())
-	if !reader.SignedIn && r.Caller().Account != "" && r.Caller().Device != "" { // signed in, but the profile did not load in time
-		reader.SignedIn, reader.Name = true, r.Say("page/frame-profile")
+	user := doc.NewReader(r.callerProfile())
+	isSignedIn := r.Caller().Account != "" && r.Caller().Device != ""
+	if isSignedIn && !user.SignedIn { // the profile did not load in time, so show a generic label as the name
+		user.SignedIn, user.Name = true, r.Say("page/frame-profile")
 	}
 
-	return reader
+	return user
 }
 
 // tabByPathSegment maps the first path segment after a group's address to the tab that is highlighted. Pages that are
@@ -56,7 +60,9 @@ var tabByPathSegment = map[string]doc.Tab{
 }
 
 // trail returns the breadcrumbs and tabs of the requested page. The breadcrumbs contain only titles that the caller may
-// read. If the titles cannot be loaded in time, the trail is empty.
+// read. If the titles cannot be loaded in time, the result is empty.
+//
+// Titles are typed by users, so typed.Own isolates any right-to-left text in them.
 func (r *Request) trail() doc.Trail {
 	request := &apiv1.GetTitlesRequest{Workspace: r.Workspace()}
 	tab, subjectAddress := r.fillSubjectIDs(request)
@@ -73,16 +79,20 @@ func (r *Request) trail() doc.Trail {
 	var trail doc.Trail
 	switch {
 	case titles.GetGroup() != "":
-		groupAddress := doc.InitiativeAddress(groupRef.Workspace, groupRef.Initiative, "")
-		group := doc.Link{Text: typed.Own(titles.Group), Href: groupAddress}
-		trail = r.Locale().GroupTrail(group, tab)
-		if title := cmp.Or(titles.Subject, titles.Jointdocument, titles.Summary.GetWording()); title != "" {
-			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Own(title), Href: subjectAddress})
+		groupAddress := doc.InitiativeAddress(groupRef.Workspace, groupRef.Initiative, "") // the group's start page
+		groupLink := doc.Link{Text: typed.Own(titles.Group), Href: groupAddress}
+		trail = r.Locale().GroupTrail(groupLink, tab)
+		// The subject is the meeting, decision, questionnaire or document that the page is about.
+		subjectTitle := cmp.Or(titles.Subject, titles.Jointdocument, titles.Summary.GetWording())
+		if subjectTitle != "" {
+			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Own(subjectTitle), Href: subjectAddress})
 		}
 	case request.Initiative == "" && titles.GetDepartment() != "":
-		trail.Crumbs = []doc.Link{{Text: typed.Own(titles.Department), Href: "/w/" + url.PathEscape(r.Workspace()) + "/audit"}}
+		departmentAddress := "/w/" + url.PathEscape(r.Workspace()) + "/audit"
+		trail.Crumbs = []doc.Link{{Text: typed.Own(titles.Department), Href: departmentAddress}}
 	}
 
+	// A page has no breadcrumb that links to the page itself.
 	currentPath := strings.TrimSuffix(r.URL.EscapedPath(), "/page") // older links to a decision end in "/page"
 	trail.Crumbs = slices.DeleteFunc(trail.Crumbs, func(crumb doc.Link) bool { return crumb.Href == currentPath })
 
@@ -92,19 +102,23 @@ func (r *Request) trail() doc.Trail {
 // fillSubjectIDs copies the ids from the URL path into request, and returns the tab to highlight. If the page is about
 // one meeting, decision, questionnaire or document, subjectAddress is the URL of that subject. Otherwise it is "".
 func (r *Request) fillSubjectIDs(request *apiv1.GetTitlesRequest) (tab doc.Tab, subjectAddress string) {
-	for _, subject := range []struct {
-		wildcard, letter string
-		id               *string
-		tab              doc.Tab
+	subjectKinds := []struct {
+		wildcard     string // in the route's pattern
+		urlSegment   string // precedes the id in the subject's URL
+		requestField *string
+		tab          doc.Tab
 	}{
 		{"decision", "d", &request.Decision, doc.DecisionsTab},
 		{"session", "s", &request.Session, doc.MeetingsTab},
 		{"questionnaire", "q", &request.Questionnaire, doc.DocumentsTab},
 		{"jointdocument", "t", &request.Jointdocument, doc.DocumentsTab},
-	} {
-		if id := r.PathValue(subject.wildcard); id != "" {
-			*subject.id, request.Initiative = id, r.InitiativeOf(id).Initiative
-			return subject.tab, (&url.URL{Path: "/w/" + r.Workspace() + "/" + subject.letter + "/" + id}).EscapedPath()
+	}
+	for _, kind := range subjectKinds {
+		if id := r.PathValue(kind.wildcard); id != "" {
+			*kind.requestField = id
+			request.Initiative = r.InitiativeOf(id).Initiative
+			subjectURL := url.URL{Path: "/w/" + r.Workspace() + "/" + kind.urlSegment + "/" + id}
+			return kind.tab, subjectURL.EscapedPath()
 		}
 	}
 

@@ -57,8 +57,9 @@ func (r *Request) ReadForm(limit int64) (url.Values, error) {
 	if mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); mediaType != urlEncodedType {
 		return nil, decider.Refuse("gateway/content-type")
 	}
-	// With this parameter, the body also carries the unsaved input of the page's other forms.
-	if r.URL.Query().Has(forms.ParameterForm) {
+	// A page with several forms may submit all of them together, so that no typed text is lost.
+	includesOtherForms := r.URL.Query().Has(forms.ParameterForm)
+	if includesOtherForms {
 		limit = max(limit, maxPageInputBytes)
 	}
 
@@ -93,7 +94,8 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 		return nil, nil, err
 	}
 
-	input, parts := forms.NewInput(r.URL), multipart.NewReader(bytes.NewReader(body), params["boundary"])
+	input := forms.NewInput(r.URL)
+	parts := multipart.NewReader(bytes.NewReader(body), params["boundary"])
 	for {
 		part, err := parts.NextPart()
 		if err == io.EOF {
@@ -109,7 +111,8 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 			return nil, nil, decider.Refuse("gateway/unreadable", "encoding", "form")
 		}
 
-		if part.FileName() == "" && part.FormName() != "file" {
+		isTextField := part.FileName() == "" && part.FormName() != "file"
+		if isTextField {
 			input.Add(part.FormName(), string(content))
 		} else if len(content) > 0 {
 			file = content
@@ -120,12 +123,13 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 // CheckSameAccount returns an error if the signed-in account has changed since the form was rendered. This happens on
 // shared devices.
 func (r *Request) CheckSameAccount(form url.Values) error {
-	if r.Method == http.MethodGet { // a GET has a form only when the user switches language, which saves no input
+	// A GET carries a form only when the user switches language. That saves nothing, so any account may do it.
+	if r.Method == http.MethodGet {
 		return nil
 	}
 
 	reqCtx := access.FromContext(r.Context())
-	reqCtx.PageAccount = form.Get(access.FieldPerson)
+	reqCtx.PageAccount = form.Get(access.FieldPerson) // the account that the form was rendered for
 	return reqCtx.ForPerson(reqCtx.PageAccount)
 }
 
@@ -137,12 +141,14 @@ func (r *Request) SetInput(input *forms.Input) { r.input, r.bodyRead = input, tr
 // after a change of language. Otherwise it returns nil. status is the HTTP status of the response.
 func (r *Request) unsavedInput(status int) *forms.Input {
 	isRefused := r.Method == http.MethodPost && status >= http.StatusBadRequest
-	if !isRefused && r.Context().Value(languageChangeKey{}) == nil {
+	isLanguageChange := r.Context().Value(languageChangeKey{}) != nil
+	if !isRefused && !isLanguageChange {
 		return nil
 	}
 
 	if !r.bodyRead && r.ContentLength > 0 && r.ContentLength <= maxPageInputBytes {
-		_, _, _ = r.ReadUpload(maxPageInputBytes, r.Limits.BodyTimeout) // an unreadable form has nothing to keep
+		// ReadUpload sets r.input. Its error is ignored, because an unreadable form has no input to show.
+		_, _, _ = r.ReadUpload(maxPageInputBytes, r.Limits.BodyTimeout)
 	}
 
 	return r.input
@@ -152,8 +158,9 @@ func (r *Request) unsavedInput(status int) *forms.Input {
 // form can be posted to a different URL than that of its page.
 func (r *Request) pageAddress() *url.URL {
 	referer, err := url.Parse(r.Referer())
-	isOwnPage := err == nil && referer.Host == r.Host && !strings.HasPrefix(referer.Path, "//")
-	if r.Method == http.MethodPost && isOwnPage {
+	// In a link, a path that starts with "//" would name another host.
+	isOnThisSite := err == nil && referer.Host == r.Host && !strings.HasPrefix(referer.Path, "//")
+	if r.Method == http.MethodPost && isOnThisSite {
 		return referer
 	}
 	return r.URL

@@ -15,9 +15,10 @@ import (
 // publicTrail returns the breadcrumbs of a public page. They link to the list of public departments, and to the
 // department's own public page if it has one.
 func (r *Request) publicTrail() doc.Trail {
-	isList := r.URL.Path == "/public" || r.URL.Path == "/feeds"
+	isListPage := r.URL.Path == "/public" || r.URL.Path == "/feeds"
 	isDepartmentPage := strings.HasPrefix(r.URL.Path, "/public/")
-	if !isList && !isDepartmentPage && r.PathValue("decision") == "" {
+	isDecisionPage := r.PathValue("decision") != ""
+	if !isListPage && !isDepartmentPage && !isDecisionPage {
 		return doc.Trail{}
 	}
 
@@ -25,10 +26,10 @@ func (r *Request) publicTrail() doc.Trail {
 	if r.Caller().Account == "" {
 		// The normal home page would ask an anonymous visitor to sign in, so start at the public list.
 		trail.Home = doc.Link{Text: r.Locale().Say("page/open-public"), Href: "/public"}
-	} else if !isList {
+	} else if !isListPage {
 		trail.Crumbs = []doc.Link{{Text: r.Locale().Say("page/open-public"), Href: "/public"}}
 	}
-	if isList || isDepartmentPage {
+	if isListPage || isDepartmentPage {
 		return trail
 	}
 
@@ -37,8 +38,9 @@ func (r *Request) publicTrail() doc.Trail {
 	workspaces, _ := r.API.Workspaces(ctx) // after an error, the page is shown without the department's name
 
 	department := FindDepartment(&apiv1.ListWorkspacesResponse{Workspaces: workspaces}, r.Workspace())
-	if slices.ContainsFunc(department.Initiatives, (*apiv1.InitiativeSummary).GetPublic) {
-		name := typed.Own(cmp.Or(department.Name, department.Id))
+	hasPublicPage := slices.ContainsFunc(department.Initiatives, (*apiv1.InitiativeSummary).GetPublic)
+	if hasPublicPage {
+		name := typed.Own(cmp.Or(department.Name, department.Id)) // isolates right-to-left text
 		trail.Group = doc.Link{Text: name, Href: "/public/" + url.PathEscape(department.Id)}
 		trail.Crumbs = append(trail.Crumbs, trail.Group)
 	}

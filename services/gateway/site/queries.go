@@ -15,15 +15,13 @@ import (
 // This file has the queries that several feature packages share. Each runs with the caller's permissions, unless its
 // comment says otherwise.
 
-// LoadDepartment returns the department named in the URL path. If the caller may not see the department, only its Id is
-// set.
+// LoadDepartment returns the department named in the URL path. If the caller may not see it, only its Id is set.
 func LoadDepartment(r *Request) (*apiv1.WorkspaceView, error) {
 	list, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 	return FindDepartment(list, r.Workspace()), err
 }
 
-// FindDepartment returns the department with the given id. If the list does not contain it, only Id is set in the
-// result.
+// FindDepartment returns the department with the given id. If the list lacks it, only Id is set in the result.
 func FindDepartment(list *apiv1.ListWorkspacesResponse, id string) *apiv1.WorkspaceView {
 	for _, department := range list.GetWorkspaces() {
 		if department.Id == id {
@@ -54,8 +52,8 @@ func LoadInitiative(r *Request, id string) (*apiv1.InitiativeView, error) {
 	return rpc.GetInitiative.Call(r.Context(), r.API, RecentRequest(r.Workspace(), id))
 }
 
-// LoadWholeInitiative is like LoadInitiative, but skips the permission check and redacts nothing. Like LoadInitiative,
-// it omits the older history.
+// LoadWholeInitiative loads an initiative (a group) without a permission check. "Whole" means that nothing is redacted;
+// the older history is still left out. id is the id of the initiative, or of one of its sessions or decisions.
 func LoadWholeInitiative(r *Request, workspace, id string) (*apiv1.InitiativeView, error) {
 	return rpc.GetInitiative.Unredacted(r.Context(), r.API, RecentRequest(workspace, id))
 }
@@ -76,10 +74,10 @@ type contributionQuery func(
 // LoadContributions requests one page after another.
 func LoadContributions(r *Request, query contributionQuery, item, session string) ([]*apiv1.ContributionView, error) {
 	var contributions []*apiv1.ContributionView
-	from := uint32(0)
+	cursor := uint32(0)
 	for {
 		page, err := query(r.Context(), r.API, &apiv1.ListContributionsRequest{
-			Workspace: r.Workspace(), Item: item, Session: session, From: from,
+			Workspace: r.Workspace(), Item: item, Session: session, From: cursor,
 		})
 		if err != nil {
 			return nil, err
@@ -89,16 +87,18 @@ func LoadContributions(r *Request, query contributionQuery, item, session string
 		if page.Next == 0 {
 			return contributions, nil
 		}
-		from = page.Next
+		cursor = page.Next
 	}
 }
 
-// LoadOmitted adds to view the contributions and decision details that the views service omits from very long sessions.
-// It does not redact them, so the caller must already have checked the user's access to the session.
+// LoadOmitted completes view in place. For a very long session, the views service omits some contributions and the
+// details of decisions, and LoadOmitted fetches them. It does not redact them, so the caller must already have checked
+// the user's access to the session.
 func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	for _, item := range view.Items {
-		if item.EarlierContributions > 0 ||
-			slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut) {
+		lacksContributions := item.EarlierContributions > 0 // the number of omitted contributions
+		lacksTexts := slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut)
+		if lacksContributions || lacksTexts {
 			item.EarlierContributions = 0
 			item.Contributions, err = LoadContributions(r, rpc.ListContributions.Unredacted, item.Id, view.Session.GetId())
 			if err != nil {
@@ -120,11 +120,12 @@ func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	return nil
 }
 
-// LoadReader returns the caller's participant id and permissions in the group that the URL path refers to. If the path
-// names a session or a decision, LoadReader also finds out whether the caller was asked to lead that session.
+// LoadReader describes the user who views a page: their participant id and their permissions in the group that the URL
+// path refers to. A facilitator may lead every session of the group. Another participant may lead the page's session
+// only if they were asked to.
 func LoadReader(r *Request) (forms.Reader, error) {
-	id := cmp.Or(r.PathValue("session"), r.PathValue("decision"), r.PathValue("jointdocument"), r.PathValue("initiative"))
-	caller, group := r.Caller(), r.InitiativeOf(id)
+	pathID := cmp.Or(r.PathValue("session"), r.PathValue("decision"), r.PathValue("jointdocument"), r.PathValue("initiative"))
+	caller, group := r.Caller(), r.InitiativeOf(pathID)
 
 	reader := forms.Reader{
 		Workspace: r.Workspace(), Facilitates: caller.Facilitates(group), Leads: caller.Facilitates(group),
@@ -134,15 +135,17 @@ func LoadReader(r *Request) (forms.Reader, error) {
 		reader.Me = caller.ParticipantIn(group)
 	}
 
-	idParts := strings.SplitN(id, ":", 3) // initiative, session, decision
-	if reader.Leads || reader.Me == "" || len(idParts) < 2 {
+	idParts := strings.SplitN(pathID, ":", 3) // initiative, session, decision
+	isParticipant, namesSession := reader.Me != "", len(idParts) >= 2
+	if reader.Leads || !isParticipant || !namesSession {
 		return reader, nil
 	}
 
 	ledSessions, err := rpc.LedSessions.Unredacted(r.Context(), r.API, &apiv1.LeadsRequest{
 		Workspace: group.Workspace, Initiative: group.Initiative, Participant: reader.Me,
 	})
-	reader.Leads = err == nil && slices.Contains(ledSessions.Sessions, idParts[0]+":"+idParts[1])
+	sessionID := idParts[0] + ":" + idParts[1]
+	reader.Leads = err == nil && slices.Contains(ledSessions.Sessions, sessionID)
 
 	return reader, err
 }
@@ -156,16 +159,16 @@ func RequireEvaluator(r *Request) error {
 	return r.API.Permit(r.Context(), &apiv1.ListRoleLedgerRequest{Workspace: r.Workspace()})
 }
 
-// FormerParticipantID returns the participant id that the caller had in the group named in the URL path, if their
-// membership has ended. Otherwise it returns "".
+// FormerParticipantID returns the participant id that the caller had in the group named in the URL path. It returns ""
+// unless the caller's membership has ended. It also returns "" for a current facilitator of the group.
 func FormerParticipantID(r *Request) (string, error) {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
 	if r.Caller().Account == "" || r.Caller().Facilitates(groupRef) {
 		return "", nil
 	}
 
-	me, err := rpc.GetMe.Call(r.Context(), r.API, &apiv1.GetMeRequest{})
-	for _, membership := range me.GetFormerMemberships() {
+	profile, err := rpc.GetMe.Call(r.Context(), r.API, &apiv1.GetMeRequest{})
+	for _, membership := range profile.GetFormerMemberships() {
 		if membership.Workspace == groupRef.Workspace && membership.Initiative == groupRef.Initiative {
 			return membership.Participant, nil
 		}

@@ -13,7 +13,7 @@ import (
 // ShowProblem renders a form again, with a message that says why the form was not accepted.
 type ShowProblem func(status int, problem string) error
 
-// StatusOfRefusal is a placeholder for an HTTP status. It makes Explain choose the status that matches the error code.
+// StatusOfRefusal, passed to Explain instead of an HTTP status, selects the status that matches the error code.
 const StatusOfRefusal = 0
 
 // NotPermitted returns the refusal for a caller who may not send a command.
@@ -27,14 +27,15 @@ func (r *Request) Refusal(err error) *decider.Refusal { return r.Replies.Refusal
 // IsTemporary reports whether err is a temporary failure, so that the same request may succeed later.
 func (r *Request) IsTemporary(err error) bool { return reply.IsTemporary(r.Refusal(err).Code) }
 
-// Announce sets the error code header of the response. It returns the refusal's message in the user's language.
+// Announce puts the refusal's code into a response header, and returns the refusal's message in the user's language.
 func (r *Request) Announce(refusal *decider.Refusal) string {
 	r.Writer.Header().Set(reply.HeaderCode, refusal.Code)
 	return r.Replies.SentenceFor(refusal, string(r.Locale()))
 }
 
-// Explain shows a rejected form again by calling show with the user-facing message for err. If err is a temporary
-// failure, Explain only returns it, because the user's input is not at fault.
+// Explain shows a rejected form again: it calls show with the user-facing message for err. If status is 0, the HTTP
+// status follows from the error code. If err is a temporary failure, Explain returns it and shows nothing, because the
+// user's input is not at fault.
 func (r *Request) Explain(err error, status int, show ShowProblem) error {
 	refusal := r.Refusal(err)
 	if reply.IsTemporary(refusal.Code) {
@@ -50,11 +51,12 @@ func (r *Request) OfferRetry(refusal *decider.Refusal, page doc.Page) error {
 	return r.Show(reply.Status(refusal.Code), page)
 }
 
-// RefuseAsPage responds with an HTML error page for err. If that page cannot be rendered, it responds with a JSON
-// error.
+// RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered.
 func (r *Request) RefuseAsPage(err error) {
 	refusal := r.Refusal(err)
-	if r.Show(reply.Status(refusal.Code), doc.Problem(r.Locale(), r.Announce(refusal))) != nil {
+	message := r.Announce(refusal) // also sets the header with the error code
+	errorPage := doc.Problem(r.Locale(), message)
+	if r.Show(reply.Status(refusal.Code), errorPage) != nil {
 		r.Replies.Refuse(r.Writer, r.Request, err)
 	}
 }

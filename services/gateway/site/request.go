@@ -26,8 +26,8 @@ type Request struct {
 	*Site
 	Writer http.ResponseWriter
 
-	locale doc.Locale    // set by the first call of Locale
-	me     *apiv1.MeView // set by the first call of callerProfile
+	locale        doc.Locale    // set by the first call of Locale
+	cachedProfile *apiv1.MeView // set by the first call of callerProfile
 	// input is the submitted form. It is valid only when bodyRead is true, and it is nil if the body was not a form.
 	input    *forms.Input
 	bodyRead bool
@@ -88,7 +88,8 @@ func (r *Request) Redirect(address string) error {
 // RedirectAfter redirects to path after a successful command. It adds the command's sequence number to the URL, so that
 // the next page waits until the read model includes the change.
 func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
-	return r.Redirect((&url.URL{Path: path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence())}).String())
+	target := url.URL{Path: path, RawQuery: "at=" + doc.Itoa(receipt.GetSequence())}
+	return r.Redirect(target.String())
 }
 
 // frameTimeout is the timeout of each query for a page's header and breadcrumbs. If a query times out, the page is
@@ -98,34 +99,35 @@ const frameTimeout = time.Second
 // callerProfile returns the profile of the device's user, and caches it for this request. It returns nil for an unknown
 // device, and an empty profile if the lookup fails.
 func (r *Request) callerProfile() *apiv1.MeView {
-	if r.me == nil && r.Caller().Device != "" {
+	if r.cachedProfile == nil && r.Caller().Device != "" {
 		ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
 		defer cancel()
 
 		response, _ := rpc.CallPeople(ctx, r.API, peoplecall.Me, &peoplev1.MeRequest{Device: r.Caller().Device})
-		r.me = cmp.Or(response.GetMe(), &apiv1.MeView{})
+		r.cachedProfile = cmp.Or(response.GetMe(), &apiv1.MeView{})
 	}
 
-	return r.me
+	return r.cachedProfile
 }
 
-// chooseLanguage determines the user's language, as described at Locale. If the query parameter "lang" selects a new
-// language, chooseLanguage also saves it in the user's account.
+// chooseLanguage returns the user's language. A valid query parameter "lang" wins, and is also saved in the user's
+// account. Otherwise the account's language wins over the language cookie and the Accept-Language header.
 func (r *Request) chooseLanguage() string {
-	language := access.PageLanguage(r.Writer, r.Request)
+	requestLanguage := access.PageLanguage(r.Writer, r.Request) // from the query, the cookie or the header
 	accountLanguage := r.callerProfile().GetLanguage()
-	if r.URL.Query().Get("lang") != language {
-		return cmp.Or(accountLanguage, language)
+	isFromQuery := r.URL.Query().Get("lang") == requestLanguage
+	if !isFromQuery {
+		return cmp.Or(accountLanguage, requestLanguage)
 	}
 
 	// Following a link from another site or from an email must not change the account's language.
-	isOwnChoice := !slices.Contains([]string{"cross-site", "same-site"}, r.Header.Get("Sec-Fetch-Site"))
-	if isOwnChoice && r.Caller().Account != "" && language != accountLanguage {
+	isFromOtherSite := slices.Contains([]string{"cross-site", "same-site"}, r.Header.Get("Sec-Fetch-Site"))
+	if !isFromOtherSite && r.Caller().Account != "" && requestLanguage != accountLanguage {
 		ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
 		defer cancel()
 		// If saving fails, the language cookie still stores the choice.
-		_, _ = rpc.SetLanguage.Call(ctx, r.API, &apiv1.SetLanguageRequest{Language: language})
+		_, _ = rpc.SetLanguage.Call(ctx, r.API, &apiv1.SetLanguageRequest{Language: requestLanguage})
 	}
 
-	return language
+	return requestLanguage
 }

@@ -22,7 +22,6 @@ func (r *Request) Show(status int, page doc.Page) error {
 
 	r.setPageHeaders()
 	reply.WriteBytes(r.Writer, status, contentTypeHTML, content)
-
 	return nil
 }
 
@@ -32,7 +31,9 @@ func (r *Request) Show(status int, page doc.Page) error {
 // load must use only public data. If the URL path names a workspace, load must use only that workspace's data.
 func (r *Request) ShowPublic(load func() (doc.Page, error)) error {
 	isAnonymous := !r.Caller().Authenticated() && r.Caller().Device == ""
-	if !isAnonymous || r.unsavedInput(http.StatusOK) != nil {
+	// A page that shows the visitor's own form input again must not be cached either.
+	isCacheable := isAnonymous && r.unsavedInput(http.StatusOK) == nil
+	if !isCacheable {
 		page, err := load()
 		if err != nil {
 			return err
@@ -40,8 +41,9 @@ func (r *Request) ShowPublic(load func() (doc.Page, error)) error {
 		return r.Show(http.StatusOK, page)
 	}
 
-	requestKey := []string{r.Visit().Base, r.URL.Path, r.URL.RawQuery, string(r.Locale()), r.Visit().PageAccount}
-	content, err := r.Files.PublicContent(r.Context(), r.Workspace(), requestKey, func() ([]byte, error) {
+	visit := r.Visit()
+	cacheKey := []string{visit.Base, r.URL.Path, r.URL.RawQuery, string(r.Locale()), visit.PageAccount}
+	content, err := r.Files.PublicContent(r.Context(), r.Workspace(), cacheKey, func() ([]byte, error) {
 		page, err := load()
 		if err != nil {
 			return nil, err
@@ -66,6 +68,7 @@ func (r *Request) render(status int, page doc.Page) ([]byte, error) {
 		return nil, fmt.Errorf("render page: %w", err)
 	}
 
+	// Protect rewrites the page's forms, so that they do not lose typed text.
 	return forms.Protect(body.Bytes(), forms.Protection{
 		Lang: r.Locale(), Address: r.URL, Page: r.pageAddress(), Unsaved: r.unsavedInput(status),
 	}), nil

@@ -49,7 +49,8 @@ type Handler func(*Request) error
 func SignedIn(handle Handler) Handler {
 	return func(r *Request) error {
 		if !r.Caller().Authenticated() {
-			return r.Redirect(doc.Frame{Here: r.URL}.SignInAddress())
+			signInURL := doc.Frame{Here: r.URL}.SignInAddress()
+			return r.Redirect(signInURL)
 		}
 		return handle(r)
 	}
@@ -119,10 +120,12 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 	switch kind {
 	case Asset:
 		return serve
-	case OpenPage:
+	case OpenPage: // a request over the rate limit gets the default error response
 		return s.Edge.Limited(serve)
 	}
-	return s.Edge.LimitedOr(func(w http.ResponseWriter, httpRequest *http.Request, err error) {
+
+	refuseOverLimit := func(w http.ResponseWriter, httpRequest *http.Request, err error) {
 		refuse(&Request{Request: httpRequest, Site: s, Writer: w}, err)
-	}, serve)
+	}
+	return s.Edge.LimitedOr(refuseOverLimit, serve)
 }
