@@ -64,7 +64,7 @@ func (c Checkpoint) text() string {
 // Checkpoint.text would produce.
 func parseCheckpoint(text string) (c Checkpoint, ok bool) {
 	lines := strings.Split(text, "\n")
-	if len(lines) != 5 || lines[4] != "" { // four lines, each with its newline
+	if len(lines) != 5 || lines[4] != "" { // the newline of the fourth line leaves an empty fifth element
 		return c, false
 	}
 
@@ -75,8 +75,8 @@ func parseCheckpoint(text string) (c Checkpoint, ok bool) {
 	c.Root, rootErr = tlog.ParseHash(lines[2])
 	c.At, timeErr = time.Parse(time.RFC3339, lines[3])
 
-	isCanonical := c.text() == text
-	return c, hasOrigin && errors.Join(sizeErr, rootErr, timeErr) == nil && isCanonical
+	allParsed := hasOrigin && errors.Join(sizeErr, rootErr, timeErr) == nil
+	return c, allParsed && c.text() == text
 }
 
 // Key signs the checkpoints of an installation (Ed25519).
@@ -103,16 +103,16 @@ func ReadKey(secret string) (*Key, error) {
 	return &Key{signer: signer, public: public}, err
 }
 
-// derivePublicKey returns the public key for a private key of the form PRIVATE+KEY+<name>+<hash>+<base64 of algorithm
-// byte and seed>.
+// derivePublicKey returns the public key for a private key of the form PRIVATE+KEY+<name>+<hash>+<base64 data>.
 func derivePublicKey(secret string) (string, error) {
 	parts := strings.SplitN(secret, "+", 5)
-	seed, err := base64.StdEncoding.DecodeString(parts[len(parts)-1])
-	if err != nil || len(seed) != 1+ed25519.SeedSize {
+	data, err := base64.StdEncoding.DecodeString(parts[len(parts)-1])
+	if err != nil || len(data) != 1+ed25519.SeedSize {
 		return "", errors.New("history: parse signing key: invalid seed")
 	}
 
-	public, _ := ed25519.NewKeyFromSeed(seed[1:]).Public().(ed25519.PublicKey)
+	seed := data[1:] // the first byte names the algorithm
+	public, _ := ed25519.NewKeyFromSeed(seed).Public().(ed25519.PublicKey)
 	return note.NewEd25519VerifierKey(keyName, public)
 }
 
@@ -144,10 +144,9 @@ func (k *Key) SignText(text string) (string, error) {
 	return string(signed), err
 }
 
-// OpenText verifies a text from SignText, or a checkpoint, with a public key. It returns the text without the
-// signature.
-func OpenText(signed, public string) (string, error) {
-	verifier, err := note.NewVerifier(strings.TrimSpace(public))
+// OpenText verifies the signature of a text from SignText or Sign, and returns the text without the signature.
+func OpenText(signed, publicKey string) (string, error) {
+	verifier, err := note.NewVerifier(strings.TrimSpace(publicKey))
 	if err != nil {
 		return "", decider.Refuse("history/no-key")
 	}
@@ -157,7 +156,7 @@ func OpenText(signed, public string) (string, error) {
 		return "", decider.Refuse(CodeUnsigned)
 	}
 
-	// The last base64 character contains unused bits. Strict decoding rejects changes to them.
+	// note.Open ignores the unused bits in a signature's last base64 character. Reject changes to those bits too.
 	for _, signature := range verified.Sigs {
 		if _, err := base64.StdEncoding.Strict().DecodeString(signature.Base64); err != nil {
 			return "", decider.Refuse(CodeUnsigned)
@@ -168,16 +167,16 @@ func OpenText(signed, public string) (string, error) {
 }
 
 // Open parses a signed checkpoint and verifies its signature with a public key.
-func Open(text, public string) (signed Signed, err error) {
-	checkpoint, err := OpenText(text, public)
+func Open(text, publicKey string) (signed Signed, err error) {
+	unsignedText, err := OpenText(text, publicKey)
 	if err != nil {
 		return signed, err
 	}
 
-	c, ok := parseCheckpoint(checkpoint)
+	checkpoint, ok := parseCheckpoint(unsignedText)
 	if !ok {
 		return signed, decider.Refuse(CodeNoCheckpoint)
 	}
 
-	return Signed{Checkpoint: c, Text: text}, nil
+	return Signed{Checkpoint: checkpoint, Text: text}, nil
 }

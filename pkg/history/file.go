@@ -28,7 +28,7 @@ type Standing struct {
 	// Proof is the consistency proof (RFC 6962, 2.1.2) from the size that the client asked about to Size. It is absent
 	// if the sizes are equal, or if the log never had that size.
 	Proof tlog.TreeProof `json:"proof,omitempty"`
-	// Restores lists the occasions on which the log was restored from a backup.
+	// Restores lists each restore of the log from a backup.
 	Restores []Restored `json:"restores,omitempty"`
 }
 
@@ -37,13 +37,14 @@ type Standing struct {
 // public key, the newest checkpoint, a line for each restore from a backup and for its explanation, and one base64 hash
 // per line.
 
-// WriteFile writes a history file with the signed checkpoint in current, followed by leaves, which are the hashes of
-// all commits.
+// WriteFile writes a history file: the public key, the signed checkpoint and the restores from current, and then
+// leaves, which are the hashes of all commits.
 func WriteFile(w io.Writer, current *Standing, leaves []Hash) error {
 	buffered := bufio.NewWriter(w)
 	_, _ = buffered.WriteString(current.Key + "\n\n" + current.Checkpoint + "\n") // Flush returns the error, if any
 
 	for _, restore := range current.Restores {
+		// Write one line for the restore, and another for the operator's explanation if there is one.
 		for entry := &restore; entry != nil; entry = entry.explainedBy {
 			line := strconv.FormatUint(entry.Sequence, 10) + " " + base64.StdEncoding.EncodeToString(entry.commit)
 			_, _ = buffered.WriteString("restored " + line + "\n")
@@ -86,12 +87,12 @@ type Found struct {
 }
 
 // Find extracts and verifies the signed checkpoints in a file, which may be plain text, HTML, XML, JSON or ZIP. If the
-// file is a history file (one checkpoint and the hash of every commit), Find verifies the hashes too. public is the
-// public key to trust; if it is "", the key in the file is used.
-func Find(data []byte, public string) (found Found, err error) {
+// file is a history file (one checkpoint and the hash of every commit), Find verifies the hashes too. If trustedKey is
+// "", Find trusts the public key in the file.
+func Find(data []byte, trustedKey string) (found Found, err error) {
 	text := extractText(data)
 	found.Key = publicKeyPattern.FindString(text)
-	public = cmp.Or(public, found.Key)
+	trustedKey = cmp.Or(trustedKey, found.Key)
 
 	matches := checkpointPattern.FindAllStringIndex(text, -1)
 	if len(matches) == 0 {
@@ -99,9 +100,10 @@ func Find(data []byte, public string) (found Found, err error) {
 	}
 
 	for _, match := range matches {
-		signed, openErr := Open(strings.TrimLeft(text[match[0]:match[1]], " \t")+"\n", public)
+		signedText := strings.TrimLeft(text[match[0]:match[1]], " \t") + "\n"
+		signed, openErr := Open(signedText, trustedKey)
 		if openErr != nil {
-			err = openErr
+			err = openErr // returned below, together with the valid checkpoints
 			continue
 		}
 
@@ -115,21 +117,21 @@ func Find(data []byte, public string) (found Found, err error) {
 	}
 
 	afterCheckpoint := text[matches[0][1]:]
-	if consistent := found.readHistory(afterCheckpoint); !consistent {
+	if consistent := found.readHashesAndRestores(afterCheckpoint); !consistent {
 		return found, decider.Refuse(CodeChanged)
 	}
-	if found.Whole() && !found.reproducesFile(text, public) {
+	if isHistoryFile := found.Whole(); isHistoryFile && !found.reproducesFile(text, trustedKey) {
 		return found, decider.Refuse(CodeChanged)
 	}
 
 	return found, nil
 }
 
-// readHistory parses the part of a history file after the checkpoint: the hashes of the commits, and the reported
-// restores. It reports whether they match the checkpoint. It returns true if there are no hashes.
-func (f *Found) readHistory(text string) bool {
+// readHashesAndRestores parses the part of a history file after the checkpoint, and stores the commit hashes and the
+// restores from a backup in f. It reports whether they match the checkpoint. It returns true if there are no hashes.
+func (f *Found) readHashesAndRestores(afterCheckpoint string) bool {
 	tree := &Tree{}
-	for _, line := range hashLinePattern.FindAllString(text, -1) {
+	for _, line := range hashLinePattern.FindAllString(afterCheckpoint, -1) {
 		leaf, err := tlog.ParseHash(line)
 		if err != nil {
 			return false
@@ -142,16 +144,18 @@ func (f *Found) readHistory(text string) bool {
 	}
 
 	f.tree = tree
-	if root, err := tree.Root(); err != nil || root != f.Checkpoint.Root || tree.Size() != f.Checkpoint.Size {
+	root, err := tree.Root()
+	if err != nil || root != f.Checkpoint.Root || tree.Size() != f.Checkpoint.Size {
 		return false
 	}
 
-	for _, line := range restoredLinePattern.FindAllStringSubmatch(text, -1) {
-		sequence, _ := strconv.ParseUint(line[1], 10, 63)
-		commit, _ := base64.StdEncoding.DecodeString(line[2])
-		restore, ok := RestoredIn(sequence, commit)
+	// Each "restored" line must quote a commit of this log that reports a restore.
+	for _, match := range restoredLinePattern.FindAllStringSubmatch(afterCheckpoint, -1) {
+		sequence, _ := strconv.ParseUint(match[1], 10, 63)
+		commit, _ := base64.StdEncoding.DecodeString(match[2])
+		restore, reportsRestore := RestoredIn(sequence, commit)
 		isInLog := sequence > 0 && sequence <= tree.Size() && f.leaves[sequence-1] == Leaf(commit)
-		if !ok || !isInLog {
+		if !reportsRestore || !isInLog {
 			return false
 		}
 		f.Restores = addRestored(f.Restores, restore)
@@ -160,19 +164,20 @@ func (f *Found) readHistory(text string) bool {
 	return true
 }
 
-// reproducesFile reports whether text is exactly the history file that f describes, with the given public key. This
-// detects added content, which the signature would not cover.
-func (f *Found) reproducesFile(text, public string) bool {
+// reproducesFile reports whether writing f as a history file gives exactly text, and whether the file's key is
+// trustedKey. This detects added content, which the signature would not cover.
+func (f *Found) reproducesFile(text, trustedKey string) bool {
 	var rewritten strings.Builder
-	err := WriteFile(&rewritten, &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}, f.leaves)
-	return err == nil && rewritten.String() == text && f.Key == public
+	header := &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}
+	err := WriteFile(&rewritten, header, f.leaves)
+	return err == nil && rewritten.String() == text && f.Key == trustedKey
 }
 
 // CodeChanged means that a history file is damaged, or that its hashes do not match its signed checkpoint.
 const CodeChanged = "history/changed"
 
-// Whole reports whether the file lists the hashes of all commits, and not just a checkpoint. Find has already verified
-// them.
+// Whole reports whether the file is a history file, which lists the hashes of all commits and not just a checkpoint.
+// Find has already verified the hashes.
 func (f Found) Whole() bool { return f.tree != nil }
 
 // The error codes for comparing a log with an earlier checkpoint.
@@ -204,10 +209,10 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 		case earlier.Workspace != f.Checkpoint.Workspace:
 			return decider.Refuse(CodeOtherWorkspace, "workspace", f.Checkpoint.Workspace, "other", earlier.Workspace)
 		case earlier.Size == f.Checkpoint.Size && earlier.Root == f.Checkpoint.Root:
-			continue
+			continue // the log has not changed
 		case earlier.Size < f.Checkpoint.Size && f.tree == nil: // the file lacks the commits' hashes
 			return decider.Refuse(CodeNotComparable)
-		case earlier.Size < f.Checkpoint.Size:
+		case earlier.Size < f.Checkpoint.Size: // the log has grown; its first commits must still give the earlier root
 			for prefix.Size() < earlier.Size {
 				prefix.Add(f.leaves[prefix.Size()])
 			}
@@ -225,17 +230,18 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 // mismatchError returns the error for a checkpoint that the log does not match. The code is CodeRestored if a restore
 // from a backup explains the mismatch, and otherwise CodeOtherRecord.
 func (f Found) mismatchError(earlier Checkpoint) error {
-	size := strconv.FormatUint(earlier.Size, 10)
+	checkpointSize := strconv.FormatUint(earlier.Size, 10)
 	for _, restore := range f.Restores {
-		backupWasShorter := restore.Kept < earlier.Size
+		commitsInBackup := restore.Kept
+		backupWasShorter := commitsInBackup < earlier.Size
 		restoredAfterwards := !restore.At.Before(earlier.At)
 		if backupWasShorter && restoredAfterwards {
-			day, commits := restore.At.Format(time.DateOnly), strconv.FormatUint(restore.Kept, 10)
-			return decider.Refuse(CodeRestored, "day", day, "kept", commits, "n", size)
+			day, backupSize := restore.At.Format(time.DateOnly), strconv.FormatUint(commitsInBackup, 10)
+			return decider.Refuse(CodeRestored, "day", day, "kept", backupSize, "n", checkpointSize)
 		}
 	}
 
-	return decider.Refuse(CodeOtherRecord, "day", earlier.At.Format(time.DateOnly), "n", size)
+	return decider.Refuse(CodeOtherRecord, "day", earlier.At.Format(time.DateOnly), "n", checkpointSize)
 }
 
 // Of returns the checkpoints in the file that belong to the given workspace.

@@ -16,8 +16,8 @@ import (
 // lastFile contains the public key and the last checkpoint of every workspace as plain text, separated by empty lines.
 const lastFile = "last.txt"
 
-// lastCopyFile is a duplicate of lastFile. Backups do not include either file, and without the duplicate a single
-// flipped bit would permanently mark the event log as possibly incomplete.
+// lastCopyFile is a duplicate of lastFile, in case that file is damaged. Neither file is backed up, and losing the
+// checkpoints permanently marks the event log as possibly incomplete.
 const lastCopyFile = "last-copy.txt"
 
 // Last holds the newest signed checkpoint of each workspace of an installation.
@@ -50,14 +50,16 @@ func readLast(path string) (*Last, error) {
 		return nil, fmt.Errorf("history: read last checkpoints: %w", err)
 	}
 
-	parts := strings.Split(strings.TrimSuffix(string(data), "\n"), "\n\n")
-	last := &Last{Public: parts[0], Of: map[string]Signed{}}
-	if len(parts)%2 == 0 { // the key is followed by pairs of checkpoint and signature
+	// The first paragraph is the public key. Pairs of a checkpoint and its signature follow.
+	paragraphs := strings.Split(strings.TrimSuffix(string(data), "\n"), "\n\n")
+	if len(paragraphs)%2 == 0 {
 		return nil, nil
 	}
 
-	for i := 1; i < len(parts); i += 2 {
-		signed, err := Open(parts[i]+"\n\n"+parts[i+1]+"\n", last.Public)
+	last := &Last{Public: paragraphs[0], Of: map[string]Signed{}}
+	for i := 1; i < len(paragraphs); i += 2 {
+		checkpoint, signature := paragraphs[i], paragraphs[i+1]
+		signed, err := Open(checkpoint+"\n\n"+signature+"\n", last.Public)
 		if err != nil {
 			return nil, nil
 		}

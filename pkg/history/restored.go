@@ -25,17 +25,17 @@ type Restored struct {
 	// commit has the stored bytes of the commit that reports the restore. A verifier hashes them to check that the
 	// report is in the log.
 	commit []byte
-	// explainsSeq is 0 for a restore. For an operator's later explanation of a restore, it is the sequence of that
-	// restore.
+	// explainsSeq is 0 if this entry is a restore. If the entry is an operator's later explanation, explainsSeq is the
+	// Sequence of the explained restore.
 	explainsSeq uint64
 	// explainedBy is the latest event that explains this restore, or nil.
 	explainedBy *Restored
 }
 
-// addRestored returns restores updated with entry. A new restore is appended. An explanation is attached to the restore
-// that it refers to, replacing any previous explanation.
+// addRestored adds an entry to a list of restores from a backup. If the entry is a restore, it is appended. If it is an
+// operator's explanation of an earlier restore, it becomes that restore's explanation.
 func addRestored(restores []Restored, entry Restored) []Restored {
-	if entry.explainsSeq == 0 {
+	if isRestore := entry.explainsSeq == 0; isRestore {
 		return append(restores, entry)
 	}
 
@@ -49,8 +49,8 @@ func addRestored(restores []Restored, entry Restored) []Restored {
 	return restores
 }
 
-// RestoredIn decodes a commit that reports a restore from a backup, or that adds the operator's explanation to such a
-// report. ok is false for any other commit.
+// RestoredIn decodes a commit that reports a restore from a backup, or an operator's later explanation of a restore. ok
+// is false for any other commit.
 func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 	if !isWorkspaceCommit(commit) {
 		return entry, false
@@ -63,9 +63,9 @@ func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 
 	for _, event := range decoded.Events {
 		if report := event.GetRestoreReported(); report != nil {
-			_, explanation := catalogue.Coded(report.Explanation)
+			_, explanationCode := catalogue.Coded(report.Explanation) // the enum value as a short string
 			return Restored{
-				Kept: report.Kept, At: decoded.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanation,
+				Kept: report.Kept, At: decoded.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanationCode,
 				commit: bytes.Clone(commit), explainsSeq: report.Explains,
 			}, true
 		}

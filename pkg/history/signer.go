@@ -40,7 +40,8 @@ type RecordTree struct {
 	Incomplete bool
 }
 
-// Add adds the stored bytes of the next commit to the tree.
+// Add adds the stored bytes of the next commit to the tree. If the commit reports a restore from a backup, Add
+// remembers that restore.
 func (r *RecordTree) Add(commit []byte) {
 	r.tree.Add(Leaf(commit))
 	if restore, ok := RestoredIn(r.tree.Size(), commit); ok {
@@ -62,11 +63,11 @@ type Signer struct {
 	clock  func() time.Time
 	logger *slog.Logger
 
-	mu    sync.Mutex // guards what follows, and is held while last is written
-	trees map[string]*RecordTree
-	last  *Last
+	mu    sync.Mutex             // guards trees and last, and is held while last is written to disk
+	trees map[string]*RecordTree // by workspace
+	last  *Last                  // the newest signed checkpoints
 
-	failureLogged bool // SignAll has logged its current failure
+	failureLogged bool // the previous SignAll failed, so another failure is not logged
 }
 
 // SignerOptions configure a Signer, and pass on the state that was read at startup.
@@ -87,7 +88,7 @@ type SignerOptions struct {
 }
 
 // NewSigner returns a Signer. It reads the signing key, or creates one for a new installation. If a key exists but the
-// checkpoints are missing, data may have been lost, so it marks every log as incomplete.
+// last checkpoints are missing, lost commits could not be detected, so it marks every log as incomplete.
 func NewSigner(o SignerOptions) (*Signer, error) {
 	s := &Signer{log: o.Log, dir: o.Dir, clock: o.Clock, logger: o.Logger, trees: o.Trees, last: o.Last}
 	if s.clock == nil {
@@ -99,18 +100,21 @@ func NewSigner(o SignerOptions) (*Signer, error) {
 		return nil, err
 	}
 
-	checkpointsMissing := s.last == nil || (s.last.Public == "" && s.key != nil) // an empty file counts as missing
-	if checkpointsMissing {
-		mayHaveLost := s.key != nil && !o.NewGateway // without the checkpoints, a loss cannot be ruled out
+	hasKey := s.key != nil
+	hasCheckpoints := s.last != nil && s.last.Public != "" // an empty file has no public key
+	hasOnlyKey := hasKey && !hasCheckpoints
+	if hasOnlyKey && !o.NewGateway { // an additional gateway starts with a copied key and no checkpoints
 		for _, tree := range s.trees {
-			tree.Incomplete = tree.Incomplete || mayHaveLost
+			tree.Incomplete = true
 		}
+	}
+	if s.last == nil || hasOnlyKey {
 		s.last = &Last{Of: map[string]Signed{}}
 	}
 
-	if s.key == nil {
-		// Write the folder of checkpoints before the key: a key without that folder means that the checkpoints were lost.
-		if s.last.Public == "" {
+	if !hasKey {
+		// Create the checkpoint files first, because a key without them would look like data loss after a crash.
+		if !hasCheckpoints {
 			if err := s.last.Write(s.dir); err != nil {
 				return nil, err
 			}
@@ -159,14 +163,15 @@ func createKeyFile(path string) (*Key, error) {
 // appended.
 func (s *Signer) ReportLosses(report func(workspace string, size uint64, last Signed) error) error {
 	for _, workspace := range s.workspaces() {
-		tree := s.recordTree(workspace)
+		tree := s.treeOf(workspace)
 		if !tree.Incomplete {
 			continue
 		}
-		if err := report(workspace, tree.Size(), s.last.Of[workspace]); err != nil {
+		lastCheckpoint := s.last.Of[workspace]
+		if err := report(workspace, tree.Size(), lastCheckpoint); err != nil {
 			return err
 		}
-		delete(s.last.Of, workspace)
+		delete(s.last.Of, workspace) // that checkpoint may cover lost commits
 		tree.Incomplete = false
 	}
 
@@ -179,8 +184,8 @@ func (s *Signer) workspaces() []string {
 	return slices.Sorted(maps.Keys(s.trees))
 }
 
-// recordTree returns the Merkle tree of a workspace, creating an empty tree for a new workspace.
-func (s *Signer) recordTree(workspace string) *RecordTree {
+// treeOf returns the Merkle tree of a workspace, creating an empty tree for a new workspace.
+func (s *Signer) treeOf(workspace string) *RecordTree {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.trees[workspace] == nil {
@@ -192,30 +197,29 @@ func (s *Signer) recordTree(workspace string) *RecordTree {
 // updateTree adds a workspace's new commits to its Merkle tree, and returns the tree's size and root hash. It returns
 // the size 0 for a log that is marked as incomplete, which must not be signed yet.
 func (s *Signer) updateTree(ctx context.Context, workspace string) (size uint64, root Hash, err error) {
-	record := s.recordTree(workspace)
-	record.mu.Lock()
-	defer record.mu.Unlock()
+	logTree := s.treeOf(workspace)
+	logTree.mu.Lock()
+	defer logTree.mu.Unlock()
 
 	lastSeq, err := s.log.Last(ctx, workspace)
-	if err != nil || record.Incomplete {
+	if err != nil || logTree.Incomplete {
 		return 0, root, err
 	}
 
-	if lastSeq != record.tree.Size() {
-		for commit, err := range s.log.Read(ctx, workspace, record.tree.Size()+1, lastSeq) {
+	if lastSeq != logTree.Size() {
+		for commit, err := range s.log.Read(ctx, workspace, logTree.Size()+1, lastSeq) {
 			if err != nil {
 				return 0, root, err
 			}
-			record.Add(commit.Data)
+			logTree.Add(commit.Data)
 		}
 	}
 
-	root, err = record.tree.Root()
-	return record.tree.Size(), root, err
+	root, err = logTree.Root()
+	return logTree.Size(), root, err
 }
 
-// sign signs a new checkpoint for each of the given workspaces that has new commits. It stores the checkpoints on disk
-// before publishing them, so that a client never holds a checkpoint that the server has forgotten.
+// sign signs and stores a new checkpoint for each of the given workspaces that has new commits.
 func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 	toSign := map[string]Signed{}
 	for _, workspace := range workspaces {
@@ -228,6 +232,12 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 		}
 	}
 
+	return s.signAndStore(toSign)
+}
+
+// signAndStore signs the checkpoints in toSign (by workspace) that are newer than the stored ones. It writes them to
+// disk before it publishes them in s.last, so that a client never holds a checkpoint that the server has forgotten.
+func (s *Signer) signAndStore(toSign map[string]Signed) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -244,7 +254,8 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 
 	// Drop the checkpoints of workspaces that no longer have a log. The operator has accepted their loss.
 	maps.DeleteFunc(next.Of, func(workspace string, _ Signed) bool { return s.trees[workspace] == nil })
-	changed := keyChanged || len(next.Of) < len(s.last.Of)
+	anyDropped := len(next.Of) < len(s.last.Of)
+	needsWrite := keyChanged || anyDropped
 
 	for workspace, checkpoint := range toSign {
 		previous := next.Of[workspace]
@@ -263,10 +274,10 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 			return err
 		}
 
-		next.Of[workspace], changed = signed, true
+		next.Of[workspace], needsWrite = signed, true
 	}
 
-	if !changed {
+	if !needsWrite {
 		return nil
 	}
 	if err := next.Write(s.dir); err != nil {
@@ -295,43 +306,42 @@ func (s *Signer) SignAll() {
 	s.failureLogged = err != nil
 }
 
-// ProveCurrent signs the current state of a workspace's log, and returns it with a proof that the log extends its first
-// `since` commits. The result has no proof if since is 0, or is not less than the log's size.
+// ProveCurrent signs and returns a checkpoint of a workspace's current log. since is the size of a client's earlier
+// checkpoint. If 0 < since < the log's size, the result includes a proof that the log was only appended to since then.
 func (s *Signer) ProveCurrent(ctx context.Context, workspace string, since uint64) (*Standing, error) {
 	if err := s.sign(ctx, workspace); err != nil {
 		return nil, err
 	}
 
 	s.mu.Lock()
-	signed, public := s.last.Of[workspace], s.last.Public
+	signed, publicKey := s.last.Of[workspace], s.last.Public
 	s.mu.Unlock()
 
 	if signed.Size == 0 {
 		return nil, decider.Refuse(CodeNoCheckpoint)
 	}
 
-	record := s.recordTree(workspace)
-	record.mu.Lock()
-	defer record.mu.Unlock()
+	logTree := s.treeOf(workspace)
+	logTree.mu.Lock()
+	defer logTree.mu.Unlock()
 
-	state := &Standing{
-		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: public, Restores: slices.Clone(record.restores),
+	current := &Standing{
+		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: publicKey,
+		Restores: slices.Clone(logTree.restores),
 	}
 	if since == 0 || since >= signed.Size {
-		return state, nil
+		return current, nil
 	}
 
+	loadLeaves := func(after, count uint64) ([]Hash, error) { return s.readLeaves(ctx, workspace, after, count) }
 	var err error
-	state.Proof, err = record.tree.Prove(signed.Size, since, func(after, count uint64) ([]Hash, error) {
-		return s.readLeaves(ctx, workspace, after, count)
-	})
-
-	return state, err
+	current.Proof, err = logTree.tree.Prove(signed.Size, since, loadLeaves)
+	return current, err
 }
 
-// readLeaves reads count commits that follow the sequence after, and returns their leaf hashes.
-func (s *Signer) readLeaves(ctx context.Context, workspace string, after, count uint64) (hashes []Hash, err error) {
-	for commit, err := range s.log.Read(ctx, workspace, after+1, after+count) {
+// readLeaves returns the Merkle leaf hashes of count commits, starting at the sequence afterSeq+1.
+func (s *Signer) readLeaves(ctx context.Context, workspace string, afterSeq, count uint64) (hashes []Hash, err error) {
+	for commit, err := range s.log.Read(ctx, workspace, afterSeq+1, afterSeq+count) {
 		if err != nil {
 			return nil, err
 		}

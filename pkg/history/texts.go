@@ -29,8 +29,9 @@ func isZIP(data []byte) bool { return bytes.HasPrefix(data, []byte("PK\x03\x04")
 func extractText(data []byte) string {
 	if isZIP(data) { // a workbook, a text document or a data package; empty if it cannot be unpacked
 		var texts []string
-		files, _ := unpack(data, "", maxUnpackedBytes)
-		for _, content := range slices.DeleteFunc(files, isZIP) { // Tavolo writes no nested packages
+		const anySuffix = ""
+		files, _ := unpack(data, anySuffix, maxUnpackedBytes)
+		for _, content := range slices.DeleteFunc(files, isZIP) { // skip nested archives; Tavolo writes none
 			texts = append(texts, extractText(content))
 		}
 		return strings.Join(texts, "\n")
@@ -71,8 +72,8 @@ func writeJSONStrings(text *strings.Builder, value any) {
 	}
 }
 
-// Parts returns the contents of the history.txt files in a ZIP archive. If data is not a ZIP archive, it returns data
-// as the only file. maxBytes limits the total uncompressed size.
+// Parts unpacks the history files (history.txt) from a ZIP archive, and returns their contents. If data is not a ZIP
+// archive, it returns data as the only file. maxBytes limits the total uncompressed size.
 func Parts(data []byte, maxBytes int64) ([][]byte, error) {
 	if !isZIP(data) {
 		return [][]byte{data}, nil

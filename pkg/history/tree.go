@@ -25,13 +25,13 @@ func Leaf(commit []byte) Hash { return tlog.RecordHash(commit) }
 // for concurrent use.
 type Tree struct {
 	size uint64
-	// nodes[h] has the hashes of the complete subtrees at the height blockBits+h, from left to right.
-	nodes [][]tlog.Hash
-	// tail has the leaves that do not fill a block of blockSize yet.
+	// levels[h] has the hashes of the complete subtrees at the height blockBits+h, from left to right.
+	levels [][]tlog.Hash
+	// tail has the newest leaves, which do not yet fill a block of blockSize leaves.
 	tail []tlog.Hash
 }
 
-// Leaves is a function that reads count commits after the sequence after, and returns their leaf hashes.
+// Leaves is a function that returns the leaf hashes of count commits, starting at the sequence after+1.
 type Leaves func(after, count uint64) ([]tlog.Hash, error)
 
 // Size returns the number of commits.
@@ -45,18 +45,20 @@ func (t *Tree) Add(leaf tlog.Hash) {
 		return
 	}
 
+	// The tail is a full block: store its hash. Whenever a level then ends in a pair, store the pair's hash one level up.
 	node := subtreeHash(t.tail)
 	t.tail = t.tail[:0]
-	for height := 0; ; height++ {
-		if height == len(t.nodes) {
-			t.nodes = append(t.nodes, nil)
+	for level := 0; ; level++ {
+		if level == len(t.levels) {
+			t.levels = append(t.levels, nil)
 		}
-		t.nodes[height] = append(t.nodes[height], node)
-		count := len(t.nodes[height])
+		t.levels[level] = append(t.levels[level], node)
+		count := len(t.levels[level])
 		if count%2 == 1 {
 			return
 		}
-		node = tlog.NodeHash(t.nodes[height][count-2], node)
+		leftSibling := t.levels[level][count-2]
+		node = tlog.NodeHash(leftSibling, node)
 	}
 }
 
@@ -72,48 +74,48 @@ func subtreeHash(leaves []tlog.Hash) tlog.Hash {
 // Root returns the hash over all commits.
 func (t *Tree) Root() (tlog.Hash, error) { return tlog.TreeHash(int64(t.size), t.hashReader(nil)) }
 
-// Prove returns the consistency proof that the tree of the first size commits extends the tree of the first earlier
-// commits. It calls leaves for the hashes that the Tree does not keep in memory.
-func (t *Tree) Prove(size, earlier uint64, leaves Leaves) (tlog.TreeProof, error) {
-	if earlier == 0 || earlier > size || size > t.size {
+// Prove returns the consistency proof that the tree at newSize commits extends the tree at oldSize commits. It calls
+// loadLeaves for the hashes that the Tree does not keep in memory.
+func (t *Tree) Prove(newSize, oldSize uint64, loadLeaves Leaves) (tlog.TreeProof, error) {
+	if oldSize == 0 || oldSize > newSize || newSize > t.size {
 		return nil, errors.New("history: prove consistency: requested tree sizes are out of range")
 	}
-	return tlog.ProveTree(int64(size), int64(earlier), t.hashReader(leaves))
+	return tlog.ProveTree(int64(newSize), int64(oldSize), t.hashReader(loadLeaves))
 }
 
-// hashReader returns a tlog.HashReader for the tree. Hashes below the height blockBits are not stored, so it recomputes
-// them from the leaves of their block, which it loads with the function leaves.
-func (t *Tree) hashReader(leaves Leaves) tlog.HashReader {
-	blocks := map[uint64][]tlog.Hash{t.size >> blockBits: t.tail} // leaves by block
+// hashReader returns a tlog.HashReader for the tree. The tree stores only the hashes at the height blockBits and above.
+// The reader recomputes a lower hash from the leaves of its block, which it gets from loadLeaves.
+func (t *Tree) hashReader(loadLeaves Leaves) tlog.HashReader {
+	unfinishedBlock := t.size / blockSize
+	leavesByBlock := map[uint64][]tlog.Hash{unfinishedBlock: t.tail}
 	return tlog.HashReaderFunc(func(indexes []int64) ([]tlog.Hash, error) {
 		hashes := make([]tlog.Hash, len(indexes))
 		for i, index := range indexes {
 			height, position := tlog.SplitStoredHashIndex(index)
 			if height >= blockBits {
-				hashes[i] = t.nodes[height-blockBits][position]
+				hashes[i] = t.levels[height-blockBits][position]
 				continue
 			}
 
-			firstLeaf := uint64(position) << height
-			block := firstLeaf >> blockBits
-			if blocks[block] == nil {
-				if leaves == nil {
+			leafCount := uint64(1) << height // under the requested node
+			firstLeaf := uint64(position) * leafCount
+			block, offset := firstLeaf/blockSize, firstLeaf%blockSize
+			if leavesByBlock[block] == nil {
+				if loadLeaves == nil {
 					return nil, errors.New("history: read tree hashes: leaves must be reloaded, but no loader was given")
 				}
 
-				loaded, err := leaves(block<<blockBits, blockSize)
+				loaded, err := loadLeaves(block*blockSize, blockSize)
 				if err != nil {
 					return nil, err
 				}
 				if len(loaded) != blockSize {
 					return nil, errors.New("history: read tree hashes: the log returned fewer commits than requested")
 				}
-				blocks[block] = loaded
+				leavesByBlock[block] = loaded
 			}
 
-			offset := firstLeaf - block<<blockBits
-			leafCount := uint64(1) << height
-			hashes[i] = subtreeHash(blocks[block][offset : offset+leafCount])
+			hashes[i] = subtreeHash(leavesByBlock[block][offset : offset+leafCount])
 		}
 
 		return hashes, nil

@@ -21,8 +21,8 @@ import (
 //	DIR/<key>/<workspace>.before-….txt    the checkpoints from before a restore that the witness accepted
 const checkpointSuffix, conflictSuffix, beforeRestoreInfix = ".txt", ".other.txt", ".before-"
 
-// Kept describes the stored checkpoints of another installation's event log. This installation keeps them as a witness,
-// to detect if that log is rewritten.
+// Kept describes the checkpoints that this installation stores as a witness for another installation's event log. They
+// reveal if that log is rewritten.
 type Kept struct {
 	Workspace string
 	// Newest is the last stored checkpoint.
@@ -33,65 +33,69 @@ type Kept struct {
 	Other string
 }
 
-// Keep stores the checkpoint from another installation's history file in dir, after verifying that the file continues
-// the checkpoints stored earlier. added is false if the file is outdated or has nothing new.
+// Keep acts as a witness for another installation. It verifies that the history file in data continues the checkpoints
+// stored in dir, and then adds the file's checkpoint to them. added is false if the file is outdated or has nothing
+// new.
 //
-// If the file contradicts the stored checkpoints, Keep saves it as evidence and returns the error of Found.Begins. Set
-// startOver after an announced restore from a backup, to archive the old checkpoints instead. Keep also returns the
-// errors of Find, and CodeNotComparable for a file without hashes.
-func Keep(dir string, data []byte, startOver bool) (state Kept, added bool, err error) {
+// If the file contradicts the stored checkpoints, Keep saves it as evidence and returns the error of Found.Begins. With
+// startOver, which is for an announced restore from a backup, it archives the old checkpoints instead. Keep also
+// returns the errors of Find, and CodeNotComparable for a file without hashes.
+func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err error) {
 	received, err := Find(data, "")
 	if err != nil {
-		return state, false, err
+		return kept, false, err
 	}
-	basePath, err := fileStem(dir, received)
+	basePath, err := witnessBasePath(dir, received)
 	if err != nil {
-		return state, false, err
+		return kept, false, err
 	}
 
 	checkpoint := received.Checkpoint
-	state = Kept{Workspace: checkpoint.Workspace, Newest: checkpoint, File: basePath + checkpointSuffix}
-	content, err := os.ReadFile(state.File)
-	if errors.Is(err, fs.ErrNotExist) {
+	kept = Kept{Workspace: checkpoint.Workspace, Newest: checkpoint, File: basePath + checkpointSuffix}
+	storedText, err := os.ReadFile(kept.File)
+	if errors.Is(err, fs.ErrNotExist) { // this is the first checkpoint of that log
 		if err = os.MkdirAll(filepath.Dir(basePath), 0o700); err == nil {
-			err = WriteWhole(state.File, received.Key+"\n\n"+checkpoint.Text)
+			err = WriteWhole(kept.File, received.Key+"\n\n"+checkpoint.Text)
 		}
-		return state, true, err
+		return kept, true, err
 	}
 	if err != nil {
-		return state, false, fmt.Errorf("history: read another installation's checkpoints: %w", err)
+		return kept, false, fmt.Errorf("history: read another installation's checkpoints: %w", err)
 	}
-	stored, err := Find(content, received.Key)
+	stored, err := Find(storedText, received.Key)
 	if err != nil {
-		return state, false, err
+		return kept, false, err
 	}
 
-	latest := largestCheckpoint(stored.All)
-	isOutdated := checkpoint.Size < latest.Size && checkpoint.At.Before(latest.At) // an earlier file that was sent again
+	newestStored := largestCheckpoint(stored.All)
+	// An old file may be sent again. It cannot be verified against stored checkpoints that cover more commits.
+	isOutdated := checkpoint.Size < newestStored.Size && checkpoint.At.Before(newestStored.At)
 	toVerify := slices.DeleteFunc(stored.All, func(c Signed) bool { return isOutdated && c.Size > checkpoint.Size })
 
 	conflict := received.BeginsWith(toVerify)
 	switch {
 	case conflict != nil && !startOver:
-		state.Newest, state.Other = latest, basePath+conflictSuffix
-		return state, false, errors.Join(conflict, WriteWhole(state.Other, string(data)))
+		evidencePath := basePath + conflictSuffix
+		kept.Newest, kept.Other = newestStored, evidencePath
+		return kept, false, errors.Join(conflict, WriteWhole(evidencePath, string(data)))
 	case conflict != nil: // start over
 		archive := basePath + beforeRestoreInfix + checkpoint.At.Format("20060102T150405") + checkpointSuffix
-		if err := os.Rename(state.File, archive); err != nil {
-			return state, false, fmt.Errorf("history: archive another installation's checkpoints: %w", err)
+		if err := os.Rename(kept.File, archive); err != nil {
+			return kept, false, fmt.Errorf("history: archive another installation's checkpoints: %w", err)
 		}
-		content = []byte(received.Key + "\n")
-	case isOutdated || checkpoint.Size == latest.Size:
-		state.Newest = latest
-		return state, false, removeConflict(basePath)
+		storedText = []byte(received.Key + "\n")
+	case isOutdated || checkpoint.Size == newestStored.Size:
+		kept.Newest = newestStored
+		return kept, false, removeConflict(basePath)
 	}
 
-	return state, true, errors.Join(WriteWhole(state.File, string(content)+"\n"+checkpoint.Text), removeConflict(basePath))
+	writeErr := WriteWhole(kept.File, string(storedText)+"\n"+checkpoint.Text)
+	return kept, true, errors.Join(writeErr, removeConflict(basePath))
 }
 
-// fileStem returns the path, without an extension, at which the checkpoints of a received history file are stored:
-// dir/<key hash>/<workspace>. It fails if the file lacks the commits' hashes.
-func fileStem(dir string, received Found) (string, error) {
+// witnessBasePath returns the path, without an extension, at which the checkpoints of a received history file are
+// stored: dir/<key hash>/<workspace>. It fails if the file lacks the commits' hashes.
+func witnessBasePath(dir string, received Found) (string, error) {
 	if !received.Whole() {
 		return "", decider.Refuse(CodeNotComparable)
 	}
@@ -101,14 +105,14 @@ func fileStem(dir string, received Found) (string, error) {
 		return "", decider.Refuse(CodeChanged)
 	}
 
-	keyHash := strings.Split(received.Key, "+")[1] // the name before it is the same for all installations
+	keyHash := strings.Split(received.Key, "+")[1] // a public key has the form <name>+<hash>+<data>
 	return filepath.Join(dir, keyHash, workspace), nil
 }
 
 // removeConflict deletes the saved history file that contradicted the stored checkpoints, if there is one. It is called
 // once a received file agrees with them again.
-func removeConflict(stem string) error {
-	if err := os.Remove(stem + conflictSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func removeConflict(basePath string) error {
+	if err := os.Remove(basePath + conflictSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("history: remove conflicting history file: %w", err)
 	}
 	return nil
@@ -120,14 +124,16 @@ func largestCheckpoint(checkpoints []Signed) Signed {
 
 // ReadKept returns the checkpoints of other installations that Keep has stored in dir, with one entry for each event
 // log. It returns none if dir does not exist.
-func ReadKept(dir string) (logs []Kept, err error) {
+func ReadKept(dir string) (entries []Kept, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*", "*"+checkpointSuffix))
 	if err != nil {
 		return nil, err
 	}
 
 	for _, file := range files {
-		if strings.HasSuffix(file, conflictSuffix) || strings.Contains(filepath.Base(file), beforeRestoreInfix) {
+		isEvidence := strings.HasSuffix(file, conflictSuffix)
+		isArchived := strings.Contains(filepath.Base(file), beforeRestoreInfix)
+		if isEvidence || isArchived {
 			continue
 		}
 
@@ -135,20 +141,20 @@ func ReadKept(dir string) (logs []Kept, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("history: read another installation's checkpoints: %w", err)
 		}
-		found, err := Find(data, "")
+		stored, err := Find(data, "")
 		if err != nil {
 			return nil, err
 		}
 
-		log := Kept{Workspace: found.Checkpoint.Workspace, Newest: largestCheckpoint(found.All), File: file}
+		entry := Kept{Workspace: stored.Checkpoint.Workspace, Newest: largestCheckpoint(stored.All), File: file}
 		if conflictPath := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; fileExists(conflictPath) {
-			log.Other = conflictPath
+			entry.Other = conflictPath
 		}
 
-		logs = append(logs, log)
+		entries = append(entries, entry)
 	}
 
-	return logs, nil
+	return entries, nil
 }
 
 func fileExists(path string) bool {
