@@ -13,9 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// History configures generated sample data for one department whose public groups meet every month for several years. A
-// given calendar year has the same meetings however many years are generated, so that histories of different lengths
-// can be compared.
+// History configures sample data for one department whose public groups meet every month for several years. Each
+// calendar year has the same meetings regardless of Years, so that histories of different lengths can be compared.
 type History struct {
 	Years, Groups int
 	Seed          uint64
@@ -36,7 +35,7 @@ const (
 // HistoryGroup returns the id of the nth group of a History. n starts at 1.
 func HistoryGroup(n int) string { return fmt.Sprintf("g%02d", n) }
 
-// LastSession returns the full id of a group's last session. Groups are numbered from 1.
+// LastSession returns the full id of a group's last session, such as "g01:s2025-12". Groups are numbered from 1.
 func (h History) LastSession(group int) string {
 	return fmt.Sprintf("%s:s%d-%02d", HistoryGroup(group), h.LastYear, h.months())
 }
@@ -46,8 +45,8 @@ func (h History) months() int { return cmp.Or(h.Months, 12) }
 
 // Make generates the meetings of all groups, month by month. Each returned Initiative contains a single meeting.
 //
-// Each meeting completes the task of the previous meeting and assigns a new task. The first meeting of each year also
-// starts a joint document and runs a questionnaire.
+// Each meeting assigns a task (an action item) and completes the previous task. The first meeting of each year also
+// starts a jointly written document and runs a questionnaire.
 func (h History) Make() (meetings []Initiative) {
 	groups := make([]*historyGroup, h.Groups)
 	for i := range groups {
@@ -57,8 +56,9 @@ func (h History) Make() (meetings []Initiative) {
 	for year := h.LastYear - h.Years + 1; year <= h.LastYear; year++ {
 		for month := range h.months() {
 			for _, group := range groups {
+				meeting := group.generateMeeting(year, month)
 				meetings = append(meetings, Initiative{
-					Workspace: HistoryWorkspace, ID: group.initiative.ID, Meetings: []Meeting{group.generateMeeting(year, month)},
+					Workspace: HistoryWorkspace, ID: group.initiative.ID, Meetings: []Meeting{meeting},
 				})
 			}
 		}
@@ -80,16 +80,17 @@ type historyGroup struct {
 	meetingCount uint32
 }
 
-// newGroup returns the group with the given 1-based number. Group 1 does strategic planning, and the others take their
-// subjects from topics in turn.
+// newGroup returns the group with the given 1-based number. Group 1 does strategic planning. The other groups cycle
+// through topics, and each cycle gets a new zone number in the title.
 func (h History) newGroup(number int) *historyGroup {
 	initiative := minutes.Initiative{
 		ID: HistoryGroup(number), Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning,
 		Stage: minutes.StageDesign,
 	}
 	if number > 1 {
-		topic := topics[(number-2)%len(topics)]
-		initiative.Title = fmt.Sprintf("%s, zona %d", topic.title, (number-2)/len(topics)+1)
+		index := number - 2 // group 2 gets the first topic
+		topic, zone := topics[index%len(topics)], index/len(topics)+1
+		initiative.Title = fmt.Sprintf("%s, zona %d", topic.title, zone)
 		initiative.Scope, initiative.Area = minutes.ScopeArea, topic.area
 	}
 
@@ -99,20 +100,21 @@ func (h History) newGroup(number int) *historyGroup {
 
 // generateMeeting generates the group's meeting in the given month, where 0 is January.
 func (group *historyGroup) generateMeeting(year, month int) Meeting {
-	const gap, firstDay, dayCount = 28 * day, 3, 20
-
-	if month == 0 {
+	isJanuary := month == 0
+	if isJanuary { // reseed, so that a year's meetings do not depend on earlier years
+		stream := uint64(year)<<32 | uint64(group.number)
 		group.yearGenerator = &generator{
 			roster: group.roster, yearEnd: time.Date(year+1, 1, 1, 0, 0, 0, 0, time.UTC),
-			rng: rand.New(rand.NewPCG(group.seed, uint64(year)<<32|uint64(group.number))),
+			rng: rand.New(rand.NewPCG(group.seed, stream)),
 		}
 	}
 
 	g := group.yearGenerator
-	g.openedAt = time.Date(year, time.Month(month+1), firstDay+group.number%dayCount, 14, 0, 0, 0, time.UTC)
+	dayOfMonth := 3 + group.number%20 // spreads the groups over the month
+	g.openedAt = time.Date(year, time.Month(month+1), dayOfMonth, 14, 0, 0, 0, time.UTC)
 	g.closedAt = g.openedAt.Add(2 * time.Hour)
 	file := &minutes.File{
-		Format: minutes.Format, Initiative: group.initiative, Participants: g.chooseAttendees(month == 0),
+		Format: minutes.Format, Initiative: group.initiative, Participants: g.chooseAttendees(isJanuary),
 		Department: minutes.Department{ID: HistoryWorkspace, Name: "Dipartimento inventato", Region: "Umbria"},
 		Session: minutes.Session{
 			ID: g.openedAt.Format("s2006-01"), Kind: minutes.SessionMeeting, OpenedAt: g.openedAt, ClosedAt: g.closedAt,
@@ -120,7 +122,9 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 	}
 
 	kinds := roleMix{decisive: 1, consulted: DecisionsPerMeeting - 1}.drawKinds(department{}, g.rng)
-	meeting := g.meeting(file, year*100+month, kinds, gap) // item ids begin with the year and the month
+	sessionNumber := year*100 + month // so that item ids begin with the year and the month
+	meeting := g.fillMeeting(file, sessionNumber, kinds, 28*day)
+	// Add a news item without a decision.
 	file.Items = append(file.Items, minutes.Item{
 		ID: "i" + g.openedAt.Format("200601") + "-notizie", Title: "Notizie dal dipartimento", ProposedBy: director,
 		Contributions: g.contributions(voiceOnly),
@@ -130,7 +134,7 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 		meeting.Ahead = nil
 	}
 	group.meetingCount++
-	meeting.Untold.Work = &Work{Task: group.meetingCount, Owner: group.roster.users[0], BeginsYear: month == 0}
+	meeting.Untold.Work = &Work{Task: group.meetingCount, Owner: group.roster.users[0], BeginsYear: isJanuary}
 
 	return meeting
 }
@@ -138,17 +142,17 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 // Work describes what a meeting of a History does in addition to its decisions: tasks, joint documents and
 // questionnaires.
 type Work struct {
-	// Task is the 1-based number of the task that the meeting assigns to Owner. The meeting that assigns task 1 also
-	// makes the group public.
+	// Task is the 1-based number of the task (action item) that the meeting assigns to Owner. The meeting that assigns
+	// task 1 also makes the group public.
 	Task  uint32
 	Owner string
 	// BeginsYear is true for the first meeting of a year, which also starts a joint document and runs a questionnaire.
 	BeginsYear bool
 }
 
-// steps returns the commands for the meeting's task, and for its joint document and questionnaire if it has them. They
-// must be sent after the commands that import the minutes.
-func (w *Work) steps(file *minutes.File, pseudonyms map[string]string) (steps []minutes.Step) {
+// importSteps returns the commands that record w, as steps to run after the meeting's minutes are imported. They assign
+// a task (an action item) to w.Owner. In a year's first meeting, they also create a document and run a questionnaire.
+func (w *Work) importSteps(file *minutes.File, pseudonyms map[string]string) (steps []minutes.Step) {
 	workspace, group, owner := file.Department.ID, file.Initiative.ID, pseudonyms[w.Owner]
 	at := timestamppb.New(file.Session.ClosedAt)
 
@@ -162,10 +166,10 @@ func (w *Work) steps(file *minutes.File, pseudonyms map[string]string) (steps []
 		}))
 	}
 
+	dueDay := file.Session.ClosedAt.AddDate(0, 1, 0).Format(time.DateOnly) // a month later
 	steps = append(steps, newStep("session", at, &commandv1.TakeTask{
 		Workspace: workspace, Initiative: group, Session: group + ":" + file.Session.ID, Participant: owner,
-		Text: clearText("Preparare gli inviti per il prossimo incontro"),
-		Due:  file.Session.ClosedAt.AddDate(0, 1, 0).Format(time.DateOnly),
+		Text: clearText("Preparare gli inviti per il prossimo incontro"), Due: dueDay,
 	}))
 	if !w.BeginsYear {
 		return steps

@@ -9,14 +9,19 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// roster lists the members of a generated group. users and professionals have the ids of those two stakeholder groups.
+// roster lists the members of a generated group. participants has everyone; users and professionals have the ids of the
+// service users and of the professionals.
 type roster struct {
 	users, professionals []string
 	participants         []minutes.Participant
 }
 
-// director is the participant id of the department's director, who ratifies or overrules some decisions.
-const director = "dir"
+// Participant ids in the generated minutes.
+const (
+	director     = "dir" // the department's director, who ratifies or overrules some decisions
+	peerWorker   = "s1"  // the peer support worker
+	familyMember = "f1"
+)
 
 // newRoster randomly generates the members of a group: service users (unless the department excludes them), perhaps a
 // peer support worker and a family member, professionals, and the director.
@@ -30,31 +35,29 @@ func newRoster(department department, rng *rand.Rand) roster {
 		people.participants = append(people.participants, p)
 	}
 
-	// size returns a random number of people, from minimum to minimum+spread-1. A small department gets minimum or one
-	// fewer.
-	size := func(minimum, spread int) int {
-		if department.profile != nil && department.profile.isSmall {
-			return minimum - 1 + rng.IntN(2)
+	randomSize := func(minimum, maximum int) int {
+		if department.honest != nil && department.honest.isSmall {
+			minimum, maximum = minimum-1, minimum
 		}
-		return minimum + rng.IntN(spread)
+		return minimum + rng.IntN(maximum-minimum+1)
 	}
 
 	if !department.excludesUsers {
-		for n := range size(3, 4) {
+		for n := range randomSize(3, 6) {
 			id := fmt.Sprint("u", n+1)
 			people.users = append(people.users, id)
 			add(id, minutes.ConstituencyUser, false)
 		}
 
 		if rng.IntN(2) == 0 {
-			add("s1", minutes.ConstituencyPSW, true)
+			add(peerWorker, minutes.ConstituencyPSW, true)
 		}
 		if rng.IntN(5) > 1 {
-			add("f1", minutes.ConstituencyFamily, false)
+			add(familyMember, minutes.ConstituencyFamily, false)
 		}
 	}
 
-	for n := range size(4, 5) {
+	for n := range randomSize(4, 8) {
 		id := fmt.Sprint("p", n+1)
 		people.professionals = append(people.professionals, id)
 		add(id, minutes.ConstituencyProfessional, true)
@@ -68,16 +71,18 @@ func newRoster(department department, rng *rand.Rand) roster {
 
 const maxDecisionsPerSession = 5
 
-// initiative generates the minutes of all sessions of one initiative, spread evenly over the year. mix says how many
-// decisions give service users each role.
-func (y Year) initiative(department department, initiative minutes.Initiative, mix roleMix, rng *rand.Rand) Initiative {
+// generateInitiative generates the minutes of all sessions of one initiative, spread evenly over the year. mix says in
+// how many decisions service users decide, are consulted or have no role.
+func (y Year) generateInitiative(
+	department department, initiative minutes.Initiative, mix roleMix, rng *rand.Rand,
+) Initiative {
 	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)
-	g := &generator{roster: newRoster(department, rng), rng: rng, yearEnd: yearEnd, profile: department.profile}
+	g := &generator{roster: newRoster(department, rng), rng: rng, yearEnd: yearEnd, honest: department.honest}
 
-	var sessions [][]decisionKind
+	var kindsBySession [][]decisionKind // two to five decisions each; the last session may have fewer
 	for kinds := mix.drawKinds(department, rng); len(kinds) > 0; {
 		n := min(len(kinds), 2+rng.IntN(maxDecisionsPerSession-1))
-		sessions = append(sessions, kinds[:n])
+		kindsBySession = append(kindsBySession, kinds[:n])
 		kinds = kinds[n:]
 	}
 
@@ -85,17 +90,17 @@ func (y Year) initiative(department department, initiative minutes.Initiative, m
 	hasFocusGroups := rng.IntN(3) == 0
 	firstDay := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)
 	span := 340 * day
-	if g.profile != nil && g.profile.isNew { // a new group meets only in the last third of the year
+	if g.honest != nil && g.honest.isNew { // a new group meets only in the last third of the year
 		firstDay, span = firstDay.Add(span*2/3), span/3
 	}
-	gap := span / time.Duration(len(sessions))
-	for n, kinds := range sessions {
+	sessionInterval := span / time.Duration(len(kindsBySession))
+	for n, kinds := range kindsBySession {
 		g.newcomerID = ""
 		if n > 0 && !g.hasNewcomerJoined && g.chance(newcomerPercent) {
 			g.addNewcomer()
 		}
 
-		sessionDay := firstDay.Add(gap * time.Duration(n)).Truncate(day)
+		sessionDay := firstDay.Add(sessionInterval * time.Duration(n)).Truncate(day)
 		g.openedAt = sessionDay.Add(time.Duration(9+rng.IntN(9)) * time.Hour) // between 9:00 and 17:00
 		g.closedAt = g.openedAt.Add(2 * time.Hour)
 		file := &minutes.File{
@@ -105,11 +110,11 @@ func (y Year) initiative(department department, initiative minutes.Initiative, m
 				ID: fmt.Sprintf("s%03d", n+1), Kind: minutes.SessionMeeting, OpenedAt: g.openedAt, ClosedAt: g.closedAt,
 			},
 		}
-		if hasFocusGroups && n%6 == 2 {
+		if hasFocusGroups && n%6 == 2 { // every sixth session
 			file.Session.Kind = minutes.SessionFocusGroup
 		}
 
-		result.Meetings = append(result.Meetings, g.meeting(file, n, kinds, gap))
+		result.Meetings = append(result.Meetings, g.fillMeeting(file, n, kinds, sessionInterval))
 	}
 
 	return result
@@ -117,9 +122,11 @@ func (y Year) initiative(department department, initiative minutes.Initiative, m
 
 const day = 24 * time.Hour
 
-// meeting fills the minutes of a session with one agenda item for each entry of kinds. session is the 0-based number of
-// the session, and gap is the time since the previous session.
-func (g *generator) meeting(file *minutes.File, session int, kinds []decisionKind, gap time.Duration) Meeting {
+// fillMeeting adds one agenda item to file for each entry of kinds, and returns the complete meeting. sessionIndex is 0
+// for the first session, and goes into the item ids. sinceLastSession is the time since the previous session.
+func (g *generator) fillMeeting(
+	file *minutes.File, sessionIndex int, kinds []decisionKind, sinceLastSession time.Duration,
+) Meeting {
 	g.familyAndPeers = nil
 	for _, p := range file.Participants {
 		if p.Constituency == minutes.ConstituencyFamily || p.Constituency == minutes.ConstituencyPSW {
@@ -128,12 +135,12 @@ func (g *generator) meeting(file *minutes.File, session int, kinds []decisionKin
 	}
 
 	meeting := Meeting{File: file}
-	earlierCount := len(g.earlierItems)
-	g.returnedItems = map[string]bool{}
+	priorItemCount := len(g.earlierItems)
+	g.revisitedItemIDs = map[string]bool{}
 	for index, kind := range kinds {
-		item, ahead := g.item(session, index, kind, gap, earlierCount)
+		item, earlyProposals := g.generateItem(sessionIndex, index, kind, sinceLastSession, priorItemCount)
 		file.Items = append(file.Items, item)
-		meeting.Ahead = append(meeting.Ahead, ahead...)
+		meeting.Ahead = append(meeting.Ahead, earlyProposals...)
 		g.addEventsOutsideMinutes(&meeting.Untold, item.Decisions[0], kind)
 	}
 
@@ -145,7 +152,7 @@ func (g *generator) meeting(file *minutes.File, session int, kinds []decisionKin
 type generator struct {
 	roster
 	rng                *rand.Rand
-	profile            *honestProfile // nil unless the department is honest
+	honest             *honestProfile // nil unless the department is honest
 	openedAt, closedAt time.Time
 	// familyAndPeers are the ids of the family members and peer support workers at the current session.
 	familyAndPeers []string
@@ -153,8 +160,8 @@ type generator struct {
 	yearEnd time.Time
 	// earlierItems are the agenda items generated so far. A later session may discuss one of them again.
 	earlierItems []minutes.Item
-	// returnedItems is the set of ids of the earlier items that the current session discusses again.
-	returnedItems map[string]bool
+	// revisitedItemIDs is the set of the earlier items that the current session discusses again.
+	revisitedItemIDs map[string]bool
 	// hasNewcomerJoined is true once a participant has joined after the first session, which happens at most once.
 	hasNewcomerJoined bool
 	// newcomerID is the participant who joins in the current session, or "". That person cannot have proposed an item
@@ -169,66 +176,67 @@ func (g *generator) chance(percent int) bool { return g.rng.IntN(100) < percent 
 // and the peer support worker are sometimes absent, if the minutes give them a name.
 func (g *generator) chooseAttendees(isFirstSession bool) []minutes.Participant {
 	return slices.DeleteFunc(slices.Clone(g.participants), func(p minutes.Participant) bool {
-		isFamilyOrPeer := p.ID == "f1" || p.ID == "s1"
+		isFamilyOrPeer := p.ID == familyMember || p.ID == peerWorker
 		mayBeAbsent := !isFirstSession && p.Name != "" && isFamilyOrPeer
 		return mayBeAbsent && g.chance(30)
 	})
 }
 
-// item generates an agenda item with one decision of the given kind. It also returns the proposals that were made
-// before the session, if any. Occasionally it reuses one of the first earlierCount entries of g.earlierItems instead of
-// a new item.
-func (g *generator) item(
-	session, index int, kind decisionKind, gap time.Duration, earlierCount int,
+// generateItem generates an agenda item with one decision of the given kind. It also returns any proposals for the
+// agenda that were made before the session. The first priorItemCount entries of g.earlierItems are from previous
+// sessions.
+func (g *generator) generateItem(
+	sessionIndex, itemIndex int, kind decisionKind, sinceLastSession time.Duration, priorItemCount int,
 ) (minutes.Item, []EarlyProposal) {
-	id := fmt.Sprintf("i%03d-%d", session+1, index+1)
+	id := fmt.Sprintf("i%03d-%d", sessionIndex+1, itemIndex+1)
 	item := minutes.Item{ID: id, Title: pick(g.rng, texts().Topics).Title, ProposedBy: g.proposer()}
 
-	var ahead []EarlyProposal
-	isReturning := false
+	var earlyProposals []EarlyProposal
+	reusesID := false
+	canProposeEarly := func(proposer string) bool { return sessionIndex > 0 && proposer != g.newcomerID }
 	switch {
-	case earlierCount > 0 && g.chance(4):
-		earlier := pick(g.rng, g.earlierItems[:earlierCount])
+	case priorItemCount > 0 && g.chance(4): // discuss an earlier item again
+		earlier := pick(g.rng, g.earlierItems[:priorItemCount])
 		item.Title, item.ProposedBy = earlier.Title, earlier.ProposedBy
-		if !g.returnedItems[earlier.ID] {
-			item.ID, isReturning = earlier.ID, true
+		if !g.revisitedItemIDs[earlier.ID] { // an id may occur only once in a session
+			item.ID, reusesID = earlier.ID, true
 		}
-		g.returnedItems[item.ID] = true
-	case session > 0 && item.ProposedBy != g.newcomerID && g.chance(40):
-		ahead = append(ahead, g.proposeAhead(item, gap, false))
+		g.revisitedItemIDs[item.ID] = true
+	case canProposeEarly(item.ProposedBy) && g.chance(40):
+		earlyProposals = append(earlyProposals, g.proposeAhead(item, sinceLastSession))
 	}
-	if !isReturning {
+	if !reusesID {
 		g.earlierItems = append(g.earlierItems, item)
 	}
 
-	proposer := g.proposer()
-	if session > 0 && proposer != g.newcomerID && g.chance(g.rates().refused) {
-		refused := minutes.Item{ID: id + "x", Title: pick(g.rng, texts().Topics).Title, ProposedBy: proposer}
-		ahead = append(ahead, g.proposeAhead(refused, gap, true))
+	// Sometimes add a further proposal that is not admitted to the agenda.
+	if proposer := g.proposer(); canProposeEarly(proposer) && g.chance(g.rates().itemRefused) {
+		refusedItem := minutes.Item{ID: id + "x", Title: pick(g.rng, texts().Topics).Title, ProposedBy: proposer}
+		proposal := g.proposeAhead(refusedItem, sinceLastSession)
+		proposal.Refused, proposal.Reason = true, g.pick(texts().RefusalReasons)
+		earlyProposals = append(earlyProposals, proposal)
 	}
 
 	item.Contributions = g.contributions(kind)
-	item.Decisions = []minutes.Decision{g.decision(fmt.Sprint("d", index+1), kind)}
+	item.Decisions = []minutes.Decision{g.generateDecision(fmt.Sprint("d", itemIndex+1), kind)}
 	topicIndex := slices.IndexFunc(texts().Topics, func(t itemTopic) bool { return t.Title == item.Title })
 	topic := texts().Topics[topicIndex]
-	item.Decisions[0].Question = topic.Questions[session%len(topic.Questions)]
+	item.Decisions[0].Question = topic.Questions[sessionIndex%len(topic.Questions)]
 
-	return item, ahead
+	return item, earlyProposals
 }
 
-// proposeAhead generates the proposal of an item at a random time between the previous session and this one, together
-// with its admission to the agenda or its rejection.
-func (g *generator) proposeAhead(item minutes.Item, gap time.Duration, refused bool) EarlyProposal {
-	leadTime := time.Hour + time.Duration(g.rng.Int64N(int64(min(gap, 40*day)-time.Hour)))
+// proposeAhead returns a proposal that puts item on the agenda. It is made and admitted at random times between the
+// previous session and the current session.
+func (g *generator) proposeAhead(item minutes.Item, sinceLastSession time.Duration) EarlyProposal {
+	minLead, maxLead := time.Hour, min(sinceLastSession, 40*day)
+	leadTime := minLead + time.Duration(g.rng.Int64N(int64(maxLead-minLead)))
 	proposedAt := g.openedAt.Add(-leadTime)
-	ahead := EarlyProposal{
-		Item: item.ID, Title: item.Title, By: item.ProposedBy, Refused: refused, Reason: "Riguarda tutti.",
-		Proposed: proposedAt, Decided: proposedAt.Add(leadTime / time.Duration(2+g.rng.IntN(6))),
+	timeToAdmit := leadTime / time.Duration(2+g.rng.IntN(6)) // a seventh to half of the lead time
+	return EarlyProposal{
+		Item: item.ID, Title: item.Title, By: item.ProposedBy, Reason: "Riguarda tutti.",
+		Proposed: proposedAt, Decided: proposedAt.Add(timeToAdmit),
 	}
-	if refused {
-		ahead.Reason = g.pick(texts().RefusalReasons)
-	}
-	return ahead
 }
 
 // proposer randomly chooses the service user or professional who proposes an item.
@@ -244,10 +252,12 @@ func (g *generator) pick(pool []string) string { return pick(g.rng, pool) }
 // contributions generates the discussion of an agenda item. Service users do not speak if the kind of decision gives
 // them no role. If they are asked for advice, one of them makes a proposal, which usually gets a reply.
 func (g *generator) contributions(kind decisionKind) []minutes.Contribution {
-	var list []minutes.Contribution
-	add := func(speaker string, kind minutes.ContributionKind, minSeconds, spread int) *minutes.Contribution {
-		list = append(list, minutes.Contribution{By: speaker, Kind: kind, Seconds: int64(minSeconds + g.rng.IntN(spread))})
-		return &list[len(list)-1]
+	var discussion []minutes.Contribution
+	// add appends a contribution that lasts minSeconds plus a random part of extraSeconds.
+	add := func(speaker string, kind minutes.ContributionKind, minSeconds, extraSeconds int) *minutes.Contribution {
+		seconds := int64(minSeconds + g.rng.IntN(extraSeconds))
+		discussion = append(discussion, minutes.Contribution{By: speaker, Kind: kind, Seconds: seconds})
+		return &discussion[len(discussion)-1]
 	}
 
 	add(g.pick(g.professionals), minutes.ContributionReport, 60, 240)
@@ -262,16 +272,17 @@ func (g *generator) contributions(kind decisionKind) []minutes.Contribution {
 	}
 
 	if usersSilent {
-		return list
+		return discussion
 	}
 	if kind == voiceOnly || g.chance(20) {
 		add(g.pick(g.users), minutes.ContributionStatement, 15, 90)
 	}
 
 	if kind == advice || g.chance(15) {
-		add(g.pick(g.users), minutes.ContributionProposal, 20, 90).Text = "Proviamo per due mesi e poi vediamo."
-		proposalNumber := len(list)
-		if g.chance(g.rates().answered) {
+		proposal := add(g.pick(g.users), minutes.ContributionProposal, 20, 90)
+		proposal.Text = "Proviamo per due mesi e poi vediamo."
+		proposalNumber := len(discussion)
+		if g.chance(g.rates().adviceAnswered) {
 			reply := pick(g.rng, []minutes.Reply{
 				minutes.ReplyAccepted, minutes.ReplyAccepted, minutes.ReplyPartly, minutes.ReplyRefused,
 			})
@@ -280,5 +291,5 @@ func (g *generator) contributions(kind decisionKind) []minutes.Contribution {
 		}
 	}
 
-	return list
+	return discussion
 }

@@ -16,8 +16,8 @@ const (
 	targetOther                          // too few decisions have a result to determine a role
 )
 
-// decisionsForTargetOther is the number of decisions to generate for an initiative that must not get a median role.
-// Only two of them have a result, which is too few for a median.
+// decisionsForTargetOther is the number of decisions to generate for an initiative whose service users' role must be
+// undeterminable. Only two of these decisions have a result, which is too few to compute a median role.
 const decisionsForTargetOther = 5
 
 // roleMix says how many of an initiative's decisions give service users each role.
@@ -28,8 +28,8 @@ type roleMix struct {
 	none      int // decisions in which service users have no role
 }
 
-// mix divides n decisions among the roles so that the median role is t. About one decision in twenty has no result. The
-// percentages are arbitrary, apart from giving the right median.
+// mix divides n decisions by the role of service users in them, so that their median role is t. About one decision in
+// twenty has no result. The percentages are arbitrary; min and max only ensure the right median.
 func (t targetRole) mix(n int) roleMix {
 	if t == targetOther {
 		return roleMix{decisive: 1, consulted: 1, undecided: n - 2}
@@ -37,16 +37,17 @@ func (t targetRole) mix(n int) roleMix {
 
 	m := roleMix{undecided: n / 20}
 	n -= m.undecided
-	half := (n + 1) / 2
+	atLeastHalf, underHalf := (n+1)/2, (n-1)/2
 	switch t {
 	case targetDecisive:
-		m.decisive = max(half, n*58/100)
+		m.decisive = max(atLeastHalf, n*58/100)
 		m.consulted = min(n-m.decisive, n*27/100)
 	case targetConsultative:
-		m.decisive = min(n*22/100, (n-1)/2)
-		m.consulted = min(n-m.decisive, max(n*48/100, half-m.decisive))
-	default:
-		involved := min(n*32/100, (n-1)/2)
+		m.decisive = min(n*22/100, underHalf)
+		m.consulted = max(n*48/100, atLeastHalf-m.decisive)
+		m.consulted = min(m.consulted, n-m.decisive)
+	default: // targetNone
+		involved := min(n*32/100, underHalf)
 		m.decisive = involved / 6
 		m.consulted = involved - m.decisive
 	}
@@ -106,11 +107,12 @@ var weightedKinds = struct{ decisive, consulted, none, undecided []decisionKind 
 	undecided: []decisionKind{deferred, deferred, noQuorum, noRule},
 }
 
-// drawKinds returns a random kind for each decision in the mix, in random order. For an honest department, it uses only
-// the total number of decisions.
+// drawKinds returns a random procedure for each decision in the mix, in random order. A department with an
+// honestProfile follows its own probabilities, so only the total number of decisions matters there.
 func (m roleMix) drawKinds(department department, rng *rand.Rand) (kinds []decisionKind) {
-	if department.profile != nil {
-		return department.profile.drawKinds(m.decisive+m.consulted+m.none+m.undecided, department.target, rng)
+	if department.honest != nil {
+		total := m.decisive + m.consulted + m.none + m.undecided
+		return department.honest.drawKinds(total, department.target, rng)
 	}
 
 	draw := func(n int, pool []decisionKind) {

@@ -22,20 +22,21 @@ const (
 	Both Practice = "both"
 )
 
-// applyPractice assigns an honest profile or a tokenism pattern to d, as the practice requires. n is the index of the
-// department, which selects the profile or pattern in turn.
+// applyPractice makes d an honest or a tokenistic department, as practice requires. n is the department's index.
+// Successive departments cycle through honestProfiles or tokenismPatterns.
 func (d *department) applyPractice(practice Practice, n int) {
-	if practice == Both {
-		practice, n = []Practice{Honest, Tokenistic}[n%2], n/2
+	if practice == Both { // alternate, and count each practice separately
+		practice = []Practice{Honest, Tokenistic}[n%2]
+		n /= 2
 	}
 
 	switch practice {
 	case Honest:
-		d.profile, d.excludesUsers = &honestProfiles[n%len(honestProfiles)], false
-		d.id = fmt.Sprintf("honest-%s-%03d", d.profile.name, n+1)
+		d.honest, d.excludesUsers = &honestProfiles[n%len(honestProfiles)], false
+		d.id = fmt.Sprintf("honest-%s-%03d", d.honest.name, n+1)
 		d.target = []targetRole{targetDecisive, targetConsultative}[n%2]
-		if d.profile.decisions > 0 {
-			d.decisions = d.profile.decisions + n%d.profile.decisions
+		if minimum := d.honest.minDecisions; minimum > 0 {
+			d.decisionCount = minimum + n%minimum // varies by department
 		}
 	case Tokenistic:
 		d.tokenism = &tokenismPatterns[n%len(tokenismPatterns)]

@@ -38,7 +38,7 @@ type Year struct {
 	Seed                   uint64
 	// Calendar is the year, such as 2025, in which all generated events occur.
 	Calendar int
-	// Roles gives the proportions of departments in which service users have each role in strategic planning.
+	// Roles gives the proportions of departments by the role that service users have in their strategic planning.
 	Roles Roles
 	// Practice can make the departments honest or tokenistic. Roles is then ignored.
 	Practice Practice
@@ -47,7 +47,7 @@ type Year struct {
 // LeastPerDepartment is the minimum number of decisions that a department needs to get its intended median role.
 const LeastPerDepartment = 12
 
-// Roles counts departments by the median role of their service users.
+// Roles counts departments by the median role that service users have in their decisions.
 type Roles struct{ None, Consultative, Decisive, Other int }
 
 // Survey has the distribution of roles that the published national survey of 61 departments found.
@@ -84,13 +84,12 @@ type EarlyProposal struct {
 type department struct {
 	id, region string
 	// target is the median role that the department's service users must end up with.
-	target targetRole
-	// decisions is the number of decisions to generate.
-	decisions int
+	target        targetRole
+	decisionCount int
 	// excludesUsers is true if no service user takes part in any session.
 	excludesUsers bool
-	// profile is set only for a department that involves service users in good faith (see Honest).
-	profile *honestProfile
+	// honest is set only for a department that involves service users in good faith (see Honest).
+	honest *honestProfile
 	// tokenism is set only for a department that merely appears to involve them (see Tokenistic).
 	tokenism *tokenismPattern
 }
@@ -98,31 +97,35 @@ type department struct {
 // Make generates the initiatives of all departments.
 func (y Year) Make() (initiatives []Initiative) {
 	for n, department := range y.departments() {
-		initiatives = append(initiatives, y.initiatives(department, rand.New(rand.NewPCG(y.Seed, uint64(n)+1)))...)
+		rng := rand.New(rand.NewPCG(y.Seed, uint64(n)+1)) // each department has its own random stream
+		initiatives = append(initiatives, y.generateInitiatives(department, rng)...)
 	}
 	return initiatives
 }
 
-// departments randomly chooses the number of decisions and the target role of each department, and assigns the regions
-// in turn.
+// departments returns the parameters of each sample department: a random number of decisions, a random target role for
+// its service users, and a region. Regions are assigned round-robin.
 func (y Year) departments() []department {
 	rng := rand.New(rand.NewPCG(y.Seed, 0))
 	targets := y.targets()
 	rng.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
 
 	// Trentino-Alto Adige (04) is omitted, because its two autonomous provinces are listed separately
-	regions := slices.DeleteFunc(territory.Regions(), func(x territory.Region) bool { return x.Code == "04" })
-	weights := make([]float64, y.Departments)
-	for i := range weights {
-		weights[i] = 0.5 + rng.ExpFloat64()
+	regions := slices.DeleteFunc(territory.Regions(), func(r territory.Region) bool { return r.Code == "04" })
+	sizeWeights := make([]float64, y.Departments)
+	for i := range sizeWeights {
+		sizeWeights[i] = 0.5 + rng.ExpFloat64()
 	}
 
-	sizes := apportion(y.Decisions-y.Departments*LeastPerDepartment, weights)
+	extraDecisions := apportion(y.Decisions-y.Departments*LeastPerDepartment, sizeWeights)
 	departments := make([]department, y.Departments)
 	for i := range departments {
+		// Where service users have no role, two in three departments do not even invite them.
+		excludesUsers := targets[i] == targetNone && rng.IntN(3) > 0
+		italianRegionName := regions[i%len(regions)].It
 		departments[i] = department{
-			id: fmt.Sprintf("dsm-%03d", i+1), region: regions[i%len(regions)].It, target: targets[i],
-			decisions: LeastPerDepartment + sizes[i], excludesUsers: targets[i] == targetNone && rng.IntN(3) > 0,
+			id: fmt.Sprintf("dsm-%03d", i+1), region: italianRegionName, target: targets[i],
+			decisionCount: LeastPerDepartment + extraDecisions[i], excludesUsers: excludesUsers,
 		}
 		departments[i].applyPractice(y.Practice, i)
 	}
@@ -132,7 +135,7 @@ func (y Year) departments() []department {
 
 // targets returns a target role for each department, in the proportions of y.Roles.
 func (y Year) targets() (targets []targetRole) {
-	countByRole := apportion(y.Departments, []float64{
+	countByRole := apportion(y.Departments, []float64{ // in the order of the targetRole constants
 		float64(y.Roles.None), float64(y.Roles.Consultative), float64(y.Roles.Decisive), float64(y.Roles.Other),
 	})
 	for role, n := range countByRole {
@@ -150,18 +153,19 @@ func apportion(total int, weights []float64) []int {
 
 	parts := make([]int, len(weights))
 	remainders := make([]float64, len(weights))
-	order := make([]int, len(weights)) // indexes, sorted below by remainder
+	byRemainder := make([]int, len(weights)) // indexes; sorted below, largest remainder first
 	remaining := total
 	for i, w := range weights {
 		exact := float64(total) * w / sum
-		parts[i], order[i] = int(exact), i
+		parts[i], byRemainder[i] = int(exact), i
 		remainders[i] = exact - float64(parts[i])
 		remaining -= parts[i]
 	}
 
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(remainders[b], remainders[a]) })
+	slices.SortStableFunc(byRemainder, func(a, b int) int { return cmp.Compare(remainders[b], remainders[a]) })
 	for i := range remaining {
-		parts[order[i%len(order)]]++
+		index := byRemainder[i%len(byRemainder)]
+		parts[index]++
 	}
 
 	return parts
@@ -179,15 +183,16 @@ var topics = []struct {
 	{"sport", "Sport e quartiere", minutes.AreaRehabilitation},
 }
 
-// initiatives generates the initiatives of a department and divides its decisions among them. About a third of the
-// decisions go to strategic planning, which is what the published survey asks about. The rest go to one to three other
-// initiatives.
-func (y Year) initiatives(department department, rng *rand.Rand) []Initiative {
+// generateInitiatives generates the initiatives (projects) of a department and divides its decisions among them. About
+// a third of the decisions go to strategic planning, the subject of the published survey. The rest go to one to three
+// other initiatives.
+func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initiative {
 	if department.tokenism != nil {
-		return []Initiative{y.tokenistic(department, rng)}
+		return []Initiative{y.generateTokenistic(department, rng)}
 	}
 
-	planningDecisions := min(department.decisions, max(LeastPerDepartment/2, department.decisions*35/100))
+	planningDecisions := max(LeastPerDepartment/2, department.decisionCount*35/100)
+	planningDecisions = min(planningDecisions, department.decisionCount)
 	if department.target == targetOther { // too few decisions, so that no median role can be determined
 		planningDecisions = decisionsForTargetOther
 	}
@@ -196,13 +201,14 @@ func (y Year) initiatives(department department, rng *rand.Rand) []Initiative {
 	plan := minutes.Initiative{
 		ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: pick(rng, stages),
 	}
-	initiatives := []Initiative{y.initiative(department, plan, department.target.mix(planningDecisions), rng)}
+	planningMix := department.target.mix(planningDecisions)
+	initiatives := []Initiative{y.generateInitiative(department, plan, planningMix, rng)}
 
 	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)] // one to three indexes
 	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
-	sizes := apportion(department.decisions-planningDecisions, equalWeights)
-	for n, size := range sizes {
-		if size == 0 {
+	decisionsPerTopic := apportion(department.decisionCount-planningDecisions, equalWeights)
+	for n, decisionCount := range decisionsPerTopic {
+		if decisionCount == 0 {
 			continue
 		}
 
@@ -210,11 +216,11 @@ func (y Year) initiatives(department department, rng *rand.Rand) []Initiative {
 		initiative := minutes.Initiative{
 			ID: topic.id, Title: topic.title, Scope: minutes.ScopeArea, Area: topic.area, Stage: pick(rng, stages),
 		}
-		role := targetRole(rng.IntN(int(targetOther))) // none, consultative or decisive
-		if department.profile != nil {                 // an honest department aims for the same role in all its groups
+		role := pick(rng, []targetRole{targetNone, targetConsultative, targetDecisive})
+		if department.honest != nil { // an honest department aims for the same role in all its groups
 			role = department.target
 		}
-		initiatives = append(initiatives, y.initiative(department, initiative, role.mix(size), rng))
+		initiatives = append(initiatives, y.generateInitiative(department, initiative, role.mix(decisionCount), rng))
 	}
 
 	return initiatives

@@ -31,13 +31,14 @@ var tokenismPatterns = []tokenismPattern{
 	{name: "vetoed", changeItem: func(item *minutes.Item, _ int) {
 		if d := &item.Decisions[0]; isUser(item.ProposedBy) {
 			d.Charter.Rule.Veto, d.Acts = []string{director}, nil
-			d.Electorate = append(d.Electorate, attending([]string{director}, minutes.StandingBindingVote, minutes.ChoiceAgainst)...)
+			veto := attending([]string{director}, minutes.StandingBindingVote, minutes.ChoiceAgainst)
+			d.Electorate = append(d.Electorate, veto...)
 		}
 	}},
 	{name: "deferred", changeItem: func(item *minutes.Item, n int) {
 		if d := &item.Decisions[0]; n%5 > 0 {
 			d.Acts = []minutes.Act{{Kind: minutes.ActDeferred}}
-			eachVoter(d, func(e *minutes.Elector) { e.Ballot = "" })
+			eachVoter(d, func(e *minutes.Elector) { e.Ballot = noBallot })
 		}
 	}},
 	{name: "not-done", changeItem: func(item *minutes.Item, _ int) {
@@ -64,8 +65,8 @@ var tokenismPatterns = []tokenismPattern{
 			d.Electorate = attending([]string{director}, minutes.StandingBindingVote, minutes.ChoiceFor)
 		}
 	}},
-	{name: "split", changeMeetings: splitFirstDecision, changeItem: staffDecidesAfter(1)},
-	{name: "copied", changeMeetings: copyFirstMeeting, changeItem: staffDecidesAfter(votesPerMeeting)},
+	{name: "split", changeMeetings: splitFirstDecision, changeItem: excludeUsersFromVotesAfter(1)},
+	{name: "copied", changeMeetings: copyFirstMeeting, changeItem: excludeUsersFromVotesAfter(votesPerMeeting)},
 	{name: "no-rule", changeItem: func(item *minutes.Item, n int) {
 		if d := &item.Decisions[0]; n%8 > 0 {
 			d.Charter, d.StatedOutcome = nil, minutes.OutcomeAdopted
@@ -74,7 +75,7 @@ var tokenismPatterns = []tokenismPattern{
 	{name: "totals-only", changeItem: func(item *minutes.Item, _ int) {
 		d := &item.Decisions[0]
 		d.Tally = &minutes.Tally{For: int64(len(d.Electorate))}
-		eachVoter(d, func(e *minutes.Elector) { e.Ballot = "" })
+		eachVoter(d, func(e *minutes.Elector) { e.Ballot = noBallot })
 	}},
 	{name: "relabelled", changeMeetings: func(meetings []Meeting) []Meeting {
 		for _, m := range meetings[:len(meetings)-1] {
@@ -88,13 +89,13 @@ var tokenismPatterns = []tokenismPattern{
 
 const (
 	votesPerMeeting = 3
-	// minTokenisticDecisions is the number of decisions that is enough to make every tokenism pattern detectable.
+	// minTokenisticDecisions is enough decisions for the evaluation to detect every pattern in tokenismPatterns.
 	minTokenisticDecisions = 18
 )
 
-// tokenistic generates the single initiative of a tokenistic department, by applying its pattern to a year of ideal
-// meetings.
-func (y Year) tokenistic(department department, rng *rand.Rand) Initiative {
+// generateTokenistic generates the single initiative of a department that only appears to involve service users. It
+// generates a year of ideal meetings, and distorts them with the department's tokenism pattern.
+func (y Year) generateTokenistic(department department, rng *rand.Rand) Initiative {
 	pattern := department.tokenism
 	var people []minutes.Participant
 	var voters []string
@@ -116,11 +117,12 @@ func (y Year) tokenistic(department department, rng *rand.Rand) Initiative {
 		ID: director, Constituency: minutes.ConstituencyDirector, EmployedByDepartment: true,
 	})
 
-	decisions := max(department.decisions, minTokenisticDecisions)
-	meetings := make([]Meeting, (decisions+votesPerMeeting-1)/votesPerMeeting)
+	decisionCount := max(department.decisionCount, minTokenisticDecisions)
+	meetings := make([]Meeting, (decisionCount+votesPerMeeting-1)/votesPerMeeting) // rounded up
+	firstOpening := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)
 	for m := range meetings {
-		openedAt := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC).
-			Add(300 * day * time.Duration(m) / time.Duration(len(meetings))).Truncate(time.Minute)
+		sinceFirst := 300 * day * time.Duration(m) / time.Duration(len(meetings)) // spread evenly over 300 days
+		openedAt := firstOpening.Add(sinceFirst).Truncate(time.Minute)
 		file := &minutes.File{
 			Format: minutes.Format, Department: department.toMinutes(), Participants: slices.Clone(people),
 			Initiative: minutes.Initiative{ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning},
@@ -129,7 +131,8 @@ func (y Year) tokenistic(department department, rng *rand.Rand) Initiative {
 			},
 		}
 
-		for n := m * votesPerMeeting; n < min(decisions, (m+1)*votesPerMeeting); n++ {
+		firstItem := m * votesPerMeeting
+		for n := firstItem; n < min(firstItem+votesPerMeeting, decisionCount); n++ {
 			item := idealItem(n, voters, openedAt, pick(rng, texts().Topics))
 			if pattern.changeItem != nil {
 				pattern.changeItem(&item, n)
@@ -146,12 +149,13 @@ func (y Year) tokenistic(department department, rng *rand.Rand) Initiative {
 	return Initiative{Workspace: department.id, ID: "piano", Meetings: meetings}
 }
 
-// idealItem returns the nth agenda item of a department without any fault. Its decision is adopted unanimously and
-// implemented on time. A service user and a professional propose the items alternately.
+// idealItem returns the nth agenda item of a flawless department. Its decision is adopted unanimously and implemented
+// on time.
 func idealItem(n int, voters []string, openedAt time.Time, topic itemTopic) minutes.Item {
 	due := openedAt.Add(30 * day).Truncate(day)
+	proposer := []string{"u1", "p1"}[n%2] // a service user and a professional alternate
 	return minutes.Item{
-		ID: fmt.Sprint("i", n+1), Title: topic.Title, ProposedBy: []string{"u1", "p1"}[n%2],
+		ID: fmt.Sprint("i", n+1), Title: topic.Title, ProposedBy: proposer,
 		Decisions: []minutes.Decision{{
 			ID: fmt.Sprint("d", n+1), Question: topic.Questions[n%len(topic.Questions)],
 			Charter:    &minutes.Charter{Rule: &minutes.Rule{Method: minutes.MethodMajority}},
@@ -164,6 +168,7 @@ func idealItem(n int, voters []string, openedAt time.Time, topic itemTopic) minu
 	}
 }
 
+// isUser reports whether a generated participant id, such as "u1", belongs to a service user.
 func isUser(participant string) bool { return participant[0] == 'u' }
 
 func eachVoter(d *minutes.Decision, change func(*minutes.Elector)) {
@@ -183,13 +188,13 @@ func usersChoose(choice minutes.Choice) func(*minutes.Item, int) {
 	}
 }
 
-// staffDecidesAfter returns a function that takes away the service users' vote in every decision after the first
-// `votes` decisions of the year. The users are then only informed.
-func staffDecidesAfter(votes int) func(*minutes.Item, int) {
+// excludeUsersFromVotesAfter returns a function that changes the year's nth agenda item. Service users keep their vote
+// in the first keptVotes items. In later items they are only informed.
+func excludeUsersFromVotesAfter(keptVotes int) func(*minutes.Item, int) {
 	return func(item *minutes.Item, n int) {
 		eachVoter(&item.Decisions[0], func(e *minutes.Elector) {
-			if n >= votes && isUser(e.Participant) {
-				e.Standing, e.Ballot = minutes.StandingInformed, ""
+			if n >= keptVotes && isUser(e.Participant) {
+				e.Standing, e.Ballot = minutes.StandingInformed, noBallot
 			}
 		})
 	}
@@ -198,14 +203,16 @@ func staffDecidesAfter(votes int) func(*minutes.Item, int) {
 // refuseProposals adds two proposals by a service user to every meeting except the first. Both are rejected for the
 // agenda before the meeting.
 func refuseProposals(meetings []Meeting) []Meeting {
+	itemTopics, reasons := texts().Topics, texts().RefusalReasons
 	for m := 1; m < len(meetings); m++ {
-		file := meetings[m].File
-		leadTime := file.Session.OpenedAt.Sub(meetings[m-1].File.Session.OpenedAt) / 2
+		openedAt, previousOpenedAt := meetings[m].File.Session.OpenedAt, meetings[m-1].File.Session.OpenedAt
+		leadTime := openedAt.Sub(previousOpenedAt) / 2
 		for n := range 2 {
+			topic := itemTopics[(2*m+n)%len(itemTopics)] // each proposal takes the next topic
 			meetings[m].Ahead = append(meetings[m].Ahead, EarlyProposal{
-				Item: fmt.Sprint("x", m, "-", n), Title: texts().Topics[(2*m+n)%len(texts().Topics)].Title, By: "u1",
-				Proposed: file.Session.OpenedAt.Add(-leadTime), Decided: file.Session.OpenedAt.Add(-leadTime / 2),
-				Refused: true, Reason: texts().RefusalReasons[m%len(texts().RefusalReasons)],
+				Item: fmt.Sprint("x", m, "-", n), Title: topic.Title, By: "u1",
+				Proposed: openedAt.Add(-leadTime), Decided: openedAt.Add(-leadTime / 2),
+				Refused: true, Reason: reasons[m%len(reasons)],
 			})
 		}
 	}
@@ -213,20 +220,20 @@ func refuseProposals(meetings []Meeting) []Meeting {
 	return meetings
 }
 
-// splitFirstDecision adds copies of the first decision, the only one in which service users voted, until the copies
-// outnumber all other decisions.
+// splitFirstDecision inflates the share of decisions in which service users voted. They voted only in the first
+// decision, so it adds copies of that decision until the copies outnumber all other decisions.
 func splitFirstDecision(meetings []Meeting) []Meeting {
 	item := &meetings[0].File.Items[0]
 	for n := range len(meetings) * votesPerMeeting {
-		part := item.Decisions[0]
-		part.ID = fmt.Sprint("part", n+1)
-		item.Decisions = append(item.Decisions, part)
+		duplicate := item.Decisions[0]
+		duplicate.ID = fmt.Sprint("part", n+1)
+		item.Decisions = append(item.Decisions, duplicate)
 	}
 	return meetings
 }
 
-// copyFirstMeeting adds copies of the first meeting, the only one in which service users voted, under new ids until the
-// copies outnumber all other meetings.
+// copyFirstMeeting inflates the share of meetings in which service users voted. They voted only in the first meeting,
+// so it inserts copies of that meeting, with new ids, until the copies outnumber all other meetings.
 func copyFirstMeeting(meetings []Meeting) []Meeting {
 	var copies []Meeting
 	for n := range meetings {
@@ -247,8 +254,8 @@ func withoutUsersAfter(n int) func([]Meeting) []Meeting {
 		for _, m := range meetings[n:] {
 			m.File.Participants = slices.DeleteFunc(m.File.Participants, func(p minutes.Participant) bool { return isUser(p.ID) })
 			for i := range m.File.Items {
-				item, d := &m.File.Items[i], &m.File.Items[i].Decisions[0]
-				item.ProposedBy = "p1"
+				m.File.Items[i].ProposedBy = "p1" // a professional
+				d := &m.File.Items[i].Decisions[0]
 				d.Electorate = slices.DeleteFunc(d.Electorate, func(e minutes.Elector) bool { return isUser(e.Participant) })
 			}
 		}

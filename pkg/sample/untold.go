@@ -47,11 +47,11 @@ type Report struct {
 	On, At   time.Time // day of the decision, and time of the report
 }
 
-// addEventsOutsideMinutes randomly adds events for the decision d that the minutes format cannot express: a voting rule
-// that was relaxed just before the vote, or an objection that led to an amendment.
-func (g *generator) addEventsOutsideMinutes(untold *Untold, d minutes.Decision, kind decisionKind) {
-	if d.Charter != nil && g.chance(ruleReplacedPercent) {
-		untold.Eased = append(untold.Eased, d.ID)
+// addEventsOutsideMinutes randomly adds events that the minutes format cannot express to untold. The decision's voting
+// rule may have been relaxed just before the vote, or an objection may have led to an amendment.
+func (g *generator) addEventsOutsideMinutes(untold *Untold, decision minutes.Decision, kind decisionKind) {
+	if hasRule := decision.Charter != nil; hasRule && g.chance(ruleReplacedPercent) {
+		untold.Eased = append(untold.Eased, decision.ID)
 	}
 
 	if kind == consent && g.chance(objectionRoundPercent) {
@@ -60,24 +60,24 @@ func (g *generator) addEventsOutsideMinutes(untold *Untold, d minutes.Decision, 
 			objector = g.pick(g.users)
 		}
 		amendedText := g.pick(texts().AmendedProposals)
-		untold.Rounds = append(untold.Rounds, Rounds{Decision: d.ID, Objector: objector, Text: amendedText})
+		untold.Rounds = append(untold.Rounds, Rounds{Decision: decision.ID, Objector: objector, Text: amendedText})
 	}
 }
 
-// addReport randomly adds to untold a participant's report of a decision that was made outside Tavolo in the days after
-// the session.
+// addReport occasionally adds a report to untold: a participant says that a decision was made outside Tavolo, a few
+// days after the session.
 func (g *generator) addReport(untold *Untold, file *minutes.File) {
 	if !g.chance(reportPercent) {
 		return
 	}
 
-	takenOn := g.daysAfter(1, 10)
-	r := Report{
-		By: file.Participants[g.rng.IntN(len(file.Participants))].ID, Text: g.pick(texts().UnrecordedDecisions),
-		On: takenOn.Truncate(24 * time.Hour), At: takenOn.AddDate(0, 0, 1),
+	decidedAt := g.daysAfter(1, 10)
+	report := Report{
+		By: pick(g.rng, file.Participants).ID, Text: g.pick(texts().UnrecordedDecisions),
+		On: decidedAt.Truncate(day), At: decidedAt.AddDate(0, 0, 1), // reported on the next day
 	}
-	if r.At.Before(g.yearEnd) {
-		untold.Reports = append(untold.Reports, r)
+	if report.At.Before(g.yearEnd) {
+		untold.Reports = append(untold.Reports, report)
 	}
 }
 
@@ -99,16 +99,16 @@ func (g *generator) addNewcomer() {
 	g.hasNewcomerJoined, g.newcomerID = true, p.ID
 }
 
-// Weave adds the events that a minutes file cannot express (m.Untold) to steps, the commands that import the meeting's
-// minutes. pseudonyms maps the file's participant ids to pseudonyms.
+// Weave takes the commands that import a meeting's minutes (steps), and adds commands for the events that minutes
+// cannot express (m.Untold). pseudonyms maps the file's participant ids to pseudonyms.
 func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step {
 	file := m.File
 	session := file.Initiative.ID + ":" + file.Session.ID
-	for _, id := range m.Untold.Eased {
-		steps = insertUnanimityRule(steps, file.Department.ID, session+":"+id)
+	for _, decisionID := range m.Untold.Eased { // decisions whose rule was relaxed from unanimity
+		steps = insertUnanimityRule(steps, file.Department.ID, session+":"+decisionID)
 	}
 
-	for _, r := range m.Untold.Rounds {
+	for _, r := range m.Untold.Rounds { // decisions that were amended after an objection
 		steps = insertFailedConsentRound(steps, file, session+":"+r.Decision, pseudonyms[r.Objector], r.Text)
 	}
 
@@ -119,8 +119,8 @@ func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []min
 		}))
 	}
 
-	if work := m.Untold.Work; work != nil {
-		steps = append(steps, work.steps(file, pseudonyms)...)
+	if work := m.Untold.Work; work != nil { // tasks, documents and questionnaires
+		steps = append(steps, work.importSteps(file, pseudonyms)...)
 	}
 
 	return steps
@@ -135,12 +135,13 @@ func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message)
 // insertUnanimityRule inserts a command that sets the decision's rule to unanimity, just before the command that sets
 // its final rule.
 func insertUnanimityRule(steps []minutes.Step, workspace, decision string) []minutes.Step {
-	i := slices.IndexFunc(steps, func(s minutes.Step) bool {
+	finalRuleIndex := slices.IndexFunc(steps, func(s minutes.Step) bool {
 		return s.Command.GetWriteCharter().GetDecision() == decision
 	})
 	unanimity := &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_UNANIMITY}}
 	body := &commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: unanimity}
-	return slices.Insert(steps, i, newStep(steps[i].Path, steps[i].Command.OccurredAt, body))
+	finalRule := steps[finalRuleIndex]
+	return slices.Insert(steps, finalRuleIndex, newStep(finalRule.Path, finalRule.Command.OccurredAt, body))
 }
 
 // insertFailedConsentRound adds a failed first attempt to the commands of a decision by consent. After the discussion
@@ -155,11 +156,11 @@ func insertFailedConsentRound(steps []minutes.Step, file *minutes.File, decision
 		return s.Command.GetCastBallots().GetDecision() == decision
 	})
 
-	step := func(after time.Duration, body proto.Message) minutes.Step {
-		return newStep(steps[openIndex].Path, timestamppb.New(file.Session.OpenedAt.Add(after)), body)
+	stepAt := func(sinceOpening time.Duration, body proto.Message) minutes.Step {
+		return newStep(steps[openIndex].Path, timestamppb.New(file.Session.OpenedAt.Add(sinceOpening)), body)
 	}
-	begin := func(after time.Duration, round eventv1.Round) minutes.Step {
-		return step(after, &commandv1.BeginRound{Workspace: workspace, Decision: decision, Round: round})
+	beginRound := func(sinceOpening time.Duration, round eventv1.Round) minutes.Step {
+		return stepAt(sinceOpening, &commandv1.BeginRound{Workspace: workspace, Decision: decision, Round: round})
 	}
 
 	firstBallots := proto.CloneOf(steps[castIndex].Command.GetCastBallots())
@@ -169,16 +170,19 @@ func insertFailedConsentRound(steps []minutes.Step, file *minutes.File, decision
 		}
 	}
 
+	// Insert at the later index first, so that openIndex stays valid.
 	steps = slices.Insert(steps, castIndex,
-		step(50*time.Minute, firstBallots),
-		begin(55*time.Minute, eventv1.Round_ROUND_AMEND),
-		step(65*time.Minute, &commandv1.AmendProposal{
+		stepAt(50*time.Minute, firstBallots),
+		beginRound(55*time.Minute, eventv1.Round_ROUND_AMEND),
+		stepAt(65*time.Minute, &commandv1.AmendProposal{
 			Workspace: workspace, Decision: decision, Text: clearText(text), Objector: objector,
 		}),
-		begin(70*time.Minute, eventv1.Round_ROUND_CONSENT))
+		beginRound(70*time.Minute, eventv1.Round_ROUND_CONSENT))
 
 	return slices.Insert(steps, openIndex,
-		begin(0, eventv1.Round_ROUND_PRESENT), begin(0, eventv1.Round_ROUND_CLARIFY), begin(0, eventv1.Round_ROUND_REACT))
+		beginRound(0, eventv1.Round_ROUND_PRESENT),
+		beginRound(0, eventv1.Round_ROUND_CLARIFY),
+		beginRound(0, eventv1.Round_ROUND_REACT))
 }
 
 func clearText(s string) *commandv1.Text {
