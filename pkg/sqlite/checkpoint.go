@@ -10,14 +10,14 @@ import (
 
 // A checkpoint, which moves the write-ahead log into the database, takes 40 ms. SQLite runs it in the write that fills
 // the log, while all other writers wait. For views, a separate connection therefore runs checkpoints in the background,
-// well before the log is full. If writes never pause, some pages always remain, and the writer moves those once the log
-// reaches checkpointPages.
+// well before the log is full. If writes never pause, some pages always remain in the log. The writer moves those pages
+// once the log reaches checkpointPages.
 
 const (
 	// backgroundPages is the approximate number of pages after which a background checkpoint starts.
 	backgroundPages = checkpointPages / 4
-	// firstCheckpointWrites is the number of transactions after which the first background checkpoint runs, when their
-	// size in pages is still unknown.
+	// firstCheckpointWrites is the number of transactions that triggers the first background checkpoint. Later
+	// checkpoints are triggered by an estimate of the pages written.
 	firstCheckpointWrites = 8
 )
 
@@ -45,8 +45,9 @@ func (b *backgroundCheckpointer) countWrite() {
 
 	b.writes++
 	isDue := b.writes >= firstCheckpointWrites
-	if b.pagesPerWrite > 0 {
-		isDue = b.pagesPerWrite*b.writes >= backgroundPages
+	if b.pagesPerWrite > 0 { // known after the first checkpoint
+		estimatedPages := b.pagesPerWrite * b.writes
+		isDue = estimatedPages >= backgroundPages
 	}
 	if b.stopped || b.running || !isDue {
 		return
@@ -63,22 +64,23 @@ func (b *backgroundCheckpointer) checkpoint() {
 	b.writes = 0
 	b.mu.Unlock()
 
-	_, pages, err := runCheckpoint(context.Background(), b.db, "PASSIVE") // may be partial; the next run continues
+	_, walPages, err := runCheckpoint(context.Background(), b.db, "PASSIVE") // may be partial; the next run continues
 
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	b.running = false
-	if err != nil || pages < 0 {
+	if err != nil || walPages < 0 { // SQLite returns -1 if the checkpoint could not run
 		return
 	}
 
-	if pages < b.walPages { // the log has restarted from its beginning
+	if walPages < b.walPages { // the log has restarted from its beginning
 		b.walPages = 0
 	}
 
-	b.pagesPerWrite = max(1, (pages-b.walPages)/writes)
-	b.walPages = pages
+	addedPages := walPages - b.walPages
+	b.pagesPerWrite = max(1, addedPages/writes)
+	b.walPages = walPages
 }
 
 // stop waits for a running checkpoint and closes the connection.
@@ -150,7 +152,7 @@ func (d *delayedCheckpoint) run(db *DB) {
 	d.mu.Unlock()
 
 	if !truncate {
-		// A PASSIVE checkpoint does not wait for readers. The next one copies what this one could not, also after an error.
+		// A PASSIVE checkpoint does not wait for readers. Ignore its result: the next checkpoint moves any remaining pages.
 		_, _, _ = runCheckpoint(context.Background(), db.writer, "PASSIVE")
 	} else if err := db.Checkpoint(context.Background()); err != nil {
 		d.requireTruncate()
@@ -162,7 +164,7 @@ func (d *delayedCheckpoint) run(db *DB) {
 func (d *delayedCheckpoint) stop() {
 	d.mu.Lock()
 	d.stopped = true
-	if d.timer != nil && d.timer.Stop() {
+	if d.timer != nil && d.timer.Stop() { // the timer was cancelled, so run will not call Done
 		d.running.Done()
 	}
 	d.mu.Unlock()
@@ -172,8 +174,8 @@ func (d *delayedCheckpoint) stop() {
 
 // runCheckpoint runs PRAGMA wal_checkpoint in the given mode, such as "PASSIVE". It reports whether a reader blocked
 // the checkpoint, and returns the number of pages in the write-ahead log.
-func runCheckpoint(ctx context.Context, db *sql.DB, mode string) (busy bool, pages int, err error) {
+func runCheckpoint(ctx context.Context, db *sql.DB, mode string) (busy bool, walPages int, err error) {
 	var movedPages int
-	err = db.QueryRowContext(ctx, "PRAGMA wal_checkpoint("+mode+")").Scan(&busy, &pages, &movedPages)
-	return busy, pages, err
+	err = db.QueryRowContext(ctx, "PRAGMA wal_checkpoint("+mode+")").Scan(&busy, &walPages, &movedPages)
+	return busy, walPages, err
 }

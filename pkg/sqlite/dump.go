@@ -35,7 +35,7 @@ func (db *DB) Dump(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	for _, table := range tables {
 		if err := dumpTable(tx, out, table); err != nil {
-			return fmt.Errorf("sqlite: dump %s: %w", table, err)
+			return fmt.Errorf("sqlite: dump table %s: %w", table, err)
 		}
 	}
 
@@ -49,6 +49,7 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 		return err
 	}
 
+	// The same columns in sort order: the primary key first (pk is 0 for other columns), then the rest as declared.
 	sortColumns, err := queryTexts(tx, `SELECT name FROM pragma_table_info(?) ORDER BY pk = 0, pk, cid`, table)
 	if err != nil {
 		return err
@@ -56,27 +57,27 @@ func dumpTable(tx *sql.Tx, out *bufio.Writer, table string) error {
 
 	fmt.Fprintf(out, "%s(%s)\n", table, strings.Join(columns, ", "))
 
-	selected := make([]string, len(columns))
+	selectTerms := make([]string, len(columns))
 	for i := range columns {
 		// The plus sign hides the declared type; otherwise the driver would convert 1 into true or a date.
-		selected[i] = "+" + quoteName(columns[i])
+		selectTerms[i] = "+" + quoteName(columns[i])
 		sortColumns[i] = quoteName(sortColumns[i]) + " COLLATE BINARY"
 	}
 
 	rows, err := tx.Query(fmt.Sprintf("SELECT %s FROM %s ORDER BY %s",
-		strings.Join(selected, ", "), quoteName(table), strings.Join(sortColumns, ", ")))
+		strings.Join(selectTerms, ", "), quoteName(table), strings.Join(sortColumns, ", ")))
 	if err != nil {
 		return err
 	}
 	defer rows.Close()
 
-	values, pointers := make([]any, len(columns)), make([]any, len(columns))
+	values, scanTargets := make([]any, len(columns)), make([]any, len(columns))
 	for i := range values {
-		pointers[i] = &values[i]
+		scanTargets[i] = &values[i]
 	}
 
 	for rows.Next() {
-		if err := rows.Scan(pointers...); err != nil {
+		if err := rows.Scan(scanTargets...); err != nil {
 			return err
 		}
 		for i, v := range values {
@@ -100,7 +101,8 @@ func valueText(v any) string {
 		return strconv.FormatInt(v, 10)
 	case float64:
 		text := strconv.FormatFloat(v, 'g', -1, 64)
-		if !strings.ContainsAny(text, ".eIN") { // no point, exponent, Inf or NaN
+		looksLikeInteger := !strings.ContainsAny(text, ".eIN") // no point, exponent, Inf or NaN
+		if looksLikeInteger {
 			text += ".0"
 		}
 		return text

@@ -10,8 +10,8 @@ import "sync"
 // system reuses them, so a raw disk image would still contain destroyed keys. This layer overwrites them first.
 const erasingVFS = C.ERASING_NAME
 
-// erasingMarker is written at the start of a write-ahead log before the log is overwritten. If a log starts with it, a
-// crash interrupted the overwriting, and the database already has all its commits.
+// erasingMarker is written at the start of a write-ahead log just before the log is securely erased. A log that starts
+// with the marker was being erased during a crash, and all its commits are already in the database.
 const erasingMarker = C.ERASING_BEGUN
 
 // registerErasing registers erasingVFS with SQLite on its first call.

@@ -24,7 +24,7 @@ import (
 // Format of the file (sqlite.org/fileformat2.html#the_write_ahead_log): a header of 32 bytes, then frames, each a
 // page with a header of 24 bytes.
 const (
-	walMagic        = 0x377f0682 // the lowest bit gives the byte order of the checksums
+	walMagic        = 0x377f0682 // starts the file; its lowest bit is set if the checksums are big-endian
 	walHeaderSize   = 32
 	frameHeaderSize = 24
 	walCheckTries   = 3 // attempts, because another process may be writing
@@ -46,16 +46,18 @@ func checkWAL(path string) error {
 			return nil
 		}
 
-		time.Sleep(walCheckDelay)
+		time.Sleep(walCheckDelay) // the log may only look damaged because another process is writing it
 	}
 
 	return decider.Refuse("sqlite/log-damaged", "file", filepath.Base(path))
 }
 
-// wouldLoseCommits reports whether a write-ahead log has committed transactions after its first invalid checksum, where
-// SQLite would stop reading.
+// wouldLoseCommits reports whether SQLite would drop committed transactions from a write-ahead log. SQLite stops
+// reading at the first invalid checksum. That is harmless only if it affects just the last transaction, which a crash
+// may have interrupted.
 func wouldLoseCommits(data []byte) bool {
-	if len(data) < walHeaderSize+frameHeaderSize || bytes.HasPrefix(data, []byte(erasingMarker)) {
+	wasBeingErased := bytes.HasPrefix(data, []byte(erasingMarker)) // its commits are already in the database
+	if len(data) < walHeaderSize+frameHeaderSize || wasBeingErased {
 		return false
 	}
 
@@ -65,21 +67,21 @@ func wouldLoseCommits(data []byte) bool {
 	sum.add(order, header.checksummedPart())
 	intact := header.hasMagic() && sum == header.checksum() // true until the first invalid checksum
 
-	// If the header is damaged, take the salts from the first frame.
+	// The salts mark the frames of the current log. If the header is damaged, take them from the first frame.
 	if !intact {
 		salts = frame(data[walHeaderSize:]).salts()
 		isPowerOfTwo := pageSize&(pageSize-1) == 0
-		if pageSize < 512 || pageSize > 1<<16 || !isPowerOfTwo {
+		if pageSize < minPageSize || pageSize > maxPageSize || !isPowerOfTwo {
 			pageSize = defaultPageSize
 		}
 	}
 
-	afterLostCommit := false
+	damagedCommitEnded := false
 	frameSize := frameHeaderSize + pageSize
 	for rest := data[walHeaderSize:]; len(rest) >= frameSize; rest = rest[frameSize:] {
 		f := frame(rest[:frameSize])
 		isCurrent := bytes.Equal(f.salts(), salts) // other frames are left over from an earlier use of the file
-		if afterLostCommit && isCurrent {
+		if damagedCommitEnded && isCurrent {       // another transaction follows the damaged one
 			return true
 		}
 
@@ -87,15 +89,15 @@ func wouldLoseCommits(data []byte) bool {
 			intact = isCurrent && sum.addFrame(order, f)
 		}
 		if !intact && isCurrent && f.endsCommit() {
-			afterLostCommit = true
+			damagedCommitEnded = true
 		}
 	}
 
 	return false
 }
 
-// defaultPageSize is the page size assumed when the header is damaged.
-const defaultPageSize = 4096
+// SQLite's limits and default for the size of a page, in bytes.
+const minPageSize, maxPageSize, defaultPageSize = 512, 65536, 4096
 
 // walHeader is the header of a write-ahead log.
 type walHeader []byte
@@ -116,7 +118,10 @@ func (h walHeader) byteOrder() binary.ByteOrder {
 // frame is one entry of a write-ahead log: a 24-byte header followed by a database page.
 type frame []byte
 
-func (f frame) salts() []byte    { return f[8:16] }
+func (f frame) salts() []byte         { return f[8:16] }
+func (f frame) checksum() walChecksum { return readChecksum(f[16:]) }
+
+// endsCommit reports whether f is the last frame of a transaction. Only such a frame has a database size in bytes 4-7.
 func (f frame) endsCommit() bool { return binary.BigEndian.Uint32(f[4:]) > 0 }
 
 // walChecksum is the running checksum of a write-ahead log. The checksum of each frame continues from that of the
@@ -127,6 +132,7 @@ func readChecksum(data []byte) walChecksum {
 	return walChecksum{binary.BigEndian.Uint32(data), binary.BigEndian.Uint32(data[4:])}
 }
 
+// add extends the checksum over data, using SQLite's algorithm on pairs of 32-bit words.
 func (s *walChecksum) add(order binary.ByteOrder, data []byte) {
 	for ; len(data) >= 8; data = data[8:] {
 		s[0] += order.Uint32(data) + s[1]
@@ -136,7 +142,7 @@ func (s *walChecksum) add(order binary.ByteOrder, data []byte) {
 
 // addFrame adds a frame to the checksum and reports whether the result matches the frame's stored checksum.
 func (s *walChecksum) addFrame(order binary.ByteOrder, f frame) bool {
-	s.add(order, f[:8])
-	s.add(order, f[frameHeaderSize:])
-	return *s == readChecksum(f[16:])
+	s.add(order, f[:8])               // the header before the salts
+	s.add(order, f[frameHeaderSize:]) // the page
+	return *s == f.checksum()
 }

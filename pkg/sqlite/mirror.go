@@ -23,9 +23,9 @@ type Mirror interface {
 	// Add is called when a database has been opened, Remove before it is closed.
 	Add(*DB)
 	Remove(*DB)
-	// Append stores part at the offset at in the copy's write-ahead log. Offset 0 starts a new log, which implies that
-	// the previous log is complete. The commit may be acknowledged once Append returns nil.
-	Append(path string, at int64, part []byte) error
+	// Append writes data at offset in the copy's write-ahead log. Offset 0 starts a new log, which implies that the
+	// previous log is complete. The commit may be acknowledged once Append returns nil.
+	Append(path string, offset int64, data []byte) error
 	// Empty checkpoints the copy's write-ahead log, which erases deleted content.
 	Empty(path string) error
 	// File replicates a small file that is not a database. If the file no longer exists, it erases the copy.
@@ -34,7 +34,8 @@ type Mirror interface {
 
 // mirrorState tracks how much of a database's write-ahead log has been sent to its Mirror.
 type mirrorState struct {
-	// commitMu is held during each transaction and until its commit is on the other machine. Settled waits for it.
+	// commitMu is held during each transaction and until its commit is on the other machine. DB.Settled waits for this
+	// lock.
 	commitMu sync.RWMutex
 	target   Mirror
 	path     string
@@ -49,8 +50,8 @@ type mirrorState struct {
 	sentOffset  int64   // end of the last sent commit in the write-ahead log
 	salts       [8]byte // identify the current write-ahead log; they change when it restarts
 	// sum is the running checksum of the write-ahead log at sentOffset.
-	sum    walChecksum
-	writes atomic.Uint64
+	sum         walChecksum
+	commitCount atomic.Uint64 // transactions since the database was opened
 }
 
 // writeAndSend runs write, and then sends its commit to the Mirror. If m is nil, it only runs write.
@@ -66,7 +67,7 @@ func (m *mirrorState) writeAndSend(write func() error) error {
 		return err
 	}
 
-	m.writes.Add(1)
+	m.commitCount.Add(1)
 	return m.send()
 }
 
@@ -76,20 +77,20 @@ func (m *mirrorState) send() error {
 		return nil
 	}
 
-	offset, part, err := m.readNewCommits()
+	offset, commits, err := m.readNewCommits()
 	if err != nil {
 		return fmt.Errorf("sqlite: read write-ahead log for the standby: %w", err)
 	}
-	if len(part) == 0 {
+	if len(commits) == 0 {
 		return nil
 	}
 
-	return m.target.Append(m.path, offset, part)
+	return m.target.Append(m.path, offset, commits)
 }
 
 // readNewCommits returns the bytes of the commits that were added to the write-ahead log since the last call, and their
 // offset in the log. If the log has restarted, the offset is 0 and the bytes include the log's header.
-func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
+func (m *mirrorState) readNewCommits() (offset int64, data []byte, err error) {
 	file, err := os.Open(m.path + "-wal")
 	if errors.Is(err, fs.ErrNotExist) {
 		return 0, nil, nil
@@ -111,27 +112,30 @@ func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
 	sum := m.sum
 	if offset == 0 || salts != m.salts { // the write-ahead log has restarted
 		offset = 0
-		part = slices.Clone(header)
+		data = slices.Clone(header)
 		sum = header.checksum()
 	}
 
+	// Read frames while they are valid. Frames after the last complete transaction are not returned.
 	committedBytes, committedSum := 0, sum
-	f := make(frame, frameHeaderSize+header.pageSize())
+	nextFrame := make(frame, frameHeaderSize+header.pageSize())
 	for {
-		_, err := file.ReadAt(f, offset+int64(len(part)))
-		if err != nil && !errors.Is(err, io.EOF) {
+		_, err := file.ReadAt(nextFrame, offset+int64(len(data)))
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
 			return 0, nil, err
 		}
-		if err != nil || [8]byte(f.salts()) != salts {
-			break // the end, or a frame from an earlier use of the file
+		if [8]byte(nextFrame.salts()) != salts {
+			break // the frame is left over from before the restart
 		}
-		if intact := sum.addFrame(header.byteOrder(), f); !intact {
+		if intact := sum.addFrame(header.byteOrder(), nextFrame); !intact {
 			break
 		}
 
-		part = append(part, f...)
-		if f.endsCommit() {
-			committedBytes, committedSum = len(part), sum
+		data = append(data, nextFrame...)
+		if nextFrame.endsCommit() {
+			committedBytes, committedSum = len(data), sum
 		}
 	}
 
@@ -141,7 +145,7 @@ func (m *mirrorState) readNewCommits() (offset int64, part []byte, err error) {
 		m.salts = salts
 	}
 
-	return offset, part[:committedBytes], nil
+	return offset, data[:committedBytes], nil
 }
 
 // Settled blocks until any transaction in progress has been committed and replicated. It returns at once if the
@@ -155,7 +159,7 @@ func (db *DB) Settled() {
 
 // Writes returns the number of transactions that a mirrored database has committed since it was opened, including those
 // that were not sent to the Mirror.
-func (db *DB) Writes() uint64 { return db.mirror.writes.Load() }
+func (db *DB) Writes() uint64 { return db.mirror.commitCount.Load() }
 
 // Path returns the path of the database.
 func (db *DB) Path() string { return db.path }
@@ -171,11 +175,11 @@ type Snapshot struct {
 // Snapshot empties the write-ahead log into the database file, and then keeps that file unchanged until the Snapshot is
 // closed. It stops sending commits to the Mirror until Snapshot.Follow is called.
 func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
-	m := db.mirror
-	m.commitMu.Lock()
-	defer m.commitMu.Unlock()
+	mirror := db.mirror
+	mirror.commitMu.Lock()
+	defer mirror.commitMu.Unlock()
 
-	m.isReplicating = false
+	mirror.isReplicating = false
 	if err := db.emptyLog(ctx, db.checkpoint); err != nil {
 		return nil, err
 	}
@@ -189,7 +193,7 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 	if err := snapshot.begin(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("sqlite: begin snapshot: %w", err), snapshot.endTransaction())
 	}
-	m.hasSnapshot = true
+	mirror.hasSnapshot = true
 
 	return snapshot, nil
 }
@@ -197,23 +201,28 @@ func (db *DB) Snapshot(ctx context.Context) (*Snapshot, error) {
 // begin starts a read transaction and notes the size of the database file. Because the write-ahead log is empty at this
 // point, the transaction prevents every checkpoint from changing the file.
 func (s *Snapshot) begin(ctx context.Context) error {
-	var tables int
 	_, err := s.conn.ExecContext(ctx, "BEGIN")
-	if err == nil {
-		err = s.conn.QueryRowContext(ctx, "SELECT count(*) FROM sqlite_schema").Scan(&tables)
-	}
-	if err == nil && s.db.mirror.snapshotFile == nil {
-		s.db.mirror.snapshotFile, err = os.Open(s.db.path)
-	}
 	if err != nil {
 		return err
 	}
-
-	info, err := s.db.mirror.snapshotFile.Stat()
-	if err == nil {
-		s.size = info.Size()
+	var ignored int // SQLite takes its read lock only at the first query
+	if err := s.conn.QueryRowContext(ctx, "SELECT count(*) FROM sqlite_schema").Scan(&ignored); err != nil {
+		return err
 	}
-	return err
+
+	mirror := s.db.mirror
+	if mirror.snapshotFile == nil {
+		if mirror.snapshotFile, err = os.Open(s.db.path); err != nil {
+			return err
+		}
+	}
+
+	info, err := mirror.snapshotFile.Stat()
+	if err != nil {
+		return err
+	}
+	s.size = info.Size()
+	return nil
 }
 
 // Read returns a reader for the content of the database file.
@@ -230,7 +239,7 @@ func (s *Snapshot) Follow() error {
 	return m.send()
 }
 
-// Close allows checkpoints again. It may be called more than once.
+// Close releases the snapshot, so that checkpoints may change the database file again. It may be called more than once.
 func (s *Snapshot) Close() error {
 	if s.conn == nil {
 		return nil
@@ -256,8 +265,8 @@ func Settle(path string) error {
 		return fmt.Errorf("sqlite: find mirrored database: %w", err)
 	}
 
-	settings := connectionPragmas(Options{Durable: true, SecureDelete: true}, readerCacheKiB)
-	db := connect(path, url.Values{"mode": {"rw"}}, true, settings)
+	options := Options{Durable: true, SecureDelete: true}
+	db := connect(path, url.Values{"mode": {"rw"}}, options.SecureDelete, connectionPragmas(options, readerCacheKiB))
 	_, _, err := runCheckpoint(context.Background(), db, "TRUNCATE")
 	if err = errors.Join(err, db.Close()); err != nil {
 		return openError(path, fmt.Errorf("checkpoint mirrored database: %w", err))

@@ -17,36 +17,38 @@ import (
 // applySchema creates the tables in an empty database. It does nothing if the database already has the same schema, and
 // fails with the code sqlite/other-schema if it has a different one.
 func applySchema(tx *sql.Tx, schema string) error {
-	expected := fingerprint(schema)
-	var stored, tables int64
-	if err := tx.QueryRow("PRAGMA user_version").Scan(&stored); err != nil {
+	wantFingerprint := fingerprint(schema)
+	var storedFingerprint, tableCount int64
+	if err := tx.QueryRow("PRAGMA user_version").Scan(&storedFingerprint); err != nil {
 		return fmt.Errorf("read schema version: %w", err)
 	}
-	if stored == expected {
+	if storedFingerprint == wantFingerprint {
 		return nil
 	}
 
-	if err := tx.QueryRow("SELECT count(*) FROM sqlite_master").Scan(&tables); err != nil {
+	if err := tx.QueryRow("SELECT count(*) FROM sqlite_master").Scan(&tableCount); err != nil {
 		return fmt.Errorf("count tables: %w", err)
 	}
-	if stored != 0 || tables != 0 {
-		return decider.Refuse("sqlite/other-schema", "have", fmt.Sprint(stored), "want", fmt.Sprint(expected))
+	if storedFingerprint != 0 || tableCount != 0 {
+		return decider.Refuse("sqlite/other-schema",
+			"have", fmt.Sprint(storedFingerprint), "want", fmt.Sprint(wantFingerprint))
 	}
 
 	if _, err := tx.Exec(schema); err != nil {
 		return fmt.Errorf("create tables: %w", err)
 	}
 
-	_, err := tx.Exec(fmt.Sprintf("PRAGMA user_version = %d", expected))
+	_, err := tx.Exec(fmt.Sprintf("PRAGMA user_version = %d", wantFingerprint))
 	return err
 }
 
-var sqlComment = regexp.MustCompile(`--[^\n]*`)
+var sqlCommentPattern = regexp.MustCompile(`--[^\n]*`)
 
-// fingerprint returns a positive 31-bit number for a schema. It ignores comments and spacing, so that editing a
-// comment changes nothing.
+// fingerprint hashes a schema to a positive 31-bit number. It ignores SQL comments and spacing.
 func fingerprint(schema string) int64 {
-	normalized := strings.Join(strings.Fields(sqlComment.ReplaceAllString(schema, " ")), " ")
+	withoutComments := sqlCommentPattern.ReplaceAllString(schema, " ")
+	normalized := strings.Join(strings.Fields(withoutComments), " ")
 	sum := sha256.Sum256([]byte(normalized))
-	return int64(binary.BigEndian.Uint32(sum[:4])>>1) | 1 // never 0, which marks a new file
+	first31Bits := binary.BigEndian.Uint32(sum[:4]) >> 1
+	return int64(first31Bits) | 1 // never 0, which marks a new file
 }

@@ -52,9 +52,9 @@ const (
 	// busyTimeout limits how long a connection waits for another process that has locked the file, for example an
 	// operator's shell.
 	busyTimeout = 5 * time.Second
-	// checkpointPages is the size of the write-ahead log, in pages of 4 KiB, at which SQLite moves it into the
-	// database. It is four times SQLite's default, so that pages which many transactions change are moved only
-	// once; this saves the key store a third of its writes.
+	// checkpointPages is the size of the write-ahead log, in pages of 4 KiB, at which SQLite moves the log into the
+	// database. It is four times SQLite's default, so that a frequently changed page is moved less often. This saves
+	// the key store a third of its writes.
 	checkpointPages = 4000
 	// checkpointRetryDelay is the pause before EmptyLog retries when a reader blocks the checkpoint.
 	checkpointRetryDelay = 20 * time.Millisecond
@@ -68,9 +68,9 @@ type Options struct {
 	// Durable makes Write return only after the commit is on the disk (synchronous=FULL). Use it for data that
 	// cannot be recomputed, such as keys.
 	Durable bool
-	// SecureDelete overwrites deleted content with zeros, also in blocks that are returned to the file system. The
-	// write-ahead log keeps old pages until Checkpoint, and copies of rows that moved between pages can remain
-	// until Rewrite.
+	// SecureDelete overwrites deleted content with zeros, also in blocks that are returned to the file system. Two
+	// kinds of copy can remain: old pages in the write-ahead log (until Checkpoint), and rows that SQLite moved between
+	// pages (until Rewrite).
 	SecureDelete bool
 	// Mirror, if not nil, receives each commit before Write returns, to replicate it to another machine.
 	Mirror Mirror
@@ -83,7 +83,7 @@ type Options struct {
 type DB struct {
 	writer       *sql.DB
 	readers      *sql.DB
-	delayed      delayedCheckpoint
+	delayed      delayedCheckpoint       // runs a checkpoint a minute after a write
 	checkpointer *backgroundCheckpointer // nil if Durable; the writer then runs the checkpoints
 	path         string
 	mirror       *mirrorState // nil without Options.Mirror
@@ -109,7 +109,7 @@ func Open(path string, options Options) (*DB, error) {
 
 	if options.Durable {
 		if err := checkWAL(path + "-wal"); err != nil {
-			return nil, fmt.Errorf("sqlite: %w", err)
+			return nil, fmt.Errorf("sqlite: check write-ahead log: %w", err)
 		}
 	}
 
@@ -134,8 +134,8 @@ func Open(path string, options Options) (*DB, error) {
 		return nil, openError(path, err)
 	}
 
-	if options.Durable {
-		folder := filepath.Dir(path) // it may be new too
+	if options.Durable { // make the new file survive a power cut, and also its folder, which may be new
+		folder := filepath.Dir(path)
 		if err := atomicfile.SyncDir(folder, filepath.Dir(folder)); err != nil {
 			db.Close()
 			return nil, fmt.Errorf("sqlite: sync folder: %w", err)
@@ -161,8 +161,8 @@ func (db *DB) initialize(options Options) error {
 			"the file system cannot hold a write-ahead log (journal mode %s): keep the data on a local disk", mode)
 	}
 
-	// Run a checkpoint before any new write, to get rid of the frames of an interrupted transaction. checkWAL would
-	// mistake the frames of two such transactions for damage.
+	// A crash can leave an unfinished transaction in the write-ahead log. Discard it with a checkpoint before any new
+	// write, because checkWAL would report the remains of two such transactions as damage.
 	if options.Durable {
 		if _, _, err := runCheckpoint(context.Background(), db.writer, "PASSIVE"); err != nil {
 			return fmt.Errorf("checkpoint write-ahead log: %w", err)
@@ -173,8 +173,9 @@ func (db *DB) initialize(options Options) error {
 	}
 
 	if options.SecureDelete { // after a crash, the write-ahead log may still hold deleted content
-		if err := db.Checkpoint(context.Background()); decider.CodeOf(err) == "sqlite/checkpoint-busy" {
-			db.delayed.requireTruncate()
+		err := db.Checkpoint(context.Background())
+		if decider.CodeOf(err) == "sqlite/checkpoint-busy" {
+			db.delayed.requireTruncate() // a reader is in the way, so leave it to the next delayed checkpoint
 		} else if err != nil {
 			return err
 		}
@@ -190,10 +191,9 @@ func (db *DB) initialize(options Options) error {
 // errIntegrityCheck means that a database's tables, indexes or foreign keys are inconsistent.
 var errIntegrityCheck = errors.New("integrity check failed")
 
-// checkIntegrity verifies that tables match their indexes and that foreign keys are valid. Without this check, a
-// flipped bit in an id or a token would only make a person appear to be missing. It takes 130 ms of CPU time for
-// 200,000 keys. It cannot detect damage in unindexed columns, but names, texts and keys are encrypted, and fail to
-// decrypt if damaged.
+// checkIntegrity verifies that tables match their indexes and that foreign keys are valid. Otherwise a flipped bit in
+// an id or a token would go unnoticed, and a person would just seem to be missing. The check takes 130 ms of CPU time
+// for 200,000 keys. It cannot detect damage in unindexed columns, but damaged names, texts and keys fail to decrypt.
 func (db *DB) checkIntegrity() error {
 	var verdict string
 	if err := db.writer.QueryRow("PRAGMA integrity_check(1)").Scan(&verdict); err != nil {
@@ -219,26 +219,29 @@ func DiskRefused(err error) bool {
 	return hasCode(err, sqlite3.ErrFull, sqlite3.ErrIoErr, sqlite3.ErrCantOpen, sqlite3.ErrBusy)
 }
 
+// hasCode reports whether err is an SQLite error with one of the given result codes.
 func hasCode(err error, codes ...sqlite3.ErrNo) bool {
 	sqliteErr, ok := errors.AsType[sqlite3.Error](err)
 	return ok && slices.Contains(codes, sqliteErr.Code)
 }
 
-// Write runs fn in a write transaction. It commits if fn returns nil, and rolls back if fn returns an error or
-// panics, or if ctx ends first. Writes run one at a time; fn must not call Write or keep tx. Write returns the
-// error of fn unchanged, except that a full disk becomes the refusal sqlite/no-room.
+// Write runs fn in a write transaction. It commits if fn returns nil, and rolls back if fn returns an error or panics,
+// or if ctx ends first. Writes run one at a time; fn must not call Write or keep tx. Write returns the error of fn
+// unchanged, except that a full disk gets the error code sqlite/no-room.
 func (db *DB) Write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	err := db.mirror.writeAndSend(func() error { return db.write(ctx, fn) })
 	if hasCode(err, sqlite3.ErrFull) {
-		return fmt.Errorf("%w: %w", decider.Refuse("sqlite/no-room"), err)
+		return fmt.Errorf("%w: write to a full disk: %w", decider.Refuse("sqlite/no-room"), err)
 	}
 
-	if err == nil {
-		db.delayed.schedule(db)
-		db.checkpointer.countWrite()
+	if err != nil {
+		return err
 	}
 
-	return err
+	// Have the new commit checkpointed later: after a delay, or once enough pages have accumulated.
+	db.delayed.schedule(db)
+	db.checkpointer.countWrite()
+	return nil
 }
 
 // write runs fn in a transaction on the local database, without mirroring.
@@ -285,11 +288,14 @@ func (db *DB) Checkpoint(ctx context.Context) error {
 	db.mirror.commitMu.Lock()
 	defer db.mirror.commitMu.Unlock()
 
-	if db.mirror.hasSnapshot {
+	if db.mirror.hasSnapshot { // the database file is being copied and must not change
 		return decider.Refuse("sqlite/checkpoint-busy")
 	}
-	if err := db.checkpoint(ctx); err != nil || !db.mirror.isReplicating {
+	if err := db.checkpoint(ctx); err != nil {
 		return err
+	}
+	if !db.mirror.isReplicating {
+		return nil
 	}
 
 	return db.mirror.target.Empty(db.path)
@@ -312,7 +318,7 @@ func (db *DB) checkpoint(ctx context.Context) error {
 // error, the log is emptied in the background as soon as possible, usually within a minute.
 func (db *DB) EmptyLog(ctx context.Context) error { return db.emptyLog(ctx, db.Checkpoint) }
 
-// emptyLog implements EmptyLog with the given checkpoint function.
+// emptyLog calls checkpoint to empty the write-ahead log, and retries while a reader blocks it, until ctx ends.
 func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) error) error {
 	for {
 		err := checkpoint(ctx)
@@ -320,6 +326,7 @@ func (db *DB) emptyLog(ctx context.Context, checkpoint func(context.Context) err
 			return nil
 		}
 
+		// Schedule a background attempt too, in case this call gives up.
 		db.delayed.requireTruncate()
 		db.delayed.schedule(db)
 
@@ -392,38 +399,39 @@ func connectionPragmas(options Options, cacheKiB int) []string {
 // connector opens connections with fixed settings to one file.
 type connector struct {
 	sqlite *sqlite3.SQLiteDriver
-	name   string
+	dsn    string
 }
 
-func (c connector) Connect(context.Context) (driver.Conn, error) { return c.sqlite.Open(c.name) }
+func (c connector) Connect(context.Context) (driver.Conn, error) { return c.sqlite.Open(c.dsn) }
 func (c connector) Driver() driver.Driver                        { return c.sqlite }
 
-// connect returns a connection pool, which opens its first connection on first use. With erasing set, SQLite
-// overwrites files before it truncates or deletes them.
-func connect(path string, query url.Values, erasing bool, pragmas []string) *sql.DB {
-	if erasing {
+// connect returns a connection pool, which opens its first connection on first use. params are added to the database's
+// URI. With secureDelete, SQLite overwrites files before it truncates or deletes them.
+func connect(path string, params url.Values, secureDelete bool, pragmas []string) *sql.DB {
+	if secureDelete {
 		registerErasing()
-		query.Set("vfs", erasingVFS)
+		params.Set("vfs", erasingVFS)
 	}
 
-	query.Set("_busy_timeout", fmt.Sprint(busyTimeout.Milliseconds()))
-	query.Set("_stmt_cache_size", fmt.Sprint(cachedStatements))
-	name := url.URL{Scheme: "file", Path: path, RawQuery: query.Encode()}
+	params.Set("_busy_timeout", fmt.Sprint(busyTimeout.Milliseconds()))
+	params.Set("_stmt_cache_size", fmt.Sprint(cachedStatements))
+	dsn := url.URL{Scheme: "file", Path: path, RawQuery: params.Encode()}
 
-	hook := func(c *sqlite3.SQLiteConn) error {
+	applyPragmas := func(c *sqlite3.SQLiteConn) error {
 		for _, pragma := range pragmas {
 			if _, err := c.Exec("PRAGMA "+pragma, nil); err != nil {
-				return fmt.Errorf("pragma %s: %w", pragma, err)
+				return fmt.Errorf("execute PRAGMA %s: %w", pragma, err)
 			}
 		}
 		return nil
 	}
 
-	return sql.OpenDB(connector{sqlite: &sqlite3.SQLiteDriver{ConnectHook: hook}, name: name.String()})
+	return sql.OpenDB(connector{sqlite: &sqlite3.SQLiteDriver{ConnectHook: applyPragmas}, dsn: dsn.String()})
 }
 
-// prepareFile creates a missing file and checks the permissions of an existing one. It never opens an existing
-// file: closing it again would drop the locks that SQLite holds on it in this process.
+// prepareFile creates the database file if it is missing. For an existing key store, it checks that only the owner can
+// access the files. It never opens an existing file, because closing that file would drop this process's SQLite locks
+// on it.
 func prepareFile(path string, options Options) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("sqlite: create folder: %w", err)
@@ -449,7 +457,8 @@ func prepareFile(path string, options Options) error {
 		if err != nil {
 			return fmt.Errorf("sqlite: check permissions: %w", err)
 		}
-		if info.Mode().Perm()&0o077 != 0 {
+		const groupAndOthers = 0o077
+		if info.Mode().Perm()&groupAndOthers != 0 {
 			return decider.Refuse("sqlite/open-to-others", "file", filepath.Base(name))
 		}
 	}
