@@ -1,9 +1,10 @@
 // Advisories looks for known vulnerabilities in the program's Go modules and standard library, and in the packages of
-// the web client. The standard library is that of the toolchain in go.mod, with which packages are built.
+// the web client. It checks the standard library of the toolchain that go.mod names, because releases are built with
+// that toolchain.
 //
 // A check that cannot run, for example without internet, is reported and does not fail the run. A vulnerable function
-// in the program fails it if the advisory is in baselineDatabase. A newer one is only reported, so
-// that an unchanged source does not fail overnight; SECURITY.md says within how many days it must be fixed.
+// in the program fails the run if its advisory is in baselineDatabase. A newer advisory is only reported, so that an
+// unchanged source does not fail overnight; SECURITY.md says within how many days it must be fixed.
 package main
 
 import (
@@ -24,9 +25,9 @@ import (
 
 const (
 	// baselineDatabase is the version of the advisories that the program must be free of. Raise it with each release.
-	baselineDatabase = "golang.org/x/vulndb@v0.0.0-20261105234957-e22db6528018"
-	latestDatabase   = "golang.org/x/vulndb@latest"
-	scanner          = "golang.org/x/vuln/cmd/govulncheck@v1.11.0"
+	baselineDatabase   = "golang.org/x/vulndb@v0.0.0-20261105234957-e22db6528018"
+	latestDatabase     = "golang.org/x/vulndb@latest"
+	govulncheckPackage = "golang.org/x/vuln/cmd/govulncheck@v1.11.0"
 )
 
 func main() {
@@ -35,23 +36,24 @@ func main() {
 	}
 }
 
-// run writes its findings to w and reports whether the program and the client are free of known vulnerabilities.
+// run checks the program and the web client for known vulnerabilities, writes the findings to w, and reports whether
+// the check passes.
 func run(w io.Writer) bool {
-	clean := true
+	programPasses := true
 	if advisories, err := scanProgram(); err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: Go modules:", err)
 	} else {
-		clean = report(w, advisories)
+		programPasses = report(w, advisories)
 	}
 
-	cmd := exec.Command("npm", "audit", "--omit=dev", "--json")
-	cmd.Dir = "services/gateway/web"
-	output, _ := cmd.Output() // the exit status is nonzero both for a vulnerability and for a registry error
+	audit := exec.Command("npm", "audit", "--omit=dev", "--json")
+	audit.Dir = "services/gateway/web"
+	output, _ := audit.Output() // the exit status is nonzero both for a vulnerability and for a registry error
 
 	vulnerablePackages, err := clientVulnerabilities(output)
 	if err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: packages of the web client:", err)
-		return clean
+		return programPasses
 	}
 
 	for _, name := range vulnerablePackages {
@@ -59,24 +61,26 @@ func run(w io.Writer) bool {
 	}
 
 	fmt.Fprintf(w, "Packages of the web client: %d vulnerable\n", len(vulnerablePackages))
-	return clean && len(vulnerablePackages) == 0
+	return programPasses && len(vulnerablePackages) == 0
 }
 
 // vulnerability is an advisory about a function in the program.
 type vulnerability struct {
-	id, summary, module, version, fixedVersion string
+	id, summary     string // of the advisory
+	module, version string // the affected module, and its version in the program
+	fixedVersion    string // "" if there is no fix yet
 	// inBaseline is true if baselineDatabase has the advisory, which makes it fail the check.
 	inBaseline bool
 }
 
 // scanProgram returns the advisories about functions in the program, in the order of their ids.
 func scanProgram() ([]vulnerability, error) {
-	newest, err := download(latestDatabase)
+	latestDir, err := downloadDatabase(latestDatabase)
 	if err != nil {
 		return nil, err
 	}
 
-	baseline, err := download(baselineDatabase)
+	baselineDir, err := downloadDatabase(baselineDatabase)
 	if err != nil {
 		return nil, err
 	}
@@ -87,32 +91,37 @@ func scanProgram() ([]vulnerability, error) {
 	}
 	defer os.RemoveAll(folder)
 
-	program := filepath.Join(folder, "tavolo") // built anew, because the release is stripped of function names
+	// Build the program here, because a release binary lacks the function names that govulncheck needs.
+	program := filepath.Join(folder, "tavolo")
 	build := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo")
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build program: %w: %s", err, out)
 	}
 
-	cmd := exec.Command("go", "run", scanner, "-db", "file://"+newest, "-mode", "binary", "-format", "json", program)
+	cmd := exec.Command("go", "run", govulncheckPackage,
+		"-db", "file://"+latestDir, "-mode", "binary", "-format", "json", program)
 	cmd.Stderr = os.Stderr
 	output, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("govulncheck: %w", err)
+		return nil, fmt.Errorf("run govulncheck: %w", err)
 	}
 
 	advisories, err := programVulnerabilities(bytes.NewReader(output))
+	if err != nil {
+		return nil, err
+	}
 	advisories = withoutFixedBy(releaseToolchain(), advisories)
 	for i := range advisories {
-		_, statErr := os.Stat(filepath.Join(baseline, advisories[i].id+".json"))
+		_, statErr := os.Stat(filepath.Join(baselineDir, advisories[i].id+".json"))
 		advisories[i].inBaseline = statErr == nil
 	}
 
-	return advisories, err
+	return advisories, nil
 }
 
-// releaseToolchain returns the toolchain that go.mod names, such as go1.26.10, or "" without one.
+// releaseToolchain returns the toolchain that go.mod names, such as go1.26.10, or "" if it names none.
 func releaseToolchain() string {
-	text, _ := os.ReadFile("go.mod") // the program was just built from it
+	text, _ := os.ReadFile("go.mod") // cannot fail: the program was just built from this file
 	for line := range strings.Lines(string(text)) {
 		if name, found := strings.CutPrefix(line, "toolchain "); found {
 			return strings.TrimSpace(name)
@@ -129,9 +138,9 @@ func withoutFixedBy(toolchain string, advisories []vulnerability) []vulnerabilit
 	})
 }
 
-// download fetches a version of the vulnerability database, which is a Go module, and returns the folder with its
-// advisories.
-func download(module string) (string, error) {
+// downloadDatabase fetches a version of the vulnerability database, which is a Go module, and returns the folder with
+// its advisories.
+func downloadDatabase(module string) (string, error) {
 	output, err := exec.Command("go", "mod", "download", "-json", module).Output()
 	var result struct{ Dir, Error string }
 	if decodeErr := json.Unmarshal(output, &result); decodeErr != nil || result.Dir == "" {
@@ -140,17 +149,17 @@ func download(module string) (string, error) {
 	return filepath.Join(result.Dir, "data", "osv"), nil
 }
 
-// programVulnerabilities reads the JSON messages of govulncheck. It leaves out advisories about modules whose
-// vulnerable functions are not in the program.
+// programVulnerabilities parses the JSON output of govulncheck, and returns the advisories sorted by id. It leaves out
+// an advisory if the program contains none of its vulnerable functions.
 func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
-	summaries := map[string]string{}
-	found := map[string]vulnerability{}
+	summariesByID := map[string]string{}
+	advisoriesByID := map[string]vulnerability{}
 	decoder := json.NewDecoder(messages)
 	for {
 		var message struct {
-			OSV     *struct{ ID, Summary string }
+			OSV     *struct{ ID, Summary string } // an advisory
 			Finding *struct {
-				OSV   string
+				OSV   string // id of the advisory
 				Fixed string `json:"fixed_version"`
 				Trace []struct{ Module, Version, Function string }
 			}
@@ -158,35 +167,38 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 		if err := decoder.Decode(&message); errors.Is(err, io.EOF) {
 			break
 		} else if err != nil {
-			return nil, fmt.Errorf("govulncheck: %w", err)
+			return nil, fmt.Errorf("decode output of govulncheck: %w", err)
 		}
 
 		if message.OSV != nil {
-			summaries[message.OSV.ID] = message.OSV.Summary
+			summariesByID[message.OSV.ID] = message.OSV.Summary
 		}
-		if f := message.Finding; f != nil && len(f.Trace) > 0 && f.Trace[0].Function != "" {
-			found[f.OSV] = vulnerability{id: f.OSV, module: f.Trace[0].Module,
-				version: f.Trace[0].Version, fixedVersion: f.Fixed}
+		if finding := message.Finding; finding != nil && len(finding.Trace) > 0 && finding.Trace[0].Function != "" {
+			affected := finding.Trace[0]
+			advisoriesByID[finding.OSV] = vulnerability{
+				id: finding.OSV, module: affected.Module, version: affected.Version, fixedVersion: finding.Fixed,
+			}
 		}
 	}
 
 	var advisories []vulnerability
-	for _, id := range slices.Sorted(maps.Keys(found)) {
-		advisory := found[id]
-		advisory.summary = summaries[id]
+	for _, id := range slices.Sorted(maps.Keys(advisoriesByID)) {
+		advisory := advisoriesByID[id]
+		advisory.summary = summariesByID[id]
 		advisories = append(advisories, advisory)
 	}
 
 	return advisories, nil
 }
 
-// report writes the advisories and reports whether the check passes.
+// report writes the advisories to w. It returns false if any of them is in the baseline database; a newer advisory does
+// not fail the check.
 func report(w io.Writer, advisories []vulnerability) bool {
-	clean := true
+	passes := true
 	for _, v := range advisories {
 		verdict := "NEW"
 		if v.inBaseline {
-			verdict, clean = "VULNERABLE", false
+			verdict, passes = "VULNERABLE", false
 		}
 
 		fixedVersion := cmp.Or(v.fixedVersion, "no version yet")
@@ -194,7 +206,7 @@ func report(w io.Writer, advisories []vulnerability) bool {
 	}
 
 	fmt.Fprintf(w, "Go modules: %d advisories about functions in the program\n", len(advisories))
-	return clean
+	return passes
 }
 
 // clientVulnerabilities returns the vulnerable packages in the output of npm audit.
@@ -204,12 +216,12 @@ func clientVulnerabilities(output []byte) ([]string, error) {
 		Vulnerabilities map[string]struct{ Severity string }
 	}
 	if err := json.Unmarshal(output, &result); err != nil {
-		return nil, fmt.Errorf("npm audit: %w", err)
+		return nil, fmt.Errorf("decode output of npm audit: %w", err)
 	}
 
 	if result.Vulnerabilities == nil {
 		status, _, _ := strings.Cut(result.Message, " - ") // the rest is the address of the registry
-		return nil, fmt.Errorf("the registry does not serve advisories (%s)", status)
+		return nil, fmt.Errorf("run npm audit: the npm registry returned no advisory data (%s)", status)
 	}
 
 	var packages []string

@@ -2,8 +2,8 @@
 //
 //	go run ./deploy/sbom PROGRAM VERSION >sbom.cdx.json
 //
-// The Go modules come from the program itself, the parts of the web client from its lock file. The same program gives
-// the same bytes: the file has no date and no random number.
+// It reads the Go modules from the program's binary, and the web client's packages from the npm lock file. The output
+// is reproducible: it has no date and no random number.
 package main
 
 import (
@@ -28,6 +28,7 @@ const lockFile = "services/gateway/web/package-lock.json"
 // stylesPackage is a development dependency whose styles and fonts the build copies into the client.
 const stylesPackage = "bootstrap-italia"
 
+// bom is a bill of materials in the format CycloneDX.
 type bom struct {
 	Format     string      `json:"bomFormat"`
 	Spec       string      `json:"specVersion"`
@@ -45,8 +46,8 @@ type component struct {
 	Ref     string `json:"bom-ref"`
 	Name    string `json:"name"`
 	Version string `json:"version"`
-	PURL    string `json:"purl,omitempty"`
-	CPE     string `json:"cpe,omitempty"` // for C code, which has no package
+	PURL    string `json:"purl,omitempty"` // package URL
+	CPE     string `json:"cpe,omitempty"`  // Common Platform Enumeration name, for C code that has no package URL
 	Hashes  []hash `json:"hashes,omitempty"`
 }
 
@@ -62,22 +63,24 @@ func main() {
 	}
 }
 
+// run writes the bill of materials to w. args are the path of the program and its version.
 func run(args []string, w io.Writer) error {
 	if len(args) != 2 {
 		return errors.New("usage: sbom PROGRAM VERSION")
 	}
 
-	info, err := buildinfo.ReadFile(args[0])
+	programPath, programVersion := args[0], args[1]
+	info, err := buildinfo.ReadFile(programPath)
 	if err != nil {
 		return fmt.Errorf("read build information: %w", err)
 	}
 
-	lock, err := os.ReadFile(lockFile)
+	lockJSON, err := os.ReadFile(lockFile)
 	if err != nil {
 		return fmt.Errorf("read lock file: %w", err)
 	}
 
-	client, err := clientPackages(lock)
+	npmPackages, err := clientPackages(lockJSON)
 	if err != nil {
 		return err
 	}
@@ -87,7 +90,7 @@ func run(args []string, w io.Writer) error {
 		return err
 	}
 
-	components := append(slices.Concat(goModules(info), client), component{
+	components := append(slices.Concat(goModules(info), npmPackages), component{
 		Type: "library", Ref: "sqlite", Name: "sqlite", Version: sqliteRelease,
 		CPE: "cpe:2.3:a:sqlite:sqlite:" + sqliteRelease + ":*:*:*:*:*:*:*",
 	})
@@ -97,7 +100,7 @@ func run(args []string, w io.Writer) error {
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(bom{
 		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: components,
-		Metadata: metadata{Component: component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: args[1]}},
+		Metadata: metadata{Component: component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: programVersion}},
 	})
 }
 
@@ -119,7 +122,8 @@ func goModules(info *buildinfo.BuildInfo) []component {
 	return components
 }
 
-// clientPackages returns the npm packages whose code, styles or fonts browsers get, in the order of their names.
+// clientPackages parses an npm lock file, and returns the packages whose code, styles or fonts are shipped to browsers,
+// sorted by name.
 func clientPackages(lock []byte) (components []component, err error) {
 	var file struct {
 		Packages map[string]struct {
@@ -128,7 +132,7 @@ func clientPackages(lock []byte) (components []component, err error) {
 		}
 	}
 	if err := json.Unmarshal(lock, &file); err != nil {
-		return nil, fmt.Errorf("%s: %w", lockFile, err)
+		return nil, fmt.Errorf("decode %s: %w", lockFile, err)
 	}
 
 	for path, pkg := range file.Packages {
@@ -140,7 +144,7 @@ func clientPackages(lock []byte) (components []component, err error) {
 
 		sum, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(pkg.Integrity, "sha512-"))
 		if err != nil || len(sum) != sha512.Size {
-			return nil, fmt.Errorf("%s: %s has no SHA-512", lockFile, name)
+			return nil, fmt.Errorf("read %s: package %s has no valid SHA-512 hash", lockFile, name)
 		}
 
 		purl := "pkg:npm/" + strings.Replace(name, "@", "%40", 1) + "@" + pkg.Version
@@ -154,9 +158,9 @@ func clientPackages(lock []byte) (components []component, err error) {
 	return components, nil
 }
 
-var sqliteDefine = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)
+var sqliteVersionPattern = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)
 
-// sqliteVersion returns the version of SQLite, whose C code the Go module contains.
+// sqliteVersion returns the version of the SQLite C code that the module go-sqlite3 bundles.
 func sqliteVersion() (string, error) {
 	folder, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "github.com/mattn/go-sqlite3").Output()
 	if err != nil {
@@ -168,9 +172,9 @@ func sqliteVersion() (string, error) {
 		return "", fmt.Errorf("read SQLite header: %w", err)
 	}
 
-	match := sqliteDefine.FindSubmatch(source)
+	match := sqliteVersionPattern.FindSubmatch(source)
 	if match == nil {
-		return "", errors.New("sqlite3-binding.h states no version")
+		return "", errors.New("read SQLite version: sqlite3-binding.h does not define SQLITE_VERSION")
 	}
 
 	return string(match[1]), nil

@@ -11,12 +11,14 @@ import (
 // requiredMemory is the memory that the data folders of all tests together need at most, in bytes.
 const requiredMemory = 2 << 30
 
-// dataFolder creates the folder for all temporary files. It lies in memory if there is enough: tests sync thousands
-// of small writes, and a disk would make them wait. It returns the environment that makes programs use this folder.
+// dataFolder creates the folder for the tests' temporary files, and returns an environment that makes programs use it.
+// The folder is in memory if there is enough space, because tests sync thousands of small writes.
 func dataFolder() (folder string, env []string, err error) {
-	var memory syscall.Statfs_t
 	const sharedMemory = "/dev/shm"
-	if syscall.Statfs(sharedMemory, &memory) == nil && memory.Bavail*uint64(memory.Bsize) >= requiredMemory {
+	var stat syscall.Statfs_t
+	statErr := syscall.Statfs(sharedMemory, &stat)
+	freeBytes := stat.Bavail * uint64(stat.Bsize)
+	if statErr == nil && freeBytes >= requiredMemory {
 		if folder, err = createFolder(sharedMemory); err == nil {
 			return folder, append(os.Environ(), "TMPDIR="+folder, "TAVOLO_TEST_IN_MEMORY=1"), nil
 		}
@@ -29,15 +31,16 @@ func dataFolder() (folder string, env []string, err error) {
 	return folder, append(os.Environ(), "TMPDIR="+folder), nil
 }
 
-// createFolder creates a folder with the same name in each run of a project: Go keeps the result of a test only as long
-// as the environment stays the same. The name is a new one if another run uses the folder, or was killed.
+// createFolder creates a temporary folder in parent. Every run in the same working directory gets the same name,
+// because a different TMPDIR would invalidate Go's test cache. If that folder already exists (from a concurrent or
+// killed run), it uses a random name.
 func createFolder(parent string) (string, error) {
-	project, err := os.Getwd()
+	workDir, err := os.Getwd()
 	if err != nil {
 		return "", err
 	}
 
-	folder := fmt.Sprintf("%s/tavolo-tests-%08x", parent, crc32.ChecksumIEEE([]byte(project)))
+	folder := fmt.Sprintf("%s/tavolo-tests-%08x", parent, crc32.ChecksumIEEE([]byte(workDir)))
 	if err = os.Mkdir(folder, 0o755); errors.Is(err, os.ErrExist) {
 		folder, err = os.MkdirTemp(parent, "tavolo-tests-")
 	}

@@ -22,6 +22,7 @@ type part struct {
 	command []string
 }
 
+// task returns a part with the given name that calls the Task runner with args.
 func task(name string, args ...string) part {
 	taskRunner := []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}
 	return part{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
@@ -36,19 +37,20 @@ var batchModePrefix = func() []string {
 	return []string{"chrt", "--batch", "0"}
 }()
 
-// The stages run one after the other, and the parts of a stage at the same time. The Go tests keep all processors busy.
-// Browser tests often wait, and the small parts use that time.
+// The stages run one after the other, and the parts of a stage run concurrently. The Go tests keep all processors busy.
+// The browser tests often wait, so the small parts share their stage.
 var (
 	allStages = [][]part{
 		{
 			task("checks", "check", "proto"), task("client tests", "client-tests"),
-			// With the installed Go, because `task advisories` may have to compile everything again with another one.
+			// Run this with the installed Go, because `task advisories` may recompile everything with another
+			// toolchain.
 			{name: "advisories", command: slices.Concat(batchModePrefix, []string{"go", "run", "./deploy/advisories"})},
 			task("browser tests", "browser-tests"),
 		},
 		{task("Go tests", "go-tests", "--", "-count=1")},
 	}
-	// Go knows which tests a change concerns, and skips the others. The remaining ones leave time for the checks.
+	// changedStages relies on Go's test cache to skip unaffected tests, which leaves processor time for the checks.
 	changedStages = [][]part{{task("Go tests", "go-tests"), task("checks", "check", "proto")}}
 )
 
@@ -64,6 +66,7 @@ func main() {
 	}
 }
 
+// run runs the stages in order, also after a failure. It then prints a table of durations and the failed tests.
 func run(stages [][]part) error {
 	folder, env, err := dataFolder()
 	if err != nil {
@@ -73,22 +76,23 @@ func run(stages [][]part) error {
 
 	var table, output bytes.Buffer
 	var errs []error
-	start, atStart := time.Now(), readProcessorTime()
+	start, cpuAtStart := time.Now(), readProcessorTime()
 
 	for _, stage := range stages {
-		before := readProcessorTime()
+		cpuBeforeStage := readProcessorTime()
 		results := runStage(stage, env, io.MultiWriter(os.Stdout, &output))
-		usage := readProcessorTime().since(before)
+		cpuUsage := readProcessorTime().since(cpuBeforeStage)
 		for _, r := range results {
-			fmt.Fprintf(&table, rowFormat, r.name, r.duration.Seconds(), usage)
-			usage = "at the same time"
+			fmt.Fprintf(&table, rowFormat, r.name, r.duration.Seconds(), cpuUsage)
+			cpuUsage = "at the same time" // only the first row of a stage shows the usage
 			if r.err != nil {
-				errs = append(errs, fmt.Errorf("%s failed: %w", r.name, r.err))
+				errs = append(errs, fmt.Errorf("run %s: %w", r.name, r.err))
 			}
 		}
 	}
 
-	fmt.Fprintf(&table, rowFormat, "together", time.Since(start).Seconds(), readProcessorTime().since(atStart))
+	totalSeconds, totalUsage := time.Since(start).Seconds(), readProcessorTime().since(cpuAtStart)
+	fmt.Fprintf(&table, rowFormat, "together", totalSeconds, totalUsage)
 	fmt.Print("\n", table.String(), repeatFailures(output.String()))
 	return errors.Join(errs...)
 }
@@ -101,7 +105,8 @@ type result struct {
 	duration time.Duration
 }
 
-// runStage runs parts at the same time. The first one writes to output at once, and the others when all have ended.
+// runStage runs parts concurrently. The first part writes directly to output. The output of the other parts is
+// buffered, and written when all parts have finished.
 func runStage(parts []part, env []string, output io.Writer) []result {
 	results := make([]result, len(parts))
 	buffers := make([]bytes.Buffer, len(parts))

@@ -13,30 +13,31 @@ type processorTime struct {
 	total  float64
 }
 
-// readProcessorTime reads the counters of the Linux kernel. They are zero elsewhere.
+// readProcessorTime reads the CPU counters of the Linux kernel. On other systems it returns zeros.
 func readProcessorTime() processorTime {
 	content, _ := os.ReadFile("/proc/stat")
 	return parseProcessorTime(string(content))
 }
 
+// parseProcessorTime parses the first line of /proc/stat. It returns zeros if the line is malformed.
 func parseProcessorTime(stat string) processorTime {
-	var user, nice, system, idle, disk, interrupts, softInterrupts, stolen float64
-	_, err := fmt.Sscan(strings.TrimPrefix(stat, "cpu"), &user, &nice, &system, &idle, &disk,
+	var user, nice, system, idle, ioWait, interrupts, softInterrupts, stolen float64
+	_, err := fmt.Sscan(strings.TrimPrefix(stat, "cpu"), &user, &nice, &system, &idle, &ioWait,
 		&interrupts, &softInterrupts, &stolen)
 	if err != nil {
 		return processorTime{}
 	}
-	return processorTime{
-		idle: idle + disk, stolen: stolen, total: user + nice + system + idle + disk + interrupts + softInterrupts + stolen,
-	}
+	total := user + nice + system + idle + ioWait + interrupts + softInterrupts + stolen
+	return processorTime{idle: idle + ioWait, stolen: stolen, total: total}
 }
 
-// since describes which shares of the time after an earlier reading were idle and stolen, or returns "" if unknown.
+// since formats the percentages of idle and stolen processor time between earlier and t. It returns "" if the counters
+// have not advanced.
 func (t processorTime) since(earlier processorTime) string {
 	total := t.total - earlier.total
 	if total <= 0 {
 		return ""
 	}
-	idle, stolen := 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total
-	return fmt.Sprintf("processors idle %2.0f %%, used by other machines %2.0f %%", idle, stolen)
+	idlePercent, stolenPercent := 100*(t.idle-earlier.idle)/total, 100*(t.stolen-earlier.stolen)/total
+	return fmt.Sprintf("processors idle %2.0f %%, used by other machines %2.0f %%", idlePercent, stolenPercent)
 }
