@@ -8,14 +8,14 @@ import (
 // NewCommand returns a Command whose oneof is set to body. It panics if body is not one of the command types.
 func NewCommand(body proto.Message) *Command {
 	cmd := &Command{}
-	m := cmd.ProtoReflect()
-	fields := m.Descriptor().Oneofs().ByName("of").Fields()
-	for i := range fields.Len() {
-		if f := fields.Get(i); f.Message() == body.ProtoReflect().Descriptor() {
-			m.Set(f, protoreflect.ValueOfMessage(body.ProtoReflect()))
+	reflected := cmd.ProtoReflect()
+	bodyFields := reflected.Descriptor().Oneofs().ByName("of").Fields()
+	for i := range bodyFields.Len() {
+		if field := bodyFields.Get(i); field.Message() == body.ProtoReflect().Descriptor() {
+			reflected.Set(field, protoreflect.ValueOfMessage(body.ProtoReflect()))
 			return cmd
 		}
 	}
 
-	panic("commandv1: not the body of a command: " + string(body.ProtoReflect().Descriptor().FullName()))
+	panic("commandv1: NewCommand got an unknown command type: " + string(body.ProtoReflect().Descriptor().FullName()))
 }

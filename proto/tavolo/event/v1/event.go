@@ -19,17 +19,17 @@ var factFields = sync.OnceValue(func() map[protoreflect.FullName]protoreflect.Fi
 	return fields
 })
 
-// NewEvent returns an Event with the payload fact that occurred at the given time. It panics if fact is not one of the
-// event payload types.
+// NewEvent wraps a payload (fact) in an Event with the given time. It panics if fact is not one of the event payload
+// types.
 func NewEvent(occurredAt *timestamppb.Timestamp, fact proto.Message) *Event {
-	m := fact.ProtoReflect()
-	field, ok := factFields()[m.Descriptor().FullName()]
+	payload := fact.ProtoReflect()
+	field, ok := factFields()[payload.Descriptor().FullName()]
 	if !ok {
-		panic("eventv1: not an event payload type: " + string(m.Descriptor().FullName()))
+		panic("eventv1: not an event payload type: " + string(payload.Descriptor().FullName()))
 	}
 
 	e := &Event{OccurredAt: occurredAt}
-	e.ProtoReflect().Set(field, protoreflect.ValueOfMessage(m))
+	e.ProtoReflect().Set(field, protoreflect.ValueOfMessage(payload))
 	return e
 }
 
@@ -43,8 +43,8 @@ func (e *Event) Name() string {
 	return ""
 }
 
-// DestroyedKeys returns the ids of the encryption keys that must be destroyed because the event replaces or withdraws
-// their texts. Most events have none.
+// DestroyedKeys returns the ids of the encryption keys that must be destroyed after this event, to erase the texts that
+// it replaces or withdraws. Most events have none.
 func (e *Event) DestroyedKeys() [][]byte {
 	switch fact := e.GetFact().(type) {
 	case *Event_ContributionWorded:

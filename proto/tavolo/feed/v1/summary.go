@@ -23,12 +23,16 @@ func Wording(decision Summarized) string {
 	return decision.GetQuestion()
 }
 
-// State returns the code of a decision's current state, such as "adopted" or "reversed". Older messages have no
-// summary, so for them it returns the code of the vote's outcome, or "" if there is none. The code's translation has
-// the catalogue key outcome/<code>.
+// State returns the code of a decision's current state, such as "adopted" or "reversed", or "" if it is unknown. The
+// code's translation has the catalogue key outcome/<code>.
 func State(decision Summarized) string {
-	if summary := decision.GetSummary(); summary != nil || decision.GetOutcome() == eventv1.Outcome_OUTCOME_UNSPECIFIED {
+	if summary := decision.GetSummary(); summary != nil {
 		return summary.GetState()
+	}
+
+	// Messages from older versions have no summary, so use the outcome of the vote.
+	if decision.GetOutcome() == eventv1.Outcome_OUTCOME_UNSPECIFIED {
+		return ""
 	}
 	return strings.ToLower(strings.TrimPrefix(decision.GetOutcome().String(), "OUTCOME_"))
 }
