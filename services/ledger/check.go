@@ -31,7 +31,7 @@ func checkBatch(batch *commandv1.CommandBatch) (workspace string, keys []aggrega
 			return "", nil, withCommandIndex(decider.Refuse("command/without-id"), i)
 		}
 
-		// These commands belong to the ballots service. In the log, they would reveal who voted or answered what.
+		// Secret votes and survey answers go to the ballots service. In the log, they would reveal who chose what.
 		if cmd.GetCastSecretBallot() != nil || cmd.GetSubmitSecretAnswers() != nil || cmd.GetSubmitInfluence() != nil {
 			return "", nil, withCommandIndex(decider.Refuse("command/not-for-the-log"), i)
 		}
@@ -64,20 +64,21 @@ var textMessageName = (&commandv1.Text{}).ProtoReflect().Descriptor().FullName()
 // texts, so that they can be erased by destroying their keys.
 func hasClearText(m protoreflect.Message) bool {
 	if m.Descriptor().FullName() == textMessageName {
-		t, ok := m.Interface().(*commandv1.Text)
-		return ok && t.GetSealed() == nil
+		text, ok := m.Interface().(*commandv1.Text)
+		isEncrypted := text.GetSealed() != nil
+		return ok && !isEncrypted
 	}
 
 	hasClear := false
-	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
-		case f.Message() == nil || f.IsMap(): // scalars and maps contain no Text
-		case f.IsList():
-			for i := range v.List().Len() {
-				hasClear = hasClear || hasClearText(v.List().Get(i).Message())
+		case field.Message() == nil || field.IsMap(): // scalars and maps contain no Text
+		case field.IsList():
+			for i := range value.List().Len() {
+				hasClear = hasClear || hasClearText(value.List().Get(i).Message())
 			}
 		default:
-			hasClear = hasClear || hasClearText(v.Message())
+			hasClear = hasClear || hasClearText(value.Message())
 		}
 		return !hasClear
 	})

@@ -31,9 +31,9 @@ var (
 // last attempt it returns the conflict to the client.
 const maxAttempts = 7
 
-// backOff sleeps after a conflict, twice as long with each attempt. After the first attempt it does not sleep. The
-// pause is needed in a cluster, where the server that answers reads can lag behind the one that rejected the append:
-// usually very briefly, but by about a second after a restart.
+// backOff sleeps after an append conflict: not at all after attempt 1, for firstBackOff after attempt 2, and then twice
+// as long each time. In a cluster, the server that answers reads can lag behind the server that rejected the append.
+// The lag is usually very short, but about a second after a restart.
 func backOff(ctx context.Context, attempt int) {
 	if attempt == 1 {
 		return
@@ -45,8 +45,8 @@ func backOff(ctx context.Context, attempt int) {
 }
 
 // isConflict reports whether err means that another process appended first, so that the command should be decided again
-// on fresh state. That includes a reused command id: another ledger has stored the same command, and the next attempt
-// will return its receipt.
+// on fresh state. A reused command id counts too: another ledger has stored the same command, and the next attempt will
+// return the stored receipt.
 func isConflict(err error) bool {
 	return errors.Is(err, errConflict) || decider.CodeOf(err) == eventlog.CodeIDReused
 }
@@ -65,32 +65,36 @@ const logSchema = 1
 // Handle decides a batch of commands for one workspace and appends the resulting commits. If any command is refused,
 // nothing is appended. See maxBatch for the atomicity of very large batches.
 func (l *Ledger) Handle(ctx context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
-	workspace, keys, err := checkBatch(batch)
+	workspace, targets, err := checkBatch(batch)
 	if err != nil {
 		return nil, err
 	}
 
-	// A single command that involves no other aggregate goes through its aggregate's queue, so that concurrent commands
-	// share one append.
-	isSingleAggregate := len(batch.Commands) == 1 && !aggregate.InvolvesOtherAggregates(batch.Commands[0])
-	if isSingleAggregate && keys[0].Kind != aggregate.Workspace {
+	// Queue a simple command, so that concurrent commands to its aggregate share one append. A command to the workspace
+	// itself is not queued, because it may have to create the log.
+	if isSingleAggregateCommand(batch) && targets[0].Kind != aggregate.Workspace {
 		if err := l.checkDiskSpace(); err != nil {
 			return nil, err
 		}
 		queued := newQueuedCommand(ctx, batch.Commands[0])
-		l.enqueue(aggregateRef{workspace, keys[0]}, queued)
+		l.enqueue(aggregateRef{workspace, targets[0]}, queued)
 		return queued.result()
 	}
 
-	return l.handleBatch(ctx, workspace, batch, keys)
+	return l.handleBatch(ctx, workspace, batch, targets)
+}
+
+// isSingleAggregateCommand reports whether a batch is one command that involves only its target aggregate.
+func isSingleAggregateCommand(batch *commandv1.CommandBatch) bool {
+	return len(batch.Commands) == 1 && !aggregate.InvolvesOtherAggregates(batch.Commands[0])
 }
 
 // handleBatch locks all aggregates that a batch reads or changes, and then decides and appends the batch. After a
-// conflict with another process, it reloads these aggregates and tries again. keys[i] is the target of command i.
+// conflict with another process, it reloads these aggregates and tries again. Command i addresses targets[i].
 func (l *Ledger) handleBatch(
-	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key,
 ) (*commandv1.Receipt, error) {
-	related, err := l.relatedAggregates(ctx, workspace, batch, keys)
+	related, err := l.relatedAggregates(ctx, workspace, batch, targets)
 	if err != nil {
 		return nil, err
 	}
@@ -107,30 +111,29 @@ func (l *Ledger) handleBatch(
 	unlock := l.writeLocks.lock(slices.Compact(lockKeys))
 	defer unlock()
 
-	// A command "spreads" if it also involves other aggregates than its target.
-	isSingleAggregate := len(batch.Commands) == 1 && !aggregate.InvolvesOtherAggregates(batch.Commands[0])
+	isSingleAggregate := isSingleAggregateCommand(batch)
 	firstTry := true
 	for attempt := 1; ; attempt++ {
-		receipt, err := l.decideAndAppend(ctx, workspace, batch, keys, firstTry)
+		receipt, err := l.decideAndAppend(ctx, workspace, batch, targets, firstTry)
 		if !isConflict(err) || attempt == maxAttempts {
 			return receipt, err
 		}
 		firstTry = false
 
 		backOff(ctx, attempt)
-		if isSingleAggregate { // catching up is faster than a replay, and the aggregate's queue is waiting
-			if advanced := l.catchUp(ctx, aggregateRef{workspace, keys[0]}); advanced {
+		if isSingleAggregate { // read only the new commits; a full replay would hold up the queued commands
+			if advanced := l.catchUp(ctx, aggregateRef{workspace, targets[0]}); advanced {
 				attempt = 0 // reads are returning new commits, so restart the backoff
 			}
 			continue
 		}
 
+		// Evict the stale aggregates. Their fresh state may involve further aggregates, for example if another ledger
+		// has opened a vote, so look those up and evict them too.
 		l.cache.evict(workspace, related)
-		// Compute the related aggregates again, because another ledger may have opened a vote meanwhile.
-		if related, err = l.relatedAggregates(ctx, workspace, batch, keys); err != nil {
+		if related, err = l.relatedAggregates(ctx, workspace, batch, targets); err != nil {
 			return nil, err
 		}
-
 		l.cache.evict(workspace, related)
 	}
 }
@@ -140,16 +143,16 @@ func lockKey(workspace string, key aggregate.Key) string {
 	return workspace + "/" + string(key.Kind) + "/" + key.ID
 }
 
-// relatedAggregates returns keys, plus all other aggregates that the commands of the batch read or change. The result
-// may contain duplicates.
+// relatedAggregates returns the keys of all aggregates that a batch reads or changes, starting with the commands'
+// targets. The result may contain duplicates.
 func (l *Ledger) relatedAggregates(
-	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key,
 ) ([]aggregate.Key, error) {
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.loadAggregate(ctx, workspace, key) }
 
-	related := slices.Clone(keys)
+	related := slices.Clone(targets)
 	for i, cmd := range batch.Commands {
-		others, err := aggregate.RelatedKeys(keys[i], cmd, load)
+		others, err := aggregate.RelatedKeys(targets[i], cmd, load)
 		if err != nil {
 			return nil, err
 		}
@@ -162,13 +165,13 @@ func (l *Ledger) relatedAggregates(
 // decideAndAppend makes one attempt at a batch: it decides the commands in order on copies of their aggregates, and
 // appends all commits at once.
 func (l *Ledger) decideAndAppend(
-	ctx context.Context, workspace string, batch *commandv1.CommandBatch, keys []aggregate.Key, firstTry bool,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key, firstTry bool,
 ) (*commandv1.Receipt, error) {
-	now, done, err := l.beginRecording(ctx, workspace)
+	now, endRecording, err := l.beginRecording(ctx, workspace)
 	if err != nil {
 		return nil, err
 	}
-	defer done()
+	defer endRecording()
 
 	tx := l.newTransaction(ctx, workspace, now)
 	receipt := &commandv1.Receipt{}
@@ -176,30 +179,34 @@ func (l *Ledger) decideAndAppend(
 	for i, cmd := range batch.Commands {
 		// On the first try, save a read by assuming that an aggregate to be created does not exist yet. If it does, the
 		// append fails with a conflict.
-		assumeNew := firstTry && createsAggregate(cmd)
-		if assumeNew && tx.changedAggregates[keys[i]] == nil && l.cache.get(workspace, keys[i]) == nil {
-			l.cache.put(workspace, keys[i], aggregate.New(keys[i]))
+		target := targets[i]
+		if firstTry && createsAggregate(cmd) {
+			isInMemory := tx.changedAggregates[target] != nil || l.cache.get(workspace, target) != nil
+			if !isInMemory {
+				l.cache.put(workspace, target, aggregate.New(target))
+			}
 		}
 
-		state, err := tx.load(keys[i])
+		state, err := tx.load(target)
 		if err != nil {
 			return nil, err
 		}
 
 		// A command whose id is already in the log gets its earlier receipt.
-		if seq, repeated := state.FindCommit(cmd.Id); repeated {
-			last, err := l.lastSequenceOfCommand(ctx, workspace, cmd, seq)
+		if firstSeq, repeated := state.FindCommit(cmd.Id); repeated {
+			lastCommandSeq, err := l.lastSequenceOfCommand(ctx, workspace, cmd, firstSeq)
 			if err != nil {
 				return nil, err
 			}
-			receipt.Sequence = max(receipt.Sequence, last)
-			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAnswer(state, seq), receipt.AwaitsAnswer)
+			receipt.Sequence = max(receipt.Sequence, lastCommandSeq)
+			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAgreement(state, firstSeq), receipt.AwaitsAnswer)
 			continue
 		}
 
 		events, err := aggregate.Decide(state, cmd, tx.load, now)
-		if len(events) == 0 && firstTry && len(batch.Commands) == 1 { // without an append, nothing detects a stale cache
-			if evicted := l.evictStaleAggregates(ctx, workspace, tx.loadedAt); evicted {
+		// A refusal or a no-op may be due to a stale cache, and has no append that would detect it.
+		if len(events) == 0 && firstTry && len(batch.Commands) == 1 {
+			if evicted := l.evictStaleAggregates(ctx, workspace, tx.loadedSeqs); evicted {
 				return nil, errConflict
 			}
 		}
@@ -212,7 +219,7 @@ func (l *Ledger) decideAndAppend(
 			continue
 		}
 
-		receipt.AwaitsAnswer = cmp.Or(awaitsAnswer(events), receipt.AwaitsAnswer)
+		receipt.AwaitsAnswer = cmp.Or(awaitsAgreement(events), receipt.AwaitsAnswer)
 		if err := tx.recordCommand(state, cmd, i, events); err != nil {
 			return nil, err
 		}
@@ -222,81 +229,78 @@ func (l *Ledger) decideAndAppend(
 		return receipt, nil
 	}
 
-	if batch.Commands[0].GetFoundWorkspace() != nil {
+	if createsWorkspace := batch.Commands[0].GetFoundWorkspace() != nil; createsWorkspace {
 		if err := l.log.Create(ctx, workspace); err != nil {
 			return nil, err
 		}
 	}
 
-	for _, p := range tx.pending {
-		p.Commit.RecordedAt = timestamppb.New(now)
-	}
-
-	lastSeq, err := l.append(ctx, workspace, tx.pending)
+	lastSeq, err := l.appendTransaction(ctx, workspace, tx)
 	if err != nil {
 		return nil, err
 	}
 
-	l.cache.applyBatch(workspace, tx.pending, lastSeq)
 	receipt.Sequence = max(receipt.Sequence, lastSeq)
 	receipt.Commits = uint32(len(tx.pending))
 
 	return receipt, nil
 }
 
-// lastSequenceOfCommand returns the sequence of the last commit of a repeated command, whose first commit is at seq.
-// The receipt needs it, so that a client can wait until all effects of the command are visible.
+// lastSequenceOfCommand returns the sequence of the last commit that an already stored command produced. Its first
+// commit is at firstSeq. The receipt needs the last sequence, so that a client can wait until all effects are visible.
 func (l *Ledger) lastSequenceOfCommand(
-	ctx context.Context, workspace string, cmd *commandv1.Command, seq uint64,
+	ctx context.Context, workspace string, cmd *commandv1.Command, firstSeq uint64,
 ) (uint64, error) {
 	// Only a command that involves other aggregates has further commits. They directly follow the first one.
 	if !aggregate.InvolvesOtherAggregates(cmd) {
-		return seq, nil
+		return firstSeq, nil
 	}
 
-	for recorded, err := range l.log.Read(ctx, workspace, seq+1, 0) {
+	const toEnd = 0
+	lastSeq := firstSeq
+	for recorded, err := range l.log.Read(ctx, workspace, firstSeq+1, toEnd) {
 		if err != nil {
 			return 0, err
 		}
-		if !strings.HasPrefix(recorded.Commit.Id, cmd.Id+"-") {
+		if !strings.HasPrefix(recorded.Commit.Id, cmd.Id+"-") { // further commits have the ids <id>-1, <id>-2, …
 			break
 		}
-		seq = recorded.Seq
+		lastSeq = recorded.Seq
 	}
 
-	return seq, nil
+	return lastSeq, nil
 }
 
-// awaitsAnswer returns the value for Receipt.AwaitsAnswer: a pointer to true if a participant still has to agree to a
-// dispute settlement that the events propose, and nil otherwise.
-func awaitsAnswer(events []*eventv1.Event) *bool {
+// awaitsAgreement returns a pointer to true if the events propose to settle a dispute, because a participant still has
+// to agree to that proposal. Otherwise it returns nil. The result is for the optional field Receipt.AwaitsAnswer.
+func awaitsAgreement(events []*eventv1.Event) *bool {
 	if slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSettlementProposed() != nil }) {
 		return proto.Bool(true)
 	}
 	return nil
 }
 
-// commitAwaitsAnswer returns the value for Receipt.AwaitsAnswer when a command is repeated. It points to true if the
-// stored commit at seq is the latest settlement proposal for an open dispute, and is nil otherwise.
-func commitAwaitsAnswer(a *aggregate.Aggregate, seq uint64) *bool {
-	if a.Decision != nil && a.Decision.IsLatestSettlementProposal(seq) {
+// commitAwaitsAgreement returns a pointer to true if the stored commit at seq is the latest proposal to settle an open
+// dispute, and otherwise nil. The result is for the optional field Receipt.AwaitsAnswer of a repeated command.
+func commitAwaitsAgreement(state *aggregate.Aggregate, seq uint64) *bool {
+	if state.Decision != nil && state.Decision.IsLatestSettlementProposal(seq) {
 		return proto.Bool(true)
 	}
 	return nil
 }
 
 // evictStaleAggregates evicts the aggregates that have changed since they were loaded, and reports whether it evicted
-// any. loadedAt has the last sequence of each aggregate when it was loaded. An aggregate that cannot be checked is
+// any. loadedSeqs has the last sequence of each aggregate when it was loaded. An aggregate that cannot be checked is
 // evicted too.
 //
-// Callers need this if a command appends nothing, because normally it is the append that detects a stale cache.
+// Normally a failed append reveals a stale cache, so only commands that append nothing need this check.
 func (l *Ledger) evictStaleAggregates(
-	ctx context.Context, workspace string, loadedAt map[aggregate.Key]uint64,
+	ctx context.Context, workspace string, loadedSeqs map[aggregate.Key]uint64,
 ) (evicted bool) {
-	for key, seq := range loadedAt {
-		newer, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, seq)
+	for key, seq := range loadedSeqs {
+		newerCommits, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, seq)
 		checkFailed := err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace
-		if len(newer) > 0 || checkFailed {
+		if len(newerCommits) > 0 || checkFailed {
 			l.cache.evict(workspace, []aggregate.Key{key})
 			evicted = true
 		}
@@ -311,17 +315,29 @@ func createsAggregate(cmd *commandv1.Command) bool {
 	case *commandv1.Command_PrepareSession, *commandv1.Command_ProposeItem, *commandv1.Command_OpenQuestionnaire:
 		return true
 	case *commandv1.Command_PoseDecision:
-		return !c.PoseDecision.Reword
+		return !c.PoseDecision.Reword // rewording changes an existing decision
 	}
 	return false
 }
 
-// append appends one or more commits to the log, and returns the sequence of the last one.
-func (l *Ledger) append(ctx context.Context, workspace string, pending []eventlog.Pending) (uint64, error) {
-	if len(pending) == 1 {
-		return l.log.Append(ctx, workspace, pending[0].Commit, pending[0].After)
+// appendTransaction timestamps the pending commits of tx, appends them to the log and applies them to the cache. It
+// returns the sequence of the last commit.
+func (l *Ledger) appendTransaction(ctx context.Context, workspace string, tx *transaction) (lastSeq uint64, err error) {
+	for _, p := range tx.pending {
+		p.Commit.RecordedAt = timestamppb.New(tx.now)
 	}
-	return l.log.AppendAll(ctx, workspace, pending)
+
+	if len(tx.pending) == 1 {
+		lastSeq, err = l.log.Append(ctx, workspace, tx.pending[0].Commit, tx.pending[0].After)
+	} else {
+		lastSeq, err = l.log.AppendAll(ctx, workspace, tx.pending)
+	}
+	if err != nil {
+		return 0, err
+	}
+
+	l.cache.applyBatch(workspace, tx.pending, lastSeq)
+	return lastSeq, nil
 }
 
 // loadAggregate returns the state of an aggregate from the cache, or else replays it from the log and caches it. The
@@ -333,7 +349,7 @@ func (l *Ledger) loadAggregate(ctx context.Context, workspace string, key aggreg
 
 	state := aggregate.New(key)
 	commits, err := l.log.LoadLatest(ctx, workspace, string(key.Kind), key.ID, 0)
-	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace {
+	if err != nil && decider.CodeOf(err) != eventlog.CodeNoWorkspace { // a workspace without a log has no commits yet
 		return nil, err
 	}
 

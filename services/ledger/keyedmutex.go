@@ -5,14 +5,14 @@ import "sync"
 // keyedMutex is a set of mutexes, one for each string key. The ledger locks each aggregate with it, so that concurrent
 // commands wait for each other instead of causing conflicts in the log. The zero value is ready to use.
 type keyedMutex struct {
-	mu   sync.Mutex
-	held map[string]*countedMutex // by key; has only the mutexes that are locked or awaited
+	mu    sync.Mutex
+	byKey map[string]*countedMutex // has only the mutexes that are locked or awaited
 }
 
 // countedMutex is a mutex with a reference count, so that keyedMutex can delete it when it is unused.
 type countedMutex struct {
 	sync.Mutex
-	waiters int // goroutines that hold the mutex or wait for it; guarded by keyedMutex.mu
+	refCount int // goroutines that hold the mutex or wait for it; guarded by keyedMutex.mu
 }
 
 // lock locks the mutex of each key, and returns a function that unlocks them all. To avoid deadlocks, keys must be
@@ -21,17 +21,17 @@ func (k *keyedMutex) lock(keys []string) (unlock func()) {
 	var locked []*countedMutex
 	for _, key := range keys {
 		k.mu.Lock()
-		if k.held == nil {
-			k.held = map[string]*countedMutex{}
+		if k.byKey == nil {
+			k.byKey = map[string]*countedMutex{}
 		}
 
-		mutex := k.held[key]
+		mutex := k.byKey[key]
 		if mutex == nil {
 			mutex = &countedMutex{}
-			k.held[key] = mutex
+			k.byKey[key] = mutex
 		}
 
-		mutex.waiters++
+		mutex.refCount++
 		k.mu.Unlock()
 
 		mutex.Lock()
@@ -43,9 +43,9 @@ func (k *keyedMutex) lock(keys []string) (unlock func()) {
 		defer k.mu.Unlock()
 		for i, mutex := range locked {
 			mutex.Unlock()
-			mutex.waiters--
-			if mutex.waiters == 0 {
-				delete(k.held, keys[i])
+			mutex.refCount--
+			if mutex.refCount == 0 {
+				delete(k.byKey, keys[i])
 			}
 		}
 	}

@@ -1,13 +1,13 @@
-// Package ledger accepts commands and is the only writer of the log: it loads state, decides, appends and replies.
-// Handle is the entry point; single commands to one aggregate pass through the queue in queue.go.
+// Package ledger accepts commands and is the only writer of the event log: it loads state, decides, appends and
+// replies. Handle is the entry point; single commands to one aggregate pass through the queue in queue.go.
 //
 //	cmd.<workspace> ──► fold (cached) ──► Decide (pure) ──► commit ──► append at the expected sequence
 //
-// The ledger accepts or refuses a batch as a whole. It replies only after the log has synced (INV-01), and a
-// repeated command id gets the first receipt again (INV-05). After a conflict with another writer it reads the
-// aggregate and decides again.
+// The ledger accepts or refuses a batch as a whole. It replies only after the log has synced (INV-01), and a repeated
+// command id gets the first receipt again (INV-05). After a conflict with another writer it reads the aggregate and
+// decides again.
 //
-// The rules are in pkg/domain. The gateway seals texts before they get here, and services/views serves reads.
+// The rules are in pkg/domain. The gateway encrypts texts before they get here, and services/views serves reads.
 package ledger
 
 import (
@@ -46,9 +46,9 @@ type Ledger struct {
 	clock          func() time.Time
 	logger         *slog.Logger
 	cache          *aggregateCache
-	writeLocks     keyedMutex
-	queues         queues
-	times          recordedTimes
+	writeLocks     keyedMutex // one lock for each aggregate
+	queues         queues     // the commands that wait for each aggregate
+	timestamps     recordedTimes
 	checkDiskSpace func() error
 	lastProbe      writeProbe
 
@@ -57,7 +57,8 @@ type Ledger struct {
 
 // Start subscribes to commands and handles them until Stop.
 func Start(o Options) (*Ledger, error) {
-	log, err := eventlog.New(o.Conn, eventlog.Replicated(max(1, o.Replicas)))
+	replicas := max(1, o.Replicas)
+	log, err := eventlog.New(o.Conn, eventlog.Replicated(replicas))
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +91,7 @@ func (l *Ledger) handleRequest(ctx context.Context, data []byte) ([]byte, error)
 	if err := proto.Unmarshal(data, batch); err != nil {
 		return nil, errUnreadableRequest
 	}
-	if batch.Trial && len(batch.Commands) == 0 { // a readiness check
+	if isReadinessCheck := batch.Trial && len(batch.Commands) == 0; isReadinessCheck {
 		return nil, l.probeWrite(ctx)
 	}
 

@@ -28,7 +28,7 @@ import (
 // The ledger replies to a command only after its commit and all earlier commits of the round are synced. That also
 // holds for a refusal, because an earlier command of the round may be its cause.
 
-// queues holds the commands that wait for each aggregate. An aggregate has an entry, possibly empty, exactly while a
+// queues holds the commands that wait for each aggregate. An aggregate has an entry, which may be empty, as long as a
 // goroutine is handling its commands.
 type queues struct {
 	mu          sync.Mutex
@@ -50,7 +50,8 @@ type queuedCommand struct {
 	finished bool // finish was called; used only by the goroutine that handles the queue
 	receipt  *commandv1.Receipt
 	err      error
-	// commitsNeeded is how many commits of the shared append must be stored before this command can be answered.
+	// commitsNeeded is how many commits must be stored before this command can be answered. Queued commands share one
+	// append, and each command needs its own commit and all earlier commits of that append.
 	commitsNeeded int
 }
 
@@ -78,8 +79,8 @@ func (queued *queuedCommand) result() (*commandv1.Receipt, error) {
 // at once. Otherwise it handles the commands itself, and starts a goroutine for any commands that arrive meanwhile.
 func (l *Ledger) enqueue(target aggregateRef, commands ...*queuedCommand) {
 	l.queues.mu.Lock()
-	waiting, busy := l.queues.byAggregate[target]
-	if !busy {
+	waiting, hasHandler := l.queues.byAggregate[target]
+	if !hasHandler {
 		waiting = &[]*queuedCommand{}
 		l.queues.byAggregate[target] = waiting
 	}
@@ -87,10 +88,11 @@ func (l *Ledger) enqueue(target aggregateRef, commands ...*queuedCommand) {
 	*waiting = append(*waiting, commands...)
 	l.queues.mu.Unlock()
 
-	if busy {
+	if hasHandler {
 		return
 	}
 
+	// Handle only the first round here, so that the caller does not wait for later arrivals.
 	l.handleQueued(target, l.takeQueued(target))
 	if nextRound := l.takeQueued(target); nextRound != nil {
 		go func() {
@@ -118,8 +120,8 @@ func (l *Ledger) takeQueued(target aggregateRef) []*queuedCommand {
 	return taken
 }
 
-// handleQueued decides and answers the queued commands of one aggregate. It handles several commands in one round. If
-// that round panics, it handles each command separately, so that only the faulty one fails.
+// handleQueued decides and answers the queued commands of one aggregate. Several commands share one append. If that
+// attempt panics, it handles each command separately, so that only the faulty command fails.
 func (l *Ledger) handleQueued(target aggregateRef, commands []*queuedCommand) {
 	if len(commands) > 1 {
 		if ok := l.runRecovering(func() { l.handleRound(target, commands) }); ok {
@@ -133,7 +135,10 @@ func (l *Ledger) handleQueued(target aggregateRef, commands []*queuedCommand) {
 		}
 
 		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{queued.cmd}}
-		handle := func() { queued.finish(l.handleBatch(queued.ctx, target.workspace, batch, []aggregate.Key{target.Key})) }
+		handle := func() {
+			receipt, err := l.handleBatch(queued.ctx, target.workspace, batch, []aggregate.Key{target.Key})
+			queued.finish(receipt, err)
+		}
 		if ok := l.runRecovering(handle); !ok {
 			queued.finish(nil, decider.Refuse(bus.CodeInternal, "service", bus.Ledger))
 		}
@@ -186,7 +191,7 @@ func (l *Ledger) handleRound(target aggregateRef, commands []*queuedCommand) {
 
 		backOff(ctx, attempt)
 		if advanced := l.catchUp(ctx, target); advanced {
-			attempt = 0 // restart the backoff: reads are current, so waiting longer only lets others go first
+			attempt = 0 // reads do not lag, so restart the backoff; longer pauses would only favour other writers
 		}
 
 		commands = unanswered
@@ -200,7 +205,7 @@ func contextUntilLatestDeadline(commands []*queuedCommand) (context.Context, con
 	for _, queued := range commands {
 		deadline, ok := queued.ctx.Deadline()
 		if !ok {
-			deadline = time.Now().Add(bus.AnswerWithin)
+			deadline = time.Now().Add(bus.AnswerWithin) // the default timeout of a request
 		}
 		if deadline.After(latest) {
 			latest = deadline
@@ -210,9 +215,8 @@ func contextUntilLatestDeadline(commands []*queuedCommand) (context.Context, con
 	return context.WithDeadline(context.Background(), latest)
 }
 
-// decideRound decides commands in order, appends their commits together, and answers each command whose result is
-// stored. It returns the unanswered commands, with the error that stopped them. After a conflict, the caller retries
-// these.
+// decideRound decides the queued commands of one aggregate, appends their commits together, and answers each command
+// whose result is stored. It returns the unanswered commands, with the error that stopped them.
 func (l *Ledger) decideRound(
 	ctx context.Context, target aggregateRef, commands []*queuedCommand, firstTry bool,
 ) (unanswered []*queuedCommand, err error) {
@@ -221,28 +225,50 @@ func (l *Ledger) decideRound(
 		return commands, err
 	}
 
-	now, done, err := l.beginRecording(ctx, target.workspace)
+	now, endRecording, err := l.beginRecording(ctx, target.workspace)
 	if err != nil {
 		return commands, err
 	}
-	defer done()
+	defer endRecording()
 
-	trialState := cached.Clone()
-	loadedAt := map[aggregate.Key]uint64{target.Key: cached.Seq}
+	workingState := cached.Clone()
+	loadedSeqs := map[aggregate.Key]uint64{target.Key: cached.Seq}
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
 		if key == target.Key {
-			return trialState, nil
+			return workingState, nil
 		}
 		state, err := l.loadAggregate(ctx, target.workspace, key)
 		if err == nil {
-			loadedAt[key] = state.Seq
+			loadedSeqs[key] = state.Seq
 		}
 		return state, err
 	}
 
-	var pending []eventlog.Pending
-	committedBy := map[string]*queuedCommand{} // by command id: the command that made a commit in this round
-	anyWithoutCommit := false                  // a command was refused or changes nothing
+	pending, anyWithoutCommit, err := decideInOrder(commands, cached, workingState, load, now)
+	if err != nil {
+		return commands, err
+	}
+
+	// A refusal or a no-op may be due to a stale cache, and has no append that would detect it.
+	if anyWithoutCommit && firstTry {
+		if evicted := l.evictStaleAggregates(ctx, target.workspace, loadedSeqs); evicted {
+			return commands, errConflict
+		}
+	}
+
+	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, pending)
+	l.cache.applyStored(target.workspace, cached, pending, storedSeqs)
+
+	return finishStored(commands, storedSeqs), err
+}
+
+// decideInOrder decides commands one by one, and returns the commits to append. workingState starts as a copy of
+// cached, and each new commit is applied to it. Each command gets its receipt or refusal, but is not answered yet.
+// anyWithoutCommit is true if a command was refused or changed nothing.
+func decideInOrder(
+	commands []*queuedCommand, cached, workingState *aggregate.Aggregate, load aggregate.Load, now time.Time,
+) (pending []eventlog.Pending, anyWithoutCommit bool, err error) {
+	acceptedByID := map[string]*queuedCommand{} // the commands that have a commit in pending
 	for _, queued := range commands {
 		queued.receipt, queued.err = &commandv1.Receipt{Sequence: cached.Seq}, nil
 		queued.commitsNeeded = len(pending)
@@ -250,16 +276,16 @@ func (l *Ledger) decideRound(
 		// A command whose id is already in the log gets its earlier receipt.
 		if seq, repeated := cached.FindCommit(queued.cmd.Id); repeated {
 			queued.receipt.Sequence, queued.commitsNeeded = seq, 0
-			queued.receipt.AwaitsAnswer = commitAwaitsAnswer(cached, seq)
+			queued.receipt.AwaitsAnswer = commitAwaitsAgreement(cached, seq)
 			continue
 		}
 
-		if original := committedBy[queued.cmd.Id]; original != nil { // the same id occurs twice in this round
+		if original := acceptedByID[queued.cmd.Id]; original != nil { // the same command was queued twice
 			queued.commitsNeeded, queued.receipt.AwaitsAnswer = original.commitsNeeded, original.receipt.AwaitsAnswer
 			continue
 		}
 
-		events, err := aggregate.Decide(trialState, queued.cmd, load, now)
+		events, err := aggregate.Decide(workingState, queued.cmd, load, now)
 		if err != nil {
 			queued.err = withCommandIndex(err, 0)
 			anyWithoutCommit = true
@@ -271,34 +297,24 @@ func (l *Ledger) decideRound(
 			continue
 		}
 
-		commit := nextCommit(trialState, queued.cmd, queued.cmd.Id, queued.cmd.Causation, events)
+		commit := nextCommit(workingState, queued.cmd, queued.cmd.Id, queued.cmd.Causation, events)
 		commit.RecordedAt = timestamppb.New(now)
 		pending = append(pending, eventlog.Pending{Commit: commit, After: cached.Seq})
 
-		if err := trialState.Apply(cached.Seq, commit); err != nil {
-			return commands, err
+		if err := workingState.Apply(cached.Seq, commit); err != nil { // the commit has no sequence of its own yet
+			return nil, false, err
 		}
 
-		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAnswer(events)
+		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAgreement(events)
 		queued.commitsNeeded = len(pending)
-		committedBy[queued.cmd.Id] = queued
+		acceptedByID[queued.cmd.Id] = queued
 	}
 
-	// A refusal or a no-op may be due to a stale cache, and has no append that would detect it.
-	if anyWithoutCommit && firstTry {
-		if evicted := l.evictStaleAggregates(ctx, target.workspace, loadedAt); evicted {
-			return commands, errConflict
-		}
-	}
-
-	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, pending)
-	l.cache.applyStored(target.workspace, cached, pending, storedSeqs)
-
-	return finishStored(commands, storedSeqs), err
+	return pending, anyWithoutCommit, nil
 }
 
-// finishStored answers the commands whose commits are stored, and returns the other commands. storedSeqs has the log
-// sequences of the stored commits, in order. A command is ready if there are at least commitsNeeded of them.
+// finishStored answers commands after their shared append, which may have stored only its first commits. storedSeqs has
+// the log sequences of those commits. It returns the commands that depend on a commit that was not stored.
 func finishStored(commands []*queuedCommand, storedSeqs []uint64) (unanswered []*queuedCommand) {
 	for _, queued := range commands {
 		if queued.commitsNeeded > len(storedSeqs) {
@@ -319,7 +335,7 @@ func finishStored(commands []*queuedCommand, storedSeqs []uint64) (unanswered []
 	return unanswered
 }
 
-// nextCommit returns the commit that appends events to the aggregate state. The actor and the correlation id come from
+// nextCommit returns the aggregate's next commit, which contains events. The actor and the correlation id come from
 // cmd.
 func nextCommit(
 	state *aggregate.Aggregate, cmd *commandv1.Command, id, causation string, events []*eventv1.Event,

@@ -7,8 +7,8 @@ import (
 )
 
 // recordedTimes assigns the RecordedAt time of commits, so that it never decreases along a workspace's log (INV-07).
-// Concurrent commits can reach the log in any order, so they all share one time, which advances only while no commit is
-// in progress.
+// Concurrent commits can reach the log in any order, so they all share one timestamp. That timestamp advances only
+// while no commit is in progress.
 //
 // The clocks of two ledger processes can still differ, so only the sequence defines the order of commits.
 type recordedTimes struct {
@@ -18,10 +18,10 @@ type recordedTimes struct {
 
 // workspaceClock is the time that all commands in progress in one workspace share.
 type workspaceClock struct {
-	at       time.Time
-	loaded   bool       // at is known to be no earlier than the log's last commit
-	inFlight int        // number of commands in progress with this time
-	idle     *sync.Cond // signalled when inFlight drops to 0
+	at                time.Time
+	checkedAgainstLog bool       // at is known to be no earlier than the log's last commit
+	inFlight          int        // number of commands in progress with this time
+	idle              *sync.Cond // signalled when inFlight drops to 0
 }
 
 // maxTimestampLag limits how far the timestamp that concurrent commits share can fall behind the clock. Beyond it, new
@@ -31,11 +31,12 @@ const maxTimestampLag = 50 * time.Millisecond
 // beginRecording returns the RecordedAt time for a command's commits. The caller must call done when the command is
 // stored or has failed.
 func (l *Ledger) beginRecording(ctx context.Context, workspace string) (at time.Time, done func(), err error) {
-	return l.times.begin(workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, workspace) })
+	return l.timestamps.begin(workspace, l.clock, func() (time.Time, error) { return l.log.Recorded(ctx, workspace) })
 }
 
-// begin implements Ledger.beginRecording. On the first use of a workspace it calls lastRecorded, which returns the time
-// of the last commit in its log.
+// begin returns a commit timestamp that never decreases within a workspace, and a function to call when the commit is
+// stored or has failed. Concurrent commits share one timestamp. On a workspace's first use, begin calls lastRecorded
+// for the time of the last commit in its log.
 func (t *recordedTimes) begin(
 	workspace string, clock func() time.Time, lastRecorded func() (time.Time, error),
 ) (at time.Time, done func(), err error) {
@@ -52,29 +53,28 @@ func (t *recordedTimes) begin(
 		t.workspaces[workspace] = shared
 	}
 
-	if !shared.loaded {
-		t.mu.Unlock()
-		latest, err := lastRecorded()
+	if !shared.checkedAgainstLog {
+		t.mu.Unlock() // do not block other commands while reading the log
+		lastCommitAt, err := lastRecorded()
 		t.mu.Lock()
 		if err != nil {
 			return time.Time{}, nil, err
 		}
-		if latest.After(shared.at) {
-			shared.at = latest
+		if lastCommitAt.After(shared.at) {
+			shared.at = lastCommitAt
 		}
-		shared.loaded = true
+		shared.checkedAgainstLog = true
 	}
 
+	// The timestamp can advance only while no commit uses it. If it is too old, wait for the running commits.
 	for shared.inFlight > 0 && clock().Sub(shared.at) > maxTimestampLag {
 		shared.idle.Wait()
 	}
-
 	if now := clock().UTC(); shared.inFlight == 0 && now.After(shared.at) {
 		shared.at = now
 	}
 
 	shared.inFlight++
-
 	done = func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()

@@ -15,20 +15,21 @@ import (
 // aggregates, so that later commands of the batch see the effects of earlier ones, while the ledger's cache stays
 // unchanged.
 type transaction struct {
-	loadCurrent func(aggregate.Key) (*aggregate.Aggregate, error)
-	now         time.Time
+	loadStored func(aggregate.Key) (*aggregate.Aggregate, error)
+	now        time.Time
 
 	changedAggregates map[aggregate.Key]*aggregate.Aggregate // private copies, with the batch's commits applied
-	loadedAt          map[aggregate.Key]uint64               // the last sequence of each aggregate when it was read
+	loadedSeqs        map[aggregate.Key]uint64               // the last sequence of each aggregate when it was read
 	pending           []eventlog.Pending
 }
 
 func (l *Ledger) newTransaction(ctx context.Context, workspace string, now time.Time) *transaction {
+	loadStored := func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.loadAggregate(ctx, workspace, key) }
 	return &transaction{
-		loadCurrent:       func(key aggregate.Key) (*aggregate.Aggregate, error) { return l.loadAggregate(ctx, workspace, key) },
+		loadStored:        loadStored,
 		now:               now,
 		changedAggregates: map[aggregate.Key]*aggregate.Aggregate{},
-		loadedAt:          map[aggregate.Key]uint64{},
+		loadedSeqs:        map[aggregate.Key]uint64{},
 	}
 }
 
@@ -38,27 +39,27 @@ func (tx *transaction) load(key aggregate.Key) (*aggregate.Aggregate, error) {
 		return state, nil
 	}
 
-	state, err := tx.loadCurrent(key)
+	state, err := tx.loadStored(key)
 	if err == nil {
-		tx.loadedAt[key] = state.Seq
+		tx.loadedSeqs[key] = state.Seq
 	}
 
 	return state, err
 }
 
-// recordCommand adds the commit with a command's events to the transaction. If these events have effects on other
-// aggregates, it adds a commit for each of them too. index is the position of the command in its batch, for error
-// messages.
+// recordCommand adds a commit with a command's events to the transaction. If the events affect other aggregates, it
+// adds a commit for each of those aggregates too. index is the command's position in its batch, for error messages.
 func (tx *transaction) recordCommand(
 	state *aggregate.Aggregate, cmd *commandv1.Command, index int, events []*eventv1.Event,
 ) error {
-	// Besides returns the events that the command causes in other aggregates.
+
 	effects, err := aggregate.SideEffects(state, cmd, events, tx.load, tx.now)
 	if err != nil {
 		return withCommandIndex(err, index)
 	}
 
-	if err := tx.add(state, nextCommit(state, cmd, cmd.Id, cmd.Causation, events)); err != nil {
+	mainCommit := nextCommit(state, cmd, cmd.Id, cmd.Causation, events)
+	if err := tx.add(state, mainCommit); err != nil {
 		return err
 	}
 
@@ -68,8 +69,8 @@ func (tx *transaction) recordCommand(
 			return err
 		}
 
-		id := cmd.Id + "-" + strconv.Itoa(i+1)
-		if err := tx.add(affected, nextCommit(affected, cmd, id, cmd.Id, effect.Events)); err != nil {
+		id, causation := cmd.Id+"-"+strconv.Itoa(i+1), cmd.Id
+		if err := tx.add(affected, nextCommit(affected, cmd, id, causation, effect.Events)); err != nil {
 			return err
 		}
 	}
@@ -84,9 +85,8 @@ func (tx *transaction) add(state *aggregate.Aggregate, commit *eventv1.Commit) e
 		tx.changedAggregates[state.Key] = state
 	}
 
-	tx.pending = append(tx.pending, eventlog.Pending{Commit: commit, After: state.Seq})
+	lastStoredSeq := state.Seq
+	tx.pending = append(tx.pending, eventlog.Pending{Commit: commit, After: lastStoredSeq})
 
-	// The commit has no log sequence yet, so keep the old one. Further commits of the batch then expect the same last
-	// stored sequence.
-	return state.Apply(state.Seq, commit)
+	return state.Apply(lastStoredSeq, commit) // the log assigns the commit's own sequence only when it is appended
 }

@@ -27,7 +27,7 @@ func (l *Ledger) probeWrite(ctx context.Context) error {
 	l.lastProbe.mu.Lock()
 	defer l.lastProbe.mu.Unlock()
 
-	if time.Since(l.lastProbe.at) >= probeInterval {
+	if time.Since(l.lastProbe.at) >= probeInterval { // otherwise reuse the previous result
 		l.lastProbe.err = l.log.Try(ctx)
 		l.lastProbe.at = time.Now()
 	}
