@@ -26,7 +26,7 @@ var Routes = []site.Route{
 func newPage(loc doc.Locale, titleKey, leadKey string, blocks ...doc.Block) doc.Document {
 	lead := doc.Block{Para: &doc.Para{Line: loc.Plain(leadKey), Class: "lead"}}
 	page := doc.Document{Title: loc.Plain(titleKey), Blocks: append([]doc.Block{lead}, blocks...)}
-	doc.SetLevels(page.Blocks, 2)
+	doc.SetLevels(page.Blocks, 2) // section headings start at <h2>
 
 	return page
 }
@@ -59,32 +59,38 @@ type departmentRetention struct {
 	rules      []*apiv1.RetentionRule
 }
 
+// section renders how long the department keeps each kind of personal data, and on what legal basis.
+func (r departmentRetention) section(loc doc.Locale) doc.Block {
+	var facts []doc.Fact
+	for _, rule := range r.rules {
+		period := loc.Plain("page/privacy-unlimited")
+		if rule.Months > 0 {
+			period = loc.Plain("page/privacy-months", "n", rule.Months)
+		}
+		legalBasis := doc.OptionalLine(doc.OwnWords(rule.Basis))
+		facts = append(facts, doc.Fact{Name: loc.Label(rule.Data), Values: append([]doc.Line{period}, legalBasis...)})
+	}
+
+	title := doc.OwnWords(export.DepartmentName(r.department))
+	detailsLink := doc.Line{loc.Link("page/privacy-details", "/w/"+r.department.Id+"/data")}
+	return doc.NewSection("department-"+r.department.Id, title, doc.Facts(facts...), doc.Paragraph(detailsLink))
+}
+
 // privacyPage builds the privacy page, with the retention periods of the given departments.
 func privacyPage(loc doc.Locale, departments []departmentRetention) doc.Document {
-	var periods []doc.Block
-	for _, r := range departments {
-		var facts []doc.Fact
-		for _, rule := range r.rules {
-			period := loc.Plain("page/privacy-unlimited")
-			if rule.Months > 0 {
-				period = loc.Plain("page/privacy-months", "n", rule.Months)
-			}
-			values := append([]doc.Line{period}, doc.OptionalLine(doc.OwnWords(rule.Basis))...)
-			facts = append(facts, doc.Fact{Name: loc.Label(rule.Data), Values: values})
-		}
-
-		details := doc.Line{loc.Link("page/privacy-details", "/w/"+r.department.Id+"/data")}
-		periods = append(periods, doc.NewSection("department-"+r.department.Id,
-			doc.OwnWords(export.DepartmentName(r.department)), doc.Facts(facts...), doc.Paragraph(details)))
+	var retentionBlocks []doc.Block
+	for _, retention := range departments {
+		retentionBlocks = append(retentionBlocks, retention.section(loc))
 	}
-	if len(periods) == 0 {
-		periods = append(periods, loc.Paragraph("page/privacy-signed-out"))
+	if len(retentionBlocks) == 0 {
+		retentionBlocks = append(retentionBlocks, loc.Paragraph("page/privacy-signed-out"))
 	}
+	retentionBlocks = append(retentionBlocks, loc.Paragraph("page/privacy-stays"))
 
 	return newPage(loc, "page/frame-privacy", "page/privacy-lead",
 		loc.Section("stored", "page/privacy-stored", doc.Bullets(loc.Lines("page/privacy-stored-name",
 			"page/privacy-stored-words", "page/privacy-stored-votes", "page/privacy-stored-devices"))),
-		loc.Section("periods", "page/privacy-periods", append(periods, loc.Paragraph("page/privacy-stays"))...),
+		loc.Section("periods", "page/privacy-periods", retentionBlocks...),
 		loc.Section("rights", "page/privacy-rights", doc.Bullets([]doc.Line{
 			{loc.Link("page/privacy-download", "/me#data")}, {loc.Link("page/privacy-erase", "/me#forgetting")},
 		})))
@@ -95,7 +101,6 @@ const maxDepartments = 5
 
 // showPrivacy serves the privacy page. For a signed-in member it includes the retention periods of their departments.
 func showPrivacy(r *site.Request) error {
-	var departments []departmentRetention
 	hasNoDepartment := len(r.Caller().Memberships) == 0 && !r.Caller().Administers
 	if r.Caller().Account == "" || hasNoDepartment {
 		return r.Show(http.StatusOK, privacyPage(r.Locale(), nil))
@@ -106,17 +111,19 @@ func showPrivacy(r *site.Request) error {
 		return err
 	}
 
+	var departments []departmentRetention
 	for _, department := range list.Workspaces[:min(len(list.Workspaces), maxDepartments)] {
 		request := &apiv1.GetRetentionRequest{Workspace: department.Id, WithoutCounts: true}
 		if len(department.Initiatives) > 0 {
-			request.Initiative = department.Initiatives[0].Id // membership in any group authorizes the query
+			// To be authorized, a member must name one of their groups (initiatives). Any group will do.
+			request.Initiative = department.Initiatives[0].Id
 		}
 
-		view, err := rpc.GetRetention.Call(r.Context(), r.API, request)
+		retention, err := rpc.GetRetention.Call(r.Context(), r.API, request)
 		if err != nil {
 			return err
 		}
-		departments = append(departments, departmentRetention{department, view.Rules})
+		departments = append(departments, departmentRetention{department: department, rules: retention.Rules})
 	}
 
 	return r.Show(http.StatusOK, privacyPage(r.Locale(), departments))
