@@ -32,9 +32,11 @@ type DateQuestion struct {
 // Confirmed reports whether a visitor has entered a date that matches the server's clock.
 func (q *DateQuestion) Confirmed() bool { return q.confirmed.Load() }
 
-// Serve shows the date form and handles its submission. It responds in the same way for every URL.
+// Serve asks the visitor for today's date, to check the server's clock, and handles the answer. It responds in the same
+// way for every URL, with status 503.
 func (q *DateQuestion) Serve(r *site.Request) error {
-	mayAnswer := q.Devices[string(access.HashSecret(r.Visit().UnverifiedToken))]
+	tokenHash := access.HashSecret(r.Visit().UnverifiedToken)
+	mayAnswer := q.Devices[string(tokenHash)] // only known devices may confirm the date
 	var day, month int
 	var problem string
 
@@ -54,7 +56,7 @@ func (q *DateQuestion) Serve(r *site.Request) error {
 	switch {
 	case q.Confirmed():
 		page = forms.Page{Title: r.Say("page/date-starting"), Notes: []string{r.Say("page/date-starting-soon")}}
-		r.Writer.Header().Set("Refresh", "3")
+		r.Writer.Header().Set("Refresh", "3") // reload until the server has started
 	case mayAnswer:
 		page.Forms = []forms.Form{dateForm(r.Locale(), day, month)}
 	default:
@@ -88,7 +90,8 @@ func (q *DateQuestion) checkAnswer(loc doc.Locale, day, month int) (problem stri
 // dateForm builds the form that asks for today's date, with drop-down lists for the day and the month. A date picker
 // would preselect the device's date, which is the wrong date if the browser runs on the server.
 func dateForm(loc doc.Locale, day, month int) forms.Form {
-	numberList := func(name, label string, count, chosen int, text func(string) string) forms.Detail {
+	// dropDown builds a list with a blank option, followed by the numbers 1 to count.
+	dropDown := func(name, label string, count, chosen int, text func(string) string) forms.Detail {
 		detail := forms.Detail{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
 		for i := 1; i <= count; i++ {
 			value := strconv.Itoa(i)
@@ -96,14 +99,14 @@ func dateForm(loc doc.Locale, day, month int) forms.Form {
 		}
 		return detail
 	}
+	dayText := func(number string) string { return number }
+	monthName := func(number string) string { return loc.Say("page/month-" + number) }
 
 	return forms.Form{
 		Title: loc.Say("page/date-question"), Button: loc.Say("page/date-send"), Act: dateAct,
 		Details: []forms.Detail{
-			numberList("day", loc.Say("page/date-day"), 31, day, func(number string) string { return number }),
-			numberList("month", loc.Say("page/date-month"), 12, month, func(n string) string {
-				return loc.Say("page/month-" + n)
-			}),
+			dropDown("day", loc.Say("page/date-day"), 31, day, dayText),
+			dropDown("month", loc.Say("page/date-month"), 12, month, monthName),
 		},
 	}
 }

@@ -25,11 +25,11 @@ type ReadersInput struct {
 	// Initiatives contains the groups that the evaluators opened, by id, for looking up titles. Groups that the caller
 	// may not read are omitted.
 	Initiatives map[string]*apiv1.InitiativeView
-	Readers     []Reader
+	Evaluators  []Evaluator
 }
 
-// Reader is an evaluator of the department, with their entries in the access log.
-type Reader struct {
+// Evaluator is a person with read access for evaluating the department, with their entries in the access log.
+type Evaluator struct {
 	Name string
 	// HasAccess is false if the evaluator's access has ended.
 	HasAccess bool
@@ -40,16 +40,16 @@ type Reader struct {
 // readersPage builds the page that lists a department's evaluators and what each of them opened.
 func readersPage(loc doc.Locale, input ReadersInput) doc.Document {
 	document := departmentPage(loc, "page/readers", input.Workspace, loc.Paragraph("page/readers-what"))
-	for i, reader := range input.Readers {
-		status := "page/readers-may"
-		if !reader.HasAccess {
-			status = "page/readers-may-not"
+	for i, evaluator := range input.Evaluators {
+		statusKey := "page/readers-may"
+		if !evaluator.HasAccess {
+			statusKey = "page/readers-may-not"
 		}
-		accesses := loc.BulletsOr(input.linesByDay(loc, reader.Opened), "page/readers-nothing")
-		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(reader.Name), loc.Note(status), accesses))
+		accessLog := loc.BulletsOr(input.linesByDay(loc, evaluator.Opened), "page/readers-nothing")
+		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(evaluator.Name), loc.Note(statusKey), accessLog))
 	}
 
-	if len(input.Readers) == 0 {
+	if len(input.Evaluators) == 0 {
 		document.Add(loc.Empty("page/readers-none"))
 	}
 
@@ -78,7 +78,7 @@ func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (
 }
 
 // describeAccess formats one access log entry: the kind of page or file that was opened, followed by its title and a
-// link if they are known.
+// link if they are known. entry.About is the id of the opened meeting or decision, or the name of the file.
 func (in ReadersInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened) doc.Line {
 	group, workspacePath := in.Initiatives[entry.Initiative], "/w/"+in.Workspace.GetId()
 	title, href := "", ""
@@ -104,7 +104,7 @@ func (in ReadersInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened) do
 
 	line := loc.Plain(accessTextKeys[entry.Kind])
 	if title != "" {
-		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Verbatim: href == "", Href: href})
+		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Href: href, Verbatim: href == ""})
 	}
 
 	return line
@@ -118,14 +118,16 @@ var accessTextKeys = map[string]string{
 	access.LogPeople: "page/opened-people", access.LogDocument: "page/opened-document",
 }
 
-// showReaders serves the list of a department's evaluators and what they opened. Members of the department's groups and
-// its facilitators may see it. Accesses to groups that the caller may not read are omitted.
+// showReaders serves the list of a department's evaluators and the pages that they opened. The caller must be a member
+// of one of the department's groups, or facilitate the department. Entries about groups that the caller may not read
+// are omitted.
 func showReaders(r *site.Request) (err error) {
 	caller := r.Caller()
 	if !caller.Authenticated() {
 		return decider.Refuse("account/signed-out")
 	}
-	if !caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()}) && len(ownGroups(r)) == 0 {
+	facilitatesDepartment := caller.Facilitates(access.InitiativeRef{Workspace: r.Workspace()})
+	if !facilitatesDepartment && len(ownGroups(r)) == 0 {
 		return access.NotPermitted(apiv1connect.AccountServiceListGrantsProcedure)
 	}
 
@@ -141,24 +143,25 @@ func showReaders(r *site.Request) (err error) {
 
 	openedIDsByGroup := map[string][]string{} // ids of the meetings and decisions whose titles are loaded below
 	for _, evaluator := range list.Evaluators {
-		reader := Reader{Name: evaluator.Name, HasAccess: evaluator.Reads}
+		listed := Evaluator{Name: evaluator.Name, HasAccess: evaluator.Reads}
 		for _, entry := range evaluator.Opened {
-			groupID, group := entry.Initiative, r.InitiativeOf(entry.Initiative)
-			mayReadGroup := caller.GrantIn(group) >= apiv1.Grant_GRANT_READ && !caller.Evaluates(group)
-			if groupID != "" && !mayReadGroup {
-				continue
-			}
-			if groupID != "" {
+			if groupID := entry.Initiative; groupID != "" {
+				group := r.InitiativeOf(groupID)
+				// An evaluator's limited read access does not count.
+				mayReadGroup := caller.GrantIn(group) >= apiv1.Grant_GRANT_READ && !caller.Evaluates(group)
+				if !mayReadGroup {
+					continue
+				}
 				openedIDsByGroup[groupID] = append(openedIDsByGroup[groupID], entry.About)
 			}
-			reader.Opened = append(reader.Opened, entry)
+			listed.Opened = append(listed.Opened, entry)
 		}
-		input.Readers = append(input.Readers, reader)
+		input.Evaluators = append(input.Evaluators, listed)
 	}
 
 	for groupID, openedIDs := range openedIDsByGroup {
 		request := site.RecentRequest(r.Workspace(), groupID)
-		request.Including = openedIDs
+		request.Including = openedIDs // load these even if they are not recent
 		if input.Initiatives[groupID], err = rpc.GetInitiative.Call(r.Context(), r.API, request); err != nil {
 			return err
 		}

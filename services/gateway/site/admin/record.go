@@ -17,29 +17,29 @@ import (
 func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, logState *history.Standing) doc.Document {
 	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", logState.Size))
 
-	var lines []doc.Line
-	for _, restored := range logState.Restores {
-		day := loc.Date(timestamppb.New(restored.At))
-		text := loc.Say("page/record-copied", "entry", restored.Sequence, "when", day, "kept", restored.Kept)
+	var restoreLines []doc.Line
+	for _, restore := range logState.Restores {
+		day := loc.Date(timestamppb.New(restore.At))
+		commitsInBackup := restore.Kept
+		text := loc.Say("page/record-copied", "entry", restore.Sequence, "when", day, "kept", commitsInBackup)
 		line := doc.Plain(text + " ")
-		if restored.Explanation == "" {
+		if restore.Explanation == "" {
 			line = line.Add(loc.Say("page/record-unexplained"))
 		} else {
-			explanation := catalogue.Sentence("restore_explanation/"+restored.Explanation, string(loc), nil)
+			explanation := catalogue.Sentence("restore_explanation/"+restore.Explanation, string(loc), nil)
 			line = append(line, doc.Strong(loc.Say("page/record-explained")+" "+explanation)...)
 		}
-		lines = append(lines, line)
+		restoreLines = append(restoreLines, line)
 	}
 
-	if len(lines) == 0 {
+	if len(restoreLines) == 0 {
 		document.Add(loc.Note("page/record-whole"))
 	} else {
-		document.Add(doc.Bullets(lines))
+		document.Add(doc.Bullets(restoreLines))
 	}
 
-	document.Add(loc.Section("check", "page/record-check",
-		loc.Paragraph("page/record-how"),
-		doc.Paragraph(doc.Line{loc.Link("page/record-file", "/v1/workspaces/"+department.GetId()+"/export/history.txt")})))
+	downloadLink := doc.Line{loc.Link("page/record-file", "/v1/workspaces/"+department.GetId()+"/export/history.txt")}
+	document.Add(loc.Section("check", "page/record-check", loc.Paragraph("page/record-how"), doc.Paragraph(downloadLink)))
 	doc.SetLevels(document.Blocks, 2)
 
 	return document
@@ -47,7 +47,7 @@ func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, logState *histo
 
 // showRecord serves the page about the size and integrity of a department's event log.
 func showRecord(r *site.Request) error {
-	state, err := r.Files.RecordStanding(r.Request)
+	logState, err := r.Files.RecordStanding(r.Request)
 	if err != nil {
 		return err
 	}
@@ -55,5 +55,5 @@ func showRecord(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, recordPage(r.Locale(), department, state))
+	return r.Show(http.StatusOK, recordPage(r.Locale(), department, logState))
 }

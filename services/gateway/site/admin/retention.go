@@ -66,9 +66,9 @@ func dataCode(data eventv1.PersonalData) string {
 	return code
 }
 
-// dataPage builds the page with a department's retention periods, its small-count threshold and the administrators'
-// access log. For administrators it adds links that change the settings.
-func dataPage(loc doc.Locale, input DataInput) doc.Document {
+// personalDataPage builds the page with a department's retention periods, its privacy threshold for small counts, and
+// the administrators' access log. For administrators it adds links that change the settings.
+func personalDataPage(loc doc.Locale, input DataInput) doc.Document {
 	document := departmentPage(loc, "page/data", input.Workspace, loc.Paragraph("page/data-what"))
 
 	for _, rule := range input.Retention.GetRules() {
@@ -76,19 +76,11 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 		if rule.Basis != "" {
 			blocks = append(blocks, doc.Facts(loc.FactLines("page/data-basis", []doc.Line{doc.OwnWords(rule.Basis)})))
 		}
-		if rule.Gone > 0 {
-			blocks = append(blocks, loc.Note("page/data-gone", "n", rule.Gone, "when", loc.Date(rule.GoneAt)))
+		if deletedCount := rule.Gone; deletedCount > 0 {
+			blocks = append(blocks, loc.Note("page/data-gone", "n", deletedCount, "when", loc.Date(rule.GoneAt)))
 		}
-
 		if input.CanChange {
-			line := doc.Plain(loc.Say("page/data-change") + " ")
-			for _, months := range retentionMonths {
-				if months != rule.Months {
-					address := "/w/" + input.Workspace.GetId() + "/data/" + dataCode(rule.Data) + "/" + doc.Itoa(months)
-					line = append(line, doc.Piece{Text: monthsText(loc, months), Href: address}, doc.Piece{Text: " · "})
-				}
-			}
-			blocks = append(blocks, doc.Paragraph(line[:len(line)-1])) // without the last separator
+			blocks = append(blocks, otherPeriodLinks(loc, input.Workspace.GetId(), rule))
 		}
 
 		document.Add(doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
@@ -97,9 +89,8 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 	linkParagraph := func(key, page string) doc.Block {
 		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
-	document.Add(
-		input.smallCellsSection(loc), loc.Section("looked", "page/looked", input.administratorAccesses(loc)...),
-		linkParagraph("page/record-link", "/record"))
+	accessLogSection := loc.Section("looked", "page/looked", input.administratorAccesses(loc)...)
+	document.Add(input.smallCellsSection(loc), accessLogSection, linkParagraph("page/record-link", "/record"))
 	if input.CanChange {
 		document.Add(linkParagraph("page/rights", "/rights"), linkParagraph("page/tokens-link", "/tokens"))
 	}
@@ -108,11 +99,24 @@ func dataPage(loc doc.Locale, input DataInput) doc.Document {
 	return document
 }
 
+// otherPeriodLinks renders a link for each retention period that an administrator can choose instead of the current one.
+func otherPeriodLinks(loc doc.Locale, workspaceID string, rule *apiv1.RetentionRule) doc.Block {
+	line := doc.Plain(loc.Say("page/data-change") + " ")
+	for _, months := range retentionMonths {
+		if months != rule.Months {
+			address := "/w/" + workspaceID + "/data/" + dataCode(rule.Data) + "/" + doc.Itoa(months)
+			line = append(line, doc.Piece{Text: monthsText(loc, months), Href: address}, doc.Piece{Text: " · "})
+		}
+	}
+	return doc.Paragraph(line[:len(line)-1]) // without the last separator
+}
+
 // KindsWithoutRule returns the codes of the kinds of personal data that have no retention rule yet. It returns nil if
 // the reader may not set retention rules.
 func (in DataInput) KindsWithoutRule() (codes []string) {
 	for _, rule := range in.Retention.GetRules() {
-		if in.CanChange && rule.Months == 0 && rule.Basis == "" {
+		isUnset := rule.Months == 0 && rule.Basis == "" // no period and no legal basis
+		if in.CanChange && isUnset {
 			codes = append(codes, dataCode(rule.Data))
 		}
 	}
@@ -121,10 +125,10 @@ func (in DataInput) KindsWithoutRule() (codes []string) {
 
 // suggestedRetentionPage builds the personal data page with an extra form, which accepts the suggested periods for all
 // kinds of data that have no retention rule yet.
-func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput) forms.Page {
-	document := dataPage(loc, input)
+func suggestedRetentionPage(loc doc.Locale, viewer forms.Reader, input DataInput) forms.Page {
+	document := personalDataPage(loc, input)
 	page := forms.Page{
-		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: reader.Problem,
+		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: viewer.Problem,
 		Blocks: document.Blocks[:1], After: document.Blocks[1:], // the form follows the introduction
 	}
 
@@ -133,16 +137,17 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 		return page
 	}
 
-	var periods []string
+	var periodTexts []string
 	for _, rule := range input.Retention.GetRules() {
 		if slices.Contains(kindsWithoutRule, dataCode(rule.Data)) {
-			periods = append(periods, loc.Label(rule.Data)+": "+monthsText(loc, suggestedPeriods.For(rule.Data)))
+			periodTexts = append(periodTexts, loc.Label(rule.Data)+": "+monthsText(loc, suggestedPeriods.For(rule.Data)))
 		}
 	}
 
-	form := page.Offer(loc, reader, actRetainSuggested, strings.Join(kindsWithoutRule, " "), "", "")
+	formSubject := strings.Join(kindsWithoutRule, " ") // tells the handler which kinds of data the form accepts
+	form := page.Offer(loc, viewer, actRetainSuggested, formSubject, "", "")
 	form.Explanation = loc.Say("page/data-suggested-what",
-		"periods", strings.Join(periods, "; "), "basis", suggestedPeriods.Basis)
+		"periods", strings.Join(periodTexts, "; "), "basis", suggestedPeriods.Basis)
 
 	return page
 }
@@ -150,17 +155,18 @@ func suggestedRetentionPage(loc doc.Locale, reader forms.Reader, input DataInput
 // administratorAccesses renders the log of administrators' accesses to groups that they are not members of.
 func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
-	formatter := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
+	formatter := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives} // only for describeAccess
 	for _, entry := range in.Accesses {
 		administrator := doc.Piece{Text: entry.Name, Verbatim: true}
-		if entry.Name == "" {
+		if entry.Name == "" { // the name was erased
 			administrator = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		line := doc.Line{administrator}.Add(", "+loc.Moment(entry.At)+": ", formatter.describeAccess(loc, entry.Opened)...)
-		title := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
+		openedPage := formatter.describeAccess(loc, entry.Opened)
+		line := doc.Line{administrator}.Add(", "+loc.Moment(entry.At)+": ", openedPage...)
+		groupTitle := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
 		// Add the group's title, unless the entry is about the group itself and so already shows it.
-		if title != "" && entry.Kind != access.LogGroup {
-			line = line.Add(" – ", doc.OwnWords(title)...)
+		if groupTitle != "" && entry.Kind != access.LogGroup {
+			line = line.Add(" – ", doc.OwnWords(groupTitle)...)
 		}
 		lines = append(lines, line)
 	}
@@ -186,8 +192,8 @@ func firstDeletionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	switch {
 	case rule.GetDue() == 0:
 		return loc.Say("page/data-due-none", "when", when)
-	// Inactive people only get a notice on that day. They are erased a month later unless they return.
 	case rule.Data == eventv1.PersonalData_PERSONAL_DATA_PEOPLE:
+		// Inactive people only get a notice on that day. They are erased a month later unless they return.
 		return loc.Say("page/data-due-people", "n", rule.Due, "when", when)
 	}
 
@@ -208,15 +214,15 @@ func monthsText(loc doc.Locale, months uint32) string {
 // retentionPage builds the confirmation page for setting the retention period of one kind of data, with a preview of
 // what would be deleted. The page has no form if the period is already set to that value.
 func retentionPage(
-	loc doc.Locale, reader forms.Reader, view *apiv1.RetentionView, data eventv1.PersonalData, months uint32,
+	loc doc.Locale, viewer forms.Reader, retention *apiv1.RetentionView, kind eventv1.PersonalData, months uint32,
 ) forms.Page {
 	page := forms.Page{
-		Kind: loc.Say("page/data"), Title: loc.Label(data), Problem: reader.Problem,
-		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
+		Kind: loc.Say("page/data"), Title: loc.Label(kind), Problem: viewer.Problem,
+		Links: doc.Line{loc.Link("page/data-all", "/w/"+viewer.Workspace+"/data")},
 	}
 
-	for _, rule := range view.GetRules() {
-		if rule.Data == data {
+	for _, rule := range retention.GetRules() {
+		if rule.Data == kind {
 			page.Notes = append(page.Notes, loc.Say("page/data-now")+" "+retentionText(loc, rule))
 			if rule.Months == months {
 				return page
@@ -224,15 +230,14 @@ func retentionPage(
 		}
 	}
 
-	form := page.Offer(
-		loc, reader, actRetain, dataCode(data)+" "+doc.Itoa(months), "", "", "time", monthsText(loc, months),
-	)
-	if months == 0 {
+	formSubject, periodText := dataCode(kind)+" "+doc.Itoa(months), monthsText(loc, months)
+	form := page.Offer(loc, viewer, actRetain, formSubject, "", "", "time", periodText)
+	if months == 0 { // keep the data forever
 		form.Explanation = loc.Say("page/data-no-more")
 	} else {
-		effect := loc.Say(expiryTextKeys[data], "time", monthsText(loc, months))
-		// GetTried is the preview of the proposed rule.
-		form.Explanation = effect + " " + firstDeletionText(loc, view.GetTried()) + " " + loc.Say("page/data-told")
+		effect := loc.Say(expiryTextKeys[kind], "time", periodText)
+		proposedRule := retention.GetTried()
+		form.Explanation = effect + " " + firstDeletionText(loc, proposedRule) + " " + loc.Say("page/data-told")
 	}
 
 	return page

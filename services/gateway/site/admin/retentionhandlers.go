@@ -20,15 +20,15 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// showData serves the page with a department's retention periods and the administrators' access log. If some kinds of
-// data have no retention rule yet, administrators also get a form with suggested periods.
-func showData(r *site.Request) error {
-	input, err := loadData(r)
+// showPersonalDataPage serves the page with a department's retention periods and the administrators' access log. If
+// some kinds of data have no retention rule yet, administrators also get a form with suggested periods.
+func showPersonalDataPage(r *site.Request) error {
+	input, err := loadPersonalDataInput(r)
 	if err != nil {
 		return err
 	}
 	if len(input.KindsWithoutRule()) == 0 {
-		return r.Show(http.StatusOK, dataPage(r.Locale(), input))
+		return r.Show(http.StatusOK, personalDataPage(r.Locale(), input))
 	}
 
 	viewer, err := site.LoadReader(r)
@@ -38,9 +38,9 @@ func showData(r *site.Request) error {
 	return r.Show(http.StatusOK, suggestedRetentionPage(r.Locale(), viewer, input))
 }
 
-// loadData returns the retention periods and the log of administrators' accesses. Administrators get the whole log,
-// other members only the entries about their own groups.
-func loadData(r *site.Request) (input DataInput, err error) {
+// loadPersonalDataInput loads a department's retention periods and the log of administrators' accesses. Administrators
+// get the whole log. Other members get only the entries about their own groups.
+func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 	if !r.Caller().Authenticated() {
 		return input, decider.Refuse("account/signed-out")
 	}
@@ -49,7 +49,8 @@ func loadData(r *site.Request) (input DataInput, err error) {
 	retentionReq := &apiv1.GetRetentionRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
 	accessLogReq := &peoplev1.LookedRequest{Workspace: r.Workspace()}
 	if groups := ownGroups(r); !input.CanChange && len(groups) > 0 {
-		retentionReq.Initiative = groups[len(groups)-1] // membership in any group authorizes the query
+		// To be authorized, a member must name one of their groups (initiatives). Any group will do.
+		retentionReq.Initiative = groups[len(groups)-1]
 		accessLogReq.Initiatives = groups
 	}
 
@@ -59,16 +60,16 @@ func loadData(r *site.Request) (input DataInput, err error) {
 	if input.Workspace, err = site.LoadDepartment(r); err != nil {
 		return input, err
 	}
-	// Use only the titles that are already known, because loading each initiative would itself be logged as an access.
+	// Take the groups' titles from the department, because loading a group would itself be logged as an access.
 	for _, initiative := range input.Workspace.Initiatives {
 		input.Initiatives[initiative.Id] = &apiv1.InitiativeView{Initiative: initiative}
 	}
 
 	if !input.CanChange && len(accessLogReq.Initiatives) == 0 {
-		return input, nil
+		return input, nil // a caller without groups may see no log entries
 	}
-	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accessLogReq)
-	for _, entry := range list.GetLooked() {
+	accessLog, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListAdminAccesses, accessLogReq)
+	for _, entry := range accessLog.GetLooked() {
 		input.Accesses = append(input.Accesses, AdministratorAccess{Name: entry.Name, Opened: entry.Opened})
 	}
 
@@ -79,9 +80,12 @@ func loadData(r *site.Request) (input DataInput, err error) {
 // The form results in one command per kind of data.
 func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, error) {
 	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
-		suggested := workspace.Suggested()
-		for _, kind := range workspace.Retained() {
-			if form.Act == actRetainSuggested && slices.Contains(strings.Fields(form.Subject), dataCode(kind)) {
+		if form.Act != actRetainSuggested {
+			return nil
+		}
+		suggested, acceptedCodes := workspace.Suggested(), strings.Fields(form.Subject)
+		for _, kind := range workspace.Retained() { // the kinds of data that can have a retention period
+			if slices.Contains(acceptedCodes, dataCode(kind)) {
 				commands = append(commands, &commandv1.StateRetention{
 					Workspace: r.Workspace(), Data: kind, Months: suggested.For(kind), Basis: rpc.ClearText(suggested.Basis),
 				})
@@ -90,10 +94,10 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 		return commands
 	}
 
-	input, err := loadData(r)
+	input, err := loadPersonalDataInput(r)
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), viewer, input) },
-		// site.FormPage sends the one command that Command returns, so all the others are sent here first.
+		// Command can return only one command. So it returns the last one, and Before sends the others.
 		Before: func(form forms.Submitted, send site.SendCommand) error {
 			commands := commandsFor(form)
 			for _, command := range commands[:len(commands)-1] {
@@ -118,24 +122,25 @@ func loadRetentionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, erro
 	if !r.Administers() {
 		return site.FormPage{}, site.NotPermitted(&commandv1.StateRetention{})
 	}
-	// The setting for suppressing small counts shares this URL pattern.
+	// Another setting, the privacy threshold for small counts, uses the same URL pattern.
 	if r.PathValue("data") == actSmallCells {
 		return loadSmallCellsFormPage(r)
 	}
 
-	kinds := workspace.Retained()
-	i := slices.IndexFunc(kinds, func(kind eventv1.PersonalData) bool { return dataCode(kind) == r.PathValue("data") })
-	parsed, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
-	if i < 0 || err != nil {
+	kinds := workspace.Retained() // the kinds of data that can have a retention period
+	isRequested := func(kind eventv1.PersonalData) bool { return dataCode(kind) == r.PathValue("data") }
+	kindIndex := slices.IndexFunc(kinds, isRequested)
+	parsedMonths, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
+	if kindIndex < 0 || err != nil {
 		return site.FormPage{}, decider.Refuse("gateway/not-found")
 	}
-	kind, months := kinds[i], uint32(parsed)
+	kind, months := kinds[kindIndex], uint32(parsedMonths)
 
-	view, err := rpc.GetRetention.Call(r.Context(), r.API, &apiv1.GetRetentionRequest{
+	preview, err := rpc.GetRetention.Call(r.Context(), r.API, &apiv1.GetRetentionRequest{
 		Workspace: r.Workspace(), Data: kind, Months: months, AtLeastSequence: r.MinSequence(),
 	})
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page { return retentionPage(r.Locale(), viewer, view, kind, months) },
+		Page: func(viewer forms.Reader) forms.Page { return retentionPage(r.Locale(), viewer, preview, kind, months) },
 		Command: func(form forms.Submitted) proto.Message {
 			if form.Act != actRetain {
 				return nil

@@ -16,11 +16,11 @@ import (
 
 // The form actions of the rights page (the values of the hidden field "do").
 const (
-	actWithdrawRight = "withdraw"
-	actRenewRight    = "renew"
-	actInviteRight   = "invite"
-	actRevoke        = "revoke"
-	actWithdrawToken = "withdraw-token"
+	actWithdrawRight    = "withdraw"
+	actRenewRight       = "renew"
+	actInviteRight      = "invite"
+	actRevokeInvitation = "revoke"
+	actWithdrawToken    = "withdraw-token"
 )
 
 const (
@@ -37,15 +37,16 @@ type RightsInput struct {
 	Rights      []*apiv1.RightView
 	Tokens      []*apiv1.TokenView
 	Invitations []*apiv1.Invitation
-	// Me is the id of the reader's account. Administrators cannot renew their own right.
-	Me  string
-	Now time.Time
-	// Done is the success message for the submitted form. Link is the URL of an invitation that the form created.
-	Done, Link string
-	// Problem is the error message if the submitted form (Last) was rejected. Passkey is "needed" or "missing" if the
-	// error was a failed passkey check.
-	Problem, Passkey string
-	Last             forms.Submitted
+	// ViewerAccount is the account id of the administrator who views the page.
+	ViewerAccount string
+	Now           time.Time
+	// SuccessMessage confirms the submitted form. InvitationLink is set if that form created an invitation.
+	SuccessMessage, InvitationLink string
+	// Problem is the error message for RejectedForm, or "" if no form was rejected.
+	Problem      string
+	RejectedForm forms.Submitted
+	// PasskeyProblem is "needed" or "missing" if the form was rejected by the passkey check, and otherwise "".
+	PasskeyProblem string
 }
 
 // Rights is the template data of the page about rights.
@@ -54,9 +55,9 @@ type Rights struct {
 	Title string
 	// Reminder is a warning that says how many rights expire soon, or "".
 	Reminder string
-	Groups   []RightGroup
-	// Code shows the link of a new invitation with a copy button, if one was just created.
-	Code []doc.Block
+	Sections []RightsSection
+	// CopyableLink shows the link of the invitation that was just created, with a copy button. It may be nil.
+	CopyableLink []doc.Block
 	// LastDay is the suggested expiry date of a new right, as YYYY-MM-DD.
 	LastDay string
 }
@@ -67,12 +68,12 @@ var rightsTemplate = doc.NewTemplate(templates, "rights.html")
 func (r Rights) Render(w io.Writer, frame doc.Frame) error {
 	head := doc.Titled(frame.Lang.Say("page/rights"), r.Title)
 	// The copy button of an invitation link and the passkey prompt both need JavaScript.
-	head.Script = len(r.Code) > 0 || r.Passkey != ""
+	head.Script = len(r.CopyableLink) > 0 || r.PasskeyProblem != ""
 	return frame.Write(w, rightsTemplate, head, r)
 }
 
-// RightGroup is one section of the rights page, which lists the people or programs with one kind of right.
-type RightGroup struct {
+// RightsSection is one section of the rights page, which lists the people or programs with one kind of right.
+type RightsSection struct {
 	ID, Title, Explanation string
 	Lines                  []RightLine
 }
@@ -86,29 +87,30 @@ type RightLine struct {
 	Facts []string
 	// Note is a hint for the administrator, such as that the right ends soon; or "".
 	Note string
-	// Act is the form action that withdraws the right, or "" if it cannot be withdrawn here. Button is that form's
-	// label, and Subject identifies the right.
-	Act, Button, Subject string
+	// Act is the form action that withdraws the right, or "" if the right cannot be withdrawn on this page.
+	Act string
+	// Button is the label of the withdraw button. Subject is the form value that identifies the right.
+	Button, Subject string
 	// LastDay is the initial value of the field for a new expiry date, or "" if the reader cannot change the expiry.
 	LastDay string
 }
 
-// rightsPage sorts a department's rights, valid API tokens and open invitations into the sections of the rights page.
+// rightsPage builds the page that lists who has access to a department: people, API tokens and open invitations.
 func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	page := Rights{
 		RightsInput: input, Title: export.DepartmentName(input.Workspace),
 		LastDay: input.suggestedLastDay(),
 	}
 
-	if input.Link != "" {
-		page.Code = []doc.Block{loc.Copyable("link", input.Link)}
+	if input.InvitationLink != "" {
+		page.CopyableLink = []doc.Block{loc.Copyable("link", input.InvitationLink)}
 	}
 
 	expiringCount := 0
 	linesBySection := map[string][]RightLine{}
 	for _, right := range input.Rights {
 		sectionID := sectionByGrant[right.Grant]
-		if right.Initiative != "" {
+		if right.Initiative != "" { // the right applies to one group only
 			sectionID = "groups"
 		}
 		timeLeft := right.EndsAt.AsTime().Sub(input.Now)
@@ -120,34 +122,27 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 
 	for _, token := range input.Tokens {
 		if token.WithdrawnAt == nil && token.ExpiresAt.AsTime().After(input.Now) {
-			linesBySection["programs"] = append(linesBySection["programs"], input.tokenRow(loc, token))
+			linesBySection["programs"] = append(linesBySection["programs"], tokenRow(loc, token))
 		}
 	}
 
 	for _, invitation := range input.Invitations {
-		linesBySection["invitations"] = append(linesBySection["invitations"], RightLine{
-			Name: loc.Say(sectionTitle(sectionByGrant[invitation.Grant])),
-			Act:  actRevoke, Button: loc.Say("page/right-revoke"), Subject: invitation.Id,
-			Facts: []string{
-				loc.Say("page/token-until", "when", loc.Date(invitation.ExpiresAt)),
-				loc.Say("page/right-came", "n", invitation.Used),
-			},
-		})
+		linesBySection["invitations"] = append(linesBySection["invitations"], invitationRow(loc, invitation))
 	}
 
 	if expiringCount > 0 {
 		page.Reminder = loc.Say("page/rights-soon", "n", expiringCount)
 	}
 
-	for _, group := range rightSections {
-		if len(linesBySection[group.id]) == 0 && group.omitEmpty {
+	for _, spec := range sectionSpecs {
+		if len(linesBySection[spec.id]) == 0 && spec.omitEmpty {
 			continue
 		}
-		section := RightGroup{ID: group.id, Title: loc.Say(group.title), Lines: linesBySection[group.id]}
-		if group.explanation != "" && len(section.Lines) > 0 {
-			section.Explanation = loc.Say(group.explanation)
+		section := RightsSection{ID: spec.id, Title: loc.Say(spec.title), Lines: linesBySection[spec.id]}
+		if spec.explanation != "" && len(section.Lines) > 0 {
+			section.Explanation = loc.Say(spec.explanation)
 		}
-		page.Groups = append(page.Groups, section)
+		page.Sections = append(page.Sections, section)
 	}
 
 	return page
@@ -159,14 +154,14 @@ var sectionByGrant = map[apiv1.Grant]string{
 	apiv1.Grant_GRANT_TAKE_PART: "take-part", apiv1.Grant_GRANT_READ: "read",
 }
 
-// rightSection defines a section of the rights page. title and explanation are catalogue keys.
-type rightSection struct {
+// sectionSpec defines a section of the access rights page. title and explanation are translation keys.
+type sectionSpec struct {
 	id, title, explanation string
 	omitEmpty              bool // hide the section if it has no rows
 }
 
-// rightSections lists the sections of the access rights page, in display order.
-var rightSections = []rightSection{
+// sectionSpecs lists the sections of the access rights page, in display order.
+var sectionSpecs = []sectionSpec{
 	{id: "administer", title: "page/rights-administer"},
 	{id: "facilitate", title: "page/rights-facilitate", omitEmpty: true},
 	{id: "take-part", title: "page/rights-take-part", omitEmpty: true},
@@ -176,9 +171,10 @@ var rightSections = []rightSection{
 	{id: "invitations", title: "page/rights-invitations", explanation: "page/rights-invitations-what", omitEmpty: true},
 }
 
-// sectionTitle returns the translation key of the title of the rights page's section with the given id.
-func sectionTitle(id string) string {
-	return rightSections[slices.IndexFunc(rightSections, func(g rightSection) bool { return g.id == id })].title
+// sectionTitleKey returns the translation key for the heading of a section of the access rights page.
+func sectionTitleKey(id string) string {
+	i := slices.IndexFunc(sectionSpecs, func(spec sectionSpec) bool { return spec.id == id })
+	return sectionSpecs[i].title
 }
 
 // suggestedLastDay returns the default expiry date for a new or renewed right, as YYYY-MM-DD.
@@ -197,8 +193,8 @@ func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) RightLin
 		lastUseText = loc.Say("page/token-used", "when", loc.FormatDay(right.UsedOn))
 	}
 
-	if right.Initiative != "" {
-		line.Group = right.Initiative // the id, unless a title is found
+	if right.Initiative != "" { // the right applies to one group (initiative) only
+		line.Group = right.Initiative // fallback if the loop below finds no title
 		line.Subject = right.Account + " " + right.Initiative
 		line.Facts = []string{lastUseText}
 		for _, initiative := range in.Workspace.GetInitiatives() {
@@ -216,36 +212,44 @@ func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) RightLin
 		return line
 	}
 
+	canRenew := right.Account != in.ViewerAccount // administrators cannot renew their own right
+	if canRenew {
+		line.LastDay = in.suggestedLastDay() // shows the renewal form
+	}
+	if right.EndsAt == nil {
+		line.Facts = []string{loc.Say("page/right-endless"), lastUseText}
+		return line
+	}
+
+	line.Facts = []string{loc.Say("page/token-until", "when", loc.Date(right.EndsAt)), lastUseText}
 	timeLeft := right.EndsAt.AsTime().Sub(in.Now)
-	until := loc.Say("page/right-endless")
-	if right.EndsAt != nil {
-		until = loc.Say("page/token-until", "when", loc.Date(right.EndsAt))
-	}
-
-	line.Facts = []string{until, lastUseText}
 	switch {
-	case right.EndsAt != nil && timeLeft <= 0:
+	case timeLeft <= 0:
 		line.Note = loc.Say("page/right-kept") // expired, but kept because there is no other administrator
-	case right.EndsAt != nil && right.Account == in.Me:
-		line.Note = loc.Say("page/right-own") // administrators cannot renew their own right
-	case right.EndsAt != nil && timeLeft <= expiryWarning:
+	case !canRenew:
+		line.Note = loc.Say("page/right-own")
+	case timeLeft <= expiryWarning:
 		line.Note = loc.Say("page/right-soon")
-	}
-
-	if right.Account != in.Me {
-		line.LastDay = in.suggestedLastDay()
 	}
 
 	return line
 }
 
+// invitationRow builds the row of the rights page for an open invitation. The row is named after the right it grants.
+func invitationRow(loc doc.Locale, invitation *apiv1.Invitation) RightLine {
+	expiryText := loc.Say("page/token-until", "when", loc.Date(invitation.ExpiresAt))
+	useCountText := loc.Say("page/right-came", "n", invitation.Used)
+	return RightLine{
+		Name: loc.Say(sectionTitleKey(sectionByGrant[invitation.Grant])), Facts: []string{expiryText, useCountText},
+		Act: actRevokeInvitation, Button: loc.Say("page/right-revoke"), Subject: invitation.Id,
+	}
+}
+
 // tokenRow builds the row of the rights page for an API token.
-func (in RightsInput) tokenRow(loc doc.Locale, token *apiv1.TokenView) RightLine {
-	lastUseText := lastUse(loc, token)
+func tokenRow(loc doc.Locale, token *apiv1.TokenView) RightLine {
+	expiryText := loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 	return RightLine{
 		Name: token.Name, Act: actWithdrawToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
-		Facts: []string{
-			loc.Label(token.Right) + ".", loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt)), lastUseText,
-		},
+		Facts: []string{loc.Label(token.Right) + ".", expiryText, tokenLastUseText(loc, token)},
 	}
 }

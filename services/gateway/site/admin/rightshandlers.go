@@ -13,13 +13,13 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// invitationDays is how long the link of an invitation from this page is valid.
+// invitationDays is the number of days for which an invitation link from the access rights page is valid.
 const invitationDays = 7
 
 func showRights(r *site.Request) error { return showRightsWith(r, http.StatusOK, RightsInput{}) }
 
-// showRightsWith loads a department's rights, tokens and invitations, and renders the rights page. input carries the
-// result of the submitted form, if there was one.
+// showRightsWith loads a department's access rights, API tokens and invitations, and renders the rights page. If a form
+// was submitted, input already contains its success or error message.
 func showRightsWith(r *site.Request, status int, input RightsInput) error {
 	if err := requireAdministrator(r, apiv1connect.AccountServiceListRightsProcedure); err != nil {
 		return err
@@ -43,7 +43,7 @@ func showRightsWith(r *site.Request, status int, input RightsInput) error {
 	}
 
 	input.Rights, input.Tokens, input.Invitations = rights.Rights, tokens.Tokens, invitations.Invitations
-	input.Me, input.Now = r.Caller().Account, time.Now()
+	input.ViewerAccount, input.Now = r.Caller().Account, time.Now()
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, rightsPage(r.Locale(), input))
@@ -63,42 +63,45 @@ func changeRights(r *site.Request) error {
 	result, err := applyRightsForm(r, form)
 	if err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
-			pageInput := RightsInput{Problem: problem, Last: form}
+			pageInput := RightsInput{Problem: problem, RejectedForm: form}
 			if reason, ok := strings.CutPrefix(decider.CodeOf(err), "account/passkey-"); ok {
-				pageInput.Passkey = reason
+				pageInput.PasskeyProblem = reason // the page then asks for a passkey
 			}
 			return showRightsWith(r, status, pageInput)
 		})
 	}
 
-	if form.Act == actWithdrawRight && form.Subject == r.Caller().Account {
-		return r.Redirect("/") // the reader no longer administers the department
+	withdrewOwnRight := form.Act == actWithdrawRight && form.Subject == r.Caller().Account
+	if withdrewOwnRight {
+		return r.Redirect("/") // the caller may no longer see this page
 	}
 	return showRightsWith(r, http.StatusOK, result)
 }
 
-// applyRightsForm executes the action of a form from the rights page, and returns the success message to show.
+// applyRightsForm executes the action of a form from the access rights page, and returns the success message to show.
+// form.Subject says what the action applies to, and form.Text is the name to use in the message.
 func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
-	lastDay, hasLastDay := form.LastDay()
-	if (form.Act == actRenewRight || form.Act == actInviteRight) && !hasLastDay {
+	expiry, hasExpiry := form.LastDay()
+	needsExpiry := form.Act == actRenewRight || form.Act == actInviteRight
+	if needsExpiry && !hasExpiry {
 		return result, decider.Refuse("account/last-day")
 	}
 
 	switch form.Act {
 	case actWithdrawRight:
-		account, initiative, _ := strings.Cut(form.Subject, " ")
-		result.Done = r.Say("page/right-withdrawn", "who", form.Text)
+		account, initiative, _ := strings.Cut(form.Subject, " ") // "account", or "account group" for a group's right
+		result.SuccessMessage = r.Say("page/right-withdrawn", "who", form.Text)
 		if initiative != "" {
-			result.Done = r.Say("page/right-withdrawn-group", "who", form.Text)
+			result.SuccessMessage = r.Say("page/right-withdrawn-group", "who", form.Text)
 		}
 		_, err = rpc.WithdrawRight.Call(ctx, r.API, &apiv1.WithdrawRightRequest{
 			Workspace: workspace, Initiative: initiative, Account: account,
 		})
 	case actRenewRight:
-		result.Done = r.Say("page/right-renewed", "who", form.Text, "when", r.Locale().Date(lastDay))
+		result.SuccessMessage = r.Say("page/right-renewed", "who", form.Text, "when", r.Locale().Date(expiry))
 		_, err = rpc.RenewRight.Call(ctx, r.API, &apiv1.RenewRightRequest{
-			Workspace: workspace, Account: form.Subject, EndsAt: lastDay,
+			Workspace: workspace, Account: form.Subject, EndsAt: expiry,
 		})
 	case actInviteRight:
 		grant := apiv1.Grant_GRANT_READ
@@ -106,14 +109,14 @@ func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput,
 			grant = apiv1.Grant_GRANT_ADMINISTER
 		}
 		invitation, err := rpc.Invite.Call(ctx, r.API, &apiv1.InviteRequest{
-			Workspace: workspace, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: lastDay,
+			Workspace: workspace, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: expiry,
 		})
-		return RightsInput{Done: r.Say("page/right-link"), Link: invitation.GetLink()}, err
-	case actRevoke:
-		result.Done = r.Say("page/right-revoked")
+		return RightsInput{SuccessMessage: r.Say("page/right-link"), InvitationLink: invitation.GetLink()}, err
+	case actRevokeInvitation:
+		result.SuccessMessage = r.Say("page/right-revoked")
 		_, err = rpc.RevokeInvitation.Call(ctx, r.API, &apiv1.RevokeInvitationRequest{Workspace: workspace, Id: form.Subject})
 	case actWithdrawToken:
-		result.Done = r.Say("page/right-withdrawn-program", "who", form.Text)
+		result.SuccessMessage = r.Say("page/right-withdrawn-program", "who", form.Text)
 		_, err = rpc.WithdrawToken.Call(ctx, r.API, &apiv1.WithdrawTokenRequest{Workspace: workspace, Token: form.Subject})
 	default:
 		err = decider.Refuse("gateway/not-found")

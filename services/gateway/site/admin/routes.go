@@ -18,7 +18,7 @@ import (
 // Routes lists the URL paths that this package serves, with their handlers.
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/readers", Get: showReaders},
-	{Path: "/w/{workspace}/data", Get: showData, Post: site.FormPageLoader(loadSuggestedRetention).Take},
+	{Path: "/w/{workspace}/data", Get: showPersonalDataPage, Post: site.FormPageLoader(loadSuggestedRetention).Take},
 	site.FormPageRoute("/w/{workspace}/data/{data}/{months}", loadRetentionFormPage),
 	{Path: "/w/{workspace}/record", Get: showRecord},
 	{Path: "/w/{workspace}/rights", Get: showRights, Post: changeRights},
@@ -30,7 +30,8 @@ var Routes = []site.Route{
 //go:embed *.html
 var templates embed.FS
 
-// departmentPage returns a page about a department that has only its title and an introduction.
+// departmentPage starts a page that is titled with the department's name and contains only intro. kindKey is the
+// translation key of the label above the title.
 func departmentPage(loc doc.Locale, kindKey string, department *apiv1.WorkspaceView, intro doc.Block) doc.Document {
 	title := doc.OwnWords(export.DepartmentName(department))
 	return doc.Document{Kind: loc.Say(kindKey), Title: title, Blocks: []doc.Block{intro}}
@@ -56,12 +57,12 @@ func readSubmitted(r *site.Request) (forms.Submitted, error) {
 	}, err
 }
 
-// ownGroups returns the initiatives of the department in which the caller is a member.
-func ownGroups(r *site.Request) (initiatives []string) {
+// ownGroups returns the ids of the caller's groups (initiatives) in the department that the URL names.
+func ownGroups(r *site.Request) (groupIDs []string) {
 	for _, membership := range r.Caller().Memberships {
 		if membership.Workspace == r.Workspace() && membership.Initiative != "" {
-			initiatives = append(initiatives, membership.Initiative)
+			groupIDs = append(groupIDs, membership.Initiative)
 		}
 	}
-	return initiatives
+	return groupIDs
 }

@@ -24,7 +24,8 @@ var actSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/
 // smallCellThreshold returns the department's threshold below which counts of people are suppressed, or the default if
 // none is set.
 func smallCellThreshold(department *apiv1.WorkspaceView) uint32 {
-	return cmp.Or(department.GetSmallCells(), disclosure.People)
+	const defaultThreshold = disclosure.People
+	return cmp.Or(department.GetSmallCells(), defaultThreshold)
 }
 
 // smallCellsSection builds the section that shows the threshold below which counts of people are suppressed.
@@ -47,29 +48,30 @@ func (in DataInput) smallCellsSection(loc doc.Locale) doc.Block {
 	return loc.Section(actSmallCells, "page/small", blocks...)
 }
 
-// smallCellsPage builds the confirmation page for changing the threshold below which counts of people are suppressed.
-// The page has no form if the threshold already has that value.
-func smallCellsPage(loc doc.Locale, reader forms.Reader, department *apiv1.WorkspaceView, threshold uint32) forms.Page {
+// smallCellsPage builds the page on which an administrator confirms a new privacy threshold. Statistics hide any count
+// of people below that threshold. The page has no form if newThreshold is already in effect.
+func smallCellsPage(loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, newThreshold uint32) forms.Page {
 	current := smallCellThreshold(department)
-	page := forms.Page{Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: reader.Problem,
-		Links: doc.Line{loc.Link("page/data-all", "/w/"+reader.Workspace+"/data")},
-		Notes: []string{loc.Say("page/small-what", "n", current)}}
-
-	if threshold == current {
+	page := forms.Page{
+		Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: viewer.Problem,
+		Links: doc.Line{loc.Link("page/data-all", "/w/"+viewer.Workspace+"/data")},
+		Notes: []string{loc.Say("page/small-what", "n", current)},
+	}
+	if newThreshold == current {
 		return page
 	}
 
-	form := page.Offer(loc, reader, actSmallCells, doc.Itoa(threshold), "", "", "n", threshold)
+	form := page.Offer(loc, viewer, actSmallCells, doc.Itoa(newThreshold), "", "", "n", newThreshold)
 	form.Explanation = loc.Say("page/small-higher")
-	if threshold < current {
+	if newThreshold < current {
 		form.Explanation = loc.Say("page/small-lower")
 	}
 
 	return page
 }
 
-// loadSmallCellsFormPage returns the confirmation page and the form handler that set the threshold below which counts
-// of people are suppressed.
+// loadSmallCellsFormPage returns the confirmation page and the form handler for changing the privacy threshold.
+// Statistics hide any count of people below that threshold.
 func loadSmallCellsFormPage(r *site.Request) (site.FormPage, error) {
 	// The path value is named "months" because the URL pattern is shared with the retention periods.
 	threshold, err := strconv.ParseUint(r.PathValue("months"), 10, 32)

@@ -15,25 +15,27 @@ import (
 // This file serves the operator's status page, which lists the results of the server's health checks. Problems come
 // first, with instructions for fixing them.
 
-// statusPage builds the status page from the state of the server.
+// statusPage builds the operator's status page. It lists the server's health checks in three sections: problems, advice
+// and checks that passed.
 func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/status"), Blocks: []doc.Block{loc.Note("page/status-what")},
 	}
 	var problemSections []doc.Block
-	var advice, healthyTopics []doc.Fact
+	var advice, healthyChecks []doc.Fact
 
-	for _, check := range state.Matters() {
-		topic, text := loc.Say(checkTitleKeys[check.Of]), statusText(loc, check)
-		fact := doc.Fact{Name: topic, Values: []doc.Line{emphasizeCommands(text)}}
+	for _, check := range state.Matters() { // the results of the health checks
+		checkName := check.Of
+		title, text := loc.Say(checkTitleKeys[checkName]), statusText(loc, check)
+		fact := doc.Fact{Name: title, Values: []doc.Line{emphasizeCommands(text)}}
 		switch {
 		case check.Todo: // the operator has to act
 			notice := doc.Block{Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"}}
-			problemSections = append(problemSections, doc.NewSection("status-"+check.Of, doc.Plain(topic), notice))
+			problemSections = append(problemSections, doc.NewSection("status-"+checkName, doc.Plain(title), notice))
 		case check.IsAdvice():
 			advice = append(advice, fact)
 		default:
-			healthyTopics = append(healthyTopics, fact)
+			healthyChecks = append(healthyChecks, fact)
 		}
 	}
 
@@ -45,7 +47,7 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 	if len(advice) > 0 {
 		document.Add(loc.Section("advice", "page/status-advice", doc.Facts(advice...)))
 	}
-	document.Add(loc.Section("rest", healthyTitleKey, doc.Facts(healthyTopics...)))
+	document.Add(loc.Section("rest", healthyTitleKey, doc.Facts(healthyChecks...)))
 
 	doc.SetLevels(document.Blocks, 2)
 	return document
@@ -55,14 +57,15 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 // "fine".
 func statusSentences(loc doc.Locale, state upkeep.State) map[string][]string {
 	sentences := map[string][]string{"todo": {}, "advice": {}, "fine": {}}
-	for _, result := range state.Matters() {
+	for _, result := range state.Matters() { // the results of the health checks
 		severity := "fine"
 		if result.Todo {
 			severity = "todo"
 		} else if result.IsAdvice() {
 			severity = "advice"
 		}
-		sentences[severity] = append(sentences[severity], doc.PlainText(emphasizeCommands(statusText(loc, result))))
+		formatted := emphasizeCommands(statusText(loc, result)) // also removes the backquotes around commands
+		sentences[severity] = append(sentences[severity], doc.PlainText(formatted))
 	}
 	return sentences
 }
@@ -70,18 +73,20 @@ func statusSentences(loc doc.Locale, state upkeep.State) map[string][]string {
 // emphasizeCommands turns the parts of a text between backquotes, which are shell commands, into bold text.
 func emphasizeCommands(text string) (line doc.Line) {
 	for i, part := range strings.Split(text, "`") {
-		line = append(line, doc.Piece{Text: part, Strong: i%2 == 1})
+		isBetweenBackquotes := i%2 == 1
+		line = append(line, doc.Piece{Text: part, Strong: isBetweenBackquotes})
 	}
 	return line
 }
 
-// statusText returns the translated message (check.Says) of a health check's result.
+// statusText returns the translated message of a health check's result.
 func statusText(loc doc.Locale, check upkeep.Matter) string {
-	args := maps.Clone(check.Says.Args)
+	message := check.Says
+	args := maps.Clone(message.Args)
 	if day := args["day"]; day != "" {
 		args["day"] = loc.FormatDay(day)
 	}
-	return catalogue.Pages.Sentence(check.Says.Code, string(loc), args)
+	return catalogue.Pages.Sentence(message.Code, string(loc), args)
 }
 
 // checkTitleKeys maps the name of each health check to the translation key of its heading on the status page.

@@ -21,19 +21,20 @@ import (
 // actWithdrawListedToken is the form action that revokes a token on the tokens page.
 const actWithdrawListedToken = "withdraw"
 
-// tokenOffer pairs the action of a "create token" form with the right that the new token gets.
-type tokenOffer struct {
+// tokenKind is a kind of API token. Act is the form action that creates such a token, and Right is its permission.
+type tokenKind struct {
 	Act   string
 	Right apiv1.TokenRight
 }
 
-// tokenOffers lists the kinds of API token that an administrator can create.
-var tokenOffers = []tokenOffer{
+// tokenKinds lists the kinds of API token that an administrator can create.
+var tokenKinds = []tokenKind{
 	{"figures", apiv1.TokenRight_TOKEN_RIGHT_FIGURES}, {"feeds", apiv1.TokenRight_TOKEN_RIGHT_FEEDS},
 	{"minutes", apiv1.TokenRight_TOKEN_RIGHT_MINUTES},
 }
 
-// tokensPage lists the tokens, with forms to create and withdraw them. created is the token just created, or nil.
+// tokensPage builds the page that lists a department's API tokens, with forms to create and revoke them. created is the
+// token that was just created, or nil.
 func tokensPage(
 	loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
 	created *apiv1.CreateTokenResponse, now time.Time,
@@ -43,14 +44,14 @@ func tokensPage(
 		Problem: viewer.Problem, Notes: []string{loc.Say("page/tokens-what")},
 	}
 
-	var groups []forms.Option
-	titles := map[string]string{}
-	for _, initiative := range department.GetInitiatives() {
-		groups = append(groups, forms.Option{Value: initiative.Id, Text: initiative.Title})
-		titles[initiative.Id] = initiative.Title
+	var groupOptions []forms.Option
+	groupTitlesByID := map[string]string{}
+	for _, group := range department.GetInitiatives() {
+		groupOptions = append(groupOptions, forms.Option{Value: group.Id, Text: group.Title})
+		groupTitlesByID[group.Id] = group.Title
 	}
 
-	if created != nil {
+	if created != nil { // the secret is shown only this once
 		page.Blocks = append(page.Blocks, loc.Notice("page/token-once", "name", created.Token.Name),
 			loc.Copyable("token", created.Secret))
 	}
@@ -59,16 +60,16 @@ func tokensPage(
 	for _, token := range tokens {
 		line := doc.Strong(token.Name).Add(": " + loc.Label(token.Right))
 		if token.Initiative != "" {
-			line = line.Add(" («" + titles[token.Initiative] + "»)")
+			line = line.Add(" («" + groupTitlesByID[token.Initiative] + "»)")
 		}
 
-		statusText := lastUse(loc, token)
+		statusText := tokenLastUseText(loc, token)
 		switch {
 		case token.WithdrawnAt != nil:
 			statusText += " " + loc.Say("page/token-withdrawn", "when", loc.Date(token.WithdrawnAt))
 		case !token.ExpiresAt.AsTime().After(now):
 			statusText += " " + loc.Say("page/token-expired", "when", loc.Date(token.ExpiresAt))
-		default:
+		default: // still valid, so offer to revoke it
 			statusText += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
 				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
@@ -80,13 +81,14 @@ func tokensPage(
 	}
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
-	keepInput := created == nil
-	page.Forms = append(newTokenForms(loc, viewer, groups, keepInput, now), page.Forms...)
+	keepInput := created == nil // after a success, the forms start empty again
+	createForms := newTokenForms(loc, viewer, groupOptions, keepInput, now)
+	page.Forms = append(createForms, page.Forms...)
 	return page
 }
 
-// lastUse returns a sentence that says when an API token was last used.
-func lastUse(loc doc.Locale, token *apiv1.TokenView) string {
+// tokenLastUseText returns a sentence that says when an API token was last used.
+func tokenLastUseText(loc doc.Locale, token *apiv1.TokenView) string {
 	if token.UsedAt == nil {
 		return loc.Say("page/token-unused")
 	}
@@ -98,27 +100,25 @@ func lastUse(loc doc.Locale, token *apiv1.TokenView) string {
 func newTokenForms(
 	loc doc.Locale, viewer forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
 ) (tokenForms []forms.Form) {
-	for _, offer := range tokenOffers {
+	defaultExpiry := now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout)
+	for _, kind := range tokenKinds {
 		form := forms.Form{
-			Title: loc.Say("page/token-new") + " " + loc.Label(offer.Right), Button: loc.Say("page/token-create"),
-			Command: viewer.NewCommandID(), Act: offer.Act,
+			Title: loc.Say("page/token-new") + " " + loc.Label(kind.Right), Button: loc.Say("page/token-create"),
+			Command: viewer.NewCommandID(), Act: kind.Act,
 			Text: &forms.Field{Label: loc.Say("page/token-name"), Hint: loc.Say("page/token-name-hint"), Required: true},
-			Time: &forms.Field{
-				Label: loc.Say("page/token-last"), Value: now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout),
-				Required: true,
-			},
+			Time: &forms.Field{Label: loc.Say("page/token-last"), Value: defaultExpiry, Required: true},
 		}
 
 		// A token that imports minutes is limited to one group, which the user must choose.
-		if offer.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		if kind.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 			if len(groups) == 0 {
 				continue
 			}
 			form.Choice = &forms.ChoiceField{Label: loc.Say("page/token-group"), Options: groups}
 		}
 
-		if viewer.Last.Act == offer.Act && keepInput {
-			form.Text.Value, form.Time.Value = viewer.Last.Text, viewer.Last.Time
+		if submitted := viewer.Last; submitted.Act == kind.Act && keepInput {
+			form.Text.Value, form.Time.Value = submitted.Text, submitted.Time
 		}
 
 		tokenForms = append(tokenForms, form)
@@ -127,15 +127,17 @@ func newTokenForms(
 	return tokenForms
 }
 
-func showTokens(r *site.Request) error {
-	return showTokensWith(r, http.StatusOK, "", forms.Submitted{}, nil)
+// tokenFormResult is the outcome of a form on the API tokens page. The zero value means that there is nothing to report.
+type tokenFormResult struct {
+	problem      string // the error message, if the form was rejected
+	rejectedForm forms.Submitted
+	created      *apiv1.CreateTokenResponse // the new token with its secret, if the form created one
 }
 
-// showTokensWith renders the API tokens page. After a rejected form, problem and lastForm are its error message and
-// input. After a token was created, created contains its secret.
-func showTokensWith(
-	r *site.Request, status int, problem string, lastForm forms.Submitted, created *apiv1.CreateTokenResponse,
-) error {
+func showTokens(r *site.Request) error { return showTokensWith(r, http.StatusOK, tokenFormResult{}) }
+
+// showTokensWith renders the API tokens page, with the result of the form that was just submitted.
+func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
 	if err := requireAdministrator(r, apiv1connect.AccountServiceListTokensProcedure); err != nil {
 		return err
 	}
@@ -149,10 +151,10 @@ func showTokensWith(
 		return err
 	}
 
-	viewer := forms.Reader{Problem: problem, Last: lastForm, NewCommandID: site.NewFormID}
+	viewer := forms.Reader{Problem: result.problem, Last: result.rejectedForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
-	return r.Show(status, tokensPage(r.Locale(), viewer, department, list.Tokens, created, time.Now()))
+	return r.Show(status, tokensPage(r.Locale(), viewer, department, list.Tokens, result.created, time.Now()))
 }
 
 // changeTokens handles the forms that create or revoke an API token. A new token's secret appears only in this
@@ -167,15 +169,15 @@ func changeTokens(r *site.Request) error {
 	}
 
 	var created *apiv1.CreateTokenResponse
-	offerIndex := slices.IndexFunc(tokenOffers, func(offer tokenOffer) bool { return offer.Act == form.Act })
+	kindIndex := slices.IndexFunc(tokenKinds, func(kind tokenKind) bool { return kind.Act == form.Act })
 	switch {
 	case form.Act == actWithdrawListedToken:
 		request := &apiv1.WithdrawTokenRequest{Workspace: r.Workspace(), Token: form.Subject}
 		_, err = rpc.WithdrawToken.Call(r.Context(), r.API, request)
-	case offerIndex >= 0:
-		expiry, _ := form.Instant()
+	case kindIndex >= 0: // one of the "create token" forms
+		expiry, _ := form.Instant() // nil if the date is invalid
 		created, err = rpc.CreateToken.Call(r.Context(), r.API, &apiv1.CreateTokenRequest{
-			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenOffers[offerIndex].Right,
+			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenKinds[kindIndex].Right,
 			ExpiresAt: expiry,
 		})
 	default:
@@ -183,9 +185,9 @@ func changeTokens(r *site.Request) error {
 	}
 	if err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
-			return showTokensWith(r, status, problem, form, nil)
+			return showTokensWith(r, status, tokenFormResult{problem: problem, rejectedForm: form})
 		})
 	}
 
-	return showTokensWith(r, http.StatusOK, "", forms.Submitted{}, created)
+	return showTokensWith(r, http.StatusOK, tokenFormResult{created: created})
 }
