@@ -13,47 +13,48 @@ import (
 // countParticipation counts how service users took part in a decision: how many could vote, voted, advised, spoke and
 // so on. An evaluator can judge their role from these counts without seeing names.
 //
-// spoke is the set of ids of the participants who spoke on the item. userDefinition is evidence.Strict, or
+// spoke is the set of ids of the participants who spoke on the agenda item. userDefinition is evidence.Strict, or
 // evidence.Broad to count families and peer support workers as service users too.
 func countParticipation(
 	decision *apiv1.DecisionView, members []*apiv1.ParticipantView, spoke map[string]bool, userDefinition string,
 ) (counts Participation) {
-	constituencies := []string{"user"}
+	userConstituencies := []string{"user"} // a constituency is a stakeholder group
 	if userDefinition == evidence.Broad {
-		constituencies = append(constituencies, "family", "psw")
+		userConstituencies = append(userConstituencies, "family", "psw")
 	}
-	isNonUser := func(constituency string) bool { return !slices.Contains(constituencies, constituency) }
-	// An organisation counts only if everyone it speaks for is a service user. The strict definition also excludes
-	// employees of the department.
+	isNonUser := func(constituency string) bool { return !slices.Contains(userConstituencies, constituency) }
 	isUser := func(constituency string, speaksFor []string, isEmployed bool) bool {
+		if userDefinition == evidence.Strict && isEmployed { // excludes employees of the department
+			return false
+		}
 		if len(speaksFor) == 0 {
 			speaksFor = []string{constituency}
 		}
-		return !slices.ContainsFunc(speaksFor, isNonUser) && (userDefinition != evidence.Strict || !isEmployed)
+		return !slices.ContainsFunc(speaksFor, isNonUser) // an organisation must speak only for service users
 	}
 
 	hasVoted := actualVoters(decision)
 	hasTotals := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
 	counts.VotedUnknown = len(hasVoted) == 0 && hasTotals
-	counts.ConsensusClaimed = decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED && len(hasVoted) == 0 &&
-		!hasTotals
+	minutesStateOutcome := decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	counts.ConsensusClaimed = minutesStateOutcome && len(hasVoted) == 0 && !hasTotals
 
 	// Imported minutes may count voters without naming them. Each has one vote.
-	for constituency, people := range decision.Unnamed {
-		counts.AllWeight += uint64(people)
+	for constituency, voterCount := range decision.Unnamed {
+		counts.AllWeight += uint64(voterCount)
 		if !isNonUser(constituency) {
-			counts.WithVote += int(people)
-			counts.Weight += uint64(people)
+			counts.WithVote += int(voterCount)
+			counts.Weight += uint64(voterCount)
 		}
 	}
 
-	hasVote, isElector := map[string]bool{}, map[string]bool{}
+	mayVote, isElector := map[string]bool{}, map[string]bool{}
 	for _, voter := range export.Voters(decision) {
-		hasVote[voter.Participant] = true
+		mayVote[voter.Participant] = true
 		counts.AllWeight += max(voter.Weight, 1)
 	}
 
-	for _, elector := range export.Electors(decision) {
+	for _, elector := range export.Electors(decision) { // also includes people who only advise or are informed
 		id, proxy := elector.Participant, elector.Proxy
 		isElector[id] = true
 		countIf(&counts.Undeclared, elector.Constituency == "" && len(elector.SpeaksFor) == 0)
@@ -61,7 +62,7 @@ func countParticipation(
 			continue
 		}
 
-		if hasVote[id] {
+		if mayVote[id] {
 			counts.WithVote++
 			counts.Weight += max(elector.Weight, 1)
 			countIf(&counts.Voted, hasVoted[id])
@@ -77,7 +78,7 @@ func countParticipation(
 		countIf(&counts.Informed, elector.Standing == eventv1.Standing_STANDING_INFORMED)
 		countIf(&counts.Present, elector.Present)
 		countIf(&counts.Spoke, spoke[id])
-		countIf(&counts.SpokeWithoutVote, spoke[id] && !hasVote[id])
+		countIf(&counts.SpokeWithoutVote, spoke[id] && !mayVote[id])
 	}
 
 	for _, member := range members { // members outside the electorate may have spoken too
@@ -106,7 +107,7 @@ func actualVoters(decision *apiv1.DecisionView) map[string]bool {
 	for _, id := range decision.Box.GetTookPart() { // the voters in a secret ballot
 		voters[id] = true
 	}
-	for _, act := range decision.Acts {
+	for _, act := range decision.Acts { // follow-up actions, which include objections
 		if objector := act.Act.GetObjector(); objector != "" {
 			voters[objector] = true
 		}
@@ -133,17 +134,18 @@ type Participation struct {
 	Recused int
 	// Weight is the total weight of the service users' votes, and AllWeight is the total weight of all votes.
 	Weight, AllWeight uint64
-	// ByProxy is the number of service users who gave their vote to a proxy. ProxyOutside is how many of them gave it,
-	// without voting instructions, to someone who is not a service user.
-	ByProxy, ProxyOutside int
-	// Undeclared counts all people in the decision who did not state their constituency.
+	// ByProxy is the number of service users who gave their vote to a proxy.
+	ByProxy int
+	// ProxyOutside is the number of service users whose proxy is not a service user and has no voting instructions.
+	ProxyOutside int
+	// Undeclared is the number of people in the electorate who did not state their stakeholder group.
 	Undeclared int
 	// ConsensusClaimed reports that the minutes claim a consensus, but record neither assent nor objections.
 	ConsensusClaimed bool
 }
 
-// facts renders the counts as a list of labelled values, below a note that says which definition of service users
-// applies.
+// facts renders the participation counts as a list of labelled values. A note above the list says who counts as a
+// service user.
 func (p Participation) facts(loc doc.Locale, userDefinition string) []doc.Block {
 	votedText := doc.Itoa(p.Voted)
 	if p.VotedUnknown {

@@ -34,10 +34,10 @@ type Coding struct {
 	doc.Document
 	// Problem is the error message for the submitted form, or "".
 	Problem string
-	// Begin, Judge and Finish enable the forms that draw a sample, judge one decision and finish the sample. Each is
-	// set only if that step is possible.
-	Begin  *BeginForm
-	Judge  *JudgeForm
+	// Begin is the form that draws a sample, and Judge is the form that judges one decision. Each may be nil.
+	Begin *BeginForm
+	Judge *JudgeForm
+	// Finish shows the button that submits the evaluator's judgements for the whole sample.
 	Finish bool
 	// BelowForm contains the blocks that appear below the form.
 	BelowForm []doc.Block
@@ -50,9 +50,8 @@ func (c Coding) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, pageTemplate, doc.Head{Title: c.Kind + ": " + doc.PlainText(c.Title)}, c)
 }
 
-// BeginForm is the form that draws a sample of decisions. N is the default sample size and Max the largest allowed
-// size.
-type BeginForm struct{ N, Max int }
+// BeginForm is the form that draws a sample of decisions.
+type BeginForm struct{ DefaultSize, MaxSize int }
 
 // JudgeForm is the form in which an evaluator enters the role of service users in one decision, with a reason.
 type JudgeForm struct {
@@ -68,16 +67,17 @@ type Sample struct {
 	Workspace string
 	// Query is the canonical URL query string that defines the sample. It also serves as the sample's id.
 	Query string
-	// Users is the definition of service users whose role is judged: evidence.Strict or evidence.Broad.
-	Users string
-	Seed  string
+	// UserDefinition says who counts as a service user: evidence.Strict, or evidence.Broad to include families and peer
+	// support workers.
+	UserDefinition string
+	Seed           string
 	// From and To are the first and the last day as yyyy-mm-dd; "" if the period is open.
 	From, To string
 	// KnownAt is the time as of which the event log is read, so that the sample never changes.
 	KnownAt *timestamppb.Timestamp
 	// Population is the number of decisions from which the sample was drawn.
 	Population int
-	// Decisions are the drawn decisions in their order.
+	// Decisions lists the decisions in the sample, in the order in which they are judged.
 	Decisions []SampledDecision
 	// Finished is true once the current evaluator has submitted all judgements for the sample.
 	Finished bool
@@ -89,8 +89,8 @@ type SampledDecision struct {
 	// Judgements contains one judgement per evaluator, starting with the current user's. An empty Role means that the
 	// evaluator has not judged the decision yet.
 	Judgements []ManualJudgement
-	// Tavolo is the role that Tavolo's rules computed. It is nil until the evaluator has finished the sample.
-	Tavolo *apiv1.Judgement
+	// Computed is the role that Tavolo's rules computed. It is nil until the evaluator has finished the sample.
+	Computed *apiv1.Judgement
 }
 
 // ManualJudgement is an evaluator's judgement of a decision.
@@ -100,10 +100,10 @@ type ManualJudgement struct{ Role, Reason string }
 type StartedSample struct {
 	// Query is the URL query string that defines the sample.
 	Query string
-	// N is the number of decisions in the sample, and Done is how many of them the evaluator has judged.
-	N, Done    int
-	BegunAt    *timestamppb.Timestamp
-	FinishedAt *timestamppb.Timestamp
+	// Size is the number of decisions in the sample, and JudgedCount is how many of them the evaluator has judged.
+	Size, JudgedCount int
+	BegunAt           *timestamppb.Timestamp
+	FinishedAt        *timestamppb.Timestamp
 }
 
 // roleExplanations maps each role code to the catalogue key of its explanation.
@@ -116,7 +116,7 @@ var roleExplanations = map[string]string{
 func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSamples []StartedSample) Coding {
 	page := Coding{
 		Document: doc.Document{Kind: loc.Say("page/coding"), Title: doc.OwnWords(departmentName)}, Problem: problem,
-		Begin: &BeginForm{N: defaultSampleSize, Max: maxSampleSize},
+		Begin: &BeginForm{DefaultSize: defaultSampleSize, MaxSize: maxSampleSize},
 	}
 	page.Blocks = []doc.Block{
 		loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
@@ -124,14 +124,13 @@ func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSam
 
 	var lines []doc.Line
 	for _, sample := range ownSamples {
-		progress := loc.Say("page/coding-so-far", "done", sample.Done, "n", sample.N)
+		progress := loc.Say("page/coding-so-far", "done", sample.JudgedCount, "n", sample.Size)
 		if sample.FinishedAt != nil {
 			progress = loc.Say("page/coding-finished-on", "day", loc.Date(sample.FinishedAt))
 		}
-		title := loc.Say("page/coding-of-day", "day", loc.Date(sample.BegunAt), "n", sample.N)
-		lines = append(lines, doc.Line{
-			{Text: title, Href: "/w/" + workspace + "/coding?" + sample.Query}, {Text: " – " + progress},
-		})
+		title := loc.Say("page/coding-of-day", "day", loc.Date(sample.BegunAt), "n", sample.Size)
+		address := "/w/" + workspace + "/coding?" + sample.Query
+		lines = append(lines, doc.Line{{Text: title, Href: address}, {Text: " – " + progress}})
 	}
 
 	if len(lines) > 0 {
@@ -146,7 +145,7 @@ func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSam
 func (s Sample) describe(loc doc.Locale) []doc.Block {
 	period := loc.DayRange(s.From, s.To)
 	return []doc.Block{doc.Facts(
-		loc.Fact("page/report-whose", loc.Users(s.Users)),
+		loc.Fact("page/report-whose", loc.Users(s.UserDefinition)),
 		loc.Fact("page/coding-sample", loc.Say("page/coding-drawn", "n", len(s.Decisions), "all", s.Population)),
 		loc.Fact("page/report-period", period),
 		loc.Fact("page/report-known-at", loc.Moment(s.KnownAt)),
@@ -159,8 +158,7 @@ func (s Sample) describe(loc doc.Locale) []doc.Block {
 // message or "".
 func decisionPage(
 	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation,
-	prefilled ManualJudgement,
-	problem string,
+	prefilled ManualJudgement, problem string,
 ) Coding {
 	decision := input.Decision
 	builder := decisions.Builder{People: doc.NewGroupPeople(loc, input.Initiative.GetParticipants()), Decision: decision}
@@ -178,13 +176,14 @@ func decisionPage(
 
 	anonymousBuilder := builder
 	anonymousBuilder.Anonymous = true // omit the texts of disputes, which are about individuals
+	// Skip the list of voters. It is useless to evaluators, who cannot see the voters' stakeholder groups.
+	electorateSummary := builder.Electorate()[0]
 	page.Blocks = append(anonymousBuilder.DisputeWarnings(),
 		builder.Overview(input),
 		loc.Section("outcome", "page/outcome", builder.Outcome()...),
-		loc.Section("charter", "page/charter", builder.Charter()),
-		// Only the summary. The list of voters is useless here, because evaluators do not see their stakeholder groups.
-		loc.Section("electorate", "page/electorate", builder.Electorate()[0]),
-		loc.Section("did", "page/coding-did", participation.facts(loc, sample.Users)...),
+		loc.Section("charter", "page/charter", builder.Charter()), // the voting rules
+		loc.Section("electorate", "page/electorate", electorateSummary),
+		loc.Section("did", "page/coding-did", participation.facts(loc, sample.UserDefinition)...),
 		loc.Section("follow-up", "page/follow-up", builder.Acts()...),
 	)
 
@@ -197,26 +196,29 @@ func decisionPage(
 		})
 	}
 
-	var lines []doc.Line
-	judgedCount := 0
-	for _, decision := range sample.Decisions {
-		address := "/w/" + sample.Workspace + "/coding?" + sample.Query + "&decision=" + decision.ID
-		line := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
-		if ownJudgement := decision.Judgements[0]; ownJudgement.Role != "" {
-			judgedCount++
-			line = line.Add(" – " + judgedRole(loc, ownJudgement.Role))
-		}
-		lines = append(lines, line)
-	}
-
+	allJudged := sample.firstUnjudged() < 0
 	page.BelowForm = []doc.Block{{Fold: &doc.Fold{
-		Title: loc.Say("page/coding-all"), Open: judgedCount == len(sample.Decisions),
-		Blocks: append([]doc.Block{doc.Numbered(lines)}, sample.describe(loc)...),
+		Title: loc.Say("page/coding-all"), Open: allJudged,
+		Blocks: append([]doc.Block{sample.decisionLinks(loc)}, sample.describe(loc)...),
 	}}}
-	page.Finish = judgedCount == len(sample.Decisions)
+	page.Finish = allJudged
 	doc.SetLevels(page.Blocks, 2)
 
 	return page
+}
+
+// decisionLinks renders a link to each decision of the sample, followed by the current evaluator's judgement, if any.
+func (s Sample) decisionLinks(loc doc.Locale) doc.Block {
+	var lines []doc.Line
+	for _, decision := range s.Decisions {
+		address := "/w/" + s.Workspace + "/coding?" + s.Query + "&decision=" + decision.ID
+		line := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
+		if role := decision.Judgements[currentEvaluator].Role; role != "" {
+			line = line.Add(" – " + judgedRole(loc, role))
+		}
+		lines = append(lines, line)
+	}
+	return doc.Numbered(lines)
 }
 
 // judgedRole returns the translated name of the role that an evaluator chose, or a label for a skipped decision.
@@ -227,16 +229,18 @@ func judgedRole(loc doc.Locale, role string) string {
 	return loc.Say("role/" + role)
 }
 
-// tavoloJudge is the judge index that means Tavolo's computed role. All other judge indexes refer to an evaluator in
-// SampledDecision.Judgements.
-const tavoloJudge = -1
+// A judge index says whose judgement is meant. From 0 upwards it is an index into SampledDecision.Judgements.
+const (
+	tavoloJudge      = -1 // the judge index for the role that Tavolo computed
+	currentEvaluator = 0  // the judge index of the signed-in evaluator
+)
 
 // roleBy returns the role code that a judge gave the decision. judge is an index into Judgements, or tavoloJudge.
 func (decision SampledDecision) roleBy(judge int) string {
 	if judge != tavoloJudge {
 		return decision.Judgements[judge].Role
 	}
-	return decision.Tavolo.GetRole()
+	return decision.Computed.GetRole()
 }
 
 // judgedByBoth reports whether neither of the two judges skipped the decision.
@@ -247,10 +251,10 @@ func (decision SampledDecision) judgedByBoth(judgeA, judgeB int) bool {
 // Agreement returns the inter-rater agreement between two judges of the sample, and their confusion matrix. Rows are
 // the roles that judgeA gave and columns those that judgeB gave, both in doc.RoleOrder.
 func (s Sample) Agreement(judgeA, judgeB int) (evidence.Agreement, [][]int) {
-	table := make([][]int, len(doc.RoleOrder))
+	matrix := make([][]int, len(doc.RoleOrder))
 	roleIndex := map[string]int{}
 	for i, code := range doc.RoleOrder {
-		table[i] = make([]int, len(doc.RoleOrder))
+		matrix[i] = make([]int, len(doc.RoleOrder))
 		roleIndex[code] = i
 	}
 
@@ -259,10 +263,10 @@ func (s Sample) Agreement(judgeA, judgeB int) (evidence.Agreement, [][]int) {
 			continue
 		}
 		row, column := roleIndex[decision.roleBy(judgeA)], roleIndex[decision.roleBy(judgeB)]
-		table[row][column]++
+		matrix[row][column]++
 	}
 
-	return evidence.Agree(table), table
+	return evidence.Agree(matrix), matrix
 }
 
 // resultPage builds the results of a finished sample: how well the current evaluator agrees with Tavolo and with each
@@ -273,16 +277,17 @@ func resultPage(loc doc.Locale, sample Sample, departmentName string) Coding {
 		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
 		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
 	}
-	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, 0, tavoloJudge)...))
+	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, currentEvaluator, tavoloJudge)...))
 
 	evaluatorCount := 0
 	if len(sample.Decisions) > 0 {
 		evaluatorCount = len(sample.Decisions[0].Judgements)
 	}
 
-	for judge := 1; judge < evaluatorCount; judge++ {
+	for judge := currentEvaluator + 1; judge < evaluatorCount; judge++ {
 		title := loc.Say("page/coding-with-other", "n", judge+1)
-		page.Add(doc.NewSection("other-"+doc.Itoa(judge), doc.Plain(title), sample.compare(loc, 0, judge)...))
+		comparison := sample.compare(loc, currentEvaluator, judge)
+		page.Add(doc.NewSection("other-"+doc.Itoa(judge), doc.Plain(title), comparison...))
 	}
 
 	page.Add(
@@ -294,76 +299,79 @@ func resultPage(loc doc.Locale, sample Sample, departmentName string) Coding {
 	return page
 }
 
-// judgeName returns the name of a judge: Tavolo, the reader or another evaluator.
+// judgeName returns the label for a judge in a comparison: Tavolo, the current evaluator, or another evaluator's
+// number.
 func judgeName(loc doc.Locale, judge int) string {
 	switch judge {
 	case tavoloJudge:
 		return "Tavolo"
-	case 0:
+	case currentEvaluator:
 		return loc.Say("page/coding-you")
 	}
 	return loc.Say("page/coding-other", "n", judge+1)
 }
 
-// wideInterval is the width of the confidence interval of Cohen's kappa above which the page warns that the sample is
-// too small. It equals two of the agreement levels of Landis and Koch (1977), each of which spans 0.2.
+// wideInterval is the widest confidence interval of Cohen's kappa that is shown without a warning about a small sample.
+// It equals two of the agreement levels of Landis and Koch (1977), each of which spans 0.2.
 const wideInterval = 0.4
 
 // compare renders the agreement between two judges: Cohen's kappa, the confusion matrix, and the decisions on which
 // they differ.
 func (s Sample) compare(loc doc.Locale, judgeA, judgeB int) []doc.Block {
-	agreement, table := s.Agreement(judgeA, judgeB)
-	agreementText := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
-	kappa := loc.Say("page/coding-no-kappa")
-	switch {
-	case agreement.Cases == 0:
+	agreement, matrix := s.Agreement(judgeA, judgeB)
+	if agreement.Cases == 0 {
 		return []doc.Block{loc.Empty("page/coding-none-shared")}
-	case agreement.Defined:
-		kappa = kappaText(loc, agreement)
-		if agreement.Low <= 0 {
-			kappa += " " + loc.Say("page/coding-perhaps-chance")
+	}
+
+	agreementText := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
+	kappaSentence := loc.Say("page/coding-no-kappa")
+	if agreement.Defined {
+		kappaSentence = kappaText(loc, agreement)
+		if agreement.Low <= 0 { // the confidence interval includes chance agreement
+			kappaSentence += " " + loc.Say("page/coding-perhaps-chance")
 		} else if agreement.High-agreement.Low > wideInterval {
-			kappa += " " + loc.Say("page/coding-few")
+			kappaSentence += " " + loc.Say("page/coding-few")
 		}
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Strong(agreementText).Add(" " + kappa))}
-	crossTable := &doc.Table{
+	blocks := []doc.Block{doc.Paragraph(doc.Strong(agreementText).Add(" " + kappaSentence))}
+	matrixTable := &doc.Table{
 		Caption: loc.Say("page/coding-crossed", "one", judgeName(loc, judgeA), "other", judgeName(loc, judgeB)),
 		Columns: []string{judgeName(loc, judgeA)},
 	}
 	for _, code := range doc.RoleOrder {
-		crossTable.Columns = append(crossTable.Columns, judgeName(loc, judgeB)+": "+strings.ToLower(loc.Say("role/"+code)))
+		matrixTable.Columns = append(matrixTable.Columns, judgeName(loc, judgeB)+": "+strings.ToLower(loc.Say("role/"+code)))
 	}
 
 	for i, code := range doc.RoleOrder {
 		row := []doc.Line{loc.Plain("role/" + code)}
 		for j := range doc.RoleOrder {
-			row = append(row, doc.Number(table[i][j]))
+			row = append(row, doc.Number(matrix[i][j]))
 		}
-		crossTable.Rows = append(crossTable.Rows, row)
+		matrixTable.Rows = append(matrixTable.Rows, row)
 	}
 
-	blocks = append(blocks, doc.Block{Table: crossTable})
+	return append(blocks, doc.Block{Table: matrixTable}, s.disagreements(loc, judgeA, judgeB))
+}
 
+// disagreements renders the decisions to which two judges gave different roles, with both judges' reasons.
+func (s Sample) disagreements(loc doc.Locale, judgeA, judgeB int) doc.Block {
 	differenceTable := &doc.Table{
 		Caption: loc.Say("page/coding-differences"),
 		Columns: []string{loc.Say("page/decision"), judgeName(loc, judgeA), judgeName(loc, judgeB)},
 	}
 	for _, decision := range s.Decisions {
 		if decision.judgedByBoth(judgeA, judgeB) && decision.roleBy(judgeA) != decision.roleBy(judgeB) {
-			question := doc.Line{{
-				Text: cmp.Or(decision.Question, decision.ID), Href: doc.DecisionAddress(s.Workspace, decision.ID),
-			}}
+			address := doc.DecisionAddress(s.Workspace, decision.ID)
+			question := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
 			differenceTable.AddRow(question, decision.judgementLine(loc, judgeA), decision.judgementLine(loc, judgeB))
 		}
 	}
 
 	if len(differenceTable.Rows) == 0 {
-		return append(blocks, loc.Empty("page/coding-no-difference"))
+		return loc.Empty("page/coding-no-difference")
 	}
-
-	return append(blocks, doc.Block{Table: differenceTable})
+	return doc.Block{Table: differenceTable}
 }
 
 // kappaText returns a sentence with Cohen's kappa and its confidence interval.
@@ -378,7 +386,7 @@ func (decision SampledDecision) judgementLine(loc doc.Locale, judge int) doc.Lin
 	if judge != tavoloJudge {
 		return line.Add(". ", doc.OwnWords(decision.Judgements[judge].Reason)...)
 	}
-	return line.Add(". " + loc.Say("reason/"+decision.Tavolo.GetReason()))
+	return line.Add(". " + loc.Say("reason/"+decision.Computed.GetReason()))
 }
 
 // sampleTable returns a finished sample as an export table, with one row per decision and judge. It contains the
@@ -391,15 +399,16 @@ func sampleTable(sample Sample) *export.Table {
 
 	// Rater 0 is Tavolo; the evaluators are numbered from 1.
 	for _, decision := range sample.Decisions {
+		computed := decision.Computed
 		table.Rows = append(table.Rows, []any{
-			decision.ID, 0, decision.Tavolo.GetRole(), decision.Tavolo.GetReason(), int(decision.Tavolo.GetRule()),
+			decision.ID, 0, computed.GetRole(), computed.GetReason(), int(computed.GetRule()),
 		})
 		for judge, judgement := range decision.Judgements {
-			var role any
+			var role any // stays nil, an empty cell, if the evaluator skipped the decision
 			if judgement.Role != notJudged {
 				role = judgement.Role
 			}
-			table.Rows = append(table.Rows, []any{decision.ID, judge + 1, role, judgement.Reason, nil})
+			table.Rows = append(table.Rows, []any{decision.ID, judge + 1, role, judgement.Reason, nil}) // no rule
 		}
 	}
 

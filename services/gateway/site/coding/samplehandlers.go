@@ -41,8 +41,8 @@ const (
 	seedBytes = 6
 	// maxSeedLength is the maximum length of the URL parameter "seed".
 	maxSeedLength = 40
-	// sampleDelay is how far in the past a new sample reads the event log. A query about the last two seconds would
-	// have to wait for the views service to catch up.
+	// sampleDelay is subtracted from the current time to get the instant that a new sample is based on. A query about
+	// the last two seconds would have to wait for the read models to catch up.
 	sampleDelay = 3 * time.Second
 )
 
@@ -57,8 +57,8 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 	size, sizeErr := strconv.Atoi(query.Get("n"))
 	knownAt, timeErr := time.Parse(time.RFC3339, query.Get("knownAt"))
 	sample := &Sample{
-		Workspace: r.Workspace(), Users: query.Get("who"), Seed: query.Get("seed"), From: query.Get("from"),
-		To: query.Get("to"), KnownAt: timestamppb.New(knownAt),
+		Workspace: r.Workspace(), UserDefinition: query.Get("who"), Seed: query.Get("seed"),
+		From: query.Get("from"), To: query.Get("to"), KnownAt: timestamppb.New(knownAt),
 	}
 	isBadDay := func(day string) bool {
 		_, err := time.Parse(time.DateOnly, day)
@@ -71,7 +71,7 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 		badParameter = "n"
 	case timeErr != nil:
 		badParameter = "knownAt"
-	case sample.Users != evidence.Strict && sample.Users != evidence.Broad:
+	case sample.UserDefinition != evidence.Strict && sample.UserDefinition != evidence.Broad:
 		badParameter = "who"
 	case isBadDay(sample.From):
 		badParameter = "from"
@@ -91,7 +91,7 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 // encode returns the canonical query string of a sample.
 func (s *Sample) encode(size int) string {
 	query := url.Values{
-		"n": {strconv.Itoa(size)}, "seed": {s.Seed}, "who": {s.Users}, "knownAt": {files.FormatTime(s.KnownAt)},
+		"n": {strconv.Itoa(size)}, "seed": {s.Seed}, "who": {s.UserDefinition}, "knownAt": {files.FormatTime(s.KnownAt)},
 	}
 	for name, day := range map[string]string{"from": s.From, "to": s.To} {
 		if day != "" {
@@ -101,34 +101,35 @@ func (s *Sample) encode(size int) string {
 	return query.Encode()
 }
 
-// draw selects up to size decisions with the sample's seed, and stores them in s.Decisions together with the roles that
-// Tavolo computed.
+// draw fills s.Decisions with up to size decisions, chosen at random with the sample's seed. Each decision carries the
+// role that Tavolo computed for service users.
 func (s *Sample) draw(r *site.Request, size int) error {
-	request := &apiv1.ListRolesRequest{Workspace: s.Workspace, Who: s.Users, AsOf: s.KnownAt, KnownAt: s.KnownAt}
+	request := &apiv1.ListRolesRequest{Workspace: s.Workspace, Who: s.UserDefinition, AsOf: s.KnownAt, KnownAt: s.KnownAt}
 	if day, err := time.Parse(time.DateOnly, s.From); err == nil {
 		request.From = timestamppb.New(day)
 	}
 	if day, err := time.Parse(time.DateOnly, s.To); err == nil {
-		request.To = timestamppb.New(day.AddDate(0, 0, 1))
+		request.To = timestamppb.New(day.AddDate(0, 0, 1)) // s.To is inclusive, and request.To is exclusive
 	}
 	list, err := rpc.ListRoles.Call(r.Context(), r.API, request)
 	if err != nil {
 		return err
 	}
 
-	var ids []string
-	byID := map[string]SampledDecision{}
+	var candidateIDs []string
+	candidatesByID := map[string]SampledDecision{}
+	isAboutUsers := func(role *apiv1.Judgement) bool { return role.Who == s.UserDefinition }
 	for _, decision := range list.Decisions {
-		if i := slices.IndexFunc(decision.Roles, func(role *apiv1.Judgement) bool { return role.Who == s.Users }); i >= 0 {
+		if i := slices.IndexFunc(decision.Roles, isAboutUsers); i >= 0 {
 			id := decision.Initiative + ":" + decision.Session + ":" + decision.Id
-			ids = append(ids, id)
-			byID[id] = SampledDecision{ID: id, Question: feedv1.Wording(decision), Tavolo: decision.Roles[i]}
+			candidateIDs = append(candidateIDs, id)
+			candidatesByID[id] = SampledDecision{ID: id, Question: feedv1.Wording(decision), Computed: decision.Roles[i]}
 		}
 	}
 
-	s.Population = len(ids)
-	for _, id := range evidence.SampleDecisions(ids, s.Seed, size) {
-		s.Decisions = append(s.Decisions, byID[id])
+	s.Population = len(candidateIDs)
+	for _, id := range evidence.SampleDecisions(candidateIDs, s.Seed, size) {
+		s.Decisions = append(s.Decisions, candidatesByID[id])
 	}
 
 	return nil
@@ -138,21 +139,22 @@ func (s *Sample) draw(r *site.Request, size int) error {
 // finished the sample, it also hides the roles that Tavolo computed, so that they cannot bias the evaluator.
 func (s *Sample) addJudgements(stored *peoplev1.CodingResponse) {
 	s.Finished = stored.GetOwn().GetFinishedAt() != nil
-	evaluators := append([]*peoplev1.Coding{stored.GetOwn()}, stored.GetOthers()...)
+	// A Coding holds one evaluator's judgements. The current evaluator's coding comes first.
+	codings := append([]*peoplev1.Coding{stored.GetOwn()}, stored.GetOthers()...)
 
 	for i := range s.Decisions {
 		decision := &s.Decisions[i]
 		isAboutDecision := func(entry *peoplev1.Coded) bool { return entry.Decision == decision.ID }
-		for _, evaluator := range evaluators {
+		for _, coding := range codings {
 			var judgement ManualJudgement
-			if j := slices.IndexFunc(evaluator.GetCoded(), isAboutDecision); j >= 0 {
-				judgement = ManualJudgement{Role: evaluator.Coded[j].Role, Reason: evaluator.Coded[j].Reason}
+			if j := slices.IndexFunc(coding.GetCoded(), isAboutDecision); j >= 0 {
+				judgement = ManualJudgement{Role: coding.Coded[j].Role, Reason: coding.Coded[j].Reason}
 			}
 			decision.Judgements = append(decision.Judgements, judgement)
 		}
 
 		if !s.Finished {
-			decision.Tavolo = nil
+			decision.Computed = nil
 		}
 	}
 }
@@ -162,13 +164,15 @@ func (s *Sample) indexOfDecision(id string) int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
 }
 
-// firstUnjudged returns the index of the first decision that the reader has not judged, or -1.
+// firstUnjudged returns the index of the first decision that the current evaluator has not judged, or -1.
 func (s *Sample) firstUnjudged() int {
-	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.Judgements[0].Role == "" })
+	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool {
+		return decision.Judgements[currentEvaluator].Role == ""
+	})
 }
 
-// loadSample returns the sample that the request's URL defines, with its decisions and judgements, and the department's
-// name. The sample is nil if the URL defines none. The caller must be an evaluator.
+// loadSample returns the department's name and the sample of decisions that the request's URL defines, with its
+// judgements. The sample is nil if the URL defines none. It fails unless the caller is an evaluator.
 func loadSample(r *site.Request) (sample *Sample, departmentName string, err error) {
 	if err := site.RequireEvaluator(r); err != nil {
 		return nil, "", err
@@ -178,7 +182,7 @@ func loadSample(r *site.Request) (sample *Sample, departmentName string, err err
 		return nil, "", err
 	}
 
-	department, err := site.LoadDepartment(r)
+	department, err := site.LoadDepartment(r) // department is not nil, even on error
 	departmentName = department.Id
 	if department.Name != "" {
 		departmentName = export.DepartmentName(department)
@@ -203,11 +207,11 @@ type sampleStep struct {
 	// sample is nil if no sample has been drawn yet.
 	sample         *Sample
 	departmentName string
-	// decision is the id of the decision to show, or "" for the first one without a judgement.
-	decision string
-	// problem and input are the error message and the values of a rejected form.
-	problem string
-	input   ManualJudgement
+	// decisionID selects the decision to show. If it is "", the first decision without a judgement is shown.
+	decisionID string
+	// problem and rejectedJudgement are the error message and the values of a rejected form.
+	problem           string
+	rejectedJudgement ManualJudgement
 }
 
 // showSample serves the page on which an evaluator draws a sample of decisions, judges them, or sees the results.
@@ -216,7 +220,8 @@ func showSample(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return sampleStep{sample: sample, departmentName: departmentName, decision: r.URL.Query().Get("decision")}.show(r)
+	step := sampleStep{sample: sample, departmentName: departmentName, decisionID: r.URL.Query().Get("decision")}
+	return step.show(r)
 }
 
 // show renders the evaluator's current step: the form that draws a sample, the next decision to judge, or the results
@@ -228,7 +233,7 @@ func (s sampleStep) show(r *site.Request) error {
 	}
 
 	if s.sample == nil || len(s.sample.Decisions) == 0 {
-		if s.sample != nil {
+		if s.sample != nil { // the sample's period has no decisions
 			s.problem = cmp.Or(s.problem, r.Say("page/coding-nothing"))
 		}
 		ownSamples, err := loadStartedSamples(r)
@@ -241,9 +246,9 @@ func (s sampleStep) show(r *site.Request) error {
 		return r.Show(status, resultPage(r.Locale(), *s.sample, s.departmentName))
 	}
 
-	index := s.sample.indexOfDecision(s.decision)
+	index := s.sample.indexOfDecision(s.decisionID)
 	if index < 0 {
-		index = max(0, s.sample.firstUnjudged())
+		index = max(0, s.sample.firstUnjudged()) // 0 if all are judged
 	}
 	decision := s.sample.Decisions[index]
 
@@ -251,13 +256,14 @@ func (s sampleStep) show(r *site.Request) error {
 	if err != nil {
 		return err
 	}
+	// loadDecisionToJudge bypasses the access log, so write the entry here.
 	r.API.LogRead(r.Context(), &apiv1.GetDecisionRequest{Workspace: r.Workspace(), Decision: decision.ID})
 
-	judgement := cmp.Or(s.input, decision.Judgements[0])
-	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, judgement, s.problem))
+	prefilled := cmp.Or(s.rejectedJudgement, decision.Judgements[currentEvaluator])
+	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, prefilled, s.problem))
 }
 
-// loadStartedSamples returns the samples that the reader has begun.
+// loadStartedSamples returns the samples of decisions that the current evaluator has begun to judge.
 func loadStartedSamples(r *site.Request) (samples []StartedSample, err error) {
 	request := &peoplev1.CodingsRequest{Account: r.Caller().Account, Workspace: r.Workspace()}
 	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListCodings, request)
@@ -266,7 +272,8 @@ func loadStartedSamples(r *site.Request) (samples []StartedSample, err error) {
 		query, _ := url.ParseQuery(coding.Sample) // cannot fail: Sample.encode wrote it
 		size, _ := strconv.Atoi(query.Get("n"))
 		samples = append(samples, StartedSample{
-			Query: coding.Sample, N: size, Done: int(coding.Done), BegunAt: coding.BegunAt, FinishedAt: coding.FinishedAt,
+			Query: coding.Sample, Size: size, JudgedCount: int(coding.Done),
+			BegunAt: coding.BegunAt, FinishedAt: coding.FinishedAt,
 		})
 	}
 
@@ -294,11 +301,13 @@ func loadDecisionToJudge(
 
 	spoke := map[string]bool{}
 	for _, contribution := range contributions {
-		if decision.ClosedAt == nil || contribution.At == nil || !contribution.At.AsTime().After(decision.ClosedAt.AsTime()) {
+		timesKnown := decision.ClosedAt != nil && contribution.At != nil
+		cameAfterVote := timesKnown && contribution.At.AsTime().After(decision.ClosedAt.AsTime())
+		if !cameAfterVote {
 			spoke[contribution.By] = true
 		}
 	}
-	counts = countParticipation(decision, group.GetParticipants(), spoke, sample.Users)
+	counts = countParticipation(decision, group.GetParticipants(), spoke, sample.UserDefinition)
 
 	evaluator := access.Reader{Audience: access.Audience{Evaluates: true}}
 	evaluator.RedactDecision(decision)
@@ -307,7 +316,8 @@ func loadDecisionToJudge(
 	return decisions.Input{Workspace: sample.Workspace, Decision: decision, Initiative: group}, counts, nil
 }
 
-// handleSampleForm handles the forms that draw a sample, store a judgement, or finish the sample.
+// handleSampleForm handles an evaluator's three forms: draw a random sample of decisions, store the judgement of one
+// decision, and finish the sample.
 func handleSampleForm(r *site.Request) error {
 	form, err := r.ReadForm(sampleFormBytes)
 	if err != nil {
@@ -319,25 +329,28 @@ func handleSampleForm(r *site.Request) error {
 	}
 
 	address := "/w/" + url.PathEscape(r.Workspace()) + "/coding?"
-	showProblem := func(problem, decision string, input ManualJudgement) error {
-		step := sampleStep{sample: sample, departmentName: departmentName, decision: decision, problem: problem, input: input}
+	step := sampleStep{sample: sample, departmentName: departmentName}
+	showProblem := func(problem string) error {
+		step.problem = problem
 		return step.show(r)
 	}
 
 	if sample == nil {
 		// Draw a new sample. Its URL defines it completely, so nothing is stored yet.
 		size, err := strconv.Atoi(form.Get("n"))
-		if err != nil || size < 1 || size > maxSampleSize || form.Get("do") != "begin" {
-			return showProblem(r.Say("page/coding-bad-number"), "", ManualJudgement{})
+		isValidSize := err == nil && size >= 1 && size <= maxSampleSize
+		if !isValidSize || form.Get("do") != "begin" {
+			return showProblem(r.Say("page/coding-bad-number"))
 		}
+		knownAt := time.Now().Add(-sampleDelay).Truncate(time.Second)
 		sample = &Sample{
-			Users: cmp.Or(form.Get("who"), evidence.Strict), Seed: access.NewSecret(seedBytes), From: form.Get("from"),
-			To: form.Get("to"), KnownAt: timestamppb.New(time.Now().Add(-sampleDelay).Truncate(time.Second)),
+			UserDefinition: cmp.Or(form.Get("who"), evidence.Strict), Seed: access.NewSecret(seedBytes),
+			From: form.Get("from"), To: form.Get("to"), KnownAt: timestamppb.New(knownAt),
 		}
 		return r.Redirect(address + sample.encode(size))
 	}
 
-	decision := form.Get("decision")
+	decisionID := form.Get("decision")
 	judgement := ManualJudgement{Role: form.Get("role"), Reason: strings.ReplaceAll(form.Get("reason"), "\r\n", "\n")}
 	if form.Has("leave") { // the evaluator skips this decision
 		judgement.Role = notJudged
@@ -346,21 +359,24 @@ func handleSampleForm(r *site.Request) error {
 	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}
 	switch form.Get("do") {
 	case "judge":
-		if sample.indexOfDecision(decision) < 0 || judgement.Role == "" {
-			return showProblem(r.Say("page/coding-no-role"), decision, judgement)
+		if sample.indexOfDecision(decisionID) < 0 || judgement.Role == "" {
+			step.decisionID, step.rejectedJudgement = decisionID, judgement
+			return showProblem(r.Say("page/coding-no-role"))
 		}
-		request.Put = &peoplev1.Coded{Decision: decision, Role: judgement.Role, Reason: judgement.Reason}
+		request.Put = &peoplev1.Coded{Decision: decisionID, Role: judgement.Role, Reason: judgement.Reason}
 	case "finish":
 		if sample.firstUnjudged() >= 0 {
-			return showProblem(r.Say("page/coding-not-all"), "", ManualJudgement{})
+			return showProblem(r.Say("page/coding-not-all"))
 		}
 		request.Finish = true
 	default:
-		return showProblem(r.Say("page/stale"), "", ManualJudgement{})
+		return showProblem(r.Say("page/stale"))
 	}
 
 	if _, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, request); err != nil {
-		return showProblem(r.Announce(r.Refusal(err)), decision, judgement)
+		step.decisionID, step.rejectedJudgement = decisionID, judgement
+		message := r.Announce(r.Refusal(err)) // also sets the error code header
+		return showProblem(message)
 	}
 	return r.Redirect(address + sample.Query)
 }
@@ -377,7 +393,7 @@ func downloadSample(r *site.Request) error {
 
 	var file bytes.Buffer
 	if err := (export.CSV{}).Write(&file, sampleTable(*sample)); err != nil {
-		return fmt.Errorf("write coding.csv: %w", err)
+		return fmt.Errorf("encode the sample's judgements as CSV: %w", err)
 	}
 
 	return r.Download(sample.Workspace+"-coding", "csv", files.TypeCSV, file.Bytes())

@@ -34,8 +34,10 @@ type themeRequest struct {
 	group access.InitiativeRef
 	// codingID is the key under which the people service stores the themes assigned to these texts.
 	codingID string
-	// Either questionnaire and question, or session (a focus group), say where the texts come from.
-	questionnaire, question, session string
+	// questionnaire and question identify the question, if the texts are free-text answers.
+	questionnaire, question string
+	// session is the id of the meeting, if the texts are contributions in a focus group.
+	session string
 	// codings contains the themes that the current user assigned. Once two people have finished, it also contains both
 	// people's codings for comparison.
 	codings *peoplev1.CodingResponse
@@ -48,60 +50,61 @@ func loadTexts(r *site.Request) (*themeRequest, error) {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
-	texts := &themeRequest{session: r.PathValue("session"), question: r.PathValue("question")}
-	texts.group = r.InitiativeOf(cmp.Or(texts.session, r.PathValue("questionnaire")))
-	load := texts.loadAnswers
-	if texts.session != "" {
-		load = texts.loadContributions
+	request := &themeRequest{session: r.PathValue("session"), question: r.PathValue("question")}
+	request.group = r.InitiativeOf(cmp.Or(request.session, r.PathValue("questionnaire")))
+	load := request.loadAnswers
+	if request.session != "" {
+		load = request.loadContributions
 	}
 	if err := load(r); err != nil {
 		return nil, err
 	}
-	if r.Caller().GrantIn(texts.group) < apiv1.Grant_GRANT_TAKE_PART {
+	if r.Caller().GrantIn(request.group) < apiv1.Grant_GRANT_TAKE_PART {
 		return nil, site.NotPermitted(&commandv1.RecordThemes{})
 	}
 
-	texts.File = texts.Path + "/texts.txt"
-	if r.Caller().Facilitates(texts.group) {
-		// Only one of the two ids is set.
-		query := url.Values{"themes": {texts.questionnaire + texts.session}, "question": {texts.question}}
-		newForm := doc.InitiativeAddress(r.Workspace(), texts.group.Initiative, "/questions/new")
-		texts.QuestionnaireAddress = newForm + "?" + query.Encode()
+	request.DownloadPath = request.Path + "/texts.txt"
+	if r.Caller().Facilitates(request.group) {
+		// Facilitators get a link that creates a questionnaire from the themes.
+		sourceID := request.questionnaire + request.session // only one of the two is set
+		query := url.Values{"themes": {sourceID}, "question": {request.question}}
+		newQuestionnairePath := doc.InitiativeAddress(r.Workspace(), request.group.Initiative, "/questions/new")
+		request.QuestionnaireAddress = newQuestionnairePath + "?" + query.Encode()
 	}
 
-	return texts, nil
+	return request, nil
 }
 
 // loadAnswers loads the free-text answers to the question in the URL, so that themes can be assigned to them. The
 // questionnaire must be closed.
 func (t *themeRequest) loadAnswers(r *site.Request) error {
-	view, _, err := questionnaires.Load(r, r.MinSequence())
+	questionnaire, _, err := questionnaires.Load(r, r.MinSequence())
 	if err != nil {
 		return err
 	}
 
-	index := slices.IndexFunc(view.Questions, func(question *apiv1.QuestionView) bool {
+	index := slices.IndexFunc(questionnaire.Questions, func(question *apiv1.QuestionView) bool {
 		return question.Code == t.question
 	})
-	if index < 0 || view.Questions[index].Kind != eventv1.QuestionKind_QUESTION_KIND_TEXT {
+	if index < 0 || questionnaire.Questions[index].Kind != eventv1.QuestionKind_QUESTION_KIND_TEXT {
 		return decider.Refuse("themes/no-texts")
 	}
-	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+	if questionnaire.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 		return decider.Refuse("themes/too-early")
 	}
 
-	question := view.Questions[index]
-	// The coders' work is stored under codingID.
-	t.questionnaire, t.codingID = view.Id, view.Id+":"+question.Code
+	question := questionnaire.Questions[index]
+
+	t.questionnaire, t.codingID = questionnaire.Id, questionnaire.Id+":"+question.Code
 	t.Title, t.Recorded = question.Text, question.Themes
-	t.Path = doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/themes/" + url.PathEscape(question.Code)
+	t.Path = doc.QuestionnaireAddress(r.Workspace(), questionnaire.Id) + "/themes/" + url.PathEscape(question.Code)
 
 	for i, text := range question.Texts {
-		id := ""
-		if i < len(question.Authors) { // derive the id from the author, because positions can change
-			sum := sha256.Sum256([]byte(question.Authors[i]))
-			id = hex.EncodeToString(sum[:6])
-		} else if i < len(question.TextNumbers) { // anonymous answers have a permanent number instead
+		id := ""                       // must not depend on i, because positions change when an answer is deleted
+		if i < len(question.Authors) { // named answer: use a short hash of the author
+			authorHash := sha256.Sum256([]byte(question.Authors[i]))
+			id = hex.EncodeToString(authorHash[:6])
+		} else if i < len(question.TextNumbers) { // anonymous answer: use its permanent number
 			id = doc.Itoa(question.TextNumbers[i])
 		}
 		t.Texts = append(t.Texts, SourceText{ID: id, Text: text})
@@ -110,7 +113,8 @@ func (t *themeRequest) loadAnswers(r *site.Request) error {
 	return nil
 }
 
-// loadContributions loads the contributions to the meeting t.session, which must be a closed focus group.
+// loadContributions loads what was said in the meeting t.session, so that themes can be assigned to it. The meeting
+// must be a focus group that has ended.
 func (t *themeRequest) loadContributions(r *site.Request) error {
 	view, err := rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{
 		Workspace: r.Workspace(), Session: t.session, WithoutLists: true, AtLeastSequence: r.MinSequence(),
@@ -135,9 +139,8 @@ func (t *themeRequest) loadContributions(r *site.Request) error {
 		}
 		for _, contribution := range contributions {
 			if contribution.Text != "" {
-				t.Texts = append(t.Texts, SourceText{
-					ID: doc.Itoa(i+1) + "-" + doc.Itoa(contribution.Number), Text: contribution.Text,
-				})
+				id := doc.Itoa(i+1) + "-" + doc.Itoa(contribution.Number) // "2-5" is contribution 5 to agenda item 2
+				t.Texts = append(t.Texts, SourceText{ID: id, Text: contribution.Text})
 			}
 		}
 	}
@@ -154,13 +157,18 @@ func (t *themeRequest) saveAndReload(r *site.Request, assignment *peoplev1.Coded
 	return err
 }
 
+// loadCodings loads the themes that were assigned so far into t.codings.
+func (t *themeRequest) loadCodings(r *site.Request) error {
+	return t.saveAndReload(r, nil, false) // saves nothing
+}
+
 // loadTextsAndThemes loads the texts that the request's URL refers to, and the themes assigned to them so far.
 func loadTextsAndThemes(r *site.Request) (*themeRequest, error) {
-	texts, err := loadTexts(r)
+	request, err := loadTexts(r)
 	if err != nil {
 		return nil, err
 	}
-	return texts, texts.saveAndReload(r, nil, false) // saves nothing, only loads
+	return request, request.loadCodings(r)
 }
 
 // mayRecord reports whether the current user may save the final list of themes. That is allowed to facilitators, and to
@@ -171,31 +179,36 @@ func (t *themeRequest) mayRecord(r *site.Request) bool {
 
 // showThemes serves the page on which people assign themes to texts. ?text= selects a text by its one-based number.
 func showThemes(r *site.Request) error {
-	texts, err := loadTextsAndThemes(r)
+	request, err := loadTextsAndThemes(r)
 	if err != nil {
 		return err
 	}
 
-	number, err := strconv.Atoi(r.URL.Query().Get("text"))
-	if err != nil {
-		number = 0
+	textIndex := nextUnassignedText
+	if number, err := strconv.Atoi(r.URL.Query().Get("text")); err == nil {
+		textIndex = number - 1
 	}
-
-	return texts.show(r, number-1, "", r.URL.Query())
+	return request.show(r, textIndex, "", r.URL.Query())
 }
 
-// show renders the current step of the themes workflow: assigning themes, waiting for the second coder, comparing, or
-// the recorded result. index selects the text to code, or is -1 for the first text without a theme. problem and form
-// are the error message and the values of a rejected form.
+// nextUnassignedText is passed instead of a text's index to select the first text that has no theme yet.
+const nextUnassignedText = -1
+
+// show renders the current step of thematic coding, in which two people (coders) independently assign a theme to each
+// text. The steps are: assign themes, wait for the second coder, compare, and view the recorded result. index selects
+// the text to assign a theme to. problem and form are the error message and the values of a rejected form.
 func (t *themeRequest) show(r *site.Request, index int, problem string, form url.Values) error {
 	var page Themes
-	codings, mergedPairs := t.codings.Compared, form["alike"]
-	isRevising := problem != "" || form.Has("change") || form.Has("alike") // "alike" merges synonymous themes
+	codings := t.codings.Compared
+	bothFinished := len(codings) > 1
+	mergedPairs := form["alike"] // pairs of themes that the coders marked as synonyms
+	isRevising := problem != "" || form.Has("change") || form.Has("alike")
 	switch {
 	case t.Recorded != nil && !isRevising:
-		page = recordedThemesPage(r.Locale(), t.ThemeSource, len(codings) > 1 && t.mayRecord(r))
-	case len(codings) > 1: // both coders have finished
-		page = comparisonPage(r.Locale(), t.ThemeSource, t.Compare(codings, mergedPairs), mergedPairs, form, t.mayRecord(r))
+		page = recordedThemesPage(r.Locale(), t.ThemeSource, bothFinished && t.mayRecord(r))
+	case bothFinished:
+		comparison := t.Compare(codings, mergedPairs)
+		page = comparisonPage(r.Locale(), t.ThemeSource, comparison, mergedPairs, form, t.mayRecord(r))
 	case t.codings.Own.GetFinishedAt() != nil:
 		page = waitingPage(r.Locale(), r.Visit().Base, t.ThemeSource)
 	default:
@@ -216,58 +229,59 @@ func handleThemesForm(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	texts, err := loadTextsAndThemes(r)
+	request, err := loadTextsAndThemes(r)
 	if err != nil {
 		return err
 	}
 
-	index := slices.IndexFunc(texts.Texts, func(text SourceText) bool { return text.ID == form.Get("text") })
+	textIndex := slices.IndexFunc(request.Texts, func(text SourceText) bool { return text.ID == form.Get("text") })
+	// Coded was designed for judging decisions. Here its field Decision holds the text's id, and Reason holds the theme.
 	var assignment *peoplev1.Coded
-	act := form.Get("do")
+	action := form.Get("do")
 	switch {
-	case act == "record":
-		return texts.recordThemes(r, form)
-	case act == "finish" && texts.hasUnassignedText(texts.codings.Own):
-		return texts.show(r, -1, r.Say("page/themes-not-all"), url.Values{})
-	case act == "finish": // assignment stays nil, which finishes the coding below
-	case index < 0:
-		return texts.show(r, -1, r.Say("page/stale"), url.Values{})
-	case act == "leave": // the coder gives this text no theme
-		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: notJudged}
+	case action == "record":
+		return request.recordThemes(r, form)
+	case action == "finish":
+		if request.hasUnassignedText(request.codings.Own) {
+			return request.show(r, nextUnassignedText, r.Say("page/themes-not-all"), url.Values{})
+		}
+	case textIndex < 0: // the text no longer exists
+		return request.show(r, nextUnassignedText, r.Say("page/stale"), url.Values{})
+	case action == "leave": // the user gives this text no theme
+		assignment = &peoplev1.Coded{Decision: request.Texts[textIndex].ID, Role: notJudged}
 	default:
-		theme := cmp.Or(typed.Line(form.Get("new")), form.Get("theme"))
-		// Themes reuse the message for role judgements: Decision holds the text's id and Reason holds the theme.
-		assignment = &peoplev1.Coded{Decision: texts.Texts[index].ID, Role: "theme", Reason: theme}
+		theme := cmp.Or(typed.Line(form.Get("new")), form.Get("theme")) // a newly typed theme, or else the selected one
+		assignment = &peoplev1.Coded{Decision: request.Texts[textIndex].ID, Role: "theme", Reason: theme}
 	}
 
-	finish := assignment == nil
-	if err := texts.saveAndReload(r, assignment, finish); err != nil {
+	finish := action == "finish"
+	if err := request.saveAndReload(r, assignment, finish); err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
-			if err := texts.saveAndReload(r, nil, false); err != nil {
+			if err := request.loadCodings(r); err != nil {
 				return err
 			}
-			return texts.show(r, index, problem, form)
+			return request.show(r, textIndex, problem, form)
 		})
 	}
 
-	return r.Redirect(texts.Path)
+	return r.Redirect(request.Path)
 }
 
-// recordThemes writes the agreed list of themes to the event log, with the two coders' agreement. The form must choose
-// a theme for every text on which they differed.
+// recordThemes writes the final list of themes to the event log, with a measure of how well the two coders agreed. If
+// the coders gave a text different themes, the form must choose its final theme.
 func (t *themeRequest) recordThemes(r *site.Request, form url.Values) error {
 	if len(t.codings.Compared) < 2 || !t.mayRecord(r) {
 		return site.NotPermitted(&commandv1.RecordThemes{})
 	}
 
-	comparison := t.Compare(t.codings.Compared, form["alike"])
+	comparison := t.Compare(t.codings.Compared, form["alike"]) // "alike" lists the themes to merge as synonyms
 	resolvedThemes, complete := parseResolvedThemes(comparison, form)
 	if !complete {
-		return t.show(r, -1, r.Say("page/themes-undiscussed"), form)
+		return t.show(r, nextUnassignedText, r.Say("page/themes-undiscussed"), form)
 	}
-	id, valid := forms.CommandID(form.Get("command"), t.codingID, form.Encode())
-	if !valid {
-		return t.show(r, -1, r.Say("page/stale"), form)
+	commandID, isFormIDValid := forms.CommandID(form.Get("command"), t.codingID, form.Encode())
+	if !isFormIDValid {
+		return t.show(r, nextUnassignedText, r.Say("page/stale"), form)
 	}
 
 	themes := &commandv1.NewThemes{Agreement: coderAgreement(comparison.Agreement)}
@@ -275,8 +289,8 @@ func (t *themeRequest) recordThemes(r *site.Request, form url.Values) error {
 		themes.List = append(themes.List, &commandv1.NewTheme{Text: rpc.ClearText(count.Theme), Texts: uint32(count.Texts)})
 	}
 
-	command := r.NewCommand(id, r.Caller().Actor(t.group))
-	if t.session != "" {
+	command := r.NewCommand(commandID, r.Caller().Actor(t.group))
+	if t.session != "" { // the texts come from a focus group
 		command.Of = &commandv1.Command_RecordGroupThemes{RecordGroupThemes: &commandv1.RecordGroupThemes{
 			Workspace: r.Workspace(), Session: t.session, Themes: themes,
 		}}
@@ -289,18 +303,18 @@ func (t *themeRequest) recordThemes(r *site.Request, form url.Values) error {
 	receipt, err := r.API.Send(r.Context(), r.Workspace(), command)
 	if err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
-			return t.show(r, -1, problem, form)
+			return t.show(r, nextUnassignedText, problem, form)
 		})
 	}
 
 	return r.RedirectAfter(receipt, t.Path)
 }
 
-// downloadTexts serves the texts to code as a plain text file, with a number before each text.
+// downloadTexts serves the texts to which themes are assigned as a plain text file, with a number before each text.
 func downloadTexts(r *site.Request) error {
-	texts, err := loadTexts(r)
+	request, err := loadTexts(r)
 	if err != nil {
 		return err
 	}
-	return r.Download(texts.codingID+"-texts", "txt", "text/plain; charset=utf-8", numberedTexts(texts.Texts))
+	return r.Download(request.codingID+"-texts", "txt", "text/plain; charset=utf-8", numberedTexts(request.Texts))
 }

@@ -20,7 +20,8 @@ import (
 // This file builds the pages for thematic coding (see docs/rules/asking.md). Two people independently assign one theme
 // to each text. They then compare their results and record one agreed list of themes.
 
-// maxThemedTexts is the maximum number of texts that can be coded on these pages. Larger sets need dedicated software.
+// maxThemedTexts is the maximum number of texts to which themes can be assigned in Tavolo. Larger sets need dedicated
+// software.
 const maxThemedTexts = 500
 
 // ThemeSource is a set of texts to which people assign themes: the answers to a question or the contributions in a
@@ -30,8 +31,8 @@ type ThemeSource struct {
 	Texts []SourceText
 	// Recorded is the final list of themes from the event log, or nil if none has been recorded yet.
 	Recorded *apiv1.ThemesView
-	// Path is the URL of the themes page, and File is the URL for downloading the texts.
-	Path, File string
+	// Path is the URL path of the themes page, and DownloadPath is that of the text file with all texts.
+	Path, DownloadPath string
 	// QuestionnaireAddress is the URL of the form that creates a questionnaire from the recorded themes. It is empty if
 	// the user may not create questionnaires.
 	QuestionnaireAddress string
@@ -52,9 +53,9 @@ type Themes struct {
 	Recorded []string
 	// Assign is the form that asks for the theme of one text.
 	Assign *ThemeForm
-	// Texts links to each text, labelled with the theme that the user gave it. Finish shows the button that completes
-	// the user's coding.
-	Texts  []doc.Link
+	// Texts has a link to each text, labelled with the theme that the user gave it.
+	Texts []doc.Link
+	// Finish shows the button with which the user submits all their theme assignments.
 	Finish bool
 	// SynonymPairs lists pairs of themes that the coders can mark as synonyms.
 	SynonymPairs []forms.Option
@@ -97,8 +98,8 @@ type DisputedText struct {
 func themesPage(loc doc.Locale, source ThemeSource) Themes {
 	page := Themes{Kind: loc.Say("page/themes"), Title: source.Title}
 	if source.Recorded != nil {
-		for _, t := range source.Recorded.Themes {
-			page.Recorded = append(page.Recorded, t.Text+": "+loc.Say("page/themes-texts", "n", t.Texts))
+		for _, theme := range source.Recorded.Themes {
+			page.Recorded = append(page.Recorded, theme.Text+": "+loc.Say("page/themes-texts", "n", theme.Texts))
 		}
 		if source.QuestionnaireAddress != "" {
 			page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-ask"), Href: source.QuestionnaireAddress})
@@ -106,7 +107,7 @@ func themesPage(loc doc.Locale, source ThemeSource) Themes {
 	}
 
 	if len(source.Texts) > 0 {
-		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-file"), Href: source.File})
+		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-file"), Href: source.DownloadPath})
 	}
 
 	return page
@@ -128,7 +129,8 @@ func assignThemesPage(
 		return page
 	}
 
-	themesByTextID, textsPerTheme := assignedThemes(ownCoding), map[string]int{}
+	themesByTextID := assignedThemes(ownCoding) // "" for a text that the coder skipped
+	textsPerTheme := map[string]int{}
 	firstUnassigned := -1
 	for i, text := range source.Texts {
 		theme, isAssigned := themesByTextID[text.ID]
@@ -149,14 +151,15 @@ func assignThemesPage(
 		})
 	}
 
-	page.Finish = firstUnassigned < 0
-	if index < 0 && page.Finish {
-		return page
+	allAssigned := firstUnassigned < 0
+	page.Finish = allAssigned
+	if index < 0 && allAssigned {
+		return page // only the finish button remains
 	}
 	if index < 0 || index >= len(source.Texts) {
 		index = max(firstUnassigned, 0)
 	}
-	if len(themesByTextID) == 0 {
+	if len(themesByTextID) == 0 { // explain the task before the first assignment
 		page.Notes = []string{loc.Say("page/themes-what")}
 	}
 
@@ -186,9 +189,10 @@ func sortedThemes(counts map[string]int) []string {
 // "".
 func assignedThemes(coding *peoplev1.Coding) map[string]string {
 	themes := map[string]string{}
-	for _, c := range coding.GetCoded() {
-		// Themes reuse the message for role judgements: Decision holds the text's id and Reason holds the theme.
-		themes[c.Decision] = c.Reason
+	for _, assignment := range coding.GetCoded() {
+		// The message was designed for judging decisions, hence its field names.
+		textID, theme := assignment.Decision, assignment.Reason
+		themes[textID] = theme
 	}
 	return themes
 }
@@ -202,20 +206,20 @@ func (in ThemeSource) hasUnassignedText(coding *peoplev1.Coding) bool {
 	})
 }
 
-// waitingPage builds the page for the first coder, who has finished and is waiting for the second. It shows the URL to
-// pass on; base is the server's base URL.
-func waitingPage(loc doc.Locale, base string, source ThemeSource) Themes {
+// waitingPage builds the page for a person who has finished assigning themes and now waits for a second person to do
+// the same. It shows the URL to send to that person.
+func waitingPage(loc doc.Locale, serverURL string, source ThemeSource) Themes {
 	page := themesPage(loc, source)
-	page.Notes, page.Address = []string{loc.Say("page/themes-waiting")}, base+source.Path
+	page.Notes, page.Address = []string{loc.Say("page/themes-waiting")}, serverURL+source.Path
 	return page
 }
 
 // Compare compares the themes that two coders assigned. mergedPairs lists the themes to treat as synonyms, as pairs of
 // theme indexes such as "0-3". Malformed pairs are ignored.
 func (in ThemeSource) Compare(codings []*peoplev1.Coding, mergedPairs []string) evidence.ThemeComparison {
-	var ids []string
-	for _, t := range in.Texts {
-		ids = append(ids, t.ID)
+	var textIDs []string
+	for _, text := range in.Texts {
+		textIDs = append(textIDs, text.ID)
 	}
 
 	var pairs [][2]int
@@ -228,13 +232,13 @@ func (in ThemeSource) Compare(codings []*peoplev1.Coding, mergedPairs []string) 
 		}
 	}
 
-	return evidence.CompareThemes(ids, assignedThemes(codings[0]), assignedThemes(codings[1]), pairs)
+	return evidence.CompareThemes(textIDs, assignedThemes(codings[0]), assignedThemes(codings[1]), pairs)
 }
 
 // noTheme is the theme index of a text without a theme.
 const noTheme = -1
 
-// resolutionField returns the name of the form field in which the coders settle the theme of the text with this id.
+// resolutionField returns the name of the form field that holds the final theme of the text with this id.
 func resolutionField(id string) string { return "theme-" + id }
 
 // parseResolvedThemes reads from the form the final theme of each text on which the two coders disagreed. It returns
@@ -246,8 +250,8 @@ func parseResolvedThemes(comparison evidence.ThemeComparison, form url.Values) (
 			continue
 		}
 		theme, err := strconv.Atoi(strings.Join(form[resolutionField(text.ID)], ""))
-		// One and Other are the themes that the two coders chose.
-		isOffered := theme == noTheme || theme == text.One || theme == text.Other
+		firstCodersTheme, secondCodersTheme := text.One, text.Other
+		isOffered := theme == noTheme || theme == firstCodersTheme || theme == secondCodersTheme
 		if err != nil || !isOffered {
 			themes[text.ID], complete = noTheme, false
 			continue
@@ -262,17 +266,15 @@ func parseResolvedThemes(comparison evidence.ThemeComparison, form url.Values) (
 func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Themes {
 	page := themesPage(loc, source)
 	agreement := source.Recorded.GetAgreement()
-	text := loc.Say("page/themes-before") + " " +
+	agreementText := loc.Say("page/themes-before") + " " +
 		loc.Say("page/themes-same", "same", agreement.GetSame(), "n", agreement.GetTexts())
 
 	if agreement.GetKappa() != "" {
-		text += " " + loc.Say(
-			"page/coding-kappa", "kappa", loc.Decimals(agreement.Kappa), "low", loc.Decimals(agreement.Low),
-			"high", loc.Decimals(agreement.High),
-		)
+		kappa, low, high := loc.Decimals(agreement.Kappa), loc.Decimals(agreement.Low), loc.Decimals(agreement.High)
+		agreementText += " " + loc.Say("page/coding-kappa", "kappa", kappa, "low", low, "high", high)
 	}
 
-	page.Notes = []string{text}
+	page.Notes = []string{agreementText}
 	if canRecord {
 		page.Links = append(page.Links, doc.Link{Text: loc.Say("page/themes-change"), Href: source.Path + "?change=yes"})
 	}
@@ -280,8 +282,8 @@ func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Them
 	return page
 }
 
-// comparisonPage builds the page on which two coders review the texts that they coded differently, and can merge
-// synonymous themes. If canRecord is true, the page also offers to record the final list.
+// comparisonPage builds the page on which two people (coders) review the texts to which they gave different themes.
+// They can also merge synonymous themes. If canRecord is true, the page offers to record the final list.
 func comparisonPage(
 	loc doc.Locale, source ThemeSource, comparison evidence.ThemeComparison, mergedPairs []string, form url.Values,
 	canRecord bool,
@@ -312,13 +314,14 @@ func comparisonPage(
 
 		disputed := DisputedText{Field: resolutionField(text.ID), Text: textsByID[text.ID]}
 		chosen := strings.Join(form[disputed.Field], "")
-		options := []int{text.One, text.Other}
-		if text.One >= 0 && text.Other >= 0 {
+		themeA, themeB := text.One, text.Other // each coder's theme index, or noTheme
+		options := []int{themeA, themeB}
+		if themeA >= 0 && themeB >= 0 { // both chose a theme, so the two themes may be synonyms
 			options = append(options, noTheme)
-			pair := doc.Itoa(min(text.One, text.Other)) + "-" + doc.Itoa(max(text.One, text.Other))
+			pair := doc.Itoa(min(themeA, themeB)) + "-" + doc.Itoa(max(themeA, themeB))
 			if !isPairListed[pair] {
 				isPairListed[pair] = true
-				label := themeName(text.One) + " = " + themeName(text.Other)
+				label := themeName(themeA) + " = " + themeName(themeB)
 				page.SynonymPairs = append(page.SynonymPairs, forms.Option{Value: pair, Text: label})
 			}
 		}
@@ -332,8 +335,9 @@ func comparisonPage(
 		page.DisputedTexts = append(page.DisputedTexts, disputed)
 	}
 
-	for _, t := range comparison.Count(map[string]int{}) {
-		page.Agreed = append(page.Agreed, t.Theme+": "+loc.Say("page/themes-texts", "n", t.Texts))
+	noResolvedDisputes := map[string]int{} // so only the texts on which the coders agree are counted
+	for _, count := range comparison.Count(noResolvedDisputes) {
+		page.Agreed = append(page.Agreed, count.Theme+": "+loc.Say("page/themes-texts", "n", count.Texts))
 	}
 
 	return page
@@ -369,7 +373,8 @@ func coderAgreement(measured evidence.Agreement) *eventv1.CoderAgreement {
 func numberedTexts(texts []SourceText) []byte {
 	var b strings.Builder
 	for i, t := range texts {
-		b.WriteString("[" + doc.Itoa(i+1) + "] " + strings.ReplaceAll(strings.TrimSpace(t.Text), "\n", "\n    ") + "\n\n")
+		indented := strings.ReplaceAll(strings.TrimSpace(t.Text), "\n", "\n    ")
+		b.WriteString("[" + doc.Itoa(i+1) + "] " + indented + "\n\n")
 	}
 	return []byte(b.String())
 }
