@@ -41,7 +41,7 @@ func (req confirmationRequest) awaitsAnswer() bool {
 // answerForm is the form in which the management confirms or rejects a decision, with the values that were last
 // entered.
 type answerForm struct {
-	// Command is the form's id, which makes resubmitting it safe.
+	// Command is a UUID from which the command id is derived, so that a form that is sent twice runs only once.
 	Command string
 	// Answer is "yes" to confirm the decision or "no" to reject it, and Reason is the explanation.
 	Answer, Reason string
@@ -70,22 +70,23 @@ func (p answerPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, answerTemplate, doc.Titled(p.Kind, p.Title), p)
 }
 
-// buildAnswerPage builds the page that shows a decision to the management. It includes the answer form only if the
-// decision awaits confirmation and the viewer may answer.
+// buildAnswerPage builds the page on which the department's management confirms or rejects a group's decision. The page
+// has the answer form only if the decision awaits confirmation and the viewer may answer.
 func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) answerPage {
 	people := doc.NewGroupPeople(loc, req.group.GetParticipants())
-	people.Anonymous = req.viewer == linkHolder
+	isOutsider := req.viewer == linkHolder // came through the secret link, without an account
+	people.Anonymous = isOutsider
 	details := decisions.Builder{People: people, Decision: req.decision}
 
 	page := answerPage{
 		Kind: loc.Say("page/confirm-answer"), Title: feedv1.Wording(req.decision), Blocks: req.decisionSummary(details),
 	}
-	if req.viewer != linkHolder {
+	if !isOutsider {
 		page.After = linkBlock(loc, "page/confirm-history", doc.DecisionAddress(req.workspace, req.decision.Id))
 	}
 
-	// No confirmation was given, and none is pending.
-	if req.decision.Confirmation.GetAnsweredAt() == nil && !req.awaitsAnswer() {
+	isAnswered := req.decision.Confirmation.GetAnsweredAt() != nil
+	if !isAnswered && !req.awaitsAnswer() {
 		page.Blocks = append(page.Blocks, loc.Notice("page/confirm-not-awaited", "state", loc.DecisionState(req.decision)))
 		return page
 	}
@@ -94,11 +95,12 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 		return page
 	}
 
-	if req.viewer == facilitator {
+	if req.viewer == facilitator { // records an answer that the management gave elsewhere
 		page.Blocks = slices.Concat(page.Blocks, details.LastWord(), linkBlock(loc, "page/request", req.path()+"/request"))
 		form.Question, form.Effect = loc.Say("page/confirm-record"), loc.Say("page/confirm-record-effect")
 	} else {
-		page.Kind, page.Blocks = loc.Say("page/confirm-asks"), append(page.Blocks, req.deadlineNotice(loc)...)
+		page.Kind = loc.Say("page/confirm-asks")
+		page.Blocks = append(page.Blocks, req.deadlineNotice(loc)...)
 		form.Question, form.Effect = loc.Say("page/confirm-question"), loc.Say("page/confirm-effect")
 	}
 
@@ -108,13 +110,14 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 
 // decisionSummary renders what the group decided, on which day, and with which vote totals.
 func (req confirmationRequest) decisionSummary(details decisions.Builder) (blocks []doc.Block) {
-	if proposal := req.decision.Proposal; proposal != "" && proposal != feedv1.Wording(req.decision) {
+	pageTitle := feedv1.Wording(req.decision)
+	if proposal := req.decision.Proposal; proposal != "" && proposal != pageTitle {
 		blocks = append(blocks, doc.Paragraph(doc.OwnWords(proposal)))
 	}
 
 	var winningOptions []doc.Line
 	for _, option := range req.decision.Options {
-		if option.Place > 0 {
+		if option.Place > 0 { // only winners have a rank
 			winningOptions = append(winningOptions, doc.OwnWords(option.Title))
 		}
 	}
@@ -123,28 +126,30 @@ func (req confirmationRequest) decisionSummary(details decisions.Builder) (block
 		blocks = append(blocks, doc.Facts(details.FactLines("page/confirm-chosen", winningOptions)))
 	}
 
-	vote := details.Say("page/confirm-voted", "day", details.Date(req.decision.ClosedAt)) + " " + details.Totals()
-	if req.viewer == linkHolder { // the header names the group only for its members
-		return append(blocks, doc.Paragraph(doc.OwnWords(req.group.GetInitiative().GetTitle()).Add(". "+vote)))
+	voteText := details.Say("page/confirm-voted", "day", details.Date(req.decision.ClosedAt)) + " " + details.Totals()
+	if req.viewer == linkHolder { // the page header shows the group's name only to members
+		groupTitle := doc.OwnWords(req.group.GetInitiative().GetTitle())
+		return append(blocks, doc.Paragraph(groupTitle.Add(". "+voteText)))
 	}
-	return append(blocks, doc.Paragraph(doc.Plain(vote)))
+	return append(blocks, doc.Paragraph(doc.Plain(voteText)))
 }
 
 // deadlineNotice renders the date by which the management must answer, as a warning if the date has passed. It returns
 // nil if there is no deadline.
 func (req confirmationRequest) deadlineNotice(loc doc.Locale) []doc.Block {
 	summary := req.decision.Summary
-	switch {
-	case summary.Until == "":
+	if summary.Until == "" {
 		return nil
-	case summary.Late:
-		return []doc.Block{loc.Notice("page/confirm-late", "day", loc.FormatDay(summary.Until))}
 	}
 
-	return []doc.Block{doc.Paragraph(doc.Strong(loc.Say("page/confirm-by", "day", loc.FormatDay(summary.Until))))}
+	deadline := loc.FormatDay(summary.Until)
+	if summary.Late {
+		return []doc.Block{loc.Notice("page/confirm-late", "day", deadline)}
+	}
+	return []doc.Block{doc.Paragraph(doc.Strong(loc.Say("page/confirm-by", "day", deadline)))}
 }
 
-// path returns the URL path of the decision's page.
+// path returns the common prefix of the URL paths of the decision's pages.
 func (req confirmationRequest) path() string { return "/w/" + req.workspace + "/d/" + req.decision.Id }
 
 func linkBlock(loc doc.Locale, key, address string) []doc.Block {

@@ -30,8 +30,8 @@ func decisionQuery(r *site.Request) *apiv1.GetDecisionRequest {
 	}
 }
 
-// loadAsMember loads the decision for a signed-in user, and determines whether the user may answer for the management,
-// record its answer, or only read.
+// loadAsMember loads a decision that needs the management's confirmation, for a signed-in user. It also determines the
+// user's role: the appointed confirmer, a facilitator, or (by default) a member who may only read.
 func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
 	request.workspace = r.Workspace()
 	if request.decision, err = rpc.GetDecision.Call(r.Context(), r.API, decisionQuery(r)); err != nil {
@@ -40,9 +40,9 @@ func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
 
 	caller, group := r.Caller(), r.InitiativeOf(request.decision.Id)
 	confirmerID := request.decision.Confirmation.GetConfirmer()
+	isAppointed := confirmerID != "" && confirmerID == caller.ParticipantIn(group)
 	switch {
-	case confirmerID != "" && confirmerID == caller.ParticipantIn(group) &&
-		caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART:
+	case isAppointed && caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART:
 		request.viewer = confirmer
 	case caller.Facilitates(group):
 		request.viewer = facilitator
@@ -60,11 +60,12 @@ func loadByLink(r *site.Request) (request confirmationRequest, err error) {
 	if err != nil && r.IsTemporary(err) {
 		return request, err
 	}
-	if err != nil || !decision.OpensLink(r.PathValue("link"), request.decision.Confirmation.GetLinkHash()) {
+	secretMatches := err == nil && decision.OpensLink(r.PathValue("link"), request.decision.Confirmation.GetLinkHash())
+	if !secretMatches {
 		return request, decider.Refuse("gateway/confirm-link")
 	}
 
-	access.WithholdCounts(request.decision)
+	access.WithholdCounts(request.decision) // removes counts that could reveal how someone voted
 	request.group, err = site.LoadWholeInitiative(r, request.workspace, request.decision.Id)
 	return request, err
 }
@@ -78,18 +79,16 @@ func (load requestLoader) show(r *site.Request) error {
 	return r.Show(http.StatusOK, buildAnswerPage(r.Locale(), request, answerForm{Command: site.NewFormID()}))
 }
 
-// handleAnswer records the management's answer from the submitted form. If the answer is rejected, it shows the form
-// again with the input and an error message.
+// handleAnswer handles the form in which the management confirms or rejects a decision. If the answer cannot be
+// recorded, it shows the filled-in form again with an error message.
 func (load requestLoader) handleAnswer(r *site.Request) error {
 	values, err := r.ReadForm(site.TextForm)
 	if err != nil {
 		return err
 	}
 
-	form := answerForm{
-		Command: values.Get("command"), Answer: values.Get("answer"),
-		Reason: strings.TrimSpace(strings.ReplaceAll(values.Get("reason"), "\r\n", "\n")),
-	}
+	reason := strings.TrimSpace(strings.ReplaceAll(values.Get("reason"), "\r\n", "\n"))
+	form := answerForm{Command: values.Get("command"), Answer: values.Get("answer"), Reason: reason}
 
 	request, err := load(r)
 	if err != nil && r.IsTemporary(err) {
@@ -105,19 +104,20 @@ func (load requestLoader) handleAnswer(r *site.Request) error {
 		return r.Show(status, page)
 	}
 
-	id, valid := forms.CommandID(form.Command, form.Answer, form.Reason)
+	commandID, isFormIDValid := forms.CommandID(form.Command, form.Answer, form.Reason)
 	switch {
-	case !valid:
+	case !isFormIDValid:
 		form.Command = site.NewFormID()
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	case form.Answer != answerYes && form.Answer != answerNo:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/confirm-lacks-answer"))
 	}
 
-	receipt, err := sendAnswer(r, request, form, id)
+	receipt, err := sendAnswer(r, request, form, commandID)
 	if err != nil {
 		refusal := r.Refusal(err)
-		return showProblem(reply.Status(refusal.Code), r.Announce(refusal))
+		message := r.Announce(refusal) // also sets the error code header
+		return showProblem(reply.Status(refusal.Code), message)
 	}
 
 	return r.RedirectAfter(receipt, r.URL.Path)
@@ -130,9 +130,8 @@ func unsentPage(r *site.Request, form answerForm) answerPage {
 	return answerPage{Kind: "Tavolo", Title: r.Say("page/unsent"), Problem: r.Say("page/unsent-what"), Form: &form}
 }
 
-// sendAnswer records that the management confirmed or rejected the decision. id is the command's id. A visitor with the
-// secret link skips the gateway's authorization, because loadByLink has already verified the link.
-func sendAnswer(r *site.Request, req confirmationRequest, form answerForm, id string) (*commandv1.Receipt, error) {
+// sendAnswer sends the command that records whether the management confirmed or rejected the decision.
+func sendAnswer(r *site.Request, req confirmationRequest, form answerForm, commandID string) (*commandv1.Receipt, error) {
 	answer := &commandv1.AnswerConfirmation{
 		Workspace: req.workspace, Decision: req.decision.Id, Confirmed: form.Answer == answerYes, Link: r.PathValue("link"),
 	}
@@ -140,12 +139,13 @@ func sendAnswer(r *site.Request, req confirmationRequest, form answerForm, id st
 		answer.Reason = rpc.ClearText(form.Reason)
 	}
 	if req.viewer != linkHolder {
-		return r.API.Command(r.Context(), answer, id)
+		return r.API.Command(r.Context(), answer, commandID)
 	}
 
-	command := r.NewCommand(id, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
+	// The secret link replaces signing in. loadByLink has verified the link, so skip the gateway's authorization.
+	command := r.NewCommand(commandID, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 	command.Of = &commandv1.Command_AnswerConfirmation{AnswerConfirmation: answer}
-	if _, _, err := aggregate.TargetOf(command); err != nil { // refuses ids that are unsafe in a NATS subject
+	if _, _, err := aggregate.TargetOf(command); err != nil { // called only to check that the ids are safe in NATS
 		return nil, err
 	}
 

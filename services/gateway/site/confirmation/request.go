@@ -37,15 +37,15 @@ var (
 	})
 )
 
-// dayChoices lists the deadlines that the page offers for the management's answer, in days from today.
-var dayChoices = []int{7, 15, 30, 60, 90}
+// deadlineDayChoices lists the deadlines that the page offers for the management's answer, in days from today.
+var deadlineDayChoices = []int{7, 15, 30, 60, 90}
 
-// linkSecrets derives the secrets of a decision's confirmation links from a server key. This lets the page show the
-// current link again, although the event log stores only its hash. The key changes at every restart; a link from before
-// the restart still works, but can no longer be displayed.
+// linkSecrets derives the secrets of a decision's confirmation links from a server key. The event log stores only a
+// secret's hash, so the page derives the secret again to display the current link. The key changes at every restart. An
+// older link still works, but can no longer be displayed.
 type linkSecrets struct {
-	key      []byte
-	decision string
+	key        []byte
+	decisionID string
 }
 
 // maxLinks is the number of distinct link secrets per decision. After that many links, the secrets start over.
@@ -54,15 +54,15 @@ const maxLinks = 1000
 // secret returns the secret of the decision's link with the given number.
 func (l linkSecrets) secret(number int) string {
 	mac := hmac.New(sha256.New, l.key)
-	mac.Write([]byte("confirm\n" + l.decision + "\n" + strconv.Itoa(number)))
+	mac.Write([]byte("confirm\n" + l.decisionID + "\n" + strconv.Itoa(number)))
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:access.SecretBytes])
 }
 
-// find returns the secret of the current confirmation link, given its hash, and the secret to use for the next link.
-// current is "" if no derived secret has that hash.
-func (l linkSecrets) find(hash []byte) (current, next string) {
+// currentAndNext searches the decision's numbered link secrets for the one with the given hash. It returns that secret
+// and the following one, which a new link will use. If no secret matches, it returns "" and the first secret.
+func (l linkSecrets) currentAndNext(hash []byte) (current, next string) {
 	for number := 0; len(hash) > 0 && number < maxLinks; number++ {
-		if secret := l.secret(number); decision.OpensLink(secret, hash) {
+		if secret := l.secret(number); decision.OpensLink(secret, hash) { // the hash matches
 			return secret, l.secret((number + 1) % maxLinks)
 		}
 	}
@@ -74,11 +74,12 @@ func (l linkSecrets) find(hash []byte) (current, next string) {
 func buildRequestPage(
 	loc doc.Locale, reader forms.Reader, request confirmationRequest, linkURL string, today time.Time,
 ) forms.Page {
-	people, confirmation := doc.NewGroupPeople(loc, request.group.GetParticipants()), request.decision.Confirmation
+	people := doc.NewGroupPeople(loc, request.group.GetParticipants())
+	confirmation := request.decision.Confirmation
 	page := forms.Page{
 		Kind: loc.Say("page/request"), Title: feedv1.Wording(request.decision), Problem: reader.Problem,
 		Links:  doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(request.workspace, request.decision.Id))},
-		Blocks: decisions.Builder{People: people, Decision: request.decision}.LastWord(),
+		Blocks: decisions.Builder{People: people, Decision: request.decision}.LastWord(), // the confirmation's state
 	}
 	if !request.awaitsAnswer() || !reader.Facilitates {
 		return page.NoteIfEmpty(loc)
@@ -90,26 +91,25 @@ func buildRequestPage(
 	}
 
 	// Add three forms: create a secret link, appoint a member to answer for the management, and set a deadline.
-	linkForm := page.Offer(loc, reader, actCreateLink, "", "", "")
-	if len(confirmation.LinkHash) > 0 {
+	addForm := func(action string) *forms.Form { return page.Offer(loc, reader, action, "", "", "") }
+	linkForm := addForm(actCreateLink)
+	if len(confirmation.LinkHash) > 0 { // a link already exists
 		linkForm.Explanation, linkForm.Button = loc.Say("page/request-link-again"), loc.Say("page/request-link-again-yes")
 	}
 
-	members := []forms.Option{{Text: loc.Say("page/request-choose")}}
+	memberOptions := []forms.Option{{Text: loc.Say("page/request-choose")}}
 	for _, person := range doc.Members(request.group.GetParticipants()) {
-		members = append(members, forms.Option{Value: person.Participant, Text: people.Name(person.Participant)})
+		memberOptions = append(memberOptions, forms.Option{Value: person.Participant, Text: people.Name(person.Participant)})
 	}
-	page.Offer(loc, reader, actAppointConfirmer, "", "", "").Choice = &forms.ChoiceField{
-		Label: loc.Say("page/who"), Options: members,
-	}
+	addForm(actAppointConfirmer).Choice = &forms.ChoiceField{Label: loc.Say("page/who"), Options: memberOptions}
 
-	if confirmation.Due == "" {
-		days := &forms.ChoiceField{Label: loc.Say("page/request-day-label")}
-		for _, n := range dayChoices {
-			day := today.AddDate(0, 0, n)
-			days.Options = append(days.Options, forms.Option{Value: day.Format(time.DateOnly), Text: loc.Day(day)})
+	if confirmation.Due == "" { // no deadline yet
+		deadlines := &forms.ChoiceField{Label: loc.Say("page/request-day-label")}
+		for _, daysAhead := range deadlineDayChoices {
+			day := today.AddDate(0, 0, daysAhead)
+			deadlines.Options = append(deadlines.Options, forms.Option{Value: day.Format(time.DateOnly), Text: loc.Day(day)})
 		}
-		page.Offer(loc, reader, actSetDeadline, "", "", "").Choice = days
+		addForm(actSetDeadline).Choice = deadlines
 	}
 
 	return page
@@ -124,7 +124,8 @@ func loadRequestFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 	}
 
 	fullID := request.workspace + "/" + request.decision.Id
-	currentSecret, nextSecret := linkSecrets{r.CodeKey, fullID}.find(request.decision.Confirmation.GetLinkHash())
+	secrets := linkSecrets{key: r.CodeKey, decisionID: fullID}
+	currentSecret, nextSecret := secrets.currentAndNext(request.decision.Confirmation.GetLinkHash())
 	linkURL := ""
 	if currentSecret != "" {
 		linkURL = r.Visit().Base + "/confirm/" + fullID + "/" + currentSecret
