@@ -14,8 +14,9 @@ const (
 // and finding.
 const annexesParameter = "annexes"
 
-// limitEntries returns how many of an annex's total entries to list. That is at most limit, unless FullAnnexes is set.
-// If entries are left out, note is a paragraph that says so and links to anchor in the full report.
+// limitEntries shortens a list in the report's annex. It returns how many of the total entries to show: at most limit,
+// unless the full annexes were requested. If entries are left out, note says so and links to the section anchor of the
+// full report.
 func (r report) limitEntries(total, limit int, anchor string) (listed int, note []doc.Block) {
 	if r.input.FullAnnexes || total <= limit {
 		return total, nil

@@ -31,13 +31,14 @@ type Input struct {
 	Filter *apiv1.ListRoleLedgerRequest
 	// Department summarizes the roles that service users had in the department's decisions.
 	Department *apiv1.LedgerRow
-	// Other is the same summary as Department, but under the definition of service users that Who does not select.
+	// Other is the same summary as Department, but with the alternative definition of service users (broad instead of
+	// strict, or the reverse).
 	Other *apiv1.LedgerRow
 	// Who is the definition of service users that the report uses: "users:strict" or "users:broad".
 	Who string
 	// Rules is the version of the rules that computed the roles, such as "roles/1".
 	Rules string
-	// AsOf is the meeting time up to which decisions are included.
+	// AsOf is the cut-off time of the report. Decisions that were taken later are not included.
 	AsOf *timestamppb.Timestamp
 	// KnownAt is the time up to which the event log was read. Corrections that were recorded later are ignored.
 	KnownAt *timestamppb.Timestamp
@@ -50,19 +51,19 @@ type Input struct {
 	// Headlines contains each department's main result (the median role of service users), with the data behind it and
 	// any warnings about it.
 	Headlines *apiv1.ListHeadlinesResponse
-	// ItemTitles contains the titles of the agenda items that the cautions refer to, by full item id.
+	// ItemTitles contains the titles of the agenda items that the report's warnings refer to, by full item id.
 	ItemTitles map[string]string
-	// Decisions lists the decisions of the period, each with the role of the service users that Who selects.
+	// Decisions lists the decisions of the period, each with the role that service users had in it.
 	Decisions []*apiv1.DecisionRoles
 	// FullAnnexes lists every decision and finding, instead of the latest ones.
 	FullAnnexes bool
 
-	wordings map[string]string // the question of each of the Decisions, by full decision id
+	questionsByID map[string]string // the question of each of the Decisions, by full decision id
 }
 
 // departmentReport builds the report on the role of service users in one department's decisions.
 func departmentReport(loc doc.Locale, input Input) doc.Document {
-	input.indexWordings()
+	input.indexQuestions()
 	builder := report{loc, input}
 	document := doc.Document{
 		Kind: builder.subtitle("page/report"), Title: doc.OwnWords(export.DepartmentName(input.Workspace)),
@@ -72,20 +73,22 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	document.Add(builder.replacementNotices()...)
 
 	findingAddress := func(code string) string { return builder.sectionAddress("finding-" + code) }
+	const onFirstPage = true
 	document.Add(
 		builder.Section("role", "page/report-role", builder.roleSummary()...),
 		builder.cautionsSection(),
-		builder.Section("checks", "page/checks", builder.checks(true)),
+		builder.Section("checks", "page/checks", builder.checks(onFirstPage)),
 		builder.actionsSection(countByKind(input.Findings), builder.sectionAddress("cautions"), findingAddress),
 		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes()}},
 	)
 
-	exportPath, query := "/v1/workspaces/"+input.Workspace.GetId()+"/export/", input.Query
+	exportPath := "/v1/workspaces/" + input.Workspace.GetId() + "/export/"
+	docxQuery := input.Query
 	if input.FullAnnexes {
-		query = builder.fullQuery()
+		docxQuery = builder.fullQuery()
 	}
 	document.Actions = doc.Line{
-		builder.Link("page/as-docx", "/v1/workspaces/"+input.Workspace.GetId()+"/report.docx"+query),
+		builder.Link("page/as-docx", "/v1/workspaces/"+input.Workspace.GetId()+"/report.docx"+docxQuery),
 		builder.Link("page/report-as-xlsx", exportPath+"tavolo.xlsx"+input.Query),
 		builder.Link("page/report-as-zip", exportPath+"tavolo-data.zip"+input.Query),
 	}
@@ -98,7 +101,7 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 func (r report) annexes() []doc.Block {
 	blocks := []doc.Block{
 		r.Section("trend", "page/report-trend", r.trendByQuarter()...),
-		r.Section("more-checks", "page/checks-more", r.checks(false)),
+		r.Section("more-checks", "page/checks-more", r.checks(false)), // the checks that are not on the first page
 		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
 	}
 	if details := r.cautionDetails(); len(details) > 0 {
@@ -145,8 +148,9 @@ func (r report) replacementNotices() (blocks []doc.Block) {
 		}
 
 		for _, roleChange := range replacement.Roles {
-			if roleChange.Who == r.input.Who {
-				blocks = append(blocks, r.Notice("page/report-replaced", "question", r.question(finding.Decisions[0]),
+			if roleChange.Who == r.input.Who { // same definition of service users as in the report
+				blocks = append(blocks, r.Notice("page/report-replaced",
+					"question", r.question(finding.Decisions[0]),
 					"before", r.Say("role/"+roleChange.Before), "after", r.Say("role/"+roleChange.After),
 					"when", r.Moment(replacement.RecordedAt), "by", changedBy, "reason", reason))
 			}
@@ -158,28 +162,29 @@ func (r report) replacementNotices() (blocks []doc.Block) {
 
 // filterText describes which decisions the report is restricted to, or returns "" if it covers all.
 func (r report) filterText() string {
-	request := r.input.Filter
-	if request == nil {
+	filter := r.input.Filter
+	if filter == nil {
 		return ""
 	}
 
 	var parts []string
-	if request.Initiative != "" {
-		parts = append(parts, request.Initiative)
-		for _, i := range r.input.Workspace.GetInitiatives() {
-			if i.Id == request.Initiative && i.Title != "" {
-				parts[0] = i.Title
+	if filter.Initiative != "" {
+		groupName := filter.Initiative // fallback if the group has no title
+		for _, group := range r.input.Workspace.GetInitiatives() {
+			if group.Id == filter.Initiative && group.Title != "" {
+				groupName = group.Title
 			}
 		}
+		parts = append(parts, groupName)
 	}
 
-	for _, e := range []protoreflect.Enum{request.Scope, request.Area, request.Stage, request.Kind} {
-		if e.Number() != 0 {
-			parts = append(parts, r.Label(e))
+	for _, criterion := range []protoreflect.Enum{filter.Scope, filter.Area, filter.Stage, filter.Kind} {
+		if criterion.Number() != 0 { // 0 means no restriction
+			parts = append(parts, r.Label(criterion))
 		}
 	}
 
-	switch request.Period.GetOrigin() {
+	switch filter.Period.GetOrigin() {
 	case apiv1.Origin_ORIGIN_HELD_HERE:
 		parts = append(parts, r.Say("page/origin-held-here"))
 	case apiv1.Origin_ORIGIN_WRITTEN_LATER:
@@ -197,8 +202,8 @@ type report struct {
 
 func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
-// roleChartParts returns the segments of a bar chart, with the number of decisions per role in row. With a nil row it
-// returns the chart's legend.
+// roleChartParts returns one bar chart segment per role, sized by the role's number of decisions in row. If row is nil,
+// all sizes are 0, and the segments can serve as a legend.
 func (r report) roleChartParts(row *apiv1.LedgerRow) (parts []doc.Part) {
 	for _, code := range doc.RoleOrder {
 		parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
@@ -214,79 +219,83 @@ func (r report) chart(bars ...doc.Bar) doc.Block {
 // roleSummary returns the opening of the report: a sentence with the median role of service users, a bar chart of the
 // roles, and what the result is based on.
 func (r report) roleSummary() []doc.Block {
-	row := r.input.Department
-	headline := r.Notice("page/report-too-few")
-	if !row.GetTooFew() {
-		sentence := r.Say(medianTexts[cmp.Or(row.GetRole(), "other")])
-		if n := len(r.headline().GetCautions()); n > 0 {
-			sentence += " " + r.Say("page/cautions-read-with", "n", n)
+	summary := r.input.Department
+	opening := r.Notice("page/report-too-few")
+	if !summary.GetTooFew() {
+		medianRole := cmp.Or(summary.GetRole(), "other")
+		sentence := r.Say(medianSentenceKeys[medianRole])
+		if warningCount := len(r.headline().GetCautions()); warningCount > 0 {
+			sentence += " " + r.Say("page/cautions-read-with", "n", warningCount)
 		}
-		headline = doc.Paragraph(doc.Strong(sentence))
+		opening = doc.Paragraph(doc.Strong(sentence))
 	}
 
-	blocks := []doc.Block{headline}
-	if row.GetIncluded() > 0 {
-		countChart := r.chart(doc.NewBar("", r.roleChartParts(row)...))
-		// Add each role's count to the chart's legend.
-		countChart.Chart.Key = r.roleChartParts(row)
-		for i, p := range countChart.Chart.Key {
-			countChart.Chart.Key[i].Name = p.Name + ": " + doc.Itoa(p.Value)
+	blocks := []doc.Block{opening}
+	if summary.GetIncluded() > 0 {
+		countChart := r.chart(doc.NewBar("", r.roleChartParts(summary)...))
+		legend := r.roleChartParts(summary)
+		for i, part := range legend {
+			legend[i].Name = part.Name + ": " + doc.Itoa(part.Value)
 		}
+		countChart.Chart.Key = legend
 		blocks = append(blocks, countChart)
 	}
 
-	// Some decisions are missing from the data, so show the range in which the median could lie.
-	if row.GetMissing() > 0 && row.GetLowest() != "" {
-		lowest, highest := r.Say("role/"+row.Lowest), r.Say("role/"+row.Highest)
-		blocks = append(blocks, r.Notice("page/report-missing", "n", row.Missing, "lowest", lowest, "highest", highest))
+	// If it is unknown who took part in some decisions, show the range in which the median could lie.
+	if summary.GetMissing() > 0 && summary.GetLowest() != "" {
+		lowest, highest := r.Say("role/"+summary.Lowest), r.Say("role/"+summary.Highest)
+		blocks = append(blocks, r.Notice("page/report-missing", "n", summary.Missing, "lowest", lowest, "highest", highest))
 	}
 
 	return append(blocks, r.dataBasis()...)
 }
 
-// roleDetails returns the statistics behind the median role: each role's share with its confidence interval, the best
-// and the worst decision, the excluded decisions, and the median under the other definition of service users.
+// roleDetails returns the statistics behind the median role of service users. It shows each role's share with its
+// confidence interval, the best and the worst decision, and the excluded decisions. A final note gives the median under
+// the alternative definition of service users.
 func (r report) roleDetails() []doc.Block {
-	ledgerRow := r.input.Department
-	basis := r.Say("page/report-stands-on", "n", ledgerRow.GetIncluded())
-	if !ledgerRow.GetTooFew() {
-		basis = strings.TrimSpace(r.frequentRolesText(ledgerRow) + " " + basis)
+	summary := r.input.Department
+	basisText := r.Say("page/report-stands-on", "n", summary.GetIncluded())
+	if !summary.GetTooFew() {
+		basisText = strings.TrimSpace(r.frequentRolesText(summary) + " " + basisText)
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Plain(basis))}
-	if ledgerRow.GetIncluded() > 0 {
+	blocks := []doc.Block{doc.Paragraph(doc.Plain(basisText))}
+	if summary.GetIncluded() > 0 {
 		table := r.Table(
 			"page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval",
 		)
-		if ledgerRow.GetMissing() > 0 {
+		// If it is unknown who took part in some decisions, an extra column gives each share's possible range.
+		hasMissingData := summary.GetMissing() > 0
+		if hasMissingData {
 			table.Columns = append(table.Columns, r.Say("page/report-possible"))
 		}
 
-		for _, s := range ledgerRow.GetShares() {
+		for _, entry := range summary.GetShares() {
 			row := []doc.Line{
-				r.RoleName(s.Role), doc.Number(s.GetShare().GetN()), doc.Plain(r.percent(s.GetShare())),
-				doc.Plain(r.interval(s.GetInterval())),
+				r.RoleName(entry.Role), doc.Number(entry.GetShare().GetN()), doc.Plain(r.percent(entry.GetShare())),
+				doc.Plain(r.interval(entry.GetInterval())),
 			}
-			if ledgerRow.GetMissing() > 0 {
-				row = append(row, doc.Plain(r.interval(s.GetPossible())))
+			if hasMissingData {
+				row = append(row, doc.Plain(r.interval(entry.GetPossible())))
 			}
 			table.Rows = append(table.Rows, row)
 		}
 
 		blocks = append(blocks, doc.Block{Table: table}, doc.Facts(
-			r.FactLines("page/report-best", r.roleWithDecisionLink(ledgerRow.GetBest(), ledgerRow.GetBestDecision())),
-			r.FactLines("page/report-worst", r.roleWithDecisionLink(ledgerRow.GetWorst(), ledgerRow.GetWorstDecision())),
+			r.FactLines("page/report-best", r.roleWithDecisionLink(summary.GetBest(), summary.GetBestDecision())),
+			r.FactLines("page/report-worst", r.roleWithDecisionLink(summary.GetWorst(), summary.GetWorstDecision())),
 		))
 	}
 
-	blocks = append(blocks, r.exclusions(ledgerRow)...)
+	blocks = append(blocks, r.exclusions(summary)...)
 	return append(blocks, r.Note("page/report-other-view",
 		"view", r.Users(otherUserDefinition(r.input.Who)), "role", r.medianRole(r.input.Other),
 		"n", r.input.Other.GetIncluded()))
 }
 
-// medianTexts maps each median role to the catalogue key of the sentence that explains it.
-var medianTexts = map[string]string{
+// medianSentenceKeys maps each median role to the translation key of the sentence that explains it.
+var medianSentenceKeys = map[string]string{
 	"decisive": "page/report-median-decisive", "consultative": "page/report-median-consultative",
 	"none": "page/report-median-none", "other": "page/report-median-other",
 }
@@ -307,11 +316,11 @@ func (r report) frequentRolesText(row *apiv1.LedgerRow) string {
 		key = "page/report-frequent-tied"
 	}
 
-	return r.Say(key, "roles", strings.Join(roles, ", "), "n", row.Distribution[row.Frequent[0]], "all", row.Included)
+	decisionCount := row.Distribution[row.Frequent[0]] // the same for all tied roles
+	return r.Say(key, "roles", strings.Join(roles, ", "), "n", decisionCount, "all", row.Included)
 }
 
-// otherUserDefinition returns the strict definition of service users if who is the broad one, and otherwise the broad
-// one.
+// otherUserDefinition switches between the strict and the broad definition of service users.
 func otherUserDefinition(who string) string {
 	if who == evidence.Broad {
 		return evidence.Strict
@@ -324,14 +333,15 @@ func (r report) medianRole(row *apiv1.LedgerRow) string {
 	return r.Say("role/" + cmp.Or(row.GetRole(), "other"))
 }
 
-// roleWithDecisionLink formats a role followed by a link to the decision in which service users had it. decision has
-// the form "workspace/id". It returns nil if code is empty.
-func (r report) roleWithDecisionLink(code, decision string) []doc.Line {
-	if code == "" {
+// roleWithDecisionLink formats a role, followed by a link to a decision in which service users had that role. decision
+// has the form "workspace/id". It returns nil if roleCode is empty.
+func (r report) roleWithDecisionLink(roleCode, decision string) []doc.Line {
+	if roleCode == "" {
 		return nil
 	}
 	_, id, _ := strings.Cut(decision, "/")
-	return []doc.Line{{{Text: r.Say("role/"+code) + ": "}, {Text: r.question(id), Href: r.decisionAddress(id)}}}
+	link := doc.Piece{Text: r.question(id), Href: r.decisionAddress(id)}
+	return []doc.Line{{{Text: r.Say("role/"+roleCode) + ": "}, link}}
 }
 
 // exclusions lists how many decisions were excluded from the statistics, by reason.
@@ -365,20 +375,20 @@ func (r report) trendByQuarter() []doc.Block {
 	table := r.roleCountTable("page/report-trend-caption", "page/report-quarter", "page/report-n")
 	table.Columns = append(table.Columns, r.Say("page/report-median-short"))
 	var bars []doc.Bar
-	for _, ledgerRow := range r.input.Quarters {
-		name := r.quarterName(ledgerRow.Key)
-		bars = append(bars, doc.NewBar(name, r.roleChartParts(ledgerRow)...))
-		row := []doc.Line{doc.Plain(name), doc.Number(ledgerRow.Included)}
+	for _, quarter := range r.input.Quarters {
+		name := r.quarterName(quarter.Key)
+		bars = append(bars, doc.NewBar(name, r.roleChartParts(quarter)...))
+		cells := []doc.Line{doc.Plain(name), doc.Number(quarter.Included)}
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Number(ledgerRow.Distribution[code]))
+			cells = append(cells, doc.Number(quarter.Distribution[code]))
 		}
 
-		median := r.medianRole(ledgerRow)
-		if ledgerRow.TooFew {
+		median := r.medianRole(quarter)
+		if quarter.TooFew {
 			median = "–"
 		}
 
-		table.Rows = append(table.Rows, append(row, doc.Plain(median)))
+		table.Rows = append(table.Rows, append(cells, doc.Plain(median)))
 	}
 
 	return []doc.Block{r.chart(bars...), {Table: table}, r.Note("page/report-trend-what")}
@@ -411,7 +421,7 @@ func (r report) findings() []doc.Block {
 		findings, anchor := byCode[code], "finding-"+code
 		shownCount, truncationNote := r.limitEntries(len(findings), maxListedCases, anchor)
 		var lines []doc.Line
-		for _, finding := range findings[len(findings)-shownCount:] {
+		for _, finding := range findings[len(findings)-shownCount:] { // the latest ones
 			lines = append(lines, r.findingLine(finding))
 		}
 
@@ -422,7 +432,8 @@ func (r report) findings() []doc.Block {
 	return blocks
 }
 
-// findingLine formats an audit finding as its date, followed by links to its decisions or by the title of its group.
+// findingLine formats an audit finding: its date, and then links to its decisions. A finding without decisions shows
+// its group's title instead. If the finding is about a change of scope, the line ends with the old and the new scope.
 func (r report) findingLine(finding *apiv1.FindingView) doc.Line {
 	line := doc.Plain(r.Date(finding.At))
 	for _, decision := range finding.Decisions {
@@ -430,11 +441,13 @@ func (r report) findingLine(finding *apiv1.FindingView) doc.Line {
 	}
 
 	if len(finding.Decisions) == 0 {
-		title := cmp.Or(r.textWriter(r.input.Workspace).Groups[finding.Initiative], finding.Initiative)
+		titlesByGroupID := r.textWriter(r.input.Workspace).Groups
+		title := cmp.Or(titlesByGroupID[finding.Initiative], finding.Initiative)
 		line = line.Add(" – " + r.Say("page/report-in-initiative", "initiative", title))
 	}
 	if finding.ScopeBefore != finding.ScopeAfter {
-		line = line.Add(": " + cmp.Or(r.Label(finding.ScopeBefore), "–") + " → " + cmp.Or(r.Label(finding.ScopeAfter), "–"))
+		before, after := cmp.Or(r.Label(finding.ScopeBefore), "–"), cmp.Or(r.Label(finding.ScopeAfter), "–")
+		line = line.Add(": " + before + " → " + after)
 	}
 
 	return line
@@ -452,23 +465,22 @@ func (r report) decisions() []doc.Block {
 	)
 	decisions := r.input.Decisions
 	shownCount, truncationNote := r.limitEntries(len(decisions), maxListedDecisions, "decisions")
-	for _, decision := range decisions[len(decisions)-shownCount:] {
+	for _, decision := range decisions[len(decisions)-shownCount:] { // the latest ones
 		id := doc.FullID(decision)
-		row := []doc.Line{
-			{{Text: r.question(id), Href: r.decisionAddress(id)}}, doc.Plain(r.Date(decision.ClosedAt)),
-			r.ListedOutcome(decision),
-		}
-		var judgement *apiv1.Judgement
+		link := doc.Line{{Text: r.question(id), Href: r.decisionAddress(id)}}
+		row := []doc.Line{link, doc.Plain(r.Date(decision.ClosedAt)), r.ListedOutcome(decision)}
+
+		var usersRole *apiv1.Judgement
 		for _, candidate := range decision.Roles {
-			if candidate.Who == r.input.Who {
-				judgement = candidate
+			if candidate.Who == r.input.Who { // same definition of service users as in the report
+				usersRole = candidate
 			}
 		}
 
-		if judgement == nil {
+		if usersRole == nil {
 			row = append(row, doc.Plain("–"), r.Plain("page/report-no-users"))
 		} else {
-			row = append(row, r.RoleName(judgement.Role), r.Plain("reason/"+judgement.Reason))
+			row = append(row, r.RoleName(usersRole.Role), r.Plain("reason/"+usersRole.Reason))
 		}
 
 		table.Rows = append(table.Rows, row)

@@ -10,14 +10,14 @@ import (
 
 // shareText formats a proportion as "n of all (percent)". It returns a placeholder text if the figure has no cases, or
 // is withheld because it could reveal a person's stakeholder group.
-func (r report) shareText(s *apiv1.TableShare) string {
-	if s == nil && r.input.Figures.GetSidesWithheld() {
+func (r report) shareText(share *apiv1.TableShare) string {
+	if share == nil && r.input.Figures.GetSidesWithheld() { // a "side" is a stakeholder group
 		return r.Say("page/figure-withheld")
 	}
-	if s.GetOf() == 0 {
+	if total := share.GetOf(); total == 0 {
 		return r.Say("page/strength-nothing")
 	}
-	return r.Say("page/strength-of", "n", s.N, "all", s.Of, "percent", r.percent(s))
+	return r.Say("page/strength-of", "n", share.N, "all", share.Of, "percent", r.percent(share))
 }
 
 func (r report) formatNumber(v float64, digits int) string {
@@ -29,16 +29,12 @@ func (r report) formatNumber(v float64, digits int) string {
 func (r report) influenceIndicators() []doc.Block {
 	figures := r.input.Figures
 
+	// overDecisions formats a value together with the number of decisions that it is based on.
 	overDecisions := func(value float64, digits int, decisions uint32) string {
 		if decisions == 0 {
 			return r.Say("page/strength-nothing")
 		}
 		return r.Say("page/strength-over", "value", r.formatNumber(value, digits), "n", decisions)
-	}
-
-	speakingRatioText := r.Say("page/strength-nothing")
-	if figures != nil && figures.Voice != nil {
-		speakingRatioText = r.formatNumber(figures.GetVoice(), 2)
 	}
 
 	valueOrNone := func(value float64, digits int, cases uint32) string {
@@ -48,8 +44,13 @@ func (r report) influenceIndicators() []doc.Block {
 		return r.formatNumber(value, digits)
 	}
 
-	pivotalText := r.shareText(figures.GetPivotal())
-	const asManyAsNeeded = -1 // for strconv.FormatFloat: use as many decimals as needed
+	speakingRatioText := r.Say("page/strength-nothing")
+	if figures != nil && figures.Voice != nil { // service users' share of speaking time, divided by their share of people
+		speakingRatioText = r.formatNumber(figures.GetVoice(), 2)
+	}
+
+	pivotalText := r.shareText(figures.GetPivotal()) // how often their votes could have changed the outcome
+	const asManyAsNeeded = -1                        // for strconv.FormatFloat: use as many decimals as needed
 	marginText := overDecisions(figures.GetMedianMargin(), asManyAsNeeded, figures.GetWithMargin())
 	if figures.GetBallotsWithheld() { // these figures would reveal how people voted
 		pivotalText = r.Say("page/strength-withheld")
@@ -61,10 +62,11 @@ func (r report) influenceIndicators() []doc.Block {
 		table.AddRow(r.Plain(nameKey), doc.Plain(value), r.Plain(explanationKey))
 	}
 
-	powerText := overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower())
-	giniText := valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf())
+	powerText := overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower()) // voting power in percent
+	giniText := valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf())         // inequality of speaking time
 	medianDaysToAnswer := valueOrNone(figures.GetMedianDays(), 1, figures.GetAnswered().GetN())
-	medianDelay := valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate())
+	medianDelay := valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate()) // days past the implementation deadline
+
 	if figures.GetSidesWithheld() { // these figures would reveal who is a service user
 		withheld := r.Say("page/figure-withheld")
 		speakingRatioText, medianDaysToAnswer, giniText = withheld, withheld, withheld
@@ -93,7 +95,7 @@ func (r report) conditionalSuccess() string {
 	figures := r.input.Figures
 	var parts []string
 	switch {
-	case figures.GetEnough():
+	case figures.GetEnough(): // at least five such votes
 		interval := r.Say("page/strength-between", "interval", r.interval(figures.ConditionalInterval))
 		parts = append(parts, r.shareText(figures.ConditionalSuccess)+". "+interval+".")
 		if figures.SuccessWithheld {
@@ -105,10 +107,11 @@ func (r report) conditionalSuccess() string {
 		parts = append(parts, r.Say("page/strength-needs-five", "n", figures.GetConditionalSuccess().GetOf()))
 	}
 
-	// For periods whose exact counts are withheld for privacy, give a range.
+	// If a period's exact counts are withheld for privacy, give a rough range such as "more than two thirds".
 	for _, span := range figures.GetConditionalBands() {
-		lastDay := span.To.AsTime().AddDate(0, 0, -1)
-		parts = append(parts, r.textWriter(nil).Band(span, r.Date(span.From), r.Day(lastDay)))
+		lastDay := span.To.AsTime().AddDate(0, 0, -1) // To is exclusive
+		roughRange := r.textWriter(nil).Band(span, r.Date(span.From), r.Day(lastDay))
+		parts = append(parts, roughRange)
 	}
 
 	return strings.Join(parts, " ")

@@ -17,7 +17,8 @@ type findingKind struct {
 	count, departments uint32
 }
 
-// findingKinds sums per-department finding counts by kind. The kinds are in order of first appearance in counts.
+// findingKinds totals the audit findings by kind. counts has one entry per department and kind. The kinds are returned
+// in order of first appearance.
 func findingKinds(counts []*apiv1.FindingCount) (kinds []findingKind) {
 	for _, count := range counts {
 		i := slices.IndexFunc(kinds, func(kind findingKind) bool { return kind.code == count.Code })
@@ -31,8 +32,9 @@ func findingKinds(counts []*apiv1.FindingCount) (kinds []findingKind) {
 	return kinds
 }
 
-// commonFindings returns up to maxActions kinds of findings, ordered by the number of departments in which they occur
-// and then by total count. Remaining ties keep the order of counts, which lists more serious kinds first.
+// commonFindings returns the most widespread kinds of audit finding, at most maxActions of them. It sorts by the number
+// of departments affected, and then by total count. Ties keep their order in counts, where more serious kinds come
+// first.
 func commonFindings(counts []*apiv1.FindingCount) []findingKind {
 	kinds := findingKinds(counts)
 	slices.SortStableFunc(kinds, func(a, b findingKind) int {
@@ -42,15 +44,16 @@ func commonFindings(counts []*apiv1.FindingCount) []findingKind {
 	return kinds[:min(maxActions, len(kinds))]
 }
 
-// actionsSection lists up to maxActions recommended actions, each with a link to the warning (caution) or audit finding
-// that prompted it. Warnings come first, because they concern the whole period.
+// actionsSection lists up to maxActions recommended actions. Each action links to its cause, which is either a warning
+// (caution) about the main result or an audit finding. Warnings come first, because they concern the whole period.
 func (r report) actionsSection(
 	counts []*apiv1.FindingCount, cautionsHref string, findingHref func(code string) string,
 ) doc.Block {
 	var lines []doc.Line
 	for _, kind := range r.cautionKinds() {
+		action := doc.Strong(r.Say("page/act-caution-" + kind.code))
 		cause := doc.Piece{Text: r.textWriter(nil).CautionName(kind.code), Href: cautionsHref}
-		lines = append(lines, doc.Strong(r.Say("page/act-caution-"+kind.code)).Add(" (", cause).Add(")"))
+		lines = append(lines, action.Add(" (", cause).Add(")"))
 	}
 
 	for _, kind := range commonFindings(counts) {
@@ -58,10 +61,9 @@ func (r report) actionsSection(
 		if kind.departments > 1 {
 			countText = r.Say("page/report-found-in", "n", kind.count, "departments", kind.departments)
 		}
-		lines = append(
-			lines,
-			doc.Strong(r.Say("page/act-"+kind.code)).Add(" ", doc.Piece{Text: countText, Href: findingHref(kind.code)}),
-		)
+		action := doc.Strong(r.Say("page/act-" + kind.code))
+		cause := doc.Piece{Text: countText, Href: findingHref(kind.code)}
+		lines = append(lines, action.Add(" ", cause))
 	}
 
 	title := r.Plain("page/report-act")
@@ -77,11 +79,11 @@ func (r report) actionsSection(
 
 // countByKind counts one department's findings by their code, in order of first appearance.
 func countByKind(findings []*apiv1.FindingView) (counts []*apiv1.FindingCount) {
-	for _, f := range findings {
-		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == f.Code })
+	for _, finding := range findings {
+		i := slices.IndexFunc(counts, func(c *apiv1.FindingCount) bool { return c.Code == finding.Code })
 		if i < 0 {
 			i = len(counts)
-			counts = append(counts, &apiv1.FindingCount{Workspace: f.Workspace, Code: f.Code})
+			counts = append(counts, &apiv1.FindingCount{Workspace: finding.Workspace, Code: finding.Code})
 		}
 		counts[i].N++
 	}

@@ -14,8 +14,8 @@ import (
 // headline: the data that it is based on, its trend, the cautions (warnings about reading too much into it), and the
 // checks (the same result recomputed on subsets of the decisions).
 
-// headline returns the main result of a single-department report with its cautions and checks. It returns nil unless
-// the input has exactly one headline.
+// headline returns the department's main result, with its warnings and robustness checks. It returns nil unless the
+// report covers exactly one department with a result.
 func (r report) headline() *apiv1.Headline {
 	if headlines := r.input.Headlines.GetHeadlines(); len(headlines) == 1 {
 		return headlines[0]
@@ -25,13 +25,15 @@ func (r report) headline() *apiv1.Headline {
 
 // dateLines renders the date of the report's data, so that two printouts of the same report can be told apart.
 func (r report) dateLines() []doc.Block {
+	// KnownAt is the time up to which the event log was read. AsOf is the time of the last meetings to include.
 	day := r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
 	blocks := []doc.Block{r.Note("page/report-date", "day", day)}
 	if asOf := r.Date(r.input.AsOf); asOf != day {
 		blocks[0] = r.Note("page/report-date-as-of", "day", day, "as_of", asOf)
 	}
 
-	// LatestLabels reproduces figures under older rules, which applied a group's latest scope to its earlier decisions.
+	// Say so if the report reproduces older figures, which classified all decisions of a group by the group's latest
+	// scope.
 	if period := r.input.Filter.GetPeriod(); period.GetLatestLabels() && period.GetKnownAt() != nil {
 		blocks = append(blocks, r.Notice("page/report-latest-labels"))
 	}
@@ -41,36 +43,37 @@ func (r report) dateLines() []doc.Block {
 // dataBasis renders two sentences: how much data the report's main result is based on, and whether the role of service
 // users is improving. It returns nil if there are no decisions.
 func (r report) dataBasis() []doc.Block {
-	list := r.input.Headlines
-	if list.GetBasis().GetDecisions()+list.GetBasis().GetLeftOut() == 0 {
+	headlines := r.input.Headlines
+	decisionCount := headlines.GetBasis().GetDecisions() + headlines.GetBasis().GetLeftOut()
+	if decisionCount == 0 {
 		return nil
 	}
 
-	sentences := r.textWriter(nil)
-	return []doc.Block{
-		doc.Paragraph(doc.Plain(sentences.Basis(list.Basis))), doc.Paragraph(doc.Plain(sentences.Direction(list.Direction))),
-	}
+	writer := r.textWriter(nil)
+	basisText, trendText := writer.Basis(headlines.Basis), writer.Direction(headlines.Direction)
+	return []doc.Block{doc.Paragraph(doc.Plain(basisText)), doc.Paragraph(doc.Plain(trendText))}
 }
 
-// cautionAnchor returns the HTML id of the annex section that gives the details of a caution.
+// cautionAnchor returns the HTML id of the report section that gives the details of a warning (caution).
 func cautionAnchor(caution *apiv1.Caution) string {
-	return strings.TrimSuffix("caution-"+caution.Code+"-"+caution.Subject, "-")
+	return strings.TrimSuffix("caution-"+caution.Code+"-"+caution.Subject, "-") // Subject may be empty
 }
 
 // cautionsSection lists the warnings (cautions) about a department's main result. Each has a link to the decisions
 // behind it, and the department's reply if there is one.
 func (r report) cautionsSection() doc.Block {
-	headline, sentences := r.headline(), r.textWriter(r.input.Workspace)
+	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
 	var lines []doc.Line
 	for _, caution := range headline.GetCautions() {
 		anchor := cautionAnchor(caution)
 		if len(caution.Decisions)+len(caution.Items) == 0 {
-			anchor = "decisions"
+			anchor = "decisions" // the warning has no section of its own, so link to the list of all decisions
 		}
 
-		line := doc.Strong(sentences.Caution(caution)).Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
+		line := doc.Strong(writer.Caution(caution)).Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
 		if caution.AnsweredAt != nil {
-			line = line.Add(". "+r.Say("page/caution-answer", "day", r.Date(caution.AnsweredAt))+" ", doc.OwnWords(caution.Answer)...)
+			replyLabel := r.Say("page/caution-answer", "day", r.Date(caution.AnsweredAt))
+			line = line.Add(". "+replyLabel+" ", doc.OwnWords(caution.Answer)...)
 		}
 		lines = append(lines, line)
 	}
@@ -81,9 +84,9 @@ func (r report) cautionsSection() doc.Block {
 	}
 
 	switch {
-	case headline.GetSidesWithheld(): // some warnings could reveal a person's stakeholder group
+	case headline.GetSidesWithheld(): // some warnings are hidden, because they could reveal a person's stakeholder group
 		blocks = append(blocks, r.Note("page/cautions-sides-withheld"))
-	case headline.GetBallotsWithheld(): // some warnings could reveal how a person voted
+	case headline.GetBallotsWithheld(): // some warnings are hidden, because they could reveal how a person voted
 		blocks = append(blocks, r.Note("page/cautions-ballots-withheld"))
 	}
 
@@ -102,12 +105,13 @@ var firstPageChecks = []evidence.CheckCode{evidence.PerMeeting, evidence.OnlyHel
 // checks lists the results of the robustness checks, which recompute the main result in other ways. onFirstPage selects
 // either the checks of the first page or those of the annex.
 func (r report) checks(onFirstPage bool) doc.Block {
-	headline, sentences := r.headline(), r.textWriter(r.input.Workspace)
+	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
 	var lines []doc.Line
 	for _, check := range headline.GetChecks() {
-		if slices.Contains(firstPageChecks, evidence.CheckCode(check.Code)) == onFirstPage {
-			name := sentences.CheckName(check.Code, check.Initiative)
-			lines = append(lines, doc.Plain(name+": "+sentences.CheckResult(check, headline.SidesWithheld)))
+		belongsOnFirstPage := slices.Contains(firstPageChecks, evidence.CheckCode(check.Code))
+		if belongsOnFirstPage == onFirstPage {
+			name := writer.CheckName(check.Code, check.Initiative)
+			lines = append(lines, doc.Plain(name+": "+writer.CheckResult(check, headline.SidesWithheld)))
 		}
 	}
 
@@ -117,23 +121,25 @@ func (r report) checks(onFirstPage bool) doc.Block {
 // cautionDetails returns one section per caution (warning about the main result), with links to the decisions and
 // agenda items that triggered it.
 func (r report) cautionDetails() (blocks []doc.Block) {
-	sentences := r.textWriter(r.input.Workspace)
+	writer := r.textWriter(r.input.Workspace)
 	for _, caution := range r.headline().GetCautions() {
-		var lines []doc.Line
+		var links []doc.Line
 		for _, id := range caution.Decisions {
-			lines = append(lines, doc.Line{{Text: r.question(id), Href: r.decisionAddress(id)}})
+			links = append(links, doc.Line{{Text: r.question(id), Href: r.decisionAddress(id)}})
 		}
 		for _, id := range caution.Items {
-			group, _, _ := strings.Cut(id, ":")
+			groupID, _, _ := strings.Cut(id, ":")
 			title := cmp.Or(r.input.ItemTitles[id], id)
-			lines = append(lines, doc.Line{{Text: title, Href: "/w/" + r.input.Workspace.GetId() + "/i/" + group}})
+			links = append(links, doc.Line{{Text: title, Href: "/w/" + r.input.Workspace.GetId() + "/i/" + groupID}})
 		}
 
-		if len(lines) > 0 {
-			anchor, title := cautionAnchor(caution), doc.Plain(sentences.CautionName(caution.Code))
-			shownCount, truncationNote := r.limitEntries(len(lines), maxListedCases, anchor)
-			content := append([]doc.Block{doc.Paragraph(doc.Plain(sentences.Caution(caution)))}, truncationNote...)
-			blocks = append(blocks, doc.NewSection(anchor, title, append(content, doc.Bullets(lines[:shownCount]))...))
+		if len(links) > 0 {
+			anchor, title := cautionAnchor(caution), doc.Plain(writer.CautionName(caution.Code))
+			shownCount, truncationNote := r.limitEntries(len(links), maxListedCases, anchor)
+			content := []doc.Block{doc.Paragraph(doc.Plain(writer.Caution(caution)))}
+			content = append(content, truncationNote...)
+			content = append(content, doc.Bullets(links[:shownCount]))
+			blocks = append(blocks, doc.NewSection(anchor, title, content...))
 		}
 	}
 
@@ -147,8 +153,8 @@ type cautionKind struct {
 	departmentCount int
 }
 
-// cautionKinds returns the kinds of cautions that apply to at least one department. They are ordered by the number of
-// departments, and then by seriousness.
+// cautionKinds returns the kinds of warning (caution) that apply to at least one department. The kind with the most
+// departments comes first. Ties are ordered by seriousness, as in evidence.CautionCodes.
 func (r report) cautionKinds() (kinds []cautionKind) {
 	for _, code := range evidence.CautionCodes {
 		kind := cautionKind{code: string(code)}

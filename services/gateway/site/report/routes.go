@@ -54,8 +54,8 @@ func download(load loader) site.Handler {
 	}
 }
 
-// loadLedger queries the role ledger, which summarizes service users' roles in the decisions that filter selects. level
-// sets the grouping of the rows, for example by department or by quarter.
+// loadLedger queries how often service users had each role (the "role ledger") in the decisions that filter selects.
+// level sets the grouping of the rows, for example by department or by quarter.
 func loadLedger(
 	r *site.Request, filter *apiv1.ListRoleLedgerRequest, initiative string, level apiv1.LedgerLevel,
 ) (*apiv1.ListRoleLedgerResponse, error) {
@@ -65,8 +65,8 @@ func loadLedger(
 	})
 }
 
-// loadHeadlines queries each selected department's main result, with the data that it is based on and the warnings
-// about it.
+// loadHeadlines queries the main result ("headline") of each selected department, together with its warnings and the
+// amount of data behind it.
 func loadHeadlines(r *site.Request, filter *apiv1.ListRoleLedgerRequest) (*apiv1.ListHeadlinesResponse, error) {
 	return rpc.ListHeadlines.Call(r.Context(), r.API, &apiv1.ListHeadlinesRequest{
 		Workspace: r.Workspace(), Period: proto.CloneOf(filter.Period), Initiative: filter.Initiative,
@@ -74,31 +74,31 @@ func loadHeadlines(r *site.Request, filter *apiv1.ListRoleLedgerRequest) (*apiv1
 	})
 }
 
-// loadItemTitles returns the titles of the agenda items in every group that the cautions in list refer to, keyed by
-// full item id.
+// loadItemTitles loads the titles of agenda items, keyed by full item id. It loads all items of each group that a
+// warning (caution) in list mentions.
 func loadItemTitles(r *site.Request, list *apiv1.ListHeadlinesResponse) (map[string]string, error) {
-	groups := map[string]bool{}
+	groupIDs := map[string]bool{}
 	for _, headline := range list.Headlines {
 		for _, caution := range headline.Cautions {
 			for _, id := range caution.Items {
-				group, _, _ := strings.Cut(id, ":")
-				groups[group] = true
+				groupID, _, _ := strings.Cut(id, ":") // an item's id starts with its group's id
+				groupIDs[groupID] = true
 			}
 		}
 	}
 
-	titles := map[string]string{}
-	for group := range groups {
-		view, err := rpc.GetInitiative.Call(r.Context(), r.API, site.InitiativeRequest(r.Workspace(), group))
+	titlesByItemID := map[string]string{}
+	for groupID := range groupIDs {
+		group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.InitiativeRequest(r.Workspace(), groupID))
 		if err != nil {
 			return nil, err
 		}
-		for _, item := range view.Items {
-			titles[item.Id] = item.Title
+		for _, item := range group.Items {
+			titlesByItemID[item.Id] = item.Title
 		}
 	}
 
-	return titles, nil
+	return titlesByItemID, nil
 }
 
 func firstRowOrEmpty(ledger *apiv1.ListRoleLedgerResponse) *apiv1.LedgerRow {
@@ -108,12 +108,13 @@ func firstRowOrEmpty(ledger *apiv1.ListRoleLedgerResponse) *apiv1.LedgerRow {
 	return ledger.Rows[0]
 }
 
-// setOverallSummary stores the overall summary of roles, which is the report's first query. It also pins the filter to
-// the instant of that response, so that all further queries see the same state.
+// setOverallSummary stores the response to the report's first query, the overall summary of roles. It also pins the
+// filter to the instant of that response, so that all further queries see the same state.
 func (in *Input) setOverallSummary(ledger *apiv1.ListRoleLedgerResponse) {
 	in.Department, in.Rules = firstRowOrEmpty(ledger), ledger.Rules
 	in.AsOf, in.KnownAt = ledger.AsOf, ledger.KnownAt
-	in.Filter.Period.AsOf, in.Filter.Period.CaughtUp = ledger.AsOf, false
+	in.Filter.Period.AsOf = ledger.AsOf
+	in.Filter.Period.CaughtUp = false // further queries need not wait for newer events
 }
 
 // loadDepartment builds the report of the department in the URL, with the filter from the query string.
@@ -128,6 +129,7 @@ func loadDepartment(r *site.Request) (doc.Document, string, error) {
 		From: query.Get("from"), To: query.Get("to"), Who: filter.Period.Who, Filter: filter,
 		FullAnnexes: query.Get(annexesParameter) == "all",
 	}
+	// The links in the report repeat the remaining parameters.
 	query.Del("lang")
 	query.Del(annexesParameter)
 	if len(query) > 0 {
@@ -145,17 +147,17 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	ctx, workspace := r.Context(), r.Workspace()
 	filter, period := in.Filter, in.Filter.Period
 
-	department, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+	departmentLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {
 		return err
 	}
-	in.setOverallSummary(department)
+	in.setOverallSummary(departmentLedger)
 
-	quarters, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER)
+	quarterLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER)
 	if err != nil {
 		return err
 	}
-	in.Quarters = quarters.Rows
+	in.Quarters = quarterLedger.Rows
 
 	if in.Headlines, err = loadHeadlines(r, filter); err != nil {
 		return err
@@ -191,7 +193,7 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	}
 	in.Decisions = roles.Decisions
 
-	// Repeat the summary under the other definition of service users. period is shared with filter.
+	// Repeat the summary under the other definition of service users. This changes filter too, which points to period.
 	period.Who = otherUserDefinition(in.Who)
 	otherDefinitionLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {
@@ -199,9 +201,9 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	}
 	in.Other = firstRowOrEmpty(otherDefinitionLedger)
 
-	departments, err := rpc.ListWorkspaces.Call(ctx, r.API, &apiv1.ListWorkspacesRequest{
-		AsOf: export.PlacedAt(period, period.AsOf.AsTime()), KnownAt: period.KnownAt,
-	})
+	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // a department's region can change over time
+	request := &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt}
+	departments, err := rpc.ListWorkspaces.Call(ctx, r.API, request)
 	in.Workspace = site.FindDepartment(departments, workspace)
 
 	return err
@@ -248,8 +250,9 @@ func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 		return err
 	}
 	in.setOverallSummary(total)
-	in.Received, in.ReceivedLeftOut = total.Received, total.ReceivedLeftOut
-	// Include other Tavolo servers only if the total does, so that the survey comparison covers the same departments.
+	in.Received, in.ReceivedLeftOut = total.Received, total.ReceivedLeftOut // departments on other Tavolo servers
+	// The comparison with the national survey must cover the same departments as the total. So it includes the other
+	// servers only if the total left none of their departments out.
 	period.OtherMachines = total.ReceivedLeftOut == 0
 
 	return concurrently(
@@ -269,7 +272,7 @@ func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 			in.Shares = shares.GetGroups()
 			return err
 		},
-		func() (err error) {
+		func() (err error) { // the comparison with Table 3 of the national survey
 			in.Table3, err = rpc.GetTable3.Call(ctx, r.API, &apiv1.GetTable3Request{Period: period, Regional: in.Place != ""})
 			return err
 		},

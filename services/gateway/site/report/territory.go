@@ -22,8 +22,8 @@ import (
 // TerritoryInput is the data for the report of a region, a macro area or the country. All of it is read as of the same
 // instant.
 type TerritoryInput struct {
-	// Input contains the period, the filter and the figures. Here its fields Department and Other summarize the whole
-	// territory, and count departments instead of decisions.
+	// Input contains the period, the filter and the figures. Here its field Department summarizes the whole territory,
+	// and counts departments instead of decisions.
 	Input
 	// Place identifies the territory in URLs, for example "region/03" or "macro5/centre". It is empty for the whole
 	// country. Name is the territory's display name.
@@ -53,15 +53,14 @@ type territoryReport struct {
 func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	builder := territoryReport{report: report{loc, input.Input}, input: input}
 	document := doc.Document{Kind: builder.subtitle("page/territory-report"), Title: doc.Plain(input.Name)}
-	document.Add(append(builder.dateLines(), builder.medianSentence())...)
+	document.Add(builder.dateLines()...)
+	document.Add(builder.medianSentence())
 	document.Add(builder.dataBasis()...)
 	document.Add(builder.remoteDepartmentsSection()...)
 	document.Add(
 		builder.cautionsSection(),
 		builder.surveySection(),
-		builder.actionsSection(input.Counts, builder.cautionsAddress(), func(code string) string {
-			return builder.pageAddress("findings", nil) + "#finding-" + code
-		}),
+		builder.actionsSection(input.Counts, builder.cautionsAddress(), builder.findingAddress),
 		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
 			builder.Section("shares", "page/territory-shares", builder.shares()...),
 			builder.Section("departments", "page/territory-departments", builder.departments()...),
@@ -73,9 +72,11 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	)
 
 	query := "?" + strings.TrimPrefix(input.Query, "?")
-	document.Actions = doc.Line{builder.Link("page/as-docx", "/v1/report.docx"+query),
+	document.Actions = doc.Line{
+		builder.Link("page/as-docx", "/v1/report.docx"+query),
 		{Text: builder.Say("page/report-as-xlsx"), Href: "/v1/export/tavolo.xlsx" + query},
-		{Text: builder.Say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query}}
+		{Text: builder.Say("page/report-as-zip"), Href: "/v1/export/tavolo-data.zip" + query},
+	}
 	doc.SetLevels(document.Blocks, 2)
 
 	return document
@@ -87,11 +88,17 @@ func (r territoryReport) pageAddress(page string, parameters map[string]string) 
 	return r.addressIn(r.input.Place, page, parameters)
 }
 
-// addressIn is like pageAddress, but for the territory place instead of the report's own.
+// findingAddress returns the URL of the territory's audit findings of one kind.
+func (r territoryReport) findingAddress(code string) string {
+	return r.pageAddress("findings", nil) + "#finding-" + code
+}
+
+// addressIn returns the URL of a page about the territory place, such as "region/03" or "" for the whole country. The
+// URL keeps the report's filter, with the given parameters added or replaced.
 func (r territoryReport) addressIn(place, page string, parameters map[string]string) string {
 	query, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
-	for _, placeParameter := range []string{"place", "departments", "lang"} {
-		query.Del(placeParameter)
+	for _, droppedName := range []string{"place", "departments", "lang"} {
+		query.Del(droppedName)
 	}
 
 	for name, value := range parameters {
@@ -106,8 +113,8 @@ func (r territoryReport) addressIn(place, page string, parameters map[string]str
 	return address
 }
 
-// territoryMedians maps the median role across departments to the catalogue key of the sentence that explains it.
-var territoryMedians = map[string]string{
+// territoryMedianKeys maps the median role across departments to the translation key of the sentence that explains it.
+var territoryMedianKeys = map[string]string{
 	"decisive": "page/territory-median-decisive", "consultative": "page/territory-median-consultative",
 	"none": "page/territory-median-none", "other": "page/territory-median-other",
 }
@@ -119,7 +126,8 @@ func (r territoryReport) medianSentence() doc.Block {
 	if total.GetIncluded() == 0 {
 		return r.Notice("page/territory-too-few")
 	}
-	median := doc.Strong(r.Say(territoryMedians[cmp.Or(total.Role, "other")], "n", total.Included))
+	sentenceKey := territoryMedianKeys[cmp.Or(total.Role, "other")]
+	median := doc.Strong(r.Say(sentenceKey, "n", total.Included))
 	return doc.Paragraph(median.Add(" " + r.Say("page/territory-all-decisions")))
 }
 
@@ -127,37 +135,38 @@ func (r territoryReport) surveySection() doc.Block {
 	return r.Section("survey", "page/territory-survey", r.survey()...)
 }
 
-// survey compares the distribution of roles across departments in Tavolo's data with the distribution in the published
+// survey compares two sources on how many departments give service users each role: Tavolo's data and a published
 // national survey. For each role it says whether the difference could be due to chance.
 func (r territoryReport) survey() []doc.Block {
-	recordedLabel, publishedLabel := r.Say("page/territory-record"), r.Say("page/territory-published")
+	tavoloLabel, surveyLabel := r.Say("page/territory-record"), r.Say("page/territory-published")
 	table := r.Table("page/territory-survey-caption",
 		"page/role", "page/territory-record", "page/territory-published", "page/territory-chance")
 
-	var recordParts, publishedParts []doc.Part
-	hasEvidence := false
+	var tavoloSegments, surveySegments []doc.Part
+	hasTavoloData := false
 	for _, code := range doc.RoleOrder {
-		for _, row := range r.input.Table3.GetRows() {
+		for _, row := range r.input.Table3.GetRows() { // one row per survey question (Item) and answer (Option)
 			if row.Item != "role" || row.Option != code {
 				continue
 			}
-			hasEvidence = hasEvidence || row.GetEvidenced().GetOf() > 0
-			table.AddRow(r.RoleName(code), doc.Plain(r.shareText(row.Evidenced)), doc.Plain(r.shareText(row.Published)),
+			tavoloShare, surveyShare := row.Evidenced, row.Published
+			hasTavoloData = hasTavoloData || tavoloShare.GetOf() > 0
+			table.AddRow(r.RoleName(code), doc.Plain(r.shareText(tavoloShare)), doc.Plain(r.shareText(surveyShare)),
 				doc.Plain(r.chanceText(row.Difference)))
 
 			name := r.Say("role/" + code)
-			recordParts = append(recordParts, doc.Part{Name: name, Style: code, Value: int(row.Evidenced.GetN())})
-			publishedParts = append(publishedParts, doc.Part{Name: name, Style: code, Value: int(row.Published.GetN())})
+			tavoloSegments = append(tavoloSegments, doc.Part{Name: name, Style: code, Value: int(tavoloShare.GetN())})
+			surveySegments = append(surveySegments, doc.Part{Name: name, Style: code, Value: int(surveyShare.GetN())})
 		}
 	}
 
-	if !hasEvidence {
+	if !hasTavoloData {
 		return []doc.Block{r.Empty("page/territory-no-planning")}
 	}
 
-	bars := r.chart(doc.NewBar(recordedLabel, recordParts...), doc.NewBar(publishedLabel, publishedParts...))
+	bars := r.chart(doc.NewBar(tavoloLabel, tavoloSegments...), doc.NewBar(surveyLabel, surveySegments...))
 	introduction := r.Say("page/territory-planning-only")
-	if r.input.Workspace == nil { // only territory reports list the departments with both roles
+	if r.input.Workspace == nil { // a territory's report: refer the reader to its table of departments
 		introduction += " " + r.Say("page/territory-both-roles")
 	}
 
@@ -175,13 +184,13 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 				name += " (" + department.Region + ")"
 			}
 
-			role := r.Say("page/territory-few")
+			role := r.Say("page/territory-few") // too few decisions for a result
 			if department.Role != "" {
 				role = r.Say("role/" + department.Role)
 			}
 
 			line := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(department.AsOf))
-			if department.Rules != r.input.Rules {
+			if department.Rules != r.input.Rules { // that server used another version of the rules
 				line += " (" + department.Rules + ")"
 			}
 
@@ -190,7 +199,7 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 
 		title := r.Say("page/territory-received", "n", len(departments))
 		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
-			Title: title, Unprinted: title,
+			Title: title, Unprinted: title, // while the section is collapsed, a printout shows only its title
 			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
 		}})
 	}
@@ -209,13 +218,13 @@ func (r territoryReport) chanceText(difference *apiv1.ShareDifference) string {
 		return "–"
 	}
 
-	verdict := "page/territory-no-chance"
+	verdictKey := "page/territory-no-chance"
 	if difference.CanBeChance {
-		verdict = "page/territory-can-be-chance"
+		verdictKey = "page/territory-can-be-chance"
 	}
 
 	formatPoints := r.textWriter(nil).Points
-	return r.Say(verdict, "points", formatPoints(difference.Points),
+	return r.Say(verdictKey, "points", formatPoints(difference.Points),
 		"low", formatPoints(difference.Interval.GetLow()), "high", formatPoints(difference.Interval.GetHigh()))
 }
 
@@ -225,7 +234,7 @@ func (r territoryReport) shares() []doc.Block {
 	table := r.roleCountTable("page/territory-shares-caption", "page/territory-group", "page/report-n")
 	for _, group := range r.input.Shares {
 		if group.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
-			continue // the territory is this region
+			continue // in a report on one region, this row would repeat the total
 		}
 		totalLink := r.countLink(group.Included, r.decisionsAddress(group, "counted"), "")
 		row := []doc.Line{doc.Plain(r.groupName(group)), totalLink}
@@ -274,14 +283,14 @@ func (r report) regionName(code string) string {
 	return r.InLanguage(region.It, region.En)
 }
 
-// decisionsAddress returns the URL of the list of decisions in which service users had the given role. group restricts
-// the list to a region, a subject area or a quarter.
+// decisionsAddress returns the URL of the list of decisions in which service users had the given role. group is a row
+// of the report's table, and restricts the list to a region, a subject area or a quarter.
 func (r territoryReport) decisionsAddress(group *apiv1.ShareGroup, role string) string {
 	parameters := map[string]string{"role": role}
 	switch {
 	case group.By == "region":
 		return r.addressIn("region/"+group.Key, "ledger", parameters)
-	case group.By == "area" && strings.HasPrefix(group.Key, "SCOPE_"):
+	case group.By == "area" && strings.HasPrefix(group.Key, "SCOPE_"): // the key is either a Scope or an Area enum name
 		parameters["scope"] = group.Key
 	case group.By == "area" && group.Key != "unknown":
 		parameters["area"] = group.Key
@@ -299,11 +308,13 @@ func (r territoryReport) decisionsAddress(group *apiv1.ShareGroup, role string) 
 
 // quarterDays returns the first and the last day of a quarter such as 2026-Q1.
 func quarterDays(key string) (from, to string) {
-	year, number, _ := strings.Cut(key, "-Q")
-	yearNumber, _ := strconv.Atoi(year)
-	quarter, _ := strconv.Atoi(number)
-	firstDay := time.Date(yearNumber, time.Month(3*quarter-2), 1, 0, 0, 0, 0, time.UTC)
-	return firstDay.Format(time.DateOnly), firstDay.AddDate(0, 3, -1).Format(time.DateOnly)
+	yearText, quarterText, _ := strings.Cut(key, "-Q")
+	year, _ := strconv.Atoi(yearText)
+	quarter, _ := strconv.Atoi(quarterText)
+	firstMonth := time.Month(3*quarter - 2) // January, April, July or October
+	firstDay := time.Date(year, firstMonth, 1, 0, 0, 0, 0, time.UTC)
+	lastDay := firstDay.AddDate(0, 3, -1)
+	return firstDay.Format(time.DateOnly), lastDay.Format(time.DateOnly)
 }
 
 func (r territoryReport) departmentsByName() []*apiv1.WorkspaceView {
@@ -320,11 +331,11 @@ func (r territoryReport) departmentAddress(id string) string {
 	return strings.TrimSuffix("/w/"+url.PathEscape(id)+"/report?"+parameters.Encode(), "?")
 }
 
-// planningRole returns the role of service users in a department's planning decisions. This is the role that is
-// compared with the national survey.
-func (r territoryReport) planningRole(id string) doc.Line {
+// planningRole returns the role of service users in a department's planning decisions. It reads the role from the
+// comparison with the national survey (Table3), which has one row per survey question (Item) and answer (Option).
+func (r territoryReport) planningRole(departmentID string) doc.Line {
 	for _, row := range r.input.Table3.GetRows() {
-		if row.Item == "role" && slices.Contains(row.Departments, id) {
+		if row.Item == "role" && slices.Contains(row.Departments, departmentID) {
 			return r.RoleName(row.Option)
 		}
 	}
@@ -332,35 +343,35 @@ func (r territoryReport) planningRole(id string) doc.Line {
 }
 
 // departments returns the table of the territory's departments, sorted by name. Each row links to the department's
-// report, and shows the role of service users in planning decisions and in all decisions, and the number of decisions
-// per role.
+// report. It shows the role of service users in planning decisions, their role in all decisions, and the number of
+// decisions per role.
 func (r territoryReport) departments() []doc.Block {
 	table := r.roleCountTable("page/territory-departments-caption",
 		"page/territory-department", "page/territory-role-planning", "page/territory-role-all", "page/report-n")
 
 	for _, department := range r.departmentsByName() {
-		i := slices.IndexFunc(r.input.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == department.Id })
+		i := slices.IndexFunc(r.input.Rows, func(cells *apiv1.LedgerRow) bool { return cells.Key == department.Id })
 		if i < 0 {
 			continue
 		}
 
-		ledgerRow := r.input.Rows[i]
-		role := r.RoleName(cmp.Or(ledgerRow.Role, "other"))
-		if ledgerRow.TooFew {
-			role = r.Plain("page/territory-few")
+		roleSummary := r.input.Rows[i]
+		overallRole := r.RoleName(cmp.Or(roleSummary.Role, "other"))
+		if roleSummary.TooFew {
+			overallRole = r.Plain("page/territory-few")
 		}
 
 		name := doc.Line{{Text: export.DepartmentName(department), Verbatim: true, Href: r.departmentAddress(department.Id)}}
 		if department.Region != "" {
 			name = name.Add(", " + department.Region)
 		}
-		row := []doc.Line{name, r.planningRole(department.Id), role, doc.Number(ledgerRow.Included)}
+		cells := []doc.Line{name, r.planningRole(department.Id), overallRole, doc.Number(roleSummary.Included)}
 
 		for _, code := range doc.RoleOrder {
-			row = append(row, doc.Number(ledgerRow.Distribution[code]))
+			cells = append(cells, doc.Number(roleSummary.Distribution[code]))
 		}
 
-		table.Rows = append(table.Rows, row)
+		table.Rows = append(table.Rows, cells)
 	}
 
 	return []doc.Block{{Table: table}}
@@ -378,9 +389,7 @@ func (r territoryReport) findings() []doc.Block {
 	)
 
 	for _, kind := range findingKinds(r.input.Counts) {
-		name := doc.Line{{
-			Text: r.Say("finding/" + kind.code), Href: r.pageAddress("findings", nil) + "#finding-" + kind.code,
-		}}
+		name := doc.Line{{Text: r.Say("finding/" + kind.code), Href: r.findingAddress(kind.code)}}
 		table.AddRow(name, doc.Number(kind.count), doc.Number(kind.departments))
 	}
 
@@ -389,20 +398,21 @@ func (r territoryReport) findings() []doc.Block {
 
 // method explains how the figures are computed, and which decisions and departments they exclude.
 func (r territoryReport) method() []doc.Block {
-	excluded := map[string]uint32{}
-	for _, d := range r.input.Rows {
-		for reason, count := range d.Excluded {
-			excluded[reason] += count
+	excludedByReason := map[string]uint32{}
+	for _, department := range r.input.Rows {
+		for reason, count := range department.Excluded {
+			excludedByReason[reason] += count
 		}
 	}
 
+	total := r.input.Department // in a territory's report, this row covers all departments
 	var blocks []doc.Block
-	if tooFewCount := r.input.Department.GetExcluded()["too_few"]; tooFewCount > 0 {
+	if tooFewCount := total.GetExcluded()["too_few"]; tooFewCount > 0 { // departments with too few decisions
 		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", tooFewCount))
 	}
 
 	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
-	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: excluded})...)
+	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: excludedByReason})...)
 	return append(blocks, r.methodNotes()...)
 }
 
@@ -413,15 +423,15 @@ func FirstPage(loc doc.Locale, input Input, table3 *apiv1.GetTable3Response) doc
 	isActions := func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" } // recommended actions
 	actionsIndex := slices.IndexFunc(document.Blocks, isActions)
 	builder := territoryReport{report: report{loc, input}, input: TerritoryInput{Input: input, Table3: table3}}
-	// Drop everything after the actions, and put the survey before them.
-	document.Blocks = slices.Insert(document.Blocks[:actionsIndex+1], actionsIndex, builder.surveySection())
+	withoutAnnexes := document.Blocks[:actionsIndex+1]
+	document.Blocks = slices.Insert(withoutAnnexes, actionsIndex, builder.surveySection())
 	return document
 }
 
 // TerritoryFirstPage returns the report of a territory without its annexes.
 func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
 	document := buildTerritoryReport(loc, input)
-	document.Blocks = document.Blocks[:len(document.Blocks)-1]
+	document.Blocks = document.Blocks[:len(document.Blocks)-1] // the last block contains all annexes
 	return document
 }
 
@@ -433,7 +443,8 @@ func (r territoryReport) cautionsSection() doc.Block {
 	var blocks []doc.Block
 	// Other Tavolo servers do not send their warnings, so the summary covers only local departments.
 	hasRemote := len(r.input.Received) > 0
-	if !hasRemote || len(r.input.Headlines.GetHeadlines()) > 0 {
+	isOnlyRemote := hasRemote && len(r.input.Headlines.GetHeadlines()) == 0
+	if !isOnlyRemote {
 		blocks = r.commonCautions()
 	}
 	if hasRemote {
@@ -470,7 +481,8 @@ func (r territoryReport) commonCautions() []doc.Block {
 // cautionsAddress returns the URL of the report's section that lists the warnings (cautions) of all departments.
 func (r territoryReport) cautionsAddress() string { return "/report" + r.input.Query + "#all-cautions" }
 
-// cautionsByDepartment lists all cautions of a territory, each with a link to the report of its department.
+// cautionsByDepartment lists the warnings (cautions) about each department's main result (headline), with a link to
+// that department's report.
 func (r territoryReport) cautionsByDepartment() doc.Block {
 	var lines []doc.Line
 	for _, department := range r.departmentsByName() {
@@ -488,7 +500,7 @@ func (r territoryReport) cautionsByDepartment() doc.Block {
 		}
 	}
 
-	if len(r.input.Received) > 0 {
+	if len(r.input.Received) > 0 { // departments on other Tavolo servers do not send their warnings
 		lines = append(lines, r.Plain("page/cautions-elsewhere"))
 	}
 
