@@ -20,7 +20,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The public page of a department: a page of its decisions, its next meetings, and the ways to follow it.
+// This file builds a department's public page, with its decisions, its next meetings and the links to its feeds.
 
 //go:embed department.html
 var departmentFiles embed.FS
@@ -33,11 +33,11 @@ const maxUpcomingMeetings = 5
 // departmentPage is the data for the template of a department's public page.
 type departmentPage struct {
 	Name string
-	// Path is the URL path of this page, and Data the path of the open data download. Base is the URL of the server.
-	Path, Base, Data string
+	// Base is the URL of the server, and Path is the URL path of this page.
+	Base, Path   string
+	OpenDataPath string
 
-	// Words is the text in the search field.
-	Words          string
+	SearchText     string
 	Groups, States []option
 	IsFiltered     bool
 	Decisions      []decisionRow
@@ -53,10 +53,9 @@ type option struct {
 
 // decisionRow is one decision in the list on a department's public page.
 type decisionRow struct {
-	Title, Href string
-	// Origin gives the day and the group of the decision. Chosen lists the winning options of a vote among several
-	// options.
-	Origin string
+	Title, Href  string
+	DateAndGroup string
+	// Chosen lists the winning or tied options of a vote among several options.
 	Chosen doc.Line
 	Status *doc.Status
 	// Role is the role that service users had in the decision. It is empty if only one service user took part, because
@@ -66,18 +65,22 @@ type decisionRow struct {
 
 func (p departmentPage) Render(w io.Writer, frame doc.Frame) error {
 	head := doc.Titled(frame.Lang.Say("page/open-public"), p.Name)
-	head.Crumb, head.Feed = typed.Own(p.Name), p.Path+"/feed.atom"
+	head.Crumb = typed.Own(p.Name) // the breadcrumb; Own isolates right-to-left script
+	head.Feed = p.Path + "/feed.atom"
 	return frame.Write(w, departmentTemplate, head, p)
 }
 
-// loadDepartmentPage builds the public page of a department. department must list only its public initiatives.
+// loadDepartmentPage builds the public page of a department, with the filters from the URL's query string. The caller
+// must already have removed the department's private groups (initiatives).
 func loadDepartmentPage(r *site.Request, department *apiv1.WorkspaceView) (doc.Page, error) {
 	query := r.URL.Query()
-	number, _ := strconv.ParseUint(query.Get("page"), 10, 32) // anything else means the first page
+	pageNumber, _ := strconv.ParseUint(query.Get("page"), 10, 32) // a missing or malformed number means the first page
+	searchText := strings.TrimSpace(strings.ToValidUTF8(query.Get("q"), ""))
 	request := &apiv1.PublicDecisionsRequest{
 		Workspace: department.Id, Initiative: query.Get("group"), State: query.Get("state"),
-		Words: strings.TrimSpace(strings.ToValidUTF8(query.Get("q"), "")), Page: &apiv1.ListPage{Number: uint32(number)},
+		Words: searchText, Page: &apiv1.ListPage{Number: uint32(pageNumber)},
 	}
+	// Ignore a filter with an unknown group or state.
 	if groupTitle(department, request.Initiative) == "" {
 		request.Initiative = ""
 	}
@@ -98,15 +101,18 @@ func loadDepartmentPage(r *site.Request, department *apiv1.WorkspaceView) (doc.P
 	loc := r.Locale()
 	page := departmentPage{
 		Name: departmentName(department), Path: "/public/" + url.PathEscape(department.Id), Base: r.Visit().Base,
-		Data:  "/open-data/" + url.PathEscape(department.Id) + "/download",
-		Words: request.Words, IsFiltered: request.Words+request.Initiative+request.State != "",
+		OpenDataPath: "/open-data/" + url.PathEscape(department.Id) + "/download",
+		SearchText:   request.Words, IsFiltered: request.Words != "" || request.Initiative != "" || request.State != "",
 		Pager: doc.NewPager(r.URL, decisions.Extent), Meetings: meetingRows(loc, department, meetings, request.Initiative),
 	}
 	for _, group := range department.Initiatives {
-		page.Groups = append(page.Groups, option{group.Id, groupTitle(department, group.Id), group.Id == request.Initiative})
+		page.Groups = append(page.Groups, option{
+			Value: group.Id, Text: groupTitle(department, group.Id), Selected: group.Id == request.Initiative,
+		})
 	}
 	for _, state := range filterableStates() {
-		page.States = append(page.States, option{string(state), loc.Status(string(state)).Text, string(state) == request.State})
+		code := string(state)
+		page.States = append(page.States, option{Value: code, Text: loc.Status(code).Text, Selected: code == request.State})
 	}
 	for _, entry := range decisions.Decisions {
 		page.Decisions = append(page.Decisions, newDecisionRow(loc, department, entry))
@@ -115,8 +121,8 @@ func loadDepartmentPage(r *site.Request, department *apiv1.WorkspaceView) (doc.P
 	return page, nil
 }
 
-// filterableStates returns the states by which visitors can filter, which are the states of decisions whose vote has
-// closed.
+// filterableStates returns the decision states by which visitors can filter. It leaves out decisions whose vote has not
+// closed, and decisions that were withdrawn (struck) from the minutes.
 func filterableStates() []decision.Status {
 	return slices.DeleteFunc(decision.Statuses(), func(state decision.Status) bool {
 		return state == decision.StatusPreparing || state == decision.StatusVoting || state == decision.StatusStruck
@@ -126,23 +132,25 @@ func filterableStates() []decision.Status {
 // groupTitle returns the title of one of the department's groups. id is the id of the group, or of one of its sessions
 // or decisions. It returns "" if the department has no such group.
 func groupTitle(department *apiv1.WorkspaceView, id string) string {
-	id, _, _ = strings.Cut(id, ":")
+	groupID, _, _ := strings.Cut(id, ":")
 	for _, group := range department.Initiatives {
-		if group.Id == id {
-			return typed.Own(cmp.Or(group.Title, group.Id))
+		if group.Id == groupID {
+			return typed.Own(cmp.Or(group.Title, group.Id)) // Own isolates right-to-left script
 		}
 	}
 	return ""
 }
 
+// newDecisionRow builds the entry for one decision on a department's public page.
 func newDecisionRow(loc doc.Locale, department *apiv1.WorkspaceView, entry *apiv1.GroupDecision) decisionRow {
-	summary := entry.Decision
+	listed := entry.Decision
 	row := decisionRow{
-		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(department.Id, summary.Id),
-		Origin: loc.Date(entry.At) + " · " + groupTitle(department, summary.Id), Status: loc.Status(feedv1.State(summary)),
+		Title: cmp.Or(listed.Summary.GetWording(), listed.Id), Href: doc.DecisionAddress(department.Id, listed.Id),
+		DateAndGroup: loc.Date(entry.At) + " · " + groupTitle(department, listed.Id),
+		Status:       loc.Status(feedv1.State(listed)),
 	}
-	if len(summary.Winners)+len(summary.Tied) > 0 {
-		row.Chosen = loc.ListedOutcome(summary)
+	if len(listed.Winners)+len(listed.Tied) > 0 { // a vote among several options
+		row.Chosen = loc.ListedOutcome(listed)
 	}
 	if entry.UsersRole != "" {
 		row.Role = loc.RoleName(entry.UsersRole)
@@ -161,17 +169,18 @@ func meetingRows(
 			continue
 		}
 
-		start := meeting.StartsAt.AsTime()
 		when := loc.Moment(meeting.StartsAt)
-		if meeting.Minutes > 0 {
-			when += "–" + doc.FormatClock(timestamppb.New(start.Add(time.Duration(meeting.Minutes)*time.Minute)))
+		if meeting.Minutes > 0 { // the planned duration is known
+			end := meeting.StartsAt.AsTime().Add(time.Duration(meeting.Minutes) * time.Minute)
+			when += "–" + doc.FormatClock(timestamppb.New(end))
 		}
 
-		row := doc.Row{Title: groupTitle(department, meeting.Session), Day: loc.Leaf(meeting.StartsAt), Lines: []string{when}}
+		calendarIcon := loc.Leaf(meeting.StartsAt)
+		row := doc.Row{Title: groupTitle(department, meeting.Session), Day: calendarIcon, Lines: []string{when}}
 		if meeting.CalledOff {
 			row.Status = &doc.Status{Text: loc.Say("page/public-called-off"), Tone: "stop", Icon: "stop"}
 		} else if meeting.Place != "" {
-			row.Lines = append(row.Lines, typed.Own(meeting.Place))
+			row.Lines = append(row.Lines, typed.Own(meeting.Place)) // Own isolates right-to-left script
 		}
 		rows = append(rows, row)
 	}

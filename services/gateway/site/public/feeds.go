@@ -11,10 +11,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The instructions for the feeds, for associations that have never used one. They are public.
+// This file serves the public instructions for the feeds. They are written for associations that have never used a feed.
 
-// feedsPage builds the instructions for following decisions. base is the URL of this server. natsURL is empty if feed
-// readers cannot reach NATS.
+// feedsPage builds the instructions for following decisions by feed reader, calendar, email or API. base is the URL of
+// this server. natsURL is empty if clients cannot reach NATS.
 func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/feeds"),
@@ -24,19 +24,9 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 		},
 	}
 
-	copyable := loc.Copyable
+	copyable, paragraph := loc.Copyable, loc.Paragraph
 	curl := func(id, path, flags string) doc.Block {
-		return copyable(id, "curl "+flags+"-H \"Authorization: Bearer $TOKEN\" \""+base+path+"\"")
-	}
-
-	paragraph := loc.Paragraph
-	natsBlocks := []doc.Block{paragraph("page/feeds-nats-closed")}
-	if natsURL != "" { // any user name works, except those of services
-		// --password= allows tokens that begin with a dash. A request lasts up to 30 s and ends with an empty message.
-		nats := "nats --server " + natsURL + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
-		natsBlocks = []doc.Block{paragraph("page/feeds-nats"), copyable("nats-id", "ID=..."),
-			copyable("nats", nats+` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`),
-			paragraph("page/feeds-nats-again")}
+		return copyable(id, "curl "+flags+`-H "Authorization: Bearer $TOKEN" "`+base+path+`"`)
 	}
 
 	apiBlocks := slices.Concat([]doc.Block{
@@ -44,7 +34,7 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 		paragraph("page/feeds-entries"), curl("entries", "/v1/feeds/entries?after=0", ""),
 		paragraph("page/feeds-events"), curl("events", "/v1/feeds/events", "-N "),
 		paragraph("page/feeds-live"), copyable("live", "{\"after\":\"0\"}"),
-	}, natsBlocks, []doc.Block{paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", "")})
+	}, natsInstructions(loc, natsURL), []doc.Block{paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", "")})
 
 	publicBlocks := append([]doc.Block{paragraph("page/feeds-free")}, publicFeedSections(loc, base, "/public")...)
 	guarantees := loc.Lines("page/feeds-promise-order", "page/feeds-promise-id", "page/feeds-promise-again",
@@ -67,6 +57,23 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 	return document
 }
 
+// natsInstructions shows the shell command that reads the feed over NATS. If natsURL is empty, it says that NATS is
+// not reachable.
+func natsInstructions(loc doc.Locale, natsURL string) []doc.Block {
+	if natsURL == "" {
+		return []doc.Block{loc.Paragraph("page/feeds-nats-closed")}
+	}
+
+	// The user name is arbitrary, but must not be a service's. The "=" allows a token that begins with a dash.
+	connect := "nats --server " + natsURL + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
+	// The server replies for up to 30 s, and then sends an empty message.
+	request := ` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`
+	return []doc.Block{
+		loc.Paragraph("page/feeds-nats"), loc.Copyable("nats-id", "ID=..."), loc.Copyable("nats", connect+request),
+		loc.Paragraph("page/feeds-nats-again"),
+	}
+}
+
 // publicFeedSections returns the sections about following public data without a token: by feed reader, calendar or
 // email. The URLs in them begin with base and path.
 func publicFeedSections(loc doc.Locale, base, path string) []doc.Block {
@@ -84,13 +91,14 @@ func showFeeds(r *site.Request) error {
 		return err
 	}
 	base := r.Visit().Base
-	return r.Show(http.StatusOK, feedsPage(r.Locale(), base, natsURLForClient(r.ReadersURL, base)))
+	natsURL := natsURLForClient(r.ReadersURL, base)
+	return r.Show(http.StatusOK, feedsPage(r.Locale(), base, natsURL))
 }
 
 // natsURLForClient returns the NATS URL to show to a client, or "" if that client cannot reach NATS. configuredURL is
 // the configured NATS URL, and serverURL is the URL at which the client reached this server.
 func natsURLForClient(configuredURL, serverURL string) string {
-	address, err := url.Parse(configuredURL)
+	natsURL, err := url.Parse(configuredURL)
 	if err != nil || configuredURL == "" {
 		return ""
 	}
@@ -99,13 +107,13 @@ func natsURLForClient(configuredURL, serverURL string) string {
 		return ""
 	}
 
-	host := address.Hostname()
+	natsHost := natsURL.Hostname()
 	switch {
-	case host == "":
-		address.Host = net.JoinHostPort(server.Hostname(), address.Port())
-	case access.IsLoopback(host) && !access.IsLoopback(server.Hostname()): // the client is on another machine
+	case natsHost == "": // only a port is configured, so use this server's host
+		natsURL.Host = net.JoinHostPort(server.Hostname(), natsURL.Port())
+	case access.IsLoopback(natsHost) && !access.IsLoopback(server.Hostname()): // the client is on another machine
 		return ""
 	}
 
-	return address.String()
+	return natsURL.String()
 }

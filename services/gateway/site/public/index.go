@@ -14,13 +14,14 @@ import (
 func indexPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
 	document := doc.Document{Title: loc.Plain("page/index")}
 	for _, department := range departments {
-		var groups []doc.Line
+		var groupLinks []doc.Line
 		for _, group := range department.Initiatives {
-			groups = append(groups, doc.Line{{Text: group.Title, Href: doc.InitiativeAddress(department.Id, group.Id, "")}})
+			startPage := doc.InitiativeAddress(department.Id, group.Id, "")
+			groupLinks = append(groupLinks, doc.Line{{Text: group.Title, Href: startPage}})
 		}
 
 		name := doc.OwnWords(export.DepartmentName(department))
-		document.Add(doc.NewSection(department.Id, name, loc.BulletsOr(groups, "page/index-empty")))
+		document.Add(doc.NewSection(department.Id, name, loc.BulletsOr(groupLinks, "page/index-empty")))
 	}
 
 	if len(document.Blocks) == 0 {

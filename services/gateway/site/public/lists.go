@@ -10,8 +10,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// departmentsPage builds the list of departments with public decisions. The departments must list only their public
-// initiatives.
+// departmentsPage builds the page that lists the departments with public decisions. The caller must already have
+// removed each department's private groups (initiatives).
 func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/open-public"), Actions: doc.Line{loc.Link("page/feeds", "/feeds")},
@@ -21,9 +21,8 @@ func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Doc
 
 	var lines []doc.Line
 	for _, department := range departments {
-		name := doc.Line{{
-			Text: departmentName(department), Verbatim: department.Name != "", Href: "/public/" + department.Id,
-		}}
+		isUserText := department.Name != "" // otherwise the id is shown
+		name := doc.Line{{Text: departmentName(department), Verbatim: isUserText, Href: "/public/" + department.Id}}
 		lines = append(lines, name.Add(" – "+loc.Say("page/open-public-groups", "n", len(department.Initiatives))))
 	}
 
@@ -52,7 +51,7 @@ func loadPublicPage(r *site.Request) (doc.Page, error) {
 	}
 
 	department := site.FindDepartment(list, r.Workspace())
-	if len(department.Initiatives) == 0 {
+	if len(department.Initiatives) == 0 { // unknown, or without public groups
 		return nil, decider.Refuse("gateway/not-found")
 	}
 

@@ -31,17 +31,18 @@ func buildManifest(startURL string) []byte {
 	return data
 }
 
-// serveManifest serves the web app manifest, for adding Tavolo to a phone's home screen. The app's name appears below
-// the icon, so it mentions no person or group.
+// serveManifest serves the web app manifest, for adding Tavolo to a phone's home screen. The manifest names no person
+// or group, because anyone who sees the phone can read the app's name.
 func serveManifest(r *site.Request) error {
 	startURL := "/"
 	// On iOS an installed app does not share the browser's cookies, so its start URL carries a sign-in secret.
-	if reqCtx := r.Visit(); reqCtx.Account != "" && isIOS(r.UserAgent()) {
+	if visit := r.Visit(); visit.Account != "" && isIOS(r.UserAgent()) {
 		secret := access.NewSecret(access.TokenBytes)
-		icon, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
-			Account: reqCtx.Account, Device: reqCtx.Device, Secret: access.HashSecret(secret),
+		registration, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
+			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),
 		})
-		if err == nil && icon.Made { // otherwise the installed app asks for the recovery phrase
+		// If the secret could not be stored, the installed app asks for the account's recovery phrase instead.
+		if err == nil && registration.Made {
 			startURL = "/enter#" + rpc.IconPrefix + cookieLanguage(r) + "." + secret
 		}
 	}
@@ -62,5 +63,6 @@ func cookieLanguage(r *site.Request) string {
 // Safari on a Mac counts too.
 func isIOS(userAgent string) bool {
 	mentions := func(word string) bool { return strings.Contains(userAgent, word) }
-	return mentions("iPhone") || mentions("iPad") || (mentions("Macintosh") && mentions("Version/"))
+	isDesktopSafari := mentions("Macintosh") && mentions("Version/")
+	return mentions("iPhone") || mentions("iPad") || isDesktopSafari
 }

@@ -21,17 +21,17 @@ const (
 
 // subscriptionPage builds the page behind the link in a notification email, where the recipient confirms their address
 // or unsubscribes. The page does not reveal who the recipient is.
-func subscriptionPage(loc doc.Locale, linkValid, confirmed, stopped bool) forms.Page {
+func subscriptionPage(loc doc.Locale, linkValid, addressConfirmed, justUnsubscribed bool) forms.Page {
 	page := forms.Page{Kind: "Tavolo", Title: loc.Say("page/news")}
 	addButton := func(act, button string) {
 		page.Forms = append(page.Forms, forms.Form{Act: act, Button: loc.Say(button)})
 	}
 	switch {
-	case stopped:
+	case justUnsubscribed:
 		page.Notes = []string{loc.Say("page/news-stopped")}
 	case !linkValid:
 		page.Notes = []string{loc.Say("page/news-gone")}
-	case !confirmed:
+	case !addressConfirmed:
 		page.Notes = []string{loc.Say("page/news-confirm")}
 		addButton(actConfirmSubscription, "page/news-confirm-yes")
 		addButton(actUnsubscribe, "page/news-confirm-no")
@@ -57,7 +57,9 @@ func handleSubscriptionLink(r *site.Request) error {
 		}
 		form, _ := url.ParseQuery(string(body)) // an unreadable form requests nothing
 
-		request.Stop = form.Get("do") == actUnsubscribe || bytes.Contains(body, []byte(oneClickUnsubscribe)) // urlencoded or multipart
+		// Search the raw body, because a mail program may send it either urlencoded or as multipart.
+		isOneClickUnsubscribe := bytes.Contains(body, []byte(oneClickUnsubscribe))
+		request.Stop = form.Get("do") == actUnsubscribe || isOneClickUnsubscribe
 		request.Confirm = !request.Stop && form.Get("do") == actConfirmSubscription
 	}
 

@@ -34,7 +34,7 @@ func assetRoute(name, contentType string) site.Route {
 	return site.Route{Path: "/" + name, Kind: site.Asset, Get: func(r *site.Request) error {
 		content, err := assets.ReadFile(name)
 		if err != nil {
-			return fmt.Errorf("read asset: %w", err)
+			return fmt.Errorf("read embedded asset %s: %w", name, err)
 		}
 
 		r.Writer.Header().Set("Cache-Control", "no-cache")
