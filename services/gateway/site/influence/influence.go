@@ -59,8 +59,8 @@ var allowedPeriodMonths = []int{3, 6, 12}
 // maxInfluenceRating is the top of the scale, starting at 1, for the survey question "How much say did they have?".
 const maxInfluenceRating = 5
 
-// parseAnswers returns the answers that the form contains so far. Valid answers are numbered from 1, and a missing or
-// invalid answer becomes 0.
+// parseAnswers returns the survey answers that the form contains so far. Each answer is a number from 1 upwards. A
+// missing or invalid answer becomes 0.
 func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 	answerNumber := func(name string, highest int) int {
 		for i := range highest {
@@ -71,31 +71,32 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 		return 0
 	}
 
+	// Both enums are numbered from 0 (unspecified) without gaps.
+	highestRole, highestSame := len(eventv1.PerceivedRole_name)-1, len(eventv1.SameWithout_name)-1
 	return &commandv1.SubmitInfluence{
-		Role:   eventv1.PerceivedRole(answerNumber("role", len(eventv1.PerceivedRole_name)-1)),
-		Extent: uint32(answerNumber("extent", maxInfluenceRating)),
-		Same:   eventv1.SameWithout(answerNumber("same", len(eventv1.SameWithout_name)-1)),
+		Role:   eventv1.PerceivedRole(answerNumber("role", highestRole)), // which role did service users have?
+		Extent: uint32(answerNumber("extent", maxInfluenceRating)),       // how much say did they have?
+		Same:   eventv1.SameWithout(answerNumber("same", highestSame)),   // would the outcome be the same without them?
 	}
 }
 
-// questionPage builds the page with the survey's next unanswered question. If form answers all three questions, done is
-// true.
+// questionPage builds the page with the survey's next unanswered question. The three questions ask which role service
+// users had ("role"), how much say they had ("extent"), and whether the outcome would be the same without them
+// ("same"). done is true if form answers all three.
 func questionPage(loc doc.Locale, title string, form url.Values) (page SurveyPage, done bool) {
 	answers := parseAnswers(form)
 	page = SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-who-reads")}}
 
-	enumOptions := func(e protoreflect.Enum) (options []forms.Option) {
-		values := e.Descriptor().Values()
+	enumOptions := func(enum protoreflect.Enum) (options []forms.Option) {
+		values := enum.Descriptor().Values()
 		for i := 1; i < values.Len(); i++ { // 0 is UNSPECIFIED
 			options = append(options, forms.Option{
-				Value: doc.Itoa(i), Text: loc.EnumLabel(e.Descriptor(), protoreflect.EnumNumber(i)),
+				Value: doc.Itoa(i), Text: loc.EnumLabel(enum.Descriptor(), protoreflect.EnumNumber(i)),
 			})
 		}
 		return options
 	}
 
-	// The questions ask for service users' role, their amount of say, and whether the outcome would be the same without
-	// them.
 	for _, name := range []string{"role", "extent", "same"} {
 		if value := form.Get(name); value != "" {
 			page.EarlierAnswers = append(page.EarlierAnswers, forms.Option{Name: name, Value: value})
@@ -131,13 +132,15 @@ var influenceRatingKeys = [maxInfluenceRating]string{
 func thanksPage(
 	loc doc.Locale, workspace, title string, influence *apiv1.MeetingInfluence, textByDecisionID map[string]string,
 ) SurveyPage {
-	page := SurveyPage{Kind: loc.Say("page/influence"), Title: title, Notes: []string{
-		loc.Say("page/influence-thanks"), loc.Say("page/influence-record") + " " + loc.Say("role/"+influence.Role) + ".",
-	}}
+	computedRoleText := loc.Say("page/influence-record") + " " + loc.Say("role/"+influence.Role) + "."
+	page := SurveyPage{
+		Kind: loc.Say("page/influence"), Title: title, Notes: []string{loc.Say("page/influence-thanks"), computedRoleText},
+	}
 
 	for _, id := range influence.Decisions {
+		decisionText := typed.Own(textByDecisionID[id]) // isolates right-to-left script
 		page.Links = append(page.Links, doc.Link{
-			Text: loc.Say("page/influence-why") + " " + typed.Own(textByDecisionID[id]),
+			Text: loc.Say("page/influence-why") + " " + decisionText,
 			Href: "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/why",
 		})
 	}
@@ -155,12 +158,11 @@ func resultsPage(
 	}
 	hasOpenPeriod := false
 	for _, period := range periods {
-		entry := PeriodResult{Title: loc.Say(
-			"page/influence-period", "from", loc.Day(period.OpenedAt.AsTime()), "to", loc.Day(period.ClosesAt.AsTime()),
-		)}
+		firstDay, lastDay := loc.Day(period.OpenedAt.AsTime()), loc.Day(period.ClosesAt.AsTime())
+		entry := PeriodResult{Title: loc.Say("page/influence-period", "from", firstDay, "to", lastDay)}
 		result := period.Result
 		switch {
-		case result == nil:
+		case result == nil: // results appear only after the period has closed
 			entry.Summary = loc.Say("page/influence-open")
 			hasOpenPeriod = true
 		case len(result.Results) == 0:
@@ -184,43 +186,44 @@ func resultsPage(
 
 // describeConstituency summarizes the survey answers of one stakeholder group in sentences.
 func describeConstituency(loc doc.Locale, result *eventv1.InfluenceResult) ConstituencyResult {
-	line := ConstituencyResult{Title: loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.People) + ")"}
+	summary := ConstituencyResult{Title: loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.People) + ")"}
 	// gap is positive if people perceived more influence than Tavolo computed, and negative if they perceived less.
 	if gap, ok := influence.Gap(result.Roles); ok {
-		key := "page/influence-equal"
+		verdictKey := "page/influence-equal"
 		switch {
 		case gap > 0:
-			key = "page/influence-more"
+			verdictKey = "page/influence-more"
 		case gap < 0:
-			key = "page/influence-less"
+			verdictKey = "page/influence-less"
 		}
 
-		counts := loc.Say(
-			"page/influence-counts", "higher", result.Roles.Higher, "equal", result.Roles.Equal,
-			"lower", result.Roles.Lower,
-		)
-		line.Notes = append(line.Notes, loc.Say(key), counts+" "+loc.Say("page/influence-gap", "gap", formatSigned(loc, gap)))
+		roles := result.Roles
+		counts := loc.Say("page/influence-counts", "higher", roles.Higher, "equal", roles.Equal, "lower", roles.Lower)
+		gapText := loc.Say("page/influence-gap", "gap", formatSigned(loc, gap))
+		summary.Notes = append(summary.Notes, loc.Say(verdictKey), counts+" "+gapText)
 	}
 
 	if result.Extent > 0 {
-		line.Notes = append(line.Notes, loc.Say("page/influence-extent")+" "+loc.Say(influenceRatingKeys[int(result.Extent)-1]))
+		rating := int(result.Extent) // the median answer, from 1 to 5, to how much say service users had
+		summary.Notes = append(summary.Notes, loc.Say("page/influence-extent")+" "+loc.Say(influenceRatingKeys[rating-1]))
 	}
 
-	if same := result.Same; same != nil {
-		counts := loc.Say("page/influence-same-counts", "yes", same.Yes, "no", same.No, "unknown", same.DoNotKnow)
-		line.Notes = append(line.Notes, loc.Say("page/influence-same")+" "+counts)
+	if sameOutcome := result.Same; sameOutcome != nil { // would the outcome be the same without service users?
+		counts := loc.Say("page/influence-same-counts",
+			"yes", sameOutcome.Yes, "no", sameOutcome.No, "unknown", sameOutcome.DoNotKnow)
+		summary.Notes = append(summary.Notes, loc.Say("page/influence-same")+" "+counts)
 	}
 
-	if len(line.Notes) == 0 {
-		line.Notes = []string{loc.Say("page/influence-alike")}
+	if len(summary.Notes) == 0 { // all results are hidden, because near-unanimity would reveal people's answers
+		summary.Notes = []string{loc.Say("page/influence-alike")}
 	}
 
-	return line
+	return summary
 }
 
 // formatSigned formats a number with two decimals. It adds a plus or minus sign unless the number is zero.
 func formatSigned(loc doc.Locale, value float64) string {
-	sign, point := "", loc.InLanguage(",", ".")
+	sign, decimalSeparator := "", loc.InLanguage(",", ".") // Italian, English
 	if value > 0 {
 		sign = "+"
 	} else if value < 0 {
@@ -228,5 +231,6 @@ func formatSigned(loc doc.Locale, value float64) string {
 	}
 
 	hundredths := int(value*100 + 0.5)
-	return sign + doc.Itoa(hundredths/100) + point + doc.Itoa(hundredths/10%10) + doc.Itoa(hundredths%10)
+	twoDecimals := doc.Itoa(hundredths/10%10) + doc.Itoa(hundredths%10)
+	return sign + doc.Itoa(hundredths/100) + decimalSeparator + twoDecimals
 }

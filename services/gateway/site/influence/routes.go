@@ -42,20 +42,20 @@ func show(r *site.Request, status int, page SurveyPage) error {
 // loadMeetingInfluence returns the title of the session named in the URL path, and the role that Tavolo computed for
 // service users in that session.
 func loadMeetingInfluence(r *site.Request) (title string, meetingInfluence *apiv1.MeetingInfluence, err error) {
-	id := r.PathValue("session")
-	request := &apiv1.GetMeetingInfluenceRequest{Workspace: r.Workspace(), Session: id}
+	sessionID := r.PathValue("session")
+	request := &apiv1.GetMeetingInfluenceRequest{Workspace: r.Workspace(), Session: sessionID}
 	if meetingInfluence, err = rpc.GetMeetingInfluence.Call(r.Context(), r.API, request); err != nil {
 		return "", nil, err
 	}
 
-	group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.RecentRequest(r.Workspace(), id))
+	group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.RecentRequest(r.Workspace(), sessionID))
 	for _, session := range group.GetSessions() {
-		if session.Id == id {
+		if session.Id == sessionID {
 			title = session.Title
 		}
 	}
 
-	return typed.Own(title), meetingInfluence, err
+	return typed.Own(title), meetingInfluence, err // Own isolates right-to-left script
 }
 
 // showFirstQuestion starts the survey about a meeting. It fails if the survey is not open for that meeting.
@@ -68,12 +68,12 @@ func showFirstQuestion(r *site.Request) error {
 		return decider.Refuse("influence/not-asked-now")
 	}
 
-	page, _ := questionPage(r.Locale(), title, nil)
+	page, _ := questionPage(r.Locale(), title, nil) // no answers yet
 	return show(r, http.StatusOK, page)
 }
 
-// handleAnswer handles the answer to one question. It shows the next question, or records all answers if this was the
-// last one.
+// handleAnswer handles the answer to one question of the survey on perceived influence. It shows the next question, or
+// records all answers if this was the last one.
 func handleAnswer(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
@@ -91,17 +91,18 @@ func handleAnswer(r *site.Request) error {
 	answers.Workspace, answers.Session = r.Workspace(), r.PathValue("session")
 	answers.Participant = r.Caller().ParticipantIn(r.InitiativeOf(answers.Session))
 
-	id, valid := forms.CommandID(form.Get("command"), answers.Session, answers.String())
-	if !valid {
-		page, _ := questionPage(r.Locale(), title, nil)
+	commandID, isFormIDValid := forms.CommandID(form.Get("command"), answers.Session, answers.String())
+	if !isFormIDValid {
+		page, _ := questionPage(r.Locale(), title, nil) // start again with the first question
 		page.Problem = r.Say("page/stale")
 		return show(r, http.StatusUnprocessableEntity, page)
 	}
-	if _, err := r.API.Command(r.Context(), answers, id); err != nil {
+	if _, err := r.API.Command(r.Context(), answers, commandID); err != nil {
 		return err
 	}
 
-	return show(r, http.StatusOK, thanksPage(r.Locale(), r.Workspace(), title, meetingInfluence, loadDecisionTexts(r, meetingInfluence.Decisions)))
+	decisionTexts := loadDecisionTexts(r, meetingInfluence.Decisions)
+	return show(r, http.StatusOK, thanksPage(r.Locale(), r.Workspace(), title, meetingInfluence, decisionTexts))
 }
 
 // loadDecisionTexts returns the text of each decision, keyed by its id. If a query fails, that text stays empty,
@@ -133,7 +134,8 @@ func renderResults(r *site.Request, status int, problem string) error {
 		return err
 	}
 
-	page := resultsPage(r.Locale(), cmp.Or(typed.Own(department.Name), department.Id), list.Periods, r.Administers())
+	departmentName := cmp.Or(typed.Own(department.Name), department.Id) // Own isolates right-to-left script
+	page := resultsPage(r.Locale(), departmentName, list.Periods, r.Administers())
 	page.Problem = problem
 	page.Links = []doc.Link{{
 		Text: r.Say("page/influence-evidence"), Href: "/w/" + url.PathEscape(department.Id) + "/audit",
@@ -152,14 +154,14 @@ func startSurveyPeriod(r *site.Request) error {
 
 	showProblem := func(status int, problem string) error { return renderResults(r, status, problem) }
 	months, _ := strconv.Atoi(form.Get("months"))
-	id, valid := forms.CommandID(form.Get("command"), "influence", form.Get("months"))
-	if !valid || !slices.Contains(allowedPeriodMonths, months) {
+	commandID, isFormIDValid := forms.CommandID(form.Get("command"), "influence", form.Get("months"))
+	if !isFormIDValid || !slices.Contains(allowedPeriodMonths, months) {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	receipt, err := r.API.Command(r.Context(), &commandv1.OpenInfluencePeriod{
-		Workspace: r.Workspace(), ClosesAt: timestamppb.New(time.Now().AddDate(0, months, 0)),
-	}, id)
+	closesAt := timestamppb.New(time.Now().AddDate(0, months, 0))
+	command := &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
+	receipt, err := r.API.Command(r.Context(), command, commandID)
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblem)
 	}
