@@ -39,18 +39,20 @@ func findParticipant(group *apiv1.InitiativeView, participant string) *apiv1.Par
 // memberListPage builds the page that lists the current members with the dates on which they joined, and the former
 // members with the dates on which their membership ended.
 func memberListPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView) doc.Document {
-	people, path := doc.NewGroupPeople(loc, group.Participants), memberListPath(reader.Workspace, group.Initiative.GetId())
+	people := doc.NewGroupPeople(loc, group.Participants)
+	listPath := memberListPath(reader.Workspace, group.Initiative.GetId())
 	page := doc.Document{Kind: loc.Say("page/membership"), Title: doc.OwnWords(group.Initiative.GetTitle())}
 
 	var members, formerMembers []doc.Line
 	for _, person := range group.Participants {
-		if person.Forgotten || person.MergedInto != "" {
+		if person.Forgotten || person.MergedInto != "" { // erased, or a duplicate of another participant
 			continue
 		}
 
-		name, address := doc.Plain(people.Name(person.Participant)), path+"/"+person.Participant
+		name := doc.Plain(people.Name(person.Participant))
+		memberPath := listPath + "/" + person.Participant
 		if reader.Facilitates {
-			name[0].Href = address
+			name[0].Href = memberPath // make the name a link
 		}
 
 		if ending := person.MembershipEnd; ending != nil {
@@ -60,7 +62,7 @@ func memberListPage(loc doc.Locale, reader forms.Reader, group *apiv1.Initiative
 
 		members = append(members, name.Add(" – "+loc.Say("page/member-since", "day", loc.Date(person.MemberSince))))
 		if person.Participant == reader.Me {
-			page.Actions = doc.Line{loc.Link("page/leave", address)}
+			page.Actions = doc.Line{loc.Link("page/leave", memberPath)}
 		}
 	}
 
@@ -79,8 +81,8 @@ func membershipEndText(loc doc.Locale, ending *apiv1.MembershipEndView) string {
 	return loc.Label(ending.End) + ", " + loc.Date(ending.At)
 }
 
-// membershipEndBlocks says how and when a membership ended. It adds the reason if the views service disclosed it to the
-// current user.
+// membershipEndBlocks renders how and when a membership ended. It adds the reason, which is set only if the current
+// user may see it.
 func membershipEndBlocks(loc doc.Locale, ending *apiv1.MembershipEndView) []doc.Block {
 	blocks := []doc.Block{doc.Notice(membershipEndText(loc, ending) + ".")}
 	if ending.Reason != "" {
@@ -129,12 +131,17 @@ func memberPage(
 		return d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN
 	})
 
+	addForm := func(action string) { page.Offer(loc, reader, action, "", "", "") }
+	isRetryingRemoval := reader.Last.Text != "" // a rejected form contained a reason, which must not be lost
+
 	switch {
 	case person.MembershipEnd != nil:
 		page.Blocks = membershipEndBlocks(loc, person.MembershipEnd)
 		endedByAdministrator := person.MembershipEnd.End == eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN
-		if reader.AdministersData || (reader.Facilitates && !endedByAdministrator) {
-			page.Offer(loc, reader, actReadmit, "", "", "")
+		// A facilitator cannot undo an administrator's decision.
+		mayReadmit := reader.AdministersData || (reader.Facilitates && !endedByAdministrator)
+		if mayReadmit {
+			addForm(actReadmit)
 		}
 	case person.Participant == reader.Me:
 		if reader.Facilitates {
@@ -143,12 +150,11 @@ func memberPage(
 		if hasOpenVote {
 			page.Blocks = append(page.Blocks, loc.Notice("page/leave-during-vote"))
 		}
-		page.Offer(loc, reader, actLeave, "", "", "")
-	// Nobody can be removed during a vote. If a removal was just rejected, the next case keeps its form and text.
-	case reader.Facilitates && hasOpenVote && reader.Last.Text == "":
+		addForm(actLeave)
+	case reader.Facilitates && hasOpenVote && !isRetryingRemoval: // nobody can be removed during a vote
 		page.Blocks = []doc.Block{loc.Notice("page/remove-during-vote")}
 	case reader.Facilitates:
-		page.Offer(loc, reader, actRemove, "", "", "")
+		addForm(actRemove)
 	default:
 		return page.NoteIfEmpty(loc)
 	}

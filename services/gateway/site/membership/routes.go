@@ -32,12 +32,12 @@ func groupQuery(r *site.Request) *apiv1.GetInitiativeRequest {
 // showMemberships lists the group's current and former members. A former member sees only how their own membership
 // ended.
 func showMemberships(r *site.Request) error {
-	formerID, err := site.FormerParticipantID(r)
+	formerParticipantID, err := site.FormerParticipantID(r)
 	if err != nil {
 		return err
 	}
-	if formerID != "" {
-		return showOwnMembershipEnd(r, formerID)
+	if formerParticipantID != "" {
+		return showOwnMembershipEnd(r, formerParticipantID)
 	}
 
 	reader, err := site.LoadReader(r)
@@ -59,7 +59,8 @@ func showOwnMembershipEnd(r *site.Request, participant string) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, membershipEndPage(r.Locale(), group, findParticipant(group, participant).GetMembershipEnd()))
+	ending := findParticipant(group, participant).GetMembershipEnd()
+	return r.Show(http.StatusOK, membershipEndPage(r.Locale(), group, ending))
 }
 
 // loadMemberFormPage returns the page for ending or resuming the membership of the participant named in the URL path.
@@ -78,13 +79,13 @@ func loadMemberFormPage(r *site.Request, reader forms.Reader) (site.FormPage, er
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page { return memberPage(r.Locale(), reader, group, person) },
 		Command: func(form forms.Submitted) proto.Message {
-			end := &commandv1.EndMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
+			command := &commandv1.EndMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
 			switch form.Act {
 			case actLeave:
-				return end
+				return command
 			case actRemove:
-				end.Reason = rpc.ClearText(form.Text)
-				return end
+				command.Reason = rpc.ClearText(form.Text)
+				return command
 			case actReadmit:
 				return &commandv1.ResumeMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
 			}
