@@ -31,10 +31,8 @@ func (n *Node) createSigner(log *eventlog.Log) (err error) {
 	return err
 }
 
-// createExternalSigner creates the checkpoint signer for an event log on an external NATS server. That server's files
-// are not accessible, so at every start the gateway reads the whole log over NATS and compares it with the last
-// checkpoints. The signing key and the checkpoints stay in the gateway's data folder, out of reach of the NATS server's
-// operator.
+// createExternalSigner creates the checkpoint signer for an event log on an external NATS server. The signing key and
+// the checkpoints stay in the gateway's data folder, out of reach of the NATS server's operator.
 func (n *Node) createExternalSigner(ctx context.Context) error {
 	o := n.options
 	log, err := n.openLog(bus.Operator)
@@ -42,6 +40,7 @@ func (n *Node) createExternalSigner(ctx context.Context) error {
 		return err
 	}
 
+	// The server's files are not accessible, so read the whole log over NATS and compare it with the last checkpoints.
 	n.contents, err = datadir.SurveyServer(ctx, log, o.path(datadir.CheckpointsFolder), o.Accept.LostLog)
 	if err != nil {
 		return err
@@ -50,7 +49,7 @@ func (n *Node) createExternalSigner(ctx context.Context) error {
 	if err := os.MkdirAll(o.path(datadir.KeysFolder), 0o700); err != nil {
 		return err
 	}
-	if sharedKey := o.Secrets[natsconfig.SigningKey]; sharedKey != "" {
+	if sharedKey := o.Secrets[natsconfig.SigningKey]; sharedKey != "" { // all gateways of a cluster use this key
 		keyFile := o.path(datadir.KeysFolder, datadir.SigningKeyFile)
 		if err := atomicfile.WriteIfMissing(keyFile, []byte(sharedKey+"\n")); err != nil {
 			return err
@@ -67,8 +66,8 @@ func (o Options) isNewGateway() bool {
 		return false
 	}
 
-	manifest := filepath.Join(datadir.LogFolder, datadir.ManifestFile)
-	for _, entry := range []string{datadir.OperatorTokenFile, datadir.CheckpointsFolder, manifest} {
+	restoreManifest := filepath.Join(datadir.LogFolder, datadir.ManifestFile)
+	for _, entry := range []string{datadir.OperatorTokenFile, datadir.CheckpointsFolder, restoreManifest} {
 		if _, err := os.Lstat(o.path(entry)); err == nil {
 			return false
 		}
@@ -77,9 +76,8 @@ func (o Options) isNewGateway() bool {
 	return true
 }
 
-// signCheckpoints starts signing checkpoints of the event log periodically. If this node runs the gateway, it first
-// records in the event log any commits that were lost in a restore. A CLI command leaves that to the next start of the
-// server.
+// signCheckpoints starts signing checkpoints of the event log periodically. A server first records in the log whether a
+// restore has lost commits. A CLI command, which runs no gateway, leaves that step to the server's next start.
 func (n *Node) signCheckpoints(ctx context.Context) error {
 	if n.options.runs(bus.Gateway) {
 		if err := n.recordLosses(ctx); err != nil {
@@ -99,25 +97,24 @@ func (n *Node) recordLosses(ctx context.Context) error {
 		return err
 	}
 
-	return n.signer.ReportLosses(func(workspace string, size uint64, last history.Signed) error {
+	return n.signer.ReportLosses(func(workspace string, restoredCommits uint64, lastCheckpoint history.Signed) error {
+		report := &commandv1.ReportRestore{Workspace: workspace, Kept: restoredCommits, Checkpoint: lastCheckpoint.Text}
 		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{{
 			Id:    uuid.Must(uuid.NewV7()).String(),
 			Actor: &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR},
-			Of: &commandv1.Command_ReportRestore{ReportRestore: &commandv1.ReportRestore{
-				Workspace: workspace, Kept: size, Checkpoint: last.Text,
-			}},
+			Of:    &commandv1.Command_ReportRestore{ReportRestore: report},
 		}}}
 
-		// If the whole workspace was lost, there is no log to append to.
 		_, err := bus.Call(ctx, nc, ledgercall.Commands(workspace), batch)
-		if err != nil && decider.CodeOf(err) != "workspace/unknown" {
+		isWholeLogLost := decider.CodeOf(err) == "workspace/unknown" // then there is no log to append to
+		if err != nil && !isWholeLogLost {
 			return err
 		}
 
 		// docs/backup.md and the fault tests quote the beginning of this message.
 		n.options.Logger.Warn("serve: the event log was restored from an older backup; "+
 			"recorded the loss of the later commits in the log",
-			"workspace", workspace, "commits_restored", size, "commits_before_loss", last.Size)
+			"workspace", workspace, "commits_restored", restoredCommits, "commits_before_loss", lastCheckpoint.Size)
 		return nil
 	})
 }

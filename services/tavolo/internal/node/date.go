@@ -56,10 +56,11 @@ func (o Options) dateIsConfirmed() bool { return o.ConfirmedDate == o.now().Form
 func (o Options) unconfirmedJump() time.Duration {
 	lastRun := monitor.LastRun.ReadTime(o.Dir)
 	jump := o.now().Sub(lastRun)
-	synchronized := o.Clock == nil && monitor.ClockIsSynchronized()
+	hasTimeService := o.Clock == nil && monitor.ClockIsSynchronized() // it controls only the system clock
+	confirmedByTimeService := hasTimeService && jump <= maxClockJump
 
 	hasNoEarlierRun := o.Temporary || lastRun.IsZero()
-	isConfirmed := o.dateIsConfirmed() || (synchronized && jump <= maxClockJump)
+	isConfirmed := o.dateIsConfirmed() || confirmedByTimeService
 	if hasNoEarlierRun || isConfirmed || jump <= smallClockJump {
 		return 0
 	}
@@ -67,7 +68,7 @@ func (o Options) unconfirmedJump() time.Duration {
 }
 
 // todayAndLastRun returns today's date and the date on which a server last ran in the data folder, as yyyy-mm-dd.
-func (o Options) todayAndLastRun() (today, last string) {
+func (o Options) todayAndLastRun() (today, lastRunDay string) {
 	return o.now().Format(time.DateOnly), monitor.LastRun.ReadTime(o.Dir).Local().Format(time.DateOnly)
 }
 
@@ -78,21 +79,18 @@ func (o Options) CheckDate() error {
 		return nil
 	}
 
-	today, last := o.todayAndLastRun()
-	return decider.Refuse("clock/far-ahead", "today", today, "last", last)
+	today, lastRunDay := o.todayAndLastRun()
+	return decider.Refuse("clock/far-ahead", "today", today, "last", lastRunDay)
 }
 
 // AwaitDate delays a server's start after the clock has jumped ahead, until a time service or a visitor confirms the
 // date. If the jump exceeds maxClockJump, it fails at once, because only the operator may confirm that.
-//
-// On a single-machine installation, it serves a page that asks visitors for today's date. That page stays up until the
-// gateway starts.
 func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	// If --confirm-date names another day, only warn, because the flag may be left over from an earlier start.
 	if o.ConfirmedDate != "" && !o.dateIsConfirmed() {
 		t.Warn("cli/serve-confirm-date-ignored", "value", o.ConfirmedDate, "today", o.now().Format(time.DateOnly))
 	}
-	if !o.awaitsConfirmation() {
+	if !o.awaitsConfirmation() { // either there is no jump, or it is too long
 		return o.CheckDate()
 	}
 
@@ -102,27 +100,30 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	}
 	defer filelock.Release(lock) // the services lock the folder again when they start
 
-	question := &gateway.DateQuestion{Now: o.now, Logger: o.Logger}
-	asksVisitors := o.embedsNATS() && o.runs(bus.Gateway) // in a cluster, the proxy must use the other gateway
+	dateQuestion := &gateway.DateQuestion{Now: o.now, Logger: o.Logger}
+	// A single-machine installation serves a page that asks visitors for today's date, until the gateway starts. A
+	// cluster machine serves nothing, so that the proxy sends visitors to the other gateway.
+	asksVisitors := o.embedsNATS() && o.runs(bus.Gateway)
 	if asksVisitors {
-		if question.Devices, err = people.DeviceTokens(ctx, o.path(datadir.KeysFolder)); err != nil {
+		if dateQuestion.Devices, err = people.DeviceTokens(ctx, o.path(datadir.KeysFolder)); err != nil {
 			o.Logger.Warn("serve: failed to load the signed-in devices for the page on which users confirm the date; "+
 				"if the system date is correct, restart with --confirm-date", "error", err)
 		}
-		if o.datePage, err = gateway.AskForDate(o.publicGatewayOptions(), question); err != nil {
+		if o.datePage, err = gateway.AskForDate(o.baseGatewayOptions(), dateQuestion); err != nil {
 			return err
 		}
 		o.Listen = o.datePage.Addr
 	}
 
-	today, last := o.todayAndLastRun()
-	_ = t.Say("cli/serve-awaits-clock", "today", today, "last", last)
+	today, lastRunDay := o.todayAndLastRun()
+	_ = t.Say("cli/serve-awaits-clock", "today", today, "last", lastRunDay)
 	if asksVisitors {
 		_ = t.Say("cli/serve-asks-date", "address", o.BaseURL(o.Listen))
 	}
 
-	for ticks := time.Tick(clockPollInterval); !question.Confirmed(); {
-		if !o.awaitsConfirmation() {
+	ticks := time.Tick(clockPollInterval)
+	for !dateQuestion.Confirmed() {
+		if !o.awaitsConfirmation() { // for example, a time service has confirmed or corrected the clock
 			return o.CheckDate()
 		}
 
@@ -136,8 +137,8 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	return nil
 }
 
-// awaitsConfirmation reports whether the clock has jumped ahead by an amount that a time service or a visitor may
-// confirm, and neither has done so yet.
+// awaitsConfirmation reports whether the clock has an unconfirmed jump ahead that is short enough for a time service or
+// a visitor to confirm.
 func (o Options) awaitsConfirmation() bool {
 	jump := o.unconfirmedJump()
 	return jump > 0 && jump <= maxClockJump
@@ -157,26 +158,27 @@ func (o Options) closeDatePage() {
 	}
 }
 
-// commandClock returns the clock that the services should use, which is normally o.Clock.
+// safeClock returns the clock that the services should use, which is normally o.Clock.
 //
 // The exception is a CLI command that runs after an unconfirmed clock jump. Its clock is frozen at the time of the
 // server's last run, so that nothing expires. writeErr is then the error with which the ledger must reject all writes.
-func (o Options) commandClock() (clock func() time.Time, writeErr error) {
-	if writeErr = o.CheckDate(); writeErr == nil || o.SaveLastRun { // only a server sets SaveLastRun
+func (o Options) safeClock() (clock func() time.Time, writeErr error) {
+	isServer := o.SaveLastRun // only `tavolo serve` sets this option
+	jumpErr := o.CheckDate()
+	if jumpErr == nil || isServer {
 		return o.Clock, nil
 	}
 
 	lastRun := monitor.LastRun.ReadTime(o.Dir)
-	return func() time.Time { return lastRun }, writeErr
+	return func() time.Time { return lastRun }, jumpErr
 }
 
-// saveLastRun writes the current time to the data folder, so that the next start can detect a clock jump. It moves the
-// stored time backwards only if the operator has confirmed the date. Otherwise, correcting a clock that was behind
-// would look like a jump.
+// saveLastRun writes the current time to the data folder, so that the next start can detect a clock jump.
 func (o Options) saveLastRun() {
 	now := o.now()
-	if now.Before(monitor.LastRun.ReadTime(o.Dir)) && !o.dateIsConfirmed() {
-		return
+	clockIsBehind := now.Before(monitor.LastRun.ReadTime(o.Dir))
+	if clockIsBehind && !o.dateIsConfirmed() {
+		return // keep the later time, or correcting the clock would look like a jump ahead
 	}
 	if err := monitor.LastRun.WriteTime(o.Dir, now); err != nil {
 		o.Logger.Debug("serve: failed to save the current time for detecting clock jumps", "error", err)
@@ -185,7 +187,8 @@ func (o Options) saveLastRun() {
 
 // saveLastRunRegularly calls saveLastRun every hour until ctx ends.
 func (o Options) saveLastRunRegularly(ctx context.Context) {
-	for ticks := time.Tick(saveLastRunInterval); ; {
+	ticks := time.Tick(saveLastRunInterval)
+	for {
 		select {
 		case <-ctx.Done():
 			return
@@ -199,17 +202,17 @@ func (o Options) saveLastRunRegularly(ctx context.Context) {
 // jump it keeps counting from the time before the jump. Call it after the date at start-up has been accepted.
 func (o Options) GuardedClock() func() time.Time {
 	guard := &clockGuard{
-		system: time.Now, uptime: monitor.Uptime, synchronized: monitor.ClockIsSynchronized, report: o.reportJump,
+		systemTime: time.Now, uptime: monitor.Uptime, synchronized: monitor.ClockIsSynchronized, report: o.reportJump,
 	}
 
-	now := time.Now().Round(0) // without the monotonic reading
+	trustedNow := time.Now().Round(0) // without the monotonic reading
 
 	// If the system clock is behind the last run, start from the last run, so that correcting the clock does not look
 	// like a jump.
-	if lastRun := monitor.LastRun.ReadTime(o.Dir); lastRun.After(now) {
-		now = lastRun.Local()
+	if lastRun := monitor.LastRun.ReadTime(o.Dir); lastRun.After(trustedNow) {
+		trustedNow = lastRun.Local()
 	}
-	guard.boot = now.Add(-monitor.Uptime())
+	guard.bootTime = trustedNow.Add(-monitor.Uptime()) // the guard expects the time to be bootTime plus the uptime
 
 	o.reportJump(time.Time{}) // clears any jump that an earlier run reported
 	return guard.now
@@ -217,13 +220,14 @@ func (o Options) GuardedClock() func() time.Time {
 
 // reportJump logs an ignored jump of the clock and records it for the status page. A zero jumpedTo clears the record.
 func (o Options) reportJump(jumpedTo time.Time) {
+	if jumpedTo.IsZero() && monitor.IgnoredClockJump.ReadTime(o.Dir).IsZero() {
+		return // there is no record to clear
+	}
+
 	if !jumpedTo.IsZero() {
 		o.Logger.Error("serve: ignoring a system clock jump; fix the clock, or restart with --confirm-date to accept it",
 			"clock", jumpedTo.Format(time.DateOnly))
-	} else if monitor.IgnoredClockJump.ReadTime(o.Dir).IsZero() {
-		return
 	}
-
 	if err := monitor.IgnoredClockJump.WriteTime(o.Dir, jumpedTo); err != nil {
 		o.Logger.Warn("serve: failed to write the clock jump to the status file", "error", err)
 	}
@@ -231,17 +235,17 @@ func (o Options) reportJump(jumpedTo time.Time) {
 
 // clockGuard detects jumps of the system clock by comparing it with the machine's uptime.
 type clockGuard struct {
-	system func() time.Time
-	uptime func() time.Duration
+	systemTime func() time.Time
+	uptime     func() time.Duration
 	// synchronized reports whether a time service such as NTP controls the system clock.
 	synchronized func() bool
 	// report is called with the new time when a jump is first ignored, and with the zero time when the jump has ended.
 	report func(jumpedTo time.Time)
 
-	mu   sync.Mutex // guards the fields below
-	boot time.Time  // the trusted wall-clock time of the machine's boot
-	// ignoring is true while a jump of the system clock is being ignored.
-	ignoring bool
+	mu       sync.Mutex // guards the fields below
+	bootTime time.Time  // the trusted wall-clock time of the machine's boot
+	// isIgnoringJump is true while a jump of the system clock is being ignored.
+	isIgnoringJump bool
 }
 
 // now returns the system time, unless it is more than smallClockJump ahead of the time expected from the uptime. In
@@ -250,24 +254,25 @@ func (g *clockGuard) now() time.Time {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	now, expected := g.system(), g.boot.Add(g.uptime())
+	now, expected := g.systemTime(), g.bootTime.Add(g.uptime())
 	jump := now.Sub(expected)
 
 	// Accept a jump that a time service confirms. It occurs when a virtual machine was paused.
 	if jump > smallClockJump && jump <= maxClockJump && g.synchronized() {
-		g.boot, jump = g.boot.Add(jump), 0
+		g.bootTime = g.bootTime.Add(jump)
+		jump = 0
 	}
 
 	if jump <= smallClockJump {
-		if g.ignoring {
-			g.ignoring = false
-			g.report(time.Time{})
+		if g.isIgnoringJump {
+			g.isIgnoringJump = false
+			g.report(time.Time{}) // the zero time reports that the jump has ended
 		}
 		return now
 	}
 
-	if !g.ignoring {
-		g.ignoring = true
+	if !g.isIgnoringJump {
+		g.isIgnoringJump = true
 		g.report(now)
 	}
 	return expected

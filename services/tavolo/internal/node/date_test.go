@@ -12,7 +12,7 @@ func TestRunningServerIgnoresJumpOfClock(t *testing.T) {
 	var system, reported time.Time
 	var synchronized bool
 	guard := &clockGuard{
-		boot: boot, system: func() time.Time { return system }, uptime: func() time.Duration { return 0 },
+		bootTime: boot, systemTime: func() time.Time { return system }, uptime: func() time.Duration { return 0 },
 		synchronized: func() bool { return synchronized }, report: func(at time.Time) { reported = at },
 	}
 
@@ -38,7 +38,7 @@ func TestRestartDoesNotAcceptIgnoredJump(t *testing.T) {
 	boot := time.Date(2026, 3, 5, 9, 30, 0, 0, time.UTC)
 	system := func() time.Time { return boot.AddDate(0, 0, 21) }
 	guard := &clockGuard{
-		boot: boot, system: system, uptime: func() time.Duration { return time.Hour },
+		bootTime: boot, systemTime: system, uptime: func() time.Duration { return time.Hour },
 		synchronized: func() bool { return false }, report: func(time.Time) {},
 	}
 

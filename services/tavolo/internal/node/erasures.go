@@ -10,16 +10,16 @@ import (
 	"tavolo/pkg/eventlog"
 )
 
-// recordedErasures returns a function that reads an initiative's erased participants from the event log. The people
-// service uses it at start-up to complete its list of erased people.
-//
-// It returns nil if this process cannot read the log. It also returns nil after a takeover with a complete copy, when
-// the list is already complete.
-func (n *Node) recordedErasures(ctx context.Context) (func(context.Context, string, string) ([]string, error), error) {
-	if n.options.Temporary || n.tookOver() {
+// erasureReader returns the participants of an initiative whose erasure is recorded in the event log.
+type erasureReader = func(ctx context.Context, workspace, initiative string) (participants []string, err error)
+
+// newErasureReader returns the function with which the people service completes its list of erased people at start-up.
+// It returns nil if the list needs no completing, or if this process cannot read the event log.
+func (n *Node) newErasureReader(ctx context.Context) (erasureReader, error) {
+	if n.options.Temporary || n.tookOver() { // a standby that takes over has the former leader's complete list
 		return nil, nil
 	}
-	if n.leadership != nil {
+	if n.leadership != nil { // the NATS cluster may still be electing stream leaders
 		eventlog.AwaitStreams(ctx, n.leadership.spareConns[bus.Reader], nil)
 	}
 
@@ -31,7 +31,7 @@ func (n *Node) recordedErasures(ctx context.Context) (func(context.Context, stri
 	return func(ctx context.Context, workspace, initiative string) (participants []string, err error) {
 		commits, err := log.Load(ctx, workspace, string(aggregate.Initiative), initiative, 0)
 		if slices.Contains(unreadableLogCodes, decider.CodeOf(err)) {
-			return nil, nil
+			return nil, nil // a missing or damaged log is reported elsewhere
 		}
 
 		for _, recorded := range commits {
@@ -46,7 +46,7 @@ func (n *Node) recordedErasures(ctx context.Context) (func(context.Context, stri
 	}, nil
 }
 
-// unreadableLogCodes lists the error codes for a missing or damaged event log. recordedErasures ignores them, because
+// unreadableLogCodes lists the error codes for a missing or damaged event log. An erasureReader ignores them, because
 // the start-up check or the views service reports the same problem with advice.
 var unreadableLogCodes = []string{
 	eventlog.CodeNoWorkspace, eventlog.CodeHole, eventlog.CodeUnknownEvent, eventlog.CodeVersionGap,

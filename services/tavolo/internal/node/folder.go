@@ -61,16 +61,17 @@ func lockFolder(o Options) (*os.File, error) {
 // unless the operator has accepted that loss.
 func (n *Node) checkFolder() (err error) {
 	o := n.options
-	// OutsideFile marks a data folder whose event log is on an external NATS server.
 	hasOwnLog := localfile.Exists(o.path(datadir.LogFolder, "jetstream"))
-	if !hasOwnLog && localfile.Exists(o.path(datadir.OutsideFile)) && !o.Accept.LostLog {
+	logIsOnExternalNATS := !hasOwnLog && localfile.Exists(o.path(datadir.OutsideFile))
+	if logIsOnExternalNATS && !o.Accept.LostLog {
 		return decider.Refuse("folder/log-outside", "folder", o.Dir) // starting would create an empty event log
 	}
 
-	accept := o.Accept
+	acceptedLosses := o.Accept
 	if !o.runs(bus.People) { // the command reads only the event log, so other parts may be missing
-		accept = datadir.AcceptedLosses{
-			LostLog: accept.LostLog, LostKeys: true, LostAccounts: true, LostFeeds: true, LostReleases: true, LostFiles: true,
+		acceptedLosses = datadir.AcceptedLosses{
+			LostLog:  acceptedLosses.LostLog,
+			LostKeys: true, LostAccounts: true, LostFeeds: true, LostReleases: true, LostFiles: true,
 		}
 	}
 
@@ -79,15 +80,16 @@ func (n *Node) checkFolder() (err error) {
 	}
 
 	n.manifest = datadir.ReadManifest(o.path(datadir.LogFolder, datadir.ManifestFile))
-	missing, err := n.contents.Verify(o.Dir, n.manifest, accept)
-	for _, part := range missing {
+	missingParts, err := n.contents.Verify(o.Dir, n.manifest, acceptedLosses)
+	for _, part := range missingParts { // these parts do not prevent the start
 		o.Logger.Warn("serve: a database or folder is missing from the data folder and will be created empty; "+
 			"to keep its data, stop the server and restore it from a backup", "part", part)
 	}
-	if err != nil || !accept.LostLog {
+	if err != nil || !acceptedLosses.LostLog {
 		return err
 	}
 
+	// The operator has accepted a damaged event log, so move the damaged parts aside and start a new manifest.
 	n.manifest, err = n.contents.ResetBaseline(o.Dir, n.manifest, o.Logger)
 	return err
 }
@@ -95,7 +97,7 @@ func (n *Node) checkFolder() (err error) {
 // checkStoredData runs the start-up checks of the event log and the keys. It also creates the checkpoint signer, if
 // this node signs checkpoints.
 func (n *Node) checkStoredData(ctx context.Context) error {
-	if n.leadership != nil {
+	if n.leadership != nil { // this machine has just become the leader of a leader-standby pair
 		n.leadership.awaitStreams(ctx, n.options.Logger)
 	}
 	if err := n.checkLogAndKeys(ctx); err != nil {
@@ -112,14 +114,14 @@ func (n *Node) checkStoredData(ctx context.Context) error {
 // then starts a task that keeps the manifest up to date.
 func (n *Node) checkLogAndKeys(ctx context.Context) error {
 	o := n.options
-	log, lastSequences, err := n.openLogReader()
-	if err != nil || log == nil {
+	log, readLastSequences, err := n.openLogReader()
+	if err != nil || log == nil { // nil if this process may not read the log
 		return err
 	}
 
 	manifestPath := o.path(datadir.LogFolder, datadir.ManifestFile)
 	if !o.embedsNATS() {
-		manifestPath = o.path(datadir.OutsideFile)
+		manifestPath = o.path(datadir.OutsideFile) // the manifest for a log on an external NATS server
 		n.manifest = datadir.ReadManifest(manifestPath)
 		if err := n.checkExternalLog(ctx, log); err != nil {
 			return err
@@ -128,7 +130,7 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 		if err := n.createSigner(log); err != nil {
 			return err
 		}
-		lastSequences = nil // the signed checkpoints already have them, so the manifest omits them
+		readLastSequences = nil // the manifest need not store the last sequences, because the signed checkpoints do
 	}
 
 	// For each workspace, the sequence up to which the operator has accepted that keys are lost.
@@ -142,11 +144,11 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 		}
 	}
 
-	writer := &datadir.ManifestWriter{
-		Lasts: lastSequences, Dir: o.Dir, Path: manifestPath, Unreadable: keysLostUpTo, Logger: o.Logger,
+	manifestWriter := &datadir.ManifestWriter{
+		Lasts: readLastSequences, Dir: o.Dir, Path: manifestPath, Unreadable: keysLostUpTo, Logger: o.Logger,
 	}
-	n.stopOnClose(func() { writer.Update(true) }) // true marks a clean shutdown
-	n.runPeriodically(o.CheckpointInterval, func() { writer.Update(false) })
+	n.stopOnClose(func() { manifestWriter.Update(true) }) // true marks a clean shutdown
+	n.runPeriodically(o.CheckpointInterval, func() { manifestWriter.Update(false) })
 
 	return nil
 }
@@ -161,7 +163,7 @@ func (n *Node) openLogReader() (*eventlog.Log, datadir.LastSequences, error) {
 	case o.Secrets[bus.Ledger] != "":
 		// A process that runs only the ledger must check too, or it could append to a server that has lost a log.
 		log, err := n.openLog(bus.Ledger)
-		return log, log.LastsByName, err
+		return log, log.LastsByName, err // the ledger's NATS user lacks a permission that log.Lasts needs
 	}
 	return nil, nil, nil
 }
@@ -174,8 +176,8 @@ func (n *Node) openLog(user string) (*eventlog.Log, error) {
 	return eventlog.New(nc)
 }
 
-// checkExternalLog returns an error if the external NATS server has lost data. That is the case if it lacks the event
-// log of a workspace in the manifest, or if it has no log at all although this data folder has been used with one.
+// checkExternalLog returns an error if the external NATS server has lost an event log that this data folder was used
+// with, unless the operator has accepted that loss.
 func (n *Node) checkExternalLog(ctx context.Context, log *eventlog.Log) error {
 	// Read the last sequence of each workspace's event log. Listing the streams instead would miss a stream whose
 	// leader is being elected.
@@ -197,12 +199,12 @@ func (n *Node) checkExternalLog(ctx context.Context, log *eventlog.Log) error {
 	return nil
 }
 
-// checkFolderIsNew is called when the external NATS server has no event log. It returns an error if this data folder
-// was used with an event log before, because that log must then have been lost.
+// checkFolderIsNew returns an error if this data folder was used with an event log before. It is called when the
+// external NATS server has no event log, so an earlier log must have been lost.
 func (n *Node) checkFolderIsNew(ctx context.Context) (err error) {
 	restoredManifest := datadir.ReadManifest(n.options.path(datadir.LogFolder, datadir.ManifestFile))
 	hadEventLog := len(restoredManifest.Workspaces()) > 0
-	if !hadEventLog && n.people != nil {
+	if !hadEventLog && n.people != nil { // keys that have encrypted a text also prove that a log existed
 		if hadEventLog, err = n.people.HasEncryptedTexts(ctx); err != nil {
 			return err
 		}

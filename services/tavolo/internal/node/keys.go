@@ -17,7 +17,8 @@ const (
 	// textSearchStep is how many commits are read at a time when searching backwards for the last encrypted text in an
 	// event log. Commits with ballots contain no text.
 	textSearchStep = 200
-	// textSearchLimit is the number of commits after which that search gives up.
+	// textSearchLimit is how many commits the start-up check reads, from the end of an event log, to find an encrypted
+	// text.
 	textSearchLimit = 2000
 	// parallelLogReads is how many event logs the start-up check reads concurrently. Most of each read is spent waiting
 	// for the NATS server.
@@ -33,8 +34,8 @@ type latestKeys struct {
 // checkKeys returns an error if the key store is older than the event log or belongs to another log. Keys are created
 // in the same order as their texts, so it is enough to check the last text of each workspace.
 //
-// acceptedUpTo holds, for each workspace, the sequence up to which the operator has already accepted missing keys.
-// checkKeys returns a copy that includes the losses accepted at this start.
+// acceptedUpTo maps a workspace to the sequence up to which the operator has accepted missing keys. checkKeys returns
+// an updated copy of that map.
 func (n *Node) checkKeys(
 	ctx context.Context, log *eventlog.Log, acceptedUpTo map[string]uint64,
 ) (map[string]uint64, error) {
@@ -67,7 +68,7 @@ func (n *Node) checkKeys(
 			return nil, err
 		case keysAreMissing && !n.options.Accept.LostKeys:
 			return nil, decider.Refuse("folder/keys-older", "workspace", workspace)
-		case keysAreMissing:
+		case keysAreMissing: // the operator accepts the loss, so later starts skip these commits
 			acceptedUpTo[workspace] = latest[i].sequence
 		}
 	}
@@ -83,26 +84,31 @@ func (n *Node) checkKeys(
 // ids. It ignores commits up to sequence skipUpTo. If the log cannot be read, it returns no keys; the views service
 // reports that problem later.
 func (n *Node) findLatestKeys(ctx context.Context, log *eventlog.Log, workspace string, skipUpTo uint64) latestKeys {
-	// Try first the commits that the start-up scan has already read (Tails, newest first).
+	// If no commits are skipped, try the last commits that the start-up scan has cached, newest first.
 	if ids := firstKeyIDs(n.contents.Tails[workspace]); len(ids) > 0 && skipUpTo == 0 {
-		return latestKeys{n.contents.Trees[workspace].Size(), ids}
+		commitCount := n.contents.Trees[workspace].Size()
+		return latestKeys{sequence: commitCount, keyIDs: ids}
 	}
 
-	last, err := log.Last(ctx, workspace)
+	lastSeq, err := log.Last(ctx, workspace)
 	if err != nil {
 		return latestKeys{}
 	}
 
-	latest := latestKeys{sequence: last}
-	for to := last; to > skipUpTo && last-to < textSearchLimit && len(latest.keyIDs) == 0; {
-		from := max(skipUpTo+1, to-min(to, textSearchStep)+1)
+	latest := latestKeys{sequence: lastSeq}
+	for to := lastSeq; to > skipUpTo && lastSeq-to < textSearchLimit; {
+		batchSize := min(textSearchStep, to-skipUpTo)
+		from := to - batchSize + 1
 		for record, err := range log.Read(ctx, workspace, from, to) {
 			if err != nil {
 				return latestKeys{}
 			}
 			if ids := appendKeyIDs(nil, record.Commit.ProtoReflect()); len(ids) > 0 {
-				latest.keyIDs = ids
+				latest.keyIDs = ids // a batch is read oldest first, so the newest commit wins
 			}
+		}
+		if len(latest.keyIDs) > 0 {
+			break
 		}
 		to = from - 1
 	}
@@ -136,7 +142,7 @@ func appendKeyIDs(ids [][]byte, message protoreflect.Message) [][]byte {
 
 	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
-		case field.Message() == nil || field.IsMap():
+		case field.Message() == nil || field.IsMap(): // skip scalars and maps
 		case field.IsList():
 			for i := range value.List().Len() {
 				ids = appendKeyIDs(ids, value.List().Get(i).Message())

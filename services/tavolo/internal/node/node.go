@@ -29,7 +29,8 @@ type Node struct {
 
 	options    Options
 	leadership *leadership // nil unless this machine leads a leader-standby pair
-	connect    func(user string) (*nats.Conn, error)
+	// connect opens a connection to the embedded or external NATS server as the given user.
+	connect func(user string) (*nats.Conn, error)
 	// issuerSeed is the NKey seed that signs the NATS credentials of feed readers. If it is empty, they cannot connect.
 	issuerSeed string
 	conns      []*nats.Conn
@@ -48,7 +49,8 @@ type Node struct {
 // Start starts the services in the order of their dependencies.
 func Start(ctx context.Context, options Options) (*Node, error) { return start(ctx, options, nil) }
 
-// start implements Start. leadership is non-nil if this machine has just become the leader of a leader-standby pair.
+// start opens the data folder and the NATS bus, and starts the services and their background tasks. leadership is nil
+// unless this machine has just become the leader of a leader-standby pair.
 func start(ctx context.Context, options Options, leadership *leadership) (*Node, error) {
 	options.CheckpointInterval = cmp.Or(options.CheckpointInterval, datadir.CheckpointInterval)
 	n := &Node{options: options, leadership: leadership}
@@ -61,7 +63,7 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 		err = n.startServices(ctx)
 	}
 	if err == nil && n.people != nil {
-		err = standby.Adopt(options.Dir) // the folder is no longer a standby's replica
+		err = standby.Adopt(options.Dir) // removes any marker that identifies the folder as a standby's replica
 	}
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
@@ -96,8 +98,8 @@ func With(ctx context.Context, options Options, use func(*nats.Conn) error) erro
 	return errors.Join(err, n.Close())
 }
 
-// openBus starts the embedded NATS server, unless an external one is configured. Either way it sets n.connect and
-// n.issuerSeed.
+// openBus starts the embedded NATS server, unless an external one is configured. In both cases it sets n.connect, and
+// the seed that signs the NATS credentials of feed readers.
 func (n *Node) openBus() (err error) {
 	o := n.options
 	if !o.embedsNATS() {
@@ -107,7 +109,7 @@ func (n *Node) openBus() (err error) {
 
 	n.Server, err = bus.Start(bus.Options{
 		StoreDir: o.path(datadir.LogFolder), Temporary: o.Temporary || o.InMemory,
-		Readers: o.FeedsNATS, ReadersCert: o.TLSCert, ReadersKey: o.TLSKey,
+		Readers: o.FeedsNATS, ReadersCert: o.TLSCert, ReadersKey: o.TLSKey, // the TLS listener for outside feed readers
 	})
 	if err != nil {
 		return err
@@ -158,7 +160,7 @@ func (n *Node) runPeriodically(interval time.Duration, task func()) {
 				task()
 			}
 		}
-		task()
+		task() // the node is closing
 	})
 }
 
@@ -188,7 +190,7 @@ func (n *Node) Close() (err error) {
 	}
 	n.cleanups = nil
 
-	if n.Server != nil {
+	if n.Server != nil { // the embedded NATS server has shut down
 		for _, nc := range n.conns {
 			nc.Close()
 		}

@@ -32,9 +32,9 @@ func TestReadersURL(t *testing.T) {
 		{"0.0.0.0:0", "tls://nats.example.it:443", server, "tls://nats.example.it:443"},
 		{"", "tls://nats.example.it", nil, "tls://nats.example.it"},
 	} {
-		got, err := readersURL(Options{FeedsNATS: test.listen, FeedsNATSURL: test.shown}, test.server)
+		got, err := feedReadersURL(Options{FeedsNATS: test.listen, FeedsNATSURL: test.shown}, test.server)
 		if got != test.want || err != nil {
-			t.Errorf("readersURL(%q, %q) = %q, %v; want %q", test.listen, test.shown, got, err, test.want)
+			t.Errorf("feedReadersURL(%q, %q) = %q, %v; want %q", test.listen, test.shown, got, err, test.want)
 		}
 	}
 }

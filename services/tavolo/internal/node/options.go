@@ -53,8 +53,8 @@ type Options struct {
 	// NATSReaders is the URL of a separate external NATS server for feed readers. If it is empty, they use the main
 	// server.
 	NATSReaders string
-	// FeedsNATS is the address at which the embedded NATS server accepts feed readers, using the gateway's TLS
-	// certificate. If it is empty, the server accepts none.
+	// FeedsNATS is the listen address at which outside feed readers connect to the embedded NATS server. The listener
+	// uses the gateway's TLS certificate. Empty means no listener.
 	FeedsNATS string
 	// FeedsNATSURL is the NATS URL that is shown to feed readers. Set it if it differs from FeedsNATS, for example
 	// behind a proxy or with an external server.
@@ -120,7 +120,8 @@ func (o Options) dialExternal(user string) (*nats.Conn, error) {
 	return bus.DialCluster(o.NATS, user, o.Secrets[user], o.Secrets[bus.CA])
 }
 
-// replicas returns the number of replicas for new JetStream streams, or 0 for the default.
+// replicas returns the number of replicas for new JetStream streams, or 0 for the default. The number is stored in the
+// NATS secrets file.
 func (o Options) replicas() int {
 	n, _ := strconv.Atoi(o.Secrets[bus.Replicas])
 	return n

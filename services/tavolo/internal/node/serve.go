@@ -22,12 +22,12 @@ const (
 func Serve(ctx context.Context, n *Node) error {
 	options := n.options
 	if n.Gateway != nil {
-		options.Listen = n.Gateway.Addr()
+		options.Listen = n.Gateway.Addr() // a restart must use the same port, even if port 0 was configured
 	}
 
 	for attempt := 1; ; attempt++ {
 		startedAt := time.Now()
-		var writeErrors <-chan error
+		var writeErrors <-chan error // stays nil with an external NATS server
 		if n.Server != nil {
 			writeErrors = n.Server.Broken()
 		}
@@ -69,8 +69,8 @@ const (
 	// MemoryReleaseDelay is how long after start-up a server returns unused memory to the operating system. Otherwise
 	// the Go runtime would keep half of that memory indefinitely.
 	MemoryReleaseDelay = 2 * time.Second
-	// logCacheTime is how long NATS caches the last block of each event log. The server releases memory a second time
-	// after that.
+	// logCacheTime is how long NATS caches the last block of each event log. That memory can be released only
+	// afterwards.
 	logCacheTime = 10 * time.Second
 )
 

@@ -43,32 +43,32 @@ const (
 	stopTimeout = 5 * time.Second
 )
 
-// startServices starts the configured services in dependency order. It runs the start-up checks of the event log and
-// the keys as soon as the service named by checkAfter has started.
+// startServices starts the configured services in dependency order. Between two of them, it runs the start-up checks of
+// the event log and the keys.
 func (n *Node) startServices(ctx context.Context) error {
 	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
 	checkAfter := bus.People // the key store is open, and nothing writes to the log yet
 	if n.tookOver() {
-		// This machine has just taken over from the leader, so its keys are known to be complete. The checks are slow,
-		// because they wait for every workspace's log. Run them later, so that voting resumes first.
+		// The checks wait for every workspace's log. After a failover, run them later, so that voting resumes first.
+		// That is safe, because this machine has a complete copy of the former leader's keys.
 		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds}
 		checkAfter = bus.Views
 	}
 
-	for _, service := range order {
-		if n.options.runs(service) {
-			if err := n.startService(ctx, service); err != nil {
-				return fmt.Errorf("%s: %w", service, err)
+	for _, serviceName := range order {
+		if n.options.runs(serviceName) {
+			if err := n.startService(ctx, serviceName); err != nil {
+				return fmt.Errorf("%s: %w", serviceName, err)
 			}
 		}
 
-		if service == checkAfter && !n.options.Temporary {
+		if serviceName == checkAfter && !n.options.Temporary {
 			if err := n.checkStoredData(ctx); err != nil {
 				return err
 			}
 		}
 
-		if service == bus.Ledger && n.signer != nil {
+		if serviceName == bus.Ledger && n.signer != nil { // signing may first append to the log, which needs the ledger
 			if err := n.signCheckpoints(ctx); err != nil {
 				return err
 			}
@@ -81,7 +81,8 @@ func (n *Node) startServices(ctx context.Context) error {
 // startService connects to NATS as the service's user, and starts the service.
 func (n *Node) startService(ctx context.Context, service string) error {
 	o := n.options
-	if service == bus.Ballots && !o.embedsNATS() && o.Secrets[bus.Box] == "" {
+	lacksBallotBoxPassword := !o.embedsNATS() && o.Secrets[bus.Box] == ""
+	if service == bus.Ballots && lacksBallotBoxPassword {
 		o.Logger.Info("serve: secret voting is disabled because the NATS secrets file has no password for the ballot box; " +
 			"run tavolo nats-config")
 		return nil
@@ -93,7 +94,7 @@ func (n *Node) startService(ctx context.Context, service string) error {
 	}
 
 	if n.leadership != nil {
-		bus.Guard(nc, n.leadership.leader.Check)
+		bus.Guard(nc, n.leadership.leader.Check) // rejects requests once the standby machine may have taken over
 	}
 
 	switch service {
@@ -117,18 +118,18 @@ func (n *Node) startService(ctx context.Context, service string) error {
 // startPeople starts the people service. On the leader of a leader-standby pair, it also starts answering requests
 // about the standby's state.
 func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
-	recordedErasures, err := n.recordedErasures(ctx)
+	readErasures, err := n.newErasureReader(ctx)
 	if err != nil {
 		return err
 	}
 
 	o := n.options
-	clock, _ := o.commandClock()
+	clock, _ := o.safeClock() // the error is only for the ledger, which uses it to reject writes
 	n.people, err = people.Start(people.Options{
 		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock, Mirror: n.mirror(),
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
 		Loopback: o.Loopback, NewsInterval: o.NewsInterval, ErasureListCopy: o.ErasureListCopy,
-		RecordedErasures: recordedErasures, OutboundProxy: o.OutboundProxy,
+		RecordedErasures: readErasures, OutboundProxy: o.OutboundProxy,
 	})
 	if err != nil {
 		return err
@@ -153,8 +154,8 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 	}
 
 	checkWritable := n.diskCheck()
-	if _, refusal := o.commandClock(); refusal != nil {
-		checkWritable = func() error { return refusal }
+	if _, clockJumpErr := o.safeClock(); clockJumpErr != nil {
+		checkWritable = func() error { return clockJumpErr }
 	}
 
 	service, err := ledger.Start(ledger.Options{
@@ -171,18 +172,18 @@ func (n *Node) startLedger(nc *nats.Conn) error {
 
 // startViews starts the views service, which projects the event log and answers queries.
 func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
-	if l := n.leadership; l != nil { // the views were already running while this machine was the standby
-		n.onClose(l.views.Stop)
-		bus.Guard(l.viewsConn, l.lease.Valid)
-		return l.views.Serve(ctx)
+	if prepared := n.leadership; prepared != nil { // the views were already running while this machine was the standby
+		n.onClose(prepared.views.Stop)
+		bus.Guard(prepared.viewsConn, prepared.lease.Valid) // rejects queries once the leader's lease is lost
+		return prepared.views.Serve(ctx)
 	}
 
-	reader, err := n.Dial(bus.Reader)
+	logReaderConn, err := n.Dial(bus.Reader)
 	if err != nil {
 		return err
 	}
 
-	service, err := views.Start(ctx, n.options.viewsOptions(nc, reader))
+	service, err := views.Start(ctx, n.options.viewsOptions(nc, logReaderConn))
 	if err != nil {
 		return err
 	}
@@ -191,15 +192,15 @@ func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
 	return nil
 }
 
-func (o Options) viewsOptions(conn, reader *nats.Conn) views.Options {
+func (o Options) viewsOptions(conn, logReaderConn *nats.Conn) views.Options {
 	return views.Options{
-		Conn: conn, Reader: reader, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
+		Conn: conn, Reader: logReaderConn, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
 		Partitions: o.Partitions, Figures: o.path(datadir.FiguresFolder),
 	}
 }
 
-// startBallots starts the ballots service, which handles secret votes. If the people service runs in this process too,
-// it also schedules the rotation of the key-encryption key, which both services use.
+// startBallots starts the ballots service, which handles secret votes. The ballots and people services share a
+// key-encryption key (KEK). If both run in this process, startBallots also schedules the rotation of that key.
 func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 	o := n.options
 	ballotBoxConn, err := n.Dial(bus.Box)
@@ -235,6 +236,7 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 	return nil
 }
 
+// startClerk starts the clerk service, which does scheduled work such as closing votes at their deadline.
 func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
 	o := n.options
 	service, err := clerk.Start(ctx, clerk.Options{Conn: nc, Clock: o.Clock, Logger: o.Logger, Replicas: o.replicas()})
@@ -257,7 +259,7 @@ func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
 		feedOptions.Retry = func(int) time.Duration { return time.Millisecond }
 	}
 
-	if n.issuerSeed != "" {
+	if n.issuerSeed != "" { // readers can get NATS credentials, so the feeds are also published over NATS
 		if feedOptions.Herald, err = n.dialFeedPublisher(); err != nil {
 			return err
 		}
@@ -288,8 +290,8 @@ func (n *Node) dialFeedPublisher() (*nats.Conn, error) {
 	return nc, err
 }
 
-// publicGatewayOptions returns the gateway options that do not depend on any running service.
-func (o Options) publicGatewayOptions() gateway.Options {
+// baseGatewayOptions returns the gateway options that do not depend on any running service.
+func (o Options) baseGatewayOptions() gateway.Options {
 	return gateway.Options{
 		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
@@ -300,8 +302,9 @@ func (o Options) publicGatewayOptions() gateway.Options {
 // startGateway starts the HTTP gateway, with its tokens, its file stores and the monitor for the status page.
 func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	o := n.options
-	gatewayOptions := o.publicGatewayOptions()
-	gatewayOptions.Conn, gatewayOptions.Read = nc, docreader.Read
+	gatewayOptions := o.baseGatewayOptions()
+	gatewayOptions.Conn = nc
+	gatewayOptions.Read = docreader.Read // extracts the text of uploaded documents
 	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
 
 	if gatewayOptions.OperatorToken, err = o.operatorToken(); err != nil {
@@ -310,7 +313,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	if gatewayOptions.MetricsToken, err = readOrCreateToken(o.path(datadir.MetricsTokenFile)); err != nil {
 		return err
 	}
-	if gatewayOptions.ReadersURL, err = readersURL(o, n.Server); err != nil {
+	if gatewayOptions.ReadersURL, err = feedReadersURL(o, n.Server); err != nil {
 		return err
 	}
 	if gatewayOptions.Releases, err = n.openDisclosureStore(); err != nil {
@@ -323,10 +326,11 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 		gatewayOptions.Warn = n.disk.CheckLow
 	}
 	if n.signer != nil {
-		gatewayOptions.Checkpoint, gatewayOptions.History = n.signer.ProveCurrent, n.signer.WriteHistory
+		gatewayOptions.Checkpoint = n.signer.ProveCurrent
+		gatewayOptions.History = n.signer.WriteHistory
 	}
 
-	o.closeDatePage()
+	o.closeDatePage() // frees the port, if a page there is asking visitors to confirm the date
 	if n.Gateway, err = gateway.Start(gatewayOptions); err != nil {
 		return err
 	}
@@ -380,30 +384,33 @@ func (n *Node) openDisclosureStore() (*releases.Store, error) {
 // startMonitor starts the periodic checks that feed the status page and the operator's alerts.
 func (n *Node) startMonitor() *monitor.Monitor {
 	o := n.options
-	machine := &monitor.Monitor{
+	statusMonitor := &monitor.Monitor{
 		Dir: o.Dir, Disk: n.disk, People: n.people, Mail: o.Mail, Logger: o.Logger,
 		CertificateExpiry: monitor.CertificateExpiry(o.TLSCert),
 	}
 
 	if n.disk != nil && !o.Temporary {
-		n.runPeriodically(freeSpaceInterval, machine.RecordFreeSpace)
+		n.runPeriodically(freeSpaceInterval, statusMonitor.RecordFreeSpace)
 	}
 	if !o.embedsNATS() {
-		machine.Cluster, _ = n.Dial(bus.Operator) // on error, the status page omits the cluster
-		n.runPeriodically(replicaCheckInterval, func() { machine.CheckReplicas(n.connect) })
+		statusMonitor.Cluster, _ = n.Dial(bus.Operator) // on error, the status page omits the cluster
+		n.runPeriodically(replicaCheckInterval, func() { statusMonitor.CheckReplicas(n.connect) })
 	}
 	if o.AlertTo != "" {
-		n.runPeriodically(alertInterval, func() { machine.SendAlerts(o.AlertTo, o.PublicURL) })
+		n.runPeriodically(alertInterval, func() { statusMonitor.SendAlerts(o.AlertTo, o.PublicURL) })
 	}
 
-	return machine
+	return statusMonitor
 }
 
-// readersURL returns the NATS URL that the /feeds page shows to feed readers. This is o.FeedsNATSURL if it is set, and
-// otherwise the address of the embedded server. It returns "" if feed readers cannot connect or the address is unknown.
-func readersURL(o Options, server *bus.Server) (string, error) {
-	if o.FeedsNATSURL != "" || o.FeedsNATS == "" || server == nil {
+// feedReadersURL returns the NATS URL that the /feeds page shows to outside feed readers. It returns "" if they cannot
+// connect or the address is unknown.
+func feedReadersURL(o Options, server *bus.Server) (string, error) {
+	if o.FeedsNATSURL != "" {
 		return o.FeedsNATSURL, nil
+	}
+	if o.FeedsNATS == "" || server == nil { // no embedded NATS server listens for feed readers
+		return "", nil
 	}
 
 	address, err := url.Parse(server.URL()) // has the actual port, even if port 0 was configured

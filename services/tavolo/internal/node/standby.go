@@ -71,7 +71,7 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 
 	leadership, err := s.awaitLeadership(ctx, t, o, tlsConfig)
 	if err != nil {
-		if ctx.Err() != nil {
+		if ctx.Err() != nil { // a normal shutdown of the standby
 			return nil
 		}
 		return err
@@ -110,11 +110,11 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 	return errors.Join(n.Close(), leadership.release())
 }
 
-// abandonLease gives up the leader's lease after the services failed to start. It returns the error to show the
-// operator, which is normally startErr.
+// abandonLease gives up the leader's lease after the services failed to start with startErr. It returns the error to
+// show the operator.
 //
-// If the other machine may have a better copy of the data, it returns an error that says so instead. startErr would
-// advise accepting the data loss, which would overwrite that copy.
+// That error is normally startErr, which may advise accepting a data loss. If the other machine may still have the
+// data, following that advice would overwrite its copy, so abandonLease returns a different error.
 func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedTakeover bool) error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaseReturnTimeout)
 	defer cancel()
@@ -124,18 +124,21 @@ func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedT
 			"error", err)
 	}
 
-	switch cause := decider.CodeOf(startErr); {
+	cause := decider.CodeOf(startErr)
+	tookOverFromPeer := l.lease.Inherited()
+	standbyCanRecover := l.lease.HadStandby() && slices.Contains(recoverableFromStandbyCodes, cause)
+	switch {
 	case l.lease.WasVacant() && strings.HasPrefix(cause, "folder/keys-"):
 		// No machine has led yet, and this one lacks keys, so the other machine should have been started first.
 		return decider.Refuse("standby/started-first", "cause", cause)
-	case l.lease.Inherited(), // this machine took over from the other one
-		l.lease.HadStandby() && !isForcedTakeover && slices.Contains(recoverableFromStandbyCodes, cause):
+	case tookOverFromPeer, standbyCanRecover && !isForcedTakeover:
 		return decider.Refuse("standby/take-over-refused", "cause", cause)
 	}
 	return startErr
 }
 
-// recoverableFromStandbyCodes lists the error codes for missing or damaged files that the standby machine also has.
+// recoverableFromStandbyCodes lists the error codes for missing or damaged files. The standby machine has copies of all
+// these files.
 var recoverableFromStandbyCodes = []string{
 	"folder/accounts-missing", "folder/feeds-missing", "folder/keys-missing", "folder/keys-older",
 	"people/kek-damaged", "people/kek-missing", "people/kek-wrong", "people/keys-missing",
@@ -196,10 +199,10 @@ func (s Standby) awaitLeadership(
 		}
 	}
 
-	// Acquire calls standBy once, as soon as it knows whether the other machine is the leader.
-	standBy := func(hasLeader bool) error {
+	// Acquire, below, calls becomeStandby once, as soon as it knows whether the other machine is the leader.
+	becomeStandby := func(peerIsLeader bool) error {
 		hasOwnAccounts := isNewMachine && localfile.Exists(o.path(datadir.KeysPart))
-		if hasLeader && hasOwnAccounts && !s.TakeOver { // the leader's copy would overwrite these accounts
+		if peerIsLeader && hasOwnAccounts && !s.TakeOver { // the leader's copy would overwrite these accounts
 			return decider.Refuse("standby/own-accounts", "folder", o.Dir)
 		}
 		if err := standby.SaveID(o.Dir, machineID); err != nil {
@@ -208,22 +211,22 @@ func (s Standby) awaitLeadership(
 
 		isNewMachine = false
 		startFollower()
-		if hasLeader {
+		if peerIsLeader {
 			_ = t.Say("cli/standby-ready", "peer", s.Peer)
 		}
-		if hasLeader && !s.TakeOver && prepared.views != nil {
-			prepared.views.StandBy()
+		if peerIsLeader && !s.TakeOver && prepared.views != nil {
+			prepared.views.StandBy() // lets the views rebuild themselves if the event log was restored
 		}
 
 		return nil
 	}
 
 	// The follower stops before each attempt to take the lease, and resumes if the attempt fails.
-	prepared.lease, err = standby.Candidate{
+	candidate := standby.Candidate{
 		Conn: nc, Root: o.Dir, ID: machineID, Replicas: o.replicas(), TakeOver: s.TakeOver, Logger: o.Logger,
-		Begin: standBy, Prepare: follower.Stop, Resume: startFollower, Silent: follower.Silent,
-	}.Acquire(ctx)
-	if err != nil {
+		Begin: becomeStandby, Prepare: follower.Stop, Resume: startFollower, Silent: follower.Silent,
+	}
+	if prepared.lease, err = candidate.Acquire(ctx); err != nil {
 		return nil, err
 	}
 
@@ -235,8 +238,9 @@ func (s Standby) awaitLeadership(
 // later takeover is fast.
 func prepareLeadership(ctx context.Context, o Options) (prepared *leadership, err error) {
 	prepared = &leadership{spareConns: map[string]*nats.Conn{}}
-	for _, user := range append(slices.Clone(o.Services), bus.Reader, bus.Box) {
-		if o.Secrets[user] == "" {
+	natsUsers := append(slices.Clone(o.Services), bus.Reader, bus.Box) // the services, the log reader and the ballot box
+	for _, user := range natsUsers {
+		if o.Secrets[user] == "" { // this machine has no password for the user
 			continue
 		}
 		if prepared.spareConns[user], err = dialWithRetry(ctx, o, user); err != nil {
@@ -252,13 +256,13 @@ func prepareLeadership(ctx context.Context, o Options) (prepared *leadership, er
 		return nil, err
 	}
 
-	reader, err := dialWithRetry(ctx, o, bus.Reader)
+	logReaderConn, err := dialWithRetry(ctx, o, bus.Reader)
 	if err != nil {
 		return nil, err
 	}
 
 	for {
-		prepared.views, err = views.Follow(ctx, o.viewsOptions(prepared.viewsConn, reader))
+		prepared.views, err = views.Follow(ctx, o.viewsOptions(prepared.viewsConn, logReaderConn))
 		if err == nil || ctx.Err() != nil {
 			return prepared, err
 		}
@@ -294,12 +298,14 @@ func (l *leadership) awaitStreams(ctx context.Context, logger *slog.Logger) {
 	if l.lease.Inherited() { // this machine took over from the other one
 		logger.Info("serve: voting has resumed after failover; other services wait for JetStream leader elections")
 	}
-	eventlog.AwaitStreams(ctx, l.spareConns[bus.Reader], map[string]*nats.Conn{
-		"BOX": l.spareConns[bus.Box], "TIMERS": l.spareConns[bus.Clerk],
-	})
+
+	// Besides the event logs, the services need the streams of the ballot box and of the clerk's timers.
+	connByStream := map[string]*nats.Conn{"BOX": l.spareConns[bus.Box], "TIMERS": l.spareConns[bus.Clerk]}
+	eventlog.AwaitStreams(ctx, l.spareConns[bus.Reader], connByStream)
 }
 
-// tookOver reports whether this machine took over from the other machine with a complete copy of its data.
+// tookOver reports whether this machine became the leader through a failover, with a complete copy of the former
+// leader's data.
 func (n *Node) tookOver() bool { return n.leadership != nil && n.leadership.lease.Inherited() }
 
 // mirror returns the sqlite.Mirror that copies database writes to the standby machine, or nil if there is no standby.
@@ -334,9 +340,9 @@ func restartProcess() error {
 		return err
 	}
 
-	const option, variable = "--standby-take-over", "TAVOLO_STANDBY_TAKE_OVER="
-	args := slices.DeleteFunc(slices.Clone(os.Args), func(arg string) bool { return strings.HasPrefix(arg, option) })
-	env := slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, variable) })
+	const takeOverFlag, takeOverEnv = "--standby-take-over", "TAVOLO_STANDBY_TAKE_OVER="
+	args := slices.DeleteFunc(slices.Clone(os.Args), func(s string) bool { return strings.HasPrefix(s, takeOverFlag) })
+	env := slices.DeleteFunc(os.Environ(), func(s string) bool { return strings.HasPrefix(s, takeOverEnv) })
 
 	return syscall.Exec(program, args, env)
 }

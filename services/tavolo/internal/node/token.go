@@ -31,7 +31,8 @@ func OperatorToken(dataDir string) (string, error) {
 func (o Options) operatorToken() (string, error) {
 	path := o.path(datadir.OperatorTokenFile)
 	storedToken, _ := ReadToken(path) // OperatorToken below reports any error
-	if sharedToken := o.Secrets[natsconfig.OperatorToken]; sharedToken != "" && sharedToken != storedToken {
+	sharedToken := o.Secrets[natsconfig.OperatorToken]
+	if sharedToken != "" && sharedToken != storedToken {
 		if err := atomicfile.Write(path, []byte(sharedToken+"\n")); err != nil {
 			return "", err
 		}
