@@ -15,18 +15,17 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// archive is one half of a backup: either the data (the event log and other stores) or the keys. list names its files,
-// and store holds their content.
+// archive is one half of a backup: either the data (the event log and other stores) or the keys.
 type archive struct {
-	store *backup.Store
-	list  backup.List
+	store *backup.Store // holds the content of the files
+	list  backup.List   // names the files
 }
 
-// addEntry adds one entry of a data folder to the archive. part is the relative path of a file or a subfolder. A
-// missing entry is skipped.
-func (a *archive) addEntry(ctx context.Context, layout Layout, part string) error {
-	dataDir := layout.dirForFile(part)
-	root, err := filepath.EvalSymlinks(filepath.Join(dataDir, part)) // the part may be a link to another disk
+// addEntry adds a file or a whole subfolder of the data folder to the archive. entryPath is relative to the data
+// folder. A missing entry is skipped.
+func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string) error {
+	dataDir := layout.dirForFile(entryPath)
+	root, err := filepath.EvalSymlinks(filepath.Join(dataDir, entryPath)) // the entry may be a link to another disk
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -34,17 +33,18 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, part string) erro
 		return err
 	}
 
-	return filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if part == datadir.AnswersFolder && errors.Is(err, fs.ErrNotExist) { // deleted because its questionnaire just closed
-			return nil
+	return filepath.WalkDir(root, func(path string, dirEntry fs.DirEntry, err error) error {
+		if entryPath == datadir.AnswersFolder && errors.Is(err, fs.ErrNotExist) {
+			return nil // the answers were deleted during the walk, because their questionnaire closed
 		}
 		if err != nil {
 			return err
 		}
 
+		// Skip SQLite's journals, and the key-encryption keys (KEKs), which copyKeys adds after the key databases.
 		isJournal := strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm")
-		isKEK := part == datadir.KeysFolder && strings.HasPrefix(entry.Name(), filepath.Base(datadir.KEKFile))
-		if !entry.Type().IsRegular() || isJournal || isKEK { // copyKeys adds the KEKs later
+		isKEK := entryPath == datadir.KeysFolder && strings.HasPrefix(dirEntry.Name(), filepath.Base(datadir.KEKFile))
+		if !dirEntry.Type().IsRegular() || isJournal || isKEK {
 			return nil
 		}
 
@@ -53,14 +53,14 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, part string) erro
 			return err
 		}
 
-		name := filepath.Join(part, relative)
-		if layout.dirForFile(name) != dataDir { // the file belongs to a service with another data folder
+		backupPath := filepath.Join(entryPath, relative)
+		if layout.dirForFile(backupPath) != dataDir { // the file belongs to a service with another data folder
 			return nil
 		}
 
-		file, err := a.store.Add(name, func(to string) error { return copyFile(ctx, path, to) })
-		mayBeDeleted := part == datadir.FilesFolder || part == datadir.AnswersFolder
-		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) {
+		file, err := a.store.Add(backupPath, func(to string) error { return copyFile(ctx, path, to) })
+		mayBeDeleted := entryPath == datadir.FilesFolder || entryPath == datadir.AnswersFolder
+		if mayBeDeleted && errors.Is(err, fs.ErrNotExist) { // the running server has just deleted the file
 			return nil
 		}
 
@@ -84,10 +84,10 @@ func copyFile(ctx context.Context, from, to string) error {
 	return os.WriteFile(to, content, 0o600)
 }
 
-// counts returns the number of commits and of workspaces in the archive, formatted for display, as in "3 commits".
-func (a *archive) counts() (commits, workspaces string) {
-	total := int(a.list.Commits())
-	return terminal.Count("cli/n-commits", total), terminal.Count("cli/n-workspaces", len(a.list.Logs))
+// formatCounts returns the number of commits and of workspaces in the archive as texts, such as "3 commits".
+func (a *archive) formatCounts() (commits, workspaces string) {
+	commitCount := int(a.list.Commits())
+	return terminal.Count("cli/n-commits", commitCount), terminal.Count("cli/n-workspaces", len(a.list.Logs))
 }
 
 // hasTextKeys reports whether the archive contains the keys that decrypt names and texts. If services run separately,

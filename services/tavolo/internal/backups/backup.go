@@ -37,8 +37,8 @@ var excludedEntries = []string{
 
 // includedEntries returns the entries of a data folder that a backup copies.
 func includedEntries() []string {
-	return slices.DeleteFunc(slices.Clone(datadir.Entries), func(part string) bool {
-		return slices.Contains(excludedEntries, part)
+	return slices.DeleteFunc(slices.Clone(datadir.Entries), func(entry string) bool {
+		return slices.Contains(excludedEntries, entry)
 	})
 }
 
@@ -49,8 +49,8 @@ type Backup struct {
 	DataBackupDir, KeysDir string
 	// Keep is the number of backups to retain. 0 retains all.
 	Keep int
-	// DrillFollows is set if a test restore (drill) runs right after the backup. The backup then leaves it to the drill
-	// to print what backups never contain.
+	// DrillFollows is set if a test restore (drill) runs right after the backup. Both would print the same notice about
+	// files that are never backed up, so the backup omits it.
 	DrillFollows bool
 }
 
@@ -69,21 +69,21 @@ func (b Backup) Run(ctx context.Context, t *terminal.Terminal) error {
 	)
 
 	err = explainPermission(err, append(b.Dirs(), b.DataBackupDir, b.KeysDir)...)
-	if err != nil && decider.CodeOf(err) != "backup/in-use" {
-		if noteErr := monitor.LastFailedBackup.WriteTime(b.statusDir(), time.Now()); noteErr != nil {
-			t.Warn("cli/backup-failure-not-noted", "error", noteErr)
+	isOtherBackupRunning := decider.CodeOf(err) == "backup/in-use" // that backup records its own result
+	if err != nil && !isOtherBackupRunning {
+		if recordErr := monitor.LastFailedBackup.WriteTime(b.statusDir(), time.Now()); recordErr != nil {
+			t.Warn("cli/backup-failure-not-noted", "error", recordErr)
 		}
 	}
 
 	return err
 }
 
-// checkFolders returns an error if a data folder is empty or belongs to a standby machine, or if the data folders and
-// the two destinations overlap.
+// checkFolders returns an error if a data folder belongs to a standby machine, is unreadable or is empty. It also
+// returns an error if the two destinations overlap each other or a data folder.
 func (b Backup) checkFolders(ctx context.Context, t *terminal.Terminal) error {
 	for _, dir := range b.Dirs() {
-		isStandby := standby.IsCopy(dir) || (dir == b.DirOf(bus.People) && b.isFormerLeader(ctx))
-		if isStandby {
+		if b.isStandbyFolder(ctx, dir) {
 			if err := monitor.SkippedBackup.WriteTime(b.statusDir(), time.Now()); err != nil {
 				t.Warn("cli/backup-failure-not-noted", "error", err)
 			}
@@ -92,13 +92,15 @@ func (b Backup) checkFolders(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	for _, dir := range b.Dirs() {
-		exists := func(part string) bool { return localfile.Exists(filepath.Join(dir, part)) }
 		if _, err := os.ReadDir(dir); errors.Is(err, fs.ErrPermission) {
 			return terminal.Refuse("cli/needs-sudo", "folder", dir)
 		}
+
+		exists := func(entry string) bool { return localfile.Exists(filepath.Join(dir, entry)) }
+		hasData := slices.ContainsFunc(includedEntries(), exists)
 		// The folder of a service that runs separately may contain nothing but its lock file.
 		isSeparateService := len(b.DirsByService) > 0 && exists(datadir.LockFile)
-		if !slices.ContainsFunc(includedEntries(), exists) && !isSeparateService {
+		if !hasData && !isSeparateService {
 			return terminal.Refuse("cli/no-data-folder", "folder", dir)
 		}
 		if overlap(b.DataBackupDir, b.KeysDir) || overlap(dir, b.DataBackupDir) || overlap(dir, b.KeysDir) {
@@ -109,8 +111,16 @@ func (b Backup) checkFolders(ctx context.Context, t *terminal.Terminal) error {
 	return nil
 }
 
-// ownerSource returns the folder whose owner should own the new files in destination. This is destination itself if
-// it exists, and otherwise the data folder.
+// isStandbyFolder reports whether the data folder dir belongs to the standby of a leader-standby pair.
+func (b Backup) isStandbyFolder(ctx context.Context, dir string) bool {
+	if standby.IsCopy(dir) { // the folder is marked as a replica
+		return true
+	}
+	return dir == b.DirOf(bus.People) && b.isFormerLeader(ctx)
+}
+
+// ownerSource returns the folder from which new backup files inherit their owner: destination if it exists, and
+// otherwise the data folder.
 func (b Backup) ownerSource(destination string) string {
 	if localfile.Exists(destination) {
 		return destination
@@ -123,7 +133,7 @@ func (b Backup) ownerSource(destination string) string {
 func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	startedAt := time.Now().UTC()
 	data := &archive{list: backup.List{Name: backup.Name(startedAt), TakenAt: startedAt}}
-	keys := &archive{list: data.list}
+	keys := &archive{list: data.list} // both halves have the same name and time
 
 	if data.store, err = backup.Make(b.DataBackupDir); err != nil {
 		return err
@@ -158,7 +168,7 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	finishProgress()
 
 	b.reportSuccess(t, data, keys)
-	if b.Keep <= 0 {
+	if b.Keep <= 0 { // retain all backups
 		return nil
 	}
 
@@ -171,30 +181,30 @@ func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	return err
 }
 
-// copyData copies everything except the keys. It starts with the small stores (feeds, published figures, anonymous
-// answers), followed by the event log up to its last complete commits. Photos and PDFs come last, because each file is
-// stored before the log refers to it.
+// copyData copies everything except the keys, in this order: the small stores (feeds, published figures, anonymous
+// answers), the event log up to its last complete commits, and the uploaded files. The server stores an upload before
+// the log refers to it, so the backup has every upload that its log mentions.
 func (b Backup) copyData(ctx context.Context, data *archive) (err error) {
-	for _, part := range includedEntries() {
-		if part == datadir.LogFolder || part == datadir.KeysFolder || part == datadir.FilesFolder {
+	for _, entry := range includedEntries() {
+		if entry == datadir.LogFolder || entry == datadir.KeysFolder || entry == datadir.FilesFolder {
 			continue
 		}
-		if err := data.addEntry(ctx, b.Layout, part); err != nil {
+		if err := data.addEntry(ctx, b.Layout, entry); err != nil {
 			return err
 		}
 	}
 
-	settings := filepath.Join(monitor.StatusFolder, string(monitor.SettingsFile)) // lets a restore detect a new URL
-	if err := data.addEntry(ctx, b.Layout, settings); err != nil {
+	settingsPath := filepath.Join(monitor.StatusFolder, string(monitor.SettingsFile)) // lets a restore detect a new URL
+	if err := data.addEntry(ctx, b.Layout, settingsPath); err != nil {
 		return err
 	}
 
-	data.list.Logs, err = b.CopyLogs(ctx, func(path string, content []byte) error {
+	addLogFile := func(path string, content []byte) error {
 		file, err := data.store.AddBytes(filepath.Join(datadir.LogFolder, path), content)
 		data.list.Files = append(data.list.Files, file)
 		return err
-	})
-	if err != nil {
+	}
+	if data.list.Logs, err = b.CopyLogs(ctx, addLogFile); err != nil {
 		return err
 	}
 
@@ -234,7 +244,7 @@ func (b Backup) CopyLogs(ctx context.Context, put func(path string, content []by
 // copyKeys copies the key databases, then the current key-encryption key (KEK), and then the retired KEKs. In this
 // order, the backup has every KEK that its databases need, even if the KEK is rotated during the backup.
 func (b Backup) copyKeys(ctx context.Context, keys *archive) error {
-	if err := keys.addEntry(ctx, b.Layout, datadir.KeysFolder); err != nil {
+	if err := keys.addEntry(ctx, b.Layout, datadir.KeysFolder); err != nil { // skips the KEKs
 		return err
 	}
 	if !keys.has(signingKeyPath) { // the gateway, which owns this key, has a separate data folder
@@ -248,29 +258,33 @@ func (b Backup) copyKeys(ctx context.Context, keys *archive) error {
 
 	retiredKEKs, err := filepath.Glob(filepath.Join(b.DirOf(bus.People), datadir.KEKFile+"-*"))
 	for _, path := range retiredKEKs {
-		err = errors.Join(err, keys.addEntry(ctx, b.Layout, filepath.Join(datadir.KeysFolder, filepath.Base(path))))
+		entry := filepath.Join(datadir.KeysFolder, filepath.Base(path))
+		err = errors.Join(err, keys.addEntry(ctx, b.Layout, entry))
 	}
 
 	return err
 }
 
-// reportSuccess prints the size of the backup, and warns about services that it does not cover. If the backup has both
-// the event log and the text keys, it also records the backup for the status page. Otherwise a later drill, which
-// combines the two, records it.
+// reportSuccess prints the size of the backup, and warns about services that the backup does not cover. It also saves
+// the time of the backup for the status page, unless the backup lacks the event log or the keys that decrypt texts. For
+// such a partial backup, a later test restore (drill) saves the time.
 func (b Backup) reportSuccess(t *terminal.Terminal, data, keys *archive) {
 	name := data.list.Name
-	size := megabytes(data.list.Size() + keys.list.Size())
-	added := megabytes(data.store.Written + keys.store.Written)
+	sizeMB := megabytes(data.list.Size() + keys.list.Size())
+	addedMB := megabytes(data.store.Written + keys.store.Written)
 
-	if b.NATS == "" && !localfile.Exists(filepath.Join(b.DataDir, datadir.LogFolder, "jetstream")) {
-		_ = t.Say("cli/backup-done-without-log", "name", name, "size", size, "added", added)
+	hasExternalNATS := b.NATS != ""
+	hasEventLog := hasExternalNATS || localfile.Exists(filepath.Join(b.DataDir, datadir.LogFolder, "jetstream"))
+	if !hasEventLog {
+		_ = t.Say("cli/backup-done-without-log", "name", name, "size", sizeMB, "added", addedMB)
 		_ = t.Say("cli/backup-log-outside")
 		return
 	}
 
-	commits, workspaces := data.counts()
-	_ = t.Say("cli/backup-done", "name", name, "commits", commits, "workspaces", workspaces, "size", size, "added", added)
-	if !b.DrillFollows {
+	commits, workspaces := data.formatCounts()
+	_ = t.Say("cli/backup-done", "name", name, "commits", commits, "workspaces", workspaces,
+		"size", sizeMB, "added", addedMB)
+	if !b.DrillFollows { // a drill prints the same notice about files that are never backed up
 		_ = t.Say("cli/backup-never-has")
 	}
 
@@ -278,10 +292,10 @@ func (b Backup) reportSuccess(t *terminal.Terminal, data, keys *archive) {
 		_ = t.Say("cli/backup-keys-elsewhere")
 		return
 	}
-	if b.NATS != "" && !keys.has(signingKeyPath) {
+	if hasExternalNATS && !keys.has(signingKeyPath) {
 		t.Warn("cli/backup-lacks-service", "service", bus.Gateway)
 	}
-	if b.NATS != "" && !data.has(datadir.FeedsPart) {
+	if hasExternalNATS && !data.has(datadir.FeedsPart) {
 		t.Warn("cli/backup-lacks-service", "service", bus.Feeds)
 	}
 
@@ -295,7 +309,10 @@ func (b Backup) reportSuccess(t *terminal.Terminal, data, keys *archive) {
 }
 
 // megabytes converts bytes to MiB, rounding up.
-func megabytes(bytes int64) int64 { return (bytes + 1<<20 - 1) >> 20 }
+func megabytes(bytes int64) int64 {
+	const mib = 1 << 20
+	return (bytes + mib - 1) / mib
+}
 
 // showProgress shows the files that are added to the stores in a progress bar, if the terminal is interactive.
 func (b Backup) showProgress(t *terminal.Terminal, stores ...*backup.Store) (finish func()) {
@@ -303,10 +320,14 @@ func (b Backup) showProgress(t *terminal.Terminal, stores ...*backup.Store) (fin
 		return func() {}
 	}
 
-	total := 1 + b.estimateSize()
-	bar := t.NewProgressBar("backup", total, true)
+	const showBytes = true
+	totalBytes := 1 + b.estimateSize() // never zero
+	bar := t.NewProgressBar("backup", totalBytes, showBytes)
 	for _, store := range stores {
-		store.Added = func(file backup.File) { _ = bar.Set64(min(total, bar.State().CurrentNum+file.Size)) }
+		store.Added = func(file backup.File) {
+			copiedBytes := bar.State().CurrentNum + file.Size
+			_ = bar.Set64(min(totalBytes, copiedBytes)) // the estimate may be too low
+		}
 	}
 
 	return func() { _ = bar.Finish() }
@@ -314,8 +335,8 @@ func (b Backup) showProgress(t *terminal.Terminal, stores ...*backup.Store) (fin
 
 // estimateSize returns the bytes that the backup will copy. It skips what it cannot read.
 func (b Backup) estimateSize() (size int64) {
-	for _, part := range includedEntries() {
-		root, err := filepath.EvalSymlinks(filepath.Join(b.dirForFile(part), part))
+	for _, entry := range includedEntries() {
+		root, err := filepath.EvalSymlinks(filepath.Join(b.dirForFile(entry), entry))
 		if err != nil {
 			continue
 		}

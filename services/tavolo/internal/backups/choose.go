@@ -24,7 +24,7 @@ func (r Restore) selectArchives() (data, keys *archive, err error) {
 		return nil, nil, err
 	}
 
-	chosenIndex := 0
+	chosenIndex := 0 // the newest
 	if r.Name != "" {
 		chosenIndex = indexByName(dataLists, r.Name)
 	}
@@ -34,13 +34,14 @@ func (r Restore) selectArchives() (data, keys *archive, err error) {
 	}
 
 	data.list = dataLists[chosenIndex]
-	keys.list = newestKeys(keysOfInstallation(keysLists, data.list), dataLists)
+	sameInstallationKeys := keysOfInstallation(keysLists, data.list)
+	keys.list = newestKeys(sameInstallationKeys, dataLists)
 	if keysAreOlder(keys.list, dataLists, chosenIndex) {
 		return nil, nil, decider.Refuse("backup/keys-older",
 			"folder", r.KeysDir, "keys", keys.list.Name, "backup", data.list.Name)
 	}
 
-	if r.WithoutAnswers {
+	if r.WithoutAnswers { // omit the anonymous answers to open questionnaires
 		data.list.Files = slices.DeleteFunc(data.list.Files, func(file backup.File) bool {
 			return strings.HasPrefix(file.Path, datadir.AnswersFolder+"/")
 		})
@@ -66,9 +67,11 @@ func readLists(dir string, want backupKind) ([]backup.List, error) {
 // newestKeys returns the newest key backup. Both lists are sorted newest first.
 func newestKeys(keysLists, dataLists []backup.List) backup.List {
 	for _, keys := range keysLists {
-		// A backup with a Rank is sorted reliably. Earlier versions wrote no Rank, and a wrong clock may have misplaced
-		// their backups. Skip those if the data backup with the same name is not the newest.
-		if keys.Rank > 0 || indexByName(dataLists, keys.Name) <= 0 {
+		// Backups from earlier versions have no Rank (a sort key), so a wrong clock may have sorted an old one first.
+		// Detect that by the position of the data backup that was made together with it.
+		isSortedReliably := keys.Rank > 0
+		isPairedWithOlderData := indexByName(dataLists, keys.Name) > 0
+		if isSortedReliably || !isPairedWithOlderData {
 			return keys
 		}
 	}
@@ -78,6 +81,7 @@ func newestKeys(keysLists, dataLists []backup.List) backup.List {
 // keysAreOlder reports whether the key backup was made before the data backup dataLists[chosen]. dataLists is
 // sorted newest first.
 func keysAreOlder(keys backup.List, dataLists []backup.List, chosen int) bool {
+	// The two halves of a backup have the same name, so use the position of the keys' other half if it still exists.
 	if pairedIndex := indexByName(dataLists, keys.Name); pairedIndex >= 0 {
 		return pairedIndex > chosen
 	}

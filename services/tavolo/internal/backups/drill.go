@@ -50,24 +50,25 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 		return decider.Refuse("backup/without-keys", "folder", r.KeysDir)
 	}
 
-	dir, err := createDrillFolder(r.DirOf(bus.People))
+	drillDir, err := createDrillFolder(r.DirOf(bus.People))
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, removeRestored(dir)) }()
+	defer func() { err = errors.Join(err, removeRestored(drillDir)) }()
 
 	startedAt := time.Now()
-	if err := extract(data, keys, dir); err != nil {
+	if err := extract(data, keys, drillDir); err != nil {
 		return err
 	}
 
-	options := node.Options{Dir: dir, Services: node.QueryServices, Version: version, Logger: terminal.ErrorLogger(t.Err)}
-	var decrypted bool
+	logger := terminal.ErrorLogger(t.Err)
+	options := node.Options{Dir: drillDir, Services: node.QueryServices, Version: version, Logger: logger}
+	var decryptedAName bool
 	err = node.With(ctx, options, func(nc *nats.Conn) (err error) {
 		if err := apiclient.AwaitViews(ctx, nc); err != nil {
 			return err
 		}
-		decrypted, err = r.testDecryption(ctx, nc, data.list)
+		decryptedAName, err = r.testDecryption(ctx, nc, data.list)
 		return err
 	})
 	if err != nil {
@@ -78,16 +79,17 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 		t.Warn("cli/drill-not-noted", "error", err)
 	}
 
-	commits, workspaces := data.counts()
+	commits, workspaces := data.formatCounts()
+	seconds := int(time.Since(startedAt).Seconds() + 1) // rounded up
 	_ = t.Say("cli/drill-done", "time", terminal.Minute(data.list.TakenAt),
-		"commits", commits, "workspaces", workspaces, "seconds", int(time.Since(startedAt).Seconds()+1))
-	if decrypted {
+		"commits", commits, "workspaces", workspaces, "seconds", seconds)
+	if decryptedAName {
 		_ = t.Say("cli/drill-name-decrypted")
 	} else {
 		_ = t.Say("cli/drill-without-names")
 	}
 
-	return t.Say("cli/backup-never-has")
+	return t.Say("cli/backup-never-has") // lists the files that are never backed up
 }
 
 // Check returns an error if the backup folders contain no usable backup. It reads only the file lists, not the
@@ -97,8 +99,8 @@ func (r Restore) Check() error {
 	return explainPermission(err, r.DataBackupDir, r.KeysDir)
 }
 
-// testDecryption tests the restored keys by decrypting the first participant name in the event log that has not been
-// erased. It reports whether such a name exists, and fails with backup/keys-wrong if the name cannot be decrypted.
+// testDecryption tests the restored keys by decrypting one participant's name from the event log. It returns false if
+// the log has no names, or only erased ones. It fails with backup/keys-wrong if a name cannot be decrypted.
 func (r Restore) testDecryption(ctx context.Context, nc *nats.Conn, data backup.List) (found bool, err error) {
 	log, err := eventlog.New(nc)
 	if err != nil {
@@ -106,25 +108,25 @@ func (r Restore) testDecryption(ctx context.Context, nc *nats.Conn, data backup.
 	}
 
 	for _, workspace := range slices.Sorted(maps.Keys(data.Logs)) {
-		for recorded, err := range log.Read(ctx, workspace, 1, 0) {
+		for recorded, err := range log.Read(ctx, workspace, 1, 0) { // from the first commit to the last
 			if err != nil {
 				return false, err
 			}
 
-			request := &peoplev1.OpenRequest{Workspace: workspace, Words: encryptedNames(recorded.Commit)}
-			if len(request.Words) == 0 {
+			names := encryptedNames(recorded.Commit)
+			if len(names) == 0 {
 				continue
 			}
-			response, err := bus.Call(ctx, nc, peoplecall.Open, request)
+			decrypted, err := bus.Call(ctx, nc, peoplecall.Open, &peoplev1.OpenRequest{Workspace: workspace, Words: names})
 			if err != nil {
 				return false, err
 			}
 
-			for _, name := range response.Words {
+			for _, name := range decrypted.Words {
 				if name.Text != "" {
 					return true, nil
 				}
-				if !name.Gone {
+				if isErased := name.Gone; !isErased {
 					return false, decider.Refuse("backup/keys-wrong", "folder", r.KeysDir)
 				}
 			}
@@ -137,7 +139,8 @@ func (r Restore) testDecryption(ctx context.Context, nc *nats.Conn, data backup.
 // encryptedNames returns the encrypted names of participants in a commit.
 func encryptedNames(commit *eventv1.Commit) (names []*peoplev1.SealedWords) {
 	for _, event := range commit.Events {
-		if name := cmp.Or(event.GetParticipantEnrolled().GetName(), event.GetParticipantNamed().GetName()); name != nil {
+		name := cmp.Or(event.GetParticipantEnrolled().GetName(), event.GetParticipantNamed().GetName())
+		if name != nil {
 			names = append(names, &peoplev1.SealedWords{Commit: commit.Id, Field: "name", Sealed: name})
 		}
 	}
@@ -151,10 +154,11 @@ func (r Restore) recordDrill(data backup.List, startedAt time.Time) error {
 		return nil
 	}
 
-	// A gateway without keys.db runs separately from the people service. Only a drill sees their backups together, so
-	// it also saves the time of the newest backup.
-	isSeparateGateway := !localfile.Exists(filepath.Join(dir, datadir.KeysPart))
-	if isSeparateGateway && r.Name == "" {
+	// If the gateway and the key database are in different folders, they may be backed up separately. Neither backup
+	// is then complete enough to record its own time, so the drill records it.
+	hasKeyDatabase := localfile.Exists(filepath.Join(dir, datadir.KeysPart))
+	testedNewestBackup := r.Name == ""
+	if !hasKeyDatabase && testedNewestBackup {
 		if err := monitor.LastBackup.WriteTime(dir, data.TakenAt); err != nil {
 			return err
 		}
@@ -163,11 +167,10 @@ func (r Restore) recordDrill(data backup.List, startedAt time.Time) error {
 	return monitor.LastDrill.WriteTime(dir, startedAt)
 }
 
-// createDrillFolder creates the temporary folder for a drill. The folder is inside the data folder, because the
-// service's user can write only there, or next to it if the data folder does not exist. Folders left by killed drills
-// are removed first, because they contain keys.
+// createDrillFolder creates the temporary folder for a drill (test restore). It first removes the folders that killed
+// drills left behind, because they contain keys.
 func createDrillFolder(dataDir string) (string, error) {
-	parent := dataDir
+	parent := dataDir // the service's user can write only there
 	if _, err := os.Stat(dataDir); errors.Is(err, fs.ErrNotExist) {
 		parent = filepath.Dir(dataDir)
 	}

@@ -35,16 +35,16 @@ func listKind(list backup.List) backupKind {
 	return kindData
 }
 
-// listsOfKind filters lists, keeping the backups of the wanted kind (data or keys) and the empty ones. If most backups
-// are of the other kind, the operator has swapped the two folders, and it returns an error. A minority is tolerated,
-// because earlier versions accepted swapped folders.
+// listsOfKind returns the backups that are of the wanted kind (data or keys) or empty. If most backups in dir are of
+// the other kind, it returns an error, because the operator has swapped the data and key folders.
 func listsOfKind(dir string, lists []backup.List, want backupKind) ([]backup.List, error) {
 	matching := slices.DeleteFunc(slices.Clone(lists), func(list backup.List) bool {
 		return listKind(list) != want && listKind(list) != kindUnknown
 	})
 
+	otherKindCount := len(lists) - len(matching)
 	switch {
-	case 2*len(matching) >= len(lists):
+	case otherKindCount <= len(matching): // tolerate some, because earlier versions accepted swapped folders
 		return matching, nil
 	case want == kindData:
 		return nil, decider.Refuse("backup/has-keys", "folder", dir)
@@ -53,8 +53,7 @@ func listsOfKind(dir string, lists []backup.List, want backupKind) ([]backup.Lis
 }
 
 // checkDestinations returns the backups that already exist in the two destination folders. It fails if the folders are
-// swapped or belong to another installation. It warns if the folder for data contains key backups, because that folder
-// may be archived for years.
+// swapped or belong to another installation.
 func (b Backup) checkDestinations(t *terminal.Terminal) ([]backup.List, error) {
 	dataLists, dataErr := backup.Read(b.DataBackupDir).Lists()
 	keysLists, keysErr := backup.Read(b.KeysDir).Lists()
@@ -71,18 +70,20 @@ func (b Backup) checkDestinations(t *terminal.Terminal) ([]backup.List, error) {
 		return nil, err
 	}
 
-	// Refuse a backup without the text keys, because a restore would choose it over older, complete backups.
+	// Refuse a backup without the database of encryption keys. A restore would choose it over older, complete backups.
 	lastBackupHadKeys := len(earlierKeys) > 0 && (&archive{list: earlierKeys[0]}).hasTextKeys()
-	needsTextKeys := len(b.DirsByService) > 0 || lastBackupHadKeys
-	if dir := b.DirOf(bus.People); needsTextKeys && !localfile.Exists(filepath.Join(dir, datadir.KeysPart)) {
-		return nil, decider.Refuse("backup/keys-elsewhere", "folder", dir)
+	expectsKeyDatabase := len(b.DirsByService) > 0 || lastBackupHadKeys
+	peopleDir := b.DirOf(bus.People)
+	if expectsKeyDatabase && !localfile.Exists(filepath.Join(peopleDir, datadir.KeysPart)) {
+		return nil, decider.Refuse("backup/keys-elsewhere", "folder", peopleDir)
 	}
 
 	if err := b.checkSameInstallation(earlierData, earlierKeys); err != nil {
 		return nil, err
 	}
 
-	if len(earlierData) < len(dataLists) {
+	dataFolderHasKeyBackups := len(earlierData) < len(dataLists)
+	if dataFolderHasKeyBackups { // a risk, because that folder may be archived for years
 		t.Warn("cli/backup-keys-in-record", "folder", b.DataBackupDir)
 	}
 

@@ -41,16 +41,19 @@ func (l Layout) Dirs() []string {
 // dirForFile returns the data folder of the service that owns a file. path is the file's path within a backup.
 func (l Layout) dirForFile(path string) string {
 	path = filepath.ToSlash(path)
-	switch part, _, _ := strings.Cut(path, "/"); {
-	case part == datadir.KeysFolder && path != signingKeyPath, part == datadir.AnswersFolder:
-		// The signing key is in the keys folder too, but belongs to the gateway.
+	if path == signingKeyPath { // it is in the keys folder, but belongs to the gateway
+		return l.DirOf(bus.Gateway)
+	}
+
+	switch topFolder, _, _ := strings.Cut(path, "/"); topFolder {
+	case datadir.KeysFolder, datadir.AnswersFolder:
 		return l.DirOf(bus.People)
-	case part == filepath.Dir(datadir.FeedsPart):
+	case filepath.Dir(datadir.FeedsPart):
 		return l.DirOf(bus.Feeds)
-	case part == datadir.FiguresFolder:
+	case datadir.FiguresFolder:
 		return l.DirOf(bus.Views)
 	}
-	return l.statusDir() // the gateway's folder
+	return l.DirOf(bus.Gateway)
 }
 
 // statusDir returns the folder in which the status page looks for the last backup and drill.

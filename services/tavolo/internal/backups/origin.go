@@ -23,8 +23,8 @@ import (
 // machine whose standby has taken over.
 
 const (
-	// leaderHeartbeatWait is how long to wait for this machine to show in its data folder that it is still the leader. A
-	// leader that is busy updating its standby can take that long.
+	// leaderHeartbeatWait is how long a backup waits for this machine's heartbeat, which shows that it is still the
+	// leader of a leader-standby pair. The heartbeat can take that long while the leader updates its standby.
 	leaderHeartbeatWait = 20 * time.Second
 	// leaderTimeout limits the request that checks whether any machine is currently the leader.
 	leaderTimeout = 3 * time.Second
@@ -47,20 +47,22 @@ func (b Backup) checkSameInstallation(dataLists, keysLists []backup.List) error 
 		return nil
 	}
 
-	key, err := os.ReadFile(filepath.Join(b.dirForFile(signingKeyPath), signingKeyPath))
+	signingKey, err := os.ReadFile(filepath.Join(b.dirForFile(signingKeyPath), signingKeyPath))
 	if err != nil { // either the gateway runs separately, or copying the key will report the error
 		return nil
 	}
-	if hash := sha256.Sum256(key); hex.EncodeToString(hash[:]) != installationID(keysLists[0]) {
+
+	hash := sha256.Sum256(signingKey) // an installation is identified by the hash of its signing key
+	if hex.EncodeToString(hash[:]) != installationID(keysLists[0]) {
 		return decider.Refuse("backup/other-installation", "folder", b.DataBackupDir, "keys", b.KeysDir)
 	}
 	return nil
 }
 
-// keysOfInstallation returns the key backups that come from the same installation as the data backup, or from an
-// unknown one. Earlier versions let two installations back up to the same folders.
+// keysOfInstallation filters out the key backups that are known to come from another installation than the data backup.
+// Earlier versions let two installations back up to the same folders.
 func keysOfInstallation(keysLists []backup.List, data backup.List) []backup.List {
-	pairedIndex := indexByName(keysLists, data.Name)
+	pairedIndex := indexByName(keysLists, data.Name) // the key backup that was made together with the data backup
 	if pairedIndex < 0 || installationID(keysLists[pairedIndex]) == "" {
 		return keysLists
 	}
@@ -74,11 +76,14 @@ func keysOfInstallation(keysLists []backup.List, data backup.List) []backup.List
 // isFormerLeader reports whether the other machine of a leader-standby pair has taken over from this one. The keys in
 // this machine's folder are then outdated.
 func (b Backup) isFormerLeader(ctx context.Context) bool {
-	hasStoppedLeading := func(wait time.Duration) bool {
-		return standby.HasStoppedLeading(ctx, b.DirOf(bus.People), wait)
+	const noWait = 0 // the first check only looks at the age of this machine's last heartbeat
+	dir := b.DirOf(bus.People)
+	if b.NATS == "" || !standby.HasStoppedLeading(ctx, dir, noWait) { // a pair needs an external NATS server
+		return false
 	}
-	// Check quickly first. Then wait and check again, because this machine may still be the leader and only busy.
-	return b.NATS != "" && hasStoppedLeading(0) && b.leaderResponds(ctx) && hasStoppedLeading(leaderHeartbeatWait)
+
+	// If a leader responds, it may still be this machine, only busy. Wait for its heartbeat before deciding.
+	return b.leaderResponds(ctx) && standby.HasStoppedLeading(ctx, dir, leaderHeartbeatWait)
 }
 
 // leaderResponds reports whether either machine of a leader-standby pair is running the services. It returns false if

@@ -73,7 +73,8 @@ func (r Restore) restoreToExternalNATS(
 func checkSigningKey(extractedDir string, secrets map[string]string) error {
 	restoredKey, err := os.ReadFile(filepath.Join(extractedDir, signingKeyPath))
 	configuredKey := secrets[natsconfig.SigningKey]
-	if err == nil && configuredKey != "" && configuredKey != strings.TrimSpace(string(restoredKey)) {
+	hasBothKeys := err == nil && configuredKey != ""
+	if hasBothKeys && configuredKey != strings.TrimSpace(string(restoredKey)) {
 		return decider.Refuse("backup/other-signing-key")
 	}
 	return nil
@@ -97,6 +98,7 @@ func (r Restore) appendLogs(
 		return 0, err
 	}
 
+	// Only a NATS server can read the extracted files, so start a temporary one on them.
 	localServer, err := bus.Start(bus.Options{StoreDir: storeDir, Temporary: true})
 	if err != nil {
 		return 0, err
@@ -115,13 +117,16 @@ func (r Restore) appendLogs(
 		return 0, err
 	}
 
-	for deadline := time.Now().Add(clusterStartTimeout); ; time.Sleep(clusterRetryPause) {
-		if serverOnlyCommits, err = target.Restore(ctx, source); !isTooFewServers(err) {
+	deadline := time.Now().Add(clusterStartTimeout)
+	for {
+		serverOnlyCommits, err = target.Restore(ctx, source)
+		if !isTooFewServers(err) {
 			return serverOnlyCommits, err
 		}
 		if time.Now().After(deadline) {
 			return 0, decider.Refuse("backup/servers-missing")
 		}
+		time.Sleep(clusterRetryPause) // a cluster that has just started may still be finding its servers
 	}
 }
 
@@ -160,7 +165,8 @@ func (r Restore) fillFolder(dir string, manifest *datadir.Manifest, archives ...
 	for _, source := range archives {
 		list := source.list
 		list.Files = slices.DeleteFunc(slices.Clone(list.Files), func(file backup.File) bool {
-			return r.dirForFile(file.Path) != dir || strings.HasPrefix(file.Path, datadir.LogFolder+"/")
+			belongsElsewhere := r.dirForFile(file.Path) != dir
+			return belongsElsewhere || strings.HasPrefix(file.Path, datadir.LogFolder+"/")
 		})
 		if err := source.store.Restore(list, stagingDir); err != nil {
 			return err
@@ -173,7 +179,8 @@ func (r Restore) fillFolder(dir string, manifest *datadir.Manifest, archives ...
 		logDir := filepath.Join(stagingDir, datadir.LogFolder)
 		err := errors.Join(
 			manifest.Write(filepath.Join(stagingDir, datadir.OutsideFile)),
-			os.Mkdir(logDir, 0o700), manifest.Write(filepath.Join(logDir, datadir.ManifestFile)),
+			os.Mkdir(logDir, 0o700),
+			manifest.Write(filepath.Join(logDir, datadir.ManifestFile)),
 		)
 		if err != nil {
 			return err
@@ -190,21 +197,21 @@ func SigningKey(keysDir string) (string, error) {
 		return "", err
 	}
 
-	list := lists[0]
-	list.Files = slices.DeleteFunc(list.Files, func(file backup.File) bool { return file.Path != signingKeyPath })
-	if len(list.Files) == 0 {
+	newest := lists[0]
+	newest.Files = slices.DeleteFunc(newest.Files, func(file backup.File) bool { return file.Path != signingKeyPath })
+	if len(newest.Files) == 0 {
 		return "", terminal.Refuse("cli/cluster-no-signing-key", "folder", keysDir)
 	}
 
-	dir, err := os.MkdirTemp("", restorePrefix)
+	tempDir, err := os.MkdirTemp("", restorePrefix)
 	if err != nil {
 		return "", err
 	}
-	defer removeRestored(dir)
+	defer removeRestored(tempDir)
 
-	if err := backup.Read(keysDir).Restore(list, dir); err != nil {
+	if err := backup.Read(keysDir).Restore(newest, tempDir); err != nil {
 		return "", err
 	}
-	key, err := os.ReadFile(filepath.Join(dir, signingKeyPath))
+	key, err := os.ReadFile(filepath.Join(tempDir, signingKeyPath))
 	return strings.TrimSpace(string(key)), err
 }

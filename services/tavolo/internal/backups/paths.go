@@ -34,16 +34,18 @@ func resolveLinks(path string) string {
 	return path
 }
 
-// explainPermission replaces a permission error with one that names the file, its owner and a chown command that fixes
-// it. If the file is inside one of folders, the command covers that whole folder. Other errors are returned unchanged.
+// explainPermission replaces a permission error with an error that names the file, its owner and a chown command that
+// fixes the problem. If the file is inside one of the given folders, the command covers that whole folder. Other errors
+// are returned unchanged.
 func explainPermission(err error, folders ...string) error {
 	var pathErr *fs.PathError
 	if !errors.Is(err, fs.ErrPermission) || !errors.As(err, &pathErr) {
 		return err
 	}
 
+	// If the file's owner cannot be read (Owner returns -1), use the nearest parent folder whose owner can.
 	path := pathErr.Path
-	for datadir.Owner(path) < 0 && path != filepath.Dir(path) { // go up until the owner is readable
+	for datadir.Owner(path) < 0 && path != filepath.Dir(path) {
 		path = filepath.Dir(path)
 	}
 
@@ -55,6 +57,7 @@ func explainPermission(err error, folders ...string) error {
 	}
 
 	user := datadir.UserName(os.Geteuid())
-	return decider.Refuse("backup/not-permitted", "file", path, "owner", datadir.UserName(datadir.Owner(path)),
-		"user", user, "command", "sudo chown -R "+user+" "+datadir.ShellQuote(chownTarget))
+	owner := datadir.UserName(datadir.Owner(path))
+	command := "sudo chown -R " + user + " " + datadir.ShellQuote(chownTarget)
+	return decider.Refuse("backup/not-permitted", "file", path, "owner", owner, "user", user, "command", command)
 }

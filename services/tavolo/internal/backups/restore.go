@@ -40,11 +40,12 @@ type Restore struct {
 	IsInstalled bool
 }
 
-// Run restores the backup.
+// Run restores the backup. It extracts and verifies the backup in a staging folder, moves the files into place, and
+// tells the operator how to start the server.
 func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	defer func() { err = explainPermission(err, append(r.Dirs(), r.DataBackupDir, r.KeysDir)...) }()
 
-	if r.NATS == "" && len(r.Dirs()) > 1 {
+	if r.NATS == "" && len(r.Dirs()) > 1 { // services with separate folders need an external NATS server
 		return terminal.Refuse("cli/restore-needs-nats")
 	}
 
@@ -78,7 +79,7 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
-	commits, workspaces := data.counts()
+	commits, workspaces := data.formatCounts()
 	_ = t.Say("cli/restore-done", "time", terminal.Minute(data.list.TakenAt), "folder", strings.Join(r.Dirs(), ", "),
 		"commits", commits, "workspaces", workspaces)
 	_ = t.Say("cli/backup-never-has")
@@ -103,7 +104,7 @@ func (r Restore) recordNewestBackup() error {
 }
 
 // prepareFolder creates the destination folder if needed, and removes the leftovers of a killed restore. It fails if
-// the folder is not empty. The checkpoints folder may stay, because it shows which commits the backup lacks.
+// the folder is not empty.
 func prepareFolder(dir string) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
@@ -120,7 +121,9 @@ func prepareFolder(dir string) error {
 			if err := removeRestored(filepath.Join(dir, name)); err != nil {
 				return err
 			}
-		case name != datadir.CheckpointsFolder && name != "lost+found": // lost+found exists on a separate disk
+		case name == datadir.CheckpointsFolder: // may stay, because it shows which commits the backup lacks
+		case name == "lost+found": // exists if the folder is a mount point
+		default:
 			return decider.Refuse("backup/folder-not-empty", "folder", dir)
 		}
 	}
@@ -146,16 +149,16 @@ func extract(data, keys *archive, dir string) error {
 		}
 	}
 
-	if len(data.list.Logs) == 0 {
+	if len(data.list.Logs) == 0 { // the backup has no event log
 		return nil
 	}
 
-	path := filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile)
+	manifestPath := filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile)
 	manifest := datadir.Manifest{Stopped: true, Logs: data.list.Logs, Parts: datadir.ExistingParts(dir)}
-	if original := datadir.ReadManifest(path); original != nil {
-		manifest.Unreadable = original.Unreadable // key losses that the operator has already accepted
+	if backedUpManifest := datadir.ReadManifest(manifestPath); backedUpManifest != nil {
+		manifest.Unreadable = backedUpManifest.Unreadable // key losses that the operator has already accepted
 	}
-	if err := manifest.Write(path); err != nil {
+	if err := manifest.Write(manifestPath); err != nil {
 		return err
 	}
 
@@ -169,8 +172,7 @@ func extract(data, keys *archive, dir string) error {
 	return err
 }
 
-// moveEntries moves all entries of sourceDir into targetDir, and gives them targetDir's owner. It moves the event log
-// last, so that a start recognizes an interrupted move as an incomplete folder.
+// moveEntries moves all entries of sourceDir into targetDir, and gives them targetDir's owner.
 func moveEntries(sourceDir, targetDir string) error {
 	if err := localfile.InheritOwner(sourceDir, targetDir); err != nil {
 		return err
@@ -181,9 +183,11 @@ func moveEntries(sourceDir, targetDir string) error {
 		return err
 	}
 
-	if i := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == datadir.LogFolder }); i >= 0 {
+	// Move the event log last. If the move is interrupted, the server then sees that the folder is incomplete.
+	logIndex := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == datadir.LogFolder })
+	if logIndex >= 0 {
 		last := len(entries) - 1
-		entries[i], entries[last] = entries[last], entries[i]
+		entries[logIndex], entries[last] = entries[last], entries[logIndex]
 	}
 
 	for _, entry := range entries {
@@ -203,32 +207,33 @@ func (r Restore) printNextStep(t *terminal.Terminal, restored backup.List) error
 		return err
 	}
 
-	acceptFlag := ""
+	hasLostCommits := false
 	if checkpoints != nil {
 		for workspace, checkpoint := range checkpoints.Of {
-			if checkpoint.Size > restored.Logs[workspace] {
-				acceptFlag = " --accept-lost-log"
+			if restoredCommits := restored.Logs[workspace]; checkpoint.Size > restoredCommits {
+				hasLostCommits = true
 			}
 		}
 	}
 
-	if r.IsInstalled {
-		if r.NATS != "" {
-			_ = t.Say("cli/restore-second-machine")
-		}
-		if acceptFlag != "" {
-			return t.Say("cli/restore-start-installed-with-loss")
-		}
-		return t.Say("cli/restore-start-installed")
+	hasExternalNATS := r.NATS != ""
+	if r.IsInstalled && hasExternalNATS {
+		_ = t.Say("cli/restore-second-machine")
 	}
 
 	switch {
-	case r.NATS != "" && acceptFlag != "":
+	case r.IsInstalled && hasLostCommits:
+		return t.Say("cli/restore-start-installed-with-loss")
+	case r.IsInstalled:
+		return t.Say("cli/restore-start-installed")
+	case hasExternalNATS && hasLostCommits:
 		return t.Say("cli/restore-start-services-with-loss")
-	case r.NATS != "":
+	case hasExternalNATS:
 		return t.Say("cli/restore-start-services")
+	case hasLostCommits:
+		return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir)+" --accept-lost-log")
 	}
-	return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir)+acceptFlag)
+	return t.Say("cli/restore-next-step", "arguments", datadir.ShellQuote(r.DataDir))
 }
 
 // removeRestored removes a temporary folder with an extracted backup. It overwrites the key files before deleting them.
