@@ -9,9 +9,10 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// actCmd implements `tavolo act`, which sends one API command to a running server as the operator. The same rules apply
-// as for any client, so the server rejects commands that only a participant may send.
+// actCmd implements `tavolo act`, which sends one API command to a running server as the operator. The server checks
+// permissions as for any client, so it rejects commands that only a participant may send.
 type actCmd struct {
+	// Act is the name of the API command to send.
 	Act    string   `arg:""`
 	Fields []string `arg:"" optional:"" name:"field=value" help:"help/act/fields"`
 	operatorFlags
@@ -22,9 +23,9 @@ func (c *actCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	switch {
 	case err != nil:
 		return err
-	case receipt.GetAwaitsAnswer(): // the command proposed to settle a dispute, and the other party must still answer
+	case receipt.GetAwaitsAnswer(): // the command was recorded only as a proposal; the other party of a dispute must agree
 		return t.Say("cli/act-proposed", "sequence", receipt.Sequence)
-	case receipt.Commits == 0:
+	case receipt.Commits == 0: // nothing was appended to the event log
 		return t.Say("cli/unchanged")
 	default:
 		return t.Say("cli/act-done", "sequence", receipt.Sequence)
@@ -35,7 +36,8 @@ func (c *actCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 // command adds the operator's explanation to such an entry.
 type explainCmd struct {
 	Workspace string `arg:"" help:"help/shared/workspace"`
-	// Because says what happened: the entry is a mistake, the missing events were recorded again, or they are lost.
+	// Because says what happened to the events that the restore entry reports as missing: none are missing ("mistake"),
+	// they were recorded again, or they are lost.
 	Because string `arg:"" enum:"mistake,recorded-again,lost"`
 	// Entry is the number of the restore entry to explain. 0 means the latest.
 	Entry uint64

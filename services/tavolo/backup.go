@@ -3,29 +3,27 @@ package main
 import (
 	"context"
 	"path/filepath"
-	"slices"
-	"strconv"
+
 	"strings"
 
 	"tavolo/services/tavolo/internal/backups"
-	"tavolo/services/tavolo/internal/node"
+
 	"tavolo/services/tavolo/internal/terminal"
 )
 
 // dataOfFlag defines --data-of, which gives the data folders of services that run separately.
 type dataOfFlag struct {
-	// DirsByServices maps a comma-separated list of service names to the data folder of those services.
+	// DirsByServices holds the values of --data-of. For example, "people,ballots" may map to "/srv/people".
 	DirsByServices map[string]string `name:"data-of" help:"help/layout/data-of" placeholder:"SERVICES=DIR"`
 }
 
 // layout returns the data folder of every service. Services that --data-of does not name use dataDir.
 func (f dataOfFlag) layout(dataDir string) (layout backups.Layout, err error) {
 	layout = backups.Layout{DataDir: dataDir, DirsByService: map[string]string{}}
-	for services, dir := range f.DirsByServices {
-		for service := range strings.SplitSeq(services, ",") {
-			if !slices.Contains(node.AllServices, service) {
-				return layout, terminal.Refuse("cli/serve-service-unknown",
-					"name", strconv.Quote(service), "names", strings.Join(node.AllServices, ", "))
+	for serviceList, dir := range f.DirsByServices {
+		for service := range strings.SplitSeq(serviceList, ",") {
+			if err := checkServiceName(service); err != nil {
+				return layout, err
 			}
 			if layout.DirsByService[service], err = filepath.Abs(dir); err != nil {
 				return layout, err
@@ -43,6 +41,7 @@ type layoutFlags struct {
 	NATSSecrets string `name:"nats-secrets" help:"help/layout/nats-secrets" type:"path"`
 }
 
+// layout returns where the installation stores its data: the services' data folders, and any external NATS server.
 func (f layoutFlags) layout(dataDir string) (backups.Layout, error) {
 	layout, err := f.dataOfFlag.layout(dataDir)
 	layout.NATS, layout.NATSSecrets = f.NATS, f.NATSSecrets
@@ -54,8 +53,8 @@ type backupCmd struct {
 	Data   string `default:"./tavolo-data" type:"path"`
 	To     string `required:"" type:"path"`
 	KeysTo string `name:"keys-to" required:"" type:"path"`
-	Keep   int    `default:"0"`
-	Drill  bool
+	Keep   int    `default:"0"` // how many backups to retain; 0 retains all
+	Drill  bool   // run a test restore after the backup
 	layoutFlags
 }
 
@@ -66,11 +65,15 @@ func (c *backupCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	backup := backups.Backup{Layout: layout, DataBackupDir: c.To, KeysDir: c.KeysTo, Keep: c.Keep, DrillFollows: c.Drill}
-	if err := backup.Run(ctx, t); err != nil || !c.Drill {
+	if err := backup.Run(ctx, t); err != nil {
 		return err
 	}
+	if !c.Drill { // a drill is a test restore of the new backup
+		return nil
+	}
 
-	return backups.Restore{Layout: layout, DataBackupDir: c.To, KeysDir: c.KeysTo}.Drill(ctx, t, version)
+	restore := backups.Restore{Layout: layout, DataBackupDir: c.To, KeysDir: c.KeysTo}
+	return restore.Drill(ctx, t, version)
 }
 
 // restoreCmd implements `tavolo restore`, which restores a backup into empty folders. With --drill it only tests that
@@ -80,8 +83,8 @@ type restoreCmd struct {
 	KeysFrom       string `name:"keys-from" required:"" type:"path"`
 	Data           string `default:"./tavolo-data" type:"path"`
 	Backup         string `placeholder:"NAME"`
-	WithoutAnswers bool   `name:"without-answers"`
-	Drill          bool
+	WithoutAnswers bool   `name:"without-answers"` // omit the answers to questionnaires that are still open
+	Drill          bool   // only test the backup, in a temporary folder
 	layoutFlags
 }
 
@@ -95,7 +98,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		Layout: layout, DataBackupDir: c.From, KeysDir: c.KeysFrom, Name: c.Backup, WithoutAnswers: c.WithoutAnswers,
 		IsInstalled: readInstallation()["TAVOLO_DATA"] == c.Data,
 	}
-	if c.Drill {
+	if c.Drill { // only test that the backup can be restored
 		return restore.Drill(ctx, t, version)
 	}
 	return restore.Run(ctx, t)

@@ -37,21 +37,22 @@ type benchCmd struct {
 }
 
 func (c *benchCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	if c.Child != "" {
+	if c.Child != "" { // a benchmark started this process to run one task
 		return bench.RunChild(ctx, benchProgram{}, c.Child, c.Dir, t.Out, t.Err)
 	}
 
-	figures, err := bench.Run(ctx, benchProgram{}, bench.Options{
+	options := bench.Options{
 		Rounds: c.Rounds, Dir: c.Dir, Only: c.Only, Year: c.Year, Page: c.Page, Commits: c.Commits, Small: c.Small,
-	}, t.Err)
+	}
+	measurements, err := bench.Run(ctx, benchProgram{}, options, t.Err)
 	if err != nil {
 		return err
 	}
 
 	if c.JSON {
-		return terminal.WriteJSON(t.Out, figures)
+		return terminal.WriteJSON(t.Out, measurements)
 	}
-	return bench.WriteTable(t.Out, figures, c.Rounds)
+	return bench.WriteTable(t.Out, measurements, c.Rounds)
 }
 
 // benchProgram lets package bench start Tavolo's services and import sample data, without importing package main.
@@ -73,14 +74,16 @@ func (benchProgram) StartUnlimited(ctx context.Context, dir string, progress io.
 	return startBenchNode(ctx, unlimitedOptions(dir, progress))
 }
 
-// unlimitedOptions returns the options for a temporary node whose gateway has practically no rate limits.
+// unlimitedOptions returns the options for a benchmark node whose gateway has practically no rate limits.
 func unlimitedOptions(dir string, progress io.Writer) node.Options {
 	const hugeBurst = 1e6
 	limits := gateway.DefaultLimits
 	limits.Edge.DeviceBurst, limits.Edge.DeviceQueryBurst, limits.Edge.Burst = hugeBurst, hugeBurst, hugeBurst
 
 	options := localOptions(dir, progress, node.AllServices...)
-	options.InMemory, options.Limits = true, &limits // unlike a temporary node, it signs checkpoints, which minutes show
+	options.Limits = &limits
+	// Allow a RAM disk. Temporary would allow it too, but disables the signed checkpoints that the minutes pages show.
+	options.InMemory = true
 	return options
 }
 
@@ -95,7 +98,8 @@ func (benchProgram) MemoryReleaseDelay() time.Duration { return node.MemoryRelea
 
 // RecordYear imports a year of sample data for many departments.
 func (benchProgram) RecordYear(ctx context.Context, nc *nats.Conn, year sample.Year, progress io.Writer) error {
-	_, err := importer.Importer{Conn: nc}.ImportYear(ctx, &terminal.Terminal{Out: io.Discard, Err: progress}, year)
+	progressOnly := &terminal.Terminal{Out: io.Discard, Err: progress}
+	_, err := importer.Importer{Conn: nc}.ImportYear(ctx, progressOnly, year)
 	return err
 }
 
@@ -103,13 +107,15 @@ func (benchProgram) RecordYear(ctx context.Context, nc *nats.Conn, year sample.Y
 func (benchProgram) RecordHistory(
 	ctx context.Context, nc *nats.Conn, history sample.History, progress io.Writer,
 ) error {
-	_, err := importer.Importer{Conn: nc}.ImportHistory(ctx, &terminal.Terminal{Out: io.Discard, Err: progress}, history)
+	progressOnly := &terminal.Terminal{Out: io.Discard, Err: progress}
+	_, err := importer.Importer{Conn: nc}.ImportHistory(ctx, progressOnly, history)
 	return err
 }
 
 // Evaluate runs the queries of an export for all departments.
 func (benchProgram) Evaluate(ctx context.Context, nc *nats.Conn) (*export.Evaluation, error) {
-	return (&scopeFlags{Who: evidence.Strict}).evaluate(ctx, apiclient.OverNATS(nc))
+	defaultScope := &scopeFlags{Who: evidence.Strict} // the narrow definition of "service users"
+	return defaultScope.evaluate(ctx, apiclient.OverNATS(nc))
 }
 
 // benchNode adapts node.Node to the interface bench.Node.

@@ -22,9 +22,11 @@ type verifyCmd struct {
 	File string `arg:""`
 	// Earlier is a file with an older checkpoint, which the event log in File must continue.
 	Earlier string `placeholder:"FILE"`
-	Key     string `placeholder:"tavolo+…"`
+	// Key is the public key to trust. If it is empty, the key in the earlier file is used, or else the key in File.
+	Key string `placeholder:"tavolo+…"`
 }
 
+// Run verifies the signed checkpoints of the event log in c.File, and prints what they prove.
 func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
 	var earlier history.Found
 	if c.Earlier != "" {
@@ -43,21 +45,15 @@ func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
 	commits, signedAt := countCommits(current.Checkpoint.Size), terminal.Minute(current.Checkpoint.At)
 	switch {
 	case c.Earlier != "":
-		// Check that the current log begins with the commits that the earlier checkpoints cover.
-		checkpoints := earlier.Of(workspace)
-		if len(checkpoints) == 0 { // the files are from different workspaces; Begins returns the error for that
-			return current.Begins(earlier.Checkpoint.Checkpoint)
-		}
-		if err := current.BeginsWith(checkpoints); err != nil {
+		lastEarlier, err := checkContinues(current, earlier)
+		if err != nil {
 			return err
 		}
-
-		newest := slices.MaxFunc(checkpoints, func(a, b history.Signed) int { return cmp.Compare(a.Size, b.Size) })
 		_ = t.Say("cli/verify-continues", "workspace", workspace, "commits", commits, "time", signedAt,
-			"earlier_commits", countCommits(newest.Size), "earlier_time", terminal.Minute(newest.At))
+			"earlier_commits", countCommits(lastEarlier.Size), "earlier_time", terminal.Minute(lastEarlier.At))
 	case current.Whole(): // the file has the hashes of all commits
 		_ = t.Say("cli/verify-complete", "workspace", workspace, "commits", commits, "time", signedAt)
-	default:
+	default: // the file has only checkpoints
 		for _, checkpoint := range current.All {
 			_ = t.Say("cli/verify-genuine", "time", terminal.Minute(checkpoint.At),
 				"workspace", checkpoint.Workspace, "commits", countCommits(checkpoint.Size))
@@ -65,40 +61,53 @@ func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
 		_ = t.Say("cli/verify-keep-file", "file", datadir.ShellQuote(c.File))
 	}
 
-	for _, restore := range current.Restores {
+	for _, restore := range current.Restores { // the times that the log was restored from a backup
 		_ = t.Say("cli/verify-restored", "time", terminal.Minute(restore.At), "commits", countCommits(restore.Kept))
 		if restore.Explanation != "" {
 			_ = t.Say("cli/verify-explanation", "explanation", terminal.Sentence("restore_explanation/"+restore.Explanation))
 		}
 	}
 
-	if trustedKey == "" {
+	if trustedKey == "" { // the key came from the file itself, so the user must check it
 		return t.Say("cli/verify-compare-key", "key", current.Key)
 	}
 	return nil
 }
 
+// checkContinues returns an error unless the event log in the current file begins with the commits that the earlier
+// file's checkpoints cover. It returns the earlier checkpoint that covers the most commits.
+func checkContinues(current, earlier history.Found) (history.Signed, error) {
+	earlierCheckpoints := earlier.Of(current.Checkpoint.Workspace)
+	if len(earlierCheckpoints) == 0 {
+		// The files are from different workspaces. Begins is called only to obtain the error for that.
+		return history.Signed{}, current.Begins(earlier.Checkpoint.Checkpoint)
+	}
+
+	bySize := func(a, b history.Signed) int { return cmp.Compare(a.Size, b.Size) }
+	return slices.MaxFunc(earlierCheckpoints, bySize), current.BeginsWith(earlierCheckpoints)
+}
+
 // countCommits formats n with the translated noun, as in "3 commits".
 func countCommits(n uint64) string { return terminal.Count("cli/n-commits", int(n)) }
 
-// readCheckpoints returns the checkpoints in a file, after verifying their signatures with the public key. If key is
+// readCheckpoints returns the checkpoints in a file, after verifying their signatures with publicKey. If publicKey is
 // empty, it uses the key that the file contains.
-func readCheckpoints(name, key string) (history.Found, error) {
-	data, err := localfile.Read(name)
+func readCheckpoints(path, publicKey string) (history.Found, error) {
+	data, err := localfile.Read(path)
 	if err != nil {
 		return history.Found{}, err
 	}
 
-	found, err := history.Find(data, key)
-	if decider.CodeOf(err) == history.CodeNoCheckpoint {
-		return found, decider.Refuse(history.CodeNoCheckpoint, "file", name)
+	checkpoints, err := history.Find(data, publicKey)
+	if decider.CodeOf(err) == history.CodeNoCheckpoint { // add the file name to the error
+		return checkpoints, decider.Refuse(history.CodeNoCheckpoint, "file", path)
 	}
 
-	return found, err
+	return checkpoints, err
 }
 
-// maxWitnessBytes limits the size of a file of checkpoint histories that departments exchange, and of each history in
-// it. It is enough for the hashes of five million commits.
+// maxWitnessBytes limits the size of the checkpoint histories that `tavolo witness` downloads or reads. It is enough
+// for the hashes of five million commits.
 const maxWitnessBytes = 256 << 20
 
 // witnessCmd implements `tavolo witness`. Another department (the witness) stores this department's signed checkpoints,
@@ -125,10 +134,10 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	var content strings.Builder
-	archive := zip.NewWriter(&content)
+	var zipBytes strings.Builder
+	archive := zip.NewWriter(&zipBytes)
 	for _, workspace := range workspaces {
-		data, err := c.server().Download(ctx, "/v1/workspaces/"+workspace.Id+"/export/history.txt", maxWitnessBytes)
+		historyText, err := c.server().Download(ctx, "/v1/workspaces/"+workspace.Id+"/export/history.txt", maxWitnessBytes)
 		if err != nil {
 			return err
 		}
@@ -137,7 +146,7 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		if err != nil {
 			return err
 		}
-		if _, err := entry.Write(data); err != nil {
+		if _, err := entry.Write(historyText); err != nil {
 			return err
 		}
 	}
@@ -145,7 +154,7 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := archive.Close(); err != nil {
 		return err
 	}
-	if err := localfile.WritePublic(c.File, content.String()); err != nil {
+	if err := localfile.WritePublic(c.File, zipBytes.String()); err != nil {
 		return err
 	}
 
@@ -161,6 +170,7 @@ type witnessKeepCmd struct {
 	AfterRestore bool `name:"after-restore"`
 }
 
+// Run stores the checkpoint histories that another department sent. It fails if a history contradicts the stored one.
 func (c *witnessKeepCmd) Run(t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
@@ -171,51 +181,53 @@ func (c *witnessKeepCmd) Run(t *terminal.Terminal) error {
 		return err
 	}
 
-	dir := filepath.Join(c.Data, datadir.WitnessFolder)
+	witnessDir := filepath.Join(c.Data, datadir.WitnessFolder)
 	var divergedErr error
-	for _, data := range histories {
-		witnessed, extended, err := history.Keep(dir, data, c.AfterRestore)
+	for _, received := range histories {
+		stored, extended, err := history.Keep(witnessDir, received, c.AfterRestore)
+		conflictingFile := stored.Other // a received history that contradicts the stored checkpoints, saved as evidence
 		var refusal *decider.Refusal
 		switch {
-		case witnessed.Other != "" && errors.As(err, &refusal): // the new history contradicts the stored checkpoints
-			t.Warn("cli/witness-diverged", "workspace", witnessed.Workspace, "reason", terminal.Explain(refusal))
+		case conflictingFile != "" && errors.As(err, &refusal):
+			t.Warn("cli/witness-diverged", "workspace", stored.Workspace, "reason", terminal.Explain(refusal))
 			t.Warn("cli/witness-how-to-prove",
-				"file", datadir.ShellQuote(witnessed.Other), "earlier", datadir.ShellQuote(witnessed.File))
-			divergedErr = terminal.Refuse("cli/witness-refused")
+				"file", datadir.ShellQuote(conflictingFile), "earlier", datadir.ShellQuote(stored.File))
+			divergedErr = terminal.Refuse("cli/witness-refused") // continue with the other workspaces
 		case err != nil:
 			return err
 		case extended:
-			_ = t.Say("cli/witness-extended", "workspace", witnessed.Workspace,
-				"commits", countCommits(witnessed.Newest.Size), "time", terminal.Minute(witnessed.Newest.At))
+			_ = t.Say("cli/witness-extended", "workspace", stored.Workspace,
+				"commits", countCommits(stored.Newest.Size), "time", terminal.Minute(stored.Newest.At))
 		default:
-			_ = t.Say("cli/witness-unchanged", "workspace", witnessed.Workspace, "time", terminal.Minute(witnessed.Newest.At))
+			_ = t.Say("cli/witness-unchanged", "workspace", stored.Workspace, "time", terminal.Minute(stored.Newest.At))
 		}
 	}
 
-	return errors.Join(divergedErr, localfile.InheritOwner(dir, c.Data))
+	return errors.Join(divergedErr, localfile.InheritOwner(witnessDir, c.Data))
 }
 
 // readHistories reads a file that `tavolo witness write` created, and returns the checkpoint history of each workspace
 // in it.
-func readHistories(name string) ([][]byte, error) {
-	data, err := localfile.Read(name)
+func readHistories(path string) ([][]byte, error) {
+	data, err := localfile.Read(path)
 	if err != nil {
 		return nil, err
 	}
 
-	histories, err := history.Parts(data, maxWitnessBytes)
+	histories, err := history.Parts(data, maxWitnessBytes) // unpacks the ZIP file
 	if err == nil && len(histories) == 0 {
-		return nil, decider.Refuse(history.CodeNoCheckpoint, "file", name)
+		return nil, decider.Refuse(history.CodeNoCheckpoint, "file", path)
 	}
 
 	return histories, err
 }
 
-// witnessListCmd lists the other departments whose checkpoints this installation stores.
+// witnessListCmd implements `tavolo witness list`, which lists the checkpoints that are stored for other departments.
 type witnessListCmd struct {
 	Data string `default:"./tavolo-data" type:"path"`
 }
 
+// Run lists the event logs of other departments whose checkpoints this installation stores as their witness.
 func (c *witnessListCmd) Run(t *terminal.Terminal) error {
 	witnessedLogs, err := history.ReadKept(filepath.Join(c.Data, datadir.WitnessFolder))
 	if err != nil {
@@ -229,8 +241,8 @@ func (c *witnessListCmd) Run(t *terminal.Terminal) error {
 	for _, witnessed := range witnessedLogs {
 		_ = t.Say("cli/witness-line", "workspace", witnessed.Workspace,
 			"commits", countCommits(witnessed.Newest.Size), "time", terminal.Minute(witnessed.Newest.At), "file", witnessed.File)
-		if witnessed.Other != "" { // Other is a received file that contradicts the stored checkpoints
-			_ = t.Say("cli/witness-line-diverged", "file", witnessed.Other)
+		if conflictingFile := witnessed.Other; conflictingFile != "" { // it contradicts the stored checkpoints
+			_ = t.Say("cli/witness-line-diverged", "file", conflictingFile)
 		}
 	}
 

@@ -31,26 +31,27 @@ func (c *doctorCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	server := c.server()
-	server.DataDir = layout.DirOf(bus.Gateway)
+	server.DataDir = layout.DirOf(bus.Gateway) // has the server's address and the operator's token
 
-	findings := doctor.Doctor{
+	examiner := doctor.Doctor{
 		Layout: layout, Server: server, SMTPUser: serviceVariable(c.Data, "TAVOLO_SMTP_USER"),
 		SMTPPassword: serviceVariable(c.Data, "TAVOLO_SMTP_PASSWORD"),
-	}.Examine(ctx)
+	}
+	findings := examiner.Examine(ctx)
 
-	problems, table := 0, terminal.NewTable(t.Out)
+	problemCount, table := 0, terminal.NewTable(t.Out)
 	for _, finding := range findings {
 		_, _ = fmt.Fprintf(table, "%s\t%s\n", terminal.Text(levelLabelKeys[finding.Level]), finding.Text)
 		if finding.Level == doctor.Problem {
-			problems++
+			problemCount++
 		}
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
 
-	if problems > 0 {
-		return terminal.Fail("cli/doctor-problems", "n", problems)
+	if problemCount > 0 {
+		return terminal.Fail("cli/doctor-problems", "n", problemCount)
 	}
 	return t.Say("cli/doctor-fine")
 }

@@ -27,16 +27,18 @@ type retentionCmd struct {
 	operatorFlags
 }
 
+// Run previews a retention period, or sets it if a legal basis is given. Unless it previews, it prints all periods.
 func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	kind := eventv1.PersonalData(eventv1.PersonalData_value["PERSONAL_DATA_"+strings.ToUpper(c.What)])
+	enumName := "PERSONAL_DATA_" + strings.ToUpper(c.What)
+	kind := eventv1.PersonalData(eventv1.PersonalData_value[enumName]) // unspecified if no kind of data was given
 	request := &apiv1.GetRetentionRequest{Workspace: c.Workspace, Data: kind, Months: c.Months}
 
-	// With a legal basis, set the new period. Without one, the query below only previews it.
 	if c.What != "" && c.Basis != "" {
-		receipt := &commandv1.Receipt{}
-		err := c.server().Call(ctx, apiv1connect.WorkspaceServiceStateRetentionProcedure, &commandv1.StateRetention{
+		setPeriod := &commandv1.StateRetention{
 			Workspace: c.Workspace, Data: kind, Months: c.Months, Basis: importer.ClearText(c.Basis),
-		}, receipt)
+		}
+		receipt := &commandv1.Receipt{}
+		err := c.server().Call(ctx, apiv1connect.WorkspaceServiceStateRetentionProcedure, setPeriod, receipt)
 		if err != nil {
 			return err
 		}
@@ -55,12 +57,17 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return t.Say("cli/retention-preview", "due", preview.Due, "time", terminal.Minute(preview.BeginsAt.AsTime()))
 	}
 
-	for _, rule := range retention.Rules {
-		_, name := catalogue.Coded(rule.Data)
+	return printRetentionRules(t, retention.Rules)
+}
+
+// printRetentionRules prints how long each kind of personal data is kept, and how many items were already deleted.
+func printRetentionRules(t *terminal.Terminal, rules []*apiv1.RetentionRule) (err error) {
+	for _, rule := range rules {
+		_, kindName := catalogue.Coded(rule.Data) // for example "documents"
 		if rule.Months == 0 {
-			err = t.Say("cli/retention-unlimited", "kind", name, "deleted", rule.Gone)
+			err = t.Say("cli/retention-unlimited", "kind", kindName, "deleted", rule.Gone)
 		} else {
-			err = t.Say("cli/retention-limited", "kind", name, "months", rule.Months, "basis", rule.Basis,
+			err = t.Say("cli/retention-limited", "kind", kindName, "months", rule.Months, "basis", rule.Basis,
 				"time", terminal.Minute(rule.BeginsAt.AsTime()), "due", rule.Due, "deleted", rule.Gone)
 		}
 		if err != nil {
@@ -78,7 +85,7 @@ type forgetCmd struct {
 	Initiative string `arg:""`
 	Person     string `arg:""`
 	Reason     string `required:""`
-	AtOnce     bool   `name:"at-once"`
+	AtOnce     bool   `name:"at-once"` // erase now, without the period in which the person can cancel
 	operatorFlags
 }
 
@@ -91,11 +98,11 @@ func (c *forgetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	erasure := &apiv1.ForgetPersonResponse{}
-	err = c.server().Call(ctx, apiv1connect.AccountServiceForgetPersonProcedure, &apiv1.ForgetPersonRequest{
+	request := &apiv1.ForgetPersonRequest{
 		Workspace: c.Workspace, Initiative: c.Initiative, Participant: pseudonym, Reason: c.Reason, AtOnce: c.AtOnce,
-	}, erasure)
-	if err != nil {
+	}
+	erasure := &apiv1.ForgetPersonResponse{}
+	if err := c.server().Call(ctx, apiv1connect.AccountServiceForgetPersonProcedure, request, erasure); err != nil {
 		return err
 	}
 
@@ -137,8 +144,9 @@ func (c *forgetCmd) findParticipant(ctx context.Context, id string) (pseudonym s
 	}
 
 	for _, member := range initiative.Participants {
-		if member.Participant == id || member.Ref != "" && member.Ref == id {
-			return member.Participant, member.Forgotten, nil
+		matchesShortID := member.Ref != "" && member.Ref == id
+		if pseudonym := member.Participant; pseudonym == id || matchesShortID {
+			return pseudonym, member.Forgotten, nil
 		}
 	}
 

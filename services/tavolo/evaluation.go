@@ -29,12 +29,14 @@ type reportCmd struct {
 }
 
 func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	if c.Format == "table" && !c.Full && !c.All {
+	wantsSummaryPage := c.Format == "table" && !c.Full && !c.All
+	if wantsSummaryPage {
 		return c.withClient(ctx, t, func(client apiclient.Client) error {
-			return printer.SummaryPage{
+			page := printer.SummaryPage{
 				Queries: client.Queries, Server: c.Server, Workspace: c.Workspace, Period: c.period(),
 				From: c.From.urlValue(), To: c.To.urlValue(), AsOf: c.AsOf.urlValue(), KnownAt: c.KnownAt.urlValue(),
-			}.Print(ctx, t.Out)
+			}
+			return page.Print(ctx, t.Out)
 		})
 	}
 
@@ -48,7 +50,7 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	case err != nil:
 		return err
 	case c.Format == "json":
-		return report.WriteMessages(t.Out)
+		return report.WriteMessages(t.Out) // the API's responses as JSON
 	case c.Format == "document":
 		return report.WriteDocument(t.Out)
 	default:
@@ -64,8 +66,9 @@ func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report
 		return report, err
 	}
 
-	request := &apiv1.GetFiguresRequest{Workspace: report.Departments.Rows[0].Key, Period: c.period()}
-	request.Period.AsOf = report.Departments.AsOf
+	departmentID := report.Departments.Rows[0].Key
+	request := &apiv1.GetFiguresRequest{Workspace: departmentID, Period: c.period()}
+	request.Period.AsOf = report.Departments.AsOf // both queries must describe the same moment
 	report.Figures, err = client.GetFigures(ctx, request)
 	return report, err
 }
@@ -75,7 +78,7 @@ type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
 	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots" default:"roles"`
-	Labels bool   `negatable:"" default:"true"`
+	Labels bool   `negatable:"" default:"true"` // write words instead of codes in xlsx and csv-it files
 	// NoPeople omits all counts of people.
 	NoPeople bool
 	Out      string `short:"o"`
@@ -83,7 +86,7 @@ type exportCmd struct {
 
 func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var evaluation *export.Evaluation
-	var votes *export.Published // for Popolo only
+	var votes *export.Published // set only for Popolo, a JSON standard for votes
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
 		if evaluation, err = c.evaluate(ctx, client); err != nil {
 			return err
@@ -91,8 +94,8 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 		evaluation.WithoutPeople = c.NoPeople
 		if c.Format == "popolo" {
-			advance := t.ShowProgress("votes", len(evaluation.Roles.Decisions))
-			if votes, err = export.Votes(ctx, client.Queries, evaluation, advance); err != nil {
+			advanceProgressBar := t.ShowProgress("votes", len(evaluation.Roles.Decisions))
+			if votes, err = export.Votes(ctx, client.Queries, evaluation, advanceProgressBar); err != nil {
 				return err
 			}
 		}
@@ -107,13 +110,13 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return c.write(t.Out, evaluation, votes)
 	}
 
-	name := cmp.Or(c.Out, c.defaultName())
-	write := func(file *os.File) error { return c.write(file, evaluation, votes) }
-	if err := atomicfile.WriteFunc(name, write); err != nil {
+	fileName := cmp.Or(c.Out, c.defaultName())
+	writeFile := func(file *os.File) error { return c.write(file, evaluation, votes) }
+	if err := atomicfile.WriteFunc(fileName, writeFile); err != nil {
 		return err
 	}
 
-	_, err = fmt.Fprintf(t.Out, "%s: %s, %s.\n", name,
+	_, err = fmt.Fprintf(t.Out, "%s: %s, %s.\n", fileName,
 		terminal.Count("cli/n-decisions", len(evaluation.Roles.Decisions)),
 		terminal.Count("cli/n-departments", len(evaluation.Departments.Rows)))
 	return err
@@ -121,21 +124,23 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 // defaultName returns the output file name that is used without --out.
 func (c *exportCmd) defaultName() string {
-	return map[string]string{
+	fileNameByFormat := map[string]string{
 		"sav": "tavolo-" + c.Table + ".sav", "csv": "tavolo-" + c.Table + ".csv", "csv-it": "tavolo-" + c.Table + ".csv",
 		"xlsx": "tavolo.xlsx", "zip": "tavolo-data.zip", "popolo": "tavolo-votes.json",
-	}[c.Format]
+	}
+	return fileNameByFormat[c.Format]
 }
 
 // write writes the export to w in the format that --format selects.
 func (c *exportCmd) write(w io.Writer, evaluation *export.Evaluation, votes *export.Published) error {
 	lang := terminal.Language()
-	document := evaluation.DocumentOf(c.Table)
-	table := &document.Tables[0]
+	// SPSS and CSV files contain only the table that --table selects. Excel and ZIP files contain all tables.
+	oneTableDocument := evaluation.DocumentOf(c.Table)
+	table := &oneTableDocument.Tables[0]
 
 	switch c.Format {
 	case "sav":
-		return export.WriteSAV(w, table, lang, document.At)
+		return export.WriteSAV(w, table, lang, oneTableDocument.At)
 	case "xlsx":
 		return export.WriteXLSX(w, evaluation.Document(), lang, c.Labels)
 	case "csv":
@@ -144,23 +149,27 @@ func (c *exportCmd) write(w io.Writer, evaluation *export.Evaluation, votes *exp
 		return export.CSV{Spreadsheet: true, Labels: c.Labels, Lang: export.Italian}.Write(w, table)
 	case "zip":
 		return export.WritePackage(w, evaluation.Document(), lang)
-	default:
+	default: // "popolo"
 		return export.WritePopolo(w, votes)
 	}
 }
 
-// applyDisclosureControl decides which counts of people an export may contain, given the counts that were published
-// before. It records the newly published counts in the data folder.
+// applyDisclosureControl decides which counts of people an export may contain, because comparing it with earlier
+// exports could identify a person. It records the newly published counts in the data folder.
 func (c *exportCmd) applyDisclosureControl(
 	ctx context.Context, t *terminal.Terminal, evaluation *export.Evaluation, votes *export.Published,
 ) error {
-	containsCountsOfPeople := c.Format == "xlsx" || c.Format == "zip" || c.Format == "popolo" || c.Table == "findings"
+	// Only the table of findings and the votes (format "popolo") contain counts of people.
+	exportsAllTables := c.Format == "xlsx" || c.Format == "zip"
+	containsCountsOfPeople := exportsAllTables || c.Format == "popolo" || c.Table == "findings"
 	if !containsCountsOfPeople {
 		return nil
 	}
 
 	// The API does not tell what a remote server has already published, so withhold all counts in that case.
-	if isRemote := c.Server != "" && !localfile.Exists(c.Data); isRemote || c.NoPeople {
+	// Findings show no counts unless Release allows them, but votes must have their totals removed.
+	isRemote := c.Server != "" && !localfile.Exists(c.Data)
+	if isRemote || c.NoPeople {
 		if votes != nil {
 			votes.Withhold()
 		}
@@ -170,16 +179,16 @@ func (c *exportCmd) applyDisclosureControl(
 		return nil
 	}
 
-	store, err := releases.Open(c.Data)
+	publishedCounts, err := releases.Open(c.Data)
 	if err != nil {
 		return err
 	}
 
 	if votes != nil { // a file of votes contains no findings
-		err = votes.Release(ctx, store)
+		err = votes.Release(ctx, publishedCounts)
 	} else {
-		err = evaluation.Release(ctx, store)
+		err = evaluation.Release(ctx, publishedCounts)
 	}
 
-	return errors.Join(err, store.Close())
+	return errors.Join(err, publishedCounts.Close())
 }

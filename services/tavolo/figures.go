@@ -30,32 +30,32 @@ type figuresWriteCmd struct {
 }
 
 func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	secret, err := localfile.Read(filepath.Join(c.Data, datadir.KeysFolder, datadir.SigningKeyFile))
+	keyText, err := localfile.Read(filepath.Join(c.Data, datadir.KeysFolder, datadir.SigningKeyFile))
 	if err != nil {
 		return err
 	}
 
-	key, err := history.ReadKey(string(secret))
+	signingKey, err := history.ReadKey(string(keyText))
 	if err != nil {
 		return err
 	}
 
-	figures, err := c.server().CollectFigures(ctx, c.Without)
+	figures, err := c.server().CollectFigures(ctx, c.Without) // the statistics of all departments not in --without
 	if err != nil {
 		return err
 	}
 
-	signed, err := figurefiles.Sign(figures, key)
+	signedFile, err := figurefiles.Sign(figures, signingKey)
 	if err != nil {
 		return err
 	}
 
-	if err := localfile.WritePublic(c.File, signed); err != nil {
+	if err := localfile.WritePublic(c.File, signedFile); err != nil {
 		return err
 	}
 
-	return t.Say("cli/figures-written",
-		"file", c.File, "workspaces", terminal.Count("cli/n-workspaces", len(figures.Departments)), "key", key.Public())
+	workspaceCount := terminal.Count("cli/n-workspaces", len(figures.Departments))
+	return t.Say("cli/figures-written", "file", c.File, "workspaces", workspaceCount, "key", signingKey.Public())
 }
 
 // figuresReadCmd verifies another server's file of figures and stores it in the data folder.
@@ -71,20 +71,20 @@ func (c *figuresReadCmd) Run(t *terminal.Terminal) error {
 	}
 
 	// An oversized file is cut off, and then fails the signature check.
-	signed, err := localfile.ReadAtMost(c.File, figurefiles.MaxBytes)
+	signedFile, err := localfile.ReadAtMost(c.File, figurefiles.MaxBytes)
 	if err != nil {
 		return err
 	}
 
-	dir := filepath.Join(c.Data, datadir.FiguresFolder)
-	figures, err := figurefiles.Receive(dir, string(signed), c.Key, time.Now())
+	figuresDir := filepath.Join(c.Data, datadir.FiguresFolder)
+	figures, err := figurefiles.Receive(figuresDir, string(signedFile), c.Key, time.Now()) // verifies and stores it
 	if err != nil {
 		return err
 	}
 
 	for _, department := range figures.Departments {
-		// A department that has a read model here is hosted by this server.
-		if localfile.Exists(filepath.Join(c.Data, "views", department.ID+".db")) {
+		isHostedHere := localfile.Exists(filepath.Join(c.Data, "views", department.ID+".db"))
+		if isHostedHere {
 			_ = t.Say("cli/figures-own-department", "workspace", department.ID)
 		} else {
 			_ = t.Say("cli/figures-received", "workspace", department.ID, "time", terminal.Minute(figures.AsOf))
@@ -94,5 +94,5 @@ func (c *figuresReadCmd) Run(t *terminal.Terminal) error {
 		_ = t.Say("cli/figures-empty")
 	}
 
-	return localfile.InheritOwner(dir, c.Data)
+	return localfile.InheritOwner(figuresDir, c.Data)
 }

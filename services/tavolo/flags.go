@@ -41,19 +41,22 @@ type sourceFlags struct {
 	Token  string `help:"help/source/token"`
 }
 
-// localGCPercent is the GOGC value for a command that opens a data folder itself. Such a command ends while NATS still
-// caches up to 4 MiB of each event log, so its heap is large. With this value, an export of 61 departments peaks at 330
+// localGCPercent is the GOGC value for a CLI command that opens a data folder itself. Its heap is large, because the
+// embedded NATS server caches up to 4 MiB of each event log. With this value, an export of 61 departments peaks at 330
 // MB instead of 540 MB, for a tenth more CPU time.
 const localGCPercent = 50
 
-// usesServer reports whether the command must call a running server instead of opening the data folder. That is so if
-// --server is given. It is also so if the installed service is using the folder, or keeps its event log on an external
-// NATS server.
+// usesServer reports whether the command must call a running server instead of opening the data folder itself.
 func (f sourceFlags) usesServer() bool {
-	installed := readInstallation()
-	isInstalled := f.Data == installed["TAVOLO_DATA"]
-	hasExternalNATS := installed["TAVOLO_NATS"] != ""
-	return f.Server != "" || (isInstalled && (hasExternalNATS || apiclient.IsListening(f.Data)))
+	if f.Server != "" {
+		return true
+	}
+
+	// The systemd service's folder cannot be opened while the service runs, or if its event log is stored elsewhere.
+	serviceSettings := readInstallation()
+	isServiceFolder := f.Data == serviceSettings["TAVOLO_DATA"]
+	hasExternalNATS := serviceSettings["TAVOLO_NATS"] != ""
+	return isServiceFolder && (hasExternalNATS || apiclient.IsListening(f.Data))
 }
 
 // withClient calls use with an API client. The client talks to a running server, or to services that withClient starts
@@ -65,12 +68,14 @@ func (f sourceFlags) withClient(ctx context.Context, t *terminal.Terminal, use f
 	return f.withClientCreatingFolder(ctx, t, use)
 }
 
-// withClientCreatingFolder is like withClient, but creates the data folder if it is missing.
+// withClientCreatingFolder calls use with an API client. The client talks to a running server, or else to services that
+// run on the data folder for the duration of the call. A missing data folder is created.
 func (f sourceFlags) withClientCreatingFolder(
 	ctx context.Context, t *terminal.Terminal, use func(apiclient.Client) error,
 ) error {
 	if f.usesServer() {
-		client, err := apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}.Client()
+		server := apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}
+		client, err := server.Client()
 		if err != nil {
 			return err
 		}
@@ -104,19 +109,20 @@ type scopeFlags struct {
 	Origin    string      `help:"help/scope/origin" enum:"all,held-here,written-later" default:"all"`
 }
 
-// origins maps the values of --origin to the API's filter, which separates meetings held in Tavolo from those recorded
-// afterwards.
-var origins = map[string]apiv1.Origin{
+// originsByName maps the values of --origin to the API's filter. The filter selects either the meetings held in Tavolo
+// or the meetings recorded afterwards.
+var originsByName = map[string]apiv1.Origin{
 	"held-here": apiv1.Origin_ORIGIN_HELD_HERE, "written-later": apiv1.Origin_ORIGIN_WRITTEN_LATER,
 }
 
-// period converts the flags to the API's period. Dates are interpreted in UTC, as in the exports and report pages. The
-// query waits for the whole log to be projected (CaughtUp), and includes figures from other servers (OtherMachines).
+// period converts the flags to the API's filter for reports. Dates are interpreted in UTC, as in the exports and report
+// pages.
 func (f *scopeFlags) period() *apiv1.EvidencePeriod {
 	return &apiv1.EvidencePeriod{
 		Regions: f.Region, Who: f.Who, From: f.From.start(time.UTC), To: f.To.end(time.UTC),
-		AsOf: f.AsOf.timestamp(), KnownAt: f.KnownAt.timestamp(), CaughtUp: true, OtherMachines: true,
-		Origin: origins[f.Origin],
+		AsOf: f.AsOf.timestamp(), KnownAt: f.KnownAt.timestamp(), Origin: originsByName[f.Origin],
+		CaughtUp:      true, // wait until the whole event log has been projected
+		OtherMachines: true, // include the figures received from other servers
 	}
 }
 
@@ -126,10 +132,10 @@ func (f *scopeFlags) evaluate(ctx context.Context, client apiclient.Client) (*ex
 }
 
 // dateOrTime is a date or a date-time on the command line. A date means the end of that day, so that --as-of 2026-03-19
-// includes the events of 19 March. A nil *moment means that the flag was not given.
+// includes the events of 19 March. A nil *dateOrTime means that the flag was not given.
 type dateOrTime struct {
 	time.Time
-	isDay bool // a date without a time
+	isDateOnly bool // a date without a time
 }
 
 // UnmarshalText parses an RFC 3339 time, or a date as the last second of that day in UTC.
@@ -144,11 +150,12 @@ func (m *dateOrTime) UnmarshalText(text []byte) error {
 		return terminal.Refuse("cli/date-invalid", "value", strconv.Quote(string(text)))
 	}
 
-	*m = dateOrTime{day.AddDate(0, 0, 1).Add(-time.Second), true}
+	lastSecond := day.AddDate(0, 0, 1).Add(-time.Second)
+	*m = dateOrTime{Time: lastSecond, isDateOnly: true}
 	return nil
 }
 
-// timestamp returns the moment as a protobuf timestamp, or nil if the flag was not given.
+// timestamp returns m as a protobuf timestamp, or nil if the flag was not given.
 func (m *dateOrTime) timestamp() *timestamppb.Timestamp {
 	if m == nil || m.IsZero() {
 		return nil
@@ -161,7 +168,7 @@ func (m *dateOrTime) start(zone *time.Location) *timestamppb.Timestamp {
 	switch {
 	case m == nil:
 		return nil
-	case m.isDay:
+	case m.isDateOnly:
 		return timestamppb.New(time.Date(m.Year(), m.Month(), m.Day(), 0, 0, 0, 0, zone))
 	}
 	return timestamppb.New(m.Time)
@@ -172,18 +179,18 @@ func (m *dateOrTime) end(zone *time.Location) *timestamppb.Timestamp {
 	switch {
 	case m == nil:
 		return nil
-	case m.isDay:
+	case m.isDateOnly:
 		return timestamppb.New(time.Date(m.Year(), m.Month(), m.Day()+1, 0, 0, 0, 0, zone))
 	}
-	return timestamppb.New(m.Add(time.Second))
+	return timestamppb.New(m.Add(time.Second)) // a second later, so that the period includes m
 }
 
-// urlValue formats the moment for a URL query parameter. It returns "" if the flag was not given.
+// urlValue formats m for a URL query parameter. It returns "" if the flag was not given.
 func (m *dateOrTime) urlValue() string {
 	switch {
 	case m == nil || m.IsZero():
 		return ""
-	case m.isDay:
+	case m.isDateOnly:
 		return m.Format(time.DateOnly)
 	}
 	return m.UTC().Format(time.RFC3339)

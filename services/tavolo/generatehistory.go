@@ -17,7 +17,9 @@ const maxYears, maxGroups = 50, 99
 
 // generateHistory implements `tavolo generate --years`, which creates several years of sample data for one department.
 func (c *generateCmd) generateHistory(ctx context.Context, t *terminal.Terminal) error {
-	if *c.Years < 1 || *c.Years > maxYears || c.Groups < 1 || c.Groups > maxGroups {
+	yearsInRange := *c.Years >= 1 && *c.Years <= maxYears
+	groupsInRange := c.Groups >= 1 && c.Groups <= maxGroups
+	if !yearsInRange || !groupsInRange {
 		return terminal.Refuse("cli/generate-history-size", "years", maxYears, "groups", maxGroups)
 	}
 	if localfile.Exists(c.Data) {
@@ -25,15 +27,15 @@ func (c *generateCmd) generateHistory(ctx context.Context, t *terminal.Terminal)
 	}
 
 	history := sample.History{Years: *c.Years, Groups: c.Groups, Seed: c.Seed, LastYear: c.Year}
-	var sessions int
+	var meetingCount int
 	err := node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
-		sessions, err = importer.Importer{Conn: nc}.ImportHistory(ctx, t, history)
+		meetingCount, err = importer.Importer{Conn: nc}.ImportHistory(ctx, t, history)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	return t.Say("cli/generate-done", "folder", c.Data, "decisions", sessions*sample.DecisionsPerMeeting,
-		"sessions", terminal.Count("cli/n-sessions", sessions), "departments", terminal.Count("cli/n-departments", 1))
+	return t.Say("cli/generate-done", "folder", c.Data, "decisions", meetingCount*sample.DecisionsPerMeeting,
+		"sessions", terminal.Count("cli/n-sessions", meetingCount), "departments", terminal.Count("cli/n-departments", 1))
 }

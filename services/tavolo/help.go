@@ -18,40 +18,40 @@ import (
 // help/<command>/<name> for a flag or an argument. A flag that several commands share gives its key in the struct tag
 // `help`. A group of flags or commands gives its key in the tag `group`.
 
-// fillHelp sets the help texts of a command and all its subcommands. text looks up a catalogue key.
-func fillHelp(command *kong.Node, text func(key string, args ...any) string) {
+// fillHelp sets the translated help texts of a command, its flags and arguments, and all its subcommands.
+func fillHelp(command *kong.Node, translate func(key string, args ...any) string) {
 	commandKey := "help/" + command.Name
-	if command.Depth() > 0 {
+	if command.Depth() > 0 { // a nested command, such as "witness keep"
 		commandKey = "help/" + command.Parent.Name + "-" + command.Name
 	}
-	command.Help = text(commandKey)
+	command.Help = translate(commandKey)
 	if command.Group != nil {
-		command.Group.Title = text(command.Group.Key)
+		command.Group.Title = translate(command.Group.Key)
 	}
 
-	fillValue := func(value *kong.Value) {
+	fillValueHelp := func(value *kong.Value) {
 		key := commandKey + "/" + value.Name
-		if strings.HasPrefix(value.Help, "help/") {
+		if strings.HasPrefix(value.Help, "help/") { // the struct tag of a shared flag gives its catalogue key
 			key = value.Help
 		}
-		value.Help = text(key, "values", value.Enum)
+		value.Help = translate(key, "values", value.Enum)
 	}
 
 	for _, flag := range command.Flags {
-		fillValue(flag.Value)
+		fillValueHelp(flag.Value)
 		if flag.Group != nil {
-			flag.Group.Title = text(flag.Group.Key)
+			flag.Group.Title = translate(flag.Group.Key)
 		}
 		flag.PlaceHolder = cmp.Or(translatePlaceholder(flag.FormatPlaceHolder()), flag.PlaceHolder)
 	}
 
 	for _, argument := range command.Positional {
-		fillValue(argument)
+		fillValueHelp(argument)
 		argument.Name = cmp.Or(translatePlaceholder(argument.Name), argument.Name)
 	}
 
 	for _, child := range command.Children {
-		fillHelp(child, text)
+		fillHelp(child, translate)
 	}
 }
 
@@ -84,7 +84,8 @@ var helpBoilerplateKeys = []string{
 	"help/frame/flags-placeholder", "help/frame/command-placeholder", "help/frame/more",
 }
 
-// printHelp prints the help in the language of the terminal.
+// printHelp prints the help in the language of the terminal. kong's own words, such as "Usage:", are always English, so
+// printHelp captures kong's output and replaces them.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if terminal.Language() == catalogue.English {
 		return kong.DefaultHelpPrinter(options, ctx)
@@ -100,18 +101,19 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 		}
 	}
 
-	var help bytes.Buffer
-	ctx.Stdout = &help
+	var captured bytes.Buffer
+	ctx.Stdout = &captured
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
 		return err
 	}
 
-	var replacements []string
+	var oldNewPairs []string
 	for _, key := range helpBoilerplateKeys {
-		replacements = append(replacements, catalogue.CommandLine.Template(catalogue.English, key), terminal.Text(key))
+		english := catalogue.CommandLine.Template(catalogue.English, key)
+		oldNewPairs = append(oldNewPairs, english, terminal.Text(key))
 	}
 
-	_, err := strings.NewReplacer(replacements...).WriteString(stdout, help.String())
+	_, err := strings.NewReplacer(oldNewPairs...).WriteString(stdout, captured.String())
 	return err
 }
 
@@ -130,7 +132,8 @@ var usageErrors = []struct{ pattern, key string }{
 	{`^(?P<name>.*): (?:missing value.*|expected .* value but got .*)$`, "help/error/missing-value"},
 }
 
-// usageErrorText returns what is wrong with a command line, in the language of the terminal.
+// usageErrorText translates an error of the command-line parser into the language of the terminal. It returns the
+// English message if no pattern in usageErrors matches.
 func usageErrorText(err error) string {
 	if terminal.Language() == catalogue.English {
 		return err.Error()
@@ -139,7 +142,7 @@ func usageErrorText(err error) string {
 	for _, usageError := range usageErrors {
 		pattern := regexp.MustCompile(usageError.pattern)
 		if match := pattern.FindStringSubmatch(err.Error()); match != nil {
-			var args []any
+			var args []any // each named group of the pattern fills a placeholder of the translation
 			for i, name := range pattern.SubexpNames() {
 				args = append(args, name, match[i])
 			}

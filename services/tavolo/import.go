@@ -19,8 +19,8 @@ import (
 // importCmd implements `tavolo import`, which appends the meetings in minutes files to the event log.
 type importCmd struct {
 	Files []string `arg:"" name:"file" help:"help/shared/minutes-files"`
-	// SamePerson lists the short ids of participants whose name in the files differs from the recorded name, but who
-	// are the same people.
+	// SamePerson lists the short ids of participants whose name is spelled differently in the files. It confirms that
+	// they are the people who are already recorded under these ids.
 	SamePerson []string `placeholder:"ID"`
 	// Replace lets the files replace recorded meetings that have the same ids but another date or title.
 	Replace bool
@@ -29,12 +29,14 @@ type importCmd struct {
 	sourceFlags
 }
 
+// Run imports the minutes files, and prints how many meetings were recorded, corrected or unchanged.
 func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	files, err := importer.ReadFiles(c.Files, t.Err)
 	if err != nil {
 		return err
 	}
 
+	// Two files with the same meeting id would overwrite each other, which only --replace allows.
 	if err := importer.CheckSessionIDs(files); err != nil && !c.Replace {
 		return err
 	}
@@ -52,18 +54,21 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	if summary.Corrected > 0 && c.Because == "" && !slices.ContainsFunc(files, importer.File.ExplainsCorrection) {
+	hasCorrectionReason := c.Because != "" || slices.ContainsFunc(files, importer.File.ExplainsCorrection)
+	if summary.Corrected > 0 && !hasCorrectionReason {
 		t.Warn("cli/import-no-reason")
 	}
 
 	err = t.Say("cli/import-done", "sessions", terminal.Count("cli/n-sessions", summary.Recorded),
 		"corrected", summary.Corrected, "unchanged", summary.Unchanged)
-	// WordsKept counts the contributions that the files did not overwrite, because they were corrected, withdrawn or
-	// hidden in Tavolo.
-	if err == nil && summary.WordsKept > 0 {
-		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", summary.WordsKept))
+	if err != nil {
+		return err
 	}
 
+	// An import does not overwrite contributions that were corrected, withdrawn or hidden in Tavolo.
+	if notOverwritten := summary.WordsKept; notOverwritten > 0 {
+		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", notOverwritten))
+	}
 	return err
 }
 
@@ -75,40 +80,45 @@ type generateCmd struct {
 	Seed        uint64 `default:"1"`
 	Year        int    `default:"2025"`
 	Roles       []int  `placeholder:"NONE,CONSULTATIVE,DECISIVE,OTHER"`
-	// Practice selects how the generated departments involve service users. "survey" follows the national survey,
-	// "honest" involves them in good faith, "tokenistic" only appears to, and "both" alternates the last two.
+	// Practice selects how the generated departments involve service users: as in the national survey ("survey"), in
+	// good faith ("honest"), or only for show ("tokenistic"). "both" alternates between honest and tokenistic
+	// departments.
 	Practice string `enum:"survey,honest,tokenistic,both" default:"survey"`
 	Years    *int   `placeholder:"N"`
 	Groups   int    `default:"10"`
 	Data     string `default:"./tavolo-sample" type:"path"`
 }
 
+// Run generates sample data in a new data folder: one year for many departments, or with --years a longer history.
 func (c *generateCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if c.Years != nil {
 		return c.generateHistory(ctx, t)
 	}
 
-	roles, err := c.roleProportions()
+	roleProportions, err := c.roleProportions()
 	if err != nil {
 		return err
 	}
 
-	if minimum := c.Departments * sample.LeastPerDepartment; c.Departments < 1 || c.Decisions < minimum {
+	minDecisions := c.Departments * sample.LeastPerDepartment
+	if c.Departments < 1 || c.Decisions < minDecisions {
 		return terminal.Refuse("cli/generate-too-few",
-			"each", sample.LeastPerDepartment, "departments", c.Departments, "minimum", minimum)
+			"each", sample.LeastPerDepartment, "departments", c.Departments, "minimum", minDecisions)
 	}
 	if localfile.Exists(c.Data) {
 		return terminal.Refuse("cli/generate-folder-exists", "folder", c.Data)
 	}
 
-	year := sample.Year{Departments: c.Departments, Decisions: c.Decisions, Seed: c.Seed, Calendar: c.Year, Roles: roles}
-	if c.Practice != "survey" {
+	year := sample.Year{
+		Departments: c.Departments, Decisions: c.Decisions, Seed: c.Seed, Calendar: c.Year, Roles: roleProportions,
+	}
+	if c.Practice != "survey" { // "survey" corresponds to the zero value of year.Practice
 		year.Practice = sample.Practice(c.Practice)
 	}
 
-	var sessions int
+	var meetingCount int
 	err = node.With(ctx, localOptions(c.Data, t.Err, node.QueryServices...), func(nc *nats.Conn) (err error) {
-		sessions, err = importer.Importer{Conn: nc}.ImportYear(ctx, t, year)
+		meetingCount, err = importer.Importer{Conn: nc}.ImportYear(ctx, t, year)
 		return err
 	})
 	if err != nil {
@@ -116,7 +126,7 @@ func (c *generateCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	return t.Say("cli/generate-done", "folder", c.Data, "decisions", year.CountDecisions(),
-		"sessions", terminal.Count("cli/n-sessions", sessions),
+		"sessions", terminal.Count("cli/n-sessions", meetingCount),
 		"departments", terminal.Count("cli/n-departments", c.Departments))
 }
 
@@ -126,7 +136,7 @@ func (c *generateCmd) roleProportions() (sample.Roles, error) {
 	switch {
 	case len(c.Roles) == 0:
 		return sample.Survey, nil
-	case len(c.Roles) != 4:
+	case len(c.Roles) != 4: // one weight for each of the four roles below
 		return sample.Roles{}, terminal.Refuse("cli/generate-roles-count")
 	case slices.Min(c.Roles) < 0 || slices.Max(c.Roles) == 0:
 		return sample.Roles{}, terminal.Refuse("cli/generate-roles-invalid")

@@ -22,6 +22,7 @@ type replayCmd struct {
 	Data string `help:"help/shared/stopped-data" default:"./tavolo-data" type:"path"`
 }
 
+// Run rebuilds the views (read models) from the event log, and fails if they differ from the stored views.
 func (c *replayCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
@@ -39,8 +40,8 @@ func (c *replayCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	for _, replayed := range report.Workspaces {
-		_ = t.Say("cli/replay-workspace", "workspace", replayed.Workspace, "commits", replayed.Commits)
+	for _, workspaceResult := range report.Workspaces {
+		_ = t.Say("cli/replay-workspace", "workspace", workspaceResult.Workspace, "commits", workspaceResult.Commits)
 	}
 	if !report.Equal {
 		return terminal.Fail("cli/replay-differs", "difference", report.Difference)
@@ -55,6 +56,7 @@ type idsCmd struct {
 	Data string `help:"help/shared/stopped-data" default:"./tavolo-data" type:"path"`
 }
 
+// Run lists the hand-chosen ids in the event log, which may reveal a title or a name.
 func (c *idsCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
@@ -78,8 +80,8 @@ func (c *idsCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	table := terminal.NewTable(t.Out)
 	_, _ = fmt.Fprintln(table, terminal.Text("cli/ids-columns"))
 	for _, finding := range scan.Findings {
-		day := finding.Since.UTC().Format(time.DateOnly)
-		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\n", finding.Workspace, finding.Kind, finding.ID, day, finding.Commits)
+		since := finding.Since.UTC().Format(time.DateOnly)
+		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\n", finding.Workspace, finding.Kind, finding.ID, since, finding.Commits)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -62,8 +62,10 @@ func serviceVariable(dataDir, name string) string {
 
 // unquote removes a matching pair of single or double quotes around value.
 func unquote(value string) string {
-	if len(value) >= 2 && value[0] == value[len(value)-1] && strings.ContainsAny(value[:1], `"'`) {
-		return value[1 : len(value)-1]
+	for _, quote := range []string{`"`, `'`} {
+		if len(value) >= 2 && strings.HasPrefix(value, quote) && strings.HasSuffix(value, quote) {
+			return value[1 : len(value)-1]
+		}
 	}
 	return value
 }
@@ -83,16 +85,17 @@ func (i installation) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) 
 		return nil, nil
 	}
 
-	variable := cmp.Or(installedVariables[flag.Name], installedVariables[ctx.Selected().Name+" "+flag.Name])
+	commandAndFlag := ctx.Selected().Name + " " + flag.Name // for example "backup keys-to"
+	variable := cmp.Or(installedVariables[flag.Name], installedVariables[commandAndFlag])
 	if value := i[variable]; value != "" {
 		return value, nil
 	}
 	return nil, nil
 }
 
-// appliesTo reports whether a command should use the installed service's settings. It should if it has a --data flag,
-// the user has not chosen a data folder, and ./tavolo-data does not exist. `tavolo serve` never does, because a server
-// started by hand is not the installed service.
+// appliesTo reports whether a command should use the installed service's settings. It should if it needs a data folder,
+// the user has chosen none, and ./tavolo-data does not exist. `tavolo serve` never uses them, because a server started
+// by hand is not the installed service.
 func (i installation) appliesTo(ctx *kong.Context) bool {
 	command := ctx.Selected()
 	if i == nil || command == nil || command.Name == "serve" {
@@ -100,13 +103,14 @@ func (i installation) appliesTo(ctx *kong.Context) bool {
 	}
 
 	hasDataFlag := slices.ContainsFunc(command.Flags, func(flag *kong.Flag) bool {
-		return flag.Name == "data" && flag.Default == defaultDataDir // excludes generate, which has another default
+		return flag.Name == "data" && flag.Default == defaultDataDir // `tavolo generate` has another default
 	})
 	isDataFlagSet := slices.ContainsFunc(ctx.Path, func(path *kong.Path) bool {
-		return path.Flag != nil && path.Flag.Name == "data" && !path.Resolved
+		return path.Flag != nil && path.Flag.Name == "data" && !path.Resolved // typed, not supplied by a resolver
 	})
+	userChoseFolder := isDataFlagSet || isSetInEnvironment("TAVOLO_DATA")
 
-	return hasDataFlag && !isDataFlagSet && !isSetInEnvironment("TAVOLO_DATA") && !localfile.Exists(defaultDataDir)
+	return hasDataFlag && !userChoseFolder && !localfile.Exists(defaultDataDir)
 }
 
 func isSetInEnvironment(variable string) bool { return os.Getenv(variable) != "" }

@@ -74,7 +74,8 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 
 	t := &terminal.Terminal{Out: stdout, Err: stderr}
 	exited := false
-	parser, err := newParser(t, func(code int) { exited, status = true, code })
+	recordExit := func(code int) { exited, status = true, code } // the parser calls this instead of os.Exit
+	parser, err := newParser(t, recordExit)
 	if err != nil {
 		_, _ = fmt.Fprintln(stderr, "tavolo:", err)
 		return terminal.ExitFailed
@@ -88,7 +89,7 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 	if len(args) == 0 {
 		args = []string{"--help"}
 	}
-	if args[0] == "--version" { // a real flag would also be read from TAVOLO_VERSION
+	if args[0] == "--version" { // not a kong flag, because the variable TAVOLO_VERSION would then set it
 		args = []string{"version"}
 	}
 
@@ -101,7 +102,7 @@ func run(args []string, stdout, stderr io.Writer) (status int) {
 		return terminal.ExitRefused
 	}
 
-	command.BindTo(ctx, (*context.Context)(nil))
+	command.BindTo(ctx, (*context.Context)(nil)) // lets kong pass ctx to the command's Run method
 	if err := command.Run(t); err != nil {
 		message, status := terminal.DescribeError(err)
 		_, _ = fmt.Fprintln(stderr, message)

@@ -17,31 +17,34 @@ import (
 // userCmd implements `tavolo user`, which lists the members of a department or an initiative. Given a person's name, it
 // lists their devices, signs them out, or removes their passkeys.
 type userCmd struct {
-	Workspace      string `arg:"" help:"help/shared/workspace"`
-	Name           string `arg:"" optional:""`
-	Initiative     string `help:"help/shared/initiative" placeholder:"ID"`
+	Workspace  string `arg:"" help:"help/shared/workspace"`
+	Name       string `arg:"" optional:""`
+	Initiative string `help:"help/shared/initiative" placeholder:"ID"`
+	// SignOut is the short id of the device to sign out, or "all".
 	SignOut        string `name:"sign-out" placeholder:"DEVICE"`
 	RemovePasskeys bool   `name:"remove-passkeys"`
 	operatorFlags
 }
 
+// Run lists the members. Given a member's name, it manages that member's devices or passkeys instead.
 func (c *userCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	list, err := listGrants(ctx, c.server(), c.Workspace, c.Initiative)
+	list, err := listMembers(ctx, c.server(), c.Workspace, c.Initiative)
 	if err != nil {
 		return err
 	}
 
+	members := list.Grants
 	if c.Name == "" && c.SignOut != "" {
 		return terminal.Refuse("cli/user-name-required", "workspace", c.Workspace, "device", c.SignOut)
 	}
 	if c.Name == "" {
-		if c.isUnknownDepartment(ctx, list.Grants) {
+		if c.isUnknownDepartment(ctx, members) {
 			return terminal.Refuse("cli/department-unknown", "workspace", c.Workspace)
 		}
-		return printMembers(t.Out, list.Grants)
+		return printMembers(t.Out, members)
 	}
 
-	matches := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool { return !sameName(member.Name, c.Name) })
+	matches := slices.DeleteFunc(members, func(member *apiv1.GrantLine) bool { return !sameName(member.Name, c.Name) })
 	switch {
 	case len(matches) == 0:
 		return terminal.Refuse("cli/user-unknown", "name", strconv.Quote(c.Name), "workspace", c.Workspace)
@@ -54,26 +57,30 @@ func (c *userCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 }
 
-// isUnknownDepartment reports whether c.Workspace does not exist. The server lists the administrator of the whole
-// installation under any department id, so members can be non-empty even then. If the departments cannot be listed, it
-// returns false, so that the command still works while the views are down.
+// isUnknownDepartment reports whether the department c.Workspace does not exist. members is the server's member list
+// for that id.
 func (c *userCmd) isUnknownDepartment(ctx context.Context, members []*apiv1.GrantLine) bool {
+	// Even an unknown department has one member in the list: the administrator of the whole installation.
 	if len(members) > 1 {
 		return false
 	}
 
 	workspaces, err := c.server().ListWorkspaces(ctx)
-	return err == nil && !slices.ContainsFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == c.Workspace })
+	if err != nil {
+		return false // assume that it exists, so that the command still works while the views service is down
+	}
+	return !slices.ContainsFunc(workspaces, func(w *apiv1.WorkspaceView) bool { return w.Id == c.Workspace })
 }
 
-// listGrants returns the members of a department or an initiative, with their permissions and pending recovery
-// requests.
-func listGrants(
+// listMembers returns the members of a department or an initiative, with their permissions (grants) and pending
+// recovery requests.
+func listMembers(
 	ctx context.Context, server apiclient.Server, workspace, initiative string,
 ) (*apiv1.ListGrantsResponse, error) {
 	request := &apiv1.ListGrantsRequest{Workspace: workspace, Initiative: initiative}
 	list := &apiv1.ListGrantsResponse{}
-	return list, server.Call(ctx, apiv1connect.AccountServiceListGrantsProcedure, request, list)
+	err := server.Call(ctx, apiv1connect.AccountServiceListGrantsProcedure, request, list)
+	return list, err
 }
 
 func sameName(a, b string) bool { return strings.EqualFold(strings.TrimSpace(a), strings.TrimSpace(b)) }
@@ -123,9 +130,10 @@ func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal
 		return nil
 	}
 
-	signedOut := 0
+	signedOutCount := 0
 	for _, device := range list.Devices {
-		if c.SignOut != "all" && c.SignOut != shortDeviceID(device.Id) {
+		isSelected := c.SignOut == "all" || c.SignOut == shortDeviceID(device.Id)
+		if !isSelected {
 			continue
 		}
 
@@ -133,13 +141,13 @@ func (c *userCmd) listOrSignOutDevices(ctx context.Context, t *terminal.Terminal
 		if err := c.server().Call(ctx, apiv1connect.AccountServiceSignOutProcedure, request, &apiv1.MeView{}); err != nil {
 			return err
 		}
-		signedOut++
+		signedOutCount++
 	}
 
-	if signedOut == 0 {
+	if signedOutCount == 0 {
 		return terminal.Refuse("cli/user-device-unknown", "name", member.Name, "device", c.SignOut)
 	}
-	return t.Say("cli/user-signed-out", "name", member.Name, "devices", terminal.Count("cli/n-devices", signedOut))
+	return t.Say("cli/user-signed-out", "name", member.Name, "devices", terminal.Count("cli/n-devices", signedOutCount))
 }
 
 // shortDeviceID returns the last six characters of a device's UUIDv7. The first characters encode the time, so they are
@@ -167,17 +175,17 @@ var grantsByName = map[string]apiv1.Grant{
 }
 
 func (c *inviteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	invitation := &apiv1.InvitationMade{}
-	err := c.server().Call(ctx, apiv1connect.AccountServiceInviteProcedure, &apiv1.InviteRequest{
+	request := &apiv1.InviteRequest{
 		Workspace: c.Workspace, Initiative: c.Initiative, Grant: grantsByName[c.May], Uses: c.Uses, Hours: c.Hours,
-	}, invitation)
-	if err != nil {
+	}
+	invitation := &apiv1.InvitationMade{}
+	if err := c.server().Call(ctx, apiv1connect.AccountServiceInviteProcedure, request, invitation); err != nil {
 		return err
 	}
 
-	address, _, _ := strings.Cut(invitation.Link, "/enter") // the public base URL, where people type the code
+	baseURL, _, _ := strings.Cut(invitation.Link, "/enter") // people without the link type the code at this URL
 	return t.Say("cli/invite-done", "time", terminal.Minute(invitation.ExpiresAt.AsTime()),
-		"link", invitation.Link, "code", invitation.Code, "server", address)
+		"link", invitation.Link, "code", invitation.Code, "server", baseURL)
 }
 
 // resetCmd implements `tavolo reset`, which restores access for a person who lost their phone when no facilitator can
@@ -189,31 +197,33 @@ type resetCmd struct {
 	operatorFlags
 }
 
+// Run confirms a person's pending account recovery request, so that they can sign in on their new device.
 func (c *resetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	list, err := listGrants(ctx, c.server(), c.Workspace, c.Initiative)
+	list, err := listMembers(ctx, c.server(), c.Workspace, c.Initiative)
 	if err != nil {
 		return err
 	}
 
 	participants := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool {
-		return member.Participant == "" || !sameName(member.Name, c.Name)
+		isParticipant := member.Participant != "" // only participants have a pseudonym
+		return !isParticipant || !sameName(member.Name, c.Name)
 	})
-	// list.Returning holds the pending account recovery requests.
-	requests := slices.DeleteFunc(list.Returning, func(r *apiv1.Returning) bool { return !sameName(r.Name, c.Name) })
+	recoveries := slices.DeleteFunc(list.Returning, func(r *apiv1.Returning) bool { return !sameName(r.Name, c.Name) })
 
 	switch name := strconv.Quote(c.Name); {
 	case len(participants) == 0:
 		return terminal.Refuse("cli/reset-no-seat", "name", name, "workspace", c.Workspace, "initiative", c.Initiative)
-	case len(requests) == 0:
+	case len(recoveries) == 0:
 		return terminal.Refuse("cli/reset-no-request", "name", name)
-	case len(participants) > 1 || len(requests) > 1:
+	case len(participants) > 1 || len(recoveries) > 1:
 		return terminal.Refuse("cli/user-ambiguous", "name", name)
 	}
 
-	err = c.server().Call(ctx, apiv1connect.AccountServiceConfirmReturnProcedure, &apiv1.ConfirmReturnRequest{
-		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: requests[0].ReturnId,
+	request := &apiv1.ConfirmReturnRequest{
+		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: recoveries[0].ReturnId,
 		Participant: participants[0].Participant,
-	}, &apiv1.ConfirmReturnResponse{})
+	}
+	err = c.server().Call(ctx, apiv1connect.AccountServiceConfirmReturnProcedure, request, &apiv1.ConfirmReturnResponse{})
 	if err != nil {
 		return err
 	}

@@ -21,10 +21,11 @@ type natsConfigCmd struct {
 }
 
 func (c *natsConfigCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	const maxReplicas = 5 // JetStream's limit
 	switch {
-	case c.Replicas < 1 || c.Replicas > 5:
+	case c.Replicas < 1 || c.Replicas > maxReplicas:
 		return terminal.Refuse("cli/replicas-invalid")
-	case c.NATS != "":
+	case c.NATS != "": // the URL of a running cluster, whose streams get more replicas
 		return natsconfig.RaiseReplicas(ctx, t, c.Dir, c.NATS, c.Replicas)
 	case len(c.Nodes) > 0:
 		return natsconfig.WriteCluster(t, c.Dir, c.Nodes, c.ReadersApart)
@@ -43,7 +44,7 @@ type clusterCmd struct {
 
 func (c *clusterCmd) Run(t *terminal.Terminal) (err error) {
 	machines := natsconfig.Machines{Dir: c.Dir, Nodes: c.Nodes, PublicURL: c.PublicURL}
-	if c.KeysFrom != "" {
+	if c.KeysFrom != "" { // reuse the checkpoint signing key from a key backup
 		if machines.SigningKey, err = backups.SigningKey(c.KeysFrom); err != nil {
 			return err
 		}

@@ -13,8 +13,8 @@ import (
 type powerCmd struct {
 	File      string `arg:"" optional:""`
 	Weights   []int64
-	Threshold int64
-	Options   int
+	Threshold int64  // the total weight that a proposal needs to pass
+	Options   int    // the number of options in a vote among options
 	Method    string `enum:"one,approval,dots,ranked" default:"approval"`
 	Voters    int
 	// Side is the size of the bloc of voters whose power is computed in a vote among options.
@@ -22,6 +22,8 @@ type powerCmd struct {
 	Format string `help:"help/shared/format" enum:"table,json" default:"table"`
 }
 
+// Run prints the voting power for one of three inputs: voters' weights, a vote among options, or the voting rules
+// (charter) in a minutes file.
 func (c *powerCmd) Run(t *terminal.Terminal) error {
 	asJSON := c.Format == "json"
 	switch {
@@ -41,10 +43,10 @@ func (c *powerCmd) Run(t *terminal.Terminal) error {
 		return err
 	}
 
-	file, err := importer.Parse(c.File, data)
+	minutesFile, err := importer.Parse(c.File, data)
 	if err != nil {
 		return err
 	}
 
-	return printer.CharterPower(t.Out, c.File, file, asJSON)
+	return printer.CharterPower(t.Out, c.File, minutesFile, asJSON)
 }

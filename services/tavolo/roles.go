@@ -39,8 +39,8 @@ type rolesCmd struct {
 	Format  string `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
 }
 
-// italy is the time zone in which `tavolo roles` interprets the dates of --from and --to.
-var italy = func() *time.Location {
+// italianTimeZone is the time zone in which `tavolo roles` interprets the dates of --from and --to.
+var italianTimeZone = func() *time.Location {
 	zone, err := time.LoadLocation("Europe/Rome")
 	if err != nil {
 		panic("tavolo: load time zone: " + err.Error()) // cannot happen: the time zone data is embedded
@@ -48,13 +48,13 @@ var italy = func() *time.Location {
 	return zone
 }()
 
-// request converts the flags to an API request. The request waits until the whole event log has been projected
-// (CaughtUp).
+// request converts the flags to an API request.
 func (c *rolesCmd) request() *apiv1.ListRolesRequest {
 	return &apiv1.ListRolesRequest{
 		Workspace: c.Workspace, Initiative: c.Initiative, Session: c.Session, Decision: c.Decision, Who: c.Who,
-		From: c.From.start(italy), To: c.To.end(italy), AsOf: c.AsOf.timestamp(), KnownAt: c.KnownAt.timestamp(),
-		CaughtUp:    true,
+		From: c.From.start(italianTimeZone), To: c.To.end(italianTimeZone),
+		AsOf: c.AsOf.timestamp(), KnownAt: c.KnownAt.timestamp(),
+		CaughtUp:    true,              // waits until the whole event log has been projected
 		ForResearch: c.Format == "csv", // omits participants who did not consent to research
 	}
 }
@@ -74,34 +74,36 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	if c.KnownAt == nil && c.Format != "table" {
-		// KnownAt defaults to the current time. Omit it, so that two runs produce identical output.
+		// Without --known-at, the response has the current time in KnownAt. Omit it, so that two runs produce identical
+		// JSON or CSV.
 		roles.KnownAt = nil
 	}
 
 	return printer.Roles(t.Out, c.Format, roles)
 }
 
-// summarise prints the median role of service users. If the output is a table and is not limited to one session or
-// decision, it also prints the cautions about each department's result.
+// summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions. A
+// table that is not limited to one session or decision is followed by each department's result, with its cautions.
 func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
-	request, who := c.request(), cmp.Or(c.Who, evidence.Strict)
-	if !evidence.UserView(who) { // who must be one of the two definitions of "service users"
-		return terminal.Refuse("cli/roles-summary-not-users", "who", strconv.Quote(who))
+	request := c.request()
+	userDefinition := cmp.Or(c.Who, evidence.Strict)
+	if !evidence.UserView(userDefinition) { // it must be the strict or the broad definition of "service users"
+		return terminal.Refuse("cli/roles-summary-not-users", "who", strconv.Quote(userDefinition))
 	}
-	showsCautions := c.Format == "table" && c.Session == "" && c.Decision == ""
+	showsDepartments := c.Format == "table" && c.Session == "" && c.Decision == ""
 
 	var summary *apiv1.SummariseRolesResponse
-	var headlines *apiv1.ListHeadlinesResponse
+	var departmentResults *apiv1.ListHeadlinesResponse
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
 		summary, err = client.SummariseRoles(ctx, &apiv1.SummariseRolesRequest{Decisions: request})
-		if err != nil || !showsCautions {
+		if err != nil || !showsDepartments {
 			return err
 		}
 
-		headlines, err = client.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
+		departmentResults, err = client.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
 			Workspace: c.Workspace, Initiative: c.Initiative,
 			Period: &apiv1.EvidencePeriod{
-				Who: who, From: request.From, To: request.To, AsOf: request.AsOf, KnownAt: request.KnownAt,
+				Who: userDefinition, From: request.From, To: request.To, AsOf: request.AsOf, KnownAt: request.KnownAt,
 			},
 		})
 		return err
@@ -111,13 +113,14 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	if c.Who != "" && c.Format == "table" { // hide the other definition of "users", which would show as zero
-		summary.Summaries = slices.DeleteFunc(summary.Summaries, func(row *apiv1.RoleSummary) bool { return row.Who != who })
+		isOtherDefinition := func(row *apiv1.RoleSummary) bool { return row.Who != userDefinition }
+		summary.Summaries = slices.DeleteFunc(summary.Summaries, isOtherDefinition)
 	}
 	if err := printer.RoleSummary(t.Out, c.Format, summary); err != nil {
 		return err
 	}
-	if len(headlines.GetHeadlines()) > 0 {
-		printer.Headlines(t.Out, headlines.Headlines)
+	if len(departmentResults.GetHeadlines()) > 0 {
+		printer.Headlines(t.Out, departmentResults.Headlines)
 	}
 
 	return nil
@@ -136,13 +139,13 @@ type whyCmd struct {
 
 func (c *whyCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var decision *apiv1.DecisionRoles
-	var why *apiv1.WhyResponse
+	var explanation *apiv1.WhyResponse
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
 		if decision, err = c.findDecision(ctx, client); err != nil {
 			return err
 		}
 
-		why, err = client.Why(ctx, &apiv1.WhyRequest{
+		explanation, err = client.Why(ctx, &apiv1.WhyRequest{
 			Workspace: decision.Workspace, Decision: printer.DecisionID(decision), Who: c.Who,
 			AsOf: c.AsOf.timestamp(), KnownAt: c.KnownAt.timestamp(),
 		})
@@ -153,9 +156,9 @@ func (c *whyCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	if c.Format == "json" {
-		return printer.WhyJSON(t.Out, why)
+		return printer.WhyJSON(t.Out, explanation)
 	}
-	return printer.Why(t.Out, printer.DecisionID(decision), why)
+	return printer.Why(t.Out, printer.DecisionID(decision), explanation)
 }
 
 // findDecision looks the decision up by its full id (initiative:session:decision), or by the last part alone if that is
@@ -172,8 +175,10 @@ func (c *whyCmd) findDecision(ctx context.Context, client apiclient.Client) (*ap
 		return nil, err
 	}
 
-	isOther := func(decision *apiv1.DecisionRoles) bool { return !isFullID && decision.Id != c.Decision }
-	matches := slices.DeleteFunc(list.Decisions, isOther)
+	matches := list.Decisions
+	if !isFullID { // the server has returned all decisions
+		matches = slices.DeleteFunc(matches, func(decision *apiv1.DecisionRoles) bool { return decision.Id != c.Decision })
+	}
 	switch len(matches) {
 	case 0:
 		return nil, terminal.Refuse("cli/why-decision-unknown", "id", strconv.Quote(c.Decision))
@@ -181,14 +186,14 @@ func (c *whyCmd) findDecision(ctx context.Context, client apiclient.Client) (*ap
 		return matches[0], nil
 	}
 
-	var ids []string
+	var fullIDs []string
 	for _, decision := range matches {
-		ids = append(ids, printer.DecisionID(decision))
+		fullIDs = append(fullIDs, printer.DecisionID(decision))
 	}
-	slices.Sort(ids)
+	slices.Sort(fullIDs)
 
 	return nil, terminal.Refuse("cli/why-decision-ambiguous",
-		"id", strconv.Quote(c.Decision), "ids", strings.Join(slices.Compact(ids), ", "))
+		"id", strconv.Quote(c.Decision), "ids", strings.Join(slices.Compact(fullIDs), ", "))
 }
 
 // auditTimeout is how long `tavolo audit` waits for roles and voting power to be computed. It is generous because the
@@ -203,13 +208,14 @@ type auditCmd struct {
 	Format string      `help:"help/shared/roles-format" enum:"table,json,csv" default:"table"`
 }
 
+// Run imports the minutes files into a temporary event log, and prints who had which role in each decision.
 func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	files, err := importer.ReadFiles(c.Files, t.Err)
 	if err != nil {
 		return err
 	}
 
-	scratch, err := localfile.NewScratch(memoryFolder(), "tavolo-audit-")
+	scratch, err := localfile.NewScratch(ramDiskDir(), "tavolo-audit-")
 	if err != nil {
 		return err
 	}
@@ -228,22 +234,21 @@ func (c *auditCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		ctx, cancel := context.WithTimeout(ctx, auditTimeout)
 		defer cancel()
 		request := &apiv1.ListRolesRequest{AsOf: c.AsOf.timestamp(), CaughtUp: true}
-		roles, err = apiclient.AwaitRoles(ctx, func() (*apiv1.ListRolesResponse, error) {
-			return client.ListRoles(ctx, request)
-		})
+		listRoles := func() (*apiv1.ListRolesResponse, error) { return client.ListRoles(ctx, request) }
+		roles, err = apiclient.AwaitRoles(ctx, listRoles) // polls until all roles have been computed
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	roles.KnownAt = nil // meaningless for a temporary event log
+	roles.KnownAt = nil // omit the time of the query, which is meaningless for a temporary event log
 	return printer.Roles(t.Out, c.Format, roles)
 }
 
-// memoryFolder returns the path of a RAM disk, or "" if the machine has none. An audit keeps no data, so it can avoid
-// waiting for disk writes.
-func memoryFolder() string {
+// ramDiskDir returns the path of a RAM disk, or "" if the machine has none. `tavolo audit` uses it to avoid waiting for
+// disk writes, because that command keeps no data.
+func ramDiskDir() string {
 	const shm = "/dev/shm"
 	if info, err := os.Stat(shm); err == nil && info.IsDir() {
 		return shm

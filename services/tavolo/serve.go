@@ -48,12 +48,12 @@ type serveCmd struct {
 	ConfirmDate        string   `name:"confirm-date" placeholder:"YYYY-MM-DD"`
 	Demo               bool
 	DemoWithoutYear    bool                   `hidden:""` // for tests, which need only the example minutes
-	Receivers          []string               `name:"webhook-receiver" placeholder:"ADDRESS:PORT"`
-	Loopback           bool                   `name:"webhooks-to-this-machine" hidden:""`
+	WebhookReceivers   []string               `name:"webhook-receiver" placeholder:"ADDRESS:PORT"`
+	AllowLoopback      bool                   `name:"webhooks-to-this-machine" hidden:""`
 	NewsInterval       time.Duration          `name:"news-every" hidden:""`
 	CheckpointInterval time.Duration          `name:"keep-every" hidden:""`
 	RetryImmediately   bool                   `name:"webhooks-again-at-once" hidden:""`
-	MaxPages           int                    `name:"max-pages" default:"4096"`
+	MaxConnectedPages  int                    `name:"max-pages" default:"4096"`
 	BlindVotes         bool                   `name:"blind-votes"`
 	Standby            standbyFlags           `embed:"" group:"help/group/standby"`
 	Login              loginFlags             `embed:"" group:"help/group/login"`
@@ -64,6 +64,7 @@ type serveCmd struct {
 	LogFormat   string        `enum:"text,json" default:"text"`
 }
 
+// Run starts the services and serves until ctx ends.
 func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	options, err := c.nodeOptions(t.Err)
 	if err != nil {
@@ -76,12 +77,14 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		)
 	}
 
-	if c.Standby.Peer != "" {
+	hasStandbyPeer := c.Standby.Peer != "" // this machine is one half of a leader-standby pair
+	if hasStandbyPeer {
 		if err := c.Standby.check(options); err != nil {
 			return err
 		}
 	}
 
+	// Protect against a system clock that jumps far ahead, both at the start and while the server runs.
 	if err := options.AwaitDate(ctx, t); err != nil {
 		return err
 	}
@@ -89,7 +92,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		options.Clock = options.GuardedClock()
 	}
 
-	if c.Standby.Peer != "" {
+	if hasStandbyPeer {
 		return node.Standby(c.Standby).Serve(ctx, t, options)
 	}
 
@@ -121,7 +124,7 @@ func (c *serveCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 // generateDemoData generates a year of sample data for the demo's second department. It runs in the background, so that
 // it does not delay the start.
 func generateDemoData(ctx context.Context, n *node.Node, options node.Options) {
-	nc, err := n.Dial(bus.Operator)
+	nc, err := n.Dial(bus.Operator) // Dial is not safe for concurrent use, so it stays outside the goroutine
 	go func() {
 		if err == nil {
 			err = demo.Record(ctx, nc, options.Clock())
@@ -141,16 +144,19 @@ func importDemoMinutes(ctx context.Context, n *node.Node) error {
 	return importer.Importer{Conn: nc}.ImportExamples(ctx)
 }
 
-// saveSettings stores the server's settings in the data folder, where other CLI commands read them. If the public host
-// name has changed since the last run, it prints what that means for signed-in people.
+// saveSettings stores the server's settings in the data folder, where other CLI commands read them. It warns if the
+// public host name has changed since the last run, because browsers bind cookies and passkeys to the host name.
 func (c *serveCmd) saveSettings(t *terminal.Terminal, n *node.Node, logger *slog.Logger) {
-	settings, moved := monitor.Settings{
+	settings := monitor.Settings{
 		Listen: n.Gateway.Addr(), TLS: c.TLSCert != "", PublicURL: c.PublicURL, TrustsProxy: len(c.Proxies) > 0,
 		SMTP: c.SMTP, SMTPFrom: c.SMTPFrom, SMTPLoginFile: c.SMTPLogin,
-	}.WithURLHistory(monitor.ReadSettings(c.Data), time.Now())
+	}
+	previous := monitor.ReadSettings(c.Data)
+	settings, hostChanged := settings.WithURLHistory(previous, time.Now())
 
-	if moved {
-		_, _ = fmt.Fprintln(t.Err, terminal.Explain(upkeep.Move{From: settings.FormerURL, At: settings.MovedAt}.Explain()))
+	if hostChanged {
+		warning := upkeep.Move{From: settings.FormerURL, At: settings.MovedAt}.Explain()
+		_, _ = fmt.Fprintln(t.Err, terminal.Explain(warning))
 	}
 	if err := settings.Write(c.Data); err != nil {
 		logger.Warn("serve: failed to save the server's settings; pass --server to other commands", "error", err)
@@ -159,11 +165,11 @@ func (c *serveCmd) saveSettings(t *terminal.Terminal, n *node.Node, logger *slog
 
 // printWelcome prints the server's URL and the next steps for the operator.
 func (c *serveCmd) printWelcome(ctx context.Context, t *terminal.Terminal, n *node.Node, options node.Options) {
-	base := options.BaseURL(n.Gateway.Addr())
-	_ = t.Say("cli/serve-ready", "address", base)
+	baseURL := options.BaseURL(n.Gateway.Addr())
+	_ = t.Say("cli/serve-ready", "address", baseURL)
 	warnIfWebClientMissing(t, web.Script())
 
-	if err := c.inviteFirstFacilitator(ctx, t, n, base); err != nil {
+	if err := c.inviteFirstFacilitator(ctx, t, n, baseURL); err != nil {
 		options.Logger.Warn("serve: failed to create the invitation for the first account; is the people service running?",
 			"error", err)
 	}
@@ -178,9 +184,9 @@ func (c *serveCmd) printWelcome(ctx context.Context, t *terminal.Terminal, n *no
 }
 
 // warnIfWebClientMissing warns if the binary was built without the web client, as happens with plain `go install` or
-// `go build`, and says how to build it. script is the URL of the client's script, or "" if the client is missing.
-func warnIfWebClientMissing(t *terminal.Terminal, script string) {
-	if script == "" {
+// `go build`, and says how to build it. scriptURL is "" if the client is missing.
+func warnIfWebClientMissing(t *terminal.Terminal, scriptURL string) {
+	if scriptURL == "" {
 		t.Warn("cli/serve-pages-missing")
 		t.Warn("cli/serve-how-to-build")
 	}
@@ -188,7 +194,9 @@ func warnIfWebClientMissing(t *terminal.Terminal, script string) {
 
 // inviteFirstFacilitator prints the invitation link for the first account. If the people service runs in another
 // process and does not respond, it returns the error and keeps trying in the background.
-func (c *serveCmd) inviteFirstFacilitator(ctx context.Context, t *terminal.Terminal, n *node.Node, base string) error {
+func (c *serveCmd) inviteFirstFacilitator(
+	ctx context.Context, t *terminal.Terminal, n *node.Node, baseURL string,
+) error {
 	const retryPause = 2 * time.Second
 
 	nc, err := n.Dial(bus.Operator)
@@ -196,9 +204,10 @@ func (c *serveCmd) inviteFirstFacilitator(ctx context.Context, t *terminal.Termi
 		return err
 	}
 
-	if err = printFirstInvitation(ctx, t, nc, base); err != nil && c.NATS != "" {
+	err = printFirstInvitation(ctx, t, nc, baseURL)
+	if err != nil && c.NATS != "" { // with an external NATS server, the people service may start later
 		go func() {
-			for ctx.Err() == nil && printFirstInvitation(ctx, t, nc, base) != nil {
+			for ctx.Err() == nil && printFirstInvitation(ctx, t, nc, baseURL) != nil {
 				time.Sleep(retryPause)
 			}
 		}()
@@ -209,12 +218,12 @@ func (c *serveCmd) inviteFirstFacilitator(ctx context.Context, t *terminal.Termi
 
 // printFirstInvitation creates and prints an invitation link for the first account, unless an account already exists.
 // The new link invalidates any link printed before.
-func printFirstInvitation(ctx context.Context, t *terminal.Terminal, nc *nats.Conn, base string) error {
-	secret, hash := rpc.NewInvitation()
-	response, err := bus.Call(ctx, nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: hash})
+func printFirstInvitation(ctx context.Context, t *terminal.Terminal, nc *nats.Conn, baseURL string) error {
+	secret, secretHash := rpc.NewInvitation()
+	response, err := bus.Call(ctx, nc, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: secretHash})
 	if err != nil || !response.Needed {
 		return err
 	}
 
-	return t.Say("cli/serve-first-invitation", "link", rpc.EnterLink(base, secret))
+	return t.Say("cli/serve-first-invitation", "link", rpc.EnterLink(baseURL, secret))
 }

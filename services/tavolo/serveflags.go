@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"log/slog"
@@ -36,8 +37,8 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 		Logger: slog.New(slog.NewTextHandler(stderr, nil)),
 		NATS:   c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
-		MaxPages: c.MaxPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
-		InMemory: c.InMemory, Loopback: c.Loopback, RetryImmediately: c.RetryImmediately,
+		MaxPages: c.MaxConnectedPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
+		InMemory: c.InMemory, Loopback: c.AllowLoopback, RetryImmediately: c.RetryImmediately,
 		NewsInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval,
 	}
 	if len(c.Services) == 0 {
@@ -51,7 +52,7 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 		options.Clock = func() time.Time { return time.Now().Add(-c.ClockBehind) }
 	}
 
-	for _, receiver := range c.Receivers {
+	for _, receiver := range c.WebhookReceivers {
 		address, err := netip.ParseAddrPort(receiver)
 		if err != nil || address.Port() == 0 {
 			return options, terminal.Refuse("cli/serve-receiver-invalid", "value", strconv.Quote(receiver))
@@ -65,7 +66,7 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	if options.Mail, err = c.mailServer(); err != nil {
 		return options, err
 	}
-	if options.Login, err = c.Login.provider(c.PublicURL, c.Loopback); err != nil {
+	if options.Login, err = c.Login.provider(c.PublicURL, c.AllowLoopback); err != nil {
 		return options, err
 	}
 	if options.Partitions, err = readPartitions(c.Partitions); err != nil {
@@ -81,31 +82,40 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 // checkFlags returns an error for an invalid flag value or an invalid combination of flags.
 func (c *serveCmd) checkFlags() error {
 	for _, service := range c.Services {
-		if !slices.Contains(node.AllServices, service) {
-			return terminal.Refuse("cli/serve-service-unknown",
-				"name", strconv.Quote(service), "names", strings.Join(node.AllServices, ", "))
+		if err := checkServiceName(service); err != nil {
+			return err
 		}
 	}
 
+	hasExternalNATS := c.NATS != ""
 	switch {
 	case c.AlertTo != "" && c.SMTP == "":
 		return terminal.Refuse("cli/serve-alerts-need-smtp")
 	case c.ConfirmDate != "" && !isDate(c.ConfirmDate):
 		return terminal.Refuse("cli/serve-confirm-date-invalid", "value", strconv.Quote(c.ConfirmDate))
-	case c.MaxPages < 0:
-		return terminal.Refuse("cli/serve-max-pages-invalid", "value", c.MaxPages)
-	case len(c.Services) > 0 && c.NATS == "":
+	case c.MaxConnectedPages < 0:
+		return terminal.Refuse("cli/serve-max-pages-invalid", "value", c.MaxConnectedPages)
+	case len(c.Services) > 0 && !hasExternalNATS:
 		return terminal.Refuse("cli/serve-services-need-nats")
-	case c.FeedsNATS != "" && c.NATS != "":
+	case c.FeedsNATS != "" && hasExternalNATS: // --feeds-nats opens the embedded NATS server to feed readers
 		return terminal.Refuse("cli/serve-feeds-nats-outside")
-	case c.NATSReaders != "" && c.NATS == "":
+	case c.NATSReaders != "" && !hasExternalNATS: // --nats-readers is a second external server, for feed readers
 		return terminal.Refuse("cli/serve-readers-need-nats")
 	case c.FeedsNATSURL != "" && !isNATSAddress(c.FeedsNATSURL):
 		return terminal.Refuse("cli/serve-feeds-url-invalid")
-	case c.FeedsNATSURL != "" && c.NATS == "" && c.FeedsNATS == "":
+	case c.FeedsNATSURL != "" && !hasExternalNATS && c.FeedsNATS == "": // no server would accept feed readers
 		return terminal.Refuse("cli/serve-feeds-url-unused")
 	}
 
+	return nil
+}
+
+// checkServiceName returns an error unless a service with the given name exists.
+func checkServiceName(name string) error {
+	if !slices.Contains(node.AllServices, name) {
+		return terminal.Refuse("cli/serve-service-unknown",
+			"name", strconv.Quote(name), "names", strings.Join(node.AllServices, ", "))
+	}
 	return nil
 }
 
@@ -118,8 +128,13 @@ func isDate(text string) bool {
 // isNATSAddress reports whether address is a plain nats:// or tls:// URL, without credentials, path or query.
 func isNATSAddress(address string) bool {
 	u, err := url.Parse(address)
-	return err == nil && (u.Scheme == "tls" || u.Scheme == "nats") && u.Hostname() != "" &&
-		u.User == nil && u.Path == "" && u.RawQuery == "" && u.Fragment == ""
+	if err != nil {
+		return false
+	}
+
+	hasNATSScheme := u.Scheme == "tls" || u.Scheme == "nats"
+	hasExtraParts := u.User != nil || u.Path != "" || u.RawQuery != "" || u.Fragment != ""
+	return hasNATSScheme && u.Hostname() != "" && !hasExtraParts
 }
 
 // parseProxy parses the URL of the outbound HTTP proxy. It returns nil for an empty address. Its error omits the
@@ -130,7 +145,8 @@ func parseProxy(address string) (*url.URL, error) {
 	}
 
 	proxy, err := url.Parse(address)
-	if err != nil || (proxy.Scheme != "http" && proxy.Scheme != "https") || proxy.Hostname() == "" {
+	isHTTP := err == nil && (proxy.Scheme == "http" || proxy.Scheme == "https")
+	if !isHTTP || proxy.Hostname() == "" {
 		return nil, terminal.Refuse("cli/serve-proxy-invalid")
 	}
 
@@ -147,7 +163,7 @@ func (c *serveCmd) mailServer() (*people.Mail, error) {
 	mail := &people.Mail{
 		Server: c.SMTP, From: c.SMTPFrom, User: os.Getenv("TAVOLO_SMTP_USER"), Password: os.Getenv("TAVOLO_SMTP_PASSWORD"),
 	}
-	if c.SMTPLogin != "" {
+	if c.SMTPLogin != "" { // a file with the user and the password overrides the environment
 		var err error
 		if mail.User, mail.Password, err = localfile.ReadLogin(c.SMTPLogin); err != nil {
 			return nil, err
@@ -165,16 +181,16 @@ func (c *serveCmd) mailServer() (*people.Mail, error) {
 // with the built-in ones.
 func readPartitions(files []string) (territory.Partitions, error) {
 	var partitions []*territory.Partition
-	for _, name := range files {
-		data, err := localfile.Read(name)
+	for _, path := range files {
+		data, err := localfile.Read(path)
 		if err != nil {
 			return nil, err
 		}
 
 		partition, err := territory.Parse(minutes.DecodeText(data))
 		var refusal *decider.Refusal
-		if errors.As(err, &refusal) {
-			return nil, terminal.Refusal(name + ": " + terminal.Explain(refusal))
+		if errors.As(err, &refusal) { // Parse returns no other type of error
+			return nil, terminal.Refusal(path + ": " + terminal.Explain(refusal))
 		}
 		partitions = append(partitions, partition)
 	}
@@ -191,8 +207,9 @@ type standbyFlags struct {
 	TakeOver bool   `name:"standby-take-over"`
 }
 
-// check returns an error unless the node can have a standby. That requires an external NATS server, a standby password
-// and key, and only single-instance services.
+// check returns an error unless the node can be part of a leader-standby pair. That requires an external NATS server, a
+// NATS password for the standby, and a TLS key. The node must not run the gateway or the ledger, which have no standby
+// because several instances of them can run at once.
 func (f standbyFlags) check(options node.Options) error {
 	runsGatewayOrLedger := slices.Contains(options.Services, bus.Gateway) || slices.Contains(options.Services, bus.Ledger)
 	switch {
@@ -215,25 +232,27 @@ type loginFlags struct {
 	Addresses  []string `name:"login-address" placeholder:"ADDRESS:PORT"`
 }
 
-// provider validates the flags and returns the configured OpenID Connect provider, or nil if there is none. loopback
-// allows a provider on this machine, for tests.
-func (f loginFlags) provider(publicURL string, loopback bool) (*people.Login, error) {
-	if f.Issuer == "" && f.Client == "" && f.SecretFile == "" && f.Label == "" {
+// provider validates the flags and returns the configured OpenID Connect provider, or nil if there is none.
+// allowLoopback allows a provider on this machine, for tests.
+func (f loginFlags) provider(publicURL string, allowLoopback bool) (*people.Login, error) {
+	requiredFlags := []string{f.Issuer, f.Client, f.SecretFile, f.Label}
+	if cmp.Or(requiredFlags...) == "" { // none is set
 		return nil, nil
 	}
 
 	login := &people.Login{Issuer: f.Issuer, Client: f.Client, Label: strings.TrimSpace(f.Label)}
-	for _, text := range f.Addresses {
-		address, err := netip.ParseAddrPort(text)
+	for _, rawAddress := range f.Addresses {
+		address, err := netip.ParseAddrPort(rawAddress)
 		if err != nil || address.Port() == 0 {
-			return nil, terminal.Refuse("cli/login-address-invalid", "value", strconv.Quote(text))
+			return nil, terminal.Refuse("cli/login-address-invalid", "value", strconv.Quote(rawAddress))
 		}
-		login.Internal = append(login.Internal, address)
+		login.Internal = append(login.Internal, address) // private-network addresses that the provider may have
 	}
 
-	malformed, _ := outside.Check(f.Issuer, loopback, login.Internal...)
-	lacksRedirectURL := publicURL == "" && !loopback
-	if malformed || login.Client == "" || f.SecretFile == "" || login.Label == "" || lacksRedirectURL {
+	isIssuerMalformed, _ := outside.Check(f.Issuer, allowLoopback, login.Internal...)
+	lacksFlag := login.Client == "" || f.SecretFile == "" || login.Label == ""
+	lacksRedirectURL := publicURL == "" && !allowLoopback
+	if isIssuerMalformed || lacksFlag || lacksRedirectURL {
 		return nil, terminal.Refuse("cli/login-incomplete")
 	}
 

@@ -22,10 +22,11 @@ type tokenCmd struct {
 	May      string    `enum:"figures,feeds,minutes" default:"figures"`
 	Group    string    `placeholder:"ID"`
 	Until    time.Time `format:"2006-01-02" placeholder:"DAY"`
-	Withdraw string    `placeholder:"ID"`
+	Withdraw string    `placeholder:"ID"` // the id of the token to revoke
 	operatorFlags
 }
 
+// Run creates an API token if a name is given. Otherwise it lists the tokens, after revoking the one in --withdraw.
 func (c *tokenCmd) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	list := &apiv1.ListTokensResponse{}
 	switch {
@@ -62,12 +63,12 @@ func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
 		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
 	}
 
+	permission := apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)])
+	request := &apiv1.CreateTokenRequest{
+		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry), Right: permission,
+	}
 	response := &apiv1.CreateTokenResponse{}
-	err := c.server().Call(ctx, apiv1connect.AccountServiceCreateTokenProcedure, &apiv1.CreateTokenRequest{
-		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry),
-		Right: apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)]),
-	}, response)
-	if err != nil {
+	if err := c.server().Call(ctx, apiv1connect.AccountServiceCreateTokenProcedure, request, response); err != nil {
 		return err
 	}
 
@@ -77,9 +78,9 @@ func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
 // describeToken returns one line about an API token: its id, name, permission and expiry, and when it was last used or
 // revoked.
 func describeToken(token *apiv1.TokenView) string {
-	_, right := catalogue.Coded(token.Right)
+	_, permissionCode := catalogue.Coded(token.Right) // for example "feeds"
 	line := terminal.Text("cli/token-line", "id", token.Id, "name", token.Name,
-		"right", terminal.Sentence("token_right/"+right), "time", terminal.Minute(token.ExpiresAt.AsTime()))
+		"right", terminal.Sentence("token_right/"+permissionCode), "time", terminal.Minute(token.ExpiresAt.AsTime()))
 
 	if token.UsedAt != nil {
 		line += " " + terminal.Text("cli/token-last-used", "time", terminal.Minute(token.UsedAt.AsTime()))
