@@ -67,9 +67,10 @@ func givePaperCodes(
 func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamppb.Timestamp) []*eventv1.Event {
 	var events []*eventv1.Event
 	for i, participant := range c.Participants {
-		hasValidCode := s.PaperCodeOf(participant) > 0
-		isRepeated := slices.Contains(c.Participants[:i], participant)
-		if hasValidCode && !isRepeated {
+		if hasValidCode := s.PaperCodeOf(participant) > 0; !hasValidCode {
+			continue
+		}
+		if isRepeated := slices.Contains(c.Participants[:i], participant); !isRepeated {
 			events = append(events, eventv1.NewEvent(at, &eventv1.PaperCodeTakenBack{Participant: participant}))
 		}
 	}
