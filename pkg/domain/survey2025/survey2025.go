@@ -104,19 +104,22 @@ func Published(question, option string) (Figure, bool) {
 // Match returns the survey's question whose Italian or English wording equals text, ignoring case, spaces and
 // punctuation. It returns false if there is none.
 func Match(text string) (Question, bool) {
+	normalised := normalise(text)
 	for _, q := range questions {
-		if matchesWording(text, q.It, q.En) {
+		if matchesWording(normalised, q.It, q.En) {
 			return q, true
 		}
 	}
 	return Question{}, false
 }
 
-// matchesWording reports whether text equals the Italian or the English wording, ignoring case, spaces and punctuation.
-func matchesWording(text, italian, english string) bool {
-	want := normalise(text)
-	matches := normalise(italian) == want || normalise(english) == want
-	return matches && want != ""
+// matchesWording reports whether a text equals the Italian or the English wording, ignoring case, spaces and
+// punctuation. The text must already be normalised. An empty text matches nothing.
+func matchesWording(normalised, italian, english string) bool {
+	if normalised == "" {
+		return false
+	}
+	return normalise(italian) == normalised || normalise(english) == normalised
 }
 
 // MatchOptions maps option texts to the codes of q's options with the same wording. A text without a match gets "".
@@ -127,8 +130,9 @@ func (q *Question) MatchOptions(options []string) []string {
 	codes := make([]string, len(options))
 	matchByPosition := len(options) == len(q.Options)
 	for i, text := range options {
+		normalised := normalise(text)
 		for j, o := range q.Options {
-			if matchesWording(text, o.It, o.En) {
+			if matchesWording(normalised, o.It, o.En) {
 				codes[i] = o.Code
 				matchByPosition = matchByPosition && i == j
 			}
