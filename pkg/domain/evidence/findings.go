@@ -63,7 +63,7 @@ const (
 	UnloggedDecision Code = "unlogged_decision"
 	// ClosedEarly means that a vote was closed before its announced deadline.
 	ClosedEarly Code = "closed_early"
-	// ReplyMissing means that a questionnaire's respondents got no reply in time (AnswerWithin) after it closed.
+	// ReplyMissing means that a questionnaire's respondents still have no reply, more than AnswerWithin after it closed.
 	ReplyMissing Code = "reply_missing"
 	// AnswerLate means that the management missed its deadline for confirming or refusing a decision.
 	AnswerLate Code = "answer_late"
