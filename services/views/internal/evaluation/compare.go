@@ -23,8 +23,8 @@ const maxPairs = 100
 // interval.
 func compareShares(_ context.Context, req *apiv1.CompareSharesRequest) (*apiv1.CompareSharesResponse, error) {
 	if len(req.Pairs) > maxPairs {
-		return nil, decider.Refuse("evidence/too-many-pairs", "most", strconv.Itoa(maxPairs), "found",
-			strconv.Itoa(len(req.Pairs)))
+		return nil, decider.Refuse("evidence/too-many-pairs",
+			"most", strconv.Itoa(maxPairs), "found", strconv.Itoa(len(req.Pairs)))
 	}
 
 	resp := &apiv1.CompareSharesResponse{}
@@ -42,8 +42,9 @@ func compareShares(_ context.Context, req *apiv1.CompareSharesRequest) (*apiv1.C
 	return resp, nil
 }
 
-// compareRoles compares how often each role occurs in two selections of decisions. If the selections differ only in
-// whose role they count, it uses a paired comparison, and otherwise an independent one.
+// compareRoles compares how often each role occurs in two selections of decisions. The comparison is paired if both
+// select the same decisions, for two different stakeholder groups. Otherwise the selections are treated as independent
+// samples.
 func (q *Queries) compareRoles(
 	ctx context.Context, reader *store.Reader, req *apiv1.CompareRolesRequest,
 ) (*apiv1.CompareRolesResponse, error) {
@@ -60,7 +61,7 @@ func (q *Queries) compareRoles(
 	if err != nil {
 		return nil, err
 	}
-	if req.Second.Period.GetAsOf() == nil {
+	if req.Second.Period.GetAsOf() == nil { // by default, evaluate both selections as of the same time
 		second.asOf = first.asOf
 	}
 
@@ -79,38 +80,40 @@ func differOnlyInGroup(a, b *apiv1.ListRoleLedgerRequest) bool {
 		return false
 	}
 
-	b = proto.CloneOf(b)
-	b.Period = cmp.Or(b.Period, &apiv1.EvidencePeriod{})
-	b.Period.Who = a.Period.Who
-	return proto.Equal(a, b)
+	bWithSameGroup := proto.CloneOf(b)
+	bWithSameGroup.Period = cmp.Or(bWithSameGroup.Period, &apiv1.EvidencePeriod{})
+	bWithSameGroup.Period.Who = a.Period.Who
+	return proto.Equal(a, bWithSameGroup)
 }
 
 // compareIndependent compares the role distributions of two independent sets of decisions, and writes the differences
-// to resp. If second includes departments that first does not, the shared departments are removed from second. A
-// department is thus compared with the rest of its region.
+// to resp.
 func compareIndependent(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
-	otherDepartments := slices.DeleteFunc(slices.Clone(second.departments), func(d department) bool {
-		return slices.ContainsFunc(first.departments, func(inFirst department) bool { return inFirst.ID == d.ID })
-	})
-	if len(otherDepartments) > 0 {
-		second.departments = otherDepartments
+	// Remove the shared departments from second, unless none would remain. For example, a department is then compared
+	// with the rest of its region.
+	isInFirst := func(d department) bool {
+		return slices.ContainsFunc(first.departments, func(other department) bool { return other.ID == d.ID })
+	}
+	onlyInSecond := slices.DeleteFunc(slices.Clone(second.departments), isInFirst)
+	if len(onlyInSecond) > 0 {
+		second.departments = onlyInSecond
 	}
 
-	firstRoles, firstErr := mapDepartments(ctx, first, first.distribution)
-	secondRoles, secondErr := mapDepartments(ctx, second, second.distribution)
+	firstDistributions, firstErr := mapDepartments(ctx, first, first.distribution)
+	secondDistributions, secondErr := mapDepartments(ctx, second, second.distribution)
 	if err := cmp.Or(firstErr, secondErr); err != nil {
 		return err
 	}
 
 	resp.Departments = uint32(len(second.departments))
 	for _, r := range roleOrder {
-		firstShares, secondShares := roleShares(firstRoles, r), roleShares(secondRoles, r)
+		firstShares, secondShares := roleShares(firstDistributions, r), roleShares(secondDistributions, r)
 		difference, method, defined := evidence.IndependentDifference(firstShares, secondShares)
-		firstSum, _, _ := evidence.Clustered(firstShares)
-		secondSum, _, _ := evidence.Clustered(secondShares)
+		firstPooled, _, _ := evidence.Clustered(firstShares)
+		secondPooled, _, _ := evidence.Clustered(secondShares)
 
 		resp.Method = method
-		resp.Differences = append(resp.Differences, differenceMessage(difference, firstSum, secondSum, defined))
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstPooled, secondPooled, defined))
 	}
 
 	return nil
@@ -143,7 +146,7 @@ func roleShares(distributions []map[role.Role]int, r role.Role) []evidence.Share
 type rolePair struct{ first, second role.Role }
 
 // comparePaired compares the roles of two stakeholder groups in the same decisions, and writes the differences to resp.
-// It skips decisions that are excluded for either group.
+// It skips a decision if the statistics exclude it for either group.
 func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
 	countPairs := func(ctx context.Context, d department) (map[rolePair]int, error) {
 		firstLines, firstErr := first.decisionRoles(ctx, d)
@@ -157,32 +160,33 @@ func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.Co
 
 	resp.Departments = uint32(len(second.departments))
 	for _, r := range roleOrder {
-		pairs := make([]evidence.Pairs, len(countsByDepartment))
+		// For each department, build the 2x2 table that says which of the two groups had role r.
+		contingencyTables := make([]evidence.Pairs, len(countsByDepartment))
 		for i, counts := range countsByDepartment {
 			for pair, n := range counts {
 				switch {
 				case pair.first == r && pair.second == r:
-					pairs[i].Both += n
+					contingencyTables[i].Both += n
 				case pair.first == r:
-					pairs[i].First += n
+					contingencyTables[i].First += n
 				case pair.second == r:
-					pairs[i].Second += n
+					contingencyTables[i].Second += n
 				default:
-					pairs[i].Neither += n
+					contingencyTables[i].Neither += n
 				}
 			}
 		}
 
-		difference, firstSum, secondSum, method, defined := evidence.PairedApart(pairs)
+		difference, firstPooled, secondPooled, method, defined := evidence.PairedApart(contingencyTables)
 		resp.Method = method
-		resp.Differences = append(resp.Differences, differenceMessage(difference, firstSum, secondSum, defined))
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstPooled, secondPooled, defined))
 	}
 
 	return nil
 }
 
-// countRolePairs counts how often each combination of roles occurs in the decisions that are in both lists and excluded
-// from neither.
+// countRolePairs counts how often each pair of roles occurs. Each list gives one stakeholder group's role in each
+// decision. A decision is skipped if one list lacks it or excludes it from the statistics.
 func countRolePairs(firstLines, secondLines []evidence.Line) map[rolePair]int {
 	firstRoles := map[string]role.Role{}
 	for _, line := range firstLines {
@@ -193,8 +197,8 @@ func countRolePairs(firstLines, secondLines []evidence.Line) map[rolePair]int {
 
 	counts := map[rolePair]int{}
 	for _, line := range secondLines {
-		if firstRole, counted := firstRoles[line.Decision]; counted && !line.Reason.Excludes() {
-			counts[rolePair{firstRole, line.Role}]++
+		if firstRole, isInFirst := firstRoles[line.Decision]; isInFirst && !line.Reason.Excludes() {
+			counts[rolePair{first: firstRole, second: line.Role}]++
 		}
 	}
 

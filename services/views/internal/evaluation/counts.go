@@ -31,10 +31,10 @@ type countQuery struct {
 // farFuture is a time, in Unix milliseconds, that is later than the close of any decision.
 const farFuture = int64(1) << 60
 
-// countQuery converts the selection to a query of one department's precomputed counts. It returns nil if those counts
-// cannot answer the request. The counts reflect only the current state, and cannot be filtered by session or by origin
-// (live or imported).
-func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, error) {
+// newCountQuery converts the selection to a query of one department's precomputed counts of decisions. It returns nil
+// if those counts cannot answer the request: they reflect only the current state, and cannot be filtered by session or
+// by origin (live or imported).
+func (s *selection) newCountQuery(ctx context.Context, d department) (*countQuery, error) {
 	if s.Session != "" || s.WithDecisions || s.Period.GetOrigin() != 0 {
 		return nil, nil
 	}
@@ -45,7 +45,8 @@ func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, 
 	}
 
 	asOf := s.asOf.UnixMilli()
-	if latest.lastEvent > asOf {
+	if latest.lastEventAt > asOf {
+		// The counts are unusable if a decision that had closed by asOf changed afterwards.
 		// The query forces the index, because SQLite does not know that few rows are later than asOf.
 		query := tables.SQL("find decisions changed later", `SELECT EXISTS (SELECT 1 FROM decision
 			INDEXED BY decision_by_last WHERE last_at > ?1 AND closed_at <= ?1 AND closed_at > 0)`, asOf)
@@ -55,33 +56,34 @@ func (s *selection) countQuery(ctx context.Context, d department) (*countQuery, 
 		}
 	}
 
-	c := &countQuery{ws: d.Workspace, who: s.who, sessionKind: int32(s.Kind), to: asOf + 1}
-	groups, err := s.readLabels(ctx, d.Workspace)
+	result := &countQuery{ws: d.Workspace, who: s.who, sessionKind: int32(s.Kind), to: asOf + 1} // to is exclusive
+	initiatives, err := s.readLabels(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
-	for _, group := range groups {
-		switch matchesSomeLabel, matchesAllLabels := s.matchesGroup(group); {
+	for _, initiative := range initiatives {
+		matchesSomeLabel, matchesAllLabels := s.matchesInitiative(initiative)
+		switch {
 		case matchesAllLabels:
-			c.initiatives = append(c.initiatives, group.id)
+			result.initiatives = append(result.initiatives, initiative.id)
 		case matchesSomeLabel: // the initiative matched the filter for only part of the time
 			return nil, nil
 		default:
-			c.omitsInitiatives = true
+			result.omitsInitiatives = true
 		}
 	}
 
 	if !s.from.IsZero() {
-		c.from = s.from.UnixMilli()
+		result.from = s.from.UnixMilli()
 	}
 	if !s.to.IsZero() {
-		c.to = min(c.to, s.to.UnixMilli())
+		result.to = min(result.to, s.to.UnixMilli())
 	}
-	if c.to > latest.lastClosed {
-		c.to = farFuture
+	if result.to > latest.lastClosedAt { // no decision is later, so the last month's precomputed count can be used
+		result.to = farFuture
 	}
 
-	return c, nil
+	return result, nil
 }
 
 // passesFilter reports whether value equals filter. A zero filter passes every value.
@@ -92,19 +94,19 @@ func passesFilter[T comparable](filter, value T) bool {
 
 // latestRoleTimes says how recent a department's stored roles are. Both times are in Unix milliseconds.
 type latestRoleTimes struct {
-	lastEvent  int64 // the latest event on which the role in any closed decision depends
-	lastClosed int64 // when the latest decision closed
+	lastEventAt  int64 // the latest event on which the role in any closed decision depends
+	lastClosedAt int64 // when the latest decision closed
 }
 
-// readLatestRoleTimes returns when a workspace's closed decisions last changed, and when the last decision with a role
-// for the stakeholder group who closed. The result is cached.
-func readLatestRoleTimes(ctx context.Context, ws *store.Workspace, who string) (latestRoleTimes, error) {
-	return store.Cached(ws, "ledger extent "+who, func() (latest latestRoleTimes, err error) {
+// readLatestRoleTimes returns two times: when any closed decision of the workspace last changed, and when the latest
+// decision closed in which stakeholderGroup had a role. The result is cached.
+func readLatestRoleTimes(ctx context.Context, ws *store.Workspace, stakeholderGroup string) (latestRoleTimes, error) {
+	return store.Cached(ws, "ledger extent "+stakeholderGroup, func() (latest latestRoleTimes, err error) {
 		query := tables.SQL("read extent of ledger", `SELECT
 			coalesce((SELECT last_at FROM decision INDEXED BY decision_by_last
 				WHERE closed_at > 0 ORDER BY last_at DESC LIMIT 1), 0),
-			coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)`, who)
-		err = query.Scan(ctx, ws.DB, &latest.lastEvent, &latest.lastClosed)
+			coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)`, stakeholderGroup)
+		err = query.Scan(ctx, ws.DB, &latest.lastEventAt, &latest.lastClosedAt)
 		return latest, err
 	})
 }
@@ -117,7 +119,7 @@ type grouping struct{ initiative, month bool }
 // by them.
 type roleCount struct {
 	initiative string
-	month      int64
+	month      int64 // months since the year 0; see tables.MonthNumber
 	evidence.Tally
 }
 
@@ -128,19 +130,9 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 		return nil, nil
 	}
 
-	firstMonth, endMonth := int64(0), farFuture // the range of whole months; endMonth is exclusive
-	type timeRange struct{ from, to int64 }
-	var partialMonths []timeRange
-	if c.from > 0 {
-		firstMonth = tables.MonthNumber(c.from-1) + 1
-		partialMonths = append(partialMonths, timeRange{from: c.from, to: min(c.to, tables.MonthStart(firstMonth))})
-	}
-	if c.to < farFuture {
-		endMonth = max(tables.MonthNumber(c.to), firstMonth)
-		partialMonths = append(partialMonths, timeRange{from: max(c.from, tables.MonthStart(endMonth)), to: c.to})
-	}
-
-	initiativeColumn, monthColumn, tallyCondition := "''", "0", "initiative <> ''"
+	// A column that is not grouped by is replaced with a constant.
+	initiativeColumn, monthColumn := "''", "0"
+	tallyCondition := "initiative <> ''" // the rows that count a single initiative
 	if groupBy.initiative {
 		initiativeColumn = "initiative"
 	} else if !c.omitsInitiatives {
@@ -150,14 +142,16 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 		monthColumn = "month"
 	}
 
-	counts, err := c.sum(ctx, `SELECT `+initiativeColumn+`, `+monthColumn+`, role, reason, sum(n) FROM tally
+	firstMonth, endMonth, partialMonths := c.splitIntoMonths()
+	counts, err := c.runGrouped(ctx, `SELECT `+initiativeColumn+`, `+monthColumn+`, role, reason, sum(n) FROM tally
 		WHERE who = ? AND `+tallyCondition+` AND month >= ? AND month < ?`, c.who, firstMonth, endMonth)
 
 	for _, partial := range partialMonths {
-		if from, to := partial.from, partial.to; from < to && err == nil {
+		if err == nil && partial.from < partial.to {
+			month := tables.MonthNumber(partial.from)
 			var partialCounts []roleCount
-			partialCounts, err = c.sum(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
-				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, tables.MonthNumber(from), c.who, from, to)
+			partialCounts, err = c.runGrouped(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
+				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, month, c.who, partial.from, partial.to)
 			counts = slices.Concat(counts, partialCounts) // append would change the cached slice
 		}
 	}
@@ -165,22 +159,41 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 	return counts, err
 }
 
-// sum appends the filter and a GROUP BY clause to query, runs it, and caches the result. query must select initiative,
-// month, role, reason and a count.
-func (c *countQuery) sum(ctx context.Context, query string, args ...any) ([]roleCount, error) {
-	filter, filterArgs := c.filter()
+// timeRange is a span of time in Unix milliseconds. from is inclusive and to is exclusive.
+type timeRange struct{ from, to int64 }
+
+// splitIntoMonths splits the query's period into the whole calendar months [firstMonth, endMonth), and the partial
+// months before and after them. A partial month may be empty.
+func (c *countQuery) splitIntoMonths() (firstMonth, endMonth int64, partialMonths []timeRange) {
+	firstMonth, endMonth = 0, farFuture
+	if c.from > 0 {
+		firstMonth = tables.MonthNumber(c.from-1) + 1 // the first month that starts at or after c.from
+		partialMonths = append(partialMonths, timeRange{from: c.from, to: min(c.to, tables.MonthStart(firstMonth))})
+	}
+	if c.to < farFuture {
+		endMonth = max(tables.MonthNumber(c.to), firstMonth)
+		partialMonths = append(partialMonths, timeRange{from: max(c.from, tables.MonthStart(endMonth)), to: c.to})
+	}
+
+	return firstMonth, endMonth, partialMonths
+}
+
+// runGrouped appends c's filter and a GROUP BY clause to query, runs it, and caches the result. query must select five
+// columns: initiative, month, role, reason and a count.
+func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) ([]roleCount, error) {
+	filter, filterArgs := c.filterSQL()
 	query += filter + " GROUP BY 1, 2, 3, 4"
 	args = append(args, filterArgs...)
 
 	return store.Cached(c.ws, query+fmt.Sprint(args...), func() ([]roleCount, error) {
+		statement := tables.SQL("count roles", query, args...)
 		var row roleCount
-		return tables.Select(ctx, c.ws.DB, tables.SQL("count roles", query, args...), &row, &row.initiative, &row.month,
-			&row.Role, &row.Reason, &row.N)
+		return tables.Select(ctx, c.ws.DB, statement, &row, &row.initiative, &row.month, &row.Role, &row.Reason, &row.N)
 	})
 }
 
-// filter returns the SQL conditions for initiatives and kind of session, each with a leading AND.
-func (c *countQuery) filter() (conditions string, args []any) {
+// filterSQL returns the SQL conditions for initiatives and kind of session, each with a leading AND.
+func (c *countQuery) filterSQL() (conditions string, args []any) {
 	if c.omitsInitiatives {
 		conditions = " AND initiative IN (" + tables.Repeat("?", len(c.initiatives)) + ")"
 		for _, id := range c.initiatives {
@@ -200,18 +213,18 @@ func (c roleCount) quarter() string {
 	return evidence.Quarter(time.UnixMilli(tables.MonthStart(c.month)).UTC())
 }
 
-// aggregateCounts computes one department's role totals from the precomputed counts. ok is false if those counts cannot
-// answer the request.
-func (s *selection) aggregateCounts(
+// totalsFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those
+// counts cannot answer the request.
+func (s *selection) totalsFromCounts(
 	ctx context.Context, d department, options aggregateOptions,
 ) (totals []evidence.Aggregate, ok bool, err error) {
 	groupBy := grouping{initiative: options.level == evidence.ByInitiative, month: options.level == evidence.ByQuarter}
 	if options.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
-		return nil, false, nil
+		return nil, false, nil // there are no counts per session or per decision
 	}
 
-	query, err := s.countQuery(ctx, d)
-	if query == nil {
+	query, err := s.newCountQuery(ctx, d)
+	if query == nil { // err may be nil
 		return nil, false, err
 	}
 
@@ -240,8 +253,9 @@ func (s *selection) aggregateCounts(
 			if groupBy.initiative {
 				rowQuery.initiatives = []string{strings.TrimPrefix(key, d.ID+"/")}
 			} else if groupBy.month {
-				rowQuery.from = max(query.from, tables.MonthStart(slices.Min(monthsByKey[key])))
-				rowQuery.to = min(query.to, tables.MonthStart(slices.Max(monthsByKey[key])+1))
+				firstMonth, lastMonth := slices.Min(monthsByKey[key]), slices.Max(monthsByKey[key])
+				rowQuery.from = max(query.from, tables.MonthStart(firstMonth))
+				rowQuery.to = min(query.to, tables.MonthStart(lastMonth+1))
 			}
 
 			latestByRole, err := rowQuery.latestDecisions(ctx, total.Best, total.Worst)
@@ -256,14 +270,14 @@ func (s *selection) aggregateCounts(
 	return totals, true, nil
 }
 
-// latestDecisions finds the most recently closed decision with the role best, and likewise for worst, to serve as
-// examples. It returns them by role, as "workspace/id".
+// latestDecisions returns an example decision for each of the two roles best and worst: the most recently closed
+// decision with that role. The result maps the role to "workspace/id".
 func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role) (map[role.Role]string, error) {
 	if best == "" || len(c.initiatives) == 0 {
 		return nil, nil
 	}
 
-	args := []any{c.who, c.from, c.to, string(best), string(worst)}
+	args := []any{c.who, c.from, c.to, string(best), string(worst)} // ?1 to ?5
 	kindFilter := ""
 	if c.sessionKind != 0 {
 		kindFilter = " AND ledger.kind = ?6"
@@ -273,9 +287,10 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 		args = append(args, id)
 	}
 
-	return store.Cached(c.ws, fmt.Sprint("latest with ", kindFilter, args), func() (map[role.Role]string, error) {
-		// The query does one index lookup per role and initiative, because a single condition on all initiatives would
-		// cause a scan.
+	cacheKey := fmt.Sprint("latest with ", kindFilter, args)
+	return store.Cached(c.ws, cacheKey, func() (map[role.Role]string, error) {
+		// The subquery x finds the latest closing time for each role (r) and initiative (i), with one index lookup
+		// each. A single condition on all initiatives would cause a scan. The joins then fetch the decisions' ids.
 		query := tables.SQL("find example decisions", `SELECT x.role, a.key FROM (
 				SELECT r.column1 AS role, i.column1 AS initiative, (
 					SELECT closed_at FROM ledger INDEXED BY ledger_by_role WHERE who = ?1 AND initiative = i.column1
@@ -289,10 +304,13 @@ func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role)
 		latestByRole := map[role.Role]string{}
 		var rowRole role.Role
 		var id string
-		return latestByRole, query.Each(ctx, c.ws.DB, []any{&rowRole, &id}, func() error {
-			latestByRole[rowRole] = cmp.Or(latestByRole[rowRole], c.ws.ID+"/"+id)
+		err := query.Each(ctx, c.ws.DB, []any{&rowRole, &id}, func() error {
+			if latestByRole[rowRole] == "" { // the first row of each role is the latest
+				latestByRole[rowRole] = c.ws.ID + "/" + id
+			}
 			return nil
 		})
+		return latestByRole, err
 	})
 }
 
@@ -307,10 +325,10 @@ type pagedDecision struct {
 // precomputed counts. If those counts cannot answer the request, it adds nothing and returns false.
 func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleLedgerResponse) (ok bool, err error) {
 	var candidates []pagedDecision
-	var selectedCount, matchingCount int
+	var selectedCount, matchingCount int // numbers of decisions before and after the role filter
 	for _, d := range s.departments {
-		query, err := s.countQuery(ctx, d)
-		if query == nil {
+		query, err := s.newCountQuery(ctx, d)
+		if query == nil { // err may be nil
 			return false, err
 		}
 
@@ -322,7 +340,7 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 		var matchingCounts []roleCount
 		for _, count := range counts {
 			selectedCount += count.N
-			if isCounted := !count.Reason.Excludes(); s.matchesRole(count.Role, isCounted) {
+			if isCounted := !count.Reason.Excludes(); s.passesRoleFilter(count.Role, isCounted) {
 				matchingCount += count.N
 				matchingCounts = append(matchingCounts, count)
 			}
@@ -347,8 +365,9 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 	}
 
 	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount)
-	for _, d := range candidates {
-		total := evidence.OverTallies(d.workspace+"/"+d.id, []evidence.Tally{d.Tally}, 1)
+	for _, vote := range candidates {
+		const minDecisions = 1
+		total := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, minDecisions)
 		if total.Best != "" { // the row covers one decision, which is both its best and its worst example
 			total.BestDecision, total.WorstDecision = total.Key, total.Key
 		}
@@ -358,9 +377,9 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 	return true, nil
 }
 
-// readPage reads one department's decisions for the requested page. If the selection has several departments, it
-// returns all rows up to the end of that page, and the caller merges them. counts are the department's monthly counts
-// that match the role filter.
+// readPage reads one department's decisions for the requested page, newest first. If several departments are selected,
+// it also returns the rows of all earlier pages, so that the caller can merge the departments. counts holds the
+// department's monthly numbers of decisions that pass the role filter.
 func (s *selection) readPage(ctx context.Context, query countQuery, counts []roleCount) ([]pagedDecision, error) {
 	countByMonth, matchingRoles := map[int64]int{}, map[tables.GroupRole]bool{}
 	for _, count := range counts {
@@ -372,7 +391,8 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 	if len(s.departments) == 1 {
 		// Exclude the whole months that precede the page, so that OFFSET need not skip their rows one by one.
 		limit, offset = int(s.Limit), int(s.Skip)
-		for _, month := range slices.Backward(slices.Sorted(maps.Keys(countByMonth))) {
+		months := slices.Sorted(maps.Keys(countByMonth))
+		for _, month := range slices.Backward(months) {
 			if countByMonth[month] > offset {
 				break
 			}
@@ -381,7 +401,7 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 		}
 	}
 
-	filter, args := query.filter()
+	filter, args := query.filterSQL()
 	if s.Role != "" {
 		filter += " AND (role, reason) IN (VALUES " + tables.Repeat("(?, ?)", len(matchingRoles)) + ")"
 		for r := range matchingRoles {
@@ -389,11 +409,11 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 		}
 	}
 
+	args = slices.Concat([]any{query.who, query.from, query.to}, args, []any{limit, offset})
 	statement := tables.SQL("read page of ledger", `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
 		FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+filter+`
 			ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l
-		JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`,
-		slices.Concat([]any{query.who, query.from, query.to}, args, []any{limit, offset})...)
+		JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`, args...)
 	row := pagedDecision{workspace: query.ws.ID, Tally: evidence.Tally{N: 1}}
 
 	return tables.Select(ctx, query.ws.DB, statement, &row, &row.closedAt, &row.rowID, &row.id, &row.Role, &row.Reason)
@@ -402,7 +422,7 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 // roleCounts counts one department's decisions by role and reason. It uses the precomputed counts if possible, and
 // otherwise reads each decision.
 func (s *selection) roleCounts(ctx context.Context, d department, groupBy grouping) ([]roleCount, error) {
-	query, err := s.countQuery(ctx, d)
+	query, err := s.newCountQuery(ctx, d)
 	if err != nil {
 		return nil, err
 	}

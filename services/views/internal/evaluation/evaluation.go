@@ -38,8 +38,8 @@ type Queries struct {
 	store *store.Store
 	roles *roles.Queries
 	// readings caches the extracted facts of each initiative, and joined caches their combination for a department.
-	readings *lru.Cache[readingKey, cachedReading]
-	joined   *lru.Cache[joinedKey, joinedReading]
+	readings       *lru.Cache[readingKey, cachedReading]
+	joinedReadings *lru.Cache[joinedReadingKey, joinedReading]
 	// pastRoles caches roles that were recomputed as of a past time.
 	pastRoles *lru.Cache[pastRoleKey, pastRole]
 }
@@ -48,9 +48,9 @@ type Queries struct {
 func New(s *store.Store, roleQueries *roles.Queries) *Queries {
 	return &Queries{
 		store: s, roles: roleQueries,
-		readings:  tables.NewCache[readingKey, cachedReading](maxReadings),
-		joined:    tables.NewCache[joinedKey, joinedReading](maxJoinedReadings),
-		pastRoles: tables.NewCache[pastRoleKey, pastRole](maxPastRoles),
+		readings:       tables.NewCache[readingKey, cachedReading](maxReadings),
+		joinedReadings: tables.NewCache[joinedReadingKey, joinedReading](maxJoinedReadings),
+		pastRoles:      tables.NewCache[pastRoleKey, pastRole](maxPastRoles),
 	}
 }
 
@@ -74,21 +74,23 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 }
 
 // WarmUp queries every department once, so that the first real query after a start finds the databases open and the
-// caches filled. It calls yield before each department, so that client queries can go first.
+// caches filled. It calls yield before each department, so that client queries can go first. It stops at the first
+// error.
 func (q *Queries) WarmUp(ctx context.Context, yield func()) {
-	s := &selection{
+	unfiltered := &selection{
 		ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: q, who: evidence.Strict, asOf: q.store.Now(),
 	}
 	for _, ws := range q.store.Workspaces() {
 		yield()
-		_, err := s.reading(ctx, department{Workspace: ws})
+		d := department{Workspace: ws}
+		_, err := unfiltered.reading(ctx, d) // fills the caches of facts extracted from the event log
 		if err == nil {
 			options := aggregateOptions{level: evidence.ByWorkspace, withExamples: true}
-			_, err = s.aggregate(ctx, department{Workspace: ws}, options)
+			_, err = unfiltered.aggregate(ctx, d, options)
 		}
 
 		if err != nil {
-			if ctx.Err() == nil {
+			if ctx.Err() == nil { // an error during shutdown is expected
 				q.store.Logger.Warn("views: failed to preload a workspace's caches", "workspace", ws.ID, "error", err)
 			}
 			return
@@ -96,8 +98,8 @@ func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 	}
 }
 
-// selection is an evaluator's request after its departments and times have been resolved. Every kind of request is
-// first converted to a ListRoleLedgerRequest, because that type has all the filters.
+// selection says which decisions an evaluator's request covers: its filters, and the resolved departments and times.
+// Every kind of request is first converted to a ListRoleLedgerRequest, because that type has all the filters.
 type selection struct {
 	*apiv1.ListRoleLedgerRequest
 	queries *Queries
@@ -106,7 +108,7 @@ type selection struct {
 	who            string
 	asOf, from, to time.Time // from and to may be zero; to is exclusive
 	departments    []department
-	rules          string // the version of the role rules
+	rulesVersion   string // version of the rules that determine a group's role in a decision
 }
 
 // department is a workspace and its region.
@@ -115,8 +117,8 @@ type department struct {
 	region string
 }
 
-// filteredRequest is any request that has the same filters as ListRoleLedgerRequest.
-type filteredRequest interface {
+// requestWithFilters is any request that has the same filters as ListRoleLedgerRequest.
+type requestWithFilters interface {
 	tables.Facets
 	GetWorkspace() string
 	GetPeriod() *apiv1.EvidencePeriod
@@ -124,25 +126,28 @@ type filteredRequest interface {
 	GetKind() eventv1.SessionKind
 }
 
-// ledgerFilter copies the filters of req into a ListRoleLedgerRequest.
-func ledgerFilter(req filteredRequest) *apiv1.ListRoleLedgerRequest {
+// toLedgerRequest copies the filters of req into a ListRoleLedgerRequest.
+func toLedgerRequest(req requestWithFilters) *apiv1.ListRoleLedgerRequest {
 	return &apiv1.ListRoleLedgerRequest{
 		Workspace: req.GetWorkspace(), Period: req.GetPeriod(), Initiative: req.GetInitiative(),
 		Scope: req.GetScope(), Area: req.GetArea(), Stage: req.GetStage(), Kind: req.GetKind(),
 	}
 }
 
-// selectForUsers is like newSelection, but fails unless the request is about service users (in the strict or the broad
-// definition). Most figures are defined only for them.
+// selectForUsers is like newSelection, but refuses a request about any stakeholder group other than service users. Most
+// statistics are defined only for service users.
 func (q *Queries) selectForUsers(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*selection, error) {
 	s, err := q.newSelection(ctx, reader, req)
-	if err == nil && !evidence.UserView(s.who) {
+	if err != nil {
+		return s, err
+	}
+	if isServiceUsers := evidence.UserView(s.who); !isServiceUsers {
 		return nil, decider.Refuse("evidence/users-only")
 	}
 
-	return s, err
+	return s, nil
 }
 
 // newSelection resolves a request to its stakeholder group, period and departments. If the request asks for it,
@@ -151,10 +156,8 @@ func (q *Queries) newSelection(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*selection, error) {
 	period := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
-	s := &selection{
-		ListRoleLedgerRequest: req, queries: q, reader: reader, who: cmp.Or(period.Who, evidence.Strict),
-		asOf: reader.AsOf(period.AsOf),
-	}
+	who := cmp.Or(period.Who, evidence.Strict) // by default, service users in the narrow definition
+	s := &selection{ListRoleLedgerRequest: req, queries: q, reader: reader, who: who, asOf: reader.AsOf(period.AsOf)}
 	if !role.IsGroup(s.who) {
 		return nil, decider.Refuse("evidence/groups-only")
 	}
@@ -190,15 +193,17 @@ func (q *Queries) newSelection(
 		}
 	}
 
-	s.rules, err = store.RulesVersion(ctx, selected...)
+	s.rulesVersion, err = store.RulesVersion(ctx, selected...)
 	return s, err
 }
 
-// checkPeriodFilters refuses a period that names an unknown department or region.
+// checkPeriodFilters returns an error if the request's filters (in period) name an unknown department or region.
 func checkPeriodFilters(reader *store.Reader, period *apiv1.EvidencePeriod, workspaces []*store.Workspace) error {
 	for _, id := range period.Departments {
-		foundedLater := reader.IsPast() && reader.Store.Has(id)
-		if !foundedLater && !slices.ContainsFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id }) {
+		if reader.IsPast() && reader.Store.Has(id) {
+			continue // the department exists today, even if it did not at the reader's time
+		}
+		if !slices.ContainsFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id }) {
 			return decider.Refuse("workspace/unknown", "workspace", id)
 		}
 	}
@@ -223,28 +228,34 @@ func (s *selection) regionInPeriod(ctx context.Context, ws *store.Workspace) (re
 		return "", false, err
 	}
 
-	end := s.asOf
+	periodEnd := s.asOf
 	if !s.to.IsZero() && s.to.Before(s.asOf) {
-		end = s.to.Add(-time.Millisecond)
+		periodEnd = s.to.Add(-time.Millisecond) // s.to is exclusive
 	}
 
-	status := department.Workspace.At(end)
+	status := department.Workspace.At(periodEnd)
+	closedBeforePeriod := status.Closed && !s.from.IsZero() && !status.From.After(s.from)
 	switch {
 	case s.Workspace != "":
 		existed = true
-	case status.Closed && !s.from.IsZero() && !status.From.After(s.from): // closed before the period began
+	case closedBeforePeriod:
 		existed = false
-	case !department.Workspace.FoundedAt().After(end):
+	case !department.Workspace.FoundedAt().After(periodEnd):
 		existed = true
-	default: // created after the period; it counts if it has imported minutes from before
-		existed, err = store.Cached(ws, fmt.Sprint("met by ", end.UnixMilli()), func() (met bool, err error) {
-			const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)`
-			err = tables.SQL("find first meeting", query, end.UnixMilli()).Scan(ctx, ws.DB, &met)
-			return met, err
-		})
+	default: // the workspace was created after the period, but may have imported the minutes of earlier meetings
+		existed, err = hasMeetingBy(ctx, ws, periodEnd)
 	}
 
 	return status.Region, existed, err
+}
+
+// hasMeetingBy reports whether any meeting of the workspace began at or before t. The result is cached.
+func hasMeetingBy(ctx context.Context, ws *store.Workspace, t time.Time) (bool, error) {
+	return store.Cached(ws, fmt.Sprint("met by ", t.UnixMilli()), func() (exists bool, err error) {
+		const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)` // 0 means not begun
+		err = tables.SQL("find first meeting", query, t.UnixMilli()).Scan(ctx, ws.DB, &exists)
+		return exists, err
+	})
 }
 
 // isInRegions reports whether the named region is one of regions, or is part of one of them. An empty list matches
@@ -256,8 +267,8 @@ func isInRegions(regionName string, regions []string) bool {
 
 	region, found := territory.Find(regionName)
 	return found && slices.ContainsFunc(regions, func(name string) bool {
-		other, _ := territory.Find(name)
-		return other.Code == region.Code || other.Code == region.Within
+		listed, _ := territory.Find(name)
+		return listed.Code == region.Code || listed.Code == region.Within
 	})
 }
 
@@ -265,8 +276,9 @@ func isInRegions(regionName string, regions []string) bool {
 // area.
 const unknownKey = "unknown"
 
-// territoryKey returns the key under which a department in the named region is grouped: the region's code or its macro
-// area's code, depending on level. At the national level it returns "".
+// territoryKey returns the key by which departments are grouped at the given level. The key is the code of the named
+// region, or the code of the macro area (a set of regions, defined by partition) that contains it. At the national
+// level the key is "".
 func territoryKey(level apiv1.LedgerLevel, partition *territory.Partition, regionName string) string {
 	switch level {
 	case apiv1.LedgerLevel_LEDGER_LEVEL_REGION:
@@ -290,12 +302,14 @@ func (q *Queries) partition(name string) (*territory.Partition, error) {
 	return partition, nil
 }
 
-// isPartial reports whether the request has a filter that selects only some of the decisions in its period.
+// isPartial reports whether the request has a filter that selects only some of the decisions in its period: by
+// initiative, session, label, kind of session, or origin (held live or imported).
 func (s *selection) isPartial() bool {
 	return s.Initiative != "" || s.Session != "" || s.filtersByLabel() || s.Kind != 0 || s.Period.GetOrigin() != 0
 }
 
-// mapDepartments calls read for every department, several at a time, and returns the results in order.
+// mapDepartments calls read concurrently for every selected department. It returns the results in the order of
+// s.departments.
 func mapDepartments[Result any](
 	ctx context.Context, s *selection, read func(context.Context, department) (Result, error),
 ) ([]Result, error) {

@@ -42,12 +42,13 @@ var groupEvents = []string{
 // These event types replace or void earlier events of the same decision or session.
 const decisionCorrected, decisionStruck, sessionCorrected = "decision_corrected", "decision_struck", "session_corrected"
 
-// eventsFreshness returns how up to date the views must be before they answer req.
+// eventsFreshness returns how up to date the projected tables must be before req is answered.
 func eventsFreshness(req *apiv1.ListEventsRequest) store.Freshness {
 	return store.Freshness{CaughtUp: req.Period.GetCaughtUp()}
 }
 
-// listEvents returns one page of group-level events in the requested period, ordered by sequence.
+// listEvents returns one page of the events in the requested period, ordered by sequence. It includes only events about
+// a group as a whole, never the actions of individuals.
 func listEvents(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListEventsRequest,
 ) (*apiv1.ListEventsResponse, error) {
@@ -60,31 +61,34 @@ func listEvents(
 
 	events = slices.DeleteFunc(events, func(event *apiv1.EventView) bool {
 		t := event.OccurredAt.AsTime()
-		inPeriod := !t.After(asOf) && (from == nil || !t.Before(from.AsTime())) && (to == nil || t.Before(to.AsTime()))
-		return !inPeriod || event.Sequence <= req.After
+		isTooEarly := from != nil && t.Before(from.AsTime())
+		isTooLate := t.After(asOf) || (to != nil && !t.Before(to.AsTime()))
+		isOnEarlierPage := event.Sequence <= req.After
+		return isTooEarly || isTooLate || isOnEarlierPage
 	})
 	slices.SortStableFunc(events, func(a, b *apiv1.EventView) int { return cmp.Compare(a.Sequence, b.Sequence) })
 
 	resp := &apiv1.ListEventsResponse{AsOf: timestamppb.New(asOf), KnownAt: ws.Reader.KnownAt(), Events: events}
 	if len(events) > maxEvents {
-		end := maxEvents
-		for end > 1 && events[end-1].Sequence == events[end].Sequence { // keep the events of one commit together
-			end--
+		pageEnd := maxEvents
+		for pageEnd > 1 && events[pageEnd-1].Sequence == events[pageEnd].Sequence { // keep the events of one commit together
+			pageEnd--
 		}
-		resp.Events, resp.More = events[:end], true
+		resp.Events, resp.More = events[:pageEnd], true
 	}
 
 	return resp, nil
 }
 
-// readEvents returns the group-level events of one initiative, or of all initiatives if initiativeID is empty. The
-// events are grouped by aggregate.
+// readEvents returns the events that researchers may read (see groupEvents), grouped by aggregate. It reads one
+// initiative, or all initiatives if initiativeID is empty.
 func readEvents(ctx context.Context, ws *store.Workspace, initiativeID string) (events []*apiv1.EventView, err error) {
-	subjects, err := readSubjects(ctx, ws, initiativeID)
+	subjectsByRowID, err := readSubjects(ctx, ws, initiativeID)
 	if err != nil {
 		return nil, err
 	}
 
+	// The key range selects the keys with the prefix "<initiativeID>:", because ';' follows ':' in ASCII.
 	query := tables.SQL("read events", `SELECT aggregate, seq, body FROM record
 		WHERE ?1 = '' OR aggregate IN (SELECT id FROM aggregate WHERE key > ?1 || ':' AND key < ?1 || ';')
 		ORDER BY aggregate, seq`, initiativeID)
@@ -92,14 +96,14 @@ func readEvents(ctx context.Context, ws *store.Workspace, initiativeID string) (
 	var seq uint64
 	var body sql.RawBytes
 	err = query.Each(ctx, ws.DB, []any{&rowID, &seq, &body}, func() error {
-		if subject := subjects[rowID]; subject != nil {
+		if subject := subjectsByRowID[rowID]; subject != nil {
 			return subject.addCommit(seq, body)
 		}
 		return nil
 	})
 
-	for _, rowID := range slices.Sorted(maps.Keys(subjects)) {
-		events = append(events, subjects[rowID].events...)
+	for _, rowID := range slices.Sorted(maps.Keys(subjectsByRowID)) {
+		events = append(events, subjectsByRowID[rowID].events...)
 	}
 
 	return events, err
@@ -111,14 +115,15 @@ type eventSubject struct {
 	events                              []*apiv1.EventView
 }
 
-// addCommit appends the group-level events of an encoded commit. A correction in the commit removes the events that it
-// replaces.
+// addCommit decodes a commit and appends its exportable events to s.events. If the commit is a correction, the events
+// that it replaces are removed from s.events.
 func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 	recordedAt, outlines, err := outlineCommit(commit)
 	if err != nil {
 		return err
 	}
 
+	const noAct = eventv1.ActKind_ACT_KIND_UNSPECIFIED // only act_recorded events have a kind of act
 	addEvent := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
 		if occurredAt != nil {
 			s.events = append(s.events, &apiv1.EventView{
@@ -130,7 +135,7 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 
 	for _, event := range outlines {
 		switch event.name {
-		case decisionCorrected, decisionStruck:
+		case decisionCorrected, decisionStruck: // these void all earlier events of the decision
 			s.events = nil
 		case sessionCorrected:
 			correction := &eventv1.SessionCorrected{}
@@ -140,8 +145,8 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 			s.events = slices.DeleteFunc(s.events, func(e *apiv1.EventView) bool {
 				return e.Name == sessionOpened || e.Name == sessionClosed
 			})
-			addEvent(sessionOpened, correction.OpenedAt, 0)
-			addEvent(sessionClosed, correction.ClosedAt, 0)
+			addEvent(sessionOpened, correction.OpenedAt, noAct)
+			addEvent(sessionClosed, correction.ClosedAt, noAct)
 		case actRecorded:
 			act := &eventv1.ActRecorded{}
 			if err := proto.Unmarshal(event.content, act); err != nil {
@@ -149,16 +154,17 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 			}
 			addEvent(event.name, event.occurredAt, act.Kind)
 		default:
-			addEvent(event.name, event.occurredAt, 0)
+			addEvent(event.name, event.occurredAt, noAct)
 		}
 	}
 
 	return nil
 }
 
-// readSubjects returns the agenda items, sessions and decisions of one initiative, keyed by row id. If initiativeID is
-// empty, it returns those of all initiatives.
+// readSubjects returns an empty eventSubject for each agenda item, session and decision, keyed by row id. It reads one
+// initiative, or all initiatives if initiativeID is empty.
 func readSubjects(ctx context.Context, ws *store.Workspace, initiativeID string) (map[int64]*eventSubject, error) {
+	// The key range selects the keys with the prefix "<initiativeID>:", because ';' follows ':' in ASCII.
 	query := tables.SQL("list subjects of events", `SELECT a.id, a.kind, a.key, coalesce(i.key, '') FROM aggregate a
 		LEFT JOIN decision d ON d.aggregate = a.id LEFT JOIN aggregate i ON i.id = d.item
 		WHERE a.kind IN ('item', 'session', 'decision') AND (?1 = '' OR a.key > ?1 || ':' AND a.key < ?1 || ';')`,
@@ -167,8 +173,8 @@ func readSubjects(ctx context.Context, ws *store.Workspace, initiativeID string)
 	subjects := map[int64]*eventSubject{}
 	var rowID int64
 	var key aggregate.Key
-	var itemID string
-	return subjects, query.Each(ctx, ws.DB, []any{&rowID, &key.Kind, &key.ID, &itemID}, func() error {
+	var itemID string // the agenda item of a decision; empty for other aggregates
+	err := query.Each(ctx, ws.DB, []any{&rowID, &key.Kind, &key.ID, &itemID}, func() error {
 		subject := &eventSubject{initiative: tables.InitiativeID(key.ID), item: itemID}
 		switch key.Kind {
 		case aggregate.Item:
@@ -182,6 +188,8 @@ func readSubjects(ctx context.Context, ws *store.Workspace, initiativeID string)
 		subjects[rowID] = subject
 		return nil
 	})
+
+	return subjects, err
 }
 
 // The functions below decode only the outline of a commit: its time, and the names and times of its events. Most
@@ -221,7 +229,7 @@ func outlineCommit(commit []byte) (recordedAt *timestamppb.Timestamp, events []e
 			encodedTime = content
 		case eventsField:
 			event, err := outlineEvent(content)
-			if event.name != "" {
+			if event.name != "" { // the event is listed in eventNamesByField
 				events = append(events, event)
 			}
 			return err

@@ -21,30 +21,31 @@ import (
 func (q *Queries) listFindings(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListFindingsRequest,
 ) (*apiv1.ListFindingsResponse, error) {
-	s, err := q.newSelection(ctx, reader, ledgerFilter(req))
+	s, err := q.newSelection(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListFindingsResponse{Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt()}
-	readings, err := mapDepartments(ctx, s, s.reading)
+	resp := &apiv1.ListFindingsResponse{Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt()}
+	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
 	if err != nil {
 		return nil, err
 	}
 
+	countsOnly, latestPerCode := req.Counted, int(req.Latest)
 	for i, d := range s.departments {
 		findings := readings[i].Findings(s.from, s.to, s.asOf)
 		if req.Code != "" {
 			findings = slices.DeleteFunc(findings, func(f evidence.Finding) bool { return string(f.Code) != req.Code })
 		}
-		if req.Counted || req.Latest > 0 {
+		if countsOnly || latestPerCode > 0 {
 			resp.Counts = append(resp.Counts, countFindings(d.ID, findings)...)
 		}
-		if req.Counted {
+		if countsOnly {
 			continue
 		}
-		if req.Latest > 0 {
-			findings = latestFindings(findings, int(req.Latest))
+		if latestPerCode > 0 {
+			findings = latestFindings(findings, latestPerCode)
 		}
 
 		views, err := findingViews(ctx, d.Workspace, findings)
@@ -57,15 +58,16 @@ func (q *Queries) listFindings(
 		resp.Findings = append(resp.Findings, views...)
 	}
 
-	rank := func(count *apiv1.FindingCount) int { return slices.Index(evidence.Codes, evidence.Code(count.Code)) }
+	codeRank := func(count *apiv1.FindingCount) int { return slices.Index(evidence.Codes, evidence.Code(count.Code)) }
 	slices.SortStableFunc(resp.Counts, func(a, b *apiv1.FindingCount) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.N, a.N))
+		return cmp.Or(cmp.Compare(codeRank(a), codeRank(b)), cmp.Compare(b.N, a.N))
 	})
 
 	return resp, nil
 }
 
-// countFindings counts a department's findings by code. findings must be sorted by code.
+// countFindings counts a department's findings (signs of obstructed participation) by code. findings must be sorted by
+// code.
 func countFindings(workspaceID string, findings []evidence.Finding) (counts []*apiv1.FindingCount) {
 	for i, finding := range findings {
 		if i == 0 || findings[i-1].Code != finding.Code {
@@ -77,19 +79,20 @@ func countFindings(workspaceID string, findings []evidence.Finding) (counts []*a
 	return counts
 }
 
-// findingViews converts a workspace's findings to API messages, and decrypts the reasons in them.
+// findingViews converts a workspace's findings (signs of obstructed participation) to API messages. If a finding is
+// about a corrected decision, it decrypts the reason given for the correction.
 func findingViews(
 	ctx context.Context, ws *store.Workspace, findings []evidence.Finding,
 ) (views []*apiv1.FindingView, err error) {
-	minCountByInitiative := map[string]uint32{} // counts of people below this threshold are hidden
+	privacyThresholds := map[string]uint32{} // by initiative; smaller counts of people must be hidden
 	for _, f := range findings {
-		if _, cached := minCountByInitiative[f.Initiative]; !cached {
-			if minCountByInitiative[f.Initiative], err = ws.SmallCells(ctx, f.Initiative); err != nil {
+		if _, cached := privacyThresholds[f.Initiative]; !cached {
+			if privacyThresholds[f.Initiative], err = ws.SmallCells(ctx, f.Initiative); err != nil {
 				return nil, err
 			}
 		}
 
-		replacement, err := correctionMessage(ctx, ws, f)
+		correction, err := correctionMessage(ctx, ws, f)
 		if err != nil {
 			return nil, err
 		}
@@ -97,7 +100,7 @@ func findingViews(
 		view := &apiv1.FindingView{
 			Workspace: ws.ID, Initiative: f.Initiative, Item: f.Item, Decisions: f.Decisions, Code: string(f.Code),
 			Groups: f.Groups, People: uint32(f.People), At: present.Time(f.At), Evidence: f.Evidence,
-			SmallCells: minCountByInitiative[f.Initiative], Replacement: replacement,
+			SmallCells: privacyThresholds[f.Initiative], Replacement: correction,
 		}
 		if change := f.Relabelling; change != nil {
 			view.ScopeBefore, view.ScopeAfter = change.Before, change.After
@@ -114,35 +117,35 @@ func findingViews(
 	})
 }
 
-// correctionMessage describes a correction that replaced the voting rule or the votes after a decision closed. It
-// returns nil if the finding is about something else. The author is identified by their number in the group's member
-// list. The caller adds the decrypted reason.
+// correctionMessage describes the correction that a finding is about: someone replaced the voting rule or the votes of
+// a closed decision. It returns nil for any other kind of finding. The caller adds the decrypted reason.
 func correctionMessage(ctx context.Context, ws *store.Workspace, finding evidence.Finding) (*apiv1.Replacement, error) {
-	rewrite := finding.Rewrite
-	if rewrite == nil {
+	correction := finding.Rewrite
+	if correction == nil {
 		return nil, nil
 	}
 
 	view := &apiv1.Replacement{
-		RecordedAt: timestamppb.New(rewrite.RecordedAt), Capacity: rewrite.Capacity, Rule: rewrite.Rule, Votes: rewrite.Votes,
-		WithoutReason: rewrite.Because.Sealed == nil,
+		RecordedAt: timestamppb.New(correction.RecordedAt), Capacity: correction.Capacity, Rule: correction.Rule,
+		Votes: correction.Votes, WithoutReason: correction.Because.Sealed == nil,
 	}
-	for _, change := range rewrite.Roles {
+	for _, change := range correction.Roles {
 		view.Roles = append(view.Roles, &apiv1.RoleChange{
 			Who: change.Who, Before: string(change.Before), After: string(change.After),
 		})
 	}
 
+	// Identify the author by their position in the group's member list.
 	group, err := ws.Current().Find(ctx, aggregate.Initiative, finding.Initiative)
-	if group != nil && rewrite.By != "" {
-		view.By = present.RollNumber(group.Initiative, rewrite.By)
+	if group != nil && correction.By != "" {
+		view.By = present.RollNumber(group.Initiative, correction.By)
 	}
 
 	return view, err
 }
 
-// getSignals returns signs that one participant is being held back from taking part in a group. Only that participant
-// may see them, which the gateway has checked.
+// getSignals returns signs that a participant has difficulty taking part in a group, such as missed votes or unanswered
+// contributions. Only that participant may see them; the gateway has already checked this.
 func getSignals(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetSignalsRequest,
 ) (*apiv1.GetSignalsResponse, error) {
@@ -163,12 +166,13 @@ func getSignals(
 	if len(record.Initiatives) == 0 {
 		return nil, decider.Refuse("initiative/unknown", "initiative", req.Initiative)
 	}
-	if _, enrolled := record.Initiatives[0].Initiative.Roll(req.Participant); !enrolled {
+	group := record.Initiatives[0].Initiative
+	if _, isMember := group.Roll(req.Participant); !isMember { // Roll searches the member list
 		return nil, decider.Refuse("evidence/signals-whose")
 	}
 
 	resp := &apiv1.GetSignalsResponse{AsOf: timestamppb.New(now)}
-	for _, s := range record.Signals(req.Participant) {
+	for _, s := range record.Signals(req.Participant) { // Against is the peers' median, to compare with Count
 		resp.Signals = append(resp.Signals, &apiv1.SignalView{
 			Code: string(s.Code), Sessions: s.Sessions, Items: s.Items, Count: uint32(s.Count), Against: uint32(s.Against),
 		})
@@ -193,7 +197,7 @@ func signalsRecord(
 
 	initiatives, initiativeErr := ws.FindAll(ctx, aggregate.Initiative, req.Initiative)
 	sessions, sessionsErr := ws.LastSessions(ctx, req.Initiative, recentSessions)
-	contents, contentsErr := ws.Excerpt(ctx, sessions)
+	contents, contentsErr := ws.Excerpt(ctx, sessions) // their agenda items and decisions
 
 	record := evidence.NewRecord(ws.ID, now, slices.Concat(initiatives, sessions, contents.Items, contents.Decisions))
 	return record, cmp.Or(initiativeErr, sessionsErr, contentsErr)

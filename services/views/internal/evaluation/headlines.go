@@ -15,11 +15,11 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// maxIDsPerCaution limits the number of decision ids, and of agenda item ids, that are listed as evidence for one
-// caution.
+// maxIDsPerCaution limits each list of ids (decisions, agenda items) in a caution, which is a warning about a
+// department's result.
 const maxIDsPerCaution = 200
 
-// departmentHeadline is one department's median role of service users as an API message, with the data behind it.
+// departmentHeadline holds one department's main result, the median role of service users, with the data behind it.
 type departmentHeadline struct {
 	message *apiv1.Headline
 	// data holds the votes and proposals from which the result was computed.
@@ -37,30 +37,32 @@ func (q *Queries) listHeadlines(
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
-	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
+	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
 	}
 
-	departments, err := mapDepartments(ctx, s, s.headline)
+	headlines, err := mapDepartments(ctx, s, s.headline)
 	if err != nil {
 		return nil, err
 	}
 
 	resp := &apiv1.ListHeadlinesResponse{
-		Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
 	}
-	var basis evidence.Basis
-	var data []evidence.PeriodData
-	for _, d := range departments {
+	var totalBasis evidence.Basis // numbers of decisions, meetings and people
+	var allData []evidence.PeriodData
+	for _, headline := range headlines {
 		if req.WithRows {
-			addVotesAndProposals(d.message, d.data)
+			addVotesAndProposals(headline.message, headline.data)
 		}
-		resp.Headlines = append(resp.Headlines, d.message)
-		basis, data = basis.Plus(d.basis), append(data, d.data)
+		resp.Headlines = append(resp.Headlines, headline.message)
+		totalBasis = totalBasis.Plus(headline.basis)
+		allData = append(allData, headline.data)
 	}
 
-	resp.Basis, resp.Direction = basisMessage(basis), directionMessage(evidence.DirectionOf(data...))
+	trend := evidence.DirectionOf(allData...)
+	resp.Basis, resp.Direction = basisMessage(totalBasis), directionMessage(trend)
 	return resp, nil
 }
 
@@ -68,13 +70,15 @@ func (q *Queries) listHeadlines(
 // warnings (cautions). If the request is for this department alone, it adds details per group and the department's
 // replies to the warnings.
 func (s *selection) headline(ctx context.Context, d department) (departmentHeadline, error) {
-	reading, err := s.reading(ctx, d)
+	facts, err := s.reading(ctx, d)
 	if err != nil {
 		return departmentHeadline{}, err
 	}
 
-	data := s.redactForCaller(reading, true).PeriodData(s.who, s.from, s.to, s.asOf)
-	basis, sensitivityChecks := data.Basis(), data.Checks()
+	const wholeQuarters = true // the response has no monthly figures
+	data := s.redactForCaller(facts, wholeQuarters).PeriodData(s.who, s.from, s.to, s.asOf)
+	basis := data.Basis() // numbers of decisions, meetings and people
+	sensitivityChecks := data.Checks()
 	headline := &apiv1.Headline{
 		Workspace: d.ID, Roles: roleCountMessage(data.Roles()), Basis: basisMessage(basis),
 		Direction: directionMessage(evidence.DirectionOf(data)), NewUsers: shareMessage(data.AllNewUsersShare),
@@ -100,24 +104,24 @@ func (s *selection) headline(ctx context.Context, d department) (departmentHeadl
 	return departmentHeadline{message: headline, data: data, basis: basis}, err
 }
 
-// addRepliesToCautions adds to each caution the reply that the department wrote to it, if any. It ignores s.asOf,
-// because a reply is always written after the period that it is about.
+// addRepliesToCautions adds the department's written reply, if any, to each caution (a warning about its result). It
+// ignores s.asOf, because a reply is always written after the period that it is about.
 func (s *selection) addRepliesToCautions(ctx context.Context, d department, cautions []*apiv1.Caution) error {
-	fold, err := d.Find(ctx, aggregate.Workspace, d.ID)
-	if err != nil || fold == nil {
+	agg, err := d.Find(ctx, aggregate.Workspace, d.ID)
+	if err != nil || agg == nil {
 		return err
 	}
 
-	answers := map[*apiv1.Caution]workspace.Answer{}
+	replies := map[*apiv1.Caution]workspace.Answer{}
 	for _, caution := range cautions {
-		if answer, found := fold.Workspace.CommentOn(caution.Code, caution.Subject, s.from, s.to); found {
-			answers[caution] = answer
+		if reply, found := agg.Workspace.CommentOn(caution.Code, caution.Subject, s.from, s.to); found {
+			replies[caution] = reply
 		}
 	}
 
 	return d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for caution, answer := range answers {
-			caution.Answer, caution.AnsweredAt = decrypt(answer.Text), timestamppb.New(answer.At)
+		for caution, reply := range replies {
+			caution.Answer, caution.AnsweredAt = decrypt(reply.Text), timestamppb.New(reply.At)
 		}
 	})
 }
@@ -152,8 +156,8 @@ func checkMessage(check evidence.Check) *apiv1.RoleCheck {
 	return message
 }
 
-// cautionMessage converts a caution about a department's result to an API message. If withIDs is set, the message lists
-// the decisions and agenda items concerned.
+// cautionMessage converts a caution (a warning about a department's result) to an API message. If withIDs is set, the
+// message lists the decisions and agenda items concerned.
 func cautionMessage(caution evidence.Caution, withIDs bool) *apiv1.Caution {
 	message := &apiv1.Caution{
 		Code: string(caution.Code), Subject: caution.Subject, Role: string(caution.Role), Initiative: caution.Initiative,
@@ -190,8 +194,9 @@ func directionMessage(direction evidence.Direction) *apiv1.Direction {
 	message := &apiv1.Direction{
 		Code: direction.Code, Role: string(direction.Role), Split: present.Time(direction.LaterHalfStart),
 	}
-	if direction.Later.Whole > 0 {
-		message.Difference = differenceMessage(direction.Difference, direction.Later, direction.Earlier, true)
+	if direction.Later.Whole > 0 { // the later part has decisions to compare
+		const isDefined = true
+		message.Difference = differenceMessage(direction.Difference, direction.Later, direction.Earlier, isDefined)
 	}
 	return message
 }
@@ -204,7 +209,7 @@ func addVotesAndProposals(headline *apiv1.Headline, data evidence.PeriodData) {
 			Role: string(vote.Role), Reason: string(vote.Reason), Origin: present.Origin(vote.HeldLive),
 			Effect: string(vote.Effect), Traits: vote.Traits.Codes(),
 		}
-		if vote.Power >= 0 {
+		if vote.Power >= 0 { // negative if the voting power is undefined
 			row.Power = proto.Float64(vote.Power)
 		}
 		for _, code := range vote.Findings {
@@ -224,13 +229,13 @@ func addVotesAndProposals(headline *apiv1.Headline, data evidence.PeriodData) {
 func getOwnMark(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnMarkRequest,
 ) (*apiv1.GetOwnMarkResponse, error) {
-	fold, err := ws.Find(ctx, aggregate.Item, req.Item)
+	agendaItem, err := ws.Find(ctx, aggregate.Item, req.Item)
 	if err != nil {
 		return nil, err
 	}
-	if fold == nil {
+	if agendaItem == nil {
 		return nil, decider.Refuse("item/unknown", "item", req.Item)
 	}
 
-	return &apiv1.GetOwnMarkResponse{Important: fold.Item.MarkedBy(req.Participant)}, nil
+	return &apiv1.GetOwnMarkResponse{Important: agendaItem.Item.MarkedBy(req.Participant)}, nil
 }

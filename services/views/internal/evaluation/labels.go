@@ -11,61 +11,63 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// labelledGroup is an initiative with the history of its labels. A label classifies an initiative by scope, subject
-// area and stage.
-type labelledGroup struct {
+// labelledInitiative is an initiative with the history of its labels. A label classifies an initiative by scope,
+// subject area and stage.
+type labelledInitiative struct {
 	id     string
 	labels initiative.Labels
 }
 
-// usesLatestLabels reports whether to classify all of an initiative's decisions by its latest scope, area and stage.
-// Normally each decision keeps those that applied at the time. The option exists only to reproduce statistics that an
-// earlier version published.
+// usesLatestLabels reports whether all decisions of an initiative are classified by its latest label (scope, subject
+// area and stage). Normally each decision keeps the label of its own time. The option exists only to reproduce
+// statistics that an earlier version of Tavolo published.
 func (s *selection) usesLatestLabels() bool { return s.Period.GetLatestLabels() && s.reader.IsPast() }
 
-// readLabels returns a department's initiatives with their labels, sorted by id. The result may be cached and must not
-// be modified.
-func (s *selection) readLabels(ctx context.Context, ws *store.Workspace) ([]labelledGroup, error) {
+// readLabels returns a department's initiatives, sorted by id, each with the history of its labels (scope, subject area
+// and stage). The result may be cached and must not be modified.
+func (s *selection) readLabels(ctx context.Context, ws *store.Workspace) ([]labelledInitiative, error) {
 	if !s.usesLatestLabels() {
-		return store.Cached(ws, "labels", func() ([]labelledGroup, error) { return selectLabels(ctx, ws) })
+		return store.Cached(ws, "labels", func() ([]labelledInitiative, error) { return selectLabels(ctx, ws) })
 	}
 
-	groups, err := selectLabels(ctx, ws)
-	for i, group := range groups {
-		groups[i].labels = group.labels[len(group.labels)-1:]
+	initiatives, err := selectLabels(ctx, ws)
+	for i := range initiatives {
+		history := initiatives[i].labels
+		initiatives[i].labels = history[len(history)-1:] // keep only the latest label
 	}
-	return groups, err
+	return initiatives, err
 }
 
 // selectLabels reads every initiative's history of labels from the database, sorted by initiative id.
-func selectLabels(ctx context.Context, ws *store.Workspace) (groups []labelledGroup, err error) {
+func selectLabels(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
 	query := tables.SQL("read labels", `SELECT initiative, since, at, scope, area, stage FROM label ORDER BY 1, 2`)
-	var id string
-	var at int64
+	var initiativeID string
+	var labelledAtMilli int64
 	var label initiative.Label
-	err = query.Each(ctx, ws.DB, []any{&id, &label.Seq, &at, &label.Scope, &label.Area, &label.Stage}, func() error {
-		if len(groups) == 0 || groups[len(groups)-1].id != id {
-			groups = append(groups, labelledGroup{id: id})
+	columns := []any{&initiativeID, &label.Seq, &labelledAtMilli, &label.Scope, &label.Area, &label.Stage}
+	err = query.Each(ctx, ws.DB, columns, func() error {
+		if len(initiatives) == 0 || initiatives[len(initiatives)-1].id != initiativeID {
+			initiatives = append(initiatives, labelledInitiative{id: initiativeID})
 		}
 
-		label.At = time.UnixMilli(at).UTC()
-		last := &groups[len(groups)-1]
-		last.labels = append(last.labels, label)
+		label.At = time.UnixMilli(labelledAtMilli).UTC()
+		current := &initiatives[len(initiatives)-1]
+		current.labels = append(current.labels, label)
 		return nil
 	})
 
-	return groups, err
+	return initiatives, err
 }
 
-// findLabels returns the initiative with the given id and its labels (scope, subject area and stage). groups must be
-// sorted by id. An unknown initiative gets a single empty label.
-func findLabels(groups []labelledGroup, id string) labelledGroup {
-	compareID := func(g labelledGroup, id string) int { return strings.Compare(g.id, id) }
-	i, found := slices.BinarySearchFunc(groups, id, compareID)
+// findLabels returns the initiative with the given id and its labels (scope, subject area and stage). initiatives must
+// be sorted by id. An unknown initiative gets a single empty label.
+func findLabels(initiatives []labelledInitiative, id string) labelledInitiative {
+	compareID := func(entry labelledInitiative, id string) int { return strings.Compare(entry.id, id) }
+	i, found := slices.BinarySearchFunc(initiatives, id, compareID)
 	if !found {
-		return labelledGroup{id: id, labels: initiative.Labels{{}}}
+		return labelledInitiative{id: id, labels: initiative.Labels{{}}}
 	}
-	return groups[i]
+	return initiatives[i]
 }
 
 // filtersByLabel reports whether the request filters initiatives by scope, subject area or stage.
@@ -76,13 +78,18 @@ func (s *selection) matchesLabel(label initiative.Label) bool {
 	return passesFilter(s.Scope, label.Scope) && passesFilter(s.Area, label.Area) && passesFilter(s.Stage, label.Stage)
 }
 
-// matchesGroup applies the request's filters to an initiative, whose label may have changed over time. It reports
-// whether at least one of its labels matches, and whether all of them do.
-func (s *selection) matchesGroup(group labelledGroup) (matchesSomeLabel, matchesAllLabels bool) {
-	if !passesFilter(s.Initiative, group.id) {
+// matchesInitiative applies the request's filters to an initiative. Its label (scope, subject area and stage) may have
+// changed over time, so there are two results: whether any of its labels matches, and whether all of them match.
+func (s *selection) matchesInitiative(candidate labelledInitiative) (matchesSomeLabel, matchesAllLabels bool) {
+	if !passesFilter(s.Initiative, candidate.id) {
 		return false, false
 	}
 
-	isOmitted := func(label initiative.Label) bool { return !s.matchesLabel(label) }
-	return slices.ContainsFunc(group.labels, s.matchesLabel), !slices.ContainsFunc(group.labels, isOmitted)
+	matchCount := 0
+	for _, label := range candidate.labels {
+		if s.matchesLabel(label) {
+			matchCount++
+		}
+	}
+	return matchCount > 0, matchCount == len(candidate.labels)
 }

@@ -18,7 +18,8 @@ import (
 // and then by time.
 func latestFindings(findings []evidence.Finding, limit int) (latest []evidence.Finding) {
 	for i, finding := range findings {
-		if i+limit >= len(findings) || findings[i+limit].Code != finding.Code {
+		hasEnoughNewer := i+limit < len(findings) && findings[i+limit].Code == finding.Code
+		if !hasEnoughNewer {
 			latest = append(latest, finding)
 		}
 	}
@@ -26,32 +27,32 @@ func latestFindings(findings []evidence.Finding, limit int) (latest []evidence.F
 	return latest
 }
 
-// addQuestions adds to each finding the text of the decisions that it refers to. The text stays empty for a decision
-// that is not closed.
-func addQuestions(ctx context.Context, ws *store.Workspace, views []*apiv1.FindingView) error {
-	var ids []string
-	for _, view := range views {
-		ids = append(ids, view.Decisions...)
+// addQuestions adds to each finding the questions that were voted on in its decisions, by decision id. The question
+// stays empty for a decision that is not closed.
+func addQuestions(ctx context.Context, ws *store.Workspace, findings []*apiv1.FindingView) error {
+	var decisionIDs []string
+	for _, finding := range findings {
+		decisionIDs = append(decisionIDs, finding.Decisions...)
 	}
 
-	votes, err := ws.FindAll(ctx, aggregate.Decision, ids...)
+	votes, err := ws.FindAll(ctx, aggregate.Decision, decisionIDs...)
 	if err != nil {
 		return err
 	}
 	isNotClosed := func(vote *aggregate.Aggregate) bool { return vote.Decision.Phase != decision.Closed }
 	votes = slices.DeleteFunc(votes, isNotClosed)
 
-	wordingsByID := map[string]string{}
+	questionsByID := map[string]string{}
 	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for _, vote := range votes {
-			wordingsByID[vote.ID] = present.Summary(vote.Decision, ws.Now(), decrypt).Wording
+			questionsByID[vote.ID] = present.Summary(vote.Decision, ws.Now(), decrypt).Wording
 		}
 	})
 
-	for _, view := range views {
-		view.Questions = map[string]string{}
-		for _, id := range view.Decisions {
-			view.Questions[id] = wordingsByID[id]
+	for _, finding := range findings {
+		finding.Questions = map[string]string{}
+		for _, id := range finding.Decisions {
+			finding.Questions[id] = questionsByID[id]
 		}
 	}
 

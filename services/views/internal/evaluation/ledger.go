@@ -63,7 +63,7 @@ func (q *Queries) listRoleLedger(
 	}
 
 	resp := &apiv1.ListRoleLedgerResponse{
-		Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
 	}
 	if withinDepartment {
 		err = s.addDepartmentRows(ctx, resp, level)
@@ -74,6 +74,7 @@ func (q *Queries) listRoleLedger(
 		return resp, err
 	}
 
+	// Add every participant's role. Each row is a single decision here.
 	for _, row := range resp.Rows {
 		workspaceID, decisionID, _ := strings.Cut(row.Key, "/")
 		list, err := q.roles.List(ctx, reader, &apiv1.ListRolesRequest{
@@ -96,12 +97,12 @@ func (s *selection) addDepartmentRows(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
 ) error {
 	options := aggregateOptions{level: level, minDecisions: int(s.Least), withExamples: true}
-	if level == evidence.ByDecision {
+	if level == evidence.ByDecision { // a row has only one decision, so the default minimum must not apply
 		options.minDecisions = max(options.minDecisions, 1)
 	}
 
 	isDecisionPage := level == evidence.ByDecision && s.Limit > 0
-	if isDecisionPage && options.minDecisions == 1 {
+	if isDecisionPage && options.minDecisions == 1 { // try the fast path, which reads only the requested page
 		if added, err := s.addPageFromCounts(ctx, resp); added || err != nil {
 			return err
 		}
@@ -112,15 +113,16 @@ func (s *selection) addDepartmentRows(
 		return err
 	}
 
-	type position struct {
-		closedAt time.Time
-		index    int
+	type sortOrder struct {
+		closedAt  time.Time
+		readIndex int // breaks ties
 	}
-	positionsByKey := map[string]position{}
+	orderByRowKey := map[string]sortOrder{}
 	var rows []pendingRow
 	for _, result := range results {
 		for _, line := range result.lines {
-			positionsByKey[line.Workspace+"/"+line.Decision] = position{closedAt: line.ClosedAt, index: len(positionsByKey)}
+			rowKey := line.Workspace + "/" + line.Decision
+			orderByRowKey[rowKey] = sortOrder{closedAt: line.ClosedAt, readIndex: len(orderByRowKey)}
 		}
 		for _, total := range result.totals {
 			rows = append(rows, pendingRow{Aggregate: total})
@@ -131,16 +133,16 @@ func (s *selection) addDepartmentRows(
 		if !isDecisionPage {
 			return cmp.Compare(a.Key, b.Key)
 		}
-		first, second := positionsByKey[a.Key], positionsByKey[b.Key]
-		return cmp.Or(second.closedAt.Compare(first.closedAt), cmp.Compare(first.index, second.index))
+		orderA, orderB := orderByRowKey[a.Key], orderByRowKey[b.Key]
+		return cmp.Or(orderB.closedAt.Compare(orderA.closedAt), cmp.Compare(orderA.readIndex, orderB.readIndex))
 	})
 
 	s.addPage(resp, rows)
 	return nil
 }
 
-// addTerritoryRows adds one row to resp for each region or macro area, or one for the nation. These rows count
-// departments by their median role, not decisions.
+// addTerritoryRows adds one row to resp for each region or macro area, or one row for the nation. A row counts
+// departments, not decisions: each department counts once, with its median role.
 func (s *selection) addTerritoryRows(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, partition *territory.Partition,
 ) error {
@@ -160,7 +162,9 @@ func (s *selection) addTerritoryRows(
 		totalsByTerritory[key] = append(totalsByTerritory[key], results[i].totals...)
 	}
 
-	remote, omittedCount, err := s.remoteDepartments(s.isPartial() || options.minDecisions > role.LeastIncluded)
+	// Add the departments on other servers, which sent their median roles as files.
+	hasCustomMinimum := options.minDecisions > role.LeastIncluded
+	remote, omittedCount, err := s.remoteDepartments(s.isPartial() || hasCustomMinimum)
 	if err != nil {
 		return err
 	}
@@ -169,9 +173,9 @@ func (s *selection) addTerritoryRows(
 	resp.Received = remoteMessages(remote, func(d remoteDepartment) string { return string(d.Median) })
 	for _, d := range remote {
 		key := territoryKey(s.Level, partition, d.Region)
-		totalsByTerritory[key] = append(totalsByTerritory[key], evidence.Aggregate{
-			Key: d.ID, TooFew: d.Median == "", Summary: role.Summary{Role: cmp.Or(d.Median, role.Other)},
-		})
+		total := evidence.Aggregate{Key: d.ID, Summary: role.Summary{Role: cmp.Or(d.Median, role.Other)}}
+		total.TooFew = d.Median == "" // too few decisions for a median
+		totalsByTerritory[key] = append(totalsByTerritory[key], total)
 	}
 
 	var rows []pendingRow
@@ -216,7 +220,8 @@ func (s *selection) aggregateAll(
 
 		// A department without decisions still gets a row.
 		if options.level == evidence.ByWorkspace && len(result.totals) == 0 {
-			results[i].totals = []evidence.Aggregate{evidence.Summarize(s.departments[i].ID, nil, options.minDecisions)}
+			emptyTotal := evidence.Summarize(s.departments[i].ID, nil, options.minDecisions)
+			results[i].totals = []evidence.Aggregate{emptyTotal}
 		}
 	}
 
@@ -226,21 +231,20 @@ func (s *selection) aggregateAll(
 // aggregate computes the role totals of one department. It uses the precomputed counts if possible, and otherwise reads
 // each decision.
 func (s *selection) aggregate(ctx context.Context, d department, options aggregateOptions) (departmentTotals, error) {
-	if totals, ok, err := s.aggregateCounts(ctx, d, options); ok || err != nil {
+	if totals, ok, err := s.totalsFromCounts(ctx, d, options); ok || err != nil {
 		return departmentTotals{totals: totals}, err
 	}
 
 	if options.level != evidence.ByWorkspace || s.WithDecisions {
 		lines, err := s.decisionRoles(ctx, d)
-		return departmentTotals{
-			totals: evidence.SummarizeBy(options.level, lines, options.minDecisions), lines: lines,
-		}, err
+		totals := evidence.SummarizeBy(options.level, lines, options.minDecisions)
+		return departmentTotals{totals: totals, lines: lines}, err
 	}
 
-	// Totals for the whole department are small without their lists of decisions, so they can be cached.
-	key := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
+	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
+	cacheKey := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
 		options.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
-	return store.Cached(d.Workspace, key, func() (departmentTotals, error) {
+	return store.Cached(d.Workspace, cacheKey, func() (departmentTotals, error) {
 		lines, err := s.decisionRoles(ctx, d)
 		totals := evidence.SummarizeBy(options.level, lines, options.minDecisions)
 		for i := range totals {
@@ -250,9 +254,9 @@ func (s *selection) aggregate(ctx context.Context, d department, options aggrega
 	})
 }
 
-// matchesRole reports whether a row passes the request's role filter. isCounted is false for a row that the statistics
-// leave out, such as a department with too few decisions. Such a row passes only the empty filter and "left_out".
-func (s *selection) matchesRole(rowRole role.Role, isCounted bool) bool {
+// passesRoleFilter reports whether a row passes the request's role filter. isCounted is false if the statistics exclude
+// the row, for example a department with too few decisions.
+func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
 	switch s.Role {
 	case "":
 		return true
@@ -271,10 +275,13 @@ type pendingRow struct {
 	departmentsLeftOut int // departments that were omitted because they have too few decisions
 }
 
-// addPage applies the role filter and adds the requested page of rows to resp. It converts only the rows on that page,
-// because computing their shares and confidence intervals is expensive, and a year has thousands of sessions.
+// addPage filters rows by role and adds the requested page to resp. It converts only the rows on that page to API
+// messages, because computing confidence intervals is expensive and a year has thousands of sessions.
 func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []pendingRow) {
-	rows = slices.DeleteFunc(rows, func(row pendingRow) bool { return !s.matchesRole(row.Role, !row.TooFew) })
+	rows = slices.DeleteFunc(rows, func(row pendingRow) bool {
+		hasEnoughDecisions := !row.TooFew
+		return !s.passesRoleFilter(row.Role, hasEnoughDecisions)
+	})
 	resp.Total = uint32(len(rows))
 
 	for _, pending := range paginate(rows, s.Skip, s.Limit) {
@@ -299,8 +306,8 @@ func paginate[Row any](rows []Row, skip, limit uint32) []Row {
 	return rows
 }
 
-// decisionRoles returns the selected stakeholder group's role in each matching decision of one department, as of
-// s.asOf.
+// decisionRoles returns one line for each of a department's decisions that match the request. A line holds the role
+// that the selected stakeholder group had in the decision, as of s.asOf.
 func (s *selection) decisionRoles(ctx context.Context, d department) (lines []evidence.Line, err error) {
 	var where tables.Where
 	where.Add("r.who = ?", s.who)
@@ -310,10 +317,11 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (lines []ev
 	where.AddIf(s.Session != "", "d.session = ?", s.Session)
 	where.AddIf(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
 	where.AddIf(!s.to.IsZero(), "d.closed_at < ?", s.to.UnixMilli())
-	where.AddFacets(s)
+	where.AddFacets(s) // scope, subject area and stage
 	where.AddOrigin(s.Period.GetOrigin())
 	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
 
+	// The aliases are d for the decision, r for the role, g for the initiative's label and f for the session.
 	joins := tables.JoinLabel("d.initiative", "d.first_seq", s.usesLatestLabels())
 	if s.Kind != 0 {
 		joins += " LEFT JOIN facet f ON f.key = d.session"
@@ -326,15 +334,15 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (lines []ev
 
 	line := evidence.Line{Workspace: d.ID, Region: d.region, Who: s.who}
 	var localID string
-	var closedAt, lastEvent, rowID int64
-	var outdated []outdatedLine
+	var closedAt, lastEventAt, rowID int64
+	var outdated []outdatedRole
 	columns := []any{
-		&line.Initiative, &line.Session, &localID, &closedAt, &lastEvent, &rowID, &line.Role, &line.Reason,
+		&line.Initiative, &line.Session, &localID, &closedAt, &lastEventAt, &rowID, &line.Role, &line.Reason,
 		&line.Scope, &line.Area,
 	}
 	err = query.Each(ctx, d.DB, columns, func() error {
-		if lastEvent > s.asOf.UnixMilli() {
-			outdated = append(outdated, outdatedLine{index: len(lines), rowID: rowID})
+		if lastEventAt > s.asOf.UnixMilli() { // the stored role depends on events after the requested time
+			outdated = append(outdated, outdatedRole{index: len(lines), rowID: rowID})
 		}
 		line.Decision, line.ClosedAt = line.Session+":"+localID, time.UnixMilli(closedAt).UTC()
 		lines = append(lines, line)
@@ -347,9 +355,9 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (lines []ev
 	return s.recomputePastRoles(ctx, d, lines, outdated)
 }
 
-// outdatedLine points to a decision whose stored role depends on events after the requested time, so the role must be
-// recomputed.
-type outdatedLine struct {
+// outdatedRole points to a decision whose role must be recomputed, because the stored role depends on events after the
+// requested time.
+type outdatedRole struct {
 	// index is the decision's position in the list of lines.
 	index int
 	// rowID is the decision's row id in the table "aggregate".
@@ -360,7 +368,7 @@ type outdatedLine struct {
 // because someone who examines a past date loads several pages about it.
 type pastRoleKey struct {
 	workspace, decision, who string
-	unixMilli                int64
+	asOfMilli                int64
 }
 
 // pastRole is a cached role that was recomputed as of a past time.
@@ -373,14 +381,15 @@ type pastRole struct {
 // maxPastRoles is the capacity of the cache of past roles. Each entry takes about 200 bytes.
 const maxPastRoles = 32768
 
-// recomputePastRoles replaces the role in each outdated line with the role as of s.asOf. It removes the lines in which
-// the stakeholder group had no role at that time.
+// recomputePastRoles corrects the lines (one per decision) whose stored role depends on events after s.asOf. outdated
+// points to these lines. Each gets the role that applied at s.asOf, or is removed if the stakeholder group had no role
+// then.
 func (s *selection) recomputePastRoles(
-	ctx context.Context, d department, lines []evidence.Line, outdated []outdatedLine,
+	ctx context.Context, d department, lines []evidence.Line, outdated []outdatedRole,
 ) ([]evidence.Line, error) {
-	cache, seq := s.queries.pastRoles, d.Sequence()
+	cache, currentSeq := s.queries.pastRoles, d.Sequence()
 	cacheKey := func(line *evidence.Line) pastRoleKey {
-		return pastRoleKey{workspace: d.ID, decision: line.Decision, who: s.who, unixMilli: s.asOf.UnixMilli()}
+		return pastRoleKey{workspace: d.ID, decision: line.Decision, who: s.who, asOfMilli: s.asOf.UnixMilli()}
 	}
 	lacksRoleByDecision := map[string]bool{}
 	setRole := func(line *evidence.Line, past pastRole) {
@@ -389,28 +398,28 @@ func (s *selection) recomputePastRoles(
 	}
 
 	var uncached []*evidence.Line
-	var rowIDs []int64
-	for _, o := range outdated {
-		line := &lines[o.index]
-		if past, cached := cache.Get(cacheKey(line)); cached && past.seq == seq {
+	var uncachedRowIDs []int64
+	for _, entry := range outdated {
+		line := &lines[entry.index]
+		if past, cached := cache.Get(cacheKey(line)); cached && past.seq == currentSeq {
 			setRole(line, past)
 		} else {
 			uncached = append(uncached, line)
-			rowIDs = append(rowIDs, o.rowID)
+			uncachedRowIDs = append(uncachedRowIDs, entry.rowID)
 		}
 	}
 
 	history := d.AsOf(s.asOf)
-	err := history.Each(ctx, rowIDs, func(i int) error {
+	err := history.Each(ctx, uncachedRowIDs, func(i int) error {
 		decisionFacts, err := history.Case(ctx, uncached[i].Decision)
 		if err != nil {
 			return err
 		}
 
-		past := pastRole{seq: seq}
+		past := pastRole{seq: currentSeq}
 		if decisionFacts != nil {
-			judgement, judged := role.JudgeOf(decisionFacts, s.who)
-			past.Role, past.Reason, past.hasRole = judgement.Role, judgement.Reason, judged
+			judgement, hasRole := role.JudgeOf(decisionFacts, s.who)
+			past.Role, past.Reason, past.hasRole = judgement.Role, judgement.Reason, hasRole
 		}
 		cache.Add(cacheKey(uncached[i]), past)
 		setRole(uncached[i], past)

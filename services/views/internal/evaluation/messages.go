@@ -25,8 +25,8 @@ func intervalMessage(interval evidence.Interval) *apiv1.TableInterval {
 	return &apiv1.TableInterval{Low: low, High: high}
 }
 
-// differenceMessage converts the difference between two proportions to an API message. It sets Points (percentage
-// points) only if defined is true.
+// differenceMessage converts the difference between the proportions first and second to an API message, in percentage
+// points. If defined is false, for example because a proportion has no cases, Points stays unset.
 func differenceMessage(
 	difference evidence.Difference, first, second evidence.Share, defined bool,
 ) *apiv1.ShareDifference {
@@ -55,7 +55,7 @@ func ledgerRow(total evidence.Aggregate) *apiv1.LedgerRow {
 	for _, r := range roleOrder {
 		share := total.Share(r)
 		message := &apiv1.LedgerShare{Role: string(r), Share: shareMessage(share), Interval: intervalMessage(share.Wilson())}
-		if row.Missing > 0 {
+		if row.Missing > 0 { // some roles are unknown, so add the lowest and highest possible share
 			message.Possible = boundsMessage(total.Possible(r))
 		}
 		row.Shares = append(row.Shares, message)
@@ -65,7 +65,8 @@ func ledgerRow(total evidence.Aggregate) *apiv1.LedgerRow {
 		row.Frequent = append(row.Frequent, string(r))
 	}
 
-	if row.Missing > 0 && !total.TooFew {
+	// If some roles are unknown, add the range in which the median role could lie.
+	if hasMedian := !total.TooFew; row.Missing > 0 && hasMedian {
 		lowest, highest := total.Span()
 		row.Lowest, row.Highest = string(lowest), string(highest)
 	}

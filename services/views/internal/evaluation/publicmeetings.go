@@ -16,23 +16,24 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// publicMeetings lists the meetings of public groups that start at or after req.From. It loads only the meetings that
-// have not begun or that began since then, so its cost does not grow with the age of the event log.
+// publicMeetings lists the meetings of public groups that start at or after req.From. It does not load meetings that
+// were opened before req.From, so its cost does not grow with the age of the event log.
 func publicMeetings(
 	ctx context.Context, ws *store.Workspace, req *apiv1.PublicMeetingsRequest,
 ) (*apiv1.PublicMeetingsResponse, error) {
 	from := req.From.AsTime()
+	// opened_at is 0 until a meeting begins. The table also has a row for each initiative, where key = initiative.
 	query := tables.SQL("list recent meetings", `SELECT key FROM facet
 		WHERE (opened_at = 0 OR opened_at >= ?) AND key <> initiative`, from.UnixMilli())
 	var id string
-	ids, err := tables.Select(ctx, ws.DB, query, &id, &id)
+	sessionIDs, err := tables.Select(ctx, ws.DB, query, &id, &id)
 	if err != nil {
 		return nil, err
 	}
 
 	resp := &apiv1.PublicMeetingsResponse{}
-	sealedPlaces := map[*apiv1.PublicMeeting]decider.Words{}
-	for _, id := range ids {
+	encryptedPlaces := map[*apiv1.PublicMeeting]decider.Words{}
+	for _, id := range sessionIDs {
 		group, err := ws.Find(ctx, aggregate.Initiative, tables.InitiativeID(id))
 		if err != nil {
 			return nil, err
@@ -41,21 +42,21 @@ func publicMeetings(
 			continue
 		}
 
-		fold, err := ws.Find(ctx, aggregate.Session, id)
+		agg, err := ws.Find(ctx, aggregate.Session, id)
 		if err != nil {
 			return nil, err
 		}
-		if fold.Session.StartsAt.IsZero() || fold.Session.StartsAt.Before(from) {
+		state := agg.Session
+		if state.StartsAt.IsZero() || state.StartsAt.Before(from) {
 			continue
 		}
 
 		meeting := &apiv1.PublicMeeting{
-			Session: id, StartsAt: timestamppb.New(fold.Session.StartsAt), Minutes: fold.Session.Minutes,
-			CalledOff: fold.Session.Phase == session.CalledOff, Over: fold.Session.Phase == session.Closed,
-			Sequence: ws.Sequence(),
+			Session: id, StartsAt: timestamppb.New(state.StartsAt), Minutes: state.Minutes, // the planned duration
+			CalledOff: state.Phase == session.CalledOff, Over: state.Phase == session.Closed, Sequence: ws.Sequence(),
 		}
 		if group.Initiative.PublicPlaces {
-			sealedPlaces[meeting] = fold.Session.Place
+			encryptedPlaces[meeting] = state.Place
 		}
 		resp.Meetings = append(resp.Meetings, meeting)
 	}
@@ -65,7 +66,7 @@ func publicMeetings(
 	})
 
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for meeting, place := range sealedPlaces {
+		for meeting, place := range encryptedPlaces {
 			meeting.Place = decrypt(place)
 		}
 	})

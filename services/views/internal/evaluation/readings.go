@@ -28,10 +28,11 @@ const (
 	maxJoinedReadings = 1024
 )
 
-// readingKey is the cache key for an initiative's facts as of a past time. unixMilli is 0 for the current state.
+// readingKey is the cache key for the facts from which an initiative's statistics are computed. asOfMilli is the
+// requested past time in Unix milliseconds, or 0 for the current state.
 type readingKey struct {
 	workspace, initiative string
-	unixMilli             int64
+	asOfMilli             int64
 }
 
 // cachedReading is a cache entry with the facts from which an initiative's statistics are computed. It is valid until
@@ -41,8 +42,9 @@ type cachedReading struct {
 	reading *evidence.Reading
 }
 
-// joinedKey is the cache key for a department's combined facts. It includes the filter that selected the initiatives.
-type joinedKey struct {
+// joinedReadingKey is the cache key for a department's combined facts. It includes the filter that selected the
+// initiatives.
+type joinedReadingKey struct {
 	workspace, initiative string
 	scope                 eventv1.Scope
 	area                  eventv1.Area
@@ -61,13 +63,14 @@ type initiativeVersion struct {
 	initiative string
 	// seq is the log sequence of the initiative's last commit.
 	seq int64
-	// lastEvent is the time of the initiative's latest event, in Unix milliseconds.
-	lastEvent int64
+	// lastEventAt is the time of the initiative's latest event, in Unix milliseconds.
+	lastEventAt int64
 }
 
-// reading returns the facts from which one department's figures are computed, filtered by the request and as of s.asOf.
+// reading returns the facts from which one department's statistics are computed. It combines the facts of the
+// initiatives that match the request, as of s.asOf.
 func (s *selection) reading(ctx context.Context, d department) (*evidence.Reading, error) {
-	groups, err := s.readLabels(ctx, d.Workspace)
+	initiatives, err := s.readLabels(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
@@ -75,15 +78,15 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 	query := tables.SQL("list last commit of each initiative",
 		`SELECT initiative, seq, last_at FROM pulse ORDER BY initiative`)
 	var row initiativeVersion
-	versions, err := tables.Select(ctx, d.DB, query, &row, &row.initiative, &row.seq, &row.lastEvent)
+	versions, err := tables.Select(ctx, d.DB, query, &row, &row.initiative, &row.seq, &row.lastEventAt)
 	if err != nil {
 		return nil, err
 	}
 
-	var initiatives []*evidence.Reading
+	var initiativeReadings []*evidence.Reading
 	for _, version := range versions {
-		group := findLabels(groups, version.initiative)
-		matchesSomeLabel, matchesAllLabels := s.matchesGroup(group)
+		initiative := findLabels(initiatives, version.initiative)
+		matchesSomeLabel, matchesAllLabels := s.matchesInitiative(initiative)
 		if !matchesSomeLabel {
 			continue
 		}
@@ -93,16 +96,16 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 			return nil, err
 		}
 		if !matchesAllLabels { // keep only the facts from the times when the initiative's label matched the filter
-			reading = reading.FilterBySequence(func(seq uint64) bool { return s.matchesLabel(group.labels.At(seq)) })
+			reading = reading.FilterBySequence(func(seq uint64) bool { return s.matchesLabel(initiative.labels.At(seq)) })
 		}
-		initiatives = append(initiatives, reading)
+		initiativeReadings = append(initiativeReadings, reading)
 	}
 
-	key := joinedKey{workspace: d.ID, initiative: s.Initiative, scope: s.Scope, area: s.Area, stage: s.Stage}
-	combined, isCached := s.queries.joined.Get(key)
-	if !isCached || !slices.Equal(combined.initiatives, initiatives) {
-		combined = joinedReading{initiatives: initiatives, reading: evidence.Join(initiatives...)}
-		s.queries.joined.Add(key, combined)
+	key := joinedReadingKey{workspace: d.ID, initiative: s.Initiative, scope: s.Scope, area: s.Area, stage: s.Stage}
+	combined, isCached := s.queries.joinedReadings.Get(key)
+	if !isCached || !slices.Equal(combined.initiatives, initiativeReadings) { // a changed initiative has a new pointer
+		combined = joinedReading{initiatives: initiativeReadings, reading: evidence.Join(initiativeReadings...)}
+		s.queries.joinedReadings.Add(key, combined)
 	}
 
 	// Filter by the kind of session, and by whether the decisions were held live or imported.
@@ -114,14 +117,14 @@ func (s *selection) reading(ctx context.Context, d department) (*evidence.Readin
 	return reading, nil
 }
 
-// initiativeReading returns one initiative's facts as of s.asOf, from the cache if the initiative has had no new
-// commit.
+// initiativeReading returns the facts from which one initiative's statistics are computed, as of s.asOf. The result is
+// cached until the initiative gets a new commit.
 func (s *selection) initiativeReading(
 	ctx context.Context, ws *store.Workspace, version initiativeVersion,
 ) (*evidence.Reading, error) {
 	key := readingKey{workspace: ws.ID, initiative: version.initiative}
-	if version.lastEvent > s.asOf.UnixMilli() { // a past state needs its own cache entry
-		key.unixMilli = s.asOf.UnixMilli()
+	if version.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
+		key.asOfMilli = s.asOf.UnixMilli()
 	}
 	if entry, cached := s.queries.readings.Get(key); cached && entry.seq == version.seq {
 		return entry.reading, nil
@@ -132,13 +135,14 @@ func (s *selection) initiativeReading(
 		return nil, err
 	}
 
-	groups, err := selectLabels(ctx, ws) // not from the cache, which can be older than version
+	initiatives, err := selectLabels(ctx, ws) // not from the cache, which can be older than version
 	if err != nil {
 		return nil, err
 	}
 
+	labels := findLabels(initiatives, version.initiative).labels // the history of its scope, subject area and stage
 	reading := evidence.Assemble(parts)
-	reading.ApplyLabels(version.initiative, findLabels(groups, version.initiative).labels)
+	reading.ApplyLabels(version.initiative, labels)
 	s.queries.readings.Add(key, cachedReading{seq: version.seq, reading: reading})
 	return reading, nil
 }
@@ -148,6 +152,8 @@ func (s *selection) initiativeReading(
 func readParts(
 	ctx context.Context, ws *store.Workspace, initiativeID string, asOf time.Time,
 ) (parts []evidence.Part, err error) {
+	// since and last_at are the times of a part's first and last event. beside_at is the time of the last event in
+	// another aggregate on which the part depends.
 	query := tables.SQL("read parts", `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
 		WHERE initiative = ?2 AND since <= ?1`, asOf.UnixMilli(), initiativeID)
 
@@ -182,20 +188,19 @@ func readParts(
 	return parts, err
 }
 
-// redactForCaller removes from a department's facts what the caller may not see. Evaluators get statistics on ballots
-// only for complete calendar quarters of a whole department. Otherwise they could subtract two responses and learn how
-// a few people voted.
-//
-// wholeQuarters is false if the response breaks quarters down further, for example by month.
+// redactForCaller removes from a department's facts (reading) what an evaluator may not see. Evaluators get statistics
+// on ballots only for complete calendar quarters of a whole department. Otherwise they could subtract two responses and
+// learn how a few people voted. wholeQuarters is false if the response splits quarters, for example into months.
 func (s *selection) redactForCaller(reading *evidence.Reading, wholeQuarters bool) *evidence.Reading {
-	switch {
-	case !s.Period.GetForEvaluators():
+	if !s.Period.GetForEvaluators() {
 		return reading
-	case s.isPartial() || s.Period.GetKnownAt() != nil || !wholeQuarters:
-		return reading.ForEvaluators(s.from, s.to, time.Time{}) // the zero time withholds all ballots
-	default:
-		return reading.ForEvaluators(s.from, s.to, s.asOf)
 	}
+
+	readsEarlierLog := s.Period.GetKnownAt() != nil
+	if s.isPartial() || readsEarlierLog || !wholeQuarters {
+		return reading.ForEvaluators(s.from, s.to, time.Time{}) // the zero time withholds all ballots
+	}
+	return reading.ForEvaluators(s.from, s.to, s.asOf)
 }
 
 // foldInitiative rebuilds an initiative with its sessions, items and decisions by replaying their events up to asOf. It
@@ -203,6 +208,7 @@ func (s *selection) redactForCaller(reading *evidence.Reading, wholeQuarters boo
 func foldInitiative(
 	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
 ) (*evidence.Record, *evidence.Timeline, error) {
+	// The key range selects the keys with the prefix "<id>:", because ';' follows ':' in ASCII.
 	query := tables.SQL("fold initiative", `SELECT a.kind, a.key, r.seq, r.body
 		FROM aggregate a JOIN record r ON r.aggregate = a.id WHERE a.kind = 'initiative' AND a.key = ?1
 			OR a.kind IN ('session', 'item', 'decision') AND a.key > ?1 || ':' AND a.key < ?1 || ';'
@@ -218,7 +224,8 @@ func foldInitiative(
 			aggregates = append(aggregates, aggregate.ToRead(key))
 		}
 
-		commit, err := tables.Apply(aggregates[len(aggregates)-1], seq, body, tables.Until(asOf))
+		current := aggregates[len(aggregates)-1]
+		commit, err := tables.Apply(current, seq, body, tables.Until(asOf))
 		if err != nil {
 			return err
 		}

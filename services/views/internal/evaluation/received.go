@@ -19,41 +19,45 @@ type remoteDepartment struct {
 	figurefiles.Figures
 	// asOf is when the sender computed the statistics.
 	asOf time.Time
-	// rules is the version of the rules by which the sender derived the roles.
-	rules string
+	// rulesVersion is the version of the rules by which the sender derived the roles.
+	rulesVersion string
 }
 
-// remoteDepartments returns the departments on other servers that match the request, sorted by name. Those servers send
-// only current totals over all decisions. So if the request has a filter or a period, or asks about the past, the
-// departments are left out and counted in omittedCount.
-func (s *selection) remoteDepartments(isPartial bool) (departments []remoteDepartment, omittedCount int, err error) {
-	local := s.reader.Store
-	if !s.Period.GetOtherMachines() || s.Workspace != "" || local.Figures == "" {
+// remoteDepartments returns the matching departments that run on other servers, sorted by name. Those servers send only
+// files with current totals over all decisions. If the request needs anything else, the departments are only counted,
+// in omittedCount. isFiltered says that the request filters decisions or changes how they are counted.
+func (s *selection) remoteDepartments(isFiltered bool) (departments []remoteDepartment, omittedCount int, err error) {
+	localStore := s.reader.Store
+	wantsRemote := s.Period.GetOtherMachines() && s.Workspace == ""
+	receivedDir := localStore.Figures
+	if !wantsRemote || receivedDir == "" {
 		return nil, 0, nil
 	}
 
-	files, damaged, err := figurefiles.Received(local.Figures)
+	files, damaged, err := figurefiles.Received(receivedDir)
 	if len(damaged) > 0 {
-		local.Logger.Warn("views: skipped damaged figure files received from other departments' servers", "files", damaged)
+		localStore.Logger.Warn("views: skipped damaged figure files received from other departments' servers",
+			"files", damaged)
 	}
 	if err != nil {
 		return nil, 0, err
 	}
 
-	// Only the latest file is kept, so it cannot say what was known at an earlier time.
-	isPartial = isPartial || !s.from.IsZero() || !s.to.IsZero() || s.reader.IsPast() || s.Period.GetOrigin() != 0
+	hasPeriod := !s.from.IsZero() || !s.to.IsZero()
+	isAboutPast := s.reader.IsPast() // only the latest file of each server is kept
+	filesCannotAnswer := isFiltered || hasPeriod || isAboutPast || s.Period.GetOrigin() != 0
 	for _, file := range files {
 		for _, d := range file.Departments {
 			figures, hasFigures := d.Figures[s.who]
-			if !hasFigures || !isInRegions(d.Region, s.Period.GetRegions()) || local.Has(d.ID) {
+			if !hasFigures || !isInRegions(d.Region, s.Period.GetRegions()) || localStore.Has(d.ID) {
 				continue
 			}
-			if isPartial || file.AsOf.After(s.asOf) {
+			if filesCannotAnswer || file.AsOf.After(s.asOf) {
 				omittedCount++
 				continue
 			}
 			departments = append(departments,
-				remoteDepartment{Department: d, Figures: figures, asOf: file.AsOf, rules: file.Rules})
+				remoteDepartment{Department: d, Figures: figures, asOf: file.AsOf, rulesVersion: file.Rules})
 		}
 	}
 
@@ -72,15 +76,16 @@ func (d remoteDepartment) table3Role() string {
 	return d.Table3.Role
 }
 
-// remoteMessages converts departments on other servers to API messages. departments must be sorted by name. If two have
-// the same name, their ids are appended to it.
+// remoteMessages converts departments on other servers to API messages. roleOf returns the role to report for a
+// department. departments must be sorted by name, so that equal names can be detected; the id is appended to such
+// names.
 func remoteMessages(
-	departments []remoteDepartment, countedRole func(remoteDepartment) string,
+	departments []remoteDepartment, roleOf func(remoteDepartment) string,
 ) (messages []*apiv1.ReceivedDepartment) {
 	for i, d := range departments {
 		message := &apiv1.ReceivedDepartment{
-			Id: d.ID, Name: cmp.Or(d.Name, d.ID), Region: d.Region, AsOf: timestamppb.New(d.asOf), Rules: d.rules,
-			Role: countedRole(d),
+			Id: d.ID, Name: cmp.Or(d.Name, d.ID), Region: d.Region, AsOf: timestamppb.New(d.asOf), Rules: d.rulesVersion,
+			Role: roleOf(d),
 		}
 
 		sameAsPrevious := i > 0 && departments[i-1].Name == d.Name
@@ -89,7 +94,7 @@ func remoteMessages(
 			message.Name += " " + d.ID
 		}
 		if region, found := territory.Find(d.Region); found {
-			message.Region = region.It
+			message.Region = region.It // the Italian name
 		}
 		messages = append(messages, message)
 	}

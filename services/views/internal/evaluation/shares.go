@@ -19,11 +19,11 @@ import (
 // shareDimensions lists the dimensions by which ListShares groups decisions, in the order of the response.
 var shareDimensions = []string{"all", "region", "area", "quarter"}
 
-// shareGroup identifies one row of the ListShares response, such as the dimension "region" with a region's code.
-type shareGroup struct{ dimension, key string }
+// shareRow identifies one row of the ListShares response, such as the dimension "region" with a region's code.
+type shareRow struct{ dimension, key string }
 
-// departmentRoles counts one department's decisions within a shareGroup. distribution counts them by role, and excluded
-// counts those that are left out of the figures.
+// departmentRoles counts one department's decisions for one row of the ListShares response. distribution counts them by
+// role. excluded counts the decisions that the statistics leave out.
 type departmentRoles struct {
 	distribution map[role.Role]int
 	excluded     int
@@ -34,40 +34,43 @@ type departmentRoles struct {
 func (q *Queries) listShares(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListSharesRequest,
 ) (*apiv1.ListSharesResponse, error) {
-	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
+	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
 	}
 
-	departments, err := mapDepartments(ctx, s, s.countByShareGroup)
+	countsByDepartment, err := mapDepartments(ctx, s, s.countByShareRow)
 	if err != nil {
 		return nil, err
 	}
 
-	groups := map[shareGroup][]*departmentRoles{{dimension: "all"}: nil} // the total has a row even without decisions
-	for _, departmentGroups := range departments {
-		for group, counts := range departmentGroups {
-			groups[group] = append(groups[group], counts)
+	countsByRow := map[shareRow][]*departmentRoles{}
+	countsByRow[shareRow{dimension: "all"}] = nil // the total has a row even without decisions
+	for _, departmentRows := range countsByDepartment {
+		for row, counts := range departmentRows {
+			countsByRow[row] = append(countsByRow[row], counts)
 		}
 	}
 
-	resp := &apiv1.ListSharesResponse{Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who}
-	for group, departmentCounts := range groups {
-		resp.Groups = append(resp.Groups, group.message(departmentCounts))
+	resp := &apiv1.ListSharesResponse{
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+	}
+	for row, departmentCounts := range countsByRow {
+		resp.Groups = append(resp.Groups, row.message(departmentCounts))
 	}
 
-	rank := func(group *apiv1.ShareGroup) int { return slices.Index(shareDimensions, group.By) }
+	dimensionRank := func(group *apiv1.ShareGroup) int { return slices.Index(shareDimensions, group.By) }
 	slices.SortFunc(resp.Groups, func(a, b *apiv1.ShareGroup) int {
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Key, b.Key))
+		return cmp.Or(cmp.Compare(dimensionRank(a), dimensionRank(b)), cmp.Compare(a.Key, b.Key))
 	})
 
 	return resp, nil
 }
 
-// message sums the departments' counts for this group, and returns each role's share with a cluster-adjusted confidence
-// interval.
-func (g shareGroup) message(departments []*departmentRoles) *apiv1.ShareGroup {
-	message := &apiv1.ShareGroup{By: g.dimension, Key: g.key}
+// message converts the row to its API message. It adds up the departments' counts, and computes each role's share of
+// the decisions. The confidence intervals treat departments as clusters.
+func (row shareRow) message(departments []*departmentRoles) *apiv1.ShareGroup {
+	message := &apiv1.ShareGroup{By: row.dimension, Key: row.key}
 	var distributions []map[role.Role]int
 	for _, d := range departments {
 		distributions = append(distributions, d.distribution)
@@ -78,42 +81,41 @@ func (g shareGroup) message(departments []*departmentRoles) *apiv1.ShareGroup {
 	}
 
 	for _, r := range roleOrder {
-		sum, interval, method := evidence.Clustered(roleShares(distributions, r))
-		message.Included, message.Method = uint32(sum.Whole), method
+		pooledShare, interval, method := evidence.Clustered(roleShares(distributions, r))
+		message.Included, message.Method = uint32(pooledShare.Whole), method // Whole is the denominator
 		message.Shares = append(message.Shares, &apiv1.LedgerShare{
-			Role: string(r), Share: shareMessage(sum), Interval: intervalMessage(interval),
+			Role: string(r), Share: shareMessage(pooledShare), Interval: intervalMessage(interval),
 		})
 	}
 
 	return message
 }
 
-// countByShareGroup counts one department's decisions by role, for each row of the response that they contribute to:
-// the total, the region, each subject area and each quarter.
-func (s *selection) countByShareGroup(ctx context.Context, d department) (map[shareGroup]*departmentRoles, error) {
+// countByShareRow counts one department's decisions by role. Each decision counts in four rows of the response: the
+// total, its region, its subject area and its quarter.
+func (s *selection) countByShareRow(ctx context.Context, d department) (map[shareRow]*departmentRoles, error) {
 	counts, err := s.countsByArea(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 
-	groups := map[shareGroup]*departmentRoles{}
+	countsByRow := map[shareRow]*departmentRoles{}
 	region := territoryKey(apiv1.LedgerLevel_LEDGER_LEVEL_REGION, nil, d.region)
 	for _, count := range counts {
 		quarter := evidence.Quarter(time.UnixMilli(tables.MonthStart(count.month)))
-		memberships := []shareGroup{{"all", ""}, {"region", region}, {"area", count.area}, {"quarter", quarter}}
-		for _, group := range memberships {
-			if groups[group] == nil {
-				groups[group] = &departmentRoles{distribution: map[role.Role]int{}}
+		for _, row := range []shareRow{{"all", ""}, {"region", region}, {"area", count.area}, {"quarter", quarter}} {
+			if countsByRow[row] == nil {
+				countsByRow[row] = &departmentRoles{distribution: map[role.Role]int{}}
 			}
-			if count.Reason.Excludes() {
-				groups[group].excluded += count.N
+			if count.Reason.Excludes() { // left out of the statistics, for example because there was no outcome
+				countsByRow[row].excluded += count.N
 			} else {
-				groups[group].distribution[count.Role] += count.N
+				countsByRow[row].distribution[count.Role] += count.N
 			}
 		}
 	}
 
-	return groups, nil
+	return countsByRow, nil
 }
 
 // areaCount is a count of decisions together with their subject area.
@@ -125,31 +127,34 @@ type areaCount struct {
 // countsByArea counts one department's decisions by role, subject area and month. If any initiative has changed its
 // area, the precomputed counts cannot be used, and it reads each decision.
 func (s *selection) countsByArea(ctx context.Context, d department) (byArea []areaCount, err error) {
-	groups, err := s.readLabels(ctx, d.Workspace)
+	initiatives, err := s.readLabels(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
 
 	areaByInitiative, anyAreaChanged := map[string]string{}, false
-	for _, group := range groups {
-		for _, label := range group.labels {
+	for _, initiative := range initiatives {
+		for _, label := range initiative.labels {
 			area := areaKey(label.Scope, label.Area)
-			anyAreaChanged = anyAreaChanged || cmp.Or(areaByInitiative[group.id], area) != area
-			areaByInitiative[group.id] = area
+			if previous := areaByInitiative[initiative.id]; previous != "" && previous != area {
+				anyAreaChanged = true
+			}
+			areaByInitiative[initiative.id] = area
 		}
 	}
 
 	if anyAreaChanged {
 		lines, err := s.decisionRoles(ctx, d)
 		for _, line := range lines {
-			byArea = append(byArea, areaCount{lineCount(&line), areaKey(line.Scope, line.Area)})
+			byArea = append(byArea, areaCount{roleCount: lineCount(&line), area: areaKey(line.Scope, line.Area)})
 		}
 		return byArea, err
 	}
 
 	counts, err := s.roleCounts(ctx, d, grouping{initiative: true, month: true})
 	for _, count := range counts {
-		byArea = append(byArea, areaCount{count, cmp.Or(areaByInitiative[count.initiative], unknownKey)})
+		area := cmp.Or(areaByInitiative[count.initiative], unknownKey)
+		byArea = append(byArea, areaCount{roleCount: count, area: area})
 	}
 
 	return byArea, err

@@ -16,8 +16,9 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// getTable3 recomputes Table 3 of the national survey on user involvement from the recorded decisions. Each row
-// compares the recorded share of departments with the published share and with what directors declared.
+// getTable3 recomputes Table 3 of the national survey on user involvement from the recorded decisions. A row is one
+// answer to one survey question. It has three shares of departments with that answer: according to the event logs, as
+// published in the survey, and as declared by directors.
 func (q *Queries) getTable3(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetTable3Request,
 ) (*apiv1.GetTable3Response, error) {
@@ -33,6 +34,7 @@ func (q *Queries) getTable3(
 		return nil, err
 	}
 
+	// Add the departments on other servers. Their answers assume the default minimum number of decisions (Least).
 	hasCustomMinimum := req.Least != 0 && req.Least != role.LeastIncluded
 	remote, omittedCount, err := s.remoteDepartments(hasCustomMinimum)
 	if err != nil {
@@ -45,7 +47,7 @@ func (q *Queries) getTable3(
 	isRegional := req.Regional || len(req.Period.GetRegions()) > 0
 	population := int(req.Population)
 	if population == 0 && !isRegional {
-		population = evidence.Departments
+		population = evidence.Departments // the number of departments in Italy
 	}
 
 	table, err := evidence.Table3(departments, population, int(req.Least))
@@ -60,12 +62,13 @@ func (q *Queries) getTable3(
 	table.Declare(declared)
 
 	resp := &apiv1.GetTable3Response{
-		Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
 		Departments: uint32(len(departments)), Population: uint32(population),
 		TooFew: uint32(table.TooFew), Silent: uint32(table.Silent),
 		Received: remoteMessages(remote, remoteDepartment.table3Role), ReceivedLeftOut: uint32(omittedCount),
 	}
 	for _, row := range table.Rows {
+		// Remote departments count in the shares, but their ids are not listed.
 		row.Departments = slices.DeleteFunc(row.Departments, func(id string) bool {
 			return slices.ContainsFunc(remote, func(d remoteDepartment) bool { return d.ID == id })
 		})
@@ -79,7 +82,7 @@ func (q *Queries) getTable3(
 // questions on user involvement.
 func (s *selection) surveyAnswers(ctx context.Context, d department) (answers evidence.Department, err error) {
 	answers = evidence.Department{Workspace: d.ID, Region: d.region}
-	if answers.Planning, err = s.tallies(ctx, d); err != nil {
+	if answers.Planning, err = s.tallies(ctx, d); err != nil { // s selects the decisions on strategic planning
 		return answers, err
 	}
 
@@ -99,14 +102,17 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 	var hasStrictUsers, hasBroadUsers bool // service users attended, by the strict or the broad definition
 	var hasUndeclared bool                 // someone attended whose stakeholder group is unknown
 	err = meetings.Each(ctx, d.DB, []any{&kind, &hasStrictUsers, &hasBroadUsers, &hasUndeclared, &area}, func() error {
-		withUsers := (s.who == evidence.Broad && hasBroadUsers) || (s.who == evidence.Strict && hasStrictUsers)
+		usersAttended := (s.who == evidence.Broad && hasBroadUsers) || (s.who == evidence.Strict && hasStrictUsers)
 		answers.Met = true // the department held at least one meeting
-		// The survey asks whether the department uses tools such as focus groups, and whether it engages service users.
-		// The second answer is unknown (Unsaid) if an attendee without a stakeholder group may have been one.
-		answers.Tools = answers.Tools || kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
-		answers.Engages = answers.Engages || withUsers
-		answers.Unsaid = answers.Unsaid || (hasUndeclared && !withUsers)
-		if withUsers && area != 0 && !slices.Contains(answers.Areas, area) {
+		if kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
+			answers.Tools = true // the department uses tools for involving service users
+		}
+		if usersAttended {
+			answers.Engages = true
+		} else if hasUndeclared {
+			answers.Unsaid = true // it is unknown whether service users attended
+		}
+		if usersAttended && area != 0 && !slices.Contains(answers.Areas, area) {
 			answers.Areas = append(answers.Areas, area)
 		}
 		return nil
@@ -122,7 +128,8 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		requiredAudience = evidence.AskedBroad
 	}
 	const query = `SELECT EXISTS (SELECT 1 FROM decision WHERE closed_at BETWEEN ? AND ? AND asked >= ?)`
-	err = tables.SQL("find consulted decision", query, firstMilli, lastMilli, requiredAudience).Scan(ctx, d.DB, &answers.Tools)
+	statement := tables.SQL("find consulted decision", query, firstMilli, lastMilli, requiredAudience)
+	err = statement.Scan(ctx, d.DB, &answers.Tools)
 
 	return answers, err
 }
@@ -130,20 +137,21 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 // table3Row converts one row of the recomputed survey table to an API message.
 func table3Row(row *evidence.Row) *apiv1.Table3Row {
 	message := &apiv1.Table3Row{Item: row.Item, Option: row.Option, Departments: row.Departments}
-	if row.Evidenced != nil {
+	if row.Evidenced != nil { // the share of departments according to their event logs
 		message.Evidenced, message.Sampled = shareMessage(*row.Evidenced), intervalMessage(row.Sampled)
 		message.Missing, message.Possible = uint32(row.Missing), boundsMessage(*row.Possible)
 	}
-	if row.Declared != nil {
+	if row.Declared != nil { // the share according to their directors
 		message.Declared = shareMessage(*row.Declared)
 	}
 	if row.Published != nil {
 		message.Published, message.Printed = shareMessage(row.Published.Share), row.Published.Printed
 	}
-	if row.FromSurvey != nil {
-		message.Difference = differenceMessage(*row.FromSurvey, *row.Evidenced, row.Published.Share, true)
+	if difference := row.FromSurvey; difference != nil { // Evidenced minus Published
+		const isDefined = true
+		message.Difference = differenceMessage(*difference, *row.Evidenced, row.Published.Share, isDefined)
 	}
-	if row.Finite != nil {
+	if row.Finite != nil { // the confidence interval for a finite population
 		message.Finite = intervalMessage(*row.Finite)
 	}
 	if row.Worst != nil {
@@ -153,9 +161,9 @@ func table3Row(row *evidence.Row) *apiv1.Table3Row {
 	return message
 }
 
-// declaredShares returns what department directors declared about user involvement, in a questionnaire that closed
-// during the period. If there are several, it uses the one with the most answers. It returns nil if the request is
-// about a single department.
+// declaredShares returns what department directors declared about user involvement: the share of directors who chose
+// each answer. It uses the questionnaire with the most answers among those that closed during the period. It returns
+// nil if the request is about a single department.
 func (s *selection) declaredShares(
 	ctx context.Context, isRegional bool,
 ) (bestShares map[evidence.DeclaredKey]evidence.Share, err error) {
@@ -172,22 +180,22 @@ func (s *selection) declaredShares(
 	isSelected := s.recipientFilter(isRegional, len(workspaces))
 	mostAnswers := 0
 	for _, ws := range workspaces {
-		folds, err := ws.ListAll(ctx, aggregate.Questionnaire)
+		questionnaires, err := ws.ListAll(ctx, aggregate.Questionnaire)
 		if err != nil {
 			return nil, err
 		}
 
-		for _, fold := range folds {
-			closesAt := fold.Questionnaire.ClosesAt
-			inPeriod := !closesAt.After(s.asOf) && !closesAt.Before(s.from) && (s.to.IsZero() || closesAt.Before(s.to))
-			if !inPeriod || !fold.Questionnaire.HasEnded(s.asOf) {
+		for _, agg := range questionnaires {
+			closesAt := agg.Questionnaire.ClosesAt
+			isTooLate := closesAt.After(s.asOf) || (!s.to.IsZero() && !closesAt.Before(s.to))
+			if closesAt.Before(s.from) || isTooLate || !agg.Questionnaire.HasEnded(s.asOf) {
 				continue
 			}
 
-			shares := evidence.Declared(fold.Questionnaire, isSelected)
+			shares := evidence.Declared(agg.Questionnaire, isSelected)
 			for _, share := range shares {
-				if share.Whole > mostAnswers {
-					bestShares, mostAnswers = shares, share.Whole
+				if answerCount := share.Whole; answerCount > mostAnswers {
+					bestShares, mostAnswers = shares, answerCount
 				}
 			}
 		}
@@ -196,9 +204,9 @@ func (s *selection) declaredShares(
 	return bestShares, nil
 }
 
-// recipientFilter returns a predicate that selects the questionnaire recipients who belong to the selected departments,
-// or nil to select all. For a regional request it selects all organisations in those regions, including those that do
-// not use Tavolo.
+// recipientFilter returns a predicate that accepts a questionnaire's recipient if it is one of the selected
+// departments. For a regional request, the predicate accepts every organisation in the selected regions, even if it
+// does not use Tavolo. A nil predicate means that all recipients are accepted.
 func (s *selection) recipientFilter(isRegional bool, totalDepartments int) func(questionnaire.Recipient) bool {
 	switch {
 	case isRegional:

@@ -26,35 +26,38 @@ func (q *Queries) getFigures(
 		return nil, decider.Refuse("evidence/workspace-missing")
 	}
 
-	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
+	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
 	}
 
-	readings, err := mapDepartments(ctx, s, s.reading)
+	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
 	if err != nil {
 		return nil, err
 	}
+	const wholeQuarters = true // the response has no monthly figures
 	for i := range readings {
-		readings[i] = s.redactForCaller(readings[i], true)
+		readings[i] = s.redactForCaller(readings[i], wholeQuarters)
 	}
 
-	resp := figuresMessage(evidence.JoinDepartments(readings...).Figures(s.who, s.from, s.to, s.asOf))
+	figures := evidence.JoinDepartments(readings...).Figures(s.who, s.from, s.to, s.asOf)
+	resp := figuresMessage(figures)
 	resp.AsOf, resp.KnownAt = timestamppb.New(s.asOf), reader.KnownAt()
 
-	// "Conditional" success is the share of votes that users won among those in which professionals disagreed.
+	// "Conditional" success is the share of wins among the divergent votes: those in which most professionals wanted
+	// the opposite of most service users.
 	success := clusteredShare(readings, func(r *evidence.Reading) evidence.Share {
 		return r.Success(s.who, s.from, s.to).Divergent
 	})
 	resp.ConditionalInterval, resp.ConditionalMethod = success.Interval, success.Method
 
-	if len(readings) == 1 {
+	if len(readings) == 1 { // add the periods for which evaluators see the success only as low, middle or high
 		resp.ConditionalBands = spanMessages(readings[0].Bands(s.who, evidence.VotesWon))
 	}
-	if req.Period.GetForEvaluators() { // the ids of the disputed votes would reveal how people voted
+	if req.Period.GetForEvaluators() { // the ids of the divergent votes would reveal how people voted
 		resp.Divergent, resp.BallotsWithheld = nil, true
 	}
-	if req.Workspace == "" { // ids are unique only within a workspace
+	if req.Workspace == "" { // omit all lists of ids, because ids are unique only within a workspace
 		resp.Divergent, resp.RefusedItems, resp.ChangedDecisions = nil, nil, nil
 		resp.Overdue, resp.ImplementationRefused = nil, nil
 	}
@@ -64,13 +67,13 @@ func (q *Queries) getFigures(
 
 // figuresMessage converts the participation indicators to their API message.
 func figuresMessage(figures evidence.Figures) *apiv1.GetFiguresResponse {
-	success, voice, agenda := figures.Success, figures.Voice, figures.Agenda
-	advice, implementation, reach := figures.Responsiveness, figures.Implementation, figures.Reach
+	success, speaking, agenda := figures.Success, figures.Voice, figures.Agenda
+	advice, implementation, votingPower := figures.Responsiveness, figures.Implementation, figures.Reach
 	resp := &apiv1.GetFiguresResponse{
 		Success: shareMessage(success.All), ConditionalSuccess: shareMessage(success.Divergent),
 		Enough: success.Enough, Divergent: success.Decisions, SuccessWithheld: success.Withheld,
 
-		Seconds: shareMessage(voice.Seconds), Turns: shareMessage(voice.Turns), Gini: voice.Gini,
+		Seconds: shareMessage(speaking.Seconds), Turns: shareMessage(speaking.Turns), Gini: speaking.Gini,
 
 		Agenda: shareMessage(agenda.Decided), Refused: shareMessage(agenda.Refused), RefusedItems: agenda.RefusedItems,
 		RefusedOthers: shareMessage(agenda.RefusedOthers),
@@ -86,30 +89,31 @@ func figuresMessage(figures evidence.Figures) *apiv1.GetFiguresResponse {
 
 		Changed: shareMessage(figures.Changes.Traced), ChangedDecisions: figures.Changes.Decisions,
 
-		Pivotal: shareMessage(reach.Pivotal), MedianPower: reach.MedianPower, MedianMargin: reach.MedianMargin,
-		WithPower: uint32(reach.WithPower), WithoutPower: uint32(reach.WithoutPower), WithMargin: uint32(reach.WithMargin),
+		Pivotal: shareMessage(votingPower.Pivotal), MedianPower: votingPower.MedianPower,
+		WithPower: uint32(votingPower.WithPower), WithoutPower: uint32(votingPower.WithoutPower),
+		MedianMargin: votingPower.MedianMargin, WithMargin: uint32(votingPower.WithMargin),
 	}
-	if ratio, measured := voice.Ratio(); measured {
+	if ratio, measured := speaking.Ratio(); measured { // the users' actual speaking time over their fair share
 		resp.Voice = &ratio
 	}
 
 	return resp
 }
 
-// clusteredShare computes a proportion for each department with measure, and pools the results. Its confidence interval
-// treats the departments as clusters.
+// clusteredShare pools a proportion over several departments. measure computes the proportion from one department's
+// facts (its reading). The confidence interval treats the departments as clusters.
 func clusteredShare(readings []*evidence.Reading, measure func(*evidence.Reading) evidence.Share) *apiv1.TrendShare {
 	shares := make([]evidence.Share, len(readings))
 	for i, reading := range readings {
 		shares[i] = measure(reading)
 	}
 
-	sum, interval, method := evidence.Clustered(shares)
-	return &apiv1.TrendShare{Share: shareMessage(sum), Interval: intervalMessage(interval), Method: method}
+	pooled, interval, method := evidence.Clustered(shares)
+	return &apiv1.TrendShare{Share: shareMessage(pooled), Interval: intervalMessage(interval), Method: method}
 }
 
-// series holds the input for one line of a trend chart, which covers a department or a territory.
-type series struct {
+// seriesInput holds the data for one line of a trend chart, which covers a department or a territory.
+type seriesInput struct {
 	counts   []roleCount
 	readings []*evidence.Reading // one for each department
 }
@@ -131,18 +135,18 @@ func (q *Queries) listTrends(
 		return nil, decider.Refuse("evidence/no-trend-at-level")
 	}
 
-	s, err := q.selectForUsers(ctx, reader, ledgerFilter(req))
+	s, err := q.selectForUsers(ctx, reader, toLedgerRequest(req))
 	if err != nil {
 		return nil, err
 	}
 
-	readings, err := mapDepartments(ctx, s, s.reading)
+	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
 	if err != nil {
 		return nil, err
 	}
 
 	byQuarter := req.Step == apiv1.TrendStep_TREND_STEP_QUARTER
-	seriesByKey := map[string]series{}
+	seriesByKey := map[string]seriesInput{}
 	for i, d := range s.departments {
 		counts, err := s.roleCounts(ctx, d, grouping{month: true})
 		if err != nil {
@@ -159,7 +163,9 @@ func (q *Queries) listTrends(
 		seriesByKey[key] = input
 	}
 
-	resp := &apiv1.ListTrendsResponse{Rules: s.rules, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who}
+	resp := &apiv1.ListTrendsResponse{
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+	}
 	if req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
 		resp.Partition = partition.Label()
 	}
@@ -173,22 +179,23 @@ func (q *Queries) listTrends(
 	return resp, nil
 }
 
-// trendPoints divides a series into months or quarters, from its first to its last event within the requested period.
-func (s *selection) trendPoints(input series, byQuarter bool) (messages []*apiv1.TrendPoint) {
+// trendPoints returns the points of one line in a trend chart, one for each month or quarter. The points run from the
+// first to the last event within the requested period.
+func (s *selection) trendPoints(input seriesInput, byQuarter bool) (messages []*apiv1.TrendPoint) {
 	first, last := evidence.Span(input.readings)
 	if !s.from.IsZero() && first.Before(s.from) {
 		first = s.from
 	}
 	if !s.to.IsZero() && !last.Before(s.to) {
-		last = s.to.Add(-time.Millisecond)
+		last = s.to.Add(-time.Millisecond) // s.to is exclusive
 	}
 
 	points := evidence.Points(first, last, byQuarter)
 	readingsByPoint := make([][]*evidence.Reading, len(points))
 	for _, reading := range input.readings {
 		// Split each department's facts by month or quarter.
-		for i, part := range evidence.SplitByPeriod([]*evidence.Reading{reading}, points) {
-			readingsByPoint[i] = append(readingsByPoint[i], part)
+		for i, readingInPeriod := range evidence.SplitByPeriod([]*evidence.Reading{reading}, points) {
+			readingsByPoint[i] = append(readingsByPoint[i], readingInPeriod)
 		}
 	}
 
@@ -209,9 +216,10 @@ func (s *selection) trendPoint(
 			tallies = append(tallies, count.Tally)
 		}
 	}
-	roles := ledgerRow(evidence.OverTallies(point.Key, tallies, 1))
+	const minDecisions = 1
+	roles := ledgerRow(evidence.OverTallies(point.Key, tallies, minDecisions))
 
-	from, to := point.From, point.To
+	from, to := point.From, point.To // clamped below to the requested period
 	if from.Before(s.from) {
 		from = s.from
 	}
@@ -226,9 +234,9 @@ func (s *selection) trendPoint(
 	implemented := func(r *evidence.Reading) evidence.Share { return r.Implementation(from, to, s.asOf).Done }
 	speakingTurns := func(r *evidence.Reading) evidence.Share { return r.Voice(s.who, from, to).Turns }
 	agendaShare := func(r *evidence.Reading) evidence.Share { return r.Agenda(s.who, from, to).Decided }
-	agenda := evidence.AgendaOver(readings, s.who, from, to)
 	isWithheld := func(r *evidence.Reading) bool { return r.Success(s.who, from, to).Withheld }
 
+	agenda := evidence.AgendaOver(readings, s.who, from, to) // all departments together
 	return &apiv1.TrendPoint{
 		Key: point.Key, Included: roles.Included, Excluded: roles.Excluded, Shares: roles.Shares,
 		ConditionalSuccess: clusteredShare(readings, winRate), Answered: clusteredShare(readings, adviceAnswered),
