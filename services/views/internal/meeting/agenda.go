@@ -29,14 +29,15 @@ import (
 const (
 	// maxTextBytes limits the encrypted texts of all contributions. It suffices for four hours of continuous speech at
 	// 150 words a minute.
-	maxTextBytes     = 256 << 10
+	maxTextBytes = 256 << 10
+	// maxContributions limits the number of contributions that the view of a session lists.
 	maxContributions = 2000
 	// maxDecisionBytes limits the details of all decisions. It suffices for about sixty decisions with three hundred
 	// voters each.
 	maxDecisionBytes = 2 << 20
 	// maxPageBytes limits one page of ListContributions. A single larger contribution gets a page of its own.
 	maxPageBytes = 1 << 20
-	// bytesPerContribution is the assumed maximum size of a contribution without its words.
+	// bytesPerContribution is the assumed maximum size of a contribution without its text.
 	bytesPerContribution = 100
 )
 
@@ -48,8 +49,8 @@ type agendaItem struct {
 	decisions            []*agendaDecision
 }
 
-// contribution is a contribution to an agenda item, with flags that say whether the size limits exclude all of it or
-// only its text.
+// contribution is something that a participant said or wrote about an agenda item. omitted is true if it does not fit
+// into the response at all, and textOmitted if only its text does not fit.
 type contribution struct {
 	item.Contribution
 	omitted, textOmitted bool
@@ -61,13 +62,14 @@ type agendaDecision struct {
 	detail   voting.Detail
 }
 
-// agenda builds the agenda within the size limits. If withoutLists is set, decisions omit their voters and ballots.
-func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
-	byID := map[string]*agendaItem{}
+// buildAgenda returns the session's agenda items with their contributions and decisions, shortened to the size limits
+// of a response. If withoutLists is set, the decisions omit their lists of voters and ballots.
+func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
+	entriesByItemID := map[string]*agendaItem{}
 	for _, id := range r.meeting.Session.Items {
 		topic := findByID(r.items, id)
 		if topic == nil {
-			continue // on the agenda before it was proposed
+			continue // the agenda names an item that has not been created yet
 		}
 
 		entry := &agendaItem{Aggregate: topic}
@@ -75,7 +77,7 @@ func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
 			entry.contributions = append(entry.contributions, &contribution{Contribution: c})
 		}
 		agenda = append(agenda, entry)
-		byID[id] = entry
+		entriesByItemID[id] = entry
 	}
 
 	detail := voting.Complete
@@ -83,8 +85,8 @@ func (r *sessionRecord) agenda(withoutLists bool) (agenda []*agendaItem) {
 		detail = voting.WithoutLists
 	}
 	for _, vote := range r.decisions {
-		if entry := byID[vote.Decision.Item]; entry != nil {
-			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now)
+		if entry := entriesByItemID[vote.Decision.Item]; entry != nil {
+			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now) // counts the votes
 			entry.decisions = append(entry.decisions, &agendaDecision{prepared: prepared, detail: detail})
 		}
 	}
@@ -124,8 +126,8 @@ func limitContributions(agenda []*agendaItem) {
 	}
 }
 
-// limitDecisions applies maxDecisionBytes to the whole agenda, by reducing the detail of decisions that do not fit.
-// Decisions that are not closed have priority, and then the latest closed decisions.
+// limitDecisions reduces the detail of the agenda's decisions that do not fit into maxDecisionBytes. Pending decisions
+// get the space first, and then closed decisions, each from the newest to the oldest.
 func limitDecisions(agenda []*agendaItem) {
 	var pending, closed []*agendaDecision
 	for _, entry := range agenda {
@@ -154,13 +156,14 @@ func limitDecisions(agenda []*agendaItem) {
 	}
 }
 
-// agendaItemView returns the API view of an agenda item with its contributions and decisions.
+// agendaItemView returns the API view of an agenda item with its contributions and decisions. If withoutLists is set,
+// the decisions have only their turnout instead of lists of voters.
 func (r *sessionRecord) agendaItemView(
 	entry *agendaItem, withoutLists bool, decrypt present.Decrypt, now time.Time,
 ) *apiv1.ItemView {
 	view := itemView(entry.ID, entry.Item, decrypt)
 	view.EarlierContributions = entry.omittedContributions
-	view.Sources = r.sources.ForItem(entry.Aggregate, r.meeting, decrypt, now)
+	view.Sources = r.sources.ForItem(entry.Aggregate, r.meeting, decrypt, now) // such as linked questionnaires
 	if reachedAt, reached := r.meeting.Session.ReachedAt(entry.ID); reached {
 		view.ReachedAt = present.Time(reachedAt)
 	}
@@ -172,9 +175,10 @@ func (r *sessionRecord) agendaItemView(
 	for _, d := range entry.decisions {
 		decisionView := d.prepared.View(d.detail, r.seq, decrypt)
 		if withoutLists {
-			// With the decision's own sequence, clients reload its voters only when it changes, not after every raised
-			// hand.
-			decisionView.Sequence, decisionView.Turnout = d.prepared.Seq, voting.Turnout(d.prepared.Decision)
+			// Clients load the voters separately whenever Sequence changes. Use the decision's sequence, because the
+			// session's sequence changes with every raised hand.
+			decisionView.Sequence = d.prepared.Seq
+			decisionView.Turnout = voting.Turnout(d.prepared.Decision)
 		}
 		view.Decisions = append(view.Decisions, decisionView)
 	}
@@ -182,27 +186,26 @@ func (r *sessionRecord) agendaItemView(
 	return view
 }
 
-// view returns the API view of a contribution. If its text cannot be shown, the view gives the reason instead.
+// view returns the API view of a contribution. If its text must not be shown, WordsGone gives the reason.
 func (c *contribution) view(group *initiative.State, decrypt present.Decrypt) *apiv1.ContributionView {
 	view := &apiv1.ContributionView{
 		Number: c.Number, By: group.CanonicalID(c.By), Kind: c.Kind, Seconds: c.Seconds, Answers: c.Answers,
-		Reply:     c.Reply,
-		EnteredBy: c.EnteredBy, At: present.Time(c.At), Sequence: c.Seq, Beforehand: c.Beforehand,
+		Reply: c.Reply, EnteredBy: c.EnteredBy, At: present.Time(c.At), Sequence: c.Seq, Beforehand: c.Beforehand,
 		Amends: c.Amends, TakesUp: c.TakesUp, Corrections: c.Corrections, CorrectedAt: present.Time(c.CorrectedAt),
 	}
 
 	switch {
-	case c.Forgotten:
+	case c.Forgotten: // the text was erased
 		view.WordsGone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(c.Reason)
-	case c.Text != nil && group.IsErased(c.By):
+	case c.Text != nil && group.IsErased(c.By): // all of the author's data were erased
 		view.WordsGone = apiv1.WordsGone_WORDS_GONE_FORGOTTEN
 	case c.Withdrawn:
 		view.WordsGone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
 	case c.Hidden:
 		view.WordsGone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_HIDDEN, decrypt(c.Reason)
-	case c.Text != nil && group.SaysNo(c.By, initiative.WordsInMinutes):
+	case c.Text != nil && group.SaysNo(c.By, initiative.WordsInMinutes): // the author refused consent
 		view.WordsGone = apiv1.WordsGone_WORDS_GONE_WITHHELD
-	case c.textOmitted:
+	case c.textOmitted: // the response would be too large
 		view.TextLeftOut = true
 	default:
 		view.Text = decrypt(c.Words)
@@ -229,8 +232,9 @@ func listContributions(
 		}
 
 		bytesLeft -= len(c.Words.Sealed.GetCiphertext()) + bytesPerContribution
-		isFull := bytesLeft < 0 || (req.Most > 0 && len(page) >= int(req.Most))
-		if isFull && len(page) > 0 {
+		reachedCountLimit := req.Most > 0 && len(page) >= int(req.Most)
+		isFull := bytesLeft < 0 || reachedCountLimit
+		if isFull && len(page) > 0 { // a page has at least one contribution, however large
 			resp.Next = c.Number
 			break
 		}
@@ -238,7 +242,7 @@ func listContributions(
 	}
 
 	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Contributions = nil
+		resp.Contributions = nil // Build calls this function twice
 		for _, c := range page {
 			resp.Contributions = append(resp.Contributions, c.view(group.Initiative, decrypt))
 		}

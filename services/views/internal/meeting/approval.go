@@ -34,29 +34,32 @@ func summaryWithApproval(
 	return summary
 }
 
-// readApprovals sets r.contestedMinutes and r.previous.
-func (r *sessionRecord) readApprovals(ctx context.Context, ws *store.Workspace) error {
+// loadMinutesApproval loads what the view needs to show the approval of minutes. It sets r.contestedSessionIDs to the
+// sessions with a disputed decision, and r.previousSession to the earlier session whose minutes this session approves.
+func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Workspace) error {
 	disputed, err := ws.Linked(ctx, tables.ContestedIn, r.group.ID)
 	if err != nil {
 		return err
 	}
 
-	r.contestedMinutes = map[string]bool{}
+	r.contestedSessionIDs = map[string]bool{}
 	for _, vote := range disputed {
 		_, sessionID, _ := decision.Split(vote.ID)
-		r.contestedMinutes[sessionID] = true
+		r.contestedSessionIDs[sessionID] = true
 	}
 
-	// Find the session whose minutes this session approved. If there is none, try the latest earlier session, which
-	// counts only if its minutes still need approval.
+	// Look for the session whose minutes this session has already approved, or else for the last closed session before
+	// it.
 	candidates, err := ws.Linked(ctx, tables.ApprovedIn, r.meeting.ID)
 	if err == nil && len(candidates) == 0 && r.meeting.Session.OffersApproval() {
-		candidates, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, cmp.Or(r.meeting.Session.OpenedAt, r.now))
+		start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
+		candidates, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, start)
 	}
 
 	for _, earlier := range candidates {
-		if !earlier.Session.MinutesApproved() || earlier.Session.Adoption.BySession == r.meeting.ID {
-			r.previous = earlier
+		approvedInThisSession := earlier.Session.Adoption.BySession == r.meeting.ID
+		if !earlier.Session.MinutesApproved() || approvedInThisSession {
+			r.previousSession = earlier
 		}
 	}
 

@@ -21,7 +21,7 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 		return nil
 	}
 
-	countedAnswers := poll.LatestAnswers(group.CanonicalID)
+	countedAnswers := poll.LatestAnswers(group.CanonicalID) // one for each person
 	view := &apiv1.DatesView{
 		Answered: uint32(len(countedAnswers)), Open: meeting.DatesOpen(), Chosen: present.Time(poll.Chosen),
 		Link: decrypt(poll.Link),
@@ -33,42 +33,52 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 			if answer.Seq > day.Seq { // the person answered after this date was proposed
 				date.Asked++
 			}
-			if slices.ContainsFunc(answer.Can, day.StartsAt.Equal) {
+			if slices.ContainsFunc(answer.Can, day.StartsAt.Equal) { // the person can attend on this date
 				date.Can++
 			}
 		}
 		view.Dates = append(view.Dates, date)
 	}
 
+	view.Answers = dateAnswerViews(poll, group, decrypt)
+	return view
+}
+
+// dateAnswerViews returns the API views of all answers to a poll for a meeting's date. Each view lists the dates that
+// suit the person, and the other answers that may come from the same person.
+func dateAnswerViews(
+	poll *session.Dates, group *initiative.State, decrypt present.Decrypt,
+) (views []*apiv1.DatesAnswerView) {
 	names := make([]string, len(poll.Answers))
 	for i, answer := range poll.Answers {
 		names[i] = decrypt(answer.Name)
 	}
-	similarNames := initiative.AlikeAmong(names)
+	similarNameIndexes := initiative.AlikeAmong(names)
 
 	for i, answer := range poll.Answers {
-		answerView := &apiv1.DatesAnswerView{Answer: answer.Answer, Name: names[i], MergedInto: answer.MergedInto}
-		if mergeTarget := mergedInto(group, answer.Answer); mergeTarget != "" {
-			// BySeat says that the answers were merged because their participants were merged.
-			answerView.MergedInto, answerView.BySeat = mergeTarget, true
+		answerID := answer.Answer
+		view := &apiv1.DatesAnswerView{Answer: answerID, Name: names[i], MergedInto: answer.MergedInto}
+		if mergeTarget := mergedInto(group, answerID); mergeTarget != "" { // the id is that of a duplicate member
+			view.MergedInto = mergeTarget
+			view.BySeat = true // the members were merged, not only their answers
 		}
-		for _, j := range similarNames[i] {
-			answerView.Alike = append(answerView.Alike, poll.Answers[j].Answer)
+		for _, j := range similarNameIndexes[i] {
+			view.Alike = append(view.Alike, poll.Answers[j].Answer)
 		}
 		for _, date := range answer.Can {
 			stillOffered := slices.ContainsFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.Equal(date) })
 			if stillOffered {
-				answerView.Can = append(answerView.Can, timestamppb.New(date))
+				view.Can = append(view.Can, timestamppb.New(date))
 			}
 		}
-		view.Answers = append(view.Answers, answerView)
+		views = append(views, view)
 	}
 
-	return view
+	return views
 }
 
-// getDates returns the data for the page behind a date poll's secret link. For a poll that has ended it still returns
-// the link, so that the page can say that the poll is over.
+// getDates returns a poll for a meeting's date, for the page that people open with the poll's secret link. If the poll
+// has ended, the response has the link but no dates, so that the page can say that the poll is over.
 func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
 	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {
@@ -90,11 +100,11 @@ func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest)
 func readWithInitiative(
 	ctx context.Context, ws *store.Workspace, sessionID string,
 ) (*session.State, *initiative.State, error) {
-	ws, _, end, err := ws.Begin(ctx)
+	ws, _, endTransaction, err := ws.Begin(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	defer end()
+	defer endTransaction()
 
 	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, sessionID)
 	if err != nil {

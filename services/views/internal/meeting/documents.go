@@ -10,8 +10,8 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// documentViews lists the photos and PDFs of a meeting. For a document that was withdrawn, hidden or erased, the view
-// gives that reason instead of the title.
+// documentViews lists the photos and PDFs of a meeting. If a document was withdrawn, hidden or erased, its view has no
+// title, and Gone says why.
 func documentViews(
 	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
 ) (views []*apiv1.DocumentView) {
@@ -20,9 +20,9 @@ func documentViews(
 			Number: doc.Number, By: doc.By, Kind: doc.Kind, Bytes: doc.Bytes, At: present.Time(doc.At),
 		}
 		switch {
-		case group.IsErased(doc.By):
+		case group.IsErased(doc.By): // the documents of an erased member count as withdrawn
 			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
-		case doc.Forgotten:
+		case doc.Forgotten: // this document alone was erased
 			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(doc.Reason)
 		case doc.Withdrawn:
 			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
@@ -60,7 +60,7 @@ func getDocument(
 			requested = doc
 		}
 	}
-	if requested.Number == 0 {
+	if requested.Number == 0 { // no readable document has the requested number
 		return resp, nil
 	}
 

@@ -18,42 +18,41 @@ type speakingTime struct {
 	turnsByPerson, turnsByConstituency map[string]uint32
 }
 
-// addPerson registers a person with their constituency, and counts them if they are present. It ignores a person who is
-// already registered.
+// addPerson registers a possible speaker with their constituency (stakeholder group). If isPresent is set, it also
+// increments the constituency's head count. It ignores a person who is already registered.
 func (t *speakingTime) addPerson(participant, constituency string, isPresent bool) {
-	// Perspective maps people to their constituencies, and Heard has the totals by constituency.
-	if _, added := t.Perspective[participant]; added {
+	constituencyByPerson, totalsByConstituency := t.Perspective, t.Heard
+	if _, isRegistered := constituencyByPerson[participant]; isRegistered {
 		return
 	}
 
-	t.Perspective[participant] = constituency
+	constituencyByPerson[participant] = constituency
 	t.people = append(t.people, participant)
 	if !slices.Contains(t.constituencies, constituency) {
 		t.constituencies = append(t.constituencies, constituency)
 	}
 
-	total := t.Heard[constituency]
+	total := totalsByConstituency[constituency]
 	if isPresent {
 		total.People++
 	}
-	t.Heard[constituency] = total
+	totalsByConstituency[constituency] = total
 }
 
 // addTurn adds one contribution to the totals of its speaker and of the speaker's constituency.
 func (t *speakingTime) addTurn(speaker string, seconds uint64) {
-	// Perspective maps people to their constituencies, and Heard has the totals by constituency.
-	constituency := t.Perspective[speaker]
-	total := t.Heard[constituency]
+	constituency, totalsByConstituency := t.Perspective[speaker], t.Heard
+	total := totalsByConstituency[constituency]
 	total.Seconds += seconds
-	t.Heard[constituency] = total
+	totalsByConstituency[constituency] = total
 
 	t.Seconds[speaker] += seconds
 	t.turnsByPerson[speaker]++
 	t.turnsByConstituency[constituency]++
 }
 
-// measureSpeaking sums the speaking time in the session. A person counts for the constituency with which they attend
-// the session. If they do not attend, the constituency from the group's member list is used.
+// measureSpeaking sums the speaking time in the session, by person and by constituency (stakeholder group). A person's
+// constituency comes from the attendance list, or from the group's member list if they did not attend.
 func (r *sessionRecord) measureSpeaking() *speakingTime {
 	speaking := &speakingTime{
 		Spoken: item.Spoken{
@@ -63,17 +62,19 @@ func (r *sessionRecord) measureSpeaking() *speakingTime {
 	}
 
 	for _, seat := range r.meeting.Session.Seats {
-		if seat.MergedInto == "" {
+		if seat.MergedInto == "" { // not a duplicate of another attendee
 			speaking.addPerson(seat.Participant, seat.Constituency, !seat.Left)
 		}
 	}
 	for _, member := range r.group.Initiative.Members {
-		speaking.addPerson(member.Participant, member.Constituency, false)
+		const isPresent = false // attendees are already registered
+		speaking.addPerson(member.Participant, member.Constituency, isPresent)
 	}
 
 	for _, topic := range r.items {
 		for _, c := range topic.Item.ContributionsIn(r.meeting.ID) {
-			speaking.addTurn(r.group.Initiative.CanonicalID(c.By), uint64(c.Seconds))
+			speaker := r.group.Initiative.CanonicalID(c.By)
+			speaking.addTurn(speaker, uint64(c.Seconds))
 		}
 	}
 
@@ -94,9 +95,10 @@ func (t *speakingTime) views() (views []*apiv1.TalkTime) {
 			add(id, t.Seconds[id], turns, 1)
 		}
 	}
+	totalsByConstituency := t.Heard
 	for _, code := range t.constituencies {
-		// Heard has the speaking time and the number of people present for each constituency.
-		if total, turns := t.Heard[code], t.turnsByConstituency[code]; total.People > 0 || turns > 0 {
+		total, turns := totalsByConstituency[code], t.turnsByConstituency[code]
+		if total.People > 0 || turns > 0 {
 			add("constituency:"+cmp.Or(code, present.Undeclared), total.Seconds, turns, total.People)
 		}
 	}
@@ -113,7 +115,8 @@ func (r *sessionRecord) floorView(speaking *speakingTime) *apiv1.FloorView {
 	}
 
 	floor := current.Item.Floor(r.meeting.ID)
-	if group := r.group.Initiative; len(group.Merged()) > 0 { // a person with two pseudonyms has only one hand
+	// If duplicate members were merged, one person may have raised a hand under two ids. List that person only once.
+	if group := r.group.Initiative; len(group.Merged()) > 0 {
 		var hands []string
 		for _, participant := range floor.Hands {
 			if person := group.CanonicalID(participant); !slices.Contains(hands, person) {

@@ -21,28 +21,29 @@ func listWorkingGroups(
 		return nil, err
 	}
 
-	sessions, sessionsErr := ws.Linked(ctx, tables.PartOf, plenary.ID)
+	workingGroups, workingGroupsErr := ws.Linked(ctx, tables.PartOf, plenary.ID)
 	items, itemsErr := ws.Linked(ctx, tables.DiscussedIn, plenary.ID)
-	if err := cmp.Or(sessionsErr, itemsErr); err != nil {
+	if err := cmp.Or(workingGroupsErr, itemsErr); err != nil {
 		return nil, err
 	}
 
 	resp, now := &apiv1.ListWorkingGroupsResponse{}, ws.Now()
 	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Groups = nil
-		for _, workingGroup := range sessions {
+		resp.Groups = nil // Build calls this function twice
+		for _, workingGroup := range workingGroups {
 			id, state := workingGroup.ID, workingGroup.Session
 			view := &apiv1.WorkingGroupView{Session: sessionSummary(id, state, decrypt, now), Speaker: state.Speaker()}
 			for _, member := range group.Initiative.Members {
-				if plenary.Session.Groups[member.Participant] == id && !member.Forgotten {
+				isAssigned, isErased := plenary.Session.Groups[member.Participant] == id, member.Forgotten
+				if isAssigned && !isErased {
 					view.Participants = append(view.Participants, member.Participant)
 				}
 			}
 
 			for _, topic := range items {
 				for _, c := range topic.Item.ContributionsIn(plenary.ID) {
-					// The report is the last visible contribution that is marked as reporting on this working group.
-					if c.ReportsOn == id && c.Words.Sealed != nil && !c.Hidden && !c.Withdrawn {
+					hasVisibleText := c.Words.Sealed != nil && !c.Hidden && !c.Withdrawn
+					if c.ReportsOn == id && hasVisibleText { // if there are several reports, the last one wins
 						view.Report = decrypt(c.Words)
 					}
 				}

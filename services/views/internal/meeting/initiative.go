@@ -24,9 +24,9 @@ func initiativeSummary(id string, group *initiative.State, decrypt present.Decry
 	}
 }
 
-// getInitiative returns an initiative with its participants, sessions, items, decisions and tasks. req.People selects
-// participants, and req.Recent limits the other lists to recent entries. With req.People alone, the other lists are
-// omitted.
+// getInitiative returns an initiative (a group) with its participants, sessions, agenda items, decisions and tasks. If
+// req.Recent is set, the lists of sessions, items, decisions and tasks have only recent entries. req.People restricts
+// the participants; unless req.Recent is also set, the other lists are then omitted.
 func getInitiative(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetInitiativeRequest,
 ) (*apiv1.InitiativeView, error) {
@@ -37,8 +37,8 @@ func getInitiative(
 	}
 
 	group := agg.Initiative
-	participants := func(decrypt present.Decrypt) []*apiv1.ParticipantView {
-		if len(req.People) > 0 && req.WithoutNamesakes {
+	participantViews := func(decrypt present.Decrypt) []*apiv1.ParticipantView {
+		if len(req.People) > 0 && req.WithoutNamesakes { // faster, because it does not look for equal names
 			return memberViews(group, req.People, decrypt)
 		}
 		return membersWithNamesakes(group, req.People, decrypt)
@@ -47,7 +47,7 @@ func getInitiative(
 	if onlyPeople := len(req.People) > 0 && !req.Recent; onlyPeople {
 		view := &apiv1.InitiativeView{Sequence: seq, MinutesWithoutNames: group.MinutesWithoutNames}
 		return view, ws.Decrypter().ForScreen(group).Build(ctx, func(decrypt present.Decrypt) {
-			view.Participants = participants(decrypt)
+			view.Participants = participantViews(decrypt)
 		})
 	}
 
@@ -67,10 +67,10 @@ func getInitiative(
 		view = &apiv1.InitiativeView{
 			Initiative: initiativeSummary(agg.ID, group, decrypt), Sequence: seq, Public: group.Public,
 			MinutesWithoutNames: group.MinutesWithoutNames, Sides: countMembersByConstituency(group, nil),
-			Participants: participants(decrypt),
+			Participants: participantViews(decrypt),
 		}
 
-		contestedSessionIDs := contestedSessions(lists.listings)
+		contestedSessionIDs := contestedSessions(lists.decisions)
 		for _, meeting := range lists.sessions {
 			view.Sessions = append(view.Sessions, summaryWithApproval(meeting, contestedSessionIDs, decrypt, now))
 		}
@@ -81,21 +81,22 @@ func getInitiative(
 			view.Items = append(view.Items, summary)
 		}
 
-		for _, listing := range lists.listings {
-			if req.WithoutLists { // otherwise every ballot would send an update to all clients that follow the group
+		for _, listing := range lists.decisions {
+			// Omit who has yet to vote, so that a ballot does not cause an update for all clients of the group.
+			if req.WithoutLists {
 				listing.Summary.Awaited = nil
 			}
 			view.Decisions = append(view.Decisions, listing.Decrypt(now, decrypt))
 		}
 
-		for _, rule := range group.StandingRules {
+		for _, rule := range group.StandingRules { // the versions of the group's default voting rule
 			view.StandingRules = append(view.StandingRules, present.StandingRule(&rule, decrypt))
 		}
 
 		view.Tasks = taskViews(group, lists.tasks, decrypt)
-		for _, u := range lists.unlogged {
+		for _, report := range lists.unrecordedDecisions {
 			view.Unlogged = append(view.Unlogged, &apiv1.UnloggedView{
-				By: u.By, Text: decrypt(u.Text), TakenOn: u.TakenOn, At: present.Time(u.At),
+				By: report.By, Text: decrypt(report.Text), TakenOn: report.TakenOn, At: present.Time(report.At),
 			})
 		}
 	})
@@ -103,27 +104,30 @@ func getInitiative(
 	return view, err
 }
 
+// sessionSummary returns the list entry of a session: its title, place, phase and times.
 func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, now time.Time) *apiv1.SessionSummary {
 	summary := &apiv1.SessionSummary{
-		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.Phase), Forgotten: meeting.Forgotten(now),
+		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.Phase),
 		Title: decrypt(meeting.Title), Place: decrypt(meeting.Place), Minutes: meeting.Minutes, WholeDay: meeting.WholeDay,
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),
 		ClosedAt: present.Time(meeting.ClosedAt), DatesOpen: meeting.DatesOpen(),
 		CalledOffAt: present.Time(meeting.CalledOffAt), CalledOffBecause: decrypt(meeting.CalledOffBecause),
 	}
-	if poll := meeting.Dates; poll != nil {
+	summary.Forgotten = meeting.Forgotten(now) // long overdue, but never opened or never closed
+	if poll := meeting.Dates; poll != nil {    // DateFound says that a poll chose the current start time
 		summary.DateFound = !poll.Chosen.IsZero() && poll.Chosen.Equal(meeting.StartsAt)
 	}
-	if meeting.PartOf != "" {
+	if meeting.PartOf != "" { // a working group within a plenary session
 		summary.PartOf = &meeting.PartOf
 	}
-	for _, day := range meeting.MovedFrom {
-		summary.MovedFrom = append(summary.MovedFrom, timestamppb.New(day))
+	for _, formerStart := range meeting.MovedFrom {
+		summary.MovedFrom = append(summary.MovedFrom, timestamppb.New(formerStart))
 	}
 
 	return summary
 }
 
+// itemView returns the API view of an agenda item, without its contributions and decisions.
 func itemView(id string, topic *item.State, decrypt present.Decrypt) *apiv1.ItemView {
 	view := &apiv1.ItemView{
 		Id: id, Title: decrypt(topic.Title), ProposedBy: topic.ProposedBy, Phase: apiv1.ItemPhase(topic.Phase),
@@ -142,19 +146,22 @@ func itemView(id string, topic *item.State, decrypt present.Decrypt) *apiv1.Item
 	return view
 }
 
-// replyViews returns the recipient and the time of each reply to a piece of advice or a proposal. It ignores replies to
-// one's own contribution and to withdrawn contributions.
+// replyViews returns who received a reply to their advice or proposal on an agenda item, and when. It ignores people's
+// replies to themselves, and replies to withdrawn contributions.
 func replyViews(topic *item.State) (replies []*apiv1.ReceivedReply) {
 	for _, reply := range topic.Contributions {
-		if reply.Answers == 0 { // not a reply; otherwise the number of the answered contribution
+		answeredNumber := reply.Answers
+		if answeredNumber == 0 { // not a reply
 			continue
 		}
 
 		for _, original := range topic.Contributions {
-			isAnswered := original.Session == reply.Session && original.Number == reply.Answers
+			if original.Session != reply.Session || original.Number != answeredNumber {
+				continue
+			}
 			expectsReply := original.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE ||
 				original.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
-			if isAnswered && expectsReply && original.By != reply.By && !original.Withdrawn {
+			if expectsReply && original.By != reply.By && !original.Withdrawn {
 				replies = append(replies, &apiv1.ReceivedReply{Participant: original.By, At: present.Time(reply.At)})
 			}
 		}
@@ -165,7 +172,7 @@ func replyViews(topic *item.State) (replies []*apiv1.ReceivedReply) {
 
 // wordingViews returns the earlier titles of an item, oldest first. It skips edits that did not change the title.
 func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.WordingView) {
-	nextTitle := decrypt(topic.Title)
+	nextTitle := decrypt(topic.Title) // the title that replaced the one being visited
 	for _, wording := range slices.Backward(topic.Wordings) {
 		if title := decrypt(wording.Title); title != nextTitle {
 			views = append(views, &apiv1.WordingView{Title: title, Until: present.Time(wording.Until)})
@@ -177,12 +184,12 @@ func wordingViews(topic *item.State, decrypt present.Decrypt) (views []*apiv1.Wo
 	return views
 }
 
+// taskViews returns the API views of the given tasks of a group.
 func taskViews(group *initiative.State, tasks []initiative.Task, decrypt present.Decrypt) (views []*apiv1.TaskView) {
 	for _, task := range tasks {
 		views = append(views, &apiv1.TaskView{
 			Number: task.Number, Text: decrypt(task.Text), Participant: group.CanonicalID(task.Participant),
-			Due:     task.Due,
-			Session: task.Session, Item: task.Item, TakenAt: present.Time(task.TakenAt),
+			Due: task.Due, Session: task.Session, Item: task.Item, TakenAt: present.Time(task.TakenAt),
 			End: task.End, EndedAt: present.Time(task.EndedAt),
 		})
 	}

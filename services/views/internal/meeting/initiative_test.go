@@ -55,7 +55,7 @@ func TestDepartmentsOfOneName_AreDistinguished(t *testing.T) {
 		{Id: "a", Name: "DSM Nord", Region: "Umbria"}, {Id: "b", Name: "DSM Nord", Region: "Lazio"},
 		{Id: "c", Name: "DSM Nord", Region: "Lazio"}, {Id: "d", Name: "DSM Sud", Region: "Lazio"},
 	}
-	distinguishNamesakes(views)
+	labelSameNamedDepartments(views)
 
 	for i, want := range []string{"Umbria", "b", "c", ""} {
 		if views[i].Apart != want {

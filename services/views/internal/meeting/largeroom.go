@@ -10,9 +10,9 @@ import "tavolo/pkg/domain/session"
 // when they first load it.
 const maxFullListAttendees = 200
 
-// shortAttendanceList returns the shortened attendance list for a participant in a large meeting: their own entry, and
-// those of the people who run the session. It returns nil if the participant gets the complete list, because the
-// meeting is small or they help to run it.
+// shortAttendanceList returns the part of a large meeting's attendance list that a participant receives first: their
+// own entry (seat), and the entries of the people who run the meeting. It returns nil if the participant gets the
+// complete list, because the meeting is small or they help to run it.
 func shortAttendanceList(meeting *session.State, participant string) []session.Seat {
 	if participant == "" || len(meeting.Seats) <= maxFullListAttendees {
 		return nil
@@ -20,11 +20,12 @@ func shortAttendanceList(meeting *session.State, participant string) []session.S
 
 	seats := []session.Seat{}
 	for _, seat := range meeting.Seats {
-		runsSession := seat.Participant == meeting.Lead || len(seat.Offices) > 0
-		if runsSession && seat.Participant == participant {
+		runsSession := seat.Participant == meeting.Lead || len(seat.Offices) > 0 // such as chair or secretary
+		isOwnSeat := seat.Participant == participant
+		if runsSession && isOwnSeat {
 			return nil
 		}
-		if runsSession || seat.Participant == participant {
+		if runsSession || isOwnSeat {
 			seats = append(seats, seat)
 		}
 	}

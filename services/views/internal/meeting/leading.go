@@ -38,17 +38,18 @@ func leadView(meeting *session.State) *apiv1.LeadView {
 	}
 
 	view := &apiv1.LeadView{Participant: meeting.Lead}
-	for _, request := range meeting.Asks {
-		attendees, agreed, needed := meeting.CountLeadSupport(request)
+	for _, request := range meeting.Asks { // the pending requests
+		eligibleVoters, supporters, supportersNeeded := meeting.CountLeadSupport(request)
 		view.Asks = append(view.Asks, &apiv1.LeadAsk{
-			Participant: request.Participant, Among: attendees, Agreed: agreed, Needed: uint32(needed),
+			Participant: request.Participant, Among: eligibleVoters, Agreed: supporters,
+			Needed: uint32(supportersNeeded),
 		})
 	}
 
-	for _, lead := range meeting.Leads {
+	for _, change := range meeting.Leads {
 		view.Changes = append(view.Changes, &apiv1.LeadChange{
-			Participant: lead.Participant, At: present.Time(lead.At), Agreed: lead.Agreed, Present: lead.Present,
-			Sequence: lead.Seq,
+			Participant: change.Participant, At: present.Time(change.At), Agreed: change.Agreed,
+			Present: change.Present, Sequence: change.Seq,
 		})
 	}
 
@@ -62,44 +63,43 @@ func (r *sessionRecord) facilitatorTodos(ctx context.Context, ws *store.Workspac
 	}
 
 	return slices.Concat(
-		pendingRecoveries(ctx, ws, r.group.ID), r.raisedHands(), r.voteProblems(), r.proposedItems(), r.disputes(),
+		pendingRecoveries(ctx, ws, r.group.ID), r.raisedHands(), r.voteProblems(), r.proposalTodos(), r.disputeTodos(),
 	)
 }
 
-// disputes returns a to-do entry for each of the initiative's contested decisions, in the order in which they were
-// posed.
-func (r *sessionRecord) disputes() (list []*apiv1.Waiting) {
-	byPosing := func(a, b *aggregate.Aggregate) int { return a.Decision.PosedAt.Compare(b.Decision.PosedAt) }
-	for _, vote := range slices.SortedStableFunc(slices.Values(r.contested), byPosing) {
-		list = append(list, &apiv1.Waiting{
+// disputeTodos returns a to-do entry for each of the initiative's disputed decisions, oldest first.
+func (r *sessionRecord) disputeTodos() (todos []*apiv1.Waiting) {
+	byCreationTime := func(a, b *aggregate.Aggregate) int { return a.Decision.PosedAt.Compare(b.Decision.PosedAt) }
+	for _, vote := range slices.SortedStableFunc(slices.Values(r.disputedDecisions), byCreationTime) {
+		todos = append(todos, &apiv1.Waiting{
 			Kind: apiv1.WaitingKind_WAITING_KIND_DISPUTE, Decision: vote.ID, Item: vote.Decision.Item,
 		})
 	}
 
-	return list
+	return todos
 }
 
 // pendingRecoveries returns a to-do entry for each person who asks the facilitator to confirm their identity on a new
 // device. It returns nil if the people service fails.
-func pendingRecoveries(ctx context.Context, ws *store.Workspace, initiativeID string) (list []*apiv1.Waiting) {
-	req := &peoplev1.ReturnsRequest{Workspace: ws.ID, Initiative: initiativeID}
+func pendingRecoveries(ctx context.Context, ws *store.Workspace, initiativeID string) (todos []*apiv1.Waiting) {
+	req := &peoplev1.ReturnsRequest{Workspace: ws.ID, Initiative: initiativeID} // the API calls a recovery a "return"
 	resp, err := bus.Call(ctx, ws.Reader.Store.Conn, peoplecall.ListRecoveries, req)
 	if err != nil {
 		return nil
 	}
 
-	for _, r := range resp.Returns {
-		list = append(list, &apiv1.Waiting{
-			Kind: apiv1.WaitingKind_WAITING_KIND_RETURN, ReturnId: r.Id, Name: r.Name, At: r.At,
+	for _, recovery := range resp.Returns {
+		todos = append(todos, &apiv1.Waiting{
+			Kind: apiv1.WaitingKind_WAITING_KIND_RETURN, ReturnId: recovery.Id, Name: recovery.Name, At: recovery.At,
 		})
 	}
 
-	return list
+	return todos
 }
 
 // raisedHands returns a to-do entry for each raised hand on an agenda item other than the current item. A hand stays
 // raised until the person lowers it or speaks.
-func (r *sessionRecord) raisedHands() (list []*apiv1.Waiting) {
+func (r *sessionRecord) raisedHands() (todos []*apiv1.Waiting) {
 	meeting := r.meeting.Session
 	for _, itemID := range meeting.Items {
 		topic := findByID(r.items, itemID)
@@ -111,18 +111,19 @@ func (r *sessionRecord) raisedHands() (list []*apiv1.Waiting) {
 			isPresent := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool { return s.Participant == id && !s.Left })
 			// After the close, everyone who did not get to speak is listed, even if they have left.
 			if isPresent || meeting.Phase == session.Closed {
-				list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_HAND, Item: itemID, Participant: id})
+				todo := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_HAND, Item: itemID, Participant: id}
+				todos = append(todos, todo)
 			}
 		}
 	}
 
-	return list
+	return todos
 }
 
-// voteProblems returns to-do entries for two problems of open votes: a person who is present but not in the electorate,
-// and a voter who rejected the ballot that someone entered for them. Members of the electorate who have only an
-// advisory role are not listed, because the vote's rules intend that.
-func (r *sessionRecord) voteProblems() (list []*apiv1.Waiting) {
+// voteProblems returns the facilitator's to-do entries about the open votes. It reports each voter who rejected the
+// ballot that someone else entered for them, and each person who is present but not in the electorate. It does not
+// report electors who may only advise, because the vote's rules intend that.
+func (r *sessionRecord) voteProblems() (todos []*apiv1.Waiting) {
 	for _, agg := range r.decisions {
 		vote := agg.Decision
 		if vote.Phase != decision.Open || vote.Stopped {
@@ -130,13 +131,13 @@ func (r *sessionRecord) voteProblems() (list []*apiv1.Waiting) {
 		}
 
 		add := func(kind apiv1.WaitingKind, participant string) {
-			list = append(list, &apiv1.Waiting{Kind: kind, Decision: agg.ID, Item: vote.Item, Participant: participant})
+			todos = append(todos, &apiv1.Waiting{Kind: kind, Decision: agg.ID, Item: vote.Item, Participant: participant})
 		}
 
 		isElector := map[string]bool{}
 		for _, elector := range vote.Electors {
 			isElector[elector.Participant] = true
-			if vote.Ballots[elector.Participant].Refuted {
+			if vote.Ballots[elector.Participant].Refuted { // the voter rejected the ballot entered for them
 				add(apiv1.WaitingKind_WAITING_KIND_ENTERED_REFUSED, elector.Participant)
 			}
 		}
@@ -148,11 +149,11 @@ func (r *sessionRecord) voteProblems() (list []*apiv1.Waiting) {
 		}
 	}
 
-	return list
+	return todos
 }
 
-// proposedItems returns a to-do entry for each undecided proposal that is not on this session's agenda, oldest first.
-func (r *sessionRecord) proposedItems() (list []*apiv1.Waiting) {
+// proposalTodos returns a to-do entry for each undecided proposal that is not on this session's agenda, oldest first.
+func (r *sessionRecord) proposalTodos() (todos []*apiv1.Waiting) {
 	proposed := slices.DeleteFunc(slices.Clone(r.proposals), func(topic *aggregate.Aggregate) bool {
 		return slices.Contains(r.meeting.Session.Items, topic.ID)
 	})
@@ -161,11 +162,11 @@ func (r *sessionRecord) proposedItems() (list []*apiv1.Waiting) {
 	})
 
 	for _, topic := range proposed {
-		list = append(list, &apiv1.Waiting{
+		todos = append(todos, &apiv1.Waiting{
 			Kind: apiv1.WaitingKind_WAITING_KIND_PROPOSAL, Item: topic.ID,
 			Participant: topic.Item.ProposedBy, At: present.Time(topic.Item.ProposedAt),
 		})
 	}
 
-	return list
+	return todos
 }

@@ -31,7 +31,8 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.Dates, store.AtSequence(s, getDates)),
 		bus.Handle(query.ExportMinutes, store.AtSequence(s, exportMinutes)),
 		bus.Handle(query.Recorded, store.WithReader(s, getRecorded)),
-		// A change of the lead and the withdrawal of a document take effect as soon as they are confirmed.
+		// These two wait for the latest commit, so that a change of a meeting's leader or the withdrawal of a document
+		// takes effect as soon as it is confirmed.
 		bus.Handle(query.LedSessions, store.CaughtUp(s, listLedSessions)),
 		bus.Handle(query.Document, store.CaughtUp(s, getDocument)),
 	}
@@ -47,7 +48,7 @@ func listWorkspaces(
 	}
 
 	resp := &apiv1.ListWorkspacesResponse{}
-	if req.WithPartitions {
+	if req.WithPartitions { // a partition groups Italy's regions into macro areas, named in Italian and English
 		for _, partition := range reader.Store.Partitions {
 			view := &apiv1.PartitionView{List: partition.List, Version: uint32(partition.Version)}
 			for _, area := range partition.Areas {
@@ -69,12 +70,12 @@ func listWorkspaces(
 		}
 	}
 
-	distinguishNamesakes(resp.Workspaces)
+	labelSameNamedDepartments(resp.Workspaces)
 	return resp, nil
 }
 
-// workspaceView returns a department with its groups, and with the region to which it belonged at asOf. It returns nil
-// if the department's log exists but has no commit yet.
+// workspaceView returns the API view of a department and its groups. The view has the region to which the department
+// belonged at asOf. It is nil if the department's event log has no commit yet.
 func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*apiv1.WorkspaceView, error) {
 	department, err := ws.Find(ctx, aggregate.Workspace, ws.ID)
 	if err != nil || department == nil {
@@ -86,46 +87,48 @@ func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*a
 		return nil, err
 	}
 
-	placement := department.Workspace.At(asOf)
-	region, _ := territory.Find(placement.Region)
+	status := department.Workspace.At(asOf)
+	region, _ := territory.Find(status.Region)
 	view := &apiv1.WorkspaceView{
-		Id: ws.ID, Region: placement.Region, RegionCode: region.Code, MergedInto: placement.MergedInto,
+		Id: ws.ID, Region: status.Region, RegionCode: region.Code, MergedInto: status.MergedInto,
 	}
-	// SmallCells is the number of people below which counts are hidden. It is set only if the department has chosen
-	// one.
+	// SmallCells is the privacy threshold: smaller counts of people are hidden. It stays 0 unless the department has
+	// chosen its own threshold.
 	if len(department.Workspace.SmallCells) > 0 {
 		view.SmallCells = uint32(department.Workspace.Threshold())
 	}
-	if placement.Closed {
-		view.ClosedAt = timestamppb.New(placement.From)
+	if status.Closed {
+		view.ClosedAt = timestamppb.New(status.From)
 	}
 
 	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		view.Name, view.Initiatives = decrypt(department.Workspace.Name), nil
+		view.Name = decrypt(department.Workspace.Name)
+		view.Initiatives = nil // Build calls this function twice
 		for _, group := range groups {
 			view.Initiatives = append(view.Initiatives, initiativeSummary(group.ID, group.Initiative, decrypt))
 		}
 	})
 
-	progress := ws.Progress()
+	progress := ws.Progress() // how far the projection has read the event log
 	view.Sequence, view.Unverified, view.CurrentUntil = progress.Sequence, progress.Unverified, progress.CurrentUntil
 	return view, err
 }
 
-// distinguishNamesakes gives departments with the same name a distinguishing label, in the field Apart. The label is
-// the region if that is unique among them, and otherwise the id.
-func distinguishNamesakes(views []*apiv1.WorkspaceView) {
-	byName, byNameAndRegion := map[string]int{}, map[[2]string]int{}
+// labelSameNamedDepartments sets the label Apart, which tells departments with the same name apart. The label is the
+// department's region, or its id if the region does not distinguish it.
+func labelSameNamedDepartments(views []*apiv1.WorkspaceView) {
+	type nameAndRegion struct{ name, region string }
+	countByName, countByNameAndRegion := map[string]int{}, map[nameAndRegion]int{}
 	for _, view := range views {
-		byName[view.Name]++
-		byNameAndRegion[[2]string{view.Name, view.Region}]++
+		countByName[view.Name]++
+		countByNameAndRegion[nameAndRegion{name: view.Name, region: view.Region}]++
 	}
 
 	for _, view := range views {
 		switch {
-		case view.Name == "" || byName[view.Name] == 1:
+		case view.Name == "" || countByName[view.Name] == 1:
 			continue
-		case view.Region != "" && byNameAndRegion[[2]string{view.Name, view.Region}] == 1:
+		case view.Region != "" && countByNameAndRegion[nameAndRegion{name: view.Name, region: view.Region}] == 1:
 			view.Apart = view.Region
 		default:
 			view.Apart = view.Id
@@ -133,7 +136,7 @@ func distinguishNamesakes(views []*apiv1.WorkspaceView) {
 	}
 }
 
-// findByID returns nil if no aggregate has the id.
+// findByID returns the aggregate with the given id, or nil if there is none.
 func findByID(aggregates []*aggregate.Aggregate, id string) *aggregate.Aggregate {
 	for _, agg := range aggregates {
 		if agg.ID == id {

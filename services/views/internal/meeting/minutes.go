@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -23,8 +22,8 @@ import (
 func exportMinutes(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ExportMinutesRequest,
 ) (*apiv1.ExportMinutesResponse, error) {
-	initiativeID, localID, _ := strings.Cut(req.Session, ":")
-	record, err := readMinutes(ctx, ws, initiativeID, localID, nil)
+	initiativeID, localSessionID, _ := strings.Cut(req.Session, ":")
+	record, err := readMinutes(ctx, ws, initiativeID, localSessionID, nil) // no additional items
 	switch {
 	case err != nil:
 		return nil, err
@@ -41,7 +40,7 @@ func exportMinutes(
 	if err != nil {
 		return nil, err
 	}
-	if req.WithoutCapacities {
+	if req.WithoutCapacities { // hide each person's stakeholder group and employment
 		file.RemoveCapacities()
 	}
 
@@ -50,22 +49,22 @@ func exportMinutes(
 	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
 }
 
-// getRecorded returns what is already recorded about a session, so that an import can compare a minutes file with it.
-// The result is empty for an unknown workspace.
+// getRecorded returns, as JSON, what the event log already contains about a session. An import compares its minutes
+// file with this. The result is empty for an unknown workspace.
 func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
-	recorded := &minutes.Recorded{}
+	existing := &minutes.Recorded{}
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{CaughtUp: req.CaughtUp})
 	if decider.CodeOf(err) == "workspace/unknown" {
-		encoded, err := json.Marshal(recorded)
+		encoded, err := json.Marshal(existing)
 		return &apiv1.RecordedResponse{Recorded: encoded}, err
 	}
 	if err != nil {
 		return nil, err
 	}
 
-	record, err := readMinutes(ctx, ws, req.Initiative, req.Session, req.Items)
+	aggregates, err := readMinutes(ctx, ws, req.Initiative, req.Session, req.Items)
 	if err != nil {
 		return nil, err
 	}
@@ -76,23 +75,25 @@ func getRecorded(
 			return nil, err
 		}
 		for _, listing := range listings {
-			record.Decided = append(record.Decided, listing.Summary.Id)
+			aggregates.Decided = append(aggregates.Decided, listing.Summary.Id)
 		}
 	}
 
-	// KnownAs supplies the file's short ids for erased members, which the event log no longer has.
-	record.KnownAs = req.KnownAs
-	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) { recorded = record.Recorded(decrypt) })
+	// The event log no longer has the short ids (such as "u1") of erased members, so use those from the imported file.
+	aggregates.KnownAs = req.KnownAs
+	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
+		existing = aggregates.Recorded(decrypt)
+	})
 	if err != nil {
 		return nil, err
 	}
 
-	encoded, err := json.Marshal(recorded)
+	encoded, err := json.Marshal(existing)
 	return &apiv1.RecordedResponse{Recorded: encoded, Sequence: ws.Sequence()}, err
 }
 
-// readMinutes loads the aggregates that the minutes file of a session needs, and also the items in localItemIDs. Local
-// ids lack the initiative's prefix. Aggregates that do not exist are nil in the result.
+// readMinutes loads the aggregates from which a session's minutes file is built, plus the agenda items in localItemIDs.
+// A local id lacks the "<initiative>:" prefix. Aggregates that do not exist are nil in the result.
 func readMinutes(
 	ctx context.Context, ws *store.Workspace, initiativeID, localSessionID string, localItemIDs []string,
 ) (*minutes.Record, error) {
@@ -141,6 +142,7 @@ func readMinutes(
 			continue
 		}
 
+		// An item's sources are the questionnaires and focus groups that are linked to it.
 		sources, err := aggregate.ClosedSources(topic.Item, group.Initiative, ws.Loader(ctx), ws.Now())
 		if err != nil {
 			return nil, err
@@ -155,8 +157,9 @@ func readMinutes(
 	return record, nil
 }
 
-// minutesItems returns the items with the given ids, and the items that the minutes of a session may mention: those on
-// its agenda, and those refused between its announcement and its end. meeting may be nil.
+// minutesItems returns the agenda items that a session's minutes may mention, plus the items with the given ids. The
+// minutes may mention the items on the agenda, and the proposals that were refused between the session's announcement
+// and its end. meeting may be nil.
 func minutesItems(
 	ctx context.Context, ws *store.Workspace, meeting *aggregate.Aggregate, ids []string,
 ) ([]*aggregate.Aggregate, error) {
@@ -167,7 +170,10 @@ func minutesItems(
 	// A session without a recorded end lasts until the end of its day. Two days are a safe upper bound, and package
 	// minutes applies the exact limits.
 	state := meeting.Session
-	end := slices.MaxFunc([]time.Time{state.OpenedAt.AddDate(0, 0, 2), state.ClosedAt}, time.Time.Compare)
+	end := state.OpenedAt.AddDate(0, 0, 2)
+	if state.ClosedAt.After(end) {
+		end = state.ClosedAt
+	}
 	refusedItems, err := ws.LinkedDuring(ctx, tables.RefusedIn, tables.InitiativeID(meeting.ID), state.PreparedAt, end)
 	if err != nil {
 		return nil, err

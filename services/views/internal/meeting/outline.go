@@ -14,20 +14,19 @@ import (
 // Outline returns the view of an initiative without its sessions, items, decisions, tasks and reports.
 func Outline(agg *aggregate.Aggregate, decrypt present.Decrypt) *apiv1.InitiativeView {
 	group := agg.Initiative
+	headCounts := countMembersByConstituency(group, group.IsOrganisation) // skips members that are organisations
 	view := &apiv1.InitiativeView{
 		Initiative: initiativeSummary(agg.ID, group, decrypt), Public: group.Public,
-		// Sides counts the members by constituency, without those that are organisations.
-		MinutesWithoutNames: group.MinutesWithoutNames, Sides: countMembersByConstituency(group, group.IsOrganisation),
+		MinutesWithoutNames: group.MinutesWithoutNames, Sides: headCounts,
 		Participants: membersWithNamesakes(group, nil, decrypt),
 	}
 	for _, participant := range view.Participants {
-		// Body is set only for organisations, but is redacted for some readers. A non-nil Delegation still tells them
-		// that this member is an organisation.
-		if participant.Body != "" && participant.Delegation == nil {
+		// Some readers cannot see Body (the kind of organisation). They recognize an organisation by its Delegation.
+		if isOrganisation := participant.Body != ""; isOrganisation && participant.Delegation == nil {
 			participant.Delegation = &apiv1.DelegationView{}
 		}
 	}
-	for _, rule := range group.StandingRules {
+	for _, rule := range group.StandingRules { // the versions of the group's default voting rule
 		view.StandingRules = append(view.StandingRules, present.StandingRule(&rule, decrypt))
 	}
 

@@ -14,19 +14,22 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// membersWithNamesakes returns the members of an initiative in order of enrolment, or only those in selected if it is
-// not empty. It marks members with equal or similar names, for which it decrypts the names of all members.
+// membersWithNamesakes returns the views of a group's members in order of enrolment, and marks members with equal or
+// similar names (namesakes). If selected is not empty, it returns only those members. It always decrypts all members'
+// names, to compare them.
 func membersWithNamesakes(group *initiative.State, selected []string, decrypt present.Decrypt) []*apiv1.ParticipantView {
 	views := memberViews(group, selected, decrypt)
-	namesakes, duplicates := numberNamesakes(group, nil, decrypt), possibleDuplicates(group, decrypt)
+	namesakeNumbers := numberNamesakes(group, nil, decrypt)
+	duplicates := possibleDuplicates(group, decrypt)
 	for _, view := range views {
-		view.Namesake, view.Alike = namesakes[view.Participant], duplicates[view.Participant]
+		view.Namesake, view.Alike = namesakeNumbers[view.Participant], duplicates[view.Participant]
 	}
 
 	return views
 }
 
-// memberViews is like membersWithNamesakes, but does not compare names and so decrypts only the selected members.
+// memberViews returns the views of a group's members in order of enrolment. If selected is not empty, it returns and
+// decrypts only those members.
 func memberViews(group *initiative.State, selected []string, decrypt present.Decrypt) (views []*apiv1.ParticipantView) {
 	for i, member := range group.Members {
 		id := member.Participant
@@ -37,7 +40,7 @@ func memberViews(group *initiative.State, selected []string, decrypt present.Dec
 		view := participantView(member, decrypt)
 		view.Number, view.MergedInto = uint32(i+1), mergedInto(group, id)
 		view.MemberSince = present.Time(member.Since)
-		if delegation, represented := group.Delegations[id]; represented {
+		if delegation, represented := group.Delegations[id]; represented { // an organisation that sends delegates
 			view.Delegation = &apiv1.DelegationView{Delegates: delegation.Delegates, Seats: delegation.Seats}
 		}
 		views = append(views, view)
@@ -46,21 +49,22 @@ func memberViews(group *initiative.State, selected []string, decrypt present.Dec
 	return views
 }
 
-// seatViews returns the attendance list of a session: the people who are or were present, each with the constituency
-// and the offices that they have in this session.
+// seatViews returns the API view of a session's attendance list. Each entry (seat) has the person's stakeholder group
+// and their functions in this session, such as chair.
 func seatViews(meeting *session.State, group *initiative.State, decrypt present.Decrypt) []*apiv1.ParticipantView {
-	seated := make(map[string]bool, len(meeting.Seats))
+	isListed := make(map[string]bool, len(meeting.Seats))
 	for _, seat := range meeting.Seats {
-		seated[seat.Participant] = seat.MergedInto == ""
+		isListed[seat.Participant] = seat.MergedInto == "" // merged duplicates are not listed
 	}
 
-	return selectedSeatViews(meeting.Seats, group, numberNamesakes(group, seated, decrypt), decrypt)
+	namesakeNumbers := numberNamesakes(group, isListed, decrypt)
+	return selectedSeatViews(meeting.Seats, group, namesakeNumbers, decrypt)
 }
 
-// selectedSeatViews returns the views of the given attendance entries. namesakes has the numbers that distinguish
-// people with the same name, by pseudonym, and may be nil.
+// selectedSeatViews returns the API views of the given entries (seats) of an attendance list. namesakeNumbers maps a
+// pseudonym to the number that tells people with the same name apart. It may be nil.
 func selectedSeatViews(
-	seats []session.Seat, group *initiative.State, namesakes map[string]uint32, decrypt present.Decrypt,
+	seats []session.Seat, group *initiative.State, namesakeNumbers map[string]uint32, decrypt present.Decrypt,
 ) (views []*apiv1.ParticipantView) {
 	memberNumbersByID := make(map[string]int, len(group.Members))
 	for i := range group.Members {
@@ -74,15 +78,17 @@ func selectedSeatViews(
 
 		id := seat.Participant
 		var member initiative.Member
-		if number := memberNumbersByID[id]; number > 0 {
+		number := memberNumbersByID[id] // 0 if the attendee is not a member
+		if number > 0 {
 			member = group.Members[number-1]
 		}
 
 		view := participantView(member, decrypt)
-		view.Participant, view.Number, view.Namesake = id, uint32(memberNumbersByID[id]), namesakes[id]
+		view.Participant, view.Number, view.Namesake = id, uint32(number), namesakeNumbers[id]
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
-		view.SpeaksFor, view.Offices = seat.Sides(), seat.Offices
+		view.SpeaksFor = seat.Sides() // the constituencies that an organisation represents
+		view.Offices = seat.Offices
 		view.Present, view.Absent, view.Excused, view.Elsewhere = !seat.Left, seat.Absent, seat.Excused, seat.Elsewhere
 		view.CameAt, view.LeftAt = present.Time(seat.CameAt), present.Time(seat.LeftAt)
 		views = append(views, view)
@@ -91,9 +97,11 @@ func selectedSeatViews(
 	return views
 }
 
+// participantView returns the API view of a group's member, with their privacy consents.
 func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {
+	shortID, organisationKind := decrypt(member.Ref), member.Body
 	view := &apiv1.ParticipantView{
-		Participant: member.Participant, Ref: decrypt(member.Ref), Name: decrypt(member.Name), Body: member.Body,
+		Participant: member.Participant, Ref: shortID, Name: decrypt(member.Name), Body: organisationKind,
 		Constituency: member.Constituency, EmployedByDepartment: member.EmployedByDepartment,
 		SpeaksFor: member.Capacity().Sides(), MembershipEnd: present.MembershipEnd(member.Ending, decrypt),
 	}
@@ -121,7 +129,7 @@ func countAttendeesByConstituency(meeting *session.State) []*apiv1.SideView {
 		}
 	}
 
-	return present.Sides(codes)
+	return present.Sides(codes) // counts each distinct code
 }
 
 // countMembersByConstituency counts the current members of a group by constituency (stakeholder group). It skips the
@@ -138,26 +146,29 @@ func countMembersByConstituency(group *initiative.State, skip func(participant s
 		}
 	}
 
-	return present.Sides(codes)
+	return present.Sides(codes) // counts each distinct code
 }
 
-// numberNamesakes returns, by pseudonym, numbers that distinguish listed members with the same name, such as "Anna
-// (2)". If listed is nil, all members are listed. The numbers follow the order of enrolment among all members, so a
-// person has the same number in every list. Short ids cannot serve this purpose, because they reveal a person's
-// constituency.
+// numberNamesakes numbers the members who have the same name, as in "Anna (2)", and returns the numbers by pseudonym.
+// listed is the set of members who are displayed; nil means all. A member gets a number only if two displayed members
+// have that name.
+//
+// The numbers follow the order of enrolment among all members, so a person has the same number in every list. The
+// members' short ids cannot be shown instead, because they reveal the stakeholder group.
 func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt present.Decrypt) map[string]uint32 {
-	byName := map[string][]string{}
+	idsByName := map[string][]string{}
 	for _, member := range group.Members {
-		name := strings.ToLower(strings.Join(strings.Fields(decrypt(member.Name)), " "))
+		words := strings.Fields(decrypt(member.Name))
+		name := strings.ToLower(strings.Join(words, " "))
 		if name != "" {
-			byName[name] = append(byName[name], member.Participant)
+			idsByName[name] = append(idsByName[name], member.Participant)
 		}
 	}
 
 	numbers := map[string]uint32{}
-	for _, participants := range byName {
+	for _, sameNameIDs := range idsByName {
 		var listedIndexes []int
-		for i, id := range participants {
+		for i, id := range sameNameIDs {
 			if listed == nil || listed[id] {
 				listedIndexes = append(listedIndexes, i)
 			}
@@ -165,7 +176,7 @@ func numberNamesakes(group *initiative.State, listed map[string]bool, decrypt pr
 
 		if len(listedIndexes) > 1 {
 			for _, i := range listedIndexes {
-				numbers[participants[i]] = uint32(i + 1)
+				numbers[sameNameIDs[i]] = uint32(i + 1)
 			}
 		}
 	}
@@ -183,9 +194,9 @@ func mergedInto(group *initiative.State, participant string) string {
 	return ""
 }
 
-// possibleDuplicates returns, by pseudonym, the other participants who may be the same person (docs/rules/ownership.md,
-// 8). Two participants qualify if their names are similar, and the group has neither merged them nor stated that they
-// are different people.
+// possibleDuplicates maps each member's pseudonym to the other members who may be the same person
+// (docs/rules/ownership.md, 8). Two members qualify if their names are similar, unless the group has already merged
+// them or confirmed that they are different people.
 func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[string][]string {
 	names := make([]string, len(group.Members))
 	for i := range group.Members {
@@ -197,10 +208,10 @@ func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[st
 		return !isErased && !hasLeft && !isOrganisation && mergedInto(group, m.Participant) == ""
 	}
 	duplicates := map[string][]string{}
-	for i, similar := range initiative.AlikeAmong(names) {
-		for _, j := range similar {
+	for i, similarNameIndexes := range initiative.AlikeAmong(names) {
+		for _, j := range similarNameIndexes {
 			a, b := group.Members[i], group.Members[j]
-			if mergeable(a) && mergeable(b) && !group.TwoPeople(a.Participant, b.Participant) {
+			if mergeable(a) && mergeable(b) && !group.TwoPeople(a.Participant, b.Participant) { // not known to differ
 				duplicates[a.Participant] = append(duplicates[a.Participant], b.Participant)
 			}
 		}
@@ -213,47 +224,49 @@ func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[st
 // similar names. It ignores people who never came to this session, because they cannot vote twice in it.
 func duplicateAttendees(
 	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
-) (list []*apiv1.Waiting) {
+) (todos []*apiv1.Waiting) {
 	if meeting.Phase != session.Open {
 		return nil
 	}
 
-	// MovedSeq is 0 for a person who is listed but never arrived.
-	seatIndex := func(id string) int {
+	// attendeeIndex returns a person's index in the attendance list, or -1 if they never arrived.
+	attendeeIndex := func(id string) int {
 		return slices.IndexFunc(meeting.Seats, func(seat session.Seat) bool {
-			return seat.Participant == id && seat.MovedSeq != 0
+			hasArrived := seat.MovedSeq != 0
+			return seat.Participant == id && hasArrived
 		})
 	}
 
-	for later, candidates := range possibleDuplicates(group, decrypt) {
-		if i := seatIndex(later); i < 0 || meeting.Seats[i].Left {
+	for id, similarIDs := range possibleDuplicates(group, decrypt) {
+		if i := attendeeIndex(id); i < 0 || meeting.Seats[i].Left {
 			continue
 		}
-		for _, earlier := range candidates {
-			if seatIndex(earlier) >= 0 && group.EnrolledBefore(earlier, later) {
-				list = append(list, &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: later, With: earlier})
+		for _, otherID := range similarIDs {
+			if attendeeIndex(otherID) >= 0 && group.EnrolledBefore(otherID, id) { // report only the newer member
+				todo := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: id, With: otherID}
+				todos = append(todos, todo)
 				break
 			}
 		}
 	}
 
 	// Sort in order of enrolment.
-	slices.SortFunc(list, func(a, b *apiv1.Waiting) int {
+	slices.SortFunc(todos, func(a, b *apiv1.Waiting) int {
 		if group.EnrolledBefore(a.Participant, b.Participant) {
 			return -1
 		}
 		return 1
 	})
 
-	return list
+	return todos
 }
 
 func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {
 	return store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
 }
 
-// getTutoring returns a participant's tutor (support person), and the people whose tutor the participant is. If the
-// request names a session, it also returns which of them are calling their tutor for help. The gateway has checked that
+// getTutoring returns a participant's tutor (support person), and the people who chose the participant as their tutor.
+// If the request names a session, it also says who is asking their tutor for help in it. The gateway has checked that
 // the caller is that participant.
 func getTutoring(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetTutoringRequest,
@@ -275,9 +288,10 @@ func getTutoring(
 		return nil, err
 	}
 
-	resp.Calls = slices.Contains(meeting.Session.Calls, req.Participant)
+	askingForHelp := meeting.Session.Calls
+	resp.Calls = slices.Contains(askingForHelp, req.Participant)
 	for _, tutee := range resp.ChosenBy {
-		if slices.Contains(meeting.Session.Calls, tutee) {
+		if slices.Contains(askingForHelp, tutee) {
 			resp.CalledBy = append(resp.CalledBy, tutee)
 		}
 	}

@@ -12,29 +12,28 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// maxEarlierItems limits the earlier items that are offered for an agenda. It applies separately to discussed items and
-// to refused items.
+// maxEarlierItems is how many previously discussed items, and how many refused items, are offered for a new agenda.
 const maxEarlierItems = 20
 
-// listProposals returns the items that can be added to the agenda of a session: waiting, accepted, discussed without a
-// decision, and refused.
+// listProposals returns the items that can be added to a session's agenda, in four lists: proposals that await an
+// answer, accepted proposals, items that were discussed without a decision, and refused proposals.
 func listProposals(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListProposalsRequest,
 ) (*apiv1.ProposalsView, error) {
-	ws, seq, end, err := ws.Begin(ctx)
+	ws, seq, endTransaction, err := ws.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer end()
+	defer endTransaction()
 
 	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	var agenda, waiting, accepted, discussed, refused []*aggregate.Aggregate
+	var onAgenda, waiting, accepted, discussed, refused []*aggregate.Aggregate
 	var errs [5]error
-	agenda, errs[0] = ws.FindAll(ctx, aggregate.Item, meeting.Session.Items...)
+	onAgenda, errs[0] = ws.FindAll(ctx, aggregate.Item, meeting.Session.Items...)
 	waiting, errs[1] = ws.UndecidedProposals(ctx, group.ID)
 	accepted, errs[2] = ws.AcceptedItems(ctx, group.ID)
 	discussed, errs[3] = ws.DiscussedItems(ctx, group.ID, maxEarlierItems)
@@ -43,12 +42,13 @@ func listProposals(
 		return nil, err
 	}
 
+	// Drop the refused items that were accepted later.
 	refused = slices.DeleteFunc(refused, func(topic *aggregate.Aggregate) bool { return topic.Item.Phase != item.Refused })
 
 	view := &apiv1.ProposalsView{Sequence: seq}
-	authors := authorsOf(slices.Concat(agenda, waiting, accepted, discussed, refused))
+	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
 	return view, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		offAgenda := func(topics []*aggregate.Aggregate) (views []*apiv1.ItemView) {
+		viewsUnlessOnAgenda := func(topics []*aggregate.Aggregate) (views []*apiv1.ItemView) {
 			for _, topic := range topics {
 				if !slices.Contains(meeting.Session.Items, topic.ID) {
 					views = append(views, itemView(topic.ID, topic.Item, decrypt))
@@ -57,9 +57,9 @@ func listProposals(
 			return views
 		}
 
-		view.Waiting, view.Accepted = offAgenda(waiting), offAgenda(accepted)
-		view.Discussed, view.Refused = offAgenda(discussed), offAgenda(refused)
-		if len(authors) > 0 {
+		view.Waiting, view.Accepted = viewsUnlessOnAgenda(waiting), viewsUnlessOnAgenda(accepted)
+		view.Discussed, view.Refused = viewsUnlessOnAgenda(discussed), viewsUnlessOnAgenda(refused)
+		if len(authors) > 0 { // an empty list would select all members
 			view.Participants = membersWithNamesakes(group.Initiative, authors, decrypt)
 		}
 	})
@@ -67,10 +67,10 @@ func listProposals(
 
 // authorsOf returns the pseudonyms of the people who proposed the items or attached links to them. The result may
 // contain duplicates.
-func authorsOf(topics []*aggregate.Aggregate) (authors []string) {
-	for _, topic := range topics {
-		authors = append(authors, topic.Item.ProposedBy)
-		for _, attachment := range topic.Item.Attachments {
+func authorsOf(agendaItems []*aggregate.Aggregate) (authors []string) {
+	for _, agg := range agendaItems {
+		authors = append(authors, agg.Item.ProposedBy)
+		for _, attachment := range agg.Item.Attachments {
 			authors = append(authors, attachment.By)
 		}
 	}

@@ -24,30 +24,30 @@ type sessionRecord struct {
 	now            time.Time
 	meeting, group *aggregate.Aggregate
 	decisions      []*aggregate.Aggregate // the session's decisions
-	// smallCells is the disclosure threshold; see store.Workspace.SmallCells.
-	smallCells uint32
+	// privacyThreshold is the number of people below which a count must be hidden, or 0 for the default.
+	privacyThreshold uint32
 
-	// items are on the session's agenda or were discussed in it. jointDocuments and sources (such as questionnaires)
-	// belong to these items.
+	// items holds the items that are on the session's agenda or were discussed in it. jointDocuments (texts that the
+	// group writes together) and sources (such as questionnaires) are linked to these items.
 	items, jointDocuments []*aggregate.Aggregate
 	sources               survey.Sources
-	// proposals and contested are the initiative's undecided proposals and disputed decisions, for the facilitator's
-	// to-do list. Both are empty for a closed session.
-	proposals, contested []*aggregate.Aggregate
+	// proposals and disputedDecisions hold the whole initiative's undecided proposals and disputed decisions, for the
+	// facilitator's to-do list. Both are empty for a closed session.
+	proposals, disputedDecisions []*aggregate.Aggregate
 
-	// previous is the earlier session whose minutes are approved at the start of this session, or nil. contestedMinutes
-	// contains the ids of the sessions with a disputed decision.
-	previous         *aggregate.Aggregate
-	contestedMinutes map[string]bool
+	// previousSession is the earlier session whose minutes are approved at the start of this session, or nil.
+	previousSession *aggregate.Aggregate
+	// contestedSessionIDs is the set of sessions that have a disputed decision.
+	contestedSessionIDs map[string]bool
 }
 
 // readSession loads a session and everything that its view needs, in one transaction.
 func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionRecord, error) {
-	ws, seq, end, err := ws.Begin(ctx)
+	ws, seq, endTransaction, err := ws.Begin(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer end()
+	defer endTransaction()
 
 	r := &sessionRecord{seq: seq, now: ws.Now()}
 	if r.meeting, r.group, err = ws.GetWithInitiative(ctx, aggregate.Session, id); err != nil {
@@ -58,17 +58,18 @@ func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionR
 		return nil, err
 	}
 
-	var errs [6]error
-	r.smallCells, errs[0] = ws.SmallCells(ctx, r.group.ID)
+	var errs [7]error
+	r.privacyThreshold, errs[0] = ws.SmallCells(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
 	r.jointDocuments, errs[2] = ws.Linked(ctx, tables.TabledOn, r.meeting.Session.Items...)
 	r.sources, errs[3] = survey.ReadSources(ctx, ws, id, r.items)
 	if r.meeting.Session.Phase != session.Closed {
 		r.proposals, errs[4] = ws.UndecidedProposals(ctx, r.group.ID)
-		r.contested, errs[5] = ws.Linked(ctx, tables.ContestedIn, r.group.ID)
+		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.ContestedIn, r.group.ID)
 	}
+	errs[6] = r.loadMinutesApproval(ctx, ws)
 
-	return r, cmp.Or(cmp.Or(errs[:]...), r.readApprovals(ctx, ws))
+	return r, cmp.Or(errs[:]...)
 }
 
 // sessionItems returns the items that are on the agenda of a session or have contributions in it.
@@ -82,51 +83,53 @@ func sessionItems(
 	return store.Union(agendaItems, discussed), cmp.Or(agendaErr, discussedErr)
 }
 
-// getSession returns the view of a session. It omits the attendance list if the caller already has its current version,
-// according to bus.KnownSequence.
+// getSession returns the view of a session. It omits the attendance list (Seats) if the caller already has the current
+// list, because decrypting the names is most of the cost in a large meeting.
 func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionRequest) (*apiv1.SessionView, error) {
 	record, err := readSession(ctx, ws, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	room := aggregate.RoomOf(record.group, record.meeting)
+	// Bring the decisions up to date with the current attendance and membership.
+	attendance := aggregate.RoomOf(record.group, record.meeting)
 	for i, vote := range record.decisions {
-		record.decisions[i] = vote.WithRoom(room)
+		record.decisions[i] = vote.WithRoom(attendance)
 	}
 
 	meeting, group := record.meeting.Session, record.group.Initiative
-	agenda := record.agenda(req.WithoutLists)
-	waiting := record.facilitatorTodos(ctx, ws)
+	agenda := record.buildAgenda(req.WithoutLists)
+	todos := record.facilitatorTodos(ctx, ws)
 	now := ws.Now()
 	view := record.viewWithoutTexts()
 
-	// Decrypting the attendees' names is most of the cost in a large meeting, and a ballot does not change them.
 	callerSeq := bus.KnownSequence(ctx)
-	needsAttendance := callerSeq < max(record.meeting.Seq, record.group.Seq) || callerSeq > record.seq
-	shortSeatList := shortAttendanceList(meeting, req.SeatOf)
-	view.SeatsOmitted = shortSeatList != nil
+	attendanceSeq := max(record.meeting.Seq, record.group.Seq) // ballots, for example, do not change the attendance
+	needsAttendance := callerSeq < attendanceSeq || callerSeq > record.seq
+	shortAttendance := shortAttendanceList(meeting, req.SeatOf)
+	view.SeatsOmitted = shortAttendance != nil
 
 	err = ws.Decrypter().ForScreen(group).Build(ctx, func(decrypt present.Decrypt) {
-		view.Session = summaryWithApproval(record.meeting, record.contestedMinutes, decrypt, now)
-		if record.previous != nil {
-			view.PreviousMinutes = summaryWithApproval(record.previous, record.contestedMinutes, decrypt, now)
+		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
+		if record.previousSession != nil {
+			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)
 		}
 		view.Tasks = taskViews(group, meetingTasks(record.meeting, group), decrypt)
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 
-		view.Waiting = waiting
-		for _, entry := range waiting {
-			if entry.Kind == apiv1.WaitingKind_WAITING_KIND_PROPOSAL {
-				entry.Name = decrypt(findByID(record.proposals, entry.Item).Item.Title)
+		view.Waiting = todos
+		for _, todo := range todos {
+			if todo.Kind == apiv1.WaitingKind_WAITING_KIND_PROPOSAL {
+				proposal := findByID(record.proposals, todo.Item)
+				todo.Name = decrypt(proposal.Item.Title)
 			}
 		}
 		if view.SeatsOmitted {
-			view.Seats = selectedSeatViews(shortSeatList, group, nil, decrypt)
+			view.Seats = selectedSeatViews(shortAttendance, group, nil, decrypt)
 		} else if needsAttendance {
 			view.Seats = seatViews(meeting, group, decrypt)
-			view.Waiting = slices.Concat(waiting, duplicateAttendees(meeting, group, decrypt))
+			view.Waiting = slices.Concat(todos, duplicateAttendees(meeting, group, decrypt))
 		}
 
 		view.Questionnaires = record.sources.ForSession(record.meeting.ID, decrypt, now)
@@ -141,20 +144,24 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 
 	record.sources.AddTurnout(ctx, ws, view.Questionnaires)
 	for _, topic := range view.Items {
-		voting.AddBoxes(ctx, ws, topic.Decisions...)
+		voting.AddBoxes(ctx, ws, topic.Decisions...) // the ballot boxes of secret votes
 	}
 
 	return view, nil
 }
 
-// viewWithoutTexts returns the parts of the view that need no decryption.
+// viewWithoutTexts returns the parts of a session's API view that need no decryption.
 func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 	meeting, speaking := r.meeting.Session, r.measureSpeaking()
 	view := &apiv1.SessionView{
-		Sequence: r.seq, Sides: countAttendeesByConstituency(meeting), Unnamed: meeting.Unnamed, Lead: leadView(meeting),
+		Sequence: r.seq, Sides: countAttendeesByConstituency(meeting), Lead: leadView(meeting),
 		CurrentItem: meeting.CurrentItem, Paused: meeting.Paused, Floor: r.floorView(speaking), Talk: speaking.views(),
-		Unclear: meeting.Unclear, Calls: uint32(len(meeting.Calls)), SmallCells: r.smallCells,
-		WithoutBreakSince: present.Time(meeting.WithoutBreakSince()), MinutesSequence: r.minutesSequence(),
+		SmallCells: r.privacyThreshold, WithoutBreakSince: present.Time(meeting.WithoutBreakSince()),
+		MinutesSequence: r.minutesSequence(),
+
+		Unnamed: meeting.Unnamed,            // numbers of attendees who are not listed by name
+		Unclear: meeting.Unclear,            // how often someone did not understand the current item
+		Calls:   uint32(len(meeting.Calls)), // people who are asking their support person for help
 	}
 
 	for _, approval := range meeting.Approvals {
@@ -163,15 +170,13 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 		}
 	}
 
-	// Add the facilitation activities: the current round of turns (Circle), the current silent writing, and the list of
-	// all activities so far (Forms).
-	if circle := meeting.Circle; circle != nil {
+	if circle := meeting.Circle; circle != nil { // everyone is being invited to speak in turn
 		view.Circle = &apiv1.CircleView{Form: circle.Form, Next: circle.Next, Spoke: circle.Spoke, Passed: circle.Passed}
 	}
-	if writing := meeting.Writing(); writing != nil {
+	if writing := meeting.Writing(); writing != nil { // everyone is writing notes in silence
 		view.Writing = &apiv1.WritingView{Notes: writing.Notes}
 	}
-	for _, f := range meeting.Forms {
+	for _, f := range meeting.Forms { // all facilitation activities so far; Up, Between and Down count thumbs
 		view.Forms = append(view.Forms, &apiv1.FormView{
 			Kind: f.Kind, Item: f.Item, At: present.Time(f.At), Until: present.Time(f.Until),
 			Spoke: f.Spoke, Passed: f.Passed, Notes: f.Notes, Up: f.Up, Between: f.Between, Down: f.Down,
@@ -184,14 +189,14 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 // minutesSequence returns the sequence of the last commit that changed the content of the minutes: the session, its
 // contributions, its decisions or their follow-up.
 func (r *sessionRecord) minutesSequence() uint64 {
-	last := r.meeting.Session.MinutesSeq
+	lastSeq := r.meeting.Session.MinutesSeq
 	for _, topic := range r.items {
-		// SaidSeq has the last change of the item's contributions, by session.
-		last = max(last, topic.Item.SaidSeq[r.meeting.ID])
+		contributionsSeq := topic.Item.SaidSeq[r.meeting.ID]
+		lastSeq = max(lastSeq, contributionsSeq)
 	}
 	for _, vote := range r.decisions {
-		last = max(last, vote.Decision.MinutesSeq)
+		lastSeq = max(lastSeq, vote.Decision.MinutesSeq)
 	}
 
-	return last
+	return lastSeq
 }

@@ -24,17 +24,18 @@ func listVoteRules(
 	}
 
 	resp := &apiv1.ListVoteRulesResponse{}
-	for _, common := range decision.CommonRules(aggregate.RoomOf(group, meeting), ws.Now()) {
+	attendance := aggregate.RoomOf(group, meeting)
+	for _, preset := range decision.CommonRules(attendance, ws.Now()) {
+		voters := decision.NewPoll(preset.Rule, preset.Electors).Voters
 		view := &apiv1.VoteRule{
-			Code: common.Code, Charter: common.Charter, Rule: common.Rule,
-			Obstacle: refusalCode(common.Obstacle), SecretObstacle: refusalCode(common.SecretObstacle),
-			Voters: uint32(len(decision.NewPoll(common.Rule, common.Electors).Voters)),
+			Code: preset.Code, Charter: preset.Charter, Rule: preset.Rule, Voters: uint32(len(voters)),
+			Obstacle: refusalCode(preset.Obstacle), SecretObstacle: refusalCode(preset.SecretObstacle),
 		}
 		resp.Rules = append(resp.Rules, view)
 
-		// A rule whose power cannot be computed can still be used; the response then promises no role.
-		if prospect, err := role.LookAhead(common.Rule, common.Electors); err == nil {
-			addProspect(view, prospect)
+		// If the voting power cannot be computed, the rule is still listed, without it.
+		if powerPreview, err := role.LookAhead(preset.Rule, preset.Electors); err == nil {
+			addVotingPower(view, powerPreview)
 		}
 	}
 
@@ -49,28 +50,32 @@ func refusalCode(err error) string {
 	return decider.CodeOf(err)
 }
 
-// addProspect adds to the view of a voting rule how much power it gives to service users: whether they can pass or
+// addVotingPower adds to the view of a voting rule how much power it gives to service users: whether they can pass or
 // block a proposal alone, and their highest possible role (R8 and R9 in docs/rules/roles.md).
-func addProspect(view *apiv1.VoteRule, prospect *role.Prospect) {
+func addVotingPower(view *apiv1.VoteRule, preview *role.Prospect) {
 	isOne := func(share *big.Rat) bool { return share != nil && share.Cmp(big.NewRat(1, 1)) == 0 }
 
-	for _, group := range prospect.Groups {
+	for _, group := range preview.Groups {
 		if group.Voters == 0 {
 			continue
 		}
 
+		// Coleman's power to initiate (or prevent) is 1 if the group can pass (or block) a proposal alone.
 		canPass, canBlock := isOne(group.Index.Initiate()), isOne(group.Index.Prevent())
-		// Also report any other constituency that could decide alone.
-		code, isConstituency := strings.CutPrefix(group.Who, "constituency:")
-		if isConstituency && code != "user" && canPass && canBlock {
-			view.DecidesAlone = code
+		decidesAlone := canPass && canBlock
+
+		// Also report any other constituency (stakeholder group) that could decide alone.
+		constituency, isConstituency := strings.CutPrefix(group.Who, "constituency:")
+		if isConstituency && constituency != "user" && decidesAlone {
+			view.DecidesAlone = constituency
 		}
 		if !role.IsStrictUsers(group.Who) {
 			continue
 		}
 
 		view.UserVoters, view.UsersPass, view.UsersStop = uint32(group.Voters), canPass, canBlock
-		view.Role, view.RoleWithRatification = string(role.Decisive), string(role.Consultative)
+		view.RoleWithRatification = string(role.Consultative) // an outside authority would have the last word
+		view.Role = string(role.Decisive)
 		if group.Index.Banzhaf.Sign() == 0 { // their votes can never change the outcome
 			view.Role = string(role.Consultative)
 		}
