@@ -7,8 +7,9 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Confirmation returns the request that the management confirm a decision, with the answer if there is one. It omits
-// the answer's reason and the link, which lists do not show. It returns nil if no confirmation was requested.
+// Confirmation returns the view of the request that asks the management to confirm a decision, or nil if there is no
+// such request. The view includes the management's answer, if any. It is meant for lists, so it omits the reason for
+// the answer and the secret link.
 func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
 	request := vote.Confirmation()
 	if request == nil {
@@ -35,7 +36,8 @@ func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
 	return view
 }
 
-// WholeConfirmation is like Confirmation, but includes the reason of the answer and the hash of the secret link.
+// WholeConfirmation returns the complete view of the request that asks the management to confirm a decision, or nil.
+// Unlike Confirmation, it includes the reason for the answer and the hash of the secret link for answering.
 func WholeConfirmation(vote *decision.State, group *initiative.State, decrypt Decrypt) *apiv1.ConfirmationView {
 	view := Confirmation(vote)
 	if view == nil {
@@ -51,8 +53,8 @@ func WholeConfirmation(vote *decision.State, group *initiative.State, decrypt De
 	return view
 }
 
-// Minutes returns whether a session's minutes are a draft, approved or contested. It returns nil unless the session is
-// closed. contested must be true if one of the session's decisions has an open dispute.
+// Minutes returns the approval status of a session's minutes: draft, approved or contested. It returns nil unless the
+// session is closed. contested must be true if one of the session's decisions has an open dispute.
 func Minutes(meeting *session.State, contested bool) *apiv1.MinutesView {
 	if meeting.Phase != session.Closed {
 		return nil

@@ -30,27 +30,28 @@ type StoredListing struct {
 	QuestionCommit            string
 }
 
-// Encode returns the columns of the table decision. The same listing always gives the same bytes.
+// Encode converts the listing to columns of the table "decision". The same listing always gives the same bytes.
 func (l Listing) Encode() (stored StoredListing, err error) {
 	encoder := proto.MarshalOptions{Deterministic: true}
 	stored.QuestionCommit = l.Question.Commit
-	if l.Question.Sealed != nil {
+	if l.Question.Sealed != nil { // Sealed is the ciphertext
 		if stored.Question, err = encoder.Marshal(l.Question.Sealed); err != nil {
 			return stored, fmt.Errorf("encode question: %w", err)
 		}
 	}
 
-	// The amendment is stored after the titles, in the same column. An OpenRequest serves only as a list of texts.
+	// The column Titles holds the options' titles, followed by the amendment if there is one. The message type
+	// OpenRequest is reused only because it is a list of encrypted texts.
 	texts := l.Titles
 	if l.Amendment.Sealed != nil {
 		texts = append(slices.Clone(texts), l.Amendment)
 	}
 	if len(texts) > 0 {
-		titles := &peoplev1.OpenRequest{}
+		list := &peoplev1.OpenRequest{}
 		for _, t := range texts {
-			titles.Words = append(titles.Words, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
+			list.Words = append(list.Words, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 		}
-		if stored.Titles, err = encoder.Marshal(titles); err != nil {
+		if stored.Titles, err = encoder.Marshal(list); err != nil {
 			return stored, fmt.Errorf("encode titles of options: %w", err)
 		}
 	}
@@ -59,18 +60,19 @@ func (l Listing) Encode() (stored StoredListing, err error) {
 	return stored, err
 }
 
-// Decode reverses Encode.
+// Decode converts the stored columns back to a Listing. The texts stay encrypted.
 func (s StoredListing) Decode() (Listing, error) {
 	listing := Listing{
 		Summary: &apiv1.DecisionSummary{}, Question: decider.Words{Commit: s.QuestionCommit, Field: "question"},
 	}
-	titles := &peoplev1.OpenRequest{}
+	titles := &peoplev1.OpenRequest{} // this message type serves only as a list of encrypted texts
 	err := errors.Join(proto.Unmarshal(s.Summary, listing.Summary), proto.Unmarshal(s.Titles, titles))
 
 	for _, t := range titles.Words {
 		listing.Titles = append(listing.Titles, decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 	}
-	if last := len(listing.Titles) - 1; last >= 0 && listing.Summary.Summary.GetAmended() {
+	isAmended := listing.Summary.Summary.GetAmended()
+	if last := len(listing.Titles) - 1; last >= 0 && isAmended { // Encode appended the amendment to the titles
 		listing.Titles, listing.Amendment = listing.Titles[:last], listing.Titles[last]
 	}
 	if s.Question != nil {
@@ -81,68 +83,72 @@ func (s StoredListing) Decode() (Listing, error) {
 	return listing, err
 }
 
-// Decrypt completes the listing's summary with the decrypted texts and with its state at the time now. It modifies and
-// returns l.Summary.
+// Decrypt returns the decision's list entry, with decrypted texts and with its status at the time now. The result is
+// l.Summary, modified in place.
 func (l Listing) Decrypt(now time.Time, decrypt Decrypt) *apiv1.DecisionSummary {
-	CompleteSummary(l.Summary.Summary, l.Question, l.Amendment, now, decrypt)
-	l.Summary.Question = decrypt(l.Question)
-	l.Summary.WinnerTitles, l.Summary.TiedTitles = l.Titles.Decrypt(len(l.Summary.Winners), decrypt)
-	return l.Summary
+	entry := l.Summary
+	CompleteSummary(entry.Summary, l.Question, l.Amendment, now, decrypt) // sets the wording and the status
+	entry.Question = decrypt(l.Question)
+	entry.WinnerTitles, entry.TiedTitles = l.Titles.Decrypt(len(entry.Winners), decrypt)
+	return entry
 }
 
-// DecisionSummary returns the summary of a decision without its texts.
+// DecisionSummary returns the list entry of a decision, without its texts.
 func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
-	summary := &apiv1.DecisionSummary{
+	status := StoredSummary(vote.Summary())
+	entry := &apiv1.DecisionSummary{
 		Id: id, Item: vote.Item, Phase: apiv1.DecisionPhase(vote.Phase), Outcome: vote.Final(), Stopped: vote.Stopped,
 		ClosesAt: Time(vote.ClosesAt), ClosedAt: Time(vote.ClosedAt), CancelledAt: Time(vote.CancelledAt),
 		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
 		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
-		Summary: WithTally(StoredSummary(vote.Summary()), vote), Confirmation: Confirmation(vote),
+		Summary: WithTally(status, vote), Confirmation: Confirmation(vote),
 	}
-	summary.Implementer, summary.Due = vote.Implementation()
+	entry.Implementer, entry.Due = vote.Implementation()
 	if n := len(vote.CorrectedBallots); n > 0 {
-		summary.BallotCorrectedAt = Time(vote.CorrectedBallots[n-1].At)
+		entry.BallotCorrectedAt = Time(vote.CorrectedBallots[n-1].At)
 	}
 
 	for _, dispute := range vote.Disputes {
-		// ClaimAsks lists the witnesses who have yet to answer. AnswerAwaited lists the authors of disputes who have
-		// yet to answer a proposed settlement.
-		summary.ClaimAsks = append(summary.ClaimAsks, awaitedWitnesses(vote, dispute)...)
-		summary.ContestedBy = append(summary.ContestedBy, dispute.By)
-		if !dispute.LapsesAt().IsZero() {
-			summary.AnswerAwaited = append(summary.AnswerAwaited, dispute.By)
+
+		entry.ClaimAsks = append(entry.ClaimAsks, awaitedWitnesses(vote, dispute)...)
+		entry.ContestedBy = append(entry.ContestedBy, dispute.By)
+		if !dispute.LapsesAt().IsZero() { // the dispute's author has yet to answer a proposed settlement
+			entry.AnswerAwaited = append(entry.AnswerAwaited, dispute.By)
 		}
 	}
 
-	return summary
+	return entry
 }
 
-// awaitedWitnesses returns the witnesses who have not yet answered a dispute. Witnesses are the people who are asked
-// whether a ballot was recorded wrongly. It returns nil if the dispute no longer accepts answers.
+// awaitedWitnesses returns the witnesses who have not yet answered a dispute. In a dispute, a voter claims that their
+// ballot was recorded wrongly, and witnesses are asked to confirm that. It returns nil if the dispute no longer accepts
+// answers.
 func awaitedWitnesses(vote *decision.State, dispute decision.Dispute) []string {
 	if !vote.Answerable(dispute) {
 		return nil
 	}
 
-	return slices.DeleteFunc(vote.Recount(dispute.By, dispute.Claim).Asked, func(id string) bool {
+	witnesses := vote.Recount(dispute.By, dispute.Claim).Asked
+	return slices.DeleteFunc(witnesses, func(id string) bool {
 		return slices.Contains(dispute.Claim.Agreed, id) || slices.Contains(dispute.Claim.Disagreed, id)
 	})
 }
 
 // Electors returns the electorate of a decision. Before the vote has opened, it returns the planned electorate.
 func Electors(vote *decision.State) []*eventv1.Elector {
-	if vote.Phase == decision.Posed {
+	if vote.Phase == decision.Posed { // voting has not opened yet
 		return vote.Planned
 	}
 
 	return vote.Electors
 }
 
-// recordedProxies returns the voters for whom someone else entered a proxy, with the time of that entry. It returns nil
-// once the vote is over.
+// recordedProxies returns the voters whose proxy was entered by someone else, with the time of each entry. It returns
+// nil once the vote is over.
 func recordedProxies(vote *decision.State) (proxies []*apiv1.RecordedProxy) {
-	if vote.Phase != decision.Posed && vote.Phase != decision.Open {
+	isUpcomingOrOpen := vote.Phase == decision.Posed || vote.Phase == decision.Open
+	if !isUpcomingOrOpen {
 		return nil
 	}
 
@@ -155,7 +161,7 @@ func recordedProxies(vote *decision.State) (proxies []*apiv1.RecordedProxy) {
 	return proxies
 }
 
-// followUpRanks lists the follow-ups from the least to the most important.
+// followUpRanks lists what can happen to a decision after its vote, from the least to the most important.
 var followUpRanks = []apiv1.FollowUp{
 	apiv1.FollowUp_FOLLOW_UP_UNSPECIFIED, apiv1.FollowUp_FOLLOW_UP_DUE, apiv1.FollowUp_FOLLOW_UP_EXPLAINED,
 	apiv1.FollowUp_FOLLOW_UP_DONE, apiv1.FollowUp_FOLLOW_UP_REFUSED, apiv1.FollowUp_FOLLOW_UP_REVERSED,
@@ -172,7 +178,8 @@ func followUp(vote *decision.State) apiv1.FollowUp {
 	return followUpRanks[rank]
 }
 
-// actFollowUp returns the follow-up that one recorded act amounts to, or FOLLOW_UP_UNSPECIFIED if it is none.
+// actFollowUp converts an act that was recorded after a vote, such as the implementation of the decision, to a
+// follow-up status. It returns FOLLOW_UP_UNSPECIFIED if the act does not affect that status.
 func actFollowUp(vote *decision.State, act *eventv1.ActRecorded) apiv1.FollowUp {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
@@ -189,8 +196,7 @@ func actFollowUp(vote *decision.State, act *eventv1.ActRecorded) apiv1.FollowUp 
 	case eventv1.ActKind_ACT_KIND_REVERSED:
 		return apiv1.FollowUp_FOLLOW_UP_REVERSED
 	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
-		// The authority's final decision contradicts the outcome of the vote.
-		if !act.SameAsOutcome {
+		if !act.SameAsOutcome { // the authority's final decision contradicts the outcome of the vote
 			return apiv1.FollowUp_FOLLOW_UP_REVERSED
 		}
 	}
@@ -215,10 +221,10 @@ func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) 
 	}
 
 	winners := Winners(vote)
-	// votes has the binding result. advice counts the non-binding preferences of all advisers in the same way.
-	votes, advice := vote.OptionResult(), vote.AdviceResult(func(string) bool { return true })
-	for i, view := range views {
-		view.Votes, view.Advised = votes.Figure(i), advice.Figure(i)
+	allAdvisers := func(string) bool { return true } // advisers state preferences that are not binding
+	bindingResult, advisoryResult := vote.OptionResult(), vote.AdviceResult(allAdvisers)
+	for i, view := range views { // Figure(i) is the score of option i
+		view.Votes, view.Advised = bindingResult.Figure(i), advisoryResult.Figure(i)
 		view.Place = uint32(slices.Index(winners, view.Id) + 1) // from 1; 0 for an option that did not win
 		view.Tied = slices.Contains(vote.Tied, view.Id)
 	}

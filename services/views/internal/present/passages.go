@@ -5,8 +5,8 @@ import (
 	"tavolo/pkg/domain/jointdocument"
 )
 
-// PassageWording returns one numbered wording of a passage in a joint document (a text that the group writes together),
-// decrypted. It omits text by authors whose personal data was erased.
+// PassageWording decrypts one version (wording) of a passage in a document that the group writes together. number
+// identifies the version. Text by authors whose personal data was erased is omitted.
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
 ) jointdocument.Wording {

@@ -40,16 +40,17 @@ func Fraction(fraction *big.Rat) string {
 	return fraction.RatString()
 }
 
-// Judgements converts the roles of people and groups in a decision to API messages.
+// Judgements converts judgements to API messages. A judgement holds the role and the voting power that one person or
+// group had in a decision.
 func Judgements(judgements []role.Judgement) []*apiv1.Judgement {
 	messages := make([]*apiv1.Judgement, len(judgements))
-	var power, shapley fractionCache
+	var powerCache, shapleyCache fractionCache
 	for i := range judgements {
 		j := &judgements[i]
 		messages[i] = &apiv1.Judgement{
 			Who: j.Who, Role: string(j.Role), Rule: uint32(j.Rule), Reason: string(j.Reason), Flags: j.Flags,
 			RoleAtDecision: string(j.RoleAtDecision), Evidence: j.Evidence, Pivotal: string(j.Pivotal), CanStop: j.CanStop,
-			Power: power.format(j.Power), Shapley: shapley.format(j.Shapley),
+			Power: powerCache.format(j.Power), Shapley: shapleyCache.format(j.Shapley),
 			Prevent: Fraction(j.Prevent), Initiate: Fraction(j.Initiate),
 		}
 	}
@@ -71,19 +72,19 @@ func (c *fractionCache) format(fraction *big.Rat) string {
 	return c.text
 }
 
-// Sides counts how often each constituency (stakeholder group) occurs in codes. The result is in order of first
-// occurrence.
-func Sides(codes []string) (sides []*apiv1.SideView) {
+// Sides counts people by constituency (stakeholder group). codes has one constituency code for each person. The result
+// is in order of first occurrence.
+func Sides(codes []string) (headCounts []*apiv1.SideView) {
 	for _, code := range codes {
-		i := slices.IndexFunc(sides, func(side *apiv1.SideView) bool { return side.Constituency == code })
+		i := slices.IndexFunc(headCounts, func(count *apiv1.SideView) bool { return count.Constituency == code })
 		if i < 0 {
-			i = len(sides)
-			sides = append(sides, &apiv1.SideView{Constituency: code})
+			i = len(headCounts)
+			headCounts = append(headCounts, &apiv1.SideView{Constituency: code})
 		}
-		sides[i].People++
+		headCounts[i].People++
 	}
 
-	return sides
+	return headCounts
 }
 
 // RollNumber returns a participant's position in the group's member list, starting at 1. It returns 0 for an unknown
@@ -93,10 +94,10 @@ func RollNumber(group *initiative.State, participant string) uint32 {
 	return uint32(i + 1)
 }
 
-// AppliedStandingRule returns the group's standing rule (its default voting rule) in the version that a decision uses.
-// It returns nil if the decision does not use the standing rule.
+// AppliedStandingRule returns the version of the group's default (standing) voting rule that a decision uses. It
+// returns nil if the decision does not use the default rule.
 func AppliedStandingRule(vote *decision.State, group *initiative.State) *initiative.StandingRule {
-	if !vote.Charter.GetStandingRule() {
+	if !vote.Charter.GetStandingRule() { // the charter holds the terms of the vote
 		return nil
 	}
 

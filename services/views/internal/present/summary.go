@@ -8,10 +8,11 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Summary returns the wording and the state of a decision at the time now.
+// Summary returns the API message with a decision's wording and its status at the time now.
 func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	summary := vote.Summary()
-	return CompleteSummary(StoredSummary(summary), vote.Question, summary.Amendment, now, decrypt)
+	status := vote.Summary()
+	message := StoredSummary(status) // has no wording yet, and does not depend on now
+	return CompleteSummary(message, vote.Question, status.Amendment, now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals
@@ -23,8 +24,8 @@ func WithTally(summary *feedv1.Summary, vote *decision.State) *feedv1.Summary {
 	return summary
 }
 
-// StoredSummary converts the part of a decision's summary that can be stored, because it has no text and does not
-// depend on the current time. CompleteSummary adds the rest.
+// StoredSummary converts a decision's status to an API message that can be stored: it has no decrypted text and does
+// not depend on the current time. CompleteSummary adds those parts later.
 func StoredSummary(summary decision.Summary) *feedv1.Summary {
 	return &feedv1.Summary{
 		Amended: summary.Amendment.Sealed != nil, State: string(summary.Status), DecidedAt: Time(summary.DecidedAt),
@@ -32,8 +33,8 @@ func StoredSummary(summary decision.Summary) *feedv1.Summary {
 	}
 }
 
-// CompleteSummary adds the decrypted wording to a stored summary, and updates its state for the time now. It modifies
-// and returns summary.
+// CompleteSummary adds the decrypted wording to a decision's stored summary, and updates its state for the time now.
+// The wording is the question, or the shortened amendment if one replaced it. It modifies and returns summary.
 func CompleteSummary(
 	summary *feedv1.Summary, question, amendment decider.Words, now time.Time, decrypt Decrypt,
 ) *feedv1.Summary {
@@ -46,8 +47,8 @@ func CompleteSummary(
 	return summary
 }
 
-// SetLateness updates a stored summary for the time now. It sets Late if the deadline has passed, and updates State
-// accordingly.
+// SetLateness updates a decision's stored summary for the time now. If the deadline for the decision's next step has
+// passed, it sets Late and adjusts State.
 func SetLateness(summary *feedv1.Summary, now time.Time) {
 	stored := decision.Summary{Status: decision.Status(summary.State), WaitsFor: summary.WaitsFor, Until: summary.Until}
 	current := stored.At(now)
