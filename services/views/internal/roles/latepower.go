@@ -19,13 +19,13 @@ import (
 )
 
 const (
-	// maxCachedDecisions is the maximum number of decisions whose postponed power figures are cached.
+	// maxCachedDecisions is the maximum number of decisions whose voting power, computed in the background, is cached.
 	maxCachedDecisions = 1024
 	// maxQueuedJobs is the maximum number of decisions that wait for the background computation. A decision that does
 	// not fit is queued again by its next query.
 	maxQueuedJobs = 64
-	// maxPowerWait is how long a query with CaughtUp set waits for postponed power figures. It must be less than
-	// bus.RequestTimeout.
+	// maxPowerWait is how long a query with CaughtUp set waits for voting power that is computed in the background. It
+	// must be less than bus.RequestTimeout.
 	maxPowerWait = 6 * time.Second
 )
 
@@ -34,9 +34,9 @@ const (
 // to reload.
 type powerWorker struct {
 	store      *store.Store
-	powerCache *power.Memo                                              // shared with Why, which needs the same results
-	figures    *lru.Cache[decisionVersion, map[string]*apiv1.Judgement] // the computed figures of each party, by Who
-	requests   chan powerJob
+	powerCache *power.Memo                                              // intermediate results, shared with explainRole
+	results    *lru.Cache[decisionVersion, map[string]*apiv1.Judgement] // the voting power by person or group
+	jobs       chan powerJob
 
 	mu      sync.Mutex
 	pending map[decisionVersion]chan struct{} // the queued decisions; a channel is closed when its figures are ready
@@ -57,14 +57,14 @@ type powerJob struct {
 func newPowerWorker(s *store.Store) *powerWorker {
 	return &powerWorker{
 		store: s, powerCache: &power.Memo{},
-		figures:  tables.NewCache[decisionVersion, map[string]*apiv1.Judgement](maxCachedDecisions),
-		requests: make(chan powerJob, maxQueuedJobs), pending: map[decisionVersion]chan struct{}{},
+		results: tables.NewCache[decisionVersion, map[string]*apiv1.Judgement](maxCachedDecisions),
+		jobs:    make(chan powerJob, maxQueuedJobs), pending: map[decisionVersion]chan struct{}{},
 	}
 }
 
-// powerWaitDeadline returns until when a request waits for voting power that is computed in the background. Only
-// requests with CaughtUp wait; the others get the zero time. The command line sets CaughtUp, because it cannot be
-// notified later as a browser is.
+// powerWaitDeadline returns how long a request may wait for voting power that is computed in the background. It returns
+// the zero time, meaning no wait, unless req.CaughtUp is set. The command line sets CaughtUp because, unlike a browser,
+// it cannot be notified later.
 func powerWaitDeadline(req *apiv1.ListRolesRequest) time.Time {
 	if !req.CaughtUp {
 		return time.Time{}
@@ -72,9 +72,9 @@ func powerWaitDeadline(req *apiv1.ListRolesRequest) time.Time {
 	return time.Now().Add(maxPowerWait)
 }
 
-// addPostponedPower adds the missing voting power to judgements that have the flag role.PowerLater, and removes the
-// flag. If the figures are not cached, it queues their computation and waits until deadline at most. history is the
-// past state that the judgements come from, or nil for the current state.
+// addPostponedPower fills in the voting power of the judgements whose computation was postponed (flag role.PowerLater).
+// If the power is not cached, it queues the computation and waits until deadline at most. history is the past state
+// that the judgements come from, or nil for the current state.
 func (w *powerWorker) addPostponedPower(
 	ctx context.Context, ws *store.Workspace, decisionID string, judgements []*apiv1.Judgement, history *store.History,
 	deadline time.Time,
@@ -84,12 +84,13 @@ func (w *powerWorker) addPostponedPower(
 		return nil
 	}
 
+	// The cache key includes the sequence of the decision's last commit.
 	key := decisionVersion{workspace: ws.ID, decision: decisionID}
-	var vote *aggregate.Aggregate
 	if history == nil {
 		history = ws.AsOf(ws.Now().UTC())
 		_, key.lastSeq, err = ws.Locate(ctx, aggregate.Key{Kind: aggregate.Decision, ID: decisionID})
 	} else {
+		var vote *aggregate.Aggregate
 		vote, err = history.Find(ctx, aggregate.Decision, decisionID)
 		if vote != nil {
 			key.lastSeq = int64(vote.Seq)
@@ -99,26 +100,25 @@ func (w *powerWorker) addPostponedPower(
 		return err
 	}
 
-	if !w.figures.Contains(key) {
+	if !w.results.Contains(key) {
 		if err := w.enqueue(ctx, key, history); err != nil {
 			return err
 		}
 		w.await(ctx, key, deadline)
 	}
 
-	figures, computed := w.figures.Get(key)
-	// The figures are not ready yet, so the judgements keep their flag.
-	if !computed {
-		return nil
+	powerByParty, isReady := w.results.Get(key)
+	if !isReady {
+		return nil // the judgements keep their flag
 	}
 
 	for _, j := range judgements {
 		if i := slices.Index(j.Flags, role.PowerLater); i >= 0 {
-			late := figures[j.Who]
-			j.Power, j.Shapley = late.GetPower(), late.GetShapley()
-			j.Prevent, j.Initiate = late.GetPrevent(), late.GetInitiate()
-			j.Pivotal = cmp.Or(j.Pivotal, late.GetPivotal())
-			j.Flags = slices.Concat(j.Flags[:i], late.GetFlags(), j.Flags[i+1:])
+			computed := powerByParty[j.Who]
+			j.Power, j.Shapley = computed.GetPower(), computed.GetShapley()
+			j.Prevent, j.Initiate = computed.GetPrevent(), computed.GetInitiate()
+			j.Pivotal = cmp.Or(j.Pivotal, computed.GetPivotal())
+			j.Flags = slices.Concat(j.Flags[:i], computed.GetFlags(), j.Flags[i+1:]) // replaces PowerLater
 		}
 	}
 
@@ -135,12 +135,12 @@ func (w *powerWorker) enqueue(ctx context.Context, key decisionVersion, history 
 	}
 
 	roleCase, err := history.Case(ctx, key.decision)
-	if err != nil || roleCase == nil {
+	if err != nil || roleCase == nil { // nil if the decision was not closed yet
 		return err
 	}
 
 	w.pending[key] = make(chan struct{})
-	w.requests <- powerJob{key, roleCase} // does not block, because the channel holds maxQueuedJobs
+	w.jobs <- powerJob{decisionVersion: key, roleCase: roleCase} // never blocks: the capacity is maxQueuedJobs
 	return nil
 }
 
@@ -167,35 +167,38 @@ func (w *powerWorker) run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case req := <-w.requests:
-			w.compute(ctx, req)
+		case job := <-w.jobs:
+			w.compute(ctx, job)
 		}
 	}
 }
 
-// compute judges a decision without limits on the total work, caches its power figures, and notifies waiting queries
-// and clients.
-func (w *powerWorker) compute(ctx context.Context, req powerJob) {
-	req.roleCase.AllPower, req.roleCase.Games, req.roleCase.Stop = true, w.powerCache, ctx.Done()
-	figures := map[string]*apiv1.Judgement{}
-	for _, j := range present.Judgements(role.Judge(req.roleCase)) {
+// compute computes and caches the voting power of every person and group in one decision. It then wakes the waiting
+// queries and tells clients to reload.
+func (w *powerWorker) compute(ctx context.Context, job powerJob) {
+	job.roleCase.AllPower = true // no limit on the work
+	job.roleCase.Games, job.roleCase.Stop = w.powerCache, ctx.Done()
+
+	powerByParty := map[string]*apiv1.Judgement{}
+	for _, j := range present.Judgements(role.Judge(job.roleCase)) {
+		// Keep only the flags that depend on the voting power.
 		powerFlags := slices.DeleteFunc(slices.Clone(j.Flags), func(flag string) bool {
 			return flag != role.PowerEstimated && flag != role.Weak
 		})
-		figures[j.Who] = &apiv1.Judgement{
+		powerByParty[j.Who] = &apiv1.Judgement{
 			Power: j.Power, Shapley: j.Shapley, Prevent: j.Prevent, Initiate: j.Initiate, Pivotal: j.Pivotal,
 			Flags: powerFlags,
 		}
 	}
 	if ctx.Err() != nil {
-		return
+		return // the computation was interrupted, so the results are incomplete
 	}
 
-	w.figures.Add(req.decisionVersion, figures)
+	w.results.Add(job.decisionVersion, powerByParty)
 	w.mu.Lock()
-	close(w.pending[req.decisionVersion])
-	delete(w.pending, req.decisionVersion)
+	close(w.pending[job.decisionVersion])
+	delete(w.pending, job.decisionVersion)
 	w.mu.Unlock()
 
-	w.store.AnnounceNonUrgent(req.workspace, tables.InitiativeID(req.decision))
+	w.store.AnnounceNonUrgent(job.workspace, tables.InitiativeID(job.decision))
 }

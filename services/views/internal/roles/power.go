@@ -23,42 +23,44 @@ func getPower(ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest
 		return plannedPower(ctx, reader, req.Planned)
 	}
 
-	prospect, err := role.LookAhead(req.Rule, req.Electors)
+	preview, err := role.LookAhead(req.Rule, req.Electors)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := PowerMessage(prospect)
-	// The client asks to receive repeated figures only once.
-	if req.Once {
-		deduplicatePower(resp.Seats)
+	resp := PowerMessage(preview)
+	if req.Once { // the client wants each distinct set of figures only once
+		replaceRepeatedPower(resp.Seats)
 	}
 
 	return resp, nil
 }
 
-// deduplicatePower shrinks a response: if a voter has the same figures as an earlier one, it replaces them with
-// SameAs, the one-based position of that earlier voter. With two thousand voters each fraction has 1,200 digits, and
-// most voters have the same power.
-func deduplicatePower(seats []*apiv1.SeatPower) {
+// replaceRepeatedPower shrinks a list of voters' power figures in place. If a voter has the same figures as an earlier
+// voter, the entry keeps only SameAs: the earlier voter's position, from 1. This matters because with two thousand
+// voters each fraction has 1,200 digits, and most voters have the same power.
+func replaceRepeatedPower(voters []*apiv1.SeatPower) {
 	type figures struct {
 		power, shapley, amongBlocs, prevent, initiate string
 		estimated                                     bool
 	}
 
 	firstPositions := map[figures]uint32{}
-	for i, seat := range seats {
-		key := figures{seat.Power, seat.Shapley, seat.PowerAmongBlocs, seat.Prevent, seat.Initiate, seat.Estimated}
+	for i, voter := range voters {
+		key := figures{
+			power: voter.Power, shapley: voter.Shapley, amongBlocs: voter.PowerAmongBlocs,
+			prevent: voter.Prevent, initiate: voter.Initiate, estimated: voter.Estimated,
+		}
 		if position, repeated := firstPositions[key]; repeated {
-			seats[i] = &apiv1.SeatPower{Who: seat.Who, Voters: seat.Voters, SameAs: position}
+			voters[i] = &apiv1.SeatPower{Who: voter.Who, Voters: voter.Voters, SameAs: position}
 		} else {
 			firstPositions[key] = uint32(i + 1)
 		}
 	}
 }
 
-// recordedPower returns the power of the groups under the rule and the electorate of a recorded decision. It omits
-// individuals, because a voter's power can reveal their constituency, which is confidential.
+// recordedPower returns the voting power of each stakeholder group in a recorded decision. It omits individuals,
+// because a voter's power can reveal their stakeholder group, which is confidential.
 func recordedPower(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetDecisionRequest,
 ) (*apiv1.PowerResponse, error) {
@@ -73,15 +75,15 @@ func recordedPower(
 	}
 
 	electors := vote.Decision.Electors
-	if len(electors) == 0 {
+	if len(electors) == 0 { // voting has not opened, so use the planned electorate
 		electors = vote.Decision.Planned
 	}
 
 	return groupPower(vote.Decision.Charter.GetRule(), electors)
 }
 
-// plannedPower returns the power in a vote that would open now, with the rule and the electorate that the ledger would
-// record. Like recordedPower, it returns only groups.
+// plannedPower returns the voting power that each stakeholder group would have if the planned vote opened now. It omits
+// individuals, because their power can reveal their stakeholder group.
 func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedVote) (*apiv1.PowerResponse, error) {
 	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{})
 	if err != nil {
@@ -93,7 +95,8 @@ func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedV
 		return nil, err
 	}
 
-	rule, electors, err := decision.Prospective(req.Charter, aggregate.RoomOf(group, meeting), ws.Now())
+	voteTerms, attendance := req.Charter, aggregate.RoomOf(group, meeting)
+	rule, electors, err := decision.Prospective(voteTerms, attendance, ws.Now())
 	if err != nil {
 		return nil, err
 	}
@@ -103,43 +106,45 @@ func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedV
 
 // groupPower returns the power that a rule gives to each group of an electorate, without the figures of individuals.
 func groupPower(rule *eventv1.Rule, electors []*eventv1.Elector) (*apiv1.PowerResponse, error) {
-	prospect, err := role.LookAhead(rule, electors)
+	preview, err := role.LookAhead(rule, electors)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := PowerMessage(prospect)
-	resp.Seats = nil
+	resp := PowerMessage(preview)
+	resp.Seats = nil // the individual voters
 	return resp, nil
 }
 
-// PowerMessage converts the result of role.LookAhead to its API message.
-func PowerMessage(prospect *role.Prospect) *apiv1.PowerResponse {
+// PowerMessage converts a preview of the voting power under a rule to its API message. It covers each voter (seat),
+// each group, and alternative rules that would give service users more power.
+func PowerMessage(preview *role.Prospect) *apiv1.PowerResponse {
 	resp := &apiv1.PowerResponse{}
 
-	// Voters with the same power share the formatted fractions; with two thousand voters, each has 1,200 digits.
-	bySwings := map[*big.Int]*apiv1.SeatPower{}
-	for _, seat := range prospect.Seats {
-		if seat.AmongBlocs != nil || seat.AmongOptions {
+	// Format equal fractions only once, because with two thousand voters each has 1,200 digits. Voters with the same
+	// Swings (the number of coalitions in which their vote decides) have the same power.
+	formattedBySwings := map[*big.Int]*apiv1.SeatPower{}
+	for _, seat := range preview.Seats {
+		if seat.AmongBlocs != nil || seat.AmongOptions { // Swings does not determine these figures
 			resp.Seats = append(resp.Seats, seatMessage(seat))
 			continue
 		}
 
-		if bySwings[seat.Index.Swings] == nil {
-			bySwings[seat.Index.Swings] = seatMessage(seat)
+		if formattedBySwings[seat.Index.Swings] == nil {
+			formattedBySwings[seat.Index.Swings] = seatMessage(seat)
 		}
-		shared := bySwings[seat.Index.Swings]
+		shared := formattedBySwings[seat.Index.Swings]
 		resp.Seats = append(resp.Seats, &apiv1.SeatPower{
 			Who: seat.Who, Voters: uint32(seat.Voters),
 			Power: shared.Power, Shapley: shared.Shapley, Prevent: shared.Prevent, Initiate: shared.Initiate,
 		})
 	}
 
-	for _, group := range prospect.Groups {
+	for _, group := range preview.Groups {
 		resp.Groups = append(resp.Groups, seatMessage(group))
 	}
 
-	for _, alternative := range prospect.Alternatives {
+	for _, alternative := range preview.Alternatives {
 		resp.Proposals = append(resp.Proposals, &apiv1.Proposal{
 			Kind: alternative.Kind, Rule: alternative.Rule, Power: present.Fraction(alternative.Users.Index.Banzhaf),
 			PowerAmongBlocs: present.Fraction(alternative.Users.AmongBlocs.Banzhaf),
@@ -149,16 +154,16 @@ func PowerMessage(prospect *role.Prospect) *apiv1.PowerResponse {
 	return resp
 }
 
-// seatMessage converts the power of one voter or group to its API message.
+// seatMessage converts the voting power indices of one voter or group (a seat) to their API message.
 func seatMessage(seat role.Seat) *apiv1.SeatPower {
 	message := &apiv1.SeatPower{Who: seat.Who, Voters: uint32(seat.Voters), Power: present.Fraction(seat.Index.Banzhaf)}
-	if seat.AmongOptions {
+	if seat.AmongOptions { // a choice among options has no indices for blocking or passing a proposal
 		message.Estimated = seat.Estimated
 	} else {
 		message.Prevent, message.Initiate = present.Fraction(seat.Index.Prevent()), present.Fraction(seat.Index.Initiate())
 	}
 
-	if seat.AmongBlocs != nil {
+	if seat.AmongBlocs != nil { // a group's power if each other group votes as a bloc; nil for one person
 		message.PowerAmongBlocs = present.Fraction(seat.AmongBlocs.Banzhaf)
 	} else {
 		message.Shapley = present.Fraction(seat.Index.Shapley)

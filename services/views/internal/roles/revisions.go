@@ -18,9 +18,9 @@ import (
 // maxCauses is the maximum number of commits that are listed as the causes of one changed decision.
 const maxCauses = 20
 
-// listRevisions returns the decisions that were changed afterwards, for example by a correction. It compares the
-// outcome, the closing time and the role of service users between two versions of the log: at req.Since, and at
-// req.Period.KnownAt or now.
+// listRevisions returns the decisions that were changed after req.Since, for example by a correction. It reads the
+// event log as it was at req.Since, and as it was at req.Period.KnownAt (by default, now). It then compares each
+// decision's outcome, closing time and role of service users.
 func (q *Queries) listRevisions(
 	ctx context.Context, req *apiv1.ListRevisionsRequest,
 ) (*apiv1.ListRevisionsResponse, error) {
@@ -29,7 +29,9 @@ func (q *Queries) listRevisions(
 	}
 
 	period := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
-	if _, err := q.store.Current().Workspace(ctx, req.Workspace, store.Freshness{CaughtUp: period.CaughtUp}); err != nil {
+	// Check that the workspace exists, and wait for its projection if the request asks for that.
+	freshness := store.Freshness{CaughtUp: period.CaughtUp}
+	if _, err := q.store.Current().Workspace(ctx, req.Workspace, freshness); err != nil {
 		return nil, err
 	}
 
@@ -37,34 +39,34 @@ func (q *Queries) listRevisions(
 		Workspace: req.Workspace, Who: cmp.Or(period.Who, evidence.Strict), From: period.From, To: period.To,
 		AsOf: timestamppb.New(cmp.Or(period.AsOf, req.Since).AsTime()), Origin: period.Origin,
 	}
-	if !evidence.UserView(filter.Who) {
+	if isServiceUsers := evidence.UserView(filter.Who); !isServiceUsers {
 		return nil, decider.Refuse("evidence/users-only")
 	}
 
-	earlier, releaseEarlier, err := q.store.AsKnownAt(ctx, req.Workspace, req.Since)
+	earlierReader, releaseEarlier, err := q.store.AsKnownAt(ctx, req.Workspace, req.Since)
 	if err != nil {
 		return nil, err
 	}
 	defer releaseEarlier()
 
-	later, releaseLater, err := q.store.AsKnownAt(ctx, req.Workspace, period.KnownAt)
+	laterReader, releaseLater, err := q.store.AsKnownAt(ctx, req.Workspace, period.KnownAt)
 	if err != nil {
 		return nil, err
 	}
 	defer releaseLater()
 
-	before, beforeErr := q.readSnapshot(ctx, earlier, filter)
-	after, afterErr := q.readSnapshot(ctx, later, filter)
+	before, beforeErr := q.readSnapshot(ctx, earlierReader, filter)
+	after, afterErr := q.readSnapshot(ctx, laterReader, filter)
 	if err := cmp.Or(beforeErr, afterErr); err != nil {
 		return nil, err
 	}
 	if after.ws == nil { // KnownAt is before the workspace existed; return the usual error for that
-		_, err := later.Workspace(ctx, req.Workspace, store.Freshness{})
+		_, err := laterReader.Workspace(ctx, req.Workspace, store.Freshness{})
 		return nil, err
 	}
 
 	resp := &apiv1.ListRevisionsResponse{
-		AsOf: filter.AsOf, Since: earlier.KnownAt(), KnownAt: later.KnownAt(), Who: filter.Who,
+		AsOf: filter.AsOf, Since: earlierReader.KnownAt(), KnownAt: laterReader.KnownAt(), Who: filter.Who,
 	}
 	if resp.Rules, err = store.RulesVersion(ctx, after.ws); err != nil {
 		return nil, err
@@ -77,55 +79,58 @@ func (q *Queries) listRevisions(
 // decisionsSnapshot is a snapshot of the closed decisions of a workspace. The zero value means that the workspace did
 // not exist yet.
 type decisionsSnapshot struct {
-	ws        *store.Workspace
-	seq       uint64                    // the last log sequence that the snapshot includes
-	who       string                    // the group whose roles are compared
-	decisions map[int64]*judgedDecision // by row id
+	ws               *store.Workspace
+	seq              uint64 // the last log sequence that the snapshot includes
+	stakeholderGroup string // the group whose roles are compared
+	decisionsByRowID map[int64]*judgedDecision
 }
 
-// readSnapshot returns the decisions that match filter, in the version of the record that reader sees.
+// readSnapshot returns the decisions that match filter, according to the version of the event log that reader sees.
 func (q *Queries) readSnapshot(
 	ctx context.Context, reader *store.Reader, filter *apiv1.ListRolesRequest,
 ) (decisionsSnapshot, error) {
 	ws, err := reader.Workspace(ctx, filter.Workspace, store.Freshness{})
-	if decider.CodeOf(err) == store.CodeNothingKnown {
+	if decider.CodeOf(err) == store.CodeNothingKnown { // the workspace did not exist yet
 		return decisionsSnapshot{}, nil
 	}
 	if err != nil {
 		return decisionsSnapshot{}, err
 	}
 
-	state := decisionsSnapshot{ws: ws, seq: ws.Sequence(), who: filter.Who, decisions: map[int64]*judgedDecision{}}
+	snapshot := decisionsSnapshot{
+		ws: ws, seq: ws.Sequence(), stakeholderGroup: filter.Who, decisionsByRowID: map[int64]*judgedDecision{},
+	}
 	decisions, err := q.readDecisions(ctx, ws, filter, filter.AsOf.AsTime(), powerWaitDeadline(filter))
 	for _, d := range decisions {
-		state.decisions[d.rowID] = d
+		snapshot.decisionsByRowID[d.rowID] = d
 	}
 
-	return state, err
+	return snapshot, err
 }
 
-// message returns the API message for the decision with this row id, or nil if k does not contain it.
-func (k decisionsSnapshot) message(rowID int64) *apiv1.KnownDecision {
-	d := k.decisions[rowID]
+// message returns a decision's closing time and outcome, and the role that the snapshot's stakeholder group had in it.
+// It returns nil if the snapshot has no decision with this row id.
+func (s decisionsSnapshot) message(rowID int64) *apiv1.KnownDecision {
+	d := s.decisionsByRowID[rowID]
 	if d == nil {
 		return nil
 	}
 
-	known := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome}
-	for _, judgement := range d.Roles { // after judgeAgain, Roles also has the other parties
-		if judgement.Who == k.who {
-			known.Role, known.Reason = judgement.Role, judgement.Reason
+	message := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome}
+	for _, judgement := range d.Roles { // may also include the roles of other people and groups
+		if judgement.Who == s.stakeholderGroup {
+			message.Role, message.Reason = judgement.Role, judgement.Reason
 		}
 	}
 
-	return known
+	return message
 }
 
-// changedDecisions returns the decisions that differ between two versions of the record, or exist in only one, in the
-// order in which they were closed.
+// changedDecisions returns the decisions that differ between two snapshots, or that only one snapshot has. They are in
+// the order in which they closed.
 func changedDecisions(ctx context.Context, before, after decisionsSnapshot) (views []*apiv1.RevisionView, err error) {
-	union := maps.Clone(after.decisions)
-	maps.Copy(union, before.decisions)
+	union := maps.Clone(after.decisionsByRowID)
+	maps.Copy(union, before.decisionsByRowID)
 	decisions := slices.SortedFunc(maps.Values(union), func(a, b *judgedDecision) int {
 		return cmp.Or(a.ClosedAt.AsTime().Compare(b.ClosedAt.AsTime()), cmp.Compare(a.rowID, b.rowID))
 	})
@@ -144,16 +149,18 @@ func changedDecisions(ctx context.Context, before, after decisionsSnapshot) (vie
 	return views, nil
 }
 
-// readCauses returns the commits after afterSeq that probably changed a decision: the decision's own commits or, if
-// there are none, those of its agenda item and its session.
+// readCauses returns the commits after afterSeq that probably changed a decision. It prefers the decision's own
+// commits. If there are none, it returns the commits of the decision's agenda item and session.
 func readCauses(ctx context.Context, ws *store.Workspace, rowID int64, afterSeq uint64) ([]*apiv1.Proof, error) {
+	const decisionItself = `SELECT ?1`
 	const itemAndSession = `SELECT item FROM decision WHERE aggregate = ?1
 		UNION SELECT a.id FROM decision d JOIN aggregate a ON a.kind = 'session' AND a.key = d.session WHERE d.aggregate = ?1`
 
-	for _, aggregates := range []string{`SELECT ?1`, itemAndSession} {
+	for _, aggregates := range []string{decisionItself, itemAndSession} {
 		condition := `aggregate IN (` + aggregates + `) AND seq > ?2 ORDER BY seq LIMIT ?3`
-		if proofs, err := readProofs(ctx, ws, condition, rowID, int64(afterSeq), maxCauses); err != nil || len(proofs) > 0 {
-			return proofs, err
+		commits, err := readProofs(ctx, ws, condition, rowID, int64(afterSeq), maxCauses)
+		if err != nil || len(commits) > 0 {
+			return commits, err
 		}
 	}
 

@@ -46,7 +46,8 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 	}
 }
 
-// List handles the query ListRoles: it returns the closed decisions that match the request, each with its roles.
+// List handles the query ListRoles. It returns the closed decisions that match the request, each with the roles that
+// people and groups had in it.
 func (q *Queries) List(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest,
 ) (*apiv1.ListRolesResponse, error) {
@@ -69,13 +70,13 @@ func (q *Queries) List(
 			return nil, err
 		}
 
-		// The roles of the two groups of service users need no decrypted names or texts.
-		if req.UsersOnly && req.Who == "" {
+		if req.UsersOnly && req.Who == "" { // only the roles of service users as a group, which need no decryption
+			isOtherParty := func(j *apiv1.Judgement) bool { return !evidence.UserView(j.Who) }
 			for _, d := range decisions {
-				d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool { return !evidence.UserView(j.Who) })
+				d.Roles = slices.DeleteFunc(d.Roles, isOtherParty)
 				present.SetLateness(d.Summary, d.asOf)
 			}
-		} else if err := addTexts(ctx, ws, decisions, req); err != nil {
+		} else if err := decryptAndFilter(ctx, ws, decisions, req); err != nil {
 			return nil, err
 		}
 
@@ -92,23 +93,23 @@ func (q *Queries) List(
 	return resp, nil
 }
 
-// addTexts decrypts the texts of the decisions and the short ids of their participants, with one request to the people
-// service. It then removes the roles of parties that req does not ask for. In a request for research, it also removes
-// people who opted out.
-func addTexts(
+// decryptAndFilter decrypts the decisions' texts and their participants' short ids (such as "u1"), with one request to
+// the people service. It then removes the roles that req does not ask for. In a request for research, it also removes
+// the roles of people who opted out.
+func decryptAndFilter(
 	ctx context.Context, ws *store.Workspace, decisions []*judgedDecision, req *apiv1.ListRolesRequest,
 ) error {
 	decrypter := ws.Decrypter()
-	groups := map[string]*initiative.State{} // in their current state, because opting out of research is retroactive
+	groupsByID := map[string]*initiative.State{} // in their current state, because opting out of research is retroactive
 	for _, d := range decisions {
-		if groups[d.Initiative] == nil {
+		if groupsByID[d.Initiative] == nil {
 			group, err := ws.Current().Get(ctx, aggregate.Initiative, d.Initiative)
 			if err != nil {
 				return err
 			}
-			groups[d.Initiative] = group.Initiative
+			groupsByID[d.Initiative] = group.Initiative
 			for _, member := range group.Initiative.Members {
-				decrypter.Add(member.Ref)
+				decrypter.Add(member.Ref) // the encrypted short id
 			}
 		}
 		decrypter.Add(d.question, d.amendment)
@@ -119,11 +120,11 @@ func addTexts(
 	}
 
 	type memberKey struct{ initiative, participant string }
-	shortIDs, rollNumbers := map[memberKey]string{}, map[memberKey]uint32{}
-	for id, group := range groups {
+	shortIDs, memberNumbers := map[memberKey]string{}, map[memberKey]uint32{}
+	for id, group := range groupsByID {
 		for i, member := range group.Members {
-			key := memberKey{id, member.Participant}
-			shortIDs[key], rollNumbers[key] = decrypter.Text(member.Ref), uint32(i+1)
+			key := memberKey{initiative: id, participant: member.Participant}
+			shortIDs[key], memberNumbers[key] = decrypter.Text(member.Ref), uint32(i+1)
 		}
 	}
 
@@ -133,16 +134,16 @@ func addTexts(
 		d.WinnerTitles, d.TiedTitles = d.titles.Decrypt(len(d.Winners), decrypter.Text)
 
 		for _, j := range d.Roles {
-			if !role.IsGroup(j.Who) {
-				key := memberKey{d.Initiative, j.Who}
-				j.Participant, j.Number = j.Who, rollNumbers[key]
+			if !role.IsGroup(j.Who) { // move the person's pseudonym to Participant, and put their short id in Who
+				key := memberKey{initiative: d.Initiative, participant: j.Who}
+				j.Participant, j.Number = j.Who, memberNumbers[key]
 				j.Who = cmp.Or(shortIDs[key], j.Participant)
 			}
 		}
 
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
-			optedOut := req.ForResearch && j.Participant != "" &&
-				groups[d.Initiative].Refuses(j.Participant, initiative.Research)
+			isPerson := j.Participant != ""
+			optedOut := req.ForResearch && isPerson && groupsByID[d.Initiative].Refuses(j.Participant, initiative.Research)
 			isOtherParty := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
 			return optedOut || isOtherParty
 		})
@@ -162,19 +163,22 @@ func (q *Queries) summarise(
 	}
 
 	resp := &apiv1.SummariseRolesResponse{Rules: list.Rules, AsOf: list.AsOf, KnownAt: list.KnownAt}
-	for _, who := range []string{evidence.Strict, evidence.Broad} {
-		summary := &apiv1.RoleSummary{Who: who}
+	for _, userGroup := range []string{evidence.Strict, evidence.Broad} {
+		summary := &apiv1.RoleSummary{Who: userGroup}
 		var roles []role.Weighted
 		for _, d := range list.Decisions {
-			for _, j := range d.Roles {
-				if j.Who == who {
-					roles = append(roles, role.Weighted{Role: role.Role(j.Role), Reason: role.Reason(j.Reason), Weight: 1})
+			for _, judgement := range d.Roles {
+				if judgement.Who == userGroup {
+					roles = append(roles, role.Weighted{
+						Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), Weight: 1,
+					})
 					summary.Decisions = append(summary.Decisions, d.Initiative+":"+d.Session+":"+d.Id)
 				}
 			}
 		}
 
-		median := role.Median(roles, int(req.Least))
+		minDecisions := int(req.Least)
+		median := role.Median(roles, minDecisions)
 		summary.Role, summary.Best, summary.Worst = string(median.Role), string(median.Best), string(median.Worst)
 		summary.Included = uint32(median.Included)
 		summary.Distribution, summary.Excluded = present.Counts(median.Distribution), present.Counts(median.Excluded)

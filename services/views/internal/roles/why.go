@@ -20,19 +20,19 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// explainRole handles the query Why, which explains the role of a person or group in a decision. It returns the role
-// rule that applied, the commits that prove it, and what prevented a decisive role.
+// explainRole handles the query Why, which explains the role of a person or group in a decision. The response names the
+// rule that assigned the role, lists the commits that prove it, and says what prevented a decisive role.
 func (q *Queries) explainRole(
 	ctx context.Context, ws *store.Workspace, req *apiv1.WhyRequest,
 ) (*apiv1.WhyResponse, error) {
-	_, fold, err := ws.GetWithInitiative(ctx, aggregate.Decision, req.Decision)
+	_, groupAggregate, err := ws.GetWithInitiative(ctx, aggregate.Decision, req.Decision)
 	if err != nil {
 		return nil, err
 	}
 
-	group := fold.Initiative
+	group := groupAggregate.Initiative
 	history := ws.AsOf(ws.Reader.AsOf(req.AsOf))
-	roleCase, err := history.Case(ctx, req.Decision)
+	roleCase, err := history.Case(ctx, req.Decision) // everything recorded about the decision
 	if err != nil {
 		return nil, err
 	}
@@ -45,16 +45,17 @@ func (q *Queries) explainRole(
 		return nil, err
 	}
 
-	parties := roleCase.Parties()
+	parties := roleCase.Parties() // the people and groups that have a role
 	index := slices.IndexFunc(parties, func(p role.Party) bool { return p.Who == who })
 	if index < 0 {
 		return nil, decider.Refuse("role/not-judged")
 	}
 
 	party := parties[index]
-	roleCase.Games = q.powerWorker.powerCache
+	roleCase.Games = q.powerWorker.powerCache // reuse earlier computations of voting power
 	resp := explain(roleCase, party)
-	err = q.powerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement}, history, time.Time{})
+	var noWait time.Time
+	err = q.powerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement}, history, noWait)
 	if err != nil {
 		return nil, err
 	}
@@ -81,8 +82,8 @@ func (q *Queries) explainRole(
 	return resp, err
 }
 
-// resolveParty converts name to a role.Party.Who. name can be a group such as "users:strict", a participant id, or a
-// member's short id. For a person it also returns the short id; for a group shortID is "".
+// resolveParty returns the id (who) under which a person or group appears in a decision's roles. name is a group such
+// as "users:strict", a participant id, or a member's short id such as "u1". shortID is "" for a group.
 func resolveParty(
 	ctx context.Context, ws *store.Workspace, group *initiative.State, name string,
 ) (who, shortID string, err error) {
@@ -97,7 +98,8 @@ func resolveParty(
 	}
 
 	for i, member := range group.Members {
-		if name == member.Participant || name != "" && name == shortIDs[i] {
+		matchesShortID := name != "" && name == shortIDs[i]
+		if name == member.Participant || matchesShortID {
 			return member.Participant, shortIDs[i], nil
 		}
 	}
@@ -105,8 +107,8 @@ func resolveParty(
 	return "", "", decider.Refuse("role/not-judged")
 }
 
-// explain returns the role of a party with its explanation: the role rule that applied, the votes needed, the obstacles
-// to a decisive role, and the figures that measure the party's influence.
+// explain returns the role of a person or group (party) in a decision, with its explanation: the rule that assigned the
+// role, the votes needed, the obstacles to a decisive role, and measures of the party's influence.
 func explain(roleCase *role.Case, party role.Party) *apiv1.WhyResponse {
 	vote := roleCase.Decision
 	judgement, _ := role.JudgeOf(roleCase, party.Who)
@@ -119,24 +121,24 @@ func explain(roleCase *role.Case, party role.Party) *apiv1.WhyResponse {
 		resp.RuleRecordedAt, resp.RuleRecordedAfter = timestamppb.New(recordedAt), recordedAt.After(vote.OpenedAt)
 	}
 
-	givesReason := func(given role.Given) bool { return given.Reason == judgement.Reason }
+	// Find the description of the rule that assigned the role.
+	hasSameReason := func(result role.Given) bool { return result.Reason == judgement.Reason }
 	for _, rule := range role.Rules {
-		if rule.ID == judgement.Rule && slices.ContainsFunc(rule.Gives, givesReason) {
+		if rule.ID == judgement.Rule && slices.ContainsFunc(rule.Gives, hasSameReason) {
 			resp.RuleSays = rule.Says
 		}
 	}
 
-	// If the voting rule was replaced after the vote, and the role comes from the original rule, explain it with that
-	// rule.
-	if originalCase := roleCase.UnderOriginalRule(); originalCase != nil &&
-		slices.Contains(judgement.Flags, role.RuleRewritten) {
+	// The voting rule may have been replaced after the vote. If the original rule gives the same role, use that rule.
+	originalCase := roleCase.UnderOriginalRule()
+	if originalCase != nil && slices.Contains(judgement.Flags, role.RuleRewritten) {
 		if original, _ := role.JudgeOf(originalCase, party.Who); original.Role == judgement.Role {
 			roleCase = originalCase
 		}
 	}
 
 	if party.Group {
-		for _, c := range roleCase.Calculations(party) {
+		for _, c := range roleCase.Calculations(party) { // the votes that the group had and needed, per threshold
 			resp.Calculations = append(resp.Calculations, &apiv1.Calculation{
 				Of: c.Of, Votes: c.Votes, Needed: c.Needed, All: c.All, People: uint32(c.People), Have: c.Have,
 				Constituency: c.Constituency,
@@ -144,27 +146,30 @@ func explain(roleCase *role.Case, party role.Party) *apiv1.WhyResponse {
 		}
 	}
 
-	obstacles, decisiveWithout := roleCase.Obstacles(party)
-	resp.DecisiveWithout = decisiveWithout
+	obstacles, isDecisiveWithoutThem := roleCase.Obstacles(party)
+	resp.DecisiveWithout = isDecisiveWithoutThem
 	for _, o := range obstacles {
 		resp.Obstacles = append(resp.Obstacles, &apiv1.Obstacle{
 			Rule: uint32(o.Rule), Reason: string(o.Reason), Remedy: o.Remedy,
 		})
 	}
 
-	s := roleCase.Strength(party)
-	resp.Strength = &apiv1.Strength{
+	resp.Strength = strengthMessage(roleCase.Strength(party))
+	return resp
+}
+
+// strengthMessage converts the measures of a person's or group's influence on a decision to an API message.
+func strengthMessage(s role.Strength) *apiv1.Strength {
+	return &apiv1.Strength{
 		Margin: uint32(s.Margin), Ballots: uint32(s.Ballots), Success: s.Success,
 		Prevent: present.Fraction(s.Prevent), Initiate: present.Fraction(s.Initiate),
 		Seconds: uint32(s.Seconds), SecondsAll: uint32(s.SecondsAll), Voice: s.Voice,
 		AdviceGiven: uint32(s.AdviceGiven), AdviceAnswered: uint32(s.AdviceAnswered),
 	}
-
-	return resp
 }
 
-// addBallotOrigins adds to each commit in proofs how the party's ballots in it were cast, for example in person or by
-// proxy.
+// addBallotOrigins records how the party's members cast their ballots, for example in person or by proxy. Each proof
+// describes one commit, and gets the distinct origins of the ballots in that commit.
 func addBallotOrigins(proofs []*apiv1.Proof, vote *decision.State, party role.Party) {
 	for _, proof := range proofs {
 		for _, member := range party.Members {
@@ -177,9 +182,9 @@ func addBallotOrigins(proofs []*apiv1.Proof, vote *decision.State, party role.Pa
 	}
 }
 
-// proofsBySequence returns the commits with these sequences, in log order. The commits must belong to the decision, or
-// to its item, session or initiative. The query names these aggregates because the table has no index on the sequence
-// alone.
+// proofsBySequence returns a summary (proof) of each commit with one of the given sequences, in log order. It finds
+// only the commits of the decision and of its agenda item, session and initiative, because the table has no index on
+// the sequence alone.
 func proofsBySequence(
 	ctx context.Context, ws *store.Workspace, decisionID, itemID string, seqs []uint64,
 ) ([]*apiv1.Proof, error) {
@@ -193,9 +198,9 @@ func proofsBySequence(
 		args = append(args, int64(seq))
 	}
 
-	const subjects = `SELECT id FROM aggregate WHERE kind = 'decision' AND key = ? OR kind = 'item' AND key = ?
+	const aggregateIDs = `SELECT id FROM aggregate WHERE kind = 'decision' AND key = ? OR kind = 'item' AND key = ?
 		OR kind = 'session' AND key = ? OR kind = 'initiative' AND key = ?`
-	condition := `aggregate IN (` + subjects + `) AND seq IN (` + tables.Repeat("?", len(seqs)) + `) ORDER BY seq`
+	condition := `aggregate IN (` + aggregateIDs + `) AND seq IN (` + tables.Repeat("?", len(seqs)) + `) ORDER BY seq`
 	return readProofs(ctx, ws, condition, args...)
 }
 
