@@ -22,10 +22,10 @@ import (
 // Act sends the API command with the given name, which is matched case-insensitively. fields are the command's
 // arguments, each written as name=value.
 func (s Server) Act(ctx context.Context, name string, fields []string) (*commandv1.Receipt, error) {
-	var names []string
+	var knownNames []string
 	for _, method := range commandMethods() {
 		if !strings.EqualFold(string(method.Name()), name) {
-			names = append(names, string(method.Name()))
+			knownNames = append(knownNames, string(method.Name()))
 			continue
 		}
 
@@ -38,8 +38,8 @@ func (s Server) Act(ctx context.Context, name string, fields []string) (*command
 		return receipt, s.CallJSON(ctx, procedure(method), request, receipt)
 	}
 
-	slices.Sort(names)
-	return nil, terminal.Refuse("cli/act-unknown", "name", strconv.Quote(name), "names", strings.Join(names, ", "))
+	slices.Sort(knownNames)
+	return nil, terminal.Refuse("cli/act-unknown", "name", strconv.Quote(name), "names", strings.Join(knownNames, ", "))
 }
 
 // commandMethods returns the API methods that are commands, recognized by their Receipt response. It omits
@@ -77,19 +77,19 @@ func encodeRequest(message protoreflect.MessageDescriptor, pairs []string) ([]by
 		name, value, hasValue := strings.Cut(pair, "=")
 		field := cmp.Or(fields.ByName(protoreflect.Name(name)), fields.ByJSONName(name))
 		if !hasValue || field == nil {
-			var names []string
+			var knownNames []string
 			for i := range fields.Len() {
-				names = append(names, string(fields.Get(i).Name()))
+				knownNames = append(knownNames, string(fields.Get(i).Name()))
 			}
 			return nil, terminal.Refuse("cli/act-field-unknown",
-				"pair", strconv.Quote(pair), "act", message.Name(), "fields", strings.Join(names, ", "))
+				"pair", strconv.Quote(pair), "act", message.Name(), "fields", strings.Join(knownNames, ", "))
 		}
 
 		isJSONString := field.Kind() == protoreflect.StringKind || field.Kind() == protoreflect.EnumKind ||
 			hasType(field, &timestamppb.Timestamp{})
 		switch {
 		case hasType(field, &commandv1.Text{}):
-			request[field.JSONName()] = map[string]string{"clear": value}
+			request[field.JSONName()] = map[string]string{"clear": value} // cleartext, which the server encrypts
 		case isJSONString && !field.IsList():
 			request[field.JSONName()] = value
 		case json.Valid([]byte(value)):

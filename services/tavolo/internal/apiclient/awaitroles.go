@@ -13,35 +13,39 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// AwaitRoles calls list until the views have determined the role in every decision, including the voting power that
-// they compute in the background. If ctx reaches its deadline first, AwaitRoles returns the latest incomplete response.
-// list must set CaughtUp in its request, so that each call blocks until there is progress.
+// AwaitRoles polls list until the response is complete, which means that the server has finished computing the voting
+// power in every decision. If ctx reaches its deadline first, AwaitRoles returns the latest incomplete response.
+//
+// The loop does not sleep, so list must block until the server makes progress. It does so by setting CaughtUp in its
+// request.
 func AwaitRoles(
 	ctx context.Context, list func() (*apiv1.ListRolesResponse, error),
 ) (*apiv1.ListRolesResponse, error) {
-	var roles *apiv1.ListRolesResponse
+	var incomplete *apiv1.ListRolesResponse
 	for {
-		latest, err := list()
-		switch code := decider.CodeOf(err); {
-		case err == nil && !awaitsPower(latest):
-			return latest, nil
+		response, err := list()
+		code := decider.CodeOf(err)
+		isRetryable := code == projection.CodeNotYet || code == bus.CodeTimeout
+		switch {
+		case err == nil && !isPowerPending(response):
+			return response, nil
 		case err == nil:
-			roles = latest
-		case code != projection.CodeNotYet && code != bus.CodeTimeout:
+			incomplete = response
+		case !isRetryable:
 			return nil, err
 		}
 
 		switch {
-		case roles != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return roles, nil
+		case incomplete != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
+			return incomplete, nil
 		case ctx.Err() != nil:
 			return nil, cmp.Or(err, ctx.Err())
 		}
 	}
 }
 
-// awaitsPower reports whether the voting power of any decision in roles is still being computed.
-func awaitsPower(roles *apiv1.ListRolesResponse) bool {
+// isPowerPending reports whether the voting power of any decision in roles is still being computed.
+func isPowerPending(roles *apiv1.ListRolesResponse) bool {
 	for _, d := range roles.Decisions {
 		for _, judgement := range d.Roles {
 			if slices.Contains(judgement.Flags, role.PowerLater) { // the power is not computed yet

@@ -19,7 +19,8 @@ func (s Server) ListWorkspaces(ctx context.Context) ([]*apiv1.WorkspaceView, err
 	return list.Workspaces, err
 }
 
-// CollectFigures returns the figures of the server's departments except the excluded ones, all as of the same time.
+// CollectFigures returns the participation statistics of the server's departments, all as of the same time. It leaves
+// out the departments whose ids are in excluded.
 func (s Server) CollectFigures(ctx context.Context, excluded []string) (file figurefiles.File, err error) {
 	workspaces, err := s.ListWorkspaces(ctx)
 	if err != nil {
@@ -33,31 +34,33 @@ func (s Server) CollectFigures(ctx context.Context, excluded []string) (file fig
 	}
 
 	figures := map[string]map[string]figurefiles.Figures{} // by workspace, then by definition of "service user"
-	// CaughtUp waits for the whole log to be projected. ForEvaluators withholds figures that could reveal a person's
-	// vote.
-	period := &apiv1.EvidencePeriod{CaughtUp: true, ForEvaluators: true}
+	period := &apiv1.EvidencePeriod{
+		CaughtUp:      true, // wait until the whole log is projected
+		ForEvaluators: true, // withhold figures that could reveal a person's vote
+	}
 	for _, userDefinition := range []string{evidence.Strict, evidence.Broad} {
 		period.Who = userDefinition
-		ledger := &apiv1.ListRoleLedgerResponse{}
+		departmentRoles := &apiv1.ListRoleLedgerResponse{}
 		request := &apiv1.ListRoleLedgerRequest{Period: period}
-		if err := s.Call(ctx, apiv1connect.EvidenceServiceListRoleLedgerProcedure, request, ledger); err != nil {
+		if err := s.Call(ctx, apiv1connect.EvidenceServiceListRoleLedgerProcedure, request, departmentRoles); err != nil {
 			return file, err
 		}
 
-		period.AsOf = ledger.AsOf // pin all later queries to the same instant
-		file.AsOf, file.Rules = ledger.AsOf.AsTime(), ledger.Rules
+		period.AsOf = departmentRoles.AsOf // pin all later queries to the same instant
+		file.AsOf, file.Rules = departmentRoles.AsOf.AsTime(), departmentRoles.Rules
 
-		for _, row := range ledger.Rows {
-			table := &apiv1.GetTable3Response{}
-			request := &apiv1.GetTable3Request{Workspace: row.Key, Period: period}
+		for _, row := range departmentRoles.Rows {
+			workspace := row.Key
+			table := &apiv1.GetTable3Response{} // the department's results for the questions of the national survey
+			request := &apiv1.GetTable3Request{Workspace: workspace, Period: period}
 			if err := s.Call(ctx, apiv1connect.EvidenceServiceGetTable3Procedure, request, table); err != nil {
 				return file, err
 			}
 
-			if figures[row.Key] == nil {
-				figures[row.Key] = map[string]figurefiles.Figures{}
+			if figures[workspace] == nil {
+				figures[workspace] = map[string]figurefiles.Figures{}
 			}
-			figures[row.Key][userDefinition] = figurefiles.NewFigures(row, table)
+			figures[workspace][userDefinition] = figurefiles.NewFigures(row, table)
 		}
 	}
 

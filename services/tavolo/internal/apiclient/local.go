@@ -23,8 +23,8 @@ func (s Server) listenAddress() string {
 	return cmp.Or(monitor.ReadSettings(s.DataDir).Listen, s.Listen, defaultListen)
 }
 
-// localURL returns the base URL for requests to the server for DataDir. Its host is one that the server accepts in the
-// Host header, and that the server's TLS certificate covers.
+// localURL returns the base URL of the server that runs on this machine. The URL's host is chosen so that the server
+// accepts it as the Host header, and so that it matches the TLS certificate.
 func (s Server) localURL() string {
 	host, port, _ := net.SplitHostPort(s.listenAddress())
 	if !access.IsLoopback(host) {

@@ -35,7 +35,7 @@ const (
 	maxResponseBytes = 1 << 20
 )
 
-// Bearer is an HTTP transport that adds this token and the language of the terminal to every request.
+// Bearer is a bearer token that acts as an HTTP transport. It adds itself and the terminal's language to every request.
 type Bearer string
 
 // RoundTrip implements http.RoundTripper.
@@ -110,7 +110,8 @@ func (s Server) httpClient() (*http.Client, error) {
 func (s Server) Client() (Client, error) {
 	base := s.baseURL()
 	address, err := url.Parse(base)
-	if err != nil || address.Host == "" || address.Scheme != "http" && address.Scheme != "https" {
+	hasHTTPScheme := err == nil && (address.Scheme == "http" || address.Scheme == "https")
+	if !hasHTTPScheme || address.Host == "" {
 		return Client{}, terminal.Refuse("cli/server-address-invalid", "address", s.URL)
 	}
 
@@ -187,8 +188,9 @@ func (s Server) send(ctx context.Context, method, path string, body []byte, limi
 	}
 
 	var failure struct{ Message string }
+	decodeErr := json.Unmarshal(content, &failure)
 	switch {
-	case json.Unmarshal(content, &failure) != nil || failure.Message == "":
+	case decodeErr != nil || failure.Message == "":
 		return nil, terminal.Fail("cli/server-error", "response", response.Status)
 	case response.Header.Get("Tavolo-Code") == "account/signed-out":
 		return nil, terminal.Refuse("cli/token-missing", "folder", s.DataDir)
@@ -210,7 +212,7 @@ func (s Server) CheckReady(ctx context.Context) (warning string, err error) {
 	}
 
 	const maxBytes = 64 << 10
-	client := &http.Client{Timeout: timeout, Transport: bearerTransport{"", s.transport()}}
+	client := &http.Client{Timeout: timeout, Transport: bearerTransport{next: s.transport()}}
 	response, content, err := fetch(client, request, maxBytes)
 	if err != nil {
 		return "", err
