@@ -53,11 +53,12 @@ type meeting struct {
 // item is an agenda item in year.yaml, with its discussion and its vote. By is the name of the person who proposed it.
 type item struct {
 	Title, By string
-	Words     map[string]string // by speaker
-	// Question is the text that is put to the vote. If Amended is set, the group decides by consent: a member raises
-	// Objection, and Amended then replaces Question.
-	Question, Amended string
-	Objection         struct{ By, Text string }
+	Words     map[string]string // what each person said, by name
+	Question  string            // the text that is put to the vote
+	// Amended is the text that replaces Question after a member raises Objection. If it is set, the group decides by
+	// consent instead of by majority.
+	Amended   string
+	Objection struct{ By, Text string }
 	// Against lists the people who vote against. Everyone else who is present votes in favour.
 	Against []string
 	// Management names the authority that must confirm the decision. It is "" if the group's vote is final.
@@ -98,6 +99,7 @@ func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
 		return err
 	}
 
+	// Get a pseudonym for each person from the people service.
 	names := s.names()
 	request := &peoplev1.EnrolRequest{Workspace: Workspace, Initiative: Initiative}
 	for i := range names {
@@ -115,7 +117,7 @@ func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
 
 	for _, command := range s.buildCommands() {
 		err := send(ctx, nc, command)
-		if decider.CodeOf(err) == "workspace/already-founded" {
+		if decider.CodeOf(err) == "workspace/already-founded" { // an earlier run created the department
 			return nil
 		}
 		if err != nil {

@@ -47,19 +47,25 @@ func shortID(position int) string { return "t" + strconv.Itoa(position+1) }
 // names returns the names of all people in alphabetical order, so that a person's position does not reveal their
 // stakeholder group.
 func (y year) names() []string {
-	return slices.Sorted(slices.Values(slices.Concat(slices.Collect(maps.Values(y.People))...)))
+	var names []string
+	for _, members := range y.People {
+		names = append(names, members...)
+	}
+	slices.Sort(names)
+	return names
 }
 
 // buildCommands returns the commands of the whole year, in the order in which they must be sent.
 func (s *script) buildCommands() []*commandv1.Command {
-	s.foundGroup()
+	s.createGroup()
 	for i, meeting := range s.Meetings {
 		s.holdMeeting(i, meeting)
 	}
 
 	s.clock = s.today.Add(-week)
-	s.takeTasks()
-	s.prepareMeeting(len(s.Meetings), s.meetingTime(-1), s.Next)
+	s.assignTasks()
+	nextWeek := s.meetingTime(-1)
+	s.prepareMeeting(len(s.Meetings), nextWeek, s.Next)
 	s.openQuestionnaire()
 
 	return s.commands
@@ -74,7 +80,8 @@ func (s *script) addAs(name string, body proto.Message) {
 		command.Actor = &eventv1.Actor{Participant: s.pseudonyms[name], Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	}
 
-	command.OccurredAt, s.clock = timestamppb.New(s.clock), s.clock.Add(commandInterval)
+	command.OccurredAt = timestamppb.New(s.clock)
+	s.clock = s.clock.Add(commandInterval)
 	s.commands = append(s.commands, command)
 }
 
@@ -87,21 +94,22 @@ func (s *script) addAsFacilitator(bodies ...proto.Message) {
 // meetingTime returns the usual start time of a meeting on the day weeksAgo weeks before today. A negative argument
 // gives a time in the future.
 func (s *script) meetingTime(weeksAgo int) time.Time {
-	return s.today.Truncate(24 * time.Hour).Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
+	midnight := s.today.Truncate(24 * time.Hour)
+	return midnight.Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
 }
 
-// dayIn returns the date that is the given number of weeks after today, as yyyy-mm-dd.
-func (s *script) dayIn(weeks int) string { return s.meetingTime(-weeks).Format(time.DateOnly) }
+// dateInWeeks returns the date that is the given number of weeks after today, as yyyy-mm-dd.
+func (s *script) dateInWeeks(weeks int) string { return s.meetingTime(-weeks).Format(time.DateOnly) }
 
-func sessionID(position int) string { return fmt.Sprint(Initiative, ":s", position+1) }
+func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
 func meetingTitle(startsAt time.Time) string {
 	return "Assemblea di " + catalogue.Pages.Say("it", "page/month-"+strconv.Itoa(int(startsAt.Month())))
 }
 
-// foundGroup adds the commands that create the department and its public group, enrol all people, and record their
+// createGroup adds the commands that create the department and its public group, enrol all people, and record their
 // consent to being named and quoted in the minutes.
-func (s *script) foundGroup() {
+func (s *script) createGroup() {
 	var enrolments []*commandv1.Enrolment
 	for i, name := range s.names() {
 		enrolment := &commandv1.Enrolment{Participant: s.pseudonyms[name], Ref: text(shortID(i)), Name: text(name)}
@@ -113,7 +121,7 @@ func (s *script) foundGroup() {
 		enrolments = append(enrolments, enrolment)
 	}
 
-	s.clock = s.meetingTime(s.Meetings[0].WeeksAgo + 2)
+	s.clock = s.meetingTime(s.Meetings[0].WeeksAgo + 2) // two weeks before the first meeting
 	s.addAsFacilitator(
 		&commandv1.FoundWorkspace{Workspace: Workspace, Name: text(s.Department), Region: s.Region},
 		&commandv1.OpenInitiative{
@@ -135,9 +143,9 @@ func (s *script) foundGroup() {
 	}
 }
 
-// prepareMeeting adds the commands that propose and admit the agenda items and schedule a meeting with them. It returns
-// the ids of the items.
-func (s *script) prepareMeeting(position int, startsAt time.Time, items []item) (ids []string) {
+// prepareMeeting adds the commands that propose and admit the agenda items, and that schedule the meeting. meetingIndex
+// counts the meetings from 0. It returns the ids of the items.
+func (s *script) prepareMeeting(meetingIndex int, startsAt time.Time, items []item) (ids []string) {
 	for _, item := range items {
 		s.itemCount++
 		id := fmt.Sprint(Initiative, ":p", s.itemCount)
@@ -153,10 +161,10 @@ func (s *script) prepareMeeting(position int, startsAt time.Time, items []item) 
 
 	s.addAsFacilitator(
 		&commandv1.PrepareSession{
-			Workspace: Workspace, Session: sessionID(position), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
+			Workspace: Workspace, Session: sessionID(meetingIndex), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 			Title: text(meetingTitle(startsAt)), Place: text("Sala comune"), StartsAt: timestamppb.New(startsAt), Minutes: 90,
 		},
-		&commandv1.SetAgenda{Workspace: Workspace, Session: sessionID(position), Items: ids},
+		&commandv1.SetAgenda{Workspace: Workspace, Session: sessionID(meetingIndex), Items: ids},
 	)
 
 	return ids
@@ -164,21 +172,21 @@ func (s *script) prepareMeeting(position int, startsAt time.Time, items []item) 
 
 // holdMeeting adds the commands of one past meeting: its preparation a week earlier, the discussion and the vote on
 // each item, and the follow-up of each decision.
-func (s *script) holdMeeting(position int, m meeting) {
-	session, startsAt := sessionID(position), s.meetingTime(m.WeeksAgo)
+func (s *script) holdMeeting(meetingIndex int, m meeting) {
+	session, startsAt := sessionID(meetingIndex), s.meetingTime(m.WeeksAgo)
 	s.clock = startsAt.Add(-week)
-	itemIDs := s.prepareMeeting(position, startsAt, m.Items)
+	itemIDs := s.prepareMeeting(meetingIndex, startsAt, m.Items)
 
-	var seats []*eventv1.ParticipantSeated
+	var attendance []*eventv1.ParticipantSeated
 	present := slices.DeleteFunc(s.names(), func(name string) bool { return slices.Contains(m.Absent, name) })
 	for _, name := range present {
-		seats = append(seats, &eventv1.ParticipantSeated{Participant: s.pseudonyms[name]})
+		attendance = append(attendance, &eventv1.ParticipantSeated{Participant: s.pseudonyms[name]})
 	}
 
 	s.clock = startsAt
 	s.addAsFacilitator(
 		&commandv1.OpenSession{Workspace: Workspace, Session: session},
-		&commandv1.SeatParticipants{Workspace: Workspace, Session: session, Seats: seats},
+		&commandv1.SeatParticipants{Workspace: Workspace, Session: session, Seats: attendance},
 	)
 
 	decisionID := func(i int) string { return fmt.Sprint(session, ":d", i+1) }
@@ -194,9 +202,10 @@ func (s *script) holdMeeting(position int, m meeting) {
 		}
 	}
 	s.addAsFacilitator(&commandv1.CloseSession{Workspace: Workspace, Session: session})
-	if position > 0 { // approve the previous minutes after closing, so the approval gets this meeting's date
+	// Approve the previous meeting's minutes. This follows CloseSession so that the approval gets this meeting's date.
+	if meetingIndex > 0 {
 		s.addAsFacilitator(&commandv1.AdoptMinutes{
-			Workspace: Workspace, Session: sessionID(position - 1), InSession: session,
+			Workspace: Workspace, Session: sessionID(meetingIndex - 1), InSession: session,
 		})
 	}
 
@@ -209,7 +218,8 @@ func (s *script) holdMeeting(position int, m meeting) {
 func (s *script) discuss(session, itemID string, item item) {
 	speakers := slices.Sorted(maps.Keys(item.Words))
 	otherSpeakers := slices.DeleteFunc(speakers, func(name string) bool { return name == item.By })
-	for _, name := range append([]string{item.By}, otherSpeakers...) {
+	proposerFirst := append([]string{item.By}, otherSpeakers...)
+	for _, name := range proposerFirst {
 		s.addAs(name, &commandv1.RecordContributions{
 			Workspace: Workspace, Session: session, Item: itemID, Contributions: []*commandv1.Contribution{{
 				By: s.pseudonyms[name], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT,
@@ -225,13 +235,15 @@ func (s *script) vote(decision, itemID string, item item, voters []string) {
 		Workspace: Workspace, Decision: decision, Item: itemID, Question: text(item.Question),
 	})
 
+	// The charter holds the rules of the vote. By default a majority of those present decides.
 	charter := &commandv1.WriteCharter{Workspace: Workspace, Decision: decision, Charter: &eventv1.Charter{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, Ratification: eventv1.Ratification_RATIFICATION_NONE,
 		Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE},
 	}}
-	if item.Management != "" {
+	if item.Management != "" { // this authority must confirm the decision
 		charter.Ratifier = text(item.Management)
-		charter.Charter.Ratification, charter.Charter.ConfirmWithinDays = eventv1.Ratification_RATIFICATION_MERIT, 30
+		charter.Charter.Ratification = eventv1.Ratification_RATIFICATION_MERIT
+		charter.Charter.ConfirmWithinDays = 30
 	}
 	if item.Amended != "" {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_CONSENT
@@ -271,7 +283,7 @@ func (s *script) amend(decision string, item item) {
 
 // followUp records a decision's deadline, if it has one. If the item is marked as done, followUp also records that the
 // decision was carried out three weeks after the meeting.
-func (s *script) followUp(decision string, item item, weeksAgo int) {
+func (s *script) followUp(decision string, item item, meetingWeeksAgo int) {
 	record := func(act *eventv1.ActRecorded) {
 		s.addAsFacilitator(&commandv1.RecordAct{Workspace: Workspace, Decision: decision, Act: act})
 	}
@@ -281,11 +293,11 @@ func (s *script) followUp(decision string, item item, weeksAgo int) {
 
 	switch {
 	case item.Done:
-		setDeadline(s.dayIn(4 - weeksAgo))
-		s.clock = s.meetingTime(weeksAgo - 3)
+		setDeadline(s.dateInWeeks(4 - meetingWeeksAgo)) // four weeks after the meeting
+		s.clock = s.meetingTime(meetingWeeksAgo - 3)
 		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED})
 	case item.DueInWeeks > 0:
-		setDeadline(s.dayIn(item.DueInWeeks))
+		setDeadline(s.dateInWeeks(item.DueInWeeks))
 	}
 }
 
@@ -300,23 +312,26 @@ func (s *script) writeHouseRules(itemID string) {
 		s.addAs(passage.By, &commandv1.WritePassage{
 			Workspace: Workspace, Jointdocument: houseRulesID, Text: text(passage.Text), By: author,
 		})
-		s.addAs(passage.By, &commandv1.TablePassage{
+		s.addAs(passage.By, &commandv1.TablePassage{ // puts the passage on the agenda
 			Workspace: Workspace, Jointdocument: houseRulesID, Passage: uint32(i + 1), Item: itemID, By: author,
 		})
 	}
 }
 
+// publishHouseRules adds the command that publishes the house rules as adopted by the given decision.
 func (s *script) publishHouseRules(decision string) {
+	lastChange := uint32(len(s.HouseRules.Passages)) // each passage was one change to the document
 	s.addAsFacilitator(&commandv1.PublishVersion{
-		Workspace: Workspace, Jointdocument: houseRulesID, Change: uint32(len(s.HouseRules.Passages)), Decisions: []string{decision},
+		Workspace: Workspace, Jointdocument: houseRulesID, Change: lastChange, Decisions: []string{decision},
 	})
 }
 
-func (s *script) takeTasks() {
+// assignTasks adds the commands with which people take on the open tasks of the last meeting.
+func (s *script) assignTasks() {
 	for _, task := range s.Tasks {
 		s.addAs(task.By, &commandv1.TakeTask{
 			Workspace: Workspace, Initiative: Initiative, Text: text(task.Text), Participant: s.pseudonyms[task.By],
-			Due: s.dayIn(task.InWeeks), Session: sessionID(len(s.Meetings) - 1),
+			Due: s.dateInWeeks(task.InWeeks), Session: sessionID(len(s.Meetings) - 1),
 		})
 	}
 }
@@ -328,7 +343,7 @@ func (s *script) openQuestionnaire() {
 	open := &commandv1.OpenQuestionnaire{
 		Workspace: Workspace, Questionnaire: id, Title: text(s.Questionnaire.Title),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		ClosesAt: timestamppb.New(s.meetingTime(-2)),
+		ClosesAt: timestamppb.New(s.meetingTime(-2)), // in two weeks
 	}
 	for _, question := range s.Questionnaire.Questions {
 		newQuestion := &commandv1.NewQuestion{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: text(question.Text)}
@@ -342,9 +357,9 @@ func (s *script) openQuestionnaire() {
 	for i, name := range s.Questionnaire.Answered {
 		answers := &commandv1.SubmitAnswers{Workspace: Workspace, Questionnaire: id, Respondent: s.pseudonyms[name]}
 		for j, question := range s.Questionnaire.Questions {
+			option := strconv.Itoa(i%len(question.Options) + 1) // respondents choose the options in rotation
 			answers.Answers = append(answers.Answers, &commandv1.GivenAnswer{
-				Question: fmt.Sprint("q", j+1), Options: []string{strconv.Itoa(i%len(question.Options) + 1)},
-				By: s.pseudonyms[name],
+				Question: fmt.Sprint("q", j+1), Options: []string{option}, By: s.pseudonyms[name],
 			})
 		}
 		s.addAs(name, answers)
