@@ -23,9 +23,9 @@ import (
 )
 
 const (
-	readTimeout   = 20 * time.Second // enough for a hundred pages on a busy machine
-	readMemory    = 1 << 30          // the memory limit of a child process, in bytes
-	parallelReads = 2
+	readTimeout       = 20 * time.Second // enough for a hundred pages on a busy machine
+	maxChildMemory    = 1 << 30          // in bytes
+	maxChildProcesses = 2
 )
 
 // Subcommand is the command-line argument with which Read starts this program as a child process. The program must call
@@ -33,10 +33,10 @@ const (
 const Subcommand = "read-document"
 
 // readSlots is a semaphore that limits the number of child processes.
-var readSlots = make(chan struct{}, parallelReads)
+var readSlots = make(chan struct{}, maxChildProcesses)
 
-// Read parses an uploaded document in a child process and returns the draft. No part of the document is stored or
-// logged, even if parsing fails.
+// Read parses an uploaded document in a child process, and returns the draft minutes that it extracts. No part of the
+// document is stored or logged, even if parsing fails.
 func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
 	if len(request.File) > draft.MaxBytes {
 		return nil, draft.TooLarge(len(request.File), draft.MaxBytes)
@@ -69,14 +69,14 @@ func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadD
 	child.Args[0] = "tavolo"
 	child.Env = []string{} // the parser needs no secrets of this process
 	child.Stdin, child.Stdout, child.Stderr = bytes.NewReader(input), &stdout, &stderr
-	err = child.Run()
+	runErr := child.Run()
 
+	// If the child rejects the document, it writes the encoded reason to stderr.
 	if refusal := draft.Refusal(strings.TrimSpace(stderr.String())); refusal != nil {
 		return nil, refusal
 	}
-
-	if err != nil {
-		return nil, explainFailure(err, ctx.Err(), stderr.String())
+	if runErr != nil {
+		return nil, explainFailure(runErr, ctx.Err(), stderr.String())
 	}
 
 	response := &apiv1.ReadDocumentResponse{}
@@ -96,7 +96,7 @@ func explainFailure(runErr, contextErr error, stderr string) error {
 	case !errors.As(runErr, &exitErr):
 		return runErr // the process did not start
 	case strings.Contains(stderr, "out of memory"), strings.Contains(stderr, "cannot allocate memory"):
-		return decider.Refuse("draft/too-complex", "megabytes", strconv.Itoa(readMemory>>20))
+		return decider.Refuse("draft/too-complex", "megabytes", strconv.Itoa(maxChildMemory>>20))
 	}
 
 	return decider.Refuse("draft/broken")
@@ -104,9 +104,9 @@ func explainFailure(runErr, contextErr error, stderr string) error {
 
 // RunChild limits the memory of this process, reads one request from stdin and writes the response to stdout.
 func RunChild(stdin io.Reader, stdout io.Writer) error {
-	limitMemory(readMemory)
+	limitMemory(maxChildMemory)
 
-	input, err := io.ReadAll(io.LimitReader(stdin, 2*draft.MaxBytes))
+	input, err := io.ReadAll(io.LimitReader(stdin, 2*draft.MaxBytes)) // room for the file and the request's other fields
 	if err != nil {
 		return err
 	}
@@ -116,9 +116,9 @@ func RunChild(stdin io.Reader, stdout io.Writer) error {
 		return err
 	}
 
-	response, err := draft.Answer(request)
-	if refusal := draft.Said(err); refusal != "" {
-		return terminal.Refusal(refusal)
+	response, err := draft.Answer(request) // parses the document
+	if encodedRefusal := draft.Said(err); encodedRefusal != "" {
+		return terminal.Refusal(encodedRefusal) // printed to stderr, where the parent process decodes it
 	}
 	if err != nil {
 		return err
