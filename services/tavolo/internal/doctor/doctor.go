@@ -72,19 +72,19 @@ type Doctor struct {
 // a terminal.
 func (d Doctor) Examine(ctx context.Context) []Finding {
 	dir := d.DirOf(bus.Gateway)
-	_, err := os.ReadDir(dir)
+	_, readErr := os.ReadDir(dir) // most checks need to read the gateway's data folder
 
 	var findings []Finding
 	switch {
-	case err == nil:
+	case readErr == nil:
 		settings := monitor.ReadSettings(dir)
 		findings = slices.Concat(
 			d.checkServer(ctx), d.checkFolders(), d.checkClock(), checkAddress(ctx, settings),
 			d.checkMail(ctx, settings), d.checkBackups(),
 		)
-	case d.Server.Token != "": // a server on another machine
+	case d.Server.Token != "": // with a token, a server on another machine can still be checked
 		findings = slices.Concat(d.checkServer(ctx), singleFinding(Advice, terminal.Text("cli/doctor-remote")))
-	case errors.Is(err, fs.ErrPermission):
+	case errors.Is(readErr, fs.ErrPermission):
 		findings = singleFinding(Problem, explain(terminal.Refuse("cli/needs-sudo", "folder", dir)))
 	default:
 		findings = singleFinding(Problem, explain(terminal.Refuse("cli/no-data-folder", "folder", dir)))
@@ -97,26 +97,29 @@ func (d Doctor) Examine(ctx context.Context) []Finding {
 // checkServer returns the findings of the server's status page. If the server does not respond, it reports that, and
 // adds the problems that the data folder reveals, such as a missing backup.
 func (d Doctor) checkServer(ctx context.Context) (findings []Finding) {
-	var status struct{ Todo, Advice, Fine []string }
+	var status struct{ Todo, Advice, Fine []string } // Todo lists the problems
 	body, err := d.Server.Download(ctx, "/v1/status", maxStatusBytes)
 	if err == nil {
 		err = json.Unmarshal(body, &status)
 	}
 
 	if err != nil {
-		status.Todo = []string{terminal.Text("cli/doctor-no-status", "reason", strings.TrimSuffix(explain(err), "."))}
-		machine := monitor.Monitor{Dir: d.DirOf(bus.Gateway), Logger: slog.New(slog.DiscardHandler)}
-		// Matters runs the health checks. Todo marks a result on which the operator must act.
-		for _, result := range machine.State().Matters() {
-			if result.Todo {
-				status.Todo = append(status.Todo, terminal.Explain(result.Says))
-			} else if result.IsAdvice() {
-				status.Advice = append(status.Advice, terminal.Explain(result.Says))
+		reason := strings.TrimSuffix(explain(err), ".")
+		status.Todo = []string{terminal.Text("cli/doctor-no-status", "reason", reason)}
+
+		localMonitor := monitor.Monitor{Dir: d.DirOf(bus.Gateway), Logger: slog.New(slog.DiscardHandler)}
+		healthChecks := localMonitor.State().Matters()
+		for _, check := range healthChecks {
+			if check.Todo {
+				status.Todo = append(status.Todo, terminal.Explain(check.Says))
+			} else if check.IsAdvice() {
+				status.Advice = append(status.Advice, terminal.Explain(check.Says))
 			}
 		}
 	}
 
-	for level, texts := range [][]string{Fine: status.Fine, Advice: status.Advice, Problem: status.Todo} {
+	textsByLevel := [][]string{Fine: status.Fine, Advice: status.Advice, Problem: status.Todo}
+	for level, texts := range textsByLevel {
 		for _, text := range texts {
 			findings = append(findings, Finding{Level(level), text})
 		}
@@ -133,7 +136,7 @@ func (d Doctor) checkFolders() (findings []Finding) {
 			findings = append(findings, Finding{Problem, terminal.Text("cli/doctor-foreign-file",
 				"file", file, "user", user, "folder", datadir.ShellQuote(dir))})
 		}
-		if standby.IsCopy(dir) {
+		if standby.IsCopy(dir) { // this machine is a standby, which replicates another machine's folder
 			findings = append(findings, Finding{Fine, terminal.Text("cli/doctor-stands-by")})
 		}
 		findings = append(findings, checkSpace(dir))
@@ -154,8 +157,8 @@ func checkSpace(dir string) Finding {
 	return Finding{Fine, terminal.Text("cli/doctor-disk", "folder", dir, "gigabytes", free>>30)}
 }
 
-// checkClock checks that the system clock is plausible compared with the server's last run, and that a time service
-// such as NTP synchronizes it.
+// checkClock checks that the system clock shows a plausible date, is at most an hour behind the server's last run, and
+// is synchronized by a time service such as NTP.
 func (d Doctor) checkClock() []Finding {
 	dir, now := d.DirOf(bus.Gateway), time.Now()
 	if err := (node.Options{Dir: dir}).CheckDate(); err != nil {
@@ -173,11 +176,11 @@ func (d Doctor) checkClock() []Finding {
 	return singleFinding(Fine, terminal.Text("cli/doctor-clock", "now", terminal.Minute(now)))
 }
 
-// checkBackups checks the destination folders of the last backup: that they hold a usable backup, have free space, and
-// are on separate disks. The status page knows only the time of that backup.
+// checkBackups checks the two destination folders of the last backup, one for the data and one for the keys. They must
+// hold a usable backup, have free space, and be on separate disks. The status page does not check this.
 func (d Doctor) checkBackups() (findings []Finding) {
 	folders := monitor.ReadBackupFolders(d.DirOf(bus.Gateway))
-	if folders.Record == "" {
+	if folders.Record == "" { // no backup was made yet
 		return nil
 	}
 

@@ -12,9 +12,9 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// certificateWarning is how long before its expiry a TLS certificate is reported as a problem. The Caddy proxy normally
-// renews it much earlier.
-const certificateWarning = 14 * 24 * time.Hour
+// certificateWarningPeriod is how long before its expiry a TLS certificate is reported as a problem. The Caddy proxy
+// normally renews it much earlier.
+const certificateWarningPeriod = 14 * 24 * time.Hour
 
 // checkAddress requests the public URL through the reverse proxy, as a browser would, and checks its TLS certificate.
 func checkAddress(ctx context.Context, settings monitor.Settings) (findings []Finding) {
@@ -37,13 +37,14 @@ func checkAddress(ctx context.Context, settings monitor.Settings) (findings []Fi
 
 	expiry := response.TLS.PeerCertificates[0].NotAfter
 	day := expiry.Local().Format(time.DateOnly)
-	if time.Until(expiry) < certificateWarning {
+	if time.Until(expiry) < certificateWarningPeriod {
 		findings = singleFinding(Problem, terminal.Text("cli/doctor-certificate-ends", "address", address, "day", day))
 	} else {
 		findings = singleFinding(Fine, terminal.Text("cli/doctor-address", "address", address, "day", day))
 	}
 
-	if !settings.TLS && !settings.TrustsProxy {
+	proxyTerminatesTLS := !settings.TLS
+	if proxyTerminatesTLS && !settings.TrustsProxy {
 		findings = append(findings, Finding{Advice, terminal.Text("cli/doctor-proxy-untrusted")})
 	}
 	return findings
