@@ -23,7 +23,7 @@ import (
 type Finding struct {
 	Workspace, Kind, ID string
 	Since               time.Time // when it was first recorded
-	// Commits counts the uses of the id in the event log.
+	// Commits is how often the id occurs in the event log. One commit can contain a code several times.
 	Commits int
 }
 
@@ -65,7 +65,7 @@ func Scan(ctx context.Context, nc *nats.Conn) (result Result, err error) {
 // scanWorkspace reads one workspace's event log and adds a Finding for each id or code that contains a word.
 func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace string) error {
 	byKindAndID := map[[2]string]*Finding{}
-	for record, err := range log.Read(ctx, workspace, 1, 0) {
+	for record, err := range log.Read(ctx, workspace, 1, 0) { // from the first commit to the last
 		if err != nil {
 			return err
 		}
@@ -82,7 +82,7 @@ func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace
 
 		r.Commits++
 		lastSegment := commit.AggregateId[strings.LastIndexByte(commit.AggregateId, ':')+1:]
-		if aggregate.MayTell(lastSegment) { // contains a word, unlike a generated id
+		if containsWord := aggregate.MayTell(lastSegment); containsWord {
 			addFinding(commit.Aggregate, commit.AggregateId)
 		}
 		for _, event := range commit.Events {
@@ -93,8 +93,8 @@ func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace
 	return nil
 }
 
-// builtInCodes returns the codes that every department uses and that therefore reveal nothing: the built-in
-// constituencies (stakeholder groups) and the built-in consents.
+// builtInCodes returns Tavolo's predefined codes, each as "kind/code", for example "consent/research". They reveal
+// nothing, because every department uses them.
 var builtInCodes = sync.OnceValue(func() []string {
 	return append(catalogue.Codes(catalogue.English),
 		"consent/"+initiative.NameInMinutes, "consent/"+initiative.WordsInMinutes, "consent/research")
@@ -104,15 +104,17 @@ var builtInCodes = sync.OnceValue(func() []string {
 // mandates, constituencies (stakeholder groups) and consents, except the built-in ones.
 func findCustomCodes(message protoreflect.Message, add func(kind, code string)) {
 	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
-		name := string(field.Name())
-		isCode := name == "constituency" || name == "consent" || name == "mandate"
+		fieldName := string(field.Name())
+		isCode := fieldName == "constituency" || fieldName == "consent" || fieldName == "mandate"
 
 		switch {
 		case isCode && field.Kind() == protoreflect.StringKind && !field.IsList():
-			if code := value.String(); !slices.Contains(builtInCodes(), name+"/"+code) && aggregate.MayTell(code) {
-				add(name, code)
+			code := value.String()
+			isCustom := !slices.Contains(builtInCodes(), fieldName+"/"+code)
+			if isCustom && aggregate.MayTell(code) { // MayTell: the code contains a word
+				add(fieldName, code)
 			}
-		case field.Message() == nil || field.IsMap():
+		case field.Message() == nil || field.IsMap(): // other scalars and maps are not searched
 		case field.IsList():
 			for i := range value.List().Len() {
 				findCustomCodes(value.List().Get(i).Message(), add)
