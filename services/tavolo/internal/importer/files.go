@@ -17,14 +17,15 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// File is a minutes file to import. Answers has its author's answers to the questions of an earlier attempt, such as
-// whether two names are the same person.
+// File is a minutes file to import.
 type File struct {
 	Name    string
 	Data    []byte
 	Minutes *minutes.File
+	// Answers holds the author's replies to the questions that an earlier import attempt asked, such as whether two
+	// names are the same person.
 	Answers minutes.Answers
-	// Reason is recorded as the reason for any correction for which the file itself gives none.
+	// Reason explains why this file corrects an earlier import. It is used only where the file itself gives no reason.
 	Reason string
 }
 
@@ -37,11 +38,11 @@ func (f File) ExplainsCorrection() bool {
 
 func (f File) initiativeKey() string { return f.Minutes.Department.ID + " " + f.Minutes.Initiative.ID }
 
-// ReadFiles reads and parses minutes files. If any file is invalid, it returns the problems of all files, so that
-// nothing is recorded. It writes warnings about probable mistakes to remarksOut.
-func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
+// ReadFiles reads and parses minutes files. If any file is invalid, it returns no files, and an error that lists the
+// problems of all files. It writes warnings about probable mistakes to warningsOut.
+func ReadFiles(names []string, warningsOut io.Writer) ([]File, error) {
 	var files []File
-	var refusals []string
+	var problems []string
 	for _, name := range names {
 		data, err := localfile.Read(name)
 		if err != nil {
@@ -50,18 +51,18 @@ func ReadFiles(names []string, remarksOut io.Writer) ([]File, error) {
 
 		parsed, err := Parse(name, data)
 		if err != nil {
-			refusals = append(refusals, err.Error())
+			problems = append(problems, err.Error())
 			continue
 		}
 
-		if remarks := parsed.Remarks(); len(remarks) > 0 {
-			_, _ = fmt.Fprintln(remarksOut, remarks.Text(terminal.Language()))
+		if warnings := parsed.Remarks(); len(warnings) > 0 {
+			_, _ = fmt.Fprintln(warningsOut, warnings.Text(terminal.Language()))
 		}
 		files = append(files, File{Name: name, Data: data, Minutes: parsed})
 	}
 
-	if len(refusals) > 0 {
-		return nil, terminal.Refusal(strings.Join(refusals, "\n"))
+	if len(problems) > 0 {
+		return nil, terminal.Refusal(strings.Join(problems, "\n"))
 	}
 
 	return files, nil
@@ -103,11 +104,11 @@ func (e fileError) Error() string { return e(catalogue.English) }
 
 // forAPI converts the error to a refusal with the message in English and Italian.
 func (e fileError) forAPI() error {
-	return decider.Refuse("minutes/refused", "problems", e(catalogue.English)).Telling("problems@it", e(catalogue.Italian))
+	refusal := decider.Refuse("minutes/refused", "problems", e(catalogue.English))
+	return refusal.Telling("problems@it", e(catalogue.Italian)) // Telling adds an argument that is not logged
 }
 
-// refuseUnanswered returns the refusal that asks a file's author the given questions. The questions contain names, so
-// they are attached as texts that only the author sees, not as arguments that may be logged.
+// refuseUnanswered returns an error that asks the author of a minutes file to answer the given questions first.
 func refuseUnanswered(questions []minutes.Question) error {
 	text := func(lang string) string {
 		var lines []string
@@ -117,29 +118,30 @@ func refuseUnanswered(questions []minutes.Question) error {
 		return strings.Join(lines, "\n")
 	}
 
-	return decider.Refuse("minutes/questions", "questions", strconv.Itoa(len(questions))).
-		Telling("questions@it", text(catalogue.Italian), "questions@en", text(catalogue.English))
+	refusal := decider.Refuse("minutes/questions", "questions", strconv.Itoa(len(questions)))
+	// The questions contain names. Telling attaches them so that the author sees them, but they are never logged.
+	return refusal.Telling("questions@it", text(catalogue.Italian), "questions@en", text(catalogue.English))
 }
 
-// addPosition converts the ledger's refusal of a command into a fileError, which gives the line and column that the
-// command came from. It replaces pseudonyms by the short ids that the file uses. It returns any other error unchanged.
-func addPosition(err error, file File, steps []minutes.Step, shortIDs map[string]string) error {
+// addPosition adds a line and column of the minutes file to the error for a rejected command. steps links each command
+// to its position in the file. Any other error is returned unchanged.
+func addPosition(err error, file File, steps []minutes.Step, shortIDsByPseudonym map[string]string) error {
 	var refusal *decider.Refusal
-	if !errors.As(err, &refusal) || refusal.Code == "eventlog/conflict" {
+	if !errors.As(err, &refusal) || refusal.Code == "eventlog/conflict" { // a conflict is not the file's fault
 		return err
 	}
 
-	index, parseErr := strconv.Atoi(refusal.Args["command"])
-	if parseErr != nil || index >= len(steps) {
+	commandIndex, parseErr := strconv.Atoi(refusal.Args["command"])
+	if parseErr != nil || commandIndex >= len(steps) {
 		return err
 	}
 
 	args := map[string]string{}
 	for name, value := range refusal.Args {
-		args[name] = cmp.Or(shortIDs[value], value)
+		args[name] = cmp.Or(shortIDsByPseudonym[value], value) // replace a pseudonym by the id that the file uses
 	}
 
-	path := steps[index].Path
+	path := steps[commandIndex].Path
 	line, column := file.Minutes.Place(path)
 
 	return fileError(func(lang string) string {

@@ -44,8 +44,8 @@ type Importer struct {
 // trusted.
 func PermitAll(string, string, ...*commandv1.Command) error { return nil }
 
-// ImportUpload records a file that was uploaded to the gateway. It calls permit twice: first to authorize the sender
-// for the file's initiative, and then for the commands that the file results in.
+// ImportUpload records a file that was uploaded to the gateway. It calls permit to check that the sender may import
+// into the file's initiative. permit is called again later, to check the commands that are derived from the file.
 func (im Importer) ImportUpload(
 	ctx context.Context, request *apiv1.ImportMinutesRequest, permit gateway.ImportPermit,
 ) (*commandv1.Receipt, error) {
@@ -106,7 +106,7 @@ func (im Importer) ImportExamples(ctx context.Context) error {
 	return nil
 }
 
-// importWithRetry records one file atomically. It starts again if another client changed the record meanwhile.
+// importWithRetry records one file atomically. It starts again if another client wrote to the event log meanwhile.
 func (im Importer) importWithRetry(
 	ctx context.Context, file File, permit gateway.ImportPermit,
 ) (*commandv1.Receipt, error) {
@@ -118,15 +118,16 @@ func (im Importer) importWithRetry(
 	}
 }
 
-// isConflict reports whether another client changed the record between the import's query and its commands.
+// isConflict reports whether an import failed because another client wrote to the event log at the same time.
 func isConflict(err error) bool {
 	code := decider.CodeOf(err)
-	return code == "eventlog/conflict" ||
-		slices.Contains([]string{"already-enrolled", "already-prepared", "already-founded", "already-open"}, path.Base(code))
+	// These codes, such as "workspace/already-founded", mean that the other client created the same thing first.
+	alreadyCreated := []string{"already-enrolled", "already-prepared", "already-founded", "already-open"}
+	return code == "eventlog/conflict" || slices.Contains(alreadyCreated, path.Base(code))
 }
 
-// importOnce compares a file with the record, and sends the commands for the differences as one batch. If nothing
-// differs, it returns a receipt without commits.
+// importOnce compares a file with what is already recorded, and sends the commands for the differences as one batch. If
+// nothing differs, it returns a receipt without commits.
 func (im Importer) importOnce(ctx context.Context, file File, permit gateway.ImportPermit) (*commandv1.Receipt, error) {
 	workspace := file.Minutes.Department.ID
 	request := recordedRequest(file.Minutes)
@@ -135,6 +136,7 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 		return nil, err
 	}
 
+	// The author must first resolve ambiguities, such as whether two names are the same person.
 	if questions := minutes.Questions(file.Minutes, recorded, file.Answers); len(questions) > 0 {
 		return nil, refuseUnanswered(questions)
 	}
@@ -144,9 +146,10 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 		return nil, err
 	}
 
-	// The comparison needs more of the record if the file mentions erased members, or has a new default voting rule.
-	request.KnownAs, request.WithDecisions = people.formerIDs, recorded.LacksStandingRule(file.Minutes)
-	if len(request.KnownAs) > 0 || request.WithDecisions {
+	// Query again, for more data, if the file mentions erased members or has a new default voting rule.
+	hasNewDefaultRule := recorded.LacksStandingRule(file.Minutes)
+	request.KnownAs, request.WithDecisions = people.erasedShortIDs, hasNewDefaultRule
+	if len(people.erasedShortIDs) > 0 || hasNewDefaultRule {
 		if recorded, sequence, err = im.queryRecorded(ctx, request); err != nil {
 			return nil, err
 		}
@@ -155,18 +158,19 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 	steps := minutes.Steps(file.Minutes, recorded, people.pseudonyms)
 	minutes.SetCorrectionReason(steps, file.Reason)
 
-	var wordsKept *uint32
+	var ignoredTextCount *uint32 // texts of the file that are ignored because they were edited in Tavolo
 	if n := minutes.CountIgnoredTexts(file.Minutes, recorded); n > 0 {
-		wordsKept = proto.Uint32(uint32(n))
+		ignoredTextCount = proto.Uint32(uint32(n))
 	}
 	if len(steps) == 0 {
-		return &commandv1.Receipt{Sequence: sequence, WordsKept: wordsKept}, nil
+		return &commandv1.Receipt{Sequence: sequence, WordsKept: ignoredTextCount}, nil
 	}
 	if im.addSteps != nil {
 		steps = im.addSteps(steps, people.pseudonyms)
 	}
 
-	batch := newBatch(steps, access.CallerFrom(ctx).Program)
+	apiTokenID := access.CallerFrom(ctx).Program
+	batch := newBatch(steps, apiTokenID)
 	if err := permit(workspace, file.Minutes.Initiative.ID, batch.Commands...); err != nil {
 		return nil, err
 	}
@@ -179,24 +183,24 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 		return nil, addPosition(err, file, steps, people.shortIDs)
 	}
 
-	receipt.Correction = proto.Bool(recorded.Session != nil)
-	receipt.WordsKept = wordsKept
+	receipt.Correction = proto.Bool(recorded.Session != nil) // the session was already recorded
+	receipt.WordsKept = ignoredTextCount
 	return receipt, nil
 }
 
-// recordedRequest returns the query for the parts of the record that a file is compared with.
+// recordedRequest returns the query for what is already recorded about a file's initiative, session and agenda items.
 func recordedRequest(file *minutes.File) *apiv1.RecordedRequest {
 	request := &apiv1.RecordedRequest{
 		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Session: file.Session.ID, CaughtUp: true,
 	}
-	for _, item := range slices.Concat(file.Items, file.Refused) {
+	for _, item := range slices.Concat(file.Items, file.Refused) { // Refused: items that were kept off the agenda
 		request.Items = append(request.Items, item.ID)
 	}
 
 	return request
 }
 
-// queryRecorded returns the requested parts of the record, and the log sequence at which they were read.
+// queryRecorded returns the recorded data that request selects, and the log sequence at which it was read.
 func (im Importer) queryRecorded(
 	ctx context.Context, request *apiv1.RecordedRequest,
 ) (recorded *minutes.Recorded, sequence uint64, err error) {
@@ -213,14 +217,17 @@ func (im Importer) queryRecorded(
 type roster struct {
 	pseudonyms map[string]string // by short id
 	shortIDs   map[string]string // by pseudonym
-	// formerIDs has the short ids of members who were erased since the minutes were written, by pseudonym.
-	formerIDs map[string]string
+	// erasedShortIDs has the short ids of members who were erased since the minutes were written, by pseudonym.
+	erasedShortIDs map[string]string
 }
 
-// enrol returns the pseudonyms of the people in a file. For short ids that the record does not contain, it requests
-// pseudonyms from the people service.
+// enrol maps the short ids by which a minutes file refers to people to their pseudonyms. For a short id that is not
+// recorded yet, it requests a pseudonym from the people service.
 func (im Importer) enrol(ctx context.Context, file *minutes.File, recorded *minutes.Recorded) (roster, error) {
-	people := roster{map[string]string{"": ""}, map[string]string{}, map[string]string{}}
+	people := roster{
+		pseudonyms: map[string]string{"": ""}, // the empty id stands for nobody
+		shortIDs:   map[string]string{}, erasedShortIDs: map[string]string{},
+	}
 	var newIDs []string
 	for _, participant := range file.Participants {
 		if member, found := recorded.Members[participant.ID]; found {
@@ -247,10 +254,11 @@ func (im Importer) enrol(ctx context.Context, file *minutes.File, recorded *minu
 		people.pseudonyms[shortID] = pseudonym
 		people.shortIDs[pseudonym] = shortID
 
-		// A short id that is new but has a known pseudonym belongs to a member whose data was erased.
+		// Erasure removes a member's short id but keeps the pseudonym. So if the pseudonym is known, the member was
+		// erased.
 		for _, member := range recorded.Members {
 			if member.Participant == pseudonym {
-				people.formerIDs[pseudonym] = shortID
+				people.erasedShortIDs[pseudonym] = shortID
 			}
 		}
 	}
@@ -258,15 +266,15 @@ func (im Importer) enrol(ctx context.Context, file *minutes.File, recorded *minu
 	return people, nil
 }
 
-// newBatch returns the commands of the steps as one batch, marked as an import. token is the id of the API token with
-// which a program sent the file, or "".
-func newBatch(steps []minutes.Step, token string) *commandv1.CommandBatch {
+// newBatch returns the commands of the steps as one batch, marked as an import. apiTokenID identifies the program that
+// sent the file; it is "" if a person sent the file.
+func newBatch(steps []minutes.Step, apiTokenID string) *commandv1.CommandBatch {
 	batch := &commandv1.CommandBatch{}
-	correlation := uuid.Must(uuid.NewV7()).String()
+	correlationID := uuid.Must(uuid.NewV7()).String()
 	for _, step := range steps {
 		step.Command.Id = uuid.Must(uuid.NewV7()).String()
-		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: token}
-		step.Command.Correlation = correlation
+		step.Command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: apiTokenID}
+		step.Command.Correlation = correlationID
 		batch.Commands = append(batch.Commands, step.Command)
 	}
 

@@ -12,7 +12,7 @@ const (
 	// parallelGroups is how many groups of files are recorded concurrently, so that the others proceed while one waits
 	// for the disk or a service.
 	parallelGroups = 4
-	// progressBarMinimum is the number of files from which a progress bar is shown.
+	// progressBarMinimum is the smallest number of files for which a progress bar is shown.
 	progressBarMinimum = 20
 )
 
@@ -40,13 +40,14 @@ type ImportFunc func(context.Context, File) (*commandv1.Receipt, error)
 // ImportAll records files and returns a summary. The files of one initiative are recorded in order, and different
 // initiatives in parallel. The first error stops the import.
 func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFile ImportFunc) (Summary, error) {
-	advance := func() {}
+	advanceProgress := func() {}
 	if len(files) >= progressBarMinimum {
-		advance = t.ShowProgress("recording", len(files))
+		advanceProgress = t.ShowProgress("recording", len(files))
 	}
 
 	seenWorkspaces := map[string]bool{}
-	foundsWorkspace := func(file File) bool {
+	// A workspace's first file creates the workspace, so the other files have to wait for it.
+	isFirstOfWorkspace := func(file File) bool {
 		workspace := file.Minutes.Department.ID
 		isFirstFile := !seenWorkspaces[workspace]
 		seenWorkspaces[workspace] = true
@@ -55,8 +56,8 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 
 	var mu sync.Mutex
 	var summary Summary
-	initiatives := groupBy(files, File.initiativeKey)
-	err := recordGroups(ctx, initiatives, foundsWorkspace, func(ctx context.Context, file File) error {
+	filesByInitiative := groupBy(files, File.initiativeKey)
+	err := recordGroups(ctx, filesByInitiative, isFirstOfWorkspace, func(ctx context.Context, file File) error {
 		receipt, err := importFile(ctx, file)
 		if err != nil {
 			return err
@@ -65,7 +66,7 @@ func ImportAll(ctx context.Context, t *terminal.Terminal, files []File, importFi
 		mu.Lock()
 		defer mu.Unlock()
 		summary.add(receipt)
-		advance()
+		advanceProgress()
 		return nil
 	})
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/internal/call/ledgercall"
@@ -20,8 +21,9 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// ImportYear records an invented year and returns the number of its sessions. It records several departments in
-// parallel, but each department's sessions in order, so that a department's log is the same in every run.
+// ImportYear records a year of generated sample data and returns the number of its sessions. It records several
+// departments in parallel, but each department's sessions in order, so that a department's log is the same in every
+// run.
 func (im Importer) ImportYear(ctx context.Context, t *terminal.Terminal, year sample.Year) (sessions int, err error) {
 	initiatives := year.Make()
 	for _, initiative := range initiatives {
@@ -30,10 +32,9 @@ func (im Importer) ImportYear(ctx context.Context, t *terminal.Terminal, year sa
 
 	advance := t.ShowProgress("recording", sessions)
 	departments := groupBy(initiatives, func(i sample.Initiative) string { return i.Workspace })
-	// No department has to be recorded before the others.
-	isPrerequisite := func(sample.Initiative) bool { return false }
+	noPrerequisites := func(sample.Initiative) bool { return false } // departments do not depend on each other
 
-	return sessions, recordGroups(ctx, departments, isPrerequisite, func(ctx context.Context, i sample.Initiative) error {
+	return sessions, recordGroups(ctx, departments, noPrerequisites, func(ctx context.Context, i sample.Initiative) error {
 		return im.importInitiative(ctx, i, advance)
 	})
 }
@@ -42,7 +43,8 @@ func (im Importer) ImportYear(ctx context.Context, t *terminal.Terminal, year sa
 // each meeting.
 func (im Importer) importInitiative(ctx context.Context, initiative sample.Initiative, advance func()) error {
 	for _, meeting := range initiative.Meetings {
-		// A minutes file cannot express that an item was proposed before the session.
+		// Agenda items that were proposed ahead of the meeting are recorded separately, because a minutes file has no
+		// field for that.
 		if err := im.recordProposals(ctx, initiative, meeting.Ahead); err != nil {
 			return err
 		}
@@ -57,8 +59,7 @@ func (im Importer) importInitiative(ctx context.Context, initiative sample.Initi
 			return err
 		}
 
-		// Weave inserts further commands that a minutes file cannot express.
-		im.addSteps = meeting.Weave
+		im.addSteps = meeting.Weave // inserts the meeting's other events that the file format lacks
 		if _, err := im.importWithRetry(ctx, file, PermitAll); err != nil {
 			return err
 		}
@@ -82,13 +83,14 @@ func (im Importer) recordProposals(
 		request.Refs = append(request.Refs, proposal.By)
 	}
 
-	enrolled, err := bus.Call(ctx, im.Conn, peoplecall.Enrol, request)
+	enrolled, err := bus.Call(ctx, im.Conn, peoplecall.Enrol, request) // returns the proposers' pseudonyms
 	if err != nil {
 		return err
 	}
 
 	batch := &commandv1.CommandBatch{}
-	add := func(at time.Time, command *commandv1.Command) {
+	add := func(at time.Time, body proto.Message) {
+		command := commandv1.NewCommand(body)
 		command.Id = uuid.Must(uuid.NewV7()).String()
 		command.OccurredAt = timestamppb.New(at)
 		command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT}
@@ -97,16 +99,14 @@ func (im Importer) recordProposals(
 
 	for i, proposal := range proposals {
 		item := initiative.ID + ":" + proposal.Item
-		add(proposal.Proposed, &commandv1.Command{Of: &commandv1.Command_ProposeItem{ProposeItem: &commandv1.ProposeItem{
+		add(proposal.Proposed, &commandv1.ProposeItem{
 			Workspace: workspace, Item: item, Title: ClearText(proposal.Title), ProposedBy: enrolled.Participants[i],
-		}}})
+		})
 
 		if proposal.Refused {
-			refuse := &commandv1.RefuseItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)}
-			add(proposal.Decided, &commandv1.Command{Of: &commandv1.Command_RefuseItem{RefuseItem: refuse}})
+			add(proposal.Decided, &commandv1.RefuseItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)})
 		} else {
-			admit := &commandv1.AdmitItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)}
-			add(proposal.Decided, &commandv1.Command{Of: &commandv1.Command_AdmitItem{AdmitItem: admit}})
+			add(proposal.Decided, &commandv1.AdmitItem{Workspace: workspace, Item: item, Reason: ClearText(proposal.Reason)})
 		}
 	}
 
