@@ -46,8 +46,9 @@ func ReadPrivate(name string) (string, error) {
 // ReadLogin reads a user name from the first line of a file and a password from the second. The file must not be
 // readable by other users.
 func ReadLogin(name string) (user, password string, err error) {
-	lines, err := ReadPrivate(name)
-	user, password, _ = strings.Cut(strings.TrimRight(strings.ReplaceAll(lines, "\r\n", "\n"), "\n"), "\n")
+	content, err := ReadPrivate(name)
+	content = strings.ReplaceAll(content, "\r\n", "\n")
+	user, password, _ = strings.Cut(strings.TrimRight(content, "\n"), "\n")
 	return user, password, err
 }
 
@@ -86,11 +87,11 @@ func RequireDataFolder(dir string) error {
 	return nil
 }
 
-// InheritOwner changes the owner of folder and everything in it to the owner of the path reference. This lets the
-// service's user read files that a command wrote as root. It does nothing unless the process runs as root.
-func InheritOwner(folder, reference string) error {
-	uid := datadir.Owner(reference)
-	if os.Geteuid() != 0 || uid <= 0 {
+// InheritOwner gives folder and everything in it the same owner as referencePath. This lets the service's user read
+// files that a command wrote as root. It does nothing unless the process runs as root.
+func InheritOwner(folder, referencePath string) error {
+	uid := datadir.Owner(referencePath)
+	if os.Geteuid() != 0 || uid <= 0 { // uid <= 0: the owner is root or unknown
 		return nil
 	}
 

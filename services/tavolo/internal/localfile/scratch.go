@@ -15,7 +15,8 @@ import (
 // Scratch is a temporary folder that is removed even if this process is killed. A helper process waits until this
 // process ends and then removes the folder. If both are killed, the next NewScratch with the same prefix removes it.
 type Scratch struct {
-	// Dir is the path to use. NewScratch creates only its parent folder, which is private.
+	// Dir is the path at which the caller can store its data. It does not exist yet: NewScratch creates only its parent
+	// folder, which is private.
 	Dir string
 
 	// root is the parent of Dir. It stays locked with flock while this process runs.
@@ -46,26 +47,30 @@ func NewScratch(parent, prefix string) (*Scratch, error) {
 		return nil, terminal.Refuse("cli/file-unwritable", "file", dir, "reason", terminal.FileErrorReason(err))
 	}
 
-	_ = os.WriteFile(filepath.Join(dir, markerFile), nil, 0o600) // on failure, the remover still cleans up
+	_ = os.WriteFile(filepath.Join(dir, markerFile), nil, 0o600) // the folder is removed on exit even without the marker
 
-	// The remover runs in its own session, so that Ctrl-C and signals to the process group do not kill it. On a machine
-	// without /bin/sh it does not start.
+	s.startRemover(dir)
+	return s, nil
+}
+
+// startRemover starts a shell that deletes dir as soon as its standard input closes, at the latest when this process
+// ends. If the shell cannot start, for example because /bin/sh is missing, s.remover stays nil.
+func (s *Scratch) startRemover(dir string) {
 	remover := exec.Command("/bin/sh", "-c", `read -r _; rm -rf -- "$1"`, "sh", dir)
+	// In its own session, the shell survives Ctrl-C and signals to the process group.
 	remover.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if stdin, err := remover.StdinPipe(); err == nil && remover.Start() == nil {
 		s.remover, s.removerStdin = remover, stdin
 	}
-
-	return s, nil
 }
 
 // Remove removes the folder with its content.
 func (s *Scratch) Remove() {
-	_ = os.RemoveAll(s.root.Name()) // the remover tries again
+	_ = os.RemoveAll(s.root.Name()) // on failure, the helper process s.remover tries again
 	_ = s.root.Close()
 
 	if s.remover != nil {
-		_ = s.removerStdin.Close()
+		_ = s.removerStdin.Close() // makes the helper delete the folder and exit
 		_ = s.remover.Wait()
 	}
 }
@@ -95,7 +100,7 @@ func removeAbandoned(parent, prefix string) {
 			continue
 		}
 
-		if folder, err := lockFolder(dir); err == nil {
+		if folder, err := lockFolder(dir); err == nil { // a running process would still hold the lock
 			_ = os.RemoveAll(dir)
 			_ = folder.Close()
 		}
