@@ -18,18 +18,19 @@ const alertRepeatInterval = 7 * 24 * time.Hour
 // problem.
 type alertLog map[string]time.Time
 
-// due returns the problems that should be e-mailed now, and the log to store once they have been sent. Solved problems
-// are dropped from the log, so a problem that comes back is reported at once.
+// due returns the problems that should be e-mailed now. It also returns the updated log, which the caller stores after
+// sending them. The updated log omits solved problems, so that a problem that comes back is reported at once.
 func (l alertLog) due(state upkeep.State) (problems []upkeep.Matter, updated alertLog) {
 	updated = alertLog{}
-	for _, problem := range state.Todo() {
+	for _, problem := range state.Todo() { // the failed health checks
 		check := problem.Of  // the name of the check that found the problem
 		if check == "mail" { // e-mail is broken, so an alert about it could not be sent
 			continue
 		}
 
-		updated[check] = l[check]
-		if state.At.Sub(l[check]) >= alertRepeatInterval {
+		lastSent := l[check] // zero for a new problem
+		updated[check] = lastSent
+		if state.At.Sub(lastSent) >= alertRepeatInterval {
 			problems = append(problems, problem)
 			updated[check] = state.At
 		}
@@ -60,11 +61,11 @@ func parseAlertLog(text string) alertLog {
 	return log
 }
 
-// SendAlerts e-mails the operator the new problems on the status page, such as a failed backup or a nearly full disk.
-// If sending fails, the next call tries again.
+// SendAlerts e-mails the operator about problems such as a failed backup or a nearly full disk. It skips problems that
+// were reported recently. If sending fails, the next call tries again.
 func (m *Monitor) SendAlerts(recipient, publicURL string) {
-	stored := sentAlerts.read(m.Dir)
-	problems, updated := parseAlertLog(stored).due(m.State())
+	storedLog := sentAlerts.read(m.Dir)
+	problems, updatedLog := parseAlertLog(storedLog).due(m.State())
 
 	if len(problems) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -77,7 +78,7 @@ func (m *Monitor) SendAlerts(recipient, publicURL string) {
 		}
 	}
 
-	if text := updated.String(); strings.TrimSpace(text) != stored {
+	if text := updatedLog.String(); strings.TrimSpace(text) != storedLog {
 		if err := sentAlerts.write(m.Dir, text); err != nil {
 			m.Logger.Warn("serve: failed to store which alerts were sent; they may be sent again", "error", err)
 		}

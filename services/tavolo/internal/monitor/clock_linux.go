@@ -9,11 +9,11 @@ import (
 // ClockIsSynchronized reports whether a time service such as NTP is synchronizing the system clock. It is false after
 // the clock was set by hand.
 func ClockIsSynchronized() bool {
-	const unsynchronizedError = 16_000_000 // microseconds; timedatectl uses the same limit
+	const errorLimitMicroseconds = 16_000_000 // timedatectl treats a clock with this estimated error as unsynchronized
 
-	var state unix.Timex // without modes the call only reads
+	var state unix.Timex // Modes is 0, so Adjtimex only reads the clock's state
 	_, err := unix.Adjtimex(&state)
-	return err == nil && state.Maxerror < unsynchronizedError
+	return err == nil && state.Maxerror < errorLimitMicroseconds
 }
 
 // Uptime returns the time since boot, which changes of the system clock do not affect. Unlike Go's monotonic clock, it

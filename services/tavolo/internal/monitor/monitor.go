@@ -24,7 +24,7 @@ import (
 	"tavolo/services/people"
 )
 
-// clusterTimeout limits how long the status page waits for the state of the standby, and of the cluster.
+// clusterTimeout limits each request for the state of the standby machine or of the NATS cluster.
 const clusterTimeout = time.Second
 
 // Monitor collects the state of one machine.
@@ -50,11 +50,11 @@ func (m *Monitor) State() upkeep.State {
 		BackupSkipped: SkippedBackup.ReadTime(m.Dir),
 		ClockJumped:   !IgnoredClockJump.ReadTime(m.Dir).IsZero(),
 		Moved:         upkeep.Move{From: settings.FormerURL, At: settings.MovedAt},
-		Drill:         LastDrill.ReadTime(m.Dir),
+		Drill:         LastDrill.ReadTime(m.Dir), // the last test restore
 		Certificate:   m.CertificateExpiry,
 		SingleCopy:    m.noReplicas.Load(),
 		Mail:          upkeep.Mail{Set: m.Mail != nil},
-		Witness:       m.witnessState(),
+		Witness:       m.witnessState(), // checkpoints of other departments' logs that are stored here
 	}
 
 	if m.Cluster != nil {
@@ -62,7 +62,7 @@ func (m *Monitor) State() upkeep.State {
 		state.ServerAway = !m.allServersAvailable()
 	}
 
-	// The key file keeps the time of the first start, which gives the installation's age.
+	// The key file is written at the first start, so its modification time gives the installation's age.
 	if info, err := os.Stat(filepath.Join(m.Dir, datadir.KEKFile)); err == nil {
 		state.Since = info.ModTime()
 	}
@@ -71,8 +71,7 @@ func (m *Monitor) State() upkeep.State {
 		state.Disk.Low = m.Disk.CheckLow()
 		if free, total, err := datadir.DiskUsage(m.Dir); err == nil {
 			state.Disk.Free, state.Disk.Whole = free, total
-			// Predict how long the free space will last, from its daily history.
-			state.Disk.Lasts = upkeep.ReadRooms(freeSpaceHistory.read(m.Dir)).Lasts(state.At, free)
+			state.Disk.Lasts = m.readFreeSpaceHistory().Lasts(state.At, free) // the predicted time until the disk is full
 		}
 	}
 
@@ -86,8 +85,8 @@ func (m *Monitor) State() upkeep.State {
 	return state
 }
 
-// standbyState asks the leading machine whether its standby has a complete copy of the data. It returns the zero value
-// if no one answers, because there is no standby or no machine is leading.
+// standbyState asks the leader whether the standby machine has a complete copy of the data. It returns the zero value
+// if the request fails, for example because there is no standby or no leader.
 func (m *Monitor) standbyState() upkeep.Standby {
 	ctx, cancel := context.WithTimeout(context.Background(), clusterTimeout)
 	defer cancel()
@@ -107,22 +106,22 @@ func (m *Monitor) allServersAvailable() bool {
 	return bus.ClusterComplete(ctx, m.Cluster)
 }
 
-// witnessState summarizes the signed checkpoints that this machine stores as a witness for other departments. Kept
-// counts their event logs, and Broken counts the logs that contradict an earlier checkpoint. Oldest is the time of the
-// least recently updated log's newest checkpoint.
+// witnessState summarizes the signed checkpoints that other departments have deposited on this machine. This machine
+// acts as their witness: the checkpoints reveal if a department later rewrites its event log.
 func (m *Monitor) witnessState() (summary upkeep.Witness) {
-	records, err := history.ReadKept(filepath.Join(m.Dir, datadir.WitnessFolder))
+	witnessedLogs, err := history.ReadKept(filepath.Join(m.Dir, datadir.WitnessFolder))
 	if err != nil {
 		m.Logger.Warn("serve: failed to read the checkpoints stored for other departments", "error", err)
 	}
 
-	summary.Kept = len(records)
-	for _, record := range records {
-		if record.Other != "" { // a contradicting history was received
+	summary.Kept = len(witnessedLogs)
+	for _, log := range witnessedLogs {
+		if wasRewritten := log.Other != ""; wasRewritten {
 			summary.Broken++
 		}
-		if summary.Oldest.IsZero() || record.Newest.At.Before(summary.Oldest) {
-			summary.Oldest = record.Newest.At
+		lastCheckpointAt := log.Newest.At
+		if summary.Oldest.IsZero() || lastCheckpointAt.Before(summary.Oldest) {
+			summary.Oldest = lastCheckpointAt // of the log that was updated least recently
 		}
 	}
 
@@ -134,8 +133,8 @@ func deliveryState(deliveries people.Deliveries) upkeep.Mail {
 	return upkeep.Mail{Set: true, Sent: deliveries.Sent, Failed: deliveries.Failed, Answer: deliveries.RejectionCodes}
 }
 
-// CheckReplicas checks whether the cluster stores the event log on only one server, and saves the result for State. If
-// the check fails, State reports no problem, because the ledger already reports an unreachable server.
+// CheckReplicas checks whether the cluster stores the event log on only one server, and saves the result for State. A
+// failed check counts as no problem, because the ledger service already reports an unreachable server.
 func (m *Monitor) CheckReplicas(connect func(user string) (*nats.Conn, error)) {
 	single, err := lacksReplicas(connect)
 	m.noReplicas.Store(err == nil && single)
@@ -168,11 +167,16 @@ func (m *Monitor) RecordFreeSpace() {
 		return
 	}
 
-	if days, added := upkeep.ReadRooms(freeSpaceHistory.read(m.Dir)).With(time.Now(), free); added {
-		if err := freeSpaceHistory.write(m.Dir, days.String()); err != nil {
+	if extended, isFirstToday := m.readFreeSpaceHistory().With(time.Now(), free); isFirstToday {
+		if err := freeSpaceHistory.write(m.Dir, extended.String()); err != nil {
 			m.Logger.Debug("serve: failed to write the history of free disk space", "error", err)
 		}
 	}
+}
+
+// readFreeSpaceHistory returns the stored daily measurements of free disk space.
+func (m *Monitor) readFreeSpaceHistory() upkeep.Rooms {
+	return upkeep.ReadRooms(freeSpaceHistory.read(m.Dir))
 }
 
 // CertificateExpiry returns when the TLS certificate in a file expires, or zero without one.

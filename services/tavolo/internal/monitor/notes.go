@@ -27,7 +27,8 @@ const (
 
 	// SkippedBackup holds when a backup was last skipped because this machine was the standby.
 	SkippedBackup StatusFile = "backup-skipped"
-	// IgnoredClockJump holds the time to which the system clock jumped, for as long as the server ignores that jump.
+	// IgnoredClockJump exists while the server ignores a jump of the system clock. It holds the time that the clock
+	// jumped to.
 	IgnoredClockJump StatusFile = "clock-jump"
 	// SettingsFile holds the Settings, as JSON.
 	SettingsFile StatusFile = "settings"

@@ -33,10 +33,12 @@ func ReadSettings(dataDir string) (settings Settings) {
 // Write stores the settings in a data folder.
 func (s Settings) Write(dataDir string) error { return SettingsFile.writeJSON(dataDir, s) }
 
-// WithURLHistory returns s with UsedURL, FormerURL and MovedAt derived from the settings of the previous run. It also
-// reports whether the public host name has changed, because browsers bind cookies and passkeys to the host name.
+// WithURLHistory compares the public URL in s with that of the previous run, and returns s with the history of its URLs
+// filled in. moved reports whether the server has a new host name. That matters because browsers bind cookies and
+// passkeys to the host name.
 func (s Settings) WithURLHistory(previous Settings, now time.Time) (_ Settings, moved bool) {
-	s.UsedURL, s.FormerURL, s.MovedAt = s.PublicURL, previous.FormerURL, previous.MovedAt
+	s.UsedURL = s.PublicURL // the most recent non-empty URL
+	s.FormerURL, s.MovedAt = previous.FormerURL, previous.MovedAt
 
 	switch host := hostname(s.PublicURL); {
 	case host == "": // no public URL in this run
@@ -44,7 +46,8 @@ func (s Settings) WithURLHistory(previous Settings, now time.Time) (_ Settings, 
 	case host == hostname(previous.FormerURL): // changed back to the former host name
 		s.FormerURL, s.MovedAt = "", time.Time{}
 	case previous.UsedURL != "" && host != hostname(previous.UsedURL):
-		s.FormerURL, s.MovedAt, moved = previous.UsedURL, now, true
+		s.FormerURL, s.MovedAt = previous.UsedURL, now
+		moved = true
 	}
 
 	return s, moved
@@ -60,9 +63,8 @@ func hostname(address string) string {
 
 // BackupFolders are the destinations of the last backup of a data folder.
 type BackupFolders struct {
-	// Record is the folder of the data backup, and Keys is the folder of the key backup.
-	Record string `json:"record"`
-	Keys   string `json:"keys"`
+	Record string `json:"record"` // the folder of the data backup
+	Keys   string `json:"keys"`   // the folder of the key backup
 }
 
 // ReadBackupFolders returns the backup destinations stored in a data folder, or the zero value if there are none.
