@@ -22,8 +22,8 @@ import (
 const defaultPort = 4222
 
 var (
-	serverName = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
-	hostName   = regexp.MustCompile(`^[\w.:-]+$`) // or an IP address
+	serverNamePattern = regexp.MustCompile(`^[a-z0-9-]{1,32}$`)
+	hostPattern       = regexp.MustCompile(`^[\w.:-]+$`) // a host name or an IP address
 )
 
 // parseServers parses the values of --node, such as n1=10.0.0.1 or n1=nats.example.it:4223. A cluster needs three or
@@ -43,8 +43,8 @@ func parseServers(options []string) (servers []bus.ClusterServer, err error) {
 			server.Port, portErr = strconv.Atoi(port)
 		}
 
-		validAddress := portErr == nil && hostName.MatchString(server.Host)
-		if !validAddress || !serverName.MatchString(name) || seen[name] {
+		validAddress := portErr == nil && hostPattern.MatchString(server.Host)
+		if !validAddress || !serverNamePattern.MatchString(name) || seen[name] {
 			return nil, terminal.Refuse("cli/cluster-node-invalid", "value", strconv.Quote(option))
 		}
 
@@ -56,15 +56,16 @@ func parseServers(options []string) (servers []bus.ClusterServer, err error) {
 }
 
 // WriteCluster writes the configuration of a NATS cluster into dir: one folder per server, and the secrets for Tavolo's
-// services. It then prints the commands that start them. It fails if separateReaders is set, because a cluster cannot
-// have a separate server for feed readers.
+// services. It then prints the commands that start them. separateReaders requests an extra NATS server for feed
+// readers; a cluster does not support that, so it is an error.
 func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateReaders bool) error {
 	secrets, err := newSecrets(dir, len(nodes))
 	if err != nil {
 		return err
 	}
 
-	if separateReaders || localfile.Exists(filepath.Join(dir, secretsFile)) {
+	alreadyConfigured := localfile.Exists(filepath.Join(dir, secretsFile))
+	if separateReaders || alreadyConfigured {
 		return terminal.Refuse("cli/cluster-needs-new-folder")
 	}
 
@@ -91,34 +92,35 @@ func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateRead
 	return t.Say("cli/cluster-start-services", "urls", strings.Join(urls, ","), "file", filepath.Join(dir, secretsFile))
 }
 
-// writeClusterFiles writes a folder with configuration and certificates for each NATS server, the secrets file, and the
-// standby's key. installedAt is the folder from which each server will load its certificates; if it is empty, the
-// server's folder in dir is used.
-func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[string]string, installedAt string) error {
+// writeClusterFiles writes into dir a folder with configuration and certificates for each NATS server. It also writes
+// the secrets file and the standby machine's key. installDir is where the servers will find their certificates at run
+// time; empty means each server's folder in dir.
+func writeClusterFiles(dir string, servers []bus.ClusterServer, secrets map[string]string, installDir string) error {
 	var hosts []string
 	for _, server := range servers {
 		hosts = append(hosts, server.Host)
 	}
 
-	authority, certificates, err := bus.NewCertificates(hosts)
+	caCert, certificates, err := bus.NewCertificates(hosts)
 	if err != nil {
 		return err
 	}
-	secrets[bus.CA] = string(authority)
+	secrets[bus.CA] = string(caCert)
 
 	for i, server := range servers {
 		folder := filepath.Join(dir, server.Name)
 		var config bytes.Buffer
-		if err := bus.WriteClusterConfig(&config, secrets, servers, i, cmp.Or(installedAt, folder)); err != nil {
+		if err := bus.WriteClusterConfig(&config, secrets, servers, i, cmp.Or(installDir, folder)); err != nil {
 			return err
 		}
 		if err := os.MkdirAll(folder, 0o700); err != nil {
 			return err
 		}
 
-		for name, data := range map[string][]byte{
-			configFile: config.Bytes(), "cert.pem": certificates[i].Cert, "key.pem": certificates[i].Key, "ca.pem": authority,
-		} {
+		files := map[string][]byte{
+			configFile: config.Bytes(), "cert.pem": certificates[i].Cert, "key.pem": certificates[i].Key, "ca.pem": caCert,
+		}
+		for name, data := range files {
 			if err := os.WriteFile(filepath.Join(folder, name), data, 0o600); err != nil {
 				return err
 			}
@@ -141,14 +143,14 @@ func RaiseReplicas(ctx context.Context, t *terminal.Terminal, dir, url string, r
 		return err
 	}
 
-	if secrets[bus.Keeper] == "" {
+	if secrets[bus.Keeper] == "" { // older files lack this NATS user, which may change replica counts
 		return terminal.Refuse("cli/secrets-outdated", "file", path)
 	}
 
 	dial := func(user string) (*nats.Conn, error) {
 		return bus.DialCluster(url, user, secrets[user], secrets[bus.CA])
 	}
-	logs, err := bus.RaiseReplicas(ctx, dial, replicas)
+	streamCount, err := bus.RaiseReplicas(ctx, dial, replicas)
 	if err != nil {
 		return err
 	}
@@ -159,5 +161,5 @@ func RaiseReplicas(ctx context.Context, t *terminal.Terminal, dir, url string, r
 	}
 
 	return t.Say("cli/replicas-raised",
-		"workspaces", terminal.Count("cli/n-workspaces", logs), "replicas", replicas, "file", path)
+		"workspaces", terminal.Count("cli/n-workspaces", streamCount), "replicas", replicas, "file", path)
 }

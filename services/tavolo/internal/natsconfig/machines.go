@@ -27,14 +27,13 @@ const (
 const (
 	// natsFolder is the folder on a cluster machine that holds the configuration of its NATS server.
 	natsFolder = "/etc/tavolo/nats"
-	// gatewayPort and standbyPort are where the two machines that run Tavolo's services listen for HTTP requests and
-	// for each other.
+	// gatewayPort accepts HTTP requests. standbyPort carries the replication between the leader and the standby.
 	gatewayPort, standbyPort = "8420", "8430"
 )
 
-// secretsByFile lists the entries of each secrets file on a cluster machine. front.yaml is for the process with the
-// gateway and the ledger, and single.yaml is for the other services. Neither gets the passwords that can reconfigure
-// streams.
+// secretsByFile maps each secrets file of a cluster machine to the names of the secrets in it. front.yaml is for the
+// process that runs the gateway and the ledger, and single.yaml is for the other services. No file gets the passwords
+// that can reconfigure streams.
 var secretsByFile = map[string][]string{
 	"front.yaml": {bus.Gateway, bus.Operator, bus.Ledger, bus.Replicas, bus.CA, OperatorToken, SigningKey},
 	"single.yaml": {
@@ -46,7 +45,7 @@ var secretsByFile = map[string][]string{
 //go:embed machine/*
 var machineFiles embed.FS
 
-// Machines describes a cluster. Every machine runs a NATS server, and the first two also the services.
+// Machines describes a cluster. Every machine runs a NATS server. The first two machines also run Tavolo's services.
 type Machines struct {
 	Dir       string   // gets a folder for each machine; must be empty or missing
 	Nodes     []string // the NATS servers, each as name=host or name=host:port
@@ -60,11 +59,11 @@ type Machines struct {
 type machine struct {
 	Name, PublicURL, PublicHost string
 	// The remaining fields are empty on a machine without services.
-	NATS string // URLs of all NATS servers, this machine's first
-	// Gateway is the host:port of this machine's gateway. Standby and PeerStandby are where this machine and the other
-	// one listen for replication.
-	Gateway, Standby, PeerStandby string
-	Gateways                      []string // host:port of the gateways on both machines
+	NATS        string   // URLs of all NATS servers, this machine's first
+	Gateway     string   // host:port of this machine's gateway
+	Standby     string   // host:port at which this machine listens for replication
+	PeerStandby string   // host:port at which the other machine listens for replication
+	Gateways    []string // host:port of the gateways on both machines
 }
 
 // Write writes one installation folder for each machine, and prints how to install them.
@@ -73,13 +72,12 @@ func (m Machines) Write(t *terminal.Terminal) error {
 	if err != nil {
 		return err
 	}
-	if servers[0].Host == servers[1].Host {
+	if servers[0].Host == servers[1].Host { // these two run Tavolo's services, as leader and standby
 		return terminal.Refuse("cli/cluster-same-host")
 	}
 
 	publicURL, err := url.Parse(m.PublicURL)
-	isHTTP := err == nil && publicURL.Hostname() != "" && (publicURL.Scheme == "https" || publicURL.Scheme == "http")
-	if !isHTTP || strings.TrimRight(m.PublicURL, "/") != publicURL.Scheme+"://"+publicURL.Host {
+	if err != nil || !isHTTPOrigin(m.PublicURL, publicURL) {
 		return terminal.Refuse("cli/cluster-url-invalid")
 	}
 	if entries, _ := os.ReadDir(m.Dir); len(entries) > 0 {
@@ -101,6 +99,13 @@ func (m Machines) Write(t *terminal.Terminal) error {
 	return t.Say("cli/cluster-next-steps", "first", servers[0].Host, "second", servers[1].Host, "folder", m.Dir)
 }
 
+// isHTTPOrigin reports whether a URL has the form http(s)://host[:port]. Trailing slashes are allowed.
+func isHTTPOrigin(raw string, parsed *url.URL) bool {
+	isHTTP := parsed.Scheme == "https" || parsed.Scheme == "http"
+	origin := parsed.Scheme + "://" + parsed.Host
+	return isHTTP && parsed.Hostname() != "" && strings.TrimRight(raw, "/") == origin
+}
+
 // writeSharedFiles writes the secrets, the standby's key and the files of the NATS servers, and returns the secrets.
 func (m Machines) writeSharedFiles(servers []bus.ClusterServer) (map[string]string, error) {
 	secrets, err := newSecrets(m.Dir, len(servers))
@@ -108,7 +113,8 @@ func (m Machines) writeSharedFiles(servers []bus.ClusterServer) (map[string]stri
 		return nil, err
 	}
 
-	secrets[OperatorToken], secrets[SigningKey] = rand.Text()+rand.Text(), m.SigningKey
+	secrets[OperatorToken] = rand.Text() + rand.Text()
+	secrets[SigningKey] = m.SigningKey
 	if m.SigningKey == "" {
 		if secrets[SigningKey], err = history.NewKey(); err != nil {
 			return nil, err
@@ -128,7 +134,8 @@ func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL)
 	}
 
 	var urls []string
-	for _, server := range slices.Concat(servers[index:], servers[:index]) {
+	ownServerFirst := slices.Concat(servers[index:], servers[:index])
+	for _, server := range ownServerFirst {
 		urls = append(urls, "tls://"+server.Address())
 	}
 	data.NATS = strings.Join(urls, ",")
@@ -138,7 +145,8 @@ func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL)
 	}
 	data.Gateway = data.Gateways[index]
 	data.Standby = net.JoinHostPort(servers[index].Host, standbyPort)
-	data.PeerStandby = net.JoinHostPort(servers[1-index].Host, standbyPort)
+	peer := servers[1-index] // the other of the first two machines
+	data.PeerStandby = net.JoinHostPort(peer.Host, standbyPort)
 
 	return data
 }
@@ -147,7 +155,7 @@ func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL)
 func (m Machines) writeMachine(data machine, secrets map[string]string) error {
 	folder := filepath.Join(m.Dir, data.Name)
 	names := []string{"install.sh", "tavolo-nats.service"}
-	if data.Gateway != "" {
+	if runsServices := data.Gateway != ""; runsServices {
 		names = append(names, "machine.env", "tavolo-single.service", "tavolo.conf", "tavolo-backup.conf", "haproxy.cfg")
 		if err := m.writeServiceSecrets(folder, secrets); err != nil {
 			return err
@@ -161,9 +169,9 @@ func (m Machines) writeMachine(data machine, secrets map[string]string) error {
 
 	for _, name := range names {
 		var text bytes.Buffer
-		err := errors.Join(
-			templates.ExecuteTemplate(&text, name, data), os.WriteFile(filepath.Join(folder, name), text.Bytes(), 0o600))
-		if err != nil {
+		renderErr := templates.ExecuteTemplate(&text, name, data)
+		writeErr := os.WriteFile(filepath.Join(folder, name), text.Bytes(), 0o600)
+		if err := errors.Join(renderErr, writeErr); err != nil {
 			return err
 		}
 	}

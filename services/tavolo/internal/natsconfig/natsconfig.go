@@ -50,8 +50,8 @@ func ReadSecrets(name string) (map[string]string, error) {
 	return secrets, nil
 }
 
-// newSecrets creates dir, and returns a random password for each service's NATS user. The result also contains the
-// issuer key, and the number of replicas if it is above 1.
+// newSecrets creates dir and returns the entries of a new secrets file: a random password for each service's NATS user,
+// the issuer key that authorizes feed readers, and the number of replicas if it is above 1.
 func newSecrets(dir string, replicas int) (secrets map[string]string, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func WriteServer(t *terminal.Terminal, dir string, replicas int, separateReaders
 		if err := writeConfig(readersPath, secrets, bus.WriteReadersConfig); err != nil {
 			return err
 		}
-		delete(secrets, bus.Issuer) // the first server admits no feed readers
+		delete(secrets, bus.Issuer) // without the issuer key, the main server admits no feed readers
 	}
 
 	configPath := filepath.Join(dir, configFile)
