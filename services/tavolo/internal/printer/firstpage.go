@@ -21,9 +21,9 @@ import (
 
 // SummaryPage prints the first page of the participation report as plain text.
 type SummaryPage struct {
-	Queries   export.HeadlineAsker
-	Server    string // address of the server, for the link to the whole report
-	Workspace string // empty means all workspaces that the caller may read
+	Queries   export.HeadlineAsker // the API queries that supply the page's data
+	Server    string               // address of the server, for the link to the whole report
+	Workspace string               // empty means all workspaces that the caller may read
 	Period    *apiv1.EvidencePeriod
 	// From, To, AsOf and KnownAt repeat the times in Period, formatted for the link to the full report. Each may be
 	// empty.
@@ -32,14 +32,15 @@ type SummaryPage struct {
 
 // Print prints the report's summary page, followed by the URL of the full report.
 func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
-	ledger, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{Workspace: p.Workspace, Period: p.Period})
+	overview, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{Workspace: p.Workspace, Period: p.Period})
 	if err != nil {
 		return err
 	}
 
-	p.Period.AsOf, p.Period.CaughtUp = ledger.AsOf, false // so that all queries see the same instant
+	// Pin the remaining queries to the instant of this response. They need not wait for the read models to catch up.
+	p.Period.AsOf, p.Period.CaughtUp = overview.AsOf, false
 	input := report.Input{
-		From: p.From, To: p.To, Who: ledger.Who, Rules: ledger.Rules, AsOf: ledger.AsOf, KnownAt: ledger.KnownAt,
+		From: p.From, To: p.To, Who: overview.Who, Rules: overview.Rules, AsOf: overview.AsOf, KnownAt: overview.KnownAt,
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 	}
 
@@ -51,11 +52,11 @@ func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
 
 	var page doc.Document
 	path := "/report"
-	// ledger.Received lists the departments whose figures come from other servers.
-	hasOneDepartment := len(ledger.Rows) == 1 && len(ledger.Received) == 0 && len(p.Period.Regions) == 0
+	remoteDepartments := overview.Received // their figures come from other servers
+	hasOneDepartment := len(overview.Rows) == 1 && len(remoteDepartments) == 0 && len(p.Period.Regions) == 0
 	if p.Workspace != "" || hasOneDepartment {
-		if len(ledger.Rows) > 0 {
-			input.Department = ledger.Rows[0]
+		if len(overview.Rows) > 0 {
+			input.Department = overview.Rows[0]
 		}
 		workspace := cmp.Or(p.Workspace, input.Department.GetKey())
 		path = "/w/" + url.PathEscape(workspace) + path
@@ -102,14 +103,14 @@ func (p SummaryPage) departmentPage(
 		return page, err
 	}
 
+	// Table 3 compares the department with the national survey. Regional means that it covers only part of the country.
 	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
 	if err != nil {
 		return page, err
 	}
 
-	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{
-		AsOf: export.PlacedAt(period, period.AsOf.AsTime()), KnownAt: period.KnownAt,
-	})
+	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // a department's region can change over time
+	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt})
 	if err != nil {
 		return page, err
 	}
@@ -135,11 +136,12 @@ func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (pag
 		return page, err
 	}
 	if len(totals.Rows) > 0 {
-		input.Department = totals.Rows[0]
+		input.Department = totals.Rows[0] // the page shows the whole territory in place of a department
 	}
 
-	// Include the departments of other servers only if totals included them too.
-	period.OtherMachines = totals.ReceivedLeftOut == 0
+	// Table 3 is the comparison with the national survey. It must count the same departments as the totals.
+	totalsIncludeOtherServers := totals.ReceivedLeftOut == 0
+	period.OtherMachines = totalsIncludeOtherServers
 	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Period: period, Regional: len(period.Regions) > 0})
 	if err != nil {
 		return page, err
@@ -170,7 +172,7 @@ func territoryName(regions []string) string {
 	}
 
 	if len(regions) == 0 {
-		return placeName("", "")
+		return placeName("", "") // the empty code stands for the whole country
 	}
 
 	var names []string
@@ -191,7 +193,8 @@ func (p SummaryPage) queryString() string {
 		}
 	}
 
-	// With both times but no "figures" parameter, the server would calculate the figures as an older release did.
+	// Request the current calculation method. Otherwise the server would treat a link that has both asOf and knownAt as
+	// an old link, and calculate its figures as an older release did.
 	if p.AsOf != "" && p.KnownAt != "" {
 		values.Set("figures", files.CurrentFigures)
 	}
@@ -203,7 +206,7 @@ func (p SummaryPage) queryString() string {
 	if p.Period.Origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
 		values.Set("origin", p.Period.Origin.String())
 	}
-	if p.Period.Who == evidence.Broad {
+	if p.Period.Who == evidence.Broad { // the broad definition of service users; the strict one is the default
 		values.Set("who", evidence.Broad)
 	}
 

@@ -23,8 +23,8 @@ import (
 	"tavolo/services/views"
 )
 
-// WeightedPower writes the voting power indices (Banzhaf, Shapley and Coleman) of each voter in a weighted vote.
-// threshold is the total weight needed to pass; 0 means more than half.
+// WeightedPower writes the voting power indices of each voter in a weighted vote: Banzhaf's, Shapley's, and Coleman's
+// powers to prevent and to initiate action. threshold is the total weight needed to pass; 0 means more than half.
 func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) error {
 	var game power.Game
 	var total int64
@@ -49,8 +49,8 @@ func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) e
 		document := weightedPowerJSON{Threshold: threshold}
 		for i, index := range indices {
 			document.Seats = append(document.Seats, voterPowerJSON{
-				weights[i], index.Banzhaf.RatString(), normalised[i].RatString(),
-				index.Shapley.RatString(), index.Prevent().RatString(), index.Initiate().RatString(),
+				Weight: weights[i], Power: index.Banzhaf.RatString(), Normalised: normalised[i].RatString(),
+				Shapley: index.Shapley.RatString(), Prevent: index.Prevent().RatString(), Initiate: index.Initiate().RatString(),
 			})
 		}
 		return terminal.WriteJSON(w, document)
@@ -73,18 +73,18 @@ type weightedPowerJSON struct {
 	Seats     []voterPowerJSON `json:"seats"`
 }
 
-// voterPowerJSON holds the power indices of one voter, as exact fractions. Power is the Banzhaf index.
+// voterPowerJSON holds the power indices of one voter, as exact fractions.
 type voterPowerJSON struct {
 	Weight     int64  `json:"weight"`
-	Power      string `json:"power"`
-	Normalised string `json:"normalised"`
-	Shapley    string `json:"shapley"`
-	Prevent    string `json:"prevent"`
-	Initiate   string `json:"initiate"`
+	Power      string `json:"power"`      // the Banzhaf index
+	Normalised string `json:"normalised"` // the Banzhaf index, scaled so that all voters sum to 1
+	Shapley    string `json:"shapley"`    // the Shapley-Shubik index
+	Prevent    string `json:"prevent"`    // Coleman's power to block a proposal
+	Initiate   string `json:"initiate"`   // Coleman's power to make a proposal pass
 }
 
-// CharterPower writes, for each decision in a minutes file, the voting power that its voting rule (charter) gives each
-// voter.
+// CharterPower writes each voter's voting power in each decision of a minutes file. The power follows from the
+// decision's charter, which is its voting rule and electorate.
 func CharterPower(w io.Writer, fileName string, file *minutes.File, asJSON bool) error {
 	type decisionJSON struct {
 		Decision string          `json:"decision"`
@@ -99,24 +99,24 @@ func CharterPower(w io.Writer, fileName string, file *minutes.File, asJSON bool)
 		}
 		hasCharter = true
 
-		forecast, err := role.LookAhead(charter.Rule, charter.Electors)
+		votingPower, err := role.LookAhead(charter.Rule, charter.Electors)
 		var refusal *decider.Refusal
 		if errors.As(err, &refusal) {
 			line, column := file.Place(charter.Path)
-			return terminal.Refusal(
-				fmt.Sprintf("%s:%d:%d %s: %s", fileName, line, column, charter.Path, terminal.Explain(refusal)),
-			)
+			message := fmt.Sprintf("%s:%d:%d %s: %s", fileName, line, column, charter.Path, terminal.Explain(refusal))
+			return terminal.Refusal(message)
 		}
 		if err != nil {
 			return err
 		}
 
+		powerMessage := views.PowerMessage(votingPower)
 		if asJSON {
 			var data []byte
-			data, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(views.PowerMessage(forecast))
+			data, err = protojson.MarshalOptions{UseProtoNames: true}.Marshal(powerMessage)
 			decisions = append(decisions, decisionJSON{charter.Decision, data})
 		} else {
-			err = printPower(w, charter.Decision, views.PowerMessage(forecast))
+			err = printPower(w, charter.Decision, powerMessage)
 		}
 		if err != nil {
 			return err
@@ -140,19 +140,20 @@ func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) e
 
 	table := terminal.NewTable(w)
 	anyEstimated := false
-	for _, voter := range slices.Concat(response.Seats, response.Groups) {
-		share := fractionInPercent(voter.Power)
-		if voter.Estimated {
+	individualVoters := response.Seats
+	for _, party := range slices.Concat(individualVoters, response.Groups) {
+		share := fractionInPercent(party.Power)
+		if party.Estimated {
 			anyEstimated = true
 			share = "~ " + share
 		}
 
 		// PowerAmongBlocs is the power if each of the other stakeholder groups votes as a bloc.
 		amongBlocs := ""
-		if voter.PowerAmongBlocs != "" {
-			amongBlocs = terminal.Sentence("power/among-blocs", "power", fractionInPercent(voter.PowerAmongBlocs))
+		if party.PowerAmongBlocs != "" {
+			amongBlocs = terminal.Sentence("power/among-blocs", "power", fractionInPercent(party.PowerAmongBlocs))
 		}
-		printRow(table, "  "+voter.Who, voter.Power, share, amongBlocs)
+		printRow(table, "  "+party.Who, party.Power, share, amongBlocs)
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -171,9 +172,10 @@ func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) e
 	if len(response.Proposals) > 0 {
 		printSentence(w, "power/proposals")
 	}
-	for _, proposal := range response.Proposals {
-		_, _ = fmt.Fprintf(w, "  %s: %s\n", proposal.Kind, terminal.Sentence("power/proposal-"+proposal.Kind,
-			"hundred", outOfHundred(proposal.Power), "hundred_blocs", outOfHundred(proposal.PowerAmongBlocs)))
+	for _, ruleChange := range response.Proposals {
+		effect := terminal.Sentence("power/proposal-"+ruleChange.Kind,
+			"hundred", outOfHundred(ruleChange.Power), "hundred_blocs", outOfHundred(ruleChange.PowerAmongBlocs))
+		_, _ = fmt.Fprintf(w, "  %s: %s\n", ruleChange.Kind, effect)
 	}
 
 	_, err := fmt.Fprintln(w)
@@ -212,11 +214,11 @@ type Choice struct {
 	Method  string `json:"method"`
 	Options int    `json:"options"`
 	Voters  int    `json:"voters"`
-	Side    int    `json:"side"` // size of the bloc of voters whose power is computed
+	Side    int    `json:"side"` // the number of voters whose joint power is computed
 }
 
-// ChoicePower writes the voting power of a bloc of choice.Side voters in a vote among several options. If the exact
-// power is unavailable, it writes a Monte Carlo estimate.
+// ChoicePower writes the voting power of a bloc of voters in a vote among several options. If the exact power is
+// unavailable, it writes a Monte Carlo estimate.
 func ChoicePower(w io.Writer, choice Choice, asJSON bool) error {
 	rule := options.Rule{Method: choiceMethods[choice.Method], Options: choice.Options}
 	if rule.Method == options.Dots { // dot voting: one dot per option, at most half of them on a single option
@@ -225,14 +227,16 @@ func ChoicePower(w io.Writer, choice Choice, asJSON bool) error {
 	if err := rule.Validate(); err != nil {
 		return err
 	}
-	if choice.Side < 1 || choice.Voters < choice.Side {
+	blocSize := choice.Side
+	if blocSize < 1 || blocSize > choice.Voters {
 		return terminal.Refusal(terminal.Sentence("power/side"))
 	}
 
-	result := options.PowerOf(rule, choice.Voters, choice.Side, rand.New(rand.NewPCG(estimateSeed, 0)).Uint64)
-	key, fraction := "power/options-estimated", ""
+	random := rand.New(rand.NewPCG(estimateSeed, 0))
+	result := options.PowerOf(rule, choice.Voters, blocSize, random.Uint64)
+	messageKey, exactPower := "power/options-estimated", ""
 	if result.Exact != nil {
-		key, fraction = "power/options", result.Exact.RatString()
+		messageKey, exactPower = "power/options", result.Exact.RatString()
 	}
 
 	if asJSON {
@@ -241,10 +245,11 @@ func ChoicePower(w io.Writer, choice Choice, asJSON bool) error {
 			Power string  `json:"power,omitempty"`
 			Share float64 `json:"share"`
 			Error float64 `json:"standard_error,omitempty"`
-		}{choice, fraction, result.Share, result.Error})
+		}{choice, exactPower, result.Share, result.Error})
 	}
 
-	_, err := fmt.Fprintln(w, terminal.Sentence(key,
-		"side", choice.Side, "voters", choice.Voters, "options", choice.Options, "hundred", int(result.Share*100+0.5)))
+	roundedPercent := int(result.Share*100 + 0.5)
+	_, err := fmt.Fprintln(w, terminal.Sentence(messageKey,
+		"side", blocSize, "voters", choice.Voters, "options", choice.Options, "hundred", roundedPercent))
 	return err
 }

@@ -55,8 +55,8 @@ func sum(counts map[string]uint32) (total uint32) {
 
 // percent formats a share as a percentage, rounded half up to one decimal, as in the national survey's tables.
 func percent(share *big.Rat) string {
-	scaled := new(big.Rat).Mul(share, big.NewRat(1000, 1))
-	scaled.Add(scaled, big.NewRat(1, 2))
-	tenths := new(big.Int).Quo(scaled.Num(), scaled.Denom()).Int64()
+	perMille := new(big.Rat).Mul(share, big.NewRat(1000, 1))
+	perMille.Add(perMille, big.NewRat(1, 2)) // so that the truncating division below rounds half up
+	tenths := new(big.Int).Quo(perMille.Num(), perMille.Denom()).Int64()
 	return fmt.Sprintf("%d.%d %%", tenths/10, tenths%10)
 }

@@ -58,11 +58,12 @@ func (r Report) WriteMessages(w io.Writer) error {
 	return errors.Join(err, WriteMessage(w, r.headlines()))
 }
 
-// headlines combines the summary results ("headlines") of all departments into one response. It omits the per-vote and
-// per-proposal rows, which only exports need.
+// headlines returns the "headline" of each department, which is the summary of its results, in one response. It omits
+// the rows for single votes and proposals, which only exports need.
 func (r Report) headlines() *apiv1.ListHeadlinesResponse {
-	ledger := r.Departments
-	list := &apiv1.ListHeadlinesResponse{Rules: ledger.Rules, AsOf: ledger.AsOf, KnownAt: ledger.KnownAt, Who: ledger.Who}
+	list := &apiv1.ListHeadlinesResponse{
+		Rules: r.Departments.Rules, AsOf: r.Departments.AsOf, KnownAt: r.Departments.KnownAt, Who: r.Departments.Who,
+	}
 	for _, headline := range r.Headlines {
 		headline = proto.CloneOf(headline)
 		headline.Votes, headline.Proposals = nil, nil
@@ -74,16 +75,18 @@ func (r Report) headlines() *apiv1.ListHeadlinesResponse {
 
 // Print prints the tables of the report, with every finding or with examples of each kind.
 func (r Report) Print(w io.Writer, allFindings bool) error {
-	ledger := r.Departments
-	_, _ = fmt.Fprintf(w, "%s, %s, %s, %s\n", ledger.Who, ledger.Rules, ledger.AsOf.AsTime().Format(time.RFC3339),
-		terminal.Sentence("cli/known-at", "when", ledger.KnownAt.AsTime().Format(time.RFC3339)))
+	departments := r.Departments
+	userDefinition, rulesVersion := departments.Who, departments.Rules
+	asOf := departments.AsOf.AsTime().Format(time.RFC3339)
+	knownAt := terminal.Sentence("cli/known-at", "when", departments.KnownAt.AsTime().Format(time.RFC3339))
+	_, _ = fmt.Fprintf(w, "%s, %s, %s, %s\n", userDefinition, rulesVersion, asOf, knownAt)
 
-	if err := printDepartments(w, ledger.Rows); err != nil {
+	if err := printDepartments(w, departments.Rows); err != nil {
 		return err
 	}
-	Headlines(w, r.Headlines)
+	Headlines(w, r.Headlines) // prints a summary for each department
 
-	if err := printTable3(w, r.Table3); err != nil {
+	if err := printTable3(w, r.Table3); err != nil { // the comparison with the national survey
 		return err
 	}
 
@@ -132,9 +135,9 @@ func describeDepartment(row *apiv1.LedgerRow) string {
 	}
 
 	description := terminal.Sentence("report/too-few")
-	if !row.TooFew {
+	if hasEnoughDecisions := !row.TooFew; hasEnoughDecisions {
 		var roles []string
-		for _, code := range row.Frequent {
+		for _, code := range row.Frequent { // several roles if they are equally frequent
 			roles = append(roles, roleLabel(code))
 		}
 		description = terminal.Sentence("report/median-"+row.Role) + "; " +
@@ -148,15 +151,16 @@ func describeDepartment(row *apiv1.LedgerRow) string {
 	return description
 }
 
-// printTable3 prints the measured results next to those that the national survey of departments published in its "Table
-// 3".
+// printTable3 compares Tavolo's results with Table 3 of the national survey of mental health departments. It prints one
+// row for each answer option of a survey question.
 func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 	printHeading(w, "report/table3")
 
 	table := terminal.NewTable(w)
 	lastQuestion := ""
 	for _, row := range table3.Rows {
-		if row.Evidenced == nil { // the recorded data cannot answer this survey question
+		measured, surveyed := row.Evidenced, row.Published // shares of the departments
+		if measured == nil {                               // the recorded data cannot answer this survey question
 			continue
 		}
 
@@ -166,14 +170,13 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 			printRow(table, "  "+question)
 		}
 
-		// There are two confidence intervals: Sampled assumes an infinite population, and Finite a known population
-		// size.
-		finiteInterval := "-"
+		confidenceInterval := row.Sampled.Low + "–" + row.Sampled.High
+		finiteInterval := "-" // the same interval, corrected for a finite population
 		if row.Finite != nil {
 			finiteInterval = row.Finite.Low + "–" + row.Finite.High
 		}
-		printRow(table, "    "+answer, shareCounts(row.Evidenced), sharePercent(row.Evidenced),
-			row.Sampled.Low+"–"+row.Sampled.High, finiteInterval, sharePercent(row.Published), "")
+		printRow(table, "    "+answer, shareCounts(measured), sharePercent(measured),
+			confidenceInterval, finiteInterval, sharePercent(surveyed), "")
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -197,7 +200,8 @@ func shareCounts(share *apiv1.TableShare) string { return fmt.Sprint(share.GetN(
 // sharePercent formats a share as a percentage, or as "-%" if it is undefined.
 func sharePercent(share *apiv1.TableShare) string { return cmp.Or(share.GetPercent(), "-") + "%" }
 
-// printFindings lists the findings by kind, the most frequent kind first.
+// printFindings lists the findings by kind, the most frequent kind first. Unless showAll is set, it lists only a few
+// examples of each kind.
 func printFindings(w io.Writer, findings []*apiv1.FindingView, showAll bool) {
 	printHeading(w, "report/findings")
 	if len(findings) == 0 {
@@ -210,7 +214,7 @@ func printFindings(w io.Writer, findings []*apiv1.FindingView, showAll bool) {
 		byCode[finding.Code] = append(byCode[finding.Code], finding)
 	}
 	codes := slices.SortedFunc(maps.Keys(byCode), func(a, b string) int {
-		return cmp.Or(len(byCode[b])-len(byCode[a]), strings.Compare(a, b))
+		return cmp.Or(cmp.Compare(len(byCode[b]), len(byCode[a])), strings.Compare(a, b))
 	})
 
 	shortened := false
@@ -242,19 +246,18 @@ func printFigures(w io.Writer, figures *apiv1.GetFiguresResponse) error {
 	label := func(code string) string { return "  " + terminal.Sentence("figure/"+code) }
 	printShare := func(code string, share *apiv1.TableShare) {
 		switch {
-		case share == nil:
+		case share == nil: // hidden for privacy
 			printRow(table, label(code), "", terminal.Sentence("figure/withheld"))
-		case share.Of == 0:
+		case share.Of == 0: // the denominator
 			printRow(table, label(code), "", terminal.Sentence("figure/unknown"))
 		default:
 			printRow(table, label(code), shareCounts(share), sharePercent(share))
 		}
 	}
 
+	// Conditional success is how often service users won a vote in which most professionals voted the other way.
 	switch {
-	// Conditional success is how often service users prevailed when most professionals voted the other way. It is shown
-	// only if there are enough such decisions.
-	case figures.Enough:
+	case figures.Enough: // there are enough such votes
 		printShare("conditional-success", figures.ConditionalSuccess)
 	case figures.SuccessWithheld:
 		printShare("conditional-success", nil)

@@ -23,9 +23,10 @@ import (
 // are shown as percentages, because in a large group a fraction can have hundreds of digits.
 const maxFractionLength = 24
 
-// Roles writes the role of each person and group in each decision. format is "table", "json" or "csv".
+// Roles writes the role (decisive, consultative or none) that each person and group had in each decision. format is
+// "table", "json" or "csv".
 func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
-	document := minutes.AnswerOf(list)
+	document := minutes.AnswerOf(list) // converts the response to the published output format
 	switch format {
 	case "json":
 		return document.WriteJSON(w)
@@ -33,20 +34,14 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		return document.WriteCSV(w)
 	}
 
-	var reasons []string
+	var usedReasons []string
 	for i, decision := range document.Decisions {
 		if i > 0 {
 			_, _ = fmt.Fprintln(w)
 		}
 
 		details := list.Decisions[i]
-		// typed.Own isolates right-to-left text, so that it cannot reorder the line.
-		_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(details), typed.Own(feedv1.Wording(details)))
-		_, _ = fmt.Fprintf(w, "%s, %s\n",
-			outcomeText(details, string(decision.Outcome)), decision.ClosedAt.Format(time.DateOnly))
-		if state := details.Summary.GetState(); state != "" && state != string(decision.Outcome) {
-			printSentence(w, "outcome/"+state)
-		}
+		printDecisionHeading(w, details, string(decision.Outcome), decision.ClosedAt)
 		// Warn if the minutes state another outcome than the one computed from the votes.
 		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
 			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
@@ -56,8 +51,8 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		for _, row := range decision.Roles {
 			rule := fmt.Sprintf("R%d %s", row.Rule, row.Reason)
 			printRow(table, "  "+row.Who, roleLabel(row.Role), rule, shortenPower(row.Power), strings.Join(row.Flags, " "))
-			if !slices.Contains(reasons, row.Reason) {
-				reasons = append(reasons, row.Reason)
+			if !slices.Contains(usedReasons, row.Reason) {
+				usedReasons = append(usedReasons, row.Reason)
 			}
 		}
 		if err := table.Flush(); err != nil {
@@ -65,7 +60,7 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 		}
 	}
 
-	if err := printReasons(w, reasons); err != nil {
+	if err := printReasons(w, usedReasons); err != nil {
 		return err
 	}
 	if len(document.Decisions) == 0 {
@@ -73,12 +68,23 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 	}
 
 	footer := document.Rules + ", " + document.AsOf.Format(time.RFC3339)
-	if document.KnownAt != nil {
+	if document.KnownAt != nil { // events that were recorded after this time are left out
 		footer += ", " + terminal.Sentence("cli/known-at", "when", document.KnownAt.Format(time.RFC3339))
 	}
 
 	_, err := fmt.Fprintf(w, "\n%s\n", footer)
 	return err
+}
+
+// printDecisionHeading prints a decision's id, question, outcome and date. It adds the decision's current state if that
+// differs from the outcome of the vote.
+func printDecisionHeading(w io.Writer, decision *apiv1.DecisionRoles, outcome string, closedAt time.Time) {
+	question := typed.Own(feedv1.Wording(decision)) // Own keeps right-to-left text from reordering the line
+	_, _ = fmt.Fprintf(w, "%s  %s\n", DecisionID(decision), question)
+	_, _ = fmt.Fprintf(w, "%s, %s\n", outcomeText(decision, outcome), closedAt.Format(time.DateOnly))
+	if state := decision.Summary.GetState(); state != "" && state != outcome {
+		printSentence(w, "outcome/"+state)
+	}
 }
 
 // DecisionID returns the full id of a decision.
@@ -91,7 +97,7 @@ func outcomeText(decision *apiv1.DecisionRoles, outcome string) string {
 	joinTitles := func(ids, titles []string) string {
 		names := apiv1.Titles(ids, titles)
 		for i, name := range names {
-			names[i] = typed.Own(name) // isolates right-to-left text
+			names[i] = typed.Own(name) // Own keeps right-to-left text from reordering the line
 		}
 		return strings.Join(names, ", ")
 	}
@@ -117,7 +123,7 @@ func shortenPower(fraction string) string {
 	return cmp.Or(fraction, "-")
 }
 
-// printReasons explains each reason in one sentence.
+// printReasons prints a legend that explains each reason code in one sentence.
 func printReasons(w io.Writer, reasons []string) error {
 	if len(reasons) == 0 {
 		return nil
@@ -150,10 +156,10 @@ func RoleSummary(w io.Writer, format string, response *apiv1.SummariseRolesRespo
 
 	table := terminal.NewTable(w)
 	for _, row := range response.Summaries {
-		printRow(table, row.Who, roleLabel(row.Role), fmt.Sprint("n=", row.Included),
-			formatDistribution(row.Distribution, "decisive", "consultative", "none"),
-			terminal.Text("cli/roles-excluded", "n", sum(row.Excluded)),
-			terminal.Text("cli/roles-range", "best", labelOrDash(row.Best), "worst", labelOrDash(row.Worst)))
+		decisionsPerRole := formatDistribution(row.Distribution, "decisive", "consultative", "none")
+		excluded := terminal.Text("cli/roles-excluded", "n", sum(row.Excluded))
+		roleRange := terminal.Text("cli/roles-range", "best", labelOrDash(row.Best), "worst", labelOrDash(row.Worst))
+		printRow(table, row.Who, roleLabel(row.Role), fmt.Sprint("n=", row.Included), decisionsPerRole, excluded, roleRange)
 	}
 
 	return table.Flush()
@@ -167,7 +173,7 @@ func Rules(w io.Writer, lang string) error {
 	table := terminal.NewTable(w)
 	for _, rule := range role.Rules {
 		id := fmt.Sprintf("R%d", rule.ID)
-		for _, result := range rule.Gives {
+		for _, result := range rule.Gives { // the roles that this rule can assign
 			reason := string(result.Reason)
 			printRow(table, id, sentence("role/"+string(result.Role)), reason, sentence("reason/"+reason))
 			id = "" // print the id only in the rule's first row

@@ -23,7 +23,7 @@ type whyJSON struct {
 	RuleSays  string         `json:"rule_says"`
 	Proof     []proofJSON    `json:"proof"`
 	Obstacles []obstacleJSON `json:"obstacles"`
-	// DecisiveWithout is true if the role would have been decisive without the Obstacles.
+	// DecisiveWithout is true if only the listed Obstacles kept the person or group from having a decisive role.
 	DecisiveWithout bool            `json:"decisive_without"`
 	Strength        *apiv1.Strength `json:"strength,omitempty"`
 }
@@ -73,17 +73,17 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	if why.Call == decision.SecondCall { // the vote repeats one that missed its quorum
 		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/second_call")+".")
 	}
-	if why.Undecided != "" {
+	if why.Undecided != "" { // the code of the reason why the vote reached no decision
 		_, _ = fmt.Fprintln(w, terminal.Sentence("outcome_reason/"+why.Undecided)+".")
 	}
-	if judgement.RoleAtDecision != judgement.Role {
+	if judgement.RoleAtDecision != judgement.Role { // later events changed the role
 		printSentence(w, "why/at-decision", "role", roleLabel(judgement.RoleAtDecision))
 	}
 	if judgement.Power != "" {
 		printSentence(w, "why/power", "power", judgement.Power)
 	}
-	for _, flag := range role.Observations(judgement.Flags, judgement.CanStop) {
-		_, _ = fmt.Fprintf(w, "%s: %s\n", flag, terminal.Sentence("flag/"+flag))
+	for _, remark := range role.Observations(judgement.Flags, judgement.CanStop) { // such as "outvoted"
+		_, _ = fmt.Fprintf(w, "%s: %s\n", remark, terminal.Sentence("flag/"+remark))
 	}
 
 	printCalculations(w, why)
@@ -102,22 +102,24 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 // printCalculations prints, for each threshold of the voting rule, how many votes the group had and how many were
 // needed.
 func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
-	label := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
+	groupLabel := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
 
 	for _, calculation := range why.Calculations {
-		total := fmt.Sprint(calculation.All)
-		if len(calculation.Of) > 0 { // the threshold counts only these stakeholder groups
+		totalVotes := fmt.Sprint(calculation.All)
+		if countedGroups := calculation.Of; len(countedGroups) > 0 { // only the votes of these groups count
 			var labels []string
-			for _, code := range calculation.Of {
-				labels = append(labels, label(code))
+			for _, code := range countedGroups {
+				labels = append(labels, groupLabel(code))
 			}
-			total += " (" + strings.Join(labels, ", ") + ")"
+			totalVotes += " (" + strings.Join(labels, ", ") + ")"
 		}
 
-		printSentence(w, "why/votes", "votes", calculation.Votes, "all", total, "needed", calculation.Needed)
-		if calculation.People > 0 { // this many people of another group have enough votes on their own
+		printSentence(w, "why/votes", "votes", calculation.Votes, "all", totalVotes, "needed", calculation.Needed)
+
+		// Say if another group can reach the threshold alone, as in "professionals: any 3 have at least 6".
+		if peopleNeeded, theirVotes := calculation.People, calculation.Have; peopleNeeded > 0 {
 			printSentence(w, "why/votes-others",
-				"n", calculation.People, "side", label(calculation.Constituency), "have", calculation.Have)
+				"n", peopleNeeded, "side", groupLabel(calculation.Constituency), "have", theirVotes)
 		}
 	}
 }
