@@ -44,17 +44,18 @@ func FileErrorReason(err error) string {
 func ConnectErrorReason(err error) string {
 	var dnsErr *net.DNSError
 	var netErr net.Error
-	var connectErr *connect.Error
+	var rpcErr *connect.Error
 
-	switch translated := Language() != catalogue.English; {
-	case translated && errors.Is(err, syscall.ECONNREFUSED):
+	needsTranslation := Language() != catalogue.English // Go's own messages are already in English
+	switch {
+	case needsTranslation && errors.Is(err, syscall.ECONNREFUSED):
 		return Text("cli/reason-not-listening")
-	case translated && errors.As(err, &dnsErr):
+	case needsTranslation && errors.As(err, &dnsErr):
 		return Text("cli/reason-unknown-host")
-	case translated && errors.As(err, &netErr) && netErr.Timeout():
+	case needsTranslation && errors.As(err, &netErr) && netErr.Timeout():
 		return Text("cli/reason-timeout")
-	case errors.As(err, &connectErr):
-		return connectErr.Message()
+	case errors.As(err, &rpcErr):
+		return rpcErr.Message()
 	}
 
 	return err.Error()
@@ -70,8 +71,8 @@ const (
 // transientCodes are the Connect codes of server failures after which the same request may succeed.
 var transientCodes = []connect.Code{connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown}
 
-// transientRefusals lists the error codes of problems that can go away on their own, such as a NATS server or a network
-// address that is not available yet after boot. They exit with ExitFailed, so that systemd restarts the program.
+// transientRefusals lists the error codes of problems that can go away on their own, such as a NATS server that is
+// still starting. For these errors the program exits with ExitFailed, so that systemd restarts it.
 var transientRefusals = []string{
 	"bus/sync-unknown", "bus/store-in-use", "clerk/timers-unavailable", "eventlog/unavailable", "gateway/listen",
 	"clock/far-ahead",
@@ -81,7 +82,7 @@ var transientRefusals = []string{
 func DescribeError(err error) (message string, status int) {
 	var inputRefusal Refusal
 	var serviceRefusal *decider.Refusal
-	var connectErr *connect.Error
+	var rpcErr *connect.Error
 
 	switch {
 	case errors.As(err, &inputRefusal):
@@ -95,15 +96,15 @@ func DescribeError(err error) (message string, status int) {
 			return message, ExitFailed
 		}
 		return message, ExitRefused
-	case errors.As(err, &connectErr):
-		fromTavolo := connectErr.Meta().Get("Tavolo-Code") != ""
-		if fromTavolo && slices.Contains(transientCodes, connectErr.Code()) {
-			return "tavolo: " + connectErr.Message(), ExitFailed
+	case errors.As(err, &rpcErr):
+		serverResponded := rpcErr.Meta().Get("Tavolo-Code") != ""
+		if serverResponded && slices.Contains(transientCodes, rpcErr.Code()) {
+			return "tavolo: " + rpcErr.Message(), ExitFailed
 		}
-		if connectErr.Code() == connect.CodeUnavailable {
+		if rpcErr.Code() == connect.CodeUnavailable { // the server could not be reached
 			return "tavolo: " + Text("cli/server-silent", "reason", ConnectErrorReason(err)) + ".", ExitFailed
 		}
-		return "tavolo: " + connectErr.Message(), ExitRefused
+		return "tavolo: " + rpcErr.Message(), ExitRefused
 	case errors.Is(err, context.Canceled):
 		return Text("cli/interrupted"), ExitFailed
 	default:

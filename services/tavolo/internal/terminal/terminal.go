@@ -35,14 +35,17 @@ func Language() string {
 	return catalogue.English
 }
 
-// Text returns the catalogue text for key, in the terminal's language. Unlike Sentence, it inserts the arguments
-// verbatim, even empty ones, so that the operator can copy paths and commands.
+// Text returns the translated message for key. args alternates the names and values of the message's placeholders. The
+// values are inserted verbatim, even if empty, so that the operator can copy paths and commands. Use Sentence for a
+// message that needs plurals or formatting.
 func Text(key string, args ...any) string {
 	var replacements []string
 	for pair := range slices.Chunk(args, 2) {
-		replacements = append(replacements, fmt.Sprintf("{{.%s}}", pair[0]), fmt.Sprint(pair[1]))
+		placeholder, value := fmt.Sprintf("{{.%s}}", pair[0]), fmt.Sprint(pair[1])
+		replacements = append(replacements, placeholder, value)
 	}
-	return strings.NewReplacer(replacements...).Replace(catalogue.CommandLine.Template(Language(), key))
+	template := catalogue.CommandLine.Template(Language(), key)
+	return strings.NewReplacer(replacements...).Replace(template)
 }
 
 // Say prints a sentence to standard output.
