@@ -26,78 +26,79 @@ type entry struct {
 	kind, id string
 	// rowID is the row id of the aggregate that contains the object.
 	rowID int64
-	// at is the date by which results are sorted.
-	at    time.Time
+	// date is the time by which results are sorted.
+	date  time.Time
 	texts []text
 	// isDiscussion is set if the entry holds what people said about one agenda item in one meeting.
 	isDiscussion bool
-	// document is set if the entry is a jointly written document. In that case texts contains every wording ever
-	// written, including replaced ones, so a match must be checked against the current text.
+	// document is set if the entry is a jointly written document. Its texts then include old wordings that have been
+	// replaced, so a match must be checked against the current text.
 	document *jointdocument.State
 }
 
 // text is an encrypted text together with the hashed stems of its words.
 type text struct {
-	sealed decider.Words
-	terms  terms
-	// headlineOnly makes only the beginning of the text searchable, as much as a decision's summary shows.
+	encrypted decider.Words
+	terms     termSet
+	// headlineOnly makes only the beginning of the text searchable: the part that a decision's one-line summary shows.
 	headlineOnly bool
 }
 
-// read decrypts the text and returns its searchable part.
-func (t text) read(decrypt present.Decrypt) string {
+// decryptWith decrypts the text and returns its searchable part.
+func (t text) decryptWith(decrypt present.Decrypt) string {
 	if t.headlineOnly {
-		return decision.ShortenAmendment(decrypt(t.sealed))
+		return decision.ShortenAmendment(decrypt(t.encrypted))
 	}
-	return decrypt(t.sealed)
+	return decrypt(t.encrypted)
 }
 
 // add appends the non-empty encrypted texts to the entry, and returns the entry.
 func (e *entry) add(texts ...decider.Words) *entry {
 	for _, sealed := range texts {
 		if sealed.Sealed != nil {
-			e.texts = append(e.texts, text{sealed: sealed})
+			e.texts = append(e.texts, text{encrypted: sealed})
 		}
 	}
 	return e
 }
 
-// newEntries returns the searchable objects in an aggregate, with their texts not yet indexed. at is the aggregate's
-// date in lists.
-func newEntries(fold *aggregate.Aggregate, at time.Time) (entries []*entry) {
-	aggregateEntry := func(kind string) *entry { return &entry{kind: kind, id: fold.ID, at: at} }
+// newEntries returns the search entries for the objects in an aggregate, without their search terms. listedAt is the
+// date that lists show for the aggregate.
+func newEntries(agg *aggregate.Aggregate, listedAt time.Time) (entries []*entry) {
+	aggregateEntry := func(kind string) *entry { return &entry{kind: kind, id: agg.ID, date: listedAt} }
 
-	switch fold.Kind {
+	switch agg.Kind {
 	case aggregate.Initiative:
-		for _, task := range fold.Initiative.Tasks {
-			id := strconv.Itoa(int(task.Number))
-			entries = append(entries, (&entry{kind: kindTask, id: id, at: task.TakenAt}).add(task.Text))
+		for _, task := range agg.Initiative.Tasks {
+			taskEntry := &entry{kind: kindTask, id: strconv.Itoa(int(task.Number)), date: task.TakenAt}
+			entries = append(entries, taskEntry.add(task.Text))
 		}
 	case aggregate.Session:
-		entries = append(entries, aggregateEntry(kindMinutes).add(fold.Session.Title))
+		entries = append(entries, aggregateEntry(kindMinutes).add(agg.Session.Title))
 	case aggregate.Item:
-		entries = append(contributionEntries(fold.Item), aggregateEntry(kindItem).add(fold.Item.Title))
+		entries = append(contributionEntries(agg.Item), aggregateEntry(kindItem).add(agg.Item.Title))
 	case aggregate.Decision:
-		if fold.Decision.Summary().Status != decision.StatusStruck {
-			entries = append(entries, aggregateEntry(kindDecision).addDecision(fold.Decision))
+		if agg.Decision.Summary().Status != decision.StatusStruck { // not withdrawn from the minutes
+			entries = append(entries, aggregateEntry(kindDecision).addDecision(agg.Decision))
 		}
 	case aggregate.JointDocument:
-		e := aggregateEntry(kindJointDocument).add(fold.JointDocument.Title)
-		e.document = fold.JointDocument
-		for _, written := range e.document.Texts {
-			e.add(written.Words)
+		documentEntry := aggregateEntry(kindJointDocument).add(agg.JointDocument.Title)
+		documentEntry.document = agg.JointDocument
+		for _, wording := range documentEntry.document.Texts {
+			documentEntry.add(wording.Words)
 		}
-		entries = append(entries, e)
+		entries = append(entries, documentEntry)
 	}
 
 	return entries
 }
 
-// addDecision adds the texts of a decision that every reader may see: its summary line and its options. It leaves out
-// the rest of a proposal, because search results would reveal those words to the public or to evaluators.
+// addDecision adds the texts of a decision that every reader may see: its options, and its question or the start of the
+// amendment that replaced the question. The full proposal is left out, because search results would reveal its words to
+// the public or to evaluators.
 func (e *entry) addDecision(vote *decision.State) *entry {
 	if amendment := vote.Summary().Amendment; amendment.Sealed != nil {
-		e.texts = append(e.texts, text{sealed: amendment, headlineOnly: true})
+		e.texts = append(e.texts, text{encrypted: amendment, headlineOnly: true})
 	} else {
 		e.add(vote.Question)
 	}
@@ -111,26 +112,27 @@ func (e *entry) addDecision(vote *decision.State) *entry {
 
 // contributionEntries returns one entry for each meeting in which people spoke about an agenda item. It skips
 // withdrawn, hidden and erased contributions.
-func contributionEntries(topic *item.State) (entries []*entry) {
+func contributionEntries(agendaItem *item.State) (entries []*entry) {
 	bySession := map[string]*entry{}
-	for _, c := range topic.Contributions {
-		if c.Withdrawn || c.Hidden || c.Forgotten {
+	for _, contribution := range agendaItem.Contributions {
+		if contribution.Withdrawn || contribution.Hidden || contribution.Forgotten {
 			continue
 		}
 
-		if bySession[c.Session] == nil {
-			bySession[c.Session] = &entry{kind: kindMinutes, id: c.Session, at: c.At, isDiscussion: true}
-			entries = append(entries, bySession[c.Session])
+		session := contribution.Session
+		if bySession[session] == nil {
+			bySession[session] = &entry{kind: kindMinutes, id: session, date: contribution.At, isDiscussion: true}
+			entries = append(entries, bySession[session])
 		}
-		bySession[c.Session].add(c.Words)
+		bySession[session].add(contribution.Words)
 	}
 
 	return entries
 }
 
-// currentTexts returns the numbers of the texts that readers of a joint document can see: those in the current draft,
-// followed by those in the latest saved version.
-func currentTexts(document *jointdocument.State) (numbers []uint32) {
+// visibleTextNumbers returns the numbers that identify a joint document's visible texts: first the texts of the current
+// draft, then the texts of the latest saved version.
+func visibleTextNumbers(document *jointdocument.State) (numbers []uint32) {
 	for _, passage := range document.Passages {
 		numbers = append(numbers, passage.Texts...)
 	}

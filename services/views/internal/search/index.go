@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -32,17 +33,18 @@ func NewIndex() *Index { return &Index{tables.NewCache[groupKey, *groupIndex](ma
 // groupIndex is the search index of one group.
 type groupIndex struct {
 	mu          sync.Mutex         // guards the fields below
-	seq         int64              // the sequence of the last indexed commit
+	lastSeq     int64              // the sequence of the last indexed commit
 	byAggregate map[int64][]*entry // keyed by the aggregate's row id
 	latestFirst []*entry           // replaced on update, so callers may keep the slice
 }
 
 // entries brings a group's index up to date and returns its entries, newest first.
 func (x *Index) entries(ctx context.Context, ws *store.Workspace, initiativeID string) ([]*entry, error) {
-	key, empty := groupKey{ws.ID, initiativeID}, &groupIndex{byAggregate: map[int64][]*entry{}}
+	key := groupKey{ws.ID, initiativeID}
+	empty := &groupIndex{byAggregate: map[int64][]*entry{}}
 	x.groups.ContainsOrAdd(key, empty)
 	group, _ := x.groups.Get(key)
-	group = cmp.Or(group, empty)
+	group = cmp.Or(group, empty) // a concurrent search may have evicted the group already
 
 	group.mu.Lock()
 	defer group.mu.Unlock()
@@ -54,25 +56,27 @@ func (x *Index) entries(ctx context.Context, ws *store.Workspace, initiativeID s
 // update indexes the aggregates that have changed since the last call.
 func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiativeID string) error {
 	var row struct {
-		id, at, seq int64
-		key         aggregate.Key
+		id, listedAtMillis, seq int64
+		key                     aggregate.Key
 	}
 	statement := tables.SQL("list changed texts",
 		`SELECT aggregate, at, seq, kind, key FROM listed WHERE initiative = ? AND seq > ? AND kind <> ? ORDER BY seq`,
-		initiativeID, g.seq, string(aggregate.Questionnaire))
-	rows, err := tables.Select(ctx, ws.DB, statement, &row, &row.id, &row.at, &row.seq, &row.key.Kind, &row.key.ID)
+		initiativeID, g.lastSeq, string(aggregate.Questionnaire))
+	rows, err := tables.Select(ctx, ws.DB, statement, &row,
+		&row.id, &row.listedAtMillis, &row.seq, &row.key.Kind, &row.key.ID)
 	if err != nil || len(rows) == 0 {
 		return err
 	}
 
 	changed := map[int64][]*entry{}
 	for _, row := range rows {
-		fold, err := ws.Fold(ctx, row.key, tables.Latest, nil) // bypasses the cache, which a full index would flood
+		// Fold replays the aggregate without caching it, because indexing a whole group would flood the cache.
+		agg, err := ws.Fold(ctx, row.key, tables.Latest, nil)
 		if err != nil {
 			return err
 		}
 
-		changed[row.id] = newEntries(fold, time.UnixMilli(row.at))
+		changed[row.id] = newEntries(agg, time.UnixMilli(row.listedAtMillis))
 		for _, e := range changed[row.id] {
 			e.rowID = row.id
 		}
@@ -81,44 +85,50 @@ func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiative
 		return err
 	}
 
-	for id, entries := range changed {
-		g.byAggregate[id] = entries
-	}
-	g.seq, g.latestFirst = rows[len(rows)-1].seq, nil
+	maps.Copy(g.byAggregate, changed)
+	g.lastSeq = rows[len(rows)-1].seq
+	g.rebuildLatestFirst()
+	return nil
+}
+
+// rebuildLatestFirst collects the entries of all aggregates in a new slice, sorted from the newest to the oldest.
+func (g *groupIndex) rebuildLatestFirst() {
+	g.latestFirst = nil
 	for _, entries := range g.byAggregate {
 		g.latestFirst = append(g.latestFirst, entries...)
 	}
 	slices.SortFunc(g.latestFirst, func(a, b *entry) int {
-		return cmp.Or(b.at.Compare(a.at), cmp.Compare(b.rowID, a.rowID), cmp.Compare(b.id, a.id))
+		return cmp.Or(b.date.Compare(a.date), cmp.Compare(b.rowID, a.rowID), cmp.Compare(b.id, a.id))
 	})
-
-	return nil
 }
 
-// addTerms sets the search terms of all texts in changed. It reuses the terms of texts that are already indexed, and
-// decrypts the others. It also indexes texts whose authors have withheld consent, because they can consent at any time;
-// each search checks the current consent.
+// addTerms sets the search terms of all texts in changed, which holds the new entries by aggregate row id. It reuses
+// the terms of texts that are already indexed, and decrypts the other texts.
 func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed map[int64][]*entry) error {
-	type source struct {
-		keyID        string
+	type textID struct {
+		keyID        string // each text has its own encryption key
 		headlineOnly bool
 	}
-	indexed := map[source]terms{}
+	idOf := func(t text) textID { return textID{string(t.encrypted.Sealed.KeyId), t.headlineOnly} }
+	knownTerms := map[textID]termSet{}
+
+	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent.
 	decrypter := ws.Decrypter().Unrestricted()
 	var unindexed []*text
 
 	for id, entries := range changed {
 		for _, oldEntry := range g.byAggregate[id] {
 			for _, t := range oldEntry.texts {
-				indexed[source{string(t.sealed.Sealed.KeyId), t.headlineOnly}] = t.terms
+				knownTerms[idOf(t)] = t.terms
 			}
 		}
 
 		for _, e := range entries {
 			for i := range e.texts {
 				t := &e.texts[i]
-				if t.terms = indexed[source{string(t.sealed.Sealed.KeyId), t.headlineOnly}]; t.terms == nil {
-					decrypter.Add(t.sealed)
+				t.terms = knownTerms[idOf(*t)]
+				if t.terms == nil {
+					decrypter.Add(t.encrypted)
 					unindexed = append(unindexed, t)
 				}
 			}
@@ -130,7 +140,7 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 
 	stems := stemmer{}
 	for _, t := range unindexed {
-		t.terms = stems.terms(t.read(decrypter.Text))
+		t.terms = stems.termsOf(t.decryptWith(decrypter.Text))
 	}
 
 	return nil

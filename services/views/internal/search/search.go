@@ -31,7 +31,7 @@ const (
 type searcher struct {
 	ws         *store.Workspace
 	group      *initiative.State
-	words      []word
+	queryWords []wordTerms
 	candidates []*entry
 }
 
@@ -42,10 +42,10 @@ type match struct {
 	matchedText string
 }
 
-// startSearch parses a query and looks it up in one group's index. The returned searcher holds the candidates: the
-// entries that pass accept and contain all the query's words, newest first.
+// startSearch parses a query and looks it up in one group's index. The returned searcher holds the candidates, newest
+// first: the entries that pass filter and contain all the query's words.
 func (x *Index) startSearch(
-	ctx context.Context, ws *store.Workspace, initiativeID, query string, accept func(*entry) bool,
+	ctx context.Context, ws *store.Workspace, initiativeID, query string, filter func(*entry) bool,
 ) (*searcher, error) {
 	if count := utf8.RuneCountInString(query); count > maxQueryCharacters {
 		return nil, decider.Refuse("query/words-too-long",
@@ -56,14 +56,14 @@ func (x *Index) startSearch(
 		return nil, err
 	}
 
-	s := &searcher{ws: ws, group: group.Initiative, words: parseQuery(query)}
-	if len(s.words) == 0 {
+	s := &searcher{ws: ws, group: group.Initiative, queryWords: parseQuery(query)}
+	if len(s.queryWords) == 0 {
 		return s, nil
 	}
 
 	entries, err := x.entries(ctx, ws, initiativeID)
 	for _, e := range entries {
-		if accept(e) && s.allWordsIn(e.texts) {
+		if filter(e) && s.allWordsIn(e.texts) {
 			s.candidates = append(s.candidates, e)
 		}
 	}
@@ -73,38 +73,45 @@ func (x *Index) startSearch(
 
 // allWordsIn reports whether every search word occurs in at least one of the texts.
 func (s *searcher) allWordsIn(texts []text) bool {
-	for _, w := range s.words {
-		if !slices.ContainsFunc(texts, func(t text) bool { return t.terms.contain(w) }) {
+	for _, w := range s.queryWords {
+		if !slices.ContainsFunc(texts, func(t text) bool { return t.terms.containsWord(w) }) {
 			return false
 		}
 	}
 	return true
 }
 
-// relevantTexts returns the entry's texts that contain at least one search word. It omits a text if its author was
-// erased, or if it is a spoken contribution and its author has not consented to being quoted in the minutes.
+// relevantTexts returns the entry's texts that contain at least one search word and may be shown.
 func (s *searcher) relevantTexts(e *entry) (texts []text) {
 	for _, t := range e.texts {
-		author := t.sealed.Of
-		isWithheld := author != "" &&
-			(s.group.IsErased(author) || e.isDiscussion && s.group.Refuses(author, initiative.WordsInMinutes))
-		if !isWithheld && slices.ContainsFunc(s.words, t.terms.contain) {
+		author := t.encrypted.Of
+		if !s.isWithheld(e, author) && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {
 			texts = append(texts, t)
 		}
 	}
 	return texts
 }
 
+// isWithheld reports whether an author's text in the entry must be hidden. This is so if the author was erased. A
+// contribution to a discussion is also hidden if the author refuses to be quoted in the minutes.
+func (s *searcher) isWithheld(e *entry, author string) bool {
+	if author == "" { // the text belongs to the whole group
+		return false
+	}
+	refusesQuotation := e.isDiscussion && s.group.Refuses(author, initiative.WordsInMinutes)
+	return s.group.IsErased(author) || refusesQuotation
+}
+
 // confirm rechecks the index's candidates against their decrypted texts, because authors may have been erased or have
 // withdrawn their consent. It returns the candidates that still contain all the search words.
 func (s *searcher) confirm(ctx context.Context, candidates []*entry) (matches []match, err error) {
-	readable := make([][]readableText, len(candidates))
+	textsByCandidate := make([][]readableText, len(candidates))
 	err = s.ws.Decrypter().ForGroup(s.group).Build(ctx, func(decrypt present.Decrypt) {
 		for i, e := range candidates {
 			if e.document != nil {
-				readable[i] = s.readDocument(e.document, decrypt)
+				textsByCandidate[i] = s.readDocument(e.document, decrypt)
 			} else {
-				readable[i] = s.read(e, decrypt)
+				textsByCandidate[i] = s.readEntry(e, decrypt)
 			}
 		}
 	})
@@ -113,12 +120,12 @@ func (s *searcher) confirm(ctx context.Context, candidates []*entry) (matches []
 	}
 
 	for i, e := range candidates {
-		var texts []text
-		for _, t := range readable[i] {
-			texts = append(texts, text{terms: t.terms})
+		var readableTerms []text
+		for _, t := range textsByCandidate[i] {
+			readableTerms = append(readableTerms, text{terms: t.terms})
 		}
-		if s.allWordsIn(texts) {
-			matches = append(matches, match{e, readable[i][0].words})
+		if s.allWordsIn(readableTerms) {
+			matches = append(matches, match{entry: e, matchedText: textsByCandidate[i][0].plaintext})
 		}
 	}
 
@@ -127,54 +134,56 @@ func (s *searcher) confirm(ctx context.Context, candidates []*entry) (matches []
 
 // readableText is a decrypted text with its search terms.
 type readableText struct {
-	words string
-	terms terms
+	plaintext string
+	terms     termSet
 }
 
-// read decrypts the entry's texts that contain a search word, and skips those that are no longer readable.
-func (s *searcher) read(e *entry, decrypt present.Decrypt) (texts []readableText) {
+// readEntry decrypts the entry's texts that contain a search word, and skips those that are no longer readable.
+func (s *searcher) readEntry(e *entry, decrypt present.Decrypt) (texts []readableText) {
 	for _, t := range s.relevantTexts(e) {
-		if words := t.read(decrypt); words != "" {
-			texts = append(texts, readableText{words: words, terms: t.terms})
+		if plaintext := t.decryptWith(decrypt); plaintext != "" {
+			texts = append(texts, readableText{plaintext: plaintext, terms: t.terms})
 		}
 	}
 	return texts
 }
 
-// readDocument decrypts the title and the current passages of a joint document, and returns those that contain a search
-// word. The index alone is not enough, because it also covers wordings that have been replaced.
+// readDocument decrypts the title and the current passages of a joint document, and returns the texts that contain a
+// search word. It stems the texts again, because the index also covers old wordings that have been replaced.
 func (s *searcher) readDocument(document *jointdocument.State, decrypt present.Decrypt) (texts []readableText) {
 	plainTexts := []string{decrypt(document.Title)}
-	for _, number := range currentTexts(document) {
+	for _, number := range visibleTextNumbers(document) {
 		plainTexts = append(plainTexts, present.PassageWording(document, s.group, number, decrypt).Text)
 	}
 
 	stems := stemmer{}
 	for _, plainText := range plainTexts {
-		switch passageTerms := stems.terms(plainText); {
-		case s.allWordsIn([]text{{terms: passageTerms}}): // one passage with all words is the best excerpt
-			return []readableText{{words: plainText, terms: passageTerms}}
-		case slices.ContainsFunc(s.words, passageTerms.contain):
-			texts = append(texts, readableText{words: plainText, terms: passageTerms})
+		passage := readableText{plaintext: plainText, terms: stems.termsOf(plainText)}
+		if hasAllWords := s.allWordsIn([]text{{terms: passage.terms}}); hasAllWords {
+			return []readableText{passage} // this passage alone makes the best excerpt
+		}
+		if slices.ContainsFunc(s.queryWords, passage.terms.containsWord) {
+			texts = append(texts, passage)
 		}
 	}
 
 	return texts
 }
 
-// firstMatches confirms candidates in batches until it has at least n matches or runs out. It returns each object only
-// once.
+// firstMatches checks the candidates against their decrypted texts, in batches, until it has at least n matches or runs
+// out of candidates. If several entries match for the same object, it returns only the first.
 func (s *searcher) firstMatches(ctx context.Context, n int) (matches []match, err error) {
 	seen := map[[2]string]bool{}
-	for candidates := range slices.Chunk(s.candidates, n) {
-		confirmed, err := s.confirm(ctx, candidates)
+	for batch := range slices.Chunk(s.candidates, n) {
+		confirmed, err := s.confirm(ctx, batch)
 		if err != nil {
 			return nil, err
 		}
 
 		for _, m := range confirmed {
 			if key := [2]string{m.kind, m.id}; !seen[key] {
-				seen[key], matches = true, append(matches, m)
+				seen[key] = true
+				matches = append(matches, m)
 			}
 		}
 		if len(matches) >= n {
@@ -206,19 +215,23 @@ func (x *Index) Decisions(ctx context.Context, ws *store.Workspace, initiativeID
 func (x *Index) Search(
 	ctx context.Context, ws *store.Workspace, req *apiv1.SearchGroupRequest,
 ) (*apiv1.SearchGroupResponse, error) {
-	s, err := x.startSearch(ctx, ws, req.Initiative, req.Words, func(e *entry) bool {
-		// A search of titles skips documents, tasks and discussions.
-		if e.kind == kindJointDocument {
+	isInScope := func(e *entry) bool {
+		switch {
+		case e.kind == kindJointDocument:
 			return !req.TitlesOnly && !req.WithoutJointDocuments
+		case e.kind == kindTask, e.isDiscussion:
+			return !req.TitlesOnly
 		}
-		return !req.TitlesOnly || e.kind != kindTask && !e.isDiscussion
-	})
+		return true
+	}
+	s, err := x.startSearch(ctx, ws, req.Initiative, req.Words, isInScope)
 	if err != nil {
 		return nil, err
 	}
 
-	limit := int(min(cmp.Or(req.Most, defaultResults), maxResults))
-	matches, err := s.firstMatches(ctx, limit+1)
+	requestedLimit := cmp.Or(req.Most, defaultResults)
+	limit := int(min(requestedLimit, maxResults))
+	matches, err := s.firstMatches(ctx, limit+1) // the extra match shows whether there are more
 	if err != nil {
 		return nil, err
 	}
@@ -237,7 +250,7 @@ var aggregateKinds = map[string]aggregate.Kind{
 func (s *searcher) buildResults(ctx context.Context, matches []match) (results []*apiv1.SearchResult, err error) {
 	aggregates := make([]*aggregate.Aggregate, len(matches))
 	for i, m := range matches {
-		if m.kind == kindTask {
+		if m.kind == kindTask { // a task has no aggregate of its own
 			continue
 		}
 		if aggregates[i], err = s.ws.Get(ctx, aggregateKinds[m.kind], m.id); err != nil {
@@ -248,7 +261,7 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 	results = make([]*apiv1.SearchResult, len(matches))
 	err = s.ws.Decrypter().ForGroup(s.group).Build(ctx, func(decrypt present.Decrypt) {
 		for i, m := range matches {
-			result := &apiv1.SearchResult{Kind: m.kind, Id: m.id, At: present.Time(m.at)}
+			result := &apiv1.SearchResult{Kind: m.kind, Id: m.id, At: present.Time(m.date)}
 			switch m.kind {
 			case kindDecision:
 				result.Summary = present.Summary(aggregates[i].Decision, s.ws.Now(), decrypt)
@@ -258,17 +271,20 @@ func (s *searcher) buildResults(ctx context.Context, matches []match) (results [
 			case kindJointDocument:
 				result.Title = decrypt(aggregates[i].JointDocument.Title)
 			default:
-				result.Title = decision.ShortenAmendment(m.matchedText)
+				result.Title = decision.ShortenAmendment(m.matchedText) // shortens any text to one line
 			}
 			results[i] = result
 		}
 	})
+	if err != nil {
+		return results, err
+	}
 
 	for i, m := range matches {
-		if err == nil && results[i].Title != m.matchedText {
-			results[i].Excerpt = excerpt(m.matchedText, s.words)
+		if results[i].Title != m.matchedText { // otherwise the excerpt would repeat the title
+			results[i].Excerpt = excerpt(m.matchedText, s.queryWords)
 		}
 	}
 
-	return results, err
+	return results, nil
 }

@@ -19,91 +19,94 @@ type term uint64
 // termSeed seeds the hashes of search terms. It is random for each process.
 var termSeed = maphash.MakeSeed()
 
-// word holds the three search terms of one word: its Italian stem, its English stem, and the word without its final
-// vowel. Both stems are needed because a text's language is unknown. The third term matches Italian plurals such as
-// "camere", which the Italian stemmer mistakes for verbs.
-type word [3]term
+// wordTerms holds the three search terms of one word: its Italian stem, its English stem, and the word without its
+// final vowel. Both stems are needed because a text's language is unknown. The third term matches Italian plurals such
+// as "camere", which the Italian stemmer mistakes for verbs.
+type wordTerms [3]term
 
-// newWord computes the search terms of one word, ignoring case and accents.
-func newWord(letters string) word {
-	plain := withoutAccents(strings.ToLower(letters))
-	stem := func(language string, stem func(*snowballstem.Env) bool) term {
-		env := snowballstem.NewEnv(plain)
+// stemWord returns the three search terms of a word, ignoring case and accents: the hashes of its Italian stem, of its
+// English stem, and of the word without its final vowel.
+func stemWord(word string) wordTerms {
+	normalized := withoutAccents(strings.ToLower(word))
+	hashStem := func(languagePrefix string, stem func(*snowballstem.Env) bool) term {
+		env := snowballstem.NewEnv(normalized)
 		stem(env)
-		return term(maphash.String(termSeed, language+env.Current()))
+		return term(maphash.String(termSeed, languagePrefix+env.Current()))
 	}
 
-	root := plain
+	root := normalized
 	if len(root) >= minLengthToTrimVowel && strings.ContainsAny(root[len(root)-1:], "aeio") {
 		root = root[:len(root)-1]
 	}
 
-	return word{stem("it:", italian.Stem), stem("en:", english.Stem), term(maphash.String(termSeed, "root:"+root))}
+	rootHash := term(maphash.String(termSeed, "root:"+root))
+	return wordTerms{hashStem("it:", italian.Stem), hashStem("en:", english.Stem), rootHash}
 }
 
-// minLengthToTrimVowel is the minimum length of a word for which newWord also indexes the form without the final vowel.
+// minLengthToTrimVowel is the length from which a word is also indexed without its final vowel.
 const minLengthToTrimVowel = 5
 
 // matches reports whether the two words share at least one term.
-func (w word) matches(other word) bool {
+func (w wordTerms) matches(other wordTerms) bool {
 	return slices.ContainsFunc(w[:], func(t term) bool { return slices.Contains(other[:], t) })
 }
 
 // withoutAccents removes diacritics from text, so that "città" becomes "citta".
 func withoutAccents(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
+		if unicode.Is(unicode.Mn, r) { // an accent, which NFKD has split from its letter
 			return -1
 		}
 		return r
 	}, norm.NFKD.String(text))
 }
 
-// isSeparator reports whether a character separates words. The range U+02B9 to U+02BF is included because Unicode
-// classifies these apostrophe-like characters as letters.
+// isSeparator reports whether a character separates words.
 func isSeparator(r rune) bool {
-	return !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark) || 'ʹ' <= r && r <= 'ʿ'
+	isApostropheLike := 'ʹ' <= r && r <= 'ʿ' // U+02B9 to U+02BF, which Unicode classifies as letters
+	return isApostropheLike || !unicode.In(r, unicode.Letter, unicode.Number, unicode.Mark)
 }
 
 // splitWords yields each word of a text with its offset in bytes.
 func splitWords(text string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		offset := 0
-		for letters := range strings.FieldsFuncSeq(text, isSeparator) {
-			offset += strings.Index(text[offset:], letters)
-			if !yield(offset, letters) {
+		for word := range strings.FieldsFuncSeq(text, isSeparator) {
+			offset += strings.Index(text[offset:], word)
+			if !yield(offset, word) {
 				return
 			}
-			offset += len(letters)
+			offset += len(word)
 		}
 	}
 }
 
-// terms is the sorted set of the search terms in a text.
-type terms []term
+// termSet is the sorted set of the search terms in a text.
+type termSet []term
 
 // stemmer computes the search terms of texts. It caches the terms of each word, because most words repeat.
-type stemmer map[string]word
+type stemmer map[string]wordTerms
 
-// terms returns the sorted set of the search terms in text.
-func (s stemmer) terms(text string) (found terms) {
-	for _, letters := range splitWords(text) {
-		w, seen := s[letters]
-		if !seen {
-			w = newWord(letters)
-			s[letters] = w
+// termsOf returns the sorted set of the search terms in text. Each word yields several terms, one for each way of
+// stemming it.
+func (s stemmer) termsOf(text string) (terms termSet) {
+	for _, word := range splitWords(text) {
+		stems, isCached := s[word]
+		if !isCached {
+			stems = stemWord(word)
+			s[word] = stems
 		}
-		found = append(found, w[:]...)
+		terms = append(terms, stems[:]...)
 	}
 
-	slices.Sort(found)
-	return slices.Clone(slices.Compact(found))
+	slices.Sort(terms)
+	return slices.Clone(slices.Compact(terms)) // the clone drops the unused capacity
 }
 
-// contain reports whether any of the word's terms is in the set.
-func (t terms) contain(w word) bool {
-	return slices.ContainsFunc(w[:], func(wanted term) bool {
-		_, found := slices.BinarySearch(t, wanted)
+// containsWord reports whether any of a word's search terms is in the set.
+func (set termSet) containsWord(word wordTerms) bool {
+	return slices.ContainsFunc(word[:], func(wanted term) bool {
+		_, found := slices.BinarySearch(set, wanted)
 		return found
 	})
 }
@@ -114,13 +117,13 @@ var stopWords = strings.Fields(`il lo la i gli le l un uno una di d del dello de
 	ai agli alle all da dal dalla dall in nel nella nell su sul sulla sull con per e the an of to and s`)
 
 // parseQuery splits a search query into words. It drops stop words, unless the query has no other words.
-func parseQuery(text string) []word {
-	var allWords, significantWords []word
-	for _, letters := range splitWords(text) {
-		w := newWord(letters)
-		allWords = append(allWords, w)
-		if !slices.Contains(stopWords, strings.ToLower(letters)) {
-			significantWords = append(significantWords, w)
+func parseQuery(text string) []wordTerms {
+	var allWords, significantWords []wordTerms
+	for _, word := range splitWords(text) {
+		stems := stemWord(word)
+		allWords = append(allWords, stems)
+		if !slices.Contains(stopWords, strings.ToLower(word)) {
+			significantWords = append(significantWords, stems)
 		}
 	}
 
@@ -130,23 +133,23 @@ func parseQuery(text string) []word {
 	return significantWords
 }
 
-// An excerpt starts excerptLead words before the first match, and has at most excerptWords words.
-const excerptLead, excerptWords = 6, 24
+// These constants set the start and the length of the excerpt that a search result shows.
+const wordsBeforeMatch, maxExcerptWords = 6, 24
 
 // excerpt returns the part of text around the first occurrence of any wanted word, with "…" where it was cut.
-func excerpt(text string, wanted []word) string {
-	var wordOffsets []int
-	startWord, endOffset := -1, len(text) // startWord is -1 until a wanted word is found
-	for offset, letters := range splitWords(text) {
-		if startWord >= 0 && len(wordOffsets) == startWord+excerptWords {
+func excerpt(text string, wanted []wordTerms) string {
+	var wordOffsets []int // the byte offset of each word seen so far
+	startWord := -1       // the index of the excerpt's first word; -1 until a wanted word is found
+	endOffset := len(text)
+	for offset, word := range splitWords(text) {
+		wordIndex := len(wordOffsets)
+		if startWord >= 0 && wordIndex == startWord+maxExcerptWords { // the excerpt is full
 			endOffset = offset
 			break
 		}
 
-		if startWord < 0 {
-			if slices.ContainsFunc(wanted, newWord(letters).matches) {
-				startWord = max(0, len(wordOffsets)-excerptLead)
-			}
+		if startWord < 0 && slices.ContainsFunc(wanted, stemWord(word).matches) {
+			startWord = max(0, wordIndex-wordsBeforeMatch)
 		}
 		wordOffsets = append(wordOffsets, offset)
 	}
@@ -159,5 +162,5 @@ func excerpt(text string, wanted []word) string {
 		part += " …"
 	}
 
-	return strings.Join(strings.Fields(part), " ")
+	return strings.Join(strings.Fields(part), " ") // collapses whitespace
 }

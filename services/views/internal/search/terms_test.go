@@ -28,8 +28,8 @@ func TestTerms_IgnoreCaseAccentsApostrophesAndEndings(t *testing.T) {
 		{"orto", "Il porto", false},
 		{"la", "il lago", false},
 	} {
-		s := searcher{words: parseQuery(c.query)}
-		if got := s.allWordsIn([]text{{terms: stemmer{}.terms(c.text)}}); got != c.want {
+		s := searcher{queryWords: parseQuery(c.query)}
+		if got := s.allWordsIn([]text{{terms: stemmer{}.termsOf(c.text)}}); got != c.want {
 			t.Errorf("%q finds %q = %v, want %v", c.query, c.text, got, c.want)
 		}
 	}
