@@ -20,16 +20,17 @@ import (
 // a few people, even in combination with other entries or the public page. Once readers have an entry, it cannot be
 // taken back.
 
-// entry builds the feed entry from the publishable facts of the decision.
-func (r *entryRecord) entry(workspaceID string, decrypt present.Decrypt) *feedv1.Entry {
+// buildEntry builds the public feed entry for a decision. It includes only facts that may be published.
+func (r *entryRecord) buildEntry(workspaceID string, decrypt present.Decrypt) *feedv1.Entry {
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	lastEvent := slices.MaxFunc(r.commit.Events, func(a, b *eventv1.Event) int {
 		return a.OccurredAt.AsTime().Compare(b.OccurredAt.AsTime())
 	})
 
 	seq := uint64(r.seq)
+	firstEntryID := feed.ID(workspaceID, uint64(r.firstSeq)) // links all entries about the same decision
 	entry := &feedv1.Entry{
-		Id: feed.ID(workspaceID, seq), About: feed.ID(workspaceID, uint64(r.firstSeq)), Kind: r.kind, Sequence: seq,
+		Id: feed.ID(workspaceID, seq), About: firstEntryID, Kind: r.kind, Sequence: seq,
 		Workspace: workspaceID, Initiative: initiativeID, Session: sessionID, Decision: r.decisionID,
 		Scope: r.group.Scope, Area: r.group.Area, Stage: r.group.Stage, Proof: []uint64{seq},
 		OccurredAt: lastEvent.OccurredAt, RecordedAt: r.commit.RecordedAt, Page: feed.Page(workspaceID, r.decisionID),
@@ -40,7 +41,7 @@ func (r *entryRecord) entry(workspaceID string, decrypt present.Decrypt) *feedv1
 	}
 
 	switch r.vote.Phase {
-	case decision.Struck:
+	case decision.Struck: // withdrawn from the minutes, so the summary has no text
 		entry.Summary = present.StoredSummary(r.vote.Summary())
 	case decision.Closed:
 		entry.Summary = present.Summary(r.vote, entry.OccurredAt.AsTime(), decrypt)
@@ -60,11 +61,13 @@ func (r entryRow) isFirst() bool { return r.seq == r.firstSeq }
 // addResult adds the question, the rule, the outcome and the follow-up of a closed decision.
 func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 	vote := r.vote
-	entry.Question, entry.Outcome, entry.OutcomeReason = decrypt(vote.Question), vote.Final(), vote.OutcomeReason
-	entry.Undecided, entry.Asked = vote.NoDecisionReason(), vote.AskedBefore(vote.SmallCells.Current())
+	entry.Question = decrypt(vote.Question)
+	entry.Outcome, entry.OutcomeReason, entry.Undecided = vote.Final(), vote.OutcomeReason, vote.NoDecisionReason()
+	privacyThreshold := vote.SmallCells.Current()
+	entry.Asked = vote.AskedBefore(privacyThreshold) // the stakeholder groups that were consulted before the vote
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
-	if entry.Rule = r.rule(); entry.Rule != nil {
+	if entry.Rule = r.publishedRule(); entry.Rule != nil {
 		entry.RuleInWords = feed.ReleasedRuleInWords(entry.Rule)
 	}
 
@@ -74,16 +77,23 @@ func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 		}
 	}
 
+	// Proof lists the log sequences of the commits that the entry is based on. 0 means that a step did not happen.
 	for _, seq := range []uint64{vote.PosedSeq, vote.CharterSeq, vote.OpenedSeq, vote.ClosedSeq, vote.DisputedSeq} {
 		if seq > 0 {
 			entry.Proof = append(entry.Proof, seq)
 		}
 	}
 
-	for _, act := range vote.Acts {
-		// Add the follow-ups ("Became"). Late means that the act was recorded after voting closed.
-		deferredBeforeClose := act.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !act.Late
-		if deferredBeforeClose || projector.ActEntryKind(act.ActRecorded) == feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED {
+	r.addFollowUps(entry)
+}
+
+// addFollowUps lists in entry.Became what happened to a decision after its vote, for example that it was implemented.
+func (r *entryRecord) addFollowUps(entry *feedv1.Entry) {
+	for _, act := range r.vote.Acts {
+		recordedAfterClose := act.Late
+		deferredBeforeClose := act.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !recordedAfterClose
+		isPublishedKind := projector.ActEntryKind(act.ActRecorded) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
+		if deferredBeforeClose || !isPublishedKind {
 			continue
 		}
 
@@ -95,31 +105,33 @@ func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 	}
 }
 
-// addRoles adds the role that each stakeholder group had in the decision. Only the first entry about a decision also
-// gets the vote counts, because comparing two versions of them could reveal someone's ballot.
+// addRoles adds the role (such as decisive or consultative) that each stakeholder group had in the decision. Only the
+// first entry about a decision also gets the vote counts, because comparing the counts of two entries could reveal
+// someone's ballot.
 func (r *entryRecord) addRoles(entry *feedv1.Entry) {
-	published := &figures{}
+	counts := &figures{}
 	if r.isFirst() {
-		published = countFigures(r.vote)
-		entry.Figures, entry.Summary.Tally = published.message, published.message.GetTally()
+		counts = countFigures(r.vote)
+		entry.Figures = counts.published
+		entry.Summary.Tally = entry.Figures.GetTally()
 	}
 
-	if r.roleCase == nil { // Decrypter.Build builds each entry twice
-		r.roleCase = role.NewCase(r.vote, r.topic, r.meeting, entry.OccurredAt.AsTime())
-		r.roleCase.Hurried = true // an entry shows no power of single people, so slow figures can be skipped
+	if r.roleCase == nil { // judge only once, although each entry is built twice for decryption
+		r.roleCase = role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
+		r.roleCase.Hurried = true // skip slow voting power calculations; entries omit individuals' power
 		r.judgements = role.Judge(r.roleCase)
 	}
 	entry.RoleRules = r.roleCase.Version()
 
-	parties := r.roleCase.Parties()
-	for i, j := range r.judgements {
-		if party := &parties[i]; party.Group && isPublishable(party, r.vote.SmallCells.Current()) {
+	privacyThreshold := r.vote.SmallCells.Current()
+	isPrivateFlag := func(flag string) bool { return !slices.Contains(publishedFlags, flag) }
+	parties := r.roleCase.Parties() // the people and groups, in the order of their judgements
+	for i, judgement := range r.judgements {
+		if party := &parties[i]; party.Group && isPublishable(party, privacyThreshold) {
 			entry.Roles = append(entry.Roles, &feedv1.GroupRole{
-				Who: j.Who, Role: string(j.Role), Rule: uint32(j.Rule), Reason: string(j.Reason),
-				RoleAtDecision: string(j.RoleAtDecision), Power: published.power(party, j.Power),
-				Flags: slices.DeleteFunc(slices.Clone(j.Flags), func(flag string) bool {
-					return !slices.Contains(publishedFlags, flag)
-				}),
+				Who: judgement.Who, Role: string(judgement.Role), Rule: uint32(judgement.Rule), Reason: string(judgement.Reason),
+				RoleAtDecision: string(judgement.RoleAtDecision), Power: counts.publishablePower(party, judgement.Power),
+				Flags: slices.DeleteFunc(slices.Clone(judgement.Flags), isPrivateFlag),
 			})
 		}
 	}
@@ -142,19 +154,20 @@ var publishedFlags = []string{
 	"superseded_by_electorate", "agenda_others", "consensus_unverified",
 }
 
-// rule returns the decision's voting rule for publication, with each person replaced by their constituency. It returns
-// nil if the decision has no rule.
-func (r *entryRecord) rule() *feedv1.DecisionRule {
+// publishedRule returns the decision's voting rule for publication. Each person whom the rule names, such as the chair,
+// is replaced by their constituency (stakeholder group). It returns nil if the decision has no rule.
+func (r *entryRecord) publishedRule() *feedv1.DecisionRule {
 	charter, rule := r.vote.Charter, r.vote.Charter.GetRule()
 	if rule == nil {
 		return nil
 	}
 
+	constituencyOf := func(participant string) string { return strings.Join(r.constituencies(participant), "") }
 	return &feedv1.DecisionRule{
 		Method: rule.Method, Threshold: rule.Threshold, Base: rule.Base, Tie: rule.Tie, Quorum: rule.Quorum,
 		Constituencies: rule.Constituencies, MinMembersFor: rule.MinMembersFor, Call: rule.Call,
 		Veto: r.constituencies(rule.Veto...), RequiresFor: r.constituencies(rule.RequiresFor...),
-		Chair: strings.Join(r.constituencies(rule.Chair), ""), Holder: strings.Join(r.constituencies(rule.Holder), ""),
+		Chair: constituencyOf(rule.Chair), Holder: constituencyOf(rule.Holder), // Holder: the person who decides alone
 		Secret: charter.Secret, Ratification: charter.Ratification, Precommitted: charter.PrecommittedBy != "",
 		RolePromised: charter.RolePromised, RoleAsked: charter.RoleAsked,
 	}

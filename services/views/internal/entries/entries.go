@@ -21,7 +21,7 @@ import (
 
 const (
 	defaultEntries = 100
-	// maxEntries limits the entries of one response, of about 2 kB each.
+	// maxEntries is the maximum number of feed entries in one response. An entry has about 2 kB.
 	maxEntries = 500
 )
 
@@ -30,8 +30,8 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{bus.Handle(query.FeedEntries, store.WithWorkspace(s, nil, listEntries))}
 }
 
-// listEntries returns the published feed entries after a cursor, or those with the given sequences. An entry whose
-// initiative is no longer public is marked as withheld, and keeps only its ids, sequence, area and outcome.
+// listEntries returns the published feed entries after a cursor, or the entries with the given sequences. If an entry's
+// initiative is no longer public, the entry is marked as withheld and loses most of its content.
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
@@ -47,14 +47,14 @@ func listEntries(
 		if err != nil {
 			return nil, err
 		}
-		// The caller has the entries in req.Cached, and needs to hear only if they are now withheld.
+		// Skip an entry that the caller has cached, unless the caller must learn that it is now withheld.
 		if group.Initiative.Public && slices.Contains(req.Cached, uint64(row.seq)) {
 			continue
 		}
 
 		rowsToReturn = append(rowsToReturn, row)
 		resp.Entries = append(resp.Entries, &feedv1.ReleasedEntry{
-			Released: uint64(row.released), Withheld: !group.Initiative.Public,
+			Released: uint64(row.releasedSeq), Withheld: !group.Initiative.Public,
 		})
 	}
 
@@ -64,23 +64,23 @@ func listEntries(
 	}
 
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for i, released := range resp.Entries {
-			entry := records[i].entry(ws.ID, decrypt)
-			if released.Withheld {
+		for i, responseEntry := range resp.Entries {
+			entry := records[i].buildEntry(ws.ID, decrypt)
+			if responseEntry.Withheld {
 				entry = &feedv1.Entry{
 					Id: entry.Id, About: entry.About, Workspace: entry.Workspace, Initiative: entry.Initiative,
 					Sequence: entry.Sequence, Area: entry.Area, Outcome: entry.Outcome,
 				}
 			}
-			released.Entry = entry
+			responseEntry.Entry = entry
 		}
 	})
 }
 
-// entryRow is a row of the table entry, with the id of its decision.
+// entryRow is a row of the SQL table "entry", which lists the feed entries, joined with the id of the entry's decision.
 type entryRow struct {
 	seq           int64
-	released      int64 // the log sequence at which the entry became public
+	releasedSeq   int64 // the log sequence at which the entry became public
 	firstSeq      int64 // the sequence of the first released entry about the same decision
 	kind          feedv1.EntryKind
 	decisionRowID int64
@@ -89,18 +89,20 @@ type entryRow struct {
 
 // readRows returns the rows of the entries that a request selects, by their sequences or after its cursor.
 func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest) ([]entryRow, error) {
-	seqs := slices.Concat(req.Sequences, req.Cached)
-	if len(seqs) > maxEntries {
-		return nil, decider.Refuse("query/too-many", "found", strconv.Itoa(len(seqs)), "most", strconv.Itoa(maxEntries))
+	requestedSeqs := slices.Concat(req.Sequences, req.Cached)
+	if len(requestedSeqs) > maxEntries {
+		return nil, decider.Refuse("query/too-many",
+			"found", strconv.Itoa(len(requestedSeqs)), "most", strconv.Itoa(maxEntries))
 	}
 
+	// The column "released" is the log sequence at which an entry became public, or 0 if it is not public yet.
 	condition := `(released, seq) > (?, ?) ORDER BY released, seq LIMIT ?`
-	args := []any{
-		int64(req.AfterReleased), int64(req.AfterSequence), min(cmp.Or(int64(req.Limit), defaultEntries), maxEntries),
-	}
-	if len(seqs) > 0 {
-		condition, args = `seq IN (`+tables.Repeat("?", len(seqs))+`)`, nil
-		for _, seq := range seqs {
+	limit := min(cmp.Or(int64(req.Limit), defaultEntries), maxEntries)
+	args := []any{int64(req.AfterReleased), int64(req.AfterSequence), limit}
+	if len(requestedSeqs) > 0 {
+		condition = `seq IN (` + tables.Repeat("?", len(requestedSeqs)) + `)`
+		args = nil
+		for _, seq := range requestedSeqs {
 			args = append(args, int64(seq))
 		}
 	}
@@ -108,12 +110,12 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 	query := tables.SQL("list feed entries", `SELECT entry.seq, released, about, entry.kind, decision, key
 		FROM entry JOIN aggregate ON aggregate.id = decision WHERE released > 0 AND `+condition, args...)
 	var r entryRow
-	rows, err := tables.Select(ctx, ws.DB, query, &r, &r.seq, &r.released, &r.firstSeq, &r.kind, &r.decisionRowID,
+	rows, err := tables.Select(ctx, ws.DB, query, &r, &r.seq, &r.releasedSeq, &r.firstSeq, &r.kind, &r.decisionRowID,
 		&r.decisionID)
 
-	// Requested entries come in the order of the request.
+	// Return the entries in the order of requestedSeqs. With a cursor that list is empty, so the SQL order remains.
 	slices.SortStableFunc(rows, func(a, b entryRow) int {
-		return cmp.Compare(slices.Index(seqs, uint64(a.seq)), slices.Index(seqs, uint64(b.seq)))
+		return cmp.Compare(slices.Index(requestedSeqs, uint64(a.seq)), slices.Index(requestedSeqs, uint64(b.seq)))
 	})
 
 	return rows, err

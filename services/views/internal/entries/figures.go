@@ -16,51 +16,53 @@ import (
 
 // figures holds the counts of a vote, and records which of them may be published. The zero value publishes nothing.
 type figures struct {
-	message        *feedv1.Figures // the figures that may be published, or nil
+	published      *feedv1.Figures // the figures that may be published, or nil
 	publishedSizes map[string]int  // the numbers of voters that may be published, by constituency
-	// allSizes has the number of voters in every constituency.
-	allSizes      map[string]int
-	employedUsers int // service users who vote and are employed by the department
-	threshold     int // the number of people below which a count is hidden
+	// votersByConstituency has the number of voters in every constituency, including numbers that must stay hidden.
+	votersByConstituency map[string]int
+	employedUsers        int // service users who vote and are employed by the department
+	threshold            int // the number of people below which a count is hidden
 }
 
 // countFigures counts the voters and ballots of a vote. It withholds every figure that would reveal something about
 // fewer people than the disclosure threshold.
 func countFigures(vote *decision.State) *figures {
-	// vote.SmallCells has the disclosure thresholds: the numbers of people below which counts are hidden.
-	f := &figures{threshold: vote.SmallCells.Current(), allSizes: map[string]int{}}
-	counts := disclosure.Vote{Voters: f.allSizes, SimpleMajority: disclosure.IsSimpleMajority(vote.Charter.GetRule())}
+	thresholds := vote.SmallCells // the numbers of people below which counts are hidden
+	f := &figures{threshold: thresholds.Current(), votersByConstituency: map[string]int{}}
+	isSimpleMajority := disclosure.IsSimpleMajority(vote.Charter.GetRule())
+	counts := disclosure.Vote{Voters: f.votersByConstituency, SimpleMajority: isSimpleMajority}
 	for _, voter := range vote.Poll().Voters {
-		f.allSizes[voter.Constituency]++
+		f.votersByConstituency[voter.Constituency]++
 		counts.Weighted = counts.Weighted || voter.Weight != 1
 		if voter.Constituency == role.User && vote.ElectorOf(voter.Participant).GetEmployedByDepartment() {
 			f.employedUsers++
 		}
 	}
-	counts.All, counts.Parts = tallies(vote)
+	counts.All, counts.Parts = tallies(vote) // Parts are the tallies by constituency
 
-	publishable := counts.FiguresUnder(vote.SmallCells)
-	if len(vote.Options) > 0 { // only the group sees how often each option was chosen
+	publishable := counts.FiguresUnder(thresholds)
+	if len(vote.Options) > 0 { // the tallies of a vote among several options are never published
 		publishable.Tally, publishable.Parts = nil, nil
 	}
 
 	f.publishedSizes = publishable.Sizes
-	if publishable.Voters == nil && len(publishable.Sizes) == 0 && publishable.Tally == nil {
+	nothingToPublish := publishable.Voters == nil && len(publishable.Sizes) == 0 && publishable.Tally == nil
+	if nothingToPublish {
 		return f
 	}
 
-	f.message = &feedv1.Figures{
+	f.published = &feedv1.Figures{
 		VotersByConstituency: present.Counts(publishable.Sizes), TallyByConstituency: map[string]*eventv1.Tally{},
 	}
 	if publishable.Voters != nil {
-		f.message.Voters = proto.Uint32(uint32(*publishable.Voters))
+		f.published.Voters = proto.Uint32(uint32(*publishable.Voters))
 	}
 	if publishable.Tally != nil {
-		f.message.Tally = tallyMessage(*publishable.Tally)
-		f.message.Tally.AbstainUnknown = vote.Tally.GetAbstainUnknown()
+		f.published.Tally = tallyMessage(*publishable.Tally)
+		f.published.Tally.AbstainUnknown = vote.Tally.GetAbstainUnknown()
 	}
 	for code, tally := range publishable.Parts {
-		f.message.TallyByConstituency[code] = tallyMessage(tally)
+		f.published.TallyByConstituency[code] = tallyMessage(tally)
 	}
 
 	return f
@@ -74,8 +76,8 @@ func tallyFromMessage(t *eventv1.Tally) disclosure.Tally {
 	return disclosure.Tally{For: int(t.GetFor()), Against: int(t.GetAgainst()), Abstain: int(t.GetAbstain())}
 }
 
-// tallies counts the ballots of a vote, ignoring weights, in total and by constituency. For a secret vote it uses the
-// recorded totals; byConstituency is then nil unless every constituency has a total.
+// tallies counts the ballots of a vote, in total and by constituency (stakeholder group). It ignores weights. A secret
+// vote has only recorded totals; if the total of any constituency is missing, byConstituency is nil.
 func tallies(vote *decision.State) (total disclosure.Tally, byConstituency map[string]disclosure.Tally) {
 	byConstituency = map[string]disclosure.Tally{}
 	if secret := vote.Secret; secret != nil {
@@ -111,18 +113,25 @@ func addChoice(tally disclosure.Tally, choice eventv1.Choice) disclosure.Tally {
 	return tally
 }
 
-// power formats a stakeholder group's voting power, or returns "" if publishing it would reveal a hidden count. Anyone
-// who knows the voting rule can derive the group's size from its power.
-func (f *figures) power(party *role.Party, power *big.Rat) string {
+// publishablePower formats a stakeholder group's voting power. It returns "" if the power would reveal a hidden count,
+// because anyone who knows the voting rule can derive the group's size from its power.
+func (f *figures) publishablePower(party *role.Party, power *big.Rat) string {
+	if f.publishedSizes == nil { // no counts are published at all
+		return ""
+	}
+
+	// The strict definition of service users excludes those employed by the department, so this group's power would
+	// reveal how many are employed.
+	hasFewEmployedUsers := f.employedUsers > 0 && f.employedUsers < f.threshold
+	if role.IsStrictUsers(party.Who) && hasFewEmployedUsers {
+		return ""
+	}
+
 	hasHiddenSize := func(code string) bool {
 		_, published := f.publishedSizes[code]
-		return !published && f.allSizes[code] > 0
+		return !published && f.votersByConstituency[code] > 0
 	}
-	// The main group of service users excludes employed users, so its power would reveal how many there are.
-	isServiceUsers, constituencies := role.IsStrictUsers(party.Who), party.Sits
-	revealsEmployed := isServiceUsers && f.employedUsers > 0 && f.employedUsers < f.threshold
-
-	if f.publishedSizes == nil || revealsEmployed || slices.ContainsFunc(constituencies, hasHiddenSize) {
+	if constituencies := party.Sits; slices.ContainsFunc(constituencies, hasHiddenSize) {
 		return ""
 	}
 

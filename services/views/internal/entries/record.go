@@ -23,12 +23,12 @@ import (
 // entryRecord holds a decision and its related aggregates as they were just after the commit of a feed entry.
 type entryRecord struct {
 	entryRow
-	commit  *eventv1.Commit
-	vote    *decision.State
-	topic   *item.State
-	meeting *session.State
+	commit     *eventv1.Commit
+	vote       *decision.State
+	agendaItem *item.State
+	meeting    *session.State
 	// group is the initiative. Its title, scope, area and stage are as of the entry's commit. Its member list may be
-	// newer, unless the voting rule depends on it (see ruleMentionsNonElector).
+	// newer, unless the voting rule names someone outside the electorate.
 	group      *initiative.State
 	department *workspace.State
 
@@ -36,11 +36,11 @@ type entryRecord struct {
 	judgements []role.Judgement
 }
 
-// recordReader loads the aggregates for the entries of one request. It reuses an aggregate for all entries between
-// which it did not change, so that a long-lived initiative is not replayed for each entry.
+// recordReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two
+// entries, both entries share its state. This avoids replaying a long-lived initiative for each entry.
 type recordReader struct {
 	ws *store.Workspace
-	// folds has the state of each aggregate that was loaded last.
+	// aggregates caches the most recently loaded state of each aggregate.
 	aggregates map[aggregate.Key]stateUpTo
 }
 
@@ -54,14 +54,13 @@ func newRecordReader(ws *store.Workspace) *recordReader {
 	return &recordReader{ws: ws, aggregates: map[aggregate.Key]stateUpTo{}}
 }
 
-// stateAt returns an aggregate as it was at the log sequence seq, as far as the caller's fields are concerned.
-// lastChange returns the sequence of the last commit that changed those fields. If they have not changed since seq,
-// stateAt returns a later, cached state instead of replaying the aggregate.
+// stateAt returns a state of an aggregate in which the fields that the caller needs are as they were at the log
+// sequence seq. lastChange must return the sequence of the last commit that changed those fields.
 func (rr *recordReader) stateAt(
 	ctx context.Context, key aggregate.Key, seq int64, lastChange func(*aggregate.Aggregate) uint64,
 ) (*aggregate.Aggregate, error) {
 	cached := rr.aggregates[key]
-	if cached.seq < seq {
+	if cached.seq < seq { // nothing is cached, or the cached state is too old
 		current, err := rr.ws.Loader(ctx)(key)
 		if err != nil {
 			return current, err
@@ -69,6 +68,7 @@ func (rr *recordReader) stateAt(
 		cached = stateUpTo{current, tables.Latest}
 	}
 
+	// A newer state serves as well, unless the fields changed after seq. In that case, replay the aggregate up to seq.
 	if int64(lastChange(cached.Aggregate)) > seq {
 		earlier, err := rr.ws.Fold(ctx, key, seq, nil)
 		if err != nil {
@@ -94,7 +94,7 @@ func (rr *recordReader) readAll(ctx context.Context, rows []entryRow) ([]*entryR
 		records[i] = &entryRecord{entryRow: row, commit: &eventv1.Commit{}}
 	}
 
-	// Going from the latest entry backwards, each loaded aggregate can be reused for the following, earlier entries.
+	// Load the latest entry first, because an earlier entry can often reuse the aggregates of a later one.
 	latestFirst := func(a, b *entryRecord) int { return cmp.Compare(b.seq, a.seq) }
 	for _, record := range slices.SortedFunc(slices.Values(records), latestFirst) {
 		if err := rr.read(ctx, record); err != nil {
@@ -105,8 +105,9 @@ func (rr *recordReader) readAll(ctx context.Context, rows []entryRow) ([]*entryR
 	return records, nil
 }
 
-// read loads the aggregates and the commit of one entry into r.
+// read loads into r the commit of a feed entry, and the related aggregates as they were at that commit.
 func (rr *recordReader) read(ctx context.Context, r *entryRecord) (errs error) {
+	// load replays an aggregate only if lastChange reports a relevant change after the entry's commit.
 	load := func(kind aggregate.Kind, id string, lastChange func(*aggregate.Aggregate) uint64) *aggregate.Aggregate {
 		state, err := rr.stateAt(ctx, aggregate.Key{Kind: kind, ID: id}, r.seq, lastChange)
 		errs = errors.Join(errs, err)
@@ -115,11 +116,11 @@ func (rr *recordReader) read(ctx context.Context, r *entryRecord) (errs error) {
 
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	r.vote = load(aggregate.Decision, r.decisionID, lastCommit).Decision
-	r.topic = load(aggregate.Item, r.vote.Item, lastCommit).Item
+	r.agendaItem = load(aggregate.Item, r.vote.Item, lastCommit).Item
 	r.meeting = load(aggregate.Session, sessionID, lastCommit).Session
 	r.department = load(aggregate.Workspace, rr.ws.ID, lastCommit).Workspace
-	// Replaying the group is expensive. Its member list at the time of the entry matters only if the voting rule names
-	// a person outside the electorate; otherwise the title and labels of that time suffice.
+	// Replaying the group is expensive. Its past member list is needed only if the voting rule names a person outside
+	// the electorate. Otherwise only changes to its description, such as its title, are relevant.
 	if ruleMentionsNonElector(r.vote) {
 		r.group = load(aggregate.Initiative, initiativeID, lastCommit).Initiative
 	} else {
@@ -136,6 +137,6 @@ func (rr *recordReader) read(ctx context.Context, r *entryRecord) (errs error) {
 // the electorate. That person's constituency must then be looked up in the group's member list.
 func ruleMentionsNonElector(vote *decision.State) bool {
 	rule := vote.Charter.GetRule()
-	named := slices.Concat(rule.GetVeto(), rule.GetRequiresFor(), []string{rule.GetChair(), rule.GetHolder()})
-	return slices.ContainsFunc(named, func(id string) bool { return id != "" && vote.ElectorOf(id) == nil })
+	privileged := slices.Concat(rule.GetVeto(), rule.GetRequiresFor(), []string{rule.GetChair(), rule.GetHolder()})
+	return slices.ContainsFunc(privileged, func(id string) bool { return id != "" && vote.ElectorOf(id) == nil })
 }
