@@ -11,8 +11,9 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// getMeetingInfluence returns the data for asking participants how much influence they felt they had in a meeting: its
-// closed decisions, the role of service users according to the record, and until when they can answer.
+// getMeetingInfluence returns the data for the survey that asks participants how much influence they felt they had in a
+// meeting. The response has the meeting's closed decisions, the role that service users had according to the event log,
+// and the deadline for answers.
 func getMeetingInfluence(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetMeetingInfluenceRequest,
 ) (*apiv1.MeetingInfluence, error) {
@@ -33,20 +34,22 @@ func getMeetingInfluence(
 	}
 
 	now := ws.Now()
-	evidencedRole, err := aggregate.EvidencedRole(meeting, load, now)
+	userRole, err := aggregate.EvidencedRole(meeting, load, now)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.MeetingInfluence{Role: string(evidencedRole)}
+	resp := &apiv1.MeetingInfluence{Role: string(userRole)}
 	for _, vote := range decisions {
 		resp.Decisions = append(resp.Decisions, vote.ID)
 	}
 
-	if period := department.Workspace.Influence(); period != nil && now.Before(period.ClosesAt) {
-		deadline := influence.AsksUntil(meeting.Session, len(decisions) > 0, now)
-		if deadline.After(period.ClosesAt) {
-			deadline = period.ClosesAt
+	surveyPeriod := department.Workspace.Influence() // the period in which the department runs this survey
+	if surveyPeriod != nil && now.Before(surveyPeriod.ClosesAt) {
+		hasDecision := len(decisions) > 0
+		deadline := influence.AsksUntil(meeting.Session, hasDecision, now)
+		if deadline.After(surveyPeriod.ClosesAt) {
+			deadline = surveyPeriod.ClosesAt
 		}
 		resp.AsksUntil = present.Time(deadline)
 	}

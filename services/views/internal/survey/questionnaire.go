@@ -12,24 +12,32 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// questionnaireView returns the API view of a questionnaire. If respondent is set, the view lists no external
-// recipients other than that respondent. This saves decrypting up to a thousand names for each page.
+// questionnaireView returns the API view of a questionnaire. If respondent is set, the view omits all other external
+// recipients, which saves decrypting up to a thousand names for each page.
 func questionnaireView(
 	id string, state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
 ) *apiv1.QuestionnaireView {
 	view := &apiv1.QuestionnaireView{
 		Id: id, Title: decrypt(state.Title), Item: state.Item, Session: state.Session, Repeats: state.Repeats,
+		// Settings.
 		Anonymity: state.Terms.Anonymity, Respondents: state.Terms.Respondents, Breakdown: state.Terms.Breakdown,
-		EvidencedRoles: state.Terms.EvidencedRoles, Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN,
+		EvidencedRoles: state.Terms.EvidencedRoles,
+		// Life cycle.
+		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, RemindedAt: remindedAt(state),
 		OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
-		CancelledBecause: decrypt(state.CancelledBecause), KeyLost: state.KeyLost, HasRows: state.Rows.Sealed != nil,
-		BoxReplacedAt: present.Time(state.BoxReplacedAt), Asked: state.Asked(), AskedBy: state.AskedBy(),
+		CancelledBecause: decrypt(state.CancelledBecause),
+		// The encrypted store ("box") of anonymous answers, and the table of single responses.
+		KeyLost: state.KeyLost, BoxReplacedAt: present.Time(state.BoxReplacedAt), HasRows: state.Rows.Sealed != nil,
+		// Numbers of people who were asked and who answered.
+		Asked: state.Asked(), AskedBy: state.AskedBy(),
 		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(), Areas: state.Closing.GetAreas(),
+		// The invitation.
 		Recipients: recipientViews(state, respondent, decrypt, now), Link: decrypt(state.Link),
 		Sender: decrypt(state.Sender), Purpose: decrypt(state.Purpose), ReplyTo: decrypt(state.ReplyTo),
-		RemindedAt: remindedAt(state),
 	}
-	if respondent == "" { // the gateway needs all recipients to decide who may read the roles
+	// Roles counts the responding departments by the role of their service users. The gateway needs the full list of
+	// recipients to decide who may read these counts.
+	if hasAllRecipients := respondent == ""; hasAllRecipients {
 		view.Roles = state.Closing.GetRoles()
 	}
 	if state.Named() { // not anonymous, so the turnout is known before the close
@@ -65,7 +73,7 @@ func remindedAt(state *questionnaire.State) (times []*timestamppb.Timestamp) {
 }
 
 // recipientViews lists the participants and the external organisations that a questionnaire was sent to. If respondent
-// is set, it lists no organisation other than that respondent.
+// is set, it omits all other organisations. HasCode tells whether a recipient was issued an access code.
 func recipientViews(
 	state *questionnaire.State, respondent string, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.RecipientView) {
@@ -95,12 +103,14 @@ func questionView(
 		Code: question.Code, Kind: question.Kind, Text: decrypt(question.Text),
 		AskedIf: question.AskedIf, AnyOf: question.AnyOf, SameAs: question.SameAs,
 	}
-	for _, o := range question.Options {
-		view.Options = append(view.Options, &apiv1.OptionResult{Code: o.Code, Title: decrypt(o.Title), SameAs: o.SameAs})
+	for _, option := range question.Options {
+		view.Options = append(view.Options, &apiv1.OptionResult{
+			Code: option.Code, Title: decrypt(option.Title), SameAs: option.SameAs,
+		})
 	}
-	for _, c := range question.Corrections {
+	for _, correction := range question.Corrections {
 		view.Corrections = append(view.Corrections, &apiv1.WordingCorrection{
-			At: present.Time(c.At), Before: decrypt(c.Before), After: decrypt(c.After),
+			At: present.Time(correction.At), Before: decrypt(correction.Before), After: decrypt(correction.After),
 		})
 	}
 
@@ -119,7 +129,7 @@ func questionView(
 
 // addNamedAnswers adds the answers to a question together with their respondents.
 func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
-	// Telling says how much the result reveals. Answers with names need no protection, so it has exact counts.
+	// Telling is the level of detail. These answers are not anonymous, so exact counts may be shown.
 	view.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	for _, respondent := range state.Respondents {
 		for _, answer := range state.Answers[respondent] {
@@ -129,10 +139,12 @@ func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decry
 
 			view.Answered++
 			if text := decrypt(answer.Text); text != "" {
-				view.Texts, view.Authors = append(view.Texts, text), append(view.Authors, respondent)
+				view.Texts = append(view.Texts, text)
+				view.Authors = append(view.Authors, respondent)
 			}
 			if answer.Number != nil {
-				view.Numbers, view.Authors = append(view.Numbers, *answer.Number), append(view.Authors, respondent)
+				view.Numbers = append(view.Numbers, *answer.Number)
+				view.Authors = append(view.Authors, respondent)
 			}
 			for _, option := range view.Options {
 				if slices.Contains(answer.Options, option.Code) {
@@ -156,19 +168,22 @@ func addReleasedResults(
 			continue
 		}
 
-		view.Telling, view.Answered, view.Constituencies = result.Telling, result.Answered, result.Constituencies
+		view.Telling = result.Telling // the level of detail that may be shown
+		view.Answered, view.Constituencies = result.Answered, result.Constituencies
 		view.Median, view.LowerQuartile, view.UpperQuartile = result.Median, result.LowerQuartile, result.UpperQuartile
+		freeTextsReleased := len(result.Texts) > 0
 		for i, sealed := range state.Texts[view.Code] {
-			if text := decrypt(sealed); text != "" && len(result.Texts) > 0 {
-				view.Texts, view.TextNumbers = append(view.Texts, text), append(view.TextNumbers, uint32(i+1))
+			if text := decrypt(sealed); text != "" && freeTextsReleased {
+				view.Texts = append(view.Texts, text)
+				view.TextNumbers = append(view.TextNumbers, uint32(i+1)) // stays the same if another text is removed
 			}
 		}
 
 		for _, option := range view.Options {
-			option.AlmostAll = option.Code == result.AlmostAll
+			option.AlmostAll = option.Code == result.AlmostAll // nearly everyone chose this option
 			for _, count := range result.Counts {
 				if count.Option == option.Code {
-					option.People, option.Bound = count.People, count.Bound
+					option.People, option.Bound = count.People, count.Bound // Bound replaces a count that would expose someone
 				}
 			}
 		}

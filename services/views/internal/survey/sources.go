@@ -14,23 +14,24 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Sources holds the questionnaires and focus groups that relate to a session. They either collected opinions on one of
-// its agenda items, or are addressed to its participants (docs/rules/asking.md).
+// Sources holds the questionnaires and focus groups that relate to a session. Each source collected opinions on an
+// agenda item of the session, or is addressed to the session's participants (docs/rules/asking.md).
 type Sources struct {
 	questionnaires, focusGroups []*aggregate.Aggregate
 }
 
-// ReadSources loads the sources of a session and of the given agenda items.
+// ReadSources loads the questionnaires and focus groups that are linked to a session or to the given agenda items.
 func ReadSources(
 	ctx context.Context, ws *store.Workspace, sessionID string, items []*aggregate.Aggregate,
 ) (sources Sources, err error) {
-	var itemIDs, linkedIDs []string
-	for _, topic := range items {
-		itemIDs = append(itemIDs, topic.ID)
-		for _, link := range topic.Item.Sources {
-			linkedIDs = append(linkedIDs, link.Questionnaire)
+	var itemIDs, questionnaireIDs []string
+	for _, agendaItem := range items {
+		itemIDs = append(itemIDs, agendaItem.ID)
+		for _, link := range agendaItem.Item.Sources {
+			questionnaireIDs = append(questionnaireIDs, link.Questionnaire)
 			isLinkTarget := func(focusGroup *aggregate.Aggregate) bool { return focusGroup.ID == link.Session }
-			if link.Session == "" || slices.ContainsFunc(sources.focusGroups, isLinkTarget) {
+			isFocusGroup := link.Session != "" // a focus group is recorded as a session
+			if !isFocusGroup || slices.ContainsFunc(sources.focusGroups, isLinkTarget) {
 				continue
 			}
 
@@ -42,8 +43,8 @@ func ReadSources(
 		}
 	}
 
-	aggregates, err := ws.Questionnaires(ctx, sessionID, itemIDs, linkedIDs)
-	if err != nil || len(aggregates) == 0 {
+	questionnaires, err := ws.Questionnaires(ctx, sessionID, itemIDs, questionnaireIDs)
+	if err != nil || len(questionnaires) == 0 {
 		return sources, err
 	}
 	group, err := ws.Get(ctx, aggregate.Initiative, tables.InitiativeID(sessionID))
@@ -51,20 +52,20 @@ func ReadSources(
 		return sources, err
 	}
 
-	sources.questionnaires = oncePerPerson(aggregates, group.Initiative)
+	sources.questionnaires = oncePerPerson(questionnaires, group.Initiative)
 	return sources, nil
 }
 
 // ForItem returns the questionnaires and focus groups that collected opinions on an agenda item. It omits any that
 // began after the meeting ended.
 func (s Sources) ForItem(
-	topic, meeting *aggregate.Aggregate, decrypt present.Decrypt, now time.Time,
+	agendaItem, meeting *aggregate.Aggregate, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.ItemSource) {
 	beganByMeetingEnd := func(t time.Time) bool {
 		return meeting.Session.ClosedAt.IsZero() || !t.After(meeting.Session.ClosedAt)
 	}
 	isLinked := func(questionnaireID, sessionID string) bool {
-		return slices.ContainsFunc(topic.Item.Sources, func(link *eventv1.SourceLinked) bool {
+		return slices.ContainsFunc(agendaItem.Item.Sources, func(link *eventv1.SourceLinked) bool {
 			return link.Questionnaire == questionnaireID && link.Session == sessionID
 		})
 	}
@@ -79,7 +80,7 @@ func (s Sources) ForItem(
 
 	for _, agg := range s.questionnaires {
 		state := agg.Questionnaire
-		isSource := state.Item == topic.ID || isLinked(agg.ID, "")
+		isSource := state.Item == agendaItem.ID || isLinked(agg.ID, "")
 		if isSource && state.Phase != questionnaire.Cancelled && beganByMeetingEnd(state.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{
 				Questionnaire: agg.ID, Title: decrypt(state.Title), Open: !state.HasEnded(now),
@@ -87,11 +88,12 @@ func (s Sources) ForItem(
 		}
 	}
 
-	// These sources are known only from imported minutes. In is the session whose minutes mention the source.
-	for _, imported := range topic.Item.StatedSources(meeting.ID) {
-		if imported.In == meeting.ID || beganByMeetingEnd(imported.At) {
+	// Add the sources that were not held in Tavolo, but are only stated in imported minutes.
+	for _, imported := range agendaItem.Item.StatedSources(meeting.ID) {
+		statedInSession := imported.In
+		if statedInSession == meeting.ID || beganByMeetingEnd(imported.At) {
 			views = append(views, &apiv1.ItemSource{
-				Session: imported.In, FocusGroup: imported.People.Session != "", Title: decrypt(imported.Result.Title),
+				Session: statedInSession, FocusGroup: imported.People.Session != "", Title: decrypt(imported.Result.Title),
 				Stated: questionnaireView("", imported.Result, "", decrypt, now),
 			})
 		}
@@ -120,9 +122,9 @@ func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*a
 		i := slices.IndexFunc(s.questionnaires, func(agg *aggregate.Aggregate) bool { return agg.ID == view.Questionnaire })
 		state := s.questionnaires[i].Questionnaire
 		switch {
-		case state.Named():
+		case state.Named(): // not anonymous, so the answers are in the event log
 			view.Answered, _ = state.Turnout(ws.Now())
-		case view.Open:
+		case view.Open: // the ballots service holds anonymous answers until the close
 			view.Answered = ws.Turnout(ctx, view.Questionnaire).GetBallots()
 		default:
 			view.Answered = state.Closing.GetAnswered()

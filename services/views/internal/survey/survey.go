@@ -24,7 +24,7 @@ import (
 func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(query.ListQuestionnaires, store.AtSequence(s, listQuestionnaires)),
-		bus.Handle(query.QuestionnaireRows, store.AtSequence(s, getRows)),
+		bus.Handle(query.QuestionnaireRows, store.AtSequence(s, getResponseRows)),
 		bus.Handle(query.AwaitedAnswers, store.WithWorkspace(s, nil, listAwaitedAnswers)),
 		bus.Handle(query.OwnAnswers, store.AtSequence(s, getOwnAnswers)),
 		bus.Handle(query.GetMeetingInfluence, store.AtSequence(s, getMeetingInfluence)),
@@ -59,16 +59,16 @@ func listQuestionnaires(
 		return nil, err
 	}
 
-	smallCells, err := ws.SmallCells(ctx, group.ID)
+	privacyThreshold, err := ws.SmallCells(ctx, group.ID) // counts of fewer people are hidden
 	if err != nil {
 		return nil, err
 	}
 
 	for i, view := range views {
-		view.SmallCells = smallCells
-		addProgress(ctx, ws, view, aggregates[i].Questionnaire)
+		view.SmallCells = privacyThreshold
+		markAnsweredOrganisations(ctx, ws, view, aggregates[i].Questionnaire)
 		if req.Participant != "" {
-			addOwnAnswer(ctx, ws, view, aggregates[i].Questionnaire, group.Initiative, req.Participant)
+			addParticipantStatus(ctx, ws, view, aggregates[i].Questionnaire, group.Initiative, req.Participant)
 		}
 	}
 
@@ -84,33 +84,37 @@ func oncePerPerson(aggregates []*aggregate.Aggregate, group *initiative.State) (
 	return counted
 }
 
-// addOwnAnswer sets whether a participant is asked to answer a questionnaire, and whether they have answered. For an
-// open anonymous questionnaire only the ballots service knows the latter. If that service does not respond, the
-// participant counts as not having answered.
-func addOwnAnswer(
+// addParticipantStatus sets in view whether a participant is asked to answer a questionnaire. If the questionnaire is
+// open, it also sets whether they have answered.
+func addParticipantStatus(
 	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
 	group *initiative.State, participant string,
 ) {
 	switch state.Terms.Respondents {
 	case eventv1.Respondents_RESPONDENTS_GROUP, eventv1.Respondents_RESPONDENTS_LISTED:
-		view.AsksYou = state.MayAnswer(participant, aggregate.GroupOf(group, nil, state.OpenedAt))
+		audience := aggregate.GroupOf(group, nil, state.OpenedAt) // nil: not limited to the people at a meeting
+		view.AsksYou = state.MayAnswer(participant, audience)
 	}
 	if !view.AsksYou || view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
 		return
 	}
 
-	if state.Named() {
+	if state.Named() { // not anonymous
 		view.YouAnswered = state.HasAnswered(group.CanonicalID(participant), ws.Now())
 	} else {
+		// Only the ballots service knows who answered. If it does not respond, there is no receipt.
 		receipts := ws.Turnout(ctx, view.Id, participant).GetReceipts()
 		view.YouAnswered = len(receipts) > 0 && receipts[0] != ""
 	}
 }
 
-// addProgress marks the organisations that have answered an open anonymous questionnaire. It never marks individual
-// people.
-func addProgress(ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State) {
-	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || state.Named() {
+// markAnsweredOrganisations marks the organisations that have answered an open anonymous questionnaire. It never marks
+// individual people.
+func markAnsweredOrganisations(
+	ctx context.Context, ws *store.Workspace, view *apiv1.QuestionnaireView, state *questionnaire.State,
+) {
+	isAnonymous := !state.Named()
+	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN || !isAnonymous {
 		return
 	}
 
@@ -124,15 +128,15 @@ func addProgress(ctx context.Context, ws *store.Workspace, view *apiv1.Questionn
 	}
 
 	if len(ids) > 0 {
-		for i, receipt := range ws.Turnout(ctx, view.Id, ids...).GetReceipts() {
+		receipts := ws.Turnout(ctx, view.Id, ids...).GetReceipts() // one for each id; empty if there is no answer
+		for i, receipt := range receipts {
 			organisations[i].Answered = receipt != ""
 		}
 	}
 }
 
 // listAwaitedAnswers returns the open questionnaires that a participant may answer, and whether they have answered
-// each. It is used to send reminders. In doubt it reports a questionnaire as answered, so that nobody is reminded by
-// mistake.
+// each. It is used to send reminders.
 func listAwaitedAnswers(
 	ctx context.Context, ws *store.Workspace, req *apiv1.AwaitedAnswersRequest,
 ) (*apiv1.AwaitedAnswersResponse, error) {
@@ -141,7 +145,7 @@ func listAwaitedAnswers(
 		return nil, err
 	}
 
-	aggregates, err := ws.Linked(ctx, tables.OpenIn, group.ID)
+	aggregates, err := ws.Linked(ctx, tables.OpenIn, group.ID) // the group's open questionnaires
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +154,8 @@ func listAwaitedAnswers(
 	for _, agg := range oncePerPerson(aggregates, group.Initiative) {
 		state := agg.Questionnaire
 		isOpen := state.Phase == questionnaire.Open && !state.HasEnded(ws.Now())
-		if !isOpen || state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
+		isForAnyoneWithLink := state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK
+		if !isOpen || isForAnyoneWithLink {
 			continue
 		}
 
@@ -160,19 +165,12 @@ func listAwaitedAnswers(
 				return nil, err
 			}
 		}
-		if !state.MayAnswer(req.Participant, aggregate.GroupOf(group.Initiative, meeting.Session, state.OpenedAt)) {
+		audience := aggregate.GroupOf(group.Initiative, meeting.Session, state.OpenedAt)
+		if !state.MayAnswer(req.Participant, audience) {
 			continue
 		}
 
-		// If the store of anonymous answers was replaced, it is unknown who has answered.
-		answered := state.HasAnswered(group.Initiative.CanonicalID(req.Participant), ws.Now()) ||
-			!state.BoxReplacedAt.IsZero()
-		if !answered && !state.Named() {
-			receipts := ws.Turnout(ctx, agg.ID, req.Participant).GetReceipts()
-			// There are no receipts if the ballots service did not respond.
-			answered = len(receipts) == 0 || receipts[0] != ""
-		}
-
+		answered := mayHaveAnswered(ctx, ws, agg, group.Initiative, req.Participant)
 		resp.Questionnaires = append(resp.Questionnaires, &apiv1.AwaitedAnswers{
 			Questionnaire: agg.ID, Answered: answered, RemindedAt: remindedAt(state),
 			OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
@@ -180,6 +178,25 @@ func listAwaitedAnswers(
 	}
 
 	return resp, nil
+}
+
+// mayHaveAnswered reports whether a participant has answered an open questionnaire. If that is unknown, it returns
+// true, so that nobody is reminded by mistake.
+func mayHaveAnswered(
+	ctx context.Context, ws *store.Workspace, agg *aggregate.Aggregate, group *initiative.State, participant string,
+) bool {
+	state := agg.Questionnaire
+	lostWhoAnswered := !state.BoxReplacedAt.IsZero() // the store of anonymous answers was replaced
+	if state.HasAnswered(group.CanonicalID(participant), ws.Now()) || lostWhoAnswered {
+		return true
+	}
+	if state.Named() { // not anonymous, so HasAnswered is conclusive
+		return false
+	}
+
+	// The ballots service has a receipt for each anonymous answer. The list is empty if the service did not respond.
+	receipts := ws.Turnout(ctx, agg.ID, participant).GetReceipts()
+	return len(receipts) == 0 || receipts[0] != ""
 }
 
 // getOwnAnswers returns a respondent's answers to a questionnaire that is not anonymous, so that they can continue on
@@ -195,11 +212,14 @@ func getOwnAnswers(
 	if err != nil {
 		return nil, err
 	}
-	answers := agg.OncePerPerson(group.Initiative).Questionnaire.Answers[group.Initiative.CanonicalID(req.Respondent)]
+
+	// A person may have several pseudonyms that were merged. Look up the answers under the canonical pseudonym.
+	state := agg.OncePerPerson(group.Initiative).Questionnaire
+	answers := state.Answers[group.Initiative.CanonicalID(req.Respondent)]
 
 	resp := &apiv1.OwnAnswersResponse{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		resp.Answers = nil
+		resp.Answers = nil // Build calls this function twice
 		for _, answer := range answers {
 			resp.Answers = append(resp.Answers, &commandv1.SecretAnswer{
 				Question: answer.Question, Options: answer.Options, Words: decrypt(answer.Text), Number: answer.Number,
@@ -208,8 +228,9 @@ func getOwnAnswers(
 	})
 }
 
-// getRows returns the anonymous answers as one row for each respondent. The gateway authorizes the caller.
-func getRows(
+// getResponseRows returns the answers to an anonymous questionnaire as a CSV table, with one row for each respondent.
+// The gateway authorizes the caller.
+func getResponseRows(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListQuestionnairesRequest,
 ) (*apiv1.QuestionnaireRows, error) {
 	agg, err := ws.Get(ctx, aggregate.Questionnaire, req.Questionnaire)
@@ -226,6 +247,6 @@ func getRows(
 		return nil, err
 	}
 
-	rows, err = questionnaire.ProtectRows(rows)
+	rows, err = questionnaire.ProtectRows(rows) // drops the stakeholder group column if it could expose someone
 	return &apiv1.QuestionnaireRows{Rows: rows}, err
 }
