@@ -104,7 +104,7 @@ func diffList(idField string, oldList, newList []any) (change any, differs bool)
 	switch {
 	case len(changes.Removed)+len(changes.Inserted)+len(changes.Patched) == 0:
 		return nil, false
-	case len(changes.Removed)+len(needsInsert) >= len(newList): // resending the list is no longer than the patch
+	case len(changes.Removed)+len(needsInsert) >= len(newList): // so much changed that the whole list is sent
 		return newList, true
 	}
 
