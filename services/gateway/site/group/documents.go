@@ -9,8 +9,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// maxDocumentsOnTab is the maximum number of entries in each of the two lists on the documents tab: joint documents and
-// questionnaires.
+// maxDocumentsOnTab limits each of the two lists on the documents tab: joint documents and questionnaires.
 const maxDocumentsOnTab = 4
 
 // jointDocumentsPerPage is the page size for documents that a group writes together. It is large, so that old but
@@ -20,104 +19,105 @@ const jointDocumentsPerPage = 50
 // maxLongStandingDocuments limits how many of a group's longest-used documents are pinned above the paginated list.
 const maxLongStandingDocuments = 10
 
-// loadDocuments returns one page of the group's questionnaires, or of its joint documents if questionnaires is false.
-func (v groupRequest) loadDocuments(questionnaires bool, page *apiv1.ListPage) (*apiv1.ListGroupDocumentsResponse, error) {
-	return rpc.ListGroupDocuments.Call(v.r.Context(), v.r.API, &apiv1.ListGroupDocumentsRequest{
-		Workspace: v.Workspace, Initiative: v.initiative, Questionnaires: questionnaires, Page: page,
+// loadQuestionnaires returns one page of the group's questionnaires.
+func (req groupRequest) loadQuestionnaires(page *apiv1.ListPage) (*apiv1.ListGroupDocumentsResponse, error) {
+	return rpc.ListGroupDocuments.Call(req.http.Context(), req.http.API, &apiv1.ListGroupDocumentsRequest{
+		Workspace: req.Workspace, Initiative: req.initiative, Questionnaires: true, Page: page,
 	})
 }
 
 // loadJointDocuments returns one page of the group's joint documents. It returns nil for a user who may only read the
 // group, because such users may not see joint documents.
-func (v groupRequest) loadJointDocuments(page *apiv1.ListPage) (*apiv1.ListGroupDocumentsResponse, error) {
-	if !v.canParticipate {
+func (req groupRequest) loadJointDocuments(page *apiv1.ListPage) (*apiv1.ListGroupDocumentsResponse, error) {
+	if !req.canParticipate {
 		return nil, nil
 	}
-	return v.loadDocuments(false, page)
+	request := &apiv1.ListGroupDocumentsRequest{Workspace: req.Workspace, Initiative: req.initiative, Page: page}
+	return rpc.ListGroupDocuments.Call(req.http.Context(), req.http.API, request)
 }
 
-// buildDocumentsTab builds the documents tab: the latest joint documents and questionnaires, and links to minutes and
-// files.
-func buildDocumentsTab(v groupRequest) (doc.Page, error) {
-	firstPage, countOnly := &apiv1.ListPage{Size: maxDocumentsOnTab}, &apiv1.ListPage{Size: 1}
-	jointDocuments, jointDocumentsErr := v.loadJointDocuments(firstPage)
-	questionnaires, questionnairesErr := v.loadDocuments(true, firstPage)
-	heldMeetings, heldErr := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, countOnly)
-	meetingsWithFiles, filesErr := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES, countOnly)
+// buildDocumentsTab lists the latest joint documents and questionnaires, with links to minutes and files.
+func buildDocumentsTab(req groupRequest) (doc.Page, error) {
+	firstPage := &apiv1.ListPage{Size: maxDocumentsOnTab}
+	countOnly := &apiv1.ListPage{Size: 1} // only the total in the response's Extent is used
+	jointDocuments, jointDocumentsErr := req.loadJointDocuments(firstPage)
+	questionnaires, questionnairesErr := req.loadQuestionnaires(firstPage)
+	heldMeetings, heldErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, countOnly)
+	meetingsWithFiles, filesErr := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES, countOnly)
 	if err := cmp.Or(jointDocumentsErr, questionnairesErr, heldErr, filesErr); err != nil {
 		return nil, err
 	}
 
-	page := listPage{Title: v.Say("page/tab-documents")}
-	if v.canParticipate {
-		page.Sections = append(page.Sections, v.jointDocumentsSection(jointDocuments))
+	page := listPage{Title: req.Say("page/tab-documents")}
+	if req.canParticipate {
+		page.Sections = append(page.Sections, req.jointDocumentsSection(jointDocuments))
 	}
 	page.Sections = append(page.Sections,
-		v.questionnairesSection(questionnaires), v.archiveSection(heldMeetings.Extent, meetingsWithFiles.Extent))
+		req.questionnairesSection(questionnaires),
+		req.archiveSection(heldMeetings.Extent.GetTotal(), meetingsWithFiles.Extent.GetTotal()))
 
 	return page, nil
 }
 
-// jointDocumentsSection lists the documents that the group wrote together. Facilitators also get a link for starting a
-// new one.
+// jointDocumentsSection lists the documents that the group wrote together. Facilitators also get a link for adding one.
 func (s scope) jointDocumentsSection(jointDocuments *apiv1.ListGroupDocumentsResponse) section {
 	list := section{
 		Title: s.Say("page/group-texts"), Rows: mapRows(jointDocuments.Documents, s.jointDocumentRow),
 		Empty: s.Say("page/group-no-texts"),
 	}
 	if jointDocuments.Extent.GetPages() > 1 {
-		list.All = s.link("page/group-all", "/documents/texts")
+		list.SeeAll = s.pageLink("page/group-all", "/documents/texts")
 	}
 	if s.Facilitates {
-		list.Links = []link{s.link("page/group-new-text", "/texts")}
+		list.Links = []link{s.pageLink("page/group-new-text", "/texts")}
 	}
-
 	return list
 }
 
+// questionnairesSection lists the latest questionnaires. Facilitators also get links for adding a questionnaire or a
+// focus group.
 func (s scope) questionnairesSection(questionnaires *apiv1.ListGroupDocumentsResponse) section {
 	list := section{
 		Title: s.Say("page/group-questionnaires"), Rows: mapRows(questionnaires.Documents, s.questionnaireRow),
 		Empty: s.Say("page/group-no-questionnaires"),
 	}
 	if questionnaires.Extent.GetPages() > 1 {
-		list.All = s.link("page/group-all", "/documents/questionnaires")
+		list.SeeAll = s.pageLink("page/group-all", "/documents/questionnaires")
 	}
 	if s.Facilitates {
-		list.Links = []link{s.link("page/group-new-questionnaire", "/questions/new"), s.link("page/group-sources", "/questions")}
+		addFocusGroup := s.pageLink("page/group-sources", "/questions")
+		list.Links = []link{s.pageLink("page/group-new-questionnaire", "/questions/new"), addFocusGroup}
 	}
-
 	return list
 }
 
-// archiveSection returns the section that links to the minutes and to the attached files of all meetings. The arguments
-// give the number of meetings that were held and the number of meetings that have files.
-func (s scope) archiveSection(held, withFiles *apiv1.ListExtent) section {
-	row := func(key, path string, extent *apiv1.ListExtent) doc.Row {
-		count := s.Say("page/group-meetings-n", "n", extent.GetTotal())
-		return doc.Row{Title: s.Say(key), Href: s.address(path), Icon: "doc", Note: count}
+// archiveSection returns the section that links to the minutes and to the attached files of all meetings. Each link
+// shows its number of meetings.
+func (s scope) archiveSection(heldCount, withFilesCount uint32) section {
+	row := func(titleKey, path string, meetingCount uint32) doc.Row {
+		countText := s.Say("page/group-meetings-n", "n", meetingCount)
+		return doc.Row{Title: s.Say(titleKey), Href: s.address(path), Icon: "doc", Note: countText}
 	}
 
-	list := section{Title: s.Say("page/group-archive"), Rows: []doc.Row{row("page/group-minutes", "/documents/minutes", held)}}
-	if withFiles.GetTotal() > 0 {
-		list.Rows = append(list.Rows, row("page/group-files", "/documents/files", withFiles))
+	rows := []doc.Row{row("page/group-minutes", "/documents/minutes", heldCount)}
+	if withFilesCount > 0 {
+		rows = append(rows, row("page/group-files", "/documents/files", withFilesCount))
 	}
 
-	return list
+	return section{Title: s.Say("page/group-archive"), Rows: rows}
 }
 
 // jointDocumentRow returns a row that links to the latest published version of a joint document, or to its draft if no
 // version is published.
 func (s scope) jointDocumentRow(document *apiv1.GroupDocument) doc.Row {
 	row := doc.Row{
-		Title: s.title(document.Title), Href: "/w/" + s.Workspace + "/t/" + document.Id, Icon: "pen",
+		Title: s.displayTitle(document.Title), Href: "/w/" + s.Workspace + "/t/" + document.Id, Icon: "pen",
 		Note: s.Say("page/group-draft"),
 	}
 	if document.Version > 0 {
 		row.Href += "/" + doc.Itoa(document.Version)
 		row.Icon, row.Note = "doc", s.Say("page/group-published", "day", s.Date(document.At))
 	}
-
 	return row
 }
 
@@ -128,42 +128,43 @@ var questionnaireStateKeys = map[string]string{
 
 func (s scope) questionnaireRow(questionnaire *apiv1.GroupDocument) doc.Row {
 	return doc.Row{
-		Title: s.title(questionnaire.Title), Href: doc.QuestionnaireAddress(s.Workspace, questionnaire.Id), Icon: "ask",
-		Note: s.Date(questionnaire.At) + " · " + s.Say(questionnaireStateKeys[questionnaire.State]),
+		Title: s.displayTitle(questionnaire.Title), Href: doc.QuestionnaireAddress(s.Workspace, questionnaire.Id),
+		Icon: "ask", Note: s.Date(questionnaire.At) + " · " + s.Say(questionnaireStateKeys[questionnaire.State]),
 	}
 }
 
 // buildJointDocumentList builds the paginated list of all joint documents. It checks the permission first, so that a
 // read-only user gets a refusal instead of an empty list.
-func buildJointDocumentList(v groupRequest) (doc.Page, error) {
-	if err := v.r.API.Permit(v.r.Context(), &apiv1.ListJointDocumentsRequest{
-		Workspace: v.Workspace, Initiative: v.initiative,
-	}); err != nil {
+func buildJointDocumentList(req groupRequest) (doc.Page, error) {
+	listRequest := &apiv1.ListJointDocumentsRequest{Workspace: req.Workspace, Initiative: req.initiative}
+	if err := req.http.API.Permit(req.http.Context(), listRequest); err != nil {
 		return nil, err
 	}
 
-	requested := v.requestedPage()
+	requested := req.requestedPage()
 	requested.Size = jointDocumentsPerPage
-	jointDocuments, err := v.loadJointDocuments(requested)
+	jointDocuments, err := req.loadJointDocuments(requested)
 	if err != nil {
 		return nil, err
 	}
 
-	rows := mapRows(jointDocuments.GetDocuments(), v.jointDocumentRow)
-	list := v.pagedSection(rows, jointDocuments.GetExtent(), "page/group-no-texts")
-	page := listPage{Title: v.Say("page/group-texts"), Sections: []section{list}}
-	if isFirstOfSeveral := requested.Number <= 1 && jointDocuments.GetExtent().GetPages() > 1; !isFirstOfSeveral {
+	rows := mapRows(jointDocuments.GetDocuments(), req.jointDocumentRow)
+	list := req.pagedSection(rows, jointDocuments.GetExtent(), "page/group-no-texts")
+	page := listPage{Title: req.Say("page/group-texts"), Sections: []section{list}}
+	isFirstOfSeveralPages := requested.Number <= 1 && jointDocuments.GetExtent().GetPages() > 1
+	if !isFirstOfSeveralPages {
 		return page, nil
 	}
 
-	candidates, err := v.loadJointDocuments(&apiv1.ListPage{Size: maxRankedDocuments, Year: requested.Year})
-	page.Sections = v.withLongStandingFirst(list, candidates.GetDocuments())
+	// Pin the longest-used documents above the list, because they may be on a later page.
+	candidates, err := req.loadJointDocuments(&apiv1.ListPage{Size: maxRankedDocuments, Year: requested.Year})
+	page.Sections = req.withLongStandingFirst(list, candidates.GetDocuments())
 	return page, err
 }
 
-// withLongStandingFirst puts a section with the longest-standing published documents before the first page of a list,
-// so that newer documents do not push the house rules to a later page. It returns the list alone if no document is
-// published.
+// withLongStandingFirst returns two sections: the published documents that the group has used longest, and then list.
+// This keeps old but important documents, such as house rules, on the first page. If no document is published, it
+// returns only list.
 func (s scope) withLongStandingFirst(list section, latestFirst []*apiv1.GroupDocument) []section {
 	published, _ := rankDocuments(latestFirst)
 	if len(published) == 0 {
@@ -188,42 +189,42 @@ func rankDocuments(latestFirst []*apiv1.GroupDocument) (published, drafts []*api
 		}
 	}
 
-	slices.Reverse(published)
+	slices.Reverse(published) // oldest first; the stable sort keeps this order for ties
 	slices.SortStableFunc(published, func(a, b *apiv1.GroupDocument) int { return cmp.Compare(b.Version, a.Version) })
 
 	return published, drafts
 }
 
-func buildQuestionnaireList(v groupRequest) (doc.Page, error) {
-	questionnaires, err := v.loadDocuments(true, v.requestedPage())
-	rows := mapRows(questionnaires.GetDocuments(), v.questionnaireRow)
-	list := v.pagedSection(rows, questionnaires.GetExtent(), "page/group-no-questionnaires")
-	return listPage{Title: v.Say("page/group-questionnaires"), Sections: []section{list}}, err
+func buildQuestionnaireList(req groupRequest) (doc.Page, error) {
+	questionnaires, err := req.loadQuestionnaires(req.requestedPage())
+	rows := mapRows(questionnaires.GetDocuments(), req.questionnaireRow)
+	list := req.pagedSection(rows, questionnaires.GetExtent(), "page/group-no-questionnaires")
+	return listPage{Title: req.Say("page/group-questionnaires"), Sections: []section{list}}, err
 }
 
 // buildMinutesList builds the paginated list of past meetings, in which each row links to the meeting's minutes.
-func buildMinutesList(v groupRequest) (doc.Page, error) {
-	heldMeetings, err := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, v.requestedPage())
+func buildMinutesList(req groupRequest) (doc.Page, error) {
+	heldMeetings, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_HELD, req.requestedPage())
 	rows := mapRows(heldMeetings.GetMeetings(), func(meeting *apiv1.GroupMeeting) doc.Row {
-		row := v.pastMeetingRow(meeting)
+		row := req.pastMeetingRow(meeting)
 		row.Href += "/minutes"
 		return row
 	})
 
-	list := v.pagedSection(rows, heldMeetings.GetExtent(), "page/group-no-past")
-	return listPage{Title: v.Say("page/group-minutes"), Sections: []section{list}}, err
+	list := req.pagedSection(rows, heldMeetings.GetExtent(), "page/group-no-past")
+	return listPage{Title: req.Say("page/group-minutes"), Sections: []section{list}}, err
 }
 
 // buildMeetingsWithFiles builds the paginated list of the meetings that have attached photos or PDFs.
-func buildMeetingsWithFiles(v groupRequest) (doc.Page, error) {
-	meetingsWithFiles, err := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES, v.requestedPage())
+func buildMeetingsWithFiles(req groupRequest) (doc.Page, error) {
+	meetingsWithFiles, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES, req.requestedPage())
 	rows := mapRows(meetingsWithFiles.GetMeetings(), func(meeting *apiv1.GroupMeeting) doc.Row {
-		row := v.meetingRow(meeting.Session)
+		row := req.meetingRow(meeting.Session)
 		row.Href += "/documents"
-		row.Note = v.Date(doc.SessionStart(meeting.Session)) + " · " + v.Say("page/group-files-n", "n", meeting.Files)
+		row.Note = req.Date(doc.SessionStart(meeting.Session)) + " · " + req.Say("page/group-files-n", "n", meeting.Files)
 		return row
 	})
 
-	list := v.pagedSection(rows, meetingsWithFiles.GetExtent(), "page/group-no-files")
-	return listPage{Title: v.Say("page/group-files"), Sections: []section{list}}, err
+	list := req.pagedSection(rows, meetingsWithFiles.GetExtent(), "page/group-no-files")
+	return listPage{Title: req.Say("page/group-files"), Sections: []section{list}}, err
 }

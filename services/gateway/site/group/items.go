@@ -31,26 +31,27 @@ var itemStatusByPhase = map[apiv1.ItemPhase]doc.Status{
 
 // buildAgendaItemList lists the agenda items that were proposed to the group. If the query parameter "item" is set, it
 // lists only that item.
-func buildAgendaItemList(v groupRequest) (doc.Page, error) {
-	onlyItemID := v.r.URL.Query().Get("item")
-	people, peopleErr := v.loadPeople()
-	items, itemsErr := rpc.ListGroupItems.Call(v.r.Context(), v.r.API, &apiv1.ListGroupItemsRequest{
-		Workspace: v.Workspace, Initiative: v.initiative, Page: v.requestedPage(),
-		AtLeastSequence: v.r.MinSequence(), Item: onlyItemID,
+func buildAgendaItemList(req groupRequest) (doc.Page, error) {
+	onlyItemID := req.http.URL.Query().Get("item")
+	people, peopleErr := req.loadPeople()
+	items, itemsErr := rpc.ListGroupItems.Call(req.http.Context(), req.http.API, &apiv1.ListGroupItemsRequest{
+		Workspace: req.Workspace, Initiative: req.initiative, Page: req.requestedPage(),
+		AtLeastSequence: req.http.MinSequence(), Item: onlyItemID,
 	})
 	if err := cmp.Or(peopleErr, itemsErr); err != nil {
 		return nil, err
 	}
 
-	rows := mapRows(items.Items, func(item *apiv1.GroupItem) doc.Row { return v.itemRow(people, item) })
-	list := v.pagedSection(rows, items.Extent, "page/group-no-items")
+	rows := mapRows(items.Items, func(item *apiv1.GroupItem) doc.Row { return req.itemRow(people, item) })
+	list := req.pagedSection(rows, items.Extent, "page/group-no-items")
 	if onlyItemID != "" {
-		list.Years, list.Links = nil, []link{v.link("page/group-all", "/items")}
+		list.Years = nil // a single item needs no year filter
+		list.Links = []link{req.pageLink("page/group-all", "/items")}
 	}
 
-	page := listPage{Title: v.Say("page/group-items"), Sections: []section{list}}
-	if v.canParticipate {
-		page.Main = v.link("page/group-propose", "/items/new")
+	page := listPage{Title: req.Say("page/group-items"), Sections: []section{list}}
+	if req.canParticipate {
+		page.PrimaryButton = req.pageLink("page/group-propose", "/items/new")
 	}
 
 	return page, nil
@@ -59,74 +60,80 @@ func buildAgendaItemList(v groupRequest) (doc.Page, error) {
 // itemRow returns the row of an agenda item. If a meeting discussed the item, the row links to that meeting's minutes.
 func (s scope) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 	item := entry.Item
-	row := doc.Row{Title: s.title(item.Title), Note: s.Date(entry.ProposedAt)}
+	row := doc.Row{Title: s.displayTitle(item.Title), Note: s.Date(entry.ProposedAt)}
 	if item.ProposedBy != "" {
 		row.Note = s.Say("page/step-by", "day", row.Note, "who", people.Name(item.ProposedBy))
 	}
 
 	status, hasStatus := itemStatusByPhase[item.Phase]
-	if entry.Session != "" {
+	if wasDiscussed := entry.Session != ""; wasDiscussed {
 		row.Href = doc.SessionAddress(s.Workspace, entry.Session) + "/minutes"
 		status = doc.Status{Text: "page/group-item-discussed", Tone: "go", Icon: "done"}
 	}
 	if hasStatus {
-		status.Text = s.Say(status.Text)
+		status.Text = s.Say(status.Text) // translate the catalogue key
 		row.Status = &status
 	}
 
 	if item.Phase == apiv1.ItemPhase_ITEM_PHASE_REFUSED && item.Reason != "" {
-		row.Lines = []string{s.Say("page/because") + " " + typed.Own(item.Reason)}
+		row.Lines = []string{s.Say("page/because") + " " + isolateDirection(item.Reason)}
 	}
 
 	return row
 }
 
-// loadNewItemFormPage returns the page on which a member proposes an agenda item. The form reuses the generic fields of
-// forms.Submitted: Time holds the duration in minutes, and Subject holds the item's purpose.
+// loadNewItemFormPage returns the page on which a member proposes an agenda item.
 func loadNewItemFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
-	v := newGroupRequest(r, reader)
+	req := newGroupRequest(r, reader)
+	itemIDPrefix := req.initiative + ":"
+	// Show the form only to users who may propose an item in this group.
+	permissionErr := r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: req.Workspace, Item: itemIDPrefix})
+
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page {
-			v.Reader = reader
-			return v.proposalPage()
+			req.Reader = reader // has the error and the input of a refused form
+			return req.proposalPage()
 		},
 		Check: func(form forms.Submitted) string {
-			if form.Time != "" && form.Time != doc.Itoa(parseNumber(form.Time)) {
-				return v.Say("page/propose-minutes-wrong")
+			minutes := form.Time // this form uses the generic field Time for the item's duration
+			if isWholeNumber := minutes == doc.Itoa(parseNumber(minutes)); minutes != "" && !isWholeNumber {
+				return req.Say("page/propose-minutes-wrong")
 			}
 			return ""
 		},
 		Command: func(form forms.Submitted) proto.Message {
-			id, valid := form.ID()
+			commandID, valid := form.ID()
 			if form.Act != actProposeItem || !valid {
 				return nil
 			}
+			purpose := eventv1.ItemPurpose(eventv1.ItemPurpose_value[form.Subject]) // Subject has the enum value's name
 			return &commandv1.ProposeItem{
-				Workspace: v.Workspace, Item: v.initiative + ":" + site.NewID("a", id), ProposedBy: v.Me,
-				Title: rpc.ClearText(typed.Line(form.Text)), Minutes: parseNumber(form.Time),
-				Purpose: eventv1.ItemPurpose(eventv1.ItemPurpose_value[form.Subject]),
+				Workspace: req.Workspace, Item: itemIDPrefix + site.NewID("a", commandID), ProposedBy: req.Me,
+				Title: rpc.ClearText(typed.Line(form.Text)), Minutes: parseNumber(form.Time), Purpose: purpose,
 			}
 		},
-		Next: v.address("/items"),
-	}, r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: v.Workspace, Item: v.initiative + ":"})
+		Next: req.address("/items"),
+	}, permissionErr
 }
 
 // proposalPage builds the form for proposing an agenda item, with its optional purpose and duration.
 func (s scope) proposalPage() forms.Page {
+	// The form reuses two generic fields: "who" (Subject) for the purpose, and "when" (Time) for the duration.
 	input := s.formValues(actProposeItem, forms.Submitted{})
-	purpose := forms.Detail{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
-	for number := range int32(len(eventv1.ItemPurpose_name)) {
-		value := eventv1.ItemPurpose(number)
-		purpose.Options = append(purpose.Options, forms.Option{
-			Value: value.String(), Text: cmp.Or(s.Label(value), s.Say("page/propose-unsaid")), Chosen: value.String() == input.Subject,
-		})
+	purposeField := forms.Detail{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
+	for enumNumber := range int32(len(eventv1.ItemPurpose_name)) {
+		purpose := eventv1.ItemPurpose(enumNumber)
+		label := cmp.Or(s.Label(purpose), s.Say("page/propose-unsaid")) // the unspecified purpose has no label
+		option := forms.Option{Value: purpose.String(), Text: label, Chosen: purpose.String() == input.Subject}
+		purposeField.Options = append(purposeField.Options, option)
 	}
+	durationField := forms.Detail{Name: "when", Type: "number", Field: forms.Field{
+		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: input.Time,
+	}}
 
 	page := s.formPage("page/group-propose")
-	form := page.Offer(s.Locale, s.Reader, actProposeItem, input.Subject, "", "")
-	form.Title, form.Details = "", []forms.Detail{purpose, {Name: "when", Type: "number", Field: forms.Field{
-		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: input.Time,
-	}}}
+	form := s.addUntitledForm(&page, actProposeItem, input.Subject)
+	form.Details = []forms.Detail{purposeField, durationField}
 
 	return page
 }

@@ -16,22 +16,20 @@ type link struct{ Text, Href, Icon string }
 
 // listPage is a page that consists of lists.
 type listPage struct {
-	Title, Lead string
-	// Main is the page's primary button. If its Href is "", the page has no such button.
-	Main     link
-	Sections []section
+	Title, Introduction string
+	// PrimaryButton appears below the title. If its Href is "", the page has no such button.
+	PrimaryButton link
+	Sections      []section
 }
 
 // section is a list with its heading, and the links that follow it.
 type section struct {
 	Title string
-	// All is the "see all" link. It is set only if the section shows just a part of a longer list.
-	All  link
-	Rows []doc.Row
-	// Empty is the text that is shown if Rows is empty.
-	Empty string
-	// Years has the options of the year filter. If it is nil, the filter is not shown.
-	Years []forms.Option
+	// SeeAll is the link to the complete list. It is set only if the section shows just a part of that list.
+	SeeAll link
+	Rows   []doc.Row
+	Empty  string         // the text that is shown if Rows is empty
+	Years  []forms.Option // the options of the year filter; nil hides the filter
 	// HiddenParams has the query parameters that the year filter submits as hidden fields, so that they are preserved.
 	HiddenParams []forms.Option
 	Pager        *doc.Pager
@@ -40,16 +38,16 @@ type section struct {
 
 var listTemplate = doc.NewTemplate(templates, "section.html", "list.html")
 
-// Render writes the page.
 func (p listPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, listTemplate, doc.Head{Title: p.Title}, p)
 }
 
 // pagedSection returns a section with one page of a list and its pager. If the list spans several years, the section
 // also has a year filter. emptyKey is the catalogue key of the text for an empty list.
-func (v groupRequest) pagedSection(rows []doc.Row, extent *apiv1.ListExtent, emptyKey string) section {
+func (req groupRequest) pagedSection(rows []doc.Row, extent *apiv1.ListExtent, emptyKey string) section {
 	return section{
-		Rows: rows, Empty: v.Say(emptyKey), Pager: doc.NewPager(v.r.URL, extent), Years: yearOptions(v.r.URL, extent),
+		Rows: rows, Empty: req.Say(emptyKey),
+		Pager: doc.NewPager(req.http.URL, extent), Years: yearOptions(req.http.URL, extent),
 	}
 }
 
@@ -65,20 +63,24 @@ func yearOptions(pageURL *url.URL, extent *apiv1.ListExtent) (options []forms.Op
 		return nil
 	}
 
-	for year := extent.GetLastYear(); year >= max(1, extent.GetFirstYear()) && len(options) < maxYearOptions; year-- {
+	firstYear := max(1, extent.GetFirstYear()) // an empty list has the year 0
+	for year := extent.GetLastYear(); year >= firstYear && len(options) < maxYearOptions; year-- {
 		options = append(options, forms.Option{Value: doc.Itoa(year), Text: doc.Itoa(year), Chosen: year == selectedYear})
 	}
 
 	return options
 }
 
-// title prepares a user-written title for display. If the text is empty, for example because it was erased, title
-// returns a placeholder that says so.
-func (s scope) title(text string) string {
-	return cmp.Or(typed.Own(text), s.Say("page/group-text-gone"))
+// displayTitle prepares a user-written title for display. If the title is empty, for example because it was erased,
+// displayTitle returns a placeholder that says so.
+func (s scope) displayTitle(title string) string {
+	return cmp.Or(isolateDirection(title), s.Say("page/group-text-gone"))
 }
 
-// mapRows converts each entry into a row of a list.
+// isolateDirection wraps user-written right-to-left text in a Unicode isolate, so that it cannot reorder the words
+// around it. Other text is returned unchanged.
+func isolateDirection(text string) string { return typed.Own(text) }
+
 func mapRows[Entry any](entries []Entry, toRow func(Entry) doc.Row) []doc.Row {
 	rows := make([]doc.Row, len(entries))
 	for i, entry := range entries {

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/rpc"
 	"tavolo/services/gateway/site/doc"
@@ -15,44 +14,45 @@ import (
 // leads to the full list.
 const maxUpcomingMeetingsOnTab = 3
 
-// omitYearWithin is how soon a meeting must start for its date to be shown without the year.
+// omitYearWithin shortens dates: a meeting that starts within this time from now is shown without its year.
 const omitYearWithin = 180 * 24 * time.Hour
 
-func (v groupRequest) loadMeetings(
+func (req groupRequest) loadMeetings(
 	selection apiv1.MeetingSelection, page *apiv1.ListPage,
 ) (*apiv1.ListGroupMeetingsResponse, error) {
-	return rpc.ListGroupMeetings.Call(v.r.Context(), v.r.API, &apiv1.ListGroupMeetingsRequest{
-		Workspace: v.Workspace, Initiative: v.initiative, Selection: selection, Page: page,
+	return rpc.ListGroupMeetings.Call(req.http.Context(), req.http.API, &apiv1.ListGroupMeetingsRequest{
+		Workspace: req.Workspace, Initiative: req.initiative, Selection: selection, Page: page,
 	})
 }
 
 // buildMeetingsTab builds the meetings tab with one page of past meetings. The first page also shows the upcoming
 // meetings, unless a year is selected.
-func buildMeetingsTab(v groupRequest) (doc.Page, error) {
-	requested := v.requestedPage()
-	past, err := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_UNSPECIFIED, requested)
+func buildMeetingsTab(req groupRequest) (doc.Page, error) {
+	requested := req.requestedPage()
+	const endedOrCalledOff = apiv1.MeetingSelection_MEETING_SELECTION_UNSPECIFIED // the default selection
+	past, err := req.loadMeetings(endedOrCalledOff, requested)
 	if err != nil {
 		return nil, err
 	}
 
-	page := listPage{Title: v.Say("page/tab-meetings")}
-	if v.Facilitates {
-		page.Main = v.link("page/group-new-meeting", "/meetings/new")
+	page := listPage{Title: req.Say("page/tab-meetings")}
+	if req.Facilitates {
+		page.PrimaryButton = req.pageLink("page/group-new-meeting", "/meetings/new")
 	}
 
 	if requested.Number <= 1 && requested.Year == 0 {
 		firstPage := &apiv1.ListPage{Size: maxUpcomingMeetingsOnTab}
-		upcoming, err := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, firstPage)
+		upcoming, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, firstPage)
 		if err != nil {
 			return nil, err
 		}
-		page.Sections = append(page.Sections, v.upcomingSection(upcoming))
+		page.Sections = append(page.Sections, req.upcomingSection(upcoming))
 	}
 
-	pastSection := v.pagedSection(mapRows(past.Meetings, v.pastMeetingRow), past.Extent, "page/group-no-past")
-	pastSection.Title = v.Say("page/group-past")
-	if v.Facilitates {
-		pastSection.Links = []link{v.link("page/group-write-past", "/past")}
+	pastSection := req.pagedSection(mapRows(past.Meetings, req.pastMeetingRow), past.Extent, "page/group-no-past")
+	pastSection.Title = req.Say("page/group-past")
+	if req.Facilitates {
+		pastSection.Links = []link{req.pageLink("page/group-write-past", "/past")}
 	}
 	page.Sections = append(page.Sections, pastSection)
 
@@ -66,40 +66,39 @@ func (s scope) upcomingSection(upcoming *apiv1.ListGroupMeetingsResponse) sectio
 		Empty: s.Say("page/group-no-meeting"),
 	}
 	if upcoming.Extent.GetPages() > 1 {
-		list.All = s.link("page/group-all", "/meetings/ahead")
+		list.SeeAll = s.pageLink("page/group-all", "/meetings/ahead")
 	}
 
 	if len(upcoming.Meetings) > 0 && upcoming.Meetings[0].Session.StartsAt != nil {
-		calendar := "/v1/workspaces/" + s.Workspace + "/sessions/" + upcoming.Meetings[0].Session.Id + ".ics"
-		list.Links = append(list.Links, link{s.Say("page/group-calendar"), calendar, "calendar"})
+		calendarURL := "/v1/workspaces/" + s.Workspace + "/sessions/" + upcoming.Meetings[0].Session.Id + ".ics"
+		list.Links = append(list.Links, link{Text: s.Say("page/group-calendar"), Href: calendarURL, Icon: "calendar"})
 	}
-	list.Links = append(list.Links, s.link("page/group-items", "/items"))
+	list.Links = append(list.Links, s.pageLink("page/group-items", "/items"))
 
 	return list
 }
 
-func buildUpcomingMeetingList(v groupRequest) (doc.Page, error) {
-	upcoming, err := v.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, v.requestedPage())
+func buildUpcomingMeetingList(req groupRequest) (doc.Page, error) {
+	upcoming, err := req.loadMeetings(apiv1.MeetingSelection_MEETING_SELECTION_AHEAD, req.requestedPage())
 	if err != nil {
 		return nil, err
 	}
 
-	list := v.pagedSection(mapRows(upcoming.Meetings, v.upcomingMeetingRow), upcoming.Extent, "page/group-no-meeting")
-	list.Years = nil
-	return listPage{Title: v.Say("page/group-ahead"), Sections: []section{list}}, nil
+	list := req.pagedSection(mapRows(upcoming.Meetings, req.upcomingMeetingRow), upcoming.Extent, "page/group-no-meeting")
+	list.Years = nil // upcoming meetings have no year filter
+	return listPage{Title: req.Say("page/group-ahead"), Sections: []section{list}}, nil
 }
 
 // meetingRow returns a row with the title and the date of a meeting. If the date is not fixed yet, the row has a
-// calendar icon instead.
+// generic calendar icon instead of the date.
 func (s scope) meetingRow(session *apiv1.SessionSummary) doc.Row {
 	row := doc.Row{
 		Title: s.meetingTitle(session.Title), Href: doc.SessionAddress(s.Workspace, session.Id),
-		Day: s.Leaf(doc.SessionStart(session)),
+		Day: s.Leaf(doc.SessionStart(session)), // a calendar leaf that shows the day and month
 	}
-	if row.Day == nil || session.DatesOpen {
+	if row.Day == nil || session.DatesOpen { // DatesOpen: a poll for the date is still running
 		row.Day, row.Icon = nil, "calendar"
 	}
-
 	return row
 }
 
@@ -113,7 +112,7 @@ func (s scope) upcomingMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
 		row.Status = &doc.Status{Text: s.Say("outcome/in_progress"), Tone: "go", Icon: "arrow"}
 	}
 	if session.Place != "" {
-		row.Lines = []string{typed.Own(session.Place)}
+		row.Lines = []string{isolateDirection(session.Place)}
 	}
 
 	return row
@@ -151,26 +150,26 @@ func (s scope) pastMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
 func (s scope) startText(session *apiv1.SessionSummary) string {
 	start := doc.SessionStart(session)
 	switch {
-	case session.DatesOpen:
+	case session.DatesOpen: // a poll for the date is still running
 		return s.Say("page/group-finding-date")
 	case start == nil:
 		return s.Say("page/group-no-date")
 	}
 
-	weekday := s.Say("page/weekday-" + strconv.Itoa(int(start.AsTime().In(doc.Rome).Weekday())))
+	localStart := start.AsTime().In(doc.Rome)
+	weekday := s.Say("page/weekday-" + strconv.Itoa(int(localStart.Weekday())))
 	dayAndTime := s.Start(session)
-	if untilStart := start.AsTime().Sub(s.now); untilStart >= 0 && untilStart < omitYearWithin {
-		dayAndTime = strings.Replace(dayAndTime, " "+doc.Itoa(start.AsTime().In(doc.Rome).Year()), "", 1)
+	if untilStart := localStart.Sub(s.now); untilStart >= 0 && untilStart < omitYearWithin {
+		dayAndTime = strings.Replace(dayAndTime, " "+doc.Itoa(localStart.Year()), "", 1) // remove the year
 	}
 
 	return strings.ToUpper(weekday[:1]) + weekday[1:] + " " + dayAndTime
 }
 
-// meetingTitle returns a meeting's title for display. If the title is empty, as it can be in imported minutes, it
-// returns the word "Meeting".
+// meetingTitle returns a meeting's title for display, or "Meeting" if it has none, as can happen in imported minutes.
 func (s scope) meetingTitle(title string) string {
 	if title == "" {
 		return s.Say("page/session")
 	}
-	return s.title(title)
+	return s.displayTitle(title)
 }

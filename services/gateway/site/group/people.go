@@ -13,55 +13,55 @@ import (
 
 const peoplePerPage = 50
 
-func buildPeopleTab(v groupRequest) (doc.Page, error) {
-	view, err := v.loadGroup()
+func buildPeopleTab(req groupRequest) (doc.Page, error) {
+	view, err := req.loadGroup()
 	if err != nil {
 		return nil, err
 	}
-	return v.peoplePage(view.Group, v.r.URL, v.requestedPage().Number), nil
+	return req.peoplePage(view.Group, req.http.URL, req.requestedPage().Number), nil
 }
 
-// splitMembers splits the current members of a group into individual people and organisations. An organisation is a
-// member if it is represented in the group or endorses the group's documents.
+// splitMembers splits the current members of a group into individual people and organisations. An organisation joins a
+// group to send delegates to it or to endorse its documents.
 func splitMembers(group *apiv1.InitiativeView) (people, organisations []*apiv1.ParticipantView) {
 	for _, member := range doc.Members(group.GetParticipants()) {
-		if member.Delegation != nil {
+		if isOrganisation := member.Delegation != nil; isOrganisation {
 			organisations = append(organisations, member)
 		} else {
 			people = append(people, member)
 		}
 	}
-
 	return people, organisations
 }
 
 // peoplePage builds one page of the people tab. It lists the current user first and then the other people by name.
 // Organisations follow on the last page.
 func (s scope) peoplePage(group *apiv1.InitiativeView, pageURL *url.URL, pageNumber uint32) listPage {
-	people := doc.NewGroupPeople(s.Locale, group.GetParticipants())
-	members, organisations := splitMembers(group)
+	names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
+	people, organisations := splitMembers(group)
 	sortKey := func(member *apiv1.ParticipantView) string {
 		if member.Participant == s.Me {
-			return ""
+			return "" // sorts first
 		}
-		return strings.ToLower(people.Name(member.Participant))
+		return strings.ToLower(names.Name(member.Participant))
 	}
-	if !s.isEvaluator { // evaluators see numbers instead of names, and these are already sorted
-		slices.SortStableFunc(members, func(a, b *apiv1.ParticipantView) int { return cmp.Compare(sortKey(a), sortKey(b)) })
-	}
-
-	extent := &apiv1.ListExtent{Pages: uint32(max(1, (len(members)+peoplePerPage-1)/peoplePerPage))}
-	extent.Number = min(max(1, pageNumber), extent.Pages)
-	offset := int(extent.Number-1) * peoplePerPage
-
-	list := section{Pager: doc.NewPager(pageURL, extent), Links: s.peopleLinks()}
-	for _, member := range members[offset:min(offset+peoplePerPage, len(members))] {
-		list.Rows = append(list.Rows, s.memberRow(people, member))
+	if !s.isEvaluator { // evaluators see numbers instead of names, and the numbers are already sorted
+		slices.SortStableFunc(people, func(a, b *apiv1.ParticipantView) int { return cmp.Compare(sortKey(a), sortKey(b)) })
 	}
 
-	page := listPage{Title: s.Say("page/tab-people"), Lead: s.headCountText(len(members), group.GetSides()), Sections: []section{list}}
-	if len(organisations) > 0 && extent.Number == extent.Pages {
-		rows := mapRows(organisations, func(member *apiv1.ParticipantView) doc.Row { return s.memberRow(people, member) })
+	pageCount := uint32(max(1, (len(people)+peoplePerPage-1)/peoplePerPage))
+	pageNumber = min(max(1, pageNumber), pageCount)
+	offset := int(pageNumber-1) * peoplePerPage
+	peopleOnPage := people[offset:min(offset+peoplePerPage, len(people))]
+
+	toRow := func(member *apiv1.ParticipantView) doc.Row { return s.memberRow(names, member) }
+	pager := doc.NewPager(pageURL, &apiv1.ListExtent{Number: pageNumber, Pages: pageCount})
+	page := listPage{
+		Title: s.Say("page/tab-people"), Introduction: s.headCountText(len(people), group.GetSides()),
+		Sections: []section{{Rows: mapRows(peopleOnPage, toRow), Pager: pager, Links: s.peopleLinks()}},
+	}
+	if len(organisations) > 0 && pageNumber == pageCount {
+		rows := mapRows(organisations, toRow)
 		page.Sections = append(page.Sections, section{Title: s.Say("page/group-organisations"), Rows: rows})
 	}
 
@@ -100,21 +100,23 @@ var constituencyOrder = []string{"user", "family", "psw", "professional"}
 
 // headCountText formats the total number of members, followed by the number in each stakeholder group. Members who
 // declared no stakeholder group come last.
-func (s scope) headCountText(members int, sides []*apiv1.SideView) string {
-	rank := func(side *apiv1.SideView) int {
-		if side.Constituency == "" {
+func (s scope) headCountText(total int, stakeholderGroups []*apiv1.SideView) string {
+	rank := func(group *apiv1.SideView) int {
+		if group.Constituency == "" {
 			return len(constituencyOrder) + 1
 		}
-		// A constituency that is not in constituencyOrder gets the rank len(constituencyOrder).
-		return slices.Index(append(slices.Clone(constituencyOrder), side.Constituency), side.Constituency)
+		if i := slices.Index(constituencyOrder, group.Constituency); i >= 0 {
+			return i
+		}
+		return len(constituencyOrder) // custom groups follow the standard ones
 	}
-	sides = slices.SortedStableFunc(slices.Values(sides), func(a, b *apiv1.SideView) int { return rank(a) - rank(b) })
+	byRank := func(a, b *apiv1.SideView) int { return rank(a) - rank(b) }
 
-	sentence := s.Say("page/group-people-n", "n", members) + "."
-	for _, side := range sides {
-		sentence += " " + s.Constituency(side.Constituency) + ": " + doc.Itoa(side.People) + "."
+	text := s.Say("page/group-people-n", "n", total) + "."
+	for _, group := range slices.SortedStableFunc(slices.Values(stakeholderGroups), byRank) {
+		text += " " + s.Constituency(group.Constituency) + ": " + doc.Itoa(group.People) + "."
 	}
-	return sentence
+	return text
 }
 
 // peopleLinks returns the links below the list of people that the current user may follow.
@@ -122,13 +124,12 @@ func (s scope) peopleLinks() (links []link) {
 	if s.Facilitates {
 		links = append(links, link{Text: s.Say("page/group-invite"), Href: s.address("/settings") + "#invite"})
 	}
-	links = append(links, s.link("page/group-memberships", "/membership"))
+	links = append(links, s.pageLink("page/group-memberships", "/membership"))
 	if s.canParticipate {
 		links = append(links, link{Text: s.Say("page/group-evaluators"), Href: "/w/" + s.Workspace + "/readers"})
 	}
-	if s.Me != "" {
-		links = append(links, s.link("page/leave", "/membership/"+s.Me))
+	if s.isMember() {
+		links = append(links, s.pageLink("page/leave", "/membership/"+s.Me))
 	}
-
 	return links
 }

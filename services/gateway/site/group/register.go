@@ -14,71 +14,73 @@ import (
 
 // decisionsTab is the template data of the decisions tab, a searchable list of all decisions of a group.
 type decisionsTab struct {
-	Address, Words, Count string
-	Years, States         []forms.Option
-	// All is the link that clears the filters. Its Href is "" if no filter is set.
-	All   link
-	Rows  []decisionsTabRow
-	Pager *doc.Pager
-	Links []link
+	// FormAction is the URL that the search form posts to. CountText says how many decisions match.
+	FormAction, SearchWords, CountText string
+	Years, States                      []forms.Option // the options of the two filters
+	// ClearFilters is the link to the unfiltered list. Its Href is "" if no filter is set.
+	ClearFilters link
+	Rows         []decisionsTabRow
+	Pager        *doc.Pager
+	Links        []link
 }
 
 // decisionsTabRow is a decision in the list, with the role that service users had in it.
 type decisionsTabRow struct {
 	doc.Row
-	Role doc.Line
+	Role doc.Line // for example "decisive"; nil if no role was determined
 }
 
 var decisionsTabTemplate = doc.NewTemplate(templates, "section.html", "register.html")
 
-// Render writes the page.
 func (p decisionsTab) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, decisionsTabTemplate, doc.Head{Title: frame.Lang.Say("page/tab-decisions")}, p)
 }
 
-func (v groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) (*apiv1.ListGroupDecisionsResponse, error) {
-	request.Workspace, request.Initiative = v.Workspace, v.initiative
-	return rpc.ListGroupDecisions.Call(v.r.Context(), v.r.API, request)
+func (req groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) (*apiv1.ListGroupDecisionsResponse, error) {
+	request.Workspace, request.Initiative = req.Workspace, req.initiative
+	return rpc.ListGroupDecisions.Call(req.http.Context(), req.http.API, request)
 }
 
 // buildDecisionsTab builds the decisions tab, filtered by the year, state and search words in the query string.
-func buildDecisionsTab(v groupRequest) (doc.Page, error) {
+func buildDecisionsTab(req groupRequest) (doc.Page, error) {
 	request := &apiv1.ListGroupDecisionsRequest{
-		Page: v.requestedPage(), State: v.r.URL.Query().Get("state"), Words: decryptSearchWords(v.r),
+		Page: req.requestedPage(), State: req.http.URL.Query().Get("state"), Words: decryptSearchWords(req.http),
 	}
-	list, err := v.loadDecisions(request)
+	list, err := req.loadDecisions(request)
 	if err != nil {
 		return nil, err
 	}
 
-	page := v.decisionsTab(v.r.URL, request, list)
-	if request.Words != "" {
-		fullSearchAddress := v.address("/search") + encryptedSearchQuery(v.r)
-		page.Links = append([]link{{v.Say("page/register-elsewhere"), fullSearchAddress, "search"}}, page.Links...)
+	page := req.newDecisionsTab(req.http.URL, request, list)
+	if request.Words != "" { // offer to search the minutes, tasks and documents for the same words
+		searchURL := req.address("/search") + encryptedSearchQuery(req.http)
+		searchLink := link{Text: req.Say("page/register-elsewhere"), Href: searchURL, Icon: "search"}
+		page.Links = append([]link{searchLink}, page.Links...)
 	}
 
 	return page, nil
 }
 
-// decisionsTab builds the decisions tab from one page of decisions. request has the active filters.
-func (s scope) decisionsTab(
+// newDecisionsTab builds the decisions tab from one page of decisions. request has the active filters.
+func (s scope) newDecisionsTab(
 	pageURL *url.URL, request *apiv1.ListGroupDecisionsRequest, list *apiv1.ListGroupDecisionsResponse,
 ) decisionsTab {
 	total := list.Extent.GetTotal()
 	page := decisionsTab{
-		Address: s.address("/decisions"), Words: request.Words, Count: s.Say("page/register-n", "n", total),
+		FormAction: s.address("/decisions"), SearchWords: request.Words, CountText: s.Say("page/register-n", "n", total),
 		Years: yearOptions(pageURL, list.Extent), Pager: doc.NewPager(pageURL, list.Extent),
-		Links: []link{s.link("page/unlogged", "/unlogged")},
+		Links: []link{s.pageLink("page/unlogged", "/unlogged")},
 	}
-	if year := doc.Itoa(list.Extent.GetLastYear()); page.Years == nil && total > 0 {
-		page.Years = []forms.Option{{Value: year, Text: year}}
+	if page.Years == nil && total > 0 { // all decisions are from one year, but this tab always shows the year filter
+		onlyYear := doc.Itoa(list.Extent.GetLastYear())
+		page.Years = []forms.Option{{Value: onlyYear, Text: onlyYear}}
 	}
 
 	if request.Words != "" {
-		page.Count = s.Say("page/register-n-with", "n", total, "words", request.Words)
+		page.CountText = s.Say("page/register-n-with", "n", total, "words", request.Words)
 	}
 	if request.Words != "" || request.State != "" || request.Page.GetYear() != 0 {
-		page.All = s.link("page/group-all-decisions", "/decisions")
+		page.ClearFilters = s.pageLink("page/group-all-decisions", "/decisions")
 	}
 
 	for _, status := range decision.Statuses() {
@@ -102,18 +104,20 @@ func (s scope) decisionsTab(
 func (s scope) decisionRow(entry *apiv1.GroupDecision) doc.Row {
 	summary := entry.Decision
 	row := doc.Row{
-		Title: s.title(feedv1.Wording(summary)), Href: doc.DecisionAddress(s.Workspace, summary.Id),
+		Title: s.displayTitle(feedv1.Wording(summary)), Href: doc.DecisionAddress(s.Workspace, summary.Id),
 		Status: s.Status(feedv1.State(summary)), Note: s.ShortDate(entry.At),
 	}
 
-	if summary.Contested {
+	if summary.Contested { // someone disputes how the decision was recorded
 		row.Warning = &doc.Status{Text: s.Say("page/register-contested"), Tone: "stop", Icon: "warn"}
 	}
 
 	if len(summary.Winners) > 0 {
-		row.Lines = []string{s.Say("page/chosen") + " " + s.List(apiv1.Titles(summary.Winners, summary.WinnerTitles))}
+		winners := s.List(apiv1.Titles(summary.Winners, summary.WinnerTitles))
+		row.Lines = []string{s.Say("page/chosen") + " " + winners}
 	} else if len(summary.Tied) > 0 {
-		row.Lines = []string{s.Say("page/level") + " " + s.List(apiv1.Titles(summary.Tied, summary.TiedTitles))}
+		tied := s.List(apiv1.Titles(summary.Tied, summary.TiedTitles))
+		row.Lines = []string{s.Say("page/level") + " " + tied} // "These are tied: …"
 	}
 
 	return row

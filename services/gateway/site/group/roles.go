@@ -13,44 +13,45 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// allYears is the value of the query parameter "year" that selects the group's whole history.
-const allYears = "all"
+// The values of the query parameter "year" that select a period other than one calendar year.
+const allYears, lastTwelveMonths = "all", ""
 
-// buildRolesPage builds the page that explains the roles (decisive, consultative, none, other) and says how often
-// service users had each of them. It covers the year in the query parameter "year", or the last twelve months by
-// default.
-func buildRolesPage(v groupRequest) (doc.Page, error) {
-	selection := &apiv1.ListRolesRequest{Workspace: v.Workspace, Initiative: v.initiative, UsersOnly: true}
-	period := v.r.URL.Query().Get("year")
-	switch year := int(parseNumber(period)); {
-	case year > 0 && year < 9999:
+// buildRolesPage builds the page that shows how much influence service users had on the group's decisions. It counts
+// the decisions by their role: decisive, consultative, none or other. The page covers the year in the query parameter
+// "year", or the last twelve months by default.
+func buildRolesPage(req groupRequest) (doc.Page, error) {
+	filter := &apiv1.ListRolesRequest{Workspace: req.Workspace, Initiative: req.initiative, UsersOnly: true}
+	period := req.http.URL.Query().Get("year")
+	if year := int(parseNumber(period)); year > 0 && year < 9999 {
 		start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
-		selection.From, selection.To = timestamppb.New(start), timestamppb.New(start.AddDate(1, 0, 0))
-	case period != allYears:
-		period, selection.From = "", timestamppb.New(time.Now().AddDate(-1, 0, 0))
+		filter.From, filter.To = timestamppb.New(start), timestamppb.New(start.AddDate(1, 0, 0))
+	} else if period != allYears {
+		period = lastTwelveMonths
+		filter.From = timestamppb.New(time.Now().AddDate(-1, 0, 0))
 	}
 
-	// This query is needed only for the first and the last year in which the group took decisions.
-	decisions, err := v.loadDecisions(&apiv1.ListGroupDecisionsRequest{Page: &apiv1.ListPage{Size: 1}})
+	// This query is needed only for its Extent: the first and the last year in which the group took decisions.
+	decisions, err := req.loadDecisions(&apiv1.ListGroupDecisionsRequest{Page: &apiv1.ListPage{Size: 1}})
 	if err != nil {
 		return nil, err
 	}
-	roles, err := rpc.SummariseRoles.Call(v.r.Context(), v.r.API, &apiv1.SummariseRolesRequest{Decisions: selection})
+	roles, err := rpc.SummariseRoles.Call(req.http.Context(), req.http.API, &apiv1.SummariseRolesRequest{Decisions: filter})
+	if err != nil {
+		return nil, err
+	}
+	view, err := req.loadGroup()
 	if err != nil {
 		return nil, err
 	}
 
-	group, err := v.loadGroup()
-	if err != nil {
-		return nil, err
+	categories := req.areaAndStage(view.GetGroup().GetInitiative())
+	page := doc.Document{Kind: categories, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
+	page.Add(doc.Paragraph(req.periodLinks(period, decisions.Extent)))
+	for i, summary := range roles.Summaries { // one summary for each definition of "service users", strict or broad
+		heading := doc.Plain(req.Users(summary.Who))
+		page.Add(doc.NewSection("users-"+doc.Itoa(i), heading, req.roleSummary(summary)...))
 	}
-
-	page := doc.Document{Kind: v.areaAndStage(group.GetGroup().GetInitiative()), Title: v.Plain("page/group-users-role"), Blocks: v.RoleMeanings()}
-	page.Add(doc.Paragraph(v.periodLinks(period, decisions.Extent)))
-	for i, summary := range roles.Summaries {
-		page.Add(doc.NewSection("users-"+doc.Itoa(i), doc.Plain(v.Users(summary.Who)), v.roleSummary(summary)...))
-	}
-	doc.SetLevels(page.Blocks, 2)
+	doc.SetLevels(page.Blocks, 2) // section headings start at <h2>
 
 	return page, nil
 }
@@ -58,7 +59,8 @@ func buildRolesPage(v groupRequest) (doc.Page, error) {
 // areaAndStage formats the two categories under which evaluators classify a group: its subject area and its stage. It
 // omits a category that is not set.
 func (s scope) areaAndStage(group *apiv1.InitiativeSummary) string {
-	area, stage := cmp.Or(s.Label(group.GetArea()), s.Label(group.GetScope())), s.Label(group.GetStage())
+	area := cmp.Or(s.Label(group.GetArea()), s.Label(group.GetScope()))
+	stage := s.Label(group.GetStage())
 	if area == "" || stage == "" {
 		return area + stage
 	}
@@ -66,21 +68,21 @@ func (s scope) areaAndStage(group *apiv1.InitiativeSummary) string {
 }
 
 // periodLinks returns a line that lists all selectable periods. The selected period is bold, and the others are links.
-func (v groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExtent) doc.Line {
-	line := v.Plain("page/group-period")
-	add := func(separator, period, name string) {
-		piece := doc.Piece{Text: name, Strong: true}
+func (req groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExtent) doc.Line {
+	line := req.Plain("page/group-period")
+	add := func(separator, period, label string) {
+		piece := doc.Piece{Text: label, Strong: true}
 		if period != selectedPeriod {
-			piece = doc.Piece{Text: name, Href: v.address("/roles") + "?year=" + period}
+			piece = doc.Piece{Text: label, Href: req.address("/roles") + "?year=" + period}
 		}
 		line = line.Add(separator, piece)
 	}
 
-	add(" ", "", v.Say("page/group-last-months"))
-	for _, year := range yearOptions(v.r.URL, extent) {
+	add(" ", lastTwelveMonths, req.Say("page/group-last-months"))
+	for _, year := range yearOptions(req.http.URL, extent) {
 		add(" · ", year.Value, year.Text)
 	}
-	add(" · ", allYears, v.Say("page/group-all-years"))
+	add(" · ", allYears, req.Say("page/group-all-years"))
 
 	return line
 }
@@ -88,7 +90,7 @@ func (v groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExten
 // roleSummary returns the typical role of service users, a chart of their roles, and the reasons why some decisions
 // were not counted.
 func (s scope) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
-	// Role is also "other" if there are too few decisions, even though no decision had that role.
+	// If there are too few decisions, summary.Role falls back to "other". So "other" counts only if a decision had it.
 	hasTypicalRole := summary.Role != "" && (summary.Role != "other" || summary.Distribution["other"] > 0)
 	if hasTypicalRole {
 		blocks = append(blocks, doc.Paragraph(s.Labelled("page/group-typical-role", s.RoleName(summary.Role)...)))
@@ -98,8 +100,8 @@ func (s scope) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
 
 	var exclusions []doc.Line
 	for _, reason := range slices.Sorted(maps.Keys(summary.Excluded)) {
-		count := s.Plain("page/group-not-counted", "n", summary.Excluded[reason])
-		exclusions = append(exclusions, count.Add(" "+s.Say("reason/"+reason)))
+		countLine := s.Plain("page/group-not-counted", "n", summary.Excluded[reason])
+		exclusions = append(exclusions, countLine.Add(" "+s.Say("reason/"+reason)))
 	}
 
 	if summary.Included > 0 {

@@ -55,7 +55,7 @@ var templates embed.FS
 // permissions.
 type groupRequest struct {
 	scope
-	r *site.Request
+	http *site.Request
 }
 
 // scope holds what every page of a group needs: the group's id, the user's language and permissions, and the time. Page
@@ -63,7 +63,7 @@ type groupRequest struct {
 type scope struct {
 	doc.Locale
 	forms.Reader
-	initiative string
+	initiative string // the group's id
 	now        time.Time
 	// canParticipate is true for members, and for facilitators even if they are not members.
 	canParticipate bool
@@ -71,9 +71,13 @@ type scope struct {
 	isEvaluator bool
 }
 
+// isMember reports whether the current user is a member of the group.
+func (s scope) isMember() bool { return s.Me != "" }
+
+// newGroupRequest returns the request for a page of the group that the URL path names.
 func newGroupRequest(r *site.Request, reader forms.Reader) groupRequest {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
-	return groupRequest{r: r, scope: scope{
+	return groupRequest{http: r, scope: scope{
 		Locale: r.Locale(), Reader: reader, initiative: groupRef.Initiative, now: time.Now(),
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
@@ -83,7 +87,7 @@ func newGroupRequest(r *site.Request, reader forms.Reader) groupRequest {
 // pageRoute returns the route of a read-only page of a group. path is relative to the group's address.
 func pageRoute(path string, build func(groupRequest) (doc.Page, error)) site.Route {
 	return site.Route{Path: groupPattern + path, Get: site.SignedIn(func(r *site.Request) error {
-		reader, err := site.LoadReader(r)
+		reader, err := site.LoadReader(r) // the user's permissions in the group
 		if err != nil {
 			return redirectFormerMember(r, err)
 		}
@@ -105,7 +109,6 @@ func redirectFormerMember(r *site.Request, err error) error {
 	if formerID, _ := site.FormerParticipantID(r); formerID == "" { // if this query fails, access stays denied
 		return err
 	}
-
 	return r.Redirect(doc.InitiativeAddress(r.Workspace(), r.PathValue("initiative"), "/membership"))
 }
 
@@ -119,27 +122,26 @@ func (s scope) address(path string) string {
 	return doc.InitiativeAddress(s.Workspace, s.initiative, path)
 }
 
-// link returns a link to one of the group's pages. textKey is the catalogue key of the link's text.
-func (s scope) link(textKey, path string) link {
+// pageLink returns a link to one of the group's pages. textKey is the catalogue key of the link's text.
+func (s scope) pageLink(textKey, path string) link {
 	return link{Text: s.Say(textKey), Href: s.address(path)}
 }
 
-func (v groupRequest) loadGroup() (*apiv1.GroupView, error) {
-	return rpc.GetGroup.Call(v.r.Context(), v.r.API, &apiv1.GetGroupRequest{
-		Workspace: v.Workspace, Initiative: v.initiative, AtLeastSequence: v.r.MinSequence(),
+func (req groupRequest) loadGroup() (*apiv1.GroupView, error) {
+	return rpc.GetGroup.Call(req.http.Context(), req.http.API, &apiv1.GetGroupRequest{
+		Workspace: req.Workspace, Initiative: req.initiative, AtLeastSequence: req.http.MinSequence(),
 	})
 }
 
 // loadPeople loads the group's participants, so that a page can show their names.
-func (v groupRequest) loadPeople() (doc.People, error) {
-	view, err := v.loadGroup()
-	return doc.NewGroupPeople(v.Locale, view.GetGroup().GetParticipants()), err
+func (req groupRequest) loadPeople() (doc.People, error) {
+	view, err := req.loadGroup()
+	return doc.NewGroupPeople(req.Locale, view.GetGroup().GetParticipants()), err
 }
 
-// requestedPage returns the page number and the year from the query string. A value that is missing or not a number
-// becomes 0.
-func (v groupRequest) requestedPage() *apiv1.ListPage {
-	query := v.r.URL.Query()
+// requestedPage returns the page number and the year from the query string. A missing or invalid value becomes 0.
+func (req groupRequest) requestedPage() *apiv1.ListPage {
+	query := req.http.URL.Query()
 	return &apiv1.ListPage{Number: parseNumber(query.Get("page")), Year: parseNumber(query.Get("year"))}
 }
 

@@ -1,14 +1,12 @@
 package group
 
 import (
-	"cmp"
 	"io"
 	"net/http"
 	"net/url"
 	"slices"
 
 	"tavolo/pkg/export"
-	"tavolo/pkg/typed"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/services/gateway/access"
 	"tavolo/services/gateway/rpc"
@@ -24,23 +22,23 @@ const (
 	maxSearchedGroups = 20
 )
 
+// searchPage is the template data of the search form and its results.
 type searchPage struct {
-	Words, Hint string
+	Words, Hint string // the search text, and the help text that is shown before the first search
 	Sections    []section
 }
 
 var searchTemplate = doc.NewTemplate(templates, "section.html", "search.html")
 
-// Render writes the page.
 func (p searchPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, searchTemplate, doc.Head{Title: frame.Lang.Say("page/frame-search")}, p)
 }
 
-// searchedGroup is a group that a search covers. title labels the group's results, and is "" if no other group is
-// searched.
+// searchedGroup is a group that a search covers.
 type searchedGroup struct {
 	scope
-	title, department string
+	title      string // labels the group's results; "" if this is the only group searched
+	department string // the name of the group's department
 }
 
 // searchResult is a search hit together with the group in which it was found.
@@ -69,11 +67,12 @@ func showSearch(r *site.Request) error {
 	}
 
 	wordsQuery := encryptedSearchQuery(r)
-	if r.PathValue("initiative") != "" {
+	if isSingleGroup := r.PathValue("initiative") != ""; isSingleGroup {
 		results.Links = append(results.Links, link{Text: r.Say("page/search-everywhere"), Href: "/search" + wordsQuery})
 	}
 	page.Hint, page.Sections = "", []section{results}
 
+	// Each group beyond the limit gets a link that repeats the search in that group.
 	if remaining := groups[len(searched):]; len(remaining) > 0 {
 		page.Sections = append(page.Sections, section{
 			Title: r.Say("page/search-others"),
@@ -92,11 +91,12 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	newScope := func(workspace, initiative string) scope {
 		return scope{Locale: r.Locale(), Reader: forms.Reader{Workspace: workspace}, initiative: initiative}
 	}
-	if id := r.PathValue("initiative"); id != "" {
-		request := &apiv1.SearchGroupRequest{Workspace: r.Workspace(), Initiative: id}
-		return []searchedGroup{{scope: newScope(r.Workspace(), id)}}, r.API.Permit(r.Context(), request)
+	if groupID := r.PathValue("initiative"); groupID != "" {
+		permissionErr := r.API.Permit(r.Context(), &apiv1.SearchGroupRequest{Workspace: r.Workspace(), Initiative: groupID})
+		return []searchedGroup{{scope: newScope(r.Workspace(), groupID)}}, permissionErr
 	}
 
+	// The API calls a department a workspace, and a group an initiative.
 	list, err := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 	if r.Caller().Account != "" && isForbidden(r, err) { // the user belongs to no group, so there is nothing to search
 		return nil, nil
@@ -105,9 +105,9 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	var memberGroups, otherGroups []searchedGroup
 	for _, department := range list.GetWorkspaces() {
 		for _, initiative := range department.Initiatives {
-			groupScope := newScope(department.Id, initiative.Id)
-			departmentName := typed.Own(export.DepartmentName(department))
-			group := searchedGroup{groupScope, groupScope.title(initiative.Title), departmentName}
+			group := searchedGroup{scope: newScope(department.Id, initiative.Id)}
+			group.title = group.displayTitle(initiative.Title)
+			group.department = isolateDirection(export.DepartmentName(department))
 			if r.Caller().MembershipIn(access.InitiativeRef{Workspace: department.Id, Initiative: initiative.Id}) != nil {
 				memberGroups = append(memberGroups, group)
 			} else {
@@ -117,7 +117,7 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	}
 
 	groups := append(memberGroups, otherGroups...)
-	if len(groups) == 1 {
+	if len(groups) == 1 { // results from a single group need no label
 		groups[0].title = ""
 	}
 
@@ -129,7 +129,9 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 func search(r *site.Request, groups []searchedGroup, words string) (section, error) {
 	pageNumber := min(max(1, parseNumber(r.URL.Query().Get("page"))), maxResultPages)
 	pageEnd := int(pageNumber) * resultsPerPage
+	pageStart := pageEnd - resultsPerPage
 
+	// All hits up to this page could come from one group, so each group is asked for up to pageEnd hits.
 	var results []searchResult
 	hasMore := false
 	for _, group := range groups {
@@ -142,16 +144,18 @@ func search(r *site.Request, groups []searchedGroup, words string) (section, err
 
 		hasMore = hasMore || response.More
 		for _, hit := range response.Results {
-			results = append(results, searchResult{hit, group})
+			results = append(results, searchResult{SearchResult: hit, group: group})
 		}
 	}
 	slices.SortStableFunc(results, func(a, b searchResult) int { return b.At.AsTime().Compare(a.At.AsTime()) })
 
+	hasMore = hasMore || len(results) > pageEnd
+	onPage := results[min(pageStart, len(results)):min(pageEnd, len(results))]
 	list := section{
 		Title: r.Say("page/search-results", "words", words), Empty: r.Say("page/search-nothing"),
-		Rows: mapRows(results[min(pageEnd-resultsPerPage, len(results)):min(pageEnd, len(results))], searchResult.row),
+		Rows: mapRows(onPage, searchResult.row),
 	}
-	if hasMore = hasMore || len(results) > pageEnd; hasMore && pageNumber == maxResultPages {
+	if hasMore && pageNumber == maxResultPages {
 		list.Rows = append(list.Rows, doc.Row{Title: r.Say("page/search-too-many")})
 	} else if hasMore {
 		list.Links = append(list.Links, link{Text: r.Say("page/search-older"), Href: doc.PageAddress(r.URL, pageNumber+1)})
@@ -166,30 +170,38 @@ var resultKindKeys = map[string]string{
 	"jointdocument": "page/search-text",
 }
 
-// row returns the list row of a search hit. It links to the hit's page, which is a jointly written document unless Kind
-// says otherwise.
+// row returns the list row of a search hit, with a link to the hit's page.
 func (r searchResult) row() doc.Row {
-	groupScope := r.group.scope
+	group := r.group
 	row := doc.Row{
-		Title: groupScope.title(r.Title), Status: groupScope.Status(r.Summary.GetState()),
-		Note: groupScope.Say(resultKindKeys[r.Kind]) + " · " + groupScope.ShortDate(r.At),
+		Title: group.displayTitle(r.Title), Href: r.address(), Status: group.Status(r.Summary.GetState()),
+		Note: group.Say(resultKindKeys[r.Kind]) + " · " + group.ShortDate(r.At),
 	}
 	if r.Excerpt != "" {
-		row.Lines = append(row.Lines, typed.Own(r.Excerpt))
+		row.Lines = append(row.Lines, isolateDirection(r.Excerpt))
 	}
 	if r.Kind == "minutes" {
-		row.Title = groupScope.meetingTitle(r.Title)
+		row.Title = group.meetingTitle(r.Title)
 	}
-	if r.group.title != "" {
-		row.Note += " · " + r.group.title
+	if group.title != "" {
+		row.Note += " · " + group.title
 	}
-
-	row.Href = cmp.Or(map[string]string{
-		"decision": doc.DecisionAddress(groupScope.Workspace, r.Id),
-		"item":     groupScope.address("/items") + "?" + url.Values{"item": {r.Id}}.Encode(),
-		"minutes":  doc.SessionAddress(groupScope.Workspace, r.Id) + "/minutes",
-		"task":     groupScope.address("/tasks/" + r.Id),
-	}[r.Kind], "/w/"+groupScope.Workspace+"/t/"+r.Id)
 
 	return row
+}
+
+// address returns the URL of the page that shows a search hit.
+func (r searchResult) address() string {
+	switch r.Kind {
+	case "decision":
+		return doc.DecisionAddress(r.group.Workspace, r.Id)
+	case "item":
+		return r.group.address("/items") + "?" + url.Values{"item": {r.Id}}.Encode()
+	case "minutes":
+		return doc.SessionAddress(r.group.Workspace, r.Id) + "/minutes"
+	case "task":
+		return r.group.address("/tasks/" + r.Id)
+	default: // a jointly written document
+		return "/w/" + r.group.Workspace + "/t/" + r.Id
+	}
 }

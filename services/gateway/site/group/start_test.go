@@ -23,7 +23,7 @@ func TestStartListsRevisedAndOldDocumentsFirst(t *testing.T) {
 	if want := []string{"Il nostro patto", "Lettera", "Programma"}; !slices.Equal(got, want) {
 		t.Errorf("documents = %q, want %q", got, want)
 	}
-	if list.All.Href == "" {
+	if list.SeeAll.Href == "" {
 		t.Error("the section has no link to the documents that it leaves out")
 	}
 }

@@ -49,148 +49,152 @@ func hasEnded(task *apiv1.TaskView) bool {
 	return task.End == eventv1.TaskEnd_TASK_END_DONE || task.End == eventv1.TaskEnd_TASK_END_DROPPED
 }
 
-func (v groupRequest) loadTasks(request *apiv1.ListGroupTasksRequest) (*apiv1.ListGroupTasksResponse, error) {
-	request.Workspace, request.Initiative, request.AtLeastSequence = v.Workspace, v.initiative, v.r.MinSequence()
-	return rpc.ListGroupTasks.Call(v.r.Context(), v.r.API, request)
+func (req groupRequest) loadTasks(request *apiv1.ListGroupTasksRequest) (*apiv1.ListGroupTasksResponse, error) {
+	request.Workspace, request.Initiative, request.AtLeastSequence = req.Workspace, req.initiative, req.http.MinSequence()
+	return rpc.ListGroupTasks.Call(req.http.Context(), req.http.API, request)
 }
 
-// buildTaskList lists the group's open tasks. If the query string has the parameter "ended", it lists the ended tasks
-// instead.
-func buildTaskList(v groupRequest) (doc.Page, error) {
-	ended := v.r.URL.Query().Has("ended")
-	people, peopleErr := v.loadPeople()
-	tasks, tasksErr := v.loadTasks(&apiv1.ListGroupTasksRequest{Page: v.requestedPage(), Ended: ended})
+// buildTaskList lists the group's open tasks, or its ended tasks if the query string has the parameter "ended".
+func buildTaskList(req groupRequest) (doc.Page, error) {
+	showEnded := req.http.URL.Query().Has("ended")
+	people, peopleErr := req.loadPeople()
+	tasks, tasksErr := req.loadTasks(&apiv1.ListGroupTasksRequest{Page: req.requestedPage(), Ended: showEnded})
 	if err := cmp.Or(peopleErr, tasksErr); err != nil {
 		return nil, err
 	}
 
-	list := v.pagedSection(v.taskRows(people, tasks.Tasks), tasks.Extent, "page/group-no-tasks")
-	if ended {
-		list.HiddenParams, list.Links = []forms.Option{{Name: "ended"}}, []link{v.link("page/group-open-tasks", "/tasks")}
-		return listPage{Title: v.Say("page/group-ended-tasks"), Sections: []section{list}}, nil
+	list := req.pagedSection(req.taskRows(people, tasks.Tasks), tasks.Extent, "page/group-no-tasks")
+	if showEnded {
+		list.HiddenParams = []forms.Option{{Name: "ended"}} // the year filter must stay on the ended tasks
+		list.Links = []link{req.pageLink("page/group-open-tasks", "/tasks")}
+		return listPage{Title: req.Say("page/group-ended-tasks"), Sections: []section{list}}, nil
 	}
 
-	list.Years = nil
-	list.Links = []link{{Text: v.Say("page/group-ended-tasks"), Href: v.address("/tasks") + "?ended"}}
-	if v.Me != "" {
-		calendar := "/v1/workspaces/" + v.Workspace + "/initiatives/" + v.initiative + "/tasks.ics"
-		list.Links = append(list.Links, link{v.Say("page/tasks-calendar"), calendar, "calendar"})
+	list.Years = nil // open tasks have no year filter
+	list.Links = []link{{Text: req.Say("page/group-ended-tasks"), Href: req.address("/tasks") + "?ended"}}
+	if req.isMember() {
+		calendarURL := "/v1/workspaces/" + req.Workspace + "/initiatives/" + req.initiative + "/tasks.ics"
+		list.Links = append(list.Links, link{Text: req.Say("page/tasks-calendar"), Href: calendarURL, Icon: "calendar"})
 	}
 
-	page := listPage{Title: v.Say("page/group-open-tasks"), Sections: []section{list}}
-	if v.canParticipate {
-		page.Main = v.link("page/task-add", "/tasks/new")
+	page := listPage{Title: req.Say("page/group-open-tasks"), Sections: []section{list}}
+	if req.canParticipate {
+		page.PrimaryButton = req.pageLink("page/task-add", "/tasks/new")
 	}
 
 	return page, nil
 }
 
-// taskRows returns a row for each task, with its assignee, its status, and its due date or the date on which it ended.
 func (s scope) taskRows(people doc.People, tasks []*apiv1.TaskView) []doc.Row {
-	return mapRows(tasks, func(task *apiv1.TaskView) doc.Row {
-		row := doc.Row{Title: s.title(task.Text), Href: s.address("/tasks/" + doc.Itoa(task.Number))}
-		switch task.Participant {
-		case "":
-			row.Note = s.Say("page/task-nobody")
-		case s.Me:
-			row.Note = s.Say("page/task-yours")
-		default:
-			row.Note = people.Name(task.Participant)
-		}
+	return mapRows(tasks, func(task *apiv1.TaskView) doc.Row { return s.taskRow(people, task) })
+}
 
-		switch {
-		case task.End == eventv1.TaskEnd_TASK_END_DONE:
-			row.Status = &doc.Status{Text: s.Say("page/task-done"), Tone: "go", Icon: "done"}
-		case task.End == eventv1.TaskEnd_TASK_END_DROPPED:
-			row.Status = &doc.Status{Text: s.Say("page/task-drop"), Icon: "dash"}
-		case task.Due != "" && task.Due < s.today():
-			row.Status = s.Status("overdue")
-		}
+// taskRow returns the row of a task, with its assignee, its status, and its due date or the date on which it ended.
+func (s scope) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
+	row := doc.Row{Title: s.displayTitle(task.Text), Href: s.address("/tasks/" + doc.Itoa(task.Number))}
+	switch assignee := task.Participant; assignee {
+	case "":
+		row.Note = s.Say("page/task-nobody")
+	case s.Me:
+		row.Note = s.Say("page/task-yours")
+	default:
+		row.Note = people.Name(assignee)
+	}
 
-		if hasEnded(task) {
-			row.Note += " · " + s.Date(task.EndedAt)
-		} else if task.Due != "" {
-			row.Note += " · " + s.Say("page/task-due", "day", s.FormatDay(task.Due))
-		}
+	switch {
+	case task.End == eventv1.TaskEnd_TASK_END_DONE:
+		row.Status = &doc.Status{Text: s.Say("page/task-done"), Tone: "go", Icon: "done"}
+	case task.End == eventv1.TaskEnd_TASK_END_DROPPED:
+		row.Status = &doc.Status{Text: s.Say("page/task-drop"), Icon: "dash"}
+	case task.Due != "" && task.Due < s.today(): // both are yyyy-mm-dd
+		row.Status = s.Status("overdue")
+	}
 
-		return row
-	})
+	if hasEnded(task) {
+		row.Note += " · " + s.Date(task.EndedAt)
+	} else if task.Due != "" {
+		row.Note += " · " + s.Say("page/task-due", "day", s.FormatDay(task.Due))
+	}
+
+	return row
 }
 
 // loadNewTaskFormPage returns the page for adding a task. Facilitators can assign the task to anyone, and other members
 // only to themselves.
 func loadNewTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
-	v := newGroupRequest(r, reader)
-	group, err := v.loadGroup()
-	task := &apiv1.TaskView{}
+	req := newGroupRequest(r, reader)
+	view, err := req.loadGroup()
+	if err != nil {
+		return site.FormPage{}, err
+	}
+	newTask := &apiv1.TaskView{}
 	if !reader.Facilitates {
-		task.Participant = reader.Me
+		newTask.Participant = reader.Me
 	}
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page {
-			v.Reader = reader
-			page := v.formPage("page/task-add")
-			if v.canParticipate {
-				page.Forms = []forms.Form{v.taskForm(group.Group, task)}
-				page.Forms[0].Title = ""
+			req.Reader = reader // has the error and the input of a refused form
+			page := req.formPage("page/task-add")
+			if req.canParticipate {
+				page.Forms = []forms.Form{req.taskForm(view.Group, newTask)}
+				page.Forms[0].Title = "" // the page's title is enough
 			}
-			return page.NoteIfEmpty(v.Locale)
+			return page.NoteIfEmpty(req.Locale)
 		},
-		Command: func(form forms.Submitted) proto.Message { return v.taskCommand(task, form) },
-		Next:    v.address("/tasks"),
-	}, err
+		Command: func(form forms.Submitted) proto.Message { return req.taskCommand(newTask, form) },
+		Next:    req.address("/tasks"),
+	}, nil
 }
 
 // loadTaskFormPage returns the page of the task whose number is in the URL path.
 func loadTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
-	v, number := newGroupRequest(r, reader), parseNumber(r.PathValue("task"))
-	group, groupErr := v.loadGroup()
-	response, taskErr := v.loadTasks(&apiv1.ListGroupTasksRequest{Task: number})
+	req := newGroupRequest(r, reader)
+	taskNumber := parseNumber(r.PathValue("task"))
+	view, groupErr := req.loadGroup()
+	response, taskErr := req.loadTasks(&apiv1.ListGroupTasksRequest{Task: taskNumber})
 	if err := cmp.Or(groupErr, taskErr); err != nil {
 		return site.FormPage{}, err
 	}
-	if number == 0 || len(response.Tasks) == 0 {
+	if taskNumber == 0 || len(response.Tasks) == 0 {
 		return site.FormPage{}, decider.Refuse("gateway/not-found")
 	}
 
+	task := response.Tasks[0]
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page {
-			v.Reader = reader
-			return v.taskPage(group.Group, response.Tasks[0])
+			req.Reader = reader // has the error and the input of a refused form
+			return req.taskPage(view.Group, task)
 		},
-		Command: func(form forms.Submitted) proto.Message { return v.taskCommand(response.Tasks[0], form) },
+		Command: func(form forms.Submitted) proto.Message { return req.taskCommand(task, form) },
 	}, nil
 }
 
 // taskPage builds the page of one task, with a form for each action that the current user may perform on it.
 func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
-	row := s.taskRows(doc.NewGroupPeople(s.Locale, group.GetParticipants()), []*apiv1.TaskView{task})[0]
-	page := forms.Page{
-		Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note},
-	}
+	row := s.taskRow(doc.NewGroupPeople(s.Locale, group.GetParticipants()), task)
+	page := forms.Page{Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note}}
 	if row.Status != nil {
 		page.Blocks = []doc.Block{doc.Notice(row.Status.Text)}
 	}
-	page.Blocks = append(page.Blocks, doc.Block{Link: &doc.Piece{Text: s.Say("page/group-open-tasks"), Href: s.address("/tasks")}})
+	backLink := &doc.Piece{Text: s.Say("page/group-open-tasks"), Href: s.address("/tasks")}
+	page.Blocks = append(page.Blocks, doc.Block{Link: backLink})
 
-	isOpen, isUnassigned := !hasEnded(task), task.Participant == ""
-	isAssignedToMe := s.Me != "" && task.Participant == s.Me
-	for _, button := range []struct {
-		act     string
-		offered bool
-	}{
-		{actTakeTask, isOpen && isUnassigned && s.Me != ""},
-		{actFinishTask, isOpen && (isAssignedToMe || s.Facilitates && !isUnassigned)},
-		{actGiveTaskBack, isOpen && isAssignedToMe},
-		{actDropTask, isOpen && s.Facilitates},
-		{actReopenTask, !isOpen && (isAssignedToMe || s.Facilitates)},
-	} {
-		if button.offered {
-			page.Offer(s.Locale, s.Reader, button.act, "", "", "").Title = ""
+	isOpen, isAssigned := !hasEnded(task), task.Participant != ""
+	isAssignedToMe := s.isMember() && task.Participant == s.Me
+	mayManage := isAssignedToMe || s.Facilitates
+	addButtonIf := func(allowed bool, act string) {
+		if allowed {
+			s.addUntitledForm(&page, act, noSubject)
 		}
 	}
-	if isOpen && (isAssignedToMe || s.Facilitates) {
+
+	addButtonIf(isOpen && !isAssigned && s.isMember(), actTakeTask)
+	addButtonIf(isOpen && isAssigned && mayManage, actFinishTask)
+	addButtonIf(isOpen && isAssignedToMe, actGiveTaskBack)
+	addButtonIf(isOpen && s.Facilitates, actDropTask)
+	addButtonIf(!isOpen && mayManage, actReopenTask)
+	if isOpen && mayManage {
 		page.Forms = append(page.Forms, s.taskForm(group, task))
 	}
 
@@ -200,46 +204,44 @@ func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 // taskForm returns the form for creating or editing a task. Only facilitators get the field for choosing the assignee.
 func (s scope) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
 	input := s.formValues(actSaveTask, forms.Submitted{Subject: task.Participant, Time: task.Due})
-	form := s.Form(s.Locale, actSaveTask, input.Subject, "", task.Text)
+	assigneeID, dueDate := input.Subject, input.Time
+	form := s.Form(s.Locale, actSaveTask, assigneeID, noQuote, task.Text)
 
 	if s.Facilitates {
-		people := doc.NewGroupPeople(s.Locale, group.GetParticipants())
-		assignee := forms.Detail{Name: "who", Field: forms.Field{
-			Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint"),
-		}}
-		assignee.Options = []forms.Option{{Text: s.Say("page/task-nobody")}}
-		members, _ := splitMembers(group)
+		names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
+		options := []forms.Option{{Text: s.Say("page/task-nobody")}}
+		members, _ := splitMembers(group) // without organisations
 		for _, member := range members {
 			id := member.Participant
-			option := forms.Option{Value: id, Text: people.Name(id), Chosen: id == input.Subject}
-			assignee.Options = append(assignee.Options, option)
+			options = append(options, forms.Option{Value: id, Text: names.Name(id), Chosen: id == assigneeID})
 		}
-		form.Details = append(form.Details, assignee)
+		assigneeField := forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")}
+		form.Details = append(form.Details, forms.Detail{Name: "who", Field: assigneeField, Options: options})
 	}
 
-	form.Details = append(form.Details, forms.Detail{Name: "when", Type: "date", Field: forms.Field{
-		Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: input.Time,
-	}})
+	dueField := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: dueDate}
+	form.Details = append(form.Details, forms.Detail{Name: "when", Type: "date", Field: dueField})
 
 	return form
 }
 
 // taskCommand returns the command for a submitted task form, or nil if the form's action is unknown.
 func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submitted) proto.Message {
-	if end, ends := taskEndByAction[form.Act]; ends {
-		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, End: end}
+	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
+		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, End: reason}
 	}
 
+	// Despite its name, the TakeTask command also creates, edits and reopens a task.
 	command := &commandv1.TakeTask{
 		Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, Participant: task.Participant, Due: task.Due,
 	}
 	switch form.Act {
-	case actReopenTask: // taking the task again with unchanged fields reopens it
+	case actReopenTask: // send the fields unchanged
 	case actTakeTask:
 		command.Participant = s.Me
 	case actSaveTask:
 		command.Participant, command.Due = form.Subject, form.Time
-		if text := typed.Line(form.Text); text != task.Text {
+		if text := typed.Line(form.Text); text != task.Text { // without a Text, the task keeps its current text
 			command.Text = rpc.ClearText(text)
 		}
 	default:
@@ -249,10 +251,19 @@ func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submitted) proto.Mes
 	return command
 }
 
-// formPage returns an empty page for a single form, with its title and the error message of the last submission, if
-// any.
+// formPage returns an empty page for a form. If the last submission was refused, the page shows the error message.
 func (s scope) formPage(titleKey string) forms.Page {
 	return forms.Page{Title: s.Say(titleKey), Problem: s.Problem}
+}
+
+// Names for the empty arguments of a form: it applies to no particular object, quotes no text, or starts blank.
+const noSubject, noQuote, noInitialValue = "", "", ""
+
+// addUntitledForm adds the form of an action to page, without a heading of its own, and returns the form.
+func (s scope) addUntitledForm(page *forms.Page, act, subject string) *forms.Form {
+	form := page.Offer(s.Locale, s.Reader, act, subject, noQuote, noInitialValue)
+	form.Title = ""
+	return form
 }
 
 // formValues returns the values with which to fill the form of an action. If that form was just refused, these are the

@@ -22,31 +22,31 @@ var actReportMissingDecision = forms.DeclareAct("unlogged-report", forms.ActText
 })
 
 // buildMissingDecisionReports lists the members' reports of decisions that are missing from Tavolo.
-func buildMissingDecisionReports(v groupRequest) (doc.Page, error) {
-	people, peopleErr := v.loadPeople()
-	reports, reportsErr := rpc.ListUnloggedDecisions.Call(v.r.Context(), v.r.API, &apiv1.ListUnloggedDecisionsRequest{
-		Workspace: v.Workspace, Initiative: v.initiative, Page: v.requestedPage(),
-		AtLeastSequence: v.r.MinSequence(),
+func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {
+	people, peopleErr := req.loadPeople()
+	reports, reportsErr := rpc.ListUnloggedDecisions.Call(req.http.Context(), req.http.API, &apiv1.ListUnloggedDecisionsRequest{
+		Workspace: req.Workspace, Initiative: req.initiative, Page: req.requestedPage(),
+		AtLeastSequence: req.http.MinSequence(),
 	})
 	if err := cmp.Or(peopleErr, reportsErr); err != nil {
 		return nil, err
 	}
 
 	rows := mapRows(reports.Reports, func(report *apiv1.UnloggedView) doc.Row {
-		row := doc.Row{Title: v.title(report.Text)}
+		row := doc.Row{Title: req.displayTitle(report.Text)}
 		if report.TakenOn != "" {
-			row.Note = v.Say("page/unlogged-taken", "day", v.FormatDay(report.TakenOn))
+			row.Note = req.Say("page/unlogged-taken", "day", req.FormatDay(report.TakenOn))
 		}
-		row.Lines = []string{v.Say("page/unlogged-by", "who", people.Name(report.By), "day", v.Date(report.At))}
+		row.Lines = []string{req.Say("page/unlogged-by", "who", people.Name(report.By), "day", req.Date(report.At))}
 		return row
 	})
 
 	page := listPage{
-		Title: v.Say("page/unlogged"), Lead: v.Say("page/unlogged-what"),
-		Sections: []section{v.pagedSection(rows, reports.Extent, "page/unlogged-none")},
+		Title: req.Say("page/unlogged"), Introduction: req.Say("page/unlogged-what"),
+		Sections: []section{req.pagedSection(rows, reports.Extent, "page/unlogged-none")},
 	}
-	if v.Me != "" {
-		page.Main = v.link("page/unlogged-report", "/unlogged/new")
+	if req.isMember() {
+		page.PrimaryButton = req.pageLink("page/unlogged-report", "/unlogged/new")
 	}
 
 	return page, nil
@@ -54,17 +54,19 @@ func buildMissingDecisionReports(v groupRequest) (doc.Page, error) {
 
 // loadReportFormPage returns the page on which a member reports a decision that is missing from Tavolo.
 func loadReportFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
-	v := newGroupRequest(r, reader)
-	command := &commandv1.ReportUnloggedDecision{Workspace: v.Workspace, Initiative: v.initiative, By: v.Me}
+	req := newGroupRequest(r, reader)
+	command := &commandv1.ReportUnloggedDecision{Workspace: req.Workspace, Initiative: req.initiative, By: req.Me}
+	permissionErr := r.API.Permit(r.Context(), command) // show the form only to users who may send its command
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page {
-			v.Reader = reader
-			page := v.formPage("page/unlogged-report")
-			form := page.Offer(v.Locale, reader, actReportMissingDecision, "", "", "")
-			form.Title, form.Details = "", []forms.Detail{{Name: "when", Type: "date", Field: forms.Field{
-				Label: v.Say("page/unlogged-day"), Hint: v.Say("page/unlogged-day-hint"), Value: reader.Last.Time,
-			}}}
+			req.Reader = reader // has the error and the input of a refused form
+			dayField := forms.Field{
+				Label: req.Say("page/unlogged-day"), Hint: req.Say("page/unlogged-day-hint"), Value: reader.Last.Time,
+			}
+			page := req.formPage("page/unlogged-report")
+			form := req.addUntitledForm(&page, actReportMissingDecision, noSubject)
+			form.Details = []forms.Detail{{Name: "when", Type: "date", Field: dayField}}
 			return page
 		},
 		Command: func(form forms.Submitted) proto.Message {
@@ -74,6 +76,6 @@ func loadReportFormPage(r *site.Request, reader forms.Reader) (site.FormPage, er
 			command.Text, command.TakenOn = rpc.ClearText(form.Text), form.Time
 			return command
 		},
-		Next: v.address("/unlogged"),
-	}, r.API.Permit(r.Context(), command)
+		Next: req.address("/unlogged"),
+	}, permissionErr
 }

@@ -47,12 +47,14 @@ func redirectToResults(r *site.Request) error {
 		}
 	}
 
-	if words := []rune(typed.Line(form.Get("words"))); len(words) > 0 {
-		sealed := searchWordsCipher(r).Seal(nil, nil, []byte(string(words[:min(len(words), maxSearchCharacters)])), nil)
-		query.Set(encryptedWordsParam, base64.RawURLEncoding.EncodeToString(sealed))
+	if characters := []rune(typed.Line(form.Get("words"))); len(characters) > 0 {
+		truncated := string(characters[:min(len(characters), maxSearchCharacters)])
+		encrypted := searchWordsCipher(r).Seal(nil, nil, []byte(truncated), nil) // the cipher picks a random nonce
+		query.Set(encryptedWordsParam, base64.RawURLEncoding.EncodeToString(encrypted))
 	}
 
-	return r.Redirect((&url.URL{Path: r.URL.Path, RawQuery: query.Encode()}).String())
+	resultsURL := &url.URL{Path: r.URL.Path, RawQuery: query.Encode()}
+	return r.Redirect(resultsURL.String())
 }
 
 // encryptedSearchQuery returns a query string, including the "?", that passes the request's encrypted search words on
