@@ -14,16 +14,13 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file has the page on which a member submits a written contribution to an agenda item before the meeting
-// discusses it (docs/rules/ownership.md).
-
 var actWriteBeforehand = forms.DeclareAct("write-beforehand", forms.ActTexts{
 	Title: "page/beforehand-write", TextLabel: "page/beforehand-text", TextHint: "page/beforehand-readers",
 	Button: "page/beforehand-send", IfEmpty: "page/lacks-text",
 })
 
-// loadBeforehandFormPage returns the page on which a member writes a statement before the meeting. The query parameter
-// "item" preselects the agenda item.
+// loadBeforehandFormPage returns the page on which a member writes a statement on an agenda item before the meeting
+// discusses that item (docs/rules/ownership.md). The query parameter "item" preselects the agenda item.
 func loadBeforehandFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 
@@ -49,30 +46,31 @@ func loadBeforehandFormPage(r *site.Request, reader forms.Reader) (site.FormPage
 // beforehandPage shows the contributions that the user has written in advance. It also has a form for writing on any
 // agenda item that the meeting has not started to discuss.
 func beforehandPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView, selectedItem string) forms.Page {
-	address := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
+	sessionURL := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
 	page := forms.Page{
 		Kind: loc.Say("page/beforehand"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
-		Links: doc.Line{loc.Link("page/beforehand-meeting", address), loc.Link("page/important", address+"/important")},
+		Links: doc.Line{loc.Link("page/beforehand-meeting", sessionURL), loc.Link("page/important", sessionURL+"/important")},
 	}
 
 	if written := advanceContributionLines(loc, reader.Me, view); len(written) > 0 {
-		correctionLink := doc.Paragraph(doc.Line{loc.Link("page/beforehand-correct", address+"/words")})
+		correctionLink := doc.Paragraph(doc.Line{loc.Link("page/beforehand-correct", sessionURL+"/words")})
 		page.Blocks = []doc.Block{loc.Section("written", "page/beforehand-written", doc.Bullets(written), correctionLink)}
-		doc.SetLevels(page.Blocks, 2)
+		doc.SetLevels(page.Blocks, 2) // section headings start at <h2>
 	}
 
 	wasRefused := reader.Problem != "" && reader.Last.Act == actWriteBeforehand
-	if wasRefused {
+	if wasRefused { // keep the selection of the refused form
 		selectedItem = reader.Last.Subject
 	}
 
-	switch items := upcomingItemOptions(view, selectedItem); {
-	case reader.Me == "":
+	itemOptions := upcomingItemOptions(view, selectedItem)
+	switch {
+	case reader.Me == "": // the user is not a member
 		page.Notes = []string{loc.Say("page/beforehand-members")}
-	case len(items) > 0:
-		form := page.Offer(loc, reader, actWriteBeforehand, selectedItem, "", "")
+	case len(itemOptions) > 0:
+		form := page.Offer(loc, reader, actWriteBeforehand, selectedItem, noQuote, noInitialValue)
 		form.Explanation = loc.Say("page/beforehand-what")
-		form.Choice = &forms.ChoiceField{Label: loc.Say("page/beforehand-item"), Options: items}
+		form.Choice = &forms.ChoiceField{Label: loc.Say("page/beforehand-item"), Options: itemOptions}
 	default:
 		page.Notes = []string{loc.Say("page/beforehand-none")}
 		if wasRefused { // show the refused text, so that the user can copy it or read it out
@@ -86,8 +84,7 @@ func beforehandPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView
 // upcomingItemOptions returns an option for each agenda item that the meeting has not started to discuss, with
 // selectedItem first. It returns nil if the session has ended or was called off.
 func upcomingItemOptions(view *apiv1.SessionView, selectedItem string) (options []forms.Option) {
-	phase := view.GetSession().GetPhase()
-	if phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED && phase != apiv1.SessionPhase_SESSION_PHASE_OPEN {
+	if !isPlannedOrOpen(view) {
 		return nil
 	}
 
@@ -115,13 +112,14 @@ func advanceContributionLines(loc doc.Locale, participant string, view *apiv1.Se
 				continue
 			}
 
-			words := doc.OwnWords(contribution.Text)
+			text := doc.OwnWords(contribution.Text) // shown verbatim
 			if contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD {
-				words = loc.Plain("page/beforehand-withheld")
+				text = loc.Plain("page/beforehand-withheld")
 			} else if placeholder := loc.MissingWords(contribution.WordsGone); placeholder != "" {
-				words = doc.Plain(placeholder)
+				text = doc.Plain(placeholder)
 			}
-			lines = append(lines, append(doc.Line{{Text: item.Title, Verbatim: true, Strong: true}, {Text: ": "}}, words...))
+			itemTitle := doc.Line{{Text: item.Title, Verbatim: true, Strong: true}}
+			lines = append(lines, itemTitle.Add(": ", text...))
 		}
 	}
 

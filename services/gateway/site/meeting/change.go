@@ -36,10 +36,10 @@ var (
 func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
 	page := newSessionPage(loc, "page/change-session", reader, session)
-	offer := func(act, value string) { page.Offer(loc, reader, act, "", "", value) }
+	addForm := func(act, initialValue string) { page.Offer(loc, reader, act, noSubject, noQuote, initialValue) }
 
-	anyVoteOpened := slices.ContainsFunc(view.GetItems(), func(i *apiv1.ItemView) bool {
-		return slices.ContainsFunc(i.Decisions, func(d *apiv1.DecisionView) bool { return d.OpenedAt != nil })
+	anyVoteOpened := slices.ContainsFunc(view.GetItems(), func(item *apiv1.ItemView) bool {
+		return slices.ContainsFunc(item.Decisions, func(vote *apiv1.DecisionView) bool { return vote.OpenedAt != nil })
 	})
 
 	phase := session.GetPhase()
@@ -49,14 +49,14 @@ func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) fo
 		if session.StartsAt != nil {
 			currentStart = session.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
 		}
-		offer(actReschedule, currentStart)
-		offer(actCallOff, "")
+		addForm(actReschedule, currentStart)
+		addForm(actCallOff, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && reader.Facilitates:
-		offer(actReinstate, "")
+		addForm(actReinstate, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && reader.Facilitates:
-		offer(actReopen, "")
+		addForm(actReopen, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && reader.Leads && !anyVoteOpened:
-		offer(actUndoOpening, "")
+		addForm(actUndoOpening, noInitialValue)
 	}
 
 	return page.NoteIfEmpty(loc)
@@ -72,7 +72,7 @@ func loadSessionFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
 			case actReschedule: // DescribeSession replaces all fields, so repeat the unchanged ones
-				start, _ := form.Instant()
+				start, _ := form.Instant() // an invalid time is refused before the command is sent
 				return &commandv1.DescribeSession{
 					Workspace: workspace, Session: session.GetId(), Title: rpc.ClearText(session.GetTitle()), Kind: session.GetKind(),
 					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),

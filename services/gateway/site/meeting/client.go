@@ -34,7 +34,7 @@ func serveClient(r *site.Request) error {
 	if err == nil && r.Caller().Account != "" {
 		request = web.WithResponses(request, embeddedResponses(ctx, r))
 	}
-	r.Web(r.Writer, request)
+	r.Web(r.Writer, request) // the handler of the JavaScript client
 
 	return nil
 }
@@ -52,7 +52,7 @@ func embeddedResponses(ctx context.Context, r *site.Request) map[string]json.Raw
 	if me, err := rpc.GetMe.Call(ctx, r.API, &apiv1.GetMeRequest{}); err == nil {
 		add(apiv1connect.AccountServiceGetMeProcedure, me)
 	}
-	request := &apiv1.GetSessionRequest{
+	request := &apiv1.GetSessionRequest{ // without the lists of voters and, in a large meeting, most attendees
 		Workspace: r.Workspace(), Session: r.PathValue("session"), WithoutLists: true, FewSeats: true,
 	}
 	if session, err := rpc.GetSession.Call(ctx, r.API, request); err == nil {

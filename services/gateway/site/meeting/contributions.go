@@ -29,43 +29,38 @@ var (
 	})
 )
 
-// contributionsPage builds the page on which users correct or withdraw their contributions to a session. Administrators
-// can also erase other people's contributions.
+// contributionsPage builds the page on which users correct or withdraw what they said or wrote in a session.
+// Administrators can also erase other people's contributions.
 func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := newSessionPage(loc, "page/my-words", reader, view.GetSession())
-	isApproved := len(view.ApprovedBy) > 0 || view.GetSession().GetApproval().GetApprovedAt() != nil
+	minutesHaveApproval := len(view.ApprovedBy) > 0 || view.GetSession().GetApproval().GetApprovedAt() != nil
 
 	for _, item := range view.GetItems() {
 		for _, contribution := range item.Contributions {
 			isMine := reader.Me != "" && contribution.By == reader.Me
-			typedByMe := reader.Me != "" && contribution.EnteredBy == reader.Me && !isMine
-			// Hidden or withheld text is still stored, although the view does not include it.
-			hasText := contribution.Text != "" || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
-				contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
+			typedForOther := reader.Me != "" && contribution.EnteredBy == reader.Me && !isMine
+			// The user may correct what they typed for another person until anyone approves the minutes.
+			mayCorrect := isMine || (typedForOther && !minutesHaveApproval)
 			subject := item.Id + " " + doc.Itoa(contribution.Number)
 			titleArgs := []any{"item", item.Title, "n", contribution.Number}
 
-			if reader.AdministersData && !isMine && hasText {
-				page.Offer(loc, reader, actEraseContribution, subject, contribution.Text, "", titleArgs...)
-			}
-			// Someone who typed a contribution for another person may correct it until the minutes are approved.
-			mayCorrect := isMine || (typedByMe && !isApproved)
-			if !mayCorrect {
-				continue
+			if reader.AdministersData && !isMine && hasStoredText(contribution) {
+				page.Offer(loc, reader, actEraseContribution, subject, contribution.Text, noInitialValue, titleArgs...)
 			}
 
-			if contribution.Text != "" {
-				form := page.Offer(loc, reader, actCorrectContribution, subject, "", contribution.Text, titleArgs...)
-				if typedByMe {
+			if mayCorrect && contribution.Text != "" {
+				form := page.Offer(loc, reader, actCorrectContribution, subject, noQuote, contribution.Text, titleArgs...)
+				if typedForOther {
 					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
 				}
 			}
 
-			if isMine && hasText {
-				form := page.Offer(loc, reader, actWithdrawContribution, subject, contribution.HiddenReason, "", titleArgs...)
-				if placeholder := people.MissingWords(contribution.WordsGone); placeholder != "" {
-					form.Explanation = placeholder + " " + form.Explanation
+			if isMine && hasStoredText(contribution) {
+				quote := contribution.HiddenReason
+				form := page.Offer(loc, reader, actWithdrawContribution, subject, quote, noInitialValue, titleArgs...)
+				if whyTextIsMissing := people.MissingWords(contribution.WordsGone); whyTextIsMissing != "" {
+					form.Explanation = whyTextIsMissing + " " + form.Explanation
 				}
 			}
 		}
@@ -74,35 +69,43 @@ func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionV
 	return page.NoteIfEmpty(loc)
 }
 
+// hasStoredText reports whether the text of a contribution is still stored. Hidden or withheld text is stored, although
+// the view does not include it.
+func hasStoredText(contribution *apiv1.ContributionView) bool {
+	return contribution.Text != "" || contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_HIDDEN ||
+		contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD
+}
+
 // loadContributionFormPage returns the page for correcting, withdrawing or erasing contributions.
 func loadContributionFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	if err == nil {
-		err = site.LoadOmitted(r, view)
+		err = site.LoadOmitted(r, view) // adds the contributions that the view of a very long session omits
 	}
-	workspace, session := reader.Workspace, view.GetSession().GetId()
+	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page { return contributionsPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
-			item, contribution := findContribution(view, form.Subject)
-			number, speaker, text := contribution.GetNumber(), contribution.GetBy(), rpc.ClearText(form.Text)
-
-			if number == 0 {
+			itemID, contribution := findContribution(view, form.Subject)
+			number, speaker := contribution.GetNumber(), contribution.GetBy()
+			if number == 0 { // there is no such contribution
 				return nil
 			}
-			switch {
-			case form.Act == actCorrectContribution:
-				return &commandv1.WordContribution{
-					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker, Text: text,
+
+			text := rpc.ClearText(form.Text)
+			switch form.Act {
+			case actCorrectContribution:
+				return &commandv1.WordContribution{ // sets the contribution's wording
+					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, By: speaker, Text: text,
 				}
-			case form.Act == actEraseContribution:
+			case actEraseContribution:
 				return &commandv1.ForgetContribution{
-					Workspace: workspace, Item: item, Session: session, Number: number, Reason: text,
+					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, Reason: text,
 				}
-			case form.Act == actWithdrawContribution:
+			case actWithdrawContribution:
 				return &commandv1.WithdrawContribution{
-					Workspace: workspace, Item: item, Session: session, Number: number, By: speaker,
+					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, By: speaker,
 				}
 			}
 			return nil

@@ -13,73 +13,66 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file builds the page of a date poll, on which people say on which of the proposed days they can attend a
-// session. Anyone with the poll's link can answer, without being a member and without an account or JavaScript. The
-// page shows how many people can come on each day, but not their names.
-
-// DatePollInput holds the data from which the page of a date poll is built.
+// DatePollInput holds the data for the page of a date poll, which asks people on which days they can attend a meeting.
+// Answering needs only the poll's link, and no JavaScript. The page shows how many people can come, but not who.
 type DatePollInput struct {
 	Response *apiv1.DatesResponse
-	// Own is the latest answer that was sent from this device. It is nil if there is none, or if several people share
-	// the device.
-	Own *apiv1.DatesAnswerView
-	// SharedDevice reports that several people answer on this device.
-	SharedDevice bool
-	// Name is the initial value of the name field.
-	Name string
-	// Command is the form's id, from which the id of the command is derived.
-	Command string
-	// Refused is the submitted form if it was refused, and nil otherwise. Problem is the error message for it.
-	Refused *SubmittedAvailability
-	Problem string
+	// OwnAnswer is the visitor's latest answer. It is nil if there is none, or if several people share the device.
+	OwnAnswer    *apiv1.DatesAnswerView
+	SharedDevice bool   // several people answer on this device
+	Name         string // the initial value of the name field
+	// FormID is the UUID in the form's hidden field. The id of the resulting command is derived from it.
+	FormID string
+	// RefusedAnswer is the answer that was just submitted and refused, or nil.
+	RefusedAnswer *SubmittedAvailability
+	Problem       string // the error message for RefusedAnswer
 	// DuplicateName is set if an earlier answer from this shared device has the name that was just submitted. The page
 	// then asks whether the user is that same person.
 	DuplicateName string
-	// JustRecorded reports that an answer was just recorded.
+	// JustRecorded reports that the visitor has just sent or withdrawn an answer.
 	JustRecorded bool
 	Now          time.Time
 }
 
 // SubmittedAvailability is a submitted answer to a date poll.
 type SubmittedAvailability struct {
-	Name string
-	// Days has the start times that the person can attend, in RFC 3339 format.
-	Days []string
-	// NoDaySuits reports that the person can attend on none of the days.
-	NoDaySuits bool
+	Name       string
+	Days       []string // the start times that the person can attend, in RFC 3339 format
+	NoDaySuits bool     // the person can attend on none of the days
 }
 
 // The values of the form field "do", which says which button of the date poll was pressed.
 const (
-	actAnswer         = "answer"
-	actWithdrawAnswer = "take-back"
-	actNextPerson     = "next"
+	actAnswer            = "answer"
+	actWithdrawAnswer    = "take-back"
+	actNextPerson        = "next" // clears the page, so that another person can answer on the same device
+	actConfirmSamePerson = "same" // confirms that an earlier answer under the same name may be replaced
 )
 
 // DatePollPage is the template data of the page for finding a date.
 type DatePollPage struct {
-	Kind, Title string
-	Facts       []string
+	Kind, Title string   // the label above the heading, and the meeting's title
+	Facts       []string // the meeting's place and duration
 	// Status is a sentence about the state of the poll or of the user's answer. Problem is an error message.
 	Status, Problem string
-	// Open reports that people can still answer.
-	Open          bool
-	Command, Name string
+	Open            bool   // people can still answer
+	FormID, Name    string // the values of the hidden field "command" and of the name field
 	// ShowNameField shows the name field. NoDaySuits checks the box "I cannot come on any of these days".
 	ShowNameField, NoDaySuits bool
 	Days                      []DayCheckbox
 	// Button is the text of the submit button. SamePersonButton is the text of the button that confirms "I am the same
 	// person", or "" to hide that button.
 	Button, SamePersonButton string
-	// Own reports that the user has already answered. SharedDevice reports that several people answer on this device.
-	Own, SharedDevice bool
+	HasAnswered              bool // the visitor has already answered
+	SharedDevice             bool // several people answer on this device
 }
 
 var datePollTemplate = doc.NewTemplate(templates, "dates.html")
 
 // Render writes the page.
 func (d DatePollPage) Render(w io.Writer, frame doc.Frame) error {
-	return frame.Write(w, datePollTemplate, doc.Head{Title: d.Kind + " " + typed.Own(d.Title)}, d)
+	title := d.Kind + " " + typed.Own(d.Title) // Own isolates right-to-left text
+	return frame.Write(w, datePollTemplate, doc.Head{Title: title}, d)
 }
 
 // DayCheckbox is the checkbox for one proposed day. AvailabilityText says how many people can come on that day.
@@ -88,13 +81,13 @@ type DayCheckbox struct {
 	Chosen                        bool
 }
 
-// datePollPage builds the page of a date poll. If the poll is closed, the page only says why. Otherwise it has a
-// checkbox for each proposed day that is still in the future.
+// datePollPage builds the page of a poll for a meeting's date. If the poll is closed, the page only says why. Otherwise
+// it has the form for answering.
 func datePollPage(loc doc.Locale, input DatePollInput) DatePollPage {
-	session, dates := input.Response.GetSession(), input.Response.GetDates()
+	session, poll := input.Response.GetSession(), input.Response.GetDates()
 	page := DatePollPage{
-		Kind: loc.Say("page/dates"), Title: session.GetTitle(), Problem: input.Problem, Own: input.Own != nil,
-		SharedDevice: input.SharedDevice,
+		Kind: loc.Say("page/dates"), Title: session.GetTitle(), Problem: input.Problem,
+		HasAnswered: input.OwnAnswer != nil, SharedDevice: input.SharedDevice,
 	}
 	if session.GetPlace() != "" {
 		page.Facts = append(page.Facts, session.Place)
@@ -106,50 +99,63 @@ func datePollPage(loc doc.Locale, input DatePollInput) DatePollPage {
 	switch {
 	case session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
 		page.Status = loc.Say("page/dates-called-off")
-		return page
-	case dates.GetChosen() != nil:
+	case poll.GetChosen() != nil:
 		page.Status = loc.Say("page/dates-chosen", "day", startText(loc, session.GetStartsAt(), input.Now))
-		return page
-	case !dates.GetOpen():
+	case !poll.GetOpen():
 		page.Status = loc.Say("page/dates-over")
-		return page
+	default:
+		page.addAnswerForm(loc, input)
+		page.addDayCheckboxes(loc, input)
 	}
 
-	page.Open = true
-	page.ShowNameField = input.Own == nil
-	page.Command, page.Name = input.Command, input.Name
-	page.Button = loc.Say("page/dates-send")
+	return page
+}
+
+// addAnswerForm sets the name field, the buttons and the messages of an open date poll.
+func (d *DatePollPage) addAnswerForm(loc doc.Locale, input DatePollInput) {
+	d.Open = true
+	d.ShowNameField = input.OwnAnswer == nil
+	d.FormID, d.Name = input.FormID, input.Name
+	d.Button = loc.Say("page/dates-send")
 	switch {
-	case input.Own != nil:
-		page.Status, page.Button = loc.Say("page/dates-yours", "who", input.Own.Name), loc.Say("page/dates-change")
-	case input.JustRecorded && input.SharedDevice:
-		page.Status = loc.Say("page/dates-next")
-	case input.JustRecorded:
-		page.Status = loc.Say("page/dates-gone")
+	case input.OwnAnswer != nil:
+		d.Status = loc.Say("page/dates-yours", "who", input.OwnAnswer.Name)
+		d.Button = loc.Say("page/dates-change")
+	case input.JustRecorded && input.SharedDevice: // invite the next person to answer
+		d.Status = loc.Say("page/dates-next")
+	case input.JustRecorded: // the visitor has just withdrawn their answer
+		d.Status = loc.Say("page/dates-gone")
 	}
 
-	chosenDays := dateValues(input.Own.GetCan())
-	page.NoDaySuits = input.Own != nil && len(chosenDays) == 0
-	if input.Refused != nil {
-		chosenDays, page.NoDaySuits, page.Name = input.Refused.Days, input.Refused.NoDaySuits, input.Refused.Name
+	if input.RefusedAnswer != nil {
+		d.Name = input.RefusedAnswer.Name
 	}
-	if input.DuplicateName != "" {
-		page.Problem, page.SamePersonButton = loc.Say("page/dates-same", "who", input.DuplicateName), loc.Say("page/dates-same-yes")
+	if input.DuplicateName != "" { // ask whether the visitor is the person who answered earlier under this name
+		d.Problem = loc.Say("page/dates-same", "who", input.DuplicateName)
+		d.SamePersonButton = loc.Say("page/dates-same-yes")
+	}
+}
+
+// addDayCheckboxes adds a checkbox for each proposed day that is still in the future. It checks the days of the
+// visitor's stored answer or, if a submitted answer was just refused, the days of that answer.
+func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
+	chosenDays := dateValues(input.OwnAnswer.GetCan()) // the days on which the visitor can attend
+	d.NoDaySuits = input.OwnAnswer != nil && len(chosenDays) == 0
+	if refused := input.RefusedAnswer; refused != nil {
+		chosenDays, d.NoDaySuits = refused.Days, refused.NoDaySuits
 	}
 
-	for _, day := range dates.Dates {
+	for _, day := range input.Response.GetDates().Dates {
 		if day.StartsAt.AsTime().Before(input.Now) {
 			continue
 		}
 		checkbox := DayCheckbox{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
 		checkbox.Chosen = slices.Contains(chosenDays, checkbox.Value)
-		if day.Asked > 0 {
+		if day.Asked > 0 { // for example, 3 of the 5 people who answered for this day can come
 			checkbox.AvailabilityText = loc.Say("page/dates-can", "can", day.Can, "asked", day.Asked)
 		}
-		page.Days = append(page.Days, checkbox)
+		d.Days = append(d.Days, checkbox)
 	}
-
-	return page
 }
 
 // dateValue returns the form value for a proposed day: its start time in UTC, in RFC 3339 format.
@@ -164,8 +170,7 @@ func dateValues(instants []*timestamppb.Timestamp) (values []string) {
 	return values
 }
 
-// startText formats a start time as weekday, date and time in Italy. It leaves out the year if that is the current
-// year.
+// startText formats a start time as weekday, date and time in Italy. It omits the year if that is the current year.
 func startText(loc doc.Locale, instant *timestamppb.Timestamp, now time.Time) string {
 	if instant == nil {
 		return ""

@@ -47,22 +47,20 @@ const (
 type datePollVisit struct {
 	workspace, session string
 	response           *apiv1.DatesResponse
-	// device is the random id from the poll's cookie.
-	device string
-	// shared is true if several people answer on this device.
-	shared bool
-	// participant is the participant id of a signed-in member of the group, and name is their name there.
-	participant, name string
+	deviceID           string // the random id from the poll's cookie
+	isSharedDevice     bool   // several people answer on this device
+	// memberID and memberName identify a visitor who is a signed-in member of the group. Both are "" for anyone else.
+	memberID, memberName string
 }
 
 // answerID returns the id under which a poll answer is stored. A signed-in member who answers under their own name gets
 // their participant id, which is the same on all devices. Anyone else gets a hash of the device, the session and the
 // name.
 func (v *datePollVisit) answerID(name string) string {
-	if v.participant != "" && strings.EqualFold(name, v.name) {
-		return v.participant
+	if v.memberID != "" && strings.EqualFold(name, v.memberName) {
+		return v.memberID
 	}
-	mac := hmac.New(sha256.New, []byte(v.device))
+	mac := hmac.New(sha256.New, []byte(v.deviceID))
 	mac.Write([]byte(v.workspace + "\n" + v.session + "\n" + strings.ToLower(name)))
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:16])
 }
@@ -71,7 +69,7 @@ func (v *datePollVisit) answerID(name string) string {
 func (v *datePollVisit) answerNamed(name string) *apiv1.DatesAnswerView {
 	id := v.answerID(name)
 	for _, answer := range v.response.Dates.Answers {
-		if answer.Answer == id {
+		if answer.Answer == id { // the field Answer holds the answer's id
 			return answer
 		}
 	}
@@ -81,12 +79,14 @@ func (v *datePollVisit) answerNamed(name string) *apiv1.DatesAnswerView {
 // ownAnswer returns the latest answer that belongs to this device or to the signed-in participant. It returns nil on a
 // shared device.
 func (v *datePollVisit) ownAnswer() *apiv1.DatesAnswerView {
-	if v.shared {
+	if v.isSharedDevice {
 		return nil
 	}
 
 	for _, answer := range slices.Backward(v.response.Dates.Answers) {
-		if answer.Answer == v.answerID(answer.Name) || (v.participant != "" && answer.Answer == v.participant) {
+		storedID := answer.Answer
+		isFromMember := v.memberID != "" && storedID == v.memberID
+		if isFromMember || storedID == v.answerID(answer.Name) { // answerID depends on the device's id
 			return answer
 		}
 	}
@@ -96,8 +96,8 @@ func (v *datePollVisit) ownAnswer() *apiv1.DatesAnswerView {
 
 // setCookie saves the device id in a cookie, with a suffix if several people share the device.
 func (v *datePollVisit) setCookie(r *site.Request) {
-	value := v.device
-	if v.shared {
+	value := v.deviceID
+	if v.isSharedDevice {
 		value += sharedSuffix
 	}
 
@@ -109,10 +109,10 @@ func (v *datePollVisit) setCookie(r *site.Request) {
 
 // show completes input with the poll and the visitor's data, and renders the page.
 func (v *datePollVisit) show(r *site.Request, status int, input DatePollInput) error {
-	input.Response, input.SharedDevice = v.response, v.shared
-	input.Now, input.Command = time.Now(), site.NewFormID()
-	if !v.shared {
-		input.Name = v.name
+	input.Response, input.SharedDevice = v.response, v.isSharedDevice
+	input.Now, input.FormID = time.Now(), site.NewFormID()
+	if !v.isSharedDevice {
+		input.Name = v.memberName
 	}
 	return r.Show(status, datePollPage(r.Locale(), input))
 }
@@ -128,23 +128,24 @@ func loadDatePoll(r *site.Request, minSequence uint64) (*datePollVisit, error) {
 		return nil, err
 	}
 	secret := response.GetDates().GetLink()
-	if err != nil || secret == "" || subtle.ConstantTimeCompare([]byte(secret), []byte(r.PathValue("link"))) != 1 {
+	urlHasSecret := secret != "" && subtle.ConstantTimeCompare([]byte(secret), []byte(r.PathValue("link"))) == 1
+	if err != nil || !urlHasSecret {
 		return nil, decider.Refuse("gateway/dates-link")
 	}
 
 	visit := &datePollVisit{workspace: r.Workspace(), session: r.PathValue("session"), response: response}
 	if cookie, err := r.Cookie(datePollCookie); err == nil {
-		visit.device, visit.shared = strings.CutSuffix(cookie.Value, sharedSuffix)
+		visit.deviceID, visit.isSharedDevice = strings.CutSuffix(cookie.Value, sharedSuffix)
 	}
-	if len(visit.device) < access.SecretBytes {
-		visit.device = access.NewSecret(access.SecretBytes)
+	if len(visit.deviceID) < access.SecretBytes { // the id is missing or too short to be secret
+		visit.deviceID = access.NewSecret(access.SecretBytes)
 		visit.setCookie(r)
 	}
 
 	group := r.InitiativeOf(visit.session)
 	participantID := r.Caller().ParticipantIn(group)
 	if participantID != "" && r.Caller().GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART {
-		visit.participant, visit.name = participantID, participantName(r, group, participantID)
+		visit.memberID, visit.memberName = participantID, participantName(r, group, participantID)
 	}
 
 	return visit, nil
@@ -158,7 +159,6 @@ func participantName(r *site.Request, group access.InitiativeRef, id string) str
 			return participant.Name
 		}
 	}
-
 	return ""
 }
 
@@ -167,7 +167,8 @@ func showDatePoll(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return visit.show(r, http.StatusOK, DatePollInput{Own: visit.ownAnswer(), JustRecorded: r.URL.Query().Has("at")})
+	justRecorded := r.URL.Query().Has("at") // the redirect after a successful POST adds this parameter
+	return visit.show(r, http.StatusOK, DatePollInput{OwnAnswer: visit.ownAnswer(), JustRecorded: justRecorded})
 }
 
 // answerDatePoll handles the form of a date poll. Depending on the button, it records an answer, withdraws it, or
@@ -178,7 +179,8 @@ func answerDatePoll(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	visit, err := loadDatePoll(r, 0)
+	const anySequence = 0 // do not wait for a particular commit
+	visit, err := loadDatePoll(r, anySequence)
 	if err != nil {
 		return err
 	}
@@ -186,14 +188,15 @@ func answerDatePoll(r *site.Request) error {
 	act, ownAnswer := form.Get("do"), visit.ownAnswer()
 	submitted := &SubmittedAvailability{Name: typed.Line(form.Get("name")), Days: form["can"], NoDaySuits: form.Get("none") != ""}
 	showProblem := func(status int, problem string) error {
-		return visit.show(r, status, DatePollInput{Own: visit.ownAnswer(), Refused: submitted, Problem: problem})
+		return visit.show(r, status, DatePollInput{OwnAnswer: visit.ownAnswer(), RefusedAnswer: submitted, Problem: problem})
 	}
 
-	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
-	idInput := act // part of the command id, so that a different answer becomes a different command
+	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}) // its id is set below
+	// idInput is hashed into the command id, so that a different answer becomes a different command.
+	idInput := act
 	switch {
 	case act == actNextPerson:
-		visit.shared = true
+		visit.isSharedDevice = true
 		visit.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
 	case act == actWithdrawAnswer && ownAnswer == nil:
@@ -207,9 +210,10 @@ func answerDatePoll(r *site.Request) error {
 		if problemKey != "" {
 			return showProblem(http.StatusUnprocessableEntity, r.Say(problemKey))
 		}
-		// On a shared device, ask before overwriting an answer under the same name. The button "same" confirms it.
-		if earlier := visit.answerNamed(submitted.Name); earlier != nil && visit.shared && act != "same" {
-			return visit.show(r, http.StatusConflict, DatePollInput{Refused: submitted, DuplicateName: earlier.Name})
+		// On a shared device, ask before overwriting an answer under the same name.
+		earlier := visit.answerNamed(submitted.Name)
+		if earlier != nil && visit.isSharedDevice && act != actConfirmSamePerson {
+			return visit.show(r, http.StatusConflict, DatePollInput{RefusedAnswer: submitted, DuplicateName: earlier.Name})
 		}
 		command.Of = &commandv1.Command_AnswerDates{AnswerDates: answer}
 		idInput = strings.Join(append([]string{submitted.Name}, submitted.Days...), "\n")
@@ -227,7 +231,7 @@ func answerDatePoll(r *site.Request) error {
 	receipt, err := r.API.Send(r.Context(), visit.workspace, command)
 	if err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
-			if reloaded, err := loadDatePoll(r, 0); err == nil { // the proposed days may have changed meanwhile
+			if reloaded, err := loadDatePoll(r, anySequence); err == nil { // the proposed days may have changed meanwhile
 				visit = reloaded
 			}
 			return showProblem(status, problem)
@@ -255,14 +259,15 @@ func (v *datePollVisit) parseAnswer(submitted *SubmittedAvailability) (answer *c
 		return nil, "page/dates-lacks"
 	case len(submitted.Days) > 0 && submitted.NoDaySuits:
 		return nil, "page/dates-both"
-	case ownAnswer != nil && submitted.Name == "":
+	case ownAnswer != nil && submitted.Name == "": // replace the visitor's earlier answer, by reusing its id
 		answer.Answer = ownAnswer.Answer
 	case submitted.Name == "":
 		return nil, "page/dates-lacks-name"
-	case typed.Over(submitted.Name, maxNameLength) > 0:
+	case typed.Over(submitted.Name, maxNameLength) > 0: // Over counts the excess characters
 		return nil, "page/dates-name-long"
 	default:
-		answer.Answer, answer.Name = v.answerID(submitted.Name), rpc.ClearText(submitted.Name)
+		answer.Answer = v.answerID(submitted.Name)
+		answer.Name = rpc.ClearText(submitted.Name)
 	}
 
 	return answer, ""

@@ -15,9 +15,6 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file has the page on which participants upload and withdraw the pictures and PDFs of a session without
-// JavaScript.
-
 // documentTypes lists the media types that the browser's file dialog accepts.
 const documentTypes = "image/jpeg,image/png,application/pdf"
 
@@ -43,75 +40,83 @@ var (
 	})
 )
 
-// documentsPage builds the page that lists a session's documents, with a form for each action that the user may
-// perform. Uploaders can withdraw their own documents, facilitators can hide and unhide any document, and
-// administrators can erase other people's documents.
+// documentsPage builds the page that lists a session's pictures and PDFs, with forms for uploading and managing them.
 func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
-	id := view.GetSession().GetId()
+	sessionID := view.GetSession().GetId()
 	page := newSessionPage(loc, "page/documents", reader, view.GetSession())
 
-	if reader.Me != "" || reader.Facilitates {
-		form := page.Offer(loc, reader, actAddDocument, "", "", "")
+	if mayUpload(reader) {
+		maxMebibytes := strconv.Itoa(session.DocumentBytesMost >> 20)
+		form := page.Offer(loc, reader, actAddDocument, noSubject, noQuote, noInitialValue)
 		form.File = &forms.Field{
-			Label: loc.Say("page/document-file"),
-			Hint:  loc.Say("page/document-file-hint", "most", strconv.Itoa(session.DocumentBytesMost>>20)),
+			Label: loc.Say("page/document-file"), Hint: loc.Say("page/document-file-hint", "most", maxMebibytes),
 		}
-		form.Accepts, form.Action = documentTypes, "/w/"+reader.Workspace+"/s/"+id+"/documents/add"
+		form.Accepts = documentTypes
+		form.Action = "/w/" + reader.Workspace + "/s/" + sessionID + "/documents/add"
 	}
 
 	for _, document := range view.GetDocuments() {
-		if document.Gone == apiv1.WordsGone_WORDS_GONE_WITHDRAWN || document.Gone == apiv1.WordsGone_WORDS_GONE_FORGOTTEN {
+		switch document.Gone { // why the document is unavailable
+		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN:
 			continue
+		case apiv1.WordsGone_WORDS_GONE_UNSPECIFIED: // it is available
+			href := doc.DocumentAddress(reader.Workspace, sessionID, document.Number)
+			page.Links = append(page.Links, doc.Piece{Text: document.Title, Href: href})
 		}
-
-		number := doc.Itoa(document.Number)
-		if document.Gone == apiv1.WordsGone_WORDS_GONE_UNSPECIFIED {
-			page.Links = append(page.Links, doc.Piece{
-				Text: document.Title, Href: doc.DocumentAddress(reader.Workspace, id, document.Number),
-			})
-		}
-		isOwn := (reader.Me != "" && document.By == reader.Me) || (reader.Facilitates && document.By == "")
-		if isOwn {
-			page.Offer(loc, reader, actWithdrawDocument, number, document.Title, "", "n", number)
-		}
-		if reader.AdministersData && document.By != reader.Me {
-			page.Offer(loc, reader, actEraseDocument, number, document.Title, "", "n", number)
-		}
-
-		switch {
-		case !reader.Facilitates:
-			continue
-		case document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			page.Offer(loc, reader, actUnhideDocument, number, document.HiddenReason, "", "n", number)
-		default:
-			page.Offer(loc, reader, actHideDocument, number, document.Title, "", "n", number)
-		}
+		addDocumentForms(&page, loc, reader, document)
 	}
 
 	return page.NoteIfEmpty(loc)
 }
 
+// mayUpload reports whether the user may upload documents. Members and facilitators may.
+func mayUpload(reader forms.Reader) bool { return reader.Me != "" || reader.Facilitates }
+
+// addDocumentForms adds a form for each action that the user may perform on a document. Uploaders can withdraw their
+// own documents, administrators can erase other people's documents, and facilitators can hide and unhide any document.
+func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Reader, document *apiv1.DocumentView) {
+	number := doc.Itoa(document.Number)
+	addForm := func(act, quote string) { page.Offer(loc, reader, act, number, quote, noInitialValue, "n", number) }
+
+	isMine := reader.Me != "" && document.By == reader.Me
+	isFacilitatorsOwn := reader.Facilitates && document.By == "" // uploaded by a facilitator who is not a member
+	if isMine || isFacilitatorsOwn {
+		addForm(actWithdrawDocument, document.Title)
+	}
+	if reader.AdministersData && document.By != reader.Me {
+		addForm(actEraseDocument, document.Title)
+	}
+
+	if isHidden := document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN; reader.Facilitates && isHidden {
+		addForm(actUnhideDocument, document.HiddenReason)
+	} else if reader.Facilitates {
+		addForm(actHideDocument, document.Title)
+	}
+}
+
 // loadDocumentFormPage returns the page for withdrawing, hiding or erasing a session's documents.
 func loadDocumentFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
-	workspace, session := reader.Workspace, view.GetSession().GetId()
+	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page { return documentsPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
-			parsed, err := strconv.ParseUint(form.Subject, 10, 32)
-			number, reason := uint32(parsed), rpc.ClearText(form.Text)
-
-			switch {
-			case err != nil:
+			parsed, err := strconv.ParseUint(form.Subject, 10, 32) // the form's subject is the document's number
+			if err != nil {
 				return nil
-			case form.Act == actWithdrawDocument:
-				return &commandv1.WithdrawDocument{Workspace: workspace, Session: session, Number: number}
-			case form.Act == actEraseDocument:
-				return &commandv1.ForgetDocument{Workspace: workspace, Session: session, Number: number, Reason: reason}
-			case form.Act == actHideDocument, form.Act == actUnhideDocument:
+			}
+
+			number, reason := uint32(parsed), rpc.ClearText(form.Text)
+			switch form.Act {
+			case actWithdrawDocument:
+				return &commandv1.WithdrawDocument{Workspace: workspace, Session: sessionID, Number: number}
+			case actEraseDocument:
+				return &commandv1.ForgetDocument{Workspace: workspace, Session: sessionID, Number: number, Reason: reason}
+			case actHideDocument, actUnhideDocument:
 				return &commandv1.HideDocument{
-					Workspace: workspace, Session: session, Number: number, Reason: reason, Show: form.Act == actUnhideDocument,
+					Workspace: workspace, Session: sessionID, Number: number, Reason: reason,
+					Show: form.Act == actUnhideDocument,
 				}
 			}
 			return nil
@@ -127,10 +132,11 @@ func addDocument(r *site.Request) error {
 		return r.RedirectAfter(receipt, "/w/"+r.Workspace()+"/s/"+r.PathValue("session")+"/documents")
 	}
 
+	// Show the form again. If its page cannot be built, return the upload's error instead.
 	r.SetInput(upload.Input)
 	refusal := r.Refusal(uploadErr)
 	reader, err := site.LoadReader(r)
-	if err != nil || (reader.Me == "" && !reader.Facilitates) {
+	if err != nil || !mayUpload(reader) {
 		return uploadErr
 	}
 	view, err := site.LoadSession(r)
@@ -138,7 +144,7 @@ func addDocument(r *site.Request) error {
 		return uploadErr
 	}
 
-	reader.Problem = r.Announce(refusal)
+	reader.Problem = r.Announce(refusal) // sets the error code header and returns the translated message
 	reader.Last = forms.Submitted{Command: upload.Command, Act: actAddDocument, Text: upload.Title}
 
 	return r.Show(reply.Status(refusal.Code), documentsPage(r.Locale(), reader, view))

@@ -13,8 +13,6 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file has the page on which a member marks agenda items as "important to me" (docs/rules/figures.md, "Checks").
-
 var (
 	actMarkImportant   = forms.DeclareAct("mark", forms.ActTexts{Title: "page/important-item", Button: "page/important-mark"})
 	actUnmarkImportant = forms.DeclareAct("unmark", forms.ActTexts{
@@ -23,7 +21,7 @@ var (
 )
 
 // loadMarkFormPage returns the page on which the user marks agenda items as important to them, or removes such a mark.
-// It offers only the items on which no vote has opened yet.
+// It offers only the items on which no vote has opened yet. See docs/rules/figures.md, "Checks".
 func loadMarkFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	if err != nil {
@@ -31,11 +29,11 @@ func loadMarkFormPage(r *site.Request, reader forms.Reader) (site.FormPage, erro
 	}
 
 	var items []*apiv1.ItemView
-	if reader.Me != "" {
+	if isMember := reader.Me != ""; isMember {
 		items = itemsBeforeVote(view)
 	}
 
-	isMarked := map[string]bool{}
+	isMarked := map[string]bool{} // by item id; has an entry for each item on the page
 	for _, item := range items {
 		request := &apiv1.GetOwnMarkRequest{
 			Workspace: reader.Workspace, Item: item.Id, Participant: reader.Me, AtLeastSequence: r.MinSequence(),
@@ -76,7 +74,7 @@ func importantItemsPage(
 		if isMarked[item.Id] {
 			act = actUnmarkImportant
 		}
-		page.Offer(loc, reader, act, item.Id, "", "", "title", item.Title)
+		page.Offer(loc, reader, act, item.Id, noQuote, noInitialValue, "title", item.Title)
 	}
 
 	return page.NoteIfEmpty(loc)
@@ -85,17 +83,14 @@ func importantItemsPage(
 // itemsBeforeVote returns the agenda items on which no vote has opened yet. It returns nil if the session has ended or
 // was called off.
 func itemsBeforeVote(view *apiv1.SessionView) []*apiv1.ItemView {
-	phase := view.GetSession().GetPhase()
-	if phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED && phase != apiv1.SessionPhase_SESSION_PHASE_OPEN {
+	if !isPlannedOrOpen(view) {
 		return nil
 	}
 
+	isOpenOrClosed := func(vote *apiv1.DecisionView) bool {
+		return vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN || vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
+	}
 	return slices.DeleteFunc(slices.Clone(view.Items), func(item *apiv1.ItemView) bool {
-		for _, d := range item.Decisions {
-			if d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN || d.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(item.Decisions, isOpenOrClosed)
 	})
 }

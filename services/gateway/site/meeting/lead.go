@@ -12,10 +12,6 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file has the page that changes who leads (chairs) a session. A facilitator or the current leader can hand the
-// role to a participant. If the leader is absent, a participant can ask to lead, and the others can agree to that
-// request.
-
 // The actions that change who leads a session.
 const (
 	actHandOver    = "hand-over"
@@ -23,14 +19,14 @@ const (
 	actAgreeToLead = "agree"
 )
 
-// leadPage builds the page that shows who leads a session. It has forms for handing over the lead, asking for it, and
-// supporting another participant's request.
+// leadPage builds the page that shows who leads (chairs) a session. A facilitator or the current leader can hand the
+// lead to a participant. If the leader is absent, a participant can ask to lead, and the others can agree.
 func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := newSessionPage(loc, "page/lead", reader, view.GetSession())
 	page.Notes = []string{loc.Say("page/lead-usual")}
 
-	leader := view.GetLead().GetParticipant()
+	leader := view.GetLead().GetParticipant() // "" while the usual facilitator leads
 	if leader != "" {
 		page.Notes = []string{loc.Say("page/lead-is", "who", people.Name(leader))}
 	}
@@ -40,70 +36,84 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 		return page
 	}
 
-	offer := func(act, subject, explanation, button string) {
-		page.Forms = append(page.Forms, forms.Form{
-			Explanation: explanation, Button: button, Command: reader.NewCommandID(), Act: act, Subject: subject,
-		})
+	page.Forms = leadRequestForms(people, reader, view.GetLead().GetAsks())
+	if isLeader := reader.Me != "" && leader == reader.Me; reader.Facilitates || isLeader {
+		page.Forms = append(page.Forms, handOverForms(people, reader, view)...)
+		return page
 	}
 
 	isPresent := people.ByID[reader.Me].GetPresent()
-
-	isLeader := reader.Me != "" && leader == reader.Me
-	requests := view.GetLead().GetAsks()
-	hasAsked := slices.ContainsFunc(requests, func(a *apiv1.LeadAsk) bool { return a.Participant == reader.Me })
-
-	for _, request := range requests {
-		explanation := loc.Say(
-			"page/lead-asks", "who", people.Name(request.Participant), "agreed", len(request.Agreed),
-			"needed", request.Needed,
-		)
-		switch {
-		case reader.Facilitates: // an empty subject returns the lead to the facilitators
-			offer(actHandOver, "", explanation, loc.Say("page/lead-here"))
-		case slices.Contains(request.Agreed, reader.Me): // an empty subject withdraws the user's support
-			offer(actAgreeToLead, "", explanation, loc.Say("page/lead-back"))
-		case slices.Contains(request.Among, reader.Me): // the user is entitled to support the request
-			offer(actAgreeToLead, request.Participant, explanation, loc.Say("page/lead-agree"))
+	isOwnRequest := func(request *apiv1.LeadAsk) bool { return request.Participant == reader.Me }
+	if isPresent && !slices.ContainsFunc(view.GetLead().GetAsks(), isOwnRequest) {
+		form := buttonForm(reader, actAskToLead, reader.Me, loc.Say("page/lead-ask"))
+		form.Explanation = loc.Say("page/lead-ask-what")
+		if isWorkingGroup := view.GetSession().GetPartOf() != ""; isWorkingGroup {
+			form.Explanation = loc.Say("page/groups-lead-what")
 		}
-	}
-
-	if (reader.Facilitates || isLeader) && leader != "" && len(requests) == 0 {
-		offer(actHandOver, "", "", loc.Say("page/lead-give-back"))
-	}
-
-	if reader.Facilitates || isLeader {
-		for _, seat := range view.GetSeats() {
-			if seat.Present && seat.Participant != reader.Me && seat.Participant != leader {
-				offer(actHandOver, seat.Participant, "", loc.Say("page/lead-to", "who", people.Name(seat.Participant)))
-			}
-		}
-	} else if isPresent && !hasAsked {
-		explanationKey := "page/lead-ask-what"
-		if view.GetSession().GetPartOf() != "" {
-			explanationKey = "page/groups-lead-what"
-		}
-		offer(actAskToLead, reader.Me, loc.Say(explanationKey), loc.Say("page/lead-ask"))
+		page.Forms = append(page.Forms, form)
 	}
 
 	return page
+}
+
+// leadRequestForms returns a form for each request to lead the session that the user can respond to.
+func leadRequestForms(people doc.People, reader forms.Reader, requests []*apiv1.LeadAsk) (result []forms.Form) {
+	for _, request := range requests {
+		var form forms.Form
+		switch {
+		case reader.Facilitates: // the facilitator takes the lead back
+			form = buttonForm(reader, actHandOver, noSubject, people.Say("page/lead-here"))
+		case slices.Contains(request.Agreed, reader.Me): // the user withdraws their support
+			form = buttonForm(reader, actAgreeToLead, noSubject, people.Say("page/lead-back"))
+		case slices.Contains(request.Among, reader.Me): // the user is among those who may support the request
+			form = buttonForm(reader, actAgreeToLead, request.Participant, people.Say("page/lead-agree"))
+		default:
+			continue
+		}
+		form.Explanation = people.Say("page/lead-asks",
+			"who", people.Name(request.Participant), "agreed", len(request.Agreed), "needed", request.Needed)
+		result = append(result, form)
+	}
+	return result
+}
+
+// handOverForms returns the forms that pass the lead of a session back to the facilitators or on to another attendee.
+func handOverForms(people doc.People, reader forms.Reader, view *apiv1.SessionView) (result []forms.Form) {
+	leader := view.GetLead().GetParticipant() // "" while the usual facilitator leads
+	if hasRequests := len(view.GetLead().GetAsks()) > 0; leader != "" && !hasRequests {
+		result = append(result, buttonForm(reader, actHandOver, noSubject, people.Say("page/lead-give-back")))
+	}
+
+	for _, attendee := range view.GetSeats() {
+		if attendee.Present && attendee.Participant != reader.Me && attendee.Participant != leader {
+			buttonText := people.Say("page/lead-to", "who", people.Name(attendee.Participant))
+			result = append(result, buttonForm(reader, actHandOver, attendee.Participant, buttonText))
+		}
+	}
+	return result
+}
+
+// buttonForm returns a form that has only a submit button. The button performs the action act on subject.
+func buttonForm(reader forms.Reader, act, subject, buttonText string) forms.Form {
+	return forms.Form{Button: buttonText, Command: reader.NewCommandID(), Act: act, Subject: subject}
 }
 
 // loadLeadFormPage returns the page for handing over the leadership of a session, asking to lead it, or agreeing to
 // another participant's request.
 func loadLeadFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
-	workspace, id := reader.Workspace, view.GetSession().GetId()
+	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page { return leadPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
 			case actHandOver:
-				return &commandv1.HandOverLead{Workspace: workspace, Session: id, Participant: form.Subject}
+				return &commandv1.HandOverLead{Workspace: workspace, Session: sessionID, Participant: form.Subject}
 			case actAskToLead:
-				return &commandv1.AskToLead{Workspace: workspace, Session: id, Participant: reader.Me}
+				return &commandv1.AskToLead{Workspace: workspace, Session: sessionID, Participant: reader.Me}
 			case actAgreeToLead:
-				return &commandv1.AgreeToLead{Workspace: workspace, Session: id, Participant: reader.Me, With: form.Subject}
+				return &commandv1.AgreeToLead{Workspace: workspace, Session: sessionID, Participant: reader.Me, With: form.Subject}
 			}
 			return nil
 		},

@@ -12,7 +12,7 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// ContributedSession is a session to which the current user contributed text (HasText) or documents (HasDocuments).
+// ContributedSession is a session to which the current user contributed text or documents.
 type ContributedSession struct {
 	Workspace, Session, Title string
 	HasText, HasDocuments     bool
@@ -24,29 +24,14 @@ func ownContributionsPage(loc doc.Locale, groupTitles []string, meetingsByGroup 
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/own-words"), Blocks: []doc.Block{loc.Paragraph("page/own-words-what")},
 	}
-	for i, group := range groupTitles {
+	for i, groupTitle := range groupTitles {
 		var lines []doc.Line
-		for _, meeting := range meetingsByGroup[group] {
-			sessionPath := "/w/" + meeting.Workspace + "/s/" + meeting.Session
-			line := doc.Line{{Text: meeting.Title, Verbatim: true}, {Text: ": "}}
-			if meeting.Title == "" {
-				line[0] = doc.Piece{Text: loc.Say("page/session")}
-			}
-			if meeting.HasText {
-				line = append(line, loc.Link("page/own-words-said", sessionPath+"/words"))
-			}
-			if meeting.HasText && meeting.HasDocuments {
-				line = line.Add(", ")
-			}
-			if meeting.HasDocuments {
-				line = append(line, loc.Link("page/own-words-added", sessionPath+"/documents"))
-			}
-
-			lines = append(lines, line)
+		for _, meeting := range meetingsByGroup[groupTitle] {
+			lines = append(lines, meeting.line(loc))
 		}
-
 		if len(lines) > 0 {
-			document.Add(doc.NewSection("group-"+doc.Itoa(i+1), doc.OwnWords(group), doc.Bullets(lines)))
+			heading := doc.OwnWords(groupTitle) // user-written, so shown verbatim
+			document.Add(doc.NewSection("group-"+doc.Itoa(i+1), heading, doc.Bullets(lines)))
 		}
 	}
 
@@ -54,16 +39,37 @@ func ownContributionsPage(loc doc.Locale, groupTitles []string, meetingsByGroup 
 		document.Add(loc.Empty("page/own-words-none"))
 	}
 
-	doc.SetLevels(document.Blocks, 2)
+	doc.SetLevels(document.Blocks, 2) // section headings start at <h2>
 	return document
 }
 
-// showOwnContributions lists the sessions, in all of the caller's groups, to which the caller contributed text or
-// documents.
+// line returns the session's title, followed by links to the user's texts and documents in that session.
+func (s ContributedSession) line(loc doc.Locale) doc.Line {
+	title := doc.Piece{Text: s.Title, Verbatim: true}
+	if s.Title == "" {
+		title = doc.Piece{Text: loc.Say("page/session")}
+	}
+
+	sessionPath := "/w/" + s.Workspace + "/s/" + s.Session
+	line := doc.Line{title, {Text: ": "}}
+	if s.HasText {
+		line = append(line, loc.Link("page/own-words-said", sessionPath+"/words"))
+	}
+	if s.HasText && s.HasDocuments {
+		line = line.Add(", ")
+	}
+	if s.HasDocuments {
+		line = append(line, loc.Link("page/own-words-added", sessionPath+"/documents"))
+	}
+	return line
+}
+
+// showOwnContributions lists the sessions to which the caller contributed text or documents, in all their groups.
 func showOwnContributions(r *site.Request) error {
 	if r.Caller().Account == "" {
 		return decider.Refuse("account/signed-out")
 	}
+	// On a shared device, refuse a link that was rendered for another account.
 	if err := r.Visit().ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
 		return err
 	}
@@ -71,7 +77,7 @@ func showOwnContributions(r *site.Request) error {
 	var groupTitles []string
 	meetingsByGroup := map[string][]ContributedSession{}
 	for _, membership := range r.Caller().Memberships {
-		if membership.Participant == "" {
+		if membership.Participant == "" { // the caller has access to the group but does not take part in it
 			continue
 		}
 
@@ -82,11 +88,12 @@ func showOwnContributions(r *site.Request) error {
 			return err
 		}
 
-		if !slices.Contains(groupTitles, response.Title) {
-			groupTitles = append(groupTitles, response.Title)
+		groupTitle := response.Title
+		if !slices.Contains(groupTitles, groupTitle) {
+			groupTitles = append(groupTitles, groupTitle)
 		}
 		meetings := contributedSessions(membership.Workspace, response)
-		meetingsByGroup[response.Title] = append(meetingsByGroup[response.Title], meetings...)
+		meetingsByGroup[groupTitle] = append(meetingsByGroup[groupTitle], meetings...)
 	}
 
 	return r.Show(http.StatusOK, ownContributionsPage(r.Locale(), groupTitles, meetingsByGroup))
@@ -96,7 +103,8 @@ func showOwnContributions(r *site.Request) error {
 // participant's events, and the events of one session must be adjacent.
 func contributedSessions(workspace string, response *apiv1.OfOneResponse) (meetings []ContributedSession) {
 	for _, entry := range slices.Backward(response.Entries) {
-		if len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id {
+		isNewSession := len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id
+		if isNewSession {
 			meetings = append(meetings, ContributedSession{Workspace: workspace, Session: entry.Id, Title: entry.Title})
 		}
 

@@ -39,6 +39,9 @@ var DocumentRoutes = []site.Route{
 //go:embed *.html
 var templates embed.FS
 
+// Names for the empty arguments of a form: it applies to no particular object, quotes no text, or starts blank.
+const noSubject, noQuote, noInitialValue = "", "", ""
+
 // newSessionPage returns a page with a session's title and a link to its minutes, to which the caller adds forms.
 // kindKey is the translation key of the label above the title.
 func newSessionPage(loc doc.Locale, kindKey string, reader forms.Reader, session *apiv1.SessionSummary) forms.Page {
@@ -48,7 +51,13 @@ func newSessionPage(loc doc.Locale, kindKey string, reader forms.Reader, session
 	}
 }
 
-// spreadsheetRoute returns the route for downloading the blank spreadsheet in which a past meeting can be written up.
+// isPlannedOrOpen reports whether a session is still to come or in progress.
+func isPlannedOrOpen(view *apiv1.SessionView) bool {
+	phase := view.GetSession().GetPhase()
+	return phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN
+}
+
+// spreadsheetRoute returns the route for downloading a blank spreadsheet, in which facilitators enter a past meeting.
 // extension selects the file format.
 func spreadsheetRoute(extension string) site.Route {
 	return site.Route{Path: "/past-meeting." + extension, Kind: site.Asset, Get: func(r *site.Request) error {

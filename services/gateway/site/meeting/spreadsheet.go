@@ -9,12 +9,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// This file writes a blank spreadsheet in which a facilitator can enter the votes of a past session, with a row for
-// each person and a column for each decision. Package draft imports the completed spreadsheet, and a test checks that
-// both agree on the layout.
-
-// spreadsheetRows returns the cells of the blank spreadsheet for entering a past meeting, in English or Italian. The
-// last column's heading holds instructions, which the importer ignores because that column has no votes.
+// spreadsheetRows returns the cells of a blank spreadsheet for the votes of a past meeting, in English or Italian. A
+// facilitator fills in a row for each person and a column for each decision. Package draft imports the result, and a
+// test checks that both agree on the layout. The last column's heading holds instructions; the importer ignores that
+// column because it has no votes.
 func spreadsheetRows(loc doc.Locale) [][]string {
 	if loc != catalogue.English {
 		loc = catalogue.Italian
