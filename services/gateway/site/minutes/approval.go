@@ -46,14 +46,17 @@ func sessionPath(workspace string, session *apiv1.SessionSummary) string {
 // minutes. It returns nil if there are no such minutes, or if the session ended without approving them.
 func previousMinutesLine(loc doc.Locale, view *apiv1.SessionView) doc.Line {
 	previous := view.GetPreviousMinutes()
-	hasEnded := view.GetSession().GetClosedAt() != nil
-	if previous == nil || (hasEnded && previous.Approval.GetApprovedIn() == "") {
+	if previous == nil {
 		return nil
 	}
 
 	title := loc.Plain("page/previous-minutes", "day", loc.Date(previous.OpenedAt))
-	if previous.Approval.GetApprovedIn() != "" { // a later dispute does not change what this session did
+	approvedInMeeting := previous.Approval.GetApprovedIn() != ""
+	if approvedInMeeting { // say "approved" even if the minutes were disputed later
 		return title.Add(" – " + loc.Say("page/minutes-approved-on", "day", loc.Date(previous.Approval.ApprovedAt)))
+	}
+	if hasEnded := view.GetSession().GetClosedAt() != nil; hasEnded {
+		return nil
 	}
 
 	return title.Add(" – " + State(loc, previous.Approval))
@@ -66,7 +69,7 @@ func (b builder) approvalExplanation() []doc.Block {
 	switch {
 	case approval.GetApprovedAt() == nil:
 		return []doc.Block{b.Paragraph("page/approval-how")}
-	case approval.ApprovedIn != "":
+	case approval.ApprovedIn != "": // the id of the later meeting that approved the minutes
 		return []doc.Block{b.Paragraph("page/approved-in-meeting", "day", b.Date(approval.ApprovedAt))}
 	}
 	return []doc.Block{b.Paragraph("page/approved-by-most", "day", b.Date(approval.ApprovedAt))}
@@ -85,9 +88,9 @@ func mayApprove(reader forms.Reader, view *apiv1.SessionView) bool {
 	return attended && isDraft && !slices.Contains(view.ApprovedBy, reader.Me)
 }
 
-// mayAdopt reports whether the reader may record that this session approved the previous meeting's minutes. The reader
-// must lead the session, the session must have begun, and those minutes must be a draft.
-func mayAdopt(reader forms.Reader, view *apiv1.SessionView) bool {
+// mayAdoptPreviousMinutes reports whether the reader may record that this session approved the previous meeting's
+// minutes. The reader must lead the session, the session must have begun, and those minutes must be a draft.
+func mayAdoptPreviousMinutes(reader forms.Reader, view *apiv1.SessionView) bool {
 	isDraft := view.GetPreviousMinutes().GetApproval().GetState() == apiv1.MinutesState_MINUTES_STATE_DRAFT
 	return reader.Leads && isDraft && view.GetSession().GetOpenedAt() != nil
 }
@@ -102,37 +105,37 @@ func approvalPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) 
 		Blocks: []doc.Block{doc.Facts(loc.Fact("page/minutes", State(loc, session.GetApproval())))},
 	}
 
-	if slices.ContainsFunc([]*apiv1.SessionSummary{session, view.PreviousMinutes}, isContested) {
+	if isContested(session) || isContested(view.PreviousMinutes) {
 		page.Blocks = append(page.Blocks, loc.Notice("session/minutes-contested"))
 	}
-	// An attendee approves this session's minutes individually.
-	if mayApprove(reader, view) {
-		page.Offer(loc, reader, actApprove, "", "", "")
+	const noSubject, noQuote, noInitialValue = "", "", ""
+	if mayApprove(reader, view) { // an attendee approves this session's minutes individually
+		page.Offer(loc, reader, actApprove, noSubject, noQuote, noInitialValue)
 	}
 	// The leader records that this session approved ("adopted") the minutes of the previous one.
-	if previous := view.PreviousMinutes; mayAdopt(reader, view) {
+	if mayAdoptPreviousMinutes(reader, view) {
+		previous := view.PreviousMinutes
 		address := sessionPath(reader.Workspace, previous) + "/minutes"
 		page.Links = append(page.Links, loc.Link("page/previous-minutes-read", address))
-		page.Offer(loc, reader, actAdopt, previous.Id, previous.Title, "", "day", loc.Date(previous.OpenedAt))
+		page.Offer(loc, reader, actAdopt, previous.Id, previous.Title, noInitialValue, "day", loc.Date(previous.OpenedAt))
 	}
 
 	return page.NoteIfEmpty(loc)
 }
 
-// loadApprovalFormPage loads the session, and returns its approval page together with the commands for that page's
-// forms.
+// loadApprovalFormPage returns the page for approving a session's minutes, with the commands for its forms.
 func loadApprovalFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
-	workspace, id := reader.Workspace, view.GetSession().GetId()
+	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page { return approvalPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
 			case actApprove:
-				return &commandv1.ApproveMinutes{Workspace: workspace, Session: id, Participant: reader.Me}
-			case actAdopt:
-				return &commandv1.AdoptMinutes{Workspace: workspace, Session: form.Subject, InSession: id}
+				return &commandv1.ApproveMinutes{Workspace: workspace, Session: sessionID, Participant: reader.Me}
+			case actAdopt: // this session approves the minutes of the earlier session form.Subject
+				return &commandv1.AdoptMinutes{Workspace: workspace, Session: form.Subject, InSession: sessionID}
 			}
 			return nil
 		},

@@ -10,8 +10,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// item returns the blocks about one agenda item: its sources, attachments, contributions and decisions.
-func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
+// itemBlocks returns the blocks about one agenda item: its questionnaires, attachments, contributions and decisions.
+func (b builder) itemBlocks(item *apiv1.ItemView) (blocks []doc.Block) {
 	blocks = b.sources(item)
 	for _, attachment := range item.Attachments {
 		link := doc.Line{{Text: attachment.Title, Verbatim: true}, {Text: " – "}, {Text: attachment.Url, Verbatim: true}}
@@ -20,7 +20,7 @@ func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
 
 	var lines []doc.Line
 	for _, contribution := range item.Contributions {
-		lines = append(lines, b.contribution(contribution, item.Contributions))
+		lines = append(lines, b.contributionLine(contribution, item.Contributions))
 	}
 
 	if len(lines) > 0 {
@@ -30,15 +30,15 @@ func (b builder) item(item *apiv1.ItemView) (blocks []doc.Block) {
 	}
 
 	for _, decision := range item.Decisions {
-		blocks = append(blocks, b.decision(decision))
+		blocks = append(blocks, b.decisionSection(decision))
 	}
 
 	return blocks
 }
 
-// contribution returns the line of the minutes for one contribution: its speaker, kind, text and notes. contributions
-// lists all contributions to the item, for looking up the one that it replies to.
-func (b builder) contribution(contribution *apiv1.ContributionView, contributions []*apiv1.ContributionView) doc.Line {
+// contributionLine returns the line of the minutes for one contribution: its speaker, kind, text and notes. allOnItem
+// has all contributions to the same agenda item, so that a reply can name the original speaker.
+func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnItem []*apiv1.ContributionView) doc.Line {
 	line := doc.Strong(b.Name(contribution.By))
 	kindLabel := b.Label(contribution.Kind)
 	if contribution.Seconds > 0 {
@@ -57,20 +57,21 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 		line = line.Add(b.Say("page/no-words"))
 	}
 
-	for _, original := range contributions {
-		if contribution.Answers > 0 && original.Number == contribution.Answers {
+	repliesTo := contribution.Answers // the number of the original contribution, or 0
+	for _, original := range allOnItem {
+		if repliesTo > 0 && original.Number == repliesTo {
 			text := b.Say("page/answers", "n", original.Number, "who", b.Name(original.By))
-			if reply := b.Label(contribution.Reply); reply != "" {
-				text += " " + reply + "."
+			if replyKind := b.Label(contribution.Reply); replyKind != "" {
+				text += " " + replyKind + "."
 			}
 			line = line.Add(" " + text)
 		}
 	}
 
-	if contribution.Amends > 0 {
+	if contribution.Amends > 0 { // the number of the proposal that this contribution amends
 		line = line.Add(" " + b.Say("page/amends", "n", contribution.Amends))
 	}
-	if contribution.TakesUp > 0 {
+	if contribution.TakesUp > 0 { // the number of another contribution that this one incorporates
 		line = line.Add(" " + b.Say("page/takes-up", "n", contribution.TakesUp))
 	}
 	if contribution.EnteredBy != "" && contribution.EnteredBy != contribution.By {
@@ -83,28 +84,31 @@ func (b builder) contribution(contribution *apiv1.ContributionView, contribution
 	return line
 }
 
-// decision returns the section about a decision. It has the same content as the decision's own page, plus the role of
-// each person.
-func (b builder) decision(decision *apiv1.DecisionView) doc.Block {
+// decisionSection returns the section about a decision. It has the same content as the decision's own page, plus the
+// role of each person.
+func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 	details := decisions.Builder{People: b.People, Decision: decision}
 	details.Roles = b.roles(decision)
 
-	id := "decision-" + strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
-	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(feedv1.Wording(decision))...)
+	idWithinSession := strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
+	sectionID := "decision-" + idWithinSession
+	title := append(doc.Plain(b.Say("page/decision")+": "), verbatim(feedv1.Wording(decision))...)
+	state := strings.TrimSpace(details.State() + " " + b.LaterState(decision))
+	managementAnswer := details.LastWord()
 	blocks := slices.Concat(
-		[]doc.Block{doc.Facts(b.Fact("page/state", strings.TrimSpace(details.State()+" "+b.LaterState(decision))))},
-		details.LastWord(), details.DisputeWarnings(), b.unclearOpeningNote(decision),
+		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
+		managementAnswer, details.DisputeWarnings(), b.unclearOpeningNote(decision),
 	)
-	if removals := details.Removals(); removals != "" {
-		blocks = append(blocks, doc.Note(removals))
+	if warning := details.Removals(); warning != "" { // members were removed from the group shortly before the vote
+		blocks = append(blocks, doc.Note(warning))
 	}
 	if decision.Proposal != "" {
-		blocks = append(blocks, details.Proposal(id+"-proposal"))
+		blocks = append(blocks, details.Proposal(sectionID+"-proposal"))
 	}
 
 	for _, amendment := range decision.Amendments {
 		note := b.Say("page/amended", "when", b.Moment(amendment.At))
-		if amendment.TakesUp > 0 {
+		if amendment.TakesUp > 0 { // the number of the contribution that the amendment incorporates
 			note += " " + b.Say("page/takes-up", "n", amendment.TakesUp)
 		}
 		if amendment.Objector != "" {
@@ -113,29 +117,31 @@ func (b builder) decision(decision *apiv1.DecisionView) doc.Block {
 		blocks = append(blocks, doc.Note(note))
 	}
 
-	roles := append(details.GroupRoles(""), details.PersonRoles()...)
+	const noReaderID = "" // the minutes are the same for every reader
+	roles := append(details.GroupRoles(noReaderID), details.PersonRoles()...)
+	electorate := b.shortenTables(sectionID+"-electorate", details.Electorate()...)
 	blocks = append(blocks,
-		b.Section(id+"-outcome", "page/outcome", details.Outcome()...),
-		b.Section(id+"-charter", "page/charter", details.Charter()),
-		b.Section(id+"-electorate", "page/electorate", b.shortenTables(id+"-electorate", details.Electorate()...)...),
-		b.Section(id+"-roles", "page/roles", b.shortenTables(id+"-roles", roles...)...),
-		b.Section(id+"-follow-up", "page/follow-up", details.Acts()...),
+		b.Section(sectionID+"-outcome", "page/outcome", details.Outcome()...),
+		b.Section(sectionID+"-charter", "page/charter", details.Charter()), // the rules of the vote
+		b.Section(sectionID+"-electorate", "page/electorate", electorate...),
+		b.Section(sectionID+"-roles", "page/roles", b.shortenTables(sectionID+"-roles", roles...)...),
+		b.Section(sectionID+"-follow-up", "page/follow-up", details.Acts()...),
 	)
 
-	return doc.NewSection(id, title, blocks...)
+	return doc.NewSection(sectionID, title, blocks...)
 }
 
 // roles returns the roles that people and groups had in a decision.
 func (b builder) roles(decision *apiv1.DecisionView) []*apiv1.Judgement {
-	for _, judged := range b.input.Roles {
-		if doc.FullID(judged) == decision.Id {
-			return judged.Roles
+	for _, decisionRoles := range b.input.Roles {
+		if doc.FullID(decisionRoles) == decision.Id {
+			return decisionRoles.Roles
 		}
 	}
 	return nil
 }
 
-// maxShortRows is the number of rows above which shortenTables replaces a table.
+// maxShortRows is the longest table, in rows, that the shortened minutes show. A longer table is replaced by a link.
 const maxShortRows = 50
 
 // shortenTables replaces each long table by its number of rows and a link to the complete table, if Input.ShortenTables
@@ -145,11 +151,11 @@ func (b builder) shortenTables(sectionID string, blocks ...doc.Block) []doc.Bloc
 		if !b.input.ShortenTables || block.Table == nil || len(block.Table.Rows) <= maxShortRows {
 			continue
 		}
-		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), doc.Piece{
+		fullTableLink := doc.Piece{
 			Text: b.Say("page/all-names", "n", len(block.Table.Rows)),
 			Href: "?all&lang=" + string(b.Locale) + "#" + sectionID,
-		}))
+		}
+		blocks[i] = doc.Paragraph(append(doc.Plain(block.Table.Caption+": "), fullTableLink))
 	}
-
 	return blocks
 }

@@ -13,82 +13,89 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// The minutes of a session are generated from the record. While the session
-// is open they show what has been recorded so far.
-
-// Input is the data for minutes.
+// Input is the data from which the minutes of a session are built.
 type Input struct {
-	// Workspace is the id of the department.
-	Workspace string
-	// Department is the name of the department, or "" if unknown.
-	Department string
+	Workspace  string // the id of the department
+	Department string // the name of the department, or "" if unknown
 	Session    *apiv1.SessionView
 	Initiative *apiv1.InitiativeView
 	// Sources are the questionnaires that collected opinions on the agenda items.
 	Sources []*apiv1.QuestionnaireView
 	// Roles says how much influence each person and group had on each decision of the session.
 	Roles []*apiv1.DecisionRoles
-	// ExpandDetails expands the section with all contributions and votes, which is otherwise collapsed below the
-	// summary.
+	// ExpandDetails expands the section with all contributions and votes, which is otherwise collapsed.
 	ExpandDetails bool
 	// ShortenTables replaces each long table of people by its row count and a link to the complete table, so that the
 	// minutes of a large meeting stay readable on a phone.
 	ShortenTables bool
-	// Reader has the permissions of the person who reads the minutes. They determine the links to forms.
+	// Reader has the permissions of the person who reads the minutes. The page links only to forms that they may use.
 	Reader forms.Reader
 	// Checkpoint is the signed state of the event log when the page was built, or nil if the page shows none.
 	Checkpoint *doc.Checkpoint
 }
 
-// buildMinutes builds the minutes of a session.
+// buildMinutes builds the minutes of a session. While the session is open, they show what has been recorded so far.
 func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	session := input.Session.GetSession()
 	people := doc.NewPeople(loc, input.Initiative.GetParticipants())
 	people.Unnamed = input.Initiative.GetMinutesWithoutNames()
-	builder := builder{People: people, input: input}
+	sections := builder{People: people, input: input}
 	document := doc.Document{
-		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
-		Actions: builder.reviewLinks(), MoreActions: append(builder.downloads(), builder.formLinks()...),
+		Kind: loc.Say("page/minutes"), Title: verbatim(session.GetTitle()),
+		Actions: sections.reviewLinks(), MoreActions: append(sections.downloads(), sections.formLinks()...),
 	}
 	if session.GetTitle() == "" {
 		document.Title = loc.Plain("page/session")
 	}
 
-	document.Add(builder.keyFacts())
-	switch session.GetPhase() {
-	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
-		document.Add(loc.Notice("page/session-prepared"))
-	case apiv1.SessionPhase_SESSION_PHASE_OPEN:
-		document.Add(loc.Notice("page/session-open"))
-	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
-		document.Add(loc.Notice("page/session-called-off"))
-		if reason := session.GetCalledOffBecause(); reason != "" {
-			document.Add(doc.Paragraph(doc.OwnWords(reason)))
-		}
-	}
-
-	if moved := session.GetMovedFrom(); len(moved) > 0 && session.GetOpenedAt() == nil {
-		document.Add(loc.Note("page/session-moved", "when", loc.Moment(moved[len(moved)-1])))
-	}
+	document.Add(sections.keyFacts())
+	document.Add(sections.statusNotices()...)
 
 	phase := session.GetPhase()
 	if phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
-		document.Blocks = slices.Concat(document.Blocks, builder.tasks(), builder.details())
+		// The session has not taken place, so there is nothing to summarise.
+		document.Blocks = slices.Concat(document.Blocks, sections.tasks(), sections.details())
 	} else {
 		title := loc.Say("page/minutes-rest")
-		details := &doc.Fold{
-			Title: title, Blocks: builder.details(), Open: input.ExpandDetails || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
-			Unprinted: loc.Say("page/minutes-unprinted", "what", title),
+		collapsibleDetails := &doc.Fold{
+			Title: title, Blocks: sections.details(),
+			Open:      input.ExpandDetails || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
+			Unprinted: loc.Say("page/minutes-unprinted", "what", title), // printed in place of collapsed details
 		}
-		document.Blocks = slices.Concat(document.Blocks, builder.summary(), []doc.Block{{Fold: details}})
+		document.Blocks = slices.Concat(document.Blocks, sections.summary(), []doc.Block{{Fold: collapsibleDetails}})
 	}
 
 	if input.Checkpoint != nil && session.GetClosedAt() != nil {
-		document.Add(builder.checkpoint())
+		document.Add(sections.checkpoint())
 	}
 
-	doc.SetLevels(document.Blocks, 2)
+	doc.SetLevels(document.Blocks, 2) // section headings start at <h2>
 	return document
+}
+
+// verbatim returns a line of user-written text, which keeps its line breaks and is never translated.
+func verbatim(text string) doc.Line { return doc.OwnWords(text) }
+
+// statusNotices returns the notices that say that a session has not begun, is in progress, was called off or was moved.
+func (b builder) statusNotices() (blocks []doc.Block) {
+	session := b.input.Session.GetSession()
+	switch session.GetPhase() {
+	case apiv1.SessionPhase_SESSION_PHASE_PREPARED:
+		blocks = append(blocks, b.Notice("page/session-prepared"))
+	case apiv1.SessionPhase_SESSION_PHASE_OPEN:
+		blocks = append(blocks, b.Notice("page/session-open"))
+	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
+		blocks = append(blocks, b.Notice("page/session-called-off"))
+		if reason := session.GetCalledOffBecause(); reason != "" {
+			blocks = append(blocks, doc.Paragraph(verbatim(reason)))
+		}
+	}
+
+	if earlierStarts := session.GetMovedFrom(); len(earlierStarts) > 0 && session.GetOpenedAt() == nil {
+		previousStart := earlierStarts[len(earlierStarts)-1]
+		blocks = append(blocks, b.Note("page/session-moved", "when", b.Moment(previousStart)))
+	}
+	return blocks
 }
 
 // details returns everything that follows the summary: people, agenda, each item, documents and the approval.
@@ -97,8 +104,9 @@ func (b builder) details() []doc.Block {
 		b.Section("people", "page/people", b.attendance()...), b.Section("agenda", "page/agenda", b.agenda()...),
 	}
 	for i, item := range b.input.Session.GetItems() {
-		title := append(doc.Plain(doc.Itoa(i+1)+". "), doc.OwnWords(item.Title)...)
-		blocks = append(blocks, doc.NewSection("item-"+doc.Itoa(i+1), title, b.item(item)...))
+		number := doc.Itoa(i + 1)
+		title := append(doc.Plain(number+". "), verbatim(item.Title)...)
+		blocks = append(blocks, doc.NewSection("item-"+number, title, b.itemBlocks(item)...))
 	}
 
 	blocks = slices.Concat(blocks, b.methods(), b.documents())
@@ -111,70 +119,73 @@ func (b builder) details() []doc.Block {
 
 // checkpoint returns the section with the signed state of the event log, as a QR code and as text.
 func (b builder) checkpoint() doc.Block {
+	qrCode := &doc.Picture{Drawn: template.URL(b.input.Checkpoint.QR), Alt: b.Say("page/checkpoint-picture")}
 	text := b.Copyable("checkpoint-text", b.input.Checkpoint.Text)
+	collapsedText := &doc.Fold{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}
 	return b.Section("checkpoint", "page/checkpoint",
 		b.Paragraph("page/checkpoint-why"),
 		doc.Paragraph(doc.Line{b.Link("page/record-link", "/w/"+b.input.Workspace+"/record")}),
-		doc.Block{Picture: &doc.Picture{Drawn: template.URL(b.input.Checkpoint.QR), Alt: b.Say("page/checkpoint-picture")}},
-		doc.Block{Fold: &doc.Fold{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}},
+		doc.Block{Picture: qrCode}, doc.Block{Fold: collapsedText},
 	)
 }
 
 // downloads returns the links to the minutes as files.
 func (b builder) downloads() doc.Line {
 	session := b.input.Session.GetSession()
-	file := "/v1/workspaces/" + b.input.Workspace + "/sessions/" + session.GetId() + "/minutes."
+	baseURL := "/v1/workspaces/" + b.input.Workspace + "/sessions/" + session.GetId() + "/minutes"
 	query := "?lang=" + string(b.Locale)
 
 	links := doc.Line{
-		b.Link("page/as-docx", file+"docx"+query), b.Link("page/as-odt", file+"odt"+query),
-		b.Link("page/as-markdown", file+"md"+query),
+		b.Link("page/as-docx", baseURL+".docx"+query), b.Link("page/as-odt", baseURL+".odt"+query),
+		b.Link("page/as-markdown", baseURL+".md"+query),
 	}
 	if session.GetPhase() != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
-		links = append(links, b.Link("page/as-json", file+"json"))
+		links = append(links, b.Link("page/as-json", baseURL+".json"))
 	}
-
 	return links
 }
 
-// reviewLinks returns the links with which the reader corrects their own words and approves the minutes.
+// reviewLinks returns the links with which the reader corrects their own contributions and approves the minutes.
 func (b builder) reviewLinks() (links doc.Line) {
-	reader, page := b.input.Reader, sessionPath(b.input.Workspace, b.input.Session.GetSession())
+	reader := b.input.Reader
+	sessionURL := sessionPath(b.input.Workspace, b.input.Session.GetSession())
 
-	mayEdit := func(c *apiv1.ContributionView) bool {
-		return reader.AdministersData || (reader.Me != "" && (c.By == reader.Me || c.EnteredBy == reader.Me))
+	mayEdit := func(contribution *apiv1.ContributionView) bool {
+		spokeOrTyped := contribution.By == reader.Me || contribution.EnteredBy == reader.Me
+		return reader.AdministersData || (reader.Me != "" && spokeOrTyped)
 	}
-	hasEditableWords := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mayEdit) }
-	if slices.ContainsFunc(b.input.Session.GetItems(), hasEditableWords) {
-		links = append(links, b.Link("page/to-words", page+"/words"))
+	hasEditableContribution := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mayEdit) }
+	if slices.ContainsFunc(b.input.Session.GetItems(), hasEditableContribution) {
+		links = append(links, b.Link("page/to-words", sessionURL+"/words"))
 	}
-	if mayApprove(reader, b.input.Session) || mayAdopt(reader, b.input.Session) {
-		links = append(links, b.Link("page/approval", page+"/approval"))
+	if mayApprove(reader, b.input.Session) || mayAdoptPreviousMinutes(reader, b.input.Session) {
+		links = append(links, b.Link("page/approval", sessionURL+"/approval"))
 	}
 
 	return links
 }
 
-// formLinks returns the links to the other forms about the session that the reader may use.
+// formLinks returns the links to the forms for marking important items, changing the leader, managing documents and
+// changing the session. It omits the forms that the reader may not use.
 func (b builder) formLinks() (links doc.Line) {
 	reader, session := b.input.Reader, b.input.Session.GetSession()
-	page := "/w/" + b.input.Workspace + "/s/" + session.GetId()
+	sessionURL := sessionPath(b.input.Workspace, session)
 
 	isOver := session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
 	isParticipant := reader.Me != ""
 	if !isOver && isParticipant {
-		links = append(links, b.Link("page/important", page+"/important"))
+		links = append(links, b.Link("page/important", sessionURL+"/important"))
 	}
 	if !isOver && (isParticipant || reader.Facilitates) {
-		links = append(links, b.Link("page/to-lead", page+"/lead"))
+		links = append(links, b.Link("page/to-lead", sessionURL+"/lead"))
 	}
 	if isParticipant || reader.Facilitates {
-		links = append(links, b.Link("page/to-documents", page+"/documents"))
+		links = append(links, b.Link("page/to-documents", sessionURL+"/documents"))
 	}
 	if reader.Leads && session.GetClosedAt() != nil {
-		links = append(links, b.Link("page/do-reopen", page+"/change"))
+		links = append(links, b.Link("page/do-reopen", sessionURL+"/change"))
 	} else if reader.Leads {
-		links = append(links, b.Link("page/to-change-session", page+"/change"))
+		links = append(links, b.Link("page/to-change-session", sessionURL+"/change"))
 	}
 
 	return links
@@ -192,7 +203,8 @@ func (b builder) keyFacts() doc.Block {
 	facts := []doc.Fact{b.FactWords("page/of-department", b.input.Department)}
 	if session.GetClosedAt() != nil {
 		facts = append(facts,
-			b.Fact("page/came", doc.Itoa(b.attendeeCount())), b.Fact("page/approval", State(b.Locale, session.Approval)))
+			b.Fact("page/came", doc.Itoa(b.attendeeCount())),
+			b.Fact("page/approval", State(b.Locale, session.Approval)))
 	}
 
 	return doc.Facts(append(facts,
@@ -203,14 +215,14 @@ func (b builder) keyFacts() doc.Block {
 	)...)
 }
 
-// formatPeriod returns the start and end of a session as text. It returns only the start if the session has not ended,
-// or if its end equals its start, which is how an unknown end is recorded.
+// formatPeriod returns the start and end of a session as text. It returns only the start if the session has not ended
+// or its end is unknown.
 func (b builder) formatPeriod(session *apiv1.SessionSummary) string {
 	start, end := b.Start(session), session.GetClosedAt()
 	switch {
-	case end == nil || end.AsTime().Equal(session.OpenedAt.AsTime()):
+	case end == nil || end.AsTime().Equal(session.OpenedAt.AsTime()): // an unknown end is recorded as equal to the start
 		return start
-	case session.WholeDay:
+	case session.WholeDay: // only the dates are known
 		return start + " – " + b.Date(end)
 	case b.Date(end) == b.Date(session.OpenedAt):
 		return b.Say("page/from-to", "from", start, "to", doc.FormatClock(end))
@@ -232,23 +244,26 @@ func (b builder) attendeeCount() (n int) {
 // attendance returns the blocks that list the attendees, their numbers by constituency (stakeholder group), and the
 // changes of leader.
 func (b builder) attendance() []doc.Block {
-	seats := b.input.Session.GetSeats()
-	if len(seats) == 0 {
+	attendees := b.input.Session.GetSeats()
+	if len(attendees) == 0 {
 		return []doc.Block{b.Empty("page/nobody-yet")}
 	}
 
-	var lines []doc.Line
-	for _, seat := range seats {
-		lines = append(lines, b.attendeeLine(seat))
+	var attendeeLines []doc.Line
+	for _, attendee := range attendees {
+		attendeeLines = append(attendeeLines, b.attendeeLine(attendee))
 	}
 
+	// Small constituencies are merged, so that their members cannot be identified.
 	var constituencyLines []doc.Line
-	for _, count := range decisions.MergeSmall(b.input.Session.GetSides()) {
-		constituencyLines = append(constituencyLines, doc.Plain(b.Constituencies(count.Codes)+": "+doc.Itoa(count.People)))
+	for _, headCount := range decisions.MergeSmall(b.input.Session.GetSides()) {
+		text := b.Constituencies(headCount.Codes) + ": " + doc.Itoa(headCount.People)
+		constituencyLines = append(constituencyLines, doc.Plain(text))
 	}
 
-	people := doc.Fact{Name: b.Say("page/who") + ": " + doc.Itoa(b.attendeeCount()), Values: lines}
-	return append([]doc.Block{doc.Facts(people, b.FactLines("page/constituency", constituencyLines))}, b.leadChanges()...)
+	attendeeList := doc.Fact{Name: b.Say("page/who") + ": " + doc.Itoa(b.attendeeCount()), Values: attendeeLines}
+	facts := doc.Facts(attendeeList, b.FactLines("page/constituency", constituencyLines))
+	return append([]doc.Block{facts}, b.leadChanges()...)
 }
 
 // leadChanges lists who took over the leadership of the session and when. The minutes record that because it can be
@@ -258,12 +273,12 @@ func (b builder) leadChanges() []doc.Block {
 	for _, change := range b.input.Session.GetLead().GetChanges() {
 		who, clock := b.Name(change.Participant), doc.FormatClock(change.At)
 		switch {
-		case change.Participant == "":
+		case change.Participant == "": // the usual facilitator took the lead back
 			lines = append(lines, b.Plain("page/led-usual", "at", clock))
-		case change.Agreed > 0:
+		case change.Agreed > 0: // the attendees chose the new leader
 			lines = append(lines,
 				b.Plain("page/led-agreed", "at", clock, "who", who, "agreed", change.Agreed, "present", change.Present))
-		default:
+		default: // the lead was handed over
 			lines = append(lines, b.Plain("page/led-handed", "at", clock, "who", who))
 		}
 	}
@@ -271,7 +286,6 @@ func (b builder) leadChanges() []doc.Block {
 	if len(lines) == 0 {
 		return nil
 	}
-
 	return []doc.Block{doc.Bullets(lines)}
 }
 
@@ -279,8 +293,8 @@ func (b builder) leadChanges() []doc.Block {
 // or have left.
 func (b builder) attendeeLine(participant *apiv1.ParticipantView) doc.Line {
 	line := doc.Plain(b.Name(participant.Participant))
-	for _, o := range participant.Offices {
-		line = line.Add(". " + b.Label(o))
+	for _, office := range participant.Offices {
+		line = line.Add(". " + b.Label(office))
 	}
 
 	switch {
@@ -297,18 +311,19 @@ func (b builder) attendeeLine(participant *apiv1.ParticipantView) doc.Line {
 func (b builder) agenda() []doc.Block {
 	var items []doc.Line
 	for _, item := range b.input.Session.GetItems() {
-		line := doc.OwnWords(item.Title)
+		line := verbatim(item.Title)
 		if item.ProposedBy != "" {
 			line = line.Add(" – " + b.Say("page/proposed-by", "who", b.Name(item.ProposedBy)))
 		}
 		if item.Minutes > 0 {
-			line = line.Add(" – " + b.Say("page/estimated", "time", b.Say("page/minutes-n", "n", item.Minutes)))
+			duration := b.Say("page/minutes-n", "n", item.Minutes)
+			line = line.Add(" – " + b.Say("page/estimated", "time", duration))
 		}
 		items = append(items, line)
 	}
 
-	if first := previousMinutesLine(b.Locale, b.input.Session); first != nil { // unnumbered, as on the meeting's screen
-		return []doc.Block{doc.Paragraph(first), doc.Numbered(items)}
+	if approvalLine := previousMinutesLine(b.Locale, b.input.Session); approvalLine != nil {
+		return []doc.Block{doc.Paragraph(approvalLine), doc.Numbered(items)} // unnumbered, as on the meeting's screen
 	}
 	if len(items) == 0 {
 		return []doc.Block{b.Empty("page/no-agenda")}
@@ -323,12 +338,11 @@ func (b builder) speakingTime() *doc.Table {
 	anyMeasured := false
 	for _, talk := range b.input.Session.GetTalk() {
 		anyMeasured = anyMeasured || talk.Seconds > 0
-		// talk.Who identifies either a constituency or, if it is in b.ByID, a participant.
-		who := b.Subject(&apiv1.Judgement{Who: talk.Who})
-		if b.ByID[talk.Who] != nil {
-			who = b.Name(talk.Who)
+		speaker := b.Subject(&apiv1.Judgement{Who: talk.Who}) // the display name if talk.Who is a constituency
+		if isParticipant := b.ByID[talk.Who] != nil; isParticipant {
+			speaker = b.Name(talk.Who)
 		}
-		table.AddRow(doc.Plain(who), doc.Plain(b.Duration(talk.Seconds)), doc.Number(talk.Contributions))
+		table.AddRow(doc.Plain(speaker), doc.Plain(b.Duration(talk.Seconds)), doc.Number(talk.Contributions))
 	}
 
 	if !anyMeasured {
@@ -342,17 +356,15 @@ func (b builder) speakingTime() *doc.Table {
 func (b builder) approval() (blocks []doc.Block) {
 	blocks = b.approvalExplanation()
 	if approvers := b.input.Session.GetApprovedBy(); len(approvers) > 0 {
-		blocks = append(
-			blocks,
-			b.Paragraph("page/approved-by", "n", len(approvers), "all", b.attendeeCount(), "who", b.Names(approvers)),
-		)
+		names := b.Names(approvers)
+		blocks = append(blocks, b.Paragraph("page/approved-by", "n", len(approvers), "all", b.attendeeCount(), "who", names))
 	}
 
 	var contested []doc.Line
 	for _, item := range b.input.Session.GetItems() {
 		for _, decision := range item.Decisions {
 			if decision.Contested {
-				contested = append(contested, doc.OwnWords(feedv1.Wording(decision)))
+				contested = append(contested, verbatim(feedv1.Wording(decision)))
 			}
 		}
 	}
@@ -361,31 +373,33 @@ func (b builder) approval() (blocks []doc.Block) {
 		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contested))
 	}
 
+	// The last note says up to which entry of the event log the minutes go.
 	return append(blocks, b.Note("page/up-to", "sequence", b.input.Session.GetSequence()))
 }
 
 // megabytes formats a size in MB, at least 0.1.
 func megabytes(loc doc.Locale, bytes uint32) string {
-	return loc.Say("page/document-size", "mb", loc.Decimals(fmt.Sprintf("%.1f", max(0.1, float64(bytes)/(1<<20)))))
+	size := max(0.1, float64(bytes)/(1<<20))
+	return loc.Say("page/document-size", "mb", loc.Decimals(fmt.Sprintf("%.1f", size)))
 }
 
 // documents returns the section with the documents of the session; nil if there are none.
 func (b builder) documents() []doc.Block {
 	var blocks []doc.Block
 	for _, document := range b.input.Session.GetDocuments() {
-		who := b.Name(document.By)
-		switch document.Gone {
+		uploader := b.Name(document.By)
+		switch document.Gone { // why the document is unavailable, if it is
 		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN: // a withdrawal needs no explanation
 			continue
 		case apiv1.WordsGone_WORDS_GONE_HIDDEN:
-			blocks = append(blocks, b.Note("page/document-hidden", "who", who))
+			blocks = append(blocks, b.Note("page/document-hidden", "who", uploader))
 			continue
 		}
 
 		href := doc.DocumentAddress(b.input.Workspace, b.input.Session.GetSession().GetId(), document.Number)
-		line := doc.OwnWords(document.Title).Add(" – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes))
+		line := verbatim(document.Title).Add(" – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes))
 		if document.By != "" {
-			line = line.Add(" – " + b.Say("page/document-by", "who", who))
+			line = line.Add(" – " + b.Say("page/document-by", "who", uploader))
 		}
 
 		blocks = append(blocks, doc.Paragraph(line))

@@ -1,6 +1,6 @@
 // Package minutes serves the minutes of a session from the current record: as a page to read and print, and as files.
 //
-// Minutes leave the group. They omit the names and the words of people who refused the consent for them (doc.People).
+// Minutes are read outside the group. They therefore name and quote only people who consent to that (see doc.People).
 package minutes
 
 import (
@@ -28,10 +28,10 @@ var Routes = []site.Route{
 	{Path: filePath + "json", Kind: site.File, Get: exportMinutes},
 }
 
-// load queries everything that the minutes of the session in the path show.
-func load(r *site.Request) (input Input, err error) {
+// loadInput loads the data for the minutes of the session that the URL path names.
+func loadInput(r *site.Request) (input Input, err error) {
 	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
-	if r.Caller().Evaluates(group) { // minutes contain names, words and votes
+	if r.Caller().Evaluates(group) { // outside evaluators may not see names, contributions or votes
 		return input, decider.Refuse("evidence/minutes-of-the-group")
 	}
 
@@ -40,9 +40,9 @@ func load(r *site.Request) (input Input, err error) {
 		return input, err
 	}
 	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
-	// The zero access.Reader has no permissions.
-	input.Session.Talk = access.Reader{}.Talk(input.Session)
-	if err := site.LoadOmitted(r, input.Session); err != nil {
+	var unprivileged access.Reader
+	input.Session.Talk = unprivileged.Talk(input.Session)
+	if err := site.LoadOmitted(r, input.Session); err != nil { // the view of a very long session is incomplete
 		return input, err
 	}
 
@@ -52,7 +52,7 @@ func load(r *site.Request) (input Input, err error) {
 	}
 	input.Department = titles.Department
 
-	// The reader may read the session but not the consents of others, which the minutes depend on.
+	// Load the group without a permission check: the minutes need everyone's consents, which the reader may not query.
 	if input.Initiative, err = site.LoadWholeInitiative(r, group.Workspace, r.PathValue("session")); err != nil {
 		return input, err
 	}
@@ -72,12 +72,12 @@ func load(r *site.Request) (input Input, err error) {
 	return input, err
 }
 
-// loadSources returns the questionnaires that prepared the items of a session, the latest first.
-func loadSources(r *site.Request, session *apiv1.SessionView) (views []*apiv1.QuestionnaireView, err error) {
+// loadSources returns the questionnaires that collected opinions on a session's agenda items, the latest first.
+func loadSources(r *site.Request, session *apiv1.SessionView) (questionnaires []*apiv1.QuestionnaireView, err error) {
 	for _, item := range session.Items {
 		for _, source := range item.Sources {
 			isLoaded := func(view *apiv1.QuestionnaireView) bool { return view.Id == source.Questionnaire }
-			if source.Questionnaire == "" || slices.ContainsFunc(views, isLoaded) {
+			if source.Questionnaire == "" || slices.ContainsFunc(questionnaires, isLoaded) {
 				continue
 			}
 
@@ -87,26 +87,27 @@ func loadSources(r *site.Request, session *apiv1.SessionView) (views []*apiv1.Qu
 			if err != nil {
 				return nil, err
 			}
-			views = append(views, list.Questionnaires...)
+			questionnaires = append(questionnaires, list.Questionnaires...)
 		}
 	}
 
 	latestFirst := func(a, b *apiv1.QuestionnaireView) int { return b.OpenedAt.AsTime().Compare(a.OpenedAt.AsTime()) }
-	slices.SortStableFunc(views, latestFirst)
+	slices.SortStableFunc(questionnaires, latestFirst)
 
-	return views, nil
+	return questionnaires, nil
 }
 
 // showMinutes shows the minutes as a page. Unless the request has ?all, long tables of people are replaced by links.
 func showMinutes(r *site.Request) error {
-	input, err := load(r)
+	input, err := loadInput(r)
 	if err != nil {
 		return err
 	}
 
 	input.ExpandDetails = r.URL.Query().Has("all")
 	input.ShortenTables = !input.ExpandDetails
-	if hasEnded := input.Session.GetSession().GetClosedAt() != nil; hasEnded { // only then do the minutes show it
+	// The minutes of an ended session show a signed checkpoint of the event log.
+	if hasEnded := input.Session.GetSession().GetClosedAt() != nil; hasEnded {
 		input.Checkpoint = r.Files.MinutesCheckpoint(r.Request, input.Workspace)
 	}
 
@@ -116,12 +117,12 @@ func showMinutes(r *site.Request) error {
 // downloadAs returns the handler that serves the minutes as a file with an extension from doc.Formats.
 func downloadAs(extension string) site.Handler {
 	return func(r *site.Request) error {
-		input, err := load(r)
+		input, err := loadInput(r)
 		if err != nil {
 			return err
 		}
 		if err := r.API.CheckNamesExport(r.Context(), r.Caller(), input.Workspace); err != nil {
-			r.RefuseAsPage(err) // a page, because the refusal asks a person in a browser for a passkey
+			r.RefuseAsPage(err) // exporting names can require a passkey, and an HTML page asks the user for it
 			return nil
 		}
 
@@ -130,8 +131,8 @@ func downloadAs(extension string) site.Handler {
 	}
 }
 
-// exportMinutes serves the session as a minutes file, tavolo-minutes/1. The views omit names and words whose owners
-// did not consent.
+// exportMinutes serves the minutes as a JSON file in the format tavolo-minutes/1. The views service omits the names and
+// contributions of people who did not consent.
 func exportMinutes(r *site.Request) error {
 	export, err := rpc.ExportMinutes.Call(r.Context(), r.API, &apiv1.ExportMinutesRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), AtLeastSequence: r.MinSequence(),

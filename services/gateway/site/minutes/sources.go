@@ -14,48 +14,57 @@ import (
 	"tavolo/services/gateway/site/questionnaires"
 )
 
-// The sources of an agenda item in minutes.
+// sources returns the blocks about the questionnaires and focus groups that collected opinions on an agenda item.
+func (b builder) sources(item *apiv1.ItemView) []doc.Block {
+	return append(b.questionnaireSources(item), b.externalSources(item)...)
+}
 
-// sources returns the blocks about the questionnaires and focus groups that collected opinions on an agenda item, with
-// their results and the group's replies. It omits results and replies from after the end of the session. Because
-// minutes are passed on, it shows fewer numbers than the questionnaire's own page.
-func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
-	end := b.input.Session.GetSession().GetClosedAt()
-	isAfterEnd := func(instant *timestamppb.Timestamp) bool { return end != nil && instant.AsTime().After(end.AsTime()) }
+// questionnaireSources returns the blocks about the questionnaires in Tavolo on an agenda item, with their results and
+// the group's replies. It omits results and replies that came after the session ended. Because minutes are passed on,
+// it shows fewer numbers than the questionnaire's own page.
+func (b builder) questionnaireSources(item *apiv1.ItemView) (blocks []doc.Block) {
+	sessionEnd := b.input.Session.GetSession().GetClosedAt()
+	isAfterSession := func(instant *timestamppb.Timestamp) bool {
+		return sessionEnd != nil && instant.AsTime().After(sessionEnd.AsTime())
+	}
 
-	for _, view := range b.input.Sources {
-		isLinked := view.Item == item.Id ||
-			slices.ContainsFunc(item.Sources, func(s *apiv1.ItemSource) bool { return s.Questionnaire == view.Id })
-		isCancelled := view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
-		if !isLinked || isCancelled || isAfterEnd(view.ClosesAt) {
+	for _, questionnaire := range b.input.Sources {
+		isThisQuestionnaire := func(source *apiv1.ItemSource) bool { return source.Questionnaire == questionnaire.Id }
+		isAboutItem := questionnaire.Item == item.Id || slices.ContainsFunc(item.Sources, isThisQuestionnaire)
+		isCancelled := questionnaire.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED
+		if !isAboutItem || isCancelled || isAfterSession(questionnaire.ClosesAt) {
 			continue
 		}
 
-		state := b.Say("page/ask-answered", "n", view.Answered)
-		if end == nil {
-			state = strings.Join(questionnaires.StateNotes(b.Locale, view), " ")
+		state := b.Say("page/ask-answered", "n", questionnaire.Answered)
+		if sessionEnd == nil {
+			state = strings.Join(questionnaires.StateNotes(b.Locale, questionnaire), " ")
 		}
 
-		title := doc.Piece{Text: view.Title, Verbatim: true, Href: doc.QuestionnaireAddress(b.input.Workspace, view.Id)}
+		href := doc.QuestionnaireAddress(b.input.Workspace, questionnaire.Id)
+		title := doc.Piece{Text: questionnaire.Title, Verbatim: true, Href: href}
 		blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", title).Add(" – "+state)))
-		if view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
-			blocks = append(blocks, sourceResult(b.Locale, view, !isAfterEnd(view.Reply.GetAt()))...)
+		if questionnaire.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
+			withReply := !isAfterSession(questionnaire.Reply.GetAt())
+			blocks = append(blocks, sourceResult(b.Locale, questionnaire, withReply)...)
 		}
 	}
 
-	// These sources have no questionnaire in Tavolo: results that imported minutes state, and focus groups.
+	return blocks
+}
+
+// externalSources returns the blocks about opinions on an agenda item that were collected outside Tavolo: survey
+// results from imported minutes, and focus groups.
+func (b builder) externalSources(item *apiv1.ItemView) (blocks []doc.Block) {
 	for _, source := range item.Sources {
-		view := source.Stated
-		switch {
-		case view != nil:
-			line := b.Labelled("page/ask-source", decisions.SourceName(b.Locale, source, "")...)
-			line = line.Add(" – " + decisions.RespondentCount(b.Locale, source, view.Answered, view.Asked))
-			// Imported minutes give only the day of a reply, so a reply on the day of the session counts as in time.
-			instant := view.Reply.GetAt()
-			inTime := end == nil || instant == nil || instant.AsTime().Before(end.AsTime()) || b.Date(instant) == b.Date(end)
-			blocks = append(blocks, doc.Paragraph(line))
-			blocks = append(blocks, sourceResult(b.Locale, view, inTime)...)
-		case source.FocusGroup:
+		if imported := source.Stated; imported != nil {
+			const noLink = ""
+			name := decisions.SourceName(b.Locale, source, noLink)
+			respondents := decisions.RespondentCount(b.Locale, source, imported.Answered, imported.Asked)
+			blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", name...).Add(" – "+respondents)))
+			withReply := b.isByLastDayOfSession(imported.Reply.GetAt()) // imported minutes give only the day of a reply
+			blocks = append(blocks, sourceResult(b.Locale, imported, withReply)...)
+		} else if source.FocusGroup {
 			name := decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))
 			blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", name...)))
 		}
@@ -64,12 +73,23 @@ func (b builder) sources(item *apiv1.ItemView) (blocks []doc.Block) {
 	return blocks
 }
 
-// sourceResult returns a list with the main result of each question. If withReply is set, the group's reply follows.
+// isByLastDayOfSession reports whether instant is on or before the day on which the session ended. It returns true if
+// instant is nil or the session has not ended.
+func (b builder) isByLastDayOfSession(instant *timestamppb.Timestamp) bool {
+	end := b.input.Session.GetSession().GetClosedAt()
+	if end == nil || instant == nil {
+		return true
+	}
+	return instant.AsTime().Before(end.AsTime()) || b.Date(instant) == b.Date(end)
+}
+
+// sourceResult lists the most frequent answer to each question of a questionnaire. If withReply is set, the group's
+// reply to the results follows.
 func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool) (blocks []doc.Block) {
 	var results []doc.Line
 	for _, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
-			results = append(results, append(doc.OwnWords(question.Text), mostChosen(loc, question)...))
+			results = append(results, append(verbatim(question.Text), mostChosen(loc, question)...))
 		}
 	}
 
@@ -77,31 +97,49 @@ func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool)
 		blocks = append(blocks, doc.Bullets(results))
 	}
 
-	if r := view.Reply; r != nil && withReply {
-		reply := doc.Plain(loc.Say("page/ask-reply") + ": " + loc.Label(r.Reply) + " ")
-		blocks = append(blocks, doc.Paragraph(append(reply, doc.Piece{Text: r.Text, Verbatim: true})))
+	if reply := view.Reply; reply != nil && withReply {
+		replyKind := loc.Label(reply.Reply)
+		prefix := doc.Plain(loc.Say("page/ask-reply") + ": " + replyKind + " ")
+		blocks = append(blocks, doc.Paragraph(append(prefix, verbatim(reply.Text)...)))
 	}
 
 	return blocks
 }
 
-// mostChosen returns the text that names the most frequent answer to a question. It includes the count only if both
-// that count and the number of other answers are large enough to expose no respondent.
+// mostChosen returns the text that names the most frequent answer to a question. It includes the count only if that
+// exposes no respondent.
 func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
+	const minPeople = disclosure.People // a smaller group of respondents could be identified
+	hasDisclosureLevel := question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED
 	switch {
-	case question.Telling == eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED && question.Answered == 0:
-		return nil // the result comes from imported minutes that give no counts
-	case question.Answered == 0 && len(question.Constituencies) > 0:
+	case question.Answered == 0 && !hasDisclosureLevel: // the result comes from imported minutes that give no counts
+		return nil
+	case question.Answered == 0 && len(question.Constituencies) > 0: // there are results only by stakeholder group
 		return doc.Plain(" – " + loc.Say("page/ask-only-constituencies"))
-	case question.Answered < disclosure.People: // 0 if the result is not released
+	case question.Answered < minPeople: // Answered is 0 if the result is not released
 		return doc.Plain(" – " + loc.Say("page/ask-too-few"))
 	}
 
-	var topCount uint32
-	var topOptions doc.Line
+	topOptions, topCount := mostChosenOptions(loc, question)
+	if len(topOptions) == 0 { // a free-text question, or no option has a published count
+		return doc.Plain(" – " + loc.Say("page/ask-answered", "n", question.Answered))
+	}
+
+	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), topOptions...)
+	enoughOtherAnswers := question.Answered >= minPeople+topCount
+	if topCount >= minPeople && enoughOtherAnswers {
+		line = line.Add(" (" + loc.Say("page/ask-people", "n", topCount, "all", question.Answered) + ")")
+	}
+
+	return line
+}
+
+// mostChosenOptions returns the option that most respondents chose, and their number. Tied options are separated by
+// commas.
+func mostChosenOptions(loc doc.Locale, question *apiv1.QuestionView) (topOptions doc.Line, topCount uint32) {
 	for _, option := range question.Options {
 		people := option.People
-		// To protect a small minority, the result says only "almost all" instead of the exact count.
+		// To protect a small minority, a result may say only "almost all". Count that as all respondents.
 		if option.AlmostAll || option.Bound == eventv1.CountBound_COUNT_BOUND_ALMOST_ALL {
 			people = question.Answered
 		}
@@ -111,7 +149,7 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 			continue
 		case people > topCount:
 			topCount, topOptions = people, nil
-		default:
+		default: // a tie
 			topOptions = topOptions.Add(", ")
 		}
 
@@ -119,14 +157,5 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 		topOptions = append(topOptions, doc.Piece{Text: text, Verbatim: true})
 	}
 
-	if len(topOptions) == 0 { // a free-text question, or no option has a published count
-		return doc.Plain(" – " + loc.Say("page/ask-answered", "n", question.Answered))
-	}
-
-	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), topOptions...)
-	if topCount >= disclosure.People && question.Answered >= disclosure.People+topCount {
-		line = line.Add(" (" + loc.Say("page/ask-people", "n", topCount, "all", question.Answered) + ")")
-	}
-
-	return line
+	return topOptions, topCount
 }

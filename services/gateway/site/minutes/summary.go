@@ -11,9 +11,6 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// The summary on the first page of the minutes: decisions, tasks with their
-// due dates, open questions, and the next session.
-
 // summary returns the opening sections of the minutes: decisions, tasks, open questions and the next meeting.
 func (b builder) summary() []doc.Block {
 	return slices.Concat(
@@ -23,7 +20,6 @@ func (b builder) summary() []doc.Block {
 	)
 }
 
-// hasResult reports whether a decision is closed with a result.
 func hasResult(decision *apiv1.DecisionView) bool {
 	return decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED &&
 		decision.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION
@@ -32,7 +28,8 @@ func hasResult(decision *apiv1.DecisionView) bool {
 // decisions returns the list of the session's decisions, each with its result and the role that service users had.
 func (b builder) decisions() doc.Block {
 	var lines []doc.Line
-	if b.input.Session.GetPreviousMinutes().GetApproval().GetApprovedIn() != "" {
+	approvedPreviousMinutes := b.input.Session.GetPreviousMinutes().GetApproval().GetApprovedIn() != ""
+	if approvedPreviousMinutes {
 		lines = append(lines, previousMinutesLine(b.Locale, b.input.Session).Add("."))
 	}
 
@@ -44,8 +41,8 @@ func (b builder) decisions() doc.Block {
 
 			result := decisions.Builder{People: b.People, Decision: decision}.Result()
 			line := decisionSubject(decision).Add(" – ", result...).Add(".")
-			if until := decision.Summary.GetUntil(); until != "" {
-				line = line.Add(" " + b.Say("page/last-day", "day", b.FormatDay(until)))
+			if deadline := decision.Summary.GetUntil(); deadline != "" {
+				line = line.Add(" " + b.Say("page/last-day", "day", b.FormatDay(deadline)))
 			}
 			if decision.Contested { // the role is withheld until the dispute is settled
 				line = line.Add(" " + b.Say("page/contested"))
@@ -60,17 +57,17 @@ func (b builder) decisions() doc.Block {
 	return b.BulletsOr(lines, "page/nothing-decided")
 }
 
-// decisionSubject returns the text by which a decision is listed. If the question was amended, it returns the whole
-// amended text instead of its first line.
+// decisionSubject returns the text by which a decision is listed. This is normally the wording from its summary. For an
+// amended decision the summary has only the first line, so decisionSubject returns the full proposal instead.
 func decisionSubject(decision *apiv1.DecisionView) doc.Line {
 	if summary := decision.Summary; summary.GetWording() != "" && !summary.Amended {
-		return doc.OwnWords(summary.Wording)
+		return verbatim(summary.Wording)
 	}
-	return doc.OwnWords(cmp.Or(decision.Proposal, decision.Question))
+	return verbatim(cmp.Or(decision.Proposal, decision.Question))
 }
 
-// usersRoles maps each role to the key of the sentence that says that service users had it.
-var usersRoles = map[string]string{
+// usersRoleKeys maps a role in a decision to the catalogue key of a sentence such as "Service users were decisive".
+var usersRoleKeys = map[string]string{
 	"decisive": "page/users-role-decisive", "consultative": "page/users-role-consultative", "none": "page/users-role-none",
 	"other": "page/users-role-other",
 }
@@ -78,8 +75,8 @@ var usersRoles = map[string]string{
 // usersRole returns the sentence about the role of service users in a decision, or "" if no role was determined.
 func (b builder) usersRole(decision *apiv1.DecisionView) string {
 	for _, judgement := range b.roles(decision) {
-		if judgement.Who == evidence.Strict {
-			return b.Say(usersRoles[judgement.Role])
+		if judgement.Who == evidence.Strict { // service users in the narrow sense, without relatives and peer workers
+			return b.Say(usersRoleKeys[judgement.Role])
 		}
 	}
 	return ""
@@ -94,12 +91,12 @@ func (b builder) tasks() []doc.Block {
 			continue
 		}
 
-		who := b.Say("page/task-nobody")
+		assignee := b.Say("page/task-nobody")
 		if task.Participant != "" {
-			who = b.taskOwner(task.Participant)
+			assignee = b.assigneeName(task.Participant)
 		}
 
-		line := append(doc.Strong(who), doc.Piece{Text: ": "}, doc.Piece{Text: task.Text, Verbatim: true})
+		line := doc.Strong(assignee).Add(": ", verbatim(task.Text)...)
 		if task.Due != "" {
 			line = line.Add(" – " + b.Say("page/task-due", "day", b.FormatDay(task.Due)))
 		}
@@ -116,79 +113,93 @@ func (b builder) tasks() []doc.Block {
 	return []doc.Block{b.Section("tasks", "page/tasks", b.BulletsOr(lines, "page/no-tasks"))}
 }
 
-// taskOwner returns the name of a task's owner. If the minutes show an alias instead of that name, it returns
-// "unnamed", because an alias does not tell readers who has the task.
-func (b builder) taskOwner(id string) string {
-	if participant := b.ByID[id]; participant != nil && !participant.Forgotten && participant.Ref != "" &&
-		b.Name(id) == b.Alias(participant) {
+// assigneeName returns the name to show for the person who has a task. If the person's name is withheld, it returns
+// "Someone not named here". The usual alias, such as "Participant 3", would not tell readers who has the task.
+func (b builder) assigneeName(participantID string) string {
+	name, participant := b.Name(participantID), b.ByID[participantID]
+	if participant == nil || participant.Forgotten { // unknown or erased, so name is already a placeholder
+		return name
+	}
+
+	hasAlias := participant.Ref != "" // an alias is derived from this short id
+	if hasAlias && name == b.Alias(participant) {
 		return b.Say("page/unnamed")
 	}
-	return b.Name(id)
+	return name
 }
 
-// emptyItemText returns the note for an agenda item without contributions and decisions. It says "not reached" only if
-// the session is closed and recorded which items it reached. Otherwise the item may have been discussed without notes.
+// emptyItemText returns the note for an agenda item that has no contributions and no decisions.
 func (b builder) emptyItemText(item *apiv1.ItemView) string {
-	wasReached := func(item *apiv1.ItemView) bool { return item.ReachedAt != nil }
-	session := b.input.Session
-	switch {
-	case wasReached(item):
+	if item.ReachedAt != nil { // the meeting got as far as this item
 		return b.Say("page/reached", "time", doc.FormatClock(item.ReachedAt))
-	case session.GetSession().GetClosedAt() != nil && slices.ContainsFunc(session.GetItems(), wasReached):
-		return b.Say("page/not-reached")
 	}
 
+	// Not every meeting records which items it reached. Without that record, the item may have been discussed.
+	wasReached := func(other *apiv1.ItemView) bool { return other.ReachedAt != nil }
+	recordsProgress := slices.ContainsFunc(b.input.Session.GetItems(), wasReached)
+	if hasEnded := b.input.Session.GetSession().GetClosedAt() != nil; hasEnded && recordsProgress {
+		return b.Say("page/not-reached")
+	}
 	return b.Say("page/nothing-written")
 }
 
-// openQuestions lists questions without a result, and items without contributions and decisions.
+// openQuestions lists what a session left open: decisions without a result, and agenda items for which nothing was
+// recorded.
 func (b builder) openQuestions() (lines []doc.Line) {
 	for _, item := range b.input.Session.GetItems() {
 		isEmpty := len(item.Decisions) == 0 && len(item.Contributions) == 0 && item.EarlierContributions == 0
 		if isEmpty && item.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
-			lines = append(lines, doc.OwnWords(item.Title).Add(" – "+b.emptyItemText(item)))
+			lines = append(lines, verbatim(item.Title).Add(" – "+b.emptyItemText(item)))
 		}
 
 		for _, decision := range item.Decisions {
-			isRepeated := slices.ContainsFunc(item.Decisions, func(other *apiv1.DecisionView) bool {
-				return other.Repeats == decision.Id
+			wasAskedAgain := slices.ContainsFunc(item.Decisions, func(later *apiv1.DecisionView) bool {
+				return later.Repeats == decision.Id
 			})
-			if hasResult(decision) || isRepeated || decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK {
+			isStruckFromRecord := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK
+			if hasResult(decision) || wasAskedAgain || isStruckFromRecord {
 				continue
 			}
-
-			details := decisions.Builder{People: b.People, Decision: decision}
-			state := details.State()
-			if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-				state = b.Label(decision.Outcome) + "."
-				if reason := (decisions.Builder{People: b.People, Decision: decision}).OutcomeReason(); reason != "" {
-					state += " " + reason + "."
-				}
-			}
-
-			line := decisionSubject(decision).Add(" – " + state)
-			if tied := details.TiedOptions(); tied != nil {
-				line = line.Add(" ", tied...).Add(".")
-			}
-
-			lines = append(lines, line)
+			lines = append(lines, b.undecidedLine(decision))
 		}
 	}
 
 	return lines
 }
 
+// undecidedLine returns the line for a decision without a result: its subject, its state, and any tied options.
+func (b builder) undecidedLine(decision *apiv1.DecisionView) doc.Line {
+	details := decisions.Builder{People: b.People, Decision: decision}
+	state := details.State()
+	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED { // say why the vote gave no result
+		state = b.Label(decision.Outcome) + "."
+		if reason := details.OutcomeReason(); reason != "" {
+			state += " " + reason + "."
+		}
+	}
+
+	line := decisionSubject(decision).Add(" – " + state)
+	if tied := details.TiedOptions(); tied != nil {
+		line = line.Add(" ", tied...).Add(".")
+	}
+	return line
+}
+
 // nextSession returns the paragraph about the group's earliest announced session after this one.
 func (b builder) nextSession() doc.Block {
-	start := doc.SessionStart(b.input.Session.GetSession())
+	thisStart := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary
 	for _, session := range b.input.Initiative.GetSessions() {
-		isLater := session.StartsAt != nil && (start == nil || session.StartsAt.AsTime().After(start.AsTime()))
 		// Forgotten means that the planned time is long past, but nobody opened the session.
-		if !isLater || session.Forgotten || session.Phase != apiv1.SessionPhase_SESSION_PHASE_PREPARED {
+		isPlanned := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && !session.Forgotten
+		if !isPlanned || session.StartsAt == nil {
 			continue
 		}
-		if next == nil || session.StartsAt.AsTime().Before(next.StartsAt.AsTime()) {
+
+		start := session.StartsAt.AsTime()
+		isAfterThis := thisStart == nil || start.After(thisStart.AsTime())
+		isEarliestSoFar := next == nil || start.Before(next.StartsAt.AsTime())
+		if isAfterThis && isEarliestSoFar {
 			next = session
 		}
 	}
@@ -200,7 +211,7 @@ func (b builder) nextSession() doc.Block {
 	line := doc.Strong(b.Moment(next.StartsAt))
 	for _, text := range []string{next.Title, next.Place} {
 		if text != "" {
-			line = append(line, doc.Piece{Text: " – "}, doc.Piece{Text: text, Verbatim: true})
+			line = line.Add(" – ", verbatim(text)...)
 		}
 	}
 
