@@ -2,7 +2,6 @@ package lists
 
 import (
 	"context"
-
 	"strings"
 
 	"tavolo/pkg/domain/aggregate"
@@ -23,7 +22,7 @@ type decisionLister struct{ index *search.Index }
 func (r decisionLister) list(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDecisionsRequest,
 ) (*apiv1.ListGroupDecisionsResponse, error) {
-	selected, err := r.selection(ctx, ws, req)
+	selected, err := r.selectDecisions(ctx, ws, req)
 	if err != nil {
 		return nil, err
 	}
@@ -35,41 +34,51 @@ func (r decisionLister) list(
 
 	resp := &apiv1.ListGroupDecisionsResponse{Extent: page.extent}
 	for _, row := range page.rows {
-		entry := &apiv1.GroupDecision{At: present.Time(row.at)}
-		// evidence.Strict selects service users in the narrow sense, without relatives and employees.
-		err := tables.SQL("read role of users",
-			`SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`,
-			evidence.Strict, row.Decision.ClosedAt.UnixMilli(), row.rowID).Scan(ctx, ws.DB, &entry.UsersRole)
+		usersRole, err := serviceUsersRole(ctx, ws, row)
 		if err != nil {
 			return nil, err
 		}
-		resp.Decisions = append(resp.Decisions, entry)
+		resp.Decisions = append(resp.Decisions, &apiv1.GroupDecision{At: present.Time(row.at), UsersRole: usersRole})
 	}
 
 	now := ws.Now()
 	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
-			vote := row.Decision
-			listing := present.Listing{
-				Summary:  present.DecisionSummary(row.ID, vote),
-				Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
-			}
-			listing.Summary.Awaited = nil // the missing voters depend on attendance, which lists do not load
+			listing := encryptedListing(row)
+			listing.Summary.Awaited = nil // who has yet to vote depends on attendance, which lists do not load
 			resp.Decisions[i].Decision = listing.Decrypt(now, decrypt)
 		}
 	})
 }
 
-// selection returns the conditions for the requested state and search words. If no state is requested, it selects all
-// decisions except those that were struck from the record.
-//
-// The state "overdue" is not stored, because it depends on the current time. It is derived from the column until, which
-// holds a decision's deadline in Unix milliseconds, or 0 if there is no deadline.
-func (r decisionLister) selection(
+// serviceUsersRole returns the role that service users had in a decision, such as "decisive", or "" if none is stored.
+func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listedRow) (role string, err error) {
+	const serviceUsers = evidence.Strict // in the narrow sense, without relatives and employees
+	const query = `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
+	statement := tables.SQL("read role of service users", query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID)
+	err = statement.Scan(ctx, ws.DB, &role)
+	return role, err
+}
+
+// encryptedListing returns the list entry of a decision, with its texts still encrypted.
+func encryptedListing(row listedRow) present.Listing {
+	vote := row.Decision
+	return present.Listing{
+		Summary:  present.DecisionSummary(row.ID, vote),
+		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
+	}
+}
+
+// selectDecisions returns the SQL conditions for the requested state and search words. If no state is requested, it
+// selects all decisions except those that were struck from the record.
+func (r decisionLister) selectDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDecisionsRequest,
 ) (selection, error) {
 	selected := selection{initiative: req.Initiative, kind: aggregate.Decision}
-	switch now := ws.Now().UnixMilli(); decision.Status(req.State) {
+	// The state "overdue" is not stored, because it depends on the current time. It is derived from the column "until",
+	// which holds a decision's deadline in Unix milliseconds, or 0 if there is no deadline.
+	now := ws.Now().UnixMilli()
+	switch decision.Status(req.State) {
 	case "":
 		selected.where("state <> ?", string(decision.StatusStruck))
 	case decision.StatusOverdue:
@@ -115,9 +124,9 @@ func getDecisionOrigin(
 	if item != nil {
 		speakers := map[string]bool{}
 		for _, contribution := range item.Item.ContributionsIn(sessionID) {
-			speakers[group.Initiative.CanonicalID(contribution.By)] = true
+			speakers[group.Initiative.CanonicalID(contribution.By)] = true // merged participants count once
 		}
-		delete(speakers, "")
+		delete(speakers, "") // contributions without a speaker do not count
 
 		origin.ProposedBy, origin.ProposedAt = item.Item.ProposedBy, present.Time(item.Item.ProposedAt)
 		origin.Speakers = uint32(len(speakers))

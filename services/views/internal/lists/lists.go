@@ -40,7 +40,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 // getGroup returns a group's description and participants, and how often service users had each role in the last twelve
 // months.
 func getGroup(ctx context.Context, ws *store.Workspace, req *apiv1.GetGroupRequest) (*apiv1.GroupView, error) {
-	seq := ws.Sequence()
+	seq := ws.Sequence() // read first, so that the response includes at least this commit
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {
 		return nil, err
@@ -64,8 +64,8 @@ func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID str
 	var role string
 	var count uint32
 
-	// The index has the column role before closed_at. Listing all roles lets SQLite seek to the date range for each
-	// role instead of scanning earlier years.
+	// In the index, role comes before closed_at. The IN list of all roles lets SQLite seek to the date range for each
+	// role instead of scanning earlier years. evidence.Strict means service users in the narrow sense.
 	statement := tables.SQL("count recent roles", `SELECT role, count(*) FROM ledger INDEXED BY ledger_by_role
 		WHERE who = ? AND initiative = ? AND role IN ('decisive', 'consultative', 'none', 'other')
 			AND closed_at > ? AND closed_at <= ? GROUP BY role`,
@@ -78,7 +78,7 @@ func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID str
 }
 
 // getTitles returns the titles of the requested department, group, session, decision and documents, for a page's
-// breadcrumbs. An unknown id is not an error here and leaves its title empty, because the page's main query reports it.
+// breadcrumbs. An unknown id leaves its title empty. It is not an error here, because the page's main query reports it.
 func getTitles(ctx context.Context, ws *store.Workspace, req *apiv1.GetTitlesRequest) (*apiv1.GroupTitles, error) {
 	var aggregates []*aggregate.Aggregate
 	for _, key := range []aggregate.Key{

@@ -16,8 +16,8 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// lateStartGrace is how long a meeting that has not been opened still counts as the next meeting after its planned
-// start.
+// lateStartGrace allows for a late start: a meeting that is not open yet stays the next meeting for this long after its
+// planned start.
 const lateStartGrace = 12 * time.Hour
 
 // selectMeetings returns the conditions and the order for the requested kind of meeting list. By default it selects the
@@ -28,8 +28,11 @@ func selectMeetings(req *apiv1.ListGroupMeetingsRequest, now time.Time) selectio
 	case apiv1.MeetingSelection_MEETING_SELECTION_AHEAD:
 		selected.where("state IN (?, ?, ?)", tables.SessionOpen, tables.SessionPrepared, tables.SessionUndated)
 		// Open meetings come first, then planned meetings by date, then those without a date or whose date has passed.
-		selected.order = fmt.Sprintf("state <> '%s', state = '%s' OR at < %d, at, aggregate",
-			tables.SessionOpen, tables.SessionUndated, now.Add(-lateStartGrace).Truncate(time.Hour).UnixMilli())
+		// In SQL, false sorts before true.
+		passedBefore := now.Add(-lateStartGrace).Truncate(time.Hour).UnixMilli()
+		isNotOpen := fmt.Sprintf("state <> '%s'", tables.SessionOpen)
+		isUndatedOrPassed := fmt.Sprintf("state = '%s' OR at < %d", tables.SessionUndated, passedBefore)
+		selected.order = isNotOpen + ", " + isUndatedOrPassed + ", at, aggregate"
 	case apiv1.MeetingSelection_MEETING_SELECTION_HELD:
 		selected.where("state = ?", tables.SessionClosed)
 	case apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES:
@@ -61,7 +64,7 @@ func listMeetings(
 	for _, row := range page.rows {
 		entry := &apiv1.GroupMeeting{Items: uint32(len(row.Session.Items))}
 		if req.Selection == apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES {
-			entry.Files = row.files
+			entry.Files = row.fileCount
 		}
 
 		err := tables.SQL("count decisions of session",
@@ -76,7 +79,7 @@ func listMeetings(
 	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			hasContestedDecision := slices.ContainsFunc(contestedDecisions, func(vote *aggregate.Aggregate) bool {
-				return strings.HasPrefix(vote.ID, row.ID+":")
+				return strings.HasPrefix(vote.ID, row.ID+":") // a decision's id starts with its session's id
 			})
 			resp.Meetings[i].Session = meeting.SessionSummary(row.Aggregate, now, decrypt)
 			resp.Meetings[i].Session.Approval = present.Minutes(row.Session, hasContestedDecision)
@@ -89,7 +92,7 @@ func listItems(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupItemsRequest,
 ) (*apiv1.ListGroupItemsResponse, error) {
 	selected := selection{initiative: req.Initiative, kind: aggregate.Item}
-	if req.Item != "" {
+	if req.Item != "" { // the column "aggregate" holds a row id, so look that up by the item's id
 		selected.where("aggregate = (SELECT id FROM aggregate a WHERE a.kind = ? AND a.key = ?)",
 			string(aggregate.Item), req.Item)
 	}
@@ -146,13 +149,14 @@ func listDocuments(
 
 	resp := &apiv1.ListGroupDocumentsResponse{Extent: page.extent}
 	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Documents = nil
+		resp.Documents = nil // Build calls this function twice
 		for _, row := range page.rows {
 			entry := &apiv1.GroupDocument{Id: row.ID, State: row.state, At: present.Time(row.at)}
 			if req.Questionnaires {
 				entry.Title = decrypt(row.Questionnaire.Title)
 			} else {
-				entry.Title, entry.Version = decrypt(row.JointDocument.Title), uint32(len(row.JointDocument.Versions))
+				entry.Title = decrypt(row.JointDocument.Title)
+				entry.Version = uint32(len(row.JointDocument.Versions))
 			}
 			resp.Documents = append(resp.Documents, entry)
 		}

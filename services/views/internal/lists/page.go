@@ -19,7 +19,7 @@ const defaultPageSize, maxPageSize = 10, 200
 var italy = func() *time.Location {
 	location, err := time.LoadLocation("Europe/Rome")
 	if err != nil {
-		panic("lists: " + err.Error()) // the time zones are embedded
+		panic("lists: load time zone Europe/Rome: " + err.Error()) // cannot happen, because the time zones are embedded
 	}
 	return location
 }()
@@ -30,19 +30,23 @@ func yearInItaly(t time.Time) uint32 { return uint32(t.In(italy).Year()) }
 // page number beyond the end selects the last page.
 func pageBounds(page *apiv1.ListPage, total int) (extent *apiv1.ListExtent, offset, size int) {
 	size = int(min(cmp.Or(page.GetSize(), defaultPageSize), maxPageSize))
-	pages := uint32(max(1, (total+size-1)/size))
-	number := min(max(1, page.GetNumber()), pages)
+	pageCount := uint32(max(1, (total+size-1)/size))
+	pageNumber := min(max(1, page.GetNumber()), pageCount)
+	offset = int(pageNumber-1) * size
 
-	return &apiv1.ListExtent{Number: number, Pages: pages, Total: uint32(total)}, int(number-1) * size, size
+	return &apiv1.ListExtent{Number: pageNumber, Pages: pageCount, Total: uint32(total)}, offset, size
 }
 
 // paginate returns the requested page of an in-memory list, after filtering it by the requested year. date returns the
 // date of an entry. paginate may overwrite the elements of entries.
 func paginate[Entry any](entries []Entry, page *apiv1.ListPage, date func(Entry) time.Time) ([]Entry, *apiv1.ListExtent) {
-	var firstYear, lastYear uint32
+	var firstYear, lastYear uint32 // of the whole list, before filtering
 	entries = slices.DeleteFunc(entries, func(entry Entry) bool {
 		year := yearInItaly(date(entry))
-		firstYear, lastYear = min(cmp.Or(firstYear, year), year), max(lastYear, year)
+		if firstYear == 0 || year < firstYear {
+			firstYear = year
+		}
+		lastYear = max(lastYear, year)
 		return page.GetYear() != 0 && year != page.GetYear()
 	})
 
@@ -75,10 +79,9 @@ type listedRow struct {
 	*aggregate.Aggregate
 	rowID int64
 	// at is the date by which the entry is sorted and assigned to a year.
-	at    time.Time
-	state string
-	// files is the number of documents that are attached to a session.
-	files uint32
+	at        time.Time
+	state     string
+	fileCount uint32 // the number of documents that are attached to a session
 }
 
 // listPage is a page of rows, with the group that they belong to.
@@ -103,46 +106,49 @@ func (s selection) read(ctx context.Context, ws *store.Workspace, page *apiv1.Li
 	listArgs := []any{s.initiative, string(s.kind)}
 
 	var total int
-	var oldest, newest int64
-	err = tables.SQL("measure list", `SELECT (SELECT coalesce(min(at), 0)`+from+`), (SELECT coalesce(max(at), 0)`+from+`),
-		(SELECT count(*)`+from+s.condition+`)`, slices.Concat(listArgs, listArgs, listArgs, s.args)...).
-		Scan(ctx, ws.DB, &oldest, &newest, &total)
-	if err != nil {
+	var oldest, newest int64 // Unix milliseconds; 0 for an empty list
+	extentQuery := `SELECT (SELECT coalesce(min(at), 0)` + from + `), (SELECT coalesce(max(at), 0)` + from + `),
+		(SELECT count(*)` + from + s.condition + `)`
+	extentArgs := slices.Concat(listArgs, listArgs, listArgs, s.args) // listArgs once for each subquery
+	statement := tables.SQL("read size and date range of list", extentQuery, extentArgs...)
+	if err := statement.Scan(ctx, ws.DB, &oldest, &newest, &total); err != nil {
 		return result, err
 	}
 
 	extent, offset, size := pageBounds(page, total)
-	if result.extent = extent; newest != 0 {
+	result.extent = extent
+	if newest != 0 {
 		extent.FirstYear, extent.LastYear = yearInItaly(time.UnixMilli(oldest)), yearInItaly(time.UnixMilli(newest))
 	}
 
-	statement := tables.SQL("read page of list", `SELECT aggregate, key, at, state, files`+from+s.condition+
-		` ORDER BY `+cmp.Or(s.order, "at DESC, aggregate DESC")+` LIMIT ? OFFSET ?`,
-		slices.Concat(listArgs, s.args, []any{size, offset})...)
-	result.rows, err = loadRows(ctx, ws, s.kind, statement)
+	order := cmp.Or(s.order, "at DESC, aggregate DESC")
+	pageQuery := `SELECT aggregate, key, at, state, files` + from + s.condition + ` ORDER BY ` + order + ` LIMIT ? OFFSET ?`
+	pageArgs := slices.Concat(listArgs, s.args, []any{size, offset})
+	result.rows, err = loadRows(ctx, ws, s.kind, tables.SQL("read page of list", pageQuery, pageArgs...))
 
 	return result, err
 }
 
 // loadRows runs a query on the table "listed" and loads the aggregate of each resulting row.
 func loadRows(ctx context.Context, ws *store.Workspace, kind aggregate.Kind, query tables.Statement) ([]listedRow, error) {
-	var r struct {
+	var buf struct { // Select scans each row into buf and then copies it
 		listedRow
-		key       string
-		unixMilli int64
+		aggregateID string
+		unixMilli   int64
 	}
-	found, err := tables.Select(ctx, ws.DB, query, &r, &r.rowID, &r.key, &r.unixMilli, &r.state, &r.files)
+	scanned, err := tables.Select(ctx, ws.DB, query, &buf,
+		&buf.rowID, &buf.aggregateID, &buf.unixMilli, &buf.state, &buf.fileCount)
 	if err != nil {
 		return nil, err
 	}
 
-	rows := make([]listedRow, len(found))
-	for i, r := range found {
-		r.at = time.UnixMilli(r.unixMilli)
-		if r.Aggregate, err = ws.Get(ctx, kind, r.key); err != nil {
+	rows := make([]listedRow, len(scanned))
+	for i, row := range scanned {
+		row.at = time.UnixMilli(row.unixMilli)
+		if row.Aggregate, err = ws.Get(ctx, kind, row.aggregateID); err != nil {
 			return nil, err
 		}
-		rows[i] = r.listedRow
+		rows[i] = row.listedRow
 	}
 
 	return rows, nil

@@ -18,24 +18,24 @@ import (
 )
 
 // listPublic returns one page of the closed decisions of a department's public groups. Each entry has only the data
-// that may be published: the decision's id, summary and options, and the role of service users as publicRole returns
-// it.
+// that may be published: the decision's id, summary and options, and the role that service users had.
 func (r decisionLister) listPublic(
 	ctx context.Context, ws *store.Workspace, req *apiv1.PublicDecisionsRequest,
 ) (*apiv1.ListGroupDecisionsResponse, error) {
-	from, args, err := r.publicRows(ctx, ws, req)
+	fromAndWhere, args, err := r.publicClauses(ctx, ws, req)
 	if err != nil {
 		return nil, err
 	}
 
 	var total int
-	if err := tables.SQL("count public decisions", `SELECT count(*)`+from, args...).Scan(ctx, ws.DB, &total); err != nil {
+	countStatement := tables.SQL("count public decisions", `SELECT count(*)`+fromAndWhere, args...)
+	if err := countStatement.Scan(ctx, ws.DB, &total); err != nil {
 		return nil, err
 	}
 
 	extent, offset, size := pageBounds(req.Page, total)
 	statement := tables.SQL("read page of public decisions", `SELECT aggregate, key, at, state, files FROM listed
-		WHERE aggregate IN (SELECT aggregate`+from+` ORDER BY at DESC, aggregate DESC LIMIT ? OFFSET ?)
+		WHERE aggregate IN (SELECT aggregate`+fromAndWhere+` ORDER BY at DESC, aggregate DESC LIMIT ? OFFSET ?)
 		ORDER BY at DESC, aggregate DESC`, append(args, size, offset)...)
 	rows, err := loadRows(ctx, ws, aggregate.Decision, statement)
 	if err != nil {
@@ -59,9 +59,8 @@ func (r decisionLister) listPublic(
 	})
 }
 
-// publicRows returns the FROM and WHERE clauses, with their arguments, that select the requested public decisions from
-// the table "listed".
-func (r decisionLister) publicRows(
+// publicClauses returns the FROM and WHERE clauses that select the requested public decisions, and their arguments.
+func (r decisionLister) publicClauses(
 	ctx context.Context, ws *store.Workspace, req *apiv1.PublicDecisionsRequest,
 ) (clauses string, args []any, err error) {
 	groups, err := ws.ListAll(ctx, aggregate.Initiative)
@@ -87,7 +86,7 @@ func (r decisionLister) publicRows(
 		}
 	}
 
-	selected, err := r.selection(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: req.State})
+	selected, err := r.selectDecisions(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: req.State})
 	if err != nil {
 		return "", nil, err
 	}
@@ -117,33 +116,27 @@ func (s *selection) whereIn(column string, values any) error {
 
 // publicRole returns the role that service users had in a decision. If only one service user was involved, it returns
 // "", because the role would then disclose information about that individual.
-func publicRole(ctx context.Context, ws *store.Workspace, row listedRow) (code string, err error) {
+func publicRole(ctx context.Context, ws *store.Workspace, row listedRow) (string, error) {
 	_, sessionID, _ := decision.Split(row.ID)
 	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
 	if err != nil {
 		return "", err
 	}
 
-	for _, party := range role.NewCase(row.Decision, nil, meeting.Session, ws.Now()).Parties() {
-		if party.Who == evidence.Strict && len(party.Members) == 1 {
+	// A party is a person or a group of people whose role in the decision is assessed.
+	parties := role.NewCase(row.Decision, nil, meeting.Session, ws.Now()).Parties()
+	for _, party := range parties {
+		if isServiceUsers := party.Who == evidence.Strict; isServiceUsers && len(party.Members) == 1 {
 			return "", nil
 		}
 	}
 
-	const query = `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
-	err = tables.SQL("read public role", query, evidence.Strict, row.Decision.ClosedAt.UnixMilli(), row.rowID).
-		Scan(ctx, ws.DB, &code)
-	return code, err
+	return serviceUsersRole(ctx, ws, row)
 }
 
 // publicSummary returns a decision's summary with only the fields that may be published.
 func publicSummary(row listedRow, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {
-	vote := row.Decision
-	full := present.Listing{
-		Summary:  present.DecisionSummary(row.ID, vote),
-		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
-	}.Decrypt(now, decrypt)
-
+	full := encryptedListing(row).Decrypt(now, decrypt)
 	return &apiv1.DecisionSummary{
 		Id: full.Id, Phase: full.Phase, Outcome: full.Outcome, Summary: full.Summary, Options: full.Options,
 		Winners: full.Winners, WinnerTitles: full.WinnerTitles, Tied: full.Tied, TiedTitles: full.TiedTitles,

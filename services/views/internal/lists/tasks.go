@@ -17,8 +17,8 @@ import (
 // Tasks and reports of unlogged decisions are stored in the initiative's aggregate and have no rows in the table
 // "listed". Their lists are therefore paginated in memory.
 
-// listTasks returns one page of a group's open tasks, the earliest deadline first, or of its ended tasks, the most
-// recently ended first. If the request has a task number, listTasks returns only that task.
+// listTasks returns one page of a group's open tasks, the earliest deadline first. If req.Ended is set, it returns the
+// ended tasks instead, the latest first. If req.Task is set, it returns only the task with that number.
 func listTasks(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupTasksRequest,
 ) (*apiv1.ListGroupTasksResponse, error) {
@@ -29,13 +29,14 @@ func listTasks(
 
 	var tasks []initiative.Task
 	for _, task := range group.Initiative.Tasks {
-		hasRequestedState := task.Open() != req.Ended
-		if req.Task == task.Number || (req.Task == 0 && hasRequestedState) {
+		hasEnded := !task.Open()
+		matchesFilter := req.Task == 0 && hasEnded == req.Ended
+		if req.Task == task.Number || matchesFilter {
 			tasks = append(tasks, task)
 		}
 	}
 
-	const noDeadline = "9999" // sorts after every day
+	const noDeadline = "9999" // sorts after every date in the form yyyy-mm-dd
 	slices.SortStableFunc(tasks, func(a, b initiative.Task) int {
 		if req.Ended {
 			return b.EndedAt.Compare(a.EndedAt)
@@ -56,8 +57,7 @@ func listTasks(
 	})
 }
 
-// listUnlogged returns one page of the members' reports about decisions that were taken outside Tavolo, the latest
-// first.
+// listUnlogged returns one page of the members' reports about decisions taken outside Tavolo, the latest first.
 func listUnlogged(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListUnloggedDecisionsRequest,
 ) (*apiv1.ListUnloggedDecisionsResponse, error) {
@@ -73,7 +73,7 @@ func listUnlogged(
 	reports, resp.Extent = paginate(reports, req.Page, func(report initiative.Unlogged) time.Time { return report.At })
 
 	return resp, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Reports = nil
+		resp.Reports = nil // Build calls this function twice
 		for _, report := range reports {
 			resp.Reports = append(resp.Reports, &apiv1.UnloggedView{
 				By: report.By, Text: decrypt(report.Text), TakenOn: report.TakenOn, At: present.Time(report.At),
