@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"time"
 
 	"tavolo/pkg/decider"
 	"tavolo/pkg/domain/aggregate"
@@ -17,7 +16,7 @@ import (
 
 // addDecisions adds the entries about open, cancelled and closed votes, and about disputes over their minutes.
 func (p *groupPage) addDecisions(ctx context.Context) error {
-	last := p.lastMeeting()
+	lastMeeting := p.lastMeeting()
 	for _, agg := range p.recentByKind[aggregate.Decision] {
 		switch vote := agg.Decision; vote.Phase {
 		case decision.Open:
@@ -25,11 +24,13 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 				return err
 			}
 		case decision.Cancelled:
-			if p.participant != "" && p.isWithin(tables.CancelledFor, vote.CancelledAt) {
+			isRecent := p.isWithin(tables.CancelledFor, vote.CancelledAt)
+			if p.participant != "" && isRecent {
 				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, wording(vote), vote.CancelledAt)
 			}
 		case decision.Closed:
-			p.addClosedDecision(agg, last != nil && strings.HasPrefix(agg.ID, last.ID+":"))
+			isFromLastMeeting := lastMeeting != nil && strings.HasPrefix(agg.ID, lastMeeting.ID+":")
+			p.addClosedDecision(agg, isFromLastMeeting)
 		}
 
 		p.addDisputes(agg)
@@ -38,26 +39,25 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 	return nil
 }
 
-// wording returns the text by which a decision is listed: the amendment that replaced its question, or else the
-// question.
+// wording returns the title of a decision in lists: its amended text if it was amended, and otherwise its question.
 func wording(vote *decision.State) decider.Words {
-	if amendment := vote.Summary().Amendment; amendment.Sealed != nil {
+	if amendment := vote.Summary().Amendment; amendment.Sealed != nil { // Sealed is the encrypted text
 		return amendment
 	}
 	return vote.Question
 }
 
-// addOpenVote adds a to-do entry if the person has yet to vote. If the meeting ended while the vote was open (Stopped),
-// its facilitator gets an entry to count the ballots instead.
+// addOpenVote adds a to-do entry if the person has yet to vote. If the meeting ended while the vote was open, a
+// facilitator gets an entry to count the ballots instead.
 func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
-	agg, _, err := p.ws.GetDecision(ctx, id) // with the people who have arrived since its last commit
+	agg, _, err := p.ws.GetDecision(ctx, id) // its electorate includes people who arrived after the vote's last event
 	if err != nil {
 		return err
 	}
 
 	switch vote := agg.Decision; {
-	case vote.Stopped && p.facilitates:
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, wording(vote), time.Time{})
+	case vote.Stopped && p.facilitates: // the end of the meeting stopped the vote
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, wording(vote), noDeadline)
 	case p.owesBallot(ctx, agg):
 		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE, id, wording(vote), vote.ClosesAt)
 	}
@@ -70,18 +70,21 @@ func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
 // vote twice.
 func (p *groupPage) owesBallot(ctx context.Context, agg *aggregate.Aggregate) bool {
 	vote := agg.Decision
-	// In a blind vote, a person who was issued a ballot paper (an anonymous token) counts as having voted.
-	if p.participant == "" || !vote.MayVote(p.participant, p.now) || vote.HasPaper(p.participant) {
+	if p.participant == "" || !vote.MayVote(p.participant, p.now) {
+		return false
+	}
+	if vote.HasPaper(p.participant) { // the person was issued an anonymous voting token, which counts as having voted
 		return false
 	}
 
-	if vote.Box != nil { // a secret vote: the receipt is empty if the person has not voted
-		turnout := p.ws.Turnout(ctx, agg.ID, p.participant)
-		return turnout != nil && strings.Join(turnout.Receipts, "") == ""
+	if isSecret := vote.Box != nil; isSecret {
+		turnout := p.ws.Turnout(ctx, agg.ID, p.participant) // nil if the ballots service does not respond
+		hasReceipt := strings.Join(turnout.GetReceipts(), "") != ""
+		return turnout != nil && !hasReceipt
 	}
 
-	ballot, cast := vote.Ballots[p.participant]
-	return !cast || ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY
+	ballot, hasBallot := vote.Ballots[p.participant]
+	return !hasBallot || ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_PROXY
 }
 
 // addClosedDecision adds the home page entries for a closed decision. It adds a to-do entry if the person must confirm
@@ -89,32 +92,38 @@ func (p *groupPage) owesBallot(ctx context.Context, agg *aggregate.Aggregate) bo
 // still awaits a follow-up.
 func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeeting bool) {
 	vote, summary := agg.Decision, agg.Decision.Summary()
-	// A recently corrected ballot gets a separate news entry.
-	if n := len(vote.CorrectedBallots); n > 0 && p.isWithin(tables.CorrectedFor, vote.CorrectedBallots[n-1].At) {
-		p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, wording(vote), vote.CorrectedBallots[n-1].At)
+	if corrections := vote.CorrectedBallots; len(corrections) > 0 {
+		correctedAt := corrections[len(corrections)-1].At
+		if p.isWithin(tables.CorrectedFor, correctedAt) { // a recently corrected ballot gets a separate news entry
+			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, wording(vote), correctedAt)
+		}
 	}
 
 	implementer, _ := vote.Implementation()
 	awaitsFollowUp := p.now.Before(tables.FollowedUpUntil(vote))
-	awaitsManagement := awaitsFollowUp && summary.WaitsFor == decision.NextStepConfirmation
+	awaitsConfirmation := awaitsFollowUp && summary.WaitsFor == decision.NextStepConfirmation // by the management
+	awaitsImplementation := awaitsFollowUp && summary.WaitsFor == decision.NextStepImplementation
 	changedAt := tables.LastChange(vote)
 	hasRecentFollowUp := changedAt.After(vote.ClosedAt) && p.isWithin(tables.ActFor, changedAt)
 	switch {
-	case awaitsManagement && p.isMe(confirmerOf(vote)):
+	case awaitsConfirmation && p.isMe(confirmerOf(vote)):
 		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, wording(vote), summary.Until)
-	case awaitsManagement && p.facilitates && p.lacksRecipient(vote.Confirmation()):
+	case awaitsConfirmation && p.facilitates && p.lacksRecipient(vote.Confirmation()):
 		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, wording(vote), summary.Until)
-	case awaitsFollowUp && summary.WaitsFor == decision.NextStepImplementation && p.isMe(implementer):
+	case awaitsImplementation && p.isMe(implementer):
 		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, wording(vote), summary.Until)
 	case awaitsFollowUp || hasRecentFollowUp || isFromLastMeeting:
 		p.addDecidedNews(agg)
 	}
 }
 
-// lacksRecipient reports whether nobody can answer a request to confirm a decision. That is the case if the request has
-// no secret link, and no current member is named as its confirmer.
+// lacksRecipient reports whether nobody can answer a request to confirm a decision. Answering needs either a secret
+// link, or a current member who is named as the confirmer.
 func (p *groupPage) lacksRecipient(request *decision.Confirmation) bool {
-	return len(request.LinkHash) == 0 && (request.Confirmer == "" || p.group.Initiative.IsFormer(request.Confirmer))
+	if hasLink := len(request.LinkHash) > 0; hasLink {
+		return false
+	}
+	return request.Confirmer == "" || p.group.Initiative.IsFormer(request.Confirmer)
 }
 
 // confirmerOf returns the participant who is asked to confirm a decision for the management, or "" if there is none.
@@ -128,36 +137,41 @@ func confirmerOf(vote *decision.State) string {
 // addDecidedNews adds a news entry with the outcome of a closed decision.
 func (p *groupPage) addDecidedNews(agg *aggregate.Aggregate) {
 	vote := agg.Decision
-	summary := &apiv1.DecisionSummary{
+	result := &apiv1.DecisionSummary{
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
 	}
 	p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) {
-		summary.Summary = present.Summary(vote, p.now, decrypt)
-		summary.WinnerTitles, summary.TiedTitles = present.SealedTitles(vote).Decrypt(len(summary.Winners), decrypt)
+		result.Summary = present.Summary(vote, p.now, decrypt)
+		encryptedTitles := present.SealedTitles(vote) // of the winning options, followed by the tied options
+		result.WinnerTitles, result.TiedTitles = encryptedTitles.Decrypt(len(result.Winners), decrypt)
 	})
 
-	p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg.ID, wording(vote), tables.LastChange(vote)).Decision = summary
+	entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg.ID, wording(vote), tables.LastChange(vote))
+	entry.Decision = result
 }
 
 // addDisputes adds to-do entries for disputes about the minutes of a decision. Participants get an entry if a dispute
 // awaits their answer. Facilitators get an entry for an open dispute or inquiry.
 func (p *groupPage) addDisputes(agg *aggregate.Aggregate) {
 	vote := agg.Decision
-	if p.facilitates && vote.InquiryOpen() {
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, wording(vote), time.Time{})
+	if p.facilitates && vote.InquiryOpen() { // an evaluator's question about the decision is unanswered
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, wording(vote), noDeadline)
 	}
 	if !vote.Disputed {
 		return
 	}
 
-	// A dispute has a lapse time while its author is asked to answer a proposed settlement.
+	// When a settlement is proposed, the dispute's author has until LapsesAt to answer. Otherwise LapsesAt is zero.
 	awaitsMyAnswer := func(d decision.Dispute) bool { return p.isMe(d.By) && !d.LapsesAt().IsZero() }
-	switch i := slices.IndexFunc(vote.Disputes, awaitsMyAnswer); {
-	case slices.ContainsFunc(present.DecisionSummary(agg.ID, vote).ClaimAsks, p.isMe): // asked as a witness
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, wording(vote), time.Time{})
-	case i >= 0:
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, wording(vote), vote.Disputes[i].LapsesAt())
+	myDisputeIndex := slices.IndexFunc(vote.Disputes, awaitsMyAnswer)
+	witnesses := present.DecisionSummary(agg.ID, vote).ClaimAsks // asked whether another voter's ballot was misrecorded
+	switch {
+	case slices.ContainsFunc(witnesses, p.isMe):
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, wording(vote), noDeadline)
+	case myDisputeIndex >= 0:
+		deadline := vote.Disputes[myDisputeIndex].LapsesAt()
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, wording(vote), deadline)
 	case p.facilitates:
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, wording(vote), time.Time{})
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, wording(vote), noDeadline)
 	}
 }

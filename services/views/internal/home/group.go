@@ -12,6 +12,9 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
+// noDeadline is the deadline of a to-do entry that has none.
+var noDeadline time.Time
+
 // groupPage collects the entries that one group contributes to a person's home page.
 type groupPage struct {
 	membership
@@ -27,7 +30,8 @@ type groupPage struct {
 
 // addGroup adds the to-do items, news and meetings of one group to a person's home page.
 func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) error {
-	changed, err := lastChange(ctx, member.ws, member.initiative) // read first, so that the page includes that commit
+	// Read the sequence of the last change first, so that the page is at least as new as that sequence.
+	lastChangeSeq, err := lastChange(ctx, member.ws, member.initiative)
 	if err != nil {
 		return err
 	}
@@ -37,7 +41,7 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 		return err
 	}
 
-	if p.group.Initiative.IsFormer(p.participant) { // a former member, who still has a right in the whole department
+	if p.group.Initiative.IsFormer(p.participant) { // the person left the group, but has department-wide access
 		p.participant = ""
 	}
 
@@ -55,27 +59,29 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 	}
 
 	err = member.ws.Decrypter().ForScreen(p.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		for _, addText := range p.textSetters {
-			addText(decrypt)
+		for _, setText := range p.textSetters {
+			setText(decrypt)
 		}
 	})
 
-	view.Waiting, view.News = append(view.Waiting, p.todos...), append(view.News, p.news...)
+	view.Waiting = append(view.Waiting, p.todos...)
+	view.News = append(view.News, p.news...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 	view.Groups = append(view.Groups, &apiv1.HomeGroup{
 		Workspace: member.ws.ID, Initiative: member.initiative,
-		People: uint32(len(p.group.Initiative.Voters())), Changed: changed,
+		People: uint32(len(p.group.Initiative.Voters())), Changed: lastChangeSeq,
 	})
 
 	return err
 }
 
-// load loads the group, and those of its aggregates that a home page may still show according to the table "home".
+// load loads the group and its recent aggregates. The table "home" says until when a home page may show each aggregate.
 func (p *groupPage) load(ctx context.Context) (err error) {
 	if p.group, err = p.ws.Get(ctx, aggregate.Initiative, p.initiative); err != nil {
 		return err
 	}
 
+	// The unary + keeps SQLite from choosing an index for the ORDER BY.
 	var key aggregate.Key
 	statement := tables.SQL("list current aggregates", `SELECT kind, key
 		FROM home JOIN aggregate ON aggregate.id = home.aggregate
@@ -97,8 +103,8 @@ func (p *groupPage) load(ctx context.Context) (err error) {
 	return nil
 }
 
-// isMe reports whether a pseudonym belongs to the person whose page this is. That includes pseudonyms that were merged
-// into theirs.
+// isMe reports whether a participant id belongs to the person whose home page this is. That includes ids that were
+// merged into theirs.
 func (p *groupPage) isMe(participant string) bool {
 	return p.participant != "" && participant != "" && p.group.Initiative.CanonicalID(participant) == p.participant
 }
@@ -122,21 +128,19 @@ func (p *groupPage) addTodo(
 	return entry
 }
 
-// addTodoUntil is like addTodo, for a deadline that is stored as text: a day, an instant or an empty string (see
-// decision.DueEnd).
+// addTodoUntil adds a to-do entry and returns it. due is the deadline as text: a date, a timestamp, or "" for none.
 func (p *groupPage) addTodoUntil(
 	kind apiv1.HomeEntryKind, id string, title decider.Words, due string,
 ) *apiv1.HomeEntry {
-	end, _ := decision.DueEnd(due) // zero without a deadline
-	entry := p.addTodo(kind, id, title, end)
-	if day, err := time.Parse(time.DateOnly, due); err == nil {
+	deadline, _ := decision.DueEnd(due) // the end of the day for a date; zero if due is ""
+	entry := p.addTodo(kind, id, title, deadline)
+	if day, err := time.Parse(time.DateOnly, due); err == nil { // show a date without a time of day
 		entry.At, entry.WholeDay = present.Time(day), true
 	}
 
 	return entry
 }
 
-// addNews adds a news entry and returns it.
 func (p *groupPage) addNews(kind apiv1.HomeEntryKind, id string, title decider.Words, at time.Time) *apiv1.HomeEntry {
 	entry := p.newEntry(kind, id, title, at)
 	p.news = append(p.news, entry)

@@ -18,10 +18,10 @@ import (
 )
 
 const (
-	// maxSupervised limits the groups that a home page shows to an administrator who is not their member. Above the
-	// limit, the home page shows none of those groups.
-	maxSupervised = 12
-	// maxNews is the number of news entries beyond which decisions are dropped.
+	// maxSupervisedGroups limits the groups that an administrator sees on the home page without being a member. If
+	// there are more such groups, the page shows none of them.
+	maxSupervisedGroups = 12
+	// maxNews limits the news on a home page. After this many entries, further news about decisions is dropped.
 	maxNews = 10
 )
 
@@ -37,14 +37,14 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 // whether to reload.
 func getChange(ctx context.Context, ws *store.Workspace, req *apiv1.GetHomeChangeRequest) (*apiv1.HomeChange, error) {
 	seq := ws.Sequence()
-	changed, err := lastChange(ctx, ws, req.Initiative)
-	return &apiv1.HomeChange{Changed: changed, Sequence: seq}, err
+	lastChangeSeq, err := lastChange(ctx, ws, req.Initiative)
+	return &apiv1.HomeChange{Changed: lastChangeSeq, Sequence: seq}, err
 }
 
 // lastChange returns the sequence of the last commit that affected the home pages of an initiative's members, or 0.
 func lastChange(ctx context.Context, ws *store.Workspace, initiativeID string) (seq uint64, err error) {
 	const query = `SELECT coalesce((SELECT seq FROM home_change WHERE initiative = ?), 0)`
-	err = tables.SQL("read change of home", query, initiativeID).Scan(ctx, ws.DB, &seq)
+	err = tables.SQL("read last change to the group's home pages", query, initiativeID).Scan(ctx, ws.DB, &seq)
 	return seq, err
 }
 
@@ -78,10 +78,9 @@ func dueTime(entry *apiv1.HomeEntry) time.Time {
 		return time.Time{}
 	case entry.At == nil:
 		return time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
-	case entry.WholeDay:
+	case entry.WholeDay: // due at the end of that day
 		return entry.At.AsTime().AddDate(0, 0, 1)
 	}
-
 	return entry.At.AsTime()
 }
 
@@ -93,12 +92,10 @@ func limitNews(latestFirst []*apiv1.HomeEntry) (news []*apiv1.HomeEntry) {
 			news = append(news, entry)
 		}
 	}
-
 	return news
 }
 
-// nextMeetings returns the meetings in progress if there are any. Otherwise it returns all meetings, sorted by their
-// start.
+// nextMeetings returns the meetings in progress if there are any. Otherwise it returns all meetings, earliest first.
 func nextMeetings(meetings []*apiv1.HomeMeeting) []*apiv1.HomeMeeting {
 	isNotRunning := func(m *apiv1.HomeMeeting) bool { return m.Session.Phase != apiv1.SessionPhase_SESSION_PHASE_OPEN }
 	if running := slices.DeleteFunc(slices.Clone(meetings), isNotRunning); len(running) > 0 {
@@ -113,8 +110,8 @@ func nextMeetings(meetings []*apiv1.HomeMeeting) []*apiv1.HomeMeeting {
 
 // compareStarts compares the planned starts of two meetings. A meeting without a date sorts last.
 func compareStarts(a, b time.Time) int {
-	if a.Unix() <= 0 || b.Unix() <= 0 {
-		return cmp.Compare(b.Unix(), a.Unix())
+	if a.Unix() <= 0 || b.Unix() <= 0 { // a missing date is the zero time or the Unix epoch
+		return cmp.Compare(b.Unix(), a.Unix()) // reversed, so that the missing date sorts last
 	}
 	return a.Compare(b)
 }
@@ -123,14 +120,15 @@ func compareStarts(a, b time.Time) int {
 type membership struct {
 	ws          *store.Workspace
 	initiative  string
-	participant string // the person's pseudonym; empty if they do not take part
+	participant string // the person's participant id; "" if they do not take part in the group
 	facilitates bool
 }
 
 // groupsOnHome returns the groups that a person's home page shows: first the groups that they have joined, and then the
 // groups that they supervise.
 func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeRequest) ([]membership, error) {
-	workspaces, err := reader.Workspaces(ctx, "", store.Freshness{})
+	const allWorkspaces, wholeDepartment = "", ""
+	workspaces, err := reader.Workspaces(ctx, allWorkspaces, store.Freshness{})
 	if err != nil {
 		return nil, err
 	}
@@ -144,25 +142,22 @@ func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeR
 			}
 		}
 
-		// Administrators of the server and facilitators of the whole department (initiative "") supervise all its
-		// groups. Evaluators do not.
-		supervises := req.Administers || memberships[""].GetGrant() >= apiv1.Grant_GRANT_FACILITATE
+		// Server administrators and department-wide facilitators supervise all groups. Evaluators do not.
+		supervises := req.Administers || memberships[wholeDepartment].GetGrant() >= apiv1.Grant_GRANT_FACILITATE
 		if !supervises && len(memberships) == 0 {
 			continue
 		}
 
-		var id string
-		statement := tables.SQL("list initiatives", `SELECT key FROM aggregate WHERE kind = ?`, string(aggregate.Initiative))
-		ids, err := tables.Select(ctx, ws.DB, statement, &id, &id)
+		groupIDs, err := listGroupIDs(ctx, ws)
 		if err != nil {
 			return nil, err
 		}
 
-		for _, id := range ids {
-			granted := memberships[id]
+		for _, groupID := range groupIDs {
+			granted := memberships[groupID]
 			facilitates := supervises || granted.GetGrant() >= apiv1.Grant_GRANT_FACILITATE
-			entry := membership{ws: ws, initiative: id, facilitates: facilitates}
-			if entry.facilitates || granted.GetGrant() >= apiv1.Grant_GRANT_TAKE_PART {
+			entry := membership{ws: ws, initiative: groupID, facilitates: facilitates}
+			if facilitates || granted.GetGrant() >= apiv1.Grant_GRANT_TAKE_PART {
 				entry.participant = granted.GetParticipant()
 			}
 
@@ -175,8 +170,15 @@ func groupsOnHome(ctx context.Context, reader *store.Reader, req *apiv1.GetHomeR
 	}
 
 	// Too many supervised groups would bury the person's own entries.
-	if len(supervised) > maxSupervised {
+	if len(supervised) > maxSupervisedGroups {
 		return joined, nil
 	}
 	return append(joined, supervised...), nil
+}
+
+// listGroupIDs returns the ids of all groups (initiatives) in a workspace.
+func listGroupIDs(ctx context.Context, ws *store.Workspace) ([]string, error) {
+	statement := tables.SQL("list initiatives", `SELECT key FROM aggregate WHERE kind = ?`, string(aggregate.Initiative))
+	var id string
+	return tables.Select(ctx, ws.DB, statement, &id, &id) // id is both the row buffer and its only column
 }

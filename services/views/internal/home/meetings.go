@@ -18,15 +18,16 @@ func (p *groupPage) addMeetings() {
 		return compareStarts(a.Session.StartsAt, b.Session.StartsAt)
 	})
 
-	var next *session.State
+	var next *session.State // the earliest planned meeting
 	for _, agg := range byStart {
 		switch meeting := agg.Session; {
 		case meeting.Forgotten(p.now): // long past its planned end, but never opened or never closed
 			if p.facilitates {
-				p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_FORGOTTEN_MEETING, agg.ID, meeting.Title, time.Time{})
+				p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_FORGOTTEN_MEETING, agg.ID, meeting.Title, noDeadline)
 			}
-		// A cancelled meeting is shown only if it would have come before the next planned one.
-		case meeting.Phase == session.Open, meeting.Phase == session.CalledOff && next == nil:
+		case meeting.Phase == session.Open:
+			p.addMeeting(agg)
+		case meeting.Phase == session.CalledOff && next == nil: // it would have come before the next planned meeting
 			p.addMeeting(agg)
 		case meeting.Phase == session.Prepared:
 			p.addDatePoll(agg)
@@ -46,7 +47,6 @@ func (p *groupPage) addMeetings() {
 	}
 }
 
-// addMeeting adds a meeting to the page's list of meetings.
 func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
 	meeting := agg.Session
 	summary := &apiv1.SessionSummary{
@@ -73,8 +73,9 @@ func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 	}
 
 	poll := meeting.Dates
-	firstFutureDay := slices.IndexFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.After(p.now) })
+	// A signed-in member's answer has their participant id as its id (the field Answer).
 	isOwn := func(answer session.DatesAnswer) bool { return p.isMe(answer.Answer) }
+	firstFutureDay := slices.IndexFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.After(p.now) })
 	if firstFutureDay < 0 || slices.ContainsFunc(poll.Answers, isOwn) {
 		return
 	}
@@ -89,22 +90,25 @@ func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 func (p *groupPage) lastMeeting() (last *aggregate.Aggregate) {
 	for _, agg := range p.recentByKind[aggregate.Session] {
 		meeting := agg.Session
-		if meeting.Phase != session.Closed || meeting.PartOf != "" {
+		if isBreakout := meeting.PartOf != ""; isBreakout || meeting.Phase != session.Closed {
 			continue
 		}
 		if last == nil || meeting.ClosedAt.After(last.Session.ClosedAt) {
 			last = agg
 		}
 	}
-
 	return last
 }
 
-// owesApproval reports whether the person is asked to approve the minutes of a meeting: they attended it, and neither
-// they nor the group have approved its current minutes.
+// owesApproval reports whether the person is asked to approve the minutes of a meeting. That is the case if they
+// attended the meeting, and neither they nor the group have approved the current version of its minutes.
 func (p *groupPage) owesApproval(meeting *session.State) bool {
-	attended := func(seat session.Seat) bool { return !seat.Absent && p.isMe(seat.Participant) }
-	approved := func(a session.Approval) bool { return a.Seq > meeting.MinutesSeq && p.isMe(a.Participant) }
-	return !meeting.MinutesApproved() && slices.ContainsFunc(meeting.Seats, attended) &&
-		!slices.ContainsFunc(meeting.Approvals, approved)
+	attended := slices.ContainsFunc(meeting.Seats, func(seat session.Seat) bool {
+		return !seat.Absent && p.isMe(seat.Participant)
+	})
+	hasApproved := slices.ContainsFunc(meeting.Approvals, func(approval session.Approval) bool {
+		isOfCurrentVersion := approval.Seq > meeting.MinutesSeq // given after the last change to the minutes
+		return isOfCurrentVersion && p.isMe(approval.Participant)
+	})
+	return !meeting.MinutesApproved() && attended && !hasApproved
 }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/item"
@@ -42,6 +41,7 @@ func (p *groupPage) addEndorsements() {
 	if organisationIndex < 0 {
 		return
 	}
+	organisation := candidates[organisationIndex]
 
 	for _, agg := range p.recentByKind[aggregate.JointDocument] {
 		document := agg.JointDocument
@@ -50,9 +50,9 @@ func (p *groupPage) addEndorsements() {
 			continue
 		}
 
-		answer := document.Versions[latestVersion-1].Endorsement(candidates[organisationIndex])
+		answer := document.Versions[latestVersion-1].Endorsement(organisation)
 		if answer == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
-			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_ENDORSEMENT, agg.ID, document.Title, time.Time{})
+			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_ENDORSEMENT, agg.ID, document.Title, noDeadline)
 			entry.Number = uint32(latestVersion)
 		}
 	}
@@ -71,16 +71,18 @@ func (p *groupPage) addProposals() {
 	ownProposals := slices.DeleteFunc(slices.Clone(p.recentByKind[aggregate.Item]), func(agg *aggregate.Aggregate) bool {
 		return !p.isMe(agg.Item.ProposedBy) || slices.Contains(discussedIDs, agg.ID)
 	})
-	for _, agg := range ownProposals[max(len(ownProposals)-maxProposals, 0):] {
-		topic, at := agg.Item, tables.LastAnswer(agg.Item)
-		switch topic.Phase {
+	latestProposals := ownProposals[max(len(ownProposals)-maxProposals, 0):]
+	for _, agg := range latestProposals {
+		proposal := agg.Item
+		changedAt := tables.LastAnswer(proposal) // when it was last proposed, accepted or refused
+		switch proposal.Phase {
 		case item.Proposed:
-			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_WAITS, agg.ID, topic.Title, at)
+			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_WAITS, agg.ID, proposal.Title, changedAt)
 		case item.Admitted:
-			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_ACCEPTED, agg.ID, topic.Title, at)
+			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_ACCEPTED, agg.ID, proposal.Title, changedAt)
 		case item.Refused:
-			entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_REFUSED, agg.ID, topic.Title, at)
-			p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) { entry.Reason = decrypt(topic.Reason) })
+			entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_REFUSED, agg.ID, proposal.Title, changedAt)
+			p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) { entry.Reason = decrypt(proposal.Reason) })
 		}
 	}
 }
@@ -89,19 +91,22 @@ func (p *groupPage) addProposals() {
 // to-do entry; the others are news.
 func (p *groupPage) addQuestionnaires(ctx context.Context) error {
 	for _, agg := range p.recentByKind[aggregate.Questionnaire] {
-		state := agg.OncePerPerson(p.group.Initiative).Questionnaire
-		meeting := &aggregate.Aggregate{}
+		state := agg.OncePerPerson(p.group.Initiative).Questionnaire // merged participants count as one respondent
+		// meeting stays nil unless the questionnaire asks the attendees of a meeting.
+		var meeting *session.State
 		if state.Session != "" {
-			var err error
-			if meeting, err = p.ws.Get(ctx, aggregate.Session, state.Session); err != nil {
+			loaded, err := p.ws.Get(ctx, aggregate.Session, state.Session)
+			if err != nil {
 				return err
 			}
+			meeting = loaded.Session
 		}
 
-		respondents := aggregate.GroupOf(p.group.Initiative, meeting.Session, state.OpenedAt)
+		audience := aggregate.GroupOf(p.group.Initiative, meeting, state.OpenedAt)
+		isAnsweredByLink := state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK
 		switch {
-		case state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK, !state.MayAnswer(p.participant, respondents):
-			// No entry: the questionnaire is answered through a link, or is not addressed to this person.
+		case isAnsweredByLink || !state.MayAnswer(p.participant, audience):
+			continue
 		case state.HasEnded(p.now):
 			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_RESULT, agg.ID, state.Title, state.ClosesAt)
 		case p.hasAnswered(ctx, agg.ID, state):
@@ -117,9 +122,9 @@ func (p *groupPage) addQuestionnaires(ctx context.Context) error {
 // hasAnswered reports whether the person has answered a questionnaire. For an anonymous questionnaire it asks the
 // ballots service, and returns false if that does not respond.
 func (p *groupPage) hasAnswered(ctx context.Context, id string, state *questionnaire.State) bool {
-	if state.Named() {
+	if state.Named() { // not anonymous
 		return state.HasAnswered(p.participant, p.now)
 	}
-	// The person's receipt is empty if they have not answered.
-	return strings.Join(p.ws.Turnout(ctx, id, p.participant).GetReceipts(), "") != ""
+	receipts := p.ws.Turnout(ctx, id, p.participant).GetReceipts()
+	return strings.Join(receipts, "") != "" // the person's receipt is "" if they have not answered
 }
