@@ -24,38 +24,39 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 	if err != nil {
 		return nil, err
 	}
-	uploadSessions, err := ws.Linked(ctx, tables.FiledBy, req.Participant)
+	uploadSessions, err := ws.Linked(ctx, tables.FiledBy, req.Participant) // where they uploaded a document, in any group
 	if err != nil {
 		return nil, err
 	}
 
-	ids := slices.Clone(spokenSessionIDs)
+	sessionIDs := slices.Clone(spokenSessionIDs)
 	for _, meeting := range uploadSessions {
 		if tables.InitiativeID(meeting.ID) == group.ID {
-			ids = append(ids, meeting.ID)
+			sessionIDs = append(sessionIDs, meeting.ID)
 		}
 	}
-	meetings, err := ws.FindAll(ctx, aggregate.Session, ids...)
+	meetings, err := ws.FindAll(ctx, aggregate.Session, sessionIDs...)
 	if err != nil {
 		return nil, err
 	}
 
 	resp := &apiv1.OfOneResponse{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		resp.Title, resp.Entries = decrypt(group.Initiative.Title), nil
+		resp.Title = decrypt(group.Initiative.Title)
+		resp.Entries = nil // Build calls this function twice
 		for _, meeting := range meetings {
-			add := func(event string) {
+			addEntry := func(event string) {
 				resp.Entries = append(resp.Entries, &apiv1.OfOneEntry{
 					Event: event, Kind: string(aggregate.Session), Id: meeting.ID, Title: decrypt(meeting.Session.Title),
 				})
 			}
 
 			if _, spoke := slices.BinarySearch(spokenSessionIDs, meeting.ID); spoke {
-				add("contribution_recorded")
+				addEntry("contribution_recorded")
 			}
 			isThisMeeting := func(other *aggregate.Aggregate) bool { return other.ID == meeting.ID }
 			if slices.ContainsFunc(uploadSessions, isThisMeeting) {
-				add("document_added")
+				addEntry("document_added")
 			}
 		}
 	})
@@ -63,15 +64,18 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 
 // sessionsSpokenIn returns the sorted ids of the sessions of an initiative in which a participant has contributions.
 func sessionsSpokenIn(ctx context.Context, ws *store.Workspace, participant, initiativeID string) ([]string, error) {
-	// The range selects all link targets with the prefix "participant initiative:", because ';' follows ':' in ASCII.
+	// The target of a SpokenBy link is "<participant> <session id>", and a session id starts with "<initiative>:".
+	// The range selects all targets with that prefix, because ';' follows ':' in ASCII.
+	rangeStart, rangeEnd := tables.Speech(participant, initiativeID+":"), tables.Speech(participant, initiativeID+";")
 	statement := tables.SQL("list own sessions",
 		`SELECT DISTINCT target FROM link WHERE relation = ? AND target >= ? AND target < ? ORDER BY target`,
-		string(tables.SpokenBy), tables.Speech(participant, initiativeID+":"), tables.Speech(participant, initiativeID+";"))
+		string(tables.SpokenBy), rangeStart, rangeEnd)
 
 	var target string
 	ids, err := tables.Select(ctx, ws.DB, statement, &target, &target)
+	participantPrefix := tables.Speech(participant, "")
 	for i := range ids {
-		ids[i] = strings.TrimPrefix(ids[i], tables.Speech(participant, ""))
+		ids[i] = strings.TrimPrefix(ids[i], participantPrefix) // leaves the session id
 	}
 
 	return ids, err

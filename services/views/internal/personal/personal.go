@@ -44,7 +44,7 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 	}
 
 	resp := &apiv1.WordsOfResponse{Forgotten: group.Initiative.IsErased(req.Participant)}
-	if req.OnlyKnown {
+	if req.OnlyKnown { // the caller asks only whether the person was erased
 		return resp, nil
 	}
 
@@ -60,7 +60,7 @@ type personalEntry struct {
 	seq     uint64
 	subject *aggregate.Aggregate // the aggregate of the event, in its current state
 	texts   []decider.Words
-	answers []*eventv1.NamedAnswer // if subject is a questionnaire
+	answers []*eventv1.NamedAnswer // the person's answers, if the event submits a questionnaire
 }
 
 // getPersonalRecord returns, in log order, the events of an initiative that a participant caused or that mention them.
@@ -73,17 +73,17 @@ func getPersonalRecord(
 		return nil, err
 	}
 
-	isOther := map[string]bool{}
+	isOtherMember := map[string]bool{} // has every member's id; false only for the requested participant
 	for _, member := range group.Initiative.Members {
-		isOther[member.Participant] = member.Participant != req.Participant
+		isOtherMember[member.Participant] = member.Participant != req.Participant
 	}
-	if _, enrolled := isOther[req.Participant]; !enrolled {
+	if _, enrolled := isOtherMember[req.Participant]; !enrolled {
 		return nil, decider.Refuse("initiative/not-enrolled", "participant", req.Participant)
 	}
 
 	var entries []personalEntry
 	err = eachStreamOfInitiative(ctx, ws, group.ID, func(s stream) error {
-		streamEntries, err := s.personalEntries(req.Participant, isOther)
+		streamEntries, err := s.personalEntries(req.Participant, isOtherMember)
 		entries = append(entries, streamEntries...)
 		return err
 	})
@@ -94,11 +94,12 @@ func getPersonalRecord(
 
 	resp := &apiv1.OfOneResponse{}
 	return resp, ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
-		resp.Title, resp.Entries = decrypt(group.Initiative.Title), nil
+		resp.Title = decrypt(group.Initiative.Title)
+		resp.Entries = nil // Build calls this function twice
 		for _, entry := range entries {
 			entry.Title = decrypt(entry.subject.Title())
 			if vote := entry.subject.Decision; vote != nil && vote.Summary().Amendment.Sealed != nil {
-				entry.Title = decrypt(vote.Summary().Amendment)
+				entry.Title = decrypt(vote.Summary().Amendment) // an amendment replaces the original question
 			}
 
 			entry.Texts = answerTexts(entry.subject.Questionnaire, entry.answers, decrypt)
@@ -110,14 +111,15 @@ func getPersonalRecord(
 	})
 }
 
-// personalEntries returns the events of one aggregate that involve a participant. isOther is true for the pseudonyms of
-// all other members, which are removed from the events.
-func (s stream) personalEntries(participant string, isOther map[string]bool) (entries []personalEntry, err error) {
-	subject, ownKeyIDs := aggregate.ToRead(s.key), aggregate.TextKeyIDs(participant, s.commits)
+// personalEntries returns the events of one aggregate that involve a participant. isOtherMember is true for the ids of
+// all other members. Those ids are removed from the events.
+func (s stream) personalEntries(participant string, isOtherMember map[string]bool) (entries []personalEntry, err error) {
+	subject := aggregate.ToRead(s.key)                        // starts empty; the loop replays the commits into it
+	ownKeyIDs := aggregate.TextKeyIDs(participant, s.commits) // the encryption keys of the participant's texts
 	for i, commit := range s.commits {
 		for _, event := range commit.Events {
 			// OfOne returns the event without data about other people, and the encrypted texts that the person may see.
-			redactedEvent, texts, involved := aggregate.OfOne(participant, commit, event, ownKeyIDs, isOther)
+			redactedEvent, texts, involved := aggregate.OfOne(participant, commit, event, ownKeyIDs, isOtherMember)
 			if !involved {
 				continue
 			}
@@ -144,8 +146,8 @@ func (s stream) personalEntries(participant string, isOther map[string]bool) (en
 	return entries, nil
 }
 
-// answerTexts returns the texts of each answered question and of the chosen options. Degrees of a scale, "none of
-// these" and numbers are returned as codes, which the client translates.
+// answerTexts returns the text of each question that a person answered, followed by their answer. A point on a scale
+// and "none of these" are returned as codes, which the client translates.
 func answerTexts(
 	state *questionnaire.State, answers []*eventv1.NamedAnswer, decrypt present.Decrypt,
 ) (texts []*apiv1.OfOneText) {
@@ -156,16 +158,17 @@ func answerTexts(
 			continue
 		}
 
-		add("question", decrypt(state.Questions[i].Text))
-		for _, option := range state.Questions[i].Options {
+		question := state.Questions[i]
+		add("question", decrypt(question.Text))
+		for _, option := range question.Options {
 			switch {
 			case !slices.Contains(answer.Options, option.Code):
 				continue
-			case option.Title.Sealed != nil:
+			case option.Title.Sealed != nil: // the option has its own (encrypted) title
 				add("option", decrypt(option.Title))
 			case option.Code == questionnaire.NoneOfThese:
 				add("none", option.Code)
-			default:
+			default: // a point on a scale
 				add("degree", option.Code)
 			}
 		}
@@ -187,8 +190,10 @@ type stream struct {
 // eachStreamOfInitiative calls visit with the commits of an initiative, and then with the commits of each aggregate
 // that belongs to it, in order of creation.
 func eachStreamOfInitiative(ctx context.Context, ws *store.Workspace, id string, visit func(stream) error) error {
-	return eachStream(ctx, ws, visit, `kind = ? AND key = ? OR kind <> ? AND key >= ? AND key < ?`,
-		aggregate.Initiative, id, aggregate.Workspace, id+":", id+";") // in ASCII, ';' follows ':'
+	// The keys of the initiative's aggregates start with "<id>:". The range selects them, because ';' follows ':'.
+	const isInitiative, belongsToIt = `kind = ? AND key = ?`, `kind <> ? AND key >= ? AND key < ?`
+	return eachStream(ctx, ws, visit, isInitiative+` OR `+belongsToIt,
+		aggregate.Initiative, id, aggregate.Workspace, id+":", id+";")
 }
 
 // eachStream calls visit with the commits of each aggregate that matches an SQL condition on the table aggregate.
@@ -204,7 +209,7 @@ func eachStream(
 	var seq uint64
 	var body sql.RawBytes
 	err := query.Each(ctx, ws.DB, []any{&key.Kind, &key.ID, &seq, &body}, func() error {
-		if key != current.key && len(current.commits) > 0 {
+		if key != current.key && len(current.commits) > 0 { // this row starts the next aggregate
 			if err := visit(current); err != nil {
 				return err
 			}
@@ -212,12 +217,14 @@ func eachStream(
 		}
 
 		commit := &eventv1.Commit{}
-		current = stream{key: key, seqs: append(current.seqs, seq), commits: append(current.commits, commit)}
+		current.key = key
+		current.seqs = append(current.seqs, seq)
+		current.commits = append(current.commits, commit)
 		return proto.Unmarshal(body, commit)
 	})
 	if err != nil || len(current.commits) == 0 {
 		return err
 	}
 
-	return visit(current)
+	return visit(current) // the last aggregate
 }

@@ -18,58 +18,61 @@ import (
 )
 
 // This file finds the personal data that is older than the department's retention periods. The settings page shows how
-// much will be erased, and the clerk service erases it. Data that was recorded within the last month is kept even if it
-// is old, so that old minutes are not erased right after their import.
+// much will be erased, and the clerk service erases it. A contribution that was recorded within the last month is kept
+// even if it is old, so that old minutes are not erased right after their import.
 
 const (
-	wordsData     = eventv1.PersonalData_PERSONAL_DATA_WORDS
-	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS
-	peopleData    = eventv1.PersonalData_PERSONAL_DATA_PEOPLE
+	wordsData     = eventv1.PersonalData_PERSONAL_DATA_WORDS     // the texts of contributions and questionnaire answers
+	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS // the files attached to sessions
+	peopleData    = eventv1.PersonalData_PERSONAL_DATA_PEOPLE    // the members themselves
 
 	// maxOverdue limits the contributions, and separately the documents, that one response lists for erasure.
 	maxOverdue = 1000
-	// storageLimitation is the legal basis that is cited if the department's own text can no longer be decrypted.
-	storageLimitation = "GDPR, art. 5(1)(e)"
+	// defaultLegalBasis is cited for an erasure if the department's own legal basis can no longer be decrypted. It is
+	// the principle of storage limitation.
+	defaultLegalBasis = "GDPR, art. 5(1)(e)"
 )
 
 // datum is one piece of personal data that can expire: a contribution, a document, a person, or the answers to a
 // questionnaire.
 type datum struct {
-	kind      eventv1.PersonalData
-	owner     aggregate.Key // the item, session, initiative or questionnaire
-	sessionID string        // for a contribution: its session
-	// number is the number of a contribution or a document.
-	number      uint32
+	kind        eventv1.PersonalData
+	owner       aggregate.Key // the item, session, initiative or questionnaire
+	sessionID   string        // for a contribution: its session
+	number      uint32        // the number of a contribution or a document
 	participant string
-	// occurredAt is the time from which the retention period runs; for a person, it is their last activity. recordedAt
-	// is when a contribution was entered into the log, and zero for other data.
-	occurredAt, recordedAt time.Time
+	// occurredAt is the time from which the retention period runs. For a person, it is their last activity.
+	occurredAt time.Time
+	// recordedAt is when a contribution was entered into the log. It is zero for other data.
+	recordedAt time.Time
 }
 
 // isOverdue reports whether the data is older than a retention period of the given number of months. Data that was
 // entered only recently is not overdue until workspace.RetentionWarning has passed.
 func (d datum) isOverdue(months uint32, now time.Time) bool {
-	return d.occurredAt.Before(now.AddDate(0, -int(months), 0)) &&
-		d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
+	isOlderThanPeriod := d.occurredAt.Before(now.AddDate(0, -int(months), 0))
+	gracePeriodIsOver := d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
+	return isOlderThanPeriod && gracePeriodIsOver
 }
 
-// listData returns all personal data of a workspace that has not been erased. To find a person's last activity it
-// ignores ballots, because there are many, and every voter has also attended the session.
-func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error) {
+// listPersonalData returns all personal data of a workspace that has not been erased.
+func listPersonalData(ctx context.Context, ws *store.Workspace) (data []datum, err error) {
 	type member struct{ initiative, participant string }
 	lastActive := map[member]time.Time{}
 
+	// collect replays the commits of one aggregate. It notes who was active, and adds the aggregate's personal data.
 	collect := func(s stream) error {
-		agg, recordedAt := aggregate.ToRead(s.key), map[uint64]time.Time{}
+		agg := aggregate.ToRead(s.key) // an empty, read-only aggregate
+		recordedAtBySeq := map[uint64]time.Time{}
 		for i, commit := range s.commits {
-			recordedAt[s.seqs[i]] = commit.RecordedAt.AsTime()
+			recordedAtBySeq[s.seqs[i]] = commit.RecordedAt.AsTime()
 			if err := agg.Apply(s.seqs[i], commit); err != nil {
 				return err
 			}
 
 			for _, event := range commit.Events {
 				for _, participant := range activePeople(commit, event) {
-					key := member{tables.InitiativeID(s.key.ID), participant}
+					key := member{initiative: tables.InitiativeID(s.key.ID), participant: participant}
 					if occurredAt := event.OccurredAt.AsTime(); occurredAt.After(lastActive[key]) {
 						lastActive[key] = occurredAt
 					}
@@ -77,15 +80,16 @@ func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error
 			}
 		}
 
-		data = append(data, personalData(agg, recordedAt)...)
+		data = append(data, personalData(agg, recordedAtBySeq)...)
 		return nil
 	}
+	// Decisions are not read, because they have many ballots, and every voter has also attended the session.
 	err = eachStream(ctx, ws, collect, `kind IN (?, ?, ?, ?)`,
 		aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
 
 	for i, d := range data {
-		if d.kind == peopleData {
-			data[i].occurredAt = lastActive[member{d.owner.ID, d.participant}]
+		if d.kind == peopleData { // a person's retention period runs from their last activity
+			data[i].occurredAt = lastActive[member{initiative: d.owner.ID, participant: d.participant}]
 		}
 	}
 
@@ -97,16 +101,16 @@ func listData(ctx context.Context, ws *store.Workspace) (data []datum, err error
 func personalData(agg *aggregate.Aggregate, recordedAt map[uint64]time.Time) (data []datum) {
 	switch agg.Kind {
 	case aggregate.Item:
-		for _, c := range agg.Item.Contributions {
-			if c.Text != nil {
+		for _, contribution := range agg.Item.Contributions {
+			if contribution.Text != nil {
 				data = append(data, datum{
-					kind: wordsData, owner: agg.Key, sessionID: c.Session, number: c.Number, occurredAt: c.At,
-					recordedAt: recordedAt[c.Seq],
+					kind: wordsData, owner: agg.Key, sessionID: contribution.Session, number: contribution.Number,
+					occurredAt: contribution.At, recordedAt: recordedAt[contribution.Seq],
 				})
 			}
 		}
 	case aggregate.Questionnaire:
-		if len(agg.Questionnaire.PersonalKeys()) > 0 {
+		if len(agg.Questionnaire.PersonalKeys()) > 0 { // it stores encrypted answers of individuals
 			data = append(data, datum{kind: wordsData, owner: agg.Key, occurredAt: agg.Questionnaire.ClosesAt})
 		}
 	case aggregate.Session:
@@ -117,7 +121,8 @@ func personalData(agg *aggregate.Aggregate, recordedAt map[uint64]time.Time) (da
 		}
 	case aggregate.Initiative:
 		for _, member := range agg.Initiative.Members {
-			if !member.Forgotten && member.Body == "" {
+			isErased, isOrganisation := member.Forgotten, member.Body != ""
+			if !isErased && !isOrganisation {
 				data = append(data, datum{kind: peopleData, owner: agg.Key, participant: member.Participant})
 			}
 		}
@@ -136,12 +141,11 @@ func activePeople(commit *eventv1.Commit, event *eventv1.Event) []string {
 	for _, contribution := range event.GetContributionsCorrected().GetContributions() {
 		participants = append(participants, contribution.By)
 	}
-
 	return slices.DeleteFunc(participants, func(id string) bool { return id == "" })
 }
 
-// getRetention returns a department's retention periods, each with the amount of data that it will erase. If the
-// request proposes another period, the field Tried has the same figures for that period.
+// getRetention returns a department's retention periods, each with the amount of data that it will erase. The request
+// can also propose a new period. The response's field Tried then previews how much data that period would erase.
 func getRetention(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetRetentionRequest,
 ) (*apiv1.RetentionView, error) {
@@ -164,17 +168,18 @@ func getRetention(
 	for _, kind := range workspace.Retained() {
 		period := periods[kind]
 		view.Rules = append(view.Rules, &apiv1.RetentionRule{
-			Data: kind, Months: period.Months, BeginsAt: present.Time(period.BeginsAt), Gone: period.Gone,
-			GoneAt: present.Time(period.GoneAt),
+			Data: kind, Months: period.Months, BeginsAt: present.Time(period.BeginsAt),
+			Gone: period.Gone, GoneAt: present.Time(period.GoneAt), // how much was erased so far, and when last
 		})
 		if req.Data == kind && req.Months > 0 {
-			beginsAt := timestamppb.New(now.Add(workspace.RetentionWarning))
+			beginsAt := timestamppb.New(now.Add(workspace.RetentionWarning)) // a new period starts after a notice time
 			view.Tried = &apiv1.RetentionRule{Data: kind, Months: req.Months, BeginsAt: beginsAt}
 		}
 	}
 
 	if !req.WithoutCounts {
-		if err := countDue(ctx, ws, append(slices.Clone(view.Rules), view.Tried), now); err != nil {
+		allRules := append(slices.Clone(view.Rules), view.Tried)
+		if err := countDue(ctx, ws, allRules, now); err != nil {
 			return nil, err
 		}
 	}
@@ -186,15 +191,19 @@ func getRetention(
 	})
 }
 
-// countDue sets the field Due of each rule to the amount of data that the rule would erase now or, if it is not in
-// force yet, on its first day. It skips nil rules and rules without a period.
+// countDue sets the field Due of each retention rule to the amount of data that the rule would erase now. For a rule
+// that is not in force yet, it counts as of the rule's first day. It skips nil rules and rules without a period.
 func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
 	rules = slices.DeleteFunc(rules, func(rule *apiv1.RetentionRule) bool { return rule.GetMonths() == 0 })
 	if len(rules) == 0 {
 		return nil
 	}
 
-	data, err := listData(ctx, ws)
+	data, err := listPersonalData(ctx, ws)
+	if err != nil {
+		return err
+	}
+
 	for _, rule := range rules {
 		erasureTime := now
 		if beginsAt := rule.BeginsAt.AsTime(); beginsAt.After(now) {
@@ -208,7 +217,7 @@ func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.Retention
 		}
 	}
 
-	return err
+	return nil
 }
 
 // listOverdue returns the personal data whose retention period has passed, for the clerk service to erase.
@@ -226,7 +235,7 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 		if cutoff, inForce := periods[kind].Cutoff(now); inForce {
 			expiringKinds = append(expiringKinds, kind)
 			if kind == peopleData {
-				resp.UnusedSince = timestamppb.New(cutoff)
+				resp.UnusedSince = timestamppb.New(cutoff) // the clerk keeps people who have used Tavolo since then
 			}
 		}
 	}
@@ -234,7 +243,7 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 		return resp, nil
 	}
 
-	data, err := listData(ctx, ws)
+	data, err := listPersonalData(ctx, ws)
 	if err != nil {
 		return nil, err
 	}
@@ -251,8 +260,7 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 			resp.Words = append(resp.Words, &apiv1.OverdueWords{Item: d.owner.ID, Session: d.sessionID, Number: d.number})
 		case d.kind == documentsData && len(resp.Documents) < maxOverdue:
 			resp.Documents = append(resp.Documents, &apiv1.OverdueDocument{Session: d.owner.ID, Number: d.number})
-		// People are listed without a limit, because the clerk erases a person only if all their memberships are
-		// listed.
+		// People have no limit, because the clerk erases a person only if all their memberships are listed.
 		case d.kind == peopleData:
 			resp.Seats = append(resp.Seats, &apiv1.OverdueSeat{Initiative: d.owner.ID, Participant: d.participant})
 		}
@@ -260,8 +268,7 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for _, kind := range expiringKinds {
-			// Each erasure cites its legal basis.
-			resp.Basis[int32(kind)] = cmp.Or(decrypt(periods[kind].Basis), storageLimitation)
+			resp.Basis[int32(kind)] = cmp.Or(decrypt(periods[kind].Basis), defaultLegalBasis)
 		}
 	})
 }
