@@ -17,27 +17,28 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Latest is a log sequence that is higher than that of any commit.
+// Latest is a log sequence that is higher than that of any commit. As an upper limit, it selects all commits.
 const Latest = math.MaxInt64
 
-// EventFilter selects the events to fold. It is called in log order, with the sequence of their commit. A nil filter
-// selects all.
+// EventFilter selects the events to apply when an aggregate is replayed. It is called for each event in log order, with
+// the sequence of the event's commit. A nil filter selects all events.
 type EventFilter func(seq uint64, event *eventv1.Event) bool
 
-// Until selects the events that had occurred by an instant.
+// Until returns a filter that selects the events that occurred at or before asOf.
 func Until(asOf time.Time) EventFilter {
 	return func(_ uint64, event *eventv1.Event) bool { return !event.OccurredAt.AsTime().After(asOf) }
 }
 
-// Folded is the state of an aggregate after replaying its events. For a decision, Charters also has the earlier
-// versions of its voting rules.
+// Folded is the state of an aggregate after replaying its events.
 type Folded struct {
 	*aggregate.Aggregate
-	Charters *evidence.Charters
+	Charters *evidence.Charters // for a decision: the history of its voting rule
 }
 
 // NewFolded returns the empty state of an aggregate before its first commit.
-func NewFolded(key aggregate.Key) Folded { return Folded{aggregate.ToRead(key), &evidence.Charters{}} }
+func NewFolded(key aggregate.Key) Folded {
+	return Folded{Aggregate: aggregate.ToRead(key), Charters: &evidence.Charters{}}
+}
 
 // RowID returns the id of an aggregate's row, by which other tables refer to it. It returns sql.ErrNoRows for an
 // unknown aggregate.
@@ -47,33 +48,32 @@ func RowID(ctx context.Context, db Querier, key aggregate.Key) (id int64, err er
 	return id, err
 }
 
-// Fold applies to target the stored commits that it lacks, up to and including the log sequence upTo. id is the row id
-// of the aggregate.
+// Fold brings the aggregate target up to date. It applies the stored commits after target.Seq, up to and including the
+// log sequence upTo. It skips the events that filter rejects.
 func Fold(
-	ctx context.Context, db Querier, id int64, target *aggregate.Aggregate, upTo int64, filter EventFilter,
+	ctx context.Context, db Querier, rowID int64, target *aggregate.Aggregate, upTo int64, filter EventFilter,
 ) error {
-	return EachCommit(ctx, db, id, int64(target.Seq), upTo, func(seq uint64, body []byte) error {
+	return EachCommit(ctx, db, rowID, int64(target.Seq), upTo, func(seq uint64, body []byte) error {
 		_, err := Apply(target, seq, body, filter)
 		return err
 	})
 }
 
-// EachCommit calls visit for each stored commit of the aggregate with the row id id, in log order. It selects the
-// sequences greater than after and not greater than upTo.
+// EachCommit calls visit for each stored commit of an aggregate whose log sequence lies in the range (after, upTo], in
+// log order. body is the encoded commit.
 func EachCommit(
-	ctx context.Context, db Querier, id, after, upTo int64, visit func(seq uint64, body []byte) error,
+	ctx context.Context, db Querier, rowID, after, upTo int64, visit func(seq uint64, body []byte) error,
 ) error {
 	const query = `SELECT seq, body FROM record WHERE aggregate = ? AND seq > ? AND seq <= ? ORDER BY seq`
 	var seq int64
 	var body []byte
 
-	return SQL("fold aggregate", query, id, after, upTo).Each(ctx, db, []any{&seq, &body}, func() error {
+	return SQL("replay commits of aggregate", query, rowID, after, upTo).Each(ctx, db, []any{&seq, &body}, func() error {
 		return visit(uint64(seq), body)
 	})
 }
 
-// Apply decodes a stored commit, and applies the events that filter selects to target. It returns the commit with only
-// those events.
+// Apply decodes a stored commit, and applies the events that filter selects to target. It returns the filtered commit.
 func Apply(target *aggregate.Aggregate, seq uint64, body []byte, filter EventFilter) (*eventv1.Commit, error) {
 	commit := &eventv1.Commit{}
 	if err := proto.Unmarshal(body, commit); err != nil {
@@ -87,29 +87,30 @@ func Apply(target *aggregate.Aggregate, seq uint64, body []byte, filter EventFil
 	return commit, target.Apply(seq, commit)
 }
 
-// InitiativeID returns the initiative's part of an aggregate id, which is the text before the first colon.
-func InitiativeID(id string) string {
-	initiativeID, _, _ := strings.Cut(id, ":")
+// InitiativeID returns the id of the initiative (group) that an aggregate belongs to, for example "csm" for
+// "csm:s1:d1".
+func InitiativeID(aggregateID string) string {
+	initiativeID, _, _ := strings.Cut(aggregateID, ":")
 	return initiativeID
 }
 
-// EachField calls read for each field of an encoded protobuf message, without decoding the message. content is nil for
-// numeric fields.
+// EachField calls read for each field of an encoded protobuf message, without decoding the message. content holds the
+// bytes of a length-delimited field, and is nil for other fields.
 func EachField(message []byte, read func(number protowire.Number, content []byte) error) error {
 	for len(message) > 0 {
-		number, kind, tagSize := protowire.ConsumeTag(message)
+		number, wireType, tagSize := protowire.ConsumeTag(message)
 		if tagSize < 0 {
 			return protowire.ParseError(tagSize)
 		}
 
 		value := message[tagSize:]
-		valueSize := protowire.ConsumeFieldValue(number, kind, value)
+		valueSize := protowire.ConsumeFieldValue(number, wireType, value)
 		if valueSize < 0 {
 			return protowire.ParseError(valueSize)
 		}
 
 		var content []byte
-		if kind == protowire.BytesType {
+		if wireType == protowire.BytesType {
 			content, _ = protowire.ConsumeBytes(value)
 		}
 		if err := read(number, content); err != nil {

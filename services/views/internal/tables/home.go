@@ -17,23 +17,27 @@ const (
 
 	// MinutesFor is how long after a meeting home pages show its unapproved minutes and its decisions.
 	MinutesFor = 60 * day
-	// FollowUpFor is how long home pages show an outstanding confirmation, implementation or endorsement. It runs from
-	// the deadline or, without one, from the time at which the step became outstanding.
+	// FollowUpFor is how long home pages show that a confirmation, implementation or endorsement is outstanding. The
+	// period starts at the step's deadline. If there is no deadline, it starts when the step became outstanding.
 	FollowUpFor = 180 * day
 	// ProposalFor is how long home pages show the status of a person's proposal. It must not exceed MinutesFor, because
 	// that status depends on the meeting that discussed the proposal.
 	ProposalFor = MinutesFor
 	// ActFor is how long home pages show a decision again after a follow-up, such as the management's answer.
 	ActFor = 30 * day
-	// These are how long home pages show a corrected ballot, a cancelled vote and the result of a questionnaire.
-	CorrectedFor, CancelledFor, ResultFor = 30 * day, 7 * day, 14 * day
+	// CorrectedFor is how long home pages show that a ballot was corrected.
+	CorrectedFor = 30 * day
+	// CancelledFor is how long home pages show that a vote was cancelled.
+	CancelledFor = 7 * day
+	// ResultFor is how long home pages show the result of a questionnaire.
+	ResultFor = 14 * day
 )
 
 // untilFurtherNotice is a time so far ahead that it is never reached.
 var untilFurtherNotice = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// ShownUntil returns the time until which home pages may show an aggregate in its current state. It returns the zero
-// time if they never show it.
+// ShownUntil returns the time until which the members' home pages may show an aggregate, given its current state. It
+// returns the zero time if home pages do not show the aggregate.
 func ShownUntil(agg *aggregate.Aggregate) time.Time {
 	switch agg.Kind {
 	case aggregate.Session:
@@ -41,15 +45,15 @@ func ShownUntil(agg *aggregate.Aggregate) time.Time {
 	case aggregate.Decision:
 		return decisionShownUntil(agg.Decision)
 	case aggregate.Item:
-		if topic := agg.Item; topic.ProposedBy != "" && topic.Phase != item.Withdrawn {
-			return LastAnswer(topic).Add(ProposalFor)
+		if proposal := agg.Item; proposal.ProposedBy != "" && proposal.Phase != item.Withdrawn {
+			return LastAnswer(proposal).Add(ProposalFor) // counted from its last change of status
 		}
 	case aggregate.Questionnaire:
 		if state := agg.Questionnaire; state.Phase != questionnaire.Cancelled {
 			return state.ClosesAt.Add(ResultFor)
 		}
 	case aggregate.JointDocument:
-		// A document that was agreed before the group used Tavolo needs no endorsements.
+		// A published version waits for endorsements, unless the document was agreed before the group used Tavolo.
 		if versions := agg.JointDocument.Versions; len(versions) > 0 && !agg.JointDocument.PredatesTavolo() {
 			return versions[len(versions)-1].At.Add(FollowUpFor)
 		}
@@ -69,7 +73,7 @@ func sessionShownUntil(meeting *session.State) time.Time {
 	return untilFurtherNotice
 }
 
-// decisionShownUntil implements ShownUntil for a decision.
+// decisionShownUntil returns the time until which home pages show a decision, or the zero time if they do not show it.
 func decisionShownUntil(vote *decision.State) time.Time {
 	switch {
 	case vote.Phase == decision.Open, vote.Disputed, vote.InquiryOpen():
@@ -80,8 +84,10 @@ func decisionShownUntil(vote *decision.State) time.Time {
 		return time.Time{}
 	}
 
-	until := latest(vote.ClosedAt.Add(MinutesFor), FollowedUpUntil(vote))
-	until = latest(until, LastChange(vote).Add(ActFor))
+	// A closed decision is shown while any of these periods lasts.
+	until := vote.ClosedAt.Add(MinutesFor)
+	until = latest(until, FollowedUpUntil(vote))        // while a follow-up, such as the implementation, is outstanding
+	until = latest(until, LastChange(vote).Add(ActFor)) // after the last follow-up
 	if n := len(vote.CorrectedBallots); n > 0 {
 		until = latest(until, vote.CorrectedBallots[n-1].At.Add(CorrectedFor))
 	}
@@ -93,7 +99,7 @@ func decisionShownUntil(vote *decision.State) time.Time {
 // answer or the implementation. It returns the zero time if no follow-up is outstanding.
 func FollowedUpUntil(vote *decision.State) time.Time {
 	summary := vote.Summary()
-	if summary.WaitsFor == "" {
+	if summary.WaitsFor == "" { // no step is outstanding
 		return time.Time{}
 	}
 
@@ -101,7 +107,8 @@ func FollowedUpUntil(vote *decision.State) time.Time {
 	return latest(vote.ClosedAt, deadline).Add(FollowUpFor)
 }
 
-// LastChange returns the time of a closed decision's last follow-up, or the time of its close if it has none.
+// LastChange returns the time of a closed decision's last follow-up act, such as its implementation. If there is none,
+// it returns the time at which the vote closed.
 func LastChange(vote *decision.State) time.Time {
 	last := vote.ClosedAt
 	for _, act := range vote.Acts {
@@ -110,9 +117,9 @@ func LastChange(vote *decision.State) time.Time {
 	return last
 }
 
-// LastAnswer returns when an item was last proposed, accepted or refused.
-func LastAnswer(topic *item.State) time.Time {
-	return latest(topic.ProposedAt, latest(topic.AdmittedAt, topic.RefusedAt))
+// LastAnswer returns when an agenda item was last proposed, admitted or refused.
+func LastAnswer(proposal *item.State) time.Time {
+	return latest(proposal.ProposedAt, latest(proposal.AdmittedAt, proposal.RefusedAt))
 }
 
 func latest(a, b time.Time) time.Time {

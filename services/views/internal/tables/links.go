@@ -3,6 +3,7 @@ package tables
 import (
 	"maps"
 	"slices"
+	"time"
 
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/domain/decision"
@@ -36,18 +37,18 @@ const (
 	TabledOn    Relation = "tabled"    // from a joint document to each item under which a passage is discussed
 )
 
-// Link is a row of the table link, without its aggregate.
+// Link is a reference from an aggregate to a target, as stored in the "link" table.
 type Link struct {
 	Relation Relation
-	Target   string
-	At       int64 // unix ms; 0 unless the relation has a time
+	Target   string // the id of an aggregate or of a participant, or the result of Speech
+	At       int64  // unix ms; 0 unless the relation has a time
 }
 
 // Speech returns the target of a SpokenBy link: the speaker and the session, separated by a space.
 func Speech(participant, sessionID string) string { return participant + " " + sessionID }
 
-// Links returns the rows of the table "link" for an aggregate's current state, without duplicates. See the Relation
-// constants for their meanings.
+// Links returns an aggregate's references to other aggregates and to people, without duplicates. They are stored as an
+// index, so that queries can find, for example, the agenda items that were discussed in a session.
 func Links(agg *aggregate.Aggregate) []Link {
 	links := map[Link]bool{}
 	add := func(relation Relation, target string) {
@@ -55,11 +56,14 @@ func Links(agg *aggregate.Aggregate) []Link {
 			links[Link{Relation: relation, Target: target}] = true
 		}
 	}
+	addWithTime := func(relation Relation, target string, at time.Time) {
+		links[Link{Relation: relation, Target: target, At: at.UnixMilli()}] = true
+	}
 
 	initiativeID := InitiativeID(agg.ID)
 	switch agg.Kind {
 	case aggregate.Item:
-		for sessionID := range agg.Item.SaidSeq {
+		for sessionID := range agg.Item.SaidSeq { // has a key for each session with contributions
 			add(DiscussedIn, sessionID)
 		}
 		for _, c := range agg.Item.Contributions {
@@ -72,21 +76,22 @@ func Links(agg *aggregate.Aggregate) []Link {
 			add(AcceptedIn, initiativeID)
 		}
 		if !agg.Item.RefusedAt.IsZero() {
-			links[Link{RefusedIn, initiativeID, agg.Item.RefusedAt.UnixMilli()}] = true
+			addWithTime(RefusedIn, initiativeID, agg.Item.RefusedAt)
 		}
 	case aggregate.Session:
-		add(LedBy, agg.Session.Lead)
-		for _, document := range agg.Session.Documents {
+		meeting := agg.Session
+		add(LedBy, meeting.Lead)
+		for _, document := range meeting.Documents {
 			add(FiledBy, document.By)
 		}
-		add(PartOf, agg.Session.PartOf)
-		add(ApprovedIn, agg.Session.Adoption.BySession)
-		if agg.Session.Phase == session.Closed && agg.Session.PartOf == "" {
-			links[Link{HeldIn, initiativeID, agg.Session.OpenedAt.UnixMilli()}] = true
-		}
-		if meeting := agg.Session; meeting.Phase == session.Closed {
+		add(PartOf, meeting.PartOf)
+		add(ApprovedIn, meeting.Adoption.BySession) // the later session that approved the minutes
+		if meeting.Phase == session.Closed {
+			if meeting.PartOf == "" { // a plenary session, not a working group's
+				addWithTime(HeldIn, initiativeID, meeting.OpenedAt)
+			}
 			for _, itemID := range meeting.Items {
-				links[Link{DealtWith, itemID, meeting.ClosedAt.UnixMilli()}] = true
+				addWithTime(DealtWith, itemID, meeting.ClosedAt)
 			}
 		}
 	case aggregate.Decision:
@@ -101,8 +106,8 @@ func Links(agg *aggregate.Aggregate) []Link {
 		}
 	case aggregate.JointDocument:
 		for _, passage := range agg.JointDocument.Passages {
-			for _, tabled := range passage.Tabled {
-				add(TabledOn, tabled.Item)
+			for _, agendaEntry := range passage.Tabled { // "tabled" means put on the agenda
+				add(TabledOn, agendaEntry.Item)
 			}
 		}
 	}

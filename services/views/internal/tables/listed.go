@@ -1,6 +1,6 @@
 package tables
 
-// The states of sessions in the table listed.
+// The values of the state column for sessions in the "listed" table, which feeds the paged lists.
 const (
 	SessionPrepared  = "prepared"
 	SessionUndated   = "undated" // prepared, without a date; its row has the time of its preparation

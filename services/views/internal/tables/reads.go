@@ -10,14 +10,14 @@ import (
 // Reads counts the rows and table scans of the SQL statements that one query runs. It is safe for concurrent use.
 type Reads struct {
 	mu    sync.Mutex
-	rows  int64
-	scans []string
+	rows  int64    // the number of rows that the statements returned
+	scans []string // the names of the statements that scanned a whole table
 }
 
 type readsKey struct{}
 
-// CountReads returns a context that makes statements record in reads what they read. Recording about doubles their
-// cost.
+// CountReads returns a context under which SQL statements add their row counts and full table scans to reads. This
+// about doubles the cost of each statement.
 func CountReads(ctx context.Context, reads *Reads) context.Context {
 	return context.WithValue(ctx, readsKey{}, reads)
 }
@@ -61,7 +61,9 @@ func (s Statement) scansTable(ctx context.Context, db Querier) bool {
 	var step string
 	for plan.Next() && plan.Scan(&id, &parent, &unused, &step) == nil {
 		source, isScan := strings.CutPrefix(step, "SCAN ")
-		isComputed := source == "CONSTANT ROW" || strings.HasPrefix(source, "(") || strings.Contains(source, "VIRTUAL TABLE")
+		// Constants, subqueries and virtual tables such as json_each are not stored tables.
+		isSubquery := strings.HasPrefix(source, "(")
+		isComputed := source == "CONSTANT ROW" || isSubquery || strings.Contains(source, "VIRTUAL TABLE")
 		if isScan && !isComputed {
 			return true
 		}

@@ -25,7 +25,9 @@ type Statement struct {
 }
 
 // SQL returns a statement. Its errors begin with operation, such as "list decisions".
-func SQL(operation, text string, args ...any) Statement { return Statement{operation, text, args} }
+func SQL(operation, text string, args ...any) Statement {
+	return Statement{operation: operation, text: text, args: args}
+}
 
 func (s Statement) wrap(err error) error {
 	if err == nil {
@@ -54,13 +56,13 @@ func (s Statement) Each(ctx context.Context, db Querier, columns []any, visit fu
 		return s.wrap(err)
 	}
 
-	var count int64
+	var rowCount int64
 	defer func() {
 		_ = rows.Close()
-		s.noteRead(ctx, db, count)
+		s.noteRead(ctx, db, rowCount)
 	}()
 
-	for ; rows.Next(); count++ {
+	for ; rows.Next(); rowCount++ {
 		if err := rows.Scan(columns...); err != nil {
 			return s.wrap(err)
 		}
@@ -83,6 +85,12 @@ func Select[Row any](ctx context.Context, db Querier, s Statement, row *Row, col
 	return rows, err
 }
 
+// SelectColumn runs a query that has a single column, and returns the column's value in each row.
+func SelectColumn[Value any](ctx context.Context, db Querier, s Statement) ([]Value, error) {
+	var value Value
+	return Select(ctx, db, s, &value, &value)
+}
+
 // Repeat returns n copies of a placeholder such as "?" or "(?, ?)", separated by commas. n must be positive.
 func Repeat(placeholder string, n int) string {
 	return placeholder + strings.Repeat(", "+placeholder, n-1)
@@ -94,10 +102,10 @@ type Where struct {
 	Args       []any
 }
 
-// Add adds a condition with one placeholder.
+// Add adds a condition with one placeholder, whose value is arg.
 func (w *Where) Add(condition string, arg any) { w.AddIf(true, condition, arg) }
 
-// AddIf adds a condition if it applies.
+// AddIf adds a condition with one placeholder, but only if applies is true.
 func (w *Where) AddIf(applies bool, condition string, arg any) {
 	if applies {
 		w.conditions = append(w.conditions, condition)
@@ -115,19 +123,21 @@ type Facets interface {
 	GetStage() eventv1.Stage
 }
 
-// JoinLabel returns an SQL join of the table label, with the alias g. It selects the labels (scope, area and stage)
-// that an initiative had at a log sequence, or its current labels if latest is set. initiative and seq are SQL
-// expressions.
+// JoinLabel returns an SQL join that adds an initiative's classification (scope, area and stage) to a query, under the
+// alias g. It selects the classification that was valid at the log sequence seq, or the current one if latest is set.
+// initiative and seq are SQL expressions.
 func JoinLabel(initiative, seq string, latest bool) string {
 	if latest {
-		seq = strconv.FormatInt(math.MaxInt64-1, 10)
+		seq = strconv.FormatInt(math.MaxInt64-1, 10) // only the current row has until = MaxInt64
 	}
 	return " LEFT JOIN label g ON g.initiative = " + initiative + " AND " + seq + " >= g.since AND " + seq + " < g.until"
 }
 
-// AddOrigin adds a filter on whether a decision, with the alias d, was held in Tavolo or entered afterwards.
+// AddOrigin adds a filter on whether a vote was held live in Tavolo or entered afterwards. The query must give the
+// "decision" table the alias d. An unspecified origin matches all votes.
 func (w *Where) AddOrigin(origin apiv1.Origin) {
-	w.AddIf(origin != apiv1.Origin_ORIGIN_UNSPECIFIED, "d.held_here = ?", origin == apiv1.Origin_ORIGIN_HELD_HERE)
+	heldInTavolo := origin == apiv1.Origin_ORIGIN_HELD_HERE
+	w.AddIf(origin != apiv1.Origin_ORIGIN_UNSPECIFIED, "d.held_here = ?", heldInTavolo)
 }
 
 // AddFacets adds the request's filters on scope, area and stage. The query must include the join from JoinLabel.

@@ -36,8 +36,9 @@ func Path(dir, name string) string { return filepath.Join(dir, name+".db") }
 
 // Open opens a database, and creates it if it does not exist.
 func Open(dir, name string) (*sqlite.DB, error) {
-	version := "CREATE VIEW fold AS SELECT " + strconv.Itoa(foldVersion) + " AS version;\n"
-	return sqlite.Open(Path(dir, name), sqlite.Options{Schema: Schema + version})
+	// The version is part of the schema, so that a database of another version is detected as a schema mismatch.
+	versionSQL := "CREATE VIEW fold AS SELECT " + strconv.Itoa(foldVersion) + " AS version;\n"
+	return sqlite.Open(Path(dir, name), sqlite.Options{Schema: Schema + versionSQL})
 }
 
 // Remove deletes a database file together with its write-ahead log and its shared-memory file.
@@ -56,26 +57,27 @@ func Remove(dir, name string) error {
 // none.
 func Position(ctx context.Context, db Querier, workspace string) (seq uint64, err error) {
 	const query = `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`
-	err = SQL("read position", query, ViewName, workspace).Scan(ctx, db, &seq)
+	err = SQL("read log position of the tables", query, ViewName, workspace).Scan(ctx, db, &seq)
 	return seq, err
 }
 
-// GroupRole is the role that a stakeholder group had in a decision, with the reason, as stored in the tables ledger and
-// tally.
+// GroupRole is the role that a stakeholder group had in a decision, such as being consulted, and the reason for that
+// role. The tables "ledger" and "tally" store it.
 type GroupRole struct {
 	Role   role.Role
 	Reason role.Reason
 }
 
-// MonthNumber converts a time in unix ms to the column tally.month: the months since the year 0, in UTC.
+// MonthNumber returns the number of months from January of the year 0 to the given time, in UTC, as in tally.month.
 func MonthNumber(unixMilli int64) int64 {
 	t := time.UnixMilli(unixMilli).UTC()
 	return int64(t.Year())*12 + int64(t.Month()) - 1
 }
 
-// MonthStart returns the first moment of a month number in unix ms.
+// MonthStart is the inverse of MonthNumber. It returns the first moment of the month, in unix ms.
 func MonthStart(month int64) int64 {
-	return time.Date(int(month/12), time.Month(month%12+1), 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	year, monthOfYear := int(month/12), time.Month(month%12+1)
+	return time.Date(year, monthOfYear, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 }
 
 // NewCache returns a cache that evicts the least recently used entry. It panics unless size is positive.
