@@ -12,26 +12,26 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// markAffected marks the decisions whose roles a commit may change, so that they are recomputed at the end of the
-// batch. It also records enrolments and the time of the first vote. fold is the state of the aggregate after the
-// commit, and id its row id.
-func (b *batch) markAffected(ctx context.Context, id int64, fold *aggregate.Aggregate, commit *eventv1.Commit) error {
-	switch fold.Kind {
+// markAffected marks the decisions whose stored rows a commit may make outdated, so that they are recomputed at the end
+// of the batch. It also records who joined the initiative, and when its first vote opened. agg is the commit's
+// aggregate, with the commit applied.
+func (b *batch) markAffected(ctx context.Context, rowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit) error {
+	switch agg.Kind {
 	case aggregate.Initiative:
-		// Merging two participants into one person changes the turnout of open votes.
+		// Merging two participant ids into one person, or undoing that, changes the turnout of open votes.
 		if slices.ContainsFunc(commit.Events, mergesOrSplitsPeople) {
-			if err := b.markDirty(ctx, `initiative = ? AND phase = ?`, fold.ID, int(decision.Open)); err != nil {
+			if err := b.markDirty(ctx, `initiative = ? AND phase = ?`, agg.ID, int(decision.Open)); err != nil {
 				return err
 			}
 		}
-		return b.writeEnrolments(ctx, fold.ID, fold.Seq, commit)
+		return b.writeEnrolments(ctx, agg.ID, agg.Seq, commit)
 	case aggregate.Decision:
-		b.dirty[id] = true
-		return b.trackFirstVote(ctx, tables.InitiativeID(fold.ID), commit)
+		b.dirty[rowID] = true
+		return b.trackFirstVote(ctx, tables.InitiativeID(agg.ID), commit)
 	case aggregate.Session:
-		return b.markAffectedBySession(ctx, id, fold, commit)
+		return b.markAffectedBySession(ctx, rowID, agg, commit)
 	case aggregate.Item:
-		return b.markAffectedByItem(ctx, id, fold, commit)
+		return b.markAffectedByItem(ctx, rowID, agg, commit)
 	}
 
 	return nil
@@ -42,27 +42,27 @@ func mergesOrSplitsPeople(event *eventv1.Event) bool {
 	return event.GetSeatsMerged() != nil || event.GetSeatsSplit() != nil
 }
 
-// markAffectedBySession marks the decisions that a commit to their session may change. If the commit cannot affect
-// roles, it marks only the decisions whose stored session kind is outdated.
+// markAffectedBySession marks the decisions of a session for recomputation if a commit to the session may change them.
+// It also records attendees who declare a new constituency (stakeholder group).
 func (b *batch) markAffectedBySession(
-	ctx context.Context, id int64, meeting *aggregate.Aggregate, commit *eventv1.Commit,
+	ctx context.Context, rowID int64, meeting *aggregate.Aggregate, commit *eventv1.Commit,
 ) error {
 	if err := b.writeEnrolments(ctx, tables.InitiativeID(meeting.ID), meeting.Seq, commit); err != nil {
 		return err
 	}
 
 	switch {
-	case b.created[id]: // all decisions of a new session are in this batch, and so already dirty
+	case b.created[rowID]: // all decisions of a new session are in this batch, and so already dirty
 		return nil
-	case slices.ContainsFunc(commit.Events, affectsRoles):
+	case slices.ContainsFunc(commit.Events, affectsRoles): // for example, the attendance has changed
 		return b.markDirty(ctx, `session = ?`, meeting.ID)
-	default:
+	default: // each decision's row has a copy of the session's kind, which may have changed
 		return b.markDirty(ctx, `session = ? AND kind <> ?`, meeting.ID, int32(meeting.Session.Kind))
 	}
 }
 
-// affectsRoles reports whether an event of a session may change the roles in its decisions, as attendance does. It
-// lists the events that cannot, so that a new kind of event is treated as relevant by default.
+// affectsRoles reports whether an event of a session may change which role people had in the session's decisions. For
+// example, attendance does. The switch lists the irrelevant events, so that a new kind of event is relevant by default.
 func affectsRoles(event *eventv1.Event) bool {
 	switch event.Fact.(type) {
 	case *eventv1.Event_SessionDescribed, *eventv1.Event_CurrentItemSet, *eventv1.Event_SessionPaused,
@@ -80,17 +80,17 @@ func affectsRoles(event *eventv1.Event) bool {
 	return true
 }
 
-// markAffectedByItem marks the decisions that a commit to their agenda item may change. A contribution marks only the
-// decisions of its own session and those closed after it. This keeps the cost low for an item that has been discussed
-// for years.
+// markAffectedByItem marks the decisions on an agenda item for recomputation if a commit to the item may change them.
 func (b *batch) markAffectedByItem(
-	ctx context.Context, id int64, topic *aggregate.Aggregate, commit *eventv1.Commit,
+	ctx context.Context, itemRowID int64, agendaItem *aggregate.Aggregate, commit *eventv1.Commit,
 ) error {
+	// A contribution (a speaking turn) affects only the decisions of its own session and those that closed after it.
+	// Marking only these keeps the cost low for an item that has been discussed for years.
 	markSince := func(since time.Time, sessionID string) error {
 		if sessionID == "" {
 			return nil
 		}
-		return b.markDirty(ctx, `item = ? AND (closed_at >= ? OR session = ?)`, id, unixMilli(since), sessionID)
+		return b.markDirty(ctx, `item = ? AND (closed_at >= ? OR session = ?)`, itemRowID, unixMilli(since), sessionID)
 	}
 
 	for _, event := range commit.Events {
@@ -101,17 +101,18 @@ func (b *batch) markAffectedByItem(
 		case *eventv1.Event_ContributionsCorrected:
 			err = markSince(event.OccurredAt.AsTime(), fact.ContributionsCorrected.Session)
 		case *eventv1.Event_ContributionWorded:
-			// Editing a contribution's text affects no role. Changing its kind (which sets SortedSeq) does, from the
-			// time of the contribution on.
-			contributions := topic.Item.ContributionsIn(fact.ContributionWorded.Session)
+			// An edit matters only if it changes the contribution's kind, for example from statement to advice.
+			edit := fact.ContributionWorded
+			contributions := agendaItem.Item.ContributionsIn(edit.Session)
 			i := slices.IndexFunc(contributions, func(c item.Contribution) bool {
-				return c.Number == fact.ContributionWorded.Number && c.SortedSeq == topic.Seq
+				kindChangedByThisCommit := c.SortedSeq == agendaItem.Seq
+				return c.Number == edit.Number && kindChangedByThisCommit
 			})
 			if i >= 0 {
 				err = markSince(contributions[i].At, contributions[i].Session)
 			}
 		case *eventv1.Event_ItemDescribed:
-			err = b.markDirty(ctx, `item = ?`, id)
+			err = b.markDirty(ctx, `item = ?`, itemRowID)
 		}
 		if err != nil {
 			return err
@@ -121,14 +122,14 @@ func (b *batch) markAffectedByItem(
 	return nil
 }
 
-// markDirty marks the decisions that match an SQL condition on the "decision" table, so that they are judged again at
-// the end of the batch.
+// markDirty marks the decisions that match an SQL condition on the "decision" table, so that their rows are recomputed
+// at the end of the batch.
 func (b *batch) markDirty(ctx context.Context, condition string, args ...any) error {
-	var id int64
+	var rowID int64
 	query := tables.SQL("find affected decisions", `SELECT aggregate FROM decision WHERE `+condition, args...)
 
-	return query.Each(ctx, b.tx, []any{&id}, func() error {
-		b.dirty[id] = true
+	return query.Each(ctx, b.tx, []any{&rowID}, func() error {
+		b.dirty[rowID] = true
 		return nil
 	})
 }

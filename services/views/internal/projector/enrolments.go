@@ -25,27 +25,28 @@ type declaration struct {
 	constituency string
 }
 
-// writeEnrolments stores an enrolment for each event of a commit in which a person joins the initiative, or attends a
-// session for a different constituency than they last declared.
+// writeEnrolments stores the membership changes in a commit: a person joins the initiative, or declares a different
+// constituency (stakeholder group) than before.
 func (b *batch) writeEnrolments(ctx context.Context, initiativeID string, seq uint64, commit *eventv1.Commit) error {
 	for _, event := range commit.Events {
-		enrolment, isNew := evidence.MembershipChangeOf(seq, event)
-		if !isNew {
-			// Attending a session also shows the person's constituency, which is in seat.For.
-			seat, seated := evidence.MembershipChangeOfSeating(seq, event)
-			if !seated {
+		enrolment, isChange := evidence.MembershipChangeOf(seq, event)
+		if !isChange {
+			// A session's attendance list also states each person's constituency.
+			attendance, isAttendance := evidence.MembershipChangeOfSeating(seq, event)
+			if !isAttendance {
 				continue
 			}
 
-			declared, err := b.declarationAt(ctx, member{initiativeID, seat.Participant}, seat.At.UnixNano())
+			person := member{initiative: initiativeID, participant: attendance.Participant}
+			previous, err := b.declarationAt(ctx, person, attendance.At.UnixNano())
 			if err != nil {
 				return err
 			}
-			enrolment = seat
-			isNew = declared.constituency != seat.For
+			enrolment = attendance
+			isChange = previous.constituency != attendance.For // For is the constituency on the attendance list
 		}
 
-		if isNew {
+		if isChange {
 			if err := b.writeEnrolment(ctx, initiativeID, seq, enrolment); err != nil {
 				return err
 			}
@@ -61,37 +62,38 @@ func (b *batch) writeEnrolment(
 	ctx context.Context, initiativeID string, seq uint64, enrolment evidence.MembershipChange,
 ) error {
 	const insert = `INSERT OR IGNORE INTO enrolment (initiative, at, seq, participant, sits_for) VALUES (?, ?, ?, ?, ?)`
-	participant, unixNano := enrolment.Participant, enrolment.At.UnixNano()
+	participant, constituency, unixNano := enrolment.Participant, enrolment.For, enrolment.At.UnixNano()
 	err := tables.SQL("store enrolment", insert, initiativeID, unixNano, int64(seq), participant,
-		enrolment.For).Exec(ctx, b.tx)
+		constituency).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
 
-	b.declarations.Remove(member{initiativeID, participant})
+	// Invalidate the caches of the enrolment table.
+	b.declarations.Remove(member{initiative: initiativeID, participant: participant})
 	delete(b.lastEnrolments, initiativeID)
 
-	markVotesAfter := func(t time.Time) error {
+	markVotesShortlyAfter := func(t time.Time) error {
 		return b.markDirty(ctx, `initiative = ? AND opened_at BETWEEN ? AND ?`,
 			initiativeID, t.UnixMilli(), t.Add(evidence.Shortly).UnixMilli())
 	}
-	if err := markVotesAfter(enrolment.At); err != nil {
+	if err := markVotesShortlyAfter(enrolment.At); err != nil {
 		return err
 	}
 
-	// Minutes that are imported late can show that the person was not new at their next enrolment, so recompute the
-	// votes after that one too.
+	// Imported minutes can add an enrolment before an existing one of the same person. The person was then no newcomer
+	// at the later enrolment, so recompute the votes after that too.
 	const query = `SELECT min(at) FROM enrolment WHERE initiative = ? AND participant = ? AND at > ?`
-	var next sql.NullInt64
-	err = tables.SQL("find next enrolment", query, initiativeID, participant, unixNano).Scan(ctx, b.tx, &next)
-	if err != nil || !next.Valid {
+	var nextEnrolmentAt sql.NullInt64
+	err = tables.SQL("find next enrolment", query, initiativeID, participant, unixNano).Scan(ctx, b.tx, &nextEnrolmentAt)
+	if err != nil || !nextEnrolmentAt.Valid {
 		return err
 	}
 
-	return markVotesAfter(time.Unix(0, next.Int64))
+	return markVotesShortlyAfter(time.Unix(0, nextEnrolmentAt.Int64))
 }
 
-// declarationAt returns the constituency that a person had most recently declared at the time unixNano.
+// declarationAt returns the constituency (stakeholder group) that a person had last declared by the time unixNano.
 func (b *batch) declarationAt(ctx context.Context, person member, unixNano int64) (latest declaration, err error) {
 	latest, cached := b.declarations.Get(person)
 	if !cached {
@@ -108,14 +110,14 @@ func (b *batch) declarationAt(ctx context.Context, person member, unixNano int64
 	return latest, nil
 }
 
-// readDeclaration is like declarationAt, but always queries the database. until is in unix ns.
-func (b *batch) readDeclaration(ctx context.Context, person member, until int64) (last declaration, err error) {
+// readDeclaration queries the constituency (stakeholder group) that a person had last declared by the given time.
+func (b *batch) readDeclaration(ctx context.Context, person member, untilUnixNano int64) (last declaration, err error) {
 	query := tables.SQL("read declared constituency", `SELECT at, sits_for FROM enrolment
 		WHERE initiative = ? AND participant = ? AND at <= ? ORDER BY at DESC, seq DESC LIMIT 1`,
-		person.initiative, person.participant, until)
+		person.initiative, person.participant, untilUnixNano)
 	err = query.Scan(ctx, b.tx, &last.unixNano, &last.constituency)
 	if errors.Is(err, sql.ErrNoRows) {
-		return declaration{unixNano: math.MinInt64}, nil
+		return declaration{unixNano: math.MinInt64}, nil // no declaration
 	}
 
 	return last, err
@@ -127,31 +129,33 @@ func (b *batch) lastEnrolment(ctx context.Context, initiativeID string) (unixNan
 	if !cached {
 		const query = `SELECT coalesce(max(at), 0) FROM enrolment WHERE initiative = ?`
 		err = tables.SQL("read last enrolment", query, initiativeID).Scan(ctx, b.tx, &unixNano)
-		b.lastEnrolments[initiativeID] = unixNano // safe after an error too, because apply then clears all caches
+		b.lastEnrolments[initiativeID] = unixNano // harmless after an error, because a failed batch clears all caches
 	}
 
 	return unixNano, err
 }
 
-// RecentChanges returns what changed shortly before a vote opened: its voting rule, and the people who joined the
-// initiative. firstVote must return the result of FirstVote for the initiative; it is called only if someone joined
-// recently.
+// RecentChanges returns what changed in the 48 hours before a vote opened: the voting rule, and who joined the
+// initiative. firstVote must return the time of the initiative's first vote in unix ns. It is called only if someone
+// joined recently.
 func RecentChanges(
 	ctx context.Context, db tables.Querier, vote tables.Folded, firstVote func() (int64, error),
 ) (evidence.RecentChanges, error) {
 	openedAt := vote.Decision.OpenedAt
 	changes := evidence.RecentChanges{Rule: vote.Charters.Changed(openedAt)}
 
+	// Read the whole enrolment history of each person who has an enrolment in those 48 hours.
+	windowStart := openedAt.Add(-evidence.Shortly)
 	query := tables.SQL("read recent enrolments", `SELECT participant, at, seq, sits_for FROM enrolment
 		WHERE initiative = ?1 AND at <= ?3 AND participant IN (
 			SELECT participant FROM enrolment WHERE initiative = ?1 AND at BETWEEN ?2 AND ?3)`,
-		tables.InitiativeID(vote.ID), openedAt.Add(-evidence.Shortly).UnixNano(), openedAt.UnixNano())
+		tables.InitiativeID(vote.ID), windowStart.UnixNano(), openedAt.UnixNano())
 	var enrolments []evidence.MembershipChange
-	var row evidence.MembershipChange
+	var enrolment evidence.MembershipChange
 	var unixNano int64
-	err := query.Each(ctx, db, []any{&row.Participant, &unixNano, &row.Seq, &row.For}, func() error {
-		row.At = time.Unix(0, unixNano).UTC()
-		enrolments = append(enrolments, row)
+	err := query.Each(ctx, db, []any{&enrolment.Participant, &unixNano, &enrolment.Seq, &enrolment.For}, func() error {
+		enrolment.At = time.Unix(0, unixNano).UTC()
+		enrolments = append(enrolments, enrolment)
 		return nil
 	})
 	if err != nil || len(enrolments) == 0 {
@@ -160,7 +164,7 @@ func RecentChanges(
 
 	firstVoteAt, err := firstVote()
 	if err == nil && firstVoteAt != 0 {
-		// Came lists the people who joined recently, except the founding members.
+		// Came lists the newcomers. People who joined before the first vote are founding members, not newcomers.
 		changes.Came = evidence.Newcomers(enrolments, openedAt, time.Unix(0, firstVoteAt).UTC())
 	}
 

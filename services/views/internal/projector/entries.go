@@ -21,62 +21,64 @@ import (
 // noEntry is the entry kind of a commit that gets no feed entry.
 const noEntry = feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
 
-// writeFeedEntry stores a feed entry for a commit to a decision. If the commit makes an initiative public, it publishes
-// the initiative's existing entries instead. fold is the state of the aggregate after the commit, and id its row id.
+// writeFeedEntry updates the public feed for a commit. A commit to a decision may add an entry. A commit that makes an
+// initiative public publishes the initiative's existing entries. agg is the commit's aggregate, with the commit
+// applied.
 func (b *batch) writeFeedEntry(
-	ctx context.Context, id int64, fold *aggregate.Aggregate, recorded eventlog.Recorded,
+	ctx context.Context, rowID int64, agg *aggregate.Aggregate, recorded eventlog.Recorded,
 ) error {
-	publishes := func(event *eventv1.Event) bool { return event.GetPublicationSet().GetPublic() }
+	makesPublic := func(event *eventv1.Event) bool { return event.GetPublicationSet().GetPublic() }
 
 	switch {
-	case fold.Kind == aggregate.Decision:
-		return b.writeDecisionEntry(ctx, id, fold, entryKind(recorded.Commit), int64(recorded.Seq))
-	case fold.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, publishes):
-		return b.publishInitiativeEntries(ctx, id, int64(recorded.Seq))
+	case agg.Kind == aggregate.Decision:
+		return b.writeDecisionEntry(ctx, rowID, agg, entryKind(recorded.Commit), int64(recorded.Seq))
+	case agg.Kind == aggregate.Initiative && slices.ContainsFunc(recorded.Commit.Events, makesPublic):
+		return b.publishInitiativeEntries(ctx, rowID, int64(recorded.Seq))
 	}
 
 	return nil
 }
 
-// writeDecisionEntry stores the feed entry for the commit at seq, and publishes it if the initiative is public. A
-// decision's first entry always has the kind RECORDED.
+// writeDecisionEntry stores an entry of the public feed for the commit at seq, and publishes the entry if the
+// decision's initiative (group) is public. A decision's first entry always has the kind RECORDED.
 func (b *batch) writeDecisionEntry(
-	ctx context.Context, id int64, vote *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
+	ctx context.Context, decisionRowID int64, vote *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
 ) error {
 	if kind == noEntry {
 		return nil
 	}
 
 	var earlierEntries int
-	query := tables.SQL("count feed entries", `SELECT count(*) FROM entry WHERE decision = ?`, id)
+	query := tables.SQL("count feed entries", `SELECT count(*) FROM entry WHERE decision = ?`, decisionRowID)
 	if err := query.Scan(ctx, b.tx, &earlierEntries); err != nil {
 		return err
 	}
 
-	closed := vote.Decision.Phase == decision.Closed
+	isClosed := vote.Decision.Phase == decision.Closed
 	if earlierEntries == 0 {
-		if !closed { // corrected or struck before the first close, so it was never published
+		if !isClosed { // the feed reports nothing about a decision before its vote first closes
 			return nil
 		}
 		kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
 
 	groupKey, _ := vote.InitiativeKey()
-	groupID, group, err := b.load(ctx, groupKey)
+	groupRowID, group, err := b.load(ctx, groupKey)
 	if err != nil {
 		return err
 	}
 
+	// The column "stands" says whether the decision is closed. "released" and "about" stay 0 until publication.
 	err = tables.SQL("store feed entry", `INSERT INTO entry (seq, decision, initiative, kind, stands, released, about)
-		VALUES (?, ?, ?, ?, ?, 0, 0)`, seq, id, groupID, int(kind), closed).Exec(ctx, b.tx)
+		VALUES (?, ?, ?, ?, ?, 0, 0)`, seq, decisionRowID, groupRowID, int(kind), isClosed).Exec(ctx, b.tx)
 	if err != nil || !group.Initiative.Public {
 		return err
 	}
 
-	return b.publishLatestEntry(ctx, id, seq)
+	return b.publishLatestEntry(ctx, decisionRowID, seq)
 }
 
-// entryKind returns the kind of feed entry for a commit to a decision, or noEntry if it needs none.
+// entryKind returns which kind of entry a commit to a decision adds to the public feed, or noEntry if it adds none.
 func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 	for _, event := range commit.Events {
 		switch fact := event.Fact.(type) {
@@ -86,8 +88,8 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 			return feedv1.EntryKind_ENTRY_KIND_STRUCK
 		case *eventv1.Event_VotingClosed, *eventv1.Event_LotDrawn:
 			return feedv1.EntryKind_ENTRY_KIND_RECORDED
-		// Applying the group's standing rule to a closed vote changes its published count. At the opening of a vote,
-		// writeDecisionEntry ignores this kind.
+		// Applying the group's default voting rule to a closed vote changes the published count. The same event occurs
+		// when a vote opens, but writeDecisionEntry then drops the entry.
 		case *eventv1.Event_StandingRuleApplied:
 			kind = feedv1.EntryKind_ENTRY_KIND_CORRECTED
 		case *eventv1.Event_MinutesContested:
@@ -95,7 +97,7 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 		case *eventv1.Event_DisputeSettled:
 			kind = feedv1.EntryKind_ENTRY_KIND_SETTLED
 		case *eventv1.Event_ActRecorded:
-			kind = max(kind, ActEntryKind(fact.ActRecorded))
+			kind = max(kind, ActEntryKind(fact.ActRecorded)) // max keeps noEntry (0) from replacing an earlier kind
 		case *eventv1.Event_DeadlineMissed:
 			kind = feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
 		}
@@ -104,18 +106,18 @@ func entryKind(commit *eventv1.Commit) (kind feedv1.EntryKind) {
 	return kind
 }
 
-// ActEntryKind returns the kind of feed entry for an act that follows a decision, such as its reversal or
-// implementation. It returns noEntry for acts about objections, because they concern an individual.
+// ActEntryKind returns the kind of public feed entry for an act that follows a decision, such as its reversal or
+// implementation. It returns noEntry for acts about objections, because those concern an individual.
 func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_REVERSED:
 		return feedv1.EntryKind_ENTRY_KIND_REVERSED
-	case eventv1.ActKind_ACT_KIND_FINAL_ACT:
+	case eventv1.ActKind_ACT_KIND_FINAL_ACT: // the ratifying authority's act, which may depart from the vote
 		if !act.SameAsOutcome {
 			return feedv1.EntryKind_ENTRY_KIND_REVERSED
 		}
 		return feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP
-	// writeDecisionEntry drops the entry for a deferral before the close.
+	// A deferral can precede the close of the vote. In that case, writeDecisionEntry drops the entry.
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE,
 		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
 		eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
@@ -125,19 +127,18 @@ func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	return noEntry
 }
 
-// publishInitiativeEntries publishes the latest feed entry of each decision in the initiative with the row id id.
-// commitSeq is the commit that made the initiative public.
-func (b *batch) publishInitiativeEntries(ctx context.Context, id, commitSeq int64) error {
-	const query = `SELECT DISTINCT decision FROM entry WHERE initiative = ?`
-	var column int64
-	decisionIDs, err := tables.Select(ctx, b.tx, tables.SQL("list decisions with entries", query, id), &column, &column)
+// publishInitiativeEntries publishes each decision's latest feed entry, after commitSeq made their initiative public.
+func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, commitSeq int64) error {
+	query := tables.SQL("list decisions with feed entries",
+		`SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiativeRowID)
+	decisionRowIDs, err := tables.SelectColumn[int64](ctx, b.tx, query)
 	if err != nil {
 		return err
 	}
 
-	slices.Sort(decisionIDs)
-	for _, decisionID := range decisionIDs {
-		if err := b.publishLatestEntry(ctx, decisionID, commitSeq); err != nil {
+	slices.Sort(decisionRowIDs)
+	for _, decisionRowID := range decisionRowIDs {
+		if err := b.publishLatestEntry(ctx, decisionRowID, commitSeq); err != nil {
 			return err
 		}
 	}
@@ -145,25 +146,27 @@ func (b *batch) publishInitiativeEntries(ctx context.Context, id, commitSeq int6
 	return nil
 }
 
-// publishLatestEntry publishes the latest feed entry of the decision with the row id id, unless it is published
-// already. commitSeq is the commit that causes the publication.
-func (b *batch) publishLatestEntry(ctx context.Context, id, commitSeq int64) error {
+// publishLatestEntry publishes a decision's latest feed entry, unless that entry is published already. commitSeq is the
+// commit that causes the publication.
+func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq int64) error {
+	// "stands" says whether the decision is closed. "released" is the commit that published the entry, or 0. "about" is
+	// the decision's first published entry.
 	query := tables.SQL("read latest feed entry", `SELECT seq, stands, released,
 			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND released > 0)
-		FROM entry e WHERE decision = ? ORDER BY seq DESC LIMIT 1`, id)
-	var seq, publishedBySeq, firstPublishedSeq int64
-	var closed bool
-	if err := query.Scan(ctx, b.tx, &seq, &closed, &publishedBySeq, &firstPublishedSeq); err != nil {
+		FROM entry e WHERE decision = ? ORDER BY seq DESC LIMIT 1`, decisionRowID)
+	var entrySeq, publishedBySeq, firstPublishedSeq int64
+	var isClosed bool
+	if err := query.Scan(ctx, b.tx, &entrySeq, &isClosed, &publishedBySeq, &firstPublishedSeq); err != nil {
 		return err
 	}
 	isPublished := publishedBySeq > 0
 	// A decision that was struck or reopened before any entry was published stays out of the feed.
-	staysUnpublished := firstPublishedSeq == 0 && !closed
+	staysUnpublished := firstPublishedSeq == 0 && !isClosed
 	if isPublished || staysUnpublished {
 		return nil
 	}
 
-	// The column "about" links all published entries of a decision to the first one.
 	const update = `UPDATE entry SET released = ?, about = ? WHERE seq = ?`
-	return tables.SQL("release feed entry", update, commitSeq, cmp.Or(firstPublishedSeq, seq), seq).Exec(ctx, b.tx)
+	firstPublishedSeq = cmp.Or(firstPublishedSeq, entrySeq) // this entry may be the first
+	return tables.SQL("publish feed entry", update, commitSeq, firstPublishedSeq, entrySeq).Exec(ctx, b.tx)
 }

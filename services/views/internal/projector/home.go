@@ -15,8 +15,8 @@ import (
 
 // homeChanges collects what a batch changes on the members' home pages.
 type homeChanges struct {
-	rows map[int64]homeRow // by row id of the aggregate
-	seqs map[string]uint64 // by initiative: its last commit that affects home pages
+	rows     map[int64]homeRow // by row id of the aggregate
+	lastSeqs map[string]uint64 // by initiative id: the sequence of the last commit that affects home pages
 }
 
 // homeRow is a row of the "home" table. It says until when an aggregate is shown on the members' home pages.
@@ -25,19 +25,19 @@ type homeRow struct {
 	until      int64 // unix ms until which the aggregate is shown; 0 deletes the row
 }
 
-// track records how a commit changes the members' home pages: until when the aggregate is shown there, and which commit
-// changed them last. fold is the state of the aggregate after the commit, and id its row id.
-func (c *homeChanges) track(id int64, fold *aggregate.Aggregate, commit *eventv1.Commit) {
-	group, ok := fold.InitiativeKey()
+// track records how a commit changes the members' home pages. It notes until when the aggregate is shown there, and
+// that this commit is the initiative's latest change. agg is the commit's aggregate, with the commit applied.
+func (c *homeChanges) track(rowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit) {
+	initiativeKey, ok := agg.InitiativeKey()
 	if !ok || !slices.ContainsFunc(commit.Events, changesHome) {
 		return
 	}
 	if c.rows == nil {
-		c.rows, c.seqs = map[int64]homeRow{}, map[string]uint64{}
+		c.rows, c.lastSeqs = map[int64]homeRow{}, map[string]uint64{}
 	}
 
-	c.rows[id] = homeRow{initiative: group.ID, until: unixMilli(tables.ShownUntil(fold))}
-	c.seqs[group.ID] = fold.Seq
+	c.rows[rowID] = homeRow{initiative: initiativeKey.ID, until: unixMilli(tables.ShownUntil(agg))}
+	c.lastSeqs[initiativeKey.ID] = agg.Seq
 }
 
 // changesHome reports whether an event can change the home page of anyone other than its author. The other events are
@@ -55,14 +55,14 @@ func changesHome(event *eventv1.Event) bool {
 	return !isHighVolume(event)
 }
 
-// writeHome writes the changes in b.home to the database.
+// writeHome stores until when home pages show each changed aggregate, and each initiative's last relevant commit.
 func (b *batch) writeHome(ctx context.Context) error {
-	for _, id := range slices.Sorted(maps.Keys(b.home.rows)) {
-		row := b.home.rows[id]
-		statement := tables.SQL("store home", `INSERT INTO home (aggregate, initiative, until) VALUES (?, ?, ?)
-			ON CONFLICT DO UPDATE SET until = excluded.until`, id, row.initiative, row.until)
-		if row.until == 0 {
-			statement = tables.SQL("delete home", `DELETE FROM home WHERE aggregate = ?`, id)
+	for _, rowID := range slices.Sorted(maps.Keys(b.home.rows)) {
+		row := b.home.rows[rowID]
+		statement := tables.SQL("store home page row", `INSERT INTO home (aggregate, initiative, until) VALUES (?, ?, ?)
+			ON CONFLICT DO UPDATE SET until = excluded.until`, rowID, row.initiative, row.until)
+		if row.until == 0 { // the aggregate is no longer shown
+			statement = tables.SQL("delete home page row", `DELETE FROM home WHERE aggregate = ?`, rowID)
 		}
 
 		if err := statement.Exec(ctx, b.tx); err != nil {
@@ -71,8 +71,9 @@ func (b *batch) writeHome(ctx context.Context) error {
 	}
 
 	const upsert = `INSERT INTO home_change (initiative, seq) VALUES (?, ?) ON CONFLICT DO UPDATE SET seq = excluded.seq`
-	for _, id := range slices.Sorted(maps.Keys(b.home.seqs)) {
-		if err := tables.SQL("store change of home", upsert, id, int64(b.home.seqs[id])).Exec(ctx, b.tx); err != nil {
+	for _, initiativeID := range slices.Sorted(maps.Keys(b.home.lastSeqs)) {
+		seq := int64(b.home.lastSeqs[initiativeID])
+		if err := tables.SQL("store last home page change", upsert, initiativeID, seq).Exec(ctx, b.tx); err != nil {
 			return err
 		}
 	}

@@ -30,7 +30,7 @@ import (
 // dirtyDecision is a decision whose stored rows must be recomputed.
 type dirtyDecision struct {
 	// The inputs, which gatherFacts sets.
-	id, itemID          int64
+	rowID, itemRowID    int64 // the row ids of the decision and of its agenda item
 	hasNoStoredRoles    bool
 	powerCache          *power.Memo
 	vote                tables.Folded
@@ -38,97 +38,98 @@ type dirtyDecision struct {
 	agendaItem, meeting *aggregate.Aggregate
 	recentChanges       evidence.RecentChanges
 
-	once    sync.Once
-	derived bool // the fields below are set
-	err     error
+	once    sync.Once // runs derive in a worker or in the writer, whichever comes first
+	derived bool      // derive has finished without a panic
+	err     error     // the error of derive
 
 	// The results, which derive sets.
-	listing        present.StoredListing
-	judgements     []role.Judgement
-	rulesVersion   string // version of the role rules
-	roles, summary []byte // the encoded judgements, and the encoded summary for reports
-	lastEvent      int64  // unix ms of the latest event that can affect the roles
+	listing        present.StoredListing // what lists show about the decision
+	judgements     []role.Judgement      // each party's role in the decision; empty unless it is closed
+	rulesVersion   string                // version of the role rules
+	roles, summary []byte                // the encoded judgements, and the encoded summary for reports
+	lastEventAt    int64                 // unix ms of the latest event that can affect the roles
 }
 
-// writeDirtyDecisions recomputes and writes the rows of all dirty decisions. For a closed decision, that includes its
-// roles.
+// writeDirtyDecisions recomputes and writes the rows of all decisions that the batch may have changed. For a closed
+// decision, that includes the role that each party had in it.
 func (b *batch) writeDirtyDecisions(ctx context.Context) error {
 	decisions := make([]*dirtyDecision, 0, len(b.dirty))
-	for _, id := range slices.Sorted(maps.Keys(b.dirty)) {
-		dirty, err := b.gatherFacts(ctx, id)
+	for _, rowID := range slices.Sorted(maps.Keys(b.dirty)) {
+		dirty, err := b.gatherFacts(ctx, rowID)
 		if err != nil {
 			return err
 		}
 		decisions = append(decisions, dirty)
 	}
 
-	stop := deriveConcurrently(decisions)
-	defer stop()
+	stopWorkers := deriveConcurrently(decisions)
+	defer stopWorkers()
 
-	counts := countChanges{}
+	roleCounts := countChanges{}
 	for _, dirty := range decisions {
-		dirty.once.Do(dirty.derive)
-		if !dirty.derived { // a worker panicked; repeat the panic here, where it is handled
+		dirty.once.Do(dirty.derive) // waits if a worker has already started on this decision
+		if !dirty.derived {         // a worker panicked; repeat the panic here, where it is handled
 			dirty.derive()
 		}
 		if dirty.err != nil {
 			return dirty.err
 		}
 
-		if err := b.writeDecision(ctx, dirty, counts); err != nil {
+		if err := b.writeDecision(ctx, dirty, roleCounts); err != nil {
 			return err
 		}
 
-		// Remember a limited number of decisions without roles, to save a query when they next change.
+		// Remember decisions without roles, to save a query when they next change. maxFolds bounds the map.
 		if len(dirty.judgements) == 0 && len(b.withoutRoles) < maxFolds {
-			b.withoutRoles[dirty.id] = true
+			b.withoutRoles[dirty.rowID] = true
 		} else {
-			delete(b.withoutRoles, dirty.id)
+			delete(b.withoutRoles, dirty.rowID)
 		}
 	}
 
-	return counts.write(ctx, b.tx)
+	return roleCounts.write(ctx, b.tx)
 }
 
-// deriveConcurrently starts goroutines that call derive on the decisions, so that their results are ready when
-// writeDirtyDecisions comes to write them. The returned function stops these goroutines and waits for them.
+// deriveConcurrently starts worker goroutines that compute the rows of the decisions, while the caller writes the
+// finished ones in order. The returned function stops the workers and waits for them.
 func deriveConcurrently(decisions []*dirtyDecision) (stop func()) {
 	var workers sync.WaitGroup
-	var next atomic.Int64 // the workers start at index 1, because the writer derives the first decision
-	workerCount := min(runtime.GOMAXPROCS(0), len(decisions)) - 1
+	var lastTaken atomic.Int64                                    // an index; the caller itself takes index 0
+	workerCount := min(runtime.GOMAXPROCS(0), len(decisions)) - 1 // the caller occupies one processor
 	for range workerCount {
 		workers.Go(func() {
-			for i := next.Add(1); i < int64(len(decisions)); i = next.Add(1) {
+			for i := lastTaken.Add(1); i < int64(len(decisions)); i = lastTaken.Add(1) {
 				decisions[i].deriveInWorker()
 			}
 		})
 	}
 
 	return func() {
-		next.Store(int64(len(decisions)))
+		lastTaken.Store(int64(len(decisions))) // leaves no index to take
 		workers.Wait()
 	}
 }
 
-// gatherFacts loads everything that derive needs for the decision with the row id id.
-func (b *batch) gatherFacts(ctx context.Context, id int64) (*dirtyDecision, error) {
-	vote, err := b.foldDecision(ctx, id)
+// gatherFacts loads what is needed to recompute a decision's rows: the decision, its agenda item and its session.
+func (b *batch) gatherFacts(ctx context.Context, rowID int64) (*dirtyDecision, error) {
+	vote, err := b.foldDecision(ctx, rowID)
 	if err != nil {
 		return nil, err
 	}
 
 	initiativeID, sessionID, _ := decision.Split(vote.ID)
+	emptyItem := aggregate.ToRead(aggregate.Key{Kind: aggregate.Item})
 	dirty := &dirtyDecision{
-		id: id, powerCache: b.powerCache, hasNoStoredRoles: b.created[id] || b.withoutRoles[id],
-		vote: vote, withAttendance: vote.Decision, agendaItem: aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}),
+		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.withoutRoles[rowID],
+		vote: vote, withAttendance: vote.Decision, agendaItem: emptyItem,
 	}
 
 	if vote.Decision.Item != "" { // a decision that was struck from the record has no item
-		itemID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item})
+		itemRowID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item})
 		if err != nil {
 			return nil, err
 		}
-		dirty.itemID, dirty.agendaItem = itemID, agendaItem.Aggregate
+		dirty.itemRowID, dirty.agendaItem = itemRowID, agendaItem.Aggregate
 	}
 
 	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
@@ -143,7 +144,8 @@ func (b *batch) gatherFacts(ctx context.Context, id int64) (*dirtyDecision, erro
 		if err != nil {
 			return nil, err
 		}
-		dirty.withAttendance = vote.WithRoom(aggregate.RoomOf(group.Aggregate, dirty.meeting)).Decision
+		attendance := aggregate.RoomOf(group.Aggregate, dirty.meeting)
+		dirty.withAttendance = vote.WithRoom(attendance).Decision
 	case vote.Decision.Phase == decision.Closed:
 		dirty.recentChanges, err = b.recentChanges(ctx, initiativeID, vote)
 	}
@@ -151,60 +153,62 @@ func (b *batch) gatherFacts(ctx context.Context, id int64) (*dirtyDecision, erro
 	return dirty, err
 }
 
-// foldDecision returns the state of the decision with the row id id.
-func (b *batch) foldDecision(ctx context.Context, id int64) (tables.Folded, error) {
-	if fold, cached := b.folds.Get(id); cached {
-		return fold, nil
+// foldDecision returns the current state of a decision, from the cache or by replaying its commits.
+func (b *batch) foldDecision(ctx context.Context, rowID int64) (tables.Folded, error) {
+	if vote, cached := b.folds.Get(rowID); cached {
+		return vote, nil
 	}
 
 	key := aggregate.Key{Kind: aggregate.Decision}
-	err := tables.SQL("read id of decision", `SELECT key FROM aggregate WHERE id = ?`, id).Scan(ctx, b.tx, &key.ID)
+	err := tables.SQL("read id of decision", `SELECT key FROM aggregate WHERE id = ?`, rowID).Scan(ctx, b.tx, &key.ID)
 	if err != nil {
 		return tables.Folded{}, err
 	}
 
-	return b.fold(ctx, id, key)
+	return b.fold(ctx, rowID, key)
 }
 
-// recentChanges returns the changes to the voting rule and the membership shortly before a vote opened. It uses the
-// projector's caches to skip the query if nobody joined in that time.
+// recentChanges returns the changes to the voting rule and the membership in the 48 hours before a vote opened. If the
+// cache shows that nobody joined in that time, it skips the membership query.
 func (b *batch) recentChanges(
 	ctx context.Context, initiativeID string, vote tables.Folded,
 ) (evidence.RecentChanges, error) {
 	openedAt := vote.Decision.OpenedAt
-	lastEnrolment, err := b.lastEnrolment(ctx, initiativeID)
-	if err != nil || lastEnrolment < openedAt.Add(-evidence.Shortly).UnixNano() {
+	lastEnrolmentAt, err := b.lastEnrolment(ctx, initiativeID)
+	nobodyJoinedRecently := lastEnrolmentAt < openedAt.Add(-evidence.Shortly).UnixNano()
+	if err != nil || nobodyJoinedRecently {
 		return evidence.RecentChanges{Rule: vote.Charters.Changed(openedAt)}, err
 	}
 
-	return RecentChanges(ctx, b.tx, vote, func() (int64, error) { return b.firstVote(ctx, initiativeID) })
+	firstVoteTime := func() (int64, error) { return b.firstVote(ctx, initiativeID) }
+	return RecentChanges(ctx, b.tx, vote, firstVoteTime)
 }
 
-// derive computes the decision's list entry, its roles and its summary for reports. It uses no database and modifies no
-// aggregate, so it can run in any goroutine.
+// derive computes what is stored about a decision: its list entry, the role that each party had in it, and its summary
+// for reports. It uses no database and modifies no aggregate, so it can run in any goroutine.
 func (d *dirtyDecision) derive() {
 	vote := d.vote.Decision
-	d.lastEvent = d.lastRelevantEvent()
+	d.lastEventAt = d.lastRelevantEvent()
 	d.listing, d.err = present.Listing{
 		Summary:  present.DecisionSummary(d.vote.ID, d.withAttendance),
 		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
 	}.Encode()
 
 	if vote.Phase == decision.Closed {
-		roleCase := role.NewCase(vote, d.agendaItem.Item, d.meeting.Session, vote.ClosedAt)
-		roleCase.Games = d.powerCache
-		// Skip slow power figures, which would hold up the whole projection. Package roles computes them on demand.
-		roleCase.Hurried = true
-		d.judgements, d.rulesVersion = role.Judge(roleCase), roleCase.Version()
+		roleFacts := role.NewCase(vote, d.agendaItem.Item, d.meeting.Session, vote.ClosedAt)
+		roleFacts.Games = d.powerCache // reuses the voting power computed for earlier votes
+		// Skip voting power that is slow to compute, because it would hold up the projection. Queries compute it later.
+		roleFacts.Hurried = true
+		d.judgements, d.rulesVersion = role.Judge(roleFacts), roleFacts.Version()
 
 		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.judgements)}
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
 		d.roles = encoded
 		d.err = errors.Join(d.err, err)
 
-		part := evidence.OfDecision(d.vote.Aggregate, d.agendaItem.Item, d.meeting.Session, roleCase, d.judgements,
-			d.recentChanges)
-		d.summary = part.Append(nil)
+		reportSummary := evidence.OfDecision(d.vote.Aggregate, d.agendaItem.Item, d.meeting.Session, roleFacts,
+			d.judgements, d.recentChanges)
+		d.summary = reportSummary.Append(nil)
 	} else {
 		d.summary = evidence.OfUndecided(d.vote.Aggregate).Append(nil)
 	}
@@ -220,8 +224,8 @@ func (d *dirtyDecision) deriveInWorker() {
 	d.once.Do(d.derive)
 }
 
-// lastRelevantEvent returns the time of the latest event that can affect the decision's roles, in unix ms. A query
-// about an earlier time cannot use the stored roles.
+// lastRelevantEvent returns the time of the latest event that can affect the parties' roles in the decision, in unix
+// ms. A query about an earlier time must recompute the roles instead of using the stored ones.
 func (d *dirtyDecision) lastRelevantEvent() int64 {
 	vote := d.vote.Decision
 	last := max(unixMilli(vote.ClosedAt), unixMilli(vote.OpenedAt), unixMilli(vote.PosedAt))
@@ -229,10 +233,11 @@ func (d *dirtyDecision) lastRelevantEvent() int64 {
 		last = max(last, unixMilli(act.At))
 	}
 
-	if topic := d.agendaItem.Item; topic != nil {
-		last = max(last, unixMilli(topic.ProposedAt))
-		for _, c := range topic.Contributions {
-			if c.Session == d.meeting.ID || !c.At.After(vote.ClosedAt) { // later sessions affect no role
+	if agendaItem := d.agendaItem.Item; agendaItem != nil {
+		last = max(last, unixMilli(agendaItem.ProposedAt))
+		for _, c := range agendaItem.Contributions {
+			isInLaterSession := c.Session != d.meeting.ID && c.At.After(vote.ClosedAt)
+			if !isInLaterSession {
 				// SortedAt is when the contribution was reclassified, for example as advice.
 				last = max(last, unixMilli(c.At), unixMilli(c.SortedAt))
 			}
@@ -246,8 +251,8 @@ func (d *dirtyDecision) lastRelevantEvent() int64 {
 	return last
 }
 
-// implementationDeadline returns when the implementation of an adopted decision becomes late, in unix ms. It returns 0
-// if no date is due, or if the implementation was reported, explained or refused.
+// implementationDeadline returns when the implementation of an adopted decision becomes overdue, in unix ms. It returns
+// 0 if there is no due date, or if the decision was implemented, or if its implementation was refused or explained.
 func implementationDeadline(vote *decision.State) (due int64) {
 	if vote.Final() != eventv1.Outcome_OUTCOME_ADOPTED {
 		return 0
@@ -256,8 +261,8 @@ func implementationDeadline(vote *decision.State) (due int64) {
 	for _, act := range vote.Acts {
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE:
-			if end, err := decision.DueEnd(act.Due); err == nil {
-				due = end.UnixMilli()
+			if deadline, err := decision.DueEnd(act.Due); err == nil {
+				due = deadline.UnixMilli()
 			}
 		case eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED,
 			eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED:
@@ -278,49 +283,54 @@ const upsertDecision = `INSERT INTO decision (
 		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
 		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here`
 
-// writeDecision writes the derived rows of one decision. It adds the resulting changes of the monthly role counts to
-// counts, which the caller writes later.
+// writeDecision writes the recomputed rows of one decision: the decision itself, the parties' roles in it, and its
+// summary for reports. It adds the resulting changes of the monthly role counts to counts, which the caller writes
+// later.
 func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts countChanges) (err error) {
-	var before groupRoleRows
+	var oldRoles groupRoleRows
 	if !dirty.hasNoStoredRoles {
-		if before, err = b.readGroupRoleRows(ctx, dirty.id); err != nil {
+		if oldRoles, err = b.readGroupRoleRows(ctx, dirty.rowID); err != nil {
 			return err
 		}
 	}
 
 	vote, listing := dirty.vote.Decision, dirty.listing
 	initiativeID, sessionID, localID := decision.Split(dirty.vote.ID)
-	after := groupRoleRows{
+	newRoles := groupRoleRows{
 		groupRoleColumns: groupRoleColumns{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)},
 		groups:           groupRoles(dirty.judgements),
 	}
 	if dirty.meeting.Session != nil {
-		after.sessionKind = int32(dirty.meeting.Session.Kind)
+		newRoles.sessionKind = int32(dirty.meeting.Session.Kind)
 	}
 
 	err = tables.SQL("store decision", upsertDecision,
-		dirty.id, initiativeID, sessionID, localID, dirty.itemID, int(vote.Phase), int32(vote.Final()),
-		int32(vote.StatedOutcome), after.closedAt, dirty.lastEvent, implementationDeadline(vote), after.sessionKind,
-		int64(vote.FirstSeq), dirty.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt), listing.Question,
-		listing.QuestionCommit, listing.Titles, listing.Summary, evidence.AskedUsers(vote), vote.HeldHere()).Exec(ctx, b.tx)
+		dirty.rowID, initiativeID, sessionID, localID, dirty.itemRowID, int(vote.Phase),
+		int32(vote.Final()), int32(vote.StatedOutcome), // the outcome as counted, and as imported minutes state it
+		newRoles.closedAt, dirty.lastEventAt, implementationDeadline(vote), newRoles.sessionKind,
+		int64(vote.FirstSeq), dirty.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
+		listing.Question, listing.QuestionCommit, listing.Titles, listing.Summary,
+		evidence.AskedUsers(vote), // which service users a questionnaire consulted before the vote
+		vote.HeldHere(),           // held live in Tavolo, not imported
+	).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
 
 	if len(dirty.judgements) > 0 {
 		const upsert = `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`
-		err = tables.SQL("store roles", upsert, dirty.id, dirty.roles).Exec(ctx, b.tx)
+		err = tables.SQL("store roles", upsert, dirty.rowID, dirty.roles).Exec(ctx, b.tx)
 	} else if !dirty.hasNoStoredRoles {
-		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, dirty.id).Exec(ctx, b.tx)
+		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, dirty.rowID).Exec(ctx, b.tx)
 	}
 	if err != nil {
 		return err
 	}
 
-	part := summaryKey{initiative: initiativeID, id: dirty.id, key: dirty.vote.Key}
-	if err := b.writeSummary(ctx, part, dirty.lastEvent, dirty.summary); err != nil {
+	summaryRow := summaryKey{initiative: initiativeID, rowID: dirty.rowID, key: dirty.vote.Key}
+	if err := b.writeSummary(ctx, summaryRow, dirty.lastEventAt, dirty.summary); err != nil {
 		return err
 	}
 
-	return b.updateGroupRoleRows(ctx, dirty.id, before, after, counts)
+	return b.updateGroupRoleRows(ctx, dirty.rowID, oldRoles, newRoles, counts)
 }

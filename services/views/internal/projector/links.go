@@ -10,32 +10,33 @@ import (
 
 // linkChange holds a changed aggregate and the references to other aggregates (links) that it had before the batch.
 type linkChange struct {
-	fold   *aggregate.Aggregate
+	agg    *aggregate.Aggregate
 	before []tables.Link
 }
 
-// trackLinks remembers an aggregate's links as they were before the batch, so that writeLinks can compare them. It must
-// be called before each commit is applied to fold.
-func (b *batch) trackLinks(id int64, fold *aggregate.Aggregate) {
-	change, tracked := b.linkChanges[id]
+// trackLinks remembers an aggregate's links (its references to other aggregates) as they were before the batch, so that
+// writeLinks can write only the differences. It must be called before each commit is applied to agg.
+func (b *batch) trackLinks(rowID int64, agg *aggregate.Aggregate) {
+	change, tracked := b.linkChanges[rowID]
 	if !tracked {
-		change.before = tables.Links(fold)
+		change.before = tables.Links(agg)
 	}
 
-	change.fold = fold // a different object if the aggregate was evicted and reloaded during the batch
-	b.linkChanges[id] = change
+	change.agg = agg // a different object if the aggregate was evicted and reloaded during the batch
+	b.linkChanges[rowID] = change
 }
 
 // writeLinks updates the "link" table for every aggregate that the batch has changed. It writes only the links that
 // were added or removed, which is usually none.
 func (b *batch) writeLinks(ctx context.Context) error {
-	for id, change := range b.linkChanges {
-		write := func(operation, statement string, links, except []tables.Link) error {
+	for rowID, change := range b.linkChanges {
+		// write runs statement for each link that is in links but not in except.
+		write := func(operation, query string, links, except []tables.Link) error {
 			for _, link := range links {
 				if slices.Contains(except, link) {
 					continue
 				}
-				err := tables.SQL(operation, statement, string(link.Relation), link.Target, link.At, id).Exec(ctx, b.tx)
+				err := tables.SQL(operation, query, string(link.Relation), link.Target, link.At, rowID).Exec(ctx, b.tx)
 				if err != nil {
 					return err
 				}
@@ -45,7 +46,7 @@ func (b *batch) writeLinks(ctx context.Context) error {
 
 		const remove = `DELETE FROM link WHERE relation = ? AND target = ? AND at = ? AND aggregate = ?`
 		const insert = `INSERT INTO link (relation, target, at, aggregate) VALUES (?, ?, ?, ?)`
-		after := tables.Links(change.fold)
+		after := tables.Links(change.agg)
 		if err := write("delete link", remove, change.before, after); err != nil {
 			return err
 		}

@@ -17,19 +17,18 @@ import (
 // evaluators' reports are assembled without replaying the log. Parts are written in the same transaction as the commits
 // that change them.
 
-// initiativeProgress holds an initiative's latest commit and the time of its first vote, to be written to the "pulse"
-// table.
+// initiativeProgress holds an initiative's latest commit and the time of its first vote, for the "pulse" table.
 type initiativeProgress struct {
-	seq       int64
-	lastEvent int64 // unix ms
-	firstVote int64 // unix ns; 0 keeps the stored value
+	seq         int64 // the sequence of the latest commit
+	lastEventAt int64 // when the latest event occurred, in unix ms
+	firstVoteAt int64 // when the first vote opened, in unix ns; 0 keeps the stored value
 }
 
 // summaryKey identifies a row of the "part" table, which stores a summary of each aggregate for reports.
 type summaryKey struct {
 	initiative string
-	id         int64  // row id of the aggregate
-	session    string // if set, the row summarizes the discussion of an agenda item in this session
+	rowID      int64  // row id of the aggregate
+	sessionID  string // if set, the row summarizes the discussion of an agenda item in this session
 	key        aggregate.Key
 }
 
@@ -58,17 +57,19 @@ func (b *batch) changedSpan(summary summaryKey) timeSpan {
 	return emptySpan
 }
 
-// trackChangedSummaries marks the report summaries that a commit changes, so that they are rewritten at the end of the
-// batch. It also records the commit as the initiative's latest. summary identifies the commit's aggregate.
+// trackChangedSummaries marks the summaries that a commit makes outdated, so that they are rewritten at the end of the
+// batch. Reports are computed from these summaries: one per aggregate, and one per discussion of an agenda item in a
+// session. The function also records the commit as its initiative's latest.
 func (b *batch) trackChangedSummaries(summary summaryKey, seq uint64, commit *eventv1.Commit) {
 	progress := b.progress[summary.initiative]
 	progress.seq = int64(seq)
-	progress.lastEvent = max(progress.lastEvent, emptySpan.including(commit).last)
+	commitSpan := emptySpan.including(commit)
+	progress.lastEventAt = max(progress.lastEventAt, commitSpan.last)
 	b.progress[summary.initiative] = progress
 
 	const wholeAggregate = ""
 	markChanged := func(sessionID string) {
-		summary.session = sessionID
+		summary.sessionID = sessionID
 		b.summaries[summary] = b.changedSpan(summary).including(commit)
 	}
 
@@ -101,8 +102,8 @@ func changesSessionSummary(event *eventv1.Event) bool {
 	return affectsRoles(event) || event.GetSessionDescribed() != nil || event.GetDateChosen() != nil
 }
 
-// trackFirstVote records the time of the initiative's first vote, if the commit opens a vote that is earlier than any
-// known one. Imported minutes can move that time back.
+// trackFirstVote updates the time of the initiative's first vote if the commit opens a vote that is earlier than any
+// known one. That can happen late, when older minutes are imported.
 func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit *eventv1.Commit) error {
 	for _, event := range commit.Events {
 		if event.GetVotingOpened() == nil {
@@ -114,16 +115,18 @@ func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit 
 		if err != nil {
 			return err
 		}
-		if firstVoteAt != 0 && firstVoteAt <= openedAt.UnixNano() {
+		hasEarlierVote := firstVoteAt != 0 && firstVoteAt <= openedAt.UnixNano()
+		if hasEarlierVote {
 			continue
 		}
 
 		progress := b.progress[initiativeID]
-		progress.firstVote = openedAt.UnixNano()
+		progress.firstVoteAt = openedAt.UnixNano()
 		b.progress[initiativeID] = progress
-		b.firstVotes[initiativeID] = progress.firstVote
+		b.firstVotes[initiativeID] = progress.firstVoteAt
 
-		// Only people who joined after the first vote count as late additions, so recompute the votes from then on.
+		// Reports point out people who joined shortly before a vote, except those who joined before the first vote. So
+		// the later votes must be recomputed.
 		if err := b.markDirty(ctx, `initiative = ? AND opened_at >= ?`, initiativeID, openedAt.UnixMilli()); err != nil {
 			return err
 		}
@@ -132,12 +135,13 @@ func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit 
 	return nil
 }
 
-// firstVote is like FirstVote, but caches the result, and also knows the votes of this batch that are not written yet.
+// firstVote returns when an initiative's first vote opened, in unix ns, or 0 if it has had no vote. The result is
+// cached, and includes the votes of this batch that are not written yet.
 func (b *batch) firstVote(ctx context.Context, initiativeID string) (unixNano int64, err error) {
 	unixNano, cached := b.firstVotes[initiativeID]
 	if !cached {
 		unixNano, err = FirstVote(ctx, b.tx, initiativeID)
-		b.firstVotes[initiativeID] = unixNano // safe after an error too, because apply then clears all caches
+		b.firstVotes[initiativeID] = unixNano // harmless after an error, because a failed batch clears all caches
 	}
 
 	return unixNano, err
@@ -146,7 +150,7 @@ func (b *batch) firstVote(ctx context.Context, initiativeID string) (unixNano in
 // FirstVote returns the time at which an initiative's first vote opened, in unix ns, or 0 if it has had no vote.
 func FirstVote(ctx context.Context, db tables.Querier, initiativeID string) (unixNano int64, err error) {
 	const query = `SELECT coalesce((SELECT voted_at FROM pulse WHERE initiative = ?), 0)`
-	err = tables.SQL("read first vote", query, initiativeID).Scan(ctx, db, &unixNano)
+	err = tables.SQL("read time of first vote", query, initiativeID).Scan(ctx, db, &unixNano)
 	return unixNano, err
 }
 
@@ -155,9 +159,10 @@ func (b *batch) writeProgress(ctx context.Context) error {
 	const upsert = `INSERT INTO pulse (initiative, seq, last_at, voted_at) VALUES (?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET seq = excluded.seq, last_at = max(last_at, excluded.last_at),
 			voted_at = iif(excluded.voted_at = 0, voted_at, excluded.voted_at)`
-	for _, id := range slices.Sorted(maps.Keys(b.progress)) {
-		p := b.progress[id]
-		if err := tables.SQL("store pulse", upsert, id, p.seq, p.lastEvent, p.firstVote).Exec(ctx, b.tx); err != nil {
+	for _, initiativeID := range slices.Sorted(maps.Keys(b.progress)) {
+		p := b.progress[initiativeID]
+		statement := tables.SQL("store initiative's progress", upsert, initiativeID, p.seq, p.lastEventAt, p.firstVoteAt)
+		if err := statement.Exec(ctx, b.tx); err != nil {
 			return err
 		}
 	}
@@ -168,20 +173,22 @@ func (b *batch) writeProgress(ctx context.Context) error {
 // writeSummaries rewrites the report summaries that this batch has made outdated. It skips decisions, because their
 // summaries need the roles and are written by writeDecision.
 func (b *batch) writeSummaries(ctx context.Context) error {
-	summaries := slices.SortedFunc(maps.Keys(b.summaries), func(x, y summaryKey) int {
-		return cmp.Or(cmp.Compare(x.id, y.id), cmp.Compare(x.session, y.session))
+	outdated := slices.SortedFunc(maps.Keys(b.summaries), func(x, y summaryKey) int {
+		return cmp.Or(cmp.Compare(x.rowID, y.rowID), cmp.Compare(x.sessionID, y.sessionID))
 	})
 
-	for _, summary := range summaries {
+	for _, summary := range outdated {
 		if summary.key.Kind == aggregate.Decision {
 			continue
 		}
 
-		fold, err := b.fold(ctx, summary.id, summary.key)
+		agg, err := b.fold(ctx, summary.rowID, summary.key)
 		if err != nil {
 			return err
 		}
-		if err := b.writeSummary(ctx, summary, 0, Part(fold.Aggregate, summary.session).Append(nil)); err != nil {
+		const noForeignEvent = 0 // these summaries depend on no other aggregate
+		encoded := Part(agg.Aggregate, summary.sessionID).Append(nil)
+		if err := b.writeSummary(ctx, summary, noForeignEvent, encoded); err != nil {
 			return err
 		}
 	}
@@ -191,31 +198,34 @@ func (b *batch) writeSummaries(ctx context.Context) error {
 
 // Part returns the summary of an aggregate from which reports are computed. The aggregate must not be a decision. For
 // an agenda item, a non-empty sessionID selects the summary of its discussion in that session.
-func Part(fold *aggregate.Aggregate, sessionID string) evidence.Part {
+func Part(agg *aggregate.Aggregate, sessionID string) evidence.Part {
 	switch {
-	case fold.Kind == aggregate.Initiative:
-		return evidence.OfInitiative(fold)
-	case fold.Kind == aggregate.Session:
-		return evidence.OfSession(fold)
-	case fold.Kind == aggregate.Questionnaire:
-		return evidence.OfQuestionnaire(fold)
-	case sessionID != "":
-		return evidence.OfTalk(fold, sessionID)
+	case agg.Kind == aggregate.Initiative:
+		return evidence.OfInitiative(agg)
+	case agg.Kind == aggregate.Session:
+		return evidence.OfSession(agg)
+	case agg.Kind == aggregate.Questionnaire:
+		return evidence.OfQuestionnaire(agg)
+	case sessionID != "": // the discussion of an agenda item in one session
+		return evidence.OfTalk(agg, sessionID)
 	}
 
-	return evidence.OfItem(fold)
+	return evidence.OfItem(agg)
 }
 
-// writeSummary stores an encoded report summary (body) in the "part" table. lastForeignEvent is the time of the latest
-// event of another aggregate that the summary depends on, in unix ms, or 0.
+// writeSummary stores the encoded summary of an aggregate, from which reports are computed, in the "part" table. A
+// summary may depend on events of other aggregates. lastForeignEvent is the time of the latest such event in unix ms,
+// or 0 if there is none.
 func (b *batch) writeSummary(ctx context.Context, summary summaryKey, lastForeignEvent int64, body []byte) error {
 	if body == nil { // the column is NOT NULL
 		body = []byte{}
 	}
 
-	events := b.changedSpan(summary)
-	return tables.SQL("store part", `INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body)
+	newSpan := b.changedSpan(summary) // the upsert extends the stored time range (since, last_at) to cover it
+	return tables.SQL("store summary for reports",
+		`INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body)
 		VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET since = min(since, excluded.since),
 			last_at = max(last_at, excluded.last_at), beside_at = excluded.beside_at, body = excluded.body`,
-		summary.initiative, summary.id, summary.session, events.first, events.last, lastForeignEvent, body).Exec(ctx, b.tx)
+		summary.initiative, summary.rowID, summary.sessionID, newSpan.first, newSpan.last, lastForeignEvent, body,
+	).Exec(ctx, b.tx)
 }

@@ -24,8 +24,7 @@ import (
 const (
 	// maxFolds is the maximum number of folds (aggregate states) that a Projector caches between batches.
 	maxFolds = 2048
-	// IdleFolds is the number of cached folds to keep after a workspace's log has been read at startup. It is enough
-	// for a meeting in progress.
+	// IdleFolds is the number of aggregate states that stay cached after startup. It is enough for a running meeting.
 	IdleFolds = 64
 )
 
@@ -36,20 +35,19 @@ type Projector struct {
 	// Urgent is true for the initiatives in Changed whose clients must be notified at once. The notification for the
 	// others, which had only high-volume events such as ballots, can be delayed.
 	Urgent map[string]bool
-	// DestroyedKeys has the ids of the encryption keys that the last batch destroyed, because their texts were
-	// corrected or withdrawn.
+	// DestroyedKeys has the ids of the encryption keys to destroy, whose texts the last batch corrected or withdrew.
 	DestroyedKeys [][]byte
 
-	folds  *lru.Cache[int64, tables.Folded]
-	rowIDs *lru.Cache[aggregate.Key, int64]
-	// firstVotes and lastEnrolments cache the time of each initiative's first vote and latest enrolment, in unix ns.
-	firstVotes, lastEnrolments map[string]int64
-	// declarations caches the constituency that each person last declared.
+	folds          *lru.Cache[int64, tables.Folded] // the current states of aggregates, by row id
+	rowIDs         *lru.Cache[aggregate.Key, int64]
+	firstVotes     map[string]int64 // by initiative id: when its first vote opened, in unix ns
+	lastEnrolments map[string]int64 // by initiative id: when someone last joined or changed constituency, in unix ns
+	// declarations caches the constituency (stakeholder group) that each person last declared.
 	declarations *lru.Cache[member, declaration]
 	// powerCache caches voting power, because a group usually votes by the same rule with the same people.
 	powerCache *power.Memo
-	// withoutRoles has the row ids of decisions that are known to have no stored roles. It saves a query and a delete
-	// for every ballot of an open vote.
+	// withoutRoles has the row ids of decisions that are known to have no stored roles, such as open votes. Without it,
+	// every ballot would cause a query and a delete for the decision's roles.
 	withoutRoles map[int64]bool
 	// pendingCommitColumns buffers the column values of commits that are applied but not yet inserted into the table
 	// record, so that writeCommits can insert many with one statement.
@@ -72,11 +70,11 @@ func (p *Projector) View() projection.View {
 	return projection.View{Name: tables.ViewName, Apply: p.apply, Undone: p.clearCaches}
 }
 
-// Shrink evicts all cached folds except the n most recently used. An evicted fold is replayed from its stored commits
-// when it is needed again, so this is safe even during a batch.
+// Shrink evicts all cached aggregate states except the n most recently used. This is safe even during a batch, because
+// an evicted state is replayed from its stored commits when it is needed again.
 func (p *Projector) Shrink(n int) {
 	p.folds.Resize(n)
-	p.folds.Resize(maxFolds)
+	p.folds.Resize(maxFolds) // lets the cache grow again
 }
 
 // clearCaches empties the caches that mirror the database. It must be called after a transaction has failed, because
@@ -96,10 +94,10 @@ type batch struct {
 	*Projector
 	tx          *sql.Tx
 	created     map[int64]bool                // aggregates whose first commit is in the batch
-	dirty       map[int64]bool                // decisions to judge again
+	dirty       map[int64]bool                // decisions whose rows and roles must be recomputed
 	linkChanges map[int64]linkChange          // aggregates whose references to other aggregates may have changed
 	summaries   map[summaryKey]timeSpan       // outdated report summaries, with the time range of their new events
-	progress    map[string]initiativeProgress // by initiative
+	progress    map[string]initiativeProgress // the latest commit and the first vote, by initiative id
 	listed      map[int64]listedChange        // aggregates whose list entries are outdated
 	home        homeChanges                   // changes to the members' home pages
 }
@@ -120,11 +118,11 @@ func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commi
 		progress: map[string]initiativeProgress{}, listed: map[int64]listedChange{},
 	}
 
-	// The driver starts a goroutine for each statement with a cancellable context, which costs more than most
-	// statements. So the loop checks for cancellation instead.
+	// The SQLite driver starts a goroutine for each statement whose context can be cancelled, and that costs more than
+	// most statements. So statements get a context without cancellation, and the loop checks callerCtx itself.
 	ctx := context.WithoutCancel(callerCtx)
-	var id int64
-	var fold tables.Folded
+	var rowID int64
+	var agg tables.Folded
 	for _, recorded := range commits {
 		if err := callerCtx.Err(); err != nil {
 			return err
@@ -132,13 +130,13 @@ func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commi
 
 		// Consecutive commits usually belong to the same aggregate, so load it only when it changes.
 		key := aggregate.Key{Kind: aggregate.Kind(recorded.Commit.Aggregate), ID: recorded.Commit.AggregateId}
-		if fold.Aggregate == nil || key != fold.Key {
-			if id, fold, err = b.loadOrCreate(ctx, key, recorded); err != nil {
+		if agg.Aggregate == nil || key != agg.Key {
+			if rowID, agg, err = b.loadOrCreate(ctx, key, recorded); err != nil {
 				return err
 			}
 		}
 
-		if err := b.project(ctx, id, fold, recorded); err != nil {
+		if err := b.project(ctx, rowID, agg, recorded); err != nil {
 			return err
 		}
 	}
@@ -149,7 +147,6 @@ func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commi
 	if err := errors.Join(b.writeProgress(ctx), b.writeSummaries(ctx), b.writeLinks(ctx), b.writeHome(ctx)); err != nil {
 		return err
 	}
-
 	if err := b.writeListed(ctx); err != nil {
 		return err
 	}
@@ -157,58 +154,67 @@ func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commi
 	return b.writeDirtyDecisions(ctx)
 }
 
-// project applies one commit to fold, the aggregate with the row id id. It then writes the rows that depend on the
-// commit, or marks them to be written at the end of the batch.
-func (b *batch) project(ctx context.Context, id int64, fold tables.Folded, recorded eventlog.Recorded) error {
+// project applies one commit to its aggregate, agg. It then writes the rows that depend on the commit, or marks them to
+// be written at the end of the batch.
+func (b *batch) project(ctx context.Context, rowID int64, agg tables.Folded, recorded eventlog.Recorded) error {
 	seq, commit := recorded.Seq, recorded.Commit
-	b.pendingCommitColumns = append(b.pendingCommitColumns, id, int64(seq), recorded.Data)
-	b.trackLinks(id, fold.Aggregate)
-	if err := fold.Apply(seq, commit); err != nil {
+	b.pendingCommitColumns = append(b.pendingCommitColumns, rowID, int64(seq), recorded.Data) // for writeCommits
+	b.trackLinks(rowID, agg.Aggregate)
+	if err := agg.Apply(seq, commit); err != nil {
 		return err
 	}
 
 	for _, event := range commit.Events {
-		// Keep the history of the decision's voting rule.
-		fold.Charters.Note(seq, event)
-		for _, key := range event.DestroyedKeys() {
-			const insert = `INSERT OR IGNORE INTO destroyed (key_id) VALUES (?)`
-			if err := tables.SQL("store destroyed key", insert, key).Exec(ctx, b.tx); err != nil {
-				return err
-			}
-			b.DestroyedKeys = append(b.DestroyedKeys, key)
+		agg.Charters.Note(seq, event) // keeps the history of a decision's voting rule
+		if err := b.writeKeysToDestroy(ctx, event); err != nil {
+			return err
 		}
 	}
 
-	if initiativeKey, ok := fold.InitiativeKey(); ok {
+	if initiativeKey, ok := agg.InitiativeKey(); ok {
 		b.trackChangedInitiative(initiativeKey.ID, commit)
-		b.trackChangedSummaries(summaryKey{initiative: initiativeKey.ID, id: id, key: fold.Key}, seq, commit)
-		b.trackListed(id, fold.Key, seq, commit)
+		b.trackChangedSummaries(summaryKey{initiative: initiativeKey.ID, rowID: rowID, key: agg.Key}, seq, commit)
+		b.trackListed(rowID, agg.Key, seq, commit)
 	}
 
-	b.home.track(id, fold.Aggregate, commit)
-	if err := b.markAffected(ctx, id, fold.Aggregate, commit); err != nil {
+	b.home.track(rowID, agg.Aggregate, commit)
+	if err := b.markAffected(ctx, rowID, agg.Aggregate, commit); err != nil {
 		return err
 	}
-	if err := b.writeFeedEntry(ctx, id, fold.Aggregate, recorded); err != nil {
+	if err := b.writeFeedEntry(ctx, rowID, agg.Aggregate, recorded); err != nil {
 		return err
 	}
 
-	return errors.Join(b.writeFacet(ctx, id, fold.Aggregate), b.writeLabel(ctx, fold.Aggregate))
+	return errors.Join(b.writeFacet(ctx, rowID, agg.Aggregate), b.writeLabel(ctx, agg.Aggregate))
 }
 
-// trackChangedInitiative adds an initiative to b.Changed, and decides whether clients must be notified at once. The
-// notification can wait only for commits with high-volume events, such as ballots, that produce no feed entry.
+// writeKeysToDestroy notes the encryption keys of the texts that an event corrects or withdraws, for later destruction.
+func (b *batch) writeKeysToDestroy(ctx context.Context, event *eventv1.Event) error {
+	const insert = `INSERT OR IGNORE INTO destroyed (key_id) VALUES (?)`
+	for _, keyID := range event.DestroyedKeys() {
+		if err := tables.SQL("store id of encryption key to destroy", insert, keyID).Exec(ctx, b.tx); err != nil {
+			return err
+		}
+		b.DestroyedKeys = append(b.DestroyedKeys, keyID)
+	}
+
+	return nil
+}
+
+// trackChangedInitiative adds an initiative to b.Changed, and decides whether its clients must be notified at once. The
+// notification can wait if the commit has a high-volume event, such as a ballot, and adds nothing to the public feed.
 func (b *batch) trackChangedInitiative(initiativeID string, commit *eventv1.Commit) {
 	if !slices.Contains(b.Changed, initiativeID) {
 		b.Changed = append(b.Changed, initiativeID)
 	}
 	if !b.Urgent[initiativeID] {
-		b.Urgent[initiativeID] = !slices.ContainsFunc(commit.Events, isHighVolume) || entryKind(commit) != noEntry
+		canWait := slices.ContainsFunc(commit.Events, isHighVolume) && entryKind(commit) == noEntry
+		b.Urgent[initiativeID] = !canWait
 	}
 }
 
 // isHighVolume reports whether an event is of a kind that many people in a meeting cause within seconds, such as a
-// ballot or a raised hand. If a commit has such an event, its other events are only consequences of that one.
+// ballot or a raised hand. Any other events in the same commit are only side effects of the high-volume event.
 func isHighVolume(event *eventv1.Event) bool {
 	switch event.Fact.(type) {
 	case *eventv1.Event_BallotCast, *eventv1.Event_AdviceGiven, *eventv1.Event_HandRaised, *eventv1.Event_HandLowered,
@@ -226,7 +232,6 @@ var commitInserts = [...]struct {
 	statement string
 }{{50, insertCommits(50)}, {10, insertCommits(10)}, {1, insertCommits(1)}}
 
-// insertCommits returns the statement that inserts n commits into the "record" table.
 func insertCommits(n int) string {
 	return `INSERT INTO record (aggregate, seq, body) VALUES ` + tables.Repeat("(?, ?, ?)", n)
 }
@@ -238,7 +243,7 @@ func (b *batch) writeCommits(ctx context.Context) error {
 	values := b.pendingCommitColumns
 	b.pendingCommitColumns = b.pendingCommitColumns[:0]
 
-	for _, insert := range commitInserts {
+	for _, insert := range commitInserts { // statements for 50, 10 and 1 commits
 		valueCount := insert.commits * columnsPerCommit
 		for len(values) >= valueCount {
 			if err := tables.SQL("store commits", insert.statement, values[:valueCount]...).Exec(ctx, b.tx); err != nil {
@@ -251,63 +256,65 @@ func (b *batch) writeCommits(ctx context.Context) error {
 	return nil
 }
 
-// loadOrCreate returns the row id of the aggregate that a commit belongs to, and its state before that commit. If the
-// aggregate is new, it inserts it, with the commit's sequence as its row id.
+// loadOrCreate returns the row id of a commit's aggregate, and the aggregate's state before that commit. A new
+// aggregate is inserted, with the commit's sequence as its row id.
 func (b *batch) loadOrCreate(
 	ctx context.Context, key aggregate.Key, recorded eventlog.Recorded,
 ) (int64, tables.Folded, error) {
-	mayExist := recorded.Commit.GetVersion() != 1 || b.rowIDs.Contains(key) // a first commit needs no lookup
-	if mayExist {
-		if id, fold, err := b.load(ctx, key); !errors.Is(err, sql.ErrNoRows) {
-			return id, fold, err
+	isFirstCommit := recorded.Commit.GetVersion() == 1
+	if !isFirstCommit || b.rowIDs.Contains(key) { // otherwise the aggregate is new, and the lookup can be skipped
+		if rowID, agg, err := b.load(ctx, key); !errors.Is(err, sql.ErrNoRows) {
+			return rowID, agg, err
 		}
 	}
 
-	id, fold := int64(recorded.Seq), tables.NewFolded(key)
-	b.created[id] = true
-	b.rowIDs.Add(key, id)
-	b.folds.Add(id, fold)
+	rowID, agg := int64(recorded.Seq), tables.NewFolded(key)
+	b.created[rowID] = true
+	b.rowIDs.Add(key, rowID)
+	b.folds.Add(rowID, agg)
 
 	const insert = `INSERT INTO aggregate (id, kind, key) VALUES (?, ?, ?)`
-	return id, fold, tables.SQL("store aggregate", insert, id, string(key.Kind), key.ID).Exec(ctx, b.tx)
+	return rowID, agg, tables.SQL("store aggregate", insert, rowID, string(key.Kind), key.ID).Exec(ctx, b.tx)
 }
 
 // load returns the row id and the current state of an aggregate. It returns sql.ErrNoRows if the aggregate does not
 // exist.
-func (b *batch) load(ctx context.Context, key aggregate.Key) (id int64, fold tables.Folded, err error) {
-	id, cached := b.rowIDs.Get(key)
+func (b *batch) load(ctx context.Context, key aggregate.Key) (rowID int64, agg tables.Folded, err error) {
+	rowID, cached := b.rowIDs.Get(key)
 	if !cached {
-		if id, err = tables.RowID(ctx, b.tx, key); err != nil {
-			return 0, fold, err
+		if rowID, err = tables.RowID(ctx, b.tx, key); err != nil {
+			return 0, agg, err
 		}
-		b.rowIDs.Add(key, id)
+		b.rowIDs.Add(key, rowID)
 	}
 
-	fold, err = b.fold(ctx, id, key)
-	return id, fold, err
+	agg, err = b.fold(ctx, rowID, key)
+	return rowID, agg, err
 }
 
 // fold returns the current state of an aggregate from the cache, or else replays its stored commits and caches the
 // result.
-func (b *batch) fold(ctx context.Context, id int64, key aggregate.Key) (tables.Folded, error) {
-	if fold, cached := b.folds.Get(id); cached {
-		return fold, nil
+func (b *batch) fold(ctx context.Context, rowID int64, key aggregate.Key) (tables.Folded, error) {
+	if agg, cached := b.folds.Get(rowID); cached {
+		return agg, nil
 	}
 
-	fold := tables.NewFolded(key)
-	if err := b.writeCommits(ctx); err != nil {
-		return fold, err
+	agg := tables.NewFolded(key)
+	if err := b.writeCommits(ctx); err != nil { // the replay must see the buffered commits too
+		return agg, err
 	}
 
-	err := tables.Fold(ctx, b.tx, id, fold.Aggregate, tables.Latest, func(seq uint64, event *eventv1.Event) bool {
-		fold.Charters.Note(seq, event)
+	// This filter accepts every event. It only serves to collect the history of a decision's voting rule.
+	noteRuleChanges := func(seq uint64, event *eventv1.Event) bool {
+		agg.Charters.Note(seq, event)
 		return true
-	})
+	}
+	err := tables.Fold(ctx, b.tx, rowID, agg.Aggregate, tables.Latest, noteRuleChanges)
 	if err == nil {
-		b.folds.Add(id, fold)
+		b.folds.Add(rowID, agg)
 	}
 
-	return fold, err
+	return agg, err
 }
 
 // unixMilli returns t in unix ms, or 0 for the zero time.
@@ -320,32 +327,32 @@ func unixMilli(t time.Time) int64 {
 }
 
 // writeFacet stores the attributes of an initiative or a session by which reports filter decisions, so that queries
-// need not replay each session. For other aggregates it does nothing.
-func (b *batch) writeFacet(ctx context.Context, id int64, fold *aggregate.Aggregate) error {
-	var scope, area, stage, kind int32
+// need not replay each session. It does nothing for other aggregates.
+func (b *batch) writeFacet(ctx context.Context, rowID int64, agg *aggregate.Aggregate) error {
+	var scope, area, stage, sessionKind int32
 	var openedAt int64
 	var hasStrictUser, hasBroadUser, hasUndeclared bool
 
-	switch fold.Kind {
+	switch agg.Kind {
 	case aggregate.Initiative:
-		scope, area, stage = int32(fold.Initiative.Scope), int32(fold.Initiative.Area), int32(fold.Initiative.Stage)
+		scope, area, stage = int32(agg.Initiative.Scope), int32(agg.Initiative.Area), int32(agg.Initiative.Stage)
 	case aggregate.Session:
-		kind, openedAt = int32(fold.Session.Kind), unixMilli(fold.Session.OpenedAt)
-		// Note whether service users attended, in the strict or the broad definition, or may have attended without
-		// declaring it.
-		hasUndeclared = evidence.UserAttendanceUnknown(fold.Session)
-		for _, seat := range fold.Session.Seats {
-			hasStrictUser = hasStrictUser || evidence.InView(evidence.Strict, seat.Capacity)
-			hasBroadUser = hasBroadUser || evidence.InView(evidence.Broad, seat.Capacity)
+		sessionKind, openedAt = int32(agg.Session.Kind), unixMilli(agg.Session.OpenedAt)
+		// Note whether service users attended. The broad definition includes family members and peer workers, and the
+		// strict one does not. hasUndeclared means that the attendance list cannot tell.
+		hasUndeclared = evidence.UserAttendanceUnknown(agg.Session)
+		for _, attendee := range agg.Session.Seats {
+			hasStrictUser = hasStrictUser || evidence.InView(evidence.Strict, attendee.Capacity)
+			hasBroadUser = hasBroadUser || evidence.InView(evidence.Broad, attendee.Capacity)
 		}
 	default:
 		return nil
 	}
 
-	return tables.SQL("store facet", `INSERT OR REPLACE INTO facet
+	return tables.SQL("store filter attributes for reports", `INSERT OR REPLACE INTO facet
 		(aggregate, key, initiative, scope, area, stage, kind, opened_at, strict, broad, unsaid)
 		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
-		id, fold.ID, tables.InitiativeID(fold.ID), scope, area, stage, kind, openedAt,
+		rowID, agg.ID, tables.InitiativeID(agg.ID), scope, area, stage, sessionKind, openedAt,
 		hasStrictUser, hasBroadUser, hasUndeclared,
 	).Exec(ctx, b.tx)
 }
