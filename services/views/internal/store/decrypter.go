@@ -18,26 +18,25 @@ const (
 	// maxRequestTexts and maxRequestBytes limit one request to the people service. A response is no longer than its
 	// request, and both must stay well below bus.MaxPayload.
 	maxRequestTexts, maxRequestBytes = 5000, 4 << 20
-	// maxScreenBytes limits the total text in an unpaginated response. Beyond it, each further text is truncated to
-	// truncatedLength characters.
-	maxScreenBytes, truncatedLength = 4 << 20, 200
+	// maxScreenBytes limits the total text in an unpaginated response.
+	maxScreenBytes = 4 << 20
+	// truncatedLength is the number of characters to which texts are cut once a response exceeds maxScreenBytes.
+	truncatedLength = 200
 )
 
 // Decrypter decrypts the names and texts of one response. It first collects the encrypted ("sealed") texts, and then
 // sends them to the people service in as few requests as possible. Every text that the views service returns passes
 // through a Decrypter, which omits texts that their authors do not consent to show (see isWithheld).
 type Decrypter struct {
-	ws *Workspace
-	// consents is the initiative whose members' consents apply, or nil.
-	consents *initiative.State
-	// forGroup means that only members of the group read the response. unrestricted means that consents are ignored.
-	forGroup     bool
-	unrestricted bool
-	maxBytes     int // 0: no limit
+	ws           *Workspace
+	consents     *initiative.State // the group, which records who consents to having their texts shown; may be nil
+	forGroup     bool              // only members of the group read the response
+	unrestricted bool              // show texts even if they are hidden or lack their author's consent
+	maxBytes     int               // the total size beyond which further texts are truncated; 0 means no limit
 
-	positions      map[textKey]int // the index of each text in sealed and decrypted
-	sealed         []*peoplev1.SealedWords
-	decrypted      []string
+	positions      map[textKey]int         // the index of each text in sealed and decrypted
+	sealed         []*peoplev1.SealedWords // the encrypted texts, in the order in which they were added
+	decrypted      []string                // the texts decrypted so far, in the order of sealed
 	decryptedBytes int
 }
 
@@ -46,13 +45,13 @@ type Decrypter struct {
 type textKey struct{ commit, field, keyID string }
 
 func newTextKey(text decider.Words) textKey {
-	return textKey{text.Commit, text.Field, string(text.Sealed.KeyId)}
+	return textKey{commit: text.Commit, field: text.Field, keyID: string(text.Sealed.KeyId)}
 }
 
 // Decrypter returns a decrypter for one response.
 func (w *Workspace) Decrypter() *Decrypter { return &Decrypter{ws: w, positions: map[textKey]int{}} }
 
-// WithConsents makes the decrypter apply the consents that the members of an initiative have given.
+// WithConsents makes the decrypter show a text only if its author has consented to that in the given group.
 func (d *Decrypter) WithConsents(group *initiative.State) *Decrypter {
 	d.consents = group
 	return d
@@ -73,20 +72,21 @@ func (d *Decrypter) ForScreen(group *initiative.State) *Decrypter {
 	return d.ForGroup(group)
 }
 
-// Unrestricted makes the decrypter ignore consents and hidden texts. It is used to show people their own words, and to
-// compare the record with an imported file.
+// Unrestricted makes the decrypter show all texts, even those that are hidden or lack their author's consent. It is
+// used to show people their own words, and to compare the stored data with an imported file.
 func (d *Decrypter) Unrestricted() *Decrypter {
 	d.unrestricted = true
 	return d
 }
 
-// Build calls build twice. The first call only collects the texts that build needs, and gets empty strings. The second
-// call gets the decrypted texts.
+// Build builds a response whose texts are decrypted in bulk. It calls build twice. In the first call, the decrypt
+// function only collects the texts and returns "". In the second call, it returns the decrypted texts.
 func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) error {
-	build(func(text decider.Words) string {
+	collect := func(text decider.Words) string {
 		d.Add(text)
 		return ""
-	})
+	}
+	build(collect)
 	if err := d.Fetch(ctx); err != nil {
 		return err
 	}
@@ -98,36 +98,44 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 // isWithheld reports whether a text must not be shown, because its author does not consent or the facilitator has
 // hidden it. If the decrypter has no consents, every text that has an author is withheld.
 func (d *Decrypter) isWithheld(text decider.Words) bool {
+	author := text.Of
 	switch {
-	case d.unrestricted, text.Of == "" && !text.Hidden: // a text without an author needs no consent
+	case d.unrestricted:
 		return false
-	case text.Hidden, d.consents == nil:
+	case text.Hidden:
+		return true
+	case author == "": // a text without an author needs no consent
+		return false
+	case d.consents == nil:
 		return true
 	case d.forGroup: // withheld only after an explicit refusal
-		return d.consents.SaysNo(text.Of, initiative.WordsInMinutes)
+		return d.consents.SaysNo(author, initiative.WordsInMinutes)
 	default: // also withheld if the author has not been asked yet
-		return d.consents.Refuses(text.Of, initiative.WordsInMinutes)
+		return d.consents.Refuses(author, initiative.WordsInMinutes)
 	}
 }
 
-// Add queues texts for the next Fetch. It ignores duplicates and withheld texts.
+// Add queues encrypted texts for the next Fetch. It ignores duplicates, empty texts, and texts that must not be shown.
 func (d *Decrypter) Add(texts ...decider.Words) {
 	for _, text := range texts {
 		if text.Sealed == nil || d.isWithheld(text) {
 			continue
 		}
-		if _, added := d.positions[newTextKey(text)]; !added {
-			d.positions[newTextKey(text)] = len(d.sealed)
+		key := newTextKey(text)
+		if _, isQueued := d.positions[key]; !isQueued {
+			d.positions[key] = len(d.sealed)
 			d.sealed = append(d.sealed, &peoplev1.SealedWords{Commit: text.Commit, Field: text.Field, Sealed: text.Sealed})
 		}
 	}
 }
 
-// Fetch decrypts the texts added since the last call.
+// Fetch asks the people service, which holds the keys, to decrypt ("open") the texts that were added since the last
+// call.
 func (d *Decrypter) Fetch(ctx context.Context) error {
 	for len(d.decrypted) < len(d.sealed) {
 		pending := d.sealed[len(d.decrypted):]
-		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: pending[:countFitting(pending)]}
+		batch := pending[:countFitting(pending)]
+		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: batch}
 
 		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
 		if err != nil {
@@ -138,8 +146,8 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 		}
 
 		for _, words := range resp.Words {
-			// Texts stored before the gateway removed control characters may still have some.
-			d.decrypted = append(d.decrypted, d.truncate(typed.Text(words.Text)))
+			cleaned := typed.Text(words.Text) // removes control characters, which older texts may still contain
+			d.decrypted = append(d.decrypted, d.truncate(cleaned))
 		}
 	}
 
@@ -149,10 +157,11 @@ func (d *Decrypter) Fetch(ctx context.Context) error {
 // countFitting returns how many of the first texts fit into one request to the people service. The result is at least
 // one.
 func countFitting(texts []*peoplev1.SealedWords) int {
-	size := 0
+	totalBytes := 0
 	for i, text := range texts {
-		size += proto.Size(text)
-		if i > 0 && (i == maxRequestTexts || size > maxRequestBytes) {
+		totalBytes += proto.Size(text)
+		exceedsLimit := i == maxRequestTexts || totalBytes > maxRequestBytes
+		if exceedsLimit && i > 0 {
 			return i
 		}
 	}
@@ -172,12 +181,13 @@ func (d *Decrypter) truncate(text string) string {
 	return text
 }
 
-// Text returns a fetched text, or "" if it is missing, withheld or erased.
+// Text returns the plain text of an encrypted text, once Fetch has decrypted it. It returns "" if the text is empty,
+// was not fetched, must not be shown, or was erased.
 func (d *Decrypter) Text(text decider.Words) string {
 	if text.Sealed == nil || d.isWithheld(text) {
 		return ""
 	}
-	if i, added := d.positions[newTextKey(text)]; added && i < len(d.decrypted) {
+	if i, isQueued := d.positions[newTextKey(text)]; isQueued && i < len(d.decrypted) {
 		return d.decrypted[i]
 	}
 

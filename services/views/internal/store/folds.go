@@ -20,9 +20,10 @@ import (
 // share the cached folds and must not modify them.
 
 const (
-	// maxAggregates is the number of aggregates that are cached for a workspace's current database. maxPastAggregates
-	// is the number for a point-in-time database.
-	maxAggregates, maxPastAggregates = 2048, 256
+	// maxAggregates is the number of aggregates that are cached for a workspace's current database.
+	maxAggregates = 2048
+	// maxPastAggregates is the number of aggregates that are cached for a point-in-time database.
+	maxPastAggregates = 256
 	// maxSmallAggregateBytes is the total size of commits up to which an aggregate counts as small. It keeps the cache
 	// of a workspace below 256 MB.
 	maxSmallAggregateBytes = 128 << 10
@@ -40,20 +41,22 @@ type sizedAggregate struct {
 // largeAggregateKey identifies an aggregate across workspaces.
 type largeAggregateKey struct {
 	workspace string
-	id        int64
+	rowID     int64
 }
 
-// lastCommit is the SQL expression for the sequence of an aggregate's last commit, in a query over the table aggregate.
-const lastCommit = `coalesce((SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id), 0)`
+// lastSeqSQL is an SQL expression for the sequence of an aggregate's last commit, for queries on the "aggregate" table.
+const lastSeqSQL = `coalesce((SELECT max(seq) FROM record WHERE record.aggregate = aggregate.id), 0)`
 
 // Locate returns the row id of an aggregate and the sequence of its last commit. Both are 0 if it does not exist.
 func (w *Workspace) Locate(ctx context.Context, key aggregate.Key) (id, lastSeq int64, err error) {
-	const query = `SELECT id, ` + lastCommit + ` FROM aggregate WHERE kind = ? AND key = ?`
-	row, err := cachedLookup(w, &w.database.rowsByKey, string(key.Kind)+" "+key.ID, func() (aggregateRow, bool, error) {
-		var row aggregateRow
-		err := tables.SQL("find aggregate", query, string(key.Kind), key.ID).Scan(ctx, w.DB, &row.id, &row.lastSeq)
+	const query = `SELECT id, ` + lastSeqSQL + ` FROM aggregate WHERE kind = ? AND key = ?`
+	readRow := func() (row aggregateRow, mayCache bool, err error) {
+		err = tables.SQL("find aggregate", query, string(key.Kind), key.ID).Scan(ctx, w.DB, &row.id, &row.lastSeq)
 		return row, true, err
-	})
+	}
+
+	cacheKey := string(key.Kind) + " " + key.ID
+	row, err := cachedLookup(w, &w.database.rowsByKey, cacheKey, readRow)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, 0, nil
 	}
@@ -72,7 +75,7 @@ func (w *Workspace) Find(ctx context.Context, kind aggregate.Kind, id string) (*
 	return w.loadCached(ctx, rowID, key, lastSeq)
 }
 
-// Get is like Find, but returns the refusal KIND/unknown if the aggregate does not exist.
+// Get is like Find, but fails with an error code such as "session/unknown" if the aggregate does not exist.
 func (w *Workspace) Get(ctx context.Context, kind aggregate.Kind, id string) (*aggregate.Aggregate, error) {
 	agg, err := w.Find(ctx, kind, id)
 	if err == nil && (agg == nil || agg.Version == 0) {
@@ -108,17 +111,18 @@ func (w *Workspace) Fold(
 	return agg, tables.Fold(ctx, w.DB, rowID, agg, upTo, filter)
 }
 
-// List returns the aggregates of a kind that belong to an initiative or a session, in order of creation.
+// List returns the aggregates of a kind that belong to an initiative or a session, in order of creation. Their ids
+// start with parentID and a colon.
 func (w *Workspace) List(ctx context.Context, kind aggregate.Kind, parentID string) ([]*aggregate.Aggregate, error) {
 	return w.listRange(ctx, kind, parentID+":", parentID+";") // in ASCII, ';' follows ':'
 }
 
 // ListAll returns all aggregates of a kind, in order of creation.
 func (w *Workspace) ListAll(ctx context.Context, kind aggregate.Kind) ([]*aggregate.Aggregate, error) {
-	return w.listRange(ctx, kind, "", "~") // '~' follows every character of an id
+	return w.listRange(ctx, kind, "", "~") // every id sorts before "~"
 }
 
-// listRange returns the aggregates of a kind whose ids are at least from and below to, in order of creation.
+// listRange returns the aggregates of a kind whose ids lie in the range [from, to), in order of creation.
 func (w *Workspace) listRange(
 	ctx context.Context, kind aggregate.Kind, from, to string,
 ) ([]*aggregate.Aggregate, error) {
@@ -151,14 +155,14 @@ type aggregateRow struct {
 // maxCachedRows is the length up to which findRows caches a result. Only reports read longer lists.
 const maxCachedRows = 200
 
-// findRows returns the rows of the table aggregate that match an SQL condition, in order of creation.
+// findRows returns the rows of the "aggregate" table that match an SQL condition, in order of creation.
 func (w *Workspace) findRows(ctx context.Context, condition string, args []any) ([]aggregateRow, error) {
 	cacheKey := fmt.Sprintf("%s %#v", condition, args)
-	return cachedLookup(w, &w.database.rowLists, cacheKey, func() ([]aggregateRow, bool, error) {
-		query := `SELECT id, kind, key, ` + lastCommit + ` FROM aggregate WHERE ` + condition + ` ORDER BY id`
+	return cachedLookup(w, &w.database.rowLists, cacheKey, func() (rows []aggregateRow, mayCache bool, err error) {
+		query := `SELECT id, kind, key, ` + lastSeqSQL + ` FROM aggregate WHERE ` + condition + ` ORDER BY id`
 		var row aggregateRow
 		statement := tables.SQL("list aggregates", query, args...)
-		rows, err := tables.Select(ctx, w.DB, statement, &row, &row.id, &row.key.Kind, &row.key.ID, &row.lastSeq)
+		rows, err = tables.Select(ctx, w.DB, statement, &row, &row.id, &row.key.Kind, &row.key.ID, &row.lastSeq)
 		return rows, len(rows) <= maxCachedRows, err
 	})
 }
@@ -201,7 +205,8 @@ func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *ag
 		return nil, nil, err
 	}
 
-	return vote.WithRoom(aggregate.RoomOf(group, meeting)), group, nil
+	attendance := aggregate.RoomOf(group, meeting)
+	return vote.WithRoom(attendance), group, nil
 }
 
 // loadCached returns the state of an aggregate whose last commit has the sequence lastSeq. If an earlier state is
@@ -209,10 +214,11 @@ func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *ag
 func (w *Workspace) loadCached(
 	ctx context.Context, rowID int64, key aggregate.Key, lastSeq int64,
 ) (*aggregate.Aggregate, error) {
-	smallAggregates, largeAggregates := w.database.aggregates, w.Reader.Store.largeAggregates
-	cached, isLarge := largeAggregates.Get(largeAggregateKey{w.ID, rowID})
+	smallCache, largeCache := w.database.aggregates, w.Reader.Store.largeAggregates
+	largeKey := largeAggregateKey{workspace: w.ID, rowID: rowID}
+	cached, isLarge := largeCache.Get(largeKey)
 	if !isLarge {
-		cached, _ = smallAggregates.Get(rowID)
+		cached, _ = smallCache.Get(rowID)
 	}
 
 	if cached.Aggregate != nil && int64(cached.Seq) == lastSeq {
@@ -221,23 +227,23 @@ func (w *Workspace) loadCached(
 
 	agg := sizedAggregate{Aggregate: aggregate.ToRead(key)}
 	if cached.Aggregate != nil && int64(cached.Seq) < lastSeq {
-		agg = sizedAggregate{cached.Clone(), cached.bytes} // only the new commits are folded
+		agg = sizedAggregate{Aggregate: cached.Clone(), bytes: cached.bytes} // queries share the original, so copy it
 	}
 
-	err := tables.EachCommit(ctx, w.DB, rowID, int64(agg.Seq), tables.Latest, func(seq uint64, body []byte) error {
+	applyCommit := func(seq uint64, body []byte) error {
 		agg.bytes += len(body)
-		_, err := tables.Apply(agg.Aggregate, seq, body, nil)
+		_, err := tables.Apply(agg.Aggregate, seq, body, nil) // nil: apply all events
 		return err
-	})
-	if err != nil {
+	}
+	if err := tables.EachCommit(ctx, w.DB, rowID, int64(agg.Seq), tables.Latest, applyCommit); err != nil {
 		return nil, err
 	}
 
 	if agg.bytes > maxSmallAggregateBytes {
-		smallAggregates.Remove(rowID)
-		largeAggregates.Add(largeAggregateKey{w.ID, rowID}, agg)
+		smallCache.Remove(rowID)
+		largeCache.Add(largeKey, agg)
 	} else {
-		smallAggregates.Add(rowID, agg)
+		smallCache.Add(rowID, agg)
 	}
 
 	return agg.Aggregate, nil

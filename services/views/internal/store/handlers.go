@@ -9,8 +9,6 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// The query handlers of the views take a Reader or a Workspace. The functions in this file adapt them to bus.Handle.
-
 type handler[Req, Resp any] = func(context.Context, Req) (Resp, error)
 
 type workspaceRequest interface {
@@ -23,8 +21,8 @@ type sequenceRequest interface {
 	GetAtLeastSequence() uint64
 }
 
-// WithReader adapts a handler that needs a Reader. If the request has a known_at time, the Reader sees only the commits
-// recorded by then. Otherwise it reads the current tables.
+// WithReader turns a query function that takes a Reader into a bus handler. If the request has a known_at time, the
+// Reader sees only the commits recorded by then. Otherwise it reads the current tables.
 func WithReader[Req proto.Message, Resp any](
 	s *Store, handle func(context.Context, *Reader, Req) (Resp, error),
 ) handler[Req, Resp] {
@@ -40,31 +38,33 @@ func WithReader[Req proto.Message, Resp any](
 	}
 }
 
-// AtSequence adapts a handler that needs the workspace of its request. It first waits until the tables have reached the
-// request's at_least_sequence.
+// AtSequence turns a query function that takes a Workspace into a bus handler. The handler first waits until the tables
+// have reached the request's at_least_sequence.
 func AtSequence[Req sequenceRequest, Resp any](
 	s *Store, handle func(context.Context, *Workspace, Req) (Resp, error),
 ) handler[Req, Resp] {
-	return WithWorkspace(s, func(req Req) Freshness { return Freshness{AtLeast: req.GetAtLeastSequence()} }, handle)
+	freshnessFor := func(req Req) Freshness { return Freshness{AtLeast: req.GetAtLeastSequence()} }
+	return WithWorkspace(s, freshnessFor, handle)
 }
 
-// CaughtUp adapts a handler that needs the workspace of its request. It first waits until the tables contain the whole
-// log.
+// CaughtUp turns a query function that takes a Workspace into a bus handler. The handler first waits until the tables
+// contain the whole log.
 func CaughtUp[Req workspaceRequest, Resp any](
 	s *Store, handle func(context.Context, *Workspace, Req) (Resp, error),
 ) handler[Req, Resp] {
 	return WithWorkspace(s, func(Req) Freshness { return Freshness{CaughtUp: true} }, handle)
 }
 
-// WithWorkspace adapts a handler that needs the workspace of its request. It first waits until the tables are as up to
-// date as freshness demands for the request. If freshness is nil, it does not wait.
+// WithWorkspace turns a query function that takes a Workspace into a bus handler. The handler first waits until the
+// tables have reached the log position that freshnessFor returns for the request. If freshnessFor is nil, the handler
+// does not wait.
 func WithWorkspace[Req workspaceRequest, Resp any](
-	s *Store, freshness func(Req) Freshness, handle func(context.Context, *Workspace, Req) (Resp, error),
+	s *Store, freshnessFor func(Req) Freshness, handle func(context.Context, *Workspace, Req) (Resp, error),
 ) handler[Req, Resp] {
 	return WithReader(s, func(ctx context.Context, reader *Reader, req Req) (zero Resp, err error) {
 		var requiredFreshness Freshness
-		if freshness != nil {
-			requiredFreshness = freshness(req)
+		if freshnessFor != nil {
+			requiredFreshness = freshnessFor(req)
 		}
 
 		ws, err := reader.Workspace(ctx, req.GetWorkspace(), requiredFreshness)
@@ -76,17 +76,18 @@ func WithWorkspace[Req workspaceRequest, Resp any](
 	})
 }
 
-// workspaceAndKnownAt returns the workspace that a request is about and the request's known_at time. The workspace is
-// empty for a request about several workspaces, and knownAt is nil if the request has none.
+// workspaceAndKnownAt returns the workspace that a request is about, and the earlier time (known_at) at which the
+// request wants to see it. workspaceID is empty for a request about several workspaces. knownAt is nil for a request
+// about the present.
 func workspaceAndKnownAt(req proto.Message) (workspaceID string, knownAt *timestamppb.Timestamp) {
-	if named, ok := req.(workspaceRequest); ok {
-		workspaceID = named.GetWorkspace()
+	if withWorkspace, ok := req.(workspaceRequest); ok {
+		workspaceID = withWorkspace.GetWorkspace()
 	}
 
 	switch req := req.(type) {
-	case *apiv1.SummariseRolesRequest:
+	case *apiv1.SummariseRolesRequest: // both values are in its filter of decisions
 		return req.Decisions.GetWorkspace(), req.Decisions.GetKnownAt()
-	case *apiv1.CompareRolesRequest:
+	case *apiv1.CompareRolesRequest: // compares two selections, which may be in different workspaces
 		if req.First.GetWorkspace() == req.Second.GetWorkspace() {
 			workspaceID = req.First.GetWorkspace()
 		}

@@ -13,10 +13,10 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// This file has the encryption keys of corrected or withdrawn texts destroyed. Events list the ids of these keys, and
-// the projector stores the ids in the same transaction as the events. The store asks the people service to destroy the
-// keys before it announces the change, and retries until that succeeds. It repeats the request at each start, in case
-// an older key store was restored.
+// This file erases corrected or withdrawn texts by destroying their encryption keys. Events list the ids of these keys,
+// and the projector stores the ids in the same transaction as the events. The store asks the people service to destroy
+// the keys before it announces the change, and retries until that succeeds. It repeats the request at each start, in
+// case an older key store was restored.
 
 const (
 	// destroyTimeout is how long the announcement of a change waits for the change's keys to be destroyed. After that,
@@ -26,7 +26,7 @@ const (
 	maxDestroyedKeys = 5000
 )
 
-// pendingKeys holds the ids of a workspace's keys whose destruction the people service has not confirmed yet.
+// pendingKeys holds the ids of encryption keys whose destruction the people service has not confirmed yet.
 type pendingKeys struct {
 	mu   sync.Mutex
 	keys [][]byte
@@ -45,26 +45,27 @@ func (s *Store) destroyKeysWithTimeout(ctx context.Context, workspaceID string, 
 	s.destroyKeys(ctx, workspaceID, pending)
 }
 
-// destroyKeys asks the people service to destroy the pending keys. Keys whose request fails stay pending.
+// destroyKeys asks the people service to destroy the pending encryption keys, in batches. If a request fails, the
+// remaining keys stay pending for a later retry.
 func (s *Store) destroyKeys(ctx context.Context, workspaceID string, pending *pendingKeys) {
 	pending.mu.Lock()
 	defer pending.mu.Unlock()
 
 	for len(pending.keys) > 0 {
-		keys := pending.keys[:min(len(pending.keys), maxDestroyedKeys)]
-		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: keys}); err != nil {
+		batch := pending.keys[:min(len(pending.keys), maxDestroyedKeys)]
+		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: batch}); err != nil {
 			if s.ctx.Err() == nil {
 				s.Logger.Warn("views: failed to destroy the encryption keys of withdrawn texts; will retry",
 					"workspace", workspaceID, "keys", len(pending.keys), "error", err)
 			}
 			return
 		}
-		pending.keys = slices.Clone(pending.keys[len(keys):])
+		pending.keys = slices.Clone(pending.keys[len(batch):])
 	}
 }
 
-// allDestroyedKeys returns the id of every key that an event has marked for destruction.
-func allDestroyedKeys(ctx context.Context, db *sql.DB) ([][]byte, error) {
-	var key []byte
-	return tables.Select(ctx, db, tables.SQL("list destroyed keys", `SELECT key_id FROM destroyed`), &key, &key)
+// allKeysToDestroy returns the id of every encryption key that an event has ever marked for destruction.
+func allKeysToDestroy(ctx context.Context, db *sql.DB) ([][]byte, error) {
+	query := tables.SQL("list encryption keys to destroy", `SELECT key_id FROM destroyed`)
+	return tables.SelectColumn[[]byte](ctx, db, query)
 }

@@ -33,8 +33,8 @@ import (
 const (
 	// maxTableSets is how many point-in-time databases are kept. The least recently used one is removed first.
 	maxTableSets = 128
-	// minimumAge is how old a requested known_at time must be before the query is answered. Commits are timestamped
-	// shortly before they are stored, so the commits up to a more recent time may be incomplete.
+	// minimumAge is how far in the past a query's known_at time must lie before the query is answered. A commit gets
+	// its timestamp shortly before it is stored, so the log may still lack commits with a more recent timestamp.
 	minimumAge = 2 * time.Second
 	// maxInstants is the size of the cache that maps a known_at time to the last commit recorded by then.
 	maxInstants = 4096
@@ -44,10 +44,10 @@ const (
 // files are temporary, and are deleted at each start.
 type pastTables struct {
 	dir         string
-	buildSlots  chan struct{}
-	lastCommits *lru.Cache[instant, uint64]
+	buildSlots  chan struct{}               // a semaphore that limits how many databases are built at once
+	lastCommits *lru.Cache[instant, uint64] // the sequence of the last commit that was recorded by each instant
 
-	mu   sync.Mutex // guards sets, and their readers and lastUsed
+	mu   sync.Mutex // guards sets, and the fields readers and lastUsed of each set
 	sets map[cutoff]*tableSet
 }
 
@@ -71,8 +71,7 @@ type tableSet struct {
 	built    chan struct{} // closed when database or err is set
 	database *database
 	err      error
-	// readers is the number of queries that are using the set.
-	readers  int
+	readers  int // the number of queries that are using the database
 	lastUsed time.Time
 }
 
@@ -87,14 +86,15 @@ func (t *tableSet) isBuilt() bool {
 
 func newPastTables(dir string) *pastTables {
 	return &pastTables{
-		dir: dir, buildSlots: make(chan struct{}, runtime.GOMAXPROCS(0)),
-		lastCommits: tables.NewCache[instant, uint64](maxInstants), sets: map[cutoff]*tableSet{},
+		dir: dir, sets: map[cutoff]*tableSet{},
+		buildSlots:  make(chan struct{}, runtime.GOMAXPROCS(0)),
+		lastCommits: tables.NewCache[instant, uint64](maxInstants),
 	}
 }
 
-// AsKnownAt returns a reader that sees only the commits recorded by knownAt, in one workspace or, if workspaceID is
-// empty, in all. If knownAt is nil, it returns the reader of the current tables. The caller must call release after the
-// last read.
+// AsKnownAt returns a reader that sees only the commits that were recorded by the time knownAt. The reader covers one
+// workspace, or all workspaces if workspaceID is empty. If knownAt is nil, it reads the current tables. The caller must
+// call release after the last read.
 func (s *Store) AsKnownAt(
 	ctx context.Context, workspaceID string, knownAt *timestamppb.Timestamp,
 ) (reader *Reader, release func(), err error) {
@@ -107,9 +107,10 @@ func (s *Store) AsKnownAt(
 		return nil, nil, err
 	}
 
-	sets, err := s.acquireAll(ctx, workspaceID, reader.knownAt)
+	// Each workspace gets a separate database that ends with its last commit up to that time.
+	pastDatabases, err := s.acquireAll(ctx, workspaceID, reader.knownAt)
 	release = func() {
-		for _, set := range sets {
+		for _, set := range pastDatabases {
 			s.pastTables.release(set)
 		}
 	}
@@ -118,7 +119,7 @@ func (s *Store) AsKnownAt(
 		return nil, nil, err
 	}
 
-	for _, set := range sets {
+	for _, set := range pastDatabases {
 		ws := reader.workspace(set.workspace, set.database)
 		ws.cutoff = set.seq
 		reader.past[ws.ID] = ws
@@ -127,11 +128,11 @@ func (s *Store) AsKnownAt(
 	return reader, release, nil
 }
 
-// awaitMinimumAge waits until knownAt lies minimumAge in the past, and then returns it. If knownAt lies more than
-// minimumAge in the future, it does not wait but returns the latest time that is old enough.
+// awaitMinimumAge makes sure that the log is complete up to knownAt, and returns the time to query. It waits until
+// knownAt is at least minimumAge old, because a commit is stored shortly after its timestamp.
 func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Time, error) {
 	now := s.Now()
-	if knownAt.Sub(now) > minimumAge {
+	if knownAt.Sub(now) > minimumAge { // too far in the future to wait for: use the latest time that is old enough
 		return now.Add(-minimumAge), nil
 	}
 
@@ -146,8 +147,9 @@ func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Ti
 	return knownAt, nil
 }
 
-// acquireAll returns the point-in-time databases of the workspaces that existed at knownAt, and builds missing ones
-// concurrently. The caller must release them, even if there is an error.
+// acquireAll returns a point-in-time database for the given workspace, or for each workspace if workspaceID is empty.
+// It builds missing databases concurrently and waits for them. The caller must release the returned databases, even if
+// there is an error.
 func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time.Time) (sets []*tableSet, err error) {
 	workspaces, err := s.Current().Workspaces(ctx, workspaceID, Freshness{})
 	if err != nil {
@@ -159,7 +161,7 @@ func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time
 		if err != nil {
 			return sets, err
 		}
-		if seq > 0 {
+		if seq > 0 { // 0: the workspace did not exist yet at knownAt
 			sets = append(sets, s.acquire(cutoff{workspace: ws.ID, seq: seq}))
 		}
 	}
@@ -178,10 +180,11 @@ func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time
 	return sets, nil
 }
 
-// pastWorkspaces implements Workspaces for a reader of an earlier time.
+// pastWorkspaces returns the workspace with the given id as it was at r.knownAt, or all workspaces if id is empty.
 func (r *Reader) pastWorkspaces(id string) ([]*Workspace, error) {
 	if id == "" {
-		return slices.SortedFunc(maps.Values(r.past), func(a, b *Workspace) int { return cmp.Compare(a.ID, b.ID) }), nil
+		byID := func(a, b *Workspace) int { return cmp.Compare(a.ID, b.ID) }
+		return slices.SortedFunc(maps.Values(r.past), byID), nil
 	}
 	if r.past[id] == nil {
 		return nil, decider.Refuse(CodeNothingKnown, "when", r.knownAt.UTC().Format(time.RFC3339))
@@ -196,19 +199,18 @@ const CodeNothingKnown = "evidence/nothing-known"
 // lastCommitRecordedBy returns the sequence of the last commit that was recorded in a workspace by knownAt, or 0 if
 // there is none. It uses a binary search, because recording times never decrease along the log.
 func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, knownAt time.Time) (uint64, error) {
-	key := instant{workspaceID, knownAt.UnixNano()}
-	if seq, cached := s.pastTables.lastCommits.Get(key); cached {
+	cacheKey := instant{workspace: workspaceID, unixNano: knownAt.UnixNano()}
+	if seq, cached := s.pastTables.lastCommits.Get(cacheKey); cached {
 		return seq, nil
 	}
 
-	last, err := s.log.Last(ctx, workspaceID)
+	commitCount, err := s.log.Last(ctx, workspaceID)
 	if err != nil {
 		return 0, err
 	}
 
-	// Sequences start at 1, so the index of the first later commit is the sequence of the commit before it.
-	seq := uint64(sort.Search(int(last), func(index int) bool {
-		probeSeq := uint64(index) + 1
+	isRecordedLater := func(index int) bool {
+		probeSeq := uint64(index) + 1 // sequences start at 1
 		for recorded, readErr := range s.log.Read(ctx, workspaceID, probeSeq, probeSeq) {
 			if readErr == nil {
 				return recorded.Commit.GetRecordedAt().AsTime().After(knownAt)
@@ -216,40 +218,43 @@ func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, kn
 			err = errors.Join(err, readErr)
 		}
 		return false
-	}))
+	}
+
+	// Search returns the number of commits up to knownAt, which equals the sequence of the last of them.
+	seq := uint64(sort.Search(int(commitCount), isRecordedLater))
 	if err == nil {
-		s.pastTables.lastCommits.Add(key, seq)
+		s.pastTables.lastCommits.Add(cacheKey, seq)
 	}
 
 	return seq, err
 }
 
-// acquire returns the point-in-time database for a cutoff, and starts to build it if it does not exist. It is not
-// removed until the caller releases it.
-func (s *Store) acquire(key cutoff) *tableSet {
+// acquire returns the point-in-time database that ends at the given log position. If the database does not exist yet,
+// acquire starts to build it in the background. The database is kept at least until the caller releases it.
+func (s *Store) acquire(position cutoff) *tableSet {
 	past := s.pastTables
 	past.mu.Lock()
 	defer past.mu.Unlock()
 
-	set := past.sets[key]
-	if set == nil {
-		set = &tableSet{cutoff: key, built: make(chan struct{})}
-		past.sets[key] = set
+	pastDB := past.sets[position]
+	if pastDB == nil {
+		pastDB = &tableSet{cutoff: position, built: make(chan struct{})}
+		past.sets[position] = pastDB
 		s.Go(func(ctx context.Context) {
 			past.buildSlots <- struct{}{}
 			defer func() { <-past.buildSlots }()
-			set.database, set.err = s.buildTables(ctx, key)
-			close(set.built)
+			pastDB.database, pastDB.err = s.buildTables(ctx, position)
+			close(pastDB.built)
 		})
 	}
 
-	set.readers++
-	set.lastUsed = time.Now()
-	return set
+	pastDB.readers++
+	pastDB.lastUsed = time.Now()
+	return pastDB
 }
 
-// release ends one use of a point-in-time database. It then removes unused databases whose build failed, and the least
-// recently used ones beyond maxTableSets.
+// release ends one query's use of a point-in-time database, and then cleans up the databases that no query uses. It
+// forgets those whose build failed, and deletes the least recently used ones while there are more than maxTableSets.
 func (p *pastTables) release(released *tableSet) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -270,7 +275,7 @@ func (p *pastTables) release(released *tableSet) {
 	slices.SortFunc(unused, func(a, b *tableSet) int { return a.lastUsed.Compare(b.lastUsed) })
 	for _, set := range unused {
 		if len(p.sets) > maxTableSets {
-			_ = set.database.db.Close() // the log still has all of its data
+			_ = set.database.db.Close() // errors do not matter, because the data can be rebuilt from the log
 			_ = tables.Remove(p.dir, set.fileName())
 			delete(p.sets, set.cutoff)
 		}
@@ -292,38 +297,40 @@ func (p *pastTables) close() (errs error) {
 	return errors.Join(errs, os.RemoveAll(p.dir))
 }
 
-// buildTables builds the tables of a workspace up to a commit. If the current tables end with that commit, it copies
-// them. Otherwise it replays the log.
-func (s *Store) buildTables(ctx context.Context, key cutoff) (*database, error) {
-	db, err := s.copyTables(ctx, key)
+// buildTables builds a point-in-time database: the tables of a workspace up to the log position end. If the current
+// tables end exactly at that position, it copies them. Otherwise it replays the log.
+func (s *Store) buildTables(ctx context.Context, end cutoff) (*database, error) {
+	db, err := s.copyTables(ctx, end)
 	if err != nil {
 		return nil, err
 	}
 
-	if db == nil {
-		dir := s.pastTables.dir
-		if db, err = tables.Open(dir, key.fileName()); err != nil {
+	if db == nil { // the current tables end at another position
+		dir, name := s.pastTables.dir, end.fileName()
+		if db, err = tables.Open(dir, name); err != nil {
 			return nil, err
 		}
-		if err := projection.RebuildTo(ctx, s.log, key.workspace, db, projector.New().View(), key.seq); err != nil {
-			return nil, errors.Join(err, db.Close(), tables.Remove(dir, key.fileName()))
+		if err := projection.RebuildTo(ctx, s.log, end.workspace, db, projector.New().View(), end.seq); err != nil {
+			return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 		}
 	}
 
 	return &database{db: db, aggregates: tables.NewCache[int64, sizedAggregate](maxPastAggregates)}, nil
 }
 
-// copyTables returns a copy of the current tables, or nil if they do not end with the cutoff's commit.
-func (s *Store) copyTables(ctx context.Context, key cutoff) (*sqlite.DB, error) {
-	if seq, _ := s.database(key.workspace).runner.Position(key.workspace); seq != key.seq {
+// copyTables returns a copy of a workspace's current tables if they end exactly at the given log position. Otherwise it
+// returns nil without an error.
+func (s *Store) copyTables(ctx context.Context, position cutoff) (*sqlite.DB, error) {
+	currentSeq, _ := s.database(position.workspace).runner.Position(position.workspace)
+	if currentSeq != position.seq {
 		return nil, nil
 	}
 
-	dir, name := s.pastTables.dir, key.fileName()
+	dir, name := s.pastTables.dir, position.fileName()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create directory for point-in-time databases: %w", err)
 	}
-	if err := sqlite.Copy(ctx, tables.Path(s.Dir, key.workspace), tables.Path(dir, name)); err != nil {
+	if err := sqlite.Copy(ctx, tables.Path(s.Dir, position.workspace), tables.Path(dir, name)); err != nil {
 		return nil, err
 	}
 
@@ -332,8 +339,8 @@ func (s *Store) copyTables(ctx context.Context, key cutoff) (*sqlite.DB, error) 
 		return nil, errors.Join(err, tables.Remove(dir, name))
 	}
 
-	// A commit may have arrived before the copy began.
-	if seq, err := tables.Position(ctx, db.Read(), key.workspace); err != nil || seq != key.seq {
+	// Check the position again, because a commit may have arrived between the first check and the copy.
+	if copiedSeq, err := tables.Position(ctx, db.Read(), position.workspace); err != nil || copiedSeq != position.seq {
 		return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 	}
 

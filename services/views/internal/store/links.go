@@ -21,7 +21,8 @@ func (w *Workspace) FindAll(ctx context.Context, kind aggregate.Kind, ids ...str
 	return w.listWhere(ctx, `kind = ? AND key IN (SELECT value FROM json_each(?))`, string(kind), jsonList(ids))
 }
 
-// Linked returns the aggregates that have a relation to any of the targets, in order of creation.
+// Linked returns the aggregates that have a link of the given relation to any of the targets, in order of creation. For
+// example, DiscussedIn and a session id return the agenda items that were discussed in that session.
 func (w *Workspace) Linked(
 	ctx context.Context, relation tables.Relation, targets ...string,
 ) ([]*aggregate.Aggregate, error) {
@@ -34,8 +35,8 @@ func (w *Workspace) Linked(
 	return w.listWhere(ctx, condition, string(relation), jsonList(targets))
 }
 
-// LinkedDuring is like Linked, for a relation that has a time. It returns only the aggregates whose time lies between
-// from and to, inclusive.
+// LinkedDuring returns the aggregates that have a link of the given relation to target, in order of creation. It
+// considers only links whose timestamp lies between from and to, inclusive.
 func (w *Workspace) LinkedDuring(
 	ctx context.Context, relation tables.Relation, target string, from, to time.Time,
 ) ([]*aggregate.Aggregate, error) {
@@ -61,8 +62,8 @@ func (w *Workspace) DecisionsOn(ctx context.Context, itemIDs ...string) ([]*aggr
 	return w.listWhere(ctx, condition, jsonList(itemIDs))
 }
 
-// Questionnaires returns the questionnaires that match any of three filters: addressed to the session's participants,
-// about one of the agenda items, or listed in ids. They are in order of creation.
+// Questionnaires returns, in order of creation, each questionnaire that is addressed to the participants of the
+// session, is about one of the agenda items, or is listed in ids.
 func (w *Workspace) Questionnaires(
 	ctx context.Context, sessionID string, itemIDs, ids []string,
 ) ([]*aggregate.Aggregate, error) {
@@ -88,6 +89,7 @@ func Union(lists ...[]*aggregate.Aggregate) (union []*aggregate.Aggregate) {
 
 // jsonList encodes ids as a JSON array, for SQLite's json_each.
 func jsonList(ids []string) string {
-	encoded, _ := json.Marshal(append([]string{}, ids...)) // strings always encode
+	nonNilIDs := append([]string{}, ids...) // a nil slice would be encoded as null
+	encoded, _ := json.Marshal(nonNilIDs)   // cannot fail for strings
 	return string(encoded)
 }

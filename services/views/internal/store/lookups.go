@@ -15,8 +15,6 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Lookups that several features need.
-
 // Listings returns the summaries of an initiative's decisions, in the order in which their questions were posed. It
 // omits decisions that were struck from the record.
 func (w *Workspace) Listings(ctx context.Context, initiativeID string) ([]present.Listing, error) {
@@ -28,13 +26,16 @@ func (w *Workspace) SessionListings(ctx context.Context, sessionIDs []string) ([
 	return w.listings(ctx, `session IN (SELECT value FROM json_each(?))`, jsonList(sessionIDs))
 }
 
+// listings returns the summaries of the decisions that match an SQL condition with one placeholder, in the order in
+// which they were put to the meeting. It omits decisions that were struck from the record.
 func (w *Workspace) listings(ctx context.Context, condition, arg string) (listings []present.Listing, err error) {
 	query := tables.SQL("list decisions", `SELECT question, question_commit, titles, summary FROM decision
 		WHERE `+condition+` AND phase NOT IN (?, ?) ORDER BY posed_at, first_seq`,
 		arg, int(decision.Unknown), int(decision.Struck))
 
 	var row present.StoredListing
-	err = query.Each(ctx, w.DB, []any{&row.Question, &row.QuestionCommit, &row.Titles, &row.Summary}, func() error {
+	columns := []any{&row.Question, &row.QuestionCommit, &row.Titles, &row.Summary}
+	err = query.Each(ctx, w.DB, columns, func() error {
 		listing, err := row.Decode()
 		listings = append(listings, listing)
 		return err
@@ -43,12 +44,15 @@ func (w *Workspace) listings(ctx context.Context, condition, arg string) (listin
 	return listings, err
 }
 
-// SmallCells returns the disclosure threshold of an initiative: the number of people below which a count must be
+// SmallCells returns the privacy threshold of an initiative (a group): counts of people below the threshold must be
 // hidden. It returns 0 if the default threshold applies.
 func (w *Workspace) SmallCells(ctx context.Context, initiativeID string) (uint32, error) {
-	department, err := w.Find(ctx, aggregate.Workspace, w.ID)
-	if err != nil || department == nil || len(department.Workspace.SmallCells) == 0 {
+	workspace, err := w.Find(ctx, aggregate.Workspace, w.ID)
+	if err != nil || workspace == nil {
 		return 0, err
+	}
+	if len(workspace.Workspace.SmallCells) == 0 { // the workspace has never set a threshold
+		return 0, nil
 	}
 
 	group, err := w.Get(ctx, aggregate.Initiative, initiativeID)
@@ -56,21 +60,24 @@ func (w *Workspace) SmallCells(ctx context.Context, initiativeID string) (uint32
 		return 0, err
 	}
 
-	threshold := department.Workspace.ThresholdsSince(group.Initiative.BegunSeq).Current()
-	if threshold == disclosure.People {
+	// A group keeps the highest threshold that the workspace has had since the group was created.
+	createdSeq := group.Initiative.BegunSeq
+	threshold := workspace.Workspace.ThresholdsSince(createdSeq).Current()
+	if threshold == disclosure.People { // the default
 		return 0, nil
 	}
 
 	return uint32(threshold), nil
 }
 
-// RulesVersion returns the oldest version of the role rules that yields all roles stored in the given workspaces. A
-// citation of figures thus keeps its version until a newer rule affects one of the decisions.
+// RulesVersion returns the version of the role rules that reports about the given workspaces cite. These rules derive
+// each party's role in a decision. Each decision stores the oldest version that yields its roles, and the result is the
+// highest of those versions. So the cited version changes only when a newer rule affects a decision.
 func RulesVersion(ctx context.Context, workspaces ...*Workspace) (string, error) {
 	version := role.FirstVersion
 	for _, ws := range workspaces {
 		newest, err := Cached(ws, "rules", func() (newest sql.NullString, err error) {
-			err = tables.SQL("read version of rules", `SELECT max(rules) FROM decision`).Scan(ctx, ws.DB, &newest)
+			err = tables.SQL("read version of role rules", `SELECT max(rules) FROM decision`).Scan(ctx, ws.DB, &newest)
 			return newest, err
 		})
 		if err != nil {
@@ -82,8 +89,9 @@ func RulesVersion(ctx context.Context, workspaces ...*Workspace) (string, error)
 	return version, nil
 }
 
-// Turnout asks the ballots service who has taken part in a secret vote or an anonymous questionnaire, because the log
-// contains no ballots before they are counted. It returns nil if the request fails; callers then omit the turnout.
+// Turnout asks the ballots service who has taken part in the secret vote or anonymous questionnaire with the given id.
+// The event log cannot tell, because it contains no ballots before they are counted. If the request fails, Turnout
+// returns nil, and callers omit the turnout.
 func (w *Workspace) Turnout(ctx context.Context, id string, participants ...string) *ballotsv1.TurnoutResponse {
 	req := &ballotsv1.TurnoutRequest{Workspace: w.ID, Decision: id, Participants: participants}
 	turnout, err := bus.Call(ctx, w.Reader.Store.Conn, ballotcall.Turnout, req)

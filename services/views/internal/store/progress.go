@@ -19,33 +19,38 @@ import (
 // commit, and longer after an import.
 const outdatedAfter = 5 * time.Second
 
-// lag describes tables that are behind their log. currentUntil is the time of the first missing commit, and noticedAt
-// is when the store noticed the lag.
-type lag struct{ currentUntil, noticedAt time.Time }
+// lag describes tables that are behind their log.
+type lag struct {
+	currentUntil time.Time // when the first commit that the tables lack was recorded
+	noticedAt    time.Time // when the store noticed the lag
+}
 
-// pollProgress updates the lag of each workspace. It also logs an error, once, if the system clock is behind the time
-// of the last commit.
+// pollProgress records for each workspace whether its tables lag behind its event log, and since when. It also logs an
+// error, once, if the system clock is behind the time of the last commit.
 func (s *Store) pollProgress() {
 	ctx, cancel := context.WithTimeout(s.ctx, outdatedAfter)
 	defer cancel()
 
-	lastSeqs, err := s.log.Lasts(ctx)
+	lastSeqByWorkspace, err := s.log.Lasts(ctx) // if the log cannot be read, all workspaces count as lagging
 	now := time.Now()
 	for id, d := range s.allDatabases() {
-		seq, unverified := d.runner.Position(id)
-		if err == nil && unverified == "" && seq >= lastSeqs[id] {
+		appliedSeq, errorCode := d.runner.Position(id)
+		isUpToDate := err == nil && errorCode == "" && appliedSeq >= lastSeqByWorkspace[id]
+		if isUpToDate {
 			d.lag.Store(nil)
-		} else if d.lag.Load() == nil {
-			d.lag.Store(&lag{currentUntil: s.recordingTime(ctx, id, seq+1, now), noticedAt: now})
+		} else if d.lag.Load() == nil { // the lag is new
+			firstMissingAt := s.recordingTime(ctx, id, appliedSeq+1, now)
+			d.lag.Store(&lag{currentUntil: firstMissingAt, noticedAt: now})
 		}
 	}
 
-	behind := s.steady.Behind()
-	if behind > 0 && !s.clockWarned {
+	clockLag := s.steadyClock.Behind()
+	if clockLag > 0 && !s.clockWarned {
 		s.Logger.Error("views: the system clock is behind the timestamp of the last commit; "+
-			"queries use that timestamp until the clock catches up. Correct the clock", "behind", behind.Round(time.Second))
+			"queries use that timestamp until the clock catches up. Correct the clock",
+			"behind", clockLag.Round(time.Second))
 	}
-	s.clockWarned = behind > 0
+	s.clockWarned = clockLag > 0
 }
 
 // recordingTime returns when a commit was recorded, or fallback if it cannot be read.
@@ -59,16 +64,18 @@ func (s *Store) recordingTime(ctx context.Context, id string, seq uint64, fallba
 	return fallback
 }
 
-// Progress returns the log position of the tables. If the tables are outdated, it also returns the time up to which
-// they are complete.
+// Progress reports how far the tables have followed the event log (the API calls this a Standing). If the tables are
+// outdated, the result also has the time up to which they are complete.
 func (w *Workspace) Progress() *apiv1.Standing {
 	if w.Reader.IsPast() {
 		return &apiv1.Standing{Workspace: w.ID, Sequence: w.cutoff}
 	}
 
-	s := w.Reader.Store
-	progress := &apiv1.Standing{Workspace: w.ID, ClockBehindSeconds: int64(s.steady.Behind() / time.Second)}
-	progress.Sequence, progress.Unverified = w.database.runner.Position(w.ID)
+	clockLag := w.Reader.Store.steadyClock.Behind()
+	appliedSeq, errorCode := w.database.runner.Position(w.ID) // errorCode is set if the projection has stopped
+	progress := &apiv1.Standing{
+		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
+	}
 	if l := w.database.lag.Load(); l != nil && time.Since(l.noticedAt) > outdatedAfter {
 		progress.CurrentUntil = timestamppb.New(l.currentUntil)
 	}
@@ -76,7 +83,8 @@ func (w *Workspace) Progress() *apiv1.Standing {
 	return progress
 }
 
-// Endpoints returns the handler of the query for the log positions of all workspaces.
+// Endpoints returns the endpoint of the Progress query. That query reports how far the tables of each workspace have
+// followed the event log (the API calls this a Standing).
 func Endpoints(s *Store) []bus.Endpoint {
 	listProgress := func(context.Context, *apiv1.StandingRequest) (*apiv1.StandingResponse, error) {
 		resp := &apiv1.StandingResponse{}

@@ -20,7 +20,7 @@ import (
 type Reader struct {
 	Store *Store
 
-	knownAt time.Time
+	knownAt time.Time             // the reader sees only the commits recorded by this time; zero for the current tables
 	past    map[string]*Workspace // the workspaces that existed at knownAt; nil for the current tables
 }
 
@@ -53,12 +53,11 @@ func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
 
 // Freshness says how far the projection must have read the log before a query may read the tables.
 type Freshness struct {
-	// AtLeast is the log sequence that the tables must have reached.
-	AtLeast  uint64
-	CaughtUp bool // wait for the end of the log instead of AtLeast
+	AtLeast  uint64 // the log sequence that the tables must have reached
+	CaughtUp bool   // wait for the end of the log instead of AtLeast
 }
 
-// Workspace waits until the tables of a workspace are fresh enough, and returns them.
+// Workspace returns the workspace with the given id, once its tables have reached the log position in freshness.
 func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) (*Workspace, error) {
 	if id == "" {
 		return nil, decider.Refuse("workspace/unknown", "workspace", id)
@@ -72,8 +71,8 @@ func (r *Reader) Workspace(ctx context.Context, id string, freshness Freshness) 
 	return workspaces[0], nil
 }
 
-// Workspaces returns the workspace with the given id, or all workspaces if id is empty. It waits until their tables are
-// fresh enough.
+// Workspaces returns the workspace with the given id, or all workspaces if id is empty. It waits until their tables
+// have reached the log position that freshness demands.
 func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness) ([]*Workspace, error) {
 	if r.IsPast() {
 		return r.pastWorkspaces(id)
@@ -82,21 +81,21 @@ func (r *Reader) Workspaces(ctx context.Context, id string, freshness Freshness)
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
-	ids := []string{id}
+	wantedIDs := []string{id}
 	if id == "" || !r.Store.Has(id) {
-		existing, err := r.Store.followNew(ctx)
+		allIDs, err := r.Store.followNew(ctx) // a workspace may have been created a moment ago
 		switch {
 		case err != nil:
 			return nil, err
 		case id == "":
-			ids = existing
-		case !slices.Contains(existing, id):
+			wantedIDs = allIDs
+		case !slices.Contains(allIDs, id):
 			return nil, decider.Refuse("workspace/unknown", "workspace", id)
 		}
 	}
 
-	workspaces := make([]*Workspace, len(ids))
-	for i, id := range ids {
+	workspaces := make([]*Workspace, len(wantedIDs))
+	for i, id := range wantedIDs {
 		workspaces[i] = r.workspace(id, r.Store.database(id))
 		if err := workspaces[i].waitFor(ctx, freshness); err != nil {
 			return nil, err
@@ -123,10 +122,9 @@ type Workspace struct {
 	// DB is the pool of read connections or, in a workspace returned by Begin, a transaction.
 	DB tables.Querier
 
-	database *database
-	cutoff   uint64 // for the tables of an earlier time: the sequence of their last commit
-	// snapshotSeq is the last commit that the transaction of Begin sees. It is 0 outside a transaction.
-	snapshotSeq uint64
+	database    *database
+	cutoff      uint64 // for the tables of an earlier time: the sequence of their last commit
+	snapshotSeq uint64 // the sequence of the last commit that the transaction of Begin sees; 0 outside a transaction
 }
 
 func (r *Reader) workspace(id string, d *database) *Workspace {
@@ -135,23 +133,23 @@ func (r *Reader) workspace(id string, d *database) *Workspace {
 
 // waitFor blocks until the tables have reached the log position that freshness demands.
 func (w *Workspace) waitFor(ctx context.Context, freshness Freshness) (err error) {
-	seq := freshness.AtLeast
-	if freshness.CaughtUp {
-		if seq, err = w.Reader.Store.log.Last(ctx, w.ID); err != nil {
+	requiredSeq := freshness.AtLeast
+	if freshness.CaughtUp { // the whole log is required
+		if requiredSeq, err = w.Reader.Store.log.Last(ctx, w.ID); err != nil {
 			return err
 		}
 	}
-	if err := w.database.runner.Wait(ctx, w.ID, seq); err != nil {
+	if err := w.database.runner.Wait(ctx, w.ID, requiredSeq); err != nil {
 		return err
 	}
 
-	// After an upgrade the tables are rebuilt, and partial tables give wrong figures, so the query waits for the
-	// rebuild. If the rebuild outlasts the deadline, the query uses the partial tables, and its response reports how
-	// old its data is.
-	if w.Sequence() < w.database.lastAtStart {
-		ctx, cancel := context.WithDeadline(ctx, w.database.startDeadline)
+	// Right after the start, the tables may still be rebuilding, for example after an upgrade. Partial tables give
+	// wrong figures, so wait for the rebuild. After the deadline, the query uses the partial tables anyway, and its
+	// response reports how old the data is.
+	if w.Sequence() < w.database.logEndAtOpen {
+		ctx, cancel := context.WithDeadline(ctx, w.database.catchUpDeadline)
 		defer cancel()
-		_ = w.database.runner.Wait(ctx, w.ID, w.database.lastAtStart)
+		_ = w.database.runner.Wait(ctx, w.ID, w.database.logEndAtOpen)
 	}
 
 	return nil
@@ -167,11 +165,11 @@ func (w *Workspace) Sequence() uint64 {
 	return seq
 }
 
-// Now returns the time of the workspace's reader; see Reader.Now.
+// Now returns the current time or, for the tables of an earlier time, that earlier time.
 func (w *Workspace) Now() time.Time { return w.Reader.Now() }
 
-// Current returns the same workspace with its current tables. Queries about the past need them too, because a consent
-// that is refused today also applies to earlier data.
+// Current returns the same workspace with its current tables. Even a query about the past needs the current tables,
+// because a person who withdraws consent today withdraws it for earlier data too.
 func (w *Workspace) Current() *Workspace {
 	s := w.Reader.Store
 	return s.Current().workspace(w.ID, s.database(w.ID))
@@ -186,7 +184,8 @@ func (w *Workspace) Begin(ctx context.Context) (snapshot *Workspace, seq uint64,
 	}
 
 	end = func() { _ = tx.Rollback() }
-	if seq, err = tables.Position(ctx, tx, w.ID); err != nil && !errors.Is(err, sql.ErrNoRows) {
+	seq, err = tables.Position(ctx, tx, w.ID)
+	if err != nil && !errors.Is(err, sql.ErrNoRows) { // ErrNoRows: the tables have no commits yet
 		end()
 		return nil, 0, nil, err
 	}

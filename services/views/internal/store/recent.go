@@ -24,13 +24,15 @@ func (w *Workspace) LastSessions(ctx context.Context, initiativeID string, limit
 func (w *Workspace) Excerpt(ctx context.Context, sessions []*aggregate.Aggregate) (Excerpt, error) {
 	var sessionIDs, itemIDs []string
 	for _, meeting := range sessions {
-		sessionIDs, itemIDs = append(sessionIDs, meeting.ID), append(itemIDs, meeting.Session.Items...)
+		sessionIDs = append(sessionIDs, meeting.ID)
+		itemIDs = append(itemIDs, meeting.Session.Items...)
 	}
 
 	agendaItems, agendaErr := w.FindAll(ctx, aggregate.Item, itemIDs...)
-	discussed, discussedErr := w.Linked(ctx, tables.DiscussedIn, sessionIDs...)
+	discussedItems, discussedErr := w.Linked(ctx, tables.DiscussedIn, sessionIDs...)
 	decisions, decisionsErr := w.listWhere(ctx,
 		`id IN (SELECT aggregate FROM decision WHERE session IN (SELECT value FROM json_each(?)))`, jsonList(sessionIDs))
 
-	return Excerpt{sessions, Union(agendaItems, discussed), decisions}, cmp.Or(agendaErr, discussedErr, decisionsErr)
+	excerpt := Excerpt{Sessions: sessions, Items: Union(agendaItems, discussedItems), Decisions: decisions}
+	return excerpt, cmp.Or(agendaErr, discussedErr, decisionsErr)
 }

@@ -2,17 +2,18 @@ package store
 
 import "sync"
 
-// maxResults is the number of results in a resultCache, each of a few KB. A full cache is emptied.
+// maxResults is the capacity of a resultCache. Each result takes a few KB. A full cache is emptied.
 const maxResults = 256
 
 // resultCache keeps query results for one workspace until the workspace's next commit. It helps because the requests of
 // one page often run the same queries.
 type resultCache struct {
 	mu      sync.Mutex // guards the fields below
-	seq     uint64
+	seq     uint64     // the log sequence at which all cached results were read
 	results map[string]any
 }
 
+// get returns the result that was cached under key at the log sequence seq, if there is one.
 func (c *resultCache) get(seq uint64, key string) (any, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -42,7 +43,8 @@ func Cached[Result any](ws *Workspace, key string, read func() (Result, error)) 
 		return read()
 	}
 
-	// The tables may already contain a commit after seq. The result is then newer than its key, which is harmless.
+	// By the time that read runs, the tables may contain commits after seq. A newer result is then cached under seq,
+	// which is harmless.
 	seq := ws.Sequence()
 	if result, found := ws.database.results.get(seq, key); found {
 		return result.(Result), nil

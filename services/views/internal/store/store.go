@@ -37,13 +37,14 @@ import (
 )
 
 const (
-	// readTimeout is how long a query waits for the tables to reach the requested log sequence.
+	// readTimeout is how long a query waits for the tables to reach the requested log sequence. It also limits the
+	// store's own requests to the event log.
 	readTimeout = 10 * time.Second
 	// discoveryInterval is how often the store looks for new workspaces. A query about an unknown workspace makes it
 	// look at once.
 	discoveryInterval = 2 * time.Second
-	// startTimeout is how long the start waits for one workspace to catch up with its log before it opens the next
-	// workspace.
+	// startTimeout is how long, at startup, a workspace that is catching up with its log may delay the opening of the
+	// next workspace.
 	startTimeout = time.Minute
 	// opensPerProcessor is how many workspaces are opened concurrently per processor. It exceeds one because opening a
 	// workspace whose tables are up to date mostly waits for the disk and the log.
@@ -52,16 +53,17 @@ const (
 
 // Options of the views.
 type Options struct {
-	// Conn receives queries; Reader is the connection that reads the log.
+	// Conn is the NATS connection that receives queries. Reader is the connection that reads the event log.
 	Conn, Reader *nats.Conn
-	// Dir has one database for each workspace. It can be deleted; the start then rebuilds it from the log.
+	// Dir is the folder with one SQLite database per workspace. If it is deleted, the next start rebuilds it from the
+	// log.
 	Dir string
 	// Figures is the folder with the statistics received from other Tavolo installations (package figurefiles). It is
 	// empty if there is no such folder.
 	Figures string
 	// Clock returns the current time. If it is nil, the system clock is used.
 	Clock   func() time.Time
-	Version string
+	Version string // the program version that the service reports on the bus
 	// Partitions are the ways to group regions into larger areas, such as north, centre and south. If it is nil, the
 	// built-in partitions are used.
 	Partitions territory.Partitions
@@ -75,17 +77,15 @@ type Store struct {
 	// clock was set back.
 	Now func() time.Time
 
-	log    *eventlog.Log
-	steady *clock.Steady
-	ctx    context.Context // ends with Close
-	cancel context.CancelFunc
-	tasks  sync.WaitGroup
+	log         *eventlog.Log
+	steadyClock *clock.Steady   // never runs behind the time of the last commit
+	ctx         context.Context // ends with Close
+	cancel      context.CancelFunc
+	tasks       sync.WaitGroup
 
-	// serving is set by Activate. Until then, changes are not announced but collected in unannounced, which maps each
-	// NATS subject to its last log sequence.
-	serving     atomic.Bool
-	unannounced sync.Map
-	standingBy  atomic.Bool // set by StandBy
+	serving     atomic.Bool // set by Activate; until then, clients are not notified of changes
+	unannounced sync.Map    // the notifications held back until Activate: the last log sequence by NATS subject
+	standingBy  atomic.Bool // set by StandBy: this is a standby machine
 
 	largeAggregates *lru.Cache[largeAggregateKey, sizedAggregate]
 	pastTables      *pastTables
@@ -99,43 +99,42 @@ type Store struct {
 // moved, rebuilt or removed separately.
 type database struct {
 	db         *sqlite.DB
-	aggregates *lru.Cache[int64, sizedAggregate]
+	aggregates *lru.Cache[int64, sizedAggregate] // small aggregates, by row id
 
 	// The remaining fields are set only for the current tables, not for the tables of an earlier time (see AsKnownAt).
-	runner      *projection.Runner
-	projector   *projector.Projector
-	pendingKeys pendingKeys
-	results     resultCache         // see Cached
-	rowsByKey   resultCache         // see Locate
-	rowLists    resultCache         // see findRows
-	writingUpTo atomic.Uint64       // the last commit that the projector has begun to write
-	lag         atomic.Pointer[lag] // nil while the tables are current
-	// lastAtStart is the sequence of the log's last commit when the database was opened. Until startDeadline, queries
-	// wait for the tables to reach it.
-	lastAtStart   uint64
-	startDeadline time.Time
+	runner          *projection.Runner
+	projector       *projector.Projector
+	keysToDestroy   pendingKeys         // encryption keys of withdrawn texts that are not destroyed yet
+	results         resultCache         // the results of Cached
+	rowsByKey       resultCache         // the results of Locate
+	rowLists        resultCache         // the results of findRows
+	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
+	lag             atomic.Pointer[lag] // nil while the tables are current
+	logEndAtOpen    uint64              // the sequence of the log's last commit when the database was opened
+	catchUpDeadline time.Time           // until then, queries wait for the tables to reach logEndAtOpen
 }
 
-// Open starts to project every workspace. Until Activate is called, the store neither announces changes nor has
-// encryption keys destroyed.
+// Open returns a store that keeps the tables of every workspace up to date with the event log. Until Activate is
+// called, the store does not notify clients of changes and does not destroy the encryption keys of withdrawn texts.
 func Open(ctx context.Context, options Options) (*Store, error) {
 	log, err := eventlog.New(options.Reader)
 	if err != nil {
 		return nil, err
 	}
 
+	// pastDir holds temporary databases for queries about an earlier time. Those of the previous run are deleted.
 	pastDir := filepath.Join(options.Dir, "known")
 	if err := errors.Join(os.MkdirAll(options.Dir, 0o700), os.RemoveAll(pastDir)); err != nil {
 		return nil, fmt.Errorf("views: prepare database directory: %w", err)
 	}
 
 	if options.Partitions == nil {
-		options.Partitions, _ = territory.PartitionsWith() // without arguments it cannot fail
+		options.Partitions, _ = territory.PartitionsWith() // the built-in groupings of regions; cannot fail
 	}
 
-	steady := clock.New(options.Clock)
+	steadyClock := clock.New(options.Clock)
 	s := &Store{
-		Options: options, Now: steady.Now, log: log, steady: steady, databases: map[string]*database{},
+		Options: options, Now: steadyClock.Now, log: log, steadyClock: steadyClock, databases: map[string]*database{},
 		largeAggregates: tables.NewCache[largeAggregateKey, sizedAggregate](maxLargeAggregates),
 		pastTables:      newPastTables(pastDir),
 	}
@@ -149,25 +148,25 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	return s, nil
 }
 
-// Activate makes the store announce changes from now on. It must be called before the first query is answered. It also
-// has the encryption keys of all withdrawn texts destroyed again, because the operator may have restored an older key
-// store.
+// Activate makes the store notify clients of changes from now on. It must be called before the first query is answered.
 func (s *Store) Activate(ctx context.Context) {
 	s.serving.Store(true)
+
+	// Destroy the encryption keys of all withdrawn texts again, in case an older key store was restored.
 	for id, d := range s.allDatabases() {
-		s.destroyKeysWithTimeout(ctx, id, &d.pendingKeys)
+		s.destroyKeysWithTimeout(ctx, id, &d.keysToDestroy)
 	}
 }
 
 // StandBy tells the store that it runs on a standby machine, and that the active machine has accepted the current log.
-// Until Activate is called, the store then rebuilds any tables that were built from a different log, as happens after a
-// restore.
+// Until Activate is called, the store then rebuilds the tables of any workspace whose log was replaced by a restore.
 func (s *Store) StandBy() { s.standingBy.Store(true) }
 
 // AnnounceMissed announces the changes that were projected before Activate was called.
 func (s *Store) AnnounceMissed() {
+	const canWait = false
 	s.unannounced.Range(func(subject, seq any) bool {
-		s.publishChange(subject.(string), seq.(uint64), false)
+		s.publishChange(subject.(string), seq.(uint64), canWait)
 		return true
 	})
 	s.unannounced.Clear()
@@ -210,8 +209,7 @@ func (s *Store) allDatabases() map[string]*database {
 // Has reports whether the store projects a workspace.
 func (s *Store) Has(id string) bool { return s.database(id) != nil }
 
-// maintain runs until the store is closed. Every discoveryInterval it checks how far the projections are behind, looks
-// for new workspaces, and retries the destruction of encryption keys.
+// maintain runs the store's periodic background tasks every discoveryInterval, until the store is closed.
 func (s *Store) maintain() {
 	ticker := time.NewTicker(discoveryInterval)
 	defer ticker.Stop()
@@ -224,7 +222,7 @@ func (s *Store) maintain() {
 		case <-ticker.C:
 		}
 
-		if err := s.rebuildRewritten(); err != nil {
+		if err := s.rebuildRestored(); err != nil {
 			s.Logger.Warn("views: failed to rebuild the read model after the event log was restored", "error", err)
 		}
 
@@ -232,61 +230,62 @@ func (s *Store) maintain() {
 		if _, err := s.followNew(ctx); err != nil && s.ctx.Err() == nil {
 			s.Logger.Warn("views: failed to look for new workspaces", "error", err)
 		}
-		if s.serving.Load() {
+		if s.serving.Load() { // retry the destruction of withdrawn texts' encryption keys
 			for id, d := range s.allDatabases() {
-				s.destroyKeys(ctx, id, &d.pendingKeys)
+				s.destroyKeys(ctx, id, &d.keysToDestroy)
 			}
 		}
 		cancel()
 	}
 }
 
-// rebuildRewritten rebuilds the tables of each workspace whose projection has stopped because its log was replaced by a
-// restore. It does so only on a standby machine.
-func (s *Store) rebuildRewritten() error {
+// rebuildRestored rebuilds the tables of each workspace whose event log was replaced by a restore from a backup. It
+// does so only on a standby machine.
+func (s *Store) rebuildRestored() error {
 	if !s.standingBy.Load() || s.serving.Load() {
 		return nil
 	}
 
-	s.mu.Lock() // makes queries after a takeover wait, so that none reads closed tables
+	s.mu.Lock() // if this machine becomes the active one meanwhile, queries wait instead of reading closed tables
 	defer s.mu.Unlock()
 
-	for id, d := range s.databases {
-		if _, code := d.runner.Position(id); code != projection.CodeRewritten || s.serving.Load() {
+	for workspaceID, outdated := range s.databases {
+		_, errorCode := outdated.runner.Position(workspaceID)
+		logWasReplaced := errorCode == projection.CodeRewritten
+		if !logWasReplaced || s.serving.Load() {
 			continue
 		}
 
-		s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", id,
+		s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", workspaceID,
 			"because", projection.CodeRewritten)
-		delete(s.databases, id)
-		d.runner.Stop()
-		if err := errors.Join(d.db.Close(), tables.Remove(s.Dir, id)); err != nil {
+		delete(s.databases, workspaceID)
+		outdated.runner.Stop()
+		if err := errors.Join(outdated.db.Close(), tables.Remove(s.Dir, workspaceID)); err != nil {
 			return err
 		}
 
-		rebuilt, err := s.follow(id)
+		rebuilt, err := s.follow(workspaceID)
 		if err != nil {
 			return err
 		}
-		s.databases[id] = rebuilt
+		s.databases[workspaceID] = rebuilt
 	}
 
 	return nil
 }
 
-// followAll starts the projection of all workspaces. Only a few workspaces catch up with their logs at a time, because
-// each holds batches of commits and aggregates in memory meanwhile. After an upgrade, every workspace replays its whole
-// log.
+// followAll starts the projection of all workspaces. It lets only a few workspaces catch up with their logs at a time,
+// because catching up takes much memory, and after an upgrade every workspace replays its whole log.
 func (s *Store) followAll(ctx context.Context) error {
-	ids, err := s.log.Workspaces(ctx)
+	workspaceIDs, err := s.log.Workspaces(ctx)
 	if err != nil {
 		return err
 	}
 
-	slots := make(chan struct{}, opensPerProcessor*runtime.GOMAXPROCS(0))
-	errs := make([]error, len(ids))
+	slots := make(chan struct{}, opensPerProcessor*runtime.GOMAXPROCS(0)) // a semaphore
+	errs := make([]error, len(workspaceIDs))
 	var opening sync.WaitGroup
-	for i, id := range ids {
+	for i, workspaceID := range workspaceIDs {
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
@@ -295,7 +294,7 @@ func (s *Store) followAll(ctx context.Context) error {
 		}
 
 		opening.Go(func() {
-			d, err := s.follow(id)
+			opened, err := s.follow(workspaceID)
 			if err != nil {
 				errs[i] = err
 				<-slots
@@ -303,12 +302,13 @@ func (s *Store) followAll(ctx context.Context) error {
 			}
 
 			s.mu.Lock()
-			s.databases[id] = d
+			s.databases[workspaceID] = opened
 			s.mu.Unlock()
 
+			// Keep the slot until the workspace has caught up. followAll may return before that.
 			s.tasks.Go(func() {
 				defer func() { <-slots }()
-				s.waitForCatchUp(id, d)
+				s.waitForCatchUp(workspaceID, opened)
 			})
 		})
 	}
@@ -317,17 +317,17 @@ func (s *Store) followAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// waitForCatchUp waits up to startTimeout until the projection of a workspace has reached the end of its log, and then
-// shrinks the projector's cache.
-func (s *Store) waitForCatchUp(id string, d *database) {
+// waitForCatchUp waits up to startTimeout until the projection of a workspace has reached the end of its log. It then
+// frees most of the aggregates that the projector has cached on the way.
+func (s *Store) waitForCatchUp(workspaceID string, d *database) {
 	ctx, cancel := context.WithTimeout(s.ctx, startTimeout)
 	defer cancel()
 
-	last, err := s.log.Last(ctx, id)
+	lastSeq, err := s.log.Last(ctx, workspaceID)
 	if err != nil {
 		return
 	}
-	if err := d.runner.Wait(ctx, id, last); err == nil { // a stopped projection has logged its own error
+	if err := d.runner.Wait(ctx, workspaceID, lastSeq); err == nil { // a stopped projection has logged its own error
 		d.projector.Shrink(projector.IdleFolds)
 	}
 }
@@ -335,15 +335,16 @@ func (s *Store) waitForCatchUp(id string, d *database) {
 // followNew starts the projection of workspaces that are not projected yet, and returns the ids of all workspaces that
 // have a log.
 func (s *Store) followNew(ctx context.Context) ([]string, error) {
-	ids, err := s.log.Workspaces(ctx)
-	if err != nil || !slices.ContainsFunc(ids, func(id string) bool { return !s.Has(id) }) {
-		return ids, err
+	workspaceIDs, err := s.log.Workspaces(ctx)
+	isNew := func(id string) bool { return !s.Has(id) }
+	if err != nil || !slices.ContainsFunc(workspaceIDs, isNew) {
+		return workspaceIDs, err
 	}
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	for _, id := range ids {
+	for _, id := range workspaceIDs {
 		if s.databases[id] != nil {
 			continue
 		}
@@ -358,34 +359,39 @@ func (s *Store) followNew(ctx context.Context) ([]string, error) {
 		s.databases[id] = d
 	}
 
-	return ids, nil
+	return workspaceIDs, nil
 }
 
 // follow opens the tables of a workspace and starts their projection.
-func (s *Store) follow(id string) (*database, error) {
-	db, err := s.openOrRecreate(id)
+func (s *Store) follow(workspaceID string) (*database, error) {
+	db, err := s.openOrRecreate(workspaceID)
 	if err != nil {
 		return nil, err
 	}
 
 	d := &database{db: db, projector: projector.New(), aggregates: tables.NewCache[int64, sizedAggregate](maxAggregates)}
-	if d.pendingKeys.keys, err = allDestroyedKeys(s.ctx, db.Read()); err != nil {
+
+	// Queue the encryption keys of all withdrawn texts for destruction again, in case an older key store was restored.
+	if d.keysToDestroy.keys, err = allKeysToDestroy(s.ctx, db.Read()); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 
-	// Errors of the log are ignored here, because the projection stops and reports them.
+	// Note where the log ends now, so that the first queries can wait for the tables to catch up. Errors in reading the
+	// log are ignored here, because the projection reports them.
 	ctx, cancel := context.WithTimeout(s.ctx, readTimeout)
 	defer cancel()
-	d.lastAtStart, _ = s.log.Last(ctx, id)
-	d.startDeadline = time.Now().Add(readTimeout)
-	if lastRecorded, err := s.log.Recorded(ctx, id); err == nil && !lastRecorded.IsZero() {
-		s.steady.Saw(lastRecorded) // the clock may have been set back since
+	d.logEndAtOpen, _ = s.log.Last(ctx, workspaceID)
+	d.catchUpDeadline = time.Now().Add(readTimeout)
+
+	// Advance the store's clock to the time of the last commit, in case the system clock was set back.
+	if lastCommitAt, err := s.log.Recorded(ctx, workspaceID); err == nil && !lastCommitAt.IsZero() {
+		s.steadyClock.Saw(lastCommitAt)
 	}
 
 	if d.runner, err = projection.Start(s.ctx, s.Reader, s.log, db, s.projectionView(d), s.Logger); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	if err := d.runner.Follow(id); err != nil {
+	if err := d.runner.Follow(workspaceID); err != nil {
 		d.runner.Stop()
 		return nil, errors.Join(err, db.Close())
 	}
@@ -395,40 +401,44 @@ func (s *Store) follow(id string) (*database, error) {
 
 // openOrRecreate opens the database of a workspace. If the file is damaged or has the schema of another program
 // version, it is replaced by an empty database, because all of its data can be read from the log again.
-func (s *Store) openOrRecreate(id string) (*sqlite.DB, error) {
-	db, err := tables.Open(s.Dir, id)
-	code := decider.CodeOf(err)
-	if code != "sqlite/other-schema" && code != "sqlite/damaged" {
+func (s *Store) openOrRecreate(workspaceID string) (*sqlite.DB, error) {
+	db, err := tables.Open(s.Dir, workspaceID)
+	errorCode := decider.CodeOf(err)
+	isUnusable := errorCode == "sqlite/other-schema" || errorCode == "sqlite/damaged"
+	if !isUnusable {
 		return db, err
 	}
 
-	s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", id, "because", code)
-	if err := tables.Remove(s.Dir, id); err != nil {
+	s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", workspaceID,
+		"because", errorCode)
+	if err := tables.Remove(s.Dir, workspaceID); err != nil {
 		return nil, err
 	}
 
-	return tables.Open(s.Dir, id)
+	return tables.Open(s.Dir, workspaceID)
 }
 
-// projectionView returns the projection of a database with two additions. Before each batch, it advances the store's
-// clock and d.writingUpTo. After each transaction, it has the keys of withdrawn texts destroyed and announces the
-// change.
+// projectionView returns the callbacks that project the log into d: the projector's own callbacks, extended with the
+// store's work before and after each transaction.
 func (s *Store) projectionView(d *database) projection.View {
 	view := d.projector.View()
-	apply := view.Apply
+	applyToTables := view.Apply
 
 	view.Apply = func(ctx context.Context, tx *sql.Tx, id string, batch []eventlog.Recorded) error {
 		for _, recorded := range batch {
-			s.steady.Saw(recorded.Commit.GetRecordedAt().AsTime())
+			recordedAt := recorded.Commit.GetRecordedAt().AsTime()
+			s.steadyClock.Saw(recordedAt) // the store's clock must never be behind a commit
 			d.writingUpTo.Store(recorded.Seq)
 		}
-		return apply(ctx, tx, id, batch)
+		return applyToTables(ctx, tx, id, batch)
 	}
 
 	view.After = func(id string, seq uint64) {
-		d.pendingKeys.add(d.projector.DestroyedKeys)
-		if len(d.projector.DestroyedKeys) > 0 && s.serving.Load() {
-			s.destroyKeysWithTimeout(s.ctx, id, &d.pendingKeys)
+		// Destroy the encryption keys of texts that the batch withdrew, before clients hear of the change.
+		keysToDestroy := d.projector.DestroyedKeys
+		d.keysToDestroy.add(keysToDestroy)
+		if len(keysToDestroy) > 0 && s.serving.Load() {
+			s.destroyKeysWithTimeout(s.ctx, id, &d.keysToDestroy)
 		}
 		s.announce(id, d.projector, seq)
 	}
@@ -436,12 +446,14 @@ func (s *Store) projectionView(d *database) projection.View {
 	return view
 }
 
-// announce publishes a change notification for each initiative that the projector's last transaction changed.
+// announce publishes a change notification for each initiative (group) that the projector's last transaction changed.
+// Before Activate is called, it holds the notifications back.
 func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64) {
 	for _, initiativeID := range p.Changed {
 		subject := announce.Changed(workspaceID, initiativeID)
 		if s.serving.Load() {
-			s.publishChange(subject, seq, !p.Urgent[initiativeID])
+			canWait := !p.Urgent[initiativeID]
+			s.publishChange(subject, seq, canWait)
 		} else {
 			s.unannounced.Store(subject, seq)
 		}
@@ -451,16 +463,17 @@ func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64)
 // AnnounceNonUrgent tells clients to reload an initiative soon, although no commit has changed it.
 func (s *Store) AnnounceNonUrgent(workspaceID, initiativeID string) {
 	seq, _ := s.database(workspaceID).runner.Position(workspaceID)
-	s.publishChange(announce.Changed(workspaceID, initiativeID), seq, true)
+	const canWait = true
+	s.publishChange(announce.Changed(workspaceID, initiativeID), seq, canWait)
 }
 
-// publishChange publishes a log sequence on a subject. If canWait is set, the gateway may combine the change with later
-// ones before it updates its clients.
+// publishChange notifies the subscribers of a NATS subject that the tables have changed up to the log sequence seq. If
+// canWait is set, the gateway may debounce the notification.
 func (s *Store) publishChange(subject string, seq uint64, canWait bool) {
 	msg := nats.NewMsg(subject)
 	msg.Data = strconv.AppendUint(nil, seq, 10)
 	if canWait {
-		msg.Header.Set(bus.HeaderCalm, "1")
+		msg.Header.Set(bus.HeaderCalm, "1") // "calm" means not urgent
 	}
 
 	if err := s.Conn.PublishMsg(msg); err != nil {
