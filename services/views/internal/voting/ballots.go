@@ -24,8 +24,8 @@ func visibleBallot(vote *decision.State, ballot decision.Ballot) decision.Ballot
 	return ballot
 }
 
-// ballotViews returns the ballots and the advisory ballots of the given electors, as other people may see them (see
-// visibleBallot).
+// ballotViews returns the ballots and the advisory (non-binding) ballots of the given electors, as other people may see
+// them. While voting is open, the choices are hidden.
 func ballotViews(
 	vote *decision.State, electors []*eventv1.Elector,
 ) (ballots []*eventv1.BallotCast, advice []*eventv1.AdviceGiven) {
@@ -48,9 +48,9 @@ func ballotViews(
 	return ballots, advice
 }
 
-// getOwnBallots returns a participant's ballots in the decisions of a session, and the ballots of members whose proxy
-// the participant holds. For a secret vote in progress, it returns only whether a ballot was cast. It leaves out other
-// secret votes.
+// getOwnBallots returns a participant's ballots in the decisions of a session, including the ballots of members whose
+// proxy the participant holds. For a secret vote, it reveals only whether a ballot was cast, and only while voting is
+// open.
 func getOwnBallots(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetOwnBallotsRequest,
 ) (*apiv1.GetOwnBallotsResponse, error) {
@@ -66,34 +66,35 @@ func getOwnBallots(
 	}
 
 	now, attendance := ws.Now(), aggregate.RoomOf(group, meeting)
-	for _, fold := range decisions {
-		// Update the decision with the meeting's current attendance.
-		vote := fold.WithRoom(attendance).Decision
+	for _, agg := range decisions {
+		vote := agg.WithRoom(attendance).Decision // reflects who has arrived or left during the vote
 		electors := representedElectors(vote, req.Participant)
 		if vote.Phase == decision.Open {
-			ownEntries := &apiv1.OwnLines{Decision: fold.ID, Electors: electors}
+			// Lines are the entries of the electorate for which the participant votes.
+			ownEntries := &apiv1.OwnLines{Decision: agg.ID, Electors: electors}
 			ownEntries.Ballots, ownEntries.Advice = ballotViews(vote, electors)
 			resp.Lines = append(resp.Lines, ownEntries)
 		}
-		hasOpenBox := vote.Box != nil && vote.Phase == decision.Open
+
+		hasOpenBox := vote.Box != nil && vote.Phase == decision.Open // only secret votes have a ballot box
 		if vote.Charter.GetSecret() && !hasOpenBox {
 			continue
 		}
 
-		var ballotsInBox []*apiv1.OwnBallot
+		var secretBallots []*apiv1.OwnBallot
 		for _, elector := range electors {
 			if ballot := ownBallot(vote, elector, req.Participant, now); ballot != nil {
-				ballot.Decision = fold.ID
+				ballot.Decision = agg.ID
 				resp.Ballots = append(resp.Ballots, ballot)
 				if vote.Box != nil && decision.Binding(elector.Standing) {
-					ballotsInBox = append(ballotsInBox, ballot)
+					secretBallots = append(secretBallots, ballot)
 				}
 			}
 		}
-		if len(ballotsInBox) == 0 {
+		if len(secretBallots) == 0 {
 			continue
 		}
-		if ok := addReceipts(ctx, ws, fold.ID, ballotsInBox); !ok {
+		if ok := addReceipts(ctx, ws, agg.ID, secretBallots); !ok {
 			resp.ReceiptsUnknown = true
 		}
 	}
@@ -103,8 +104,12 @@ func getOwnBallots(
 
 // representedElectors returns the electors for whom a participant votes: themselves, and members whose proxy they hold.
 func representedElectors(vote *decision.State, participant string) (electors []*eventv1.Elector) {
+	if participant == "" { // "" would match every elector without a proxy
+		return nil
+	}
+
 	for _, elector := range vote.Electors {
-		if participant != "" && (elector.Participant == participant || elector.Proxy.GetTo() == participant) {
+		if elector.Participant == participant || elector.Proxy.GetTo() == participant {
 			electors = append(electors, elector)
 		}
 	}
@@ -113,7 +118,8 @@ func representedElectors(vote *decision.State, participant string) (electors []*
 }
 
 // ownBallot returns an elector's ballot as the caller may see it. The caller must be that elector or hold their proxy.
-// It returns nil if the elector has no vote, except for the caller's own advisory ballot.
+// If the caller was only consulted, it returns their advisory ballot. It returns nil for any other elector without a
+// vote.
 func ownBallot(vote *decision.State, elector *eventv1.Elector, caller string, now time.Time) *apiv1.OwnBallot {
 	id := elector.Participant
 	isCaller := id == caller
@@ -131,15 +137,18 @@ func ownBallot(vote *decision.State, elector *eventv1.Elector, caller string, no
 
 	view := &apiv1.OwnBallot{
 		Participant: id, Choice: ballot.Choice, Selection: ballot.Selection, EnteredBy: ballot.EnteredBy,
-		Origin: ballot.Origin, CastAs: ballot.As, PaperTaken: vote.HasPaper(id), Open: vote.MayVote(id, now),
+		Origin: ballot.Origin, Open: vote.MayVote(id, now),
+		CastAs:     ballot.As,         // set if the ballot was cast under a duplicate id of the same person
+		PaperTaken: vote.HasPaper(id), // an anonymous voting token was issued
 	}
 	if isCaller {
 		// If the caller joined twice and the two ids were merged, also show the ballot that was set aside.
-		if other, exists := vote.OtherBallot(id); exists {
-			view.OtherChoice, view.OtherSelection = other.Choice, other.Selection
+		if uncounted, exists := vote.OtherBallot(id); exists {
+			view.OtherChoice, view.OtherSelection = uncounted.Choice, uncounted.Selection
 		}
-		view.WasMerged = vote.Box != nil &&
-			slices.ContainsFunc(vote.Merged, func(m decision.Merged) bool { return m.Into == id })
+		hasSecretBallotBox := vote.Box != nil
+		mergedIntoCaller := func(m decision.Merged) bool { return m.Into == id }
+		view.WasMerged = hasSecretBallotBox && slices.ContainsFunc(vote.Merged, mergedIntoCaller)
 	}
 
 	return view
@@ -154,7 +163,7 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 	}
 
 	turnout := ws.Turnout(ctx, decisionID, participants...)
-	for i, receipt := range turnout.GetReceipts() {
+	for i, receipt := range turnout.GetReceipts() { // in the order of participants
 		ballots[i].Receipt = receipt
 	}
 
@@ -164,55 +173,58 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 // boxView returns the public facts about the ballot box of a secret vote, such as the receipts after the count. It
 // returns nil if the vote has no ballot box, or ended without a count.
 func boxView(vote *decision.State) *apiv1.BoxView {
-	if vote.Box == nil || (vote.Phase != decision.Open && vote.Opened == nil) {
+	publishedCount := vote.Opened // nil until the box is opened and counted
+	endedWithoutCount := vote.Phase != decision.Open && publishedCount == nil
+	if vote.Box == nil || endedWithoutCount {
 		return nil
 	}
 
-	// vote.Opened is what was published when the box was opened for counting. Its Telling says how much of the count is
-	// public.
-	receipts := vote.Opened.GetReceipts()
+	receipts := publishedCount.GetReceipts()
 	view := &apiv1.BoxView{
-		Ballots: uint32(len(receipts)), Telling: vote.Opened.GetTelling(), TookPart: vote.Opened.GetTookPart(),
+		Ballots: uint32(len(receipts)), TookPart: publishedCount.GetTookPart(),
+		Telling: publishedCount.GetTelling(), // how much of the count is public
 	}
 	for _, receipt := range receipts {
 		view.Receipts = append(view.Receipts, hex.EncodeToString(receipt))
 	}
-	if vote.Blind() {
+	if vote.Blind() { // voters first take anonymous tokens ("papers"); then the box is unlocked for ballots
 		view.Blind = &apiv1.BlindView{Papers: uint32(len(vote.Papers)), Unlocked: vote.Unlocked}
 	}
 
 	return view
 }
 
-// AddBoxes adds ballot box data to the views of secret votes, and omits data that cannot be read. An open vote gets its
-// current number of ballots. Each vote also gets the ids of secret votes with nearly the same voters, because comparing
-// their results could reveal individual choices.
+// AddBoxes completes the views of secret votes with data about their ballot boxes. It omits data that cannot be read.
 func AddBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.DecisionView) {
 	for _, view := range views {
+		// While a secret vote is open, only the ballots service knows how many ballots were cast.
 		if view.GetBox() != nil && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {
 			view.Box.Ballots = ws.Turnout(ctx, view.Id).GetBallots()
 		}
-		// Boxed means that the secret vote is held in Tavolo, not counted elsewhere.
-		if view.GetCharter().GetBoxed() {
+
+		// List the secret votes with nearly the same voters, because comparing results could reveal individual choices.
+		isSecretVoteInTavolo := view.GetCharter().GetBoxed()
+		if isSecretVoteInTavolo {
 			view.Comparable, _ = comparableVotes(ctx, ws, view)
 		}
 	}
 }
 
 // comparableVotes returns the ids of the other closed secret votes on the same agenda item that had nearly the same
-// voters.
+// voters. Comparing their results with this vote's could reveal individual choices.
 func comparableVotes(ctx context.Context, ws *store.Workspace, view *apiv1.DecisionView) (ids []string, err error) {
 	vote, voteErr := ws.Get(ctx, aggregate.Decision, view.Id)
-	others, othersErr := ws.DecisionsOn(ctx, view.Item)
-	if err := cmp.Or(voteErr, othersErr); err != nil {
+	votesOnItem, listErr := ws.DecisionsOn(ctx, view.Item)
+	if err := cmp.Or(voteErr, listErr); err != nil {
 		return nil, err
 	}
 
-	slices.SortStableFunc(others, func(a, b *aggregate.Aggregate) int {
+	slices.SortStableFunc(votesOnItem, func(a, b *aggregate.Aggregate) int {
 		return a.Decision.PosedAt.Compare(b.Decision.PosedAt)
 	})
-	for _, other := range others {
-		if other.ID != view.Id && other.Decision.Phase == decision.Closed && vote.Decision.Comparable(other.Decision) {
+	for _, other := range votesOnItem {
+		isOtherClosedVote := other.ID != view.Id && other.Decision.Phase == decision.Closed
+		if isOtherClosedVote && vote.Decision.Comparable(other.Decision) {
 			ids = append(ids, other.ID)
 		}
 	}

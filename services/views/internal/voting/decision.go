@@ -31,13 +31,12 @@ const (
 	Brief
 )
 
-// Decision holds everything that is needed to build the view of a decision, except the decrypted texts. Prepare creates
-// it.
+// Decision holds everything that the view of a decision needs, except the decrypted texts. Prepare creates it.
 type Decision struct {
 	*aggregate.Aggregate
 	group     *initiative.State
-	documents []*aggregate.Aggregate // includes every joint document with a passage under the decision's item
-	count     *apiv1.CountView
+	documents []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
+	count     *apiv1.CountView       // the quorums and thresholds of the count; nil if the vote was not counted
 	now       time.Time
 }
 
@@ -58,8 +57,9 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
 		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote), Removed: vote.RemovedMembers,
-		Confirmation: present.WholeConfirmation(vote, d.group, decrypt),
+		Confirmation: present.WholeConfirmation(vote, d.group, decrypt), // the management's answer
 
+		// The terms of the vote (Charter), the privacy thresholds (SmallCells), and the group's default voting rule.
 		Charter: vote.Charter, Ratifier: decrypt(vote.Ratifier), SmallCells: vote.SmallCells.Numbers(),
 		StandingRule: present.StandingRule(present.AppliedStandingRule(vote, d.group), decrypt),
 
@@ -68,9 +68,10 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 		CancelledAt: present.Time(vote.CancelledAt), CancelledBecause: decrypt(vote.CancelledBecause),
 
 		Outcome: vote.Final(), OutcomeReason: vote.OutcomeReason, StatedOutcome: vote.StatedOutcome, Tally: vote.Tally,
-		Undecided: vote.NoDecisionReason(), Count: d.count, Unnamed: vote.Unnamed(), Lot: lotView(vote),
-		Box:     boxView(vote),
-		KeyLost: vote.KeyLost, Corrections: uint32(vote.Corrections),
+		Undecided: vote.NoDecisionReason(), Count: d.count, Corrections: uint32(vote.Corrections),
+		Unnamed: vote.Unnamed(),                       // voters whom imported minutes count but do not name
+		Lot:     lotView(vote),                        // the random draw that breaks a tie
+		Box:     boxView(vote), KeyLost: vote.KeyLost, // the ballot box of a secret vote, and whether its key was lost
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}
 
@@ -82,7 +83,7 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 	if detail == Complete {
 		view.Electors, view.Arrived = vote.Electors, vote.Arrived()
 		view.Ballots, view.Advice = ballotViews(vote, vote.Electors)
-		if vote.Phase == decision.Posed {
+		if vote.Phase == decision.Posed { // voting has not opened yet
 			view.PlannedElectors = vote.Planned
 		}
 	}
@@ -90,17 +91,19 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 	return view
 }
 
-// votedText returns the text that people vote on. That is the decision's proposal or, if a yes/no vote has none, the
-// passages of joint documents that were put on its agenda item. Text written by erased people is omitted.
+// votedText returns the text that people vote on. Usually that is the decision's proposal. A yes/no vote without a
+// proposal is about the passages of jointly written documents that were put on its agenda item. Words of people whose
+// data was erased are omitted.
 func (d Decision) votedText(decrypt present.Decrypt) string {
-	if d.Decision.Proposal.Sealed != nil || len(d.Decision.Options) > 0 {
+	hasProposal := d.Decision.Proposal.Sealed != nil
+	if hasProposal || len(d.Decision.Options) > 0 {
 		return decrypt(d.Decision.Proposal)
 	}
 
 	var texts []string
 	for _, document := range d.documents {
-		for _, number := range document.JointDocument.VotedOn(d.Decision) {
-			if text := present.PassageWording(document.JointDocument, d.group, number, decrypt).Text; text != "" {
+		for _, revision := range document.JointDocument.VotedOn(d.Decision) {
+			if text := present.PassageWording(document.JointDocument, d.group, revision, decrypt).Text; text != "" {
 				texts = append(texts, text)
 			}
 		}
@@ -113,20 +116,20 @@ func (d Decision) votedText(decrypt present.Decrypt) string {
 // its texts.
 const bytesPerEntry = 100
 
-// Size returns an upper estimate of how many bytes the view with this detail has in addition to the Brief view.
+// Size estimates by how many bytes, at most, the decision's view at this level of detail is larger than its Brief view.
 func (d Decision) Size(detail Detail) (size int) {
 	vote := d.Decision
-	sealedSize := func(text decider.Words) int { return len(text.Sealed.GetCiphertext()) }
+	encryptedSize := func(text decider.Words) int { return len(text.Sealed.GetCiphertext()) }
 
 	for _, amendment := range vote.Amendments {
-		size += sealedSize(amendment.Text) + bytesPerEntry
+		size += encryptedSize(amendment.Text) + bytesPerEntry
 	}
 	for _, act := range vote.Acts {
 		size += proto.Size(act.ActRecorded) + bytesPerEntry
 	}
 	for _, dispute := range slices.Concat(vote.Disputes, vote.Settled) {
-		size += sealedSize(dispute.Proposal) + sealedSize(dispute.Answer)
-		size += sealedSize(dispute.Text) + sealedSize(dispute.How) + bytesPerEntry
+		size += encryptedSize(dispute.Proposal) + encryptedSize(dispute.Answer)
+		size += encryptedSize(dispute.Text) + encryptedSize(dispute.How) + bytesPerEntry
 	}
 
 	if detail == Complete {
@@ -144,9 +147,10 @@ func isVoter(elector *eventv1.Elector) bool {
 }
 
 // Turnout returns how many people can vote and how many have voted so far. It returns nil once the vote is over,
-// because the count then has these numbers.
+// because the result of the count then has these numbers.
 func Turnout(vote *decision.State) *apiv1.TurnoutView {
-	if vote.Phase != decision.Posed && vote.Phase != decision.Open {
+	isUpcomingOrOpen := vote.Phase == decision.Posed || vote.Phase == decision.Open
+	if !isUpcomingOrOpen {
 		return nil
 	}
 
@@ -162,9 +166,10 @@ func Turnout(vote *decision.State) *apiv1.TurnoutView {
 		turnout.Voters++
 		ballot, voted := vote.Ballots[elector.Participant]
 		if voted && ballot.Origin == eventv1.BallotOrigin_BALLOT_ORIGIN_ENTERED {
-			turnout.Entered++
+			turnout.Entered++ // another participant entered the ballot for the voter
 		}
-		if !voted && (elector.Present || elector.Proxy != nil) {
+		canVoteNow := elector.Present || elector.Proxy != nil
+		if canVoteNow && !voted {
 			turnout.Awaited++
 		}
 		if elector.Proxy != nil {
@@ -175,20 +180,20 @@ func Turnout(vote *decision.State) *apiv1.TurnoutView {
 	return turnout
 }
 
-// votersByConstituency returns the number of voters in each constituency. Before voting opens, it counts the planned
-// electorate.
+// votersByConstituency returns the number of voters in each constituency (a stakeholder group, which the API calls a
+// side). Before voting opens, it counts the planned electorate.
 func votersByConstituency(vote *decision.State) []*apiv1.SideView {
-	var codes []string
+	var constituencies []string
 	for _, elector := range present.Electors(vote) {
 		if isVoter(elector) {
-			codes = append(codes, elector.Constituency)
+			constituencies = append(constituencies, elector.Constituency)
 		}
 	}
 
-	return present.Sides(codes)
+	return present.Sides(constituencies) // counts each distinct value
 }
 
-// quorumViews returns the quorums that the rule requires and, while voting is open, how many are present for each.
+// quorumViews returns the quorums that the voting rule requires and, while voting is open, the attendance for each.
 func quorumViews(vote *decision.State) (views []*apiv1.QuorumNowView) {
 	for _, quorum := range vote.QuorumsNow() {
 		view := &apiv1.QuorumNowView{Constituency: quorum.Constituency, Needed: clampToUint32(quorum.Needed)}
@@ -219,15 +224,16 @@ func countView(vote *decision.State) *apiv1.CountView {
 		})
 	}
 
-	// In a secret vote, hide the numbers by constituency if they could reveal individual choices. Whether each
-	// threshold was passed stays visible, because the outcome largely reveals that anyway.
+	// In a secret vote, hide the numbers by constituency (stakeholder group) if they could reveal individual choices.
+	// Whether each threshold was passed stays visible, because the outcome largely reveals that anyway.
 	isSecret := vote.Secret != nil && vote.Charter.GetSecret()
-	hideConstituencies := isSecret && !role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable()
-	for _, c := range count.Conditions {
-		condition := &apiv1.ConditionView{Of: c.Of, Passed: c.Passed}
-		if !hideConstituencies || len(c.Of) == 0 {
-			condition.For, condition.Against, condition.Abstain = c.For, c.Against, c.Abstain
-			condition.Base, condition.Needed = c.Base, c.Needed
+	hideConstituencies := isSecret && !mayPublishConstituencyTotals(vote)
+	for _, threshold := range count.Conditions {
+		condition := &apiv1.ConditionView{Of: threshold.Of, Passed: threshold.Passed}
+		coversAllVoters := len(threshold.Of) == 0 // Of lists the constituencies to which the threshold applies
+		if coversAllVoters || !hideConstituencies {
+			condition.For, condition.Against, condition.Abstain = threshold.For, threshold.Against, threshold.Abstain
+			condition.Base, condition.Needed = threshold.Base, threshold.Needed
 		}
 		view.Conditions = append(view.Conditions, condition)
 	}
@@ -235,16 +241,25 @@ func countView(vote *decision.State) *apiv1.CountView {
 	return view
 }
 
+// mayPublishConstituencyTotals reports whether a secret vote's totals by constituency (stakeholder group) can be shown
+// without revealing individual choices.
+func mayPublishConstituencyTotals(vote *decision.State) bool {
+	return role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable() // the check needs no agenda item or session
+}
+
 // clampToUint32 converts n to uint32, capping it at the maximum. Real numbers of people or votes are far below that.
 func clampToUint32(n int) uint32 { return uint32(min(n, math.MaxUint32)) }
 
-// lotView returns the state of the lot if the rule breaks ties by lot, and nil otherwise. It has the hash of the seed
-// from the start, and the seed itself only after the lot was drawn.
+// lotView returns the state of the random draw (lot) that breaks a tie, or nil if the voting rule has no such draw. The
+// hash of the seed is public from the start. The seed itself is shown only after the draw.
 func lotView(vote *decision.State) *apiv1.LotView {
 	if vote.Charter.GetRule().GetTie() != eventv1.Tie_TIE_LOT {
 		return nil
 	}
 
 	lot := vote.Lot
-	return &apiv1.LotView{Hash: hex.EncodeToString(lot.Hash), Seed: lot.Shown, Among: lot.Among, Awaited: vote.AwaitsLot()}
+	return &apiv1.LotView{
+		Hash: hex.EncodeToString(lot.Hash), Seed: lot.Shown, Awaited: vote.AwaitsLot(),
+		Among: lot.Among, // the tied options
+	}
 }

@@ -12,23 +12,23 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// addHistory adds to view what happened around the vote: amendments, disputes, corrections, inquiries, printed codes
-// and follow-up acts (docs/rules/ownership.md).
+// addHistory adds to view what happened around the vote: amendments, disputes, corrections, evaluators' inquiries,
+// printed voting codes, and follow-up acts such as the implementation (docs/rules/ownership.md).
 func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.Decrypt) {
 	for _, a := range vote.Amendments {
 		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{
-			Text: decrypt(a.Text), TakesUp: a.TakesUp, Objector: a.Objector, At: present.Time(a.At), Sequence: a.Seq,
+			Text: decrypt(a.Text), Objector: a.Objector, At: present.Time(a.At), Sequence: a.Seq,
+			TakesUp: a.TakesUp, // the number of the contribution that the amendment incorporates
 		})
 	}
 
-	// vote.Settled has the disputes that have ended, and vote.Disputes the open ones.
-	for _, d := range vote.Settled {
+	for _, d := range vote.Settled { // disputes that have ended; How is the text of the settlement
 		view.Disputes = append(view.Disputes, &apiv1.DisputeView{
 			By: d.By, Text: decrypt(d.Text), SettledBy: d.SettledBy, How: decrypt(d.How), At: present.Time(d.At), End: d.End,
 		})
 	}
 
-	for _, d := range vote.Disputes {
+	for _, d := range vote.Disputes { // open disputes; Proposal is a proposed settlement
 		view.OpenDisputes = append(view.OpenDisputes, &apiv1.OpenDisputeView{
 			By: d.By, Text: decrypt(d.Text), At: present.Time(d.Since), Ballot: ballotClaimView(vote, d),
 			ProposedBy: d.ProposedBy, Proposal: decrypt(d.Proposal), ProposedAt: present.Time(d.ProposedAt),
@@ -71,34 +71,35 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 // ballotClaimView returns the details of a dispute in which a voter claims that their ballot was recorded wrongly,
 // including whether correcting it would change the outcome. It returns nil for any other dispute.
 func ballotClaimView(vote *decision.State, dispute decision.Dispute) *apiv1.BallotClaimView {
-	if !vote.Answerable(dispute) {
+	if !vote.Answerable(dispute) { // not a claim about a recorded ballot of a closed vote
 		return nil
 	}
 
-	// claim is the ballot that the voter says they cast, and counted is the recorded one.
-	claim, counted := dispute.Claim, vote.Ballots[dispute.By]
+	claim := dispute.Claim // the ballot that the voter says they cast
+	recorded := vote.Ballots[dispute.By]
 	recount := vote.Recount(dispute.By, claim)
 	return &apiv1.BallotClaimView{
-		Counted: counted.Choice, CountedSelection: counted.Selection, Choice: claim.Choice, Selection: claim.Selection,
-		ChangesOutcome: recount.Changes, Outcome: recount.Result.Outcome, Needed: uint32(recount.Needed),
-		Agreed: claim.Agreed, Disagreed: claim.Disagreed, Asked: recount.Asked,
+		Counted: recorded.Choice, CountedSelection: recorded.Selection, Choice: claim.Choice, Selection: claim.Selection,
+		ChangesOutcome: recount.Changes, Outcome: recount.Result.Outcome,
+		// Other participants must confirm the claim: who may answer, how many must agree, and their answers so far.
+		Asked: recount.Asked, Needed: uint32(recount.Needed), Agreed: claim.Agreed, Disagreed: claim.Disagreed,
 	}
 }
 
-// consentRoundView returns why people are being asked for their consent again: the objections of the previous round,
-// and how the proposal was changed. It returns nil if there was only one round.
+// consentRoundView explains why a decision by consent needs another round: it returns the objections of the previous
+// round, and how the proposal was changed. It returns nil before the second round.
 func consentRoundView(vote *decision.State, decrypt present.Decrypt) *apiv1.AskedAgainView {
-	round := vote.AskedAgain()
-	if round == nil {
+	previousRound := vote.AskedAgain()
+	if previousRound == nil {
 		return nil
 	}
 
 	view := &apiv1.AskedAgainView{}
-	if round.Changed {
-		view.Before = decrypt(round.Before)
+	if previousRound.Changed { // the proposal was amended
+		view.Before = decrypt(previousRound.Before)
 		view.Removed, view.Added = diffWords(view.Before, decrypt(vote.Proposal))
 	}
-	for _, objection := range round.Objections {
+	for _, objection := range previousRound.Objections {
 		view.Objections = append(view.Objections, &apiv1.ObjectionView{
 			By: objection.Objector, Reason: decrypt(objection.Words),
 		})
@@ -110,21 +111,22 @@ func consentRoundView(vote *decision.State, decrypt present.Decrypt) *apiv1.Aske
 // diffWords strips the words that two texts have in common at their start and at their end, and returns what remains of
 // each.
 func diffWords(oldText, newText string) (removed, added string) {
-	before, after := strings.Fields(oldText), strings.Fields(newText)
-	for len(before) > 0 && len(after) > 0 && before[0] == after[0] {
-		before, after = before[1:], after[1:]
+	oldWords, newWords := strings.Fields(oldText), strings.Fields(newText)
+	for len(oldWords) > 0 && len(newWords) > 0 && oldWords[0] == newWords[0] {
+		oldWords, newWords = oldWords[1:], newWords[1:]
 	}
-	for len(before) > 0 && len(after) > 0 && before[len(before)-1] == after[len(after)-1] {
-		before, after = before[:len(before)-1], after[:len(after)-1]
+	for len(oldWords) > 0 && len(newWords) > 0 && oldWords[len(oldWords)-1] == newWords[len(newWords)-1] {
+		oldWords, newWords = oldWords[:len(oldWords)-1], newWords[:len(newWords)-1]
 	}
 
-	return strings.Join(before, " "), strings.Join(after, " ")
+	return strings.Join(oldWords, " "), strings.Join(newWords, " ")
 }
 
 // correctionViews returns the corrections that were made to a decision after the vote, each with the old and the new
 // values of the fields that it changed.
 func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*apiv1.CorrectionView) {
 	for i, correction := range vote.Corrected {
+		// Was is the state before a correction. The state after it is the next correction's Was, or the current state.
 		before, after := correction.Was, vote
 		if i+1 < len(vote.Corrected) {
 			after = vote.Corrected[i+1].Was
@@ -138,6 +140,7 @@ func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*ap
 		view.QuestionBefore, view.QuestionAfter = ifChanged(decrypt(before.Question), decrypt(after.Question))
 		view.OutcomeBefore, view.OutcomeAfter = ifChanged(before.Outcome, after.Outcome)
 		view.RatificationBefore, view.RatificationAfter = ifChanged(ratification(before), ratification(after))
+		// PrecommittedBy is the decision-maker who promised in advance to accept the result.
 		view.PrecommittedBefore, view.PrecommittedAfter = ifChanged(before.Charter.GetPrecommittedBy(),
 			after.Charter.GetPrecommittedBy())
 
@@ -165,8 +168,7 @@ func ifChanged[T comparable](before, after T) (T, T) {
 	return before, after
 }
 
-// ratification returns which ratification the decision's charter requires, with RATIFICATION_NONE in place of an
-// unspecified value.
+// ratification returns the kind of ratification that the terms of the vote require, by default RATIFICATION_NONE.
 func ratification(vote *decision.State) eventv1.Ratification {
-	return max(vote.Charter.GetRatification(), eventv1.Ratification_RATIFICATION_NONE)
+	return max(vote.Charter.GetRatification(), eventv1.Ratification_RATIFICATION_NONE) // only UNSPECIFIED is lower
 }

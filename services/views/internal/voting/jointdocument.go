@@ -22,8 +22,8 @@ import (
 // draftVersion is the version number that selects the current draft of a joint document. Published versions start at 1.
 const draftVersion = 0
 
-// listJointDocuments returns the joint documents of an initiative, without their passages. If the request names one
-// document, it returns only that one, with its passages.
+// listJointDocuments returns the documents that an initiative (group) writes jointly, without their passages. If the
+// request names one document, it returns only that document, with its passages.
 func listJointDocuments(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListJointDocumentsRequest,
 ) (*apiv1.ListJointDocumentsResponse, error) {
@@ -37,25 +37,27 @@ func listJointDocuments(
 		return nil, err
 	}
 
-	folds, err := ws.GetOrList(ctx, aggregate.JointDocument, req.Jointdocument, group.ID)
+	documents, err := ws.GetOrList(ctx, aggregate.JointDocument, req.Jointdocument, group.ID)
 	if err != nil {
 		return nil, err
 	}
 
 	var requested *discussedDocument
 	if req.Jointdocument != "" {
-		if int(max(req.Version, req.Since)) > len(folds[0].JointDocument.Versions) {
+		document := documents[0].JointDocument
+		highestVersion := int(max(req.Version, req.Since)) // Since is the version to compare with
+		if highestVersion > len(document.Versions) {
 			return nil, decider.Refuse("jointdocument/version-unknown")
 		}
-		if requested, err = readDiscussions(ctx, ws, folds[0].JointDocument, group); err != nil {
+		if requested, err = readDiscussions(ctx, ws, document, group); err != nil {
 			return nil, err
 		}
 	}
 
-	resp := &apiv1.ListJointDocumentsResponse{Documents: make([]*apiv1.JointDocumentView, len(folds))}
+	resp := &apiv1.ListJointDocumentsResponse{Documents: make([]*apiv1.JointDocumentView, len(documents))}
 	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		for i, fold := range folds {
-			resp.Documents[i] = documentView(fold.ID, fold.JointDocument, decrypt)
+		for i, agg := range documents {
+			resp.Documents[i] = documentView(agg.ID, agg.JointDocument, decrypt)
 		}
 		if requested != nil {
 			requested.addPassages(resp.Documents[0], req, decrypt)
@@ -68,8 +70,8 @@ func listJointDocuments(
 type discussedDocument struct {
 	*jointdocument.State
 	group          *initiative.State
-	decisions      map[string]*decision.State
-	withdrawnItems map[string]bool // by item id; items that are not withdrawn are present too, as false
+	decisions      map[string]*decision.State // by id
+	withdrawnItems map[string]bool            // by item id; items that are not withdrawn are present too, as false
 }
 
 // readDiscussions loads the agenda items and decisions that concern the passages of a joint document.
@@ -80,12 +82,12 @@ func readDiscussions(
 		State: state, group: group.Initiative, decisions: map[string]*decision.State{}, withdrawnItems: map[string]bool{},
 	}
 	for _, passage := range state.Passages {
-		for _, id := range state.Items(passage) {
-			topic, err := ws.Get(ctx, aggregate.Item, id)
+		for _, itemID := range state.Items(passage) {
+			agendaItem, err := ws.Get(ctx, aggregate.Item, itemID)
 			if err != nil {
 				return nil, err
 			}
-			document.withdrawnItems[id] = topic.Item.Phase == item.Withdrawn
+			document.withdrawnItems[itemID] = agendaItem.Item.Phase == item.Withdrawn
 		}
 	}
 
@@ -96,23 +98,25 @@ func readDiscussions(
 		}
 	}
 
-	onItems, onItemsErr := ws.DecisionsOn(ctx, slices.Collect(maps.Keys(document.withdrawnItems))...)
-	inVersions, inVersionsErr := ws.FindAll(ctx, aggregate.Decision, publishedDecisionIDs...)
-	for _, vote := range slices.Concat(onItems, inVersions) {
+	allItemIDs := slices.Collect(maps.Keys(document.withdrawnItems)) // the map has the other items too, as false
+	itemDecisions, itemErr := ws.DecisionsOn(ctx, allItemIDs...)
+	publishedDecisions, publishedErr := ws.FindAll(ctx, aggregate.Decision, publishedDecisionIDs...)
+	for _, vote := range slices.Concat(itemDecisions, publishedDecisions) {
 		document.decisions[vote.ID] = vote.Decision
 	}
 
-	return document, cmp.Or(onItemsErr, inVersionsErr)
+	return document, cmp.Or(itemErr, publishedErr)
 }
 
 // documentView returns the title and the published versions of a joint document, without its passages.
 func documentView(id string, state *jointdocument.State, decrypt present.Decrypt) *apiv1.JointDocumentView {
 	view := &apiv1.JointDocumentView{
-		Id: id, Title: decrypt(state.Title), Source: decrypt(state.Source), Change: state.Change,
-		Changed: len(state.Draft()) > 0,
+		Id: id, Title: decrypt(state.Title), Source: decrypt(state.Source),
+		Change:  state.Change,           // the number of the last edit
+		Changed: len(state.Draft()) > 0, // whether the draft has unpublished changes
 	}
-	if latest := uint32(len(state.Versions)); latest > 0 {
-		view.Changed = !slices.Equal(textNumbers(state, draftVersion), textNumbers(state, latest))
+	if latestVersion := uint32(len(state.Versions)); latestVersion > 0 {
+		view.Changed = !slices.Equal(revisionNumbers(state, draftVersion), revisionNumbers(state, latestVersion))
 	}
 
 	for i, version := range state.Versions {
@@ -128,9 +132,9 @@ func documentView(id string, state *jointdocument.State, decrypt present.Decrypt
 	return view
 }
 
-// textNumbers returns the ids of the passage texts in one version of a joint document, in order. version may be
-// draftVersion.
-func textNumbers(state *jointdocument.State, version uint32) (numbers []uint32) {
+// revisionNumbers returns the numbers of the passage revisions ("texts") that make up one version of a joint document,
+// in document order. Published versions count from 1, and draftVersion selects the draft.
+func revisionNumbers(state *jointdocument.State, version uint32) (numbers []uint32) {
 	if version == draftVersion {
 		for _, passage := range state.Draft() {
 			numbers = append(numbers, passage.Texts...)
@@ -150,12 +154,12 @@ func textNumbers(state *jointdocument.State, version uint32) (numbers []uint32) 
 func (d *discussedDocument) addPassages(
 	view *apiv1.JointDocumentView, req *apiv1.ListJointDocumentsRequest, decrypt present.Decrypt,
 ) {
-	// req.HistoryOf names the passage whose earlier texts are requested.
-	view.Version, view.History = req.Version, d.history(req.HistoryOf, decrypt)
+	view.Version = req.Version
+	view.History = d.history(req.HistoryOf, decrypt) // HistoryOf is the passage whose revisions are requested
 	if req.Version == draftVersion {
 		view.Decisions = slices.Sorted(maps.Keys(d.decisions))
 		view.Passages, view.Removed = d.draftPassages(decrypt), d.removedPassages(decrypt)
-		view.Changed = view.Changed && d.differsFromLastVersion()
+		view.Changed = view.Changed && d.differsFromLastVersion() // rejected passages are not unpublished changes
 	} else {
 		for _, passage := range d.Versions[req.Version-1].Passages {
 			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, passage.Decision, decrypt))
@@ -167,29 +171,32 @@ func (d *discussedDocument) addPassages(
 	}
 }
 
-// differsFromLastVersion reports whether the draft differs from the last published version. It ignores rejected
-// passages that this version left out. It is true if no version is published yet.
+// differsFromLastVersion reports whether the draft differs from the last published version, or none is published.
 func (d *discussedDocument) differsFromLastVersion() bool {
 	if len(d.Versions) == 0 {
 		return true
 	}
 
-	published := textNumbers(d.State, uint32(len(d.Versions)))
-	var texts []uint32
+	publishedRevisions := revisionNumbers(d.State, uint32(len(d.Versions)))
+	var draftRevisions []uint32
 	for _, passage := range d.Draft() {
-		if !d.Rejected(passage, d.decisions) || slices.Contains(published, passage.Texts[0]) {
-			texts = append(texts, passage.Texts...)
+		// A passage that was voted down and left out of the published version is not a difference.
+		wasLeftOut := d.Rejected(passage, d.decisions) && !slices.Contains(publishedRevisions, passage.Texts[0])
+		if !wasLeftOut {
+			draftRevisions = append(draftRevisions, passage.Texts...)
 		}
 	}
 
-	return !slices.Equal(texts, published)
+	return !slices.Equal(draftRevisions, publishedRevisions)
 }
 
 // draftPassages returns the passages of the current draft, each with the agenda items under which it is discussed.
 func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {
+	isWithdrawn := func(itemID string) bool { return d.withdrawnItems[itemID] }
 	for _, passage := range d.Draft() {
-		view := d.passageView(passage.Texts, d.DecidedBy(passage, d.decisions), decrypt)
-		view.Disputed = d.Disputed(passage, d.decisions, func(itemID string) bool { return d.withdrawnItems[itemID] })
+		decisionID := d.DecidedBy(passage, d.decisions)
+		view := d.passageView(passage.Texts, decisionID, decrypt)
+		view.Disputed = d.Disputed(passage, d.decisions, isWithdrawn)
 		if view.Disputed {
 			view.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 		}
@@ -197,8 +204,7 @@ func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*api
 		for _, agendaEntry := range passage.Tabled {
 			view.Items = append(view.Items, &apiv1.PassageItem{
 				Item: agendaEntry.Item, By: agendaEntry.By, Disputes: agendaEntry.Disputes,
-				Objection: decrypt(agendaEntry.Objection),
-				Withdrawn: d.withdrawnItems[agendaEntry.Item],
+				Objection: decrypt(agendaEntry.Objection), Withdrawn: isWithdrawn(agendaEntry.Item),
 			})
 		}
 		views = append(views, view)
@@ -207,24 +213,24 @@ func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*api
 	return views
 }
 
-// markChanges sets in each of the passages of version whether it is new, changed or the same compared with the version
-// since. It returns these passages together with entries for the removed ones.
+// markChanges compares two versions of the document. passages are the passages of newVersion. It marks each of them as
+// new, changed or unchanged since oldVersion, and returns them together with entries for the removed passages.
 func (d *discussedDocument) markChanges(
-	passages []*apiv1.PassageView, since, version uint32, decrypt present.Decrypt,
+	passages []*apiv1.PassageView, oldVersion, newVersion uint32, decrypt present.Decrypt,
 ) (marked []*apiv1.PassageView) {
-	byNumber := map[uint32]*apiv1.PassageView{}
+	viewsByPassage := map[uint32]*apiv1.PassageView{}
 	for _, view := range passages {
-		byNumber[view.Passage] = view
+		viewsByPassage[view.Passage] = view
 	}
 
-	for _, change := range d.Compare(textNumbers(d.State, since), textNumbers(d.State, version)) {
-		view := byNumber[change.Passage]
+	for _, change := range d.Compare(revisionNumbers(d.State, oldVersion), revisionNumbers(d.State, newVersion)) {
+		view := viewsByPassage[change.Passage]
 		switch {
 		case view == nil:
 			view = &apiv1.PassageView{Passage: change.Passage, Change: apiv1.PassageChange_PASSAGE_CHANGE_REMOVED}
-		case view.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED: // already marked for another of its texts
+		case view.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED: // marked for a conflicting revision
 			continue
-		case change.Before == 0:
+		case change.Before == 0: // Before and After are revision numbers; 0 means absent
 			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_NEW
 		case change.Before == change.After && len(view.Texts) == 1:
 			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_SAME
@@ -241,60 +247,61 @@ func (d *discussedDocument) markChanges(
 	return marked
 }
 
-// passageView returns the view of a passage, given the numbers of its texts. Its status comes from the decision with
-// the id decidedBy.
+// passageView returns the view of a passage, given the numbers of its revisions. There are several revisions only after
+// conflicting edits. The decision with the id decisionID determines the passage's status.
 func (d *discussedDocument) passageView(
-	numbers []uint32, decidedBy string, decrypt present.Decrypt,
+	numbers []uint32, decisionID string, decrypt present.Decrypt,
 ) *apiv1.PassageView {
-	view := &apiv1.PassageView{Decision: decidedBy, Status: jointdocument.StatusOf(d.decisions[decidedBy])}
+	view := &apiv1.PassageView{Decision: decisionID, Status: jointdocument.StatusOf(d.decisions[decisionID])}
 	for _, number := range numbers {
-		text := d.Text(number)
-		view.Passage = text.Passage
+		revision := d.Text(number)
+		view.Passage = revision.Passage
 		view.Texts = append(view.Texts, d.textView(number, decrypt))
-		// A passage that was imported from an existing document keeps the status that this document stated.
-		if text.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED {
-			view.Status, view.StatedIn, view.Decision = text.Stated, decrypt(text.StatedIn), ""
+		// An imported passage keeps the status that its source states. StatedIn cites that source.
+		if revision.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED {
+			view.Status, view.StatedIn, view.Decision = revision.Stated, decrypt(revision.StatedIn), ""
 		}
 	}
 
 	return view
 }
 
-// textView returns the decrypted passage text with this number.
+// textView returns the decrypted text of the passage revision with this number.
 func (d *discussedDocument) textView(number uint32, decrypt present.Decrypt) *apiv1.PassageText {
 	wording := present.PassageWording(d.State, d.group, number, decrypt)
 	return &apiv1.PassageText{Number: number, Text: wording.Text, PartlyErased: wording.PartlyErased}
 }
 
-// removedPassages returns the passages that were removed from the draft, each with its last text.
+// removedPassages returns the passages that were removed from the draft, each with its last revision.
 func (d *discussedDocument) removedPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {
-	lastText := map[uint32]uint32{}
-	for i, text := range d.Texts {
-		lastText[text.Passage] = uint32(i + 1)
+	lastRevisionByPassage := map[uint32]uint32{}
+	for i, revision := range d.Texts {
+		lastRevisionByPassage[revision.Passage] = uint32(i + 1) // revisions are numbered from 1
 	}
 
 	for _, passage := range d.Passages {
-		if len(passage.Texts) == 0 {
-			views = append(views, d.passageView([]uint32{lastText[passage.Number]}, "", decrypt))
+		if len(passage.Texts) == 0 { // a removed passage has no current revision
+			const noDecision = ""
+			views = append(views, d.passageView([]uint32{lastRevisionByPassage[passage.Number]}, noDecision, decrypt))
 		}
 	}
 
 	return views
 }
 
-// history returns all texts of a passage, the oldest first.
-func (d *discussedDocument) history(passage uint32, decrypt present.Decrypt) (revisions []*apiv1.PassageRevision) {
-	for i, text := range d.Texts {
-		if text.Passage != passage {
+// history returns all revisions of the passage with the given number, the oldest first.
+func (d *discussedDocument) history(passageNum uint32, decrypt present.Decrypt) (revisions []*apiv1.PassageRevision) {
+	for i, revision := range d.Texts {
+		if revision.Passage != passageNum {
 			continue
 		}
 
-		number := uint32(i + 1)
+		number := uint32(i + 1) // revisions are numbered from 1
 		wording := present.PassageWording(d.State, d.group, number, decrypt)
 		revisions = append(revisions, &apiv1.PassageRevision{
 			Text:      &apiv1.PassageText{Number: number, Text: wording.Text, PartlyErased: wording.PartlyErased},
-			WrittenAt: present.Time(text.WrittenAt), RemovedAt: present.Time(text.RemovedAt),
-			Replaces: text.Replaces, Pieces: wording.Pieces,
+			WrittenAt: present.Time(revision.WrittenAt), RemovedAt: present.Time(revision.RemovedAt),
+			Replaces: revision.Replaces, Pieces: wording.Pieces,
 		})
 	}
 

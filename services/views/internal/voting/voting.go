@@ -36,7 +36,7 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 		return nil, err
 	}
 
-	// Load the joint documents that have a passage under the decision's agenda item.
+	// The vote may be about passages of jointly written documents that were put ("tabled") on its agenda item.
 	documents, err := ws.Linked(ctx, tables.TabledOn, vote.Decision.Item)
 	if err != nil {
 		return nil, err
@@ -56,29 +56,29 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 		}
 	})
 
-	AddBoxes(ctx, ws, view)
+	AddBoxes(ctx, ws, view) // adds the ballot box data of a secret vote
 	return view, err
 }
 
-// getBallotPapers returns what is needed to audit a blind vote: who took an anonymous voting token ("ballot paper"),
-// the tokens that were counted, and the public key to verify them. It is a separate query, because the decision's view
-// goes to every client and must stay small.
+// getBallotPapers returns what is needed to audit a blind vote, in which each ballot carries an anonymous token (a
+// "paper"). The response says who took a token, which tokens were counted, and the public key to verify them. It is a
+// separate query, because the decision's view goes to every client and must stay small.
 func getBallotPapers(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetBallotPapersRequest,
 ) (*apiv1.GetBallotPapersResponse, error) {
-	fold, _, err := ws.GetDecision(ctx, req.Decision)
+	agg, _, err := ws.GetDecision(ctx, req.Decision)
 	if err != nil {
 		return nil, err
 	}
 
-	vote := fold.Decision
+	vote := agg.Decision
 	if !vote.Blind() {
 		return nil, decider.Refuse("decision/not-blind")
 	}
 
 	resp := &apiv1.GetBallotPapersResponse{
 		Box: vote.Box.Id, Modulus: vote.Box.PaperKey.Modulus, WithoutPaper: vote.WithoutPaper(),
-		Cast: vote.Opened.GetPapers(),
+		Cast: vote.Opened.GetPapers(), // empty until the ballot box is opened and counted
 	}
 	for _, paper := range vote.Papers {
 		resp.Taken = append(resp.Taken, vote.CanonicalID(paper.Participant))
@@ -87,8 +87,8 @@ func getBallotPapers(
 	return resp, nil
 }
 
-// getLot returns the decrypted seed for the lot that breaks a tie, so that the clerk can draw it. The response is empty
-// unless the vote has closed with a tie and the lot is not drawn yet.
+// getLot returns the decrypted seed for the random draw (lot) that breaks a tie, so that the clerk can carry out the
+// draw. The response is empty unless the vote has closed with a tie and the draw is still pending.
 func getLot(ctx context.Context, ws *store.Workspace, req *apiv1.LotRequest) (*apiv1.LotResponse, error) {
 	resp := &apiv1.LotResponse{}
 	vote, err := ws.Get(ctx, aggregate.Decision, req.Decision)
@@ -99,8 +99,8 @@ func getLot(ctx context.Context, ws *store.Workspace, req *apiv1.LotRequest) (*a
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) { resp.Seed = decrypt(vote.Decision.Lot.Seed) })
 }
 
-// consultedSource is a questionnaire or focus group that prepared a decision (docs/rules/asking.md), with its title
-// still encrypted.
+// consultedSource is a questionnaire or focus group that was held in preparation for a decision (docs/rules/asking.md).
+// Its title is still encrypted.
 type consultedSource struct {
 	*eventv1.ConsultedSource
 	title decider.Words
@@ -124,17 +124,19 @@ func consultedSources(
 			key = aggregate.Key{Kind: aggregate.Session, ID: source.Session}
 		}
 
-		fold, err := ws.Loader(ctx)(key)
+		load := ws.Loader(ctx)
+		titleOwner, err := load(key)
 		if err != nil {
 			return nil, err
 		}
 
-		consulted := consultedSource{ConsultedSource: source, title: fold.Title(), sessionID: source.Session}
+		consulted := consultedSource{ConsultedSource: source, title: titleOwner.Title(), sessionID: source.Session}
 		if source.FromMinutes {
 			consulted.title, consulted.sessionID = decider.Words{}, sessionID
-			for _, stated := range fold.Item.StatedSources(sessionID) {
-				if decision.SourceID(stated.People) == decision.SourceID(source) {
-					consulted.title, consulted.sessionID = stated.Result.Title, stated.In
+			// Find the source in the imported minutes. People identifies a source; In is the minutes' session.
+			for _, reported := range titleOwner.Item.StatedSources(sessionID) {
+				if decision.SourceID(reported.People) == decision.SourceID(source) {
+					consulted.title, consulted.sessionID = reported.Result.Title, reported.In
 				}
 			}
 		}
@@ -146,10 +148,11 @@ func consultedSources(
 
 // view converts the questionnaire or focus group to its API message.
 func (s consultedSource) view(decrypt present.Decrypt) *apiv1.ItemSource {
+	isFocusGroup := s.Session != ""
 	view := &apiv1.ItemSource{
-		Session: s.sessionID, FocusGroup: s.Session != "", Title: decrypt(s.title), Answered: s.Answered,
+		Session: s.sessionID, FocusGroup: isFocusGroup, Title: decrypt(s.title), Answered: s.Answered,
 	}
-	if !s.FromMinutes {
+	if !s.FromMinutes { // a questionnaire that only imported minutes mention cannot be linked to
 		view.Questionnaire = s.Questionnaire
 	}
 	for _, constituency := range s.Asked {
