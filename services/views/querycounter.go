@@ -8,8 +8,8 @@ import (
 	"tavolo/pkg/bus"
 )
 
-// maxWarmUpDelay is how long the cache warm-up waits for running queries before it continues with the next department.
-// Without this limit, constant queries about one meeting would stop the warm-up of all departments.
+// maxWarmUpDelay is how long the cache warm-up yields to running queries before it continues with the next workspace.
+// Without this limit, constant queries about one meeting would stop the warm-up of all workspaces.
 const maxWarmUpDelay = 200 * time.Millisecond
 
 // queryCounter counts the running queries, so that background work can wait for a pause.
@@ -28,11 +28,12 @@ func (c *queryCounter) wrap(handler bus.Handler) bus.Handler {
 	}
 }
 
-func (c *queryCounter) add(n int) {
+// add changes the number of running queries by delta. When the number reaches 0, it wakes the callers of waitForIdle.
+func (c *queryCounter) add(delta int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	c.running += n
+	c.running += delta
 	if c.running == 0 && c.idle != nil {
 		close(c.idle)
 		c.idle = nil
@@ -48,7 +49,7 @@ func (c *queryCounter) waitForIdle(ctx context.Context, timeout time.Duration) {
 	idle := c.idle
 	c.mu.Unlock()
 
-	if idle != nil {
+	if idle != nil { // some query is running
 		select {
 		case <-idle:
 		case <-time.After(timeout):

@@ -13,8 +13,8 @@ import (
 // statements that scanned a whole table.
 const QueryLogMessage = "views: answered query"
 
-// withQueryLog returns the handler of an endpoint. If the logger has debug logging enabled, the handler also logs each
-// query.
+// withQueryLog returns the endpoint's handler, wrapped so that it logs each query with the number of rows read and any
+// full table scans. If debug logging is disabled, it returns the handler unwrapped.
 func withQueryLog(logger *slog.Logger, endpoint bus.Endpoint) bus.Handler {
 	if !logger.Enabled(context.Background(), slog.LevelDebug) {
 		return endpoint.Handler
@@ -22,7 +22,8 @@ func withQueryLog(logger *slog.Logger, endpoint bus.Endpoint) bus.Handler {
 
 	return func(ctx context.Context, data []byte) ([]byte, error) {
 		var reads tables.Reads
-		response, err := endpoint.Handler(tables.CountReads(ctx, &reads), data)
+		countingCtx := tables.CountReads(ctx, &reads)
+		response, err := endpoint.Handler(countingCtx, data)
 
 		rows, scans := reads.Totals()
 		logger.Debug(QueryLogMessage,

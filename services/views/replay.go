@@ -18,8 +18,8 @@ import (
 // ReplayReport says whether the current tables equal a fresh replay of the log.
 type ReplayReport struct {
 	Workspaces []ReplayedWorkspace
-	Commits    uint64
-	Equal      bool
+	Commits    uint64 // the total of all workspaces
+	Equal      bool   // true if no table of any workspace differs from its replay
 	// Difference names the workspace and the line of the table dump in which the first difference occurs. It does not
 	// contain the differing data.
 	Difference string
@@ -31,8 +31,9 @@ type ReplayedWorkspace struct {
 	Commits   uint64
 }
 
-// Replay rebuilds the tables of every workspace from its log in a temporary folder, and compares their dumps with those
-// of the tables in dir (INV-21). The views may be running, but must have read the logs to their ends.
+// Replay verifies that the live tables in dir can be reproduced from the event log (invariant INV-21). It rebuilds the
+// tables of every workspace in a temporary folder, and compares them with the live tables. The views service may be
+// running, but must have caught up with the logs.
 func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error) {
 	var report ReplayReport
 	log, err := eventlog.New(nc)
@@ -46,14 +47,14 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 	}
 	defer func() { _ = os.RemoveAll(tempDir) }()
 
-	workspaces, err := log.Workspaces(ctx)
+	workspaceIDs, err := log.Workspaces(ctx)
 	if err != nil {
 		return report, err
 	}
 
 	report.Equal = true
-	for _, workspaceID := range workspaces {
-		commits, err := Rebuild(ctx, nc, tempDir, workspaceID)
+	for _, workspaceID := range workspaceIDs {
+		commitCount, err := Rebuild(ctx, nc, tempDir, workspaceID)
 		if err != nil {
 			return report, err
 		}
@@ -65,12 +66,13 @@ func Replay(ctx context.Context, nc *nats.Conn, dir string) (ReplayReport, error
 		}
 
 		difference := firstDifference(liveDump, replayedDump)
-		if difference != "" && report.Equal {
-			report.Equal, report.Difference = false, workspaceID+", "+difference
+		if difference != "" && report.Equal { // report only the first difference
+			report.Equal = false
+			report.Difference = workspaceID + ", " + difference
 		}
 
-		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{Workspace: workspaceID, Commits: commits})
-		report.Commits += commits
+		report.Workspaces = append(report.Workspaces, ReplayedWorkspace{Workspace: workspaceID, Commits: commitCount})
+		report.Commits += commitCount
 	}
 
 	return report, nil
@@ -100,10 +102,12 @@ func firstDifference(a, b []byte) string {
 		commonPrefixLen++
 	}
 
-	return fmt.Sprintf("line %d of the dump", 1+bytes.Count(a[:commonPrefixLen], []byte("\n")))
+	equalLines := bytes.Count(a[:commonPrefixLen], []byte("\n"))
+	return fmt.Sprintf("line %d of the dump", equalLines+1)
 }
 
-// Rebuild folds a workspace's log into new tables in dir, and returns the number of commits. The tables must not exist.
+// Rebuild replays a workspace's event log into a new database in dir, and returns the number of commits in the log. The
+// database must not exist yet.
 func Rebuild(ctx context.Context, nc *nats.Conn, dir, workspaceID string) (uint64, error) {
 	log, err := eventlog.New(nc)
 	if err != nil {
@@ -115,10 +119,10 @@ func Rebuild(ctx context.Context, nc *nats.Conn, dir, workspaceID string) (uint6
 		return 0, err
 	}
 
-	commits, err := log.Last(ctx, workspaceID)
+	commitCount, err := log.Last(ctx, workspaceID) // sequences start at 1, so the last one equals the count
 	if err == nil {
 		err = projection.Rebuild(ctx, nc, log, workspaceID, db, projector.New().View())
 	}
 
-	return commits, errors.Join(err, db.Close())
+	return commitCount, errors.Join(err, db.Close())
 }

@@ -40,7 +40,8 @@ type Views struct {
 	stopServing func()
 }
 
-// Start projects every workspace and answers queries until Stop.
+// Start starts the views service. It keeps the tables of every workspace up to date with the event log, and answers
+// queries until Stop is called.
 func Start(ctx context.Context, options Options) (*Views, error) {
 	v, err := Follow(ctx, options)
 	if err != nil {
@@ -65,51 +66,57 @@ func Follow(ctx context.Context, options Options) (*Views, error) {
 	return &Views{store: s}, nil
 }
 
-// StandBy tells the views that another machine is the active one. Until Serve is called, they then rebuild any tables
-// that were built from a different log, as happens after a restore.
+// StandBy tells the service that it runs on a standby machine. Until Serve is called, the service then rebuilds the
+// tables of any workspace whose event log was replaced by a restore from a backup.
 func (v *Views) StandBy() { v.store.StandBy() }
 
-// Serve starts to answer queries, until Stop is called. It fails if a query that package query declares has no handler.
+// Serve starts to answer queries, until Stop is called. It fails unless every method of query.Service has a handler.
 func (v *Views) Serve(ctx context.Context) error { return v.serve(ctx, newRoutes(v.store)) }
 
-// routes holds the query handlers of all packages. warmUp fills their caches after the start, and calls yield between
-// steps so that queries can go first.
+// routes holds the query handlers of all packages.
 type routes struct {
 	endpoints []bus.Endpoint
-	warmUp    func(ctx context.Context, yield func())
+	// warmUp fills the handlers' caches after the start. It calls yield between its steps, so that queries can go
+	// first.
+	warmUp func(ctx context.Context, yield func())
 }
 
 func newRoutes(s *store.Store) routes {
 	roleQueries := roles.New(s)
 	evaluationQueries := evaluation.New(s, roleQueries)
 
-	return routes{warmUp: evaluationQueries.WarmUp, endpoints: slices.Concat(
+	endpoints := slices.Concat(
 		store.Endpoints(s), meeting.Endpoints(s), voting.Endpoints(s), survey.Endpoints(s), entries.Endpoints(s),
 		home.Endpoints(s), personal.Endpoints(s), roleQueries.Endpoints(), evaluationQueries.Endpoints(),
 		lists.Endpoints(s),
-	)}
+	)
+	return routes{endpoints: endpoints, warmUp: evaluationQueries.WarmUp}
 }
 
+// serve starts to answer queries with the handlers in r, and warms up their caches in the background.
 func (v *Views) serve(ctx context.Context, r routes) (err error) {
 	for _, method := range query.Service.Methods() {
-		if !slices.ContainsFunc(r.endpoints, func(e bus.Endpoint) bool { return e.Method.Subject == method.Subject }) {
+		handlesMethod := func(e bus.Endpoint) bool { return e.Method.Subject == method.Subject }
+		if !slices.ContainsFunc(r.endpoints, handlesMethod) {
 			return fmt.Errorf("views: %s has no handler", method.Subject)
 		}
 	}
 
-	running := &queryCounter{}
+	runningQueries := &queryCounter{}
 	for i := range r.endpoints {
-		r.endpoints[i].Handler = running.wrap(withQueryLog(v.store.Logger, r.endpoints[i]))
+		loggingHandler := withQueryLog(v.store.Logger, r.endpoints[i])
+		r.endpoints[i].Handler = runningQueries.wrap(loggingHandler)
 	}
 
 	v.store.Activate(ctx)
 	if v.stopServing, err = bus.ServeEndpoints(v.store.Conn, bus.Views, v.store.Version, r.endpoints...); err != nil {
 		return err
 	}
-	v.store.AnnounceMissed()
+	v.store.AnnounceMissed() // tells clients about the changes that were projected before Activate
 
 	v.store.Go(func(ctx context.Context) {
-		r.warmUp(ctx, func() { running.waitForIdle(ctx, maxWarmUpDelay) })
+		yieldToQueries := func() { runningQueries.waitForIdle(ctx, maxWarmUpDelay) }
+		r.warmUp(ctx, yieldToQueries)
 	})
 
 	return nil
@@ -124,5 +131,5 @@ func (v *Views) Stop() error {
 	return v.store.Close()
 }
 
-// PowerMessage converts the power under a voting rule to its API message.
+// PowerMessage converts the voting power that a voting rule would give (a Prospect) to its API message.
 func PowerMessage(prospect *role.Prospect) *apiv1.PowerResponse { return roles.PowerMessage(prospect) }

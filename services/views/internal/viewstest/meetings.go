@@ -1,7 +1,6 @@
 package viewstest
 
 import (
-	"cmp"
 	"fmt"
 	"testing"
 
@@ -44,8 +43,7 @@ func Meeting(t testing.TB, features ...Feature) *Server {
 	return s
 }
 
-// Electorate returns a test server with an open session and one agenda item. The given electors are members of the
-// group.
+// Electorate returns a test server with an open session and one agenda item. The electors are members of the group.
 func Electorate(t testing.TB, electors []*eventv1.Elector, features ...Feature) *Server {
 	s := New(t, features...)
 	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"},
@@ -71,13 +69,13 @@ func enrol(electors []*eventv1.Elector) *commandv1.EnrolParticipants {
 
 // Assembly returns a test server with a meeting of the given number of voters. The vote d1 is closed. The vote d2 is
 // open, and half of the voters have cast a ballot in it.
-func Assembly(t testing.TB, voters int, features ...Feature) *Server {
-	seats := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
+func Assembly(t testing.TB, voterCount int, features ...Feature) *Server {
+	attendance := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
 	var electors []*eventv1.Elector
 	var ballots []*eventv1.BallotCast
-	for i := range voters {
-		id := fmt.Sprintf("p-%08x", i*2654435761%(1<<32)) // scattered like real pseudonyms
-		seats.Seats = append(seats.Seats, &eventv1.ParticipantSeated{Participant: id})
+	for i := range voterCount {
+		id := fmt.Sprintf("p-%08x", i*2654435761%(1<<32)) // Knuth's multiplicative hash scatters the ids like real ones
+		attendance.Seats = append(attendance.Seats, &eventv1.ParticipantSeated{Participant: id})
 		electors = append(electors, Voter(id, []string{"user", "family", "professional"}[i%3]))
 		ballots = append(ballots, Ballot(id, Yes))
 	}
@@ -87,15 +85,15 @@ func Assembly(t testing.TB, voters int, features ...Feature) *Server {
 		enrol(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"},
 		&commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
-		seats, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
-	s.Decide("d1", Majority(), electors, nil)
+		attendance, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+	s.Decide("d1", Majority(), electors, nil) // everyone votes in favour
 	s.OpenVote("csm:s1:d2", Majority(), electors...)
-	s.Do(Cast("csm:s1:d2", ballots[:voters/2]...))
+	s.Do(Cast("csm:s1:d2", ballots[:voterCount/2]...))
 
 	return s
 }
 
-// OpenVote poses a question about the item and opens the vote.
+// OpenVote creates a decision on the agenda item "csm:i1", sets its voting rule, and opens the vote.
 func (s *Server) OpenVote(id string, rule *eventv1.Rule, electors ...*eventv1.Elector) {
 	s.t.Helper()
 	s.Do(&commandv1.PoseDecision{Workspace: "dsm", Decision: id, Item: "csm:i1"},
@@ -111,8 +109,12 @@ func (s *Server) Decide(
 	s.t.Helper()
 	var ballots []*eventv1.BallotCast
 	for _, elector := range electors {
-		if choice, listed := choices[elector.Participant]; !listed || choice != eventv1.Choice_CHOICE_UNSPECIFIED {
-			ballots = append(ballots, Ballot(elector.Participant, cmp.Or(choice, Yes)))
+		choice, listed := choices[elector.Participant]
+		if !listed {
+			choice = Yes
+		}
+		if choice != eventv1.Choice_CHOICE_UNSPECIFIED {
+			ballots = append(ballots, Ballot(elector.Participant, choice))
 		}
 	}
 
@@ -133,7 +135,7 @@ func Ballot(participant string, choice eventv1.Choice) *eventv1.BallotCast {
 	return &eventv1.BallotCast{Participant: participant, Choice: choice}
 }
 
-// Cast casts ballots in a decision.
+// Cast returns the command that casts ballots in the decision with the given id.
 func Cast(id string, ballots ...*eventv1.BallotCast) *commandv1.CastBallots {
 	return &commandv1.CastBallots{Workspace: "dsm", Decision: id, Ballots: ballots}
 }
@@ -146,7 +148,7 @@ func Majority() *eventv1.Rule {
 	}
 }
 
-// Publish makes the initiative public, or not.
+// Publish returns the command that makes the test initiative public or private.
 func Publish(public bool) *commandv1.SetPublication {
 	return &commandv1.SetPublication{Workspace: "dsm", Initiative: "csm", Public: public}
 }
@@ -163,12 +165,13 @@ func (s *Server) Questionnaire(id string, kind eventv1.QuestionKind) *commandv1.
 
 // Sealed returns a fake encrypted text. Its key id is key, padded or cut to 16 bytes.
 func Sealed(key string) *commandv1.Text {
-	sealed := &eventv1.Sealed{KeyId: []byte((key + "----------------")[:16]), Version: 1, Ciphertext: []byte("zz-words")}
+	keyID := (key + "----------------")[:16]
+	sealed := &eventv1.Sealed{KeyId: []byte(keyID), Version: 1, Ciphertext: []byte("zz-words")}
 	return &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: sealed}}
 }
 
 // As returns a command with the given participant as its actor.
 func As(participant string, body proto.Message) *commandv1.Command {
-	return decidertest.Asked(&eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT},
-		body)
+	actor := &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+	return decidertest.Asked(actor, body)
 }

@@ -8,11 +8,10 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// Sample departments, recorded from minutes files whose ids are the pseudonyms.
-
 // importTime is the fixed time at which tests record imported minutes.
 var importTime = time.Date(2026, 11, 22, 0, 0, 0, 0, time.UTC)
 
+// importSteps returns the commands that import a minutes file. The participants' ids serve as their pseudonyms.
 func importSteps(file *minutes.File) []minutes.Step {
 	pseudonyms := map[string]string{"": ""}
 	for _, participant := range file.Participants {
@@ -52,12 +51,15 @@ participants: [{id: u1, constituency: user}, {id: u2, constituency: user}, {id: 
 items:
 `, workspace, region, sessionKind)
 
-	const majority, votes = "{method: majority}", "binding_vote, ballot: for"
-	const together = "{method: constituencies, constituencies: [{of: [user]}, {of: [professional]}]}"
+	const majority = "{method: majority}"
+	const votesInFavour = "binding_vote, ballot: for"
+	const bothMustAgree = "{method: constituencies, constituencies: [{of: [user]}, {of: [professional]}]}"
 	kinds := map[rune]struct{ rule, users, acts string }{
-		'D': {together, votes, ""}, 'R': {together, votes, "{kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}"},
-		'C': {majority, "consulted, advice: against", ""}, 'N': {majority, "informed", ""},
-		'X': {majority, votes, "{kind: deferred}"},
+		'D': {rule: bothMustAgree, users: votesInFavour},
+		'R': {rule: bothMustAgree, users: votesInFavour, acts: "{kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}"},
+		'C': {rule: majority, users: "consulted, advice: against"},
+		'N': {rule: majority, users: "informed"},
+		'X': {rule: majority, users: votesInFavour, acts: "{kind: deferred}"},
 	}
 
 	for i, letter := range decisions {
@@ -65,7 +67,7 @@ items:
     decision: {id: d%[1]d, charter: {rule: %[2]s}, acts: [%[3]s], electorate: [
       {participant: u1, standing: %[4]s}, {participant: u2, standing: %[4]s},
       {participant: p1, standing: %[5]s}, {participant: p2, standing: %[5]s}]}
-`, i, kinds[letter].rule, kinds[letter].acts, kinds[letter].users, votes)
+`, i, kinds[letter].rule, kinds[letter].acts, kinds[letter].users, votesInFavour)
 	}
 
 	return text

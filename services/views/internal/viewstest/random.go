@@ -37,12 +37,14 @@ func RecordRandom(t *rapid.T, log *eventlog.Log, workspace string) {
 			recorder: ledger, t: t, sessionID: "i:" + file.Session.ID, itemID: "i:" + file.Items[0].ID,
 			openedAt: file.Session.OpenedAt,
 		}
-		s.importMinutes(file, i > 0)
+		decisionMayExist := i > 0 // session ids are drawn at random, so they can repeat
+		s.importMinutes(file, decisionMayExist)
 		s.changeLater()
 		s.decideByConsent()
 	}
 }
 
+// randomMinutes generates the minutes of one session, with one agenda item and one majority vote on it.
 func randomMinutes(t *rapid.T, workspace string) *minutes.File {
 	openedAt := time.Date(2026, 1, 1+rapid.IntRange(0, 300).Draw(t, "day"), 16, 0, 0, 0, time.UTC)
 	rule := &minutes.Rule{Method: "majority", Threshold: minutes.Majority, Base: "cast", Tie: "defer"}
@@ -57,17 +59,17 @@ func randomMinutes(t *rapid.T, workspace string) *minutes.File {
 		vote.Acts = []minutes.Act{{Kind: "reversed", By: "p1", At: openedAt.AddDate(0, 1, 0)}}
 	}
 
-	topic := minutes.Item{
+	agendaItem := minutes.Item{
 		ID: draw(t, "item", "a", "b"), ProposedBy: draw(t, "proposer", "", "u1", "p1"), Decisions: []minutes.Decision{vote},
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "contributions") {
 		advice := minutes.Contribution{By: draw(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
-		topic.Contributions = append(topic.Contributions, advice)
+		agendaItem.Contributions = append(agendaItem.Contributions, advice)
 	}
 
 	return &minutes.File{
 		Format: minutes.Format, Department: minutes.Department{ID: workspace}, Initiative: minutes.Initiative{ID: "i"},
-		Participants: randomPeople, Items: []minutes.Item{topic},
+		Participants: randomPeople, Items: []minutes.Item{agendaItem},
 		Session: minutes.Session{
 			ID: draw(t, "session", "s0", "s1", "s2", "s3"), OpenedAt: openedAt, ClosedAt: openedAt.Add(time.Hour),
 		},
@@ -78,7 +80,8 @@ func draw[T any](t *rapid.T, label string, values ...T) T {
 	return rapid.SampledFrom(values).Draw(t, label)
 }
 
-// try records commands that occurred at a time; the zero time means the time of the import. It ignores refusals.
+// try executes commands as if they occurred at occurredAt. The zero time means the time of the import. Commands that
+// are refused are ignored.
 func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
 	for _, body := range bodies {
 		command := decidertest.Command(body)
@@ -87,11 +90,12 @@ func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
 	}
 }
 
-// importMinutes imports a minutes file, and adds a speaking turn and a break before the session closes. If correct is
-// set, it also sends the decision as a correction, because importing an existing decision again is refused.
-func (s randomSession) importMinutes(file *minutes.File, correct bool) {
+// importMinutes imports a minutes file, and adds a speaking turn and a break before the session closes. If
+// sendCorrection is set, it also sends the decision as a correction, because importing an existing decision again is
+// refused.
+func (s randomSession) importMinutes(file *minutes.File, sendCorrection bool) {
 	ws, speaker := s.workspace, draw(s.t, "speaker", randomPeople...).ID
-	turn := []proto.Message{
+	turnCommands := []proto.Message{
 		&commandv1.SetCurrentItem{Workspace: ws, Session: s.sessionID, Item: s.itemID},
 		&commandv1.RaiseHand{Workspace: ws, Item: s.itemID, Session: s.sessionID, Participant: speaker},
 		&commandv1.PauseSession{Workspace: ws, Session: s.sessionID},
@@ -103,8 +107,9 @@ func (s randomSession) importMinutes(file *minutes.File, correct bool) {
 	for _, step := range importSteps(file) {
 		switch step.Command.Of.(type) {
 		case *commandv1.Command_CloseSession:
-			for _, body := range turn {
-				s.try(s.openedAt.Add(time.Duration(rapid.IntRange(0, 90).Draw(s.t, "minute"))*time.Minute), body)
+			for _, body := range turnCommands {
+				minute := rapid.IntRange(0, 90).Draw(s.t, "minute")
+				s.try(s.openedAt.Add(time.Duration(minute)*time.Minute), body)
 			}
 		case *commandv1.Command_PoseDecision, *commandv1.Command_WriteCharter, *commandv1.Command_OpenVoting,
 			*commandv1.Command_CastBallots, *commandv1.Command_CloseVoting, *commandv1.Command_RecordAct:
@@ -113,7 +118,7 @@ func (s randomSession) importMinutes(file *minutes.File, correct bool) {
 		_, _ = s.record(step.Command, importTime)
 	}
 
-	if correct {
+	if sendCorrection {
 		s.try(s.openedAt, correction)
 	}
 }
@@ -129,11 +134,14 @@ func (s randomSession) changeLater() {
 		s.try(time.Time{}, &commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public")})
 	}
 
-	if topic, _ := s.load(aggregate.Key{Kind: aggregate.Item, ID: s.itemID}); len(topic.Item.Contributions) > 0 {
-		c := draw(t, "contribution", topic.Item.Contributions...)
-		s.try(s.openedAt.AddDate(0, 0, rapid.IntRange(0, 90).Draw(t, "days later")), &commandv1.WordContribution{
-			Workspace: ws, Item: s.itemID, Session: c.Session, Number: c.Number, By: c.By,
-			Kind: draw[eventv1.ContributionKind](t, "kind", 1, 4),
+	agendaItem, _ := s.load(aggregate.Key{Kind: aggregate.Item, ID: s.itemID})
+	if len(agendaItem.Item.Contributions) > 0 {
+		c := draw(t, "contribution", agendaItem.Item.Contributions...)
+		editedAt := s.openedAt.AddDate(0, 0, rapid.IntRange(0, 90).Draw(t, "days later"))
+		newKind := draw(t, "kind",
+			eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE)
+		s.try(editedAt, &commandv1.WordContribution{
+			Workspace: ws, Item: s.itemID, Session: c.Session, Number: c.Number, By: c.By, Kind: newKind,
 		})
 	}
 }
@@ -142,29 +150,30 @@ func (s randomSession) changeLater() {
 // the close. One time in four, it then strikes the decision from the record.
 func (s randomSession) decideByConsent() {
 	ws, id := s.workspace, s.sessionID+":c"
-	text := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
-	cast := func() *commandv1.CastBallots {
+	emptyText := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
+	randomBallots := func() *commandv1.CastBallots {
 		return &commandv1.CastBallots{Workspace: ws, Decision: id, Ballots: []*eventv1.BallotCast{
 			Ballot("u1", draw(s.t, "choice", Yes, No)), Ballot("p1", draw(s.t, "choice", Yes, No)),
 		}}
 	}
 
-	const consents = eventv1.Standing_STANDING_CONSENT
+	const mustConsent = eventv1.Standing_STANDING_CONSENT
 	s.try(s.openedAt, &commandv1.PoseDecision{Workspace: ws, Decision: id, Item: s.itemID},
 		&commandv1.WriteCharter{
 			Workspace: ws, Decision: id,
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, Due: "2026-06-01"},
-			Electors: []*eventv1.Elector{{Participant: "u1", Standing: consents, Present: true}, {
-				Participant: "p1", Standing: consents, Present: true,
-			}},
+			Electors: []*eventv1.Elector{
+				{Participant: "u1", Standing: mustConsent, Present: true},
+				{Participant: "p1", Standing: mustConsent, Present: true},
+			},
 		},
 		&commandv1.BeginRound{Workspace: ws, Decision: id, Round: eventv1.Round_ROUND_REACT},
-		&commandv1.OpenVoting{Workspace: ws, Decision: id}, cast(),
-		&commandv1.AmendProposal{Workspace: ws, Decision: id, Text: text, Objector: "u1"},
-		&commandv1.BeginRound{Workspace: ws, Decision: id, Round: eventv1.Round_ROUND_CONSENT}, cast(),
+		&commandv1.OpenVoting{Workspace: ws, Decision: id}, randomBallots(),
+		&commandv1.AmendProposal{Workspace: ws, Decision: id, Text: emptyText, Objector: "u1"},
+		&commandv1.BeginRound{Workspace: ws, Decision: id, Round: eventv1.Round_ROUND_CONSENT}, randomBallots(),
 		&commandv1.CloseVoting{Workspace: ws, Decision: id})
 
 	if rapid.IntRange(0, 3).Draw(s.t, "struck") == 0 {
-		s.try(s.openedAt, &commandv1.StrikeDecision{Workspace: ws, Decision: id, Reason: text})
+		s.try(s.openedAt, &commandv1.StrikeDecision{Workspace: ws, Decision: id, Reason: emptyText})
 	}
 }

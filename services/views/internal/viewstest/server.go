@@ -1,5 +1,5 @@
-// Package viewstest runs the store of the views on a log of its own, and records sample data there, for the tests of
-// the features. It imports no feature, so that their tests can be inside their packages.
+// Package viewstest provides fixtures for the tests of the query packages: a store with its own event log, and sample
+// data. It imports no query package, so that their internal tests can import it without a cycle.
 package viewstest
 
 import (
@@ -83,7 +83,7 @@ func must(t fataler, err error) {
 	}
 }
 
-// Connect connects as a service until the end of the test.
+// Connect returns a connection to the test bus with the permissions of a service. It is closed when the test ends.
 func (s *Server) Connect(service string) *nats.Conn {
 	conn, err := s.Bus.Connect(service)
 	must(s.t, err)
@@ -91,7 +91,7 @@ func (s *Server) Connect(service string) *nats.Conn {
 	return conn
 }
 
-// Options returns the options of views that keep their tables in dir.
+// Options returns the options for a store that keeps its tables in dir.
 func (s *Server) Options(dir string) store.Options {
 	conn := s.Connect(bus.Views)
 	return store.Options{Conn: conn, Reader: conn, Dir: dir, Version: "0.0.1", Logger: slog.New(slog.DiscardHandler)}
@@ -100,14 +100,14 @@ func (s *Server) Options(dir string) store.Options {
 // OpenStore opens a new store in dir, and routes all later queries of the test to it.
 func (s *Server) OpenStore(dir string) {
 	s.t.Helper()
-	opened, err := store.Open(s.t.Context(), s.Options(dir))
+	newStore, err := store.Open(s.t.Context(), s.Options(dir))
 	must(s.t, err)
-	s.t.Cleanup(func() { must(s.t, opened.Close()) })
-	opened.Activate(s.t.Context())
+	s.t.Cleanup(func() { must(s.t, newStore.Close()) })
+	newStore.Activate(s.t.Context())
 
-	s.Store, s.handlers = opened, map[string]bus.Handler{}
+	s.Store, s.handlers = newStore, map[string]bus.Handler{}
 	for _, feature := range s.features {
-		for _, endpoint := range feature(opened) {
+		for _, endpoint := range feature(newStore) {
 			s.handlers[endpoint.Method.Subject] = endpoint.Handler
 		}
 	}
@@ -116,7 +116,7 @@ func (s *Server) OpenStore(dir string) {
 // UseRecordTime makes queries use s.Now, the time of the last test commit, as the current time.
 func (s *Server) UseRecordTime() { s.Store.Now = func() time.Time { return s.Now } }
 
-// CatchUp returns the tables of a workspace, once those of all workspaces have read their logs.
+// CatchUp waits until all workspaces have caught up with their logs, and returns the workspace with the given id.
 func (s *Server) CatchUp(id string) *store.Workspace {
 	s.t.Helper()
 	workspaces, err := s.Store.Current().Workspaces(s.t.Context(), "", store.Freshness{CaughtUp: true})
@@ -124,19 +124,19 @@ func (s *Server) CatchUp(id string) *store.Workspace {
 	return workspaces[slices.IndexFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id })]
 }
 
-// ServePeople starts a people service that decrypts every sealed text to the same one.
+// ServePeople starts a fake people service, which decrypts every encrypted text to the given text.
 func (s *Server) ServePeople(text string) {
 	s.t.Helper()
-	open := func(_ context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
+	decryptAll := func(_ context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
 		return &peoplev1.OpenResponse{Words: slices.Repeat([]*peoplev1.OpenedWords{{Text: text}}, len(req.Words))}, nil
 	}
 
-	stop, err := bus.ServeEndpoints(s.Connect(bus.People), bus.People, "0.0.1", bus.Handle(peoplecall.Open, open))
+	stop, err := bus.ServeEndpoints(s.Connect(bus.People), bus.People, "0.0.1", bus.Handle(peoplecall.Open, decryptAll))
 	must(s.t, err)
 	s.t.Cleanup(stop)
 }
 
-// Send passes a request to the handler of a method.
+// Send calls the handler of a query method directly, and returns its decoded response.
 func (s *Server) Send(method call.Description, req proto.Message) (proto.Message, error) {
 	data, err := proto.Marshal(req)
 	if err == nil {
@@ -166,7 +166,7 @@ func Refused[Req, Resp proto.Message](s *Server, method call.Method[Req, Resp], 
 	}
 }
 
-// Equal checks that got equals want. label names the value in the failure message.
+// Equal fails the test unless got equals want. label names the value in the failure message.
 func Equal[T any](t testing.TB, label string, got, want T) {
 	t.Helper()
 	if diff := cmp.Diff(want, got, protocmp.Transform(), cmpopts.EquateEmpty()); diff != "" {
@@ -192,7 +192,8 @@ func (s *Server) Do(bodies ...proto.Message) {
 		}
 
 		var err error
-		if s.Seq, err = s.recorder.record(command, s.Now); err != nil || s.Seq == 0 {
+		s.Seq, err = s.recorder.record(command, s.Now)
+		if err != nil || s.Seq == 0 {
 			s.t.Fatalf("command %v: produced no events (error: %v), want at least one", command, err)
 		}
 	}
@@ -209,7 +210,7 @@ type recorder struct {
 
 func newRecorder(t fataler, log *eventlog.Log, workspace string) *recorder {
 	must(t, log.Create(context.Background(), workspace))
-	return &recorder{t, log, workspace, map[aggregate.Key]*aggregate.Aggregate{}}
+	return &recorder{t: t, log: log, workspace: workspace, aggregates: map[aggregate.Key]*aggregate.Aggregate{}}
 }
 
 func (r *recorder) load(key aggregate.Key) (*aggregate.Aggregate, error) {
