@@ -17,7 +17,8 @@ import (
 type Service struct {
 	// Prefix is the first token of every method's NATS subject, such as "people".
 	Prefix string
-	// Unreadable is the error code that the service returns for a request that it cannot decode.
+	// Unreadable is the error code that the service returns for a request that it cannot decode, such as
+	// "query/unreadable".
 	Unreadable string
 	// Traits apply to every method of the service.
 	Traits Trait
@@ -25,14 +26,14 @@ type Service struct {
 	methods []Description
 }
 
-// Trait is a set of properties of a method.
+// Trait is a bit set of properties of a method, such as Repeatable.
 type Trait uint
 
 const (
 	// Repeatable marks an idempotent method. The bus resends its requests if the response is late.
 	Repeatable Trait = 1 << iota
-	// ForGateway marks a method that the gateway has permission to call. It is not needed for a service whose methods
-	// are all open to the gateway.
+	// ForGateway marks a method that the gateway has permission to call. If the gateway may call every method of a
+	// service, those methods need no mark.
 	ForGateway
 )
 
@@ -47,8 +48,8 @@ type Description struct {
 // Method is a request of type Request that a service answers with a Response.
 type Method[Request, Response proto.Message] struct{ Description }
 
-// Describe returns a method with the subject <prefix>.<name>, without registering it in the service. Use it for
-// subjects that contain an id, and Declare for fixed subjects.
+// Describe returns a method with the NATS subject <prefix>.<name>. Unlike Declare, it does not register the method in
+// the service. Use it for subjects that contain an id, which are known only at run time.
 func Describe[Request, Response proto.Message](s *Service, name string, traits ...Trait) Method[Request, Response] {
 	var request Request
 	var response Response

@@ -10,19 +10,20 @@ const (
 
 	// AllChanges is a wildcard for every subject that starts with "changed.", whatever its number of tokens.
 	AllChanges = changedPrefix + ">"
-	// AnyInitiative is a wildcard for exactly the subjects that Changed returns.
+	// AnyInitiative is a wildcard subject that matches the change announcements of every initiative (see Changed).
 	AnyInitiative = changedPrefix + "*.*"
-	// AnyAccessChange is a wildcard for the subjects that AccessChanged returns.
+	// AnyAccessChange is a wildcard subject that matches the sign-outs and changes of rights on every device (see
+	// AccessChanged).
 	AnyAccessChange = accessChangedPrefix + "*"
-	// AccessCount is the subject on which a running count of the announced access changes is published every second.
-	// The count is a decimal number with an arbitrary start. AnyAccessChange also matches this subject, so a subscriber
-	// can compare the count with its own and detect a lost announcement.
+	// AccessCount is the subject on which the number of access changes announced so far is published every second. The
+	// number is decimal and has an arbitrary start. A subscriber to AnyAccessChange receives the number too, and can
+	// detect a lost announcement by counting the announcements that arrived.
 	AccessCount = accessChangedPrefix + "count"
 	// FeedEntries is the subject that announces new entries in the feeds.
 	FeedEntries = "fed"
 )
 
-// Changed returns the subject that announces a change in the views of an initiative.
+// Changed returns the NATS subject that announces a change in the read models of an initiative (a group).
 func Changed(workspace, initiative string) string {
 	return changedPrefix + workspace + "." + initiative
 }

@@ -26,6 +26,7 @@ var (
 	CastPaper = declare[*apiv1.CastBallotPaperRequest, *commandv1.Receipt]("paper", forGateway)
 )
 
+// declare registers a method of the ballots service with the subject ballots.<name>.
 func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
 	return call.Declare[Request, Response](Service, name, traits...)
 }

@@ -20,7 +20,7 @@ var (
 	Pull = declare[*feedv1.PullRequest, *feedv1.PullResponse]("pull")
 	// Entries is like Pull, but needs no access token. It serves public feeds and the people who manage subscriptions.
 	Entries = declare[*feedv1.EntriesRequest, *feedv1.PullResponse]("entries")
-	// RecordRefusal notes that the gateway rate-limited the requests with a subscription's token.
+	// RecordRefusal tells the feeds service that a subscriber has exceeded the gateway's rate limit.
 	RecordRefusal = declare[*feedv1.RefusedRequest, *feedv1.RefusedResponse]("refused")
 )
 
@@ -37,6 +37,7 @@ var (
 	Keys = declare[*feedv1.KeysRequest, *feedv1.KeysResponse]("keys")
 )
 
+// declare registers a method of the feeds service with the subject feeds.<name>.
 func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
 	return call.Declare[Request, Response](Service, name, traits...)
 }

@@ -1,4 +1,4 @@
-// Package ledgercall declares the requests to the ledger. Their subject contains the workspace.
+// Package ledgercall declares the requests to the ledger service. Their NATS subject is cmd.<workspace>.
 package ledgercall
 
 import (

@@ -27,8 +27,7 @@ var (
 	StandbyState = declare[*peoplev1.StandbyRequest, *peoplev1.StandbyResponse]("standby")
 )
 
-// The methods for accounts and signed-in devices. The subjects and message types are published, so some have older
-// names than their method.
+// The methods for accounts and signed-in devices.
 var (
 	// Identify returns who is signed in on a device.
 	Identify = declare[*peoplev1.IdentifyRequest, *peoplev1.IdentifyResponse]("identify", forGateway, repeatable)
@@ -45,12 +44,12 @@ var (
 	ListDevices  = declare[*peoplev1.DevicesRequest, *apiv1.ListDevicesResponse]("devices", forGateway)
 	// ApproveDevice confirms that a new device belongs to the person.
 	ApproveDevice = declare[*peoplev1.KnowRequest, *peoplev1.KnowResponse]("know", forGateway)
-	// ConfirmSeat lets the caller confirm that a duplicate participant, which was merged with them, is the same person.
+	// ConfirmSeat records that the caller confirms a merge: the two merged participants are both the caller.
 	ConfirmSeat = declare[*peoplev1.KnowSeatRequest, *peoplev1.KnowSeatResponse]("know_seat", forGateway)
 	// SetMerged tells the service which participants of an initiative are duplicates of the same person.
 	SetMerged = declare[*peoplev1.SetMergedRequest, *peoplev1.SetMergedResponse]("set_merged", forGateway)
-	// ConfirmRecorded acknowledges a pending change (Owed) of the people service, once the gateway has recorded the
-	// change in the event log.
+	// ConfirmRecorded tells the people service that the gateway has written a pending enrolment or name change to the
+	// event log.
 	ConfirmRecorded = declare[*peoplev1.PaidRequest, *peoplev1.PaidResponse]("paid", forGateway)
 )
 
@@ -106,11 +105,12 @@ var (
 	RemoveLogin   = declare[*peoplev1.RemoveLoginRequest, *peoplev1.RemoveLoginResponse]("remove_login", forGateway)
 )
 
-// The methods for erasing a person's data. The message types have older, published names.
+// The methods for erasing a person's data.
 var (
 	RequestErasure = declare[*peoplev1.AskToForgetRequest, *peoplev1.AskToForgetResponse]("ask_to_forget", forGateway)
 	CancelErasure  = declare[*peoplev1.StayRequest, *peoplev1.StayResponse]("stay", forGateway)
-	// BeginErasures returns the people whose data is due for erasure. They are signed out and can no longer cancel.
+	// BeginErasures starts the erasures that are due, and returns the people concerned. Those people are signed out and
+	// can no longer cancel the erasure.
 	BeginErasures   = declare[*peoplev1.LeavingRequest, *peoplev1.LeavingResponse]("leaving")
 	CompleteErasure = declare[*peoplev1.ForgetRequest, *peoplev1.ForgetResponse]("forget")
 	// ScheduleInactive schedules the erasure of participants who have been inactive for a long time.
@@ -119,7 +119,7 @@ var (
 
 // The methods for notifications, and for questionnaire invitations and drafts.
 var (
-	// News returns or changes the channels on which a person gets notifications.
+	// News reads or changes a person's notification channels, such as their e-mail address.
 	News = declare[*peoplev1.NewsRequest, *apiv1.NewsView]("news", forGateway)
 	// NewsLink handles a link in a notification e-mail, which confirms or unsubscribes the address.
 	NewsLink = declare[*peoplev1.NewsLinkRequest, *peoplev1.NewsLinkResponse]("news_link", forGateway)
@@ -133,10 +133,11 @@ var (
 // The methods for evaluators and for the access log. "Coding" is meant as in qualitative research: classifying material
 // by hand.
 var (
-	// Coding returns or extends an evaluator's own classification of a sample of decisions.
+	// Coding reads or adds to the categories that an evaluator has assigned to a sample of decisions, as in qualitative
+	// research.
 	Coding      = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("coding", forGateway)
 	ListCodings = declare[*peoplev1.CodingsRequest, *peoplev1.CodingsResponse]("codings", forGateway)
-	// Theming is like Coding, but assigns themes to texts.
+	// Theming reads or adds to the themes that an evaluator has assigned to texts.
 	Theming = declare[*peoplev1.CodingRequest, *peoplev1.CodingResponse]("theming", forGateway)
 	// RecordAccess notes in the access log that a person viewed some content.
 	RecordAccess      = declare[*peoplev1.OpenedRequest, *peoplev1.OpenedResponse]("opened", forGateway)
@@ -144,6 +145,7 @@ var (
 	ListAdminAccesses = declare[*peoplev1.LookedRequest, *peoplev1.LookedResponse]("looked", forGateway)
 )
 
+// declare registers a method of the people service with the subject people.<name>.
 func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
 	return call.Declare[Request, Response](Service, name, traits...)
 }

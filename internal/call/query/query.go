@@ -19,7 +19,7 @@ var Service = &call.Service{Prefix: "query", Unreadable: "query/unreadable", Tra
 
 // The queries about meetings (sessions) and their decisions.
 var (
-	// LedSessions returns the meetings that a participant chairs as a substitute for the facilitators.
+	// LedSessions returns the meetings that a participant leads temporarily, in place of the facilitators.
 	LedSessions = declare[*apiv1.LeadsRequest, *apiv1.LeadsResponse]("leads")
 	// Document returns the decryption key of a file that is attached to a session.
 	Document = declare[*apiv1.DocumentRequest, *apiv1.DocumentResponse]("document")
@@ -70,7 +70,7 @@ func declare[Request, Response proto.Message](name string) call.Method[Request, 
 	return call.Declare[Request, Response](Service, name)
 }
 
-// declareRPC registers the query that answers the API's method with the given name.
+// declareRPC registers the query for an API method, for example query.list_roles for the method ListRoles.
 func declareRPC[Request, Response proto.Message](methodName string) call.Method[Request, Response] {
 	return declare[Request, Response](snakeCase(methodName))
 }
