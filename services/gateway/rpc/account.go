@@ -31,18 +31,20 @@ func (api *API) getMe(
 // change in the ledger.
 type pendingErrorMode bool
 
-// logPendingError makes loadMe log a failure to record a pending change, and returnPendingError makes it fail.
+// logPendingError and returnPendingError choose what loadMe does if it cannot write a pending change to the ledger: log
+// the error and go on, or return the error.
 const logPendingError, returnPendingError pendingErrorMode = false, true
 
-// loadMe returns the account that is signed in on a device. The people service may have enrolments or name changes for
-// the account that are not yet in the ledger (Owed). loadMe records those first; see pending.go.
+// loadMe returns the account that is signed in on a device. It first writes the account's pending changes to the
+// ledger: enrolments and name changes that so far only the people service has stored.
 func (api *API) loadMe(ctx context.Context, device string, mode pendingErrorMode) (*apiv1.MeView, error) {
 	response, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: device})
 	if err != nil {
 		return nil, err
 	}
 
-	for _, pending := range response.Owed {
+	pendingChanges := response.Owed
+	for _, pending := range pendingChanges {
 		err := api.recordPending(ctx, pending)
 		if err != nil && mode == returnPendingError {
 			return nil, err
@@ -55,20 +57,24 @@ func (api *API) loadMe(ctx context.Context, device string, mode pendingErrorMode
 
 	me := response.Me
 	me.BlindVotes = api.BlindVotes
-	if me.Administers {
-		return me, api.addWorkspaces(ctx, me)
+	if me.Administers { // a server-wide administrator
+		return me, api.addAdminMemberships(ctx, me)
 	}
 
 	return me, nil
 }
 
-// addWorkspaces adds an administrator membership for every workspace to me, the account of a server-wide administrator.
-// Clients need these entries, because they find workspaces only through the memberships.
-func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
+// addAdminMemberships lists every workspace among the memberships of me, who is a server-wide administrator. Clients
+// need these entries, because they find workspaces only through the memberships.
+func (api *API) addAdminMemberships(ctx context.Context, me *apiv1.MeView) error {
 	workspaces, err := api.Workspaces(ctx)
+	if err != nil {
+		return err
+	}
+
 	for _, workspace := range workspaces {
 		i := slices.IndexFunc(me.Memberships, func(m *apiv1.Membership) bool {
-			return m.Workspace == workspace.Id && m.Initiative == ""
+			return m.Workspace == workspace.Id && m.Initiative == "" // a workspace-wide membership
 		})
 		if i < 0 {
 			i = len(me.Memberships)
@@ -77,10 +83,11 @@ func (api *API) addWorkspaces(ctx context.Context, me *apiv1.MeView) error {
 		me.Memberships[i].Grant = apiv1.Grant_GRANT_ADMINISTER
 	}
 
-	return err
+	return nil
 }
 
-// becomeParticipant enrols the caller as a participant of an initiative that they so far only manage.
+// becomeParticipant enrols the caller as a participant of an initiative (a group). It is for callers who manage the
+// initiative but do not yet take part in it.
 func (api *API) becomeParticipant(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.BecomeParticipantRequest,
 ) (*apiv1.MeView, error) {
@@ -104,7 +111,7 @@ func (api *API) becomeParticipant(
 func (api *API) rename(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RenameRequest,
 ) (*apiv1.MeView, error) {
-	// A pending enrolment must be recorded under the old name first.
+	// loadMe writes pending changes to the ledger. Call it first, so that a pending enrolment gets the old name.
 	if _, err := api.loadMe(ctx, reqCtx.Device, returnPendingError); err != nil {
 		return nil, err
 	}
@@ -130,8 +137,8 @@ func (api *API) setLanguage(
 		return api.getMe(ctx, reqCtx, nil)
 	}
 
-	choice := &peoplev1.LanguageRequest{Account: reqCtx.Account, Language: req.Language}
-	return changeAccount(ctx, api, peoplecall.SetLanguage, choice)
+	languageReq := &peoplev1.LanguageRequest{Account: reqCtx.Account, Language: req.Language}
+	return changeAccount(ctx, api, peoplecall.SetLanguage, languageReq)
 }
 
 // switchPerson changes the active account on a shared device.
@@ -146,13 +153,13 @@ func (api *API) switchPerson(
 	})
 }
 
-// selectAccount returns the id of the account that a request applies to. The operator may request any account. Other
-// callers must be signed in and may request only their own account, which is also the default.
-func selectAccount(caller access.Caller, requested string) (string, error) {
+// selectAccount returns the id of the account that a request applies to: requestedID, or by default the caller's own
+// account. Only the server's operator may request another person's account.
+func selectAccount(caller access.Caller, requestedID string) (string, error) {
 	switch {
-	case caller.Operator && requested != "":
-		return requested, nil
-	case requested != "" && requested != caller.Account:
+	case caller.Operator && requestedID != "":
+		return requestedID, nil
+	case requestedID != "" && requestedID != caller.Account:
 		return "", access.NotPermitted(apiv1connect.AccountServiceListDevicesProcedure)
 	case caller.Account == "":
 		return "", decider.Refuse("account/signed-out")
@@ -161,29 +168,31 @@ func selectAccount(caller access.Caller, requested string) (string, error) {
 	return caller.Account, nil
 }
 
-// signOut signs out one of the caller's devices, by default the current one. If the request comes from an unknown
-// device, it only clears the cookie and responds like GetMe.
+// signOut signs a device out of an account. By default, these are the requesting device and the caller's account. Only
+// the server's operator may name another person's account.
 func (api *API) signOut(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SignOutRequest,
 ) (*apiv1.MeView, error) {
 	if req.Account != "" {
-		if _, err := selectAccount(reqCtx.Caller, req.Account); err != nil { // only the operator may sign out others
+		if _, err := selectAccount(reqCtx.Caller, req.Account); err != nil {
 			return nil, err
 		}
 		if reqCtx.Operator {
-			device := &peoplev1.SignOutRequest{Account: req.Account, Device: req.Device}
-			_, err := CallPeople(ctx, api, peoplecall.SignOut, device)
+			signOutReq := &peoplev1.SignOutRequest{Account: req.Account, Device: req.Device}
+			_, err := CallPeople(ctx, api, peoplecall.SignOut, signOutReq)
 			return &apiv1.MeView{}, err
 		}
 	}
 
-	if reqCtx.Device == "" {
+	if reqCtx.Device == "" { // the requesting device is unknown, so just clear its cookie
 		reqCtx.SetToken("")
 		return api.getMe(ctx, reqCtx, nil)
 	}
 
 	response, err := CallPeople(ctx, api, peoplecall.SignOut, &peoplev1.SignOutRequest{
-		Account: reqCtx.Account, Here: reqCtx.Device, Device: cmp.Or(req.Device, reqCtx.Device),
+		Account: reqCtx.Account,
+		Here:    reqCtx.Device,                     // the requesting device
+		Device:  cmp.Or(req.Device, reqCtx.Device), // the device to sign out
 	})
 	if err != nil {
 		return nil, err
@@ -212,7 +221,9 @@ func (api *API) trustDevice(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowDeviceRequest,
 ) (*apiv1.MeView, error) {
 	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
-		Account: reqCtx.Account, Here: reqCtx.Device, Device: req.Device,
+		Account: reqCtx.Account,
+		Here:    reqCtx.Device, // the requesting device
+		Device:  req.Device,    // the device to trust
 	})
 }
 

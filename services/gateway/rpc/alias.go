@@ -35,20 +35,22 @@ var Aliases = []apidoc.Alias{
 	alias(apiv1connect.MinutesServiceExportMinutesProcedure, "/{workspace}/sessions/{session}/minutes"),
 }
 
-// SessionAlias is the REST-style URL of a session. It is declared separately, because its pattern also matches the URL
-// of the session's calendar file.
+// SessionAlias is the REST-style URL of a session. It has its own variable because the router treats it specially: its
+// pattern also matches the session's calendar file ({session}.ics).
 var SessionAlias = alias(apiv1connect.SessionServiceGetSessionProcedure, "/{workspace}/sessions/{session}")
 
-// alias returns a REST-style route for an RPC procedure. path is relative to /v1/workspaces.
+// alias returns a REST-style route for an RPC procedure such as "/package.Service/Method". path is relative to
+// /v1/workspaces.
 func alias(procedure, path string) apidoc.Alias {
 	return apidoc.Alias{
-		Method: strings.ReplaceAll(procedure[1:], "/", "."), Path: "/v1/workspaces" + path,
-		File: procedure == apiv1connect.MinutesServiceExportMinutesProcedure,
+		Method: strings.ReplaceAll(procedure[1:], "/", "."), // package.Service.Method
+		Path:   "/v1/workspaces" + path,
+		File:   procedure == apiv1connect.MinutesServiceExportMinutesProcedure, // the response is a file
 	}
 }
 
-// HeaderSequence is the response header that says which event log sequence a downloaded minutes file reflects. Other
-// responses carry the sequence in their body.
+// HeaderSequence is a response header of a minutes download. It holds the position in the event log up to which the
+// file is current. Other responses carry this position in their body.
 const HeaderSequence = "Tavolo-Sequence"
 
 // Alias returns the HTTP handler for a REST-style URL. It fails if the alias does not map to a query, or if its path
@@ -80,7 +82,7 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 	}
 
 	req := api.newRequest(r.Context(), message.Interface())
-	response, err := api.run(r.Context(), method, req, "")
+	response, err := api.run(r.Context(), method, req, noCommandID)
 	if err != nil {
 		return err
 	}
@@ -99,9 +101,9 @@ func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Metho
 // parameters.
 func parseRequest(r *http.Request, pathFields []string, message protoreflect.Message) error {
 	fields := message.Descriptor().Fields()
-	setField := func(field protoreflect.FieldDescriptor, texts ...string) error {
-		value, ok := parseParameter(field, texts[0])
-		if !ok || len(texts) != 1 {
+	setField := func(field protoreflect.FieldDescriptor, values ...string) error {
+		value, ok := parseParameter(field, values[0])
+		if !ok || len(values) != 1 {
 			return decider.Refuse("gateway/bad-parameter", "parameter", string(field.Name()))
 		}
 		message.Set(field, value)
@@ -119,12 +121,12 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 		return unknownParameter(fields, pathFields)
 	}
 
-	for name, texts := range parameters {
+	for name, values := range parameters {
 		field := fields.ByName(protoreflect.Name(name))
 		if field == nil || field.IsList() || slices.Contains(pathFields, name) {
 			return unknownParameter(fields, pathFields)
 		}
-		if err := setField(field, texts...); err != nil {
+		if err := setField(field, values...); err != nil {
 			return err
 		}
 	}
@@ -132,16 +134,17 @@ func parseRequest(r *http.Request, pathFields []string, message protoreflect.Mes
 	return nil
 }
 
-// unknownParameter returns the error gateway/unknown-parameter, which lists the valid query parameters.
+// unknownParameter returns the error gateway/unknown-parameter. The error lists the known query parameters: the
+// request's fields, except those that the URL path sets.
 func unknownParameter(fields protoreflect.FieldDescriptors, pathFields []string) error {
-	var names []string
+	var knownNames []string
 	for i := range fields.Len() {
 		if name := string(fields.Get(i).Name()); !slices.Contains(pathFields, name) {
-			names = append(names, name)
+			knownNames = append(knownNames, name)
 		}
 	}
 
-	return decider.Refuse("gateway/unknown-parameter", "known", strings.Join(names, ", "))
+	return decider.Refuse("gateway/unknown-parameter", "known", strings.Join(knownNames, ", "))
 }
 
 // parseParameter converts the text of a URL parameter to the field's type. It supports strings, uint64, booleans and

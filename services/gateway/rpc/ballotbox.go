@@ -13,9 +13,10 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// BallotBox serves POST /v1/ballot-box, which receives anonymous ballots that are authorized only by a blind signature.
+// BallotBox serves POST /v1/ballot-box, which receives anonymous ballots. The voter does not sign in; a blind signature
+// proves their right to vote.
 func (api *API) BallotBox(w http.ResponseWriter, r *http.Request) error {
-	// Reject credentials, so that a faulty client that would reveal its voters fails on its first ballot.
+	// Credentials would identify the voter. Reject them, so that a faulty client fails on its first ballot.
 	if access.ClaimsIdentity(r) {
 		return decider.Refuse("ballots/names-voter")
 	}

@@ -19,13 +19,13 @@ import (
 // envelope wraps an arbitrary protobuf message, because Connect's generic handlers need a concrete type.
 type envelope struct {
 	proto.Message
-	// decodeErr is the error from decoding the request, or nil. The codec leaves it for the handler to return, so that
-	// it gets an error code and a translated message like every other error.
+	// decodeErr is the error from decoding the request, or nil. The codec stores the error here instead of returning
+	// it, so that the handler can add an error code and a translated message.
 	decodeErr error
 }
 
-// These patterns extract the position and the unknown or wrong field from the error text of protojson. The rest is
-// dropped, because it may quote the request.
+// These patterns extract the line, column and field name from a protojson error. The rest of the error text is dropped,
+// because it may quote the request.
 var (
 	positionPattern = regexp.MustCompile(`\(line (\d{1,9}):(\d{1,9})\)`)
 	fieldPattern    = regexp.MustCompile(`(?:unknown field "|invalid value for \w+ field )([A-Za-z_]\w{0,63})[":]`)
@@ -66,8 +66,8 @@ type jsonCodec struct{ name string }
 // Name returns the codec's name in a content type.
 func (c jsonCodec) Name() string { return c.name }
 
-// Marshal encodes a message as deterministic JSON. Plain receipts take a fast path, because everyone in a meeting gets
-// one at the same time when they vote.
+// Marshal encodes a message as deterministic JSON. The usual receipt of a command is formatted directly, for speed:
+// when a meeting votes, everyone gets such a receipt at the same time.
 func (c jsonCodec) Marshal(message any) ([]byte, error) {
 	if response, ok := message.(*envelope); ok {
 		if receipt, ok := response.Message.(*commandv1.Receipt); ok && isPlainReceipt(receipt) {
@@ -87,8 +87,8 @@ func encode(response any, marshal func(proto.Message) ([]byte, error)) ([]byte, 
 	return marshal(message)
 }
 
-// isPlainReceipt reports whether a receipt contains only its sequence and its number of commits. That is the common
-// case, for which Marshal has a fast path.
+// isPlainReceipt reports whether none of a command receipt's optional fields is set, which leaves only Sequence and
+// Commits. Marshal has a fast path for this common case.
 func isPlainReceipt(r *commandv1.Receipt) bool {
 	return r.Correction == nil && r.WordsKept == nil && r.AwaitsAnswer == nil && r.Ballot == nil && r.BlindSignature == nil
 }

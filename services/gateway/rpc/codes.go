@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
-	"time"
 
 	"golang.org/x/time/rate"
 	"google.golang.org/protobuf/proto"
@@ -27,11 +26,11 @@ const (
 	// L.
 	CodeAlphabet = "23456789ABCDEFGHJKMNPQRSTUVWXYZ"
 	codeLength   = 6
-	// maxCodeAttempts limits how often a new random code is generated after a collision. With a thousand codes in use,
-	// about one attempt in a million collides.
+	// maxCodeAttempts is the maximum number of tries to generate a random code that is not yet in use. With a thousand
+	// codes in use, about one try in a million collides.
 	maxCodeAttempts = 5
 	// Maximum number of wrong codes per minute, from one IP address and from all addresses together.
-	wrongCodesPerAddress, wrongCodesInTotal = 10, 100
+	maxWrongCodesPerAddress, maxWrongCodesInTotal = 10, 100
 )
 
 // newCode returns a random invitation code of codeLength characters.
@@ -48,8 +47,8 @@ func newCode() (string, error) {
 	return string(code), nil
 }
 
-// retryWhileTaken calls create, and retries if the random code or phrase that create generated is already in use. It
-// gives up after maxCodeAttempts calls.
+// retryWhileTaken calls create, which generates and stores a random code or phrase. If that value is already in use, it
+// calls create again, up to maxCodeAttempts times in total.
 func retryWhileTaken[T any](create func() (T, error)) (T, error) {
 	for attempt := 1; ; attempt++ {
 		created, err := create()
@@ -59,11 +58,13 @@ func retryWhileTaken[T any](create func() (T, error)) (T, error) {
 	}
 }
 
-// invitationLookup builds the request that finds an invitation by the hash of its secret. The secret is either a typed
-// code, in which case spaces, hyphens and letter case are ignored, or the long secret from a link.
+// invitationLookup builds the request that finds an invitation by the hash of its secret. The secret is a short code
+// that a person typed, or the long secret from a link. Spaces, hyphens and letter case in a typed code are ignored.
 func invitationLookup(secret string) *peoplev1.LookRequest {
-	code := strings.ToUpper(strings.NewReplacer(" ", "", "-", "", "\u00a0", "").Replace(secret))
-	if len(code) == codeLength && strings.Trim(code, CodeAlphabet) == "" {
+	separatorRemover := strings.NewReplacer(" ", "", "-", "", "\u00a0", "")
+	code := strings.ToUpper(separatorRemover.Replace(secret))
+	hasOnlyCodeCharacters := strings.Trim(code, CodeAlphabet) == ""
+	if len(code) == codeLength && hasOnlyCodeCharacters {
 		return &peoplev1.LookRequest{Secret: access.HashSecret(code), Code: true}
 	}
 	return &peoplev1.LookRequest{Secret: access.HashSecret(strings.TrimSpace(secret))}
@@ -75,7 +76,7 @@ func invitationLookup(secret string) *peoplev1.LookRequest {
 func callWithInvitation[Req, Resp proto.Message](
 	ctx context.Context, api *API, lookup *peoplev1.LookRequest, method call.Method[Req, Resp], req Req,
 ) (Resp, error) {
-	if !lookup.Code {
+	if !lookup.Code { // the secret comes from a link
 		return CallPeople(ctx, api, method, req)
 	}
 	return CallWithCode(ctx, api, method, req)
@@ -86,7 +87,8 @@ func callWithInvitation[Req, Resp proto.Message](
 func CallWithCode[Req, Resp proto.Message](
 	ctx context.Context, api *API, method call.Method[Req, Resp], req Req,
 ) (response Resp, err error) {
-	limits, remote := api.codeLimits, access.FromContext(ctx).Remote
+	limits, clientAddress := api.codeLimits, access.FromContext(ctx).Remote
+	// Handle one guess at a time, so that parallel guesses cannot exceed the limits.
 	select {
 	case limits.lookupSlot <- struct{}{}:
 		defer func() { <-limits.lookupSlot }()
@@ -94,21 +96,21 @@ func CallWithCode[Req, Resp proto.Message](
 		return response, ctx.Err()
 	}
 
-	if !limits.byAddress.HasToken(remote) || limits.total.Tokens() < 1 {
+	if !limits.byAddress.HasToken(clientAddress) || limits.total.Tokens() < 1 {
 		return response, decider.Refuse("account/too-many-tries")
 	}
 
 	if method.Service == peoplecall.Service {
-		response, err = CallPeople(ctx, api, method, req)
+		response, err = CallPeople(ctx, api, method, req) // like bus.Call, but can also clear the cache of sign-ins
 	} else {
 		response, err = bus.Call(ctx, api.Conn, method, req)
 	}
 
-	code := decider.CodeOf(err)
-	isWrongGuess := strings.HasPrefix(code, "account/invitation-") || code == "account/words-unknown" ||
-		code == "ballots/code-unknown"
+	errorCode := decider.CodeOf(err)
+	isWrongGuess := strings.HasPrefix(errorCode, "account/invitation-") || errorCode == "account/words-unknown" ||
+		errorCode == "ballots/code-unknown"
 	if isWrongGuess { // take one token from each limit
-		limits.byAddress.Allow(remote)
+		limits.byAddress.Allow(clientAddress)
 		limits.total.Allow()
 	}
 
@@ -122,11 +124,13 @@ type codeLimits struct {
 	total      *rate.Limiter
 }
 
-func newCodeLimits(addresses int) *codeLimits {
+// newCodeLimits returns the rate limiters for wrong guesses. They track at most maxAddresses IP addresses.
+func newCodeLimits(maxAddresses int) *codeLimits {
+	const secondsPerMinute = 60.0 // the limits are per minute, but the limiters take a rate per second
 	return &codeLimits{
 		lookupSlot: make(chan struct{}, 1),
-		byAddress:  edge.NewBuckets(wrongCodesPerAddress/time.Minute.Seconds(), wrongCodesPerAddress, addresses),
-		total:      rate.NewLimiter(rate.Limit(wrongCodesInTotal/time.Minute.Seconds()), wrongCodesInTotal),
+		byAddress:  edge.NewBuckets(maxWrongCodesPerAddress/secondsPerMinute, maxWrongCodesPerAddress, maxAddresses),
+		total:      rate.NewLimiter(maxWrongCodesInTotal/secondsPerMinute, maxWrongCodesInTotal),
 	}
 }
 

@@ -8,11 +8,14 @@ import (
 	"tavolo/pkg/decider"
 )
 
+// noCommandID is passed as the command id of a request that is not a command.
+const noCommandID = ""
+
 // commandID returns the command id from the request header, or a new id if the client sent none. It returns "" if the
 // method is not a command.
 func commandID(method *Method, header http.Header) (string, error) {
-	if method.commandField == nil {
-		return "", nil
+	if !method.isCommand() {
+		return noCommandID, nil
 	}
 
 	id := header.Get(headerCommandID)

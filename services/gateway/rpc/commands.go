@@ -18,22 +18,23 @@ import (
 
 // This file contains the pipeline hooks of individual commands. The table in methods.go attaches them to their methods.
 
-// removesDraft reports whether cmd removes a draft question, which it does if it has no reason. With a reason, the same
-// command annuls a recorded decision, which has effects beyond the meeting.
+// removesDraft reports whether cmd only removes a draft question. StrikeDecision has two uses: without a reason it
+// removes a draft, and with a reason it annuls a recorded decision, which has effects beyond the meeting.
 func removesDraft(cmd *commandv1.StrikeDecision) bool { return cmd.Reason == nil }
 
 // requireWebAddress returns the error command/url unless the attached link is an http or https URL, because other
 // schemes could run code. The gateway must check this, because the other services receive the URL encrypted.
 func (*API) requireWebAddress(_ context.Context, _ *access.Request, cmd *commandv1.LinkAttachment) error {
 	address, err := url.Parse(cmd.GetUrl().GetClear())
-	if err != nil || (address.Scheme != "http" && address.Scheme != "https") || address.Host == "" {
+	hasWebScheme := err == nil && (address.Scheme == "http" || address.Scheme == "https")
+	if !hasWebScheme || address.Host == "" {
 		return decider.Refuse("command/url")
 	}
 	return nil
 }
 
-// setQuestionnaireLink generates the secret for the link of a questionnaire that is answered by link. The server
-// generates it, because the secret is all that protects the questionnaire's page.
+// setQuestionnaireLink sets cmd.Link to a random secret if anyone with the link may answer the questionnaire. The
+// client may not choose the secret, because nothing else protects the questionnaire's page.
 func (*API) setQuestionnaireLink(_ context.Context, _ *access.Request, cmd *commandv1.OpenQuestionnaire) error {
 	cmd.Link = nil
 	if cmd.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
@@ -42,8 +43,8 @@ func (*API) setQuestionnaireLink(_ context.Context, _ *access.Request, cmd *comm
 	return nil
 }
 
-// setDatesLink generates the secret for the link of a date poll. The server generates it, because the secret is all
-// that protects the poll's page.
+// setDatesLink sets cmd.Link to a random secret, for the link to a poll on a meeting's date. The client may not choose
+// the secret, because nothing else protects the poll's page.
 func (*API) setDatesLink(_ context.Context, _ *access.Request, cmd *commandv1.AskDates) error {
 	cmd.Link = ClearText(access.NewSecret(access.SecretBytes))
 	return nil
@@ -56,8 +57,8 @@ func (*API) completeCharter(_ context.Context, _ *access.Request, cmd *commandv1
 		cmd.Charter.ConfirmWithinDays = decision.DefaultConfirmDays
 	}
 
-	// If ties are broken by lot, generate the random seed. Its hash is published before the vote, and the seed stays
-	// encrypted until it is needed.
+	// If a tie is broken by drawing lots, generate the random seed (Lot) for the draw. The seed's hash is published
+	// before the vote, and the seed stays encrypted until it is needed.
 	cmd.Lot, cmd.LotHash = nil, nil
 	if cmd.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT {
 		seed := access.NewSecret(access.SecretBytes)
@@ -66,8 +67,9 @@ func (*API) completeCharter(_ context.Context, _ *access.Request, cmd *commandv1
 	return nil
 }
 
-// addPassageDecisions sets cmd.Decisions to all votes on the joint document's passages. Those votes determine which
-// passages are adopted, so the list comes from the views and a client cannot leave a vote out.
+// addPassageDecisions sets cmd.Decisions to the ids of all votes on the passages of a jointly written document. Those
+// votes determine which passages are adopted. The gateway looks the list up itself, so that a client cannot leave a
+// vote out.
 func (api *API) addPassageDecisions(ctx context.Context, _ *access.Request, cmd *commandv1.PublishVersion) error {
 	list, err := bus.Call(ctx, api.Conn, query.ListJointDocuments, &apiv1.ListJointDocumentsRequest{
 		Workspace: cmd.Workspace, Jointdocument: cmd.Jointdocument,
@@ -77,7 +79,7 @@ func (api *API) addPassageDecisions(ctx context.Context, _ *access.Request, cmd 
 	}
 
 	cmd.Decisions = nil
-	for _, document := range list.Documents {
+	for _, document := range list.Documents { // the query selects a single document
 		cmd.Decisions = document.Decisions
 	}
 
@@ -103,38 +105,39 @@ func (api *API) addClosedDecisions(ctx context.Context, _ *access.Request, cmd *
 	return nil
 }
 
-// assignParticipantIDs sets the participant id of each enrolment to the pseudonym that the people service assigns. It
-// rejects any other id from the client, because a real name used as an id would stay in the event log forever.
+// assignParticipantIDs gives each person in cmd a pseudonym from the people service as their participant id. It rejects
+// any other id from the client, because a real name used as an id would stay in the event log forever.
 func (api *API) assignParticipantIDs(ctx context.Context, _ *access.Request, cmd *commandv1.EnrolParticipants) error {
-	var refs []string
+	var shortIDs []string // from each enrolment's Ref: the id that the group uses for the person, such as "u1"
 	for _, enrolment := range cmd.Enrolments {
 		switch {
-		case enrolment.GetRef().GetSealed() != nil:
+		case enrolment.GetRef().GetSealed() != nil: // already encrypted
 			return decider.Refuse("command/sealed-by-client")
 		case enrolment.GetRef().GetClear() == "":
 			return decider.Refuse("command/without-ref")
 		}
-		refs = append(refs, enrolment.Ref.GetClear())
+		shortIDs = append(shortIDs, enrolment.Ref.GetClear())
 	}
-	if len(refs) == 0 {
+	if len(shortIDs) == 0 {
 		return nil
 	}
 
 	enrolled, err := bus.Call(ctx, api.Conn, peoplecall.Enrol, &peoplev1.EnrolRequest{
-		Workspace: cmd.Workspace, Initiative: cmd.Initiative, Refs: refs,
+		Workspace: cmd.Workspace, Initiative: cmd.Initiative, Refs: shortIDs,
 	})
 	if err != nil {
 		return err
 	}
-	if len(enrolled.Participants) != len(refs) {
+	pseudonyms := enrolled.Participants
+	if len(pseudonyms) != len(shortIDs) {
 		return decider.Refuse(bus.CodeInternal, "service", bus.People)
 	}
 
 	for i, enrolment := range cmd.Enrolments {
-		if enrolment.Participant != "" && enrolment.Participant != enrolled.Participants[i] {
+		if enrolment.Participant != "" && enrolment.Participant != pseudonyms[i] {
 			return decider.Refuse("command/pseudonym-by-client")
 		}
-		enrolment.Participant = enrolled.Participants[i]
+		enrolment.Participant = pseudonyms[i]
 	}
 
 	return nil
@@ -144,9 +147,10 @@ func (api *API) assignParticipantIDs(ctx context.Context, _ *access.Request, cmd
 // in it. The command is already recorded at this point, so a failure is only logged.
 func (api *API) grantToFounder(ctx context.Context, req *access.Request) {
 	caller, workspace := req.Caller, req.Target().Workspace
-	// Server-wide administrators (Administers) pass every check, but still get an explicit right here.
-	isWorkspaceAdmin := !caller.Administers && caller.AdministersWorkspace(workspace)
-	if caller.Account == "" || isWorkspaceAdmin {
+	// AdministersWorkspace is always true for a server-wide administrator, who should still get an explicit right.
+	isServerAdmin := caller.Administers
+	alreadyHasRight := !isServerAdmin && caller.AdministersWorkspace(workspace)
+	if caller.Account == "" || alreadyHasRight {
 		return
 	}
 
@@ -158,5 +162,6 @@ func (api *API) grantToFounder(ctx context.Context, req *access.Request) {
 
 // removeFiles deletes the stored files of the session's withdrawn documents right after the command is recorded.
 func (api *API) removeFiles(ctx context.Context, req *access.Request) {
-	api.RemoveWithdrawnFiles(ctx, req.Target().Workspace, req.Message.(interface{ GetSession() string }).GetSession())
+	cmd := req.Message.(interface{ GetSession() string })
+	api.RemoveWithdrawnFiles(ctx, req.Target().Workspace, cmd.GetSession())
 }

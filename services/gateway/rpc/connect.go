@@ -27,12 +27,12 @@ func (api *API) Handler(method *Method) http.Handler {
 		idempotency = connect.IdempotencyNoSideEffects
 	}
 
-	limit, timeout := api.Limits.Body, api.Limits.BodyTimeout
+	maxBodyBytes, timeout := api.Limits.Body, api.Limits.BodyTimeout
 	switch {
 	case method.largeBody:
-		limit, timeout = api.Limits.ImportBody, api.Limits.ImportTimeout
+		maxBodyBytes, timeout = api.Limits.ImportBody, api.Limits.ImportTimeout
 	case hasLists(method.Descriptor.Input()):
-		limit = api.Limits.ListBody
+		maxBodyBytes = api.Limits.ListBody
 	}
 
 	handler := connect.NewUnaryHandler(method.Procedure,
@@ -45,38 +45,39 @@ func (api *API) Handler(method *Method) http.Handler {
 			message.(*envelope).Message = method.request.New().Interface()
 			return nil
 		}),
-		connect.WithReadMaxBytes(limit), // also limits the size after decompression
+		connect.WithReadMaxBytes(maxBodyBytes), // also limits the size after decompression
 		connect.WithCompressMinBytes(reply.CompressFrom),
 		connect.WithCodec(jsonCodec{"json"}), connect.WithCodec(jsonCodec{"json; charset=utf-8"}),
 		connect.WithCodec(binaryCodec{}),
 	)
 
-	return api.Edge.Body(method.ReadOnly(), limit, timeout, handler)
+	return api.Edge.Body(method.ReadOnly(), maxBodyBytes, timeout, handler)
 }
 
-// serveConnect runs one decoded Connect request through the pipeline, and sets the response headers and cookie.
+// serveConnect authorizes and executes one decoded Connect request, and sets the response headers and cookie. The id of
+// a command is echoed in a header, also after an error.
 func (api *API) serveConnect(
 	ctx context.Context, method *Method, r *connect.Request[envelope],
 ) (*connect.Response[envelope], error) {
-	id, err := commandID(method, r.Header())
-	refuse := func(err error) error {
-		refusal := api.Replies.ConnectError(ctx, r.Header(), err)
-		setCommandID(refusal.Meta(), id)
-		return refusal
+	cmdID, idErr := commandID(method, r.Header())
+	toConnectError := func(err error) error {
+		connectErr := api.Replies.ConnectError(ctx, r.Header(), err)
+		setCommandID(connectErr.Meta(), cmdID)
+		return connectErr
 	}
-	if err := cmp.Or(err, r.Msg.decodeErr); err != nil {
-		return nil, refuse(err)
+	if err := cmp.Or(idErr, r.Msg.decodeErr); err != nil {
+		return nil, toConnectError(err)
 	}
 
 	reqCtx := access.FromContext(ctx)
 	req := access.NewRequest(reqCtx.Caller, method.Method, r.Msg.Message)
-	message, err := api.run(ctx, method, req, id)
+	result, err := api.run(ctx, method, req, cmdID)
 	if err != nil {
-		return nil, refuse(err)
+		return nil, toConnectError(err)
 	}
 
-	response := connect.NewResponse(&envelope{Message: message})
-	setCommandID(response.Header(), id)
+	response := connect.NewResponse(&envelope{Message: result})
+	setCommandID(response.Header(), cmdID)
 	if method.isQuery {
 		api.SetFreshness(response.Header(), req.Target().Workspace)
 	}

@@ -12,8 +12,8 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// Methods returns all API methods, by matching the RPCs in the proto files with the table in methods.go. It fails if
-// the two disagree, or if a method other than a command declares no redaction function.
+// Methods returns all API methods. It pairs each RPC in the proto files with its entry in methodTable, and fails if
+// they do not match. It also fails if a method that is not a command has no function to redact its response.
 func Methods() ([]*Method, error) { return bindMethods(methodTable) }
 
 // bindMethods pairs every RPC in the proto files with its configuration in table, which is keyed by request type. It
@@ -21,10 +21,10 @@ func Methods() ([]*Method, error) { return bindMethods(methodTable) }
 func bindMethods(table map[protoreflect.FullName]*methodConfig) (methods []*Method, err error) {
 	unusedConfigs := maps.Clone(table)
 	for descriptor := range protoMethods {
-		request := descriptor.Input().FullName()
-		delete(unusedConfigs, request)
+		requestType := descriptor.Input().FullName()
+		delete(unusedConfigs, requestType)
 
-		method, bindErr := bind(descriptor, table[request])
+		method, bindErr := bind(descriptor, table[requestType])
 		if bindErr != nil {
 			err = errors.Join(err, fmt.Errorf("gateway: configure %s (rpc/methods.go): %w", descriptor.FullName(), bindErr))
 			continue
@@ -32,8 +32,8 @@ func bindMethods(table map[protoreflect.FullName]*methodConfig) (methods []*Meth
 		methods = append(methods, method)
 	}
 
-	for request := range unusedConfigs {
-		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go lists request type %s, which no RPC takes", request))
+	for requestType := range unusedConfigs {
+		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go lists request type %s, which no RPC takes", requestType))
 	}
 
 	return methods, err
@@ -54,17 +54,18 @@ func protoMethods(yield func(protoreflect.MethodDescriptor) bool) {
 	})
 }
 
-// bind combines an RPC's proto descriptor with its configuration from methods.go, and checks that the two agree. config
-// may be nil for a command, which then gets the defaults.
+// bind builds a Method from an RPC's proto descriptor and its entry in the method table, and checks that the two agree.
+// config may be nil for a command, which then gets the default configuration.
 func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Method, error) {
 	field := commandField(descriptor.Input())
 	isCommand := field != nil
 	if isCommand && config == nil {
-		request := (&commandv1.Command{}).ProtoReflect().NewField(field).Message().Type()
-		receipt := (&commandv1.Receipt{}).ProtoReflect().Type()
-		config = &methodConfig{steps: steps{request: request, response: receipt}}
+		emptyRequest := (&commandv1.Command{}).ProtoReflect().NewField(field).Message()
+		emptyReceipt := (&commandv1.Receipt{}).ProtoReflect()
+		config = &methodConfig{steps: steps{request: emptyRequest.Type(), response: emptyReceipt.Type()}}
 	}
-	if !isCommand && (config == nil || config.redact == nil) {
+	hasRedaction := config != nil && config.redact != nil
+	if !isCommand && !hasRedaction {
 		return nil, errors.New("the method table declares no redaction function for this method")
 	}
 
@@ -73,9 +74,10 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 		return nil, err
 	}
 
+	wantResponse := config.response.Descriptor().FullName()
 	switch {
-	case config.response.Descriptor().FullName() != descriptor.Output().FullName():
-		return nil, fmt.Errorf("the response must be a %s as in the method table", config.response.Descriptor().FullName())
+	case descriptor.Output().FullName() != wantResponse:
+		return nil, fmt.Errorf("the response must be a %s as in the method table", wantResponse)
 	case isCommand && method.ReadOnly(), config.isQuery && !method.ReadOnly():
 		return nil, errors.New("idempotency_level must be NO_SIDE_EFFECTS for queries, but not for commands")
 	}

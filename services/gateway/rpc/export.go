@@ -18,7 +18,8 @@ func (q Queries) ListRoleLedger(
 	return ListRoleLedger.Call(ctx, q.API, req)
 }
 
-// GetTable3 runs the API query of the same name with the caller's rights.
+// GetTable3 runs the API query of the same name with the caller's rights. The result has the layout of Table 3 in the
+// national survey.
 func (q Queries) GetTable3(ctx context.Context, req *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error) {
 	return GetTable3.Call(ctx, q.API, req)
 }
@@ -57,9 +58,9 @@ func (q Queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*a
 	return ListRoles.Call(ctx, q.API, req)
 }
 
-// GetDecision returns a decision for an export file. Unlike the API method, it keeps the voters' stakeholder groups,
-// because export files only count voters per group and contain no names. Evaluators still get no counts or ballots that
-// could reveal a vote.
+// GetDecision returns a decision for an export file. Unlike the API method, it keeps each voter's stakeholder group,
+// because export files only count voters per group and contain no names. For evaluators (outside readers), it removes
+// the counts and ballots that could reveal how a person voted.
 func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
 	request := q.API.newRequest(ctx, req)
 	if err := request.Permit(); err != nil {
@@ -71,9 +72,11 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 		return decision, err
 	}
 
-	disclosed := export.Count(decision).ForEvaluators(export.Thresholds(decision).Current())
+	tallies := export.Count(decision)
+	privacyThreshold := export.Thresholds(decision).Current()
+	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides
 	access.WithholdCounts(decision)
-	if !disclosed.Sides { // the counts per stakeholder group must stay hidden
+	if !mayShowTallyPerGroup {
 		decision.Ballots = nil
 	}
 

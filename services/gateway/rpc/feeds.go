@@ -19,8 +19,8 @@ import (
 // initiative's decisions. The feeds service stores the subscriptions. The gateway authorizes the caller and creates the
 // token, which is returned once and stored only as a hash. files/feeds.go serves the feeds themselves.
 
-// requireManager returns the error feeds/unknown unless the subscription that filter selects exists and the caller may
-// manage it. Both cases get the same error, so that it does not reveal which subscriptions exist.
+// requireManager checks that filter selects a feed subscription that the caller may manage. It returns feeds/unknown
+// both for a missing subscription and for a forbidden one, so that the error does not reveal which subscriptions exist.
 func (api *API) requireManager(ctx context.Context, filter *feedv1.SubscriptionsRequest) error {
 	if filter.Id == "" && filter.Webhook == "" { // an empty filter would return all subscriptions
 		return decider.Refuse("feeds/unknown")
@@ -38,14 +38,15 @@ func (api *API) requireManager(ctx context.Context, filter *feedv1.Subscriptions
 }
 
 // callOnWebhook sends a request about a webhook to the feeds service, after checking that the caller manages the
-// webhook's subscription. The optional numbers select undelivered entries to replay.
+// webhook's subscription. entriesToReplay has the numbers of undelivered feed entries; only the method Replay uses it.
 func callOnWebhook[Resp proto.Message](
-	ctx context.Context, api *API, method call.Method[*feedv1.WebhookActRequest, Resp], webhook string, numbers ...uint64,
+	ctx context.Context, api *API, method call.Method[*feedv1.WebhookActRequest, Resp], webhook string,
+	entriesToReplay ...uint64,
 ) (response Resp, err error) {
 	if err := api.requireManager(ctx, &feedv1.SubscriptionsRequest{Webhook: webhook}); err != nil {
 		return response, err
 	}
-	return bus.Call(ctx, api.Conn, method, &feedv1.WebhookActRequest{Webhook: webhook, Numbers: numbers})
+	return bus.Call(ctx, api.Conn, method, &feedv1.WebhookActRequest{Webhook: webhook, Numbers: entriesToReplay})
 }
 
 // createSubscription creates a feed subscription and returns its token. Only the token's hash is stored.
@@ -124,7 +125,8 @@ func (api *API) replayDeadLetters(
 	return callOnWebhook(ctx, api, feedcall.Replay, req.Webhook, req.Numbers...)
 }
 
-// listEntries returns one page of the feed entries in a scope that the caller manages.
+// listEntries returns one page of a feed of decisions. req.Scope selects the decisions, and the caller must manage that
+// scope.
 func (api *API) listEntries(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ListEntriesRequest,
 ) (*apiv1.ListEntriesResponse, error) {

@@ -30,13 +30,14 @@ func (api *API) cancelOwnErasure(
 	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
 }
 
-// forgetPerson schedules the erasure of a participant's personal data. It requires an administrator of the department;
-// a group's facilitator is not enough. Only the operator may set AtOnce, which skips the grace period in which the
-// participant can object.
+// forgetPerson schedules the erasure of a participant's personal data. The caller must administer the workspace;
+// facilitating the group is not enough.
 func (api *API) forgetPerson(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ForgetPersonRequest,
 ) (*apiv1.ForgetPersonResponse, error) {
-	if !reqCtx.AdministersWorkspace(req.Workspace) || (req.AtOnce && !reqCtx.Operator) {
+	// AtOnce skips the grace period in which the participant can object, so only the server's operator may set it.
+	misusesAtOnce := req.AtOnce && !reqCtx.Operator
+	if !reqCtx.AdministersWorkspace(req.Workspace) || misusesAtOnce {
 		return nil, access.NotPermitted(apiv1connect.AccountServiceForgetPersonProcedure)
 	}
 	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {

@@ -20,7 +20,7 @@ import (
 
 const (
 	// defaultInvitationHours is the default lifetime of an invitation: a week.
-	defaultInvitationHours = 168
+	defaultInvitationHours = 7 * 24
 	// leaderInvitationHours is the maximum lifetime of an invitation that a meeting's temporary leader creates.
 	leaderInvitationHours = 24
 )
@@ -46,44 +46,45 @@ func (api *API) invite(
 	if invitation.Grant > reqCtx.GrantIn(target) {
 		return nil, decider.Refuse("account/grant-beyond-own")
 	}
-	if !reqCtx.Facilitates(target) { // a temporary leader of this session
+	if !reqCtx.Facilitates(target) { // the caller only leads this one meeting, in place of a facilitator
 		invitation.Hours = min(invitation.Hours, leaderInvitationHours)
 	}
 	if err := api.checkInvitation(ctx, reqCtx.Caller, invitation); err != nil {
 		return nil, err
 	}
 
-	secret, secretHash := NewInvitation()
-	return retryWhileTaken(func() (*apiv1.InvitationMade, error) {
-		code, err := newCode()
+	linkSecret, linkSecretHash := NewInvitation()
+	return retryWhileTaken(func() (*apiv1.InvitationMade, error) { // the random short code may already be in use
+		shortCode, err := newCode()
 		if err != nil {
 			return nil, err
 		}
 
 		stored, err := CallPeople(ctx, api, peoplecall.Invite, &peoplev1.InviteRequest{
-			Account: reqCtx.Account, Invitation: invitation, Secret: secretHash, Code: access.HashSecret(code),
+			Account: reqCtx.Account, Invitation: invitation, Secret: linkSecretHash, Code: access.HashSecret(shortCode),
 		})
 		if err != nil {
 			return nil, err
 		}
 
-		link := EnterLink(reqCtx.Base, secret)
-		picture, err := DrawQR(link)
+		link := EnterLink(reqCtx.Base, linkSecret)
+		qrSVG, err := DrawQR(link)
 
 		return &apiv1.InvitationMade{
-			Id: stored.Id, ExpiresAt: stored.ExpiresAt, Secret: secret, Code: code, Link: link, QrSvg: picture,
+			Id: stored.Id, ExpiresAt: stored.ExpiresAt, Secret: linkSecret, Code: shortCode, Link: link, QrSvg: qrSVG,
 		}, err
 	})
 }
 
 // checkInvitation validates a new invitation. The workspace, initiative and session that it leads to must exist. An
-// invitation to a whole department also requires the caller to pass the passkey check.
+// invitation to a whole workspace also requires the caller to pass the passkey check.
 func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invitation *apiv1.InviteRequest) error {
-	// Also lists further departments that the invitation gives access to. That access must be read-only, and the caller
-	// must facilitate each department.
-	for _, workspace := range invitation.Also {
-		grantsDepartmentRead := invitation.Grant == apiv1.Grant_GRANT_READ && invitation.Initiative == ""
-		if !grantsDepartmentRead || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
+	// A read-only invitation to a whole workspace may cover more workspaces, if the caller facilitates each of them.
+	extraWorkspaces := invitation.Also
+	isForWholeWorkspace := invitation.Initiative == ""
+	mayCoverExtra := isForWholeWorkspace && invitation.Grant == apiv1.Grant_GRANT_READ
+	for _, workspace := range extraWorkspaces {
+		if !mayCoverExtra || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
 			return decider.Refuse("account/grant-beyond-own")
 		}
 		if err := api.requireInViews(ctx, workspace, ""); err != nil {
@@ -94,7 +95,7 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 	if err := api.requireExists(ctx, invitation.Workspace, invitation.Initiative); err != nil {
 		return err
 	}
-	if invitation.Initiative == "" {
+	if isForWholeWorkspace {
 		if err := api.checkPasskey(ctx, caller, invitation.Workspace); err != nil {
 			return err
 		}
@@ -103,13 +104,13 @@ func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invit
 	if invitation.Session == "" {
 		return nil
 	}
-	if !strings.HasPrefix(invitation.Session, invitation.Initiative+":") {
+	if !strings.HasPrefix(invitation.Session, invitation.Initiative+":") { // a session id is initiative:name
 		return decider.Refuse("session/unknown")
 	}
 
-	return api.retryCaughtUp(ctx, invitation.Workspace, func() error {
-		session := &apiv1.GetSessionRequest{Workspace: invitation.Workspace, Session: invitation.Session}
-		_, err := bus.Call(ctx, api.Conn, query.GetSession, session)
+	return api.retryAfterViewsCatchUp(ctx, invitation.Workspace, func() error {
+		sessionReq := &apiv1.GetSessionRequest{Workspace: invitation.Workspace, Session: invitation.Session}
+		_, err := bus.Call(ctx, api.Conn, query.GetSession, sessionReq)
 		return err
 	})
 }
@@ -119,13 +120,11 @@ func (api *API) lookAtInvitation(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.LookAtInvitationRequest,
 ) (*apiv1.InvitationView, error) {
 	lookup := invitationLookup(req.Secret)
-	response, err := callWithInvitation(ctx, api, lookup, peoplecall.ViewInvitation, lookup)
+	invitation, err := api.findInvitation(ctx, lookup)
 	if err != nil {
 		return nil, err
 	}
-
-	invitation := response.Invitation
-	if invitation.Workspace == "" {
+	if invitation.Workspace == "" { // the invitation leads to no workspace, so there are no titles to add
 		return invitation, nil
 	}
 
@@ -148,7 +147,13 @@ func (api *API) lookAtInvitation(
 	return invitation, nil
 }
 
-// DrawQR renders a text as a QR code: SVG, black on white, with the required margin of four modules.
+// findInvitation fetches the invitation with the secret in lookup from the people service.
+func (api *API) findInvitation(ctx context.Context, lookup *peoplev1.LookRequest) (*apiv1.InvitationView, error) {
+	response, err := callWithInvitation(ctx, api, lookup, peoplecall.ViewInvitation, lookup)
+	return response.GetInvitation(), err
+}
+
+// DrawQR renders a text as a QR code in SVG, black on white, with the required margin of four modules (squares).
 func DrawQR(text string) (string, error) {
 	code, err := qr.Encode(text, qr.M)
 	if err != nil {
@@ -163,8 +168,8 @@ func DrawQR(text string) (string, error) {
 			for x < code.Size && code.Black(x, y) {
 				x++
 			}
-			if x > start {
-				fmt.Fprintf(&path, "M%d %dh%dv1h-%dz", start+margin, y+margin, x-start, x-start)
+			if width := x - start; width > 0 {
+				fmt.Fprintf(&path, "M%d %dh%dv1h-%dz", start+margin, y+margin, width, width)
 			}
 		}
 	}
@@ -188,18 +193,19 @@ func (api *API) enter(
 	}
 
 	lookup := invitationLookup(req.Secret)
-	entry := proto.CloneOf(req)
-	entry.Secret = "" // the people service gets only its hash
-	// The client wants to ask "is this you?" if the name is taken. Pass the flag on only if it is.
+	forwardedReq := proto.CloneOf(req)
+	forwardedReq.Secret = "" // the people service gets only its hash
+	// With AskIfKnown, the client offers to ask "is this you?" when a member already has the same name. Keep the flag
+	// only if there is such a member.
 	if req.AskIfKnown {
-		if entry.AskIfKnown, err = api.hasMemberNamed(ctx, lookup, req.Name); err != nil {
+		if forwardedReq.AskIfKnown, err = api.hasMemberNamed(ctx, lookup, req.Name); err != nil {
 			return nil, err
 		}
 	}
 
-	token := NewToken()
+	newDeviceToken := NewToken()
 	signIn, err := callWithInvitation(ctx, api, lookup, peoplecall.Enter, &peoplev1.EnterRequest{
-		Invitation: lookup, Entry: entry, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token),
+		Invitation: lookup, Entry: forwardedReq, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
 		Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
@@ -208,7 +214,7 @@ func (api *API) enter(
 
 	me, err = api.loadMe(ctx, signIn.Device, returnPendingError)
 	if err == nil && signIn.TokenIsNew {
-		reqCtx.SetToken(token)
+		reqCtx.SetToken(newDeviceToken)
 	}
 
 	return me, err

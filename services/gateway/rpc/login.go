@@ -13,19 +13,19 @@ import (
 // This file implements single sign-on with the department's identity provider. The people service talks to the
 // provider. The gateway ties each attempt to the browser that started it.
 
-// beginLogin starts a single sign-on attempt, either to sign in or, if req.Link is set, to link the external login to
-// the caller's account. Linking requires the passkey check, because someone with a stolen cookie could otherwise link
-// their own login.
+// beginLogin starts a single sign-on attempt. Normally the attempt signs the device in. If req.Link is set, it instead
+// links the external login to the caller's account.
 func (api *API) beginLogin(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskLoginRequest,
 ) (*apiv1.AskLoginResponse, error) {
-	secret := NewToken()
-	attempt := &peoplev1.AskLoginRequest{Browser: access.HashSecret(secret)}
+	browserSecret := NewToken() // stored in a cookie, to tie the attempt to this browser
+	attempt := &peoplev1.AskLoginRequest{Browser: access.HashSecret(browserSecret)}
 	if req.Link {
 		if reqCtx.Account == "" {
 			return nil, decider.Refuse("account/signed-out")
 		}
-		if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
+		// Without this check, someone with a stolen cookie could link their own login.
+		if err := api.checkPasskey(ctx, reqCtx.Caller, noWorkspace); err != nil {
 			return nil, err
 		}
 		attempt.Account, attempt.Here = reqCtx.Account, reqCtx.Device
@@ -36,34 +36,35 @@ func (api *API) beginLogin(
 		return nil, err
 	}
 
-	reqCtx.SetLoginSecret(secret)
+	reqCtx.SetLoginSecret(browserSecret)
 
 	return response, nil
 }
 
-// finishLogin completes the single sign-on attempt that beginLogin started. It does not go through the rate limiter for
-// guessed codes. The provider's codes are too long to guess, and that limiter serializes lookups, so a slow provider
-// would block people who join with a short code.
+// finishLogin completes a single sign-on attempt, when the browser returns from the identity provider.
+//
+// It deliberately avoids the rate limiter for guessed codes (CallWithCode). The provider's codes are too long to guess.
+// Also, that limiter handles one request at a time, so a slow provider would block people who join with a short code.
 func (api *API) finishLogin(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UseLoginRequest,
 ) (*apiv1.MeView, error) {
-	token := NewToken()
+	newDeviceToken := NewToken()
 	signIn, err := CallPeople(ctx, api, peoplecall.UseLogin, &peoplev1.UseLoginRequest{
 		Query: req.Query, Account: reqCtx.Account, Here: reqCtx.Device, Browser: access.HashSecret(reqCtx.LoginSecret),
-		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.DeviceKind,
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, reqCtx, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, newDeviceToken, signIn)
 }
 
 // removeLogin unlinks the single sign-on login from the caller's account.
 func (api *API) removeLogin(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.RemoveLoginRequest,
 ) (*apiv1.MeView, error) {
-	if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, noWorkspace); err != nil {
 		return nil, err
 	}
 	return changeAccount(ctx, api, peoplecall.RemoveLogin, &peoplev1.RemoveLoginRequest{Account: reqCtx.Account})

@@ -19,20 +19,24 @@ import (
 // docs/rules/ownership.md, section 9). This file keeps the two in sync. If the process crashes between the two updates,
 // repeating the request completes the change.
 
-// prepareEndMembership fills in two fields of an EndMembership command. AccessWithdrawn says whether all of the
-// person's accounts have already lost access. Sessions lists the group's unfinished meetings, which the departure
-// affects.
+// prepareEndMembership completes the command that ends a person's membership of a group. It sets AccessWithdrawn if all
+// of the person's accounts have already lost access. It sets Sessions to the group's unfinished meetings, because the
+// departure affects them.
 func (api *API) prepareEndMembership(ctx context.Context, req *access.Request, cmd *commandv1.EndMembership) error {
-	group, err := api.queryMembers(ctx, req.Target(), 0)
+	group, err := api.queryMembers(ctx, req.Target())
 	if err != nil {
 		return err
 	}
 
 	accounts, err := api.listParticipantAccounts(ctx, req.Target(), group, cmd.Participant)
+	if err != nil {
+		return err
+	}
+
 	cmd.AccessWithdrawn = len(accounts) > 0 && !slices.ContainsFunc(accounts, hasAccess)
 	cmd.Sessions = unfinishedSessions(group)
 
-	return err
+	return nil
 }
 
 // hasAccess reports whether the account has any grant.
@@ -46,22 +50,23 @@ func (api *API) checkMayReadmit(ctx context.Context, req *access.Request, cmd *c
 		return nil
 	}
 
-	group, err := api.queryMembers(ctx, req.Target(), 0)
+	group, err := api.queryMembers(ctx, req.Target())
 	if err != nil {
 		return err
 	}
 
-	membershipEnd := findParticipant(group, resolveMerged(group, cmd.Participant)).GetMembershipEnd()
+	formerMember := findParticipant(group, resolveMerged(group, cmd.Participant))
+	departure := formerMember.GetMembershipEnd()
 	// ACCESS_WITHDRAWN means that the person's access was revoked, rather than that they left or were removed.
-	if membershipEnd == nil || membershipEnd.End == eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN {
+	if departure == nil || departure.End == eventv1.MembershipEnd_MEMBERSHIP_END_ACCESS_WITHDRAWN {
 		return access.NotPermitted(req.Method.Procedure)
 	}
 
 	return nil
 }
 
-// unfinishedSessions returns the ids of the sessions that are neither closed nor cancelled, and of those with an open
-// vote. An id may appear more than once.
+// unfinishedSessions returns the ids of the group's meetings that are neither closed nor cancelled, or that still have
+// an open vote. An id may appear more than once.
 func unfinishedSessions(group *apiv1.InitiativeView) (ids []string) {
 	for _, session := range group.GetSessions() {
 		if session.ClosedAt == nil && session.CalledOffAt == nil {
@@ -101,7 +106,7 @@ func (api *API) restoreAccess(ctx context.Context, req *access.Request) {
 // GRANT_UNSPECIFIED revokes their access. Department-wide rights are not changed.
 func (api *API) setAccess(ctx context.Context, req *access.Request, participant string, grant apiv1.Grant) error {
 	target := req.Target()
-	group, err := api.queryMembers(ctx, target, 0)
+	group, err := api.queryMembers(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -117,14 +122,15 @@ func (api *API) setAccess(ctx context.Context, req *access.Request, participant 
 		}
 
 		_, err := CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
-			Own: req.Caller.GrantIn(target),
+			Own: req.Caller.GrantIn(target), // callers cannot give or remove more than their own grant
 			Change: &apiv1.SetGrantRequest{
 				Workspace: target.Workspace, Initiative: target.Initiative, Account: account.Account, Grant: grant,
 			},
 		})
-		code := decider.CodeOf(err)
-		// Skip an account that outranks the caller, or that is the last administrator.
-		if err != nil && code != "account/grant-beyond-own" && code != "account/last-administrator" {
+		if code := decider.CodeOf(err); code == "account/grant-beyond-own" || code == "account/last-administrator" {
+			continue // an account that outranks the caller, or is the last administrator, keeps its grant
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -145,9 +151,11 @@ func (api *API) listParticipantAccounts(
 	}
 
 	person := resolveMerged(group, participant)
-	return slices.DeleteFunc(list.Grants, func(line *apiv1.GrantLine) bool {
-		return line.Participant == "" || resolveMerged(group, line.Participant) != person
-	}), nil
+	belongsToSomeoneElse := func(account *apiv1.GrantLine) bool {
+		return account.Participant == "" || resolveMerged(group, account.Participant) != person
+	}
+
+	return slices.DeleteFunc(list.Grants, belongsToSomeoneElse), nil
 }
 
 // syncMembership makes a person's membership in the event log match their access rights, after a grant changed. The
@@ -158,16 +166,16 @@ func (api *API) syncMembership(
 ) error {
 	i := slices.IndexFunc(grants, func(line *apiv1.GrantLine) bool { return line.Account == change.Account })
 	if change.Initiative == "" || i < 0 || grants[i].Participant == "" {
-		return nil
+		return nil // the change does not concern a participant of a group
 	}
 
 	target := access.Target(change)
-	group, err := api.queryMembers(ctx, target, 0)
+	group, err := api.queryMembers(ctx, target)
 	if err != nil {
 		return err
 	}
 
-	person := resolveMerged(group, grants[i].Participant)
+	person := resolveMerged(group, grants[i].Participant) // duplicates of one person resolve to the same id
 	mayTakePart := slices.ContainsFunc(grants, func(line *apiv1.GrantLine) bool {
 		return line.Grant >= apiv1.Grant_GRANT_TAKE_PART && resolveMerged(group, line.Participant) == person
 	})

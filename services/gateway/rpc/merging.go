@@ -24,33 +24,38 @@ import (
 // hasMemberNamed reports whether the invitation's group already has a member with this name. It ignores members who
 // refused to have their name shown, and returns false for read-only invitations.
 //
-// Probing for names is conspicuous: a wrong guess enrols the visitor under that name, in view of the whole group.
+// A visitor cannot use this to guess names unnoticed: after a wrong guess, the visitor is enrolled under that name,
+// which the whole group sees.
 func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest, name string) (bool, error) {
-	response, err := callWithInvitation(ctx, api, lookup, peoplecall.ViewInvitation, lookup)
+	invitation, err := api.findInvitation(ctx, lookup)
 	if err != nil {
 		return false, err
 	}
-
-	invitation := response.Invitation
 	if invitation.GetInitiative() == "" || invitation.Grant < apiv1.Grant_GRANT_TAKE_PART {
 		return false, nil
 	}
 
 	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
-	group, err := api.queryMembers(ctx, target, 0)
+	group, err := api.queryMembers(ctx, target)
 	if err != nil {
 		return false, err
 	}
 
 	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
-		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false)
-		return p.MergedInto == "" && !p.Forgotten && !hidesName && initiative.SameName(p.Name, name)
+		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
+		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // false: explicitly refused
+		return !isDuplicateOrErased && !hidesName && initiative.SameName(p.Name, name)
 	}), nil
 }
 
-// queryMembers fetches an initiative with its participants and recent sessions. It waits until the views have applied
-// the event log up to minSequence.
-func (api *API) queryMembers(
+// queryMembers fetches an initiative (a group) with its participants and recent sessions.
+func (api *API) queryMembers(ctx context.Context, target access.InitiativeRef) (*apiv1.InitiativeView, error) {
+	return api.queryMembersAfter(ctx, target, 0)
+}
+
+// queryMembersAfter fetches an initiative (a group) with its participants and recent sessions. It first waits until the
+// read models have applied the event log up to minSequence.
+func (api *API) queryMembersAfter(
 	ctx context.Context, target access.InitiativeRef, minSequence uint64,
 ) (*apiv1.InitiativeView, error) {
 	return bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
@@ -59,8 +64,8 @@ func (api *API) queryMembers(
 	})
 }
 
-// resolveMerged returns the id of the participant that the given participant was merged into. If there was no merge, it
-// returns the given id.
+// resolveMerged returns a person's main participant id. If participant is a duplicate that was merged into another
+// participant, that is the other participant's id. Otherwise it is participant itself.
 func resolveMerged(group *apiv1.InitiativeView, participant string) string {
 	return cmp.Or(findParticipant(group, participant).GetMergedInto(), participant)
 }
@@ -83,13 +88,13 @@ func (api *API) mergeParticipants(
 	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, target, reqCtx.Actor(target), req.Participant, req.With)
 }
 
-// merge records that two participants are the same person. The argument verified lists the participant ids whose owner
-// has already proved their identity, and so does not have to confirm the merge.
+// merge records that participant and duplicate are the same person. Normally the person must confirm a merge
+// afterwards. That is not needed for verifiedIDs, the participant ids that the person has already proved to be theirs.
 func (api *API) merge(
 	ctx context.Context, target access.InitiativeRef, actor *eventv1.Actor, participant, duplicate string,
-	verified ...string,
+	verifiedIDs ...string,
 ) error {
-	group, err := api.queryMembers(ctx, target, 0)
+	group, err := api.queryMembers(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -100,11 +105,12 @@ func (api *API) merge(
 		Sessions: openSessions(group),
 	}}
 
-	return api.recordMerges(ctx, target, cmd, verified)
+	return api.recordMerges(ctx, target, cmd, verifiedIDs)
 }
 
-// splitParticipants records that two participants are different people. A participant may use it to undo their own
-// merge. A facilitator may use it on any pair, also to state that two similar names are a coincidence.
+// splitParticipants records that req.Participant and req.From are different people. Participants may use it only to
+// undo a merge that involves themselves. A facilitator may use it on any two participants, even on two who were never
+// merged but have similar names.
 func (api *API) splitParticipants(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SplitSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
@@ -113,15 +119,16 @@ func (api *API) splitParticipants(
 	}
 
 	target := access.Target(req)
-	group, err := api.queryMembers(ctx, target, 0)
+	group, err := api.queryMembers(ctx, target)
 	if err != nil {
 		return nil, err
 	}
 
-	ownID, formerID := reqCtx.ParticipantIn(target), reqCtx.FormerParticipantIn(target)
+	ownID, idBeforeMerge := reqCtx.ParticipantIn(target), reqCtx.FormerParticipantIn(target)
 	pair := []string{req.Participant, req.From}
-	includesCaller := ownID != "" && (slices.Contains(pair, ownID) || slices.Contains(pair, formerID))
-	undoesOwnMerge := includesCaller && resolveMerged(group, req.Participant) == resolveMerged(group, req.From)
+	includesCaller := ownID != "" && (slices.Contains(pair, ownID) || slices.Contains(pair, idBeforeMerge))
+	isMerged := resolveMerged(group, req.Participant) == resolveMerged(group, req.From)
+	undoesOwnMerge := includesCaller && isMerged
 	if !reqCtx.Facilitates(target) && !undoesOwnMerge {
 		return nil, decider.Refuse("gateway/for-oneself")
 	}
@@ -136,36 +143,37 @@ func (api *API) splitParticipants(
 }
 
 // recordMerges records cmd, which merges or splits two participants. It then sends the initiative's updated list of
-// merges to the people service. verified lists the participants who need not confirm their merge.
+// merges to the people service. verifiedIDs lists the participants who have proved their identity, and so need not
+// confirm their merge.
 func (api *API) recordMerges(
-	ctx context.Context, target access.InitiativeRef, cmd *commandv1.Command, verified []string,
+	ctx context.Context, target access.InitiativeRef, cmd *commandv1.Command, verifiedIDs []string,
 ) error {
 	receipt, err := bus.Record(ctx, api.Conn, target.Workspace, cmd)
 	if err != nil {
 		return err
 	}
 
-	group, err := api.queryMembers(ctx, target, receipt.Sequence)
+	group, err := api.queryMembersAfter(ctx, target, receipt.Sequence)
 	if err != nil {
 		return err
 	}
 
-	mergedInto := map[string]string{}
+	mainIDByDuplicate := map[string]string{}
 	for _, participant := range group.Participants {
 		if participant.MergedInto != "" {
-			mergedInto[participant.Participant] = participant.MergedInto
+			mainIDByDuplicate[participant.Participant] = participant.MergedInto
 		}
 	}
 
 	_, err = CallPeople(ctx, api, peoplecall.SetMerged, &peoplev1.SetMergedRequest{
-		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mergedInto, Proved: verified,
+		Workspace: target.Workspace, Initiative: target.Initiative, Merged: mainIDByDuplicate, Proved: verifiedIDs,
 	})
 
 	return err
 }
 
-// confirmMerge handles the caller's confirmation of a merge: the participant that a facilitator merged with them is
-// indeed the same person.
+// confirmMerge records that the caller agrees with a facilitator's merge of two participants: both are indeed the
+// caller. The API calls a participant a "seat".
 func (api *API) confirmMerge(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowSeatRequest,
 ) (*apiv1.MeView, error) {
@@ -174,22 +182,24 @@ func (api *API) confirmMerge(
 	})
 }
 
-// mergeTemporaryParticipants cleans up after a person who lost their account joined groups with a temporary account,
-// and then recovered the original. It merges each temporary membership into the original membership in the same group.
-// confirmer is the meeting leader who vouched for the person, or nil.
+// mergeTemporaryParticipants removes duplicates after an account recovery. While locked out, the person may have joined
+// groups again with a temporary account. Each temporary membership is merged into the original membership in the same
+// group. confirmer is the meeting leader who vouched for the person, or nil.
 //
 // Failures are only logged, because the facilitator still sees the two similar names and can remove the duplicate.
 func (api *API) mergeTemporaryParticipants(
 	ctx context.Context, confirmer *eventv1.Actor, original, temporary []*apiv1.Membership,
 ) {
 	for _, duplicate := range temporary {
-		if duplicate.Initiative == "" || duplicate.Participant == "" || duplicate.Second != "" {
-			continue // not a participant, or already merged
+		isParticipant := duplicate.Initiative != "" && duplicate.Participant != ""
+		isAlreadyMerged := duplicate.Second != ""
+		if !isParticipant || isAlreadyMerged {
+			continue
 		}
 
 		i := slices.IndexFunc(original, func(m *apiv1.Membership) bool {
-			return m.Workspace == duplicate.Workspace && m.Initiative == duplicate.Initiative &&
-				m.Participant != "" && m.Participant != duplicate.Participant
+			inSameGroup := m.Workspace == duplicate.Workspace && m.Initiative == duplicate.Initiative
+			return inSameGroup && m.Participant != "" && m.Participant != duplicate.Participant
 		})
 		if i >= 0 {
 			err := api.mergeIntoOriginal(ctx, confirmer, duplicate, original[i].Participant)
@@ -217,8 +227,8 @@ func (api *API) mergeIntoOriginal(
 	}
 
 	// The person proved that they own both participants, so they need not confirm the merge.
-	verified := []string{duplicate.Participant, originalID}
-	return api.merge(ctx, target, participantActor(originalID), originalID, duplicate.Participant, verified...)
+	verifiedIDs := []string{duplicate.Participant, originalID}
+	return api.merge(ctx, target, participantActor(originalID), originalID, duplicate.Participant, verifiedIDs...)
 }
 
 // leaveSessions removes a participant from all meetings of their group that are in progress.
@@ -233,8 +243,9 @@ func (api *API) leaveSessions(ctx context.Context, membership *apiv1.Membership)
 		cmd.Of = &commandv1.Command_UnseatParticipant{UnseatParticipant: &commandv1.UnseatParticipant{
 			Workspace: membership.Workspace, Session: session, Participant: membership.Participant,
 		}}
-		if err := api.sendBatch(ctx, membership.Workspace, cmd); err != nil &&
-			decider.CodeOf(err) != "session/not-in-the-room" {
+		err := api.sendBatch(ctx, membership.Workspace, cmd)
+		wasNotAttending := decider.CodeOf(err) == "session/not-in-the-room"
+		if err != nil && !wasNotAttending {
 			return err
 		}
 	}

@@ -24,12 +24,15 @@ type Method struct {
 	commandField protoreflect.FieldDescriptor
 }
 
+// isCommand reports whether the method's request is sent to the ledger as a command.
+func (m *Method) isCommand() bool { return m.commandField != nil }
+
 // steps describes how the request pipeline processes an API method after authorization. A nil hook is skipped.
 type steps struct {
 	request, response protoreflect.MessageType
 	// isQuery marks a method that the views service answers.
 	isQuery bool
-	// largeBody marks a request that carries a file.
+	// largeBody marks a request that carries a file, and therefore gets a higher size limit.
 	largeBody bool
 	// logging says when the call is written to the access log.
 	logging logTiming
@@ -51,8 +54,10 @@ type steps struct {
 type logTiming int
 
 const (
-	logAfterSuccess  logTiming = iota
-	logBeforeSending           // so that a response that lists access rights already shows this use
+	logAfterSuccess logTiming = iota
+	// logBeforeSending logs a call before executing it. If the response lists when each access right was last used,
+	// it then includes this call.
+	logBeforeSending
 	logNever
 )
 
@@ -74,7 +79,7 @@ type Endpoint[Req, Resp proto.Message] struct{ config *methodConfig }
 
 // Call sends a request through the pipeline, with the rights of the caller in ctx.
 func (Endpoint[Req, Resp]) Call(ctx context.Context, api *API, req Req) (Resp, error) {
-	response, err := api.call(ctx, req, "")
+	response, err := api.call(ctx, req, noCommandID)
 	typed, _ := response.(Resp) // nil after an error
 	return typed, err
 }
@@ -88,7 +93,7 @@ type Query[Req, Resp proto.Message] struct {
 // InternalQuery is a query to the views service that is neither authorized nor redacted.
 type InternalQuery[Req, Resp proto.Message] struct{ method call.Method[Req, Resp] }
 
-// Unredacted returns the whole response of the views, without authorization and without an entry in the access log. Use
+// Unredacted runs the query and returns the whole response. It skips authorization, redaction and the access log. Use
 // it only for public pages, for readers who are already authorized, or for data that a page uses but does not show.
 func (q InternalQuery[Req, Resp]) Unredacted(ctx context.Context, api *API, req Req) (Resp, error) {
 	return bus.Call(ctx, api.Conn, q.method, req)
@@ -118,8 +123,8 @@ func command[Command proto.Message](options ...option) Endpoint[Command, *comman
 	return declare[Command, *commandv1.Receipt](methodConfig{}, options)
 }
 
-// view declares an API query that is forwarded to the views service, and the function that redacts its response. By
-// default, an evaluator's call is written to the access log as a read of statistics (LogFigures).
+// view declares an API query that the gateway forwards to the views service. redact removes from the response what the
+// caller may not see. By default, a call by an evaluator is written to the access log as a read of statistics.
 func view[Req, Resp proto.Message](
 	method call.Method[Req, Resp], redact func(access.Reader, Resp), options ...option,
 ) Query[Req, Resp] {
@@ -127,7 +132,7 @@ func view[Req, Resp proto.Message](
 		Rules: access.Rules{LogEvaluator: access.LogFigures},
 		steps: steps{isQuery: true, redact: untypedRedaction(redact)},
 	}
-	query := Query[Req, Resp]{declare[Req, Resp](base, options), internal(method)}
+	query := Query[Req, Resp]{Endpoint: declare[Req, Resp](base, options), InternalQuery: internal(method)}
 
 	return query.sentBy(func(api *API, ctx context.Context, req Req) (Resp, error) {
 		return bus.Call(ctx, api.Conn, method, req)
@@ -170,8 +175,8 @@ func ownData[Resp proto.Message](access.Reader, Resp) {}
 // coveredByGrant is a no-op redaction function, for responses that every authorized caller may read in full.
 func coveredByGrant[Resp proto.Message](access.Reader, Resp) {}
 
-// checked adds an authorization check for callers who may not enter requests for other people (see SpeakerRule.Check).
-// The method must have been declared with the option speaker or noSpeaker.
+// checked adds an extra authorization check to the method. The check applies to ordinary participants, and not to
+// callers who may act for other people. The method must have been declared with the option speaker or noSpeaker.
 func (e Endpoint[Req, Resp]) checked(
 	check func(*access.Guard, context.Context, *access.Request, Req) error,
 ) Endpoint[Req, Resp] {
@@ -218,17 +223,18 @@ func (q Query[Req, Resp]) sentBy(send func(*API, context.Context, Req) (Resp, er
 	return q
 }
 
-// speaker declares which request fields contain the id of the person on whose behalf the request is made. Participants
-// may put only their own id there. Options that refine the rule, such as inPerson, must come after this one; see
-// access.SpeakerRule.
+// speaker returns an option that lets participants call a method for themselves. fields names the request fields that
+// say who is acting (the "speaker"); participants may put only their own id there. Options that refine this rule, such
+// as inPerson, must be listed after it.
 func speaker(fields ...string) option {
 	return func(c *methodConfig) { c.Speaker = &access.SpeakerRule{Fields: fields} }
 }
 
-// noSpeaker lets participants call a method whose request does not say on whose behalf it is made.
+// noSpeaker is an option that lets participants call a method whose request has no field for the acting person (the
+// "speaker").
 func noSpeaker(c *methodConfig) { c.Speaker = &access.SpeakerRule{} }
 
-// inPerson requires participants to send the request themselves; nobody may send it for them.
+// inPerson is an option that requires participants to send the request themselves; nobody may send it for them.
 func inPerson(c *methodConfig) { c.Speaker.InPerson = true }
 
 // notFacilitator forbids facilitators to send the request on another person's behalf.
@@ -237,13 +243,13 @@ func notFacilitator(c *methodConfig) { c.Speaker.NotFacilitator = true }
 // orSecretary lets the meeting's secretary send the request on another person's behalf.
 func orSecretary(c *methodConfig) { c.Speaker.Secretary = true }
 
-// orProxy lets the holder of a participant's proxy send the request on that participant's behalf.
+// orProxy is an option that lets a proxy send the request for a participant whom they represent.
 func orProxy(c *methodConfig) { c.Speaker.Represented = (*access.Guard).ProxyGivers }
 
-// orTutor lets the tutor whom a participant has chosen send the request on that participant's behalf.
+// orTutor is an option that lets a tutor send the request for a participant who has chosen them as tutor.
 func orTutor(c *methodConfig) { c.Speaker.Represented = (*access.Guard).Tutees }
 
-// refusedAs sets the error code for a caller who sends the request on another person's behalf without permission.
+// refusedAs returns an option that sets the error code for callers who act for another person without permission.
 func refusedAs(code string) option { return func(c *methodConfig) { c.Speaker.Refusal = code } }
 
 // anonymousAttendee is an option that lets anyone on the meeting's attendance list send the command. The command is
@@ -268,19 +274,20 @@ func passive(c *methodConfig) { c.Passive = true }
 // signedIn restricts a method to callers who are signed in to an account.
 func signedIn(c *methodConfig) { c.NeedsAccount = true }
 
-// withFile marks a method whose request carries a file, which raises the body size limit. It also turns off access
-// logging for the request, because the commands that result from the file are logged themselves.
+// withFile is an option for a method whose request carries a file. It raises the body size limit. It also keeps the
+// request out of the access log, because the commands that result from the file are recorded anyway.
 func withFile(c *methodConfig) { c.largeBody, c.logging = true, logNever }
 
-// logEvaluator sets the kind of access log entry to write when an evaluator calls the method. An empty kind disables
-// it.
+// logEvaluator returns an option that writes an access log entry of this kind when an evaluator calls the method. An
+// empty kind turns the entry off.
 func logEvaluator(kind string) option { return func(c *methodConfig) { c.LogEvaluator = kind } }
 
-// logAdministrator sets the kind of access log entry to write when an administrator calls the method for a group that
-// they are not a member of.
+// logAdministrator returns an option that writes an access log entry of this kind when an administrator calls the
+// method for a group without being a member.
 func logAdministrator(kind string) option { return func(c *methodConfig) { c.LogAdministrator = kind } }
 
-// logBoth combines logEvaluator and logAdministrator with the same kind of entry.
+// logBoth returns an option that writes an access log entry of this kind when the caller is an evaluator, or an
+// administrator from outside the group.
 func logBoth(kind string) option {
 	return func(c *methodConfig) { c.LogEvaluator, c.LogAdministrator = kind, kind }
 }

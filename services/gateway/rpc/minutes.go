@@ -23,8 +23,8 @@ func (api *API) readDocument(
 	return api.Read(ctx, req)
 }
 
-// importMinutes imports a minutes file. The target initiative is known only after the file is parsed, so Config.Import
-// receives a callback that checks the caller's grant in that initiative.
+// importMinutes imports a minutes file. The target initiative is known only after the file is parsed, so the importer
+// gets a callback that checks the caller's permissions.
 func (api *API) importMinutes(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ImportMinutesRequest,
 ) (*commandv1.Receipt, error) {
@@ -33,27 +33,33 @@ func (api *API) importMinutes(
 	}
 
 	method := api.method(req)
-	return api.Import(ctx, req, func(workspace, initiative string, commands ...*commandv1.Command) error {
+	permit := func(workspace, initiative string, commands ...*commandv1.Command) error {
 		if reqCtx.GrantIn(access.InitiativeRef{Workspace: workspace, Initiative: initiative}) < method.Grant {
 			return access.NotPermitted(method.Procedure)
 		}
 
+		// The caller must also be allowed to send each of the file's commands through the public API.
 		for _, cmd := range commands {
-			field := cmd.ProtoReflect().WhichOneof(commandFields())
-			if field == nil || api.byRequest[field.Message().FullName()] == nil { // not a command of the public API
+			bodyField := cmd.ProtoReflect().WhichOneof(commandFields())
+			isPublicCommand := bodyField != nil && api.byRequest[bodyField.Message().FullName()] != nil
+			if !isPublicCommand {
 				return access.NotPermitted(method.Procedure)
 			}
-			if err := api.Permit(ctx, cmd.ProtoReflect().Get(field).Message().Interface()); err != nil {
+
+			body := cmd.ProtoReflect().Get(bodyField).Message().Interface()
+			if err := api.Permit(ctx, body); err != nil {
 				return err
 			}
 		}
 
 		return nil
-	})
+	}
+
+	return api.Import(ctx, req, permit)
 }
 
-// restrictMinutes authorizes the export of a minutes file. Evaluators are rejected. Other non-facilitators get the file
-// without the participants' stakeholder groups.
+// restrictMinutes authorizes the export of a minutes file. Evaluators (outside readers) are rejected. Facilitators get
+// the whole file. Everyone else gets it without the participants' stakeholder groups.
 func (api *API) restrictMinutes(ctx context.Context, req *access.Request, export *apiv1.ExportMinutesRequest) error {
 	target := req.Target()
 	if err := api.CheckNamesExport(ctx, req.Caller, target.Workspace); err != nil {

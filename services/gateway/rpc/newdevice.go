@@ -16,10 +16,10 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// This file limits what a newly confirmed device may do. A leader can sign a device in to a person's account by
-// confirming their identity, and that leader could have a stake in the person's votes or disputes. So for a while the
-// device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to a
-// second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
+// This file limits what a caller with an unproven identity may do. A meeting leader can sign a device in to a person's
+// account by vouching for them, and that leader could have a stake in the person's votes or disputes. So for a while
+// the device may not change votes cast on the person's other devices, or end the person's disputes. The same applies to
+// a second account that a facilitator merged (see merging.go), except for the votes that this account cast itself.
 
 // hasUnprovenIdentity reports whether the caller's identity rests only on another person's word. That is so if a
 // meeting leader recently vouched for the device, or if a facilitator merged the account and its owner has not yet
@@ -37,8 +37,8 @@ func requireProvenIdentity[Command proto.Message](_ *API, _ context.Context, req
 	return nil
 }
 
-// protectBallotClaim guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)
-// may dispute the minutes, but not how a ballot was recorded.
+// protectBallotClaim guards against impersonation when someone disputes the minutes. Disputing how a ballot was
+// recorded requires a proven identity (see hasUnprovenIdentity). Other disputes do not.
 func (api *API) protectBallotClaim(ctx context.Context, req *access.Request, cmd *commandv1.ContestMinutes) error {
 	if cmd.Ballot == nil {
 		return nil
@@ -46,17 +46,18 @@ func (api *API) protectBallotClaim(ctx context.Context, req *access.Request, cmd
 	return requireProvenIdentity(api, ctx, req, cmd)
 }
 
-// protectOwnDispute guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)
-// may settle a dispute only if the command names another participant as the one who raised it.
+// protectOwnDispute guards against impersonation when someone settles a dispute about the minutes. The caller needs a
+// proven identity (see hasUnprovenIdentity), unless the command says that another participant raised the dispute.
 func (api *API) protectOwnDispute(ctx context.Context, req *access.Request, cmd *commandv1.SettleDispute) error {
-	if cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant() {
+	raisedBySomeoneElse := cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant()
+	if raisedBySomeoneElse {
 		return nil
 	}
 	return requireProvenIdentity(api, ctx, req, cmd)
 }
 
 // protectSecretBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity)
-// may not replace a secret ballot that the participant has already cast.
+// may cast a first secret ballot as themselves, but may not replace an existing one.
 func (api *API) protectSecretBallot(ctx context.Context, req *access.Request, cmd *commandv1.CastSecretBallot) error {
 	if !hasUnprovenIdentity(req) || cmd.Participant != req.Participant() {
 		return nil
@@ -66,29 +67,30 @@ func (api *API) protectSecretBallot(ctx context.Context, req *access.Request, cm
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(ballots, func(ballot *apiv1.OwnBallot) bool { return ballot.Receipt != "" }) {
+	isCast := func(ballot *apiv1.OwnBallot) bool { return ballot.Receipt != "" }
+	if slices.ContainsFunc(ballots, isCast) {
 		return decider.Refuse("gateway/voted-elsewhere")
 	}
 
 	return nil
 }
 
-// protectBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity) may
-// not replace a ballot that the participant entered themselves. Replacing a ballot that someone else entered is
-// allowed.
+// protectBallot guards against impersonation. A caller whose identity is not yet proven (see hasUnprovenIdentity) might
+// not be the real voter, so they may not replace a ballot that the voter cast directly. They may replace a ballot that
+// someone else, such as a facilitator, entered for the voter.
 func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *commandv1.CastBallots) error {
-	isOwn := func(ballot *eventv1.BallotCast) bool { return ballot.Participant == req.Participant() }
-	if !hasUnprovenIdentity(req) || !slices.ContainsFunc(cmd.Ballots, isOwn) {
+	isCallersBallot := func(ballot *eventv1.BallotCast) bool { return ballot.Participant == req.Participant() }
+	if !hasUnprovenIdentity(req) || !slices.ContainsFunc(cmd.Ballots, isCallersBallot) {
 		return nil
 	}
 
-	// A merged account may change a ballot that it cast under its former participant id.
-	if formerID := req.Caller.FormerParticipantIn(req.Target()); formerID != "" {
+	// Exception: the caller's account was merged into this participant, and cast the ballot itself before the merge.
+	if idBeforeMerge := req.Caller.FormerParticipantIn(req.Target()); idBeforeMerge != "" {
 		ballots, err := api.queryOwnBallots(ctx, req, cmd.Decision)
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(ballots, func(ballot *apiv1.OwnBallot) bool { return ballot.CastAs == formerID }) {
+		if slices.ContainsFunc(ballots, func(ballot *apiv1.OwnBallot) bool { return ballot.CastAs == idBeforeMerge }) {
 			return nil
 		}
 	}
@@ -101,7 +103,8 @@ func (api *API) protectBallot(ctx context.Context, req *access.Request, cmd *com
 	}
 
 	for _, ballot := range decision.Ballots {
-		if isOwn(ballot) && ballot.EnteredBy == "" {
+		wasCastDirectly := ballot.EnteredBy == ""
+		if isCallersBallot(ballot) && wasCastDirectly {
 			return decider.Refuse("gateway/voted-elsewhere")
 		}
 	}
@@ -115,8 +118,11 @@ func (api *API) queryOwnBallots(ctx context.Context, req *access.Request, decisi
 	response, err := bus.Call(ctx, api.Conn, query.GetOwnBallots, &apiv1.GetOwnBallotsRequest{
 		Workspace: req.Target().Workspace, Session: session, Participant: req.Participant(),
 	})
+	if err != nil {
+		return nil, err
+	}
 
 	return slices.DeleteFunc(response.Ballots, func(ballot *apiv1.OwnBallot) bool {
 		return ballot.Decision != decision || ballot.Participant != req.Participant()
-	}), err
+	}), nil
 }

@@ -18,11 +18,11 @@ import (
 // this, because it alone has all revisions in plain text.
 func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *commandv1.WritePassage) error {
 	cmd.Pieces = nil
-	text := typed.Text(cmd.Text.GetClear())
-	isTooLong := typed.Over(text, jointdocument.MaxPassageLength) > 0 // rejected later, when it is encrypted
+	text := typed.Text(cmd.Text.GetClear())                           // without control characters
+	isTooLong := typed.Over(text, jointdocument.MaxPassageLength) > 0 // a later step rejects such a text
 	isNewPassage := cmd.Passage == 0
 	if isNewPassage || text == "" || isTooLong {
-		return nil
+		return nil // nothing to split
 	}
 
 	list, err := bus.Call(ctx, api.Conn, query.ListJointDocuments, &apiv1.ListJointDocumentsRequest{

@@ -40,19 +40,20 @@ func (api *API) beginPasskey(
 func (api *API) usePasskey(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UsePasskeyRequest,
 ) (*apiv1.MeView, error) {
-	token := NewToken()
+	newDeviceToken := NewToken()
 	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
-		Said: req, Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx),
-		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.DeviceKind,
+		Said:    req, // the browser's response
+		Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx),
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, reqCtx, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, newDeviceToken, signIn)
 }
 
-// listPasskeys returns the caller's passkeys, and the passkey policy of each department that the caller administers.
+// listPasskeys returns the caller's passkeys, and the passkey policy of each workspace that the caller administers.
 func (api *API) listPasskeys(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.ListPasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
@@ -75,11 +76,15 @@ func (api *API) listPasskeys(
 	}
 
 	list, err := CallPeople(ctx, api, peoplecall.ListPasskeys, req)
-	for _, rule := range list.Rules {
-		rule.Name = namesByWorkspace[rule.Workspace]
+	if err != nil {
+		return nil, err
 	}
 
-	return list, err
+	for _, policy := range list.Rules {
+		policy.Name = namesByWorkspace[policy.Workspace]
+	}
+
+	return list, nil
 }
 
 // removePasskey removes one of the caller's passkeys and returns the remaining ones. The operator may also remove
@@ -93,8 +98,8 @@ func (api *API) removePasskey(
 	}
 
 	id, err := base64.RawURLEncoding.DecodeString(req.Id)
-	// Only the operator may omit the passkey's id.
-	if err != nil || (len(id) == 0 && !reqCtx.Operator) {
+	isIDMissing := len(id) == 0 && !reqCtx.Operator // only the operator may omit the id, which removes all passkeys
+	if err != nil || isIDMissing {
 		return nil, decider.Refuse("account/wrong-passkey")
 	}
 
@@ -105,14 +110,15 @@ func (api *API) removePasskey(
 		return remaining, err
 	}
 
+	// Unlike remaining, this list includes the passkey policies of the caller's workspaces.
 	return api.listPasskeys(ctx, reqCtx, nil)
 }
 
-// requirePasskeys turns a department's passkey requirement on or off, and returns the caller's passkeys.
+// requirePasskeys turns a workspace's passkey requirement on or off, and returns the caller's passkeys.
 func (api *API) requirePasskeys(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RequirePasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	// If Required is set, CheckPasskey stores it after checking the caller. Here is the id of the caller's device.
+	// Despite its name, CheckPasskey also stores the new setting (Required), once the caller has passed the check.
 	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
 	})

@@ -23,8 +23,9 @@ import (
 // yet in the ledger. The gateway sends them as commands of the person concerned. The command ids are derived from the
 // id of the pending entry, so a retry after a crash does not record them twice.
 
-// recordPending writes an enrolment or name change to the ledger that so far only the people service has stored. It
-// then tells the people service that the change is recorded.
+// recordPending writes a pending change to the ledger: an enrolment or a new name that so far only the people service
+// has stored. It then tells the people service that the change is no longer pending (in its messages, "owed" and
+// "paid").
 func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error {
 	pendingID, err := uuid.Parse(pending.Id)
 	if err != nil {
@@ -36,7 +37,7 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 		cmd.Actor, cmd.Correlation = participantActor(pending.Participant), bus.Correlation(ctx)
 	}
 
-	if err := sealing.Seal(ctx, api.Conn, pending.Workspace, commands...); err != nil {
+	if err := sealing.Seal(ctx, api.Conn, pending.Workspace, commands...); err != nil { // encrypts their texts
 		return err
 	}
 	if err := api.sendBatch(ctx, pending.Workspace, commands...); err != nil {
@@ -50,9 +51,10 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 
 // pendingCommands returns the ledger commands for a change that the people service has stored but the ledger has not.
 // The change is either a new name, or an enrolment with the person's consents.
-func pendingCommands(id uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command {
-	// The purpose string is hashed into the command id, so it must not change.
-	mainCommand := &commandv1.Command{Id: derivedID(id, "seat or name")}
+func pendingCommands(pendingID uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command {
+	// The command ids are hashes of pendingID and a fixed label, so that a retry is idempotent. Never change the
+	// labels.
+	mainCommand := &commandv1.Command{Id: derivedID(pendingID, "seat or name")}
 	name := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: pending.Name}}
 	if pending.Ref == "" { // only an enrolment has a short id (Ref), so this is a name change
 		mainCommand.Of = &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
@@ -79,7 +81,7 @@ func pendingCommands(id uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command 
 		return []*commandv1.Command{mainCommand}
 	}
 
-	consentsCommand := &commandv1.Command{Id: derivedID(id, "consents")}
+	consentsCommand := &commandv1.Command{Id: derivedID(pendingID, "consents")}
 	consentsCommand.Of = &commandv1.Command_StateConsents{StateConsents: &commandv1.StateConsents{
 		Workspace: pending.Workspace, Initiative: pending.Initiative, Participant: pending.Participant, Consents: consents,
 	}}
@@ -88,9 +90,9 @@ func pendingCommands(id uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command 
 }
 
 // derivedID returns a deterministic UUIDv7. It keeps the timestamp of id, and replaces the random bits with a hash of
-// id and purpose.
-func derivedID(id uuid.UUID, purpose string) string {
-	hash := sha256.Sum256(append(id[:], purpose...))
+// id and label.
+func derivedID(id uuid.UUID, label string) string {
+	hash := sha256.Sum256(append(id[:], label...))
 	copy(id[6:], hash[:10])   // the first six bytes are the time
 	id[6] = id[6]&0x0f | 0x70 // version 7
 	id[8] = id[8]&0x3f | 0x80 // variant of RFC 9562
@@ -98,18 +100,19 @@ func derivedID(id uuid.UUID, purpose string) string {
 	return id.String()
 }
 
-// codePattern matches a valid constituency or consent code.
+// codePattern matches a valid code of a stakeholder group (such as "family") or of a consent.
 var codePattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
-// checkEnrolment validates the constituency code and the consent codes of an enrolment. It must run before the
-// people service stores the enrolment, because the ledger would reject malformed codes afterwards.
-func checkEnrolment(constituency string, consents ...[]string) error {
+// checkEnrolment validates the codes in an enrolment: the person's constituency (stakeholder group) and their consents.
+// No consent may appear twice. The check must run before the people service stores the enrolment, because the ledger
+// would reject malformed codes afterwards.
+func checkEnrolment(constituency string, consentLists ...[]string) error {
 	if constituency != "" && !codePattern.MatchString(constituency) {
 		return decider.Refuse("initiative/constituency-malformed")
 	}
 
 	seen := map[string]bool{}
-	for _, code := range slices.Concat(consents...) {
+	for _, code := range slices.Concat(consentLists...) {
 		if seen[code] || !codePattern.MatchString(code) {
 			return decider.Refuse("account/consent-malformed")
 		}

@@ -13,8 +13,8 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// readOnlyPeopleCalls lists the NATS subjects of the people service calls that never change a sign-in or a permission.
-// They do not invalidate the caller cache.
+// readOnlyPeopleCalls lists the NATS subjects of the requests to the people service that never change a sign-in or a
+// permission. After these requests, the gateway keeps its cache of who is signed in.
 var readOnlyPeopleCalls = []string{
 	peoplecall.Me.Subject, peoplecall.ListDevices.Subject, peoplecall.ListInvitations.Subject,
 	peoplecall.ListGrants.Subject, peoplecall.ViewInvitation.Subject, peoplecall.News.Subject,
@@ -39,8 +39,11 @@ func toPeople[Req, Resp proto.Message](method call.Method[Req, Resp]) handler[Re
 	}
 }
 
-// checkPasskey checks that the caller has used a passkey on this device, before a sensitive action. It passes if the
-// caller has no passkey and the workspace does not require one. It fails with account/passkey-needed or
+// noWorkspace tells checkPasskey that an action concerns only the caller's account, so no workspace's policy applies.
+const noWorkspace = ""
+
+// checkPasskey guards a sensitive action: the caller must recently have used a passkey on this device. A caller who has
+// no passkey passes too, unless the workspace requires one. The errors are account/passkey-needed and
 // account/passkey-missing.
 func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspace string) error {
 	if caller.Account == "" {
@@ -54,8 +57,8 @@ func (api *API) checkPasskey(ctx context.Context, caller access.Caller, workspac
 	return err
 }
 
-// CheckNamesExport applies the passkey check to an export of minutes that contain names. The check applies only if the
-// caller facilitates the whole workspace and the workspace requires passkeys.
+// CheckNamesExport checks that the caller has used a passkey, before they export minutes that contain names. The check
+// applies only if the caller facilitates the whole workspace and the workspace requires passkeys.
 func (api *API) CheckNamesExport(ctx context.Context, caller access.Caller, workspace string) error {
 	if caller.Account == "" || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
 		return nil

@@ -24,9 +24,9 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 	if err := api.Guard.Authorize(ctx, req); err != nil {
 		return nil, err
 	}
-	if method.commandField != nil {
-		if parent := findUnknownField(req.Message.ProtoReflect()); parent != "" {
-			return nil, decider.Refuse("command/unknown-field", "in", parent)
+	if method.isCommand() {
+		if typeName := findUnknownField(req.Message.ProtoReflect()); typeName != "" {
+			return nil, decider.Refuse("command/unknown-field", "in", typeName)
 		}
 	}
 
@@ -42,7 +42,7 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 
 	var response proto.Message
 	var err error
-	if method.commandField != nil {
+	if method.isCommand() {
 		response, err = api.sendCommand(ctx, method, req, commandID)
 	} else {
 		response, err = api.sendAndRedact(ctx, method, req.Reader(), req.Message, nil)
@@ -69,7 +69,8 @@ func (api *API) sendCommand(
 	if method.Speaker != nil && method.Speaker.Anonymous {
 		cmd.Actor = participantActor("") // an anonymous command does not record who sent it
 	}
-	cmd.ProtoReflect().Set(method.commandField, protoreflect.ValueOfMessage(req.Message.ProtoReflect()))
+	body := protoreflect.ValueOfMessage(req.Message.ProtoReflect())
+	cmd.ProtoReflect().Set(method.commandField, body)
 
 	workspace, _, err := aggregate.TargetOf(cmd) // also rejects ids that are unsafe in a NATS subject
 	if err != nil {
@@ -81,7 +82,7 @@ func (api *API) sendCommand(
 		return nil, err
 	}
 
-	api.Guard.RecordLeaderActivity(req)
+	api.Guard.RecordLeaderActivity(req) // tracks whether the meeting's leader is still present
 
 	return receipt, nil
 }
@@ -92,7 +93,7 @@ func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
 	if method.restrict != nil {
-		method.restrict(&reader, message)
+		method.restrict(&reader, message) // narrows the request to what the reader may see
 	}
 
 	response, err := method.send(api, ctx, message)
@@ -154,8 +155,8 @@ func (api *API) Permit(ctx context.Context, message proto.Message) error {
 	return api.newRequest(ctx, message).Permit()
 }
 
-// LogRead writes the access log entry for a query as if the caller in ctx had sent it. Pages call it after Unredacted,
-// which writes no entry itself.
+// LogRead writes the access log entry for a query, as if the caller in ctx had sent it through the API. Pages call
+// LogRead after they fetch data with Unredacted, which bypasses the access log.
 func (api *API) LogRead(ctx context.Context, query proto.Message) {
 	api.Guard.LogRead(ctx, api.newRequest(ctx, query))
 }
@@ -172,8 +173,8 @@ func (api *API) AuthorizeSubscription(ctx context.Context, caller access.Caller,
 	return nil
 }
 
-// ReadFor runs a query for live subscribers, and redacts the response for their audience (the rights that they share).
-// It does no authorization. If beforeRedact is not nil, it is called with the unredacted response first.
+// ReadFor runs a query once for an audience: the live subscribers who have the same rights. It redacts the response for
+// those rights, but does no authorization. If beforeRedact is not nil, it is called with the unredacted response first.
 func (api *API) ReadFor(
 	ctx context.Context, audience access.Audience, query proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
@@ -182,24 +183,25 @@ func (api *API) ReadFor(
 
 // findUnknownField searches message recursively for unknown protobuf fields, which would otherwise be stored without
 // validation. It returns the type name of the first message that has one, or "" if there is none.
-func findUnknownField(message protoreflect.Message) (parent string) {
+func findUnknownField(message protoreflect.Message) string {
 	if len(message.GetUnknown()) > 0 {
 		return string(message.Descriptor().Name())
 	}
 
 	for nested := range access.NestedMessages(message) {
-		if parent := findUnknownField(nested); parent != "" {
-			return parent
+		if typeName := findUnknownField(nested); typeName != "" {
+			return typeName
 		}
 	}
 
+	// NestedMessages omits the values of maps.
 	for field, value := range message.Range {
 		if !field.IsMap() || field.MapValue().Message() == nil {
 			continue
 		}
 		for _, element := range value.Map().Range {
-			if parent := findUnknownField(element.Message()); parent != "" {
-				return parent
+			if typeName := findUnknownField(element.Message()); typeName != "" {
+				return typeName
 			}
 		}
 	}

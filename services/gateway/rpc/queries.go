@@ -13,8 +13,8 @@ import (
 
 // This file contains the pipeline hooks of individual queries, and lookups that several handlers share.
 
-// checkRoleExplanation rejects a request for the explanation of a person's role (the Why query) if the answer would
-// reveal the person's constituency, or that they objected.
+// checkRoleExplanation authorizes the Why query, which explains a person's role in a decision. It rejects the query if
+// the answer would reveal the person's stakeholder group, or that the person objected to the decision.
 func (api *API) checkRoleExplanation(ctx context.Context, req *access.Request, whyReq *apiv1.WhyRequest) error {
 	if err := api.Guard.ProtectObjector(ctx, req, whyReq); err != nil {
 		return err
@@ -29,15 +29,16 @@ func (*API) restrictToCaller(_ context.Context, req *access.Request, listReq *ap
 	return nil
 }
 
-// checkPlannedVote authorizes a request for the voting power in a vote that has not opened yet. Only facilitators and
-// the meeting's temporary leader may ask.
+// checkPlannedVote authorizes a request to compute the voting power in a planned vote, one that has not opened yet.
+// Only facilitators and the meeting's temporary leader may ask. Requests about other votes pass unchecked.
 func (api *API) checkPlannedVote(ctx context.Context, req *access.Request, powerReq *apiv1.PowerRequest) error {
 	if powerReq.Planned == nil || req.Caller.Facilitates(req.Target()) {
 		return nil
 	}
 
-	// If an individual has a special right such as a veto, the power of each stakeholder group would reveal that
-	// person's group. A temporary leader must not learn it.
+	// A temporary leader may not ask about a rule that gives a named person a special right: a veto, a required vote in
+	// favour, a casting vote or the sole decision. The power of each stakeholder group would reveal that person's
+	// group.
 	rule := powerReq.Planned.Charter.GetRule()
 	hasIndividualRights := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0 ||
 		rule.GetChair() != "" || rule.GetHolder() != ""
@@ -45,7 +46,6 @@ func (api *API) checkPlannedVote(ctx context.Context, req *access.Request, power
 		return access.NotPermitted(req.Method.Procedure)
 	}
 
-	// Look up the meetings that the caller is leading.
 	sessionsLedByCaller, err := LedSessions.Unredacted(ctx, api, &apiv1.LeadsRequest{
 		Workspace: req.Target().Workspace, Initiative: req.Target().Initiative, Participant: req.Participant(),
 	})
@@ -67,9 +67,9 @@ func (*API) setHomeRights(_ context.Context, req *access.Request, home *apiv1.Ge
 	return nil
 }
 
-// queryPower fetches the voting power of each voter. It always requests the compact form (Once), because the full form
-// for two thousand voters exceeds the NATS message limit. It expands the result unless the client also asked for the
-// compact form.
+// queryPower fetches the voting power of each voter. It always requests the compact form (Once), in which voters with
+// equal figures refer to the first such voter. The full form for two thousand voters would exceed the NATS message
+// limit. queryPower expands the result, unless the client asked for the compact form.
 func (api *API) queryPower(ctx context.Context, req *apiv1.PowerRequest) (*apiv1.PowerResponse, error) {
 	if req.Once {
 		return bus.Call(ctx, api.Conn, query.Power, req)
@@ -78,17 +78,22 @@ func (api *API) queryPower(ctx context.Context, req *apiv1.PowerRequest) (*apiv1
 	response, err := bus.Call(ctx, api.Conn, query.Power, &apiv1.PowerRequest{
 		Rule: req.Rule, Electors: req.Electors, Recorded: req.Recorded, Planned: req.Planned, Once: true,
 	})
-	// In the compact form, SameAs is the 1-based position of an earlier voter with the same figures.
-	for _, voter := range response.Seats {
-		if position := int(voter.SameAs); position > 0 && position <= len(response.Seats) {
-			source := response.Seats[position-1]
+	if err != nil {
+		return nil, err
+	}
+
+	voters := response.Seats
+	for _, voter := range voters {
+		// SameAs is the 1-based position of an earlier voter with the same figures. Copy all of those figures.
+		if position := int(voter.SameAs); position > 0 && position <= len(voters) {
+			source := voters[position-1]
 			voter.Power, voter.Shapley, voter.PowerAmongBlocs = source.Power, source.Shapley, source.PowerAmongBlocs
 			voter.Prevent, voter.Initiate, voter.Estimated = source.Prevent, source.Initiate, source.Estimated
 			voter.SameAs = 0
 		}
 	}
 
-	return response, err
+	return response, nil
 }
 
 // Workspaces returns all workspaces, without authorization.
@@ -134,10 +139,13 @@ func (api *API) findInViews(
 // requireExists returns workspace/unknown or initiative/unknown if the workspace or the initiative does not exist. An
 // empty initiative is not checked.
 func (api *API) requireExists(ctx context.Context, workspace, initiative string) error {
-	return api.retryCaughtUp(ctx, workspace, func() error { return api.requireInViews(ctx, workspace, initiative) })
+	lookup := func() error { return api.requireInViews(ctx, workspace, initiative) }
+	return api.retryAfterViewsCatchUp(ctx, workspace, lookup)
 }
 
-// requireInViews is like requireExists, but does not wait until the views have caught up.
+// requireInViews returns workspace/unknown or initiative/unknown if the read models do not contain the workspace or the
+// initiative. An empty initiativeID is not checked. Unlike requireExists, it does not wait for the read models to catch
+// up.
 func (api *API) requireInViews(ctx context.Context, workspaceID, initiativeID string) error {
 	workspace, initiative, err := api.findInViews(ctx, workspaceID, initiativeID)
 	switch {
@@ -152,15 +160,17 @@ func (api *API) requireInViews(ctx context.Context, workspaceID, initiativeID st
 	return nil
 }
 
-// retryCaughtUp calls lookup. If lookup does not find its workspace, initiative or session, retryCaughtUp waits until
-// the views have caught up with the event log and calls lookup once more. This is needed because a client may refer to
-// something that it has only just created.
-func (api *API) retryCaughtUp(ctx context.Context, workspace string, lookup func() error) error {
+// retryAfterViewsCatchUp calls lookup. If lookup finds no such workspace, initiative or session, it is called once more
+// after the read models have caught up with the event log. This is needed because a client may refer to something that
+// it has only just created.
+func (api *API) retryAfterViewsCatchUp(ctx context.Context, workspace string, lookup func() error) error {
 	err := lookup()
-	if !slices.Contains([]string{"workspace/unknown", "initiative/unknown", "session/unknown"}, decider.CodeOf(err)) {
+	notFoundCodes := []string{"workspace/unknown", "initiative/unknown", "session/unknown"}
+	if !slices.Contains(notFoundCodes, decider.CodeOf(err)) {
 		return err
 	}
 
+	// This query serves only to wait: with CaughtUp set, it returns once the read models are up to date.
 	_, err = bus.Call(ctx, api.Conn, query.Recorded, &apiv1.RecordedRequest{Workspace: workspace, CaughtUp: true})
 	if err != nil {
 		return err

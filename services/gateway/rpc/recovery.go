@@ -3,8 +3,9 @@ package rpc
 import (
 	"context"
 	"fmt"
-	"rsc.io/qr"
 	"strings"
+
+	"rsc.io/qr"
 
 	"tavolo/internal/call/peoplecall"
 	"tavolo/pkg/wayback"
@@ -21,11 +22,11 @@ import (
 const (
 	// recoveryPrefix precedes the recovery phrase in a sign-in link, to distinguish the link from an invitation.
 	recoveryPrefix = "back-"
-	// IconPrefix starts the URL fragment of a home screen shortcut. A language and a sign-in secret follow, as in
-	// /enter#icon-en.SECRET.
+	// IconPrefix starts the URL fragment of a sign-in shortcut (an icon) on a phone's home screen. A language and a
+	// sign-in secret follow, as in /enter#icon-en.SECRET.
 	IconPrefix = "icon-"
-	// pixelsPerModule is the size of one square of the recovery QR code. People save the code as a picture on a phone
-	// and scan it from that screen.
+	// pixelsPerModule is the width in pixels of one square (module) of the recovery QR code. People save the code as a
+	// picture on a phone and scan it from that screen.
 	pixelsPerModule = 8
 )
 
@@ -34,7 +35,7 @@ const (
 func (api *API) createRecoveryPhrase(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.MakeWayBackRequest,
 ) (*apiv1.WayBack, error) {
-	if err := api.checkPasskey(ctx, reqCtx.Caller, ""); err != nil {
+	if err := api.checkPasskey(ctx, reqCtx.Caller, noWorkspace); err != nil {
 		return nil, err
 	}
 
@@ -54,7 +55,7 @@ func (api *API) createRecoveryPhrase(
 
 		phrase := &apiv1.WayBack{Link: EnterLink(reqCtx.Base, recoveryPrefix+secret)}
 		for _, word := range words {
-			phrase.Words = append(phrase.Words, &apiv1.WayBackWord{It: word.It, En: word.En})
+			phrase.Words = append(phrase.Words, &apiv1.WayBackWord{It: word.It, En: word.En}) // Italian and English
 		}
 
 		code, err := qr.Encode(phrase.Link, qr.M)
@@ -75,42 +76,45 @@ func (api *API) recoverAccount(
 	var secret string
 	shortcut, isShortcut := strings.CutPrefix(req.Words, IconPrefix)
 	if isShortcut {
-		_, secret, _ = strings.Cut(shortcut, ".") // skip the language prefix
+		_, secret, _ = strings.Cut(shortcut, ".") // shortcut is language.secret
 	} else {
-		words, err := wayback.Read(strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix))
+		phrase := strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix) // a phrase from a link has the prefix
+		words, err := wayback.Read(phrase)
 		if err != nil {
 			return nil, err
 		}
 		secret = wayback.Secret(words)
 	}
 
-	token := NewToken()
+	newDeviceToken := NewToken()
 	signIn, err := CallWithCode(ctx, api, peoplecall.Recover, &peoplev1.ComeBackRequest{
 		Secret: access.HashSecret(secret), Icon: isShortcut, Shared: req.Shared,
-		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token), Kind: reqCtx.DeviceKind,
+		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	return api.completeSignIn(ctx, reqCtx, token, signIn)
+	return api.completeSignIn(ctx, reqCtx, newDeviceToken, signIn)
 }
 
 // completeSignIn finishes signing in to an existing account. It sets the device cookie if a new token was issued. If
 // the person had joined groups with a temporary account on this device, it merges those duplicate participants.
 func (api *API) completeSignIn(
-	ctx context.Context, reqCtx *access.RequestContext, token string, signIn *peoplev1.ComeBackResponse,
+	ctx context.Context, reqCtx *access.RequestContext, newDeviceToken string, signIn *peoplev1.ComeBackResponse,
 ) (*apiv1.MeView, error) {
 	if signIn.TokenIsNew {
-		reqCtx.SetToken(token)
+		reqCtx.SetToken(newDeviceToken)
 	}
 
 	me, err := api.loadMe(ctx, signIn.Device, logPendingError)
-	if err != nil || len(signIn.LeftBehind) == 0 { // LeftBehind: the memberships of the temporary account
+	temporaryMemberships := signIn.LeftBehind
+	if err != nil || len(temporaryMemberships) == 0 {
 		return me, err
 	}
 
-	api.mergeTemporaryParticipants(ctx, nil, me.Memberships, signIn.LeftBehind)
+	// Nobody had to vouch for the person, so the confirmer is nil. Reload the account, because merging changes it.
+	api.mergeTemporaryParticipants(ctx, nil, me.Memberships, temporaryMemberships)
 
 	return api.loadMe(ctx, signIn.Device, logPendingError)
 }
@@ -120,9 +124,9 @@ func (api *API) completeSignIn(
 func (api *API) requestRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskBackRequest,
 ) (*apiv1.MeView, error) {
-	lookup, token := invitationLookup(req.Secret), NewToken()
+	lookup, newDeviceToken := invitationLookup(req.Secret), NewToken()
 	pendingSignIn, err := callWithInvitation(ctx, api, lookup, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
-		Invitation: lookup, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(token),
+		Invitation: lookup, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
 		Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
@@ -130,7 +134,7 @@ func (api *API) requestRecovery(
 	}
 
 	if pendingSignIn.TokenIsNew {
-		reqCtx.SetToken(token)
+		reqCtx.SetToken(newDeviceToken)
 	}
 
 	return api.loadMe(ctx, pendingSignIn.Device, logPendingError)
@@ -152,7 +156,7 @@ func (api *API) confirmRecovery(
 		actor.Capacity = eventv1.Capacity_CAPACITY_FACILITATOR // a temporary leader is recorded as a facilitator too
 	}
 
-	if req.Participant != "" {
+	if req.Participant != "" { // empty if the leader does not recognize the person
 		cmd := newCommand(ctx, actor)
 		cmd.Of = &commandv1.Command_ConfirmPerson{ConfirmPerson: &commandv1.ConfirmPerson{
 			Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant,
@@ -168,10 +172,12 @@ func (api *API) confirmRecovery(
 		return nil, err
 	}
 
+	// While locked out, the person may have joined the group again with a temporary account. Merge that duplicate.
+	temporaryMemberships := signIn.LeftBehind
 	originalMembership := &apiv1.Membership{
 		Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant,
 	}
-	api.mergeTemporaryParticipants(ctx, actor, []*apiv1.Membership{originalMembership}, signIn.LeftBehind)
+	api.mergeTemporaryParticipants(ctx, actor, []*apiv1.Membership{originalMembership}, temporaryMemberships)
 
 	return &apiv1.ConfirmReturnResponse{}, nil
 }

@@ -11,8 +11,8 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// setGrant changes an account's grant in an initiative or a workspace, and then updates the person's group membership
-// to match. A workspace-wide change requires the passkey check.
+// setGrant changes an account's grant (permission level) in an initiative or a workspace, and then updates the person's
+// group membership to match. A workspace-wide change requires the passkey check.
 func (api *API) setGrant(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SetGrantRequest,
 ) (*apiv1.ListGrantsResponse, error) {
@@ -23,7 +23,9 @@ func (api *API) setGrant(
 	}
 
 	list, err := CallPeople(ctx, api, peoplecall.SetGrant, &peoplev1.SetGrantRequest{
-		Change: req, Own: reqCtx.GrantIn(access.Target(req)),
+		Change: req,
+		// The caller's own grants limit what they may give or remove.
+		Own:            reqCtx.GrantIn(access.Target(req)),
 		OwnInWorkspace: reqCtx.GrantIn(access.InitiativeRef{Workspace: req.Workspace}),
 	})
 	if err != nil {
@@ -33,9 +35,9 @@ func (api *API) setGrant(
 	return list, api.syncMembership(ctx, reqCtx.Caller, req, list.Grants)
 }
 
-// withdrawRight revokes an access right immediately, even on pages that are already open. It requires a department
-// administrator, because the response lists the rights in the whole department. Administrators of a single group use
-// SetGrant instead.
+// withdrawRight revokes an access right immediately, even on pages that are already open. The caller must administer
+// the whole workspace, because the response lists all of its rights. Administrators of a single group use SetGrant
+// instead.
 func (api *API) withdrawRight(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.WithdrawRightRequest,
 ) (*apiv1.ListRightsResponse, error) {
@@ -72,12 +74,14 @@ func (api *API) createToken(
 		return nil, err
 	}
 
-	// Wait for the views to catch up only if the token is for an initiative.
-	requireExists := api.requireExists
+	// The token's workspace and initiative must exist.
+	var err error
 	if req.Initiative == "" {
-		requireExists = api.requireInViews
+		err = api.requireInViews(ctx, req.Workspace, req.Initiative)
+	} else { // also waits for the read models, in case the initiative was only just created
+		err = api.requireExists(ctx, req.Workspace, req.Initiative)
 	}
-	if err := requireExists(ctx, req.Workspace, req.Initiative); err != nil {
+	if err != nil {
 		return nil, err
 	}
 

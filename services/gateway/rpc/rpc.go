@@ -36,14 +36,14 @@ type Config struct {
 	// fails with gateway/no-import.
 	Import func(ctx context.Context, req *apiv1.ImportMinutesRequest, permit ImportPermit) (*commandv1.Receipt, error)
 	Read   func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
-	// BlindVotes tells the web client to offer secret votes that use blind signatures.
+	// BlindVotes tells the web client to offer secret votes in which ballots are authorized by blind signatures.
 	BlindVotes bool
 }
 
 // API executes the API's methods. Its function fields must be set before the first request.
 type API struct {
 	Config
-	// SetFreshness sets the header that says how current the views of a workspace are.
+	// SetFreshness sets the response header that says how up to date a workspace's read models are.
 	SetFreshness func(header http.Header, workspace string)
 	// RemoveWithdrawnFiles deletes the files of the withdrawn documents of a session.
 	RemoveWithdrawnFiles func(ctx context.Context, workspace, session string)
