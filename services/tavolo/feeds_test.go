@@ -549,7 +549,7 @@ func TestFeedsHaveNoPersonalData(t *testing.T) {
 	}
 
 	request := &apiv1.GetInitiativeRequest{Workspace: "dsm-esempio", Initiative: "csm-zz"}
-	view, err := bus.Call(t.Context(), server.room.Ledger, query.GetInitiative, request)
+	view, err := bus.Call(t.Context(), server.room.Conn, query.GetInitiative, request)
 	if err != nil || len(view.Participants) != 9 {
 		t.Fatalf("got %d participants, %v; want 9", len(view.Participants), err)
 	}

@@ -74,7 +74,7 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 
 	byScreen, feedsCached := map[string]reads{}, false
 	for _, screen := range screens {
-		if screen.Linear || screen.WhyUnloadable() != "" {
+		if screen.CoversHistory || screen.WhyUnloadable() != "" {
 			continue
 		}
 

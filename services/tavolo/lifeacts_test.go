@@ -233,7 +233,7 @@ func contributionsWithText(room *apiv1.SessionView, text string) (list []*apiv1.
 // keepCheckpoint stores a checkpoint, as a browser does. Every later record must begin with it.
 func (l *life) keepCheckpoint() {
 	body, status := get(l.operator, l.base+"/v1/workspaces/"+dsm+"/checkpoint")
-	text := bench.TextIn([]byte(body), "key") + "\n\n" + bench.TextIn([]byte(body), "checkpoint")
+	text := bench.JSONString([]byte(body), "key") + "\n\n" + bench.JSONString([]byte(body), "checkpoint")
 	found, err := history.Find([]byte(strings.ReplaceAll(text, `\n`, "\n")), "")
 	if status != http.StatusOK || err != nil {
 		l.noteRefusal("checkpoint", fmt.Sprint(status, " ", err, " ", body))

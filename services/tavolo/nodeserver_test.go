@@ -77,7 +77,7 @@ func (srv *nodeServer) start() {
 
 	srv.node, srv.url = started, "http://"+started.Gateway.Addr()
 	if srv.room != nil {
-		if srv.room.Ledger, err = started.Dial(bus.Operator); err != nil {
+		if srv.room.Conn, err = started.Dial(bus.Operator); err != nil {
 			srv.t.Fatal(err)
 		}
 	}
@@ -158,8 +158,8 @@ func (srv *nodeServer) decide() {
 	srv.t.Helper()
 
 	room := srv.room
-	room.Votes++
-	id := room.Session + ":d" + strconv.Itoa(room.Votes)
+	room.VoteCount++
+	id := room.Session + ":d" + strconv.Itoa(room.VoteCount)
 	var electors []*eventv1.Elector
 
 	for _, p := range room.People {

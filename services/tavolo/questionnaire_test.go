@@ -137,7 +137,7 @@ func (srv *meetingServer) answerOnPages(id, text string) {
 func (srv *meetingServer) checkClosingCommit(id string) {
 	srv.t.Helper()
 
-	log, err := eventlog.New(srv.room.Ledger)
+	log, err := eventlog.New(srv.room.Conn)
 	if err != nil {
 		srv.t.Fatal(err)
 	}
@@ -229,7 +229,7 @@ func TestWholeAnswersAreInBackups(t *testing.T) {
 	request := &apiv1.ListQuestionnairesRequest{
 		Workspace: room.Workspace, Questionnaire: id, AtLeastSequence: meeting.lastSequence(),
 	}
-	result, err := bus.Call(t.Context(), room.Ledger, query.ListQuestionnaires, request)
+	result, err := bus.Call(t.Context(), room.Conn, query.ListQuestionnaires, request)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -149,7 +149,7 @@ func (srv *meetingServer) recordAs(actor *eventv1.Actor, command proto.Message) 
 
 	c := commandv1.NewCommand(command)
 	c.Id, c.Actor = newID(), actor
-	if err = sealing.Seal(srv.t.Context(), srv.room.Ledger, srv.room.Workspace, c); err == nil {
+	if err = sealing.Seal(srv.t.Context(), srv.room.Conn, srv.room.Workspace, c); err == nil {
 		_, err = bus.Record(srv.t.Context(), nc, srv.room.Workspace, c)
 	}
 	if err != nil {
@@ -160,7 +160,7 @@ func (srv *meetingServer) recordAs(actor *eventv1.Actor, command proto.Message) 
 // lastSequence is the sequence of the last commit.
 func (srv *meetingServer) lastSequence() uint64 {
 	srv.t.Helper()
-	log, err := eventlog.New(srv.room.Ledger)
+	log, err := eventlog.New(srv.room.Conn)
 	if err != nil {
 		srv.t.Fatal(err)
 	}
@@ -269,7 +269,7 @@ func (v heldVote) shortID() string { return v.decision[strings.LastIndex(v.decis
 func (srv *meetingServer) readEverySource(v heldVote, entries []string) map[string]string {
 	srv.t.Helper()
 
-	log, err := eventlog.New(srv.room.Ledger)
+	log, err := eventlog.New(srv.room.Conn)
 	if err != nil {
 		srv.t.Fatal(err)
 	}

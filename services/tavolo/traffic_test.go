@@ -23,13 +23,13 @@ func TestGestureSendsUnderOneKilobytePerPhone(t *testing.T) {
 	})
 
 	for i, g := range bench.MeetingSizes {
-		costs, err := bench.MeasureGestures(t.Context(), server, i, g)
+		costs, err := bench.MeasureActions(t.Context(), server, i, g)
 		if err != nil {
 			t.Fatalf("measure %s: %v", g.Name, err)
 		}
 		for _, c := range costs {
-			if c.Lines >= c.Limit() {
-				t.Errorf("%s: %s costs %d bytes, want fewer than %d", g.Name, c.Gesture, c.Lines, c.Limit())
+			if c.Bytes >= c.Limit() {
+				t.Errorf("%s: %s costs %d bytes, want fewer than %d", g.Name, c.Action, c.Bytes, c.Limit())
 			}
 		}
 	}

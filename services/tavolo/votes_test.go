@@ -27,7 +27,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	address := testport.Address(t)
 	cmd, _ := serve(t, "--data", data, "--listen", address)
 
-	room := &bench.VotingRoom{Address: address, Operator: mustReadToken(t, data)}
+	room := &bench.VotingRoom{Address: address, OperatorToken: mustReadToken(t, data)}
 	if err := room.Fill(t.Context(), people); err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 					return err
 				}
 
-				sequence, err := strconv.ParseUint(bench.TextIn(response, "sequence"), 10, 64)
+				sequence, err := strconv.ParseUint(bench.JSONString(response, "sequence"), 10, 64)
 				if err != nil {
 					return err
 				}

@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	singleAppends    = 600 // per round, for the baseline and for one client
-	appendsPerClient = 40  // per round and client, for many clients
-	latencySamples   = 300 // per round: commands that are timed until the view shows them
+	singleAppends    = 600 // writes per round in the single-client benchmark
+	appendsPerClient = 40  // commands that each concurrent client sends per round
+	latencySamples   = 300 // commands per round that are timed until the read model shows them
 )
 
 // concurrentClients is the number of clients that send commands at once in benchAppend.
@@ -32,7 +32,8 @@ const concurrentClients = 64
 const benchWorkspace = "bench"
 
 // benchAppend measures how many commands per second are synced to disk and acknowledged, from one client and from many.
-// It also measures how soon a command is visible in the views.
+// It also measures how soon a command is visible in the read models. The floor (baseline) appends to a plain file and
+// syncs it.
 func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
 	nc, err := node.Dial(bus.Operator)
 	if err != nil {
@@ -53,87 +54,87 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 		}
 	}
 
-	sessions := 0
-	nextSession := func() *commandv1.Command {
-		sessions++
+	sessionCount := 0
+	newSessionCommand := func() *commandv1.Command {
+		sessionCount++
 		return commandv1.NewCommand(&commandv1.PrepareSession{
-			Workspace: benchWorkspace, Session: "i:s" + strconv.Itoa(sessions), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
-			StartsAt: timestamppb.Now(),
+			Workspace: benchWorkspace, Session: "i:s" + strconv.Itoa(sessionCount),
+			Kind: eventv1.SessionKind_SESSION_KIND_MEETING, StartsAt: timestamppb.Now(),
 		})
 	}
 
-	var baselineRate, singleClientRates, concurrentRates []float64
-	var baselineLatency, visibleP50, visibleP99, libraryLatencies []float64
+	var floorRates, singleClientRates, concurrentRates []float64
+	var floorLatencies, visibleP50, visibleP99, libraryLatencies []float64
 	for round := range rounds {
-		millis, err := appendAndSync(filepath.Join(dir, "floor"), singleAppends)
+		syncMillis, err := appendAndSync(filepath.Join(dir, "floor"), singleAppends)
 		if err != nil {
 			return nil, err
 		}
 
-		baselineRate = append(baselineRate, float64(len(millis))/sum(millis)*millisecondsPerSecond)
-		baselineLatency = append(baselineLatency, median(millis))
+		floorRates = append(floorRates, float64(len(syncMillis))/sum(syncMillis)*millisecondsPerSecond)
+		floorLatencies = append(floorLatencies, median(syncMillis))
 
 		start := time.Now()
 		for range singleAppends {
-			if _, err := send(nextSession()); err != nil {
+			if _, err := send(newSessionCommand()); err != nil {
 				return nil, err
 			}
 		}
 
 		singleClientRates = append(singleClientRates, float64(singleAppends)/time.Since(start).Seconds())
 
-		rate, err := measureConcurrentRate(send, nextSession)
+		rate, err := measureConcurrentRate(send, newSessionCommand)
 		if err != nil {
 			return nil, err
 		}
 
 		concurrentRates = append(concurrentRates, rate)
 
-		var visible []float64
+		var millisUntilVisible []float64
 		for range latencySamples {
-			c := nextSession()
+			cmd := newSessionCommand()
 			start := time.Now()
 
-			seq, err := send(c)
+			sequence, err := send(cmd)
 			if err != nil {
 				return nil, err
 			}
 
-			queryMissingInitiative(ctx, nc, seq)
-			visible = append(visible, millisecondsSince(start))
+			queryMissingInitiative(ctx, nc, sequence) // waits until the read models have applied the command
+			millisUntilVisible = append(millisUntilVisible, millisecondsSince(start))
 		}
 
-		visibleP50, visibleP99 = append(visibleP50, median(visible)), append(visibleP99, percentile(visible, 0.99))
+		visibleP50 = append(visibleP50, median(millisUntilVisible))
+		visibleP99 = append(visibleP99, percentile(millisUntilVisible, 0.99))
 
-		millis, err = appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
+		// For comparison, time the same path through NATS and SQLite alone.
+		libraryMillis, err := appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
 		if err != nil {
 			return nil, err
 		}
 
-		libraryLatencies = append(libraryLatencies, median(millis))
+		libraryLatencies = append(libraryLatencies, median(libraryMillis))
 	}
 
+	millisAboveFloor := max(0, median(visibleP50)-median(floorLatencies))
 	return []Figure{
-		compareToBaseline(
+		compareToFloor(
 			"commands acknowledged and synced, one client", "/s", ">= 0.9 of the floor", "floor: append and fsync of a file",
-			baselineRate, singleClientRates,
+			floorRates, singleClientRates,
 		),
-		compareToBaseline(
+		compareToFloor(
 			fmt.Sprintf("commands acknowledged and synced, %d clients", concurrentClients), "/s", ">= 3 x the floor", "",
-			baselineRate, concurrentRates,
+			floorRates, concurrentRates,
 		),
-		compareToBaseline(
+		compareToFloor(
 			"command to visible in the view, p50", "ms", "<= 2 x the floor",
-			fmt.Sprintf(
-				"floor: append and fsync; on a disk of any speed it is about that and %.1f ms",
-				max(0, median(visibleP50)-median(baselineLatency)),
-			),
-			baselineLatency, visibleP50,
+			fmt.Sprintf("floor: append and fsync; on a disk of any speed it is about that and %.1f ms", millisAboveFloor),
+			floorLatencies, visibleP50,
 		),
-		compareToBaseline("command to visible in the view, p99", "ms", "< 2 ms", "", baselineLatency, visibleP99),
-		compareToBaseline(
+		compareToFloor("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatencies, visibleP99),
+		compareToFloor(
 			"the libraries alone: commit to row, p50", "ms", "", "append to the log, read it, insert it; no command or query",
-			baselineLatency, libraryLatencies,
+			floorLatencies, libraryLatencies,
 		),
 	}, nil
 }
@@ -152,16 +153,18 @@ func sum(values []float64) (total float64) {
 	return total
 }
 
-// appendAndSync appends n records of a commit's size to a file, syncs each, and returns how long each took, in ms.
-func appendAndSync(name string, n int) ([]float64, error) {
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+// appendAndSync appends n records to a file, and syncs the file after each record. It returns the time for each record
+// in ms.
+func appendAndSync(path string, n int) ([]float64, error) {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = f.Close() }()
 
-	record := make([]byte, 250)
-	took := make([]float64, n)
+	const typicalCommitBytes = 250
+	record := make([]byte, typicalCommitBytes)
+	millis := make([]float64, n)
 	for i := range n {
 		start := time.Now()
 		if _, err := f.Write(record); err != nil {
@@ -170,27 +173,27 @@ func appendAndSync(name string, n int) ([]float64, error) {
 		if err := f.Sync(); err != nil {
 			return nil, err
 		}
-		took[i] = millisecondsSince(start)
+		millis[i] = millisecondsSince(start)
 	}
 
-	return took, nil
+	return millis, nil
 }
 
 // measureConcurrentRate sends commands from many clients at once, and returns the commands per second.
 func measureConcurrentRate(
-	send func(*commandv1.Command) (uint64, error), nextSession func() *commandv1.Command,
+	send func(*commandv1.Command) (uint64, error), newCommand func() *commandv1.Command,
 ) (float64, error) {
-	commands := make([][]*commandv1.Command, concurrentClients)
-	for i := range commands {
+	commandsByClient := make([][]*commandv1.Command, concurrentClients)
+	for i := range commandsByClient {
 		for range appendsPerClient {
-			commands[i] = append(commands[i], nextSession())
+			commandsByClient[i] = append(commandsByClient[i], newCommand())
 		}
 	}
 
 	start := time.Now()
 	err := inParallel(concurrentClients, concurrentClients, func(client int) error {
-		for _, c := range commands[client] {
-			if _, err := send(c); err != nil {
+		for _, cmd := range commandsByClient[client] {
+			if _, err := send(cmd); err != nil {
 				return err
 			}
 		}

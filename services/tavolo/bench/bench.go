@@ -1,7 +1,9 @@
-// Package bench measures Tavolo on this machine. Most figures come with a baseline (the "floor" in the output) that
-// does the least work that could achieve the same. The baseline is measured in the same run and on the same disk,
-// alternating with Tavolo. All figures are medians over the rounds. On a shared machine, the ratio to the baseline is
-// more reliable than the figure itself.
+// Package bench measures Tavolo on this machine.
+//
+// Most figures come with a floor: the baseline that Tavolo is compared with. Usually the floor is the least work that
+// could achieve the same, such as a plain write and sync. In scaling benchmarks, it is Tavolo itself with less data.
+// The floor is measured in the same run and on the same disk. All figures are medians over the rounds. On a shared
+// machine, the ratio to the floor is more reliable than the figure itself.
 //
 // The package starts servers through the interface Program. The program's tests also use its simulated meetings and
 // devices.
@@ -29,30 +31,30 @@ import (
 
 // Options say what to measure.
 type Options struct {
-	// Rounds is how often each figure and its baseline are measured. Dir is a folder on the disk to measure, or empty
-	// for the system's temporary folder.
+	// Rounds is how often each measurement is repeated.
 	Rounds int
-	Dir    string
-	// Only is the name of the benchmark to run, or "all". If Year is set, the evaluators' pages are measured on that
-	// data folder instead.
-	Only, Year string
+	// Dir is a folder on the disk to measure, or empty for the system's temporary folder.
+	Dir string
+	// Only is the name of the benchmark to run, or "all".
+	Only string
+	// Year is the path of a data folder with a generated year. If it is set, only the evaluators' pages are measured.
+	Year string
 	// Page restricts the measured pages to those whose name contains it.
 	Page string
-	// Commits is how many commits the views are rebuilt from.
+	// Commits is the size of the event log, in commits, for the benchmark that rebuilds the read models.
 	Commits int
 	// Small reduces every measurement to the least work that still exercises it.
 	Small bool
 }
 
-// Figure is one row of the results. Ours is the value for Tavolo. Floor is the value of the baseline, which the output
-// calls the "floor".
+// Figure is one row of the benchmark results.
 type Figure struct {
 	What   string  `json:"what"`
 	Unit   string  `json:"unit"`
-	Floor  float64 `json:"floor"`
-	Ours   float64 `json:"ours"`
-	Ratio  float64 `json:"ratio"` // ours / baseline; 0 when there is no baseline
-	Target string  `json:"target"`
+	Floor  float64 `json:"floor"`  // the baseline value that Tavolo is compared with
+	Ours   float64 `json:"ours"`   // the value measured for Tavolo
+	Ratio  float64 `json:"ratio"`  // Tavolo's value divided by the baseline (Floor), or 0 without a baseline
+	Target string  `json:"target"` // the goal as text, such as "< 2 ms"
 	Note   string  `json:"note,omitempty"`
 }
 
@@ -72,8 +74,8 @@ var measurements = []struct {
 	{"survey", onNode("survey", benchSurvey)}, {"people", onNode("people", benchPeople)},
 }
 
-// onNode returns a benchmark that starts the given services in a subfolder, calls measure, and stops the services.
-// Without services, it starts all.
+// onNode returns a benchmark that starts a Tavolo server (a node) in a subfolder, calls measure, and stops the server.
+// The server runs the named services, or all services if none is named.
 func onNode(
 	folder string, measure func(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error),
 	services ...string,
@@ -114,7 +116,7 @@ func useSmallestSizes() {
 	replayCommits = 500
 	ledgerDecisions, ledgerQueries = 2000, 2
 	exportDecisions = exportDepartments * sample.LeastPerDepartment
-	smallRoomVoters, largeRoomVoters, ballotsPerRound = 5, 8, 8 // a secret vote needs five
+	smallRoomVoters, largeRoomVoters, ballotsPerRound = 5, 8, 8 // a secret vote needs at least five voters
 	secretPairsPerRound = 1
 	roomSizes = []int{5, 10}
 	ballotLimit, votesInRoom = 5, 1
@@ -123,37 +125,37 @@ func useSmallestSizes() {
 	resultScreens = 5
 	eventReaders, phoneMeetingVoters = 3, 5
 	auditSessions = 20
-	surveyOrganisations, surveyQuestions, baselineBallots = 3, 2, 3
+	surveyOrganisations, surveyQuestions, ballotsBeforeSurvey = 3, 2, 3
 	enteringSizes, respondentSizes = [2]int{3, 6}, [2]int{3, 6}
 	longYears, historyGroups, historyMonths, mainLoadsPerRound = 2, 1, 1, 2
 }
 
-// Run runs the benchmarks that o selects, and writes the name of each finished one to progress.
-func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures []Figure, err error) {
-	replayCommits = o.Commits
-	if o.Small {
+// Run runs the benchmarks that options selects, and writes the name of each finished benchmark to progress.
+func Run(ctx context.Context, p Program, options Options, progress io.Writer) (figures []Figure, err error) {
+	replayCommits = options.Commits
+	if options.Small {
 		useSmallestSizes()
 	}
 
-	dir, err := os.MkdirTemp(o.Dir, "tavolo-bench-")
+	dir, err := os.MkdirTemp(options.Dir, "tavolo-bench-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	if o.Year != "" {
-		return benchYear(ctx, p, o, progress)
+	if options.Year != "" {
+		return benchYear(ctx, p, options, progress)
 	}
 
-	if o.Only == "years" { // not part of all, because it has a row for every screen
-		return benchYears(ctx, p, dir, o.Rounds, o.Page, progress)
+	if options.Only == "years" { // "all" omits this benchmark, because it prints a row for every screen
+		return benchYears(ctx, p, dir, options.Rounds, options.Page, progress)
 	}
 
 	for _, m := range measurements {
-		if o.Only != "all" && o.Only != m.name {
+		if options.Only != "all" && options.Only != m.name {
 			continue
 		}
-		newFigures, err := m.measure(ctx, p, dir, o.Rounds, progress)
+		newFigures, err := m.measure(ctx, p, dir, options.Rounds, progress)
 		if err != nil {
 			return nil, err
 		}
@@ -164,18 +166,19 @@ func Run(ctx context.Context, p Program, o Options, progress io.Writer) (figures
 	return figures, nil
 }
 
-// WriteTable writes the figures as a table for people.
+// WriteTable writes the figures as a text table. The column "ours" has Tavolo's value, and "floor" has the baseline
+// that it is compared with.
 func WriteTable(w io.Writer, figures []Figure, rounds int) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "what\tfloor\tours\tours/floor\ttarget\t")
 
 	for _, f := range figures {
-		ratio, baseline := "", "-"
+		ratio, floor := "", "-"
 		if f.Ratio > 0 {
-			ratio, baseline = fmt.Sprintf("%.2f", f.Ratio), formatNumber(f.Floor)+" "+f.Unit
+			ratio, floor = fmt.Sprintf("%.2f", f.Ratio), formatNumber(f.Floor)+" "+f.Unit
 		}
 		_, _ = fmt.Fprintf(
-			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, baseline, formatNumber(f.Ours), f.Unit, ratio, f.Target, f.Note,
+			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, floor, formatNumber(f.Ours), f.Unit, ratio, f.Target, f.Note,
 		)
 	}
 
@@ -207,21 +210,28 @@ func percentile(values []float64, p float64) float64 {
 	return sorted[min(len(sorted)-1, int(p*float64(len(sorted))))]
 }
 
-// compareToBaseline returns a figure from paired samples of the baseline and of Tavolo. It has the median of each, and
-// the median of the pairs' ratios.
-func compareToBaseline(what, unit, target, note string, baseline, measured []float64) Figure {
+// compareToFloor returns a result row that compares Tavolo's samples (measured) with baseline samples (floor). Samples
+// with the same index form a pair. The row has the median of each series, and the median of the pairs' ratios.
+func compareToFloor(what, unit, target, note string, floor, measured []float64) Figure {
 	ratios := make([]float64, len(measured))
 	for i := range measured {
-		if baseline[i] > 0 { // a baseline too short to measure gives no ratio
-			ratios[i] = measured[i] / baseline[i]
+		if floor[i] > 0 { // the sample is 0 if the time was too short to measure
+			ratios[i] = measured[i] / floor[i]
 		}
 	}
 	return Figure{
 		What: what, Unit: unit, Target: target, Note: note,
-		Floor: median(baseline), Ours: median(measured), Ratio: median(ratios),
+		Floor: median(floor), Ours: median(measured), Ratio: median(ratios),
 	}
 }
 
-func millisecondsSince(since time.Time) float64 {
-	return float64(time.Since(since).Nanoseconds()) / 1e6
+const millisecondsPerSecond, microsecondsPerMillisecond = 1000, 1000
+
+func millisecondsSince(start time.Time) float64 {
+	return float64(time.Since(start)) / float64(time.Millisecond)
+}
+
+// millisecondsBetween returns the time from start to end in ms, with a resolution of microseconds.
+func millisecondsBetween(start, end time.Time) float64 {
+	return float64(end.Sub(start).Microseconds()) / microsecondsPerMillisecond
 }

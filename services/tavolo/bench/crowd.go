@@ -12,7 +12,7 @@ import (
 )
 
 // crowd is a set of WebSocket clients ("screens") that subscribe to the same live document. It records when each client
-// receives a frame. It cannot wait for a particular log sequence instead, because the gateway may send a change in a
+// receives a frame. Waiting for a particular log sequence would not work, because the gateway may send a change in a
 // frame that carries an earlier sequence.
 type crowd struct {
 	conns   []*websocket.Conn
@@ -21,14 +21,15 @@ type crowd struct {
 	mu           sync.Mutex
 	firstFrameAt []time.Time // by screen: arrival of the first frame since resetFrames, or zero
 	lastFrameAt  time.Time   // when any screen last received a frame
-	sampleFrame  []byte      // the last frame of the first screen
+	sampleFrame  []byte      // the most recent frame that screen 0 received
 }
 
 // sequenceKey is the JSON key that distinguishes frames with a document or a change from other frames.
 var sequenceKey = []byte(`"sequence":`)
 
-// operatorCrowd connects the given number of screens, and waits until each has received the document. They use the
-// operator's token, which does not affect the figures, because the gateway authorizes a client only when it subscribes.
+// operatorCrowd connects the given number of WebSocket clients ("screens"), and waits until each has received the
+// subscribed document. All clients use the operator's token. That does not distort the timings, because the gateway
+// authorizes a client only once, when it subscribes.
 func operatorCrowd(ctx context.Context, node Node, screens int, subscription []byte) (*crowd, error) {
 	header, err := operatorHeader(node)
 	if err != nil {
@@ -47,13 +48,14 @@ func operatorCrowd(ctx context.Context, node Node, screens int, subscription []b
 	return c, nil
 }
 
+// newCrowd connects the given number of WebSocket clients ("screens") to url, and starts recording their frames.
 func newCrowd(ctx context.Context, screens int, url string, header http.Header, subscription []byte) (*crowd, error) {
 	c := &crowd{firstFrameAt: make([]time.Time, screens)}
 	for i := range screens {
 		viewer, err := openScreen(ctx, websocket.DefaultDialer, url, header, subscription)
 		if err != nil {
 			c.close()
-			return nil, fmt.Errorf("screen %d of %d: %w (each needs two open files)", i+1, screens, err)
+			return nil, fmt.Errorf("connect WebSocket client %d of %d: %w (each needs two open files)", i+1, screens, err)
 		}
 
 		c.conns = append(c.conns, viewer.conn)
@@ -73,7 +75,7 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 
 		now := time.Now()
 		if !bytes.Contains(data, sequenceKey) {
-			continue // an error, or a message about something else: waitForFrames times out if no document follows
+			continue // the frame has neither the document nor a change to it
 		}
 
 		c.mu.Lock()
@@ -115,11 +117,11 @@ func (c *crowd) waitUntilQuiet() {
 func (c *crowd) waitForFrames(start time.Time) ([]float64, error) {
 	delays := make([]float64, len(c.conns))
 	missing := waitForAll(&c.mu, len(delays), func(i int) bool {
-		delays[i] = float64(c.firstFrameAt[i].Sub(start).Microseconds()) / 1000
+		delays[i] = millisecondsBetween(start, c.firstFrameAt[i])
 		return !c.firstFrameAt[i].IsZero()
 	})
 	if missing > 0 {
-		return nil, fmt.Errorf("%d of %d screens received no frame within %s", missing, len(delays), benchTimeout)
+		return nil, fmt.Errorf("%d of %d WebSocket clients received no frame within %s", missing, len(delays), benchTimeout)
 	}
 	return delays, nil
 }

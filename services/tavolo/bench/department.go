@@ -21,7 +21,7 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	commandv1 "tavolo/proto/tavolo/command/v1"
-	eventv1 "tavolo/proto/tavolo/event/v1"
+
 	"tavolo/services/gateway/reply"
 )
 
@@ -37,9 +37,9 @@ type Department struct {
 	// room is the meeting in progress, and vote is the id of its open vote.
 	room  *Room
 	vote  string
-	voter string // the pseudonym of Participant
-	// ballots counts the calls of CastBallot.
-	ballots int
+	voter string // the simulated participant's id in the first group
+	// ballotCount counts the calls of CastBallot, so that each call can flip the choice.
+	ballotCount int
 }
 
 // Reader is a kind of user, such as a participant or an evaluator, as whom the benchmark loads screens.
@@ -67,7 +67,8 @@ type browser struct {
 	token  string
 }
 
-// OpenDepartment records a history in a new folder and starts a server on it. The caller closes it.
+// OpenDepartment imports an invented history into a new data folder, and starts a server on that folder. The caller
+// must close the returned Department.
 func OpenDepartment(
 	ctx context.Context, p Program, dir string, history sample.History, progress io.Writer,
 ) (*Department, error) {
@@ -109,11 +110,11 @@ func (d *Department) record(ctx context.Context, p Program, dir string, progress
 	return err
 }
 
-// prepare signs the readers in, records the three current meetings, and waits until the feeds service has imported all
-// entries.
+// prepare signs in one user of each kind (Reader). It then records a finished, a running and a planned meeting, and
+// waits until the feed of decisions is up to date.
 func (d *Department) prepare(ctx context.Context) error {
 	for _, reader := range []Reader{Participant, Facilitator, Administrator, Evaluator, Association, Anyone, operator} {
-		jar, _ := cookiejar.New(nil) // fails only for options
+		jar, _ := cookiejar.New(nil) // cannot fail without options
 		d.readers[reader] = &browser{client: http.Client{Jar: jar}}
 	}
 
@@ -122,16 +123,16 @@ func (d *Department) prepare(ctx context.Context) error {
 		return err
 	}
 
-	firstGroup := sample.HistoryGroup(1)
-	var errs [3]error
-	_, errs[0] = d.enter(ctx, Administrator, apiv1.Grant_GRANT_ADMINISTER, "")
-	_, errs[1] = d.enter(ctx, Evaluator, apiv1.Grant_GRANT_READ, "")
-	_, errs[2] = d.enter(ctx, Facilitator, apiv1.Grant_GRANT_FACILITATE, firstGroup)
-	if err := cmp.Or(errs[:]...); err != nil {
+	const wholeDepartment = ""
+	_, adminErr := d.enter(ctx, Administrator, apiv1.Grant_GRANT_ADMINISTER, wholeDepartment)
+	_, evaluatorErr := d.enter(ctx, Evaluator, apiv1.Grant_GRANT_READ, wholeDepartment)
+	_, facilitatorErr := d.enter(ctx, Facilitator, apiv1.Grant_GRANT_FACILITATE, sample.HistoryGroup(1))
+	if err := cmp.Or(adminErr, evaluatorErr, facilitatorErr); err != nil {
 		return err
 	}
 
-	for n := min(participantGroups, d.history.Groups); n >= 1; n-- { // ends with the pseudonym in the first group
+	// The participant has a different id in each group. Join group 1 last, so that d.voter keeps that group's id.
+	for n := min(participantGroups, d.history.Groups); n >= 1; n-- {
 		if d.voter, err = d.enter(ctx, Participant, apiv1.Grant_GRANT_TAKE_PART, sample.HistoryGroup(n)); err != nil {
 			return err
 		}
@@ -155,32 +156,36 @@ func (d *Department) enter(ctx context.Context, reader Reader, grant apiv1.Grant
 
 	err = d.call(ctx, reader, apiv1connect.AccountServiceEnterProcedure,
 		&apiv1.EnterRequest{Secret: invitation.Secret, Name: string(reader), Constituency: "user", Id: NewCommandID()}, me)
+	if err != nil {
+		return "", err
+	}
+
 	for _, membership := range me.Memberships {
 		if membership.Initiative == group {
-			return membership.Participant, err
+			return membership.Participant, nil
 		}
 	}
 
-	return "", err
+	return "", nil
 }
 
-// subscribe creates a feed subscription for the reader Association, and waits until its feed contains the last
-// decision.
+// subscribe creates a feed subscription for the simulated outside association. It then polls the feed until the newest
+// decision, from the meeting that just ended, appears.
 func (d *Department) subscribe(ctx context.Context) error {
-	const pollInterval = 250 * time.Millisecond // within the rate limit of a token
+	const pollInterval = 250 * time.Millisecond // slow enough for the feed's rate limit
 
 	created, err := d.send(ctx, operator, apiv1connect.FeedServiceCreateSubscriptionProcedure,
-		[]byte(`{"label":"Associazione","scope":{}}`), false)
+		[]byte(`{"label":"Associazione","scope":{}}`), decompress)
 	if err != nil {
 		return err
 	}
-	d.readers[Association].token = TextIn(created.body, "token")
+	d.readers[Association].token = JSONString(created.body, "token")
 
 	ctx, cancel := context.WithTimeout(ctx, 5*benchTimeout)
 	defer cancel()
 
 	for {
-		feed, err := d.send(ctx, Association, "/v1/feeds/json?limit=1", nil, false)
+		feed, err := d.send(ctx, Association, "/v1/feeds/json?limit=1", nil, decompress)
 		if err != nil || strings.Contains(string(feed.body), endedSession) {
 			return err
 		}
@@ -188,30 +193,31 @@ func (d *Department) subscribe(ctx context.Context) error {
 	}
 }
 
-// CastBallot makes Participant change their ballot in the open vote, and waits until the views have applied it.
+// CastBallot makes the simulated participant flip their ballot in the open vote. It waits until the read models have
+// applied the ballot.
 func (d *Department) CastBallot(ctx context.Context) error {
-	d.ballots++
+	d.ballotCount++
 	receipt := &commandv1.Receipt{}
-	choice := []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}[d.ballots%2]
-	err := d.call(ctx, Participant, apiv1connect.DecisionServiceCastBallotsProcedure,
-		d.room.ballot(d.vote, d.voter, choice), receipt)
-	if err != nil {
+	ballot := d.room.ballot(d.vote, d.voter, alternatingChoice(d.ballotCount))
+	if err := d.call(ctx, Participant, apiv1connect.DecisionServiceCastBallotsProcedure, ballot, receipt); err != nil {
 		return err
 	}
 
+	// This query serves only to wait for AtLeastSequence.
 	return d.call(ctx, Participant, apiv1connect.WorkspaceServiceGetHomeChangeProcedure,
 		&apiv1.GetHomeChangeRequest{
 			Workspace: d.room.Workspace, Initiative: sample.HistoryGroup(1), AtLeastSequence: receipt.Sequence,
 		}, &apiv1.HomeChange{})
 }
 
+// call sends request to an API procedure as the given kind of user, and decodes the result into response.
 func (d *Department) call(ctx context.Context, reader Reader, procedure string, request, response proto.Message) error {
 	body, err := protojson.Marshal(request)
 	if err != nil {
 		return err
 	}
 
-	answer, err := d.send(ctx, reader, procedure, body, false)
+	answer, err := d.send(ctx, reader, procedure, body, decompress)
 	if err != nil {
 		return err
 	}
@@ -221,18 +227,23 @@ func (d *Department) call(ctx context.Context, reader Reader, procedure string, 
 
 // response is the successful response to a request.
 type response struct {
-	body        []byte
-	bytes       int // before compression
-	correlation string
+	body             []byte
+	uncompressedSize int    // in bytes
+	correlation      string // the id under which the services log the request
 }
 
 // errRefused reports a response whose status is neither 200 nor a server error.
 var errRefused = errors.New("request refused")
 
-// send sends a request as a reader: a POST with body, or a GET if body is nil. If keepCompressed is set, it accepts
-// gzip but does not decompress the response, because that would count as the server's processor time.
+// gzipMode says whether Department.send decompresses a response.
+type gzipMode bool
+
+const decompress, keepCompressed gzipMode = false, true
+
+// send sends an HTTP request as the given kind of user: a POST with body, or a GET if body is nil. Timed requests use
+// keepCompressed: client and server share this process, so decompressing would count as the server's processor time.
 func (d *Department) send(
-	ctx context.Context, reader Reader, path string, body []byte, keepCompressed bool,
+	ctx context.Context, reader Reader, path string, body []byte, mode gzipMode,
 ) (result response, err error) {
 	method, origin := http.MethodGet, "http://"+d.Address()
 	if body != nil {
@@ -250,29 +261,30 @@ func (d *Department) send(
 	if token := d.readers[reader].token; token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	if keepCompressed {
+	if mode == keepCompressed { // net/http does not decompress if the caller sets this header
 		request.Header.Set("Accept-Encoding", "gzip")
 	}
 
-	answer, err := d.readers[reader].client.Do(request)
+	httpResponse, err := d.readers[reader].client.Do(request)
 	if err != nil {
 		return result, err
 	}
-	defer func() { _ = answer.Body.Close() }()
+	defer func() { _ = httpResponse.Body.Close() }()
 
-	result.body, err = io.ReadAll(answer.Body)
+	result.body, err = io.ReadAll(httpResponse.Body)
 	switch {
 	case err != nil:
 		return result, err
-	case answer.StatusCode >= http.StatusInternalServerError:
-		return result, fmt.Errorf("%s: %s", path, answer.Status)
-	case answer.StatusCode != http.StatusOK:
-		return result, fmt.Errorf("%s: %w: %s %s", path, errRefused, answer.Status, TextIn(result.body, "message"))
+	case httpResponse.StatusCode >= http.StatusInternalServerError:
+		return result, fmt.Errorf("request %s: server responded with %s", path, httpResponse.Status)
+	case httpResponse.StatusCode != http.StatusOK:
+		message := JSONString(result.body, "message")
+		return result, fmt.Errorf("%w: path %s, status %s: %s", errRefused, path, httpResponse.Status, message)
 	}
 
-	result.bytes, result.correlation = len(result.body), answer.Header.Get(reply.HeaderCorrelation)
-	if answer.Header.Get("Content-Encoding") == "gzip" { // its last four bytes are the original size
-		result.bytes = int(binary.LittleEndian.Uint32(result.body[len(result.body)-4:]))
+	result.uncompressedSize, result.correlation = len(result.body), httpResponse.Header.Get(reply.HeaderCorrelation)
+	if httpResponse.Header.Get("Content-Encoding") == "gzip" { // gzip data ends with the original size, in four bytes
+		result.uncompressedSize = int(binary.LittleEndian.Uint32(result.body[len(result.body)-4:]))
 	}
 
 	return result, nil

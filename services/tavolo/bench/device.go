@@ -20,8 +20,8 @@ import (
 // Device simulates a person's phone: one connection, a cookie, and the headers of a browser. It writes HTTP requests
 // directly, so that a thousand devices take little processor time from the server being measured.
 type Device struct {
-	cookie      string // name=value; empty before the person has entered
-	Token       string // the operator's token; empty for people
+	cookie      string // the sign-in cookie as name=value; empty before the person has signed in
+	Token       string // a bearer token, set only if the device acts as the server's operator
 	Participant string // the person's pseudonym
 	address     string
 	conn        net.Conn
@@ -48,28 +48,28 @@ func (d *Device) Disconnect() {
 }
 
 // Call posts body to an API method, and returns an error unless the status is 200. body is encoded as JSON, unless it
-// is a []byte. id is the command's id, or empty for a query.
-func (d *Device) Call(procedure, id string, body any) ([]byte, error) {
-	status, response, err := d.Post(procedure, id, body)
+// is a []byte. commandID is empty for a query.
+func (d *Device) Call(procedure, commandID string, body any) ([]byte, error) {
+	status, response, err := d.Post(procedure, commandID, body)
 	if err == nil && status != http.StatusOK {
-		err = fmt.Errorf("%s: %d %s", procedure, status, response)
+		err = fmt.Errorf("call %s: HTTP status %d: %s", procedure, status, response)
 	}
 	return response, err
 }
 
-// callWithRetry is like Call, but retries with the same id while the server is overloaded. Benchmarks use it for their
-// preparation, so that they also complete on a slow machine.
-func (d *Device) callWithRetry(procedure, id string, body any) ([]byte, error) {
+// callWithRetry is like Call, but retries with the same command id while the server is overloaded. Benchmarks use it
+// for their setup, so that the setup also completes on a slow machine.
+func (d *Device) callWithRetry(procedure, commandID string, body any) ([]byte, error) {
 	for attempt := 1; ; attempt++ {
-		status, response, err := d.Post(procedure, id, body)
-		busy := status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout ||
+		status, response, err := d.Post(procedure, commandID, body)
+		isOverloaded := status == http.StatusServiceUnavailable || status == http.StatusGatewayTimeout ||
 			status == http.StatusTooManyRequests
 
 		switch {
-		case err == nil && busy && attempt < maxAttempts:
+		case err == nil && isOverloaded && attempt < maxAttempts:
 			time.Sleep(time.Duration(attempt) * time.Second)
 		case err == nil && status != http.StatusOK:
-			return response, fmt.Errorf("%s: %d %s", procedure, status, response)
+			return response, fmt.Errorf("call %s: HTTP status %d: %s", procedure, status, response)
 		default:
 			return response, err
 		}
@@ -84,8 +84,9 @@ const browserHeaders = "Content-Type: application/json\r\nUser-Agent: Mozilla/5.
 	"AppleWebKit/537.36 (KHTML, like Gecko) Chrome/139.0.0.0 Mobile Safari/537.36\r\nAccept: */*\r\n" +
 	"Accept-Language: it-IT,it;q=0.9\r\nSec-Fetch-Site: same-origin\r\nSec-Fetch-Mode: cors\r\n"
 
-// Post is like Call, but returns the HTTP status instead of turning a refusal into an error.
-func (d *Device) Post(procedure, id string, body any) (status int, response []byte, err error) {
+// Post sends body to an API method as a handwritten HTTP request, and returns the response's status and body. body is
+// encoded as JSON, unless it is a []byte.
+func (d *Device) Post(procedure, commandID string, body any) (status int, response []byte, err error) {
 	data, isEncoded := body.([]byte)
 	if !isEncoded {
 		if data, err = json.Marshal(body); err != nil {
@@ -98,12 +99,13 @@ func (d *Device) Post(procedure, id string, body any) (status int, response []by
 		procedure, d.address, len(data))
 	request.WriteString(browserHeaders)
 
-	for _, h := range [...]struct{ name, value string }{
-		{"Tavolo-Command-Id: ", id}, {"Cookie: ", d.cookie}, {"Authorization: Bearer ", d.Token},
-	} {
-		if h.value != "" {
-			request.WriteString(h.name)
-			request.WriteString(h.value)
+	optionalHeaders := [...]struct{ prefix, value string }{
+		{"Tavolo-Command-Id: ", commandID}, {"Cookie: ", d.cookie}, {"Authorization: Bearer ", d.Token},
+	}
+	for _, header := range optionalHeaders {
+		if header.value != "" {
+			request.WriteString(header.prefix)
+			request.WriteString(header.value)
 			request.WriteString("\r\n")
 		}
 	}
@@ -113,7 +115,8 @@ func (d *Device) Post(procedure, id string, body any) (status int, response []by
 	return d.roundTrip(request.String())
 }
 
-// roundTrip sends a request as it is, stores a new cookie, and returns the status and the body of the response.
+// roundTrip writes a raw HTTP request to the connection, and returns the status and the body of the response. It stores
+// the cookie if the response sets one.
 func (d *Device) roundTrip(request string) (status int, response []byte, err error) {
 	if _, err := io.WriteString(d.conn, request); err != nil {
 		return 0, nil, err
@@ -124,13 +127,14 @@ func (d *Device) roundTrip(request string) (status int, response []byte, err err
 		return 0, nil, err
 	}
 
-	code, ok := bytes.CutPrefix(statusLine, []byte("HTTP/1.1 "))
-	if status, err = strconv.Atoi(string(code[:min(3, len(code))])); err != nil || !ok {
-		return 0, nil, fmt.Errorf("parse status line %q", statusLine)
+	afterVersion, isHTTP := bytes.CutPrefix(statusLine, []byte("HTTP/1.1 "))
+	statusDigits := afterVersion[:min(3, len(afterVersion))]
+	if status, err = strconv.Atoi(string(statusDigits)); err != nil || !isHTTP {
+		return 0, nil, fmt.Errorf("response has a malformed HTTP status line: %q", statusLine)
 	}
 
 	length, isChunked := 0, false
-	for {
+	for { // read the headers; the first line that is not a header is the blank line before the body
 		line, err := d.reader.ReadSlice('\n')
 		if err != nil {
 			return 0, nil, err
@@ -170,8 +174,9 @@ func (d *Device) readChunked() ([]byte, error) {
 // NewCommandID returns a random id.
 func NewCommandID() string { return uuid.Must(uuid.NewV7()).String() }
 
-// TextIn returns the value of the first string field with the given name in a JSON response, at any depth.
-func TextIn(response []byte, name string) string {
+// JSONString returns the value of the first string field with the given name in a JSON response, at any depth. It only
+// searches the text, and does not decode escapes.
+func JSONString(response []byte, name string) string {
 	_, after, _ := strings.Cut(string(response), `"`+name+`":"`)
 	value, _, _ := strings.Cut(after, `"`)
 	return value

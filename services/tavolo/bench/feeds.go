@@ -22,10 +22,10 @@ import (
 // eventReaders is the number of clients that follow the feed.
 var eventReaders = 50
 
-// benchFeeds measures how soon associations receive a decision. Clients follow the feed as server-sent events, and a
-// vote is closed. The time runs from the acknowledgement of that command until each client has the entry. It includes
-// the views' transaction, the durable write of the entry's number, and one request to the feeds service per client. The
-// baseline is a loop that writes the same bytes to as many streams.
+// benchFeeds measures how soon feed subscribers receive a decision as a server-sent event. It closes a vote, and times
+// from the command's acknowledgement until each client has the event. That time includes the update of the read models,
+// the durable write of the entry's number, and one request to the feeds service per client. The floor (baseline) is a
+// server that only writes the same bytes to as many streams.
 func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
 	room, err := OpenRoom(ctx, node)
 	if err != nil {
@@ -45,48 +45,48 @@ func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure,
 	}
 	defer readers.close()
 
-	baseline := startStreamServer()
-	defer baseline.Close()
+	floorServer := startStreamServer()
+	defer floorServer.Close()
 
-	baselineReaders, err := followEvents(ctx, baseline.URL, func() (string, error) { return "", nil })
+	floorReaders, err := followEvents(ctx, floorServer.URL, func() (string, error) { return "", nil })
 	if err != nil {
 		return nil, err
 	}
-	defer baselineReaders.close()
+	defer floorReaders.close()
 
-	const exampleDecisions = 4 // each is one event
+	const exampleDecisions = 4 // the decisions in the example data; each causes one event
 	if _, err := readers.waitForEvents(exampleDecisions, time.Now()); err != nil {
 		return nil, err
 	}
 
-	var baselineTimes, times screenTimes
-	for n := range rounds * resultsPerRound {
+	var floorTimes, tavoloTimes screenTimes
+	for votesBefore := range rounds * resultsPerRound {
 		acknowledged, err := room.holdAndCloseVote(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		took, err := readers.waitForEvents(exampleDecisions+n+1, acknowledged)
+		delays, err := readers.waitForEvents(exampleDecisions+votesBefore+1, acknowledged)
 		if err != nil {
 			return nil, err
 		}
 
-		times.add(took)
+		tavoloTimes.add(delays)
 		began := time.Now()
-		baseline.write(readers.lastEvent())
+		floorServer.write(readers.lastEvent())
 
-		if took, err = baselineReaders.waitForEvents(n+1, began); err != nil {
+		if delays, err = floorReaders.waitForEvents(votesBefore+1, began); err != nil {
 			return nil, err
 		}
 
-		baselineTimes.add(took)
+		floorTimes.add(delays)
 	}
 
 	labelPrefix := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
 	return []Figure{
-		compareToBaseline(labelPrefix+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
-			baselineTimes.p50, times.p50),
-		compareToBaseline(labelPrefix+"p99", "ms", "", "", baselineTimes.p99, times.p99),
+		compareToFloor(labelPrefix+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
+			floorTimes.p50, tavoloTimes.p50),
+		compareToFloor(labelPrefix+"p99", "ms", "", "", floorTimes.p99, tavoloTimes.p99),
 	}, nil
 }
 
@@ -98,21 +98,22 @@ func subscribeToFeeds(ctx context.Context, node Node) (string, error) {
 	}
 	defer nc.Close()
 
-	token, hash := rpc.NewInvitation()
+	token, hash := rpc.NewInvitation() // any random secret with its hash will do
 	_, err = bus.Call(ctx, nc, feedcall.Subscribe, &feedv1.SubscribeRequest{Token: hash})
 
 	return token, err
 }
 
-// holdAndCloseVote holds a vote, and returns the time at which the command to close it was acknowledged.
+// holdAndCloseVote opens a vote, casts all ballots and closes the vote. It returns the time at which the closing
+// command was acknowledged.
 func (r *Room) holdAndCloseVote(ctx context.Context) (acknowledged time.Time, err error) {
 	id, _, err := r.openVote(ctx)
 	if err != nil {
 		return acknowledged, err
 	}
 
-	for len(r.announced) > 0 { // this benchmark does not use the announcements
-		<-r.announced
+	for len(r.announcements) > 0 { // drain the unused change notifications, so that the channel never fills up
+		<-r.announcements
 	}
 
 	time.Sleep(pauseBeforeResult)
@@ -128,15 +129,18 @@ type eventStreams struct {
 	reading sync.WaitGroup
 
 	mu          sync.Mutex
-	eventCounts []int
-	receivedAt  []time.Time
-	sampleEvent []byte
+	eventCounts []int       // by client
+	receivedAt  []time.Time // by client: when its latest event arrived
+	sampleEvent []byte      // the latest event of client 0
 }
 
-// followEvents connects eventReaders clients to url. It calls token once for each client.
-func followEvents(ctx context.Context, url string, token func() (string, error)) (*eventStreams, error) {
+// followEvents connects eventReaders clients to the stream of server-sent events at url. newToken supplies each
+// client's bearer token.
+func followEvents(ctx context.Context, url string, newToken func() (string, error)) (*eventStreams, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	s := &eventStreams{cancel: cancel, eventCounts: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders)}
+	streams := &eventStreams{
+		cancel: cancel, eventCounts: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders),
+	}
 	client := &http.Client{Transport: &http.Transport{}}
 	for i := range eventReaders {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -144,12 +148,12 @@ func followEvents(ctx context.Context, url string, token func() (string, error))
 			return nil, err
 		}
 
-		secret, err := token()
+		token, err := newToken()
 		if err != nil {
 			return nil, err
 		}
 
-		request.Header.Set("Authorization", "Bearer "+secret)
+		request.Header.Set("Authorization", "Bearer "+token)
 		response, err := client.Do(request)
 		if err != nil {
 			return nil, err
@@ -159,15 +163,16 @@ func followEvents(ctx context.Context, url string, token func() (string, error))
 			return nil, fmt.Errorf("open event stream: %s", response.Status)
 		}
 
-		s.reading.Go(func() {
+		streams.reading.Go(func() {
 			defer func() { _ = response.Body.Close() }()
-			s.read(i, response.Body)
+			streams.read(i, response.Body)
 		})
 	}
 
-	return s, nil
+	return streams, nil
 }
 
+// read counts and timestamps the server-sent events of the client with index i, until its stream ends.
 func (s *eventStreams) read(i int, body io.Reader) {
 	lines := bufio.NewReaderSize(body, 1<<20)
 	for {
@@ -191,17 +196,18 @@ func (s *eventStreams) read(i int, body io.Reader) {
 	}
 }
 
-// waitForEvents waits until every reader has n events. It returns the delay of each reader's last event, in ms.
-func (s *eventStreams) waitForEvents(n int, since time.Time) ([]float64, error) {
-	took := make([]float64, eventReaders)
+// waitForEvents waits until every client has received n events. For each client, it returns the time from start to the
+// client's latest event, in ms.
+func (s *eventStreams) waitForEvents(n int, start time.Time) ([]float64, error) {
+	delays := make([]float64, eventReaders)
 	missing := waitForAll(&s.mu, eventReaders, func(i int) bool {
-		took[i] = max(0, float64(s.receivedAt[i].Sub(since).Microseconds())/1000)
+		delays[i] = max(0, millisecondsBetween(start, s.receivedAt[i]))
 		return s.eventCounts[i] >= n
 	})
 	if missing > 0 {
-		return nil, fmt.Errorf("%d of %d readers did not get event %d within %s", missing, eventReaders, n, benchTimeout)
+		return nil, fmt.Errorf("%d of %d feed clients did not get event %d in %s", missing, eventReaders, n, benchTimeout)
 	}
-	return took, nil
+	return delays, nil
 }
 
 func (s *eventStreams) lastEvent() string {
@@ -215,18 +221,20 @@ func (s *eventStreams) close() {
 	s.reading.Wait()
 }
 
-// streamServer is the baseline of benchFeeds: an HTTP server that only keeps streams open and writes events to them.
+// streamServer is a minimal HTTP server that only keeps event streams open and writes to them. benchFeeds compares
+// Tavolo with it.
 type streamServer struct {
 	*httptest.Server
 	mu      sync.Mutex
 	writers []http.ResponseWriter
 }
 
+// startStreamServer starts a minimal server for server-sent events, which keeps each request open for later writes.
 func startStreamServer() *streamServer {
 	s := &streamServer{}
 	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
-		_ = http.NewResponseController(w).Flush() // if the reader is gone, waitForEvents reports it
+		_ = http.NewResponseController(w).Flush() // a lost client shows up later, as a timeout in waitForEvents
 		s.mu.Lock()
 		s.writers = append(s.writers, w)
 		s.mu.Unlock()

@@ -39,9 +39,9 @@ const (
 	exportDepartments = 6
 )
 
-// benchLedger measures two queries of evaluators: the role ledger (the list of decisions with the role of service
-// users) at a million decisions, and the export of a year. Recording a million decisions would take hours, so it
-// inserts their rows directly into the tables of the views. The queries go over the bus as usual.
+// benchLedger measures two things that evaluators use: the role ledger with a million decisions, and the export of a
+// year. The role ledger is a report that lists decisions with the role that service users had in each. Recording a
+// million decisions would take hours, so their rows are inserted directly into the read model's tables.
 func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
 	folder := filepath.Join(dir, "ledger")
 	node, err := p.Start(ctx, folder, progress, queryServices...)
@@ -51,9 +51,8 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 
 	nc, err := node.Dial(bus.Operator)
 	if err == nil {
-		err = foundInitiatives(ctx, nc)
+		err = createInitiatives(ctx, nc)
 	}
-
 	if err == nil {
 		err = fillLedger(ctx, filepath.Join(folder, "views", "bench.db"))
 	}
@@ -72,45 +71,46 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 	return append(figures, exportFigures...), err
 }
 
-// foundInitiatives creates the benchmark's workspace with ledgerInitiatives initiatives, and waits until the views have
-// them.
-func foundInitiatives(ctx context.Context, nc *nats.Conn) error {
-	bodies := []proto.Message{&commandv1.FoundWorkspace{Workspace: benchWorkspace}}
+// createInitiatives creates the benchmark's workspace with ledgerInitiatives initiatives, and waits until the read
+// models have them.
+func createInitiatives(ctx context.Context, nc *nats.Conn) error {
+	commands := []proto.Message{&commandv1.FoundWorkspace{Workspace: benchWorkspace}}
 	for n := range ledgerInitiatives {
-		bodies = append(bodies, &commandv1.OpenInitiative{
+		commands = append(commands, &commandv1.OpenInitiative{
 			Workspace: benchWorkspace, Initiative: fmt.Sprintf("i%02d", n), Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING,
 		})
 	}
 
-	room := &Room{Workspace: benchWorkspace, Ledger: nc}
-	lastSequence, err := room.Record(ctx, bodies...)
+	room := &Room{Workspace: benchWorkspace, Conn: nc}
+	lastSequence, err := room.Record(ctx, commands...)
 
-	// Wait for the views without querying the role ledger: they would cache its counts from before fillLedger.
+	// Wait with a dummy query. A query of the role ledger would cache its counts before fillLedger has inserted the
+	// rows.
 	queryMissingInitiative(ctx, nc, lastSequence)
 
 	return err
 }
 
-// fillLedger inserts ledgerDecisions closed decisions into the database file name. They are spread over ten years, and
-// each has a random role of service users.
-func fillLedger(ctx context.Context, name string) (err error) {
-	db, err := sqlite.Open(name, sqlite.Options{})
+// fillLedger inserts ledgerDecisions closed decisions directly into the read model's database at dbPath. The decisions
+// are spread over ten years. Each gets a random value for the role that service users had in it.
+func fillLedger(ctx context.Context, dbPath string) (err error) {
+	db, err := sqlite.Open(dbPath, sqlite.Options{})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	kinds := []struct{ role, reason string }{
+	roles := []struct{ role, reason string }{
 		{"decisive", "binding_vote"}, {"consultative", "advice_given"}, {"consultative", "needs_ratification"},
 		{"none", "informed_only"}, {"none", "not_invited"}, {"other", "no_decision"},
 	}
-	begin := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
+	startMillis := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 	const firstID, tenYearsMillis = 1_000, 10 * 365 * 24 * 3600 * 1000
-	interval := tenYearsMillis / ledgerDecisions
-	chunk := min(50_000, ledgerDecisions)
+	intervalMillis := tenYearsMillis / ledgerDecisions
+	rowsPerTransaction := min(50_000, ledgerDecisions)
 	random := rand.New(rand.NewPCG(1, 1))
 
-	for from := 0; from < ledgerDecisions; from += chunk {
+	for from := 0; from < ledgerDecisions; from += rowsPerTransaction {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			var statements []*sql.Stmt
 			for _, statement := range []string{
@@ -129,16 +129,16 @@ func fillLedger(ctx context.Context, name string) (err error) {
 				statements = append(statements, s)
 			}
 
-			for n := from; n < from+chunk; n++ {
+			for n := from; n < from+rowsPerTransaction; n++ {
 				id := firstID + n
-				closedAt := begin + int64(n*interval)
-				kind := kinds[random.IntN(len(kinds))]
+				closedAt := startMillis + int64(n*intervalMillis)
+				userRole := roles[random.IntN(len(roles))]
 				initiative := fmt.Sprintf("i%02d", n%ledgerInitiatives)
 				session := fmt.Sprintf("%s:s%d", initiative, n)
 				argsByStatement := [][]any{
 					{id, session + ":d"},
 					{id, initiative, session, closedAt, closedAt, id},
-					{closedAt, id, initiative, kind.role, kind.reason},
+					{closedAt, id, initiative, userRole.role, userRole.reason},
 				}
 				for i, args := range argsByStatement {
 					if _, err := statements[i].ExecContext(ctx, args...); err != nil {
@@ -154,6 +154,7 @@ func fillLedger(ctx context.Context, name string) (err error) {
 		}
 	}
 
+	// Precompute the counts per month, for each initiative and for the whole workspace (the empty initiative).
 	return db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, `INSERT INTO tally
 			SELECT who, initiative, strftime('%Y', closed_at / 1000, 'unixepoch') * 12
@@ -164,7 +165,9 @@ func fillLedger(ctx context.Context, name string) (err error) {
 	})
 }
 
-// measureLedger measures the 99th percentile of two queries of the role ledger: the median role, and a random page.
+// measureLedger measures the 99th percentile of the response time for two queries of the role ledger (the report on
+// service users' role in decisions): the median role, and a random page. The floor (baseline) is a query that looks up
+// a single row.
 func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, error) {
 	random := rand.New(rand.NewPCG(2, 2))
 	queries := []struct {
@@ -172,7 +175,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 		send func() error
 	}{
 		{"role ledger at 1,000,000 decisions: median role of the department", func() error {
-			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: "bench"})
+			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: benchWorkspace})
 			if err == nil && int(page.Decisions) != ledgerDecisions {
 				return fmt.Errorf("ListRoleLedger reported %d decisions, want %d", page.Decisions, ledgerDecisions)
 			}
@@ -180,7 +183,7 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 		}},
 		{"role ledger at 1,000,000 decisions: a page of 50, anywhere", func() error {
 			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
-				Workspace: "bench", Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 50,
+				Workspace: benchWorkspace, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 50,
 				Skip: uint32(random.IntN(ledgerDecisions - 50)),
 			})
 			if err == nil && len(page.Rows) != 50 {
@@ -192,35 +195,35 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 
 	var figures []Figure
 	for _, q := range queries {
-		var baseline, measured []float64
+		var floorP99s, queryP99s []float64
 		for range rounds {
-			var baselineTook, took []float64
+			var floorMillis, queryMillis []float64
 			for range ledgerQueries {
 				start := time.Now()
 				queryMissingInitiative(ctx, nc, 0)
-				baselineTook = append(baselineTook, millisecondsSince(start))
+				floorMillis = append(floorMillis, millisecondsSince(start))
 
 				start = time.Now()
 				if err := q.send(); err != nil {
 					return nil, err
 				}
 
-				took = append(took, millisecondsSince(start))
+				queryMillis = append(queryMillis, millisecondsSince(start))
 			}
 
-			baseline, measured = append(baseline, percentile(baselineTook, 0.99)), append(measured, percentile(took, 0.99))
+			floorP99s = append(floorP99s, percentile(floorMillis, 0.99))
+			queryP99s = append(queryP99s, percentile(queryMillis, 0.99))
 		}
 
 		note := "floor: a question over the bus that looks up one row; " +
 			"the decisions were written into the tables, not recorded"
-		figures = append(figures, compareToBaseline(q.what+", p99", "ms", "< 20 ms", note, baseline, measured))
+		figures = append(figures, compareToFloor(q.what+", p99", "ms", "< 20 ms", note, floorP99s, queryP99s))
 	}
 
 	return figures, nil
 }
 
-// benchExport measures how long it takes to query and write the data package of an invented year. The baseline only
-// writes the same bytes.
+// benchExport starts a server in dir, and measures how long it takes to export an invented year as a data package.
 func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
 	node, err := p.Start(ctx, dir, progress, queryServices...)
 	if err != nil {
@@ -236,7 +239,8 @@ func benchExport(ctx context.Context, p Program, dir string, rounds int, progres
 	return figures, errors.Join(err, node.Close())
 }
 
-// measureExport records a year of sample data, and measures how long it takes to export it as a data package.
+// measureExport records a year of sample data, and measures how long it takes to export it as a data package. The floor
+// (baseline) only writes and syncs the finished file.
 func measureExport(
 	ctx context.Context, p Program, nc *nats.Conn, dir string, rounds int, progress io.Writer,
 ) ([]Figure, error) {
@@ -247,7 +251,7 @@ func measureExport(
 		return nil, err
 	}
 
-	var baseline, measured []float64
+	var floorMillis, exportMillis []float64
 	for range rounds {
 		var file bytes.Buffer
 		start := time.Now()
@@ -261,24 +265,24 @@ func measureExport(
 			return nil, err
 		}
 
-		name := filepath.Join(dir, "export.zip")
-		if err := writeSynced(name, file.Bytes()); err != nil {
+		path := filepath.Join(dir, "export.zip")
+		if err := writeSynced(path, file.Bytes()); err != nil {
 			return nil, err
 		}
 
-		measured = append(measured, millisecondsSince(start))
+		exportMillis = append(exportMillis, millisecondsSince(start))
 
 		start = time.Now()
-		if err := writeSynced(name, file.Bytes()); err != nil {
+		if err := writeSynced(path, file.Bytes()); err != nil {
 			return nil, err
 		}
 
-		baseline = append(baseline, millisecondsSince(start))
+		floorMillis = append(floorMillis, millisecondsSince(start))
 	}
 
-	return []Figure{compareToBaseline(
+	return []Figure{compareToFloor(
 		fmt.Sprintf("export of a year as a data package, %d decisions of %d departments", exportDecisions, exportDepartments),
-		"ms", "-", "floor: writing and syncing the same bytes", baseline, measured,
+		"ms", "-", "floor: writing and syncing the same bytes", floorMillis, exportMillis,
 	)}, nil
 }
 

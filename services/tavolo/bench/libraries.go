@@ -25,14 +25,16 @@ import (
 
 // This file measures the cost of Connect, NATS and SQLite alone, without Tavolo's sign-in, rules, views and pages.
 
-// bareLog is a NATS server with a log that has the ballots of one vote.
+// bareLog is a NATS server with an event log, but without Tavolo's services. It stores the ballots of a single vote.
 type bareLog struct {
-	server                *bus.Server
-	writer                *nats.Conn
-	log                   *eventlog.Log
-	version, lastSequence uint64
+	server       *bus.Server
+	writer       *nats.Conn
+	log          *eventlog.Log
+	version      uint64 // the number of commits of the vote's aggregate
+	lastSequence uint64 // the log position of the latest commit
 }
 
+// startBareLog starts a NATS server in dir with an empty event log, and none of Tavolo's services.
 func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
 	bare := &bareLog{}
 	if bare.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
@@ -66,9 +68,9 @@ func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) er
 		}}
 	}
 
-	stored, err := b.log.AppendEach(ctx, HallWorkspace, pending)
+	sequences, err := b.log.AppendEach(ctx, HallWorkspace, pending)
 	if err == nil {
-		b.lastSequence = stored[len(stored)-1]
+		b.lastSequence = sequences[len(sequences)-1]
 	}
 
 	return err
@@ -88,7 +90,11 @@ func (b *bareLog) appendInBatches(ctx context.Context, queue <-chan waitingBallo
 		var ballots []*eventv1.BallotCast
 		var idle <-chan time.Time
 		timedOut := false
-		for !timedOut && (len(batch) < VotersAtOnce/2 || len(queue) > 0) {
+		for !timedOut {
+			if len(batch) >= VotersAtOnce/2 && len(queue) == 0 {
+				break
+			}
+
 			select {
 			case w := <-queue:
 				batch, ballots = append(batch, w), append(ballots, w.ballot)
@@ -109,8 +115,8 @@ func (b *bareLog) appendInBatches(ctx context.Context, queue <-chan waitingBallo
 
 // serveLibraries runs a comparison server that uses Tavolo's libraries without its logic. It receives each ballot over
 // Connect RPC, forwards it in one NATS request, and responds once the ballot is in the log.
-func serveLibraries(ctx context.Context, dir string, wait func(string) error) error {
-	debug.SetGCPercent(400) // with its few megabytes, this server would collect more often than Tavolo
+func serveLibraries(ctx context.Context, dir string, runUntilStopped func(string) error) error {
+	debug.SetGCPercent(400) // otherwise this server's small heap would cause more collections than Tavolo has
 	bare, err := startBareLog(ctx, dir)
 	if err != nil {
 		return err
@@ -123,13 +129,13 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 	queue := make(chan waitingBallot, VotersAtOnce)
 	go bare.appendInBatches(ctx, queue)
 
-	store := func(_ context.Context, c *commandv1.CastBallots) (*commandv1.Receipt, error) {
-		w := waitingBallot{ballot: c.Ballots[0], result: make(chan error, 1)}
+	store := func(_ context.Context, request *commandv1.CastBallots) (*commandv1.Receipt, error) {
+		w := waitingBallot{ballot: request.Ballots[0], result: make(chan error, 1)}
 		queue <- w
 		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.result
 	}
 
-	// The request is the ballot itself, without the envelope of a command.
+	// The NATS request is the bare CastBallots message, not a command batch as in Tavolo.
 	method := call.Describe[*commandv1.CastBallots, *commandv1.Receipt](ledgercall.Service, HallWorkspace)
 	stop, err := bus.Serve(bare.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
 		ledgercall.Service.Wildcard(): bus.Handle(method, store).Handler,
@@ -149,12 +155,12 @@ func serveLibraries(ctx context.Context, dir string, wait func(string) error) er
 	}
 	handler := connect.NewUnaryHandlerSimple(apiv1connect.DecisionServiceCastBallotsProcedure, forward)
 
-	return serveVotes(handler, wait)
+	return serveVotes(handler, runUntilStopped)
 }
 
-// appendAndInsert appends n commits to a log, one after another. It returns how long each took until a reader had
-// inserted it into a table, in ms.
-func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, err error) {
+// appendAndInsert appends n commits to an event log, one after another, while a consumer inserts each commit into an
+// SQLite table. It returns the time from each append to its insert, in ms.
+func appendAndInsert(ctx context.Context, dir string, n int) (millis []float64, err error) {
 	bare, err := startBareLog(ctx, dir)
 	if err != nil {
 		return nil, err
@@ -178,7 +184,7 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 	}
 
 	inserted := make(chan error, 1)
-	reading, err := consumer.Consume(func(m jetstream.Msg) {
+	subscription, err := consumer.Consume(func(m jetstream.Msg) {
 		inserted <- db.Write(context.WithoutCancel(ctx), func(tx *sql.Tx) error {
 			_, err := tx.Exec(`INSERT INTO raw (body) VALUES (?)`, m.Data())
 			return err
@@ -187,7 +193,7 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 	if err != nil {
 		return nil, err
 	}
-	defer reading.Stop()
+	defer subscription.Stop()
 
 	for range n {
 		began := time.Now()
@@ -204,8 +210,8 @@ func appendAndInsert(ctx context.Context, dir string, n int) (took []float64, er
 			return nil, err
 		}
 
-		took = append(took, millisecondsSince(began))
+		millis = append(millis, millisecondsSince(began))
 	}
 
-	return took, nil
+	return millis, nil
 }

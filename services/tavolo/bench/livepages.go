@@ -15,18 +15,19 @@ import (
 type livePages struct {
 	screens        []*screen
 	shownSequences []atomic.Uint64       // by page: the sequence of its last message
-	failure        atomic.Pointer[error] // why the first page stopped reading
+	failure        atomic.Pointer[error] // the first read error of any page
 	reading        sync.WaitGroup
 }
 
-// open opens a page for each person, and returns when all of them show the room.
+// open connects the meeting's live page for each person in the room. It returns when every page has received its first
+// message.
 func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 	dialer := websocket.Dialer{EnableCompression: true}
 	p.shownSequences = make([]atomic.Uint64, len(room.people))
 	for i, device := range room.people {
 		page, err := device.followRoom(ctx, &dialer, room.Address, HallWorkspace, hallSession)
 		if err != nil {
-			return fmt.Errorf("page %d of %d: %w", i+1, len(room.people), err)
+			return fmt.Errorf("open live page %d of %d: %w", i+1, len(room.people), err)
 		}
 
 		p.screens = append(p.screens, page)
@@ -42,10 +43,10 @@ func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 		})
 	}
 
-	return p.waitFor(1)
+	return p.waitFor(1) // every message has a log sequence of at least 1
 }
 
-// waitFor waits until every page shows the record up to a sequence.
+// waitFor waits until every live page has received the changes up to this log sequence. It fails after benchTimeout.
 func (p *livePages) waitFor(sequence uint64) error {
 	deadline := time.Now().Add(benchTimeout)
 	for i := range p.shownSequences {

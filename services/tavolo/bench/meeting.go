@@ -23,12 +23,12 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// enrol founds the workspace and enrols the given number of participants in it.
+// enrol creates the room's workspace and group, and enrols the given number of participants.
 func (r *Room) enrol(ctx context.Context, people int) error {
 	initiative, _, _ := strings.Cut(r.Session, ":")
-	refs := make([]string, people)
-	for i := range refs {
-		refs[i] = fmt.Sprint("u", i+1)
+	shortIDs := make([]string, people)
+	for i := range shortIDs {
+		shortIDs[i] = fmt.Sprint("u", i+1)
 	}
 
 	_, err := r.Record(ctx,
@@ -39,21 +39,21 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 		return err
 	}
 
-	for chunk := range slices.Chunk(refs, enrolBatchSize) {
+	for chunk := range slices.Chunk(shortIDs, enrolBatchSize) {
 		request := &peoplev1.EnrolRequest{Workspace: r.Workspace, Initiative: initiative, Refs: chunk}
-		enrolled, err := bus.Call(ctx, r.Ledger, peoplecall.Enrol, request)
+		enrolled, err := bus.Call(ctx, r.Conn, peoplecall.Enrol, request)
 		if err != nil {
 			return err
 		}
 
 		var enrolments []*commandv1.Enrolment
-		for i, p := range enrolled.Participants {
-			n := len(r.People)
+		for i, participant := range enrolled.Participants {
+			n := len(r.People) // counts across chunks
 			enrolments = append(enrolments, &commandv1.Enrolment{
-				Participant: p, Ref: clearText(chunk[i]), Name: clearText(fmt.Sprint("Persona ", n+1)),
+				Participant: participant, Ref: clearText(chunk[i]), Name: clearText(fmt.Sprint("Persona ", n+1)),
 				Constituency: []string{"user", "family", "professional"}[n%3],
 			})
-			r.People = append(r.People, p)
+			r.People = append(r.People, participant)
 		}
 
 		enrol := &commandv1.EnrolParticipants{Workspace: r.Workspace, Initiative: initiative, Enrolments: enrolments}
@@ -98,12 +98,12 @@ func (r *Room) contribution(item, participant string, length int) *commandv1.Rec
 	}
 }
 
-// OpenMeeting opens a meeting of the given size, with its contributions and closed votes already recorded. The meeting
-// has its own workspace, whose id contains index.
+// OpenMeeting opens a meeting of the given size, with its contributions and closed votes already recorded. Each meeting
+// gets its own workspace, named after index, so index must be unique on the node.
 func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*Room, error) {
 	room := &Room{Workspace: fmt.Sprint("riunione-", index), Session: "casa:oggi", Item: "casa:punto-0"}
 	var err error
-	if room.Ledger, err = node.Dial(bus.Operator); err != nil {
+	if room.Conn, err = node.Dial(bus.Operator); err != nil {
 		return nil, err
 	}
 	if err := room.enrol(ctx, size.People); err != nil {
@@ -123,7 +123,9 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 		&commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: items},
 		&commandv1.SetCurrentItem{Workspace: room.Workspace, Session: room.Session, Item: room.Item})
 	for i := range size.Contributions {
-		commands = append(commands, room.contribution(items[i%len(items)], room.People[i%len(room.People)], 200))
+		const textLength = 200
+		item, author := items[i%len(items)], room.People[i%len(room.People)]
+		commands = append(commands, room.contribution(item, author, textLength))
 	}
 
 	lastSequence, err := room.Record(ctx, commands...)
@@ -148,11 +150,11 @@ func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*
 type Room struct {
 	Workspace, Session, Item string
 	// People has the pseudonyms of the participants.
-	People    []string
-	Ledger    *nats.Conn // the operator's connection
-	announced chan announcement
-	// Votes counts the votes that were opened, to give each a new id.
-	Votes int
+	People        []string
+	Conn          *nats.Conn // connected with the rights of the server's operator
+	announcements chan announcement
+	// VoteCount counts the votes that were opened, to give each a new id.
+	VoteCount int
 }
 
 // announcement is a change notification from the views, with the time of its arrival.
@@ -161,7 +163,8 @@ type announcement struct {
 	receivedAt time.Time
 }
 
-// OpenRoom records the example minutes and opens the next session of their group.
+// OpenRoom imports the example minutes, and opens a new meeting of the group that they describe. The returned Room
+// collects the change notifications of its workspace.
 func OpenRoom(ctx context.Context, node Node) (*Room, error) {
 	if err := node.RecordExamples(ctx); err != nil {
 		return nil, err
@@ -169,11 +172,11 @@ func OpenRoom(ctx context.Context, node Node) (*Room, error) {
 
 	room := &Room{
 		Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta",
-		announced: make(chan announcement, 1024),
+		announcements: make(chan announcement, 1024),
 	}
 
 	var err error
-	if room.Ledger, err = node.Dial(bus.Operator); err != nil {
+	if room.Conn, err = node.Dial(bus.Operator); err != nil {
 		return nil, err
 	}
 
@@ -182,21 +185,22 @@ func OpenRoom(ctx context.Context, node Node) (*Room, error) {
 		return nil, err
 	}
 
-	if _, err := listener.Subscribe(announce.Changed(room.Workspace, ">"), func(m *nats.Msg) {
+	changesInWorkspace := announce.Changed(room.Workspace, ">")
+	if _, err := listener.Subscribe(changesInWorkspace, func(m *nats.Msg) {
 		now := time.Now()
 		if sequence, err := strconv.ParseUint(string(m.Data), 10, 64); err == nil {
-			room.announced <- announcement{sequence, now}
+			room.announcements <- announcement{sequence, now}
 		}
 	}); err != nil {
 		return nil, err
 	}
 
-	if err := listener.Flush(); err != nil { // the server has the subscription before the first announcement
+	if err := listener.Flush(); err != nil { // makes sure that the subscription is active before the first change
 		return nil, err
 	}
 
 	request := &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "csm-orari"}
-	view, err := bus.Call(ctx, room.Ledger, query.GetInitiative, request)
+	view, err := bus.Call(ctx, room.Conn, query.GetInitiative, request)
 	if err != nil {
 		return nil, err
 	}
@@ -230,10 +234,10 @@ func recordCommand(ctx context.Context, nc *nats.Conn, workspace string, cmd *co
 // Send encrypts the texts of a command and records it as the operator. It returns the log sequence from the receipt.
 func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error) {
 	cmd.Id = NewCommandID()
-	if err := sealing.Seal(ctx, r.Ledger, r.Workspace, cmd); err != nil {
+	if err := sealing.Seal(ctx, r.Conn, r.Workspace, cmd); err != nil {
 		return 0, err
 	}
-	return recordCommand(ctx, r.Ledger, r.Workspace, cmd)
+	return recordCommand(ctx, r.Conn, r.Workspace, cmd)
 }
 
 // Record sends one command for each body, in order, and returns the log sequence of the last command.
@@ -246,18 +250,18 @@ func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (lastSequenc
 	return lastSequence, nil
 }
 
-// awaitSession waits until the views have the session at a log sequence. A client that subscribed to it earlier would
-// be refused.
+// awaitSession waits until the read model of the session has reached a log sequence. Before the session is in the read
+// model, a client's subscription to it would be refused.
 func (r *Room) awaitSession(ctx context.Context, sequence uint64) error {
 	request := &apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: sequence}
-	_, err := bus.Call(ctx, r.Ledger, query.GetSession, request)
+	_, err := bus.Call(ctx, r.Conn, query.GetSession, request)
 	return err
 }
 
 // awaitViews waits until the views service has processed the whole event log. It sends a dummy query with CaughtUp set.
 func (r *Room) awaitViews(ctx context.Context) error {
 	request := &apiv1.RecordedRequest{Workspace: r.Workspace, Initiative: "none", Session: "none", CaughtUp: true}
-	_, err := bus.Call(ctx, r.Ledger, query.Recorded, request)
+	_, err := bus.Call(ctx, r.Conn, query.Recorded, request)
 	return err
 }
 
@@ -311,8 +315,8 @@ func (r *Room) closeVoting(ctx context.Context, vote string) (sequence uint64, e
 // openVote opens a vote and casts a ballot for every participant. It returns the decision's id and the log sequence of
 // the ballots.
 func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err error) {
-	r.Votes++
-	id = r.Session + ":d" + strconv.Itoa(r.Votes)
+	r.VoteCount++
+	id = r.Session + ":d" + strconv.Itoa(r.VoteCount)
 
 	cast := &commandv1.CastBallots{Workspace: r.Workspace, Decision: id}
 	for i, participant := range r.People {

@@ -14,19 +14,19 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// enteringSizes and respondentSizes are the two group sizes that each measurement compares. The smaller size serves as
-// the baseline.
+// enteringSizes and respondentSizes each hold a small and a large number of people. The benchmark compares the cost of
+// entering a meeting, or of loading a questionnaire's result, between the two sizes.
 var enteringSizes, respondentSizes = [2]int{300, 3000}, [2]int{100, 1000}
 
 // benchPeople measures how the processor time of two requests grows with the size of a group: entering a meeting, and
-// loading the result of a questionnaire.
+// loading the result of a questionnaire. The floor (baseline) is the same request in a smaller group.
 func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
 	token, err := node.Token()
 	if err != nil {
 		return nil, err
 	}
 
-	for n, subject := range []struct {
+	for scenarioIndex, scenario := range []struct {
 		what, target string
 		sizes        [2]int
 		prepare      func(context.Context, *Room, *VotingRoom) (measuredCall func() error, err error)
@@ -35,25 +35,28 @@ func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures 
 		{"the result of a questionnaire with %d named answers", "< 10 of the floor", respondentSizes, prepareResult("")},
 		{"that result of %d answers with all names", "< 10 of the floor", respondentSizes, prepareResult("?all")},
 	} {
-		var millis [2][]float64
-		for i, people := range subject.sizes {
-			room, err := OpenMeeting(ctx, node, 2*n+i, MeetingSize{People: people, Items: 1})
+		var millisBySize [2][]float64
+		for sizeIndex, people := range scenario.sizes {
+			meetingIndex := scenarioIndex*len(scenario.sizes) + sizeIndex // unique for each meeting
+			room, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
 			if err != nil {
 				return nil, err
 			}
 
-			measuredCall, err := subject.prepare(ctx, room, &VotingRoom{Address: node.Address(), Operator: token})
+			measuredCall, err := scenario.prepare(ctx, room, &VotingRoom{Address: node.Address(), OperatorToken: token})
 			if err != nil {
 				return nil, err
 			}
-			if millis[i], err = measureWarm(fmt.Sprint("people-", n, "-", people), rounds, measuredCall); err != nil {
+
+			profileName := fmt.Sprint("people-", scenarioIndex, "-", people)
+			if millisBySize[sizeIndex], err = measureWarm(profileName, rounds, measuredCall); err != nil {
 				return nil, err
 			}
 		}
 
-		note := fmt.Sprintf("processor time; floor: the same with %d people", subject.sizes[0])
-		what := fmt.Sprintf(subject.what, subject.sizes[1])
-		figures = append(figures, compareToBaseline(what, "ms", subject.target, note, millis[0], millis[1]))
+		note := fmt.Sprintf("processor time; floor: the same with %d people", scenario.sizes[0])
+		what := fmt.Sprintf(scenario.what, scenario.sizes[1])
+		figures = append(figures, compareToFloor(what, "ms", scenario.target, note, millisBySize[0], millisBySize[1]))
 	}
 
 	return figures, nil
@@ -61,12 +64,12 @@ func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures 
 
 // measureWarm runs call once to fill the caches, and then once per round. It returns the processor time of each round
 // in ms.
-func measureWarm(profile string, rounds int, call func() error) (millis []float64, err error) {
+func measureWarm(profileName string, rounds int, call func() error) (millis []float64, err error) {
 	if err := call(); err != nil {
 		return nil, err
 	}
 
-	stopProfile, err := startProfile(profile)
+	stopProfile, err := startProfile(profileName)
 	if err != nil {
 		return nil, err
 	}
@@ -80,15 +83,18 @@ func measureWarm(profile string, rounds int, call func() error) (millis []float6
 	return millis, errors.Join(err, stopProfile())
 }
 
-// prepareEntering returns the operation to measure. On each call, a new person redeems an invitation, joins the meeting
-// and loads it.
+// prepareEntering creates an invitation, and returns the function to benchmark. On each call of that function, a new
+// person redeems the invitation, joins the meeting and loads it.
 func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func() error, error) {
 	type object = map[string]any
 	initiative, _, _ := strings.Cut(room.Session, ":")
 	invitation, err := server.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
 		object{"workspace": room.Workspace, "initiative": initiative})
+	if err != nil {
+		return nil, err
+	}
 
-	entered := 0
+	guestCount := 0
 	return func() error {
 		device := &Device{}
 		defer device.Disconnect()
@@ -96,9 +102,9 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 			return err
 		}
 
-		entered++
+		guestCount++
 		me, err := device.Call(apiv1connect.AccountServiceEnterProcedure, "", object{
-			"secret": TextIn(invitation, "secret"), "name": fmt.Sprint("Ospite ", entered), "constituency": "user",
+			"secret": JSONString(invitation, "secret"), "name": fmt.Sprint("Ospite ", guestCount), "constituency": "user",
 			"id": NewCommandID(),
 		})
 		if err != nil {
@@ -106,7 +112,8 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 		}
 
 		_, err = device.Call(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
-			"workspace": room.Workspace, "session": room.Session, "seats": []object{{"participant": TextIn(me, "participant")}},
+			"workspace": room.Workspace, "session": room.Session,
+			"seats": []object{{"participant": JSONString(me, "participant")}},
 		})
 		if err := errors.Join(err, room.awaitViews(ctx)); err != nil {
 			return err
@@ -115,7 +122,7 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 		_, err = device.Call(apiv1connect.SessionServiceGetSessionProcedure, "",
 			object{"workspace": room.Workspace, "session": room.Session, "withoutLists": true, "fewSeats": true})
 		return err
-	}, err
+	}, nil
 }
 
 // prepareResult returns the setup step for benchmarking a questionnaire's result page. The step has everyone answer the
@@ -123,16 +130,20 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 func prepareResult(query string) func(context.Context, *Room, *VotingRoom) (func() error, error) {
 	return func(ctx context.Context, room *Room, server *VotingRoom) (func() error, error) {
 		id, err := room.recordNamedAnswers(ctx)
-		page := pageRequest{path: "/w/" + room.Workspace + "/q/" + id + query}
+		if err != nil {
+			return nil, err
+		}
 
+		page := pageRequest{path: "/w/" + room.Workspace + "/q/" + id + query}
 		return func() error {
-			_, err := sendRequest(ctx, "http://"+server.Address, server.Operator, page)
+			_, err := sendRequest(ctx, "http://"+server.Address, server.OperatorToken, page)
 			return err
-		}, err
+		}, nil
 	}
 }
 
-// recordNamedAnswers records a closed questionnaire that everyone in the room has answered, and returns its id.
+// recordNamedAnswers opens a non-anonymous questionnaire, submits an answer for everyone in the room, and closes it. It
+// returns the questionnaire's id.
 func (r *Room) recordNamedAnswers(ctx context.Context) (string, error) {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	id := initiative + ":orari"

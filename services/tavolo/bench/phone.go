@@ -25,8 +25,10 @@ type slowConn struct {
 	received atomic.Int64
 }
 
+// Read reads a small portion, and then sleeps for as long as a slow connection would need to transfer it.
 func (c *slowConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p[:min(len(p), mobileBytesPerSecond/100)])
+	const bytesPer10Millis = mobileBytesPerSecond / 100
+	n, err := c.Conn.Read(p[:min(len(p), bytesPer10Millis)])
 	c.received.Add(int64(n))
 	time.Sleep(time.Duration(n) * time.Second / mobileBytesPerSecond)
 	return n, err
@@ -35,8 +37,9 @@ func (c *slowConn) Read(p []byte) (int, error) {
 // measurePhone measures one phone on a slow connection while a large meeting votes. It returns the bytes that the phone
 // receives from the question to the result, and how soon it has the result. Like the web client, the phone requests
 // only changed list entries and accepts compression.
-func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, error) {
-	meeting, err := OpenMeeting(ctx, node, index, MeetingSize{People: phoneMeetingVoters, Items: 6, Contributions: 60})
+func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]Figure, error) {
+	size := MeetingSize{People: phoneMeetingVoters, Items: 6, Contributions: 60}
+	meeting, err := OpenMeeting(ctx, node, meetingIndex, size)
 	if err != nil {
 		return nil, err
 	}
@@ -47,23 +50,23 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 	}
 
 	// The phone belongs to a participant, because the server does not compress what it sends to facilitators.
-	room := &VotingRoom{Address: node.Address(), Operator: token}
+	server := &VotingRoom{Address: node.Address(), OperatorToken: token}
 	guest := &Device{}
 	initiative, _, _ := strings.Cut(meeting.Session, ":")
-	invitation, err := room.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
+	invitation, err := server.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
 		"workspace": meeting.Workspace, "initiative": initiative,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	if err := guest.Connect(ctx, room.Address); err != nil {
+	if err := guest.Connect(ctx, server.Address); err != nil {
 		return nil, err
 	}
 	defer guest.Disconnect()
 
 	if _, err := guest.callWithRetry(apiv1connect.AccountServiceEnterProcedure, "", map[string]any{
-		"secret": TextIn(invitation, "secret"), "name": "Ospite", "constituency": "user", "id": NewCommandID(),
+		"secret": JSONString(invitation, "secret"), "name": "Ospite", "constituency": "user", "id": NewCommandID(),
 	}); err != nil {
 		return nil, err
 	}
@@ -80,7 +83,7 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 			return slow, conn.(*net.TCPConn).SetReadBuffer(16 << 10)
 		}}
 
-	phone, err := guest.followRoom(ctx, &dialer, room.Address, meeting.Workspace, meeting.Session)
+	phone, err := guest.followRoom(ctx, &dialer, server.Address, meeting.Workspace, meeting.Session)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +98,7 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 		at       time.Time
 		err      error
 	}
-	arrivals := make(chan arrival, 1<<12) // more messages than one vote sends
+	arrivals := make(chan arrival, 1<<12) // large enough for all messages of one vote
 
 	go func() { // until the connection is closed
 		for {
@@ -107,14 +110,14 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 		}
 	}()
 
-	var sizes, delays []float64
+	var bytesPerVote, delays []float64
 	for range rounds {
 		bytesBefore := slow.received.Load()
 		if _, _, err := meeting.voteInParallel(ctx, phoneMeetingVoters); err != nil {
 			return nil, err
 		}
 
-		closeSequence, err := meeting.closeVoting(ctx, fmt.Sprint(meeting.Session, ":rush-", meeting.Votes))
+		closeSequence, err := meeting.closeVoting(ctx, meeting.parallelVoteID())
 		if err != nil {
 			return nil, err
 		}
@@ -134,14 +137,14 @@ func measurePhone(ctx context.Context, node Node, index, rounds int) ([]Figure, 
 			}
 		}
 
-		sizes = append(sizes, float64(slow.received.Load()-bytesBefore))
-		delays = append(delays, float64(lastArrival.at.Sub(acknowledged).Microseconds())/1000)
+		bytesPerVote = append(bytesPerVote, float64(slow.received.Load()-bytesBefore))
+		delays = append(delays, millisecondsBetween(acknowledged, lastArrival.at))
 	}
 
 	labelPrefix := fmt.Sprintf("a vote of %d people at once, on a phone with 1 Mbit/s: ", phoneMeetingVoters)
 	return []Figure{
 		{
-			What: labelPrefix + "all that is sent to it", Unit: "bytes", Ours: median(sizes),
+			What: labelPrefix + "all that is sent to it", Unit: "bytes", Ours: median(bytesPerVote),
 			Target: fmt.Sprint("< ", mobileBytesPerSecond, ", a second"), Note: "packed, from the question to the result",
 		},
 		{What: labelPrefix + "it has the result after", Unit: "ms", Ours: median(delays), Target: "< 1,000 ms"},

@@ -12,11 +12,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// benchPower measures two computations for 120 voters in three constituencies: the exact power indices, and finding the
-// voters whose ballot could have changed the outcome.
+// benchPower measures two computations for 120 voters in three stakeholder groups (constituencies): the exact indices
+// of voting power, and the search for pivotal voters, whose ballot could have changed the outcome.
 func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer) ([]Figure, error) {
 	var electors []*eventv1.Elector
-	for i := range 120 {
+	for i := range 120 { // 80 service users, 9 family members and 31 professionals
 		constituency := "professional"
 		switch {
 		case i < 80:
@@ -67,5 +67,10 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 	}, nil
 }
 
-// alternatingChoice returns "for" if i is even, and "against" otherwise.
-func alternatingChoice(i int) eventv1.Choice { return eventv1.Choice(1 + i%2) }
+// alternatingChoice returns a ballot in favour if i is even, and a ballot against otherwise.
+func alternatingChoice(i int) eventv1.Choice {
+	if i%2 == 0 {
+		return eventv1.Choice_CHOICE_FOR
+	}
+	return eventv1.Choice_CHOICE_AGAINST
+}

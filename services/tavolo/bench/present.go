@@ -25,14 +25,15 @@ var (
 	nextSession    = sample.HistoryGroup(1) + ":domani"
 )
 
-// linkSecret is the secret in the links to the date poll and to the request for the management's confirmation.
+// linkSecret is the fixed secret in two links that the benchmark creates: one to a poll on a meeting's date, and one
+// with which the management confirms a decision.
 const linkSecret = "segreto"
 
 // recordCurrentSessions records three sessions: one that has just ended, one in progress, and a planned one. It also
 // starts the survey that asks participants how much influence they had.
 func (d *Department) recordCurrentSessions(ctx context.Context) error {
 	const workspace = sample.HistoryWorkspace
-	ledger, err := d.Dial(bus.Operator)
+	nc, err := d.Dial(bus.Operator)
 	if err != nil {
 		return err
 	}
@@ -44,13 +45,13 @@ func (d *Department) recordCurrentSessions(ctx context.Context) error {
 		return err
 	}
 
-	room := func(session, item string) *Room {
+	newRoom := func(session, item string) *Room {
 		return &Room{
 			Workspace: workspace, Session: session, Item: sample.HistoryGroup(1) + ":" + item,
-			People: []string{d.voter}, Ledger: ledger,
+			People: []string{d.voter}, Conn: nc,
 		}
 	}
-	d.room, d.vote = room(runningSession, "porta"), runningSession+":d1"
+	d.room, d.vote = newRoom(runningSession, "porta"), runningSession+":d1"
 	datePoll := []proto.Message{
 		&commandv1.PrepareSession{
 			Workspace: workspace, Session: nextSession, Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
@@ -62,16 +63,17 @@ func (d *Department) recordCurrentSessions(ctx context.Context) error {
 		},
 	}
 
-	_, err = d.room.Record(ctx, slices.Concat(
-		room(endedSession, "orari").focusGroupCommands(), d.room.voteCommands("L'incontro di oggi"), datePoll)...)
-	if err != nil {
+	endedFocusGroup := newRoom(endedSession, "orari").focusGroupCommands()
+	runningMeeting := d.room.voteCommands("L'incontro di oggi")
+	if _, err := d.room.Record(ctx, slices.Concat(endedFocusGroup, runningMeeting, datePoll)...); err != nil {
 		return err
 	}
 
 	return d.room.awaitViews(ctx)
 }
 
-// voteCommands returns the commands that open the session with one agenda item, and open the vote d1 on it.
+// voteCommands returns the commands that open the session with one agenda item, and open a vote on that item. The
+// vote's id is the session's id plus ":d1".
 func (r *Room) voteCommands(title string) []proto.Message {
 	agenda := &commandv1.SetAgenda{Workspace: r.Workspace, Session: r.Session, Items: []string{r.Item}}
 	return slices.Concat(
@@ -79,10 +81,11 @@ func (r *Room) voteCommands(title string) []proto.Message {
 		r.openingCommands(r.Session+":d1"))
 }
 
-// focusGroupCommands returns the commands for a complete focus group, whose decision d1 awaits the management's
-// confirmation.
+// focusGroupCommands returns the commands that hold a focus group from start to end. Its only decision is left waiting
+// for the management's confirmation.
 func (r *Room) focusGroupCommands() []proto.Message {
 	commands := r.voteCommands("Ascolto degli utenti")
+	// Adapt the commands of an ordinary meeting: make it a focus group, and let the decision require confirmation.
 	for _, command := range commands {
 		switch c := command.(type) {
 		case *commandv1.PrepareSession:

@@ -17,37 +17,37 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// auditSessions is the number of minutes files in the large audit.
+// auditSessions is the number of minutes files in the large benchmark of `tavolo audit`.
 var auditSessions = 1000
 
 // auditInitiatives is the number of initiatives over which the benchmark of `tavolo audit` spreads its sessions.
 const auditInitiatives = 20
 
 // benchProcess measures whole processes: the memory and start time of an idle server, and the duration of `tavolo
-// audit`. The baseline is a process with only an empty NATS server and an empty database.
+// audit`. The floor (baseline) is a process with only an empty NATS server and an empty database.
 func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.Writer) ([]Figure, error) {
 	executable, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 
-	info, err := os.Stat(executable)
+	executableInfo, err := os.Stat(executable)
 	if err != nil {
 		return nil, err
 	}
 
-	file := filepath.Join(dir, "small.yaml")
-	names, err := examples.Minutes.ReadDir(".")
+	smallFile := filepath.Join(dir, "small.yaml")
+	exampleFiles, err := examples.Minutes.ReadDir(".")
 	if err != nil {
 		return nil, err
 	}
 
-	minutes, err := examples.Minutes.ReadFile(names[0].Name())
+	minutes, err := examples.Minutes.ReadFile(exampleFiles[0].Name())
 	if err != nil {
 		return nil, err
 	}
 
-	if err := os.WriteFile(file, minutes, 0o600); err != nil {
+	if err := os.WriteFile(smallFile, minutes, 0o600); err != nil {
 		return nil, err
 	}
 
@@ -56,9 +56,9 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 		return nil, err
 	}
 
-	var baselineRSS, baselineReady, rss, ready, baselineAudit, audit, auditMany []float64
+	var floorRSS, floorReady, rss, ready, floorTotal, auditMillis, largeAuditSeconds []float64
 	for i := range rounds {
-		baseline, err := measureChild(ctx, p, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
+		floorProcess, err := measureChild(ctx, p, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
 		if err != nil {
 			return nil, err
 		}
@@ -68,36 +68,36 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 			return nil, err
 		}
 
-		baselineRSS, baselineReady = append(baselineRSS, baseline.rss), append(baselineReady, baseline.readyMillis)
-		baselineAudit = append(baselineAudit, baseline.totalMillis)
+		floorRSS, floorReady = append(floorRSS, floorProcess.rss), append(floorReady, floorProcess.readyMillis)
+		floorTotal = append(floorTotal, floorProcess.totalMillis)
 		rss, ready = append(rss, server.rss), append(ready, server.readyMillis)
 
-		took, err := timeProcess(ctx, executable, "audit", file)
+		millis, err := timeProcess(ctx, executable, "audit", smallFile)
 		if err != nil {
 			return nil, err
 		}
 
-		audit = append(audit, took)
-		if i == 0 {
+		auditMillis = append(auditMillis, millis)
+		if i == 0 { // the large audit runs only once
 			args := append([]string{"audit", "--format", "csv"}, sessionFiles...)
-			if took, err = timeProcess(ctx, executable, args...); err != nil {
+			if millis, err = timeProcess(ctx, executable, args...); err != nil {
 				return nil, err
 			}
-			auditMany = append(auditMany, took/1000)
+			largeAuditSeconds = append(largeAuditSeconds, millis/millisecondsPerSecond)
 		}
 	}
 
 	return []Figure{
-		compareToBaseline("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite",
-			baselineRSS, rss),
-		compareToBaseline("idle: ready after", "ms", "< 500 ms", "", baselineReady, ready),
-		{What: "the program's size", Unit: "MB", Ours: float64(info.Size()) / 1e6, Target: "<= 45 MB"},
-		compareToBaseline(
+		compareToFloor("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite",
+			floorRSS, rss),
+		compareToFloor("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
+		{What: "the program's size", Unit: "MB", Ours: float64(executableInfo.Size()) / 1e6, Target: "<= 45 MB"},
+		compareToFloor(
 			"audit of a small file, whole process", "ms", "< 400 ms", "floor: empty NATS server and SQLite, start and stop",
-			baselineAudit, audit,
+			floorTotal, auditMillis,
 		),
 		{
-			What: fmt.Sprintf("audit of %d sessions, whole process", auditSessions), Unit: "s", Ours: auditMany[0],
+			What: fmt.Sprintf("audit of %d sessions, whole process", auditSessions), Unit: "s", Ours: largeAuditSeconds[0],
 			Target: "< 5 s", Note: "one run",
 		},
 	}, nil
@@ -110,20 +110,22 @@ func writeSessionFiles(dir string, minutes []byte) ([]string, error) {
 		return nil, err
 	}
 
-	var names []string
+	const exampleDate, exampleInitiative = "2026-03-05", "csm-orari" // the values in the original file
+	const daysBetweenSessions = 4                                    // within one initiative
+	var paths []string
 	for i := range auditSessions {
-		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, 4*(i/auditInitiatives))
-		text := strings.NewReplacer(
-			"2026-03-05", day.Format(time.DateOnly), "csm-orari", fmt.Sprintf("iniziativa-%02d", i%auditInitiatives),
-		).Replace(string(minutes))
-		name := filepath.Join(dir, fmt.Sprintf("%04d.yaml", i))
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, daysBetweenSessions*(i/auditInitiatives))
+		initiative := fmt.Sprintf("iniziativa-%02d", i%auditInitiatives)
+		replacer := strings.NewReplacer(exampleDate, day.Format(time.DateOnly), exampleInitiative, initiative)
+		text := replacer.Replace(string(minutes))
+		path := filepath.Join(dir, fmt.Sprintf("%04d.yaml", i))
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			return nil, err
 		}
-		names = append(names, name)
+		paths = append(paths, path)
 	}
 
-	return names, nil
+	return paths, nil
 }
 
 func timeProcess(ctx context.Context, executable string, args ...string) (ms float64, err error) {
@@ -135,9 +137,12 @@ func timeProcess(ctx context.Context, executable string, args ...string) (ms flo
 	return millisecondsSince(start), nil
 }
 
-// processFigures has the resident memory of a process in MiB, its time to start in ms, and its time to start and stop
-// in ms.
-type processFigures struct{ rss, readyMillis, totalMillis float64 }
+// processFigures holds the measurements of one child process.
+type processFigures struct {
+	rss         float64 // resident memory in MiB
+	readyMillis float64 // the time to start
+	totalMillis float64 // the time from start to exit
+}
 
 // measureChild starts a process, waits until it prints "ready", measures it once it is idle, and stops it.
 func measureChild(ctx context.Context, p Program, kind, dir string) (figures processFigures, err error) {
@@ -148,15 +153,15 @@ func measureChild(ctx context.Context, p Program, kind, dir string) (figures pro
 	}
 
 	figures.readyMillis = millisecondsSince(start)
-	stopping := time.Now()
+	readyAt := time.Now()
 
-	if kind == "serve" {
-		time.Sleep(p.MemoryReleaseDelay() + time.Second) // by then it has returned the memory that only its start needed
+	if kind == "serve" { // a full server: wait until it has released the memory that it needed only to start
+		time.Sleep(p.MemoryReleaseDelay() + time.Second)
 	}
 
 	figures.rss = residentMemory(child.process.Process.Pid)
 	err = child.close()
-	figures.totalMillis = figures.readyMillis + millisecondsSince(stopping)
+	figures.totalMillis = figures.readyMillis + millisecondsSince(readyAt)
 
 	return figures, err
 }
@@ -177,11 +182,11 @@ func residentMemory(pid int) float64 {
 // RunChild is the main function of a child process that a benchmark measures. It starts the server that kind selects,
 // prints "ready" and the server's address, and stops when its standard input is closed.
 func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writer) error {
-	notifyReady := func(address string) error {
+	runUntilStopped := func(address string) error {
 		if _, err := fmt.Fprintln(out, "ready", address); err != nil {
 			return err
 		}
-		return profileOnRequest(os.Stdin)
+		return profileOnRequest(os.Stdin) // blocks until the input is closed
 	}
 
 	switch kind {
@@ -190,16 +195,16 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		if err != nil {
 			return err
 		}
-		return errors.Join(notifyReady(node.Address()), node.Close())
+		return errors.Join(runUntilStopped(node.Address()), node.Close())
 	case "votes-libraries":
-		return serveLibraries(ctx, dir, notifyReady)
+		return serveLibraries(ctx, dir, runUntilStopped)
 	case "votes-floor":
-		return serveBaseline(dir, notifyReady)
+		return serveFloor(dir, runUntilStopped)
 	case "votes-sql":
-		return serveSQL(dir, notifyReady)
+		return serveSQL(dir, runUntilStopped)
 	}
 
-	// Any other kind is the baseline: an empty NATS server and an empty database.
+	// Any other kind is the floor (baseline) for an idle server: an empty NATS server and an empty database.
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
 	if err != nil {
 		return err
@@ -213,5 +218,5 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		return err
 	}
 
-	return errors.Join(notifyReady(""), db.Close())
+	return errors.Join(runUntilStopped(""), db.Close())
 }

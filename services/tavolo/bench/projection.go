@@ -27,8 +27,8 @@ import (
 // replayCommits is the number of commits from which benchProjection rebuilds the read model.
 var replayCommits = 20_000
 
-// benchProjection measures how fast the views are rebuilt from the log. The baseline reads the same commits and inserts
-// them undecoded, with a prepared statement.
+// benchProjection measures how fast the read models are rebuilt from the event log. The floor (baseline) reads the same
+// commits and inserts them undecoded, with a prepared statement.
 func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
 	writer, err := node.Dial(bus.Ledger)
 	if err != nil {
@@ -49,7 +49,11 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		return nil, err
 	}
 
-	var baselineRates, measured, baselineCPU, measuredCPU, took, memory []float64
+	cpuMicrosPerCommit := func(cpuMillisBefore, commits float64) float64 {
+		return (processorTime(os.Getpid()) - cpuMillisBefore) * microsecondsPerMillisecond / commits
+	}
+
+	var floorRates, rebuildRates, floorCPUMicros, rebuildCPUMicros, rebuildSeconds, peakMiB []float64
 	for i := range rounds {
 		cpuBefore := processorTime(os.Getpid())
 		rate, err := measureRawConsumer(ctx, reader, filepath.Join(dir, fmt.Sprintf("raw-%d.db", i)))
@@ -57,8 +61,8 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 			return nil, err
 		}
 
-		baselineRates = append(baselineRates, rate)
-		baselineCPU = append(baselineCPU, (processorTime(os.Getpid())-cpuBefore)*1000/float64(replayCommits))
+		floorRates = append(floorRates, rate)
+		floorCPUMicros = append(floorCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(replayCommits)))
 
 		stopProfile, err := startProfile(fmt.Sprintf("projection-%d", i))
 		if err != nil {
@@ -69,14 +73,14 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		cpuBefore = processorTime(os.Getpid())
 		folder := filepath.Join(dir, fmt.Sprintf("views-%d", i))
 		peakMemory := watchMemory()
-		n, err := views.Rebuild(ctx, reader, folder, "bench")
-		took, memory = append(took, time.Since(start).Seconds()), append(memory, peakMemory())
+		commits, err := views.Rebuild(ctx, reader, folder, benchWorkspace)
+		rebuildSeconds, peakMiB = append(rebuildSeconds, time.Since(start).Seconds()), append(peakMiB, peakMemory())
 		if err != nil {
 			return nil, errors.Join(err, stopProfile())
 		}
 
-		measured = append(measured, float64(n)/time.Since(start).Seconds())
-		measuredCPU = append(measuredCPU, (processorTime(os.Getpid())-cpuBefore)*1000/float64(n))
+		rebuildRates = append(rebuildRates, float64(commits)/time.Since(start).Seconds())
+		rebuildCPUMicros = append(rebuildCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(commits)))
 
 		if err := stopProfile(); err != nil {
 			return nil, err
@@ -87,21 +91,21 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 
 	label := fmt.Sprintf("rebuild the views, %d commits of votes", replayCommits)
 	return []Figure{
-		compareToBaseline(
+		compareToFloor(
 			label, "commits/s", ">= 0.5 of the floor",
 			"floor: raw consumer and one prepared insert a commit, 500 a transaction; ours also folds and judges",
-			baselineRates, measured,
+			floorRates, rebuildRates,
 		),
-		compareToBaseline(
+		compareToFloor(
 			label+": processor time of one", "µs", "<= 2 of the floor", "hardly changed by other work on the machine",
-			baselineCPU, measuredCPU,
+			floorCPUMicros, rebuildCPUMicros,
 		),
 		{
-			What: label + ": all of them", Unit: "s", Ours: median(took), Target: "< 30 s for a million",
+			What: label + ": all of them", Unit: "s", Ours: median(rebuildSeconds), Target: "< 30 s for a million",
 			Note: "--commits says how many",
 		},
 		{
-			What: label + ": memory of the process at most", Unit: "MiB", Ours: median(memory),
+			What: label + ": memory of the process at most", Unit: "MiB", Ours: median(peakMiB),
 			Note: "with the server of the log in it",
 		},
 	}, nil
@@ -132,72 +136,77 @@ func watchMemory() (peak func() float64) {
 	}
 }
 
-// startProfile writes a CPU profile of this process until stopProfile is called, which also writes a profile of all
-// allocations. It does nothing unless profileDirEnv names a folder.
+// startProfile starts a CPU profile of this process. stopProfile ends it, and also writes an allocation profile. The
+// files go into the folder that the environment variable profileDirEnv names. Without that variable, nothing is
+// profiled.
 func startProfile(name string) (stopProfile func() error, err error) {
 	dir := os.Getenv(profileDirEnv)
 	if dir == "" {
 		return func() error { return nil }, nil
 	}
 
-	f, err := os.Create(filepath.Join(dir, name+".pprof"))
+	cpuFile, err := os.Create(filepath.Join(dir, name+".pprof"))
 	if err != nil {
 		return nil, err
 	}
 
-	return func() error {
+	stopProfile = func() error {
 		pprof.StopCPUProfile()
-		allocs, err := os.Create(filepath.Join(dir, name+".allocs.pprof"))
+		allocsFile, err := os.Create(filepath.Join(dir, name+".allocs.pprof"))
 		if err != nil {
-			return errors.Join(err, f.Close())
+			return errors.Join(err, cpuFile.Close())
 		}
-		return errors.Join(pprof.Lookup("allocs").WriteTo(allocs, 0), allocs.Close(), f.Close())
-	}, pprof.StartCPUProfile(f)
+		return errors.Join(pprof.Lookup("allocs").WriteTo(allocsFile, 0), allocsFile.Close(), cpuFile.Close())
+	}
+
+	return stopProfile, pprof.StartCPUProfile(cpuFile)
 }
 
 // fillLog appends at least n commits to a new log: one meeting per day, each with a vote of fifteen people. Each ballot
 // is a commit of its own.
 func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
-	if err := log.Create(ctx, "bench"); err != nil {
+	if err := log.Create(ctx, benchWorkspace); err != nil {
 		return err
 	}
 
 	now := timestamppb.New(time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC))
-	type key struct{ kind, id string }
-	version := map[key]uint64{}
+	type key struct{ kind, id string } // identifies an aggregate
+	versions := map[key]uint64{}
 	var batch []eventlog.Pending
 	commitCount := 0
-	lastSequence := map[key]uint64{}
+	lastSequences := map[key]uint64{}
 
 	flush := func() error {
 		if len(batch) == 0 {
 			return nil
 		}
-		batchEnd, err := log.AppendAll(ctx, "bench", batch)
+		batchEnd, err := log.AppendAll(ctx, benchWorkspace, batch)
+		// Remember each aggregate's latest log sequence, which its next commit must name.
 		for i, p := range batch {
 			commitsAfter := uint64(len(batch) - 1 - i)
-			lastSequence[key{p.Commit.Aggregate, p.Commit.AggregateId}] = batchEnd - commitsAfter
+			lastSequences[key{p.Commit.Aggregate, p.Commit.AggregateId}] = batchEnd - commitsAfter
 		}
 		batch = batch[:0]
 		return err
 	}
 
 	addCommit := func(kind, id string, events ...proto.Message) error {
-		k := key{kind, id}
-		version[k]++
-		c := &eventv1.Commit{
-			Id: uuid.Must(uuid.NewV7()).String(), Aggregate: kind, AggregateId: id, Version: version[k], RecordedAt: now,
-			Schema: 1,
+		aggregate := key{kind, id}
+		versions[aggregate]++
+		commit := &eventv1.Commit{
+			Id: uuid.Must(uuid.NewV7()).String(), Aggregate: kind, AggregateId: id, Version: versions[aggregate],
+			RecordedAt: now, Schema: 1,
 		}
 
 		for _, e := range events {
-			c.Events = append(c.Events, eventv1.NewEvent(now, e))
+			commit.Events = append(commit.Events, eventv1.NewEvent(now, e))
 		}
 
-		batch = append(batch, eventlog.Pending{Commit: c, After: lastSequence[k]})
+		batch = append(batch, eventlog.Pending{Commit: commit, After: lastSequences[aggregate]})
 		commitCount++
 
-		if len(batch) == 500 {
+		const commitsPerBatch = 500
+		if len(batch) == commitsPerBatch {
 			return flush()
 		}
 
@@ -205,7 +214,7 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 	}
 
 	var electors []*eventv1.Elector
-	var enrolled, seats []proto.Message
+	var enrolments, attendances []proto.Message
 	for i := range 15 {
 		constituency := "professional"
 		if i < 3 {
@@ -217,14 +226,14 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 			Participant: id, Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1,
 			Present: true,
 		})
-		enrolled = append(enrolled, &eventv1.ParticipantEnrolled{Participant: id, Constituency: constituency})
-		seats = append(seats, &eventv1.ParticipantSeated{Participant: id, Constituency: constituency})
+		enrolments = append(enrolments, &eventv1.ParticipantEnrolled{Participant: id, Constituency: constituency})
+		attendances = append(attendances, &eventv1.ParticipantSeated{Participant: id, Constituency: constituency})
 	}
 
 	if err := errors.Join(
-		addCommit("workspace", "bench", &eventv1.WorkspaceFounded{}),
+		addCommit("workspace", benchWorkspace, &eventv1.WorkspaceFounded{}),
 		addCommit("initiative", "i", &eventv1.InitiativeOpened{}),
-		addCommit("initiative", "i", enrolled...),
+		addCommit("initiative", "i", enrolments...),
 		addCommit("item", "i:i1", &eventv1.ItemProposed{ProposedBy: "p0"}),
 	); err != nil {
 		return err
@@ -236,29 +245,30 @@ func fillLog(ctx context.Context, log *eventlog.Log, n int) error {
 		now = timestamppb.New(now.AsTime().AddDate(0, 0, 1))
 		session := "i:s" + strconv.Itoa(day)
 		id := session + ":d"
-		steps := [][]proto.Message{
+		voteCommits := [][]proto.Message{
 			{&eventv1.DecisionPosed{Item: "i:i1"}}, {&eventv1.CharterWritten{Charter: &eventv1.Charter{Rule: rule}}},
 			{&eventv1.VotingOpened{Electors: electors}},
 		}
 
 		for i, e := range electors {
 			choice := eventv1.Choice_CHOICE_FOR
-			if i%3 == day%3 {
+			if i%3 == day%3 { // a different third votes against each day
 				choice = eventv1.Choice_CHOICE_AGAINST
 			}
-			steps = append(steps, []proto.Message{&eventv1.BallotCast{Participant: e.Participant, Choice: choice}})
+			ballot := &eventv1.BallotCast{Participant: e.Participant, Choice: choice}
+			voteCommits = append(voteCommits, []proto.Message{ballot})
 		}
 
-		steps = append(steps, []proto.Message{&eventv1.VotingClosed{
+		voteCommits = append(voteCommits, []proto.Message{&eventv1.VotingClosed{
 			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, Tally: &eventv1.Tally{For: 10, Against: 5},
 		}})
 
-		sessionEvents := append([]proto.Message{&eventv1.SessionPrepared{}, &eventv1.SessionOpened{}}, seats...)
+		sessionEvents := append([]proto.Message{&eventv1.SessionPrepared{}, &eventv1.SessionOpened{}}, attendances...)
 		if err := addCommit("session", session, sessionEvents...); err != nil {
 			return err
 		}
 
-		for _, events := range steps {
+		for _, events := range voteCommits {
 			if err := addCommit("decision", id, events...); err != nil {
 				return err
 			}
@@ -279,16 +289,17 @@ func orderedConsumer(ctx context.Context, nc *nats.Conn, workspace string) (jets
 	return js.OrderedConsumer(ctx, eventlog.Stream(workspace), jetstream.OrderedConsumerConfig{})
 }
 
-// measureRawConsumer measures the baseline of a projection: it reads and inserts every message, 500 per transaction.
-func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate float64, err error) {
-	db, err := sqlite.Open(name, sqlite.Options{Schema: rawSchema})
+// measureRawConsumer measures the least work that any projection must do: it reads every message of the log and inserts
+// it undecoded into a new database at dbPath. It returns the messages per second.
+func measureRawConsumer(ctx context.Context, nc *nats.Conn, dbPath string) (rate float64, err error) {
+	db, err := sqlite.Open(dbPath, sqlite.Options{Schema: rawSchema})
 	if err != nil {
 		return 0, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
 	start := time.Now()
-	consumer, err := orderedConsumer(ctx, nc, "bench")
+	consumer, err := orderedConsumer(ctx, nc, benchWorkspace)
 	if err != nil {
 		return 0, err
 	}
@@ -299,7 +310,7 @@ func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate f
 	}
 	defer messages.Stop()
 
-	n := 0
+	insertedCount := 0
 	for hasMore := true; hasMore; {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			insert, err := tx.PrepareContext(ctx, `INSERT INTO raw (seq, body) VALUES (?, ?)`)
@@ -308,7 +319,8 @@ func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate f
 			}
 			defer func() { _ = insert.Close() }()
 
-			for range 500 {
+			const messagesPerTransaction = 500
+			for range messagesPerTransaction {
 				m, err := messages.Next()
 				if err != nil {
 					return err
@@ -323,7 +335,7 @@ func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate f
 					return err
 				}
 
-				n++
+				insertedCount++
 				if metadata.NumPending == 0 {
 					hasMore = false
 					return nil
@@ -337,5 +349,5 @@ func measureRawConsumer(ctx context.Context, nc *nats.Conn, name string) (rate f
 		}
 	}
 
-	return float64(n) / time.Since(start).Seconds(), nil
+	return float64(insertedCount) / time.Since(start).Seconds(), nil
 }

@@ -12,27 +12,27 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// roomSizes are the meeting sizes to measure, in people. The first size serves as the baseline of the others.
+// roomSizes are the meeting sizes to measure, in people. The other sizes are compared with the first.
 var roomSizes = []int{100, 1000, 10_000}
 
 var (
 	// ballotLimit limits the ballots in one vote, so that the largest meeting takes only seconds. The cost of a ballot
 	// does not depend on how many people vote.
 	ballotLimit = 1000
-	// votesInRoom is the number of votes in each meeting. It does not depend on the number of rounds.
+	// votesInRoom is the number of votes that benchRooms holds in each meeting, regardless of the number of rounds.
 	votesInRoom = 3
 )
 
 // roomCost holds the times, in µs per person, to cast a ballot, to load the meeting's screen, and to load its minutes.
 type roomCost struct{ ballot, screen, minutes []float64 }
 
-// benchRooms measures the time per person of a ballot, of loading the meeting and of loading its minutes. It compares
-// large meetings with a meeting of a hundred people. A ratio of about 1 shows that the cost grows linearly with the
-// number of people.
+// benchRooms measures three times per person in large meetings: casting a ballot, loading the meeting, and loading its
+// minutes. The floor (baseline) is the time per person in the smallest meeting. A ratio of about 1 shows that the total
+// cost grows linearly with the number of people.
 func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
 	var smallest roomCost
 	for index, people := range roomSizes {
-		// The first size is the baseline for the others.
+
 		cost, err := measureRoom(ctx, node, index, people, rounds)
 		if err != nil {
 			return nil, err
@@ -44,10 +44,10 @@ func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures [
 		}
 
 		addFigure := func(label string, smallestRoomCosts, measured []float64) {
-			baseline := slices.Repeat([]float64{median(smallestRoomCosts)}, len(measured))
+			floor := slices.Repeat([]float64{median(smallestRoomCosts)}, len(measured))
 			note := fmt.Sprintf("floor: the same with %d people", roomSizes[0])
 			label = fmt.Sprintf("%s, %d people", label, people)
-			figures = append(figures, compareToBaseline(label, "µs", "about 1 of the floor", note, baseline, measured))
+			figures = append(figures, compareToFloor(label, "µs", "about 1 of the floor", note, floor, measured))
 		}
 
 		addFigure("one ballot of many, until it is in the view", smallest.ballot, cost.ballot)
@@ -59,9 +59,9 @@ func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures [
 }
 
 // measureRoom opens a meeting of the given size and holds votes in it. It then loads the meeting and its minutes once
-// per round.
-func measureRoom(ctx context.Context, node Node, index, people, rounds int) (cost roomCost, err error) {
-	room, err := OpenMeeting(ctx, node, index, MeetingSize{People: people, Items: 1})
+// per round. It returns the time per person of each of these steps.
+func measureRoom(ctx context.Context, node Node, meetingIndex, people, rounds int) (cost roomCost, err error) {
+	room, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
 	if err != nil {
 		return cost, err
 	}
@@ -71,17 +71,17 @@ func measureRoom(ctx context.Context, node Node, index, people, rounds int) (cos
 		return cost, err
 	}
 
-	perPerson := func(began time.Time, people int) float64 {
+	microsPerPerson := func(began time.Time, people int) float64 {
 		return float64(time.Since(began).Microseconds()) / float64(people)
 	}
 
 	lastSequence := uint64(0)
 	for range votesInRoom {
-		var took float64
-		if lastSequence, took, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
+		var microsPerBallot float64
+		if lastSequence, microsPerBallot, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
 			return cost, err
 		}
-		cost.ballot = append(cost.ballot, took)
+		cost.ballot = append(cost.ballot, microsPerBallot)
 	}
 
 	for range rounds {
@@ -89,11 +89,11 @@ func measureRoom(ctx context.Context, node Node, index, people, rounds int) (cos
 		request := &apiv1.GetSessionRequest{
 			Workspace: room.Workspace, Session: room.Session, AtLeastSequence: lastSequence, WithoutLists: true,
 		}
-		if _, err := bus.Call(ctx, room.Ledger, query.GetSession, request); err != nil {
+		if _, err := bus.Call(ctx, room.Conn, query.GetSession, request); err != nil {
 			return cost, err
 		}
 
-		cost.screen = append(cost.screen, perPerson(began, people))
+		cost.screen = append(cost.screen, microsPerPerson(began, people))
 		began = time.Now()
 
 		page := pageRequest{path: "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"}
@@ -101,17 +101,19 @@ func measureRoom(ctx context.Context, node Node, index, people, rounds int) (cos
 			return cost, err
 		}
 
-		cost.minutes = append(cost.minutes, perPerson(began, people))
+		cost.minutes = append(cost.minutes, microsPerPerson(began, people))
 	}
 
 	return cost, nil
 }
 
-// voteInParallel opens a vote and casts the given number of ballots, VotersAtOnce at a time. took is the time until the
-// views have all ballots, divided by their number, in µs.
-func (r *Room) voteInParallel(ctx context.Context, ballots int) (lastSequence uint64, took float64, err error) {
-	r.Votes++
-	vote := fmt.Sprint(r.Session, ":rush-", r.Votes)
+// voteInParallel opens a vote and casts the given number of ballots, VotersAtOnce at a time. The timing includes the
+// wait until the read models have all ballots.
+func (r *Room) voteInParallel(
+	ctx context.Context, ballots int,
+) (lastSequence uint64, microsPerBallot float64, err error) {
+	r.VoteCount++
+	vote := r.parallelVoteID()
 	if _, err := r.Record(ctx, r.openingCommands(vote)...); err != nil {
 		return 0, 0, err
 	}
@@ -129,5 +131,9 @@ func (r *Room) voteInParallel(ctx context.Context, ballots int) (lastSequence ui
 		err = r.awaitViews(ctx)
 	}
 
-	return slices.Max(sequences), float64(time.Since(began).Microseconds()) / float64(ballots), err
+	microsPerBallot = float64(time.Since(began).Microseconds()) / float64(ballots)
+	return slices.Max(sequences), microsPerBallot, err
 }
+
+// parallelVoteID returns the id of the vote that voteInParallel has just opened.
+func (r *Room) parallelVoteID() string { return fmt.Sprint(r.Session, ":rush-", r.VoteCount) }

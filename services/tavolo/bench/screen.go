@@ -42,10 +42,15 @@ func operatorHeader(node Node) (http.Header, error) {
 	return http.Header{"Authorization": {"Bearer " + token}}, err
 }
 
-// subscribeMessage returns the message with which a client subscribes to a topic. If changedLinesOnly is set, the
-// client receives only the changed entries of lists instead of whole lists.
-func subscribeMessage(workspace, topic string, changedLinesOnly bool) []byte {
-	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":%t}}`, workspace, topic, changedLinesOnly)
+// listMode says what a subscriber receives when a list changes: the whole list, or only its changed entries.
+type listMode bool
+
+const wholeLists, changedEntries listMode = false, true
+
+// subscribeMessage returns the WebSocket message with which a client subscribes to a topic.
+func subscribeMessage(workspace, topic string, mode listMode) []byte {
+	return fmt.Appendf(nil, `{"subscribe":{"workspace":%q,"topic":%q,"lines":%t}}`,
+		workspace, topic, mode == changedEntries)
 }
 
 // followRoom subscribes the device to a meeting, as the web client does.
@@ -53,12 +58,13 @@ func (d *Device) followRoom(
 	ctx context.Context, dialer *websocket.Dialer, address, workspace, session string,
 ) (*screen, error) {
 	header := http.Header{"Cookie": {d.cookie}, "Origin": {"http://" + address}}
-	return openScreen(ctx, dialer, liveURL(address), header, subscribeMessage(workspace, "room:"+session, true))
+	return openScreen(ctx, dialer, liveURL(address), header, subscribeMessage(workspace, "room:"+session, changedEntries))
 }
 
 func (s *screen) close() { _ = s.conn.Close() }
 
-// awaitMessage waits for the next message of a kind and returns its size.
+// awaitMessage waits for the next message whose first JSON key is kind, such as "snapshot", and returns its size in
+// bytes.
 func (s *screen) awaitMessage(kind string) (size int, err error) {
 	if err := s.conn.SetReadDeadline(time.Now().Add(benchTimeout)); err != nil {
 		return 0, err
@@ -78,9 +84,9 @@ func (s *screen) awaitMessage(kind string) (size int, err error) {
 // screenIdleTimeout is how long readUntil waits for a further message before it assumes that the client is up to date.
 const screenIdleTimeout = 5 * time.Second
 
-// readUntil reads messages until one has at least the given log sequence, and returns their total size. The last change
-// may arrive in a message with an earlier sequence. readUntil therefore also returns after screenIdleTimeout without a
-// message; the connection is then unusable.
+// readUntil reads messages until one has at least the given log sequence, and returns their total size. Such a message
+// may never come, because the last change can arrive in a message with an earlier sequence. So readUntil also stops
+// after screenIdleTimeout without a message. After such a timeout, the connection is unusable.
 func (s *screen) readUntil(sequence uint64) (size int, err error) {
 	timeout := benchTimeout // for the first message
 	var currentSequence uint64
@@ -88,8 +94,10 @@ func (s *screen) readUntil(sequence uint64) (size int, err error) {
 		var messageSize int
 		currentSequence, messageSize, err = s.read(timeout)
 
-		// The WebSocket library does not pass on os.ErrDeadlineExceeded.
-		if netErr, ok := errors.AsType[net.Error](err); ok && netErr.Timeout() && size > 0 {
+		// Test for net.Error, because the WebSocket library does not wrap os.ErrDeadlineExceeded.
+		netErr, isNetErr := errors.AsType[net.Error](err)
+		timedOut := isNetErr && netErr.Timeout()
+		if timedOut && size > 0 {
 			return size, nil
 		}
 		if err != nil {
@@ -110,7 +118,7 @@ func (s *screen) read(timeout time.Duration) (sequence uint64, size int, err err
 	}
 
 	_, data, err := s.conn.ReadMessage()
-	// Skip status messages, which say on a busy machine that a view is behind or current again.
+	// Skip status ("standing") messages. They only say whether the read model is lagging behind.
 	for err == nil && bytes.HasPrefix(data, []byte(`{"standing"`)) {
 		_, data, err = s.conn.ReadMessage()
 	}
@@ -118,6 +126,7 @@ func (s *screen) read(timeout time.Duration) (sequence uint64, size int, err err
 		return 0, 0, err
 	}
 
+	// Extract the digits from "sequence":"123", without decoding the JSON.
 	_, after, _ := bytes.Cut(data, sequenceKey)
 	digits, _, _ := strings.Cut(strings.TrimPrefix(string(after), `"`), `"`)
 	if sequence, err = strconv.ParseUint(digits, 10, 64); err != nil {

@@ -35,20 +35,21 @@ import (
 // its queries.
 type Screen struct {
 	Name string
-	// Linear marks reports and exports, which cover the whole history and may grow with it.
-	Linear bool
+	// CoversHistory marks reports and exports. They read the whole history, so their cost may grow with it.
+	CoversHistory bool
 
-	// readers are the readers who try to load the screen, in order, until one is not refused.
+	// readers lists the kinds of users as whom the benchmark tries to load the screen. The first who has access is
+	// used.
 	readers  []Reader
 	requests []pageRequest
-	// afterBallot makes Participant vote before each load.
+	// afterBallot makes the simulated participant cast a ballot before each load of the screen.
 	afterBallot bool
 	// isMain marks the screens that people open most. The benchmark loads them more often, for a steadier ratio.
 	isMain bool
 }
 
-// unloadable has the reason for each route or query that a Department cannot load, by the name of its Screen. None of
-// them is a page or a feed.
+// unloadable maps the name of each screen that the benchmark cannot load to the reason. None of these screens is a page
+// or a feed.
 var unloadable = map[string]string{
 	"/v1/export/progress/{id}": "two counters that exist only while an export runs",
 
@@ -62,14 +63,15 @@ var unloadable = map[string]string{
 // queryName returns the name of the screen for an API method: its procedure without the package.
 func queryName(procedure string) string { return procedure[strings.LastIndexByte(procedure, '.')+1:] }
 
-// WhyUnloadable returns the reason why no reader of a Department can load the screen, or "" if a reader can.
+// WhyUnloadable returns the reason why the benchmark cannot load the screen, or "" if it can.
 func (s Screen) WhyUnloadable() string { return unloadable[strings.TrimSuffix(s.Name, todaySuffix)] }
 
 // todaySuffix is appended to the name of a benchmarked page if it shows the meeting in progress or its open vote.
 const todaySuffix = ", today"
 
-// wholeHistory matches the names of the screens that read a department's whole history, such as reports and exports.
-var wholeHistory = regexp.MustCompile(strings.Join([]string{
+// wholeHistoryPattern matches the names of the screens that read a department's whole history, such as reports and
+// exports.
+var wholeHistoryPattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
 	`findings`, `ListFindings`, `ListHeadlines`, // they count all years of their period
@@ -80,7 +82,7 @@ func (d *Department) Screens() ([]Screen, error) {
 	queries, err := d.queryScreens()
 	screens := slices.Concat(d.clientScreens(), d.routeScreens(), queries)
 	for i := range screens {
-		screens[i].Linear = wholeHistory.MatchString(screens[i].Name)
+		screens[i].CoversHistory = wholeHistoryPattern.MatchString(screens[i].Name)
 	}
 
 	return screens, err
@@ -99,7 +101,7 @@ func (d *Department) clientScreens() []Screen {
 	ownBallots := pageRequest{apiv1connect.DecisionServiceGetOwnBallotsProcedure, &apiv1.GetOwnBallotsRequest{
 		Workspace: workspace, Session: session, Participant: d.voter,
 	}}
-	recent := pageRequest{apiv1connect.InitiativeServiceGetInitiativeProcedure, &apiv1.GetInitiativeRequest{
+	recentGroupActivity := pageRequest{apiv1connect.InitiativeServiceGetInitiativeProcedure, &apiv1.GetInitiativeRequest{
 		Workspace: workspace, Initiative: group, Recent: true,
 	}}
 	meetingsOfYear := pageRequest{apiv1connect.GroupServiceListGroupMeetingsProcedure, &apiv1.ListGroupMeetingsRequest{
@@ -115,42 +117,43 @@ func (d *Department) clientScreens() []Screen {
 	screen := func(name string, reader Reader, requests ...pageRequest) Screen {
 		return Screen{Name: name, readers: []Reader{reader}, requests: requests, isMain: true}
 	}
-	ballot := screen("one ballot, with the room and a home page", Participant, room, home)
-	ballot.afterBallot = true
+	ballotScreen := screen("one ballot, with the room and a home page", Participant, room, home)
+	ballotScreen.afterBallot = true
 
 	return []Screen{
 		screen("home of a participant", Participant, me, home),
 		screen("home of an administrator", Administrator, me, home),
-		screen("/me", Participant, me, recent, signals),
-		screen("room of a participant", Participant, me, room, ownBallots, recent),
-		screen("form for a past meeting", Facilitator, me, recent, meetingsOfYear),
+		screen("/me", Participant, me, recentGroupActivity, signals),
+		screen("room of a participant", Participant, me, room, ownBallots, recentGroupActivity),
+		screen("form for a past meeting", Facilitator, me, recentGroupActivity, meetingsOfYear),
 		screen("findings", Evaluator, me, findings),
 		screen("/public, for anyone", Anyone, pageRequest{path: "/public"}),
 		screen("/public/{workspace}, for anyone", Anyone, pageRequest{path: "/public/" + workspace}),
-		ballot,
+		ballotScreen,
 	}
 }
 
 // findingsShown is how many findings of a kind the client shows at first.
 const findingsShown = 5
 
-// subjects returns a sample value for each route wildcard and query field, by name. The values refer to the last
-// meeting of the imported history.
-func (d *Department) subjects() map[string]string {
+// sampleValues maps the name of each route wildcard and query field to a value that the benchmark fills in. The session
+// and the decision are those of the last imported meeting.
+func (d *Department) sampleValues() map[string]string {
 	group, session, year := sample.HistoryGroup(1), d.history.LastSession(1), strconv.Itoa(d.history.LastYear)
 	return map[string]string{
 		"workspace": sample.HistoryWorkspace, "initiative": group, "session": session, "decision": session + ":d1",
 		"item": d.room.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
 		"question": "q2", "passage": "1", "task": "1", "participant": d.voter, "who": evidence.Strict, "words": "orari",
 		"file": "tavolo-data.zip", "link": linkSecret, "number": "1",
-		"token": "expired", // the link in a notice shows its page for an unknown token too
+		"token": "expired", // the page behind a notification's link also loads with an unknown token
 		"text":  "Verbale del 5 marzo 2026\nPresenti: Ada Rossi, Bruno Neri.\nSi approva l'apertura del sabato.",
 	}
 }
 
 var (
-	wildcard = regexp.MustCompile(`\{(\w+)\}`)
-	// allReaders is the order in which readers try a page or a query.
+	wildcardPattern = regexp.MustCompile(`\{(\w+)\}`)
+	// allReaders lists the kinds of users in the order in which the benchmark tries them, to find one who may load a
+	// screen.
 	allReaders = []Reader{Facilitator, Participant, Evaluator, Administrator, Association, operator}
 )
 
@@ -165,33 +168,37 @@ var sessionOverrides = []sessionOverride{
 	{"{session}/influence", endedSession}, {"{session}/themes", endedSession},
 }
 
-// routeScreens returns a screen for each page, file and feed. A page about a meeting or a decision appears twice: for a
-// past one, and for the one in progress.
+// routeScreens returns a screen for each page, file and feed. A page about a meeting or a decision appears twice: once
+// for a past meeting, and once for the meeting in progress.
 func (d *Department) routeScreens() (screens []Screen) {
-	add := func(name, pattern string, subjects map[string]string, readers ...Reader) {
-		path := wildcard.ReplaceAllStringFunc(pattern, func(name string) string { return subjects[name[1:len(name)-1]] })
+	add := func(name, pattern string, values map[string]string, readers ...Reader) {
+		path := wildcardPattern.ReplaceAllStringFunc(pattern, func(wildcard string) string {
+			return values[strings.Trim(wildcard, "{}")]
+		})
 		screens = append(screens, Screen{Name: name, readers: readers, requests: []pageRequest{{path: path}}})
 	}
 
-	past, running := d.subjects(), d.subjects()
-	running["session"], running["decision"] = d.room.Session, d.vote
+	pastValues, runningValues := d.sampleValues(), d.sampleValues()
+	runningValues["session"], runningValues["decision"] = d.room.Session, d.vote
 	for _, pattern := range readableRoutes() {
+		// Some routes work only with a particular session, such as one with an open date poll.
 		if i := slices.IndexFunc(sessionOverrides, func(s sessionOverride) bool { return s.matches(pattern) }); i >= 0 {
-			subjects := d.subjects()
-			subjects["session"], subjects["decision"] = sessionOverrides[i].session, sessionOverrides[i].session+":d1"
-			add(pattern, pattern, subjects, allReaders...)
+			values, session := d.sampleValues(), sessionOverrides[i].session
+			values["session"], values["decision"] = session, session+":d1"
+			add(pattern, pattern, values, allReaders...)
 			continue
 		}
 
-		add(pattern, pattern, past, allReaders...)
-		isCalendar := strings.HasSuffix(pattern, ".ics") // the running meeting has no planned day
-		if !isCalendar && (strings.Contains(pattern, "{session}") || strings.Contains(pattern, "{decision}")) {
-			add(pattern+todaySuffix, pattern, running, allReaders...)
+		add(pattern, pattern, pastValues, allReaders...)
+		isAboutMeeting := strings.Contains(pattern, "{session}") || strings.Contains(pattern, "{decision}")
+		isCalendarFile := strings.HasSuffix(pattern, ".ics") // needs a planned date, which the running meeting lacks
+		if isAboutMeeting && !isCalendarFile {
+			add(pattern+todaySuffix, pattern, runningValues, allReaders...)
 		}
 	}
 
 	const decisionPage = "/w/{workspace}/d/{decision}/page"
-	add(decisionPage+", for anyone", decisionPage, past, Anyone)
+	add(decisionPage+", for anyone", decisionPage, pastValues, Anyone)
 
 	return screens
 }
@@ -207,7 +214,7 @@ func readableRoutes() []string {
 		"/me/data.html", "/me/data.json", "/v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics",
 		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/v1/feeds/keys", "/feeds/sample.atom", "/feeds/sample.json",
 	}
-	for _, route := range gateway.PageRoutes(true) {
+	for _, route := range gateway.PageRoutes(true) { // true includes the pages for stored documents
 		if route.Get != nil {
 			patterns = append(patterns, route.Path)
 		}
@@ -236,44 +243,48 @@ func readableRoutes() []string {
 	return patterns
 }
 
-var feedPath = regexp.MustCompile(`/feed\.(atom|json)|/feeds/(atom|json|entries)`)
+var feedPathPattern = regexp.MustCompile(`/feed\.(atom|json)|/feeds/(atom|json|entries)`)
 
 // IsFeed reports whether a screen, by its name, is a feed of decisions.
-func IsFeed(name string) bool { return feedPath.MatchString(name) }
+func IsFeed(name string) bool { return feedPathPattern.MatchString(name) }
 
-// queryScreens returns a screen for each query of the API. Each request has all its subject fields set, so that it
-// selects as little as possible.
+// queryScreens returns a benchmark screen for each query of the API. Each request is filled with sample ids, so that it
+// selects as little data as possible.
 func (d *Department) queryScreens() (screens []Screen, err error) {
 	methods, err := rpc.Methods()
-	subjects := d.subjects()
+	if err != nil {
+		return nil, err
+	}
+
+	values := d.sampleValues()
 	for _, method := range methods {
 		if !method.ReadOnly() {
 			continue
 		}
 
 		request := dynamicpb.NewMessage(method.Descriptor.Input())
-		fillRequest(request, subjects)
+		fillRequest(request, values)
 		screens = append(screens, Screen{
 			Name: queryName(method.Procedure), readers: allReaders,
 			requests: []pageRequest{{method.Procedure, request}},
 		})
 	}
 
-	return screens, err
+	return screens, nil
 }
 
-// fillRequest sets each string field of a request to the value that subjects has for the field's name. It also sets the
-// fields that limit a response to recent data, as the web client does.
-func fillRequest(request protoreflect.Message, subjects map[string]string) {
+// fillRequest sets each string field of a request whose name is a key in values. It also sets the fields that limit a
+// response to recent data, as the web client does, and fills nested requests in the same way.
+func fillRequest(request protoreflect.Message, values map[string]string) {
 	fields := request.Descriptor().Fields()
 	for i := range fields.Len() {
 		field := fields.Get(i)
-		subject, isSubject := subjects[string(field.Name())]
+		value, hasValue := values[string(field.Name())]
 
 		switch {
-		case field.IsList() || field.IsMap():
-		case isSubject && field.Kind() == protoreflect.StringKind:
-			request.Set(field, protoreflect.ValueOfString(subject))
+		case field.IsList() || field.IsMap(): // left empty
+		case hasValue && field.Kind() == protoreflect.StringKind:
+			request.Set(field, protoreflect.ValueOfString(value))
 		case field.Name() == "recent" && field.Kind() == protoreflect.BoolKind:
 			request.Set(field, protoreflect.ValueOfBool(true))
 		case field.Name() == "latest" && field.Kind() == protoreflect.Uint32Kind:
@@ -281,7 +292,7 @@ func fillRequest(request protoreflect.Message, subjects map[string]string) {
 		case field.Name() == "since" && field.Message() != nil:
 			request.Set(field, protoreflect.ValueOfMessage(timestamppb.New(time.Now().Add(-time.Minute)).ProtoReflect()))
 		case field.Message() != nil && strings.HasSuffix(string(field.Message().Name()), "Request"):
-			fillRequest(request.Mutable(field).Message(), subjects)
+			fillRequest(request.Mutable(field).Message(), values)
 		}
 	}
 }
@@ -298,8 +309,8 @@ type Loaded struct {
 // shows.
 var ErrNoReader = errors.New("the server refused this screen to every kind of user")
 
-// Load sends the requests of a screen as the first of its readers who is not refused. It removes the refused readers
-// from the screen, so that later calls skip them.
+// Load sends the requests of a screen. It tries the screen's readers (kinds of users) in order, until the server
+// accepts one. Refused readers are removed from the screen, so that later calls skip them.
 func (d *Department) Load(ctx context.Context, screen *Screen) (loaded Loaded, err error) {
 	for ; len(screen.readers) > 0; screen.readers = screen.readers[1:] {
 		if loaded, err = d.loadAs(ctx, screen.readers[0], screen); !errors.Is(err, errRefused) {
@@ -307,9 +318,10 @@ func (d *Department) Load(ctx context.Context, screen *Screen) (loaded Loaded, e
 		}
 	}
 
-	return loaded, fmt.Errorf("%w: %w", ErrNoReader, err)
+	return loaded, fmt.Errorf("%w; last refusal: %w", ErrNoReader, err)
 }
 
+// loadAs sends the requests of a screen as the given kind of user, and adds up the sizes of the responses.
 func (d *Department) loadAs(ctx context.Context, reader Reader, screen *Screen) (loaded Loaded, err error) {
 	if screen.afterBallot {
 		if err := d.CastBallot(ctx); err != nil {
@@ -323,11 +335,11 @@ func (d *Department) loadAs(ctx context.Context, reader Reader, screen *Screen) 
 			return loaded, err
 		}
 
-		answer, err := d.send(ctx, reader, request.path, body, true)
+		answer, err := d.send(ctx, reader, request.path, body, keepCompressed)
 		if err != nil {
 			return loaded, err
 		}
-		loaded.Bytes += answer.bytes
+		loaded.Bytes += answer.uncompressedSize
 		loaded.Correlations = append(loaded.Correlations, answer.correlation)
 	}
 

@@ -17,7 +17,7 @@ import (
 var (
 	// screenCount is how many clients follow the session.
 	screenCount = 2000
-	// resultsPerRound is how many votes are closed per round, and how many frames the baseline writes.
+	// resultsPerRound is how many votes are closed in each round of a benchmark.
 	resultsPerRound = 5
 )
 
@@ -25,38 +25,40 @@ const (
 	// pauseBeforeResult is the pause before a vote is closed. It exceeds the gateway's minimum interval between two
 	// updates of a document, so that the result is not delayed.
 	pauseBeforeResult = 50 * time.Millisecond
-	// quietPeriod is how long no client must have received anything before a vote is closed. It is several times the
-	// delay between a command and its update.
+	// quietPeriod is how long all clients must have been without a message before the benchmark closes a vote. It is
+	// several times the usual delay between a command and its update.
 	quietPeriod = 300 * time.Millisecond
 	// benchTimeout is how long a benchmark waits for all screens.
 	benchTimeout = 30 * time.Second
 )
 
 // benchScreens measures how soon the result of a vote reaches every client. screenCount WebSockets follow one session,
-// a vote is closed, and the time runs until each has the outcome. The baseline is a loop that writes the same prepared
-// frame to as many sockets. In both cases the clients share this process and its processors with the server.
+// a vote is closed, and the time runs until each has the outcome. The floor (baseline) is a server that only writes the
+// same prepared frame to as many sockets. In both cases the clients share this process and its processors with the
+// server.
 func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
 	room, err := OpenRoom(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 
-	raw := startRawServer()
-	defer raw.close()
+	floorServer := startRawServer()
+	defer floorServer.close()
 
-	baseline, err := newCrowd(ctx, screenCount, raw.url, nil, nil)
+	floorViewers, err := newCrowd(ctx, screenCount, floorServer.url, nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	defer baseline.close()
+	defer floorViewers.close()
 
-	viewers, err := operatorCrowd(ctx, node, screenCount, subscribeMessage(room.Workspace, "session:"+room.Session, false))
+	subscription := subscribeMessage(room.Workspace, "session:"+room.Session, wholeLists)
+	viewers, err := operatorCrowd(ctx, node, screenCount, subscription)
 	if err != nil {
 		return nil, err
 	}
 	defer viewers.close()
 
-	var baselineTimes, fromAck, fromAnnouncement screenTimes
+	var floorTimes, fromAck, fromAnnouncement screenTimes
 	for range rounds {
 		for range resultsPerRound {
 			began, acknowledged, announced, err := room.closeVote(ctx, viewers)
@@ -64,20 +66,20 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 				return nil, err
 			}
 
-			took, err := viewers.waitForFrames(began)
+			delays, err := viewers.waitForFrames(began)
 			if err != nil {
 				return nil, err
 			}
 
-			fromAck.add(shiftTimes(took, began, acknowledged))
-			fromAnnouncement.add(shiftTimes(took, began, announced))
+			fromAck.add(shiftTimes(delays, began, acknowledged))
+			fromAnnouncement.add(shiftTimes(delays, began, announced))
 
-			took, err = raw.write(baseline, viewers.lastFrame())
+			delays, err = floorServer.write(floorViewers, viewers.lastFrame())
 			if err != nil {
 				return nil, err
 			}
 
-			baselineTimes.add(took)
+			floorTimes.add(delays)
 		}
 	}
 
@@ -85,36 +87,36 @@ func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figur
 		return fmt.Sprintf("a result on every screen, %d clients, %s", screenCount, suffix)
 	}
 	return []Figure{
-		compareToBaseline(
+		compareToFloor(
 			label("from its announcement, p50"), "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
-			baselineTimes.p50, fromAnnouncement.p50,
+			floorTimes.p50, fromAnnouncement.p50,
 		),
-		compareToBaseline(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
-			baselineTimes.p99, fromAnnouncement.p99),
-		compareToBaseline(label("from the command acknowledged, p50"), "ms", "", "", baselineTimes.p50, fromAck.p50),
-		compareToBaseline(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
-			baselineTimes.p99, fromAck.p99),
+		compareToFloor(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
+			floorTimes.p99, fromAnnouncement.p99),
+		compareToFloor(label("from the command acknowledged, p50"), "ms", "", "", floorTimes.p50, fromAck.p50),
+		compareToFloor(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
+			floorTimes.p99, fromAck.p99),
 	}, nil
 }
 
 // screenTimes holds, for each closed vote, the median and the 99th percentile of the clients' delays in ms.
 type screenTimes struct{ p50, p99 []float64 }
 
-func (s *screenTimes) add(took []float64) {
-	s.p50, s.p99 = append(s.p50, median(took)), append(s.p99, percentile(took, 0.99))
+func (s *screenTimes) add(delays []float64) {
+	s.p50, s.p99 = append(s.p50, median(delays)), append(s.p99, percentile(delays, 0.99))
 }
 
-// shiftTimes converts delays in ms that were measured from the instant from into delays from the later instant to. No
-// result is negative.
-func shiftTimes(took []float64, from, to time.Time) []float64 {
-	shifted := slices.Clone(took)
+// shiftTimes takes delays in ms that were measured from oldStart, and returns them as if measured from the later
+// newStart. No result is negative.
+func shiftTimes(delays []float64, oldStart, newStart time.Time) []float64 {
+	shifted := slices.Clone(delays)
 	for i := range shifted {
-		shifted[i] = max(0, shifted[i]-float64(to.Sub(from).Microseconds())/1000)
+		shifted[i] = max(0, shifted[i]-millisecondsBetween(oldStart, newStart))
 	}
 	return shifted
 }
 
-// rawServer is the baseline of benchScreens: a server that only accepts WebSockets and writes to them.
+// rawServer is a minimal server that only accepts WebSockets and writes to them. benchScreens compares Tavolo with it.
 type rawServer struct {
 	url    string
 	server *httptest.Server
@@ -147,10 +149,10 @@ func (r *rawServer) close() {
 
 // write sends the frame to every socket, and returns how long it took to reach each, in ms.
 func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
-	// A handler may store its connection a little after the client has it.
+	// Wait until all connections are in r.conns. A client can finish its handshake just before the handler stores it.
 	missing := waitForAll(&r.mu, screenCount, func(i int) bool { return i < len(r.conns) })
 	if missing > 0 {
-		return nil, errors.New("the baseline server did not accept all WebSocket connections in time")
+		return nil, errors.New("the comparison server did not accept all WebSocket connections in time")
 	}
 
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, frame)
@@ -171,8 +173,8 @@ func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
 	return viewers.waitForFrames(began)
 }
 
-// closeVote opens a vote, waits until all viewers have received it, and closes it. It returns when the closing command
-// was sent, when it was acknowledged, and when the views announced the result.
+// closeVote opens a vote, waits until all viewers have received it, and closes it. It returns three times: when the
+// closing command was sent, when it was acknowledged, and when the views service announced the result.
 func (r *Room) closeVote(
 	ctx context.Context, viewers *crowd,
 ) (began, acknowledged, announced time.Time, err error) {
@@ -182,8 +184,8 @@ func (r *Room) closeVote(
 	}
 
 	viewers.waitUntilQuiet()
-	for len(r.announced) > 0 { // discard earlier announcements
-		<-r.announced
+	for len(r.announcements) > 0 { // discard earlier announcements
+		<-r.announcements
 	}
 
 	viewers.resetFrames()
@@ -198,7 +200,7 @@ func (r *Room) closeVote(
 	timeout := time.After(benchTimeout)
 	for {
 		select {
-		case a := <-r.announced:
+		case a := <-r.announcements:
 			if a.sequence >= sequence {
 				return began, acknowledged, a.receivedAt, nil
 			}

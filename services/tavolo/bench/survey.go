@@ -22,24 +22,24 @@ import (
 )
 
 // This benchmark lets all organisations answer a survey at once, with one page per question, while a meeting on the
-// same server votes. The baseline is the same meeting before the survey opens.
+// same server votes.
 
 var (
 	// The size of the survey: the number of organisations that answer it, and the number of its questions.
 	surveyOrganisations, surveyQuestions = 1000, 8
-	// baselineBallots is the number of ballots that are timed before the survey starts, as the baseline.
-	baselineBallots = 50
+	// ballotsBeforeSurvey is the number of ballots that are timed on the idle server, for comparison with those during
+	// the survey.
+	ballotsBeforeSurvey = 50
 )
 
 // respondentsAtOnce is how many organisations answer at a time, and ballotPause the time between two ballots.
 const (
-	respondentsAtOnce     = 20
-	ballotPause           = 50 * time.Millisecond
-	millisecondsPerSecond = 1000
+	respondentsAtOnce = 20
+	ballotPause       = 50 * time.Millisecond
 )
 
 // benchSurvey measures how long many organisations take to answer a questionnaire, and how much that slows down ballots
-// in a concurrent meeting.
+// in a concurrent meeting. The floor (baseline) is the time of a ballot before the survey opens.
 func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, error) {
 	room, err := OpenMeeting(ctx, node, 0, MeetingSize{People: 30, Items: 1})
 	if err != nil {
@@ -51,13 +51,13 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		return nil, err
 	}
 
-	quietLatencies, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < baselineBallots })
+	quietLatencies, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < ballotsBeforeSurvey })
 	if err != nil {
 		return nil, err
 	}
 
-	s := survey{base: "http://" + node.Address(), room: room}
-	if s.token, err = node.Token(); err != nil {
+	s := survey{baseURL: "http://" + node.Address(), room: room}
+	if s.operatorToken, err = node.Token(); err != nil {
 		return nil, err
 	}
 	if err := s.open(ctx); err != nil {
@@ -94,43 +94,45 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 			Ours: (processorTime(os.Getpid()) - cpuBefore) / millisecondsPerSecond, Target: "< 100 s",
 			Note: "what a shared machine would need alone, times its processors",
 		},
-		compareToBaseline("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
+		compareToFloor("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
 			[]float64{median(quietLatencies)}, []float64{median(busyLatencies)}),
-		compareToBaseline("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
+		compareToFloor("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
 			[]float64{percentile(quietLatencies, 0.99)}, []float64{percentile(busyLatencies, 0.99)}),
 	}, nil
 }
 
 // castSteadily casts one ballot after the other while proceed returns true, and returns how long each took, in ms. When
 // everyone has voted, it goes on by changing their ballots.
-func (r *Room) castSteadily(ctx context.Context, vote string, proceed func(cast int) bool) (took []float64, err error) {
-	choices := []eventv1.Choice{eventv1.Choice_CHOICE_FOR, eventv1.Choice_CHOICE_AGAINST}
+func (r *Room) castSteadily(
+	ctx context.Context, vote string, proceed func(ballotsSoFar int) bool,
+) (millis []float64, err error) {
+
 	for i := 0; proceed(i); i++ {
 		voter, pass := r.People[i%len(r.People)], i/len(r.People)
-		ballot := r.ballot(vote, voter, choices[pass%len(choices)])
+		ballot := r.ballot(vote, voter, alternatingChoice(pass))
 
 		began := time.Now()
 		if _, err := r.Record(ctx, ballot); err != nil {
 			return nil, err
 		}
-		took = append(took, millisecondsSince(began))
+		millis = append(millis, millisecondsSince(began))
 		time.Sleep(ballotPause)
 	}
 
-	return took, nil
+	return millis, nil
 }
 
 // survey is an open questionnaire for organisations. codes has the access code of each organisation.
 type survey struct {
-	base, token string
-	room        *Room
-	codes       []string
+	baseURL, operatorToken string
+	room                   *Room
+	codes                  []string
 }
 
-// paperCodePattern finds the codes on the printed sheets.
+// paperCodePattern extracts the access codes from the HTML of a survey's printable invitation sheets.
 var paperCodePattern = regexp.MustCompile(`<strong class="paper-code">([^<]+)</strong>`)
 
-// open opens the survey and prints a code for each organisation.
+// open creates the survey with its questions and organisations, and stores each organisation's access code in s.codes.
 func (s *survey) open(ctx context.Context) error {
 	initiative, _, _ := strings.Cut(s.room.Session, ":")
 	id := initiative + ":survey"
@@ -163,18 +165,19 @@ func (s *survey) open(ctx context.Context) error {
 		return err
 	}
 
+	// The access codes are available only on the printable invitation sheets, so request a sheet for each organisation.
 	form := url.Values{"command": {NewCommandID()}}
 	for i := range surveyOrganisations {
 		form.Add("who", "#"+strconv.Itoa(i+1))
 	}
 
-	page, err := s.post(ctx, "/w/"+s.room.Workspace+"/q/"+id+"/paper", form, s.token)
+	page, err := s.post(ctx, "/w/"+s.room.Workspace+"/q/"+id+"/paper", form, s.operatorToken)
 	if err != nil {
 		return err
 	}
 
-	for _, found := range paperCodePattern.FindAllStringSubmatch(page, -1) {
-		s.codes = append(s.codes, html.UnescapeString(found[1]))
+	for _, match := range paperCodePattern.FindAllStringSubmatch(page, -1) {
+		s.codes = append(s.codes, html.UnescapeString(match[1]))
 	}
 
 	if len(s.codes) != surveyOrganisations {
@@ -190,28 +193,29 @@ var commandIDPattern = regexp.MustCompile(`name="command" value="([^"]+)"`)
 // answer answers the survey with one organisation's code. It posts one form for each question, as a browser does.
 func (s *survey) answer(ctx context.Context, code string) error {
 	form := url.Values{"code": {code}}
-	for i := range surveyQuestions + 1 {
+	for i := range surveyQuestions + 1 { // the first post sends only the code
 		page, err := s.post(ctx, "/answer", form, "")
 		if err != nil {
 			return err
 		}
 
-		command := commandIDPattern.FindStringSubmatch(page)
-		if command == nil {
+		commandIDMatch := commandIDPattern.FindStringSubmatch(page)
+		if commandIDMatch == nil {
 			return fmt.Errorf("found no form on the survey page for question %d", i+1)
 		}
 
-		form.Set("command", command[1])
-		form.Set("at", strconv.Itoa(i))
+		// Fill in the form for the next post.
+		form.Set("command", commandIDMatch[1])
+		form.Set("at", strconv.Itoa(i)) // the current page
 		form.Set("do", "next")
-		form.Set("q"+strconv.Itoa(i+1), strconv.Itoa(i%3+1))
+		form.Set("q"+strconv.Itoa(i+1), strconv.Itoa(i%3+1)) // one of the question's three options
 	}
 
 	return nil
 }
 
 func (s *survey) post(ctx context.Context, path string, form url.Values, token string) (string, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.base+path+"?lang=en",
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.baseURL+path+"?lang=en",
 		strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", err

@@ -20,7 +20,7 @@ import (
 // meeting's live page open. Everyone votes at once, with VotersAtOnce requests in flight. For comparison, the same
 // requests are sent in turn to three other servers on the same disk:
 //
-//	baseline      responds to each request after one append to a file and one sync
+//	floor      the baseline: responds to each request after one append to a file and one sync
 //	libraries  passes the ballot through Connect, one NATS request and the log, without Tavolo's services
 //	SQL        looks up the device and the vote, and writes the ballot as a synced row into SQLite, as usual servers do
 //
@@ -35,7 +35,8 @@ var (
 	// ballotsPerRound is the number of ballots in one measurement: one vote of a thousand people, or five votes of two
 	// hundred.
 	ballotsPerRound = 1000
-	// secretPairsPerRound is how often each round measures an open and a secret vote, one directly after the other.
+	// secretPairsPerRound is how many pairs of votes each round measures. A pair is one open and one secret vote, back
+	// to back.
 	secretPairsPerRound = 3
 )
 
@@ -53,8 +54,9 @@ func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress
 	return figures, nil
 }
 
-// measureVotes starts Tavolo and the comparison servers in dir, and measures them all with a meeting of the given
-// number of people.
+// measureVotes starts Tavolo and three comparison servers in dir, and measures how fast each accepts the ballots of the
+// given number of people. The floor (baseline) only appends and syncs each request. The other two are a conventional
+// SQL server, and Tavolo's libraries without its logic.
 func measureVotes(
 	ctx context.Context, p Program, dir string, people, rounds int, progress io.Writer,
 ) (figures []Figure, err error) {
@@ -65,14 +67,14 @@ func measureVotes(
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
 	}
-	tavolo, baselineServer, sqlServer, librariesServer := servers[0], servers[1], servers[2], servers[3]
+	tavolo, floorServer, sqlServer, librariesServer := servers[0], servers[1], servers[2], servers[3]
 
 	token, err := p.OperatorToken(filepath.Join(dir, "votes"))
 	if err != nil {
 		return nil, err
 	}
 
-	room := &VotingRoom{Address: tavolo.address, Operator: token}
+	room := &VotingRoom{Address: tavolo.address, OperatorToken: token}
 	if err := room.Fill(ctx, people); err != nil {
 		return nil, err
 	}
@@ -80,11 +82,11 @@ func measureVotes(
 		return nil, err
 	}
 
-	var withPages, withoutPages, baseline, sql, libraries ballotFigures
+	var withPages, withoutPages, floor, sql, libraries ballotFigures
 	contenders := []contender{
 		{name: "pages", server: tavolo, withPages: true, figures: &withPages},
 		{name: "no-pages", server: tavolo, figures: &withoutPages},
-		{name: "floor", server: baselineServer, figures: &baseline},
+		{name: "floor", server: floorServer, figures: &floor},
 		{name: "sql", server: sqlServer, figures: &sql},
 		{name: "libraries", server: librariesServer, figures: &libraries},
 	}
@@ -111,25 +113,25 @@ func measureVotes(
 	}
 
 	return []Figure{
-		compareToBaseline(prefix+"acknowledged and synced", "/s", "> 0.85 of the floor",
+		compareToFloor(prefix+"acknowledged and synced", "/s", "> 0.85 of the floor",
 			comparisonNote(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each",
-			baseline.rate, withPages.rate),
-		compareToBaseline(prefix+"p50", "ms", "",
-			comparisonNote(withoutPages.p50, libraries.p50, sql.p50), baseline.p50, withPages.p50),
-		compareToBaseline(prefix+"p99", "ms", "< 44 ms",
-			comparisonNote(withoutPages.p99, libraries.p99, sql.p99), baseline.p99, withPages.p99),
-		compareToBaseline(prefix+"processor time of the server for one", "ms", "",
-			comparisonNote(withoutPages.cpu, libraries.cpu, sql.cpu), baseline.cpu, withPages.cpu),
-		compareToBaseline("secret "+prefix+"acknowledged and synced", "/s", "> 0.8 of the floor",
+			floor.rate, withPages.rate),
+		compareToFloor(prefix+"p50", "ms", "",
+			comparisonNote(withoutPages.p50, libraries.p50, sql.p50), floor.p50, withPages.p50),
+		compareToFloor(prefix+"p99", "ms", "< 44 ms",
+			comparisonNote(withoutPages.p99, libraries.p99, sql.p99), floor.p99, withPages.p99),
+		compareToFloor(prefix+"processor time of the server for one", "ms", "",
+			comparisonNote(withoutPages.cpu, libraries.cpu, sql.cpu), floor.cpu, withPages.cpu),
+		compareToFloor("secret "+prefix+"acknowledged and synced", "/s", "> 0.8 of the floor",
 			fmt.Sprintf("floor: open ballots, in %d pairs; p99: %s ms", len(secret.rate), formatNumber(median(secret.p99))),
 			open.rate, secret.rate),
-		compareToBaseline("secret "+prefix+"processor time of the server for one", "ms", "",
+		compareToFloor("secret "+prefix+"processor time of the server for one", "ms", "",
 			"floor: open ballots", open.cpu, secret.cpu),
 	}, nil
 }
 
-// measureInTurn measures every contender once in each round. It reverses their order in every second round, so that no
-// contender always runs while the server is still cleaning up after the same other contender.
+// measureInTurn measures every contender once in each round. The order is reversed after each round, because a
+// contender can be slowed down by the cleanup after its predecessor.
 func measureInTurn(ctx context.Context, room *VotingRoom, contenders []contender, rounds int) error {
 	contenders = slices.Clone(contenders)
 	for round := range rounds {
@@ -144,29 +146,33 @@ func measureInTurn(ctx context.Context, room *VotingRoom, contenders []contender
 	return nil
 }
 
-// ballotFigures collects the results for one contender, with one element for each measurement. rate is in ballots per
-// second. p50 and p99 are percentiles of the response time in ms. cpu is the server's processor time per ballot in ms.
-type ballotFigures struct{ rate, p50, p99, cpu []float64 }
+// ballotFigures collects the results for one contender, with one element for each measurement.
+type ballotFigures struct {
+	rate     []float64 // ballots per second
+	p50, p99 []float64 // percentiles of the response time in ms
+	cpu      []float64 // the server's processor time per ballot in ms
+}
 
 // contender is one configuration that the ballot benchmark measures: a server, and the kind of vote.
 type contender struct {
 	name      string
 	server    *childServer
 	withPages bool // each voter has the meeting's live page open
-	secret    bool
+	secret    bool // the vote uses secret ballots
 	figures   *ballotFigures
 }
 
-// measure casts ballotsPerRound ballots and appends the results to c.figures. For an open vote, the processor time
-// includes updating every live page with the last ballot. profile names the CPU profile, if profiling is on.
-func (c contender) measure(ctx context.Context, room *VotingRoom, profile string) error {
-	votes := make([]string, ballotsPerRound/len(room.people))
-	isTavolo := c.server.address == room.Address // the other servers accept ballots for any vote
-	for i := range votes {
-		votes[i] = fmt.Sprint(profile, "-", i)
+// measure casts ballotsPerRound ballots and appends the results to c.figures. For a non-secret vote, the processor time
+// includes updating every live page with the last ballot. profileName names the CPU profile, if profiling is on.
+func (c contender) measure(ctx context.Context, room *VotingRoom, profileName string) error {
+	voteIDs := make([]string, ballotsPerRound/len(room.people))
+	// Only Tavolo needs its votes opened and closed. The comparison servers accept ballots for any id.
+	isTavolo := c.server.address == room.Address
+	for i := range voteIDs {
+		voteIDs[i] = fmt.Sprint(profileName, "-", i)
 		if isTavolo {
 			var err error
-			if votes[i], err = room.openVote(ctx, c.secret); err != nil {
+			if voteIDs[i], err = room.openVote(ctx, c.secret); err != nil {
 				return err
 			}
 		}
@@ -184,19 +190,19 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 	if err := room.Connect(ctx, c.server.address); err != nil { // connecting is not measured
 		return err
 	}
-	if err := c.server.switchProfile(profile); err != nil {
+	if err := c.server.switchProfile(profileName); err != nil {
 		return err
 	}
 
 	cpuBefore, began := c.server.cpuMillis(), time.Now()
 	var latencies []float64
 	var lastSequence uint64
-	for _, id := range votes {
-		took, sequence, err := room.castAllBallots(id, c.secret)
+	for _, id := range voteIDs {
+		millis, sequence, err := room.castAllBallots(id, c.secret)
 		if err != nil {
 			return err
 		}
-		latencies = append(latencies, took...)
+		latencies = append(latencies, millis...)
 		lastSequence = sequence
 	}
 
@@ -209,12 +215,15 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profile string
 	}
 
 	figures.cpu = append(figures.cpu, (c.server.cpuMillis()-cpuBefore)/float64(len(latencies)))
-	if err := c.server.switchProfile(""); err != nil || !isTavolo {
+	if err := c.server.switchProfile(""); err != nil { // stops profiling
 		return err
+	}
+	if !isTavolo {
+		return nil
 	}
 
 	pages.close()
-	return room.closeVotes(ctx, votes)
+	return room.closeVotes(ctx, voteIDs)
 }
 
 // childServer is a server that the benchmark runs in a child process.

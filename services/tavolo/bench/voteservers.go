@@ -27,25 +27,26 @@ type ballotRequest struct {
 	Ballots  []struct{ Participant, Choice string }
 }
 
-// serveVotes serves h on a free loopback port. It calls wait with the address, and stops the server when wait returns.
-func serveVotes(h http.Handler, wait func(address string) error) error {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+// serveVotes serves handler on a free loopback port. It calls runUntilStopped with the address, and stops the server
+// when that call returns.
+func serveVotes(handler http.Handler, runUntilStopped func(address string) error) error {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", func(http.ResponseWriter, *http.Request) {})
-	mux.Handle("/", h)
+	mux.Handle("/", handler)
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: benchTimeout}
-	go func() { _ = server.Serve(l) }() // ends with Close
+	go func() { _ = server.Serve(listener) }() // ends with Close
 
-	return errors.Join(wait(l.Addr().String()), server.Close())
+	return errors.Join(runUntilStopped(listener.Addr().String()), server.Close())
 }
 
-// serveBaseline runs the benchmark's baseline server, which appends each request body to a file and syncs it before
-// responding.
-func serveBaseline(dir string, wait func(string) error) error {
+// serveFloor runs the floor (baseline) of the ballot benchmark: a server that does the least work for a durable ballot.
+// It appends each request body to a file and syncs the file before responding.
+func serveFloor(dir string, runUntilStopped func(string) error) error {
 	f, err := os.OpenFile(filepath.Join(dir, "ballots"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
@@ -63,14 +64,14 @@ func serveBaseline(dir string, wait func(string) error) error {
 			mu.Unlock()
 		}
 		respond(w, err)
-	}), wait)
+	}), runUntilStopped)
 }
 
 // registerPath is the URL path at which the benchmark tells the SQL server which cookie belongs to which voter.
 const registerPath = "/register"
 
 // serveSQL runs a conventional voting server for comparison, which writes each ballot as a row to SQLite.
-func serveSQL(dir string, wait func(string) error) error {
+func serveSQL(dir string, runUntilStopped func(string) error) error {
 	db, err := sqlite.Open(filepath.Join(dir, "ballots.db"), sqlite.Options{Durable: true, Schema: `
 		CREATE TABLE device (token BLOB PRIMARY KEY, person TEXT NOT NULL) STRICT, WITHOUT ROWID;
 		CREATE TABLE vote (id TEXT PRIMARY KEY, open INTEGER NOT NULL) STRICT, WITHOUT ROWID;
@@ -81,6 +82,7 @@ func serveSQL(dir string, wait func(string) error) error {
 	}
 
 	mux := http.NewServeMux()
+	// Before voting, the benchmark registers which cookie belongs to which voter.
 	mux.HandleFunc(registerPath, func(w http.ResponseWriter, r *http.Request) {
 		peopleByCookie := map[string]string{}
 		err := json.NewDecoder(r.Body).Decode(&peopleByCookie)
@@ -99,7 +101,7 @@ func serveSQL(dir string, wait func(string) error) error {
 	})
 
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { respond(w, castAsRow(r, db)) })
-	return errors.Join(serveVotes(mux, wait), db.Close())
+	return errors.Join(serveVotes(mux, runUntilStopped), db.Close())
 }
 
 func hashCookie(cookie string) []byte {
@@ -128,18 +130,18 @@ func castAsRow(r *http.Request, db *sqlite.DB) error {
 			return err
 		}
 
-		var open bool
-		if err := tx.QueryRow(`SELECT open FROM vote WHERE id = ?`, request.Decision).Scan(&open); err != nil {
+		var isOpen bool
+		if err := tx.QueryRow(`SELECT open FROM vote WHERE id = ?`, request.Decision).Scan(&isOpen); err != nil {
 			return err
 		}
 
-		for _, b := range request.Ballots {
-			if !open || b.Participant != person {
-				return errors.New("the vote is closed, or the ballot is another person's")
+		for _, ballot := range request.Ballots {
+			if !isOpen || ballot.Participant != person {
+				return errors.New("ballot rejected: the vote is closed, or the sender is not the voter")
 			}
 			if _, err := tx.Exec(
-				`INSERT INTO ballot VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET choice = excluded.choice`, request.Decision, person,
-				b.Choice,
+				`INSERT INTO ballot VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET choice = excluded.choice`,
+				request.Decision, person, ballot.Choice,
 			); err != nil {
 				return err
 			}

@@ -14,12 +14,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// VotingRoom simulates a meeting in which each person votes on their own device. Address is the Tavolo server, and
-// Operator is the operator's token.
+// VotingRoom simulates a meeting in which each person votes on their own device. Address is that of the Tavolo server.
 type VotingRoom struct {
-	Address, Operator string
-	people            []*Device
-	voteCount         int
+	Address, OperatorToken string
+	people                 []*Device
+	voteCount              int
 }
 
 // The ids of the workspace, initiative, session and agenda item that a VotingRoom creates.
@@ -31,7 +30,7 @@ const (
 
 // sendCommand calls an API procedure with the operator's token, on a new connection, and returns the response body.
 func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any) ([]byte, error) {
-	device := &Device{Token: v.Operator}
+	device := &Device{Token: v.OperatorToken}
 	defer device.Disconnect()
 	if err := device.Connect(ctx, v.Address); err != nil {
 		return nil, err
@@ -43,7 +42,7 @@ func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any
 // invitation on their own devices and join the session.
 func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	type object = map[string]any
-	for _, c := range []struct {
+	for _, step := range []struct {
 		method string
 		body   object
 	}{
@@ -59,7 +58,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 			"clear": "La porta sul retro",
 		}}},
 	} {
-		if _, err := v.sendCommand(ctx, c.method, c.body); err != nil {
+		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
 			return err
 		}
 	}
@@ -70,7 +69,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 		return err
 	}
 
-	secret := TextIn(invitation, "secret")
+	secret := JSONString(invitation, "secret")
 	v.people = make([]*Device, people)
 	for i := range v.people {
 		v.people[i] = &Device{}
@@ -88,7 +87,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 			return err
 		}
 
-		device.Participant = TextIn(me, "participant")
+		device.Participant = JSONString(me, "participant")
 		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
 			"workspace": HallWorkspace, "session": hallSession, "seats": []object{{"participant": device.Participant}},
 		})
@@ -124,31 +123,33 @@ func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
 	return v.openVote(ctx, false)
 }
 
-// openVote is like OpenVote, but can also open a secret vote.
+// openVote opens a majority vote, secret or not, for everyone in the room. It returns the id of the decision.
 func (v *VotingRoom) openVote(ctx context.Context, secret bool) (id string, err error) {
 	v.voteCount++
 	id = hallSession + ":d" + strconv.Itoa(v.voteCount)
-	rule := SimpleMajority()
+	charter := SimpleMajority()
 	// Everyone who attends the session may vote.
-	rule.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
-	rule.Boxed = secret // Tavolo keeps the ballots encrypted until the count
-	charter, err := protojson.Marshal(&commandv1.WriteCharter{Workspace: HallWorkspace, Decision: id, Charter: rule})
+	charter.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	charter.Boxed = secret // boxed ballots stay encrypted until the count
+	charterRequest, err := protojson.Marshal(&commandv1.WriteCharter{
+		Workspace: HallWorkspace, Decision: id, Charter: charter,
+	})
 	if err != nil {
 		return "", err
 	}
 
 	type object = map[string]any
-	for _, c := range []struct {
+	for _, step := range []struct {
 		method string
 		body   any
 	}{
 		{apiv1connect.DecisionServicePoseDecisionProcedure, object{
 			"workspace": HallWorkspace, "decision": id, "item": hallItem, "question": object{"clear": "Tenere aperta la porta?"},
 		}},
-		{apiv1connect.DecisionServiceWriteCharterProcedure, charter},
+		{apiv1connect.DecisionServiceWriteCharterProcedure, charterRequest},
 		{apiv1connect.DecisionServiceOpenVotingProcedure, object{"workspace": HallWorkspace, "decision": id}},
 	} {
-		if _, err := v.sendCommand(ctx, c.method, c.body); err != nil {
+		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
 			return "", err
 		}
 	}
@@ -158,19 +159,19 @@ func (v *VotingRoom) openVote(ctx context.Context, secret bool) (id string, err 
 
 // castAllBallots casts one ballot from every device, on the server that the device is connected to. It returns the
 // response time of each ballot in ms, and the highest log sequence in any receipt.
-func (v *VotingRoom) castAllBallots(decision string, secret bool) (took []float64, lastSequence uint64, err error) {
-	procedure, request := apiv1connect.DecisionServiceCastBallotsProcedure, BallotRequest
+func (v *VotingRoom) castAllBallots(decision string, secret bool) (millis []float64, lastSequence uint64, err error) {
+	procedure, buildRequest := apiv1connect.DecisionServiceCastBallotsProcedure, BallotRequest
 	if secret {
-		procedure, request = apiv1connect.DecisionServiceCastSecretBallotProcedure, secretBallotRequest
+		procedure, buildRequest = apiv1connect.DecisionServiceCastSecretBallotProcedure, secretBallotRequest
 	}
 
 	sequences := make([]uint64, len(v.people))
-	took, err = v.RunParallel(func(i int, device *Device) error {
-		receipt, err := device.Call(procedure, NewCommandID(), request(decision, device.Participant, i))
-		sequences[i], _ = strconv.ParseUint(TextIn(receipt, "sequence"), 10, 64) // 0 for a secret ballot
+	millis, err = v.RunParallel(func(i int, device *Device) error {
+		receipt, err := device.Call(procedure, NewCommandID(), buildRequest(decision, device.Participant, i))
+		sequences[i], _ = strconv.ParseUint(JSONString(receipt, "sequence"), 10, 64) // 0 for a secret ballot
 		return err
 	})
-	return took, slices.Max(sequences), err
+	return millis, slices.Max(sequences), err
 }
 
 // closeVotes closes the votes with these ids, and waits until the views show each result.
@@ -181,7 +182,9 @@ func (v *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
 		if err != nil {
 			return err
 		}
-		request["atLeastSequence"] = TextIn(receipt, "sequence")
+
+		// Query the decision, only to wait until the read model has reached the receipt's sequence.
+		request["atLeastSequence"] = JSONString(receipt, "sequence")
 		if _, err := v.sendCommand(ctx, apiv1connect.DecisionServiceGetDecisionProcedure, request); err != nil {
 			return err
 		}
@@ -193,7 +196,7 @@ func (v *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
 // choices are the ballots that the devices cast, in rotation.
 var choices = [...]string{"CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"}
 
-// BallotRequest returns the JSON body of an open ballot. i is the index of the device, and selects the choice.
+// BallotRequest returns the JSON body of a non-secret ballot. i is the index of the device, and selects the choice.
 func BallotRequest(decision, participant string, i int) []byte {
 	return fmt.Appendf(nil, `{"workspace":%q,"decision":%q,"ballots":[{"participant":%q,"choice":%q}]}`,
 		HallWorkspace, decision, participant, choices[i%len(choices)])
@@ -216,12 +219,12 @@ func (v *VotingRoom) Connect(ctx context.Context, address string) error {
 }
 
 // RunParallel calls do for every device, VotersAtOnce at a time, and returns how long each call took, in ms.
-func (v *VotingRoom) RunParallel(do func(i int, device *Device) error) (took []float64, err error) {
-	took = make([]float64, len(v.people))
-	return took, inParallel(len(v.people), VotersAtOnce, func(i int) error {
+func (v *VotingRoom) RunParallel(do func(i int, device *Device) error) (millis []float64, err error) {
+	millis = make([]float64, len(v.people))
+	return millis, inParallel(len(v.people), VotersAtOnce, func(i int) error {
 		began := time.Now()
 		err := do(i, v.people[i])
-		took[i] = millisecondsSince(began)
+		millis[i] = millisecondsSince(began)
 		return err
 	})
 }

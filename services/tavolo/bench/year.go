@@ -42,17 +42,17 @@ const pageTarget, fileTarget = "< 300 ms", "< 5 s"
 
 // benchYear measures every page and export for evaluators, on a data folder that `tavolo generate` has filled with one
 // year. It loads them through the gateway as the operator, for the country, for the region with the most departments,
-// and for the department with the longest log. The baseline is a server that returns the same bytes immediately.
+// and for the department with the longest log.
 //
-// The note of each figure has the processor time of all services, which is more reliable than the elapsed time on a
-// shared machine, and the time of the first, uncached request. The figures are sorted by processor time, slowest first.
-func benchYear(ctx context.Context, p Program, o Options, progress io.Writer) ([]Figure, error) {
-	node, err := p.Open(ctx, o.Year, progress)
+// Each figure's note has the time of the first, uncached request, and the processor time of all services. On a shared
+// machine, processor time is more reliable than elapsed time.
+func benchYear(ctx context.Context, p Program, options Options, progress io.Writer) ([]Figure, error) {
+	node, err := p.Open(ctx, options.Year, progress)
 	if err != nil {
 		return nil, err
 	}
 	waitUntilIdle(ctx)
-	figures, err := measureYear(ctx, node, o.Rounds, o.Page)
+	figures, err := measureYear(ctx, node, options.Rounds, options.Page)
 	return figures, errors.Join(err, node.Close())
 }
 
@@ -70,7 +70,8 @@ func waitUntilIdle(ctx context.Context) {
 	}
 }
 
-// measureYear measures the evaluators' pages whose name contains nameFilter; see benchYear.
+// measureYear measures the evaluators' pages whose name contains nameFilter. The floor (baseline) is a server that
+// returns the same bytes immediately. The figures are sorted by processor time, slowest first.
 func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) ([]Figure, error) {
 	token, err := node.Token()
 	if err != nil {
@@ -94,19 +95,21 @@ func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) 
 	}
 
 	pages = slices.DeleteFunc(pages, func(p evaluatorPage) bool { return !strings.Contains(p.name, nameFilter) })
-	var body []byte
-	baseline := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) }))
-	defer baseline.Close()
+	var floorResponse []byte
+	floorServer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write(floorResponse)
+	}))
+	defer floorServer.Close()
 
 	measured := make([]measuredPage, len(pages))
 	for n, page := range pages {
-		measured[n], err = measurePage(page, rounds, send, func(content []byte) error {
-			body = content
-			_, err := sendRequest(ctx, baseline.URL, token, page.requests[0])
+		loadFromFloor := func(content []byte) error {
+			floorResponse = content
+			_, err := sendRequest(ctx, floorServer.URL, token, page.requests[0])
 			return err
-		})
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", page.name, err)
+		}
+		if measured[n], err = measurePage(page, rounds, send, loadFromFloor); err != nil {
+			return nil, fmt.Errorf("measure load time of page %q: %w", page.name, err)
 		}
 	}
 
@@ -121,21 +124,22 @@ func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) 
 
 type measuredPage struct {
 	Figure
-	cpuMillis float64 // ms for one page
+	cpuMillis float64 // the average processor time of one load
 }
 
-// measurePage loads a page once with empty caches, and then once per round, alternating with the baseline.
+// measurePage loads a page once with empty caches, and then once per round. In each round it also times the floor
+// (baseline): loadFromFloor fetches the same content from a server that does no work.
 func measurePage(
-	page evaluatorPage, rounds int, send func(pageRequest) ([]byte, error), sendBaseline func(content []byte) error,
+	page evaluatorPage, rounds int, send func(pageRequest) ([]byte, error), loadFromFloor func(content []byte) error,
 ) (measuredPage, error) {
-	load := func() (content []byte, took float64, err error) {
+	load := func() (content []byte, millis float64, err error) {
 		began := time.Now()
 		for _, r := range page.requests {
 			part, err := send(r)
 			if err != nil {
 				return nil, 0, err
 			}
-			if content == nil {
+			if content == nil { // avoid copying a large export
 				content = part
 			} else {
 				content = append(content, part...)
@@ -155,11 +159,11 @@ func measurePage(
 		return measuredPage{}, err
 	}
 
-	var measured, baseline []float64
+	var loadMillis, floorMillis []float64
 	var cpuMillis float64
 	for range rounds {
 		before := processorTime(os.Getpid())
-		_, took, err := load()
+		_, millis, err := load()
 		if err != nil {
 			return measuredPage{}, errors.Join(err, stopProfile())
 		}
@@ -167,16 +171,16 @@ func measurePage(
 		cpuMillis += processorTime(os.Getpid()) - before
 		began := time.Now()
 
-		if err := sendBaseline(content); err != nil {
+		if err := loadFromFloor(content); err != nil {
 			return measuredPage{}, errors.Join(err, stopProfile())
 		}
 
-		measured, baseline = append(measured, took), append(baseline, millisecondsSince(began))
+		loadMillis, floorMillis = append(loadMillis, millis), append(floorMillis, millisecondsSince(began))
 	}
 
 	cpuMillis /= float64(rounds)
 	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", cpuMillis, formatNumber(firstMillis), len(content)/1024)
-	figure := compareToBaseline(page.name, "ms", page.target, note, baseline, measured)
+	figure := compareToFloor(page.name, "ms", page.target, note, floorMillis, loadMillis)
 	return measuredPage{Figure: figure, cpuMillis: cpuMillis}, stopProfile()
 }
 
@@ -222,7 +226,7 @@ func fetch(r *http.Request, token string) ([]byte, error) {
 	if err == nil && response.StatusCode != http.StatusOK {
 		var refusal struct{ Code, Message string }
 		_ = json.Unmarshal(body.Bytes(), &refusal)
-		err = fmt.Errorf("%s: %s: %s", r.URL.Path, response.Status, cmp.Or(refusal.Message, refusal.Code))
+		err = fmt.Errorf("request %s: status %s: %s", r.URL.Path, response.Status, cmp.Or(refusal.Message, refusal.Code))
 	}
 
 	return body.Bytes(), err
@@ -232,42 +236,45 @@ func fetch(r *http.Request, token string) ([]byte, error) {
 func evaluatorPages(
 	departments []*apiv1.WorkspaceView, send func(pageRequest) ([]byte, error),
 ) ([]evaluatorPage, error) {
-	department := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
-		return cmp.Compare(a.Sequence, b.Sequence)
+	busiestDepartment := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
+		return cmp.Compare(a.Sequence, b.Sequence) // the length of the event log
 	}).Id
 
 	var departmentIDs []string
-	regions := map[string][]string{}
+	departmentsByRegion := map[string][]string{}
 	for _, d := range departments {
 		departmentIDs = append(departmentIDs, d.Id)
-		regions[d.RegionCode] = append(regions[d.RegionCode], d.Id)
+		departmentsByRegion[d.RegionCode] = append(departmentsByRegion[d.RegionCode], d.Id)
 	}
 
-	region := slices.MaxFunc(slices.Sorted(maps.Keys(regions)), func(a, b string) int {
-		return cmp.Compare(len(regions[a]), len(regions[b]))
+	largestRegion := slices.MaxFunc(slices.Sorted(maps.Keys(departmentsByRegion)), func(a, b string) int {
+		return cmp.Compare(len(departmentsByRegion[a]), len(departmentsByRegion[b]))
 	})
 
-	decision, closedAt, err := middleDecision(department, send)
+	decision, closedAt, err := middleDecision(busiestDepartment, send)
 	if err != nil {
 		return nil, err
 	}
 
+	const country = "" // the whole country has no path
 	return slices.Concat(
-		territoryPages("country", "", departmentIDs, nil),
-		territoryPages("region", "region/"+region, regions[region], nil),
-		departmentPages(department, decision),
-		territoryPages("country on a past day", "", departmentIDs, closedAt),
+		territoryPages("country", country, departmentIDs, nil),
+		territoryPages("region", "region/"+largestRegion, departmentsByRegion[largestRegion], nil),
+		departmentPages(busiestDepartment, decision),
+		territoryPages("country on a past day", country, departmentIDs, closedAt),
 	), nil
 }
 
-// middleDecision returns the decision in the middle of a department's role ledger, and when it closed.
+// middleDecision picks a sample decision: the middle row of the department's list of decisions (the role ledger). It
+// returns the decision's id and when it closed.
 func middleDecision(
 	department string, send func(pageRequest) ([]byte, error),
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
 	ledger := &apiv1.ListRoleLedgerResponse{}
-	if err := decodeResponse(send, ledgerRequest(&apiv1.ListRoleLedgerRequest{
+	listRequest := ledgerRequest(&apiv1.ListRoleLedgerRequest{
 		Workspace: department, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
-	}), ledger); err != nil {
+	})
+	if err := decodeResponse(send, listRequest, ledger); err != nil {
 		return "", nil, err
 	}
 
@@ -275,7 +282,8 @@ func middleDecision(
 		return "", nil, errors.New("the data folder contains no decisions; run `tavolo generate` to create sample data")
 	}
 
-	id = strings.TrimPrefix(ledger.Rows[len(ledger.Rows)/2].Key, department+"/")
+	middleRow := ledger.Rows[len(ledger.Rows)/2]
+	id = strings.TrimPrefix(middleRow.Key, department+"/")
 	view := &apiv1.DecisionView{}
 	err = decodeResponse(send, pageRequest{
 		apiv1connect.DecisionServiceGetDecisionProcedure, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
@@ -296,7 +304,9 @@ func withBroadUsers(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	return broadPeriod
 }
 
-// territoryPages lists the pages of a territory. placePath identifies it in URLs, and is empty for the country.
+// territoryPages lists the evaluators' pages about a region or the country, with the requests that each page sends.
+// placePath identifies the region in URLs, and is empty for the country. If asOf is set, the pages show the data as it
+// was at that time, and the report and the exports are left out.
 func territoryPages(name, placePath string, departments []string, asOf *timestamppb.Timestamp) []evaluatorPage {
 	period := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
 	ledger := func(level apiv1.LedgerLevel) pageRequest {
@@ -395,6 +405,7 @@ func departmentPages(department, decision string) []evaluatorPage {
 	}
 }
 
+// decodeResponse sends r with send, and decodes the JSON result into response.
 func decodeResponse(send func(pageRequest) ([]byte, error), r pageRequest, response proto.Message) error {
 	content, err := send(r)
 	if err != nil {
