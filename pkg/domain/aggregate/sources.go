@@ -199,8 +199,8 @@ func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
 // respondents enrolled.
 func isValidImportedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
 	sourceKey := Key{Questionnaire, decision.SourceID(source)} // a focus group's id has the same form
-	hasBothIDs := source.Questionnaire != "" && source.Session != ""
-	if sourceKey.checkWithin(group.Key) != nil || hasBothIDs || !source.FromMinutes {
+	hasBothIDs := source.GetQuestionnaire() != "" && source.GetSession() != ""
+	if sourceKey.checkWithin(group.Key) != nil || hasBothIDs || !source.GetFromMinutes() {
 		return false
 	}
 
