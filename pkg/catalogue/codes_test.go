@@ -209,7 +209,7 @@ func (s *source) scanCall(dir string, file *ast.File, declaration ast.Decl, c *a
 		if text, ok := literal(c.Args[0]); ok {
 			s.requested[text] = true
 		}
-	case dir == "pkg/domain/role" && len(c.Args) == 1 && (name == "flag" || name == "addFlag"):
+	case dir == "pkg/domain/role" && len(c.Args) == 1 && (name == "withFlag" || name == "addFlag"):
 		if text, ok := literal(c.Args[0]); ok {
 			s.flags[text] = true
 		}

@@ -192,8 +192,8 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 	}
 
 	for _, part := range []struct {
-		name, errorCode string
-		lossAccepted    bool
+		name, code   string
+		lossAccepted bool
 	}{
 		{FeedsPart, "folder/feeds-missing", accept.LostFeeds},
 		{FilesFolder, "folder/files-missing", accept.LostFiles},
@@ -204,7 +204,7 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 			continue
 		}
 		if manifest.isOriginal {
-			return nil, decider.Refuse(part.errorCode, "file", filepath.Join(dir, part.name))
+			return nil, decider.Refuse(part.code, "file", filepath.Join(dir, part.name))
 		}
 		missing = append(missing, part.name)
 	}

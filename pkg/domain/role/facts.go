@@ -440,8 +440,8 @@ func (f *partyFacts) citingActs(kind eventv1.ActKind) ruleEffect {
 	return func() { f.citeMatchingActs(hasKind(kind)) }
 }
 
-// flagging returns an effect that adds a flag to the judgement.
-func (f *partyFacts) flagging(name string) ruleEffect { return func() { f.addFlag(name) } }
+// withFlag returns an effect that adds a flag to the judgement.
+func (f *partyFacts) withFlag(name string) ruleEffect { return func() { f.addFlag(name) } }
 
 // addFlag adds a flag to the judgement, unless it is already there.
 func (f *partyFacts) addFlag(name string) {

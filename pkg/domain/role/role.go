@@ -214,7 +214,7 @@ var Rules = []Rule{
 		func(f *partyFacts) Reason {
 			return reasonIf(
 				f.isUnverifiedConsensus(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq),
-				f.flagging("consensus_unverified"),
+				f.withFlag("consensus_unverified"),
 			)
 		}},
 	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency),
@@ -222,7 +222,7 @@ var Rules = []Rule{
 			return reasonIf(f.allActualVoters(f.hasOutsideProxy), ProxyOutOfConstituency)
 		}},
 	{8, "under this rule X can never change the outcome", gives(Consultative, TokenVote), func(f *partyFacts) Reason {
-		return reasonIf(f.isPowerless(), TokenVote, f.flagging("zero_power"))
+		return reasonIf(f.isPowerless(), TokenVote, f.withFlag("zero_power"))
 	}},
 	{9, "an authority outside decides on the merits", gives(Consultative, NeedsRatification), func(f *partyFacts) Reason {
 		return reasonIf(
@@ -236,11 +236,11 @@ var Rules = []Rule{
 		}},
 	{11, "reversed or replaced by an authority outside", gives(Consultative, Overridden), func(f *partyFacts) Reason {
 		f.citeMatchingActs(f.flagSuperseded)
-		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.flagging("overridden"))
+		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.withFlag("overridden"))
 	}},
 	{12, "implementation formally refused", gives(Consultative, ImplementationRefused), func(f *partyFacts) Reason {
 		wasRefused := f.citeMatchingActs(f.refusesImplementation)
-		return reasonIf(wasRefused, ImplementationRefused, f.flagging("implementation_refused"))
+		return reasonIf(wasRefused, ImplementationRefused, f.withFlag("implementation_refused"))
 	}},
 	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
 		(*partyFacts).decisiveReason},

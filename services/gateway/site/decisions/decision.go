@@ -85,9 +85,6 @@ func Decision(loc doc.Locale, input Input) Page {
 	return page
 }
 
-// decisionPath returns the URL path that all pages of a decision begin with.
-func decisionPath(workspace, decisionID string) string { return "/w/" + workspace + "/d/" + decisionID }
-
 // newBuilder returns the Builder for a decision's page. For a public page it hides names and unpublishable roles.
 func newBuilder(loc doc.Locale, input Input) Builder {
 	people := doc.NewGroupPeople(loc, input.Initiative.GetParticipants())
@@ -173,10 +170,6 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 
 	return blocks
 }
-
-// quoteWithoutAuthor returns a user-written text for display, without checking any author's consent. It returns nil if
-// the text is empty or the page is public.
-func (b Builder) quoteWithoutAuthor(text string) doc.Line { return b.Quote("", text) }
 
 // sidePanelRoles returns up to two roles for the side panel: the reader's own role, and the role of service users as a
 // group. readerID is the reader's participant id.

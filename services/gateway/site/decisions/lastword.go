@@ -53,10 +53,6 @@ func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 	return b.Label(rule.Method)
 }
 
-func fractionText(f *eventv1.Fraction) string {
-	return doc.Itoa(f.Numerator) + "/" + doc.Itoa(f.Denominator)
-}
-
 // managementLabel names the managers who must confirm the decision. It uses their title from the decision's rules, or
 // else "the management", and adds the confirmer's name if confirmerID is set. Public pages get only "the management".
 func (b Builder) managementLabel(confirmerID string) string {

@@ -222,19 +222,6 @@ func (b Builder) TiedOptions() doc.Line {
 	return b.Labelled("page/level", doc.OwnWords(b.List(tiedTitles))...) // "These are tied: A and B"
 }
 
-// hiddenCountsReason returns a sentence that explains why the vote counts are hidden, or "" if they may be shown.
-// Counts are hidden from outside evaluators, and whenever they would expose a secret vote.
-func (b Builder) hiddenCountsReason() string {
-	if b.Decision.CountsWithheld {
-		return b.Say("page/counts-withheld")
-	}
-	// Box exists only for a secret vote, and its Telling is how much of the count is published.
-	if disclosureLevel := b.Decision.GetBox().GetTelling(); disclosureLevel != eventv1.Telling_TELLING_TOTALS {
-		return b.Label(disclosureLevel) // "" if the level is unspecified, as in an open vote
-	}
-	return ""
-}
-
 // optionResults renders the result of a vote among options: any tie or random tie-break, and a table of the votes.
 func (b Builder) optionResults() (blocks []doc.Block) {
 	if tiedOptions := b.TiedOptions(); tiedOptions != nil {

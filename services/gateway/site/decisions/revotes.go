@@ -1,7 +1,6 @@
 package decisions
 
 import (
-	"tavolo/pkg/domain/decision"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/site/doc"
@@ -115,9 +114,4 @@ func choiceName(loc doc.Locale, view *apiv1.DecisionView, choice eventv1.Choice)
 		eventv1.Choice_CHOICE_ABSTAIN: "page/stand-aside",
 	}
 	return loc.Say(consentLabelKeys[choice])
-}
-
-// usesConsentRule reports whether the decision is taken by consent, where a proposal passes unless someone objects.
-func usesConsentRule(view *apiv1.DecisionView) bool {
-	return decision.ByObjection(view.Charter.GetRule())
 }

@@ -155,3 +155,12 @@ func PlainText(line Line) string {
 	}
 	return text.String()
 }
+
+// isolated returns the piece's text. Text that a user wrote is wrapped in Unicode directional isolates where needed, so
+// that the punctuation of a right-to-left sentence stays in place.
+func (p Piece) isolated() string {
+	if p.Verbatim {
+		return typed.Own(p.Text)
+	}
+	return p.Text
+}

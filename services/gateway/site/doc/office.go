@@ -9,8 +9,6 @@ import (
 	"strings"
 	"sync"
 	"text/template"
-
-	"tavolo/pkg/typed"
 )
 
 // This file contains the code that the DOCX and ODT writers share. Both formats are ZIP archives of a few XML files,
@@ -90,15 +88,6 @@ func escapeXML(text string) string {
 	var b bytes.Buffer
 	_ = xml.EscapeText(&b, []byte(text)) // writing to a buffer cannot fail
 	return b.String()
-}
-
-// isolated returns the piece's text. Text that a user wrote is wrapped in Unicode directional isolates where needed, so
-// that the punctuation of a right-to-left sentence stays in place.
-func (p Piece) isolated() string {
-	if p.Verbatim {
-		return typed.Own(p.Text)
-	}
-	return p.Text
 }
 
 // officeDocument contains the template data that DOCX and ODT files share. Body accumulates the XML of the content.

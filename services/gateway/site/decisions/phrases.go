@@ -1,0 +1,39 @@
+package decisions
+
+import (
+	"tavolo/pkg/domain/decision"
+	apiv1 "tavolo/proto/tavolo/api/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
+	"tavolo/services/gateway/site/doc"
+)
+
+// This file has the short texts and checks that several sections of a decision's page share.
+
+// decisionPath returns the URL path that all pages of a decision begin with.
+func decisionPath(workspace, decisionID string) string { return "/w/" + workspace + "/d/" + decisionID }
+
+// usesConsentRule reports whether the decision is taken by consent, where a proposal passes unless someone objects.
+func usesConsentRule(view *apiv1.DecisionView) bool {
+	return decision.ByObjection(view.Charter.GetRule())
+}
+
+// quoteWithoutAuthor returns a user-written text for display, without checking any author's consent. It returns nil if
+// the text is empty or the page is public.
+func (b Builder) quoteWithoutAuthor(text string) doc.Line { return b.Quote("", text) }
+
+func fractionText(f *eventv1.Fraction) string {
+	return doc.Itoa(f.Numerator) + "/" + doc.Itoa(f.Denominator)
+}
+
+// hiddenCountsReason returns a sentence that explains why the vote counts are hidden, or "" if they may be shown.
+// Counts are hidden from outside evaluators, and whenever they would expose a secret vote.
+func (b Builder) hiddenCountsReason() string {
+	if b.Decision.CountsWithheld {
+		return b.Say("page/counts-withheld")
+	}
+	// Box exists only for a secret vote, and its Telling is how much of the count is published.
+	if disclosureLevel := b.Decision.GetBox().GetTelling(); disclosureLevel != eventv1.Telling_TELLING_TOTALS {
+		return b.Label(disclosureLevel) // "" if the level is unspecified, as in an open vote
+	}
+	return ""
+}
