@@ -26,6 +26,7 @@ type block struct {
 	text   string   // without its bullet, number or heading mark
 	bullet string   // the indentation and the sign of a list entry, which differ between nested lists
 	number int      // 0 if the block has none
+	level  int      // the depth of a heading, from 1 for "#"
 	cells  []string // the cells, if the block is a table row
 
 	afterGap, beforeGap bool // an empty line stands above it, or below it
@@ -56,26 +57,27 @@ var (
 // markdownSigns removes the emphasis of Markdown, and converts its task boxes to checkboxes.
 var markdownSigns = strings.NewReplacer("**", "", "__", "", `\.`, ".", "[ ] ", "☐ ", "[x] ", "☒ ", "[X] ", "☒ ")
 
-// splitBlocks converts the lines of a document to blocks. It skips empty lines, front matter, page numbers and the rows
-// of a table of contents.
-func splitBlocks(lines []string) (blocks []block) {
+// splitBlocks converts the lines of a document to blocks, and returns those of the front matter separately. It skips
+// empty lines, page numbers and the rows of a table of contents.
+func splitBlocks(lines []string) (frontMatter, body []block) {
 	isEmpty := func(i int) bool { return i < 0 || i >= len(lines) || strings.TrimSpace(lines[i]) == "" }
 
-	start := frontMatterLength(lines)
+	bodyStart := frontMatterLength(lines)
 	for i, line := range lines {
-		if i < start || isEmpty(i) || isTableRule(line) || contentsRow().MatchString(line) ||
-			pageNumber().MatchString(line) {
+		if isEmpty(i) || isTableRule(line) || contentsRow().MatchString(line) || pageNumber().MatchString(line) {
 			continue
 		}
 
 		next := parseBlock(dotLeader().ReplaceAllString(markdownSigns.Replace(line), " "))
 		next.line, next.afterGap, next.beforeGap = i+1, isEmpty(i-1), isEmpty(i+1)
-		if next.text != "" || next.number > 0 {
-			blocks = append(blocks, next)
+		if i < bodyStart {
+			frontMatter = append(frontMatter, next)
+		} else if next.text != "" || next.number > 0 {
+			body = append(body, next)
 		}
 	}
 
-	return blocks
+	return frontMatter, body
 }
 
 // frontMatterLength returns the number of lines of the front matter, which is the metadata between two "---" lines at
@@ -104,7 +106,7 @@ func parseBlock(line string) block {
 
 	parsed := block{text: strings.Join(strings.Fields(line), " ")}
 	if mark := headingMark().FindString(parsed.text); mark != "" {
-		parsed.kind, parsed.text = blockHeading, parsed.text[len(mark):]
+		parsed.kind, parsed.text, parsed.level = blockHeading, parsed.text[len(mark):], strings.Count(mark, "#")
 	} else if mark := bulletMark().FindString(parsed.text); mark != "" {
 		parsed.kind, parsed.text = blockBullet, parsed.text[len(mark):]
 		indentation := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
@@ -152,7 +154,7 @@ func (b block) asSentence() sentence {
 }
 
 // abbreviations lists the words after which a full stop does not end the sentence.
-var abbreviations = newWordSet("dott sig sigg prof art avv ing arch geom rag pag dr ssa ra mr mrs ms cllr on prot")
+var abbreviations = newWordSet("dott sig sigg prof art avv ing arch geom rag pag dr ssa ra mr mrs ms cllr cllrs on prot")
 
 // sentences splits the text of a block into sentences. A full stop after an initial or an abbreviation does not end a
 // sentence.

@@ -251,6 +251,9 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 				b.covered[s], b.decisionLines[s.line] = true, append(b.decisionLines[s.line], s.text)
 			}
 
+			if item == noItem {
+				item = b.itemForHeading(doc, found)
+			}
 			b.addDecision(item, decision)
 		}
 	}

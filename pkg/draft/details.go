@@ -21,7 +21,11 @@ const (
 	clock = `(\d{1,2})(?:[:.,]([0-5]\d))?(?:\s*([ap]\.?m\b))?`
 	// placeEnd is the part of a pattern that matches the first words after the name of a place. A full stop inside a
 	// sentence does not end the name, because it belongs to an abbreviation.
-	placeEnd = `(?:,?\s+(?:si|alle|dalle|con|per|in data|in seconda|il giorno|ha luogo|ore|sono)\b|;|$)`
+	placeEnd = `(?:,?\s+(?:si|alle|dalle|con (?:il|la) seguente|per \pL+r(?:e|si)|in data|in seconda|il giorno|ha luogo` +
+		`|ore|sono)\b|;|$)`
+	// englishPlaceEnd is the same for English, where only a day, an hour or ", with" certainly ends the name.
+	englishPlaceEnd = `(?:, with\b|,?\s+(?:on|from|at) (?:\pL+day|\pL+ \d` +
+		`|(?:the )?\d\d?(?:[:./]\d|st|nd|rd|th| ?[ap]\.?m| \pL+ \d))|;|$)`
 )
 
 var (
@@ -56,7 +60,7 @@ var (
 	startWord = lazy(`(?i)\b(?:inizi|apert|apre|cominci|open|start|beg[aiu]n|commenc|to order)`)
 
 	placeName = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location)\s*:\s*(.+)$` +
-		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)(?:,?\s+(?:on|with|from|at)\b|;|$)` +
+		`|\bheld\b[^.]*?\bat\s+(the\s+\pL.+?)` + englishPlaceEnd +
 		`|\bnella\s+(sala\s+.+?)` + placeEnd + `|\b(?:presso|nella sede di|nei locali del?l?a?)\s+(.+?)` + placeEnd)
 	remotePlace = lazy(`(?i)\b(in videoconferenza|da remoto)\b`)
 	placeLabel  = lazy(`(?i)^\W*(?:luogo|sede|dove|place|venue|location|presso)\b`)
@@ -82,12 +86,13 @@ func (b *builder) readDetails(opening []sentence, doc outline) {
 
 	for _, s := range opening {
 		b.readHeadCount(s.text)
-		if other := otherOccasion().FindStringIndex(s.text); other != nil {
+		other := otherOccasion().FindStringIndex(s.text)
+		if other != nil {
 			s.text = s.text[:other[0]]
 		}
 		b.readHours(s)
 		if !doc.continuedLines[s.line] {
-			b.readPlace(s)
+			b.readPlace(s, other != nil)
 		}
 	}
 
@@ -145,7 +150,9 @@ func (b *builder) readTitle(doc outline) {
 
 		// A first line such as "Comitato genitori" names the meeting by its body, unless a later line is more exact.
 		if namesMeeting(s.text) && (i == 0 || !endsSentence(s.text) && !labelMark().MatchString(s.text)) {
-			b.draft.Title = newGuess(s.text, s)
+			if !hasSecondLine(doc.allBlocks, i) {
+				b.draft.Title = newGuess(s.text, s)
+			}
 			return
 		}
 		if b.draft.Title == nil && startsWithBody(s.text) && (hasDate || isNameOfBody(s.text)) {
@@ -223,15 +230,18 @@ func (b *builder) readHours(s sentence) {
 }
 
 // readPlace fills in the place of the meeting. It reads only a labelled line, the opening formula, or the line that
-// gave the day or the starting hour.
-func (b *builder) readPlace(s sentence) {
+// gave the day or the starting hour. isCut is set if the end of the sentence was removed.
+func (b *builder) readPlace(s sentence, isCut bool) {
 	isDated := uint32(s.line) == b.draft.Day.GetLine() || uint32(s.line) == b.draft.From.GetLine()
 	if b.draft.Place != nil || !isDated && !placeLabel().MatchString(s.text) && !convening().MatchString(s.text) {
 		return
 	}
 
 	if match := placeName().FindStringSubmatch(s.text); match != nil {
-		if place := strings.Trim(strings.Join(match[1:], ""), " .,;`"); isPlainPlace(place) {
+		place, isLabelled := strings.Trim(strings.Join(match[1:], ""), " .,;`"), match[1] != ""
+		mayBeCut := isCut && strings.HasSuffix(strings.TrimSpace(s.text), place)
+		mayRunOn := !isLabelled && furtherClause().MatchString(place)
+		if isPlainPlace(place) && !mayBeCut && !mayRunOn {
 			b.draft.Place = newGuess(place, s)
 		}
 	} else if place := remotePlace().FindString(s.text); place != "" && !mixedAttendance().MatchString(s.text) {

@@ -37,6 +37,21 @@ func isPlainTitle(line string) bool {
 		!proseWord().MatchString(line) && !markup().MatchString(line) && !notInTitle().MatchString(line)
 }
 
+// hasSecondLine reports whether the block at an index is only one line of a longer heading, because the line directly
+// above or below it also names the meeting.
+func hasSecondLine(blocks []block, index int) bool {
+	title := blocks[index]
+	neighbours := blocks[max(0, index-1):min(len(blocks), index+2)]
+
+	return slices.ContainsFunc(neighbours, func(other block) bool {
+		isAdjacent := other.line == title.line-1 || other.line == title.line+1
+		_, isLabel := parseLabel(other.text, false)
+		hasSameForm := other.kind == title.kind && other.level == title.level
+		isText := isLabel || labelMark().MatchString(other.text) || isProse(other.text) || endsSentence(other.text)
+		return isAdjacent && hasSameForm && !isText && namesMeeting(other.text)
+	})
+}
+
 // genericTitleWords make up the headings that fit any minutes, and so name no particular meeting.
 var genericTitleWords = newWordSet(articleList, prepositionList,
 	"minutes meeting notes draft official final verbale riunione incontro seduta bozza")
@@ -132,7 +147,11 @@ func (b *builder) certainTime(hours, minutes, meridiem string) string {
 
 var (
 	// notInPlace matches what shows that the name of a place has run into other text, or is cut off or a placeholder.
-	notInPlace = lazy(`(?i):|\d ?[ap]\.?m\b|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b`)
+	notInPlace = lazy(`(?i):|\d ?[ap]\.?m\b|\b(?:19|20)\d\d\b|,\s*\d+$|\b(?:tb[acd]|assemblea|riunione)\b` +
+		`|\b(?:st|ste|mt|ft|rd|ave|blvd|rm|bldg|no|co|ss|loc|fraz|located|situated|sit[oa])$|(?-i:\p{Ll}\p{Lu})$`)
+	// furtherClause matches the words that can either continue the name of a place in a sentence, or start another part
+	// of the sentence: "il Centro per le famiglie", "la sede per il bilancio".
+	furtherClause = lazy(`(?i)\s(?:con|per|at|on|with|from|to|for|by|and)\s`)
 	// mixedAttendance matches the words which show that a meeting was not only online.
 	mixedAttendance = lazy(`(?i)\b(?:presenza|anche|mista|person|hybrid|also|both)\b`)
 )

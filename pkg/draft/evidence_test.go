@@ -52,6 +52,7 @@ func TestTitle_SkipsTheLetterhead(t *testing.T) {
 		"Topics\n- Allotment meeting":                                      "",
 		"Meeting Minutes\nPresent: Ann Reed":                               "",
 		"Minutes of the parish meeting at\nThe Old School":                 "",
+		"Minutes for 9 June 2026\nAllotment General Meeting":               "",
 		"Garden committee budget\nPresent: Ann Reed":                       "",
 		"Meeting called to order at 7:24PM\nPresent: Ann Reed":             "",
 		"The meeting was held in the library.\nPresent: Ann Reed":          "",
@@ -70,6 +71,12 @@ func TestPlace_IsWhole(t *testing.T) {
 		"Si parla a lungo delle feste che il circolo vuole fare durante\nl'estate.\n" +
 			"luogo: sede del circolo, in fondo al cortile della biblioteca\npresenti:\n- Ada Riva": "sede del circolo, " +
 			"in fondo al cortile della biblioteca",
+		"The meeting was held at the Old School on Tuesday 9 June 2026.":     "the Old School",
+		"The meeting was held at the office located at 12 Mill Lane.":        "",
+		"Il comitato si è riunito presso il Centro per le famiglie.":         "",
+		"Il comitato si è riunito presso la sede per discutere il bilancio.": "la sede",
+		"Venue: St. Anne's Hall": "",
+		"Venue: The Last Drop":   "",
 	} {
 		if got := readText(t, text).Place.GetValue(); got != want {
 			t.Errorf("%q: got place %q, want %q", text, got, want)
@@ -292,6 +299,23 @@ func TestItem_NeedsATopic(t *testing.T) {
 		items := readText(t, "Minutes\n\n1. Garden\nIt is dry.\n\n2. Library\nIt is full.\n\n3. "+title).Items
 		if len(items) != 2 {
 			t.Errorf("%q: got items %v, want only Garden and Library", title, items)
+		}
+	}
+}
+
+func TestItem_TakesTheHeadingAboveItsDecision(t *testing.T) {
+	t.Parallel()
+	const decision = "The April minutes were approved unanimously."
+
+	for heading, want := range map[string]string{
+		"104. PREVIOUS MINUTES":     "PREVIOUS MINUTES",
+		"Review of the minutes:":    "Review of the minutes",
+		"Ann Reed":                  "The April minutes were approved unanimously",
+		"Ann read out the minutes.": "The April minutes were approved unanimously",
+	} {
+		items := readText(t, "Garden committee\nPresent: Ann Reed, Tom Hale\n\n"+heading+"\n\n"+decision).Items
+		if len(items) != 1 || items[0].Title != want {
+			t.Errorf("%q: got items %v, want one with the title %q", heading, items, want)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package draft
 import (
 	"slices"
 	"strings"
+
+	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
 // Many lines look like the heading of an agenda item: entries of inner lists, names, page headers. They all divide the
@@ -151,6 +153,43 @@ func (b *builder) canFileUnder(doc outline, item int, found *candidate) bool {
 	mayBeAnyLine := b.isPDF && origin.number != item+1 // a PDF has many short or numbered lines that are no headings
 	isHeading := origin.source == fromMarkings || isDirectlyBelow && !mayBeAnyLine
 	return isWhole && isHeading && isPlainItem(title.text, false)
+}
+
+// headingNumber matches the numbers before a heading that numberMark does not accept: "105.", "82/19", "3.1", "III.".
+var headingNumber = lazy(`^(?:\d[\d./]*|[IVX]+\.)\s+`)
+
+// itemForHeading returns the index of an item for the heading directly above a candidate, and adds that item if
+// necessary. The heading must stand apart, and share a word with the candidate. Otherwise the result is noItem.
+func (b *builder) itemForHeading(doc outline, found *candidate) int {
+	const minLetters = 5 // shorter words are shared by chance
+
+	index, _ := slices.BinarySearchFunc(doc.allBlocks, found.sentences[0].line, func(next block, line int) int {
+		return next.line - line
+	})
+	if index < 2 { // the first block is the title of the document
+		return noItem
+	}
+
+	heading := doc.allBlocks[index-1]
+	title := strings.TrimSuffix(headingNumber().ReplaceAllString(heading.text, ""), ":")
+	isEntry := heading.kind == blockBullet || heading.kind == blockRow
+	standsApart := heading.kind == blockHeading || heading.afterGap && !isEntry
+	isWhole := !doc.continuedLines[heading.line] && !doc.continuedLines[heading.line-1] && !endsSentence(title)
+	isOtherText := uint32(heading.line) == b.draft.Title.GetLine() || strings.Contains(title, ":") || dayIn(title) != ""
+
+	decisionWords := newWordSet(foldedKey(found.text()))
+	isShared := func(word string) bool { return len(word) >= minLetters && decisionWords[word] }
+	withoutBrackets := strings.NewReplacer("[", "", "]", "").Replace(title)
+	if !standsApart || !isWhole || isOtherText || !isPlainItem(withoutBrackets, false) ||
+		!slices.ContainsFunc(foldedWords(title), isShared) {
+		return noItem
+	}
+
+	if last := len(b.draft.Items) - 1; last >= len(doc.items) && int(b.draft.Items[last].Line) == heading.line {
+		return last
+	}
+	b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title, Line: uint32(heading.line)})
+	return len(b.draft.Items) - 1
 }
 
 // dropUncertainItems removes the uncertain items that have no decision from the draft.

@@ -293,6 +293,8 @@ func isNameList(text string, needsSurname bool) bool {
 	return startsWithName && 3*len(people) >= len(entries)
 }
 
-// isCommaList reports whether a text lists at least three comma-separated entries that are mostly names. First names
-// are enough.
-func isCommaList(text string) bool { return strings.Count(text, ",") > 1 && isNameList(text, true) }
+// hasCommaList reports whether a text, or its part after a label, lists at least three comma-separated entries that are
+// mostly names. First names are enough.
+func hasCommaList(text string) bool {
+	return strings.Count(text, ",") > 1 && (isNameList(text, true) || isNameList(afterLabel(text), true))
+}

@@ -13,7 +13,7 @@ import (
 
 // isPlainList reports whether an attendance list is certain enough to be filled in.
 func (b *builder) isPlainList(list *section, form listForm) bool {
-	if !b.isListOfMeeting(list) {
+	if !b.isListOfMeeting(list) || repeatsName(list) {
 		return false
 	}
 
@@ -44,6 +44,21 @@ func (b *builder) isPlainList(list *section, form listForm) bool {
 	return oddNames <= form.people/namesPerOddName
 }
 
+// repeatsName reports whether a list has the same name twice. Only a person can tell a slip from two namesakes.
+func repeatsName(list *section) bool {
+	seen := wordSet{}
+	for _, entry := range list.sentences {
+		for _, person := range parseEntries(entry.text) {
+			key := foldedKey(person.Name)
+			if seen[key] {
+				return true
+			}
+			seen[key] = true
+		}
+	}
+	return false
+}
+
 // findOddNames returns the names in a line that may be misread, because of their spelling or because they are a single
 // word. They are never filled in.
 func (b *builder) findOddNames(line string, people []*apiv1.GuessedPerson, form listForm) wordSet {
@@ -69,7 +84,7 @@ func (b *builder) isPlainLine(line string, people []*apiv1.GuessedPerson, form l
 		return false
 	}
 
-	isOneDescribedPerson := len(people) == 1 && leadingName(line) == people[0].Name
+	isOneDescribedPerson := len(people) == 1 && leadingName(line) == people[0].Name && len(titledSurnames(line)) <= 1
 	return form.fits(line, people) && (isOneDescribedPerson || hasOnlyPeople(line))
 }
 

@@ -176,7 +176,8 @@ func hasOnlyPeople(line string) bool {
 
 	return !slices.ContainsFunc(splitEntries(bracketDescriptions(line)), func(entry string) bool {
 		bare := strings.TrimSpace(brackets().ReplaceAllString(entry, ""))
-		return fullName().MatchString(bare) && officesIn(bare) == nil && len(parseEntries(entry)) == 0
+		looksLikeName := fullName().MatchString(bare) || honorifics().MatchString(bare)
+		return looksLikeName && officesIn(bare) == nil && len(parseEntries(entry)) == 0
 	})
 }
 

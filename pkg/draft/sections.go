@@ -57,7 +57,7 @@ type outline struct {
 	continuedLines map[int]bool // see findContinuedLines
 	allBlocks      []block      // the whole document, whichever sections its blocks belong to
 	nearAttendance []sentence   // see findNearAttendance
-	underDecisions []sentence   // see findUnderDecisions
+	underDecisions []sentence   // see findUnderDecisions and findInDecisionColumns
 }
 
 // title returns the title of an agenda item, or "" for noItem.
@@ -83,10 +83,11 @@ type outliner struct {
 }
 
 // splitSections groups blocks into sections. It offers each block to the take methods in turn. A take method consumes
-// the blocks that it recognizes, and reports whether it recognized any.
-func splitSections(blocks []block) outline {
+// the blocks that it recognizes, and reports whether it recognized any. The front matter is searched only for people.
+func splitSections(frontMatter, blocks []block) outline {
 	o := &outliner{blocks: blocks, item: noItem, byTitle: map[string]int{}, repeats: map[string]int{}}
-	o.nearAttendance, o.underDecisions = findNearAttendance(blocks), findUnderDecisions(blocks)
+	o.nearAttendance = append(findNearAttendance(frontMatter), findNearAttendance(blocks)...)
+	o.underDecisions = append(findUnderDecisions(blocks), findInDecisionColumns(blocks)...)
 	o.allBlocks, o.vocabulary, o.continuedLines = blocks, newVocabulary(blocks), findContinuedLines(blocks)
 	o.isOneLine = len(blocks) == 1 && labelMark().MatchString(blocks[0].text)
 	for _, next := range blocks {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
@@ -103,8 +104,46 @@ func (b *builder) suggestPeople(doc outline) {
 			}
 			return name
 		})
-		if hasName(rest) || isCommaList(rest) {
+		if hasName(rest) || hasCommaList(rest) || b.listsShortNames(afterLabel(rest)) {
 			b.suggestAs(maybePeople, s)
+		}
+	}
+
+	b.suggestListGaps(doc.allBlocks)
+}
+
+// listsShortNames reports whether a text is a list of names in any form, such as "Ann, Tom" or "Ada R M". The text
+// can be what removeFilled leaves of a name that shares a word with a filled-in person.
+func (b *builder) listsShortNames(text string) bool {
+	text = strings.ReplaceAll(text, "·", "")
+	isName := func(p *apiv1.GuessedPerson) bool {
+		word := strings.ToLower(p.Name)
+		return b.vocabulary.isPlainName(p.Name) && !isLabelWord(word) && !presenceMarks[word]
+	}
+	return isNameList(text, false) && slices.ContainsFunc(parsePeople(text), isName)
+}
+
+// suggestListGaps suggests each short line that stands directly between two lines of people, so that a list does not
+// lose a person whose name has an unusual form.
+func (b *builder) suggestListGaps(blocks []block) {
+	hasPeople := map[int]bool{} // by line number
+	for _, person := range b.draft.People {
+		hasPeople[int(person.Line)] = true
+	}
+	for _, unused := range b.draft.Unused {
+		hasPeople[int(unused.Line)] = hasPeople[int(unused.Line)] || unused.Suggestion == maybePeople
+	}
+
+	for _, next := range blocks {
+		isGap := !hasPeople[next.line] && hasPeople[next.line-1] && hasPeople[next.line+1]
+		if !isGap || len(strings.Fields(next.text)) > maxListLine {
+			continue
+		}
+
+		isLabel := strings.HasSuffix(next.text, ":") || aboutAttendance().MatchString(next.text) ||
+			peopleLabel().MatchString(next.text)
+		if !isLabel && strings.ContainsFunc(b.removeFilled(next.text), unicode.IsUpper) {
+			b.suggestAs(maybePeople, next.asSentence())
 		}
 	}
 }

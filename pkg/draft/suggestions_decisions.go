@@ -10,34 +10,58 @@ import (
 // decisions. It uses independent signs: a deciding word, the meeting as the subject of an action, the lines of an
 // election, and the position of a sentence under a heading or next to another suggestion.
 
+// resolving is the part of a pattern that matches the verb of a formal resolution.
+const resolving = `(?:resolve[ds]|agree[ds]|decide[ds]|deliber(?:a|ato)|decide|deciso|stabilisce)`
+
+// The parts of decidingWord.
+const (
+	italianDeciding = `deci[ds]|vot[aio]|approv|d'accord|accord(?:at|ano|a\b)|astien|asten|contrari|favorevol|a favore` +
+		`|rinvi|rimand|deliber(?:a|ano|iamo|at\pL|are)\b|unanim|concord|conven[gu]|convien|stabili[str]|sce[lg][tl]` +
+		`|(?:ri)?ele(?:tt[oaie]\b|gg)|nomin[ae]|mozion|opt[ai]|incaric|mandato a|(?:ri)?conferm(?:at|an|a\b)|acconsent` +
+		`|autorizz|fissa(?:t|no|\b)|si impegn|istitui[str]|accolt|accogli|accett[ai]|respin|bocci|rifiut|ratific|adott` +
+		`|design(?:a|ano|at[oaie])\b|stanzi[ao]|obiezion|via libera|maggioranza|posticip|slitt|ammess[oaie]\b|proclam` +
+		`|acclam|preferit|annull[ai]|sospe(?:s[oaie]\b|nd)|aggiorna(?:t[oa])? a|affid(?:a|ano|at\pL)\b|demand[ao]t` +
+		`|assegnat|prorog|revoc[ah]|scartat|pattui|vinc(?:e|ono|itor\pL|itrice)\b|conclu[sd]\pL+ (?:di|che)\b` +
+		`|(?:ha|hanno|abbiamo|stat\pL|viene|vengono) (?:definit|dispost)`
+	englishDeciding = `acclaim|confirm(?:ed|s)|second(?:ed|s\b|er|\W*(?:by\b|:|$))|select(?:ed|s)|authori[sz]|in favou?r` +
+		`|agree(?:[ds]|ing)?\b|in agreement|agreement (?:that|was)|vot(?:e|ing)|motion|move(?:[ds]| to| that)\b|resolv` +
+		`|resolution|postpon|defer|object(?:s|ed|ing|ion)|consensus|elect(?:ed|s)\b|appoint|tabled|to table` +
+		`|carrie[ds]|adopt(?:s|ed|ing)?\b|accept(?:s|ed|ing)?\b|ratif|endors|reject|den(?:y|ies|ied)\b|refus|declin` +
+		`|granted|grants (?:the|an?)\b|unopposed|co-?opt|cho(?:se|oses)|opt(?:ed|s)\b|settle[ds] on|go(?:es)? ahead|go with` +
+		`|sign(?:ed|s) off|true (?:and \pL+ )?record|ayes?\b|nem\.? con|pass(?:ed|es)\b|fail(?:ed|s)\b|defeat|withdr[ae]w` +
+		`|winners?\b|w(?:ins|on)(?:[^\pL']|$)|victor(?:y|ious)|successful candidate|propose[drs]\b|abst[ae]i?n|oppose[ds]` +
+		`|concur|assent(?:ed|s)\b|resched|cancel(?:l?ed|s)|shelve[ds] |put off|on hold|held over|carry over|waive[ds]` +
+		`|awarded|allocate[ds]|sworn|majority|okay(?:ed)?\b|ok'd|lgtm|veto|uph[eo]ld|overturn|rescind|delegated|mandated` +
+		`|designate[ds] (?:as|to)|refer(?:s|red)? (?:\pL+ ){0,2}back|referral|(?:is|are|was|were|be) referred` +
+		`|refer(?:s|red)? (?:\pL+ ){0,2}to (?:the )?(?:\pL+ ){0,2}(?:\pL*committee|board|council|group)`
+)
+
 var (
-	// decidingWord matches the word families of deciding, voting, electing, assenting and refusing.
-	decidingWord = lazy(`(?i)\b(?:deci[ds]|vot[aio]|approv|d'accord|astien|asten|contrari|favorevol|a favore|rinvi` +
-		`|rimand|delibera(?:no|t\pL)?\b|unanim|concord|conven[gu]|convien|stabili[st]|sce[lg][tl]` +
-		`|(?:ri)?ele(?:tt[oaie]\b|gg)|nominat[oaie]\b|mozion|opta|incaric|mandato a|(?:ri)?confermat|acconsent|declin` +
-		`|autorizz|fissat|si impegna|istitui[st]|accolt|accogli|accettat|respin|bocci|rifiut|ratific|designat` +
-		`|stanzi[ao]|obiezion|via libera|maggioranza|posticip|slitta|ammess[oaie]\b|proclam|acclam|acclaim|confirmed` +
-		`|seconded|selected|authori[sz]ed|in favou?r|agree[ds]?\b|in agreement|vot(?:e|ing)|motion|moved|resolved` +
-		`|resolution|postpone|defer|object(?:s|ed|ion)|consensus|elected|appointed|tabled|carried|adopted|accepted` +
-		`|ratified|endorsed|rejected|denied|refused|granted|unopposed|co-?opted|chose|opted|settled on` +
-		`|go(?:es)? ahead|go with|signed off|true (?:and \pL+ )?record|ayes?\b|nem\.? con` +
-		`|pass(?:ed|es)\b|carries|fail(?:ed|s)\b|defeated|withdr[ae]w|declined|nomin(?:at|ee)|winners?\b|preferit` +
-		`|appoint|adopts?\b|accepts?\b|agreeing|resolves?\b|moves\b|move (?:to|that)\b` +
-		`|seconds?\b|seconder|proposer|proposed|abst[ae]i?n|opposed|concur|assented` +
-		`|resched|cancell?ed|shelved|put off|on hold|held over|carry over|to table|waived|awarded|allocated|sworn|majority` +
-		`|okay(?:ed)?\b|ok'd|lgtm|vetoed|upheld|overturned|rescind|delegated|mandated|conven[ou]t|accetta\b|nomina\b` +
-		`|conferma\b|annullat|sospes[oa]|aggiorna(?:t[oa])? a)`)
+	// decidingWord matches the words for deciding, voting, electing, assenting, refusing and referring. A stem stands for
+	// all its inflections. A word is spelt out only if its other forms mostly mean something else ("grant", "second").
+	decidingWord = lazy(`(?i)\b(?:` + italianDeciding + `|` + englishDeciding + `)`)
 
 	// conclusionWording matches the phrases that end a discussion without a deciding verb: an assent, the lack of an
 	// objection, or an arrangement from now on.
 	conclusionWording = lazy(`(?i)\b(?:(?:dopo|al termine d)\pL*\b.{1,25}(?:discussione|confronto|dibattito)|nulla osta|assenso` +
 		`|consenso|nessuno si oppone|si far(?:à|anno)|d'ora in (?:poi|avanti)|invariat|(?:sarà|diventa) (?:il|la) nuov` +
 		`|(?:after|following) (?:\pL+ ){0,2}(?:discussion|debate)|(?:no ?one|nobody|none) (?:was )?(?:against|opposed)` +
-		`|happy (?:for|to|with)|takes? over as|from now on|will (?:stay|remain) (?:at|as)|re-?elect|m/s/[cp]\b` +
+		`|(?:all|everyone|members|were) (?:\pL+ )?(?:happy|content)` +
+		`|takes? over as|from now on|will (?:stay|remain) (?:at|as)|re-?elect|m/s/[cp]\b` +
 		`|henceforth|with (?:immediate )?effect|effective immediately|d'ora innanzi|con effetto (?:immediato|da)` +
 		`|a decorrere da|going forward|\bis (?:now |our |the )+(?:new )?(?:president|chair|secretary|treasurer|coordinator)` +
-		`|(?:will|to) (?:be|serve|continue|remain|stay on|take over)(?: on)? (?:as|the new|our)\b|volunteered)` +
+		`|(?:will|to) (?:be|serve|continue|remain|stay on|take over)(?: on)? (?:as|the new|our)\b` +
+		`|adoption of|on board\b|unless (?:\pL+ ){0,4}concerns|si riserva` +
+		`|(?:form(?:ed)?|set up|establish(?:ed)?) an? (?:\pL+ )?(?:\pL*committee|working group)` +
+		`|no (?:further )?action|(?:at|to|until) (?:a later|a future|another) (?:date|meeting))` +
 		`|^\W*(?:outcome|result|conclusion|esito|risultat[oi]|conclusione)\W*:`)
+
+	// resolutionClause matches the start of a clause that depends on an earlier "Resolved": "b) That the clerk write …".
+	resolutionClause = lazy(`^(?:\(?\w{1,4}[.)]\s*)?That (?:the |an? |all |no |\p{Lu}|\pL+ be )`)
+	// opensClauses matches a line after which the clauses of a resolution follow: "Resolved", "It was agreed that",
+	// "Resolved as follows:", or "Resolved: a) to …" with the first clause.
+	opensClauses = lazy(`(?i)^\W*(?:it was )?` + resolving + `\W*$|\b` + resolving +
+		`(?: (?:that|to|di)$|[^.]{0,30}(?::\W*$|\s\(?[ai1][.)] ))`)
 
 	// commitment matches a sentence in which the group says what it will do: "We will …", "The fee will be raised".
 	commitment = lazy(`(?i)\b(?:we|board|committee|council|club|group)(?:'ll| will| shall| won't| (?:is|are) going to)\b` +
@@ -47,7 +71,7 @@ var (
 	bareVerdict = lazy(`^\W*\p{Lu}{3,}(?:ED|AT[OA])\W*$`)
 
 	// courtesy matches the verbs of thanks and reminders, which often follow the decision of an agenda item.
-	courtesy = lazy(`(?i)\b(?:ringrazi|ricorda|thank|remind)`)
+	courtesy = lazy(`(?i)\b(?:ringrazi|ricorda)`)
 
 	// splitDecidingWord matches deciding words in a text without its spaces, because a PDF can have spaces inside words.
 	splitDecidingWord = lazy(`(?i)approved|approvat|unanim|resolvedth|wasagreed|decided|deciso`)
@@ -127,34 +151,38 @@ func (b *builder) suggestDecisions(doc outline, meeting body) {
 	b.suggestByWords(doc, meeting)
 	b.suggestElections(doc.allBlocks)
 	b.suggestContinuations(doc)
-	b.suggestItemEndings(doc)
+	if !b.isEnglish { // English minutes have many items, and almost all end in a note
+		b.suggestItemEndings(doc)
+	}
 }
 
-// suggestContinuations suggests the lines that complete a suggested decision: the other part of a sentence that a line
-// break has split, and the entries of the list that a suggested sentence introduces with a colon.
+// suggestContinuations suggests the lines that complete a decision: the other part of a sentence that a line break has
+// split, and the clauses of the list that the decision opens.
 func (b *builder) suggestContinuations(doc outline) {
-	const maxEntries = 8
+	const maxEntries = 8 // of a list after any other colon, which often holds only details
 
-	endsInDecision := func(next block) bool {
-		decisions := b.decisionLines[next.line]
-		return len(decisions) > 0 && strings.HasSuffix(next.text, decisions[len(decisions)-1])
-	}
+	remainingClauses := 0
+	var firstClause block
 
-	remainingEntries := 0
 	for i := 1; i < len(doc.allBlocks); i++ {
 		above, below := doc.allBlocks[i-1], doc.allBlocks[i]
-		isSplit := doc.continuedLines[above.line]
+		decisions, isSplit := b.decisionLines[above.line], doc.continuedLines[above.line]
+		endsInDecision := len(decisions) > 0 && strings.HasSuffix(above.text, decisions[len(decisions)-1])
+		isEntry := below.kind != blockParagraph || listMark().MatchString(below.text)
 
 		switch {
-		case endsInDecision(above) && strings.HasSuffix(above.text, ":"):
-			remainingEntries = maxEntries
-		case below.kind != above.kind || below.kind == blockParagraph && !listMark().MatchString(below.text):
-			remainingEntries = 0
+		case len(decisions) > 0 && opensClauses().MatchString(above.text):
+			remainingClauses, firstClause = maxDecisionList, below
+		case endsInDecision && strings.HasSuffix(above.text, ":"):
+			remainingClauses, firstClause = max(remainingClauses, maxEntries), below
+		case isSplit: // the list goes on after a wrapped clause
+		case !isEntry, below.kind != firstClause.kind, len(below.bullet) < len(firstClause.bullet):
+			remainingClauses = 0
 		}
 
-		isEntry := remainingEntries > 0 && below.kind != blockHeading
-		remainingEntries--
-		if sentences := below.sentences(); len(sentences) > 0 && (isEntry || isSplit && endsInDecision(above)) {
+		isClause := remainingClauses > 0 && below.kind != blockHeading
+		remainingClauses--
+		if sentences := below.sentences(); len(sentences) > 0 && (isClause || isSplit && endsInDecision) {
 			b.suggestDecision(sentences[0])
 		}
 	}
@@ -184,7 +212,7 @@ func (b *builder) suggestByWords(doc outline, meeting body) {
 				if hasWord && (isResult(s.text) || proposalWording().MatchString(s.text) || !hasSubject(p)) {
 					b.suggestDecision(s)
 				}
-			case hasWord, commitment().MatchString(s.text), meetingActs(p, meeting):
+			case hasWord, resolutionClause().MatchString(s.text), commitment().MatchString(s.text), meetingActs(p, meeting):
 				b.suggestDecision(s)
 			}
 		}
