@@ -45,3 +45,6 @@ func setCommandID(header http.Header, id string) {
 		header.Set(headerCommandID, id)
 	}
 }
+
+// isCommand reports whether the method's request is sent to the ledger as a command.
+func (m *Method) isCommand() bool { return m.commandField != nil }

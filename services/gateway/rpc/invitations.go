@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/proto"
@@ -13,6 +14,7 @@ import (
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
+	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/gateway/access"
@@ -218,4 +220,31 @@ func (api *API) enter(
 	}
 
 	return me, err
+}
+
+// hasMemberNamed reports whether the invitation's group already has a member with this name. It ignores members who
+// refused to have their name shown, and returns false for read-only invitations.
+//
+// A visitor cannot use this to guess names unnoticed: after a wrong guess, the visitor is enrolled under that name,
+// which the whole group sees.
+func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest, name string) (bool, error) {
+	invitation, err := api.findInvitation(ctx, lookup)
+	if err != nil {
+		return false, err
+	}
+	if invitation.GetInitiative() == "" || invitation.Grant < apiv1.Grant_GRANT_TAKE_PART {
+		return false, nil
+	}
+
+	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
+	group, err := api.queryMembers(ctx, target)
+	if err != nil {
+		return false, err
+	}
+
+	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
+		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
+		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // false: explicitly refused
+		return !isDuplicateOrErased && !hidesName && initiative.SameName(p.Name, name)
+	}), nil
 }

@@ -9,7 +9,6 @@ import (
 	"tavolo/internal/call/query"
 	"tavolo/pkg/bus"
 	"tavolo/pkg/decider"
-	"tavolo/pkg/domain/initiative"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	commandv1 "tavolo/proto/tavolo/command/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
@@ -20,33 +19,6 @@ import (
 // This file merges two participants who are really the same person (see docs/rules/ownership.md, section 8). A "seat"
 // here is one participant identity in a group. The gateway first records the merge in the ledger and then sends it to
 // the people service. If the process crashes in between, the second account cannot vote until the request is repeated.
-
-// hasMemberNamed reports whether the invitation's group already has a member with this name. It ignores members who
-// refused to have their name shown, and returns false for read-only invitations.
-//
-// A visitor cannot use this to guess names unnoticed: after a wrong guess, the visitor is enrolled under that name,
-// which the whole group sees.
-func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest, name string) (bool, error) {
-	invitation, err := api.findInvitation(ctx, lookup)
-	if err != nil {
-		return false, err
-	}
-	if invitation.GetInitiative() == "" || invitation.Grant < apiv1.Grant_GRANT_TAKE_PART {
-		return false, nil
-	}
-
-	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
-	group, err := api.queryMembers(ctx, target)
-	if err != nil {
-		return false, err
-	}
-
-	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
-		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
-		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // false: explicitly refused
-		return !isDuplicateOrErased && !hidesName && initiative.SameName(p.Name, name)
-	}), nil
-}
 
 // queryMembers fetches an initiative (a group) with its participants and recent sessions.
 func (api *API) queryMembers(ctx context.Context, target access.InitiativeRef) (*apiv1.InitiativeView, error) {

@@ -24,9 +24,6 @@ type Method struct {
 	commandField protoreflect.FieldDescriptor
 }
 
-// isCommand reports whether the method's request is sent to the ledger as a command.
-func (m *Method) isCommand() bool { return m.commandField != nil }
-
 // steps describes how the request pipeline processes an API method after authorization. A nil hook is skipped.
 type steps struct {
 	request, response protoreflect.MessageType

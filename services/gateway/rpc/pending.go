@@ -122,10 +122,6 @@ func checkEnrolment(constituency string, consentLists ...[]string) error {
 	return nil
 }
 
-func participantActor(participant string) *eventv1.Actor {
-	return &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
-}
-
 func newCommand(ctx context.Context, actor *eventv1.Actor) *commandv1.Command {
 	return &commandv1.Command{Id: newCommandID(), Actor: actor, Correlation: bus.Correlation(ctx)}
 }

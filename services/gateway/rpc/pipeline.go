@@ -11,6 +11,7 @@ import (
 	"tavolo/pkg/domain/aggregate"
 	"tavolo/pkg/sealing"
 	commandv1 "tavolo/proto/tavolo/command/v1"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 	"tavolo/services/gateway/access"
 )
 
@@ -207,4 +208,8 @@ func findUnknownField(message protoreflect.Message) string {
 	}
 
 	return ""
+}
+
+func participantActor(participant string) *eventv1.Actor {
+	return &eventv1.Actor{Participant: participant, Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 }

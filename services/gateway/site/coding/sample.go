@@ -3,6 +3,7 @@ package coding
 import (
 	"cmp"
 	"io"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -413,4 +414,11 @@ func sampleTable(sample Sample) *export.Table {
 	}
 
 	return table
+}
+
+// firstUnjudged returns the index of the first decision that the current evaluator has not judged, or -1.
+func (s *Sample) firstUnjudged() int {
+	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool {
+		return decision.Judgements[currentEvaluator].Role == ""
+	})
 }

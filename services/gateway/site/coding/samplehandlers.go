@@ -164,13 +164,6 @@ func (s *Sample) indexOfDecision(id string) int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
 }
 
-// firstUnjudged returns the index of the first decision that the current evaluator has not judged, or -1.
-func (s *Sample) firstUnjudged() int {
-	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool {
-		return decision.Judgements[currentEvaluator].Role == ""
-	})
-}
-
 // loadSample returns the department's name and the sample of decisions that the request's URL defines, with its
 // judgements. The sample is nil if the URL defines none. It fails unless the caller is an evaluator.
 func loadSample(r *site.Request) (sample *Sample, departmentName string, err error) {

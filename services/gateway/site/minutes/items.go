@@ -92,7 +92,7 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 
 	idWithinSession := strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	sectionID := "decision-" + idWithinSession
-	title := append(doc.Plain(b.Say("page/decision")+": "), verbatim(feedv1.Wording(decision))...)
+	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(feedv1.Wording(decision))...)
 	state := strings.TrimSpace(details.State() + " " + b.LaterState(decision))
 	managementAnswer := details.LastWord()
 	blocks := slices.Concat(

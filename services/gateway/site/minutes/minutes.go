@@ -41,7 +41,7 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	people.Unnamed = input.Initiative.GetMinutesWithoutNames()
 	sections := builder{People: people, input: input}
 	document := doc.Document{
-		Kind: loc.Say("page/minutes"), Title: verbatim(session.GetTitle()),
+		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
 		Actions: sections.reviewLinks(), MoreActions: append(sections.downloads(), sections.formLinks()...),
 	}
 	if session.GetTitle() == "" {
@@ -73,9 +73,6 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	return document
 }
 
-// verbatim returns a line of user-written text, which keeps its line breaks and is never translated.
-func verbatim(text string) doc.Line { return doc.OwnWords(text) }
-
 // statusNotices returns the notices that say that a session has not begun, is in progress, was called off or was moved.
 func (b builder) statusNotices() (blocks []doc.Block) {
 	session := b.input.Session.GetSession()
@@ -87,7 +84,7 @@ func (b builder) statusNotices() (blocks []doc.Block) {
 	case apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF:
 		blocks = append(blocks, b.Notice("page/session-called-off"))
 		if reason := session.GetCalledOffBecause(); reason != "" {
-			blocks = append(blocks, doc.Paragraph(verbatim(reason)))
+			blocks = append(blocks, doc.Paragraph(doc.OwnWords(reason)))
 		}
 	}
 
@@ -105,7 +102,7 @@ func (b builder) details() []doc.Block {
 	}
 	for i, item := range b.input.Session.GetItems() {
 		number := doc.Itoa(i + 1)
-		title := append(doc.Plain(number+". "), verbatim(item.Title)...)
+		title := append(doc.Plain(number+". "), doc.OwnWords(item.Title)...)
 		blocks = append(blocks, doc.NewSection("item-"+number, title, b.itemBlocks(item)...))
 	}
 
@@ -311,7 +308,7 @@ func (b builder) attendeeLine(participant *apiv1.ParticipantView) doc.Line {
 func (b builder) agenda() []doc.Block {
 	var items []doc.Line
 	for _, item := range b.input.Session.GetItems() {
-		line := verbatim(item.Title)
+		line := doc.OwnWords(item.Title)
 		if item.ProposedBy != "" {
 			line = line.Add(" – " + b.Say("page/proposed-by", "who", b.Name(item.ProposedBy)))
 		}
@@ -364,7 +361,7 @@ func (b builder) approval() (blocks []doc.Block) {
 	for _, item := range b.input.Session.GetItems() {
 		for _, decision := range item.Decisions {
 			if decision.Contested {
-				contested = append(contested, verbatim(feedv1.Wording(decision)))
+				contested = append(contested, doc.OwnWords(feedv1.Wording(decision)))
 			}
 		}
 	}
@@ -397,7 +394,7 @@ func (b builder) documents() []doc.Block {
 		}
 
 		href := doc.DocumentAddress(b.input.Workspace, b.input.Session.GetSession().GetId(), document.Number)
-		line := verbatim(document.Title).Add(" – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes))
+		line := doc.OwnWords(document.Title).Add(" – " + b.Label(document.Kind) + ", " + megabytes(b.Locale, document.Bytes))
 		if document.By != "" {
 			line = line.Add(" – " + b.Say("page/document-by", "who", uploader))
 		}

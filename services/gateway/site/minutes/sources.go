@@ -89,7 +89,7 @@ func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool)
 	var results []doc.Line
 	for _, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
-			results = append(results, append(verbatim(question.Text), mostChosen(loc, question)...))
+			results = append(results, append(doc.OwnWords(question.Text), mostChosen(loc, question)...))
 		}
 	}
 
@@ -100,7 +100,7 @@ func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool)
 	if reply := view.Reply; reply != nil && withReply {
 		replyKind := loc.Label(reply.Reply)
 		prefix := doc.Plain(loc.Say("page/ask-reply") + ": " + replyKind + " ")
-		blocks = append(blocks, doc.Paragraph(append(prefix, verbatim(reply.Text)...)))
+		blocks = append(blocks, doc.Paragraph(append(prefix, doc.OwnWords(reply.Text)...)))
 	}
 
 	return blocks

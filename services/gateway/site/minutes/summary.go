@@ -61,9 +61,9 @@ func (b builder) decisions() doc.Block {
 // amended decision the summary has only the first line, so decisionSubject returns the full proposal instead.
 func decisionSubject(decision *apiv1.DecisionView) doc.Line {
 	if summary := decision.Summary; summary.GetWording() != "" && !summary.Amended {
-		return verbatim(summary.Wording)
+		return doc.OwnWords(summary.Wording)
 	}
-	return verbatim(cmp.Or(decision.Proposal, decision.Question))
+	return doc.OwnWords(cmp.Or(decision.Proposal, decision.Question))
 }
 
 // usersRoleKeys maps a role in a decision to the catalogue key of a sentence such as "Service users were decisive".
@@ -96,7 +96,7 @@ func (b builder) tasks() []doc.Block {
 			assignee = b.assigneeName(task.Participant)
 		}
 
-		line := doc.Strong(assignee).Add(": ", verbatim(task.Text)...)
+		line := doc.Strong(assignee).Add(": ", doc.OwnWords(task.Text)...)
 		if task.Due != "" {
 			line = line.Add(" – " + b.Say("page/task-due", "day", b.FormatDay(task.Due)))
 		}
@@ -149,7 +149,7 @@ func (b builder) openQuestions() (lines []doc.Line) {
 	for _, item := range b.input.Session.GetItems() {
 		isEmpty := len(item.Decisions) == 0 && len(item.Contributions) == 0 && item.EarlierContributions == 0
 		if isEmpty && item.Phase != apiv1.ItemPhase_ITEM_PHASE_WITHDRAWN {
-			lines = append(lines, verbatim(item.Title).Add(" – "+b.emptyItemText(item)))
+			lines = append(lines, doc.OwnWords(item.Title).Add(" – "+b.emptyItemText(item)))
 		}
 
 		for _, decision := range item.Decisions {
@@ -211,7 +211,7 @@ func (b builder) nextSession() doc.Block {
 	line := doc.Strong(b.Moment(next.StartsAt))
 	for _, text := range []string{next.Title, next.Place} {
 		if text != "" {
-			line = line.Add(" – ", verbatim(text)...)
+			line = line.Add(" – ", doc.OwnWords(text)...)
 		}
 	}
 
