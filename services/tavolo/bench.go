@@ -41,6 +41,13 @@ func (c *benchCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return bench.RunChild(ctx, benchProgram{}, c.Child, c.Dir, t.Out, t.Err)
 	}
 
+	if c.Rounds < 1 { // each figure is a median over the rounds
+		return terminal.Refuse("cli/bench-size-invalid", "flag", "--rounds", "value", c.Rounds)
+	}
+	if c.Commits < 1 { // the processor time of a rebuild is divided by this number
+		return terminal.Refuse("cli/bench-size-invalid", "flag", "--commits", "value", c.Commits)
+	}
+
 	options := bench.Options{
 		Rounds: c.Rounds, Dir: c.Dir, Only: c.Only, Year: c.Year, Page: c.Page, Commits: c.Commits, Small: c.Small,
 	}

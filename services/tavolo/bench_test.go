@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"tavolo/services/tavolo/bench"
+	"tavolo/services/tavolo/internal/terminal"
 )
 
 // Benchmarks write tables and charters by hand, whose form changes over time. So each runs here with the least work,
@@ -32,6 +33,15 @@ func TestBench_EveryMeasurementRuns(t *testing.T) {
 		var figures []bench.Figure
 		if args[0] == "bench" && (json.Unmarshal(out, &figures) != nil || len(figures) == 0) {
 			t.Errorf("tavolo %v measured nothing: %s", args, out)
+		}
+	}
+}
+
+func TestBench_RefusesSizesBelowOne(t *testing.T) {
+	for _, flag := range []string{"--rounds", "--commits"} {
+		for _, value := range []string{"0", "-1"} {
+			want := flag + " takes a number of at least 1, not " + value
+			expectCommand(t, terminal.ExitRefused, want, "bench", "--only", "power", flag+"="+value)
 		}
 	}
 }

@@ -31,7 +31,7 @@ import (
 
 // Options say what to measure.
 type Options struct {
-	// Rounds is how often each measurement is repeated.
+	// Rounds is how often each measurement is repeated. It must be at least 1.
 	Rounds int
 	// Dir is a folder on the disk to measure, or empty for the system's temporary folder.
 	Dir string
@@ -41,7 +41,8 @@ type Options struct {
 	Year string
 	// Page restricts the measured pages to those whose name contains it.
 	Page string
-	// Commits is the size of the event log, in commits, for the benchmark that rebuilds the read models.
+	// Commits is the size of the event log, in commits, for the benchmark that rebuilds the read models. It must be at
+	// least 1.
 	Commits int
 	// Small reduces every measurement to the least work that still exercises it.
 	Small bool
