@@ -128,6 +128,9 @@ func (p *Poll) CountOfTotals(reported *eventv1.TallyReported) *Count {
 			nonVoterWeight += v.Weight
 		}
 	}
+	if len(reported.GetTookPart()) == 0 { // imported minutes may give the totals without listing who voted
+		nonVoterWeight -= min(nonVoterWeight, tallyWeight(reported.GetTotal()))
+	}
 
 	abstainByThreshold := make([]uint64, len(p.thresholds))
 	for k, threshold := range p.thresholds {

@@ -142,6 +142,18 @@ func TestCountOfTotals_MatchesCountOfBallots(t *testing.T) {
 	})
 }
 
+func TestCountOfTotals_CountsUnlistedVotersOnce(t *testing.T) {
+	t.Parallel()
+
+	poll := decision.NewPoll(&eventv1.Rule{Method: consent}, voters("u1", "u2", "p1"))
+	for _, inFavour := range []uint64{2, 3} {
+		count := poll.CountOfTotals(&eventv1.TallyReported{Total: &eventv1.Tally{For: inFavour}})
+		if got := count.Conditions[0].Base; got != 3 {
+			t.Errorf("Base with %d of 3 in favour = %d, want 3", inFavour, got)
+		}
+	}
+}
+
 func TestACountIsExplained(t *testing.T) {
 	t.Parallel()
 
