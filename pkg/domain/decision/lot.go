@@ -82,7 +82,9 @@ func (s *State) drawWinners(c *commandv1.DrawLot, tied []string, winnerCount int
 	winnerCount = min(winnerCount, len(tied))
 	if drawnByHand := s.isImported && len(c.Drawn) > 0; drawnByHand {
 		notTied := func(id string) bool { return !slices.Contains(tied, id) }
-		if len(c.Drawn) != winnerCount || slices.ContainsFunc(c.Drawn, notTied) {
+		distinctIDs := slices.Compact(slices.Sorted(slices.Values(c.Drawn)))
+		hasDuplicates := len(distinctIDs) < len(c.Drawn)
+		if len(c.Drawn) != winnerCount || hasDuplicates || slices.ContainsFunc(c.Drawn, notTied) {
 			return nil, decider.Refuse("decision/lot-among-others")
 		}
 		return slices.Clone(c.Drawn), nil

@@ -72,6 +72,19 @@ func TestImportedMinutesStateLotsDrawnByHand(t *testing.T) {
 	closed.When(&commandv1.DrawLot{Drawn: []string{"sat", "mon"}}).Refused("decision/lot-among-others")
 }
 
+func TestDrawLot_RefusesAnOptionDrawnTwice(t *testing.T) {
+	t.Parallel()
+
+	_, written := lotOnDays()
+	written.Lot, written.LotHash, written.Charter.Rule.Places = nil, nil, 2
+	closed := given(t, written).Given(decidertest.By(importer, open(voters("u1", "u2", "p1")...)),
+		selects("u1", "sat"), selects("u2", "sun"), selects("p1", "mon"),
+		&eventv1.VotingClosed{Outcome: undecided, Reason: tieDeferred, Tied: []string{"sat", "sun", "mon"}})
+
+	closed.When(&commandv1.DrawLot{Drawn: []string{"mon", "sat"}}).Then(&eventv1.LotDrawn{Winners: []string{"mon", "sat"}})
+	closed.When(&commandv1.DrawLot{Drawn: []string{"mon", "mon"}}).Refused("decision/lot-among-others")
+}
+
 // Of two places, one is won and two options are tied for the other. The lot only assigns that one, also in a secret
 // vote, which cannot be counted again.
 func TestDrawLot_KeepsOptionsAlreadyWon(t *testing.T) {
