@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"tavolo/pkg/domain/initiative"
@@ -76,7 +77,8 @@ func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 }
 
 // commonStandingRule returns the group's default voting rule (standing rule) to write into the file. It is the rule
-// that was applied to the session's decisions that have no rule of their own. It returns nil if there is no such rule.
+// that was applied to all of the session's decisions that have no rule of their own. If there is no such rule, it
+// returns nil, and the export writes each decision's rule separately.
 func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule {
 	var common *initiative.StandingRule
 	for _, d := range r.Decisions {
@@ -85,8 +87,7 @@ func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule
 			continue
 		}
 		if usesDefaultRule := d.Charter.GetStandingRule(); !usesDefaultRule {
-			// This decision had no rule at all, which a file with a default rule cannot express. The export then writes
-			// each decision's rule separately.
+			// This decision had no rule at all, which a file with a default rule cannot express.
 			return nil
 		}
 
@@ -95,11 +96,29 @@ func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule
 			since = d.StandingSince.AsTime()
 		}
 
-		common = r.Initiative.StandingRuleSince(since)
-		if common == nil || common.Rule == nil {
-			return nil
+		standingRule := r.Initiative.StandingRuleSince(since)
+		if standingRule == nil || !matchesDefaultRule(d.Charter.Rule, standingRule.Rule) {
+			return nil // the group has replaced the rule since the vote
 		}
+		if common != nil && common != standingRule {
+			return nil // the group changed its rule between two votes
+		}
+		common = standingRule
 	}
 
 	return common
+}
+
+// matchesDefaultRule reports whether the rule applied to a vote equals the group's default rule. It ignores what each
+// meeting fills in: the chair who breaks ties, or the deferral of ties if the chair has no vote.
+func matchesDefaultRule(applied, defaultRule *eventv1.Rule) bool {
+	if applied == nil {
+		return false
+	}
+
+	applied = proto.CloneOf(applied)
+	if defaultRule.GetTie() == eventv1.Tie_TIE_CHAIR {
+		applied.Tie, applied.Chair = eventv1.Tie_TIE_CHAIR, ""
+	}
+	return proto.Equal(applied, defaultRule)
 }

@@ -1,11 +1,16 @@
 package minutes_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"google.golang.org/protobuf/types/known/timestamppb"
+
 	"tavolo/pkg/decider/decidertest"
+	"tavolo/pkg/domain/initiative"
 	"tavolo/pkg/minutes"
+	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
 // Typical old minutes: votes by name, without a voting rule.
@@ -66,5 +71,48 @@ func TestStandingRuleLeavesTiesToAnyChair(t *testing.T) {
 
 	if d := importFile(t, f).snapshot().Decisions[0]; d.Charter.Rule.Chair != "p1" || d.OutcomeReason.String() != "OUTCOME_REASON_TIE_CHAIR" {
 		t.Errorf("decision = %v, %v under %v; want a tie decided by the chair p1", d.Outcome, d.OutcomeReason, d.Charter)
+	}
+}
+
+func TestExportKeepsTheRuleThatEachDecisionUsed(t *testing.T) {
+	t.Parallel()
+
+	f, err := minutes.Parse("m.yaml", []byte(minutesWithoutRule))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	consentRule := &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
+	for name, c := range map[string]struct {
+		change func(r *minutes.Record)
+		want   []minutes.Method
+	}{
+		"a second decision used a newer standing rule": {func(r *minutes.Record) {
+			second := r.Decisions[0].Clone()
+			second.Charter = &eventv1.Charter{Rule: consentRule, StandingRule: true}
+			second.StandingSince = timestamppb.New(r.Session.OpenedAt)
+			r.Decisions = append(r.Decisions, minutes.DecisionRecord{ID: "csm:s1:d2", State: second})
+			r.Initiative.StandingRules = append(r.Initiative.StandingRules,
+				initiative.StandingRule{Rule: consentRule, Since: r.Session.OpenedAt})
+		}, []minutes.Method{"majority", "consent"}},
+		"the standing rule was replaced after the vote": {func(r *minutes.Record) {
+			r.Initiative.StandingRules[0].Rule = consentRule
+		}, []minutes.Method{"majority"}},
+	} {
+		record := importFile(t, f).snapshot()
+		c.change(record)
+
+		exported := record.File(decrypt)
+		var got []minutes.Method
+		for _, d := range exported.Items[0].Decisions {
+			if d.Charter != nil && d.Charter.Rule != nil {
+				got = append(got, d.Charter.Rule.Method)
+			} else {
+				got = append(got, exported.Initiative.StandingRule.Rule.Method)
+			}
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: exported methods = %v, want %v", name, got, c.want)
+		}
 	}
 }
