@@ -123,11 +123,15 @@ func (u *userInfluence) setBallotFields(state *decision.State, poll *decision.Po
 	hiddenByWeights := u.castOpenly && vote.Weighted
 	u.preferenceHidden = u.totalsHidePreference || hiddenByWeights
 
-	if totalsAreVisible {
+	ballotCount := vote.All.For + vote.All.Against + vote.All.Abstain
+	switch {
+	case totalsAreVisible:
 		u.mayAllHaveAbstained = u.castOpenly && vote.All.Abstain >= userBallots
-	} else {
-		// Hidden totals of an unweighted vote are taken to mean that at most one voter dissented. All users can then
-		// have abstained only if there was a single user.
-		u.mayAllHaveAbstained = u.castOpenly && (vote.Weighted || userBallots == 1)
+	case vote.Weighted, ballotCount < privacyThreshold: // such totals are always hidden, so they rule nothing out
+		u.mayAllHaveAbstained = u.castOpenly
+	default:
+		// The totals are hidden because at most one voter dissented. Assuming that the others voted for or against, all
+		// users can have abstained only if there was a single user.
+		u.mayAllHaveAbstained = userBallots == 1
 	}
 }

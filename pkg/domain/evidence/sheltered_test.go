@@ -59,3 +59,16 @@ func TestForEvaluators_KeepsSuccessOfWholeQuarters(t *testing.T) {
 		}
 	}
 }
+
+// The totals of four ballots are hidden whatever they are, so any of these votes could be the users' abstention.
+func TestForEvaluators_CountsAbstentionsInSmallVotes(t *testing.T) {
+	t.Parallel()
+
+	w := newTestWorkspace(t)
+	w.monthly(2, func(id string, _ int) string { return adopted(id, "u1:abstain u2:abstain p1:for p2:for") })
+
+	bands := w.reading().ForEvaluators(anyTime, anyTime, endOfYear).Bands(evidence.Strict, evidence.AllAbstained)
+	if len(bands) != 1 || bands[0].Band != evidence.BandHigh {
+		t.Errorf("Bands = %+v, want one high band", bands)
+	}
+}

@@ -26,7 +26,7 @@ var Schema string
 
 // foldVersion must be increased whenever a code change makes the same log produce different rows. Databases of another
 // version are rebuilt, as after a change of the schema.
-const foldVersion = 11
+const foldVersion = 12
 
 // ViewName is the name of the single projection that every workspace has.
 const ViewName = "record"
