@@ -54,6 +54,20 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 	return medianIfMissing(role.None), medianIfMissing(role.Decisive)
 }
 
+// UsersAttended returns "yes" if a service user came to the session, "no" if none did, and "" if the record cannot
+// tell. definition says who counts as a service user: Strict or Broad.
+func UsersAttended(s *session.State, definition string) string {
+	attendance := attendanceOf(s, definition)
+	listsAttendees := slices.ContainsFunc(s.Seats, session.Seat.Attended) // false if it lists only absent people
+	switch {
+	case len(attendance.Users) > 0, attendance.Unnamed > 0:
+		return "yes"
+	case attendance.Incomplete, !listsAttendees:
+		return ""
+	}
+	return "no"
+}
+
 // UserAttendanceUnknown reports whether service users may have attended a session without being recorded as such. That
 // is the case if the attendance list is empty, or if someone's constituency (stakeholder group) is unknown.
 func UserAttendanceUnknown(s *session.State) bool {

@@ -150,14 +150,13 @@ func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggrega
 		department.Tools = true // a focus group is a tool for involving service users
 	}
 
-	isServiceUser := func(attendee session.Seat) bool { return InView(definition, attendee.Capacity) }
-	hasUsers := slices.ContainsFunc(meeting.Session.Seats, isServiceUser)
-	if !hasUsers && UserAttendanceUnknown(meeting.Session) {
+	usersAttended := UsersAttended(meeting.Session, definition)
+	if usersAttended == "" {
 		department.Unsaid = true // service users may have attended without being recorded as such
 	}
 
 	initiativeKey, _ := meeting.InitiativeKey()
-	if group := r.byKey[initiativeKey]; group != nil && hasUsers {
+	if group := r.byKey[initiativeKey]; group != nil && usersAttended == "yes" {
 		department.Engages = true
 		labelAtMeeting := group.Initiative.Labels.At(meeting.Session.OpenedSeq)
 		if labelAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {

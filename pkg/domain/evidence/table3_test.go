@@ -108,6 +108,33 @@ func TestTable3_MatchesThePublishedTable(t *testing.T) {
 	}
 }
 
+func TestDepartment_EngagesOnlyUsersWhoCame(t *testing.T) {
+	t.Parallel()
+
+	const absentUser, professional = "{id: u1, constituency: user, present: false}", "{id: p1, constituency: professional}"
+	for name, c := range map[string]struct {
+		people, headCount string
+		engages, unknown  bool
+	}{
+		"the only user is absent":   {people: absentUser + ", " + professional},
+		"only an absence is listed": {people: absentUser, unknown: true},
+		"other users are counted":   {people: absentUser, headCount: ", present_count: {user: 2}", engages: true},
+	} {
+		w := newTestWorkspace(t)
+		w.importMinutes(fmt.Sprintf(`format: tavolo-minutes/1
+department: {id: dsm}
+initiative: {id: csm}
+session: {id: s1, opened_at: 2026-03-05T16:00:00Z%s}
+participants: [%s]
+items: [{id: i1}]
+`, c.headCount, c.people))
+
+		if got := w.record().Department(evidence.Strict, anyTime, anyTime); got.Engages != c.engages || got.Unsaid != c.unknown {
+			t.Errorf("%s: Department = %+v, want Engages %t and Unsaid %t", name, got, c.engages, c.unknown)
+		}
+	}
+}
+
 func TestDepartment_UsesPeriodAndView(t *testing.T) {
 	t.Parallel()
 

@@ -94,25 +94,24 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		lastMilli = min(lastMilli, s.to.UnixMilli()-1)
 	}
 
-	meetings := tables.SQL("list kinds of meetings", `SELECT DISTINCT f.kind, f.strict, f.broad, f.unsaid,
+	meetings := tables.SQL("list kinds of meetings", `SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
 			coalesce(g.area, 0) FROM facet f`+tables.JoinLabel("f.initiative", "f.aggregate", s.usesLatestLabels())+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
 	var area eventv1.Area
-	var hasStrictUsers, hasBroadUsers bool // service users attended, by the strict or the broad definition
-	var hasUndeclared bool                 // someone attended whose stakeholder group is unknown
-	err = meetings.Each(ctx, d.DB, []any{&kind, &hasStrictUsers, &hasBroadUsers, &hasUndeclared, &area}, func() error {
-		usersAttended := (s.who == evidence.Broad && hasBroadUsers) || (s.who == evidence.Strict && hasStrictUsers)
+	var usersAttended string // "yes", "no", or "" if unknown
+	err = meetings.Each(ctx, d.DB, []any{&kind, &usersAttended, &area}, func() error {
 		answers.Met = true // the department held at least one meeting
 		if kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 			answers.Tools = true // the department uses tools for involving service users
 		}
-		if usersAttended {
+		switch usersAttended {
+		case "yes":
 			answers.Engages = true
-		} else if hasUndeclared {
+		case "":
 			answers.Unsaid = true // it is unknown whether service users attended
 		}
-		if usersAttended && area != 0 && !slices.Contains(answers.Areas, area) {
+		if usersAttended == "yes" && area != 0 && !slices.Contains(answers.Areas, area) {
 			answers.Areas = append(answers.Areas, area)
 		}
 		return nil
@@ -132,6 +131,21 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 	err = statement.Scan(ctx, d.DB, &answers.Tools)
 
 	return answers, err
+}
+
+// usersAttendedSQL returns the SQL expression that says whether service users attended the meeting in the facet row f.
+// Its value is "yes", "no", or "" if unknown.
+func (s *selection) usersAttendedSQL() string {
+	attendedColumn, listedColumn := "f.strict_attended", "f.strict"
+	if s.who == evidence.Broad {
+		attendedColumn, listedColumn = "f.broad_attended", "f.broad"
+	}
+
+	// Version 1 of the figures also counted absent service users, and its citations must keep their checksums.
+	if isVersion1 := s.usesLatestLabels(); isVersion1 {
+		return `CASE WHEN ` + listedColumn + ` THEN 'yes' WHEN f.unsaid THEN '' ELSE 'no' END`
+	}
+	return attendedColumn
 }
 
 // table3Row converts one row of the recomputed survey table to an API message.

@@ -331,6 +331,7 @@ func unixMilli(t time.Time) int64 {
 func (b *batch) writeFacet(ctx context.Context, rowID int64, agg *aggregate.Aggregate) error {
 	var scope, area, stage, sessionKind int32
 	var openedAt int64
+	var strictAttended, broadAttended string
 	var hasStrictUser, hasBroadUser, hasUndeclared bool
 
 	switch agg.Kind {
@@ -339,20 +340,26 @@ func (b *batch) writeFacet(ctx context.Context, rowID int64, agg *aggregate.Aggr
 	case aggregate.Session:
 		sessionKind, openedAt = int32(agg.Session.Kind), unixMilli(agg.Session.OpenedAt)
 		// Note whether service users attended. The broad definition includes family members and peer workers, and the
-		// strict one does not. hasUndeclared means that the attendance list cannot tell.
+		// strict one does not.
+		strictAttended = evidence.UsersAttended(agg.Session, evidence.Strict)
+		broadAttended = evidence.UsersAttended(agg.Session, evidence.Broad)
+
+		// Citations of version 1 of the figures count everyone on the attendance list, even if absent. hasUndeclared
+		// means that the list cannot tell whether it has service users.
 		hasUndeclared = evidence.UserAttendanceUnknown(agg.Session)
-		for _, attendee := range agg.Session.Seats {
-			hasStrictUser = hasStrictUser || evidence.InView(evidence.Strict, attendee.Capacity)
-			hasBroadUser = hasBroadUser || evidence.InView(evidence.Broad, attendee.Capacity)
+		for _, seat := range agg.Session.Seats {
+			hasStrictUser = hasStrictUser || evidence.InView(evidence.Strict, seat.Capacity)
+			hasBroadUser = hasBroadUser || evidence.InView(evidence.Broad, seat.Capacity)
 		}
 	default:
 		return nil
 	}
 
 	return tables.SQL("store filter attributes for reports", `INSERT OR REPLACE INTO facet
-		(aggregate, key, initiative, scope, area, stage, kind, opened_at, strict, broad, unsaid)
-		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		(aggregate, key, initiative, scope, area, stage, kind, opened_at,
+			strict_attended, broad_attended, strict, broad, unsaid)
+		VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 		rowID, agg.ID, tables.InitiativeID(agg.ID), scope, area, stage, sessionKind, openedAt,
-		hasStrictUser, hasBroadUser, hasUndeclared,
+		strictAttended, broadAttended, hasStrictUser, hasBroadUser, hasUndeclared,
 	).Exec(ctx, b.tx)
 }

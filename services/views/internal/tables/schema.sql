@@ -74,8 +74,11 @@ CREATE TABLE IF NOT EXISTS facet (
   stage      INTEGER NOT NULL,
   kind       INTEGER NOT NULL,          -- 0 for an initiative
   opened_at  INTEGER NOT NULL,          -- unix ms, 0 for an initiative and for a session that did not begin
-  strict     INTEGER NOT NULL,          -- 1 when a user in the strict sense sat there
-  broad      INTEGER NOT NULL,          -- 1 when a user in the broad sense did
+  strict_attended TEXT NOT NULL,        -- whether a user in the strict sense came: yes, no, or empty if unknown
+  broad_attended  TEXT NOT NULL,        -- the same for a user in the broad sense
+  -- The last three columns serve only citations of version 1 of the figures.
+  strict     INTEGER NOT NULL,          -- 1 when a user in the strict sense is on the list, even as absent
+  broad      INTEGER NOT NULL,          -- 1 when a user in the broad sense is
   unsaid     INTEGER NOT NULL           -- 1 when the list names nobody, or somebody who did not say for whom they sit
 ) STRICT;
 CREATE INDEX IF NOT EXISTS facet_by_opening ON facet (opened_at);
