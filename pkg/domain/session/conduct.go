@@ -76,6 +76,13 @@ func (s *State) evolveProgress(f decider.Fact) {
 	}
 }
 
+// stopProceedings ends everything that can be in progress only while the meeting is open.
+func (s *State) stopProceedings(at time.Time) {
+	s.CurrentItem, s.Paused = "", false
+	s.Unclear, s.Circle, s.Calls = 0, nil, nil // the "unclear" signals, the round of turns and the requests for help
+	s.endActivities(at, ActivityUnclear, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut, ActivityBreak)
+}
+
 // setItemAndPauseIfValid sets the current agenda item and the paused flag. It clears both instead if the session is not
 // open, and clears the item if it is not on the agenda.
 func (s *State) setItemAndPauseIfValid(item string, paused bool) {

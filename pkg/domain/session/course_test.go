@@ -102,6 +102,23 @@ func TestAMeetingBegunByMistakeIsAnnouncedAgainUntilTheFirstVote(t *testing.T) {
 	}
 }
 
+func TestTakeBackOpening_EndsRunningActivities(t *testing.T) {
+	t.Parallel()
+
+	s := scenario(t).Given(prepared, opened, u1, &eventv1.CircleBegun{Participants: []string{"u1"}},
+		&eventv1.ClarityAsked{}, &eventv1.WritingBegun{}, &eventv1.TutorCalled{Participant: "u1"}, paused,
+		&eventv1.OpeningTakenBack{}, opened).State()
+
+	if s.Circle != nil || s.Unclear != 0 || len(s.Calls) != 0 {
+		t.Errorf("got the round %+v, %d signals and the calls %v, want none", s.Circle, s.Unclear, s.Calls)
+	}
+	for _, activity := range s.Forms {
+		if activity.Until.IsZero() {
+			t.Errorf("the activity %q is running, want it ended", activity.Kind)
+		}
+	}
+}
+
 func TestForgottenMeetingIsClosedWithItsRealEnd(t *testing.T) {
 	t.Parallel()
 	closeAt := func(at time.Time) *commandv1.CloseSession {

@@ -406,15 +406,11 @@ func (s *State) evolveMinutesEvent(f decider.Fact) bool {
 		s.Phase = Prepared
 		s.OpenedAt, s.ClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, 0
 		s.Reached, s.Adoption = nil, Adoption{} // clear the discussed items and the approval of the minutes
-		s.CurrentItem, s.Paused = "", false
+		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
 		s.Phase, s.ClosedAt = Closed, at
 		s.Lead, s.Asks = "", nil // clear the leader and the requests to lead
-		// Clear the "unclear" signals, the round and the requests for help.
-		s.Unclear, s.Circle, s.Calls = 0, nil, nil
-		s.endActivities(at, ActivityUnclear, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut,
-			ActivityBreak)
-		s.CurrentItem, s.Paused = "", false
+		s.stopProceedings(at)
 	case *eventv1.Event_SessionCorrected:
 		s.evolveCorrected(e.SessionCorrected, f)
 	default:
