@@ -52,6 +52,24 @@ func TestMergeSeats_KeepsThePersonInTheRoomOnce(t *testing.T) {
 	}
 }
 
+func TestMergeSeats_LeavesOneApprovalOfTheMinutes(t *testing.T) {
+	t.Parallel()
+
+	approve := func(who string) *commandv1.ApproveMinutes {
+		return &commandv1.ApproveMinutes{Workspace: "dsm", Session: s1, Participant: who}
+	}
+	ledger := newMeeting(t)
+	ledger.accept(t, seatAll("u1", "u2", "p1"), mergeSeats, closeSession, approve("u1"))
+	ledger.when(t, approve("u2")).Refused("session/had-no-seat")
+
+	// An earlier version recorded the duplicate's approval.
+	meeting := ledger.minutes().Clone()
+	meeting.Approvals = []session.Approval{{Participant: "u2", Seq: meeting.MinutesSeq + 1}}
+	if meeting.MajorityApprovesWith("u1", meeting.MinutesSeq) {
+		t.Error("MajorityApprovesWith = true for both ids of one of two people, want false")
+	}
+}
+
 func TestMergeSeats_KeepsWordsAndTurn(t *testing.T) {
 	t.Parallel()
 

@@ -33,12 +33,17 @@ func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, erro
 	if s.Phase != Closed {
 		return nil, decider.Refuse("session/not-closed")
 	}
-	i := s.seatIndex(c.Participant)
-	attended := i >= 0 && !s.Seats[i].Absent
-	if !attended {
+	if !s.hasAttended(c.Participant) {
 		return nil, decider.Refuse("session/had-no-seat", "participant", c.Participant)
 	}
 	return &eventv1.MinutesApproved{Participant: c.Participant}, nil
+}
+
+// hasAttended reports whether the participant came to the session. It is false for a duplicate that was merged into
+// another participant.
+func (s *State) hasAttended(participant string) bool {
+	i := s.seatIndex(participant)
+	return i >= 0 && s.Seats[i].Attended()
 }
 
 // storeApproval records that the participant approved the minutes at log sequence seq. It replaces their older entry.
@@ -56,7 +61,8 @@ func (s *State) storeApproval(participant string, seq uint64) {
 func (s *State) MajorityApprovesWith(participant string, changedSeq uint64) bool {
 	approvalCount := 1 // the given participant
 	for _, approval := range s.Approvals {
-		if approval.Seq > changedSeq && approval.Participant != participant {
+		byOtherAttendee := approval.Participant != participant && s.hasAttended(approval.Participant)
+		if approval.Seq > changedSeq && byOtherAttendee {
 			approvalCount++
 		}
 	}

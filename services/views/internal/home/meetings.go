@@ -104,7 +104,7 @@ func (p *groupPage) lastMeeting() (last *aggregate.Aggregate) {
 // attended the meeting, and neither they nor the group have approved the current version of its minutes.
 func (p *groupPage) owesApproval(meeting *session.State) bool {
 	attended := slices.ContainsFunc(meeting.Seats, func(seat session.Seat) bool {
-		return !seat.Absent && p.isMe(seat.Participant)
+		return seat.Attended() && p.isMe(seat.Participant)
 	})
 	hasApproved := slices.ContainsFunc(meeting.Approvals, func(approval session.Approval) bool {
 		isOfCurrentVersion := approval.Seq > meeting.MinutesSeq // given after the last change to the minutes
