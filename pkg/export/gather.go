@@ -281,14 +281,20 @@ func listAllEvents(ctx context.Context, api Asker, req *apiv1.ListEventsRequest)
 // describeFilter returns the conditions of a filter as text, such as "scope = area, stage = design". It returns "" if
 // the filter selects all decisions of the period.
 func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
+	// Version 1 of the figures mistook this id for no filter, and its citations must keep their checksums.
+	initiativeID := filter.Initiative
+	if isVersion1 := filter.Period.GetLatestLabels(); isVersion1 && initiativeID == "unspecified" {
+		initiativeID = ""
+	}
+
 	var conditions []string
 	fields := []struct{ name, code string }{
-		{"initiative", filter.Initiative}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
+		{"initiative", initiativeID}, {"scope", enumCode(filter.Scope)}, {"area", enumCode(filter.Area)},
 		{"stage", enumCode(filter.Stage)}, {"session_kind", enumCode(filter.Kind)},
 		{"origin", enumCode(filter.Period.GetOrigin())},
 	}
 	for _, field := range fields {
-		if field.code != "" && field.code != "unspecified" {
+		if field.code != "" {
 			conditions = append(conditions, field.name+" = "+field.code)
 		}
 	}
