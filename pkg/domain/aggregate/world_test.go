@@ -253,6 +253,9 @@ func (ledger *testLedger) check(t rapid.TB, cmd *commandv1.Command) {
 
 	a, _ := ledger.load(key)
 	besides, err := aggregate.SideEffects(a, cmd, events, ledger.load, decidertest.Now)
+	if decider.CodeOf(err) == "initiative/removal-during-vote" { // the ledger then refuses the whole command
+		return
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
