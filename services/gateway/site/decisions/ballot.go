@@ -61,6 +61,8 @@ type BallotForm struct {
 	Notes []string
 	// Command is a hidden UUID from which the command id is derived, so that a repeated submission counts once.
 	Command string
+	// Secret is true for a secret vote. The form submits it, so that ballotRetryPage can say who will see the vote.
+	Secret bool
 	// Consent is true if the proposal passes unless someone objects. The choices then have different labels.
 	Consent bool
 	// Round numbers the rounds of a decision by consent, in which everyone is asked again after an objection.
@@ -182,6 +184,7 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 	}
 	form.Command = input.NewCommandID()
 	form.Notes = ballotHints(people.Locale, decision)
+	form.Secret = decision.Charter.GetBoxed()
 
 	if len(decision.Options) > 0 {
 		seed := decision.Id + " " + ownBallot.Participant // each voter gets their own stable order
@@ -271,7 +274,11 @@ func hasVoted(ballot *apiv1.OwnBallot) bool {
 
 // SubmittedBallot contains the raw fields of a submitted ballot form. Command is the form's hidden UUID. Consent is the
 // round number of a decision by consent, or "" for other voting methods.
-type SubmittedBallot struct{ Command, Participant, Choice, Consent string }
+type SubmittedBallot struct {
+	Command, Participant, Choice, Consent string
+	// Secret is true if the form says that the vote is secret. It only selects texts; it does not affect the vote.
+	Secret bool
+}
 
 // parseConsentRound parses the round number in a ballot form's field "consent". It returns 0 if the field has no
 // number, as in forms from older versions.
@@ -294,16 +301,16 @@ func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent Submitte
 	}
 
 	// The labels and hints depend on the voting method, so make a stub decision from what the form reveals.
-	stub := &apiv1.DecisionView{Id: decisionID}
+	stub := &apiv1.DecisionView{Id: decisionID, Charter: &eventv1.Charter{Boxed: sent.Secret}}
 	usesConsent := sent.Consent != ""
 	if usesConsent {
-		stub.Charter = &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}}
+		stub.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
 	}
 
 	form := BallotForm{
 		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.Command,
 		Consent: usesConsent, Round: parseConsentRound(sent.Consent), Button: loc.Say("page/send-again"),
-		Notes: ballotHints(loc, stub),
+		Secret: sent.Secret, Notes: ballotHints(loc, stub),
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{

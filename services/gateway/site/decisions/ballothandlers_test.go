@@ -1,9 +1,11 @@
 package decisions_test
 
 import (
+	"html"
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 	eventv1 "tavolo/proto/tavolo/event/v1"
 	. "tavolo/services/gateway/internal/gatewaytest"
+	"tavolo/services/gateway/site/doc"
 )
 
 // Objections appear at once and other choices after the close. The form says so
@@ -231,4 +234,26 @@ func TestFormOfAnotherPerson_IsRefused(t *testing.T) {
 
 	form.Set("person", "a1")
 	cast(server, form).WantStatus(http.StatusSeeOther)
+}
+
+// The page for sending a ballot again is built from the form alone, also after a second failure.
+func TestUnsentSecretBallot_IsStillCalledSecret(t *testing.T) {
+	server := StartVoting(t)
+	Return(server, query.GetDecision, &apiv1.DecisionView{
+		Id: "orari:s:d", Phase: apiv1.DecisionPhase_DECISION_PHASE_OPEN, Charter: &eventv1.Charter{Boxed: true},
+	})
+	page := server.Get(BallotPage, Ada...).WantOK()
+	Refuse(server, query.GetDecision, "bus/unavailable", "service", "views")
+
+	hiddenField := regexp.MustCompile(`type="hidden" name="(\w+)" value="([^"]*)"`)
+	for range 2 {
+		form := url.Values{"choice": {"for"}}
+		for _, field := range hiddenField.FindAllStringSubmatch(page.Body, -1) {
+			form.Add(field[1], field[2])
+		}
+
+		page = cast(server, form, "Accept-Language", "en").WantStatus(http.StatusServiceUnavailable)
+		page.WantBody(html.EscapeString(doc.Locale("en").Say("page/who-reads-secret-ballot")))
+		page.WantBodyWithout(html.EscapeString(doc.Locale("en").Say("page/who-reads-open-ballot")))
+	}
 }
