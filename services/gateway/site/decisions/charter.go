@@ -146,13 +146,13 @@ func plainLines(sentences []string) (lines []doc.Line) {
 	return lines
 }
 
-// addRequiredAttendance appends a line for each stakeholder group that has a minimum attendance. If the result would be
-// empty, it returns a sentence saying that no quorum applies.
+// addRequiredAttendance appends a line for each bloc of stakeholder groups that has a minimum attendance. If the result
+// would be empty, it returns a sentence saying that no quorum applies.
 func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
 	for _, bloc := range rule.Constituencies {
-		if groupCodes := bloc.Of; bloc.MinPresent > 0 && len(groupCodes) > 0 {
-			firstGroupName := b.Constituency(groupCodes[0])
-			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), firstGroupName, bloc.MinPresent)))
+		if bloc.MinPresent > 0 && len(bloc.Of) > 0 {
+			groupNames := b.Constituencies(bloc.Of)
+			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), groupNames, bloc.MinPresent)))
 		}
 	}
 
