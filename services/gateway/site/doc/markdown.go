@@ -105,14 +105,14 @@ func oneLine(text string) string { return strings.ReplaceAll(text, "\n", " ") }
 func markdownLine(line Line) string {
 	var text strings.Builder
 	for _, piece := range line {
-		switch {
-		case piece.Strong && strings.TrimSpace(piece.Text) != "":
-			text.WriteString("**" + escapeMarkdown(piece.Text) + "**")
-		case piece.Verbatim:
-			text.WriteString(typed.Own(escapeMarkdown(piece.Text))) // isolates right-to-left text that a user wrote
-		default:
-			text.WriteString(escapeMarkdown(piece.Text))
+		markdown := escapeMarkdown(piece.Text)
+		if piece.Verbatim {
+			markdown = typed.Own(markdown) // isolates right-to-left text that a user wrote
 		}
+		if piece.Strong && strings.TrimSpace(piece.Text) != "" {
+			markdown = "**" + markdown + "**"
+		}
+		text.WriteString(markdown)
 	}
 
 	return strings.TrimSpace(text.String())

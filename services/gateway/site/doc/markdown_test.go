@@ -68,3 +68,11 @@ func TestMarkdownInputRendersUnchanged(t *testing.T) {
 	})
 	doctest.WantTexts(t, "page", page, `<a href="`+stdhtml.EscapeString(link)+`">`+stdhtml.EscapeString(link)+`</a>.`)
 }
+
+func TestMarkdown_IsolatesRightToLeftTextAlsoInBold(t *testing.T) {
+	t.Parallel()
+
+	line := doc.Line{{Text: "שבת", Verbatim: true, Strong: true}, {Text: ": 3"}}
+	markdown := doctest.Markdown(t, doc.Document{Title: doc.Plain("x"), Blocks: []doc.Block{doc.Paragraph(line)}})
+	doctest.WantTexts(t, "Markdown", markdown, "**\u2068שבת\u2069**: 3")
+}
