@@ -97,11 +97,14 @@ func questionPage(loc doc.Locale, title string, form url.Values) (page SurveyPag
 		return options
 	}
 
-	for _, name := range []string{"role", "extent", "same"} {
-		if value := form.Get(name); value != "" {
-			page.EarlierAnswers = append(page.EarlierAnswers, forms.Option{Name: name, Value: value})
+	keepAnswer := func(name string, number int) {
+		if number > 0 { // a hidden field with an invalid answer would override the next answer to that question
+			page.EarlierAnswers = append(page.EarlierAnswers, forms.Option{Name: name, Value: doc.Itoa(number)})
 		}
 	}
+	keepAnswer("role", int(answers.Role))
+	keepAnswer("extent", int(answers.Extent))
+	keepAnswer("same", int(answers.Same))
 
 	switch {
 	case answers.Role == 0:
