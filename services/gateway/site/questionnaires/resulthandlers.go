@@ -203,8 +203,7 @@ func changeQuestionnaire(r *site.Request) error {
 
 	text := strings.TrimSpace(typed.Text(form.Get("text")))
 	showProblem := showProblemOnResultPage(r, rejectedForm{text: text})
-	input := text + form.Get("days") + form.Get("which")
-	commandID, valid := forms.CommandID(form.Get("command"), form.Get("do"), input)
+	commandID, valid := forms.CommandID(form.Get("command"), form.Get("do"), form.Encode())
 	command := changeCommand(r.Workspace(), r.PathValue("questionnaire"), form, rpc.ClearText(text))
 	if !valid || command == nil {
 		return showProblem(http.StatusConflict, r.Say("page/stale"))
