@@ -262,7 +262,7 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 
 	t, err := s.hub.subscribe(s, key, since)
 	if err != nil {
-		s.removeTopic(key)
+		s.leave(key) // also ends an earlier subscription to the same topic
 		s.sendError(asRefusal(err), key)
 		return
 	}

@@ -452,6 +452,7 @@ func (t *topic) handleReadFailure(err error) {
 		s.sendError(refusal, t.key)
 		s.removeTopic(t.key)
 		delete(t.waitingSockets, s)
+		delete(t.subscribers, s) // a socket that subscribed a second time is in both maps
 	}
 
 	if len(t.subscribers) == 0 {

@@ -486,3 +486,21 @@ func TestPanicInOneDocumentAffectsNoOther(t *testing.T) {
 		t.Errorf("log = %q, want the panic", server.Log)
 	}
 }
+
+func TestRefusedSecondSubscription_EndsTheFirst(t *testing.T) {
+	t.Parallel()
+
+	server := Start(t, fastRetry, func(limits *gateway.Limits) {
+		limits.Live.RereadInterval, limits.Live.IdleLifetime = 10*time.Millisecond, 10*time.Millisecond
+	})
+	server.SetSession("uno", 5)
+	socket := subscribe(server, "5")
+
+	Refuse(server, query.GetSession, "bus/unavailable", "service", "views")
+	socket.ExpectError(SessionTopic, "gateway/behind")
+	socket.Subscribe(SessionTopic)
+	socket.ExpectError(SessionTopic, "bus/unavailable")
+
+	_ = socket.Conn.Close()
+	Eventually(t, "the topic is evicted", func() bool { return server.Gateway.LiveCounts() == live.Counts{} })
+}
