@@ -151,7 +151,10 @@ func (n *News) syncNotices(
 			if !to.backlogSkipped && !notice.isReminder() {
 				sentAt = now.Unix()
 			}
-			err := tx.Exec(`INSERT INTO tiding (way, key, until, told) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING`,
+			// A notice can last longer than first expected, for example when a questionnaire is extended. Its row must
+			// then stay longer too, or the notice would be sent again.
+			err := tx.Exec(`INSERT INTO tiding (way, key, until, told) VALUES (?, ?, ?, ?)
+				ON CONFLICT DO UPDATE SET until = excluded.until WHERE until < excluded.until`,
 				to.id, key, notice.obsoleteAt.Unix(), sentAt)
 			if err != nil {
 				return err

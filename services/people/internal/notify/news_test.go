@@ -22,6 +22,7 @@ import (
 	"tavolo/pkg/bus"
 	apiv1 "tavolo/proto/tavolo/api/v1"
 	eventv1 "tavolo/proto/tavolo/event/v1"
+	feedv1 "tavolo/proto/tavolo/feed/v1"
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 	"tavolo/services/people"
 	. "tavolo/services/people/internal/peopletest"
@@ -324,4 +325,30 @@ func TestNewsAreSentOnceDespiteKills(t *testing.T) {
 	f.startChild()
 	f.waitForNextCheck()
 	WantLen(t, "e-mails after the next start", f.mailServer.received(), 2)
+}
+
+// A recorded proxy and a request for confirmation can last longer than the week for which their notices are stored.
+func TestLongLastingNews_AreSentOnce(t *testing.T) {
+	t.Parallel()
+
+	f := newFixture(t)
+	var clockOffset atomic.Int64
+	options := serviceOptions(f.mailServer.address)
+	options.Now = func() time.Time { return time.Now().Add(time.Duration(clockOffset.Load())) }
+	ada := f.serveGroup(options)
+	f.confirm(f.addAddress(ada, "ada@posta.example.it", "en"))
+
+	f.initiative.Store(&apiv1.InitiativeView{Decisions: []*apiv1.DecisionSummary{
+		{Id: "csm-orari:s1:d1", RecordedProxies: []*apiv1.RecordedProxy{{Participant: Seat(ada), At: inHours(-1)}}},
+		{
+			Id: "csm-orari:s1:d2", ClosedAt: inHours(-1), Summary: &feedv1.Summary{WaitsFor: "management"},
+			Confirmation: &apiv1.ConfirmationView{Confirmer: Seat(ada)},
+		},
+	}})
+	WantContains(t, "news", f.waitForEmail(1).text(t), "2 updates")
+
+	clockOffset.Store(int64(9 * 24 * time.Hour))
+	f.waitForNextCheck()
+	f.waitForNextCheck()
+	WantEqual(t, "number of e-mails with news", len(f.mailServer.received()[1:]), 1)
 }

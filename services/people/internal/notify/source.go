@@ -62,7 +62,10 @@ func (s *noticeSource) currentNotices(ctx context.Context, account string) (map[
 			return nil, err
 		}
 		for _, n := range notices {
-			noticesByKey[member.Workspace+" "+n.key()] = n.withFullPaths(member.Workspace)
+			// The database forgets that an obsolete notice was sent, so it would be sent again and again.
+			if s.now.Before(n.obsoleteAt) {
+				noticesByKey[member.Workspace+" "+n.key()] = n.withFullPaths(member.Workspace)
+			}
 		}
 	}
 
