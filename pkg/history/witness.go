@@ -73,9 +73,10 @@ func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err e
 	toVerify := slices.DeleteFunc(stored.All, func(c Signed) bool { return isOutdated && c.Size > checkpoint.Size })
 
 	conflict := received.BeginsWith(toVerify)
+	evidencePath := basePath + conflictSuffix
+	added = true
 	switch {
 	case conflict != nil && !startOver:
-		evidencePath := basePath + conflictSuffix
 		kept.Newest, kept.Other = newestStored, evidencePath
 		return kept, false, errors.Join(conflict, WriteWhole(evidencePath, string(data)))
 	case conflict != nil: // start over
@@ -85,12 +86,36 @@ func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err e
 		}
 		storedText = []byte(received.Key + "\n")
 	case isOutdated || checkpoint.Size == newestStored.Size:
-		kept.Newest = newestStored
-		return kept, false, removeConflict(basePath)
+		kept.Newest, added = newestStored, false
 	}
 
-	writeErr := WriteWhole(kept.File, string(storedText)+"\n"+checkpoint.Text)
-	return kept, true, errors.Join(writeErr, removeConflict(basePath))
+	if added {
+		if err := WriteWhole(kept.File, string(storedText)+"\n"+checkpoint.Text); err != nil {
+			return kept, true, err
+		}
+	}
+
+	// Only a newer file can show that the installation has returned to the stored record.
+	isNewer := !isOutdated && isNewerThanFile(checkpoint, evidencePath)
+	if isNewer || startOver {
+		return kept, added, removeConflict(basePath)
+	}
+	if fileExists(evidencePath) {
+		kept.Other = evidencePath
+	}
+
+	return kept, added, nil
+}
+
+// isNewerThanFile reports whether checkpoint was signed after the history file at path. It returns false if that file
+// is missing or cannot be read.
+func isNewerThanFile(checkpoint Signed, path string) bool {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return false
+	}
+	saved, err := Find(data, "")
+	return err == nil && checkpoint.At.After(saved.Checkpoint.At)
 }
 
 // witnessBasePath returns the path, without an extension, at which the checkpoints of a received history file are
@@ -110,7 +135,7 @@ func witnessBasePath(dir string, received Found) (string, error) {
 }
 
 // removeConflict deletes the saved history file that contradicted the stored checkpoints, if there is one. It is called
-// once a received file agrees with them again.
+// once a later file agrees with them again.
 func removeConflict(basePath string) error {
 	if err := os.Remove(basePath + conflictSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("history: remove conflicting history file: %w", err)

@@ -138,3 +138,32 @@ func TestKeep_SeparatesInstallations(t *testing.T) {
 		t.Errorf("ReadKept = %v, %v, want three departments without a conflict", stored, err)
 	}
 }
+
+// A file that was signed before the contradicting one does not show that the installation has returned to its record.
+func TestKeep_KeepsEvidenceWhenEarlierFilesArriveAgain(t *testing.T) {
+	t.Parallel()
+
+	key, dir, commits := newKey(t), t.TempDir(), makeCommits(9)
+	day := func(n int) time.Time { return time.Date(2026, 1, n, 3, 0, 0, 0, time.UTC) }
+	keepCommits := func(size int) {
+		t.Helper()
+		if _, _, err := Keep(dir, historyFile(t, key, "dsm", commits[:size], day(size)), false); err != nil {
+			t.Fatal(err)
+		}
+	}
+	keepCommits(3)
+	keepCommits(5)
+
+	forged := historyFile(t, key, "dsm", append(makeCommits(4), []byte("other")), day(7))
+	state, _, err := Keep(dir, forged, false)
+	if decider.CodeOf(err) != CodeOtherRecord {
+		t.Fatalf("Keep of a changed record: %v, want %s", err, CodeOtherRecord)
+	}
+
+	for _, size := range []int{3, 5, 6} {
+		keepCommits(size)
+		wantStored(t, dir, max(size, 5), state.Other)
+	}
+	keepCommits(8)
+	wantStored(t, dir, 8, "")
+}
