@@ -52,3 +52,25 @@ func TestView_ResumesAfterFullDisk(t *testing.T) {
 		t.Errorf("Undone was called %d times and %d commits are remembered; want at least one call and %d", undone, remembered, last)
 	}
 }
+
+// After a panic in a batch, its commits are applied one by one, so the view must first forget the batch.
+func TestView_IsToldOfRollbackAfterPanic(t *testing.T) {
+	t.Parallel()
+
+	env := newTestEnv(t)
+	env.createLog("a", 1)
+	env.appendCommits("a", 3)
+
+	isUndone := false
+	view := projection.View{
+		Name: "v", Undone: func() { isUndone = true },
+		Apply: func(context.Context, *sql.Tx, string, []eventlog.Recorded) error { panic("broken") },
+	}
+	runner := env.start(newDB(t), view, "a")
+	env.waitStopped(runner, "a", 3, 0, projection.CodePoisoned)
+	runner.Stop()
+
+	if !isUndone {
+		t.Error("Undone was not called, want a call")
+	}
+}

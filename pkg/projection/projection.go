@@ -57,9 +57,8 @@ type View struct {
 	// Stop cancels ctx and waits for Apply, so a long Apply should check ctx. Prefer tx.Exec to tx.ExecContext, which
 	// takes 2 µs more.
 	Apply func(ctx context.Context, tx *sql.Tx, workspace string, batch []eventlog.Recorded) error
-	// Undone, if not nil, is called when a transaction is rolled back because of the database or a cancelled context.
-	// Apply will get the same commits again, so the view must discard any in-memory state that it derived from them. If
-	// Apply itself rejects a commit or panics, Undone is not called.
+	// Undone, if not nil, is called whenever a transaction is rolled back, also after Apply has failed or panicked.
+	// Apply may get the same commits again, so the view must discard any in-memory state that it derived from them.
 	Undone func()
 	// After, if not nil, is called after each transaction has committed, with the sequence of its last commit. The
 	// calls are in order, but a crash can lose one, so treat them as hints. After should return quickly, because it

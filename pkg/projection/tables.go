@@ -75,15 +75,15 @@ func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog
 		}
 		return cmp.Or(err, ctx.Err())
 	})
-	if batchErr != nil {
-		return batchErr
-	}
 	if err == nil {
 		return nil
 	}
 
 	if t.view.Undone != nil { // tells the view about the rollback, so that it drops its in-memory state
 		t.view.Undone()
+	}
+	if batchErr != nil {
+		return batchErr
 	}
 
 	return fmt.Errorf("%w: the database refused the transaction: %w", decider.Refuse(CodeNotStored, "workspace", ws), err)

@@ -104,12 +104,6 @@ type batch struct {
 
 // apply projects a batch of commits into the tables, within tx.
 func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commits []eventlog.Recorded) (err error) {
-	defer func() {
-		if err != nil {
-			p.clearCaches()
-		}
-	}()
-
 	p.Changed, p.Urgent, p.DestroyedKeys = nil, map[string]bool{}, nil
 	p.pendingCommitColumns = p.pendingCommitColumns[:0]
 	b := &batch{
