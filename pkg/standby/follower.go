@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/gob"
+	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
@@ -19,6 +20,8 @@ const (
 	idleTimeout = 10 * time.Second
 	// silentAfter is the time without a message after which Follower.Silent returns true.
 	silentAfter = 2500 * time.Millisecond
+	// acceptRetryDelay is the pause after a failure to accept a connection.
+	acceptRetryDelay = 250 * time.Millisecond
 )
 
 // Follower runs on the standby machine and stores the data that the leader replicates to it. Start and Stop must not
@@ -55,17 +58,25 @@ func (f *Follower) Start() error {
 
 	ctx, cancel := context.WithCancel(context.Background())
 	f.stop = func() { cancel(); _ = listener.Close() }
-	f.goroutines.Go(func() {
-		for {
-			conn, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			f.goroutines.Go(func() { f.serve(ctx, tls.Server(conn, f.config)) })
-		}
-	})
+	f.goroutines.Go(func() { f.acceptConnections(ctx, listener) })
 
 	return nil
+}
+
+// acceptConnections serves each incoming connection in its own goroutine, until the listener is closed.
+func (f *Follower) acceptConnections(ctx context.Context, listener net.Listener) {
+	for {
+		conn, err := listener.Accept()
+		switch {
+		case err == nil:
+			f.goroutines.Go(func() { f.serve(ctx, tls.Server(conn, f.config)) })
+		case errors.Is(err, net.ErrClosed):
+			return
+		default: // for example, the process has too many open files
+			f.logger.Warn("standby: failed to accept a connection, retrying", "error", err)
+			time.Sleep(acceptRetryDelay)
+		}
+	}
 }
 
 // Stop closes the listener and all connections. After it returns, this machine acknowledges no more writes of the
