@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
@@ -12,9 +13,9 @@ import (
 // Replicas is a key in the secrets file. Its value is the number of servers that store each stream.
 const Replicas = "replicas"
 
-// RaiseReplicas increases the replica count of all streams to at least replicas. It returns the number of streams under
-// log.>, which are the event logs and the stream of the write probe. The streams are in three NATS accounts, each with
-// its own admin user (a Keeper). dial must connect as the admin user that it is given.
+// RaiseReplicas increases the replica count of all streams to at least replicas, and returns the number of event logs.
+// The streams are in three NATS accounts, each with its own admin user (a Keeper). dial must connect as the admin user
+// that it is given.
 func RaiseReplicas(
 	ctx context.Context, dial func(adminUser string) (*nats.Conn, error), replicas int,
 ) (logs int, err error) {
@@ -46,10 +47,10 @@ func fixedList(names ...string) streamLister {
 }
 
 // raiseStreams connects as adminUser, and increases the replica count of each stream that listStreams returns. It
-// returns the number of those streams.
+// returns the number of event logs among those streams.
 func raiseStreams(
 	ctx context.Context, dial func(string) (*nats.Conn, error), adminUser string, listStreams streamLister, replicas int,
-) (int, error) {
+) (logs int, err error) {
 	nc, err := dial(adminUser)
 	if err != nil {
 		return 0, err
@@ -69,9 +70,12 @@ func raiseStreams(
 		if err := raiseStream(ctx, js, name, replicas); err != nil {
 			return 0, err
 		}
+		if strings.HasPrefix(name, "LOG_") { // the stream of the write probe is also under log.>, but is no event log
+			logs++
+		}
 	}
 
-	return len(names), nil
+	return logs, nil
 }
 
 // raiseStream increases the replica count of one stream to replicas, unless it is already that high or the stream does

@@ -134,6 +134,8 @@ func TestRaiseLogReplicas_StoresExistingLogOnThreeServers(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	eventually(t, "the write probe's stream, which is no log", func() error { return log.Try(t.Context()) })
+
 	dial := func(name string) (*nats.Conn, error) { return cluster.dial(t, name), nil }
 	eventually(t, "three copies", func() error {
 		if logs, err := bus.RaiseReplicas(t.Context(), dial, 3); err != nil || logs != 1 {

@@ -150,7 +150,7 @@ func RaiseReplicas(ctx context.Context, t *terminal.Terminal, dir, url string, r
 	dial := func(user string) (*nats.Conn, error) {
 		return bus.DialCluster(url, user, secrets[user], secrets[bus.CA])
 	}
-	streamCount, err := bus.RaiseReplicas(ctx, dial, replicas)
+	workspaceCount, err := bus.RaiseReplicas(ctx, dial, replicas)
 	if err != nil {
 		return err
 	}
@@ -161,5 +161,5 @@ func RaiseReplicas(ctx context.Context, t *terminal.Terminal, dir, url string, r
 	}
 
 	return t.Say("cli/replicas-raised",
-		"workspaces", terminal.Count("cli/n-workspaces", streamCount), "replicas", replicas, "file", path)
+		"workspaces", terminal.Count("cli/n-workspaces", workspaceCount), "replicas", replicas, "file", path)
 }
