@@ -145,14 +145,19 @@ func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.
 		return 0, s.attemptDelivery(ctx, webhookID, page.entries[0], noResendRequests)
 	}
 
-	if page.resumeAfter > webhook.cursor { // skips entries outside the subscription's scope
+	skippedEntries := page.resumeAfter > webhook.cursor // they are outside the subscription's scope
+	if skippedEntries {
 		err = s.advanceCursor(ctx, webhookID, page.resumeAfter, keepStatus)
 	}
-	if page.hasMore {
-		return 0, err
-	}
 
-	return idleWait, err
+	switch {
+	case !page.hasMore:
+		return idleWait, err
+	case skippedEntries:
+		return 0, err
+	default: // the views service is being rebuilt and does not have the next entry yet
+		return min(pollInterval, idleWait), nil
+	}
 }
 
 // resendDeadLetter resends the oldest dead letter (an entry that the receiver rejected) that a manager has asked to

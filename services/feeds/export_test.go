@@ -18,3 +18,8 @@ func EndRequestsAfter(t testing.TB, d time.Duration) {
 	requestDuration = d
 	t.Cleanup(func() { requestDuration = previous })
 }
+
+// DeliverNext runs one step of a webhook's deliveries, and returns the pause before the next step.
+func (s *Service) DeliverNext(webhookID string) (time.Duration, error) {
+	return s.deliverNext(s.ctx, webhookID)
+}

@@ -77,6 +77,22 @@ func TestCursorWaitsWhileTheViewsAreRebuilt(t *testing.T) {
 	}
 }
 
+func TestWebhookPausesWhileTheViewsAreRebuilt(t *testing.T) {
+	t.Parallel()
+
+	server := newTestServer(t)
+	server.subscribe("reader", nil)
+	server.release("a", 1)
+	eventually(t, "the entry", func() bool { return server.pull("reader", 0, 50).CompleteTo == 1 })
+	server.setViewsLost(true)
+	server.advanceClock(2 * time.Minute) // the cached entry has expired
+
+	_, added := server.subscribeWebhook("t", newReceiver(t, accept).URL)
+	if pause, err := server.service.DeliverNext(added.Webhook.Id); err != nil || pause <= 0 || pause > time.Minute {
+		t.Errorf("pause before asking the views again = %v, %v; want some seconds", pause, err)
+	}
+}
+
 func TestTokenExpiresAndCanBeRevoked(t *testing.T) {
 	t.Parallel()
 
