@@ -332,16 +332,28 @@ func (s *Service) flushUses(ctx context.Context) error {
 	s.pendingUses = map[string]tokenUses{}
 	s.mu.Unlock()
 
-	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // notices are not essential, so continue
+	storeErr := s.storeUses(ctx, pending)
+	if storeErr != nil {
+		s.putBackUses(pending)
+		pending = nil // the next call counts them for the notices
+	}
+
+	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // notices are not essential
 		s.log.Warn("feeds: failed to store notices about suspicious token activity", "error", err)
 	}
-	if len(pending) == 0 {
+
+	return storeErr
+}
+
+// storeUses adds token uses to the stored counts of their subscriptions.
+func (s *Service) storeUses(ctx context.Context, usesBySubscription map[string]tokenUses) error {
+	if len(usesBySubscription) == 0 {
 		return nil
 	}
 
 	err := sqlq.Write(ctx, s.store.db, func(tx sqlq.Conn) error {
 		const update = `UPDATE subscription SET uses = uses + ?, used = max(used, ?) WHERE id = ?`
-		for id, uses := range pending {
+		for id, uses := range usesBySubscription {
 			lastUseMinute := uses.lastUsedAt.Truncate(time.Minute).Unix()
 			if err := tx.Exec(update, int64(uses.count), lastUseMinute, id); err != nil {
 				return err
@@ -349,13 +361,19 @@ func (s *Service) flushUses(ctx context.Context) error {
 		}
 		return nil
 	})
-	if err != nil { // put them back for the next flush
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		for id, uses := range pending {
-			s.pendingUses[id] = tokenUses{count: s.pendingUses[id].count + uses.count, lastUsedAt: uses.lastUsedAt}
-		}
-	}
 
 	return wrap("store token uses", err)
+}
+
+// putBackUses returns token uses that could not be stored to the pending ones, so that the next flush stores them.
+func (s *Service) putBackUses(usesBySubscription map[string]tokenUses) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for id, uses := range usesBySubscription {
+		if newer, wasUsedAgain := s.pendingUses[id]; wasUsedAgain {
+			uses = tokenUses{count: uses.count + newer.count, lastUsedAt: newer.lastUsedAt}
+		}
+		s.pendingUses[id] = uses
+	}
 }
