@@ -7,6 +7,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/sha512"
 	"debug/buildinfo"
 	"encoding/base64"
@@ -136,7 +137,8 @@ func clientPackages(lock []byte) (components []component, err error) {
 	}
 
 	for path, pkg := range file.Packages {
-		_, name, isDependency := strings.Cut(path, "node_modules/")
+		nestedNames := strings.Split(path, "node_modules/") // a path can be node_modules/a/node_modules/b
+		name, isDependency := nestedNames[len(nestedNames)-1], len(nestedNames) > 1
 		isShipped := !pkg.Dev || name == stylesPackage
 		if !isDependency || !isShipped {
 			continue
@@ -154,8 +156,11 @@ func clientPackages(lock []byte) (components []component, err error) {
 		})
 	}
 
-	slices.SortFunc(components, func(a, b component) int { return strings.Compare(a.Name, b.Name) })
-	return components, nil
+	slices.SortFunc(components, func(a, b component) int {
+		return cmp.Or(strings.Compare(a.Name, b.Name), strings.Compare(a.Version, b.Version))
+	})
+	isSamePackage := func(a, b component) bool { return a.Ref == b.Ref } // installed in two places
+	return slices.CompactFunc(components, isSamePackage), nil
 }
 
 var sqliteVersionPattern = regexp.MustCompile(`(?m)^#define SQLITE_VERSION +"([0-9.]+)"`)

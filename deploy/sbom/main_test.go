@@ -39,6 +39,26 @@ func TestClientPackages_AreThoseThatBrowsersGet(t *testing.T) {
 	}
 }
 
+func TestClientPackages_ListsNestedPackagesOnceByTheirOwnName(t *testing.T) {
+	t.Parallel()
+
+	entry := func(path, version string) string {
+		return `"` + path + `":{"version":"` + version + `","integrity":"sha512-` + strings.Repeat("A", 86) + `=="}`
+	}
+	entries := []string{
+		entry("node_modules/b", "2"), entry("node_modules/a/node_modules/b", "1"), entry("node_modules/c/node_modules/b", "1"),
+	}
+	components, err := clientPackages([]byte(`{"packages":{` + strings.Join(entries, ",") + `}}`))
+
+	var refs []string
+	for _, c := range components {
+		refs = append(refs, c.Ref)
+	}
+	if want := []string{"pkg:npm/b@1", "pkg:npm/b@2"}; err != nil || !slices.Equal(refs, want) {
+		t.Errorf("package URLs = %v, %v; want %v", refs, err, want)
+	}
+}
+
 func TestGoModules_NamesWhatReplacesAModule(t *testing.T) {
 	t.Parallel()
 	components := goModules(&debug.BuildInfo{GoVersion: "go1.2.3", Deps: []*debug.Module{
