@@ -31,7 +31,8 @@ func (r *roster) add(person *apiv1.GuessedPerson, listStart int) int {
 
 	index := len(r.draft.People)
 	r.draft.People, r.byName[key] = append(r.draft.People, person), index
-	for _, word := range slices.Compact(slices.Sorted(slices.Values(strings.Fields(key)))) {
+	distinctWords := slices.Compact(slices.Sorted(strings.FieldsSeq(key)))
+	for _, word := range distinctWords {
 		r.byWord[word] = append(r.byWord[word], index)
 	}
 
@@ -46,7 +47,8 @@ func (r *roster) find(name string) (index int, ok bool) {
 	// Only the people who share the rarest word of the name are compared, which keeps long lists fast.
 	var candidates []int
 	for _, word := range words {
-		if people := r.byWord[word]; len(word) > 1 && (candidates == nil || len(people) < len(candidates)) {
+		people, isInitial := r.byWord[word], len(word) <= 1
+		if !isInitial && (candidates == nil || len(people) < len(candidates)) {
 			candidates = people
 		}
 	}
@@ -63,20 +65,21 @@ func (r *roster) find(name string) (index int, ok bool) {
 		}
 	}
 
-	if len(wholeMatches) == 0 {
-		wholeMatches = partialMatches
+	matches := wholeMatches
+	if len(matches) == 0 {
+		matches = partialMatches
 	}
-	if len(wholeMatches) != 1 {
+	if len(matches) != 1 {
 		return 0, false
 	}
-	return wholeMatches[0], true
+	return matches[0], true
 }
 
-// containsName reports whether every word of a short name occurs in a full name. An initial matches any word that
-// starts with it.
+// containsName reports whether each word or initial of a short name occurs in a full name: "A Riva" in "Ada Riva".
 func containsName(full, short []string) bool {
 	for _, word := range short {
-		matches := func(other string) bool { return other == word || len(word) == 1 && strings.HasPrefix(other, word) }
+		isInitial := len(word) == 1
+		matches := func(other string) bool { return other == word || (isInitial && strings.HasPrefix(other, word)) }
 		if !slices.ContainsFunc(full, matches) {
 			return false
 		}
@@ -96,10 +99,11 @@ func countVoters(draft *apiv1.ReadDocumentResponse) uint64 {
 	return max(named, uint64(draft.Present))
 }
 
-// readList fills in the people of an attendance list if the whole list is plain. Otherwise it suggests every line.
+// readList adds the people of an attendance list to the draft. If any part of the list may be misread, readList only
+// suggests its lines, for a person to check.
 func (b *builder) readList(list *section) {
-	form := newListForm(list)
-	isCertain := b.isChosenText || b.isPlainList(list, form)
+	style := newListStyle(list)
+	isCertain := b.isMarkedByUser || b.isPlainList(list, style)
 	listStart, namesPeople := len(b.draft.People), false
 
 	for i, entry := range list.sentences {
@@ -107,15 +111,16 @@ func (b *builder) readList(list *section) {
 		namesPeople = namesPeople || len(people) > 0
 
 		switch {
-		case b.isChosenText:
-			people = withoutJobs(parseEntries(finalTick().ReplaceAllString(entry.text, "")))
+		case b.isMarkedByUser:
+			withoutTick := finalTickPattern().ReplaceAllString(entry.text, "")
+			people = withoutJobs(parseEntries(withoutTick))
 		case len(people) == 0:
 		case !isCertain, b.mayBeHeading(list, i):
 			b.suggestPeopleIn(entry)
 			continue
 		default:
 			namedInLine := len(people)
-			oddNames := b.findOddNames(entry.text, people, form)
+			oddNames := b.findOddNames(entry.text, people, style)
 			people = slices.DeleteFunc(people, func(p *apiv1.GuessedPerson) bool {
 				return oddNames[p.Name] || mayIncludeAffiliation(p.Name) || sharesSurname(p.Name, entry.text)
 			})
@@ -129,13 +134,15 @@ func (b *builder) readList(list *section) {
 			person.ByProxy = person.ByProxy || list.presence == byProxy
 			person.Absent = list.isAbsent(person)
 
-			listed := b.draft.People[b.roster.add(person, listStart)]
-			listed.ByProxy = listed.ByProxy || listed.Absent && person.ByProxy
+			index := b.roster.add(person, listStart)
+			if listed := b.draft.People[index]; listed.Absent && person.ByProxy {
+				listed.ByProxy = true // an earlier list may have recorded only the absence
+			}
 		}
 	}
 
-	if _, ok := b.firstListItem[list.presence]; !ok && namesPeople {
-		b.firstListItem[list.presence] = list.item
+	if _, ok := b.firstItemByPresence[list.presence]; !ok && namesPeople {
+		b.firstItemByPresence[list.presence] = list.item
 	}
 }
 
@@ -146,12 +153,11 @@ func (s *section) isAbsent(person *apiv1.GuessedPerson) bool {
 
 // suggestPeopleIn suggests a line as a list of people, and notes that the draft's attendance is incomplete.
 func (b *builder) suggestPeopleIn(line sentence) {
-	b.lacksPeople = true
-	b.suggestAs(maybePeople, line)
+	b.hasIncompleteAttendance = true
+	b.suggestAs(suggestedPeople, line)
 }
 
-// parseEntries returns the people in one line of an attendance list. An empty checkbox beside a name marks the person
-// as absent.
+// parseEntries returns the people in one line of an attendance list. A name with an empty checkbox is absent.
 func parseEntries(text string) (people []*apiv1.GuessedPerson) {
 	options := parseOptions(text)
 	if options == nil {
@@ -168,11 +174,11 @@ func parseEntries(text string) (people []*apiv1.GuessedPerson) {
 	return people
 }
 
-// isCheckedList reports whether a line consists of full names with checkboxes. Such a line is an attendance list even
-// without a label.
+// isCheckedList reports whether a line consists of full names with checkboxes, as in "☒ Ada Riva ☐ Leo Dini".
 func isCheckedList(text string) bool {
 	options := parseOptions(text)
-	return options != nil && !slices.ContainsFunc(options, func(o option) bool { return !isNameList(o.text, true) })
+	lacksName := func(o option) bool { return !isNameList(o.text, requireSurname) }
+	return options != nil && !slices.ContainsFunc(options, lacksName)
 }
 
 // officeStatements match the sentences which say that a person holds an office in this meeting, such as "Presiede Ada
@@ -198,8 +204,7 @@ var officeStatements = []struct {
 	{lazy(`(?i)(?:^coordina\b|^coordinat\pL+\s*:)\s*(.+)`), eventv1.Office_OFFICE_COORDINATOR},
 }
 
-// readOffices assigns the offices (chair, secretary, …) that the opening sentences state to people who are listed as
-// present. It never adds a person.
+// readOffices gives the people listed as present their offices (chair, secretary, …) from the opening sentences.
 func (b *builder) readOffices(opening []sentence) {
 	const maxLinesBelowList = 6 // further down, an office is usually the result of an election
 
@@ -219,7 +224,8 @@ func (b *builder) readOffices(opening []sentence) {
 				continue
 			}
 
-			index, ok := b.roster.find(leadingName(strings.Join(match[1:], "")))
+			holderName := leadingName(strings.Join(match[1:], "")) // only one of the groups has matched
+			index, ok := b.roster.find(holderName)
 			if !ok {
 				continue
 			}

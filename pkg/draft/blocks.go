@@ -38,20 +38,27 @@ type sentence struct {
 	text string
 }
 
-// These patterns match the marks that can start a line: "## ", "- ", "3. " and "Punto 3: ".
 var (
-	headingMark = lazy(`^#{1,6}\s+`)
-	bulletMark  = lazy(`^(?:(?:[-*+•·▪◦–—>●○■❖➢➤►\x{fffd}]|[a-z]\))\s+)+`)
-	numberMark  = lazy(`^\(?(\d{1,2})(?:\s*[.):°]+(?:\s*[-–])?(?:\s+|$)|[.)]\b|\s*[-–]\s+)`)
-	itemMark    = lazy(`(?i)^(?:punto|p\.to|item)\s+(?:n\.?\s*°?\s*)?(\d{1,2})\b[\s.):°–-]*`)
+	// headingMarkPattern matches the start of a Markdown heading, such as "## ".
+	headingMarkPattern = lazy(`^#{1,6}\s+`)
+	// bulletMarkPattern matches the bullets or letters that start a list entry, such as "- " or "a) ".
+	bulletMarkPattern = lazy(`^(?:(?:[-*+•·▪◦–—>●○■❖➢➤►\x{fffd}]|[a-z]\))\s+)+`)
+	// numberMarkPattern matches and captures the number that starts a list entry, such as "3. ".
+	numberMarkPattern = lazy(`^\(?(\d{1,2})(?:\s*[.):°]+(?:\s*[-–])?(?:\s+|$)|[.)]\b|\s*[-–]\s+)`)
+	// itemMarkPattern matches the start of a numbered agenda item, such as "Punto 3: ", and captures the number.
+	itemMarkPattern = lazy(`(?i)^(?:punto|p\.to|item)\s+(?:n\.?\s*°?\s*)?(\d{1,2})\b[\s.):°–-]*`)
 )
 
 var (
-	dotLeader   = lazy(`\s*(?:\.{4,}|…{2,}|(?:\. ){4,})[.… ]*`)
-	contentsRow = lazy(`(?:\.{4,}|(?:\. ){4,})[.\s]*\d{1,3}\s*$`) // of a table of contents
-	pageNumber  = lazy(`(?i)^\W*(?:pag(?:e|ina|\.)?\s*\d{1,3}(?:\s*(?:/|di|of)\s*\d{1,3})?` +
+	// dotLeaderPattern matches a run of filler dots, such as "......".
+	dotLeaderPattern = lazy(`\s*(?:\.{4,}|…{2,}|(?:\. ){4,})[.… ]*`)
+	// contentsRowPattern matches a line of a table of contents, such as "Budget ...... 12".
+	contentsRowPattern = lazy(`(?:\.{4,}|(?:\. ){4,})[.\s]*\d{1,3}\s*$`)
+	// pageNumberPattern matches a line that is only a page number, such as "Page 2 of 5".
+	pageNumberPattern = lazy(`(?i)^\W*(?:pag(?:e|ina|\.)?\s*\d{1,3}(?:\s*(?:/|di|of)\s*\d{1,3})?` +
 		`|\d{1,3}\s*(?:/|di|of)\s*\d{1,3})\W*$`)
-	metadataRow = lazy(`^(?:[\w-]+:|\s|-\s|$)`)
+	// frontMatterLinePattern matches a line of YAML front matter, such as "title: Minutes".
+	frontMatterLinePattern = lazy(`^(?:[\w-]+:|\s|-\s|$)`)
 )
 
 // markdownSigns removes the emphasis of Markdown, and converts its task boxes to checkboxes.
@@ -64,16 +71,18 @@ func splitBlocks(lines []string) (frontMatter, body []block) {
 
 	bodyStart := frontMatterLength(lines)
 	for i, line := range lines {
-		if isEmpty(i) || isTableRule(line) || contentsRow().MatchString(line) || pageNumber().MatchString(line) {
+		if isEmpty(i) || isTableRule(line) ||
+			contentsRowPattern().MatchString(line) || pageNumberPattern().MatchString(line) {
 			continue
 		}
 
-		next := parseBlock(dotLeader().ReplaceAllString(markdownSigns.Replace(line), " "))
-		next.line, next.afterGap, next.beforeGap = i+1, isEmpty(i-1), isEmpty(i+1)
+		cleaned := dotLeaderPattern().ReplaceAllString(markdownSigns.Replace(line), " ")
+		parsed := parseBlock(cleaned)
+		parsed.line, parsed.afterGap, parsed.beforeGap = i+1, isEmpty(i-1), isEmpty(i+1)
 		if i < bodyStart {
-			frontMatter = append(frontMatter, next)
-		} else if next.text != "" || next.number > 0 {
-			body = append(body, next)
+			frontMatter = append(frontMatter, parsed)
+		} else if parsed.text != "" || parsed.number > 0 {
+			body = append(body, parsed)
 		}
 	}
 
@@ -83,15 +92,15 @@ func splitBlocks(lines []string) (frontMatter, body []block) {
 // frontMatterLength returns the number of lines of the front matter, which is the metadata between two "---" lines at
 // the start of a Markdown file. It returns 0 if there is none.
 func frontMatterLength(lines []string) int {
-	if cellAt(lines, 0) != "---" {
+	if stringAt(lines, 0) != "---" {
 		return 0
 	}
 
 	for i, line := range lines[1:] {
 		if line == "---" {
-			return i + 2
+			return i + 2 // i lines of metadata, and the two "---" lines
 		}
-		if !metadataRow().MatchString(line) || startsUpper(line) {
+		if !frontMatterLinePattern().MatchString(line) || startsUpper(line) {
 			break
 		}
 	}
@@ -105,17 +114,17 @@ func parseBlock(line string) block {
 	}
 
 	parsed := block{text: strings.Join(strings.Fields(line), " ")}
-	if mark := headingMark().FindString(parsed.text); mark != "" {
+	if mark := headingMarkPattern().FindString(parsed.text); mark != "" {
 		parsed.kind, parsed.text, parsed.level = blockHeading, parsed.text[len(mark):], strings.Count(mark, "#")
-	} else if mark := bulletMark().FindString(parsed.text); mark != "" {
+	} else if mark := bulletMarkPattern().FindString(parsed.text); mark != "" {
 		parsed.kind, parsed.text = blockBullet, parsed.text[len(mark):]
 		indentation := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
-		parsed.bullet = indentation + strings.Trim(mark, " abcdefghijklmnopqrstuvwxyz")
+		parsed.bullet = indentation + strings.Trim(mark, " abcdefghijklmnopqrstuvwxyz") // "a)" and "b)" are equal
 	}
 
-	kind, match := blockItem, itemMark().FindStringSubmatch(parsed.text)
+	kind, match := blockItem, itemMarkPattern().FindStringSubmatch(parsed.text)
 	if match == nil {
-		kind, match = blockNumbered, numberMark().FindStringSubmatch(parsed.text)
+		kind, match = blockNumbered, numberMarkPattern().FindStringSubmatch(parsed.text)
 	}
 	if match == nil {
 		return parsed
@@ -123,7 +132,7 @@ func parseBlock(line string) block {
 
 	rest := parsed.text[len(match[0]):]
 	startsDateOrHour := rest != "" && unicode.IsDigit(rune(rest[0])) && !strings.HasSuffix(match[0], " ")
-	if startsDateOrHour {
+	if startsDateOrHour { // "14.3.2026" has no item number
 		return parsed
 	}
 
@@ -142,7 +151,7 @@ func isIndented(line string, cells []string) bool {
 	if strings.HasSuffix(line, "\t") || countFilled(cells) > 2 {
 		return false
 	}
-	return bulletMark().MatchString(text) || numberMark().MatchString(text)
+	return bulletMarkPattern().MatchString(text) || numberMarkPattern().MatchString(text)
 }
 
 // asSentence returns the whole block as one sentence. The cells of a table row are joined with commas.
@@ -156,8 +165,7 @@ func (b block) asSentence() sentence {
 // abbreviations lists the words after which a full stop does not end the sentence.
 var abbreviations = newWordSet("dott sig sigg prof art avv ing arch geom rag pag dr ssa ra mr mrs ms cllr cllrs on prot")
 
-// sentences splits the text of a block into sentences. A full stop after an initial or an abbreviation does not end a
-// sentence.
+// sentences splits the text of a block into sentences. It does not split after an initial or an abbreviation.
 func (b block) sentences() (sentences []sentence) {
 	text, start := []rune(b.text), 0
 	endSentence := func(end int) {
@@ -177,7 +185,9 @@ func (b block) sentences() (sentences []sentence) {
 		for wordStart > start && unicode.IsLetter(text[wordStart-1]) {
 			wordStart--
 		}
-		if text[i] != '.' || i-wordStart != 1 && !abbreviations[strings.ToLower(string(text[wordStart:i]))] {
+		word := text[wordStart:i]
+		isAbbreviation := text[i] == '.' && (len(word) == 1 || abbreviations[strings.ToLower(string(word))])
+		if !isAbbreviation {
 			endSentence(i + 1)
 		}
 	}

@@ -11,29 +11,29 @@ type builder struct {
 	draft  *apiv1.ReadDocumentResponse
 	roster *roster
 
-	vocabulary      vocabulary
-	isEnglish       bool
-	isRunningText   bool // the document is a text, not a spreadsheet
-	hasCertainItems bool // the agenda is filled in, so a decision is filled in only under one of its items
-	isPDF           bool // lines and cells were guessed from the positions of the text
-	lacksPeople     bool // a line of an attendance list is only suggested, so the number of voters is unknown
+	vocabulary              vocabulary
+	isEnglish               bool
+	isRunningText           bool // the document is a text, not a spreadsheet
+	hasCertainItems         bool // the agenda is filled in, so a decision is filled in only under one of its items
+	isPDF                   bool // lines and cells were guessed from the positions of the text
+	hasIncompleteAttendance bool // a line of an attendance list is only suggested, so the number of voters is unknown
 
-	// isChosenText is set if the text is a single labelled line. The client sends such a line after a person has marked
-	// it as a list of people or as a decision, so the line needs no further evidence.
-	isChosenText bool
+	// isMarkedByUser is set if a person has marked the text as a list of people or as a decision, so that the text
+	// needs no further evidence. The client sends such a text as a single labelled line.
+	isMarkedByUser bool
 
-	claims        claims            // what the whole document says about who came
-	isCertainItem []bool            // by index in outline.items; see findCertainItems
-	firstListItem map[presence]int  // the agenda item under which the first list of each presence stands
-	covered       map[sentence]bool // the sentences that a filled-in value or a suggestion already covers
-	decisionLines map[int][]string  // the sentences of filled-in and suggested decisions, by line number
+	claims              presenceClaims    // what the whole document says about who came
+	isCertainItem       []bool            // by index in outline.items; see findCertainItems
+	firstItemByPresence map[presence]int  // the agenda item under which the first list of each presence stands
+	isCovered           map[sentence]bool // the sentences that a filled-in value or a suggestion already covers
+	decisionsByLine     map[int][]string  // the sentences of filled-in and suggested decisions, by line number
 }
 
 func newBuilder() *builder {
 	draft := &apiv1.ReadDocumentResponse{}
 	return &builder{
 		draft: draft, roster: newRoster(draft),
-		firstListItem: map[presence]int{}, covered: map[sentence]bool{}, decisionLines: map[int][]string{},
+		firstItemByPresence: map[presence]int{}, isCovered: map[sentence]bool{}, decisionsByLine: map[int][]string{},
 	}
 }
 
@@ -42,8 +42,9 @@ func newBuilder() *builder {
 // table cells were guessed from positions, as in a PDF.
 func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumentResponse {
 	b := newBuilder()
-	b.vocabulary, b.isChosenText, b.isEnglish = doc.vocabulary, doc.isOneLine, isEnglish(doc)
-	b.isRunningText, b.isPDF, b.isCertainItem = true, inferredCells, findCertainItems(doc, b.isEnglish)
+	b.vocabulary, b.isEnglish = doc.vocabulary, isEnglish(doc)
+	b.isRunningText, b.isPDF, b.isMarkedByUser = true, inferredCells, doc.isOneLine
+	b.isCertainItem = findCertainItems(doc, b.isEnglish)
 	b.hasCertainItems = slices.Contains(b.isCertainItem, true)
 	for _, title := range doc.items {
 		b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title.text, Line: uint32(title.line)})
@@ -66,7 +67,7 @@ func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumen
 	b.readOffices(opening)
 	b.dropDoubtfulOffices()
 
-	meeting := newBody(opening)
+	meeting := newMeetingBody(opening)
 	b.readDecisions(doc, meeting)
 	b.dropUncertainItems()
 	b.draft.Items = append(b.draft.Items, tableItems...)
@@ -80,12 +81,11 @@ func readOutline(doc outline, day string, inferredCells bool) *apiv1.ReadDocumen
 // maxOpening is how many sentences at the start of a document are searched for the title, day, hours and place.
 const maxOpening = 40
 
-// openingSentences returns the sentences before the first agenda item. An attendance list contributes only the line
-// with its label.
+// openingSentences returns the sentences before the first agenda item. It reduces attendance lists to their labels.
 func openingSentences(doc outline) (opening []sentence) {
 	for _, part := range doc.sections {
 		switch {
-		case part.item != noItem || part.kind == sectionAnnex:
+		case part.item != noItem || part.kind == sectionAnnex: // not part of the opening
 		case part.kind == sectionAttendance:
 			opening = append(opening, part.label)
 		default:

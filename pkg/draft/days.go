@@ -17,20 +17,20 @@ import (
 const maxOfferedDays = 4
 
 var (
-	// dateLabel matches a label such as "Data:". In lower case, such a label is usually metadata of the file.
-	dateLabel = lazy(`^\W*(?:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:`)
-	// link matches the address of a page or the name of a file.
-	link = lazy(`://|www\.|\]\(|\.(?:pdf|md|html?|docx?)\b`)
-	// timestamp matches a time with seconds after a date. Only programs write such times.
-	timestamp = lazy(`^[ T]\d\d:\d\d:\d\d`)
-	// letterPlace matches the town before the date of a letter: "Lodi, 30 giugno 2026".
-	letterPlace = lazy(`^\p{Lu}[\pL' ]{1,30}, (?:l[iì] )?$`)
-	// earlierMinutes matches a sentence about the minutes of another meeting: "The minutes of 3 May were read."
-	earlierMinutes = lazy(`(?i)\b(?:minutes|verbale)\b.*\b(?:read|circulated|signed|confirmed|accepted|agreed|adopted` +
+	// dateLabelPattern matches a label such as "Date:". It skips labels in lower case, which are usually file metadata.
+	dateLabelPattern = lazy(`^\W*(?:Data|DATA|Date|DATE|Giorno|GIORNO)\s*:`)
+	// linkPattern matches part of a web address or a file name, such as "www." or ".pdf".
+	linkPattern = lazy(`://|www\.|\]\(|\.(?:pdf|md|html?|docx?)\b`)
+	// timestampPattern matches a time with seconds after a date, such as "T18:30:00". Only programs write such times.
+	timestampPattern = lazy(`^[ T]\d\d:\d\d:\d\d`)
+	// letterheadTownPattern matches the town that precedes the date of a letter, such as "Lodi, ".
+	letterheadTownPattern = lazy(`^\p{Lu}[\pL' ]{1,30}, (?:l[iì] )?$`)
+	// earlierMinutesPattern matches a sentence about another meeting's minutes: "The minutes of 3 May were read."
+	earlierMinutesPattern = lazy(`(?i)\b(?:minutes|verbale)\b.*\b(?:read|circulated|signed|confirmed|accepted|agreed|adopted` +
 		`|approv\pL+|lett[oi])\b`)
-	// precedingNumber matches a number just before a date. The date is then the end of a range ("14-15 March"), or
-	// the spacing of a PDF has split its day ("1 4 March").
-	precedingNumber = lazy(`(?:^|\s)\d{1,2}(?:st|nd|rd|th)?(?: |\s?[-–/&]\s?| (?:e|and|to) )$`)
+	// precedingNumberPattern matches a number just before a date, such as "14-" before the 15th of March. The date then
+	// ends a range, or the spacing of a PDF has split the digits of its day.
+	precedingNumberPattern = lazy(`(?:^|\s)\d{1,2}(?:st|nd|rd|th)?(?: |\s?[-–/&]\s?| (?:e|and|to) )$`)
 )
 
 // readDay fills in the day of the meeting from the opening sentences. It fills in nothing if the opening states two
@@ -47,20 +47,23 @@ func (b *builder) readDay(opening []sentence, doc outline) {
 			break
 		}
 
-		found, ok := findDate(s.text)
-		hasDateAboveList = hasDateAboveList || ok && !isBelowList
-		if !ok || isOtherOccasion(s.text, found) {
+		date, ok := findDate(s.text)
+		if ok && !isBelowList {
+			hasDateAboveList = true
+		}
+		if !ok || isOtherOccasion(s.text, date) {
 			continue
 		}
 
 		switch {
-		case b.statesMeetingDay(opening[:i+1], found):
-			if isAmbiguousDate(s.text, found, b.isEnglish) {
+		case b.statesMeetingDay(opening[:i+1], date):
+			if isAmbiguousDate(s.text, date, b.isEnglish) {
 				return
 			}
-			statedDay, competingDays[found.day] = cmp.Or(statedDay, newGuess(found.day, s)), true
-		case statedDay == nil && !letterPlace().MatchString(s.text[:found.start]):
-			competingDays[found.day] = true
+			statedDay = cmp.Or(statedDay, newGuess(date.day, s))
+			competingDays[date.day] = true
+		case statedDay == nil && !letterheadTownPattern().MatchString(s.text[:date.start]):
+			competingDays[date.day] = true
 		}
 	}
 
@@ -70,47 +73,49 @@ func (b *builder) readDay(opening []sentence, doc outline) {
 }
 
 // isOtherOccasion reports whether the words around a date show that it belongs to another meeting or document.
-func isOtherOccasion(text string, found date) bool {
-	before, after := text[:found.start], text[found.end:]
-	return otherOccasion().MatchString(before) || timestamp().MatchString(after) ||
-		earlierMinutes().MatchString(text) && endsSentence(text) && !meetingOpens().MatchString(text)
+func isOtherOccasion(text string, mentioned date) bool {
+	before, after := text[:mentioned.start], text[mentioned.end:]
+	if otherOccasionPattern().MatchString(before) || timestampPattern().MatchString(after) {
+		return true
+	}
+	return earlierMinutesPattern().MatchString(text) && endsSentence(text) && !openingFormulaPattern().MatchString(text)
 }
 
 // statesMeetingDay reports whether the last of the sentences gives its date as the day of the meeting. That is so if
 // the date has a label, stands in the opening formula or in the title, or stands alone just below the title.
-func (b *builder) statesMeetingDay(sentences []sentence, found date) bool {
+func (b *builder) statesMeetingDay(sentences []sentence, mentioned date) bool {
 	last := len(sentences) - 1
-	text, before := sentences[last].text, sentences[last].text[:found.start]
+	text, before := sentences[last].text, sentences[last].text[:mentioned.start]
 	isMeetingTitle := func(s sentence) bool {
-		return uint32(s.line) == b.draft.Title.GetLine() || minutesOf().MatchString(s.text) ||
-			meetingWord().MatchString(s.text) && len(s.text) <= maxMeetingTitle && !endsSentence(s.text)
+		isShortHeading := len(s.text) <= maxMeetingTitle && !endsSentence(s.text)
+		looksLikeTitle := isShortHeading && meetingWordPattern().MatchString(s.text)
+		return b.isTitleLine(s.line) || minutesTitlePattern().MatchString(s.text) || looksLikeTitle
 	}
 
-	if link().MatchString(text) { // the address of a page often has the day of its publication
+	if linkPattern().MatchString(text) { // the address of a page often has the day of its publication
 		return false
 	}
-	if dateLabel().MatchString(text) || convening().MatchString(text) || isMeetingTitle(sentences[last]) {
+	if dateLabelPattern().MatchString(text) || conveningPattern().MatchString(text) || isMeetingTitle(sentences[last]) {
 		return true
 	}
 
 	const linesBelowTitle = 2
-	startsLine := len(foldedWords(before)) == 0 || weekdayOnly().MatchString(before)
+	startsLine := len(foldedWords(before)) == 0 || weekdayOnlyPattern().MatchString(before)
 	return startsLine && slices.ContainsFunc(sentences[max(0, last-linesBelowTitle):last], isMeetingTitle)
 }
 
 // isAmbiguousDate reports whether a date in a text could be another day than the parsed one.
-func isAmbiguousDate(text string, found date, isEnglish bool) bool {
-	before := text[:found.start]
-	mayBeAmerican := isEnglish && found.swappable // 03/04/2026 is in March or in April
-	return mayBeAmerican || precedingNumber().MatchString(before) || contradictsWeekday(before, found.day)
+func isAmbiguousDate(text string, mentioned date, isEnglish bool) bool {
+	before := text[:mentioned.start]
+	mayBeAmerican := isEnglish && mentioned.mayBeMonthFirst // 03/04/2026 is in March or in April
+	return mayBeAmerican || precedingNumberPattern().MatchString(before) || contradictsWeekday(before, mentioned.day)
 }
 
-// contradictsWeekday reports whether the text before a date ends in a weekday on which that day did not fall. Such a
+// contradictsWeekday reports whether the weekday written before a date is wrong for that day (yyyy-mm-dd). Such a
 // mistake remains when a secretary overwrites the minutes of an earlier meeting.
 func contradictsWeekday(before, day string) bool {
 	italian := strings.Fields("domenica lunedi martedi mercoledi giovedi venerdi sabato") // as time.Weekday counts
-	words := foldedWords(before)
-	written := cellAt(words, len(words)-1)
+	written := lastString(foldedWords(before))
 	parsed, _ := time.Parse(time.DateOnly, day) // findDate has validated the day
 
 	for weekday := time.Sunday; weekday <= time.Saturday; weekday++ {
@@ -142,10 +147,14 @@ func isEnglish(doc outline) bool {
 }
 
 var (
-	compactDate = lazy(`\b((?:19|20)\d\d)(\d\d)(\d\d)\b`)
-	gluedYear   = lazy(`(\pL)((?:19|20)\d\d)`)
-	anyYear     = lazy(`\b(?:19|20)\d\d\b`)
-	dayAndMonth = lazy(`(?i)\b\d{1,2}(?:°|st|nd|rd|th)? ?[a-z]{3,9}\b|\b[a-z]{3,9}\.? \d{1,2}(?:st|nd|rd|th)?\b`)
+	// compactDatePattern matches a date without separators, such as "20260314".
+	compactDatePattern = lazy(`\b((?:19|20)\d\d)(\d\d)(\d\d)\b`)
+	// gluedYearPattern matches a year directly after a letter, as in "verbale2026".
+	gluedYearPattern = lazy(`(\pL)((?:19|20)\d\d)`)
+	// anyYearPattern matches a year from 1900 to 2099, such as "2026".
+	anyYearPattern = lazy(`\b(?:19|20)\d\d\b`)
+	// dayAndMonthPattern matches what may be a date without a year, such as "14 marzo" or "March 14th".
+	dayAndMonthPattern = lazy(`(?i)\b\d{1,2}(?:°|st|nd|rd|th)? ?[a-z]{3,9}\b|\b[a-z]{3,9}\.? \d{1,2}(?:st|nd|rd|th)?\b`)
 )
 
 // checkDayAgainstFileName compares the draft's day with the date in the file name. It clears the day if the two
@@ -157,7 +166,8 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 	}
 
 	name := strings.ReplaceAll(strings.TrimSuffix(fileName, filepath.Ext(fileName)), "_", " ")
-	name = compactDate().ReplaceAllString(gluedYear().ReplaceAllString(name, "$1 $2"), "$1-$2-$3")
+	name = gluedYearPattern().ReplaceAllString(name, "$1 $2")      // "verbale2026" becomes "verbale 2026"
+	name = compactDatePattern().ReplaceAllString(name, "$1-$2-$3") // "20260314" becomes "2026-03-14"
 	daysInName, dayInText := possibleDays(name), draft.Day.GetValue()
 	if dayInText != "" && (len(daysInName) == 0 || slices.Contains(daysInName, dayInText)) {
 		return
@@ -165,7 +175,7 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 
 	daysInText := daysAtStart(draft.Text, name)
 	nameStatesDay := len(daysInName) == 1 && namesMeetingDay(name)
-	if dayInText == "" && nameStatesDay && cellAt(daysInText, 0) == daysInName[0] {
+	if dayInText == "" && nameStatesDay && stringAt(daysInText, 0) == daysInName[0] {
 		draft.Day = &apiv1.Guess{Value: daysInName[0]}
 		return
 	}
@@ -182,21 +192,21 @@ func checkDayAgainstFileName(draft *apiv1.ReadDocumentResponse, fileName string)
 // start of a file name is often only the day of publication.
 func namesMeetingDay(name string) bool {
 	found, _ := findDate(name)
-	return meetingWord().MatchString(name[:found.start])
+	return meetingWordPattern().MatchString(name[:found.start])
 }
 
 // daysAtStart returns the days that the first lines of a text mention. A day without a year gets the first year that
 // occurs in the text or in the file name.
 func daysAtStart(text, fileName string) (days []string) {
-	const maxBytes = 3_000 // bytes
+	const maxBytes = 3_000
 
 	text = text[:min(len(text), maxBytes)]
-	year := anyYear().FindString(text + " " + fileName)
+	year := anyYearPattern().FindString(text + " " + fileName)
 
 	for line := range strings.Lines(text) {
 		daysInLine := possibleDays(line)
 		if len(daysInLine) == 0 {
-			for _, partial := range dayAndMonth().FindAllString(line, -1) {
+			for _, partial := range dayAndMonthPattern().FindAllString(line, -1) {
 				daysInLine = append(daysInLine, possibleDays(partial+" "+year)...)
 			}
 		}
@@ -216,8 +226,9 @@ func possibleDays(text string) (days []string) {
 		}
 
 		days, text = append(days, found.day), text[found.end:]
-		if found.swappable {
-			days = append(days, found.day[:5]+found.day[8:]+found.day[4:7])
+		if found.mayBeMonthFirst {
+			year, month, day := found.day[:4], found.day[5:7], found.day[8:]
+			days = append(days, year+"-"+day+"-"+month)
 		}
 	}
 }

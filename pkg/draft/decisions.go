@@ -19,7 +19,7 @@ type candidate struct {
 	statement statement
 	votes     votes
 
-	after string // the sentence that follows the candidate, or ""
+	nextSentence string // the sentence that follows the candidate, or ""
 
 	isResolutionList bool // the sentences continue a formula such as "L'assemblea DELIBERA"
 	followsRival     bool // an amendment or a withdrawn motion stands shortly before the result
@@ -37,28 +37,31 @@ func (c *candidate) text() string {
 }
 
 // absorb merges the candidate of the next sentence into c if that sentence continues the same decision, and reports
-// whether it did. hasSubject says whether the next sentence names what is decided.
-func (c *candidate) absorb(next *candidate, hasSubject bool) bool {
-	isResult := next.statement.certainty == stated
-	switch {
-	case c.votes.overlaps(next.votes), next.statement.certainty == elsewhere,
-		c.sentences[len(c.sentences)-1].text == next.sentences[0].text: // the same result again belongs to another motion
+// whether it did. nextHasTopic says whether the next sentence names what is decided.
+func (c *candidate) absorb(next *candidate, nextHasTopic bool) bool {
+	repeatsSentence := c.sentences[len(c.sentences)-1].text == next.sentences[0].text // the result of another motion
+	if c.votes.overlaps(next.votes) || next.statement.certainty == notDecidedHere || repeatsSentence {
 		return false
-	case !hasSubject && !next.votes.isEmpty(): // further totals of the same vote
-	case !hasSubject && isResult && next.statement.isVerdict: // a bare result, such as "Approvato."
-	case isResult && next.votes.isEmpty() && !c.votes.isEmpty() && next.statement.isVerdict &&
-		(!hasSubject || c.statement.certainty != stated): // the result of the totals before it
+	}
+
+	hasResult, nextHasResult := c.statement.certainty == decidedHere, next.statement.certainty == decidedHere
+	nextIsVerdict := nextHasResult && next.statement.isVerdict
+	awaitsResult := !c.votes.isEmpty() && !hasResult
+	switch {
+	case !nextHasTopic && !next.votes.isEmpty(): // further totals of the same vote
+	case !nextHasTopic && nextIsVerdict: // a bare result, such as "Carried."
+	case awaitsResult && nextIsVerdict && next.votes.isEmpty(): // the result of the totals before it
 	default:
 		return false
 	}
 
-	c.sentences, c.after = append(c.sentences, next.sentences...), next.after
+	c.sentences, c.nextSentence = append(c.sentences, next.sentences...), next.nextSentence
 	c.votes.merge(next.votes)
 
 	switch {
-	case isResult && c.statement.certainty == stated:
+	case nextHasResult && hasResult:
 		c.statement.conflict = c.statement.conflict || c.statement.outcome != next.statement.outcome
-	case isResult && c.statement.certainty != elsewhere:
+	case nextHasResult && c.statement.certainty != notDecidedHere:
 		c.statement = next.statement
 	}
 
@@ -66,18 +69,18 @@ func (c *candidate) absorb(next *candidate, hasSubject bool) bool {
 }
 
 var (
-	// listVerb matches the verb that introduces a list of resolutions ("DELIBERA"). isResolution matches the start of
-	// each resolution in that list ("di approvare …").
-	listVerb     = lazy(`(?i)\b(delibera|decide|stabilisce)\W*$`)
-	isResolution = lazy(`^\W*([dD]i (?:non )?\p{Ll}+r(?:e|si)\b)`)
+	// resolutionIntroPattern matches a line whose last word introduces a list of resolutions: "L'assemblea DELIBERA".
+	resolutionIntroPattern = lazy(`(?i)\b(delibera|decide|stabilisce)\W*$`)
+	// resolutionStartPattern matches the start of a resolution in an Italian list: "di approvare" (to approve).
+	resolutionStartPattern = lazy(`^\W*([dD]i (?:non )?\p{Ll}+r(?:e|si)\b)`)
 
-	// formalResolution matches a resolution that only administers another one, such as "di trasmettere copia".
-	formalResolution = lazy(`(?i)^\W*di (?:(?:dare|prendere) atto|trasmettere|dichiarare|pubblicare|demandare)\b`)
+	// formalityResolutionPattern matches a resolution that only administers another one: "di trasmettere copia".
+	formalityResolutionPattern = lazy(`(?i)^\W*di (?:(?:dare|prendere) atto|trasmettere|dichiarare|pubblicare|demandare)\b`)
 
-	// proposalWording matches the wording of a proposal. procedure matches the sentences between a proposal and its result,
-	// such as who seconded it.
-	proposalWording  = lazy(`(?i)\b(?:motion(?:ed)? (?:to|was|by|that|made)|made a motion|moved?|moves|proposed|propone)\b`)
-	procedureWording = lazy(`(?i)\bsecond(?:ed|s)?\b|\bin favou?r\b|\bai voti\b|\bvotazione\b`)
+	// proposalPattern matches the words that put a proposal, such as "moved" or "motion to".
+	proposalPattern = lazy(`(?i)\b(?:motion(?:ed)? (?:to|was|by|that|made)|made a motion|moved?|moves|proposed|propone)\b`)
+	// procedurePattern matches the words of voting procedure, such as "seconded" or "in favour".
+	procedurePattern = lazy(`(?i)\bsecond(?:ed|s)?\b|\bin favou?r\b|\bai voti\b|\bvotazione\b`)
 )
 
 // findProposal returns the index of the sentence to which a bare result ("Carried.") refers. That is the nearest
@@ -87,10 +90,10 @@ func findProposal(before []sentence) int {
 
 	last := len(before) - 1
 	for i := last; i >= max(0, last-maxProcedure); i-- {
-		if proposalWording().MatchString(before[i].text) {
+		if proposalPattern().MatchString(before[i].text) {
 			return i
 		}
-		if !procedureWording().MatchString(before[i].text) {
+		if !procedurePattern().MatchString(before[i].text) {
 			break
 		}
 	}
@@ -102,13 +105,14 @@ func findProposal(before []sentence) int {
 func secondsProposal(text, before string) bool {
 	words := foldedWords(text)
 	statesMotion := slices.Contains(words, "to") || slices.Contains(words, "that")
-	return slices.Contains(words, "seconded") && !statesMotion && proposalWording().MatchString(before) && !isResult(before)
+	onlySeconds := slices.Contains(words, "seconded") && !statesMotion
+	return onlySeconds && proposalPattern().MatchString(before) && !statesResult(before)
 }
 
 // findVoteOnList returns the candidate that precedes a list of resolutions if it has vote totals but no result, because
 // that vote adopts the list. Otherwise it returns nil.
 func findVoteOnList(before *candidate) *candidate {
-	if before == nil || before.votes.isEmpty() || before.statement.certainty > possible {
+	if before == nil || before.votes.isEmpty() || before.statement.certainty > possibleDecision {
 		return nil
 	}
 	return before
@@ -118,25 +122,37 @@ func findVoteOnList(before *candidate) *candidate {
 // decision gives the outcome.
 func (c *candidate) addResolution(point *candidate) {
 	c.sentences, c.isResolutionList = append(c.sentences, point.sentences...), true
-	if c.statement.certainty != stated && point.statement.certainty == stated {
+	if c.statement.certainty != decidedHere && point.statement.certainty == decidedHere {
 		c.statement = point.statement
 	}
 }
 
+// findIntroducingVerb returns the verb with which a sentence such as "L'assemblea DELIBERA" (the assembly resolves)
+// introduces a list of resolutions in the sentences after it. It returns "" for any other sentence.
+func findIntroducingVerb(text string, following []sentence, meeting meetingBody) string {
+	match := resolutionIntroPattern().FindStringSubmatch(text)
+	if match == nil || len(following) == 0 || !resolutionStartPattern().MatchString(following[0].text) {
+		return ""
+	}
+
+	// A dummy resolution ("to do") completes the sentence, so that its subject can be checked.
+	completed := newPhrase(strings.TrimRight(text, ": ") + " di fare")
+	if parseStatement(completed, meeting, false).certainty != decidedHere {
+		return ""
+	}
+	return match[1]
+}
+
 // findCandidates returns the possible decisions in the sentences of a section.
-func findCandidates(sentences []sentence, meeting body, people *roster) (candidates []*candidate) {
+func findCandidates(sentences []sentence, meeting meetingBody, people *roster) (candidates []*candidate) {
 	var previous *candidate // the candidate of the previous sentence
 	introducingVerb := ""   // the verb of the current list of resolutions, or "" outside such a list
 	var listVote *candidate // the vote that adopts the current list as a whole, if there is one
 	firstUnfinished := slices.IndexFunc(sentences, func(s sentence) bool { return !endsSentence(s.text) })
 
 	for i, s := range sentences {
-		// A sentence such as "L'assemblea DELIBERA" starts a list of resolutions. It is completed with a dummy
-		// resolution ("di fare") to check that the meeting is its subject.
-		if match := listVerb().FindStringSubmatch(s.text); match != nil && i+1 < len(sentences) &&
-			isResolution().MatchString(sentences[i+1].text) &&
-			parseStatement(newPhrase(strings.TrimRight(s.text, ": ")+" di fare"), meeting, false).certainty == stated {
-			introducingVerb, listVote, previous = match[1], findVoteOnList(previous), nil
+		if verb := findIntroducingVerb(s.text, sentences[i+1:], meeting); verb != "" {
+			introducingVerb, listVote, previous = verb, findVoteOnList(previous), nil
 			if votesInLine := parseVotes(newPhrase(s.text), people); listVote == nil && !votesInLine.isEmpty() {
 				listVote = &candidate{sentences: []sentence{s}, line: s.line, votes: votesInLine}
 				candidates = append(candidates, listVote)
@@ -148,21 +164,23 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 
 		// Each resolution of a list is parsed together with the verb that introduced the list.
 		p := newPhrase(s.text)
-		if start := isResolution().FindStringSubmatchIndex(s.text); introducingVerb != "" && start != nil {
+		if start := resolutionStartPattern().FindStringSubmatchIndex(s.text); introducingVerb != "" && start != nil {
 			p = newPhrase(introducingVerb + " " + s.text[start[2]:])
 		} else {
 			introducingVerb, listVote = "", nil
 		}
 
 		next := &candidate{sentences: []sentence{s}, line: s.line, votes: parseVotes(p, people)}
-		next.isResolutionList, next.followsOnlyProse = introducingVerb != "", firstUnfinished < 0 || firstUnfinished >= i
+		next.isResolutionList = introducingVerb != ""
+		next.followsOnlyProse = firstUnfinished < 0 || firstUnfinished >= i
 		if i+1 < len(sentences) {
-			next.after = sentences[i+1].text
+			next.nextSentence = sentences[i+1].text
 		}
-		next.statement = parseStatement(p, meeting, len(next.votes.counts) > 0 || previous != nil && !hasSubject(p))
-		if next.statement.certainty == stated && next.votes.isEmpty() && hasSubject(p) && !next.statement.unanimous &&
-			needsConfirmation(sentences, i, introducingVerb != "") {
-			next.statement = statement{certainty: possible}
+		mayReportVote := len(next.votes.counts) > 0 || (previous != nil && !mentionsTopic(p))
+		next.statement = parseStatement(p, meeting, mayReportVote)
+		restsOnVerbAlone := next.statement.certainty == decidedHere && next.votes.isEmpty() && !next.statement.unanimous
+		if restsOnVerbAlone && mentionsTopic(p) && needsConfirmation(sentences, i, next.isResolutionList) {
+			next.statement = statement{certainty: possibleDecision}
 		}
 
 		if listVote != nil {
@@ -173,34 +191,35 @@ func findCandidates(sentences []sentence, meeting body, people *roster) (candida
 			previous = nil
 			continue
 		}
-		if previous != nil && previous.absorb(next, hasSubject(p)) {
+		if previous != nil && previous.absorb(next, mentionsTopic(p)) {
 			continue
 		}
 
 		// A bare result ("Approvato.") refers to the sentences before it, or else to the title of its agenda item.
-		isBareResult := i > 0 && !hasSubject(p)
+		isBareResult := i > 0 && !mentionsTopic(p)
 		if previous == nil && isBareResult {
 			proposal := findProposal(sentences[:i])
 			next.sentences = slices.Clone(sentences[proposal : i+1])
 		}
 		if i > 0 && !isBareResult && secondsProposal(s.text, sentences[i-1].text) {
 			next.sentences = slices.Clone(sentences[i-1 : i+1])
-			if previous != nil && len(previous.sentences) == 1 && previous.statement.certainty != stated {
+			if previous != nil && len(previous.sentences) == 1 && previous.statement.certainty != decidedHere {
 				candidates = candidates[:len(candidates)-1] // the proposal is no candidate of its own
 			}
 		}
 		next.followsRival = hasRivalMotion(sentences[max(0, i-rivalReach):i])
-		next.followsResult = previous != nil && previous.statement.certainty == stated && next.votes.isEmpty() &&
-			(sentences[i-1].line == s.line || !hasSubject(newPhrase(sentences[i-1].text)))
+		if previous != nil && previous.statement.certainty == decidedHere && next.votes.isEmpty() {
+			before := sentences[i-1]
+			next.followsResult = before.line == s.line || !mentionsTopic(newPhrase(before.text))
+		}
 		candidates, previous = append(candidates, next), next
 	}
 
 	return candidates
 }
 
-// needsConfirmation reports whether the context of a deciding sentence makes it doubtful, so that it is only suggested.
-// That is so for a quoted proposal. In a list of resolutions, it is also so for
-// formalities and for later points without a deciding verb, which mostly carry out the first point.
+// needsConfirmation reports whether the context makes the deciding sentence at an index doubtful, so that a person must
+// confirm it. isResolutionPoint is set if the sentence is one point in a list of resolutions.
 func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) bool {
 	text, before := sentences[index].text, ""
 	if index > 0 {
@@ -212,14 +231,15 @@ func needsConfirmation(sentences []sentence, index int, isResolutionPoint bool) 
 	}
 
 	hasVerdict := slices.ContainsFunc(foldedWords(text), func(word string) bool { return verbs[word].form == infinitive })
-	return introducesQuotation(before) || formalResolution().MatchString(text) ||
-		!listVerb().MatchString(before) && !hasVerdict
+	isFirstPoint := resolutionIntroPattern().MatchString(before)
+	onlyImplements := !isFirstPoint && !hasVerdict // such a point mostly carries out the first one
+	return introducesQuotation(before) || formalityResolutionPattern().MatchString(text) || onlyImplements
 }
 
 // readDecisions fills in the decisions that have enough evidence, and suggests the other candidates.
-func (b *builder) readDecisions(doc outline, meeting body) {
+func (b *builder) readDecisions(doc outline, meeting meetingBody) {
 	voters := countVoters(b.draft)
-	if b.lacksPeople {
+	if b.hasIncompleteAttendance {
 		voters = uint64(b.draft.Present)
 	}
 
@@ -236,8 +256,8 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 			}
 
 			labelText, _, _ := strings.Cut(found.sentences[0].text, ":")
-			if b.isChosenText && isDecisionLabel(labelText) { // a person has marked the sentence as a decision
-				found.votes.readChosenScore(found.text())
+			if b.isMarkedByUser && isDecisionLabel(labelText) { // a person has marked the sentence as a decision
+				found.votes.readMarkedScore(found.text())
 			} else if !b.isCertainDecision(found, doc, item) || !filledIn.addIfNew(found) {
 				b.suggestCandidate(found)
 				continue
@@ -248,7 +268,8 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 				if !hasAllVotes && !parseVotes(newPhrase(s.text), b.roster).isEmpty() {
 					b.suggest(s)
 				}
-				b.covered[s], b.decisionLines[s.line] = true, append(b.decisionLines[s.line], s.text)
+				b.isCovered[s] = true
+				b.decisionsByLine[s.line] = append(b.decisionsByLine[s.line], s.text)
 			}
 
 			if item == noItem {
@@ -263,7 +284,7 @@ func (b *builder) readDecisions(doc outline, meeting body) {
 // the start of the decision.
 func (b *builder) addDecision(item int, decision *apiv1.GuessedDecision) {
 	if item == noItem {
-		title := shorten(strings.TrimRight(decision.Words, " .;"), derivedTitle)
+		title := shorten(strings.TrimRight(decision.Words, " .;"), maxDerivedTitle)
 		item = len(b.draft.Items)
 		b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title, Line: decision.Line})
 	}
@@ -276,22 +297,24 @@ func (b *builder) addDecision(item int, decision *apiv1.GuessedDecision) {
 func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, hasAllVotes bool) {
 	decision = &apiv1.GuessedDecision{Words: shorten(c.text(), maxDecisionText), Line: uint32(c.line)}
 
-	if c.statement.certainty == stated {
+	if c.statement.certainty == decidedHere {
 		decision.Outcome = c.statement.outcome
 	}
-	if c.statement.conflict || decision.Outcome == adopted && isReversed(decision.Words) {
+	mayAdoptRefusal := decision.Outcome == adopted && isReversed(decision.Words) // "approves the postponement"
+	if c.statement.conflict || mayAdoptRefusal {
 		decision.Doubts = append(decision.Doubts, apiv1.Doubt_DOUBT_WORDS_UNCLEAR)
 	}
 
 	// "Agreed" means that everyone was in favour, so a unanimous rejection does not count as agreed.
 	isAgreed := c.statement.unanimous && c.statement.outcome == adopted
 	switch {
-	case len(c.votes.counts) == 0 && len(c.votes.names[choiceFor]) > 0 && !c.votes.unclear:
+	case len(c.votes.counts) == 0 && len(c.votes.votersByChoice[choiceFor]) > 0 && !c.votes.unclear:
 		decision.How, decision.Ballots = apiv1.HowDecided_HOW_DECIDED_NAMED, c.ballots()
 	case len(c.votes.counts) > 0:
 		decision.How, decision.Tally = apiv1.HowDecided_HOW_DECIDED_COUNTED, c.votes.tally(voters, isAgreed)
-		if decision.Tally != nil && !c.votes.mentions(choiceAbstain) && strings.Contains(decision.Words, "dei votanti") {
-			decision.Tally.AbstainUnknown = decision.Tally.For != voters // people who abstain are not "votanti"
+		mayOmitAbstentions := strings.Contains(decision.Words, "dei votanti") // "of those who voted"
+		if decision.Tally != nil && mayOmitAbstentions && !c.votes.mentions(choiceAbstain) {
+			decision.Tally.AbstainUnknown = decision.Tally.For != voters
 		}
 		if decision.Tally == nil {
 			decision.PartialTally = c.votes.partialTally()
@@ -305,7 +328,7 @@ func (c *candidate) decision(voters uint64) (decision *apiv1.GuessedDecision, ha
 
 // ballots returns a ballot for each voter whom the candidate names, ordered by person.
 func (c *candidate) ballots() (ballots []*apiv1.GuessedBallot) {
-	for choice, people := range c.votes.names {
+	for choice, people := range c.votes.votersByChoice {
 		for _, person := range people {
 			ballots = append(ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
 		}
@@ -354,16 +377,15 @@ func markDoubts(draft *apiv1.ReadDocumentResponse) {
 	}
 }
 
-// contradicts reports whether vote totals disagree with the stated outcome of a decision, or with its claim of
-// unanimity.
+// contradicts reports whether vote totals disagree with a decision's stated outcome or its claim of unanimity.
 func contradicts(tally *eventv1.Tally, decision *apiv1.GuessedDecision) bool {
 	if decision.Outcome == rejected {
 		return tally.For > tally.Against
 	}
 
 	isUnanimous := strings.Contains(strings.ToLower(decision.Words), "unanim")
-	return decision.Outcome == adopted && (tally.For > 0 && tally.Against >= tally.For ||
-		tally.Against > 0 && (isUnanimous || tally.For == 0))
+	lacksMajority := tally.Against >= tally.For
+	return decision.Outcome == adopted && tally.Against > 0 && (lacksMajority || isUnanimous)
 }
 
 // sumVotes returns the totals of a vote, computed from the ballots if necessary, or nil if there was none.

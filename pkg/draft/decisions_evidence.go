@@ -9,43 +9,44 @@ import (
 // and must say what was decided, or stand directly under the title that does. Every other candidate is suggested.
 
 var (
-	// adjournment matches a motion that only ends or interrupts the meeting.
-	adjournment = lazy(`(?i)\badjourn|\b(?:close|end) the meeting|\b(?:executive|closed) session|\brecess\b`)
-	// reportTitle matches the title of an agenda item under which people report what happened elsewhere.
-	reportTitle = lazy(`(?i)\b(?:reports?|updates?|correspondence|matters arising|announcements|news|comunicazioni` +
+	// adjournmentPattern matches a motion that only ends or interrupts the meeting, such as "to adjourn".
+	adjournmentPattern = lazy(`(?i)\badjourn|\b(?:close|end) the meeting|\b(?:executive|closed) session|\brecess\b`)
+	// reportTitlePattern matches the title of an agenda item about events elsewhere, such as "Treasurer's report".
+	reportTitlePattern = lazy(`(?i)\b(?:reports?|updates?|correspondence|matters arising|announcements|news|comunicazioni` +
 		`|aggiornament[oi]|notizie|e-?mail votes)\b`)
-	// catchAllTitle matches the title of an agenda item that does not say what its decisions are about.
-	catchAllTitle = lazy(`(?i)\b(?:business|elections?|motions?|votes?|matters|items|aob|other|varie)\b`)
-	// rivalMotion matches the words for a second motion that competes with the one being decided.
-	rivalMotion = lazy(`(?i)\b(?:amendments?|to amend|to table|died|withdr[ae]wn?` +
+	// catchAllTitlePattern matches the title of an agenda item that names no topic, such as "Any other business".
+	catchAllTitlePattern = lazy(`(?i)\b(?:business|elections?|motions?|votes?|matters|items|aob|other|varie)\b`)
+	// rivalMotionPattern matches the words for a motion that competes with the one being decided, such as "amendment".
+	rivalMotionPattern = lazy(`(?i)\b(?:amendments?|to amend|to table|died|withdr[ae]wn?` +
 		`|emendament[oi]|controproposta|ritirat[ao])\b`)
-	// dissent matches the words for an exception to a result that has no totals.
-	dissent = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|abst[ae]\pL+|recus\pL+|oppos\pL+|against)\b`)
+	// dissentPattern matches the words which show that not everyone agreed, such as "except" or "abstained".
+	dissentPattern = lazy(`(?i)\b(?:meno un[oa]|tranne|eccetto|except|compared to|abst[ae]\pL+|recus\pL+|oppos\pL+|against)\b`)
 )
 
-// isCertainDecision reports whether a candidate can be filled in. item is the index of the agenda item to which the
-// candidate certainly belongs, or noItem.
+// isCertainDecision reports whether a candidate has enough evidence to enter the draft as a decision, and not only as a
+// suggestion. item is the index of the agenda item to which the candidate certainly belongs, or noItem.
 func (b *builder) isCertainDecision(c *candidate, doc outline, item int) bool {
 	text, title := c.text(), doc.title(item)
-	isStated := c.statement.certainty == stated
-	isVote := c.statement.certainty != elsewhere && c.votes.isVote() && !pollWords.anyIn(foldedWords(text))
+	isStated := c.statement.certainty == decidedHere
+	isVote := c.statement.certainty != notDecidedHere && c.votes.isVote() && !pollWords.anyIn(foldedWords(text))
 	lacksItsItem := item == noItem && b.hasCertainItems
 
 	// English minutes also count shows of hands and candidates' votes, so their totals need a stated result.
-	hasOpenVotes := c.votes.unclear || b.isEnglish && !c.votes.isEmpty() && !(isVote && isStated)
+	mayCountOtherVotes := b.isEnglish && !c.votes.isEmpty() && (!isVote || !isStated)
+	hasDoubtfulVotes := c.votes.unclear || mayCountOtherVotes
 
 	switch {
-	case !isStated && !isVote, lacksItsItem, adjournment().MatchString(text + " " + title):
+	case !isStated && !isVote, lacksItsItem, adjournmentPattern().MatchString(text + " " + title):
 		return false
-	case c.isResolutionList:
+	case c.isResolutionList: // only the final punctuation shows that the resolution is not cut off
 		return strings.HasSuffix(text, ".") || strings.HasSuffix(text, ";")
-	case !c.hasPlainText(doc.continuedLines), c.followsResult, c.hasRival(), hasOpenVotes:
+	case !c.hasPlainText(doc.continuesBelow), c.followsResult, c.hasRival(), hasDoubtfulVotes:
 		return false
-	case c.votes.isEmpty() && dissent().MatchString(text+" "+c.after):
+	case c.votes.isEmpty() && dissentPattern().MatchString(text+" "+c.nextSentence):
 		return false
 	}
 
-	hasTopic := title != "" && !reportTitle().MatchString(title) && !catchAllTitle().MatchString(title)
+	hasTopic := title != "" && !reportTitlePattern().MatchString(title) && !catchAllTitlePattern().MatchString(title)
 	isUnderTopic := hasTopic && doc.origins[item].firstTextLine == c.sentences[0].line
 	return c.isActOfMeeting(title, b.isEnglish) && c.saysWhatWasDecided(isUnderTopic)
 }
@@ -60,85 +61,88 @@ func (c *candidate) hasRival() bool {
 
 // hasRivalMotion reports whether one of the sentences mentions an amendment or a withdrawn motion.
 func hasRivalMotion(sentences []sentence) bool {
-	return slices.ContainsFunc(sentences, func(s sentence) bool { return rivalMotion().MatchString(s.text) })
+	return slices.ContainsFunc(sentences, func(s sentence) bool { return rivalMotionPattern().MatchString(s.text) })
 }
 
 var (
-	// plainSentence matches a sentence that starts with a capital letter, and has only letters, numbers and ordinary
-	// punctuation.
-	plainSentence = lazy(`^(?:\p{Lu}|\d+ \p{Ll}|\(\p{Lu})[\pL\d .,;:'"“”«»()/%&£$€°→–-]*$`)
-	// runOn matches a sentence that starts without a full stop before it, and a heading or a label inside a sentence.
-	runOn = lazy(`[\pL\d)] (?:It was|The \pL|All agreed|Motion |Il \p{Ll}|La \p{Ll})|\p{Lu}{4,}:? \p{Lu}`)
+	// plainSentencePattern matches a sentence that starts with a capital letter or a number, and has only letters,
+	// digits and ordinary punctuation: "The budget was approved."
+	plainSentencePattern = lazy(`^(?:\p{Lu}|\d+ \p{Ll}|\(\p{Lu})[\pL\d .,;:'"“”«»()/%&£$€°→–-]*$`)
+	// runOnPattern matches a missing full stop ("Budget It was agreed") or a heading in capitals in a sentence.
+	runOnPattern = lazy(`[\pL\d)] (?:It was|The \pL|All agreed|Motion |Il \p{Ll}|La \p{Ll})|\p{Lu}{4,}:? \p{Lu}`)
 )
 
 // hasPlainText reports whether the candidate consists of a few short, whole sentences in neighbouring lines. A line can
 // end anywhere, so the candidate must end in a full stop, in totals or in a bare result.
-func (c *candidate) hasPlainText(continuedLines map[int]bool) bool {
+func (c *candidate) hasPlainText(continuesBelow map[int]bool) bool {
 	const maxWords, maxLineDistance = 60, 3
 
 	for i, s := range c.sentences {
 		isDistant := i > 0 && s.line > c.sentences[i-1].line+maxLineDistance
-		isFragment := continuedLines[s.line-1] || continuedLines[s.line] && !endsSentence(s.text)
-		isRunOn := runOn().MatchString(strings.TrimPrefix(s.text, "RESOLVED"))
-		if isDistant || isFragment || isRunOn || !plainSentence().MatchString(s.text) {
+		isFragment := continuesBelow[s.line-1] || (continuesBelow[s.line] && !endsSentence(s.text))
+		isRunOn := runOnPattern().MatchString(strings.TrimPrefix(s.text, "RESOLVED"))
+		if isDistant || isFragment || isRunOn || !plainSentencePattern().MatchString(s.text) {
 			return false
 		}
 	}
 
 	text, last := c.text(), c.sentences[len(c.sentences)-1].text
-	endsInResult := !c.votes.isEmpty() || len(c.sentences) > 1 && !hasSubject(newPhrase(last))
-	isEnded := strings.HasSuffix(last, ".") || endsInResult && !strings.HasSuffix(last, ":")
-	return isEnded && len(strings.Fields(text)) <= maxWords && strings.Count(text, "(") == strings.Count(text, ")")
+	endsInBareResult := len(c.sentences) > 1 && !mentionsTopic(newPhrase(last)) // such as "Carried"
+	endsInResult := (!c.votes.isEmpty() || endsInBareResult) && !strings.HasSuffix(last, ":")
+	isEnded := strings.HasSuffix(last, ".") || endsInResult
+	return isEnded && wordCount(text) <= maxWords && strings.Count(text, "(") == strings.Count(text, ")")
 }
 
 var (
-	// informalDecision matches the only English sentences that are filled in without a motion, a vote or unanimity.
-	informalDecision = lazy(`^(?:It was|The \pL+) (?:agreed|decided|resolved) (?:to|that) `)
-	// openOutcome matches the English words with which an adopted text can also refuse or postpone its subject.
-	openOutcome = lazy(`(?i)\b(?:not |next|later|future|further|until|wait|hold|pending|revisit|table)`)
+	// informalDecisionPattern matches a sentence such as "It was agreed to buy a tent". No other English wording is
+	// filled in without a motion, a vote, unanimity or a label.
+	informalDecisionPattern = lazy(`^(?:It was|The \pL+) (?:agreed|decided|resolved) (?:to|that) `)
+	// refusalOrDelayPattern matches the English words that may refuse or postpone something: "agreed to wait".
+	refusalOrDelayPattern = lazy(`(?i)\b(?:not |next|later|future|further|until|wait|hold|pending|revisit|table)`)
 )
 
-// isActOfMeeting reports whether the candidate is an act of this meeting, and not news or a passing agreement. Votes,
-// unanimity and the words of a motion show that. Without them, it needs the title of its agenda item, or the Italian
-// present tense, which minutes use only for the acts of the meeting.
+// isActOfMeeting reports whether the candidate is a formal act of this meeting, and not news or a passing agreement.
+// title is the title of the candidate's agenda item, or "".
 func (c *candidate) isActOfMeeting(title string, isEnglish bool) bool {
 	text := c.text()
-	if isEnglish && c.statement.outcome == adopted && openOutcome().MatchString(text) {
+	if isEnglish && c.statement.outcome == adopted && refusalOrDelayPattern().MatchString(text) {
 		return false
 	}
 
 	words := foldedWords(text)
 	isMotion := slices.ContainsFunc(words, func(word string) bool { return proposalNouns[word] && word != "it" })
-	isLabelled := decisionLabels[cellAt(words, 0)] && title != "" // "Decision: …"
+	isLabelled := decisionLabels[stringAt(words, 0)] && title != "" // "Decision: …"
 
 	switch {
 	case !c.votes.isEmpty(), c.statement.unanimous, isMotion, isLabelled:
 		return true
 	case isEnglish:
-		return title != "" && informalDecision().MatchString(text)
-	case reportTitle().MatchString(title):
+		return title != "" && informalDecisionPattern().MatchString(text)
+	case reportTitlePattern().MatchString(title):
 		return false
 	}
 
-	isPast := slices.ContainsFunc(words, func(word string) bool { return auxiliaries[word]&auxPast != 0 })
-	return title != "" || !isPast && !strings.Contains(strings.ToLower(text), "si è ")
+	// Italian minutes use the present tense only for the acts of the meeting.
+	hasPastAuxiliary := slices.ContainsFunc(words, func(word string) bool { return auxiliaries[word]&auxPast != 0 })
+	isPast := hasPastAuxiliary || strings.Contains(strings.ToLower(text), "si è ")
+	return title != "" || !isPast
 }
 
 var (
-	// proposedAction matches a proposal that is spelt out after its verb, in English or in Italian: "moved to buy a
-	// tent", "decide di aprire il sabato", "La richiesta del pulmino".
-	proposedAction = lazy(`(?i:\b(?:motion(?:ed)?|mov(?:ed?|es)|proposed|agreed|decided|resolved)\b)[^.]*?` +
+	// proposedActionPattern matches a proposal that is spelt out after its verb, in English or in Italian: "moved to
+	// buy a tent", "decide di aprire il sabato", "La richiesta del pulmino".
+	proposedActionPattern = lazy(`(?i:\b(?:motion(?:ed)?|mov(?:ed?|es)|proposed|agreed|decided|resolved)\b)[^.]*?` +
 		` (?:to|[Tt]hat) \p{Ll}{2,}(?: [^\s.,;]+){2}` +
 		`|(?i:\b(?:deci[ds]|deliber|stabili|conv[ie]+n|concord|propo[ns]|approv))[^.]* ` +
 		`(?:di \p{Ll}+r(?:e|si)|che) [^\s.,;]+ [^\s.,;]+` +
 		`|^La (?:richiesta|proposta|domanda) d\pL+ \p{Ll}`)
-	// emptyAction matches the words after "to" or "that" that name no proposal: "to a vote", "to accept the offer".
-	emptyAction = lazy(`\bto (?:(?:a|the) (?:vote|\pL+ and)|(?:accept|approve|adopt|support) (?:the|as) \pL+[.,;])`)
-	// routineSubject matches the subjects of routine approvals and elections, which need no further explanation.
-	routineSubject = lazy(`(?i)\b(?:minutes|agenda|accounts|financials` +
+	// vagueActionPattern matches an action that does not say what is proposed: "to a vote", "to accept the offer."
+	vagueActionPattern = lazy(`\bto (?:(?:a|the) (?:vote|\pL+ and)|(?:accept|approve|adopt|support) (?:the|as) \pL+[.,;])`)
+	// routineSubjectPattern matches the subject of a routine approval or election, such as "minutes" or "accounts".
+	routineSubjectPattern = lazy(`(?i)\b(?:minutes|agenda|accounts|financials` +
 		`|verbale|bilancio|rendiconto|calendario|elett[oaie])\b`)
-	// pointingWord matches the words that refer to an earlier sentence for their meaning.
-	pointingWord = lazy(`(?i)\b(?:this|these|those|them|they|he|she|him|both|same|above|such|said|following|so` +
+	// backReferencePattern matches a word that takes its meaning from another sentence, such as "this" or "above".
+	backReferencePattern = lazy(`(?i)\b(?:this|these|those|them|they|he|she|him|both|same|above|such|said|following|so` +
 		`|quest[oaie]|quell[oaie]|tal[ei]|ciò|suddett\pL|sopra|seguent[ei])\b|\b(?:to \pL+|that) it\b`)
 )
 
@@ -152,24 +156,27 @@ func (c *candidate) saysWhatWasDecided(isUnderTopic bool) bool {
 
 	// A first sentence that neither proposes nor decides is only part of the discussion.
 	p := newPhrase(first)
-	givesResult := isResult(first) || !parseVotes(p, nil).isEmpty() || !hasSubject(p)
+	givesResult := statesResult(first) || !parseTotals(p).isEmpty() || !mentionsTopic(p)
 	isPartOfDecision := len(c.sentences) == 1 || isProposal(first) || givesResult
-	if !isPartOfDecision || isUnderTopic {
-		return isPartOfDecision
+	if !isPartOfDecision {
+		return false
+	}
+	if isUnderTopic {
+		return true
 	}
 
-	spellsOutAction := proposedAction().MatchString(first) && !emptyAction().MatchString(first)
-	namesProposal := spellsOutAction || routineSubject().MatchString(first)
-	return namesProposal && !pointingWord().MatchString(first)
+	spellsOutAction := proposedActionPattern().MatchString(first) && !vagueActionPattern().MatchString(first)
+	namesProposal := spellsOutAction || routineSubjectPattern().MatchString(first)
+	return namesProposal && !backReferencePattern().MatchString(first)
 }
 
-// requesting matches the verbs with which someone puts a matter before the meeting, other than those of a motion.
-var requesting = lazy(`(?i)\b(?:proposta|(?:ri)?chied|illustra|presenta |sottopone|si vota\b|mette ai voti)`)
+// requestPattern matches the Italian words that put a matter before the meeting, such as "chiede" (asks).
+var requestPattern = lazy(`(?i)\b(?:proposta|(?:ri)?chied|illustra|presenta |sottopone|si vota\b|mette ai voti)`)
 
 // isProposal reports whether a sentence words a proposal or a request, so that a later bare result ("Approvato.") can
 // refer to it. Any other sentence before a result is often only a detail of the discussion.
 func isProposal(text string) bool {
-	return proposalWording().MatchString(text) || requesting().MatchString(text)
+	return proposalPattern().MatchString(text) || requestPattern().MatchString(text)
 }
 
 // decisionWordings holds the word stems of each decision that was filled in. It detects a decision that the minutes
@@ -181,7 +188,7 @@ type decisionWordings []wordSet
 func (w *decisionWordings) addIfNew(c *candidate) bool {
 	const maxCompared = 100 // the latest decisions, so that the time stays linear
 
-	wording := stems(decidingWord().ReplaceAllString(c.text(), ""))
+	wording := stems(decidingWordPattern().ReplaceAllString(c.text(), ""))
 	isRepeated := func(earlier wordSet) bool {
 		shared := 0
 		for stem := range wording {
@@ -191,7 +198,8 @@ func (w *decisionWordings) addIfNew(c *candidate) bool {
 		}
 		return shared > 1 && 4*shared >= 3*min(len(wording), len(earlier)) // three quarters of the shorter wording
 	}
-	if c.votes.isEmpty() && !c.isResolutionList && slices.ContainsFunc((*w)[max(0, len(*w)-maxCompared):], isRepeated) {
+	latest := (*w)[max(0, len(*w)-maxCompared):]
+	if c.votes.isEmpty() && !c.isResolutionList && slices.ContainsFunc(latest, isRepeated) {
 		return false
 	}
 

@@ -39,8 +39,8 @@ func Text(text string) (*apiv1.ReadDocumentResponse, error) {
 	return Answer(&apiv1.ReadDocumentRequest{Text: text})
 }
 
-// Answer extracts a draft from the file or the pasted text of a request. The request can select a sheet of a workbook,
-// and a day of an attendance register that covers several meetings.
+// Answer handles a ReadDocument request: it extracts a draft of the minutes from the file or the pasted text. The
+// request can select a sheet of a workbook, and a day of an attendance register that covers several meetings.
 func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
 	doc, err := openRequest(request)
 	if err != nil {
@@ -51,7 +51,7 @@ func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, er
 	}
 
 	text := doc.text()
-	if length := utf8.RuneCountInString(text); length > maxText {
+	if length := utf8.RuneCountInString(text); length > maxTextLength {
 		return nil, tooManyCharacters(length)
 	}
 	if strings.Trim(text, " \t\n"+unreadable) == "" {
@@ -60,11 +60,12 @@ func Answer(request *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, er
 
 	draft := doc.draft
 	switch {
-	case draft != nil:
+	case draft != nil: // a structured minutes file is already converted
 	case doc.rows != nil:
 		draft = readSheet(doc.rows, request.Day)
 	default:
-		draft = readOutline(splitSections(splitBlocks(doc.lines)), request.Day, doc.inferredCells)
+		frontMatter, body := splitBlocks(doc.lines)
+		draft = readOutline(splitSections(frontMatter, body), request.Day, doc.inferredCells)
 	}
 
 	draft.Text, draft.Sheets, draft.Sheet = text, doc.sheets, doc.sheet

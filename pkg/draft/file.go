@@ -48,11 +48,12 @@ func openFile(name string, data []byte, sheet string) (*document, error) {
 		return slices.ContainsFunc(prefixes, func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) })
 	}
 	isOldOffice := startsWith("\xd0\xcf\x11\xe0") // .doc and .xls, and also password-protected .docx and .xlsx
+	isHEIFOrVideo := len(data) > 12 && string(data[4:8]) == "ftyp"
 
 	switch {
 	case len(bytes.TrimSpace(data)) == 0:
 		return nil, errNoText
-	case startsWith("PK\x03\x04"):
+	case startsWith("PK\x03\x04"): // a zip archive
 		return openOffice(data, sheet)
 	case bytes.HasPrefix(bytes.TrimLeft(data, pdfPadding), []byte("%PDF-")):
 		return openPDF(data)
@@ -60,13 +61,13 @@ func openFile(name string, data []byte, sheet string) (*document, error) {
 		return nil, errEncrypted
 	case isOldOffice, startsWith(`{\rtf`):
 		return nil, errOldOffice
-	case startsWith("\x89PNG", "\xff\xd8\xff", "GIF8", "II*\x00", "MM\x00*"), len(data) > 12 && string(data[4:8]) == "ftyp":
+	case startsWith("\x89PNG", "\xff\xd8\xff", "GIF8", "II*\x00", "MM\x00*"), isHEIFOrVideo: // PNG, JPEG, GIF, TIFF
 		return nil, errPicture
 	}
 
 	text, ok := decodeText(data)
 	if !ok {
-		return nil, errKind
+		return nil, errFileType
 	}
 	return openText(name, data, text)
 }

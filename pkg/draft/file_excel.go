@@ -11,7 +11,7 @@ import (
 // openExcel reads an .xlsx workbook, and returns the sheet with the wanted name or else the first non-empty sheet.
 func openExcel(data []byte, wanted string) (*document, error) {
 	book, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{
-		UnzipSizeLimit: 2 * maxUnpacked, UnzipXMLSizeLimit: maxUnpacked, ShortDatePattern: "yyyy-mm-dd",
+		UnzipSizeLimit: 2 * maxUnpackedBytes, UnzipXMLSizeLimit: maxUnpackedBytes, ShortDatePattern: "yyyy-mm-dd",
 	})
 	if err != nil {
 		return nil, errBroken
@@ -58,25 +58,11 @@ func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 		return nil, nil
 	}
 
-	// A cell that is merged over several rows repeats its text in each of them.
 	merged, err := book.GetMergeCells(sheetName)
 	if err != nil {
 		return nil, err
 	}
-	for _, area := range merged {
-		column, firstRow, err := excelize.CellNameToCoordinates(area.GetStartAxis())
-		_, lastRow, endErr := excelize.CellNameToCoordinates(area.GetEndAxis())
-		if err != nil || endErr != nil || column > maxColumns || firstRow > len(rows) {
-			continue
-		}
-		text := cellAt(rows[firstRow-1], column-1)
-		for r := firstRow; text != "" && r < min(lastRow, len(rows)); r++ {
-			for len(rows[r]) < column {
-				rows[r] = append(rows[r], "")
-			}
-			rows[r][column-1] = text
-		}
-	}
+	repeatMergedText(rows, merged)
 
 	// In a symbol font, a single letter can be a checkbox or a tick.
 	for r, row := range rows {
@@ -87,6 +73,25 @@ func excelRows(book *excelize.File, sheetName string) ([][]string, error) {
 		}
 	}
 	return slices.DeleteFunc(rows, func(r []string) bool { return strings.Join(r, "") == "" }), nil
+}
+
+// repeatMergedText copies the text of each cell that is merged over several rows into the lower rows.
+func repeatMergedText(rows [][]string, merged []excelize.MergeCell) {
+	for _, area := range merged {
+		// Excel counts rows and columns from 1, so rows[firstRow] is the second row of the area.
+		column, firstRow, err := excelize.CellNameToCoordinates(area.GetStartAxis())
+		_, lastRow, endErr := excelize.CellNameToCoordinates(area.GetEndAxis())
+		if err != nil || endErr != nil || column > maxColumns || firstRow > len(rows) {
+			continue
+		}
+		text := stringAt(rows[firstRow-1], column-1)
+		for r := firstRow; text != "" && r < min(lastRow, len(rows)); r++ {
+			for len(rows[r]) < column {
+				rows[r] = append(rows[r], "")
+			}
+			rows[r][column-1] = text
+		}
+	}
 }
 
 // couldBeBox reports whether a character is a box or a tick in one of the symbol fonts.

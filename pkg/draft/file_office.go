@@ -28,20 +28,22 @@ func openOffice(data []byte, sheet string) (*document, error) {
 		return nil
 	}
 
-	switch content := part("content.xml"); {
+	wordBody := part("word/document.xml")
+	content, manifest := part("content.xml"), part("META-INF/manifest.xml") // of an OpenDocument file
+	switch {
 	case part("xl/workbook.xml") != nil:
 		return openExcel(data, sheet)
-	case part("word/document.xml") != nil:
-		return openWord(archive, part("word/document.xml"))
-	case content != nil && part("META-INF/manifest.xml") != nil && isEncrypted(part("META-INF/manifest.xml")):
+	case wordBody != nil:
+		return openWord(archive, wordBody)
+	case content != nil && manifest != nil && isEncrypted(manifest):
 		return nil, errEncrypted
 	case content != nil:
-		return openDocument(content, sheet)
+		return readOpenDocument(content, sheet)
 	}
-	return nil, errKind
+	return nil, errFileType
 }
 
-// readArchivePart decompresses one file of a zip archive. It returns an error if the content exceeds maxUnpacked,
+// readArchivePart decompresses one file of a zip archive. It returns an error if the content exceeds maxUnpackedBytes,
 // whatever size the archive declares.
 func readArchivePart(f *zip.File) ([]byte, error) {
 	r, err := f.Open()
@@ -49,10 +51,10 @@ func readArchivePart(f *zip.File) ([]byte, error) {
 		return nil, errBroken
 	}
 	defer func() { _ = r.Close() }()
-	data, err := io.ReadAll(io.LimitReader(r, maxUnpacked+1))
+	data, err := io.ReadAll(io.LimitReader(r, maxUnpackedBytes+1))
 	switch {
-	case len(data) > maxUnpacked:
-		return nil, TooLarge(len(data), maxUnpacked)
+	case len(data) > maxUnpackedBytes:
+		return nil, TooLarge(len(data), maxUnpackedBytes)
 	case err != nil:
 		return nil, errBroken
 	}
@@ -65,15 +67,14 @@ func isEncrypted(manifest *zip.File) bool {
 	return err == nil && bytes.Contains(data, []byte("encryption-data"))
 }
 
-// textWriter builds the lines of a document from its paragraphs and tables. A table row becomes one line with tabs
-// between its cells.
+// textWriter builds the lines of a document. Each table row becomes one line, with tabs between its cells.
 type textWriter struct {
-	lines      []string
-	line       strings.Builder
-	size       int // the bytes written so far
-	tableDepth int // nesting depth in tables
-	font       string
-	mutedDepth int // above 0 inside a checkbox control, whose own text is skipped
+	lines        []string
+	line         strings.Builder
+	bytesWritten int // the bytes written so far
+	tableDepth   int // nesting depth in tables
+	font         string
+	mutedDepth   int // above 0 inside a checkbox control, whose own text is skipped
 
 	cellStart  int            // start of the current cell in the line
 	cellColumn int            // column of the cell, from 0
@@ -119,13 +120,13 @@ func (w *textWriter) endCell(columns int, startsMerge, continuesMerge bool) {
 func joinParagraphs(cell string) string {
 	isEmpty := func(text string) bool { return strings.TrimSpace(text) == "" }
 	paragraphs := slices.DeleteFunc(strings.Split(cell, "\n"), isEmpty)
-	canBeList := len(strings.Fields(cell)) > 2
+	isPerson := func(text string) bool { return parsePerson(strings.TrimSpace(text)) != nil }
+	canBeList := wordCount(cell) > 2
 
 	for i := range paragraphs {
 		text := strings.TrimSpace(paragraphs[i])
 		lacksSeparator := i+1 < len(paragraphs) && !endsSentence(text) && !strings.ContainsAny(text[len(text)-1:], ",;")
-		if canBeList && lacksSeparator &&
-			parsePerson(text) != nil && parsePerson(strings.TrimSpace(paragraphs[i+1])) != nil {
+		if canBeList && lacksSeparator && isPerson(text) && isPerson(paragraphs[i+1]) {
 			text += ","
 		}
 		paragraphs[i] = text
@@ -136,7 +137,7 @@ func joinParagraphs(cell string) string {
 
 func (w *textWriter) write(s string) {
 	w.line.WriteString(s)
-	w.size += len(s)
+	w.bytesWritten += len(s)
 }
 
 // endParagraph ends a paragraph. Outside a table, that also ends the line.
@@ -178,8 +179,8 @@ func walkXML(
 			return nil
 		case err != nil:
 			return errBroken
-		case w.size > 4*maxText: // a character has at most 4 bytes
-			return tooManyCharacters(maxText + 1)
+		case w.bytesWritten > 4*maxTextLength: // a character has at most 4 bytes
+			return tooManyCharacters(maxTextLength + 1)
 		}
 
 		switch t := token.(type) {
@@ -229,7 +230,8 @@ func selectSheet(sheets []sheet, wanted string) *document {
 
 	doc := &document{rows: sheets[0].rows, sheet: sheets[0].name}
 	for _, s := range sheets {
-		if doc.sheets = append(doc.sheets, s.name); s.name == wanted {
+		doc.sheets = append(doc.sheets, s.name)
+		if s.name == wanted {
 			doc.rows, doc.sheet = s.rows, s.name
 		}
 	}

@@ -33,8 +33,8 @@ type mergedCell struct {
 	remainingRows int
 }
 
-// openDocument reads OpenDocument texts and spreadsheets (.odt, .ods).
-func openDocument(f *zip.File, wanted string) (*document, error) {
+// readOpenDocument reads OpenDocument texts and spreadsheets (.odt, .ods).
+func readOpenDocument(f *zip.File, wanted string) (*document, error) {
 	o := &openDocumentReader{fonts: map[string]string{}, checkboxes: map[string]bool{}, mergedCells: map[int]mergedCell{}}
 	err := walkXML(f, &o.textWriter, o.start, o.end, func(within []string) bool {
 		return slices.Contains(within, "p") || slices.Contains(within, "h")
@@ -60,8 +60,8 @@ func (o *openDocumentReader) start(element xml.StartElement) {
 		o.style = attribute(element, "name")
 	case "text-properties":
 		if name := attribute(element, "font-name") + attribute(element, "font-family"); name != "" {
-			o.fonts[o.style] = strings.TrimRight(name, "0123456789")
-			if dingbats[strings.ToLower(name)] != nil {
+			o.fonts[o.style] = strings.TrimRight(name, "0123456789") // "Wingdings1" is a copy of "Wingdings"
+			if dingbats[strings.ToLower(name)] != nil {              // but "Wingdings 2" is a font of its own
 				o.fonts[o.style] = name
 			}
 		}
@@ -80,7 +80,7 @@ func (o *openDocumentReader) start(element xml.StartElement) {
 			o.writeCheckbox(attribute(element, "checked") == "true")
 			o.mutedDepth++
 		}
-	case "s", "tab":
+	case "s", "tab": // "s" stands for spaces
 		o.write(" ")
 	case "line-break":
 		o.endParagraph()
@@ -126,10 +126,11 @@ func (o *openDocumentReader) end(name string) {
 		o.endCell()
 	case "table-row":
 		o.tableDepth--
-		if row := cleanRow(o.row); !o.isSheet {
+		row, last := cleanRow(o.row), len(o.sheets)-1
+		isEmpty := strings.Join(row, "") == ""
+		if !o.isSheet {
 			o.lines = append(o.lines, strings.Join(row, "\t"))
-		} else if last := len(o.sheets) - 1; last >= 0 && strings.Join(row, "") != "" &&
-			len(o.sheets[last].rows) <= maxRows {
+		} else if !isEmpty && last >= 0 && len(o.sheets[last].rows) <= maxRows {
 			o.sheets[last].rows = append(o.sheets[last].rows, row)
 		}
 	}

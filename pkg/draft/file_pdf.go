@@ -12,8 +12,7 @@ import (
 // pdfPadding has the characters that some web servers put before the header of a PDF.
 const pdfPadding = " \t\r\n\ufeff"
 
-// openPDF returns the text of a PDF as lines. The PDF library panics on damaged objects, and openPDF converts such a
-// panic to errBroken.
+// openPDF returns the text of a PDF as lines. It returns errBroken if the PDF library panics on a damaged object.
 func openPDF(data []byte) (doc *document, err error) {
 	defer func() {
 		if recover() != nil {
@@ -42,7 +41,7 @@ func openPDF(data []byte) (doc *document, err error) {
 			doc.lines = append(doc.lines, splitLines(line)...)
 			length += utf8.RuneCountInString(strings.ReplaceAll(line, unreadable, ""))
 		}
-		if length > maxText {
+		if length > maxTextLength {
 			return nil, tooManyCharacters(length)
 		}
 	}
@@ -76,7 +75,8 @@ func readPage(page pdf.Page) (lines []string, ok bool) {
 	ok = painter.paintPage(page)
 
 	lines = layOutPage(painter.characters, pageWidth(page))
-	if !ok || painter.hasPicture && len(lines) == 0 {
+	isOnlyPicture := painter.hasPicture && len(lines) == 0
+	if !ok || isOnlyPicture {
 		lines = append(lines, "", unreadable, "")
 	}
 

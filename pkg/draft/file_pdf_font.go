@@ -38,7 +38,8 @@ func newPDFFont(value pdf.Value) *pdfFont {
 	}
 
 	font.encoding = (&pdf.Font{V: value}).Encoder()
-	firstCode, widths, scale := int(value.Key("FirstChar").Int64()), value.Key("Widths"), 1.0
+	firstCode, widths := int(value.Key("FirstChar").Int64()), value.Key("Widths")
+	scale := 1.0 // converts the font's widths to thousandths of the font size
 	if glyphSpace := value.Key("FontMatrix"); glyphSpace.Len() > 0 {
 		scale = 1000 * glyphSpace.Index(0).Float64()
 	}
@@ -67,10 +68,11 @@ func (f *pdfFont) readCompositeWidths(descendant pdf.Value) {
 			continue
 		}
 
-		for code := max(firstCode, 0); code <= min(int(next.Int64()), maxCode); code++ {
+		lastCode := int(next.Int64())
+		for code := max(firstCode, 0); code <= min(lastCode, maxCode); code++ {
 			f.widths[code] = entries.Index(i + 2).Float64()
 		}
-		i++
+		i++ // this form has a third element
 	}
 }
 
@@ -78,10 +80,12 @@ func (f *pdfFont) readCompositeWidths(descendant pdf.Value) {
 // ignores the map if the font also has an encoding.
 func (f *pdfFont) readUnicodeMap(stream []byte) {
 	for operator, operands := range operations(stream) {
+		// Each pair of operands is a character code and its text.
 		for ; operator == "endbfchar" && len(operands) >= 2; operands = operands[2:] {
 			f.texts[parseCode(operands[0].text)] = decodeUTF16(operands[1].text, 0)
 		}
 
+		// Each triple is a first code, a last code, and either the text of the first code or an array of texts.
 		for ; operator == "endbfrange" && len(operands) >= 3; operands = operands[3:] {
 			first, last, target := parseCode(operands[0].text), parseCode(operands[1].text), operands[2]
 			for offset := 0; first+offset <= last; offset++ {
@@ -103,8 +107,7 @@ func parseCode(raw string) (code int) {
 	return code
 }
 
-// decodeUTF16 decodes big-endian UTF-16 text. It adds offset to the last code unit, as the ranges of a ToUnicode map
-// require.
+// decodeUTF16 decodes big-endian UTF-16. It adds offset to the last code unit, as ToUnicode ranges require.
 func decodeUTF16(raw string, offset int) string {
 	var units []uint16
 	for ; len(raw) > 0; raw = raw[min(2, len(raw)):] {
@@ -131,13 +134,14 @@ func (f *pdfFont) decode(raw string) (text string, width float64) {
 		text = unreadable
 	}
 
-	if text == unreadable && symbolFont().MatchString(f.name) {
+	if text == unreadable && symbolFontPattern().MatchString(f.name) {
 		text = bullet
 	}
 
-	switch width, ok = f.widths[code]; {
-	case ok:
-	case f.codeLength > 1:
+	width, hasWidth := f.widths[code]
+	switch {
+	case hasWidth:
+	case f.codeLength > 1: // a composite font
 		width = f.defaultWidth
 	default:
 		width = standardWidth(f.name, text)

@@ -9,10 +9,10 @@ import (
 
 // Distances as multiples of the font size.
 const (
-	wordGap      = 0.14
-	cellGap      = 2.0
-	paragraphGap = 1.9
-	doubleSpaced = 2.6 // the largest distance between two lines of one paragraph
+	wordGap      = 0.14 // a wider gap between two characters is a space
+	cellGap      = 2.0  // a wider gap between two characters separates table cells
+	paragraphGap = 1.9  // a larger distance between two lines usually separates paragraphs
+	doubleSpaced = 2.6  // the largest distance between two lines of one paragraph
 )
 
 // Lengths of lines as shares of the page width.
@@ -23,15 +23,14 @@ const (
 
 // pdfLine is a line of a PDF page: the characters at about the same height.
 type pdfLine struct {
-	y, size    float64
-	characters []character
+	y, fontSize float64
+	characters  []character
 
 	cells          []pdfCell
 	firstWordWidth float64 // in points
 }
 
-// pdfCell is a run of text without a wide gap, with its horizontal position in points. A line with several cells is a
-// table row.
+// pdfCell is a run of text without a wide gap, such as a table cell. Its horizontal position is in points.
 type pdfCell struct {
 	text        string
 	left, right float64
@@ -56,7 +55,7 @@ func layOutPage(characters []character, width float64) (texts []string) {
 		switch {
 		case i > 0 && line.continues(lines[i-1], width, rightEdge):
 			texts[len(texts)-1] = joinLines(texts[len(texts)-1], text)
-		case i > 0 && !inTable && lines[i-1].y-line.y > paragraphGap*line.size:
+		case i > 0 && !inTable && lines[i-1].y-line.y > paragraphGap*line.fontSize:
 			texts = append(texts, "", text)
 		default:
 			texts = append(texts, text)
@@ -69,20 +68,23 @@ func layOutPage(characters []character, width float64) (texts []string) {
 // continues reports whether a line belongs to the same paragraph as the line above. width is the page width, and
 // rightEdge is where the longest line of the page ends.
 func (l *pdfLine) continues(above *pdfLine, width, rightEdge float64) bool {
-	distance := (above.y - l.y) / l.size
-	if len(above.cells) > 1 || len(l.cells) > 1 || distance > doubleSpaced || math.Abs(above.size-l.size) > l.size/8 {
+	distance := (above.y - l.y) / l.fontSize
+	isInTable := len(above.cells) > 1 || len(l.cells) > 1
+	changesFontSize := math.Abs(above.fontSize-l.fontSize) > l.fontSize/8
+	if isInTable || changesFontSize || distance > doubleSpaced {
 		return false
 	}
 
 	textAbove, text := above.cells[0].text, l.cells[0].text
-	if listMark().MatchString(text) && !finalLinkingWord().MatchString(textAbove) {
+	if listMarkPattern().MatchString(text) && !finalLinkingWordPattern().MatchString(textAbove) {
 		return false
 	}
 
-	aboveIsFull := above.right() > minFullLine*width && above.right()+wordGap*l.size+l.firstWordWidth > rightEdge
+	rightWithFirstWord := above.right() + wordGap*l.fontSize + l.firstWordWidth
+	aboveIsFull := above.right() > minFullLine*width && rightWithFirstWord > rightEdge
 	aboveIsProse := above.right()-above.cells[0].left > minProse*width
-	isMidSentence := !endsSentence(textAbove) && (startsLower(text) || finalLinkingWord().MatchString(textAbove))
-	return aboveIsFull && distance <= paragraphGap || aboveIsProse && isMidSentence
+	isMidSentence := !endsSentence(textAbove) && (startsLower(text) || finalLinkingWordPattern().MatchString(textAbove))
+	return (aboveIsFull && distance <= paragraphGap) || (aboveIsProse && isMidSentence)
 }
 
 // groupLines returns the lines of a page from top to bottom. It omits those that have only spaces.
@@ -92,7 +94,7 @@ func groupLines(characters []character) (lines []*pdfLine) {
 		switch {
 		case len(lines) > 0 && lines[len(lines)-1].isSuperscriptOf(c):
 			lines[len(lines)-1].y = c.y
-		case len(lines) == 0 || lines[len(lines)-1].y-c.y > c.size/3:
+		case len(lines) == 0 || lines[len(lines)-1].y-c.y > c.size/3: // clearly below the current line
 			lines = append(lines, &pdfLine{y: c.y})
 		}
 
@@ -106,15 +108,16 @@ func groupLines(characters []character) (lines []*pdfLine) {
 	return slices.DeleteFunc(lines, func(line *pdfLine) bool { return len(line.cells) == 0 })
 }
 
-// isSuperscriptOf reports whether a line has only a few small letters that are raised above the line of a character, as
-// the "th" of "8th" is.
+// isSuperscriptOf reports whether l is only a superscript, such as the "th" of "8th", of the line in which c stands.
 func (l *pdfLine) isSuperscriptOf(c character) bool {
 	const maxLetters, maxSize, maxRise = 12, 0.8, 0.55 // size and rise are multiples of the character's font size
 
-	isOther := func(raised character) bool {
-		return raised.size > maxSize*c.size || raised.text != " " && !startsLower(raised.text)
+	isOrdinaryText := func(raised character) bool {
+		isLowerCaseOrSpace := raised.text == " " || startsLower(raised.text)
+		return raised.size > maxSize*c.size || !isLowerCaseOrSpace
 	}
-	return len(l.characters) <= maxLetters && l.y-c.y <= maxRise*c.size && !slices.ContainsFunc(l.characters, isOther)
+	isSlightlyAbove := l.y-c.y <= maxRise*c.size
+	return len(l.characters) <= maxLetters && isSlightlyAbove && !slices.ContainsFunc(l.characters, isOrdinaryText)
 }
 
 func (l *pdfLine) right() float64 { return l.cells[len(l.cells)-1].right }
@@ -140,11 +143,11 @@ func (l *pdfLine) splitCells() {
 			continue
 		}
 
-		l.size = max(l.size, c.size)
+		l.fontSize = max(l.fontSize, c.size)
 		switch gap := c.x - cell.right; {
 		case text.Len() == 0:
 			cell.left = c.x
-		case gap > cellGap*l.size:
+		case gap > cellGap*l.fontSize:
 			endCell()
 			cell.left, inFirstWord = c.x, false
 		case afterSpace || gap > wordGap*c.size:
@@ -165,9 +168,9 @@ func (l *pdfLine) splitCells() {
 // findColumns returns the column positions of the table that starts at lines[0]. They are the cells of the row with the
 // most cells. If the first column has no heading, it is added before the heading cells.
 func findColumns(lines []*pdfLine) []pdfCell {
-	head, columns := lines[0].cells, lines[0].cells
-	if len(head) < 2 {
-		return head
+	headings, columns := lines[0].cells, lines[0].cells
+	if len(headings) < 2 {
+		return headings
 	}
 
 	for _, row := range lines {
@@ -179,8 +182,9 @@ func findColumns(lines []*pdfLine) []pdfCell {
 		}
 	}
 
-	if len(columns) == len(head) && columns[0].right < head[0].left && columns[1].right > head[0].left {
-		return append([]pdfCell{columns[0]}, head...)
+	firstColumnLacksHeading := columns[0].right < headings[0].left && columns[1].right > headings[0].left
+	if len(columns) == len(headings) && firstColumnLacksHeading {
+		return append([]pdfCell{columns[0]}, headings...)
 	}
 	return columns
 }
@@ -194,7 +198,7 @@ func alignCells(cells, columns []pdfCell) string {
 
 	texts, column := make([]string, len(columns)), 0
 	for i, cell := range cells {
-		lastFree := len(columns) - (len(cells) - i)
+		lastFree := len(columns) - (len(cells) - i) // the remaining cells need the columns after this one
 		for column < lastFree && distance(cell, columns[column+1]) < distance(cell, columns[column]) {
 			column++
 		}

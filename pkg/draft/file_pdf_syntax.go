@@ -21,12 +21,11 @@ type operand struct {
 	array    []operand
 }
 
-// operations yields each operator of a PDF content stream with its operands. It skips comments and the data of inline
-// images.
+// operations yields each operator of a PDF content stream with its operands. It skips comments and image data.
 func operations(stream []byte) iter.Seq2[string, []operand] {
 	return func(yield func(string, []operand) bool) {
 		var operands []operand
-		arrayStart := -1
+		arrayStart := -1 // the index in operands at which the open array starts, or -1
 
 		for rest := stream; ; {
 			if rest = bytes.TrimLeft(rest, pdfSpaces); len(rest) == 0 {
@@ -66,7 +65,7 @@ func operations(stream []byte) iter.Seq2[string, []operand] {
 					next.number = number
 					break
 				}
-				if word == "ID" {
+				if word == "ID" { // the binary data of an inline image follows
 					rest = skipInlineImage(rest)
 				}
 				if !yield(word, operands) {
@@ -89,18 +88,18 @@ func indexOrEnd(data []byte, characters string) int {
 	return len(data)
 }
 
-var nameEscape = lazy(`#[0-9a-fA-F]{2}`)
+// nameEscapePattern matches a hexadecimal escape in a PDF name, such as "#20".
+var nameEscapePattern = lazy(`#[0-9a-fA-F]{2}`)
 
 // decodeName replaces the hexadecimal escapes of a PDF name, such as "#20".
 func decodeName(name string) string {
-	return nameEscape().ReplaceAllStringFunc(name, func(escape string) string {
+	return nameEscapePattern().ReplaceAllStringFunc(name, func(escape string) string {
 		decoded, _ := hex.DecodeString(escape[1:])
 		return string(decoded)
 	})
 }
 
-// cutLiteralString parses a PDF string in round brackets, and returns it with the remaining data. data starts after the
-// opening bracket.
+// cutLiteralString parses a PDF string from just after its "(". It returns the string and the remaining data.
 func cutLiteralString(data []byte) (operand, []byte) {
 	var text []byte
 
@@ -126,7 +125,7 @@ func cutLiteralString(data []byte) (operand, []byte) {
 // unescape decodes the escape sequence of a PDF string. data starts after the backslash. It returns the decoded bytes
 // and the number of bytes consumed.
 func unescape(data []byte) (decoded []byte, length int) {
-	var code byte
+	var code byte // the value of up to three octal digits
 	for length < min(3, len(data)) && data[length] >= '0' && data[length] <= '7' {
 		code, length = code<<3|(data[length]-'0'), length+1
 	}
@@ -136,7 +135,7 @@ func unescape(data []byte) (decoded []byte, length int) {
 		return []byte{code}, length
 	case letter >= 0:
 		return []byte{"\n\r\t\b\f"[letter]}, 1
-	case bytes.HasPrefix(data, []byte("\r\n")):
+	case bytes.HasPrefix(data, []byte("\r\n")): // an escaped line break only continues the string
 		return nil, 2
 	case data[0] == '\r' || data[0] == '\n':
 		return nil, 1
@@ -156,15 +155,16 @@ func cutHexString(data []byte) (operand, []byte) {
 	return operand{text: string(text), isString: true}, rest
 }
 
-// inlineImageEnd matches the "EI" operator that ends an inline image. It requires printable text after the operator,
-// because the image data can contain the same two letters.
-var inlineImageEnd = lazy(`(?:[\s\x00>]EI|EI\s+Q)(?:\s*$|\s(?:[\s!-~]{8}|[\s!-~]*$))`)
+// inlineImageEndPattern matches the operator "EI Q" or EI alone, which ends an inline image. It requires printable text
+// after the operator, because the image data can contain the same two letters.
+var inlineImageEndPattern = lazy(`(?:[\s\x00>]EI|EI\s+Q)(?:\s*$|\s(?:[\s!-~]{8}|[\s!-~]*$))`)
 
 // skipInlineImage returns the data after the end of an inline image. It panics if the image has no end.
 func skipInlineImage(data []byte) []byte {
-	span := inlineImageEnd().FindIndex(data)
+	span := inlineImageEndPattern().FindIndex(data)
 	if span == nil {
 		panic(errBroken) // paintPage recovers, and reports the page as damaged
 	}
-	return data[span[0]+bytes.Index(data[span[0]:], []byte("EI"))+len("EI"):]
+	_, afterOperator, _ := bytes.Cut(data[span[0]:], []byte("EI"))
+	return afterOperator
 }

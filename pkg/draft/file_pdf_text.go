@@ -3,6 +3,7 @@ package draft
 import (
 	"io"
 	"math"
+	"slices"
 
 	"github.com/ledongthuc/pdf"
 )
@@ -38,15 +39,15 @@ type graphicsState struct {
 	transform                        matrix
 	font                             *pdfFont
 	size, letterSpacing, wordSpacing float64
-	stretch, leading, rise           float64
+	stretch, leading, rise           float64 // the horizontal scale, the line distance and the baseline shift
 }
 
 // painter interprets the drawing operators of a PDF page, and collects the characters that they draw.
 type painter struct {
 	graphicsState
-	saved             []graphicsState
-	cursor, lineStart matrix
-	formDepth         int
+	saved             []graphicsState // the stack of the operators q and Q
+	cursor, lineStart matrix          // the positions of the next character and of the start of its line
+	formDepth         int             // how many form objects (nested content streams) are being painted
 
 	characters []character
 	hasPicture bool
@@ -69,7 +70,7 @@ func (p *painter) paintPage(page pdf.Page) (ok bool) {
 	p.transform = matrix{cos, sin, -sin, cos, 0, 0}
 
 	contents := page.V.Key("Contents")
-	stream := readStream(contents)
+	stream := readStream(contents) // Contents is either one stream or an array of streams
 	for i := range contents.Len() {
 		stream = append(append(stream, readStream(contents.Index(i))...), '\n')
 	}
@@ -89,13 +90,15 @@ func (p *painter) paintPage(page pdf.Page) (ok bool) {
 func (p *painter) paintAnnotation(annotation, resources pdf.Value) {
 	const hidden = 1 << 1 // ISO 32000, 12.5.3
 
-	appearance, corner := annotation.Key("AP").Key("N"), annotation.Key("Rect")
-	if appearance.Kind() != pdf.Stream || corner.Len() != 4 || annotation.Key("F").Int64()&hidden != 0 {
+	appearance, pageRect := annotation.Key("AP").Key("N"), annotation.Key("Rect")
+	isHidden := func() bool { return annotation.Key("F").Int64()&hidden != 0 }
+	if appearance.Kind() != pdf.Stream || pageRect.Len() != 4 || isHidden() {
 		return
 	}
 
+	// Move the corner of the appearance's own box to the annotation's place on the page.
 	box := appearance.Key("BBox")
-	x, y := corner.Index(0).Float64()-box.Index(0).Float64(), corner.Index(1).Float64()-box.Index(1).Float64()
+	x, y := pageRect.Index(0).Float64()-box.Index(0).Float64(), pageRect.Index(1).Float64()-box.Index(1).Float64()
 	p.transform = translation(x, y).times(p.transform)
 	p.paintObject(appearance, resources)
 }
@@ -107,8 +110,8 @@ func readStream(value pdf.Value) []byte {
 		return nil
 	}
 
-	data, err := io.ReadAll(io.LimitReader(value.Reader(), maxUnpacked+1))
-	if err != nil || len(data) > maxUnpacked {
+	data, err := io.ReadAll(io.LimitReader(value.Reader(), maxUnpackedBytes+1))
+	if err != nil || len(data) > maxUnpackedBytes {
 		panic(errBroken)
 	}
 	return data
@@ -125,19 +128,19 @@ func (p *painter) paint(stream []byte, resources pdf.Value) {
 		}
 
 		switch {
-		case operator == "ID":
+		case operator == "ID": // an inline image
 			p.hasPicture = true
-		case operator == "Do" && len(operands) == 1:
+		case operator == "Do" && len(operands) == 1: // draws an image or a form object
 			p.paintObject(resources.Key("XObject").Key(operands[0].text), resources)
-		case operator == "Tf" && len(operands) == 2:
+		case operator == "Tf" && len(operands) == 2: // selects a font and its size
 			name := operands[0].text
 			if fonts[name] == nil {
 				fonts[name] = newPDFFont(resources.Key("Font").Key(name))
 			}
 			p.font, p.size = fonts[name], numbers[1]
-		case (operator == "Tj" || operator == "TJ" || operator == "'" || operator == `"`) && len(operands) > 0:
+		case slices.Contains([]string{"Tj", "TJ", "'", `"`}, operator) && len(operands) > 0: // these draw text
 			p.setState(operator, numbers)
-			p.show(operands[len(operands)-1])
+			p.showText(operands[len(operands)-1])
 		default:
 			p.setState(operator, numbers)
 		}
@@ -172,8 +175,7 @@ func (p *painter) paintObject(object, resources pdf.Value) {
 	p.graphicsState, p.saved, p.formDepth = outerState, saved, p.formDepth-1
 }
 
-// setState applies an operator that changes the graphics state or the text position. numbers has the operator's numeric
-// operands.
+// setState applies a PDF operator that changes the graphics state or the text position. numbers has its operands.
 func (p *painter) setState(operator string, numbers matrix) {
 	switch operator {
 	case "q":
@@ -217,14 +219,15 @@ func (p *painter) startLine(x, y float64) {
 	p.cursor = p.lineStart
 }
 
-// show collects the characters of a text operand and advances the cursor. The operand is a string, or an array of
+// showText collects the characters of a text operand and advances the cursor. The operand is a string, or an array of
 // strings and the distances between them.
-func (p *painter) show(value operand) {
+func (p *painter) showText(value operand) {
 	for _, part := range value.array {
-		p.show(part)
+		p.showText(part)
 	}
 
-	p.cursor = translation(-value.number/1000*p.size*p.stretch, 0).times(p.cursor)
+	kerning := -value.number / 1000 * p.size * p.stretch // a number is a distance in thousandths of the font size
+	p.cursor = translation(kerning, 0).times(p.cursor)
 	if !value.isString || p.font == nil {
 		return
 	}
@@ -233,9 +236,11 @@ func (p *painter) show(value operand) {
 		code := raw[:p.font.codeLength]
 		text, width := p.font.decode(code)
 
-		glyph := matrix{p.size * p.stretch, 0, 0, p.size, 0, p.rise}.times(p.cursor).times(p.transform)
+		fontScale := matrix{p.size * p.stretch, 0, 0, p.size, 0, p.rise}
+		onPage := fontScale.times(p.cursor).times(p.transform)
+		x, y, horizontalScale, size := onPage[4], onPage[5], onPage[0], math.Hypot(onPage[2], onPage[3])
 		p.characters = append(p.characters, character{
-			text: text, x: glyph[4], y: glyph[5], width: width / 1000 * glyph[0], size: math.Hypot(glyph[2], glyph[3]),
+			text: text, x: x, y: y, width: width / 1000 * horizontalScale, size: size,
 		})
 
 		advance := width/1000*p.size + p.letterSpacing

@@ -16,7 +16,7 @@ func Rows(data []byte) ([][]string, error) {
 		return nil, err
 	}
 	if doc.rows == nil {
-		return nil, errKind
+		return nil, errFileType
 	}
 
 	hasSeveralCells := func(row []string) bool { return countFilled(row) > 1 }
@@ -33,8 +33,8 @@ func Rows(data []byte) ([][]string, error) {
 	return doc.rows, nil
 }
 
-// separatorLine matches the line in which Excel declares the separator.
-var separatorLine = lazy(`^"?sep=([,;\t])"?$`)
+// separatorLinePattern matches the line in which Excel declares the separator of a CSV file, such as "sep=;".
+var separatorLinePattern = lazy(`^"?sep=([,;\t])"?$`)
 
 // parseCSV returns the rows of a CSV text. The separator is the comma, semicolon or tab, whichever is most frequent in
 // the first lines, unless the file declares one. Italian spreadsheets use semicolons.
@@ -45,12 +45,13 @@ func parseCSV(text string, lines []string) [][]string {
 			separator = candidate
 		}
 	}
-	if declared := separatorLine().FindStringSubmatch(lines[0]); declared != nil {
+	if declared := separatorLinePattern().FindStringSubmatch(lines[0]); declared != nil {
 		text, separator = text[len(lines[0]):], rune(declared[1][0])
 	}
 
 	reader := csv.NewReader(strings.NewReader(text))
-	reader.Comma, reader.FieldsPerRecord, reader.LazyQuotes = separator, -1, true
+	reader.Comma, reader.LazyQuotes = separator, true
+	reader.FieldsPerRecord = -1 // rows may differ in length
 
 	rows := [][]string{}
 	for len(rows) <= maxRows {
@@ -70,7 +71,7 @@ func parseCSV(text string, lines []string) [][]string {
 func parsePastedTable(lines []string) (rows [][]string) {
 	const minRows, maxCellWords = 3, 5
 
-	isRunningText := func(cell string) bool { return len(strings.Fields(cell)) > maxListLine }
+	isRunningText := func(cell string) bool { return wordCount(cell) > maxListLineWords }
 	tableRows, hasHeadings := 0, false
 	for _, line := range lines {
 		if strings.TrimSpace(line) == "" || isTableRule(line) {
@@ -84,18 +85,20 @@ func parsePastedTable(lines []string) (rows [][]string) {
 		}
 
 		// Tabs before a single text, or after the number or bullet of a list entry, only indent that text.
-		isIndentedText := strings.HasPrefix(line, "\t") && countFilled(cells) == 1 ||
-			countFilled(cells) == 2 && listMark().MatchString(strings.ToLower(strings.TrimSpace(line))) &&
-				!strings.Contains(line, "|")
+		isIndentedLine := strings.HasPrefix(line, "\t") && countFilled(cells) == 1
+		startsWithListMark := listMarkPattern().MatchString(strings.ToLower(strings.TrimSpace(line)))
+		isListEntry := startsWithListMark && countFilled(cells) == 2 && !strings.Contains(line, "|")
+		isIndentedText := isIndentedLine || isListEntry
 		if len(cells) > 1 && (hasHeadings || !isIndentedText) {
 			tableRows++
-		} else if len(rows) > 0 && (len(strings.Fields(line)) > maxCellWords || isResult(line)) {
+		} else if len(rows) > 0 && (wordCount(line) > maxCellWords || statesResult(line)) {
 			return nil
 		}
 		rows = append(rows, cells)
 	}
 
-	if tableRows < minRows || 5*tableRows < 4*(len(rows)-1) {
+	isMostlyTable := 5*tableRows >= 4*(len(rows)-1) // one line, such as a title, is not counted
+	if tableRows < minRows || !isMostlyTable {
 		return nil
 	}
 	return rows
@@ -114,12 +117,12 @@ func splitCells(line string) []string {
 	return cleanRow(strings.Split(line, "\t"))
 }
 
-// cleanRow returns the cells of a row with line breaks and repeated spaces collapsed. Trailing empty cells beyond
-// maxColumns are dropped.
+// cleanRow collapses the white space in each cell of a row, and drops trailing empty cells beyond maxColumns.
 func cleanRow(row []string) []string {
 	cells := make([]string, len(row))
 	for i, cell := range row {
-		cells[i] = strings.Join(strings.Fields(strings.Join(splitLines(cell), " ")), " ")
+		oneLine := strings.Join(splitLines(cell), " ")
+		cells[i] = strings.Join(strings.Fields(oneLine), " ")
 	}
 
 	for len(cells) > maxColumns && cells[len(cells)-1] == "" {
@@ -128,12 +131,12 @@ func cleanRow(row []string) []string {
 	return cells
 }
 
-// cellAt returns the cell at an index, or "" outside the row.
-func cellAt(row []string, index int) string {
-	if index < 0 || index >= len(row) {
+// stringAt returns the element at an index, or "" if the index is out of range.
+func stringAt(list []string, index int) string {
+	if index < 0 || index >= len(list) {
 		return ""
 	}
-	return row[index]
+	return list[index]
 }
 
 // countFilled returns the number of non-empty cells in a row.

@@ -8,7 +8,8 @@ import (
 // bullet replaces the unmapped characters of symbol fonts, which usually are the bullets of a list.
 const bullet = "•"
 
-var symbolFont = lazy(`(?i)symbol|wingdings`)
+// symbolFontPattern matches the name of a symbol font, such as "Wingdings".
+var symbolFontPattern = lazy(`(?i)symbol|wingdings`)
 
 // dingbats maps the character codes of Microsoft's symbol fonts to Unicode checkboxes and ticks, by font name.
 var dingbats = map[string]map[byte]rune{
@@ -32,8 +33,7 @@ func dingbat(font string, c rune) (rune, bool) {
 	return sign, ok
 }
 
-// toUnicode converts the checkboxes and ticks of a symbol font to Unicode. Text in any other font is returned
-// unchanged.
+// toUnicode converts the checkboxes and ticks of a symbol font to Unicode. It leaves text in other fonts unchanged.
 func toUnicode(font, text string) string {
 	if dingbats[strings.ToLower(strings.Trim(font, `'" `))] == nil {
 		return text

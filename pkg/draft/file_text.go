@@ -21,7 +21,8 @@ func openText(name string, data []byte, text string) (*document, error) {
 	}
 
 	extension := strings.ToLower(filepath.Ext(name))
-	if extension == ".csv" || extension == ".tsv" || strings.HasPrefix(text, "poll\n") {
+	isLoomioExport := strings.HasPrefix(text, "poll\n")
+	if extension == ".csv" || extension == ".tsv" || isLoomioExport {
 		return &document{rows: parseCSV(text, lines)}, nil
 	}
 	if rows := parsePastedTable(lines); rows != nil {
@@ -77,7 +78,8 @@ var plainSigns = strings.NewReplacer(
 // splitLines splits a text into lines, and normalizes its spaces, apostrophes and ligatures. It also combines each
 // letter with its accent, because Macs store the two separately.
 func splitLines(text string) []string {
-	text = typed.BreakLines(privateToUnicode(norm.NFC.String(text)), "\n")
+	text = privateToUnicode(norm.NFC.String(text))
+	text = typed.BreakLines(text, "\n") // replaces unusual line breaks with "\n"
 
 	lines := strings.Split(plainSigns.Replace(text), "\n")
 	for i, line := range lines {

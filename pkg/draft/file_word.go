@@ -14,28 +14,28 @@ type wordReader struct {
 
 	// The properties of the current cell.
 	startsMerge, continuesMerge bool
-	columns                     int
+	cellColumnSpan              int
 
 	// The element name and the state of the checkbox whose properties are being read.
-	checkbox string
-	ticked   bool
+	checkboxElement string
+	ticked          bool
 }
 
-// wordMargins matches the names of the files in a .docx archive that hold footnotes, headers and footers.
-var wordMargins = lazy(`^word/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$`)
+// wordMarginFilePattern matches the files of a .docx archive with notes, headers or footers: "word/header1.xml".
+var wordMarginFilePattern = lazy(`^word/(?:footnotes|endnotes|header\d*|footer\d*)\.xml$`)
 
 // openWord returns the text of a .docx file: first the body, then the footnotes, headers and footers.
 func openWord(archive *zip.Reader, body *zip.File) (*document, error) {
-	r := &wordReader{columns: 1}
+	r := &wordReader{cellColumnSpan: 1}
 	r.mergedText = map[int]string{}
-	inText := func(within []string) bool { return cellAt(within, len(within)-1) == "t" }
+	inText := func(enclosing []string) bool { return lastString(enclosing) == "t" } // <w:t> holds the text
 
 	if err := walkXML(body, &r.textWriter, r.start, r.end, inText); err != nil {
 		return nil, err
 	}
 
 	for _, part := range archive.File {
-		if !wordMargins().MatchString(part.Name) {
+		if !wordMarginFilePattern().MatchString(part.Name) {
 			continue
 		}
 
@@ -48,20 +48,20 @@ func openWord(archive *zip.Reader, body *zip.File) (*document, error) {
 	return &document{lines: r.lines}, nil
 }
 
-// start handles the opening tag of an XML element.
+// start handles the opening tag of an element in a Word file's XML.
 func (r *wordReader) start(element xml.StartElement) {
 	value := attribute(element, "val")
 
 	switch name := element.Name.Local; name {
 	case "p":
 		r.inList = false
-	case "numPr":
+	case "numPr": // the numbering properties of a paragraph
 		r.inList = true
-	case "r":
+	case "r": // a run of text with one formatting
 		r.font = ""
 	case "rFonts":
 		r.font = attribute(element, "ascii")
-	case "t":
+	case "t": // text
 		if r.inList && r.tableDepth == 0 && r.line.Len() == 0 {
 			r.write("- ") // Word stores no bullet or number in the text itself
 		}
@@ -73,7 +73,7 @@ func (r *wordReader) start(element xml.StartElement) {
 		r.endParagraph()
 	case "noBreakHyphen":
 		r.write("-")
-	case "sym":
+	case "sym": // a character of a symbol font
 		code, err := strconv.ParseUint(attribute(element, "char"), 16, 32)
 		if sign, ok := dingbat(attribute(element, "font"), rune(code)); ok && err == nil && r.mutedDepth == 0 {
 			r.write(string(sign) + " ")
@@ -85,8 +85,7 @@ func (r *wordReader) start(element xml.StartElement) {
 	}
 }
 
-// startTablePart handles the opening tag of a table, a row, a cell or a cell property. value is the element's "val"
-// attribute.
+// startTablePart handles the opening tag of a table, row, cell or cell property. value is its "val" attribute.
 func (r *wordReader) startTablePart(name, value string) {
 	switch name {
 	case "tbl":
@@ -99,49 +98,49 @@ func (r *wordReader) startTablePart(name, value string) {
 		}
 	case "tc":
 		if r.tableDepth == 1 {
-			r.startsMerge, r.continuesMerge, r.columns = false, false, 1
+			r.startsMerge, r.continuesMerge, r.cellColumnSpan = false, false, 1
 		}
 	case "vMerge":
 		r.startsMerge, r.continuesMerge = value == "restart", value != "restart"
 	case "gridSpan":
 		if columns, err := strconv.Atoi(value); err == nil {
-			r.columns = min(max(columns, 1), maxColumns)
+			r.cellColumnSpan = min(max(columns, 1), maxColumns)
 		}
 	}
 }
 
-// startCheckboxPart handles the opening tag of a checkbox or of one of its properties. value is the element's "val"
-// attribute.
+// startCheckboxPart handles the opening tag of a checkbox or a checkbox property. value is its "val" attribute.
 func (r *wordReader) startCheckboxPart(name, value string) {
 	switch name {
 	case "checkBox", "checkbox": // in a form, or in a content control
-		r.checkbox, r.ticked = name, false
+		r.checkboxElement, r.ticked = name, false
 	case "default", "checked":
 		r.ticked = value != "0" && value != "false" && value != "off"
 	case "sdtContent":
-		if r.checkbox == "checkbox" || r.mutedDepth > 0 {
-			r.mutedDepth++
+		isCheckboxControl := r.checkboxElement == "checkbox"
+		if isCheckboxControl || r.mutedDepth > 0 {
+			r.mutedDepth++ // skip the control's own text, which only draws the box
 		}
-		if r.checkbox == "checkbox" {
+		if isCheckboxControl {
 			r.writeCheckbox(r.ticked)
-			r.checkbox = ""
+			r.checkboxElement = ""
 		}
 	}
 }
 
-// end handles the closing tag of an XML element.
+// end handles the closing tag of an element in a Word file's XML.
 func (r *wordReader) end(name string) {
 	switch name {
 	case "p":
 		r.endParagraph()
 	case "checkBox":
 		r.writeCheckbox(r.ticked)
-		r.checkbox = ""
+		r.checkboxElement = ""
 	case "sdtContent":
 		r.mutedDepth = max(0, r.mutedDepth-1)
 	case "tc":
 		if r.tableDepth == 1 {
-			r.endCell(r.columns, r.startsMerge, r.continuesMerge)
+			r.endCell(r.cellColumnSpan, r.startsMerge, r.continuesMerge)
 		}
 	case "tr":
 		if r.tableDepth--; r.tableDepth == 0 {

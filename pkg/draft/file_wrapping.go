@@ -17,19 +17,19 @@ const (
 )
 
 var (
-	// listMark matches the bullet or number that starts a list entry.
-	listMark = lazy(`^(?:[-*•·▪◦●○■❖➢➤►–—#>|☐☒☑✓✗]` +
+	// listMarkPattern matches the bullet or number that starts a list entry, such as "•" or "3)".
+	listMarkPattern = lazy(`^(?:[-*•·▪◦●○■❖➢➤►–—#>|☐☒☑✓✗]` +
 		`|\(?\d{1,3}[.)](?:\s|$)|\(?(?:[a-z]|[ivx]{2,4})[.)]\s|\d{1,3}\s*[-–]\s|(?i:punto|item)\s+\d)`)
-	// labelMark matches a capitalized label with a colon at the start of a line.
-	labelMark = lazy(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
-	// oneWordLabel matches a label of one word in any case. Two such lines are two fields: "luogo: …", "presenti: …".
-	oneWordLabel = lazy(`^\pL+:(?:\s|$)`)
-	// finalLinkingWord matches an article, a preposition or a conjunction at the end of a line, where a sentence cannot
-	// end.
-	finalLinkingWord = lazy(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai` +
+	// leadingLabelPattern matches a capitalized label with a colon at the start of a line, such as "Board members:".
+	leadingLabelPattern = lazy(`^\p{Lu}[\pL' ]{1,40}:(?:\s|$)`)
+	// oneWordLabelPattern matches a label of one word in any case at the start of a line, such as "luogo:".
+	oneWordLabelPattern = lazy(`^\pL+:(?:\s|$)`)
+	// finalLinkingWordPattern matches a last word that cannot end a sentence, as in "Minutes of the".
+	finalLinkingWordPattern = lazy(`(?i)(?:^|\s)(?:i|il|la|le|lo|gli|l'|un|una|di|de[il]|del?la|delle|degli|da|dal?la|dai` +
 		`|a|al|alla|ai|in|nel?la|con|per|su|sul?la|e|ed|tra|fra|che|the|of|and|with|by|to|in|for` +
 		`|between|among|from|into|than|or|our|their|its)$`)
-	finalAbbreviation = lazy(`(?i)(?:^|\s)(?:dott|sig|sigg|prof|art|avv|ing|pag|dr|ssa|ra|n|nr|on|\pL)\.$`)
+	// finalAbbreviationPattern matches a line that ends in an abbreviation or an initial, such as "chaired by Dr.".
+	finalAbbreviationPattern = lazy(`(?i)(?:^|\s)(?:dott|sig|sigg|prof|art|avv|ing|pag|dr|ssa|ra|n|nr|on|\pL)\.$`)
 )
 
 // joinWrappedLines joins the lines that were broken only because they reached the page width. It leaves tables, lists
@@ -83,10 +83,9 @@ func joinLines(above, line string) string {
 	return above + " " + line
 }
 
-// endsSentence reports whether a line ends in a colon or in the final punctuation of a sentence. The full stop of an
-// abbreviation does not count.
+// endsSentence reports whether a line ends in ".", "!", "?" or ":". The full stop of an abbreviation does not count.
 func endsSentence(line string) bool {
-	return line != "" && strings.ContainsAny(line[len(line)-1:], ".!?:") && !finalAbbreviation().MatchString(line)
+	return line != "" && strings.ContainsAny(line[len(line)-1:], ".!?:") && !finalAbbreviationPattern().MatchString(line)
 }
 
 func startsLower(text string) bool {
@@ -98,14 +97,19 @@ func startsLower(text string) bool {
 // there. width is the page width in characters.
 func isWrappedLine(above, line string, width int) bool {
 	above, line = strings.TrimSpace(above), strings.TrimSpace(line)
-	startsEntry := (listMark().MatchString(line) || labelMark().MatchString(line)) && !finalLinkingWord().MatchString(above)
-	if above == "" || line == "" || startsEntry ||
-		strings.Contains(above+line, "\t") || strings.ContainsAny(above[:1], "#|") {
+	if above == "" || line == "" {
 		return false
 	}
-	if endsSentence(above) || oneWordLabel().MatchString(above) && oneWordLabel().MatchString(line) {
+
+	hasEntryMark := listMarkPattern().MatchString(line) || leadingLabelPattern().MatchString(line)
+	startsEntry := hasEntryMark && !finalLinkingWordPattern().MatchString(above)
+	isTableOrHeading := strings.Contains(above+line, "\t") || strings.ContainsAny(above[:1], "#|")
+	areTwoFields := oneWordLabelPattern().MatchString(above) && oneWordLabelPattern().MatchString(line)
+	if startsEntry || isTableOrHeading || areTwoFields || endsSentence(above) {
 		return false
 	}
+
 	firstWord, _, _ := strings.Cut(line, " ")
-	return float64(utf8.RuneCountInString(above)+1+utf8.RuneCountInString(firstWord)) > fullLineShare*float64(width)
+	lengthWithFirstWord := utf8.RuneCountInString(above) + 1 + utf8.RuneCountInString(firstWord)
+	return float64(lengthWithFirstWord) > fullLineShare*float64(width)
 }

@@ -23,7 +23,8 @@ var (
 	recitalWords = newWordSet("premesso visto vista visti viste considerato richiamato richiamata richiamati richiamate",
 		"rilevato atteso dato preso whereas")
 
-	pastYear = lazy(`(?i)\b(?:nel|in) (?:19|20)\d\d\b`)
+	// pastYearPattern matches a reference to a year, such as "in 2019".
+	pastYearPattern = lazy(`(?i)\b(?:nel|in) (?:19|20)\d\d\b`)
 )
 
 // introducesQuotation reports whether a text ends in a colon and announces the wording of a proposal or a rule.
@@ -31,42 +32,46 @@ func introducesQuotation(text string) bool {
 	return strings.HasSuffix(strings.TrimRight(text, "*_ "), ":") && quotingWords.anyIn(newPhrase(text).words)
 }
 
-// isRuleOrOpinion reports whether the words before the verb mark the clause as a habit, a personal opinion or a
-// quotation.
+// isRuleOrOpinion reports whether the words before the verb signal a habit, a personal opinion or a quotation.
 func (c clause) isRuleOrOpinion() bool {
-	before := phrase{words: c.words[:c.index]}
-	colon := slices.Index(before.words, ":")
+	before := phrase{words: c.words[:c.verbIndex]}
+	isOpinion := before.hasAny("per me", "secondo me", "secondo il", "secondo lo", "according to")
+	if habitWords.anyIn(before.words) || isOpinion {
+		return true
+	}
 
-	return habitWords.anyIn(before.words) ||
-		before.has("per me", "secondo me", "secondo il", "secondo lo", "according to") ||
-		colon > 0 && !c.hasVotes && c.verb.form != participle && colon+1 < c.index &&
-			quotingWords.anyIn(before.words[:colon])
+	// A quotation has the form "The statute states: the board approves …".
+	colon := slices.Index(before.words, ":")
+	followsColonAndSubject := colon > 0 && colon+1 < c.verbIndex
+	mayBeQuoted := !c.hasVotes && c.verb.form != participle
+	return followsColonAndSubject && mayBeQuoted && quotingWords.anyIn(before.words[:colon])
 }
 
 // agreesOnFact reports whether the clause has the form "agreed that …" and no votes. That form can express a shared
 // opinion as well as a decision.
 func (c clause) agreesOnFact() bool {
-	word, next := c.at(c.index), c.at(c.complement())
+	word, next := c.at(c.verbIndex), c.at(c.complementIndex())
 	agrees := word == "agreed" || strings.HasPrefix(word, "concord") || strings.HasPrefix(word, "conv")
 	return agrees && (next == "that" || next == "che") && !c.hasVotes
 }
 
-// isNarrated reports whether the subject is "we" and there is no vote. In a member's report, "we" are other people than
-// the meeting.
+// isNarrated reports whether the clause has the subject "we" and no votes. Such a clause may be a member's report of
+// what another group decided.
 func (c clause) isNarrated() bool {
-	return !c.hasVotes && phrase{words: c.words[:c.index]}.has("we", "abbiamo")
+	return !c.hasVotes && phrase{words: c.words[:c.verbIndex]}.hasAny("we", "abbiamo")
 }
 
 // citesEarlierAct reports whether the clause cites an earlier decision: it names a year or a decree, or stands in the
 // preamble of a resolution.
 func (c clause) citesEarlierAct() bool {
-	return pastYear().MatchString(c.text[:c.spans[c.index][0]]) || recitalWords[c.at(0)] && !c.impersonal ||
-		c.has("con delibera", "con deliberazione", "con decreto", "con determina")
+	mentionsYear := pastYearPattern().MatchString(c.textBefore(c.verbIndex))
+	isPreamble := recitalWords[c.at(0)] && !c.impersonal
+	return mentionsYear || isPreamble || c.hasAny("con delibera", "con deliberazione", "con decreto", "con determina")
 }
 
 // isReversed reports whether a decision's text speaks of refusing or postponing something. If such a motion is adopted,
 // a person has to say whether its subject counts as adopted.
 func isReversed(text string) bool {
 	p := newPhrase(text)
-	return reversingWords.anyIn(p.words) || p.has("to table")
+	return reversingWords.anyIn(p.words) || p.hasAny("to table")
 }

@@ -14,24 +14,24 @@ import (
 type itemSource int
 
 const (
-	fromLayout   itemSource = iota // a line that only looks like a heading
-	fromAgenda                     // an entry of a list under a label such as "Ordine del giorno"
-	fromNumber                     // a numbered line
-	fromMarkings                   // a heading of the file format, or a table row with a result
+	fromLayout     itemSource = iota // a line that only looks like a heading
+	fromAgenda                       // an entry of a list under a label such as "Ordine del giorno"
+	fromNumber                       // a numbered line
+	fromFormatting                   // a heading of the file format, or a table row with a result
 )
 
 // itemOrigin is the evidence for the title of an item.
 type itemOrigin struct {
-	source itemSource
-	number int  // the number before the title, or 0
-	isCut  bool // the line goes on after the title, so the end of the title is a guess
+	source            itemSource
+	number            int  // the number before the title, or 0
+	hasTextAfterTitle bool // the line goes on after the title, so the end of the title is a guess
 
 	firstTextLine int // the line in which the text under the title starts, or 0 if there is no text
 }
 
-// findCertainItems reports for each item of an outline whether it is certainly an agenda item. That is so for the
-// entries of a labelled agenda. Without an agenda, it is so for several headings that are numbered 1, 2, 3 without a
-// gap or a second list. In both cases all the titles must be plain, because otherwise the list may be something else.
+// findCertainItems reports for each item of an outline whether it is certainly an agenda item. The entries of a
+// labelled agenda qualify. Without an agenda, headings qualify if they are numbered 1, 2, 3 without a gap. One doubtful
+// title disqualifies the whole list, because the list may then be something else.
 func findCertainItems(doc outline, isEnglish bool) []bool {
 	source := fromNumber
 	if slices.ContainsFunc(doc.origins, func(origin itemOrigin) bool { return origin.source == fromAgenda }) {
@@ -39,22 +39,23 @@ func findCertainItems(doc outline, isEnglish bool) []bool {
 	}
 
 	isCertain, noneCertain := make([]bool, len(doc.items)), make([]bool, len(doc.items))
-	titles, discussedTitles := 0, 0
+	titleCount, discussedTitles := 0, 0
 	for i, origin := range doc.origins {
-		if origin.source == fromMarkings && source == fromNumber && titles > 0 { // the numbers were an inner list
+		if origin.source == fromFormatting && source == fromNumber && titleCount > 0 { // the numbers were an inner list
 			return noneCertain
 		}
 		if origin.source != source {
 			continue
 		}
 
-		titles++
+		titleCount++
 		if namesNoTopic(doc.items[i].text) { // the other titles of the list can still be items
 			continue
 		}
 
-		isInOrder := origin.number == titles || source == fromAgenda && origin.number == 0
-		isWhole := !origin.isCut && !doc.continuedLines[doc.items[i].line]
+		isUnnumberedEntry := source == fromAgenda && origin.number == 0
+		isInOrder := origin.number == titleCount || isUnnumberedEntry
+		isWhole := !origin.hasTextAfterTitle && !doc.continuesBelow[doc.items[i].line]
 		mayBeLong := source == fromAgenda && !isEnglish // under "Agenda", long entries are often the notes themselves
 		if !isInOrder || !isWhole || !isPlainItem(doc.items[i].text, mayBeLong) {
 			return noneCertain
@@ -65,20 +66,21 @@ func findCertainItems(doc outline, isEnglish bool) []bool {
 		isCertain[i] = true
 	}
 
-	if titles < 2 { // mostly the start of an agenda that was cut off
+	if titleCount < 2 { // mostly the start of an agenda that was cut off
 		return noneCertain
 	}
 
 	// Numbered lines without text between them are an ordinary list. Titles that start after the discussion are an
 	// inner list, or the agenda of the next meeting.
-	isDiscussed := discussedTitles >= 2 && 2*discussedTitles >= titles
-	if source == fromNumber && !isDiscussed || startsLate(doc, isCertain) {
+	isDiscussed := discussedTitles >= 2 && 2*discussedTitles >= titleCount
+	isOrdinaryList := source == fromNumber && !isDiscussed
+	if isOrdinaryList || startsLate(doc, isCertain) {
 		return noneCertain
 	}
 	return isCertain
 }
 
-// startsLate reports whether more text than an opening has stands before the first certain item.
+// startsLate reports whether the first certain agenda item comes after too many sentences for an opening.
 func startsLate(doc outline, isCertain []bool) bool {
 	const maxSentences = 12
 
@@ -87,35 +89,36 @@ func startsLate(doc outline, isCertain []bool) bool {
 		return false
 	}
 
-	sentences := 0
+	sentencesBefore := 0
 	for _, part := range doc.sections {
 		isText := part.kind == sectionOpening || part.kind == sectionDiscussion
 		for _, s := range part.sentences {
 			if isText && s.line < doc.items[first].line {
-				sentences++
+				sentencesBefore++
 			}
 		}
 	}
-	return sentences > maxSentences
+	return sentencesBefore > maxSentences
 }
 
 var (
-	// notInItem matches a title that is cut off, has run into a subitem or a page number, or has no word.
-	notInItem = lazy(`…$|[–-]$|^.{200}|\s(?:i|a|\d+\.\d*)[.)]\s|(?i:\bpag(?:e|ina) \d)` +
+	// brokenItemTitlePattern matches a title that is cut off, has stray text ("Budget page 2") or has no word.
+	brokenItemTitlePattern = lazy(`…$|[–-]$|^.{200}|\s(?:i|a|\d+\.\d*)[.)]\s|(?i:\bpag(?:e|ina) \d)` +
 		`|^[^\pL"“«]|^\PL*\pL{0,2}\PL*$|^[IVX]+$`)
-	// partOfMinutes matches the heading of a part of the document, which is not a topic of the meeting.
-	partOfMinutes = lazy(`(?i)^(?:verbale(?: della riunione)?|argoment[oi]|decisioni(?: prese)?|decisions?|agenda` +
+	// partOfMinutesPattern matches a heading that names a part of the minutes and not a topic, such as "Summary".
+	partOfMinutesPattern = lazy(`(?i)^(?:verbale(?: della riunione)?|argoment[oi]|decisioni(?: prese)?|decisions?|agenda` +
 		`|ordine del giorno|present[ei]?|discussione?|notes)$|\b(?:sintesi|riassunto|summary|informazioni generali` +
 		`|partecipanti|attendees|decisioni|conclusion[is]?)\b`)
-	// bareReference matches a title that is only the number of an item: "Agenda item 4/12".
-	bareReference = lazy(`(?i)^(?:(?:agenda|item|minute|topic|no|punto|argomento|delibera|n)\PL+)+$`)
-	// remark matches an exclamation, thanks, or a note of the hour at which something happened.
-	remark = lazy(`(?i)!$|^(?:thanks?|grazie)\b|\pLed\b.* at \d|\pL[aiu]t[oa] alle (?:ore )?\d`)
+	// bareReferencePattern matches a title that is only the number of an item: "Agenda item 4/12".
+	bareReferencePattern = lazy(`(?i)^(?:(?:agenda|item|minute|topic|no|punto|argomento|delibera|n)\PL+)+$`)
+	// remarkPattern matches an exclamation, thanks, or a note of when something happened: "Ann arrived at 7".
+	remarkPattern = lazy(`(?i)!$|^(?:thanks?|grazie)\b|\pLed\b.* at \d|\pL[aiu]t[oa] alle (?:ore )?\d`)
 )
 
 // namesNoTopic reports whether a title is only a number, a remark to the reader or a note that the meeting ended.
 func namesNoTopic(title string) bool {
-	return bareReference().MatchString(title) || remark().MatchString(title) || meetingEnd().MatchString(title)
+	return bareReferencePattern().MatchString(title) || remarkPattern().MatchString(title) ||
+		meetingEndPattern().MatchString(title)
 }
 
 // isPlainItem reports whether a text is the whole title of an item and nothing else. Unless mayBeLong is set, a title
@@ -123,19 +126,21 @@ func namesNoTopic(title string) bool {
 func isPlainItem(title string, mayBeLong bool) bool {
 	const maxHeadingWords = 8
 
-	if !mayBeLong && (len(strings.Fields(title)) > maxHeadingWords || startsLower(title)) {
+	if !mayBeLong && (wordCount(title) > maxHeadingWords || startsLower(title)) {
 		return false
 	}
 
 	mainClause, _, _ := strings.Cut(title, " che ")
-	return !notInItem().MatchString(title) && !partOfMinutes().MatchString(title) &&
-		!proseWord().MatchString(mainClause) && !markup().MatchString(title) && !finalLinkingWord().MatchString(title) &&
-		!isResult(title) && !namesNoTopic(title) && strings.Count(title, "(") == strings.Count(title, ")")
+	hasStrayText := brokenItemTitlePattern().MatchString(title) || markupPattern().MatchString(title)
+	isCutOff := finalLinkingWordPattern().MatchString(title) || strings.Count(title, "(") != strings.Count(title, ")")
+	isSentence := proseWordPattern().MatchString(mainClause) || statesResult(title)
+	hasNoTopic := partOfMinutesPattern().MatchString(title) || namesNoTopic(title)
+	return !hasStrayText && !isCutOff && !isSentence && !hasNoTopic
 }
 
-// canFileUnder reports whether a candidate certainly belongs to the item of its section. That is so under a heading of
-// the file format or of a whole numbering. Under any other title, the candidate must directly follow the title or its
-// last decision, because the parser may have missed a later heading.
+// canFileUnder reports whether a candidate decision certainly belongs to an agenda item. Formatted and consecutively
+// numbered headings are reliable. Under any other title, the candidate must directly follow the title or the item's
+// last decision, because the parser may have missed a heading in between.
 func (b *builder) canFileUnder(doc outline, item int, found *candidate) bool {
 	if item == noItem {
 		return false
@@ -149,17 +154,17 @@ func (b *builder) canFileUnder(doc outline, item int, found *candidate) bool {
 		return origin.source == fromNumber || isDirectlyBelow || found.followsOnlyProse
 	}
 
-	isWhole := !origin.isCut && !doc.continuedLines[title.line]
+	isWhole := !origin.hasTextAfterTitle && !doc.continuesBelow[title.line]
 	mayBeAnyLine := b.isPDF && origin.number != item+1 // a PDF has many short or numbered lines that are no headings
-	isHeading := origin.source == fromMarkings || isDirectlyBelow && !mayBeAnyLine
+	isHeading := origin.source == fromFormatting || isDirectlyBelow && !mayBeAnyLine
 	return isWhole && isHeading && isPlainItem(title.text, false)
 }
 
-// headingNumber matches the numbers before a heading that numberMark does not accept: "105.", "82/19", "3.1", "III.".
-var headingNumber = lazy(`^(?:\d[\d./]*|[IVX]+\.)\s+`)
+// headingNumberPattern matches the heading numbers that numberMarkPattern rejects: "105. ", "82/19 ", "3.1 ", "III. ".
+var headingNumberPattern = lazy(`^(?:\d[\d./]*|[IVX]+\.)\s+`)
 
-// itemForHeading returns the index of an item for the heading directly above a candidate, and adds that item if
-// necessary. The heading must stand apart, and share a word with the candidate. Otherwise the result is noItem.
+// itemForHeading makes the line directly above a candidate decision an agenda item, and returns the item's index. It
+// returns noItem unless that line is clearly a heading and shares a word with the decision.
 func (b *builder) itemForHeading(doc outline, found *candidate) int {
 	const minLetters = 5 // shorter words are shared by chance
 
@@ -171,22 +176,24 @@ func (b *builder) itemForHeading(doc outline, found *candidate) int {
 	}
 
 	heading := doc.allBlocks[index-1]
-	title := strings.TrimSuffix(headingNumber().ReplaceAllString(heading.text, ""), ":")
+	title := strings.TrimSuffix(headingNumberPattern().ReplaceAllString(heading.text, ""), ":")
 	isEntry := heading.kind == blockBullet || heading.kind == blockRow
-	standsApart := heading.kind == blockHeading || heading.afterGap && !isEntry
-	isWhole := !doc.continuedLines[heading.line] && !doc.continuedLines[heading.line-1] && !endsSentence(title)
-	isOtherText := uint32(heading.line) == b.draft.Title.GetLine() || strings.Contains(title, ":") || dayIn(title) != ""
+	standsApart := heading.kind == blockHeading || (heading.afterGap && !isEntry)
+	isWhole := !doc.isWrapped(heading.line) && !endsSentence(title)
+	isOtherText := b.isTitleLine(heading.line) || strings.Contains(title, ":") || firstDayIn(title) != ""
+	if !standsApart || !isWhole || isOtherText {
+		return noItem
+	}
 
 	decisionWords := newWordSet(foldedKey(found.text()))
 	isShared := func(word string) bool { return len(word) >= minLetters && decisionWords[word] }
 	withoutBrackets := strings.NewReplacer("[", "", "]", "").Replace(title)
-	if !standsApart || !isWhole || isOtherText || !isPlainItem(withoutBrackets, false) ||
-		!slices.ContainsFunc(foldedWords(title), isShared) {
+	if !isPlainItem(withoutBrackets, false) || !slices.ContainsFunc(foldedWords(title), isShared) {
 		return noItem
 	}
 
 	if last := len(b.draft.Items) - 1; last >= len(doc.items) && int(b.draft.Items[last].Line) == heading.line {
-		return last
+		return last // an earlier decision under this heading has added the item
 	}
 	b.draft.Items = append(b.draft.Items, &apiv1.GuessedItem{Title: title, Line: uint32(heading.line)})
 	return len(b.draft.Items) - 1

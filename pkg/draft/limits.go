@@ -12,29 +12,31 @@ import (
 
 // Limits of a document. docs/minutes.md states them.
 const (
-	MaxBytes    = 8 << 20  // the size of a file; enough for a hundred pages with a few pictures
-	maxUnpacked = 64 << 20 // the size of one decompressed part of a file
-	maxText     = 200_000  // characters: about a hundred full pages
-	maxPages    = 200      // the pages of a PDF
-	maxRows     = 20_000   // the rows of a table
-	maxColumns  = 200
+	MaxBytes         = 8 << 20  // the size of a file; enough for a hundred pages with a few pictures
+	maxUnpackedBytes = 64 << 20 // the size of one decompressed part of a file
+	maxTextLength    = 200_000  // characters: about a hundred full pages
+	maxPages         = 200      // the pages of a PDF
+	maxRows          = 20_000   // the rows of a table
+	maxColumns       = 200
 )
 
-// The errors for files that cannot be read. The catalogue has a message for each code, which tells the user what to do
-// instead.
+// The errors for unreadable files. The catalogue's message for each code tells the user what to do instead.
 var (
 	errBroken    = decider.Refuse("draft/broken")
 	errEncrypted = decider.Refuse("draft/encrypted")
 	errOldOffice = decider.Refuse("draft/old-office")
 	errPicture   = decider.Refuse("draft/picture")
 	errNoText    = decider.Refuse("draft/no-text")
-	errKind      = decider.Refuse("draft/kind")
+	errFileType  = decider.Refuse("draft/kind")
 )
 
 // TooLarge returns the error for a file, or a decompressed part of one, that exceeds its limit. Both sizes are in
 // bytes; the error states them in megabytes.
 func TooLarge(size, limit int) error {
-	return decider.Refuse("draft/too-large", "found", strconv.Itoa((size+1<<20-1)>>20), "most", strconv.Itoa(limit>>20))
+	const megabyte = 1 << 20
+
+	sizeMB, limitMB := (size+megabyte-1)>>20, limit>>20 // the size is rounded up
+	return decider.Refuse("draft/too-large", "found", strconv.Itoa(sizeMB), "most", strconv.Itoa(limitMB))
 }
 
 func tooManyPages(found int) error {
@@ -42,7 +44,7 @@ func tooManyPages(found int) error {
 }
 
 func tooManyCharacters(found int) error {
-	return decider.Refuse("draft/too-many-characters", "found", strconv.Itoa(found), "most", strconv.Itoa(maxText))
+	return decider.Refuse("draft/too-many-characters", "found", strconv.Itoa(found), "most", strconv.Itoa(maxTextLength))
 }
 
 // checkTableSize returns an error if a table has too many rows or columns. The file readers stop just beyond these
@@ -62,8 +64,8 @@ func checkTableSize(rows [][]string) error {
 	return nil
 }
 
-// Said encodes an error of Read as one line of text, so that a child process can pass it to its parent. The parent
-// decodes the line with Refusal. Said returns "" if the error is not a *decider.Refusal.
+// Said serializes an error of Read as one line, such as "draft/too-long found 250 most 200", so that a child process
+// can pass the error to its parent. Refusal is the inverse. Said returns "" if the error is not a *decider.Refusal.
 func Said(err error) string {
 	var refusal *decider.Refusal
 	if !errors.As(err, &refusal) {
@@ -78,13 +80,12 @@ func Said(err error) string {
 	return strings.Join(fields, " ")
 }
 
-// Refusal decodes a line that Said produced into the original error. It returns nil if the line has no known error
-// code.
+// Refusal rebuilds an error of Read from a line such as "draft/too-long found 250 most 200". It is the inverse of the
+// function Said, and returns nil if the line has no known error code.
 func Refusal(encoded string) error {
-	// The code is followed by pairs of a name and a value, sorted by name. The padding keeps the indexes of up to three
-	// pairs valid.
+	// Pairs of a name and a value follow the code, sorted by name. The padding makes three pairs safe to index.
 	fields := append(strings.Fields(encoded), make([]string, 7)...)
-	code, firstValue, secondValue := fields[0], fields[2], fields[4]
+	code, firstValue, secondValue, thirdValue := fields[0], fields[2], fields[4], fields[6]
 
 	switch code {
 	case "draft/too-large":
@@ -96,10 +97,10 @@ func Refusal(encoded string) error {
 	case "draft/too-many-rows":
 		return decider.Refuse("draft/too-many-rows", "found", firstValue, "most", secondValue)
 	case "draft/too-many-columns":
-		return decider.Refuse("draft/too-many-columns", "found", firstValue, "line", secondValue, "most", fields[6])
+		return decider.Refuse("draft/too-many-columns", "found", firstValue, "line", secondValue, "most", thirdValue)
 	}
 
-	for _, refusal := range []*decider.Refusal{errBroken, errEncrypted, errOldOffice, errPicture, errNoText, errKind} {
+	for _, refusal := range []*decider.Refusal{errBroken, errEncrypted, errOldOffice, errPicture, errNoText, errFileType} {
 		if refusal.Code == code {
 			return refusal
 		}

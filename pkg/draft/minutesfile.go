@@ -1,6 +1,7 @@
 package draft
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -10,16 +11,18 @@ import (
 )
 
 var (
-	minutesFile = lazy(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
-	// keysNotInForm matches keys of minutes files that have no field in the form for past meetings.
-	keysNotInForm = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
+	// minutesFilePattern matches the line that identifies a structured minutes file: "format: tavolo-minutes/1".
+	minutesFilePattern = lazy(`(?m)^\s*["{]*format["']?:\s*["']?tavolo-minutes/1`)
+	// keyNotInFormPattern matches a key that has no field in the form for past meetings, such as "amendments:".
+	keyNotInFormPattern = lazy(`\b(?:text|rule|charter|acts|options|amendments|proxy|tally_by_constituency|excused` +
 		`|refused_because|admitted_because|disputes|lot)["']?:`)
 )
 
 // readMinutesFile converts a structured minutes file (see package minutes) into a draft. Lines that the client's form
 // cannot represent become unused text. It returns nil if the data is not such a file.
 func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocumentResponse, error) {
-	if !minutesFile().MatchString(strings.Join(lines[:min(len(lines), 20)], "\n")) {
+	firstLines := strings.Join(lines[:min(len(lines), 20)], "\n")
+	if !minutesFilePattern().MatchString(firstLines) {
 		return nil, nil
 	}
 	file, err := minutes.Parse(name, data)
@@ -38,11 +41,11 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		}
 		return uint32(lastMatch + 1)
 	}
-	guess := func(value, line string) *apiv1.Guess {
+	guess := func(value, searchText string) *apiv1.Guess {
 		if value == "" {
 			return nil
 		}
-		return &apiv1.Guess{Value: value, Line: lineWith(line)}
+		return &apiv1.Guess{Value: value, Line: lineWith(searchText)}
 	}
 
 	session, draft := file.Session, &apiv1.ReadDocumentResponse{}
@@ -61,19 +64,17 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		}
 	}
 
-	indexes := map[string]uint32{} // into draft.People, by participant id
-	for _, p := range file.Participants {
+	indexByID := map[string]uint32{} // into draft.People, by participant id
+	for _, participant := range file.Participants {
 		converted := &apiv1.GuessedPerson{
-			Name: p.Name, Constituency: string(p.Constituency), Absent: p.Absent, Line: lineWith(p.ID),
+			Name: cmp.Or(participant.Name, participant.ID), Line: lineWith(participant.ID),
+			Constituency: string(participant.Constituency), Absent: participant.Absent,
 		}
-		if converted.Name == "" {
-			converted.Name = p.ID
-		}
-		for _, o := range p.Appointed {
-			office := eventv1.Office_value["OFFICE_"+strings.ToUpper(string(o))]
+		for _, appointed := range participant.Appointed {
+			office := eventv1.Office_value["OFFICE_"+strings.ToUpper(string(appointed))]
 			converted.Offices = append(converted.Offices, eventv1.Office(office))
 		}
-		indexes[p.ID] = uint32(len(draft.People))
+		indexByID[participant.ID] = uint32(len(draft.People))
 		draft.People = append(draft.People, converted)
 	}
 	if session.PresentCount != nil {
@@ -84,30 +85,31 @@ func readMinutesFile(name string, data []byte, lines []string) (*apiv1.ReadDocum
 		draft.Present = uint32(countVoters(draft)) + uint32(unnamed)
 	}
 
-	for _, i := range file.Items {
-		item := &apiv1.GuessedItem{Title: i.Title, Line: lineWith(i.ID)}
-		for _, decision := range i.Decisions {
-			item.Decisions = append(item.Decisions, convertDecision(&decision, indexes, lineWith(decision.ID)))
+	for _, fileItem := range file.Items {
+		item := &apiv1.GuessedItem{Title: fileItem.Title, Line: lineWith(fileItem.ID)}
+		for _, decision := range fileItem.Decisions {
+			item.Decisions = append(item.Decisions, convertDecision(&decision, indexByID, lineWith(decision.ID)))
 		}
 		draft.Items = append(draft.Items, item)
 	}
 
 	for n, text := range lines {
-		if keysNotInForm().MatchString(text) {
+		if keyNotInFormPattern().MatchString(text) {
 			draft.Unused = append(draft.Unused, &apiv1.UnusedText{Line: uint32(n + 1), Words: strings.TrimSpace(text)})
 		}
 	}
 	return draft, nil
 }
 
-// convertDecision converts a decision of a minutes file into a decision of the draft. indexes maps participant ids to
+// convertDecision converts a decision of a minutes file into a decision of the draft. indexByID maps participant ids to
 // positions among the draft's people.
-func convertDecision(decision *minutes.Decision, indexes map[string]uint32, line uint32) *apiv1.GuessedDecision {
+func convertDecision(decision *minutes.Decision, indexByID map[string]uint32, line uint32) *apiv1.GuessedDecision {
 	converted := &apiv1.GuessedDecision{Words: decision.Question, Line: line}
 	outcome := decision.StatedOutcome
 	for _, voter := range decision.Electorate {
-		if choice := eventv1.Choice_value["CHOICE_"+strings.ToUpper(string(voter.Ballot))]; voter.Ballot != "" {
-			ballot := &apiv1.GuessedBallot{Person: indexes[voter.Participant], Choice: eventv1.Choice(choice)}
+		if voter.Ballot != "" {
+			choice := eventv1.Choice_value["CHOICE_"+strings.ToUpper(string(voter.Ballot))]
+			ballot := &apiv1.GuessedBallot{Person: indexByID[voter.Participant], Choice: eventv1.Choice(choice)}
 			converted.Ballots = append(converted.Ballots, ballot)
 		}
 	}

@@ -14,30 +14,36 @@ import (
 const maxNameWords, maxNameBytes = 5, 80
 
 var (
-	honorifics = lazy(`(?i)^(?:(?:i|la|il|lo|le|gli|the) )?(?:(?:signor[aei]?|sig\.?(?:ra|na)?|sigg\.?` +
+	// honorificPattern matches the titles before a name, such as "la dott.ssa " or "Cllr ".
+	honorificPattern = lazy(`(?i)^(?:(?:i|la|il|lo|le|gli|the) )?(?:(?:signor[aei]?|sig\.?(?:ra|na)?|sigg\.?` +
 		`|(?:dott?|dr|prof)\.?(?:ssa)?\.?|avv\.|ing\.|on\.|s\.e\.|miss|mrs?\.?|ms\.?|cllrs?\.?|councill?ors?` +
 		`|council ?(?:members?|m[ae]n|wom[ae]n)|mayor|trustees?|commissioners?)\s+)+`)
-	brackets    = lazy(`\s*[(\[]([^)\]]*)[)\]]`)
-	conjunction = lazy(`\s+(?:e|ed|and|&)\s+`)
+	// bracketsPattern matches a text in brackets, such as " (chair)", and captures the content.
+	bracketsPattern = lazy(`\s*[(\[]([^)\]]*)[)\]]`)
+	// conjunctionPattern matches a conjunction between spaces, such as " and " or " e ".
+	conjunctionPattern = lazy(`\s+(?:e|ed|and|&)\s+`)
 
-	// nameSuffix matches a description that follows a name without a comma.
-	nameSuffix = lazy(`(?i)[\s,]+(?:delegat[oa]|sindac[oa]|assessor[ea]|presidente|segretari[oa]|assente|presente` +
+	// nameSuffixPattern matches a description at the end of a name, as in "Ada Riva presidente".
+	nameSuffixPattern = lazy(`(?i)[\s,]+(?:delegat[oa]|sindac[oa]|assessor[ea]|presidente|segretari[oa]|assente|presente` +
 		`|(?:in)?giustificat[oa]|(?:per|con|anche per|tramite|by) (?:delega|proxy)(?: .*)?|in proprio|di persona` +
-		`|in person|absent)$|\s+(?-i:(?:[1-5]|I{1,3}|IV|V)[°^]?[A-H]{1,2})$`) // or the school class of a child
-	// initialedName matches a name with initials at the end of a description: "del Comitato M. Chiara Trevi".
-	initialedName = lazy(`\s((?:\p{Lu}\.\s?)+(?:\p{Lu}[\pL']+\s?){1,3})$`)
+		`|in person|absent)$|\s+(?-i:(?:[1-5]|I{1,3}|IV|V)[°^]?[A-H]{1,2})$`)
+	// initialedNamePattern matches a name with initials at the end of a description: "del Comitato M. Chiara Trevi".
+	initialedNamePattern = lazy(`\s((?:\p{Lu}\.\s?)+(?:\p{Lu}[\pL']+\s?){1,3})$`)
 
-	votesByProxy = lazy(`(?i)\b(?:per|tramite|con) delega\b|\bdelega a\b|\bha delegato\b|\b(?:by|gave) (?:a )?proxy\b`)
-	holdsProxy   = lazy(`(?i)\b(?:(?:anche )?(?:per|con) )?(?:delega (?:di|da|per)|proxy (?:for|of))\s+(.+)$`)
-	absenceNote  = lazy(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies|excused)\b`)
-	groupLabel   = lazy(`(?i)rappresentant|component|membri|\bsoci\b|delegat|invitat|ospit|in proprio|di persona` +
+	// votesByProxyPattern matches a note that someone else votes for this person, such as "by proxy" or "per delega".
+	votesByProxyPattern = lazy(`(?i)\b(?:per|tramite|con) delega\b|\bdelega a\b|\bha delegato\b|\b(?:by|gave) (?:a )?proxy\b`)
+	// holdsProxyPattern matches a note such as "proxy for Ada Riva", and captures the name of the represented person.
+	holdsProxyPattern = lazy(`(?i)\b(?:(?:anche )?(?:per|con) )?(?:delega (?:di|da|per)|proxy (?:for|of))\s+(.+)$`)
+	// absenceNotePattern matches a word for an absence, such as "absent" or "giustificata" (excused).
+	absenceNotePattern = lazy(`(?i)\b(?:assente|(?:in)?giustificat[oa]|absent|apologies|excused)\b`)
+	// groupLabelPattern matches a word for a group within an attendance list, such as "members" or "guests".
+	groupLabelPattern = lazy(`(?i)rappresentant|component|membri|\bsoci\b|delegat|invitat|ospit|in proprio|di persona` +
 		`|members|guests`)
 
 	nameParticles = newWordSet("de di da del della dal dalla dei degli delle delli dello dalle la lo",
 		"van von der den el al bin")
 
-	// commonNouns start a description or a heading, even when they are capitalized. Words that are also surnames are
-	// left out.
+	// commonNouns start a description or a heading even when capitalized. The set omits words that are also surnames.
 	commonNouns = newWordSet("presidente vicepresidente vice segretario segretaria tesoriere tesoriera consigliere",
 		"consigliera sindaco assessore assessora direttore direttrice utente utenti familiare familiari operatore",
 		"operatrice operatori infermiere infermiera psichiatra psicologo psicologa educatore educatrice assistente",
@@ -59,24 +65,28 @@ func startsUpper(text string) bool {
 
 // parseName returns a name without titles and punctuation, or "" if the text is not a name.
 func parseName(text string) string {
-	text = honorifics().ReplaceAllString(strings.Trim(text, " \t.,;:*_"), "")
-	for nameSuffix().MatchString(text) {
-		text = nameSuffix().ReplaceAllString(text, "")
+	text = honorificPattern().ReplaceAllString(strings.Trim(text, " \t.,;:*_"), "")
+	for nameSuffixPattern().MatchString(text) {
+		text = nameSuffixPattern().ReplaceAllString(text, "")
 	}
 
 	words := strings.Fields(text)
-	if len(words) == 0 || len(words) > maxNameWords || len(text) > maxNameBytes ||
-		strings.ContainsAny(text, "0123456789:?!@/") || commonNouns[strings.ToLower(words[0])] || officesIn(text) != nil {
+	if len(words) == 0 || len(words) > maxNameWords || len(text) > maxNameBytes {
+		return ""
+	}
+	if strings.ContainsAny(text, "0123456789:?!@/") || commonNouns[strings.ToLower(words[0])] || officesIn(text) != nil {
 		return ""
 	}
 
-	allCapitals := text == strings.ToUpper(text) && len(text) > 4
+	// Words in capitals get the usual spelling, unless they are so short that they may be initials.
+	isNameInCapitals := text == strings.ToUpper(text) && len(text) > 4
 	for i, word := range words {
-		isParticle := nameParticles[word] && i+1 < len(words) || strings.HasPrefix(word, "d'")
-		if !startsUpper(word) && !isParticle {
+		isInnerParticle := nameParticles[word] && i+1 < len(words) // the "van" of "Ada van Dijk"
+		if !startsUpper(word) && !isInnerParticle && !strings.HasPrefix(word, "d'") {
 			return ""
 		}
-		if (allCapitals || len(word) > 3 && word == strings.ToUpper(word)) && !strings.Contains(word, ".") {
+		isWordInCapitals := word == strings.ToUpper(word) && len(word) > 3
+		if (isNameInCapitals || isWordInCapitals) && !strings.Contains(word, ".") {
 			words[i] = capitalize(word)
 		}
 	}
@@ -84,7 +94,7 @@ func parseName(text string) string {
 	return strings.Join(words, " ")
 }
 
-// capitalize converts a word to lower case with a capital at the start and after an apostrophe: "D'Alba".
+// capitalize converts a word to lower case with a capital at the start and after an apostrophe or a hyphen: "D'Alba".
 func capitalize(word string) string {
 	letters := []rune(strings.ToLower(word))
 	for i := range letters {
@@ -97,10 +107,13 @@ func capitalize(word string) string {
 
 // leadingName returns the name at the start of a text, or "" if the text does not start with one.
 func leadingName(text string) string {
-	words := strings.Fields(honorifics().ReplaceAllString(strings.TrimSpace(text), ""))
+	words := strings.Fields(honorificPattern().ReplaceAllString(strings.TrimSpace(text), ""))
 
+	isPartOfName := func(i int) bool {
+		return startsUpper(words[i]) || (nameParticles[words[i]] && startsUpper(stringAt(words, i+1)))
+	}
 	end := 0
-	for end < len(words) && (startsUpper(words[end]) || nameParticles[words[end]] && startsUpper(cellAt(words, end+1))) {
+	for end < len(words) && isPartOfName(end) {
 		end++
 		if strings.HasSuffix(words[end-1], ",") {
 			break
@@ -114,7 +127,8 @@ func leadingName(text string) string {
 // and no commas is split at the dashes.
 func splitEntries(list string) (entries []string) {
 	list = plainDashes.Replace(list)
-	if bare := brackets().ReplaceAllString(list, ""); !strings.ContainsAny(bare, ",;") && strings.Count(bare, " - ") > 1 {
+	withoutBrackets := bracketsPattern().ReplaceAllString(list, "")
+	if !strings.ContainsAny(withoutBrackets, ",;") && strings.Count(withoutBrackets, " - ") > 1 {
 		list = strings.ReplaceAll(list, " - ", ";")
 	}
 
@@ -125,7 +139,7 @@ func splitEntries(list string) (entries []string) {
 			depth++
 		case r == ')' || r == ']':
 			depth--
-		case depth > 0:
+		case depth > 0: // inside brackets
 		case r == ',' || r == ';' || r == '|':
 			entries, start = append(entries, list[start:i]), i+1
 		case r == ' ' && i >= start:
@@ -147,14 +161,15 @@ func parsePeople(list string) (people []*apiv1.GuessedPerson) {
 	var previous *apiv1.GuessedPerson // the person to whom the next description would apply
 
 	for _, entry := range splitEntries(bracketDescriptions(list)) {
-		if colon := strings.LastIndex(brackets().ReplaceAllStringFunc(entry, blankOut), ":"); colon > 0 {
-			if heading := entry[:colon]; constituencyIn(heading) != "" || groupLabel().MatchString(heading) {
+		withBlankBrackets := bracketsPattern().ReplaceAllStringFunc(entry, blankOut)
+		if colon := strings.LastIndex(withBlankBrackets, ":"); colon > 0 {
+			if heading := entry[:colon]; constituencyIn(heading) != "" || groupLabelPattern().MatchString(heading) {
 				groupConstituency, entry, previous = certainConstituencyIn(heading), entry[colon+1:], nil
 			}
 		}
 
-		proxyGiver := ""
-		if match := holdsProxy().FindStringSubmatchIndex(entry); match != nil {
+		proxyGiver := "" // the absent person for whom this entry's person votes
+		if match := holdsProxyPattern().FindStringSubmatchIndex(entry); match != nil {
 			proxyGiver = parseName(strings.Trim(entry[match[2]:match[3]], " ()"))
 			entry = strings.TrimRight(entry[:match[0]], " (")
 		}
@@ -162,8 +177,8 @@ func parsePeople(list string) (people []*apiv1.GuessedPerson) {
 		if person := parsePerson(entry); person != nil {
 			person.Constituency = cmp.Or(person.Constituency, groupConstituency)
 			people, previous = append(people, person), person
-		} else if previous != nil && (!fullName().MatchString(entry) || startsWithNoun(entry)) {
-			describe(previous, entry)
+		} else if previous != nil && (!fullNamePattern().MatchString(entry) || startsWithNoun(entry)) {
+			applyDescription(previous, entry)
 		} else {
 			previous = nil
 		}
@@ -176,9 +191,8 @@ func parsePeople(list string) (people []*apiv1.GuessedPerson) {
 	return people
 }
 
-// bracketDescriptions puts the descriptions of a semicolon-separated list in brackets, so that they are not mistaken
-// for names. "Ada Riva: Parks and Gardens; Leo Dini: Library" becomes "Ada Riva ( Parks and Gardens); Leo Dini (
-// Library)".
+// bracketDescriptions puts the descriptions in a semicolon-separated list in brackets, so that they are not mistaken
+// for names. "Ada Riva: Parks; Leo Dini: Library" becomes "Ada Riva ( Parks); Leo Dini ( Library)".
 func bracketDescriptions(list string) string {
 	entries := strings.Split(list, ";")
 	if isPaired(entries) {
@@ -191,9 +205,9 @@ func bracketDescriptions(list string) string {
 
 	for i, entry := range entries {
 		name, description, ok := strings.Cut(entry, ":")
-		isGroup := constituencyIn(name) != "" || groupLabel().MatchString(name)
-		if ok && len(entries) > 1 && !isGroup &&
-			strings.Contains(parseName(name), " ") && !strings.Contains(description, ",") {
+		isGroup := constituencyIn(name) != "" || groupLabelPattern().MatchString(name)
+		mayBeDescribedPerson := ok && len(entries) > 1 && !isGroup
+		if mayBeDescribedPerson && hasSeveralWords(parseName(name)) && !strings.Contains(description, ",") {
 			entries[i] = name + " (" + description + ")"
 		}
 	}
@@ -205,7 +219,7 @@ func bracketDescriptions(list string) string {
 func isPaired(entries []string) bool {
 	pairs := 0
 	for _, entry := range entries {
-		if strings.ContainsAny(entry, ":(") || strings.Count(entry, ",") > 1 || holdsProxy().MatchString(entry) {
+		if strings.ContainsAny(entry, ":(") || strings.Count(entry, ",") > 1 || holdsProxyPattern().MatchString(entry) {
 			return false
 		}
 		pairs += strings.Count(entry, ",")
@@ -217,39 +231,40 @@ func isPaired(entries []string) bool {
 func blankOut(text string) string { return strings.Repeat(" ", len(text)) }
 
 // startsWithNoun reports whether the first word of a text is a common noun such as "presidente", and so not a name.
-func startsWithNoun(text string) bool { return commonNouns[cellAt(foldedWords(text), 0)] }
+func startsWithNoun(text string) bool { return commonNouns[stringAt(foldedWords(text), 0)] }
 
 // parsePerson parses one entry of a list of people, with its descriptions. It returns nil if the entry has no name.
 func parsePerson(entry string) *apiv1.GuessedPerson {
 	person := &apiv1.GuessedPerson{}
-	for _, match := range brackets().FindAllStringSubmatch(entry, -1) {
-		describe(person, match[1])
+	for _, match := range bracketsPattern().FindAllStringSubmatch(entry, -1) {
+		applyDescription(person, match[1])
 	}
 
-	text, description, _ := strings.Cut(strings.TrimSpace(brackets().ReplaceAllString(entry, "")), " - ")
-	head, _, hasBracket := strings.Cut(entry, " (")
-	if hasBracket && strings.Contains(parseName(head), " ") && strings.HasPrefix(text, head) {
-		text, description = head, text[len(head):]+description // a bracket ends a full name
+	withoutBrackets := strings.TrimSpace(bracketsPattern().ReplaceAllString(entry, ""))
+	text, description, _ := strings.Cut(withoutBrackets, " - ")
+	beforeBracket, _, hasBracket := strings.Cut(entry, " (")
+	if hasBracket && hasSeveralWords(parseName(beforeBracket)) && strings.HasPrefix(text, beforeBracket) {
+		text, description = beforeBracket, text[len(beforeBracket):]+description // a bracket ends a full name
 	}
-	describe(person, description)
+	applyDescription(person, description)
 
 	if person.Name = parseName(text); person.Name == "" {
 		person.Name, description = splitDescribedName(text)
-		describe(person, description)
+		applyDescription(person, description)
 	}
 	if person.Name == "" {
 		return nil
 	}
 
-	person.ByProxy = votesByProxy().MatchString(entry)
-	person.Absent = person.ByProxy || absenceNote().MatchString(entry)
+	person.ByProxy = votesByProxyPattern().MatchString(entry)
+	person.Absent = person.ByProxy || absenceNotePattern().MatchString(entry)
 	return person
 }
 
 // splitDescribedName splits an entry in which the description precedes the name, such as "l'educatrice Carla Neri". It
 // returns empty strings for other entries.
 func splitDescribedName(text string) (name, description string) {
-	if match := initialedName().FindStringSubmatch(text); match != nil {
+	if match := initialedNamePattern().FindStringSubmatch(text); match != nil {
 		return parseName(match[1]), ""
 	}
 
@@ -261,30 +276,35 @@ func splitDescribedName(text string) (name, description string) {
 	name, description = parseName(text[start:]), text[:start]
 	words := foldedWords(description)
 	isRole := constituencyIn(description) != "" || officesIn(description) != nil
-	if !isRole || len(words) != 2 || !articles[words[0]] || !strings.Contains(name, " ") {
+	isArticleAndNoun := len(words) == 2 && articles[words[0]]
+	if !isRole || !isArticleAndNoun || !hasSeveralWords(name) {
 		return "", ""
 	}
 
 	return name, description
 }
 
-// describe sets the stakeholder group, the offices and the absence that the words beside a person's name state.
-func describe(person *apiv1.GuessedPerson, description string) {
+// applyDescription sets the stakeholder group, the offices and the absence that the words beside a person's name state.
+func applyDescription(person *apiv1.GuessedPerson, description string) {
 	person.Constituency = cmp.Or(person.Constituency, certainConstituencyIn(description))
-	if !officeElsewhere().MatchString(description) {
+	if !officeElsewherePattern().MatchString(description) {
 		person.Offices = append(person.Offices, officesIn(description)...)
 	}
 
-	if words := foldedWords(description); len(words) <= 2 && absenceNote().MatchString(description) {
+	if words := foldedWords(description); len(words) <= 2 && absenceNotePattern().MatchString(description) {
 		person.Absent = true
 	}
 }
+
+// The values for the needsSurname parameter of isNameList.
+const requireSurname, allowOneWord = true, false
 
 // isNameList reports whether a text starts with a name, and at least a third of its entries are names. If needsSurname
 // is set, a text whose only name is a single word does not count.
 func isNameList(text string, needsSurname bool) bool {
 	people := parsePeople(text)
-	if len(people) == 0 || needsSurname && len(people) == 1 && !strings.Contains(people[0].Name, " ") {
+	isOneWord := len(people) == 1 && !hasSeveralWords(people[0].Name)
+	if len(people) == 0 || (needsSurname && isOneWord) {
 		return false
 	}
 
@@ -296,5 +316,5 @@ func isNameList(text string, needsSurname bool) bool {
 // hasCommaList reports whether a text, or its part after a label, lists at least three comma-separated entries that are
 // mostly names. First names are enough.
 func hasCommaList(text string) bool {
-	return strings.Count(text, ",") > 1 && (isNameList(text, true) || isNameList(afterLabel(text), true))
+	return strings.Count(text, ",") > 1 && (isNameList(text, requireSurname) || isNameList(afterLabel(text), requireSurname))
 }

@@ -12,22 +12,23 @@ import (
 // Capital letters alone do not make a person: attendance lists also hold job titles, organisations and places. A line
 // is plain only if all its entries are plain names in the form that the rest of its list has.
 
-// maxPlainName is the most words that a name may have, not counting particles such as "de". A longer name may be two
-// people.
-const maxPlainName = 3
+// maxPlainNameWords limits the words of a name, apart from particles such as "de". A longer name may be two people.
+const maxPlainNameWords = 3
 
 var (
 	// presenceMarks are the contents of attendance cells. They follow the name when a table has lost its columns.
 	presenceMarks = newWordSet("si sì no x p a ag y n yes")
 
-	capitalsWord = lazy(`(?:^|[^\pL.])\p{Lu}{2,}(?:$|[^\pL.])`)
-	abbreviation = lazy(`\pL\p{Ll}+\.`)
+	// capitalsWordPattern matches a word of two or more capital letters, such as "RIVA".
+	capitalsWordPattern = lazy(`(?:^|[^\pL.])\p{Lu}{2,}(?:$|[^\pL.])`)
+	// abbreviationPattern matches an abbreviated word that is longer than an initial, such as "Dept.".
+	abbreviationPattern = lazy(`\pL\p{Ll}+\.`)
 )
 
-// vocabulary is the set of words that a document writes in lower case. They are ordinary words, even where they are
-// capitalized elsewhere.
+// vocabulary has the words that a document writes in lower case. Such words are probably not names.
 type vocabulary wordSet
 
+// newVocabulary collects the words of a document that start in lower case and are longer than two bytes.
 func newVocabulary(blocks []block) vocabulary {
 	words := vocabulary{}
 	for _, next := range blocks {
@@ -43,13 +44,15 @@ func newVocabulary(blocks []block) vocabulary {
 // isPlainName reports whether a name has no word that suggests a job title, an organisation, a heading or a second
 // person. Many surnames are also ordinary words, so a two-word name may contain one ordinary word.
 func (v vocabulary) isPlainName(name string) bool {
-	words := slices.DeleteFunc(strings.Fields(strings.ToLower(name)), func(word string) bool { return nameParticles[word] })
-	if len(words) == 0 || len(words) > maxPlainName || abbreviation().MatchString(name) ||
-		strings.ContainsAny(name, unreadable+"()<>") {
+	isParticle := func(word string) bool { return nameParticles[word] }
+	words := slices.DeleteFunc(strings.Fields(strings.ToLower(name)), isParticle)
+	hasOddSpelling := abbreviationPattern().MatchString(name) || strings.ContainsAny(name, unreadable+"()<>")
+	if len(words) == 0 || len(words) > maxPlainNameWords || hasOddSpelling {
 		return false
 	}
-	if len(words) > 2 && presenceMarks[words[len(words)-1]] || commonNouns.anyIn(words) || jobWords.anyIn(words) ||
-		headingWords.anyIn(words) {
+	endsInPresenceMark := len(words) > 2 && presenceMarks[lastString(words)] // "Ada Riva X"
+	hasNonNameWord := commonNouns.anyIn(words) || jobWords.anyIn(words) || headingWords.anyIn(words)
+	if endsInPresenceMark || hasNonNameWord {
 		return false
 	}
 
@@ -59,34 +62,33 @@ func (v vocabulary) isPlainName(name string) bool {
 			ordinaryWords++
 		}
 	}
-	return ordinaryWords == 0 || ordinaryWords == 1 && len(words) == 2
+	return ordinaryWords == 0 || (ordinaryWords == 1 && len(words) == 2)
 }
 
-// listForm holds statistics on how the entries of one attendance list are written. They reveal entries that differ from
-// the rest.
-type listForm struct {
-	firstLine         string // the first line that names a person
-	lines, linesOfOne int    // the lines that name people, and the lines that name exactly one person
-	people, fullNames int    // all names, and the names of more than one word
-	mostInOneLine     int    // the highest number of people in a line
-	hasTicks          bool   // a line has a tick, so a cross in another line can mean an absence
-	withCapitals      int    // people with a word in capitals, as in "Ada RIVA"
+// listStyle counts how the entries of one attendance list are written, in order to detect unusual entries.
+type listStyle struct {
+	firstLine              string // the first line that names a person
+	lines, singleNameLines int    // the lines that name people, and the lines that name exactly one person
+	people, fullNames      int    // all names, and the names of more than one word
+	mostInOneLine          int    // the highest number of people in a line
+	hasTicks               bool   // a line has a tick, so a cross in another line can mean an absence
+	withCapitals           int    // people with a word in capitals, as in "Ada RIVA"
 }
 
-func newListForm(list *section) (form listForm) {
+func newListStyle(list *section) (style listStyle) {
 	for _, entry := range list.sentences {
-		form.add(entry.text, parseEntries(entry.text))
+		style.add(entry.text, parseEntries(entry.text))
 	}
-	return form
+	return style
 }
 
 // add counts a line of the list and the people that were parsed from it.
-func (f *listForm) add(line string, people []*apiv1.GuessedPerson) {
+func (f *listStyle) add(line string, people []*apiv1.GuessedPerson) {
 	if len(people) > 0 {
 		f.lines, f.firstLine = f.lines+1, cmp.Or(f.firstLine, line)
 	}
 	if len(people) == 1 {
-		f.linesOfOne++
+		f.singleNameLines++
 	}
 	f.mostInOneLine = max(f.mostInOneLine, len(people))
 	f.hasTicks = f.hasTicks || strings.ContainsAny(line, ticks)
@@ -94,7 +96,7 @@ func (f *listForm) add(line string, people []*apiv1.GuessedPerson) {
 	capitals := wordsInCapitals(line)
 	for _, person := range people {
 		f.people++
-		if strings.Contains(person.Name, " ") {
+		if hasSeveralWords(person.Name) {
 			f.fullNames++
 		}
 		if capitals.anyIn(foldedWords(person.Name)) {
@@ -105,12 +107,15 @@ func (f *listForm) add(line string, people []*apiv1.GuessedPerson) {
 
 // fits reports whether a line is written like most lines of its list. A line does not fit if it has several names in a
 // list of one name per line, or if it has a word in capitals that may be an acronym.
-func (f *listForm) fits(line string, people []*apiv1.GuessedPerson) bool {
+func (f *listStyle) fits(line string, people []*apiv1.GuessedPerson) bool {
 	hasProxy := slices.ContainsFunc(people, func(p *apiv1.GuessedPerson) bool { return p.ByProxy })
-	if len(people) > 1 && f.lines > 2 && 2*f.linesOfOne > f.lines && !hasProxy && !labelMark().MatchString(line) {
+	mostLinesHaveOneName := f.lines > 2 && 2*f.singleNameLines > f.lines
+	mayHaveSeveralNames := hasProxy || leadingLabelPattern().MatchString(line)
+	if len(people) > 1 && mostLinesHaveOneName && !mayHaveSeveralNames {
 		return false // the words after the name probably describe the person
 	}
-	if line == strings.ToUpper(line) || f.people > 1 && 2*f.withCapitals > f.people {
+	mostNamesHaveCapitals := f.people > 1 && 2*f.withCapitals > f.people
+	if line == strings.ToUpper(line) || mostNamesHaveCapitals {
 		return true
 	}
 
@@ -121,21 +126,22 @@ func (f *listForm) fits(line string, people []*apiv1.GuessedPerson) bool {
 // findFragments returns the one-word names of a line if the list mostly has full names. Such a word can be a place, or
 // part of a name that a comma or a line break cut off. The word is accepted if it has a title ("Mrs Reed") or a
 // stakeholder group, or if it is the first entry of the list.
-func (f *listForm) findFragments(line string, people []*apiv1.GuessedPerson) wordSet {
+func (f *listStyle) findFragments(line string, people []*apiv1.GuessedPerson) wordSet {
 	fragments := wordSet{}
 	isSurnameFirst := isPaired(strings.Split(line, ";")) // "Riva, Ada; Dini, Leo"
-	if !isSurnameFirst && 2*f.fullNames < f.people {
+	mostNamesAreOneWord := 2*f.fullNames < f.people
+	if !isSurnameFirst && mostNamesAreOneWord {
 		return fragments
 	}
 
 	acceptedWords := titledSurnames(line)
-	if len(people) > 1 && line == f.firstLine && strings.Contains(people[1].Name, " ") {
+	if len(people) > 1 && line == f.firstLine && hasSeveralWords(people[1].Name) {
 		acceptedWords[people[0].Name] = true
 	}
 
 	for _, person := range people {
 		isAccepted := acceptedWords[person.Name] || person.Constituency != "" || sharesSurname(person.Name, line)
-		if !strings.Contains(person.Name, " ") && !isAccepted {
+		if !hasSeveralWords(person.Name) && !isAccepted {
 			fragments[person.Name] = true
 		}
 	}
@@ -145,8 +151,8 @@ func (f *listForm) findFragments(line string, people []*apiv1.GuessedPerson) wor
 // wordsInCapitals returns the words of a line, outside brackets, that have only capital letters.
 func wordsInCapitals(line string) wordSet {
 	words := wordSet{}
-	for word := range strings.FieldsSeq(brackets().ReplaceAllString(line, "")) {
-		if capitalsWord().MatchString(word) {
+	for word := range strings.FieldsSeq(bracketsPattern().ReplaceAllString(line, "")) {
+		if capitalsWordPattern().MatchString(word) {
 			for _, part := range foldedWords(word) {
 				words[part] = true
 			}
@@ -159,7 +165,7 @@ func wordsInCapitals(line string) wordSet {
 func titledSurnames(line string) wordSet {
 	names := wordSet{}
 	for _, entry := range splitEntries(line) {
-		if entry = strings.TrimSpace(entry); honorifics().MatchString(entry) {
+		if entry = strings.TrimSpace(entry); honorificPattern().MatchString(entry) {
 			names[leadingName(entry)] = true
 		}
 	}
@@ -170,13 +176,14 @@ func titledSurnames(line string) wordSet {
 // entry is an organisation or a job, the other entries may not be people either.
 func hasOnlyPeople(line string) bool {
 	entries, colons := strings.Count(line, ";")+1, strings.Count(line, ":")
-	if entries > 2 && 2*colons > entries && colons < entries { // one description has lost its colon
+	mostEntriesHaveColon := entries > 2 && 2*colons > entries
+	if mostEntriesHaveColon && colons < entries { // one "name: description" pair has lost its colon
 		return false
 	}
 
 	return !slices.ContainsFunc(splitEntries(bracketDescriptions(line)), func(entry string) bool {
-		bare := strings.TrimSpace(brackets().ReplaceAllString(entry, ""))
-		looksLikeName := fullName().MatchString(bare) || honorifics().MatchString(bare)
+		bare := strings.TrimSpace(bracketsPattern().ReplaceAllString(entry, ""))
+		looksLikeName := fullNamePattern().MatchString(bare) || honorificPattern().MatchString(bare)
 		return looksLikeName && officesIn(bare) == nil && len(parseEntries(entry)) == 0
 	})
 }
@@ -196,8 +203,7 @@ func withoutJobs(people []*apiv1.GuessedPerson) []*apiv1.GuessedPerson {
 	return slices.DeleteFunc(people, func(person *apiv1.GuessedPerson) bool { return person.Name == "" })
 }
 
-// jobWords are titles, and words that end a job title or the name of an organisation. commonNouns has the words that
-// start them.
+// jobWords are titles, and words that end the name of a job or an organisation, such as "officer" or "society".
 var jobWords = newWordSet("officer councillor councilor engineer captain lieutenant sergeant attorney administrator",
 	"assistant coordinator representative rep liaison chief advisor adviser consultant professor student executive",
 	"public parish borough district department association society club group team services trust school university",

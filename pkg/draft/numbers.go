@@ -7,31 +7,31 @@ import (
 
 // numberWords maps Italian number words up to 99, English ones up to 12, and words for "none" to their values.
 var numberWords = func() map[string]uint64 {
-	all := map[string]uint64{"un": 1, "una": 1}
+	valueByWord := map[string]uint64{"un": 1, "una": 1}
 	for _, word := range strings.Fields("nessuno nessuna nessun none nobody nil no") {
-		all[word] = 0
+		valueByWord[word] = 0
 	}
 
-	small := strings.Fields("zero uno due tre quattro cinque sei sette otto nove dieci " +
+	belowTwenty := strings.Fields("zero uno due tre quattro cinque sei sette otto nove dieci " +
 		"undici dodici tredici quattordici quindici sedici diciassette diciotto diciannove")
-	for i, w := range small {
-		all[w] = uint64(i)
+	for i, word := range belowTwenty {
+		valueByWord[word] = uint64(i)
 	}
-	for i, w := range strings.Fields("venti trenta quaranta cinquanta sessanta settanta ottanta novanta") {
-		ten := uint64(10 * (i + 2))
-		all[w] = ten
-		for n := 1; n < 10; n++ {
-			stem := w
-			if n == 1 || n == 8 {
-				stem = w[:len(w)-1]
+	for i, tensWord := range strings.Fields("venti trenta quaranta cinquanta sessanta settanta ottanta novanta") {
+		tens := uint64(10 * (i + 2))
+		valueByWord[tensWord] = tens
+		for units := 1; units < 10; units++ {
+			stem := tensWord
+			if units == 1 || units == 8 { // the final vowel is dropped: "ventuno", "ventotto"
+				stem = tensWord[:len(tensWord)-1]
 			}
-			all[stem+small[n]] = ten + uint64(n)
+			valueByWord[stem+belowTwenty[units]] = tens + uint64(units)
 		}
 	}
-	for i, w := range strings.Fields("one two three four five six seven eight nine ten eleven twelve") {
-		all[w] = uint64(i + 1)
+	for i, word := range strings.Fields("one two three four five six seven eight nine ten eleven twelve") {
+		valueByWord[word] = uint64(i + 1)
 	}
-	return all
+	return valueByWord
 }()
 
 // parseNumber parses a number up to 100,000 that is written in digits or as a word.

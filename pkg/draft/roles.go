@@ -7,11 +7,9 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file reads a person's constituency (stakeholder group) and offices from the words that describe the person, and
-// never from the name.
+// This file reads a person's constituency (stakeholder group) and offices from a description, never from the name.
 
-// constituencyWords maps the words for a person's function to the code of a constituency (stakeholder group). The first
-// matching entry wins.
+// constituencyWords maps job and role words to the code of a constituency (stakeholder group). The first match wins.
 var constituencyWords = []struct {
 	words pattern
 	code  string
@@ -50,45 +48,46 @@ func constituencyIn(description string) string {
 	return ""
 }
 
-// vagueRole matches the words that name a stakeholder group only in some bodies. For example, a director can be any
+// vagueRolePattern matches a word that does not always name a stakeholder group. For example, a "director" can be any
 // member of a board, an "ospite" can be a guest, and "family commitments" is a reason for an absence.
-var vagueRole = lazy(`(?i)\b(?:director|council(?:lor)?|staff|ospit[ei]|universit\pL+|association|family \pL+)`)
+var vagueRolePattern = lazy(`(?i)\b(?:director|council(?:lor)?|staff|ospit[ei]|universit\pL+|association|family \pL+)`)
 
-// certainConstituencyIn is like constituencyIn, but the word for the group must be one of the first two words of the
-// description, and must not be vague.
+// certainConstituencyIn returns the code of the stakeholder group that a person's description names, or "". It accepts
+// only an unambiguous word for the group, and only among the first two words.
 func certainConstituencyIn(description string) string {
 	words := strings.Fields(description)
-	if vagueRole().MatchString(description) || constituencyIn(strings.Join(words[:min(len(words), 2)], " ")) == "" {
+	firstTwoWords := strings.Join(words[:min(len(words), 2)], " ")
+	if vagueRolePattern().MatchString(description) || constituencyIn(firstTwoWords) == "" {
 		return ""
 	}
 	return constituencyIn(description)
 }
 
-// officeTitles match the titles of offices in the meeting itself. They do not match offices elsewhere, such as
-// "presidente dell'associazione".
-var officeTitles = map[eventv1.Office]pattern{
-	eventv1.Office_OFFICE_CHAIR: officeTitle(
+// officeTitlePatterns match the offices of the meeting itself: "presidente", but not "presidente dell'associazione".
+var officeTitlePatterns = map[eventv1.Office]pattern{
+	eventv1.Office_OFFICE_CHAIR: officeTitlePattern(
 		`(?:presidente|chair(?:man|woman|person)?)(?: della (?:seduta|riunione)| dell'assemblea)?`),
-	eventv1.Office_OFFICE_SECRETARY: officeTitle(
+	eventv1.Office_OFFICE_SECRETARY: officeTitlePattern(
 		`segretari[oa](?: verbalizzante)?|verbalizzante|secretary|minute[- ]taker`),
-	eventv1.Office_OFFICE_FACILITATOR: officeTitle(`facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator`),
-	eventv1.Office_OFFICE_COORDINATOR: officeTitle(`coordinat(?:ore|rice)|coordinator`),
+	eventv1.Office_OFFICE_FACILITATOR: officeTitlePattern(`facilitat(?:ore|rice)|moderat(?:ore|rice)|facilitator`),
+	eventv1.Office_OFFICE_COORDINATOR: officeTitlePattern(`coordinat(?:ore|rice)|coordinator`),
 }
 
-// officeElsewhere matches a description that also names another group, as in "Chair, Finance Committee".
-var officeElsewhere = lazy(`,.*\p{Lu}\pL+ \p{Lu}`)
+// officeElsewherePattern matches a description that also names another group, as in "Chair, Finance Committee".
+var officeElsewherePattern = lazy(`,.*\p{Lu}\pL+ \p{Lu}`)
 
-// officeTitle returns a pattern that matches a text consisting only of one of the titles, with an optional article.
-func officeTitle(titles string) pattern {
+// officeTitlePattern returns a pattern for a text that is only one of the titles, with an optional article.
+func officeTitlePattern(titles string) pattern {
 	return lazy(`(?i)^\W*(?:(?:il|la|the) )?(?:` + titles + `)\W*$`)
 }
 
-// officesIn returns the offices that a description lists.
+// officesIn returns the offices in the meeting that a person's description lists, as in "chair and minute-taker".
 func officesIn(description string) (offices []eventv1.Office) {
 	isSeparator := func(r rune) bool { return strings.ContainsRune(",;/", r) }
 
-	for _, part := range strings.FieldsFunc(conjunction().ReplaceAllString(description, ","), isSeparator) {
-		for office, title := range officeTitles {
+	withCommas := conjunctionPattern().ReplaceAllString(description, ",")
+	for _, part := range strings.FieldsFunc(withCommas, isSeparator) {
+		for office, title := range officeTitlePatterns {
 			if title().MatchString(part) && !slices.Contains(offices, office) {
 				offices = append(offices, office)
 			}

@@ -19,8 +19,7 @@ const (
 // noItem is the item index of a section that belongs to no agenda item.
 const noItem = -1
 
-// section is a run of consecutive blocks with the same purpose, such as an attendance list or the discussion of an
-// item.
+// section is a run of blocks with one purpose, such as an attendance list or the discussion of an agenda item.
 type section struct {
 	kind      sectionKind
 	sentences []sentence
@@ -54,11 +53,14 @@ type outline struct {
 	vocabulary vocabulary
 	isOneLine  bool // the document is a single line that starts with a label
 
-	continuedLines map[int]bool // see findContinuedLines
+	continuesBelow map[int]bool // by line number: the line's text may go on in the next line
 	allBlocks      []block      // the whole document, whichever sections its blocks belong to
-	nearAttendance []sentence   // see findNearAttendance
-	underDecisions []sentence   // see findUnderDecisions and findInDecisionColumns
+	nearAttendance []sentence   // the sentences that may list participants, judged by their position
+	underDecisions []sentence   // the lines under a heading or in a table column that speaks of decisions
 }
+
+// isWrapped reports whether the line with this number may be only part of a text that spans several lines.
+func (o outline) isWrapped(line int) bool { return o.continuesBelow[line] || o.continuesBelow[line-1] }
 
 // title returns the title of an agenda item, or "" for noItem.
 func (o outline) title(item int) string {
@@ -76,33 +78,33 @@ type outliner struct {
 	kind sectionKind // the kind of section to which the next text belongs
 	item int         // the agenda item to which the next text belongs, or noItem
 
-	hasAgenda  bool
-	byTitle    map[string]int // indexes of the items, by foldedKey
-	lastNumber int            // the number in the heading of the latest agenda item
-	repeats    map[string]int // how often each line occurs; a repeated line is probably a page header
+	hasAgenda   bool
+	itemByTitle map[string]int // indexes of the items, by foldedKey
+	lastNumber  int            // the number in the heading of the latest agenda item
+	countByText map[string]int // how often each line occurs; a repeated line is probably a page header
 }
 
 // splitSections groups blocks into sections. It offers each block to the take methods in turn. A take method consumes
 // the blocks that it recognizes, and reports whether it recognized any. The front matter is searched only for people.
 func splitSections(frontMatter, blocks []block) outline {
-	o := &outliner{blocks: blocks, item: noItem, byTitle: map[string]int{}, repeats: map[string]int{}}
+	o := &outliner{blocks: blocks, item: noItem, itemByTitle: map[string]int{}, countByText: map[string]int{}}
 	o.nearAttendance = append(findNearAttendance(frontMatter), findNearAttendance(blocks)...)
 	o.underDecisions = append(findUnderDecisions(blocks), findInDecisionColumns(blocks)...)
-	o.allBlocks, o.vocabulary, o.continuedLines = blocks, newVocabulary(blocks), findContinuedLines(blocks)
-	o.isOneLine = len(blocks) == 1 && labelMark().MatchString(blocks[0].text)
+	o.allBlocks, o.vocabulary, o.continuesBelow = blocks, newVocabulary(blocks), findContinuedLines(blocks)
+	o.isOneLine = len(blocks) == 1 && leadingLabelPattern().MatchString(blocks[0].text)
 	for _, next := range blocks {
-		o.repeats[next.text]++
+		o.countByText[next.text]++
 	}
 
 	for len(o.blocks) > 0 {
 		if o.blocks[0].kind == blockRow {
 			if !o.takeLabelledRow() {
-				o.takeTable(unstated)
+				o.takeTable(presenceUnstated)
 			}
 			continue
 		}
 
-		next := o.take()
+		next := o.takeBlock()
 		if !o.takeAttendance(next) && !o.takeAgenda(next) && !o.takeHeading(next) {
 			o.addText(next.sentences()...)
 		}
@@ -111,8 +113,8 @@ func splitSections(frontMatter, blocks []block) outline {
 	return o.outline
 }
 
-// take removes the next block from the input and returns it.
-func (o *outliner) take() block {
+// takeBlock removes the next block from the input and returns it.
+func (o *outliner) takeBlock() block {
 	next := o.blocks[0]
 	o.blocks = o.blocks[1:]
 	return next
@@ -120,21 +122,26 @@ func (o *outliner) take() block {
 
 // addText appends sentences to the last section. It starts a new section if the kind or the agenda item has changed.
 func (o *outliner) addText(sentences ...sentence) {
-	last := len(o.sections) - 1
-	if last < 0 || o.sections[last].kind != o.kind || o.sections[last].item != o.item {
+	lastIndex := len(o.sections) - 1
+	if lastIndex < 0 || o.sections[lastIndex].kind != o.kind || o.sections[lastIndex].item != o.item {
 		o.sections = append(o.sections, &section{kind: o.kind, item: o.item})
-		last++
+		lastIndex++
 	}
 
 	if o.item != noItem && len(sentences) > 0 && o.origins[o.item].firstTextLine == 0 {
 		o.origins[o.item].firstTextLine = sentences[0].line
 	}
-	o.sections[last].sentences = append(o.sections[last].sentences, sentences...)
+	o.sections[lastIndex].sentences = append(o.sections[lastIndex].sentences, sentences...)
+}
+
+// addSentencesOf splits a text from the given line into sentences, and appends them to the last section.
+func (o *outliner) addSentencesOf(line int, text string) {
+	o.addText(block{line: line, text: text}.sentences()...)
 }
 
 // takeTable consumes the rows of one table. The table becomes vote totals, attendance lists, a table of people, or
-// plain text. heading is the presence that a label above the table states.
-func (o *outliner) takeTable(heading presence) {
+// plain text. statedPresence is what a label above the table, such as "Absent:", says about its people.
+func (o *outliner) takeTable(statedPresence presence) {
 	end := 1
 	for end < len(o.blocks) && o.blocks[end].kind == blockRow && !o.blocks[end].afterGap {
 		end++
@@ -159,42 +166,43 @@ func (o *outliner) takeTable(heading presence) {
 
 	// A column of names can also list authors, candidates or tasks, so the table needs a further sign of attendance or
 	// votes. A table that starts the document is kept, because its cells may give that sign (see recordsAttendance).
-	headRow := findHead(cells)
-	isAnnounced := o.item == noItem && o.announcesAttendance(rows[:headRow+1])
-	if headRow >= 0 && headRow+1 < len(rows) && hasNameColumn(cells[headRow]) &&
-		(heading != unstated || slices.ContainsFunc(cells[headRow], isAttendanceOrVoteHead) || isAnnounced ||
-			o.item == noItem && len(o.sections) == 0) {
-		for _, row := range rows[:firstHeadRow(cells, headRow)] {
+	headingRow := findHeadingRow(cells)
+	hasNames := headingRow >= 0 && headingRow+1 < len(rows) && hasNameColumn(cells[headingRow])
+	isAnnounced := o.item == noItem && o.announcesAttendance(rows[:headingRow+1])
+	hasAttendanceLabel := statedPresence != presenceUnstated || isAnnounced
+	startsDocument := o.item == noItem && len(o.sections) == 0
+	if hasNames &&
+		(hasAttendanceLabel || startsDocument || slices.ContainsFunc(cells[headingRow], isAttendanceOrVoteHeading)) {
+		tableStart := firstHeadingRow(cells, headingRow)
+		for _, row := range rows[:tableStart] {
 			o.addText(sentence{row.line, joinFilled(row.cells, ": ")})
-			if label, ok := parseLabel(row.text, false); ok && label.rest == "" {
-				heading = label.presence
+			if label, ok := parseLabel(row.text); ok && label.rest == "" {
+				statedPresence = label.presence
 			}
 		}
 
-		rows = rows[firstHeadRow(cells, headRow):]
 		o.sections = append(o.sections, &section{
-			kind: sectionTable, item: noItem, presence: heading, rows: rows, isAnnounced: isAnnounced,
+			kind: sectionTable, item: noItem, presence: statedPresence, rows: rows[tableStart:], isAnnounced: isAnnounced,
 		})
 		return
 	}
 
 	for _, row := range rows {
-		heading = o.takeRow(row, heading)
+		statedPresence = o.takeRow(row, statedPresence)
 	}
 }
 
-// announcesAttendance reports whether the heading rows of a table, or the sentence above it, have a word for
-// attendance.
+// announcesAttendance reports whether a table's heading rows, or the sentence above them, mention attendance.
 func (o *outliner) announcesAttendance(headings []block) bool {
 	var above []sentence
 	if len(o.sections) > 0 {
 		above = o.sections[len(o.sections)-1].sentences
 	}
-	return len(above) > 0 && aboutAttendance().MatchString(above[len(above)-1].text) || mentionsAttendance(headings)
+	isAnnouncedAbove := len(above) > 0 && attendanceWordPattern().MatchString(above[len(above)-1].text)
+	return isAnnouncedAbove || mentionsAttendance(headings)
 }
 
-// totalsAsText converts a table with one number under each choice to "Favorevoli: 5, Contrari: 2". It returns "" for
-// other tables.
+// totalsAsText converts a table with one number under each choice to "For: 5, Against: 2", and other tables to "".
 func totalsAsText(rows [][]string) string {
 	if len(rows) != 2 {
 		return ""
@@ -202,7 +210,7 @@ func totalsAsText(rows [][]string) string {
 
 	var totals []string
 	for i, choice := range rows[0] {
-		if !choiceHead().MatchString(choice) || !isNumber(cellAt(rows[1], i)) {
+		if !choiceHeadingPattern().MatchString(choice) || !isNumber(stringAt(rows[1], i)) {
 			return ""
 		}
 		totals = append(totals, choice+": "+rows[1][i])
@@ -210,26 +218,27 @@ func totalsAsText(rows [][]string) string {
 	return strings.Join(totals, ", ")
 }
 
-// takeRow consumes one row of a table that has no column of names, and is often used only for layout. heading is the
-// presence stated by a label in an earlier row. takeRow returns the presence that applies to the next row.
-func (o *outliner) takeRow(row block, heading presence) presence {
+// takeRow consumes one row of a table without a column of names, which is often only a page layout. statedPresence is
+// what a label in an earlier row, such as "Absent", says. takeRow returns the presence that applies to the next row.
+func (o *outliner) takeRow(row block, statedPresence presence) presence {
 	text := joinFilled(row.cells, ": ")
-	if label, ok := parseLabel(text, false); ok {
+	if label, ok := parseLabel(text); ok {
 		o.addList(label.presence, sentence{row.line, row.text}, sentence{row.line, label.rest})
 		return label.presence
 	}
 
-	if entry := rowAsEntry(row.cells); heading != unstated && isNameList(entry, true) {
-		o.addList(heading, sentence{row.line, row.text}, sentence{row.line, entry})
-		return heading
+	if entry := rowAsEntry(row.cells); statedPresence != presenceUnstated && isNameList(entry, requireSurname) {
+		o.addList(statedPresence, sentence{row.line, row.text}, sentence{row.line, entry})
+		return statedPresence
 	}
 
 	// A row with a topic, a proposal and a result is an agenda item of its own.
-	if !o.hasAgenda && row.cells[0] != "" && countFilled(row.cells) > 2 && isResult(joinFilled(row.cells[2:], ": ")) {
-		o.beginItem(sentence{row.line, row.cells[0]}, itemOrigin{source: fromMarkings})
+	hasThreeParts := row.cells[0] != "" && countFilled(row.cells) > 2
+	if !o.hasAgenda && hasThreeParts && statesResult(joinFilled(row.cells[2:], ": ")) {
+		o.beginItem(sentence{row.line, row.cells[0]}, itemOrigin{source: fromFormatting})
 		text = joinFilled(row.cells[1:], ": ")
 	}
 
-	o.addText(block{line: row.line, text: strings.ReplaceAll(text, "::", ":")}.sentences()...)
-	return unstated
+	o.addSentencesOf(row.line, strings.ReplaceAll(text, "::", ":")) // a cell may have ended in a colon already
+	return presenceUnstated
 }

@@ -9,7 +9,7 @@ import (
 type presence int
 
 const (
-	unstated presence = iota
+	presenceUnstated presence = iota
 	present
 	absent
 	byProxy
@@ -23,8 +23,7 @@ var (
 		"absence regrets excused")
 	proxyWords = newWordSet("delega deleghe proxy proxies")
 
-	// labelFillers are the neutral words that a label may also contain. Any other word could make the label refer to
-	// another occasion.
+	// labelFillers are the neutral words of attendance labels. With any other word, a label may be about another event.
 	labelFillers = newWordSet(articleList, prepositionList, "sono è erano c risultano risulta hanno si anche inoltre",
 		"altresì e o seguenti signori signore sigg sig ri soci associati membri componenti consiglieri invitati ospiti",
 		"elenco lista foglio riunione seduta incontro assemblea collegamento remoto videoconferenza online tramite",
@@ -44,80 +43,94 @@ type label struct {
 	rest     string // the text after the label
 }
 
-// parseLabel parses the label of an attendance list at the start of a text, and reports whether there is one. If
-// inOpening is set, any clause that ends like "sono presenti i signori:" counts. Otherwise the label may have only
-// neutral words, because "alla gita partecipano:" is not about the meeting.
-func parseLabel(text string, inOpening bool) (label, bool) {
+// parseLabel parses a label such as "Present:" at the start of a text, and reports whether there is one. The label may
+// have only the usual words of attendance labels.
+func parseLabel(text string) (label, bool) { return parseLabelIn(text, false) }
+
+// startsWithLabel reports whether a text starts with the label of an attendance list, such as "Present:".
+func startsWithLabel(text string) bool {
+	_, ok := parseLabel(text)
+	return ok
+}
+
+// parseLabelIn parses the label of an attendance list at the start of a text, and reports whether there is one. In the
+// opening of the minutes (inOpening), any clause that ends like "the following were present:" is a label. Elsewhere a
+// label may have only the usual words, because "attending the trip:" is not about the meeting.
+func parseLabelIn(text string, inOpening bool) (label, bool) {
 	p := newPhrase(text)
 
 	// The label ends at its colon, or where the first name or number starts.
 	end := 0
-	for end < len(p.words) && (isLabelWord(p.at(end)) || isSign(p.at(end)) && p.at(end) != ":") {
+	for end < len(p.words) && p.at(end) != ":" && (isLabelWord(p.at(end)) || isPunctuation(p.at(end))) {
 		end++
 	}
-	words := p.words[:end]
+	labelWords := p.words[:end]
 
 	if p.at(end) != ":" && end < len(p.words) {
-		for end > 0 && !presentWords[p.at(end-1)] && !absentWords[p.at(end-1)] && startsUpper(text[p.spans[end-1][0]:]) {
+		statesPresence := func(word string) bool { return presentWords[word] || absentWords[word] }
+		for end > 0 && !statesPresence(p.at(end-1)) && startsUpper(p.textFrom(end-1)) {
 			end-- // the word belongs to the first name of the list, as in "Di Maio"
 		}
 
 		colon := slices.Index(p.words, ":")
 		switch {
-		case inOpening && colon > 0 && labelPresence(lastClause(p.words[:colon])) != unstated:
-			end, words = colon, lastClause(p.words[:colon])
-		case inOpening && convenedList().MatchString(text):
-			return label{present, text[convenedList().FindStringIndex(text)[1]:]}, true
-		case !inOpening || !isNameList(text[p.spans[end][0]:], false):
+		case !inOpening:
+			return label{}, false
+		case colon > 0 && labelPresence(lastLabelWords(p.words[:colon])) != presenceUnstated:
+			end, labelWords = colon, lastLabelWords(p.words[:colon])
+		case labelWithoutColonPattern().MatchString(text):
+			labelEnd := labelWithoutColonPattern().FindStringIndex(text)[1]
+			return label{presence: present, rest: text[labelEnd:]}, true
+		case !isNameList(p.textFrom(end), allowOneWord):
 			return label{}, false
 		}
 	}
 
-	found := label{presence: labelPresence(words)}
+	found := label{presence: labelPresence(labelWords)}
 	if end < len(p.words) {
-		found.rest = strings.TrimLeft(text[p.spans[end][0]:], ": ")
+		found.rest = strings.TrimLeft(p.textFrom(end), ": ")
 	}
 
-	return found, found.presence != unstated
+	return found, found.presence != presenceUnstated
 }
 
-// convenedList matches a label that has no colon, such as "sono presenti i signori".
-var convenedList = lazy(`(?i)\b(?:si riuniscono|si sono riunit[ie]|sono presenti) (?:i|le) sig(?:nor[ie]|g\.(?:re)?) `)
+// labelWithoutColonPattern matches an Italian attendance label that has no colon, such as "sono presenti i signori ".
+var labelWithoutColonPattern = lazy(`(?i)\b(?:si riuniscono|si sono riunit[ie]|sono presenti) (?:i|le) sig(?:nor[ie]|g\.(?:re)?) `)
 
 // maxLabelWords is how many words before a colon are searched for a word such as "presenti".
 const maxLabelWords = 10
 
-// lastClause returns the last maxLabelWords words.
-func lastClause(words []string) []string { return words[max(0, len(words)-maxLabelWords):] }
+// lastLabelWords returns the last maxLabelWords words.
+func lastLabelWords(words []string) []string { return words[max(0, len(words)-maxLabelWords):] }
 
-// labelPresence returns the presence that the words of a label state. It returns unstated if the label mentions both
-// the present and the absent.
+// labelPresence returns the presence that the words of a label state. A label with both "present" and "absent" yields
+// presenceUnstated.
 func labelPresence(words []string) presence {
 	p := phrase{words: words}
-	isPresent, isAbsent := presentWords.anyIn(words) || p.has("c erano"), absentWords.anyIn(words)
-	if p.has("persona", "person", "proprio") && !p.has("di persona", "in person", "in proprio", "presenti") {
-		isPresent = false
+	isPresent, isAbsent := presentWords.anyIn(words) || p.hasAny("c erano"), absentWords.anyIn(words)
+	if p.hasAny("persona", "person", "proprio") && !p.hasAny("di persona", "in person", "in proprio", "presenti") {
+		isPresent = false // "person" states a presence only in phrases such as "in person"
 	}
 
 	switch {
 	case isPresent && isAbsent:
-		return unstated
-	case proxyWords.anyIn(words) && !p.has("o per delega", "e per delega", "or by proxy"):
+		return presenceUnstated
+	case proxyWords.anyIn(words) && !p.hasAny("o per delega", "e per delega", "or by proxy"): // not a mixed list
 		return byProxy
-	case isAbsent, isPresent && p.has("non", "not"):
+	case isAbsent, isPresent && p.hasAny("non", "not"):
 		return absent
 	case isPresent:
 		return present
 	}
 
-	return unstated
+	return presenceUnstated
 }
 
 // takeAttendance consumes the attendance lists that start in a block, and reports whether there were any. A list may
 // stand anywhere in the document.
 func (o *outliner) takeAttendance(start block) bool {
 	inOpening := o.item == noItem
-	if inOpening && isCheckedList(start.text) {
+	if inOpening && isCheckedList(start.text) { // names with checkboxes need no label
 		o.addList(present, sentence{start.line, start.text}, sentence{start.line, start.text})
 		return true
 	}
@@ -125,24 +138,24 @@ func (o *outliner) takeAttendance(start block) bool {
 	sentences := splitAtLabels(start.sentences())
 	labels := make([]label, len(sentences))
 	for i, s := range sentences {
-		labels[i], _ = parseLabel(s.text, inOpening)
+		labels[i], _ = parseLabelIn(s.text, inOpening)
 	}
-	if !slices.ContainsFunc(labels, func(l label) bool { return l.presence != unstated }) {
+	if !slices.ContainsFunc(labels, func(l label) bool { return l.presence != presenceUnstated }) {
 		return false
 	}
-	if vote := parseVotes(newPhrase(start.text), nil); !inOpening && vote.isVote() { // "Ayes: 4; Nays: 1; Absent: 1"
+	if !inOpening && parseTotals(newPhrase(start.text)).isVote() { // "Ayes: 4; Nays: 1; Absent: 1"
 		return false
 	}
 
 	for i, s := range sentences {
-		if labels[i].presence == unstated {
+		if labels[i].presence == presenceUnstated {
 			o.addText(s)
 			continue
 		}
 		o.addList(labels[i].presence, s, sentence{s.line, labels[i].rest})
 	}
 
-	if last := labels[len(labels)-1]; last.presence != unstated {
+	if last := labels[len(labels)-1]; last.presence != presenceUnstated {
 		o.continueList(last, start)
 	}
 
@@ -153,44 +166,44 @@ func (o *outliner) takeAttendance(start block) bool {
 // "Presenti: Ada Riva | Comune". It reports whether the next row starts such a list.
 func (o *outliner) takeLabelledRow() bool {
 	row := o.blocks[0]
-	labelCell := parseBlock(joinFilled(row.cells[:1], "")).text
+	labelCell := parseBlock(row.cells[0]).text
 	if labelCell == "" && len(row.cells) > 2 { // the first cell holds only an item number
 		labelCell = row.cells[1]
 	}
 
-	rowLabel, ok := parseLabel(labelCell, false)
+	rowLabel, ok := parseLabel(labelCell)
 	hasSecondLabel := slices.ContainsFunc(row.cells[1:], func(cell string) bool {
-		_, isLabel := parseLabel(cell, false)
-		return isLabel && cell != labelCell
+		return cell != labelCell && startsWithLabel(cell)
 	})
 	if !ok || hasSecondLabel || !strings.Contains(labelCell, ":") {
 		return false
 	}
 
-	cells := append([]string{rowLabel.rest}, row.cells[slices.IndexFunc(row.cells, func(cell string) bool {
-		return strings.HasSuffix(cell, labelCell)
-	})+1:]...)
-	if rowLabel.rest = rowAsEntry(cells); rowLabel.rest == "" {
+	labelColumn := slices.IndexFunc(row.cells, func(cell string) bool { return strings.HasSuffix(cell, labelCell) })
+	entryCells := append([]string{rowLabel.rest}, row.cells[labelColumn+1:]...)
+	rowLabel.rest = rowAsEntry(entryCells)
+	if rowLabel.rest == "" {
 		return false
 	}
 
-	o.take()
+	o.takeBlock()
 	o.addList(rowLabel.presence, row.asSentence(), sentence{row.line, rowLabel.rest})
 	o.continueList(rowLabel, row)
 	return true
 }
 
-// innerLabel matches a second label within a sentence: "Presenti: Ada Riva; assenti: Carla Neri".
-var innerLabel = lazy(`(?i)(?:[;,.(–-]|\se|\sand)?\s+((?:sono |risultano )?` +
+// innerLabelPattern matches a second label within a sentence: "Presenti: Ada Riva; assenti: Carla Neri".
+var innerLabelPattern = lazy(`(?i)(?:[;,.(–-]|\se|\sand)?\s+((?:sono |risultano )?` +
 	`(?:assent[ei](?: (?:in)?giustificat\pL)?|absent|apologies|per delega)\s*:|(?:sono |risultano )?assenti\s)`)
 
 // splitAtLabels splits each sentence before every further label, so that each part holds one list.
 func splitAtLabels(sentences []sentence) (parts []sentence) {
 	for _, s := range sentences {
 		start := 0
-		for _, match := range innerLabel().FindAllStringSubmatchIndex(s.text, -1) {
-			if before := s.text[start:match[0]]; strings.Contains(before, ":") {
-				parts, start = append(parts, sentence{s.line, before}), match[2]
+		for _, match := range innerLabelPattern().FindAllStringSubmatchIndex(s.text, -1) {
+			separatorStart, labelStart := match[0], match[2]
+			if before := s.text[start:separatorStart]; strings.Contains(before, ":") {
+				parts, start = append(parts, sentence{s.line, before}), labelStart
 			}
 		}
 		parts = append(parts, sentence{s.line, s.text[start:]})
@@ -207,54 +220,66 @@ func (o *outliner) addList(stated presence, label sentence, entries ...sentence)
 
 // continueList adds the table or the lines of names below a label to the latest attendance section. The list ends at an
 // empty line, at another label, or where the formatting of the lines changes.
-func (o *outliner) continueList(above label, labelBlock block) {
-	if above.rest == "" && len(o.blocks) > 0 && o.blocks[0].kind == blockRow {
-		o.takeTable(above.presence)
+func (o *outliner) continueList(listLabel label, labelBlock block) {
+	labelStandsAlone := listLabel.rest == ""
+	if labelStandsAlone && len(o.blocks) > 0 && o.blocks[0].kind == blockRow {
+		o.takeTable(listLabel.presence)
 		return
 	}
 
 	list := o.sections[len(o.sections)-1]
-	previous := block{text: above.rest}
-	if above.rest == "" {
+	previous := block{text: listLabel.rest}
+	if labelStandsAlone {
 		previous.bullet = labelBlock.bullet
 	}
 
-	for isFirst := above.rest == ""; len(o.blocks) > 0; isFirst = false {
+	for isFirst := labelStandsAlone; len(o.blocks) > 0; isFirst = false {
 		next := o.blocks[0]
-		if next.kind == blockRow && !hasNameColumn(next.cells) && !next.afterGap && !isFirst {
+		isEntryWithTabs := next.kind == blockRow && !hasNameColumn(next.cells)
+		if isEntryWithTabs && !next.afterGap && !isFirst {
 			next.kind, next.text = previous.kind, rowAsEntry(next.cells)
 		}
-		startsGroup := above.presence != present && labelMark().MatchString(next.text) // "Guests:" are not absent
-		if _, isLabel := parseLabel(next.text, false); isLabel || startsGroup || !continuesList(previous, next, isFirst) {
-			isBeforeText := !isLabel && !next.afterGap && (next.kind == blockBullet || len(next.text) > maxPlainHeading ||
-				endsSentence(next.text) && !strings.HasSuffix(next.text, ":"))
-			// A single line after a gap may be the heading that follows an empty list. The first sentence is the label's.
-			isOnlyLine := above.rest == "" && len(list.sentences) == 2 && previous.afterGap
+		isLabel := startsWithLabel(next.text)
+		// Below a list of absent people, a label such as "Guests:" starts people who were present.
+		startsGroup := listLabel.presence != present && leadingLabelPattern().MatchString(next.text)
+		if isLabel || startsGroup || !continuesList(previous, next, isFirst) {
+			// The last line of the list may really be a heading, if text follows directly or if the line stands alone.
+			isBeforeText := !isLabel && !next.afterGap && looksLikeBodyText(next)
+			isOnlyLine := labelStandsAlone && len(list.sentences) == 2 && previous.afterGap // the label and one line
 			list.mayEndInHeading = previous.line > 0 && previous.kind != blockBullet && (isBeforeText || isOnlyLine)
 			return
 		}
 
-		o.take()
+		o.takeBlock()
 		previous = next
 		list.sentences = append(list.sentences, sentence{next.line, next.text})
 	}
 }
 
+// looksLikeBodyText reports whether a block is a bullet, a long line or a sentence, as the text under a heading is.
+func looksLikeBodyText(b block) bool {
+	isSentence := endsSentence(b.text) && !strings.HasSuffix(b.text, ":")
+	return b.kind == blockBullet || len(b.text) > maxPlainHeading || isSentence
+}
+
 // continuesList reports whether the next block is a further line of an attendance list. isFirst is set if the list has
 // no entry yet; previous then has the bullet of the label.
 func continuesList(previous, next block, isFirst bool) bool {
-	if next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow ||
-		agendaLabel().MatchString(next.text) {
+	hasOtherForm := next.kind == blockHeading || next.kind == blockItem || next.kind == blockRow
+	if hasOtherForm || agendaLabelPattern().MatchString(next.text) {
 		return false
 	}
+	needsSurname := next.kind == blockParagraph
+	listsPeople := func() bool { return isNameList(next.text, needsSurname) || isCheckedList(next.text) }
 	if isFirst {
-		isNextTopic := next.number > 1 || next.kind == blockBullet && next.bullet == previous.bullet
-		return !isNextTopic && (isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text))
+		isSiblingOfLabel := next.kind == blockBullet && next.bullet == previous.bullet
+		return next.number <= 1 && !isSiblingOfLabel && listsPeople()
 	}
 
-	sameForm := next.kind == previous.kind && next.bullet == previous.bullet &&
-		(next.number == 0 || next.number == previous.number+1)
-	if next.afterGap && next.kind != blockBullet || !sameForm || len(next.sentences()) > 1 {
+	keepsNumbering := next.number == 0 || next.number == previous.number+1
+	hasSameForm := next.kind == previous.kind && next.bullet == previous.bullet && keepsNumbering
+	isSeparated := next.afterGap && next.kind != blockBullet
+	if isSeparated || !hasSameForm || len(next.sentences()) > 1 {
 		return false
 	}
 
@@ -262,18 +287,19 @@ func continuesList(previous, next block, isFirst bool) bool {
 	// above ends in a separator, or if the name has a description.
 	if len(parsePeople(previous.text)) > 1 && len(parsePeople(next.text)) == 1 && next.kind == blockParagraph {
 		endsInSeparator := strings.HasSuffix(previous.text, ",") || strings.HasSuffix(previous.text, ";")
-		return endsInSeparator || strings.ContainsAny(next.text, ":(") && isNameList(next.text, true)
+		isDescribedName := strings.ContainsAny(next.text, ":(") && isNameList(next.text, requireSurname)
+		return endsInSeparator || isDescribedName
 	}
 
-	return isNameList(next.text, next.kind == blockParagraph) || isCheckedList(next.text)
+	return listsPeople()
 }
 
-// listsByColumn converts a table with headings such as "Presenti | Assenti" into one attendance list per column. It
-// returns nil for other tables.
+// listsByColumn returns one attendance list per column of a table such as "Present | Absent", or else nil.
 func listsByColumn(rows []block) (lists []*section) {
 	for column, heading := range rows[0].cells {
-		found, ok := parseLabel(heading, false)
-		if heading == "" && !slices.ContainsFunc(rows, func(row block) bool { return cellAt(row.cells, column) != "" }) {
+		found, ok := parseLabel(heading)
+		hasText := func(row block) bool { return stringAt(row.cells, column) != "" }
+		if heading == "" && !slices.ContainsFunc(rows, hasText) { // an empty column
 			continue
 		}
 		if !ok {
@@ -284,7 +310,7 @@ func listsByColumn(rows []block) (lists []*section) {
 		list := &section{kind: sectionAttendance, item: noItem, presence: found.presence, label: sentence{line, heading}}
 		list.sentences = []sentence{{line, found.rest}}
 		for _, row := range rows[1:] {
-			list.sentences = append(list.sentences, sentence{row.line, cellAt(row.cells, column)})
+			list.sentences = append(list.sentences, sentence{row.line, stringAt(row.cells, column)})
 		}
 		lists = append(lists, list)
 	}
@@ -299,7 +325,7 @@ func listsByColumn(rows []block) (lists []*section) {
 func rowAsEntry(cells []string) string {
 	cells = slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return cell == "" || isNumber(cell) })
 	if len(cells) < 2 {
-		return cellAt(cells, 0)
+		return stringAt(cells, 0)
 	}
 	return cells[0] + " (" + strings.Join(cells[1:], ", ") + ")"
 }

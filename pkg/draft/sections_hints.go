@@ -17,58 +17,55 @@ const (
 	maxOneDecision  = 3  // how far the text under a heading such as "Decisione" may reach
 )
 
-// maxListLine is the most words that a line may have to count as one entry of a list of people.
-const maxListLine = 12
+// maxListLineWords is the most words that a line may have to count as one entry of a list of people.
+const maxListLineWords = 12
 
-// finalTick matches a tick or an X at the end of a line.
-var finalTick = lazy(`\s[xX` + ticks + `]$`)
+// finalTickPattern matches a tick or an X at the end of a line, as in "Ada Riva X".
+var finalTickPattern = lazy(`\s[xX` + ticks + `]$`)
 
-// peopleLabel matches the words that can introduce the participants at the start of a document without being a word for
-// attendance: "Board members", "Call to order", or the key "members_present" of front matter.
-var peopleLabel = lazy(`(?i)\b(?:members|directors|trustees|councill?ors|officers|observers|visitors|delegates|staff` +
+// peopleLabelPattern matches a label that can introduce the participants although it has no word for attendance: "Board
+// members", "Call to order", or the key "members_present" of front matter.
+var peopleLabelPattern = lazy(`(?i)\b(?:members|directors|trustees|councill?ors|officers|observers|visitors|delegates|staff` +
 	`|apology|missing|chair(?:man|person)?|roll-call|to order|introductions|presidenza` +
 	`|membri|componenti|soci|consiglieri|ospiti|invitati|uditori)\b|_(?:present|absent|attend)`)
 
-// findNearAttendance returns the sentences that may list participants. These are sentences with a word for attendance,
-// lines with a name and a tick, and lines of names shortly below either of them, below a label such as
-// "Trustees", or below a "Name" column heading.
+// findNearAttendance returns the sentences that may list participants. These are the sentences with a word for
+// attendance, the ticked names, and the lines of names shortly below the start of a list or below another such line.
 func findNearAttendance(blocks []block) (near []sentence) {
-	distance := maxListGap
+	distance := maxListGap // blocks since the last line of a list, or since a line that can start one
 
 	for i, next := range blocks {
-		isShort := len(strings.Fields(next.text)) <= maxListLine
-		isTitle := next.kind == blockHeading || next.kind == blockNumbered && !isNameList(next.text, true)
-		isNextInList := distance == 0 && (!next.afterGap || next.kind == blockBullet) // then one word can be a name
-		namesPerson := hasName(next.text) || isNextInList && isNameList(afterLabel(next.text), false)
-		namesSeveral := next.kind != blockRow && hasCommaList(next.text) || isMostlyNames(next.text)
-		isEntry := isShort && namesPerson || namesSeveral
-		isTicked := finalTick().MatchString(next.text)
+		hasAttendanceWord := attendanceWordPattern().MatchString(next.text)
+		isDirectlyBelow := distance == 0 && (!next.afterGap || next.kind == blockBullet)
 		distance++
-		if isEntry && (distance <= maxListGap || isTicked) && !isTitle && !aboutAttendance().MatchString(next.text) {
+		isInList := distance <= maxListGap || finalTickPattern().MatchString(next.text)
+		if isInList && !hasAttendanceWord && looksLikeListEntry(next, isDirectlyBelow) {
 			near, distance = append(near, next.asSentence()), 0
 			continue
 		}
 
-		isLabel := i < maxOpening && isPeopleLabel(next.text)
+		isLabel := i < maxOpening && isPeopleLabel(next.text) // such as "Trustees"
 		if isLabel || hasNameColumn(next.cells) {
 			distance = 0
 		}
-		if !aboutAttendance().MatchString(next.text) {
-			if _, names, _ := strings.Cut(next.text, ":"); isLabel && isNameList(strings.Trim(names, " ["), false) {
+		if !hasAttendanceWord {
+			_, names, _ := strings.Cut(next.text, ":")
+			if isLabel && isNameList(strings.Trim(names, " ["), allowOneWord) {
 				near = append(near, next.asSentence())
 			}
 			continue
 		}
 
-		if isShort || strings.HasSuffix(next.text, ":") || next.kind == blockRow || labelMark().MatchString(next.text) {
-			distance = 0
-		}
 		if next.kind == blockRow {
-			near = append(near, next.asSentence())
+			near, distance = append(near, next.asSentence()), 0
 			continue
 		}
+		isShort := wordCount(next.text) <= maxListLineWords
+		if isShort || strings.HasSuffix(next.text, ":") || leadingLabelPattern().MatchString(next.text) {
+			distance = 0
+		}
 		for _, s := range next.sentences() {
-			if isShort || aboutAttendance().MatchString(s.text) {
+			if isShort || attendanceWordPattern().MatchString(s.text) {
 				near = append(near, s)
 			}
 		}
@@ -77,50 +74,67 @@ func findNearAttendance(blocks []block) (near []sentence) {
 	return near
 }
 
+// looksLikeListEntry reports whether a block has the form of a line in a list of people. Directly below another line
+// of the list (isDirectlyBelow), a single word can be a name.
+func looksLikeListEntry(b block, isDirectlyBelow bool) bool {
+	isNumberedTitle := b.kind == blockNumbered && !isNameList(b.text, requireSurname)
+	if b.kind == blockHeading || isNumberedTitle {
+		return false
+	}
+
+	continuesList := isDirectlyBelow && isNameList(afterLabel(b.text), allowOneWord)
+	isShortEntry := wordCount(b.text) <= maxListLineWords && (hasName(b.text) || continuesList)
+	isCommaList := b.kind != blockRow && hasCommaList(b.text)
+	return isShortEntry || isCommaList || isMostlyNames(b.text)
+}
+
 // isPeopleLabel reports whether a line is, or starts with, a short label that can introduce the participants.
 func isPeopleLabel(line string) bool {
 	const maxWords = 6
 
 	labelText, _, _ := strings.Cut(line, ":")
-	return len(strings.Fields(labelText)) <= maxWords && peopleLabel().MatchString(labelText) &&
-		!proseWord().MatchString(labelText)
+	return wordCount(labelText) <= maxWords && peopleLabelPattern().MatchString(labelText) &&
+		!proseWordPattern().MatchString(labelText)
 }
 
 // afterLabel returns the text after the last colon, or the whole text if it has none.
 func afterLabel(text string) string { return text[strings.LastIndex(text, ":")+1:] }
 
 var (
-	// severalDecisions and oneDecision match the nouns with which a heading speaks of decisions.
-	severalDecisions = lazy(`(?i)\b(?:decisioni|delibere|deliberazioni|risoluzioni|mozioni|votazioni|esiti|conclusioni` +
+	// severalDecisionsPattern matches a plural noun for decisions in a heading, such as "Resolutions".
+	severalDecisionsPattern = lazy(`(?i)\b(?:decisioni|delibere|deliberazioni|risoluzioni|mozioni|votazioni|esiti|conclusioni` +
 		`|accordi|decisions|resolutions|motions|votes|outcomes|conclusions|agreements|agreed (?:actions|points|items))\b`)
-	oneDecision = lazy(`(?i)\b(?:decisione?|delibera(?:zione|to)?|esito|conclusione?|resolution|outcome)\b`)
+	// oneDecisionPattern matches a singular noun for a decision in a heading, such as "Outcome".
+	oneDecisionPattern = lazy(`(?i)\b(?:decisione?|delibera(?:zione|to)?|esito|conclusione?|resolution|outcome)\b`)
 
-	// sectionNumber matches a number before a heading that numberMark does not accept: "4 Decisioni", "4.1 Decisioni".
-	sectionNumber = lazy(`^(\d{1,2})(?:\.\d{1,2})*\.? \p{Lu}`)
+	// sectionNumberPattern matches the heading numbers that numberMarkPattern rejects: "4 Decisioni", "4.1 Decisioni".
+	sectionNumberPattern = lazy(`^(\d{1,2})(?:\.\d{1,2})*\.? \p{Lu}`)
 )
 
-// decisionReach returns how many blocks below a block can be decisions. It returns 0 unless the block is a heading that
-// speaks of decisions, whatever its other words: "3. Conclusioni e prossimi passi".
-func decisionReach(heading block) int {
+// blocksUnderDecisionHeading returns how many blocks to search for decisions below a heading such as "3. Conclusions
+// and next steps". It returns 0 if the block is no heading, or does not mention decisions.
+func blocksUnderDecisionHeading(heading block) int {
 	const maxWords, maxLabelWords = 8, 4
 
 	if heading.kind == blockRow {
 		if isNumber(heading.cells[len(heading.cells)-1]) { // a page number in the table of contents
 			return 0
 		}
-		heading.text = cellAt(heading.cells, slices.IndexFunc(heading.cells, startsUpper)) // the first cell with a word
+		firstCapitalized := slices.IndexFunc(heading.cells, startsUpper)
+		heading.text = stringAt(heading.cells, firstCapitalized)
 	}
 
-	words := len(strings.Fields(heading.text))
+	words := wordCount(heading.text)
 	isMarked := heading.kind == blockHeading || strings.HasSuffix(heading.text, ":")
-	isText := strings.HasSuffix(heading.text, ".") || startsLower(heading.text) || proseWord().MatchString(heading.text)
-	isLabel := isMarked || !isText && words <= maxLabelWords
-	isHeading := isLabel || !isText && words <= maxWords && heading.kind != blockBullet
+	isText := strings.HasSuffix(heading.text, ".") || startsLower(heading.text) || proseWordPattern().MatchString(heading.text)
+	isShortLabel := !isText && words <= maxLabelWords
+	isLongHeading := !isText && words <= maxWords && heading.kind != blockBullet
+	isLabel := isMarked || isShortLabel
 
 	switch {
-	case isHeading && severalDecisions().MatchString(heading.text):
+	case (isLabel || isLongHeading) && severalDecisionsPattern().MatchString(heading.text):
 		return maxDecisionList
-	case isLabel && oneDecision().MatchString(heading.text):
+	case isLabel && oneDecisionPattern().MatchString(heading.text):
 		return maxOneDecision
 	}
 	return 0
@@ -128,21 +142,23 @@ func decisionReach(heading block) int {
 
 // topNumber returns the number of a block, such as 4 for "4. Garden", "4 Garden" and "4.1 Garden", or 0 if it has none.
 func topNumber(b block) int {
-	match := sectionNumber().FindStringSubmatch(b.text)
-	number, _ := strconv.Atoi(cellAt(match, 1))
+	match := sectionNumberPattern().FindStringSubmatch(b.text)
+	number, _ := strconv.Atoi(stringAt(match, 1))
 	return cmp.Or(b.number, number)
 }
 
-// endsSection reports whether the next block starts a section beside or above a heading. lastNumber is the latest number
-// under that heading; a block that counts on from it belongs to an inner list.
+// endsSection reports whether the next block ends the section under a heading, because it is a heading of the same or
+// a higher level. lastNumber is the number of the latest list entry inside the section.
 func endsSection(heading, next block, lastNumber int) bool {
 	if next.kind == blockHeading {
 		return heading.kind != blockHeading || next.level <= heading.level
 	}
 
 	isCapitals := next.text == strings.ToUpper(next.text) && next.text != strings.ToLower(next.text)
-	isNextNumber := topNumber(heading) > 0 && topNumber(next) == topNumber(heading)+1 && topNumber(next) != lastNumber+1
-	return isNextNumber || isCapitals && next.kind == blockParagraph && heading.kind != blockHeading
+	isHeadingInCapitals := isCapitals && next.kind == blockParagraph && heading.kind != blockHeading
+	hasNextNumber := topNumber(heading) > 0 && topNumber(next) == topNumber(heading)+1
+	continuesInnerList := topNumber(next) == lastNumber+1
+	return isHeadingInCapitals || (hasNextNumber && !continuesInnerList)
 }
 
 // findUnderDecisions returns the lines under each heading that speaks of decisions.
@@ -155,16 +171,16 @@ func findUnderDecisions(blocks []block) (entries []sentence) {
 			remainingBlocks = 0
 		}
 
-		switch reach := decisionReach(next); {
+		switch reach := blocksUnderDecisionHeading(next); {
 		case reach > remainingBlocks:
 			heading, remainingBlocks, lastNumber = next, reach, 0
-			if len(next.cells) > 1 && severalDecisions().MatchString(next.cells[0]) { // "Decisioni | Si compra la tenda"
+			if len(next.cells) > 1 && severalDecisionsPattern().MatchString(next.cells[0]) { // "Decisioni | Si compra la tenda"
 				entries = append(entries, next.asSentence())
 			}
-		case remainingBlocks > 0 && !pageFooter().MatchString(next.text):
+		case remainingBlocks > 0 && !pageFooterPattern().MatchString(next.text):
 			remainingBlocks, lastNumber = remainingBlocks-1, cmp.Or(next.number, lastNumber)
 			words := len(foldedWords(next.text))
-			if words > 2 || words == 2 && next.kind != blockParagraph {
+			if words > 2 || (words == 2 && next.kind != blockParagraph) { // a shorter line cannot state a decision
 				entries = append(entries, next.asSentence())
 			}
 		}
@@ -175,7 +191,7 @@ func findUnderDecisions(blocks []block) (entries []sentence) {
 
 // findInDecisionColumns returns the table rows that have text in a column whose heading speaks of decisions.
 func findInDecisionColumns(blocks []block) (rows []sentence) {
-	column := -1
+	column := -1 // the index of the decision column in the current table, or -1
 	for _, next := range blocks {
 		switch {
 		case next.kind != blockRow:
@@ -183,8 +199,9 @@ func findInDecisionColumns(blocks []block) (rows []sentence) {
 				column = -1
 			}
 		case column < 0:
-			column = slices.IndexFunc(next.cells, func(cell string) bool { return decisionReach(parseBlock(cell)) > 0 })
-		case cellAt(next.cells, column) != "":
+			isAboutDecisions := func(cell string) bool { return blocksUnderDecisionHeading(parseBlock(cell)) > 0 }
+			column = slices.IndexFunc(next.cells, isAboutDecisions)
+		case stringAt(next.cells, column) != "":
 			rows = append(rows, next.asSentence())
 		}
 	}

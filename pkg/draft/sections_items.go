@@ -10,18 +10,24 @@ const (
 	maxTitle        = 400 // the longest title that the client's form accepts
 	maxHeading      = 140 // a longer first sentence is discussion, not a heading
 	maxPlainHeading = 80  // the longest heading that has neither a number nor a heading mark
-	derivedTitle    = 70  // the length to which a sentence is cut when it serves as a title
+	maxDerivedTitle = 70  // the length to which a sentence is cut when it serves as a title
 )
 
 var (
-	agendaLabel = lazy(`(?i)^\W*(?:(?:l'|con il seguente |punti all')?ordine del giorno|o\.?\s?d\.?\s?g\.?|agenda` +
+	// agendaLabelPattern matches the words that introduce the agenda, such as "Agenda:" or "Ordine del giorno".
+	agendaLabelPattern = lazy(`(?i)^\W*(?:(?:l'|con il seguente |punti all')?ordine del giorno|o\.?\s?d\.?\s?g\.?|agenda` +
 		`|argomenti|punti in discussione)(?:\s*:|\W*$)|ordine del giorno\s*:?\s*$|seguente ordine del giorno\s*:`)
-	agendaPart   = lazy(`(?i)^\W*(?:in|per la)\s+(?:via|parte|sede)\s+(?:stra)?ordinaria\W*$`)
-	inlineNumber = lazy(`(?:^|[\s;,.])\(?\d{1,2}[.)]\s+`)
-	ordinalItem  = lazy(`(?i)^\W*(?:(?:sul|al|il|quanto al|si passa al|on the)\s+)?(\pL+)\s+(?:punto|item)`)
-	annexHeading = lazy(`(?i)^(?:art(?:icolo|icle|\.)?\s*\d+\b` +
+	// agendaPartPattern matches a subheading of an Italian agenda, such as "In sede straordinaria".
+	agendaPartPattern = lazy(`(?i)^\W*(?:in|per la)\s+(?:via|parte|sede)\s+(?:stra)?ordinaria\W*$`)
+	// inlineNumberPattern matches the number of an item inside a line, as in "Budget; 2) Garden".
+	inlineNumberPattern = lazy(`(?:^|[\s;,.])\(?\d{1,2}[.)]\s+`)
+	// ordinalItemPattern matches a reference such as "On the second item", and captures the ordinal word.
+	ordinalItemPattern = lazy(`(?i)^\W*(?:(?:sul|al|il|quanto al|si passa al|on the)\s+)?(\pL+)\s+(?:punto|item)`)
+	// annexHeadingPattern matches the heading of an attachment or of a quoted rule, such as "Annex A" or "Art. 3".
+	annexHeadingPattern = lazy(`(?i)^(?:art(?:icolo|icle|\.)?\s*\d+\b` +
 		`|(?:allegato|annex|appendix)(?:\s+\w{1,2})?\s*(?:$|[:.–-]))`)
 
+	// ordinals has the words for "first" to "tenth", with one list for each language.
 	ordinals = [][]string{
 		strings.Fields("primo secondo terzo quarto quinto sesto settimo ottavo nono decimo"),
 		strings.Fields("first second third fourth fifth sixth seventh eighth ninth tenth"),
@@ -31,26 +37,27 @@ var (
 // takeAgenda consumes the agenda if a block introduces one ("Ordine del giorno:"), and reports whether it does. The
 // titles can follow in the same line or in the lines below.
 func (o *outliner) takeAgenda(start block) bool {
-	span := agendaLabel().FindStringIndex(start.text)
+	span := agendaLabelPattern().FindStringIndex(start.text)
 	if span == nil || len(o.items) > 0 {
 		return false
 	}
 
 	if span[0] > 0 {
-		o.addText(block{line: start.line, text: start.text[:span[1]]}.sentences()...)
+		o.addSentencesOf(start.line, start.text[:span[1]])
 	}
 
-	titles := inlineNumber().Split(start.text[span[1]:], -1)
-	o.addText(block{line: start.line, text: titles[0]}.sentences()...)
-	for _, title := range titles[1:] {
+	parts := inlineNumberPattern().Split(start.text[span[1]:], -1)
+	textBeforeTitles, inlineTitles := parts[0], parts[1:]
+	o.addSentencesOf(start.line, textBeforeTitles)
+	for _, title := range inlineTitles {
 		o.addItem(sentence{start.line, title}, itemOrigin{source: fromAgenda})
 	}
 
 	var previous *block
-	for len(titles) == 1 && len(o.blocks) > 0 {
+	for len(inlineTitles) == 0 && len(o.blocks) > 0 {
 		next := o.blocks[0]
-		if agendaPart().MatchString(next.text) {
-			o.take()
+		if agendaPartPattern().MatchString(next.text) {
+			o.takeBlock()
 			previous = nil
 			continue
 		}
@@ -58,28 +65,29 @@ func (o *outliner) takeAgenda(start block) bool {
 			break
 		}
 
-		previous = new(o.take())
+		previous = new(o.takeBlock())
 
 		// A line without a bullet or a number can be any text below the label. Under the English label, bullets are
 		// often the notes themselves.
-		origin := itemOrigin{source: fromAgenda, number: next.number, isCut: len(next.sentences()) > 1}
-		if next.kind == blockParagraph || next.kind == blockBullet && newPhrase(start.text).has("agenda") {
+		origin := itemOrigin{source: fromAgenda, number: next.number, hasTextAfterTitle: len(next.sentences()) > 1}
+		isEnglishBullet := next.kind == blockBullet && newPhrase(start.text).hasAny("agenda")
+		if next.kind == blockParagraph || isEnglishBullet {
 			origin.source = fromLayout
 		}
 		o.addItem(sentence{next.line, next.text}, origin)
 	}
 
-	if o.hasAgenda = len(o.items) > 0; o.hasAgenda {
+	o.hasAgenda = len(o.items) > 0
+	if o.hasAgenda {
 		o.kind = sectionDiscussion
 	}
 	return true
 }
 
-// continuesAgenda reports whether a block is the next title of an agenda. previous is the title before it, or nil for
-// the first title.
+// continuesAgenda reports whether a block is the next title of an agenda. previous is nil for the first title.
 func continuesAgenda(previous *block, next block) bool {
-	_, isLabel := parseLabel(next.text, false)
-	if next.kind == blockHeading || next.kind == blockRow || next.text == "" || isLabel || isResult(next.text) {
+	hasOtherForm := next.kind == blockHeading || next.kind == blockRow || next.text == ""
+	if hasOtherForm || startsWithLabel(next.text) || statesResult(next.text) {
 		return false
 	}
 	if next.kind == blockParagraph && (len(next.text) > maxHeading || len(next.sentences()) > 1) {
@@ -100,14 +108,14 @@ func continuesAgenda(previous *block, next block) bool {
 // takeHeading consumes a block that starts an agenda item, and reports whether it did. The heading of an annex switches
 // the section kind, but is not consumed.
 func (o *outliner) takeHeading(next block) bool {
-	if annexHeading().MatchString(next.text) && next.number == 0 {
+	if annexHeadingPattern().MatchString(next.text) && next.number == 0 {
 		o.kind = sectionAnnex
 		return false
 	}
 
-	if item, rest := o.findListedItem(next); item != noItem && !isResolution().MatchString(next.text) {
+	if item, rest := o.findListedItem(next); item != noItem && !resolutionStartPattern().MatchString(next.text) {
 		o.kind, o.item = sectionDiscussion, item
-		o.addText(block{line: next.line, text: rest}.sentences()...)
+		o.addSentencesOf(next.line, rest)
 		return true
 	}
 
@@ -119,20 +127,20 @@ func (o *outliner) takeHeading(next block) bool {
 	first := sentences[0]
 	title, rest, hasColon := strings.Cut(first.text, ": ")
 	switch {
-	case hasColon && len(title) <= maxHeading && !isResult(title) && !isDecisionLabel(title):
+	case hasColon && len(title) <= maxHeading && !statesResult(title) && !isDecisionLabel(title): // "Title: text"
 		sentences[0].text = rest
-	case len(first.text) > maxHeading || isResult(first.text):
-		title = shorten(first.text, derivedTitle)
-	default:
+	case len(first.text) > maxHeading || statesResult(first.text): // the item has no title of its own
+		title = shorten(first.text, maxDerivedTitle)
+	default: // the first sentence is the title
 		title, sentences = first.text, sentences[1:]
 	}
 
 	o.lastNumber = next.number
-	origin := itemOrigin{number: next.number, isCut: len(sentences) > 0}
+	origin := itemOrigin{number: next.number, hasTextAfterTitle: len(sentences) > 0}
 	if next.number > 0 {
 		origin.source = fromNumber
 	} else if next.kind == blockHeading {
-		origin.source = fromMarkings
+		origin.source = fromFormatting
 	}
 	o.beginItem(sentence{next.line, title}, origin)
 	o.addText(sentences...)
@@ -141,29 +149,34 @@ func (o *outliner) takeHeading(next block) bool {
 
 // startsItem reports whether a block has the form of the heading of a new item.
 func (o *outliner) startsItem(next block) bool {
+	mayBeInOpening := len(o.items) == 0 && next.number == 0
+	isLoneResolvingVerb := resolutionIntroPattern().MatchString(next.text) && !hasSeveralWords(next.text) // "DELIBERA"
+
 	switch {
-	case len(o.sections) == 0 && len(o.items) == 0 && next.number == 0: // the title of the document
+	case mayBeInOpening && len(o.sections) == 0: // the title of the document
 		return false
-	case isResolution().MatchString(next.text), listVerb().MatchString(next.text) && !strings.Contains(next.text, " "):
+	case resolutionStartPattern().MatchString(next.text), isLoneResolvingVerb:
 		return false
 	case o.kind == sectionAnnex: // the clauses of an annex are numbered too
-		isNext := next.number == o.lastNumber+1 && !strings.HasSuffix(next.text, ".")
-		return next.kind == blockItem || isNext && len(next.text) <= maxPlainHeading
-	case len(o.items) == 0 && next.number == 0 && o.precedesAttendance():
+		continuesNumbering := next.number == o.lastNumber+1 && !strings.HasSuffix(next.text, ".")
+		return next.kind == blockItem || (continuesNumbering && len(next.text) <= maxPlainHeading)
+	case mayBeInOpening && o.precedesAttendance():
 		return false
-	case next.kind == blockHeading:
-		return len(o.items) > 0 || dayIn(next.text) == ""
+	case next.kind == blockHeading: // a heading with a date above the first item is the title of the meeting
+		return len(o.items) > 0 || firstDayIn(next.text) == ""
 	case o.hasAgenda:
 		return false
 	case next.number > 0:
 		return true
 	}
 
-	// A short line after a gap and directly above a paragraph is a heading, unless the opening of the minutes is not
-	// over yet.
-	isSeparate := next.kind == blockParagraph && next.afterGap && !next.beforeGap && len(next.text) <= maxPlainHeading
-	if !isSeparate || o.repeats[next.text] > 1 || strings.ContainsAny(next.text, ":.,;?!") ||
-		isResult(next.text) || dayIn(next.text) != "" {
+	// A short line after a gap and directly above a paragraph is a heading, but only after the opening of the minutes.
+	standsAboveText := next.kind == blockParagraph && next.afterGap && !next.beforeGap
+	isPageHeader := o.countByText[next.text] > 1
+	if !standsAboveText || isPageHeader || len(next.text) > maxPlainHeading {
+		return false
+	}
+	if strings.ContainsAny(next.text, ":.,;?!") || statesResult(next.text) || firstDayIn(next.text) != "" {
 		return false
 	}
 	return len(o.items) > 0 || !o.openingContinues()
@@ -172,10 +185,10 @@ func (o *outliner) startsItem(next block) bool {
 // precedesAttendance reports whether an attendance list follows before the next full sentence.
 func (o *outliner) precedesAttendance() bool {
 	for _, next := range o.blocks[:min(len(o.blocks), maxOpening)] {
-		if _, isLabel := parseLabel(next.text, false); isLabel {
+		if startsWithLabel(next.text) {
 			return true
 		}
-		if endsSentence(next.text) && len(strings.Fields(next.text)) > 2 {
+		if endsSentence(next.text) && wordCount(next.text) > 2 {
 			break
 		}
 	}
@@ -193,7 +206,8 @@ func (o *outliner) openingContinues() bool {
 		if next.afterGap {
 			break
 		}
-		if _, isLabel := parseLabel(next.text, true); isLabel || meetingWord().MatchString(next.text) {
+		const inOpening = true
+		if _, isLabel := parseLabelIn(next.text, inOpening); isLabel || meetingWordPattern().MatchString(next.text) {
 			return true
 		}
 	}
@@ -208,19 +222,20 @@ func (o *outliner) findListedItem(next block) (item int, rest string) {
 		return noItem, ""
 	}
 
-	if item, ok := o.byTitle[foldedKey(next.text)]; ok {
+	if item, ok := o.itemByTitle[foldedKey(next.text)]; ok {
 		return item, ""
 	}
 	if end := strings.IndexAny(next.text, ".:–"); end > 0 {
-		if item, ok := o.byTitle[foldedKey(next.text[:end])]; ok {
+		if item, ok := o.itemByTitle[foldedKey(next.text[:end])]; ok {
 			return item, strings.TrimLeft(next.text[end:], ".:– ")
 		}
 	}
 
 	number := next.number
-	if match := ordinalItem().FindStringSubmatch(next.text); match != nil {
+	if match := ordinalItemPattern().FindStringSubmatch(next.text); match != nil {
 		for _, words := range ordinals {
-			number = max(number, slices.Index(words, strings.ToLower(match[1]))+1)
+			ordinal := slices.Index(words, strings.ToLower(match[1])) + 1 // 0 if the word is no ordinal
+			number = max(number, ordinal)
 		}
 	}
 
@@ -235,7 +250,7 @@ func (o *outliner) findListedItem(next block) (item int, rest string) {
 // addItem appends an agenda item without making it the current one.
 func (o *outliner) addItem(title sentence, origin itemOrigin) {
 	title.text = shorten(strings.Trim(title.text, " ;,.:"), maxTitle)
-	o.byTitle[foldedKey(title.text)] = len(o.items)
+	o.itemByTitle[foldedKey(title.text)] = len(o.items)
 	o.items, o.origins = append(o.items, title), append(o.origins, origin)
 }
 

@@ -11,10 +11,10 @@ import (
 type certainty int
 
 const (
-	noStatement certainty = iota
-	possible              // a deciding verb whose subject or meaning is open
-	elsewhere             // another body decides, or the decision is earlier, later or conditional
-	stated                // the meeting decides
+	noStatement      certainty = iota // the sentence has no deciding verb
+	possibleDecision                  // a deciding verb whose subject or meaning is open
+	notDecidedHere                    // another body decides, or the decision is earlier, later or conditional
+	decidedHere                       // the meeting decides
 )
 
 // statement is the result of parsing one sentence for a decision.
@@ -26,20 +26,23 @@ type statement struct {
 	conflict  bool // the sentence has opposite outcomes, or an exception to its unanimity
 }
 
-// body identifies the group that holds the meeting, such as a committee or a board, by the words of the title and the
-// opening formula.
-type body struct{ words wordSet }
+// meetingBody identifies the group that holds the meeting, such as a board, by the words of the opening.
+type meetingBody struct {
+	words         wordSet
+	namesAnyGroup bool // one of the words is a noun such as "board"
+}
 
-// newBody collects the words with which the opening sentences name the meeting.
-func newBody(opening []sentence) body {
+// newMeetingBody collects the words with which the opening sentences name the meeting.
+func newMeetingBody(opening []sentence) meetingBody {
 	const titleLines = 3
 
-	named := body{wordSet{}}
+	named := meetingBody{words: wordSet{}}
 	for i, s := range opening {
 		isTitle := i < titleLines && !strings.HasSuffix(s.text, ".")
-		if isTitle || convening().MatchString(s.text) || minutesOf().MatchString(s.text) {
+		if isTitle || conveningPattern().MatchString(s.text) || minutesTitlePattern().MatchString(s.text) {
 			for _, word := range newPhrase(s.text).words {
-				named.words[word], named.words[anyBody] = !isSign(word), named.words[anyBody] || bodyNouns[word]
+				named.words[word] = !isPunctuation(word)
+				named.namesAnyGroup = named.namesAnyGroup || groupNouns[word]
 			}
 		}
 	}
@@ -47,39 +50,38 @@ func newBody(opening []sentence) body {
 	return named
 }
 
-// anyBody is a special key of body.words. It is true if the opening names any deciding group.
-const anyBody = ""
-
 // isMeeting reports whether a noun refers to the meeting itself. A noun such as "consiglio" does so if the opening uses
 // it, or if the opening names no group at all.
-func (b body) isMeeting(noun string) bool {
-	return anyMeeting[noun] || bodyNouns[noun] && (b.words[noun] || !b.words[anyBody])
+func (b meetingBody) isMeeting(noun string) bool {
+	fitsOpening := b.words[noun] || !b.namesAnyGroup
+	return ownMeetingNouns[noun] || (groupNouns[noun] && fitsOpening)
 }
 
-// isResult reports whether a text on its own states a decision or a vote. Such a text cannot be a title.
-func isResult(text string) bool {
+// statesResult reports whether a text on its own states a decision or a vote. Such a text cannot be a title.
+func statesResult(text string) bool {
 	p := newPhrase(text)
-	found := parseVotes(p, nil)
-	return found.isVote() || parseStatement(p, body{}, !found.isEmpty()).certainty == stated
+	totals := parseTotals(p)
+	hasVotes := !totals.isEmpty()
+	return totals.isVote() || parseStatement(p, meetingBody{}, hasVotes).certainty == decidedHere
 }
 
 // isDecisionLabel reports whether a text is only a label such as "Decisione" or "Resolved".
 func isDecisionLabel(text string) bool { return decisionLabels[foldedKey(text)] }
 
-// parseStatement examines each deciding verb of a sentence, and returns the reading with the highest certainty.
+// parseStatement determines whether a sentence states a decision. Of several deciding verbs, the most certain wins.
 // hasVotes says whether vote totals accompany the sentence.
-func parseStatement(p phrase, meeting body, hasVotes bool) statement {
-	everyoneAgrees := p.has("tutti d accordo", "tutte d accordo", "d accordo tutti", "ok per tutti")
-	best := statement{unanimous: everyoneAgrees || strings.Contains(strings.ToLower(p.text), "unanim") || p.has(
-		"da tutti", "tutti insieme", "di comune accordo", "per consenso", "by all", "by consensus") ||
-		p.has("all agreed", "everyone agreed") && !p.has("agreed that")}
+func parseStatement(p phrase, meeting meetingBody, hasVotes bool) statement {
+	everyoneAgrees := p.hasAny("tutti d accordo", "tutte d accordo", "d accordo tutti", "ok per tutti")
+	best := statement{unanimous: everyoneAgrees || claimsUnanimity(p)}
 
-	isClosingFormula := p.has("sottoscritto", "il presente verbale", "del presente verbale") && p.has("letto", "verbale")
+	// Italian minutes end in "Letto, approvato e sottoscritto" (read, approved and signed), which decides nothing.
+	isClosingFormula := p.hasAny("sottoscritto", "il presente verbale", "del presente verbale") &&
+		p.hasAny("letto", "verbale")
 	if isClosingFormula {
 		return statement{}
 	}
 
-	hasVotes = hasVotes || best.unanimous || p.has("a maggioranza", "by majority", "by a majority")
+	hasVotes = hasVotes || best.unanimous || p.hasAny("a maggioranza", "by majority", "by a majority")
 	for i := range p.words[:min(len(p.words), maxSentenceWords)] {
 		c, ok := newClause(p, i, meeting, hasVotes)
 		if !ok {
@@ -87,7 +89,7 @@ func parseStatement(p phrase, meeting body, hasVotes bool) statement {
 		}
 
 		level, outcome := c.judge()
-		if level == stated && best.certainty == stated {
+		if level == decidedHere && best.certainty == decidedHere {
 			best.conflict = best.conflict || outcome != best.outcome
 		} else if level > best.certainty {
 			best.certainty, best.outcome = level, outcome
@@ -95,22 +97,31 @@ func parseStatement(p phrase, meeting body, hasVotes bool) statement {
 		}
 	}
 
-	isPlain := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) && !relativeWords.anyIn(p.words)
+	// A label such as "Decision:", or "everyone agrees", can state a decision without a deciding verb.
+	hasDecisionLabel := decisionLabels[p.at(0)] && p.at(1) == ":" && len(p.words) > 2
+	statesAgreement := everyoneAgrees && !p.hasAny("?", "erano", "sarebbero")
+	isUnqualified := !negativeWords.anyIn(p.words) && !conditionWords.anyIn(p.words) && !relativeWords.anyIn(p.words)
 	switch {
-	case best.certainty == stated:
-	case decisionLabels[p.at(0)] && p.at(1) == ":" && len(p.words) > 2 && isPlain && best.certainty == noStatement,
-		everyoneAgrees && isPlain && best.certainty == noStatement && !p.has("?", "erano", "sarebbero"):
-		best.certainty, best.outcome = stated, adopted
-	case decisionLabels[p.at(0)] && p.at(1) == ":" && len(p.words) > 2: // "Decision: none", "Decision: refused"
-		best.certainty, best.outcome = possible, 0
+	case best.certainty == decidedHere:
+	case best.certainty == noStatement && isUnqualified && (hasDecisionLabel || statesAgreement):
+		best.certainty, best.outcome = decidedHere, adopted
+	case hasDecisionLabel: // "Decision: none", "Decision: refused"
+		best.certainty, best.outcome = possibleDecision, 0
 	case best.unanimous && best.certainty == noStatement:
-		best.certainty = possible
+		best.certainty = possibleDecision
 	}
 
-	if best.unanimous && p.has("eccezione", "eccetto", "tranne", "salvo", "astiene", "except", "apart from") {
+	if best.unanimous && p.hasAny("eccezione", "eccetto", "tranne", "salvo", "astiene", "except", "apart from") {
 		best.conflict = true
 	}
 	return best
+}
+
+// claimsUnanimity reports whether a sentence says that something was done unanimously or by consensus.
+func claimsUnanimity(p phrase) bool {
+	allAgreed := p.hasAny("all agreed", "everyone agreed") && !p.hasAny("agreed that") // "that" may start an opinion
+	return allAgreed || strings.Contains(strings.ToLower(p.text), "unanim") ||
+		p.hasAny("da tutti", "tutti insieme", "di comune accordo", "per consenso", "by all", "by consensus")
 }
 
 // maxSentenceWords is how many tokens of a sentence are searched for deciding verbs. It bounds the work for a text
@@ -120,40 +131,45 @@ const maxSentenceWords = 400
 // clause is one deciding verb of a sentence, with the grammar around that verb.
 type clause struct {
 	phrase
-	meeting  body
+	meeting  meetingBody
 	hasVotes bool
 
 	verb       verb
-	index      int // the position of the verb in the phrase
+	verbIndex  int // the position of the verb in the phrase
 	start      int // the position of the first auxiliary or modifier before the verb
 	auxiliary  auxiliary
 	negated    bool
-	impersonal bool // "si decide", "abbiamo deciso"
+	impersonal bool // the verb has no named subject: "si decide" (it is decided), "abbiamo deciso"
 }
 
-// newClause returns the clause around the word at an index. It returns false if that word is not used as a deciding
-// verb.
-func newClause(p phrase, index int, meeting body, hasVotes bool) (clause, bool) {
+// newClause returns the clause around the word at an index, or false if the word is not used as a deciding verb.
+func newClause(p phrase, index int, meeting meetingBody, hasVotes bool) (clause, bool) {
 	word, before := p.at(index), p.at(index-1)
-	found, ok := verbs[word]
+	decidingVerb, ok := verbs[word]
 
-	if (word == "esprime" || word == "esprimono") && p.has("parere") {
-		found, ok = verb{verdictVerb, finite, adopted}, p.has("parere favorevole", "parere positivo")
-		if p.has("parere contrario", "parere negativo", "parere sfavorevole") {
-			found.outcome, ok = rejected, !ok
+	// "Esprime parere" (gives its opinion) is a verdict if the opinion is either favourable or unfavourable.
+	if (word == "esprime" || word == "esprimono") && p.hasAny("parere") {
+		isFor := p.hasAny("parere favorevole", "parere positivo")
+		isAgainst := p.hasAny("parere contrario", "parere negativo", "parere sfavorevole")
+		decidingVerb, ok = verb{class: verdictVerb, form: finite, outcome: adopted}, isFor != isAgainst
+		if isAgainst {
+			decidingVerb.outcome = rejected
 		}
 	}
-
 	isNoun := (articles[before] || prepositions[before]) && ambiguousNouns[word]
-	c := clause{phrase: p, meeting: meeting, hasVotes: hasVotes, verb: found, index: index, start: index}
-	if !ok || found.form == infinitive || isNoun || found.class == commonVerb && c.hasParticle() {
+	if !ok || decidingVerb.form == infinitive || isNoun {
+		return clause{}, false
+	}
+
+	c := clause{phrase: p, meeting: meeting, hasVotes: hasVotes, verb: decidingVerb, verbIndex: index, start: index}
+	if decidingVerb.class == commonVerb && c.hasParticle() {
 		return clause{}, false
 	}
 
 	// Extend the clause backwards over the auxiliaries and modifiers of the verb.
 	for {
 		word := p.at(c.start - 1)
-		if word == "maggioranza" && p.at(c.start-2) == "a" {
+		if word == "maggioranza" && p.at(c.start-2) == "a" { // "by majority"
 			c.start -= 2
 			continue
 		}
@@ -174,33 +190,37 @@ var (
 	particles      = newWordSet("out on over forward away around to al alla all ai a ad") // "carried out", "si passa al"
 )
 
-// hasParticle reports whether the next word gives the verb another meaning, as in "carried out" or "si passa al". The
-// "all'" of "passa all'unanimità" does not.
+// hasParticle reports whether the next word gives the verb another meaning, as in "carried out" or "si passa al".
 func (c clause) hasParticle() bool {
-	next := c.index + 1
-	for c.at(next) == "," || verbModifiers[c.at(next)] && !particles[c.at(next)] {
+	next := c.verbIndex + 1
+	for c.at(next) == "," || (verbModifiers[c.at(next)] && !particles[c.at(next)]) {
 		next++
 	}
-	return particles[c.at(next)] && c.at(next+1) != "unanimità" && c.at(next+1) != "agreed"
+	meansUnanimously := c.at(next+1) == "unanimità" || c.at(next+1) == "agreed" // "all'unanimità", "all agreed"
+	return particles[c.at(next)] && !meansUnanimously
 }
 
 // judge returns how certain it is that the meeting decides in this clause, and the outcome of that decision.
 func (c clause) judge() (certainty, eventv1.Outcome) {
 	if c.isHypothetical() || c.isEarlier() {
-		return elsewhere, 0
+		return notDecidedHere, 0
 	}
 
 	level := c.judgeSubject()
 	outcome, isClear := c.outcome()
-	if level == stated && (!isClear || !c.isComplete() || c.isRuleOrOpinion() || c.agreesOnFact() || c.isNarrated()) {
-		return possible, 0
+	if level != decidedHere {
+		return level, outcome
 	}
-
-	return level, outcome
+	if !isClear || !c.isComplete() {
+		return possibleDecision, 0
+	}
+	if c.isRuleOrOpinion() || c.agreesOnFact() || c.isNarrated() {
+		return possibleDecision, 0
+	}
+	return decidedHere, outcome
 }
 
-// wordsBeforeVerb returns the words between the last comma, semicolon or colon and the verb's auxiliaries. They usually
-// are the subject.
+// wordsBeforeVerb returns the likely subject: the words from the last comma, semicolon or colon up to the verb group.
 func (c clause) wordsBeforeVerb() []string {
 	start := c.start
 	for start > 0 && !strings.Contains(",;:", c.at(start-1)) {
@@ -209,20 +229,20 @@ func (c clause) wordsBeforeVerb() []string {
 	return c.words[start:c.start]
 }
 
-// isHypothetical reports whether the clause is a condition, a plan, a question or a quotation, and so reports no
-// decision.
+// isHypothetical reports whether the clause is only a condition, a plan, a question or a quotation.
 func (c clause) isHypothetical() bool {
-	before := c.text[:c.spans[c.index][0]]
-	isQuoted := strings.LastIndexAny(before, "«“") > strings.LastIndexAny(before, "»”")
+	before := c.textBefore(c.verbIndex)
+	inTypographicQuotes := strings.LastIndexAny(before, "«“") > strings.LastIndexAny(before, "»”")
+	isQuoted := inTypographicQuotes || strings.Count(before, `"`)%2 == 1
+	isConditional := c.auxiliary&auxHypothetical != 0 || conditionWords.anyIn(c.words[:c.verbIndex])
 
-	return c.auxiliary&auxHypothetical != 0 || conditionWords.anyIn(c.words[:c.index]) || strings.HasSuffix(c.text, "?") ||
-		isQuoted || strings.Count(before, `"`)%2 == 1
+	return isConditional || isQuoted || strings.HasSuffix(c.text, "?")
 }
 
-// isEarlier reports whether a verb in the past tense refers to a decision on an earlier day. In "the minutes of 3 May
-// were approved", the date belongs to the minutes and does not count.
+// isEarlier reports whether a verb in the past tense refers to a decision on an earlier day.
 func (c clause) isEarlier() bool {
-	isPast := c.auxiliary&auxPast != 0 || c.verb.form == englishPast || c.impersonal && c.verb.form == participle
+	isImpersonalPast := c.impersonal && c.verb.form == participle // "si è deciso"
+	isPast := c.auxiliary&auxPast != 0 || c.verb.form == englishPast || isImpersonalPast
 	if !isPast {
 		return false
 	}
@@ -231,71 +251,83 @@ func (c clause) isEarlier() bool {
 		return true
 	}
 
-	words := c.words[:c.index]
-	if c.has("verbale", "minutes") && c.verb.class != choiceVerb {
+	// In "the minutes of 3 May were approved", the date belongs to the minutes, so only "already" counts.
+	words := c.words[:c.verbIndex]
+	if c.hasAny("verbale", "minutes") && c.verb.class != choiceVerb {
 		return slices.Contains(words, "già") || slices.Contains(words, "already")
 	}
 	if c.verb.class != choiceVerb && c.verb.outcome != postponed {
-		words = c.words
+		words = c.words // after "decided" or "postponed", a date would belong to the planned action
 	}
 
 	for i, word := range words {
-		if earlierWords[word] || months[word] != 0 && len(word) > 3 && (prepositions[c.at(i-1)] || isNumber(c.at(i-1))) {
+		isMonthName := months[word] != 0 && len(word) > 3 // shorter forms, such as "may", are also other words
+		isMonthOfDate := isMonthName && (prepositions[c.at(i-1)] || isNumber(c.at(i-1)))
+		if earlierWords[word] || isMonthOfDate {
 			return true
 		}
 	}
-	return dayIn(strings.Join(words, " ")) != ""
+	return firstDayIn(strings.Join(words, " ")) != ""
 }
 
-// judgeSubject returns stated if the meeting is the one who decides, elsewhere if someone else is, and possible if the
-// subject is unclear.
+// judgeSubject uses the subject of the verb to tell who decides: the meeting (decidedHere), someone else
+// (notDecidedHere), or someone unclear (possibleDecision).
 func (c clause) judgeSubject() certainty {
 	subject := c.wordsBeforeVerb()
 	isPassive := c.auxiliary&auxPassive != 0 && c.verb.form != finite
+	isBareParticiple := c.verb.form == participle && c.auxiliary == 0
+	isBareEnglishPast := c.verb.form == englishPast && len(subject) == 0 && !c.subjectIsMeeting()
+	isSubordinate := relativeWords.anyIn(subject) && !c.isMainVerbAfterTopic(subject)
+	isAboutMotion := (proposalNouns.anyIn(subject) || c.hasVotes) && !groupNouns.anyIn(subject)
 
 	switch {
-	case c.at(c.start-1) == "che" && (c.meeting.isMeeting(c.at(c.start-2)) || c.meeting.isMeeting(c.at(c.start-3))) &&
-		c.verb.form == finite && c.hasVotes: // "lo sottopone all'assemblea, che approva all'unanimità"
-		return stated
+	case c.isRelativeClauseOnMeeting() && c.verb.form == finite && c.hasVotes:
+		return decidedHere
 	case c.hasOtherAgent():
-		return elsewhere
-	case negativeWords.anyIn(subject), relativeWords.anyIn(subject) && !c.isMainVerbAfterTopic(subject):
-		return possible
+		return notDecidedHere
+	case negativeWords.anyIn(subject), isSubordinate:
+		return possibleDecision
 	case c.impersonal:
-		return stated
+		return decidedHere
 	case isPassive:
 		return c.judgePassive(subject)
-	case c.verb.form == participle && c.auxiliary == 0,
-		c.verb.form == englishPast && len(subject) == 0 && !c.subjectIsMeeting():
+	case isBareParticiple, isBareEnglishPast:
 		return c.judgeBareResult(subject)
-	case c.subjectIsMeeting(),
-		c.verb.class == commonVerb && (proposalNouns.anyIn(subject) || c.hasVotes) && !bodyNouns.anyIn(subject):
-		return stated
+	case c.subjectIsMeeting(), c.verb.class == commonVerb && isAboutMotion: // "The motion passed"
+		return decidedHere
 	case c.start == 0 && c.verb.form == finite: // "DELIBERA di …" continues the line above
-		return stated
+		return decidedHere
 	case c.verb.class == commonVerb:
-		return possible
+		return possibleDecision
 	}
 
-	return elsewhere
+	return notDecidedHere
+}
+
+// isRelativeClauseOnMeeting reports whether the clause has the Italian form "… the assembly, which approves".
+func (c clause) isRelativeClauseOnMeeting() bool {
+	pronoun := c.start - 1 // a comma may stand between the noun and the pronoun
+	return c.at(pronoun) == "che" && (c.meeting.isMeeting(c.at(pronoun-1)) || c.meeting.isMeeting(c.at(pronoun-2)))
 }
 
 // isMainVerbAfterTopic reports whether the verb is the main verb of the sentence although a relative clause precedes
 // it, as in "The motion that we open on Saturdays was carried".
 func (c clause) isMainVerbAfterTopic(subject []string) bool {
-	return len(subject) > 2 && articles[subject[0]] && proposalNouns[subject[1]] && c.hasVotes &&
-		!relativeWords[subject[len(subject)-1]]
+	startsWithProposal := len(subject) > 2 && articles[subject[0]] && proposalNouns[subject[1]]
+	return startsWithProposal && c.hasVotes && !relativeWords[lastString(subject)]
 }
 
 // hasOtherAgent reports whether a passive verb names an agent other than the meeting, as in "approvato dal tesoriere".
 func (c clause) hasOtherAgent() bool {
 	const maxDistance = 5 // words between the verb and its agent
 
-	if c.verb.form == finite || c.verb.class == choiceVerb && !agentWords[c.at(c.index+1)] {
+	// In "agreed to finish by May", the "by" belongs to the action and not to the deciding verb.
+	isFollowedByAction := c.verb.class == choiceVerb && !agentWords[c.at(c.verbIndex+1)]
+	if c.verb.form == finite || isFollowedByAction {
 		return false
 	}
 
-	for i := c.index + 1; i <= c.index+maxDistance && !isSign(c.at(i)); i++ {
+	for i := c.verbIndex + 1; i <= c.verbIndex+maxDistance && !isPunctuation(c.at(i)); i++ {
 		if !agentWords[c.at(i)] {
 			continue
 		}
@@ -305,7 +337,8 @@ func (c clause) hasOtherAgent() bool {
 			agent++
 		}
 		isManner := isNumber(c.at(agent)) || mannerWords[c.at(agent)]
-		return !isManner && (!c.meeting.isMeeting(c.at(agent)) || c.isQualified(agent))
+		isThisMeeting := c.meeting.isMeeting(c.at(agent)) && !c.isQualified(agent)
+		return !isManner && !isThisMeeting
 	}
 
 	return false
@@ -318,81 +351,95 @@ var mannerWords = newWordSet("consensus majority unanimous vote show acclamation
 // does in "il Consiglio regionale".
 func (c clause) isQualified(noun int) bool {
 	next := c.at(noun + 1)
-	return !isSign(next) && !c.meeting.words[next] && !voteFillers[next] && !verbModifiers[next]
+	return !isPunctuation(next) && !c.meeting.words[next] && !voteFillers[next] && !verbModifiers[next]
 }
 
-// judgePassive returns the certainty of a passive verb without an agent. It is stated if the sentence has votes, a
-// verdict in the present tense ("è approvato"), a proposal as its subject, or no subject ("è stato deciso di").
+// judgePassive returns how certain it is that the meeting decides in a passive clause that does not say by whom.
 func (c clause) judgePassive(subject []string) certainty {
-	rest := phrase{words: c.words[c.index:]} // "sono respinte quando …" is a rule
-	isPresentVerdict := c.auxiliary&auxPast == 0 && c.verb.class == verdictVerb && c.verb.form != englishPast &&
-		!rest.has("quando")
-	hasNoSubject := c.verb.class == choiceVerb && len(subject) == 0 // "è stato deciso di"
-	isNews := c.verb.class != choiceVerb && c.at(c.start-1) == "it" // "It was approved" does not say by whom
+	isPresentTense := c.auxiliary&auxPast == 0 && c.verb.form != englishPast
+	isRule := phrase{words: c.words[c.verbIndex:]}.hasAny("quando")              // "sono respinte quando …" (are rejected when)
+	isPresentVerdict := isPresentTense && c.verb.class == verdictVerb && !isRule // "è approvato"
+	hasNoSubject := c.verb.class == choiceVerb && len(subject) == 0              // "è stato deciso di"
+	mayBeNews := c.verb.class != choiceVerb && c.at(c.start-1) == "it"           // "It was approved"
+	isAboutProposal := proposalNouns.anyIn(subject) && !mayBeNews
 
-	if c.hasVotes || isPresentVerdict || hasNoSubject || proposalNouns.anyIn(subject) && !isNews {
-		return stated
+	if c.hasVotes || isPresentVerdict || hasNoSubject || isAboutProposal {
+		return decidedHere
 	}
-	return possible
+	return possibleDecision
 }
 
 // judgeBareResult returns the certainty of a participle without an auxiliary, such as "Resolved to …". A lone
 // "Approvato" needs a vote or a motion, because it can also be the status of a document or one person's answer.
 func (c clause) judgeBareResult(subject []string) certainty {
-	rest := newPhrase(c.text[c.spans[c.index][0]:])
-	startsClause := len(subject) == 0 || len(subject) == 1 && proposalNouns[subject[0]]
+	onlyResultFollows := !mentionsTopic(newPhrase(c.textFrom(c.verbIndex)))
+	followsMotionNoun := len(subject) == 1 && proposalNouns[subject[0]] // "Motion carried"
+	startsClause := (len(subject) == 0 || followsMotionNoun) && c.at(c.start-1) != ","
+	isMotionResult := followsMotionNoun && onlyResultFollows
 
 	switch {
-	case startsClause && c.at(c.start-1) != "," &&
-		(c.hasVotes || len(subject) == 1 && !hasSubject(rest) || c.verb.class == choiceVerb):
-		return stated
-	case c.hasVotes && !hasSubject(rest): // "Bilancio approvato all'unanimità."
-		return stated
+	case startsClause && (c.hasVotes || isMotionResult || c.verb.class == choiceVerb):
+		return decidedHere
+	case c.hasVotes && onlyResultFollows: // "Bilancio approvato all'unanimità."
+		return decidedHere
 	}
-	return possible
+	return possibleDecision
 }
 
-// subjectIsMeeting reports whether the meeting is the subject of an active verb. An aside or an earlier verb may stand
-// between the subject and the verb: "L'assemblea, sentito il tesoriere, approva", "Il gruppo discute e approva".
+// subjectIsMeeting reports whether the meeting is the subject of an active verb, as in "The board approves".
 func (c clause) subjectIsMeeting() bool {
-	if c.at(c.start) == "all" && c.verb.form == englishPast {
+	if c.at(c.start) == "all" && c.verb.form == englishPast { // "All agreed"
 		return true
 	}
 
 	for noun := c.start - 1; noun >= 0; noun-- {
-		start := noun
-		if articles[c.at(start-1)] {
-			start--
+		subjectStart := noun
+		if articles[c.at(noun-1)] {
+			subjectStart--
 		}
-		isComplement := prepositions[c.at(start-1)] && c.at(start-1) != "all" || bodyNouns[c.at(start-1)]
-		if !c.meeting.isMeeting(c.at(noun)) || isComplement {
+		before := c.at(subjectStart - 1)
+		followsPreposition := prepositions[before] && before != "all" // "all" is also English, as in "all the members"
+		if !c.meeting.isMeeting(c.at(noun)) || followsPreposition || groupNouns[before] {
 			continue
 		}
-		if start == noun && !isSign(c.at(start-1)) && c.at(noun) != "we" { // "the finance committee", "all'assemblea"
+		followsOtherWord := subjectStart == noun && !isPunctuation(before) // "the finance committee", "all'assemblea"
+		if followsOtherWord && c.at(noun) != "we" {
 			continue
 		}
-
-		end := noun + 1
-		for end < c.start && (c.meeting.words[c.at(end)] || anyMeeting[c.at(end)] || c.at(end) == "dei") {
-			end++
-		}
-
-		afterAside := c.at(end) == "," && c.at(c.start-1) == ","
-		afterVerb := start == 0 && (c.at(c.start-1) == "e" || c.at(c.start-1) == "and") && c.auxiliary == 0 &&
-			!bodyQualifiers[c.at(end)] && !prepositions[c.at(end)] && !relativeWords.anyIn(c.words[:c.start])
-		return end == c.start || afterAside || afterVerb
+		return c.isSubjectOfVerb(subjectStart, noun)
 	}
 
 	return false
 }
 
-// bodyQualifiers are adjectives that turn a noun such as "consiglio" into the name of a particular group.
-var bodyQualifiers = newWordSet("regionale comunale provinciale nazionale direttivo")
+// isSubjectOfVerb reports whether a name for the meeting is the subject of the clause's verb. The name starts at the
+// token index nameStart, and has its noun at the index noun.
+func (c clause) isSubjectOfVerb(nameStart, noun int) bool {
+	continuesName := func(word string) bool { return c.meeting.words[word] || ownMeetingNouns[word] || word == "dei" }
+	nameEnd := noun + 1
+	for nameEnd < c.start && continuesName(c.at(nameEnd)) {
+		nameEnd++
+	}
+	afterName, beforeVerb := c.at(nameEnd), c.at(c.start-1)
+	isAsideBetween := afterName == "," && beforeVerb == "," // "The board, after a debate, approves"
+	if nameEnd == c.start || isAsideBetween {
+		return true
+	}
 
-// complement returns the index of the first word after the verb and its modifiers.
-func (c clause) complement() int {
-	next := c.index + 1
-	for c.at(next) != "non" && c.at(next) != "not" && (verbModifiers[c.at(next)] || c.at(next) == ",") {
+	// The verb can be the second of two, as in "The board discusses and approves".
+	isSecondVerb := (beforeVerb == "e" || beforeVerb == "and") && c.auxiliary == 0
+	namesOtherGroup := groupQualifiers[afterName] || prepositions[afterName]
+	return nameStart == 0 && isSecondVerb && !namesOtherGroup && !relativeWords.anyIn(c.words[:c.start])
+}
+
+// groupQualifiers are adjectives that turn a noun such as "consiglio" into the name of a particular group.
+var groupQualifiers = newWordSet("regionale comunale provinciale nazionale direttivo")
+
+// complementIndex returns the index of the first word after the verb and its modifiers.
+func (c clause) complementIndex() int {
+	next := c.verbIndex + 1
+	isNegation := func(word string) bool { return word == "non" || word == "not" }
+	for !isNegation(c.at(next)) && (verbModifiers[c.at(next)] || c.at(next) == ",") {
 		next++
 	}
 	return next
@@ -401,56 +448,64 @@ func (c clause) complement() int {
 // isComplete reports whether the verb has the complement that it needs to state a decision. For example, "decide" needs
 // "di" or "che", and "passed" needs a vote or a proposal.
 func (c clause) isComplete() bool {
-	next := c.at(c.complement())
+	next := c.at(c.complementIndex())
 
 	switch {
 	case c.verb.outcome == postponed && prepositions[next]: // "si rimanda all'allegato" postpones nothing
 		const maxDistance = 6 // words
-		return laterWords.anyIn(c.words[c.index:min(len(c.words), c.index+maxDistance)]) || c.auxiliary&auxPassive != 0
-	case c.verb.outcome == postponed && c.at(c.index+1) == "all":
+		wordsFromVerb := c.words[c.verbIndex:min(len(c.words), c.verbIndex+maxDistance)]
+		return laterWords.anyIn(wordsFromVerb) || c.auxiliary&auxPassive != 0
+	case c.verb.outcome == postponed && c.at(c.verbIndex+1) == "all": // may be "all'unanimità" or "all'allegato"
 		return c.hasVotes
 	case c.verb.class == choiceVerb:
 		// In "scelta di un nome", a noun follows "di" in place of an action.
-		lacksAction := next == "di" && !infinitiveStart().MatchString(c.text[c.spans[c.complement()][1]:])
-		return !conditionWords[next] && (c.hasVotes || choiceLinks[next] && !lacksAction)
+		lacksAction := next == "di" && !infinitiveStartPattern().MatchString(c.textAfter(c.complementIndex()))
+		introducesAction := choiceLinks[next] && !lacksAction
+		return !conditionWords[next] && (c.hasVotes || introducesAction)
 	case c.verb.class == commonVerb:
-		isRule := c.has("deliberazioni", "delibere", "decisioni", "decisions") // "adotta le decisioni a maggioranza"
-		return !isRule && (c.hasVotes || proposalNouns.anyIn(c.words) && !slices.Contains(c.words, "it"))
+		isRule := c.hasAny("deliberazioni", "delibere", "decisioni", "decisions") // "adotta le decisioni a maggioranza"
+		namesProposal := proposalNouns.anyIn(c.words) && !slices.Contains(c.words, "it")
+		return !isRule && (c.hasVotes || namesProposal)
 	}
 
-	return !conditionWords.anyIn(c.words[c.index:])
+	return !conditionWords.anyIn(c.words[c.verbIndex:])
 }
 
 var (
 	// choiceLinks connect a verb such as "decide" to what is decided.
 	choiceLinks = newWordSet("di che to that :")
-	// infinitiveStart matches an Italian infinitive, or the end of a line whose infinitives follow in a list.
-	infinitiveStart = lazy(`(?i)^\W*(?:$|(?:non )?\pL+r(?:e|si|ci|ne|l[oaie])?\b)`)
+	// infinitiveStartPattern matches a text that starts with an Italian infinitive, such as "comprare". It also matches
+	// a text without words, because the infinitives then follow in a list.
+	infinitiveStartPattern = lazy(`(?i)^\W*(?:$|(?:non )?\pL+r(?:e|si|ci|ne|l[oaie])?\b)`)
 )
 
 // outcome returns whether the clause adopts, rejects or postpones. isClear is false if a negation or a second verb
 // makes the outcome doubtful.
 func (c clause) outcome() (outcome eventv1.Outcome, isClear bool) {
 	if c.negated {
-		isVerdict := c.verb.outcome == adopted && c.verb.class != choiceVerb
-		deniesManner := c.has("ma", "bensì", "but", "unanimously") || slices.Contains(c.words[c.index:], "unanimità")
-		return rejected, isVerdict && !deniesManner && !c.has("ancora", "yet", "solo", "only")
+		// "Not approved" is a rejection, but "not approved unanimously" and "not yet approved" are not.
+		isApproval := c.verb.outcome == adopted && c.verb.class != choiceVerb
+		deniesManner := c.hasAny("ma", "bensì", "but", "unanimously") ||
+			slices.Contains(c.words[c.verbIndex:], "unanimità")
+		return rejected, isApproval && !deniesManner && !c.hasAny("ancora", "yet", "solo", "only")
 	}
 	if c.verb.class != choiceVerb {
 		return c.verb.outcome, true
 	}
 
-	// After a verb of choice, a second verb can give the outcome: "si decide di rinviare", "delibera di non approvare".
+	// After a verb such as "decided", a second verb can give the outcome: "decided to postpone".
 	negated := false
-	for next := c.complement(); next < len(c.words); next++ {
+	for next := c.complementIndex(); next < len(c.words); next++ {
 		word := c.at(next)
 		if second, ok := verbs[word]; ok && second.form == infinitive {
 			return second.outcome, !negated && second.outcome != rejected
 		}
-		if negated = negated || negativeWords[word]; !negativeWords[word] && !choiceLinks[word] {
+		if negativeWords[word] {
+			negated = true
+		} else if !choiceLinks[word] {
 			break
 		}
 	}
 
-	return adopted, !negated // "decide di non comprare" adopts a resolution, but rejects the purchase
+	return adopted, !negated // "decided not to buy" adopts a resolution, but rejects the purchase
 }

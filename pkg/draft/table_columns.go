@@ -23,39 +23,50 @@ const (
 	columnVote        // each person's vote on one question
 )
 
-// Each pattern whose name ends in Head matches the heading of one kind of column.
 var (
-	constituencyHead = lazy(`(?i)^\W*(?:per chi (?:siede|è qui)|siede per|componente|ruolo|funzione|rappresentanza` +
+	// constituencyHeadingPattern matches the heading of a column of stakeholder groups, such as "Category".
+	constituencyHeadingPattern = lazy(`(?i)^\W*(?:per chi (?:siede|è qui)|siede per|componente|ruolo|funzione|rappresentanza` +
 		`|rappresenta|qualifica|categoria|gruppo|ente|organizzazione|organi[sz]ation|category|side|role|group` +
 		`|constituency)\W*$`)
-	absentHead    = lazy(`(?i)\bassent[ei]?\b|\babsent\b|giustificat|\bapologies\b`)
-	presentHead   = lazy(`(?i)^\W*(?:presen(?:te|ti|za|ze|t)|c'era|attended)\W*$`)
-	rowPresent    = lazy(`(?i)\bpresent[ei]?\b`)
-	officeHead    = lazy(`(?i)^\W*(?:carica|incarico|office|position)\W*$`)
-	holderHead    = lazy(`(?i)\b(?:delega a|delegat[oa]|rappresentat[oa] da|represented by|proxy)\b`)
-	signatureHead = lazy(`(?i)\bfirm[ae]\b|\bsignatures?\b|\bsigned\b`)
-	noteHead      = lazy(
+	// absentWordPattern matches a word for an absence in a column heading or a cell, such as "Absent".
+	absentWordPattern = lazy(`(?i)\bassent[ei]?\b|\babsent\b|giustificat|\bapologies\b`)
+	// presentHeadingPattern matches the heading of an attendance column, such as "Present".
+	presentHeadingPattern = lazy(`(?i)^\W*(?:presen(?:te|ti|za|ze|t)|c'era|attended)\W*$`)
+	// presentWordPattern matches the word "present" or "presente" anywhere in a column heading or a cell.
+	presentWordPattern = lazy(`(?i)\bpresent[ei]?\b`)
+	// officeHeadingPattern matches the heading of a column of offices (chair, secretary), such as "Position".
+	officeHeadingPattern = lazy(`(?i)^\W*(?:carica|incarico|office|position)\W*$`)
+	// proxyHolderHeadingPattern matches the heading of a column of proxy holders, such as "Represented by".
+	proxyHolderHeadingPattern = lazy(`(?i)\b(?:delega a|delegat[oa]|rappresentat[oa] da|represented by|proxy)\b`)
+	// signatureHeadingPattern matches the heading of a column of signatures, such as "Firma" or "Signed".
+	signatureHeadingPattern = lazy(`(?i)\bfirm[ae]\b|\bsignatures?\b|\bsigned\b`)
+	// noteHeadingPattern matches the heading of a column of notes, row numbers or contacts, such as "Notes".
+	noteHeadingPattern = lazy(
 		`(?i)^\W*(?:note?s?\b.*|reason|motivo|n\.?|nr\.?|num\.?|#|e-?mail|tel\.?|telefono|cell\.?|phone)\W*$`,
 	)
-	rowNumber = lazy(`(?i)^\W*(?:n\.?|nr\.?|num\.?|#)\W*$`)
-	shortDate = lazy(`(?i)^\W*(?:(?:lun|mar|mer|gio|ven|sab|dom|mon|tue|wed|thu|fri|sat|sun)\pL*\W+)?` +
+	// rowNumberHeadingPattern matches the heading of a column of row numbers, such as "Nr." or "#".
+	rowNumberHeadingPattern = lazy(`(?i)^\W*(?:n\.?|nr\.?|num\.?|#)\W*$`)
+	// dateHeadingPattern matches a column heading that is a full or partial date, such as "14/3" or "Mar 2026".
+	dateHeadingPattern = lazy(`(?i)^\W*(?:(?:lun|mar|mer|gio|ven|sab|dom|mon|tue|wed|thu|fri|sat|sun)\pL*\W+)?` +
 		`(?:\d{1,2}[./-]\d{1,2}(?:[./-]\d{2,4})?|\d{1,2}[\s-]\pL{3,9}(?:[\s-]\d{2,4})?|\pL{3,9}[\s-]\d{2,4}` +
 		`|gen|feb|mar|apr|mag|giu|lug|ago|set|ott|nov|dic|jan|may|jun|jul|aug|sep|oct|dec)\W*$`)
-	questionHead = lazy(`(?i)\?|\b(?:voto|votazione|decisione|decision|proposta|proposal|mozione|motion|delibera` +
+	// questionHeadingPattern matches the heading of a column of votes on a question, such as "Buy a tent?".
+	questionHeadingPattern = lazy(`(?i)\?|\b(?:voto|votazione|decisione|decision|proposta|proposal|mozione|motion|delibera` +
 		`|approva\pL*|vote|bilancio)\b` +
 		`|^\W*(?:\pL+[aei]r(?:e|si|lo|la|li|le)|apertura|chiusura|acquisto)\b`)
-	choiceHead = lazy(`(?i)^\W*(?:vot[oi]\s+)?(?:(favorevol[ei]|a favore|sì|si|for|in favou?r|yes)` +
+	// choiceHeadingPattern matches and captures the heading "For", "Against" or "Abstain" in group 1, 2 or 3.
+	choiceHeadingPattern = lazy(`(?i)^\W*(?:vot[oi]\s+)?(?:(favorevol[ei]|a favore|sì|si|for|in favou?r|yes)` +
 		`|(contrari[oae]?|against|no)|(ast\.?|astenut[oiae]|astensioni?|abstain(?:ed)?|abstentions?))\W*$`)
 )
 
 // column is one column of a table.
 type column struct {
-	kind   columnKind
-	title  string // the column's own heading
-	group  string // the upper heading that the column shares with its neighbours, if any
-	choice eventv1.Choice
-	cells  []string
-	marks  []mark
+	kind         columnKind
+	heading      string // the column's own heading
+	upperHeading string // the upper heading that the column shares with its neighbours, if any
+	choice       eventv1.Choice
+	cells        []string
+	marks        []cellMark
 
 	hasTicks   bool // some cell has a tick or another mark for yes
 	isOtherDay bool // the column belongs to another meeting of an attendance register
@@ -68,25 +79,27 @@ func (t *table) classify() {
 		width = max(width, len(r.cells))
 	}
 
-	group := ""
+	upperHeading := ""
 	for i := range width {
-		c := &column{title: cellAt(t.rows[t.head].cells, i)}
+		c := &column{heading: stringAt(t.rows[t.headingRow].cells, i)}
 		// With two rows of headings, an upper heading also covers the columns to its right.
-		if t.head > 0 {
-			if above := cellAt(t.rows[t.head-1].cells, i); above != "" {
-				group = above
+		if t.headingRow > 0 {
+			if above := stringAt(t.rows[t.headingRow-1].cells, i); above != "" {
+				upperHeading = above
 			}
-			if c.group = group; c.title == "" || c.title == group {
-				c.title, c.group = group, ""
+			c.upperHeading = upperHeading
+			if c.heading == "" || c.heading == upperHeading {
+				c.heading, c.upperHeading = upperHeading, ""
 			}
 		}
-		for _, r := range t.rows[t.head+1:] {
-			c.cells = append(c.cells, tickedText(cellAt(r.cells, i)))
+		for _, r := range t.rows[t.headingRow+1:] {
+			c.cells = append(c.cells, tickedText(stringAt(r.cells, i)))
 		}
 		c.marks = parseMarks(c.cells)
 		c.hasTicks = slices.Contains(c.marks, markYes)
 		c.kind, c.choice = c.classify()
-		if c.kind == columnAbsent && rowPresent().MatchString(c.title) && !strings.Contains(foldedKey(c.title), "non ") {
+		alsoSaysPresent := presentWordPattern().MatchString(c.heading) && !strings.Contains(foldedKey(c.heading), "non ")
+		if c.kind == columnAbsent && alsoSaysPresent { // "Present/Absent"
 			c.requireWords()
 		}
 		t.columns = append(t.columns, c)
@@ -97,14 +110,14 @@ func (t *table) classify() {
 		t.columns[0].kind = columnName
 	}
 
-	choices := 0
+	choiceColumns := 0
 	for _, c := range t.columns {
 		if c.kind == columnChoice {
-			choices++
+			choiceColumns++
 		}
 	}
 	for _, c := range t.columns {
-		if c.kind == columnChoice && choices < 2 { // "Sì" alone is not a set of answers
+		if c.kind == columnChoice && choiceColumns < 2 { // "Sì" alone is not a set of answers
 			c.kind = columnOther
 		}
 	}
@@ -112,29 +125,36 @@ func (t *table) classify() {
 
 // classify returns the kind of a column. For a column of ticks under one answer, it also returns that answer.
 func (c *column) classify() (columnKind, eventv1.Choice) {
-	switch title := c.title; {
-	case strings.Join(c.cells, "") == "" && title == "":
+	switch heading := c.heading; {
+	case strings.Join(c.cells, "") == "" && heading == "":
 		return columnOther, 0
-	case nameHead().MatchString(title):
+	case nameHeadingPattern().MatchString(heading):
 		return columnName, 0
-	case officeHead().MatchString(title):
+	case officeHeadingPattern().MatchString(heading):
 		return columnOffice, 0
-	case constituencyHead().MatchString(title):
+	case constituencyHeadingPattern().MatchString(heading):
 		return columnConstituency, 0
-	case noteHead().MatchString(title):
+	case noteHeadingPattern().MatchString(heading):
 		return columnOther, 0
-	case presentHead().MatchString(title), strings.EqualFold(title, "p"):
+	case presentHeadingPattern().MatchString(heading), strings.EqualFold(heading, "p"):
 		return columnPresent, 0
-	case absentHead().MatchString(title), strings.EqualFold(title, "a") && presentHead().MatchString(c.group):
+	case absentWordPattern().MatchString(heading),
+		strings.EqualFold(heading, "a") && presentHeadingPattern().MatchString(c.upperHeading): // "P | A"
 		return columnAbsent, 0
-	case signatureHead().MatchString(title):
+	case signatureHeadingPattern().MatchString(heading):
 		return columnPresent, 0
-	case holderHead().MatchString(title):
+	case proxyHolderHeadingPattern().MatchString(heading):
 		return columnProxyHolder, 0
 	}
 
-	// The heading does not tell the kind, so the kinds of the cells are counted.
-	clearVoteCells, shortAnswerCells, attendanceCells, otherCells, shortAnswers := 0, 0, 0, 0, map[string]bool{}
+	return c.classifyByCells()
+}
+
+// classifyByCells returns the kind of a column whose heading alone does not tell the kind, by counting the kinds of its
+// cells. For a column of ticks under one answer, it also returns that answer.
+func (c *column) classifyByCells() (columnKind, eventv1.Choice) {
+	var clearVoteCells, shortAnswerCells, attendanceCells, otherCells int
+	shortAnswers := map[string]bool{}
 	for i, cell := range c.cells {
 		bare := strings.ToLower(strings.Trim(cell, " .!"))
 		_, isClear := clearVotes[bare]
@@ -143,8 +163,8 @@ func (c *column) classify() (columnKind, eventv1.Choice) {
 		case c.marks[i] == markNone:
 		case isClear:
 			clearVoteCells++
-		case absentHead().MatchString(cell):
-		case bare == "p", rowPresent().MatchString(cell):
+		case absentWordPattern().MatchString(cell): // fits a column of votes as well as a column of attendance
+		case bare == "p", presentWordPattern().MatchString(cell):
 			attendanceCells++
 		case isShort, c.marks[i] == markYes, c.marks[i] == markNo:
 			shortAnswerCells++
@@ -154,22 +174,24 @@ func (c *column) classify() (columnKind, eventv1.Choice) {
 		}
 	}
 
-	hasDateHeading := dayIn(c.title) != "" || shortDate().MatchString(c.title)
-	switch choiceMatch := choiceHead().FindStringSubmatch(c.title); {
+	hasDateHeading := firstDayIn(c.heading) != "" || dateHeadingPattern().MatchString(c.heading)
+	markedCells := shortAnswerCells + attendanceCells
+	usesVoteLetters := shortAnswers["f"] && shortAnswers["c"] // "favorevole" and "contrario"
+	asksQuestion := questionHeadingPattern().MatchString(c.heading + " " + c.upperHeading)
+	switch choiceMatch := choiceHeadingPattern().FindStringSubmatch(c.heading); {
 	case choiceMatch != nil && clearVoteCells == 0:
-		for i := range 3 {
+		for i, choice := range []eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain} {
 			if choiceMatch[i+1] != "" {
-				return columnChoice, eventv1.Choice(i + 1)
+				return columnChoice, choice
 			}
 		}
 	case clearVoteCells > 0 && attendanceCells == 0:
 		return columnVote, 0
-	case hasDateHeading && shortAnswerCells+attendanceCells > 0 && otherCells <= shortAnswerCells+attendanceCells:
+	case hasDateHeading && markedCells > 0 && otherCells <= markedCells:
 		return columnDay, 0
 	case attendanceCells > 2*otherCells: // the few rows with other words are only suggested
 		return columnPresent, 0
-	case otherCells == 0 && shortAnswerCells > 0 &&
-		(questionHead().MatchString(c.title+" "+c.group) || shortAnswers["f"] && shortAnswers["c"]):
+	case otherCells == 0 && shortAnswerCells > 0 && (asksQuestion || usesVoteLetters):
 		return columnVote, 0
 	case otherCells > 0 && c.namesConstituencies():
 		return columnConstituency, 0
@@ -191,16 +213,17 @@ func (c *column) requireWords() {
 // namesConstituencies reports whether every non-empty cell names a stakeholder group in at most three words.
 func (c *column) namesConstituencies() bool {
 	return !slices.ContainsFunc(c.cells, func(cell string) bool {
-		return cell != "" && (constituencyIn(cell) == "" || len(strings.Fields(cell)) > 3)
+		return cell != "" && (constituencyIn(cell) == "" || wordCount(cell) > 3)
 	})
 }
 
-// suggestLostColumns lists each column that the draft does not use as unused text, with its heading and its first three
-// distinct values.
-func (t *table) suggestLostColumns() {
+// suggestUnusedColumns shows the user the heading and up to three values of each column that the draft ignores.
+func (t *table) suggestUnusedColumns() {
 	for _, c := range t.columns {
-		if c.kind != columnOther || c.title == "" || noteHead().MatchString(c.title) ||
-			slices.ContainsFunc(c.cells, hasInformation) {
+		if c.kind != columnOther || c.heading == "" || noteHeadingPattern().MatchString(c.heading) {
+			continue
+		}
+		if slices.ContainsFunc(c.cells, hasInformation) {
 			continue // setAttendance has already listed the cells that have a number or a name
 		}
 		var values []string
@@ -210,7 +233,7 @@ func (t *table) suggestLostColumns() {
 			}
 		}
 		if len(values) > 0 {
-			t.suggest(sentence{t.headLine(), c.title + ": " + strings.Join(values, ", ")})
+			t.suggest(sentence{t.headingLine(), c.heading + ": " + strings.Join(values, ", ")})
 		}
 	}
 }

@@ -13,15 +13,16 @@ import (
 // stand the poll's details, its options and one row per voter. A poll with options other than for, against and abstain
 // yields only its question and its result. It returns nil if the rows are not such an export.
 func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
-	if len(rows) < start+3 {
+	keyRow, valueRow := start+1, start+2
+	if valueRow >= len(rows) {
 		return nil
 	}
 
 	details := map[string]string{}
-	for i, key := range rows[start+1] {
-		details[strings.ToLower(key)] = cellAt(rows[start+2], i)
+	for i, key := range rows[keyRow] {
+		details[strings.ToLower(key)] = stringAt(rows[valueRow], i)
 	}
-	title, line := details["title"], uint32(start+3)
+	title, line := details["title"], uint32(valueRow+1)
 	if title == "" {
 		return nil
 	}
@@ -31,13 +32,14 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 		Title: &apiv1.Guess{Value: title, Line: line},
 		Items: []*apiv1.GuessedItem{{Title: title, Line: line, Decisions: []*apiv1.GuessedDecision{decision}}},
 	}
-	if day := cmp.Or(dayIn(details["closed_at"]), dayIn(details["created_at"])); day != "" {
+	if day := cmp.Or(firstDayIn(details["closed_at"]), firstDayIn(details["created_at"])); day != "" {
 		draft.Day = &apiv1.Guess{Value: day, Line: line}
 	}
 
-	votesRow := slices.IndexFunc(rows, func(row []string) bool { return strings.EqualFold(cellAt(row, 0), "votes") })
-	for i := votesRow + 2; votesRow >= 0 && i < len(rows); i++ {
-		name, choices := parseLoomioVote(rows[votesRow+1], rows[i])
+	votesRow := slices.IndexFunc(rows, func(row []string) bool { return strings.EqualFold(stringAt(row, 0), "votes") })
+	headingRow := votesRow + 1
+	for i := headingRow + 1; votesRow >= 0 && i < len(rows); i++ {
+		name, choices := parseLoomioVote(rows[headingRow], rows[i])
 		if name == "" {
 			continue
 		}
@@ -55,11 +57,10 @@ func readLoomioPoll(rows [][]string, start int) *apiv1.ReadDocumentResponse {
 	return draft
 }
 
-// parseLoomioVote returns the voter's name and the ticked choices from one row of a Loomio export. head has the column
-// headings.
-func parseLoomioVote(head, row []string) (name string, choices []eventv1.Choice) {
-	for i, key := range head {
-		cell := cellAt(row, i)
+// parseLoomioVote returns the voter's name and the ticked choices from one row of a Loomio export.
+func parseLoomioVote(headings, row []string) (name string, choices []eventv1.Choice) {
+	for i, key := range headings {
+		cell := stringAt(row, i)
 		if strings.EqualFold(key, "voter_name") {
 			name = cell
 		} else if choice, ok := parseBallot(key); ok && cell != "" && cell != "0" {

@@ -2,16 +2,15 @@ package draft
 
 import "strings"
 
-// mark is what a table cell says about attendance or about one answer: yes, no, by proxy, nothing, or something
-// unclear.
-type mark int
+// cellMark is what a table cell says about attendance or about one answer, such as yes or no.
+type cellMark int
 
 const (
-	markNone    mark = iota // empty, a dash or an empty box
-	markYes                 // a tick, a cross, "presente"
-	markNo                  // "assente", FALSE
-	markProxy               // voted by proxy
-	markUnclear             // other text
+	markNone    cellMark = iota // empty, a dash or an empty box
+	markYes                     // a tick, a cross, "presente"
+	markNo                      // "assente", FALSE
+	markProxy                   // voted by proxy
+	markUnclear                 // other text
 )
 
 const (
@@ -24,13 +23,14 @@ const (
 // maxMarkWords is the most words that a cell may have to count as a mark of presence, as in "presente in video".
 const maxMarkWords = 3
 
-var attendsRemotely = lazy(`(?i)\b(?:(?:video|tele)conferenza|online|da remoto|remote(?:ly)?)\b`)
+// attendsRemotelyPattern matches a note that a person attended online, such as "remotely".
+var attendsRemotelyPattern = lazy(`(?i)\b(?:(?:video|tele)conferenza|online|da remoto|remote(?:ly)?)\b`)
 
 // markWords maps the words and abbreviations of attendance cells to their meaning.
-var markWords = map[string]mark{}
+var markWords = map[string]cellMark{}
 
 func init() {
-	for m, words := range map[mark]string{
+	for m, words := range map[cellMark]string{
 		markYes: "sì si s yes y true vero 1 p pr pres presente presenti present ok firmato signed",
 		markNo: "no n false falso 0 a ag ng g ass assente assenti giust giustificato giustificata ingiustificato " +
 			"ingiustificata absent excused apologies",
@@ -43,13 +43,13 @@ func init() {
 }
 
 // parseMarks returns the meaning of each cell of a column. A cross means yes, unless the column also has ticks.
-func parseMarks(cells []string) []mark {
-	marks, hasTicks := make([]mark, len(cells)), strings.ContainsAny(strings.Join(cells, ""), ticks)
+func parseMarks(cells []string) []cellMark {
+	marks, hasTicks := make([]cellMark, len(cells)), strings.ContainsAny(strings.Join(cells, ""), ticks)
 	for i, cell := range cells {
 		cell = strings.ToLower(strings.TrimSpace(cell))
 		bare := strings.ReplaceAll(strings.Trim(cell, " ()[]"), ".", "")
 		switch meaning, isKnown := markWords[bare]; {
-		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "":
+		case strings.Trim(cell, " ()[]"+emptyBoxes+dashes) == "": // remains markNone
 		case strings.Trim(cell, " ()[]"+ticks) == "":
 			marks[i] = markYes
 		case strings.Trim(cell, " ()[]x"+crosses) == "":
@@ -59,13 +59,13 @@ func parseMarks(cells []string) []mark {
 			}
 		case isKnown:
 			marks[i] = meaning
-		case absentHead().MatchString(cell):
+		case absentWordPattern().MatchString(cell):
 			marks[i] = markNo
-		case votesByProxy().MatchString(cell):
+		case votesByProxyPattern().MatchString(cell):
 			marks[i] = markProxy
-		case len(strings.Fields(cell)) > maxMarkWords:
+		case wordCount(cell) > maxMarkWords:
 			marks[i] = markUnclear
-		case rowPresent().MatchString(cell), attendsRemotely().MatchString(cell):
+		case presentWordPattern().MatchString(cell), attendsRemotelyPattern().MatchString(cell):
 			marks[i] = markYes
 		default:
 			marks[i] = markUnclear
@@ -89,10 +89,11 @@ func parseOptions(text string) (options []option) {
 		return nil
 	}
 
-	boxFollowsAnswer, answerStart, currentBox := !strings.ContainsRune(boxes, []rune(text)[0]), 0, rune(0)
+	boxFollowsAnswer := !strings.ContainsRune(boxes, []rune(text)[0])
+	answerStart, currentBox := 0, rune(0) // currentBox is 0 before the first box
 	addOption := func(box rune, words string) {
 		if words = strings.Trim(words, " ,;:"); words != "" && box != 0 {
-			options = append(options, option{words, !strings.ContainsRune(emptyBoxes, box)})
+			options = append(options, option{text: words, ticked: !strings.ContainsRune(emptyBoxes, box)})
 		}
 	}
 

@@ -8,7 +8,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-var totalRow = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
+// totalRowPattern matches the start of a table row of totals, such as "Total".
+var totalRowPattern = lazy(`(?i)^\W*(?:totale|totali|total|somma)\b`)
 
 // readPeople fills in the person of each body row. It returns, for each row, the person's index in the draft, or -1 if
 // the row has no person. A table within a text is filled in only as a whole, because one doubtful row shows that the
@@ -17,40 +18,40 @@ func (t *table) readPeople() []int {
 	people, doubtfulRows := t.parseRows()
 	isDoubtfulTable := t.isRunningText && len(doubtfulRows) > 0
 
-	indexes, start := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
+	personByRow, listStart := slices.Repeat([]int{-1}, len(people)), len(t.draft.People)
 	for row, person := range people {
 		source := t.bodyRow(row)
 
 		switch {
-		case person == nil:
+		case person == nil: // the row names nobody
 		case isDoubtfulTable, doubtfulRows[row]:
 			t.suggestPeopleIn(source.asSentence())
 			t.suggestedRows = append(t.suggestedRows, row)
-		case row > 0 && indexes[row-1] >= 0 && t.draft.People[indexes[row-1]].Name == person.Name:
-			indexes[row] = indexes[row-1] // one cell that is merged over several rows
+		case row > 0 && personByRow[row-1] >= 0 && t.draft.People[personByRow[row-1]].Name == person.Name:
+			personByRow[row] = personByRow[row-1] // one cell that is merged over several rows
 			t.suggestInRow(row, source.text)
 		default:
-			indexes[row] = t.roster.add(person, start)
-			if t.draft.People[indexes[row]].Absent != person.Absent {
+			personByRow[row] = t.roster.add(person, listStart)
+			if t.draft.People[personByRow[row]].Absent != person.Absent {
 				t.suggestInRow(row, source.text)
 			}
 		}
 	}
 
-	return indexes
+	return personByRow
 }
 
 // parseRows returns the person of each body row, or nil for a row without a person. doubtfulRows has the rows whose
 // name or presence may be misread.
 func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int]bool) {
-	people, doubtfulRows = make([]*apiv1.GuessedPerson, len(t.rows)-t.head-1), map[int]bool{}
-	t.hasAttendance = t.attendanceFilled()
-	heading, recordsAttendance := t.heading, t.recordsAttendance()
+	people, doubtfulRows = make([]*apiv1.GuessedPerson, len(t.rows)-t.headingRow-1), map[int]bool{}
+	t.hasAttendance = t.checkPresenceColumns()
+	statedPresence, recordsAttendance := t.statedPresence, t.recordsAttendance()
 
 	for row := range people {
 		source := t.bodyRow(row)
-		if found, ok := parseLabel(source.text, false); ok && found.rest == "" && countFilled(source.cells) == 1 {
-			heading = found.presence // the label applies to the rows below it
+		if rowLabel, ok := parseLabel(source.text); ok && rowLabel.rest == "" && countFilled(source.cells) == 1 {
+			statedPresence = rowLabel.presence // the label applies to the rows below it
 			continue
 		}
 		if hasNameColumn(source.cells) { // the headings are repeated, as on a new page
@@ -58,7 +59,7 @@ func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int
 		}
 
 		person := t.readPerson(row)
-		if person.Name == "" || totalRow().MatchString(person.Name) {
+		if person.Name == "" || totalRowPattern().MatchString(person.Name) {
 			if hasInformation(source.text) {
 				t.suggestInRow(row, source.text)
 			}
@@ -66,14 +67,15 @@ func (t *table) parseRows() (people []*apiv1.GuessedPerson, doubtfulRows map[int
 		}
 
 		isClear := t.setAttendance(person, row)
-		person.ByProxy = person.ByProxy || heading == byProxy
-		person.Absent = person.Absent || heading == absent || heading == byProxy
+		person.ByProxy = person.ByProxy || statedPresence == byProxy
+		person.Absent = person.Absent || statedPresence == absent || statedPresence == byProxy
 		people[row] = person
 
-		isListedPerson := (recordsAttendance || heading != unstated) && t.isName(person.Name)
+		isListedPerson := (recordsAttendance || statedPresence != presenceUnstated) && t.isName(person.Name)
 		mayBeMisread := t.isPDF && (!isClear || !hasOnlyFullName(person))
 		mayBeAbsent := !person.Absent && t.mayDenyPresence(person, row)
-		if !isListedPerson || mayBeMisread || mayBeAbsent || t.claims.contradict(person.Name, person.Absent) {
+		isContradicted := t.claims.contradict(person.Name, person.Absent)
+		if !isListedPerson || mayBeMisread || mayBeAbsent || isContradicted {
 			doubtfulRows[row] = true
 		}
 	}
@@ -90,10 +92,11 @@ func (t *table) readPerson(row int) *apiv1.GuessedPerson {
 		switch cell := c.cells[row]; {
 		case cell == "":
 		case c.kind == columnName:
-			for _, match := range brackets().FindAllStringSubmatch(cell, -1) {
-				describe(person, match[1])
+			for _, match := range bracketsPattern().FindAllStringSubmatch(cell, -1) {
+				applyDescription(person, match[1])
 			}
-			names = append(names, cmp.Or(parseName(brackets().ReplaceAllString(cell, "")), cell))
+			withoutBrackets := bracketsPattern().ReplaceAllString(cell, "")
+			names = append(names, cmp.Or(parseName(withoutBrackets), cell))
 		case c.kind == columnConstituency, c.kind == columnOffice:
 			person.Constituency = cmp.Or(certainConstituencyIn(cell), person.Constituency)
 			person.Offices = append(person.Offices, officesIn(cell)...)
@@ -111,21 +114,21 @@ func (t *table) readPerson(row int) *apiv1.GuessedPerson {
 // hasOnlyFullName reports whether a name cell has a first name, a surname and nothing more. In a PDF, a cell can
 // include text of the next column.
 func hasOnlyFullName(person *apiv1.GuessedPerson) bool {
-	return strings.Contains(person.Name, " ") && !mayIncludeAffiliation(person.Name)
+	return hasSeveralWords(person.Name) && !mayIncludeAffiliation(person.Name)
 }
 
-// attendanceFilled reports whether a presence column has any entry. An entirely empty presence column does not mean
-// that everyone was absent, so it is only listed as unused text.
-func (t *table) attendanceFilled() (filled bool) {
+// checkPresenceColumns reports whether any attendance column has an entry. It lists the heading of each empty
+// attendance column as unused text, because such a column does not mean that everyone was absent.
+func (t *table) checkPresenceColumns() (filled bool) {
 	for _, c := range t.columns {
 		if c.kind != columnPresent {
 			continue
 		}
 
-		if slices.ContainsFunc(c.marks, func(m mark) bool { return m != markNone }) {
+		if slices.ContainsFunc(c.marks, func(m cellMark) bool { return m != markNone }) {
 			filled = true
 		} else {
-			t.suggest(sentence{t.headLine(), c.title})
+			t.suggest(sentence{t.headingLine(), c.heading})
 		}
 	}
 	return filled
@@ -137,64 +140,78 @@ func (t *table) setAttendance(person *apiv1.GuessedPerson, row int) (isClear boo
 	isPresent, isAbsent, isGuessed := false, false, false
 
 	for _, c := range t.columns {
-		switch m, cell := c.marks[row], c.cells[row]; {
-		case c.kind == columnPresent && (m == markYes || m == markUnclear && signatureHead().MatchString(c.title)):
-			isPresent = true
-		case c.kind == columnPresent && m == markNo,
-			c.kind == columnAbsent && (m == markYes || m == markUnclear || absentHead().MatchString(cell)):
-			isAbsent = true
-		case (c.kind == columnPresent || c.kind == columnAbsent) && m == markProxy,
-			c.kind == columnProxyHolder && m != markNone && m != markNo:
-			isAbsent, person.ByProxy = true, true
-		case c.kind == columnPresent && m == markUnclear:
-			isPresent, isGuessed = true, true // readPeople only suggests such a row
-		case c.kind == columnOther && c.title != "" && !rowNumber().MatchString(c.title) && hasInformation(cell),
-			c.kind == columnOther && m == markUnclear && votesByProxy().MatchString(cell):
-			t.suggestInRow(row, strings.Trim(c.title+": "+cell, ": "))
+		mark, cell := c.marks[row], c.cells[row]
+
+		switch c.kind {
+		case columnPresent:
+			switch mark {
+			case markYes:
+				isPresent = true
+			case markNo:
+				isAbsent = true
+			case markProxy:
+				isAbsent, person.ByProxy = true, true
+			case markUnclear: // any text counts as a signature; in another column, the presence is only a guess
+				isPresent = true
+				isGuessed = isGuessed || !signatureHeadingPattern().MatchString(c.heading)
+			}
+		case columnAbsent:
+			if mark == markYes || mark == markUnclear || absentWordPattern().MatchString(cell) {
+				isAbsent = true
+			} else if mark == markProxy {
+				isAbsent, person.ByProxy = true, true
+			}
+		case columnProxyHolder:
+			if mark != markNone && mark != markNo {
+				isAbsent, person.ByProxy = true, true
+			}
+		case columnOther:
+			isNote := c.heading != "" && !rowNumberHeadingPattern().MatchString(c.heading) && hasInformation(cell)
+			mentionsProxy := mark == markUnclear && votesByProxyPattern().MatchString(cell)
+			if isNote || mentionsProxy {
+				t.suggestInRow(row, strings.Trim(c.heading+": "+cell, ": "))
+			}
 		}
 	}
 
 	source := t.bodyRow(row)
-	mayBeShifted := t.isPDF && countFilled(source.cells) < countFilled(t.rows[t.head].cells)
-	if mayBeShifted || isPresent && isAbsent {
+	mayBeShifted := t.isPDF && countFilled(source.cells) < countFilled(t.rows[t.headingRow].cells)
+	if mayBeShifted || (isPresent && isAbsent) {
 		t.suggestInRow(row, source.text)
 	}
 
 	person.Absent = !isPresent && (isAbsent || t.hasAttendance || person.Absent)
 	person.ByProxy = person.ByProxy && person.Absent
-	return !isGuessed && (isPresent != isAbsent || !isPresent && !t.hasAttendance)
+	hasOneAnswer := isPresent != isAbsent
+	needsNoAnswer := !isPresent && !t.hasAttendance
+	return !isGuessed && (hasOneAnswer || needsNoAnswer)
 }
 
 // chooseDay selects the column to read from an attendance register that has one column per meeting. It prefers the
 // requested day, then the day stated in the document, then the last column with a tick. If there are several days, the
 // draft lists them all, so that a person can choose another.
 func (t *table) chooseDay() {
-	var days []*column
-	dayLabel := func(c *column) string {
-		if day := dayIn(c.title); day != "" {
-			return day
-		}
-		return c.title
-	}
+	var dayColumns []*column
+	dayLabel := func(c *column) string { return cmp.Or(firstDayIn(c.heading), c.heading) }
 	for _, c := range t.columns {
 		if c.kind == columnDay {
-			days = append(days, c)
+			dayColumns = append(dayColumns, c)
 		}
 	}
-	if len(days) == 0 {
+	if len(dayColumns) == 0 {
 		return
 	}
 
 	isStatedDay := func(c *column) bool { return t.draft.Day != nil && dayLabel(c) == t.draft.Day.Value }
 	chosen := -1
-	for i, c := range days {
-		hasTick := slices.ContainsFunc(c.marks, func(m mark) bool { return m == markYes || m == markProxy })
+	for i, c := range dayColumns {
+		hasTick := slices.ContainsFunc(c.marks, func(m cellMark) bool { return m == markYes || m == markProxy })
 		switch {
 		case t.day != "":
 			if dayLabel(c) == t.day {
 				chosen = i
 			}
-		case slices.ContainsFunc(days, isStatedDay):
+		case slices.ContainsFunc(dayColumns, isStatedDay):
 			if isStatedDay(c) {
 				chosen = i
 			}
@@ -203,27 +220,27 @@ func (t *table) chooseDay() {
 		}
 	}
 	if chosen < 0 {
-		chosen = len(days) - 1
+		chosen = len(dayColumns) - 1
 	}
 
-	day := dayLabel(days[chosen])
-	for i, c := range days {
-		if len(days) > 1 {
+	day := dayLabel(dayColumns[chosen])
+	for i, c := range dayColumns {
+		if len(dayColumns) > 1 {
 			t.draft.Days = append(t.draft.Days, dayLabel(c))
 		}
 		c.kind, c.isOtherDay = columnOther, i != chosen
 		if i == chosen {
 			c.kind = columnPresent
 		}
-		c.title = "" // without a title, the column is not listed as unused text
+		c.heading = "" // without a title, the column is not listed as unused text
 	}
 
-	if dayIn(day) != "" {
-		t.draft.Day = &apiv1.Guess{Value: day, Line: uint32(t.headLine())}
-	} else if len(days) > 1 {
+	if firstDayIn(day) != "" {
+		t.draft.Day = &apiv1.Guess{Value: day, Line: uint32(t.headingLine())}
+	} else if len(dayColumns) > 1 {
 		t.draft.Day = nil
 	}
-	if len(days) > 1 { // the selected day comes first
+	if len(dayColumns) > 1 { // the selected day comes first
 		t.draft.Days = slices.Insert(slices.Delete(t.draft.Days, chosen, chosen+1), 0, day)
 	}
 }

@@ -37,8 +37,7 @@ func parseBallot(cell string) (eventv1.Choice, bool) {
 	return c, ok
 }
 
-// parseVote returns the vote in a cell, and whether the cell has one. A tick or an X is a vote in favour. An empty box
-// or a dash is no vote.
+// parseVote returns the vote in a cell, if any. A tick or an X is a vote in favour; an empty box or a dash is none.
 func parseVote(cell string) (eventv1.Choice, bool) {
 	if c, ok := parseBallot(cell); ok {
 		return c, true
@@ -47,35 +46,37 @@ func parseVote(cell string) (eventv1.Choice, bool) {
 	return eventv1.Choice_CHOICE_FOR, bare != "" && strings.Trim(bare, "x"+ticks+"☒") == ""
 }
 
-var absentCell = lazy(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|no|giustificat[oa]|0)\W*$`)
+// absentCellPattern matches a cell that only says that a person was absent, such as "ass." or "absent".
+var absentCellPattern = lazy(`(?i)^\W*(?:assente|assenti|a\.?g\.?|ass\.?|absent|no|giustificat[oa]|0)\W*$`)
 
-// readVotes returns an agenda item with a decision for each column of votes. people has the draft's index of the person
-// in each row, or -1. A person who voted is marked as present, unless the vote was by proxy.
-func (t *table) readVotes(people []int) (items []*apiv1.GuessedItem) {
+// readVotes returns an agenda item with a decision for each column of votes. personByRow has each row's index in
+// draft.People, or -1. A person who voted is marked as present, unless the vote was by proxy.
+func (t *table) readVotes(personByRow []int) (items []*apiv1.GuessedItem) {
 	voted, markedAbsent := map[int]bool{}, map[int]bool{}
 
 	for i, c := range t.columns {
-		if c.kind == columnChoice && (i == 0 || t.columns[i-1].kind != columnChoice || t.columns[i-1].group != c.group) {
+		continuesChoices := i > 0 && t.columns[i-1].kind == columnChoice && t.columns[i-1].upperHeading == c.upperHeading
+		if c.kind == columnChoice && !continuesChoices {
 			c = t.mergeChoices(i)
 		}
 		if c.kind != columnVote {
 			continue
 		}
 
-		decision := t.readBallots(c, people, markedAbsent)
+		decision := t.readBallots(c, personByRow, markedAbsent)
 		for _, ballot := range decision.Ballots {
 			voted[int(ballot.Person)] = true
 		}
 		if t.lacksVoter(c) {
-			t.suggestDecision(sentence{t.headLine(), c.title})
+			t.suggestDecision(sentence{t.headingLine(), c.heading})
 		} else if len(decision.Ballots) > 0 { // a column without any vote has other content
 			items = append(items, &apiv1.GuessedItem{
-				Title: strings.TrimRight(c.title, "?"), Line: decision.Line, Decisions: []*apiv1.GuessedDecision{decision},
+				Title: strings.TrimRight(c.heading, "?"), Line: decision.Line, Decisions: []*apiv1.GuessedDecision{decision},
 			})
 		}
 	}
 
-	for _, index := range people {
+	for _, index := range personByRow {
 		if index < 0 {
 			continue
 		}
@@ -84,17 +85,18 @@ func (t *table) readVotes(people []int) (items []*apiv1.GuessedItem) {
 		if voted[index] && person.Absent && !person.ByProxy {
 			t.suggest(sentence{int(person.Line), person.Name})
 		}
-		person.Absent = !voted[index] && (person.Absent || markedAbsent[index]) || person.ByProxy
+		isShownAbsent := person.Absent || markedAbsent[index]
+		person.Absent = person.ByProxy || (isShownAbsent && !voted[index])
 	}
 
 	return items
 }
 
-// readBallots converts one column of votes into a decision with ballots. It adds the people whose cell says "absent" to
-// markedAbsent.
-func (t *table) readBallots(c *column, people []int, markedAbsent map[int]bool) *apiv1.GuessedDecision {
+// readBallots converts one column of votes into a decision with ballots. personByRow has each row's index in
+// draft.People, or -1. The people whose cell says "absent" are added to markedAbsent.
+func (t *table) readBallots(c *column, personByRow []int, markedAbsent map[int]bool) *apiv1.GuessedDecision {
 	decision := &apiv1.GuessedDecision{
-		Words: c.title, Line: uint32(t.headLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED,
+		Words: c.heading, Line: uint32(t.headingLine()), How: apiv1.HowDecided_HOW_DECIDED_NAMED,
 	}
 
 	// Without "f" or "c" in the column, "a" may mean "assente" and not "astenuto".
@@ -102,15 +104,16 @@ func (t *table) readBallots(c *column, people []int, markedAbsent map[int]bool) 
 		return strings.EqualFold(cell, "f") || strings.EqualFold(cell, "c")
 	})
 
-	for row, person := range people {
+	for row, person := range personByRow {
 		cell := c.cells[row]
-		choice, ok := parseVote(cell)
+		choice, isVote := parseVote(cell)
+		mayMeanAbsent := !usesLetters && strings.EqualFold(strings.Trim(cell, " ."), "a")
 
 		switch {
-		case person < 0:
-		case ok && (usesLetters || !strings.EqualFold(strings.Trim(cell, " ."), "a")):
+		case person < 0: // the row has no person in the draft
+		case isVote && !mayMeanAbsent:
 			decision.Ballots = append(decision.Ballots, &apiv1.GuessedBallot{Person: uint32(person), Choice: choice})
-		case absentCell().MatchString(cell) || absentHead().MatchString(cell):
+		case absentCellPattern().MatchString(cell) || absentWordPattern().MatchString(cell):
 			markedAbsent[person] = true
 		case strings.Trim(cell, dashes+emptyBoxes+" ") != "":
 			t.suggestInRow(row, t.draft.People[person].Name+": "+cell)
@@ -120,30 +123,30 @@ func (t *table) readBallots(c *column, people []int, markedAbsent map[int]bool) 
 	return decision
 }
 
-// mergeChoices combines the adjacent columns "favorevole", "contrario" and "astenuto" that start at an index into one
-// column with each person's vote.
+// mergeChoices merges the adjacent columns for, against and abstain, from the index first on, into one vote column.
 func (t *table) mergeChoices(first int) *column {
-	merged := &column{kind: columnVote, title: t.columns[first].group, cells: make([]string, len(t.columns[first].cells))}
-	choiceNames := map[eventv1.Choice]string{1: "for", 2: "against", 3: "abstain"}
+	heading, rowCount := t.columns[first].upperHeading, len(t.columns[first].cells)
+	merged := &column{kind: columnVote, heading: heading, cells: make([]string, rowCount)}
+	choiceNames := map[eventv1.Choice]string{choiceFor: "for", choiceAgainst: "against", choiceAbstain: "abstain"}
 
 	var headings []string
 	for _, choiceColumn := range t.columns[first:] {
-		if choiceColumn.kind != columnChoice || choiceColumn.group != t.columns[first].group {
+		if choiceColumn.kind != columnChoice || choiceColumn.upperHeading != t.columns[first].upperHeading {
 			break
 		}
-		headings = append(headings, choiceColumn.title)
+		headings = append(headings, choiceColumn.heading)
 		for row, m := range choiceColumn.marks {
 			switch {
 			case m != markYes:
 			case merged.cells[row] != "": // two ticks in one row make the cell invalid as a vote
-				merged.cells[row] += " + " + choiceColumn.title
+				merged.cells[row] += " + " + choiceColumn.heading
 			default:
 				merged.cells[row] = choiceNames[choiceColumn.choice]
 			}
 		}
 	}
-	if merged.title == "" {
-		merged.title = strings.Join(headings, " / ")
+	if merged.heading == "" {
+		merged.heading = strings.Join(headings, " / ")
 	}
 	return merged
 }

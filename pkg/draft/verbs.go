@@ -7,8 +7,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file lists the words of decisions. A listed verb alone is not a decision, because statements.go also checks its
-// subject.
+// This file lists the words of decisions. statements.go checks that the subject of such a verb is the meeting.
 
 const (
 	adopted   = eventv1.Outcome_OUTCOME_ADOPTED
@@ -20,16 +19,16 @@ const (
 type verbClass int
 
 const (
-	verdictVerb verbClass = iota // judges a proposal: "approva"
-	choiceVerb                   // needs what was chosen: "decide di"
-	commonVerb                   // has everyday meanings, so it needs a vote or a proposal: "passed"
+	verdictVerb verbClass = iota // accepts, rejects or postpones a proposal by itself: "approved"
+	choiceVerb                   // states a decision only if an action follows: "decided to buy a tent"
+	commonVerb                   // also has everyday meanings, so it decides only next to a vote or a motion: "passed"
 )
 
 // verbForm is the grammatical form of a verb.
 type verbForm int
 
 const (
-	finite verbForm = iota
+	finite verbForm = iota // the present tense: "approva", "passes"
 	participle
 	infinitive
 	englishPast // the English past tense, which is spelt like the participle
@@ -116,7 +115,7 @@ var auxiliaries = func() map[string]auxiliary {
 
 // isGroupNoun reports whether a word names a group that can decide. Pronouns such as "we" and "tutti" do not count.
 func isGroupNoun(word string) bool {
-	return bodyNouns[word] && !slices.Contains([]string{"we", "all", "everyone", "tutti"}, word)
+	return groupNouns[word] && !slices.Contains([]string{"we", "all", "everyone", "tutti"}, word)
 }
 
 var (
@@ -124,9 +123,11 @@ var (
 	verbModifiers = newWordSet("si non not lo la li le ne quindi dunque pertanto poi infine inoltre così anche",
 		"all unanimità unanimemente unanime unanimously then therefore also further duly")
 
-	// bodyNouns name a group that can decide. anyMeeting is the subset that always refers to the meeting itself.
-	anyMeeting = newWordSet("assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all")
-	bodyNouns  = newWordSet("assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all",
+	// ownMeetingNouns always refer to the people of this meeting, and never to another group.
+	ownMeetingNouns = newWordSet(
+		"assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all")
+	// groupNouns name a group that can decide.
+	groupNouns = newWordSet("assemblea gruppo presenti partecipanti soci tutti team meeting group members we everyone all",
 		"consiglio direttivo comitato consulta conferenza collegio commissione giunta tavolo coordinamento cda",
 		"board committee council forum panel")
 
@@ -136,7 +137,7 @@ var (
 	conditionWords = newWordSet("se qualora purché affinché finché if unless whether until once")
 	relativeWords  = newWordSet("che cui quale quali quando perché come dove that which who when where because as")
 	negativeWords  = newWordSet("non not no né mai nessuno nessuna nessun never nobody none nil neither quasi almost")
-	agentWords     = newWordSet("da dal dallo dalla dall dai dagli dalle by")
+	agentWords     = newWordSet("da dal dallo dalla dall dai dagli dalle by") // as in "approved by"
 	earlierWords   = newWordSet("scorso scorsa scorsi precedente precedenza già ieri fa last previous previously",
 		"already earlier ago")
 	laterWords = newWordSet("prossimo prossima prossime successivo successiva data next")

@@ -27,21 +27,20 @@ var (
 	afterChoice  = newWordSet(": = ( - – n nr . ° voto voti votes")
 )
 
-// votes holds the totals and the named voters that a text gives for one vote. If a choice has no entry in counts, its
-// total is unknown.
+// votes holds the totals and the named voters of one vote. A choice without an entry in counts has an unknown total.
 type votes struct {
-	counts map[eventv1.Choice]uint64
-	names  map[eventv1.Choice][]int // the voters of each choice, as indexes into the draft's people
+	counts         map[eventv1.Choice]uint64
+	votersByChoice map[eventv1.Choice][]int // the voters of each choice, as indexes into the draft's people
 	// unclear is set if the text has two numbers for one choice, or a voter who is in no attendance list.
 	unclear bool
 }
 
-func (v votes) isEmpty() bool { return len(v.counts) == 0 && len(v.names) == 0 && !v.unclear }
+func (v votes) isEmpty() bool { return len(v.counts) == 0 && len(v.votersByChoice) == 0 && !v.unclear }
 
 // mentions reports whether the text gives a total or named voters for a choice.
 func (v votes) mentions(choice eventv1.Choice) bool {
 	_, counted := v.counts[choice]
-	return counted || len(v.names[choice]) > 0
+	return counted || len(v.votersByChoice[choice]) > 0
 }
 
 // overlaps reports whether both texts give votes for the same choice. If so, they describe different votes.
@@ -60,7 +59,7 @@ func (v votes) isVote() bool {
 // merge adds the totals and the named voters of another text about the same vote.
 func (v *votes) merge(other votes) {
 	maps.Copy(v.counts, other.counts)
-	maps.Copy(v.names, other.names)
+	maps.Copy(v.votersByChoice, other.votersByChoice)
 	v.unclear = v.unclear || other.unclear
 }
 
@@ -72,21 +71,22 @@ func (v votes) tally(voters uint64, unanimous bool) *eventv1.Tally {
 		if n, ok := v.counts[choice]; ok {
 			return n
 		}
-		return uint64(len(v.names[choice]))
+		return uint64(len(v.votersByChoice[choice]))
 	}
 
 	tally := &eventv1.Tally{For: count(choiceFor), Against: count(choiceAgainst), Abstain: count(choiceAbstain)}
-	isComplete := v.mentions(choiceAgainst) || unanimous || voters > 0 && tally.For+tally.Abstain == voters
+	everyoneIsCounted := voters > 0 && tally.For+tally.Abstain == voters
+	isComplete := v.mentions(choiceAgainst) || unanimous || everyoneIsCounted
 	if v.unclear || !v.mentions(choiceFor) || !isComplete {
 		return nil
 	}
 
-	tally.AbstainUnknown = !v.mentions(choiceAbstain) && !unanimous && (voters == 0 || tally.For+tally.Against != voters)
+	everyoneTookSides := voters > 0 && tally.For+tally.Against == voters
+	tally.AbstainUnknown = !v.mentions(choiceAbstain) && !unanimous && !everyoneTookSides
 	return tally
 }
 
-// partialTally returns the totals that the text gives, and leaves the others unset. It returns nil if the numbers are
-// unclear.
+// partialTally returns only the totals that the text gives, or nil if the numbers are unclear.
 func (v votes) partialTally() *apiv1.PartialTally {
 	if v.unclear {
 		return nil
@@ -101,99 +101,111 @@ func (v votes) partialTally() *apiv1.PartialTally {
 	return &apiv1.PartialTally{For: stated(choiceFor), Against: stated(choiceAgainst), Abstain: stated(choiceAbstain)}
 }
 
-// choiceWord is an occurrence of a word such as "contrari" in a phrase. index is the word's position. before and after
-// are the positions of the numbers next to the word, or -1.
+// choiceWord is an occurrence of a word such as "against" in a phrase.
 type choiceWord struct {
-	choice        eventv1.Choice
-	index         int
-	before, after int
+	choice                    eventv1.Choice
+	index                     int // the word's position among the tokens
+	numberBefore, numberAfter int // the positions of the numbers next to the word, or -1
 }
+
+// parseTotals parses the vote totals in a sentence, and ignores named voters.
+func parseTotals(p phrase) votes { return parseVotes(p, nil) }
 
 // parseVotes parses the totals and the named voters in a sentence. If people is nil, it ignores named voters.
 func parseVotes(p phrase, people *roster) votes {
-	found := votes{counts: map[eventv1.Choice]uint64{}, names: map[eventv1.Choice][]int{}}
+	found := votes{counts: map[eventv1.Choice]uint64{}, votersByChoice: map[eventv1.Choice][]int{}}
 	choiceWords := findChoiceWords(p)
 
 	// In "approvata con 9 voti contro 4", the word "contro" separates the totals and names no choice.
-	isScore := len(choiceWords) == 0 || len(choiceWords) == 1 && p.at(choiceWords[0].index) == "contro"
-	if isScore && found.readScore(adoptionScore().FindStringSubmatch(p.text)) {
+	isScore := len(choiceWords) == 0 || (len(choiceWords) == 1 && p.at(choiceWords[0].index) == "contro")
+	if isScore && found.readScore(adoptionScorePattern().FindStringSubmatch(p.text)) {
 		return found
 	}
 
-	// A sentence puts its numbers either before the choices ("5 contrari") or after them ("contrari 5"). The order that
-	// fits more choices is tried first. The other order is tried only for the numbers that remain.
-	numbersFirstLead := 0
-	for _, m := range choiceWords {
-		if m.before >= 0 {
-			numbersFirstLead++
-		}
-		if m.after >= 0 {
-			numbersFirstLead--
-		}
-	}
-	numbersFirst := numbersFirstLead > 0 ||
-		numbersFirstLead == 0 && len(choiceWords) > 0 && p.at(choiceWords[0].index+1) != ":"
-	showsOrder := func(m choiceWord) bool { return m.before < 0 || m.after < 0 || p.at(m.index+1) == ":" }
-	found.unclear = numbersFirstLead == 0 && len(choiceWords) > 1 && !slices.ContainsFunc(choiceWords, showsOrder)
-
-	isNumberUsed, hasTotal := map[int]bool{-1: true}, map[int]bool{}
-	for _, takesBefore := range []bool{numbersFirst, !numbersFirst} {
-		for _, m := range choiceWords {
-			number := m.after
-			if takesBefore {
-				number = m.before
-			}
-			if isNumberUsed[number] || hasTotal[m.index] {
-				continue
-			}
-
-			count, _ := parseNumber(p.at(number))
-			if earlier, ok := found.counts[m.choice]; ok && earlier != count {
-				found.unclear = true
-			}
-			found.counts[m.choice], isNumberUsed[number], hasTotal[m.index] = count, true, true
-		}
-	}
+	hasTotal := found.readTotals(p, choiceWords)
 
 	// A choice without a total can be followed by the names of its voters.
-	for i, m := range choiceWords {
-		end := len(p.text)
+	for i, word := range choiceWords {
+		namesStart, namesEnd := p.spans[word.index][1], len(p.text)
 		if i+1 < len(choiceWords) {
-			end = p.spans[choiceWords[i+1].index][0]
+			namesEnd = p.spans[choiceWords[i+1].index][0]
 		}
-		if !hasTotal[m.index] && people != nil {
-			found.readVoters(m.choice, p.text[p.spans[m.index][1]:end], people)
+		if !hasTotal[word.index] && people != nil {
+			found.readVoters(word.choice, p.text[namesStart:namesEnd], people)
 		}
 	}
 
 	return found
 }
 
-// scoreNumbers matches the totals of a vote without words for the choices: "5-2", "9 a 4", "3/2/1".
-const scoreNumbers = `(\d{1,3})(?: vot\pL+)?(?: ?[-–/:] ?| (?:a|to|contro) )(\d{1,3})(?: ?[-–/:] ?(\d{1,3}))?`
+// readTotals pairs each word for a choice with the number before it ("5 against") or after it ("against 5"), and
+// records the totals. It returns the token positions of the words that got a total.
+func (v *votes) readTotals(p phrase, choiceWords []choiceWord) (hasTotal map[int]bool) {
+	wordsAfterNumber, wordsBeforeNumber := 0, 0
+	for _, word := range choiceWords {
+		if word.numberBefore >= 0 {
+			wordsAfterNumber++
+		}
+		if word.numberAfter >= 0 {
+			wordsBeforeNumber++
+		}
+	}
+	numbersFirst := wordsAfterNumber > wordsBeforeNumber
+	if wordsAfterNumber == wordsBeforeNumber && len(choiceWords) > 0 { // both orders fit, so a colon decides
+		isLabel := func(word choiceWord) bool { return p.at(word.index+1) == ":" }
+		showsOrder := func(word choiceWord) bool { return word.numberBefore < 0 || word.numberAfter < 0 || isLabel(word) }
+		numbersFirst = !isLabel(choiceWords[0])
+		v.unclear = len(choiceWords) > 1 && !slices.ContainsFunc(choiceWords, showsOrder)
+	}
+
+	// The order that fits more choices is tried first. The other order is tried only for the numbers that remain.
+	isNumberUsed, hasTotal := map[int]bool{}, map[int]bool{}
+	for _, takesBefore := range []bool{numbersFirst, !numbersFirst} {
+		for _, word := range choiceWords {
+			position := word.numberAfter
+			if takesBefore {
+				position = word.numberBefore
+			}
+			if position < 0 || isNumberUsed[position] || hasTotal[word.index] {
+				continue
+			}
+
+			count, _ := parseNumber(p.at(position))
+			if earlier, ok := v.counts[word.choice]; ok && earlier != count {
+				v.unclear = true
+			}
+			v.counts[word.choice] = count
+			isNumberUsed[position], hasTotal[word.index] = true, true
+		}
+	}
+	return hasTotal
+}
+
+// scoreExpr matches the totals of a vote without words for the choices: "5-2", "9 a 4", "3/2/1".
+const scoreExpr = `(\d{1,3})(?: vot\pL+)?(?: ?[-–/:] ?| (?:a|to|contro) )(\d{1,3})(?: ?[-–/:] ?(\d{1,3}))?`
 
 var (
-	// adoptionScore matches the totals after an adoption: "carried 5-2". After a rejection their order is not certain.
-	adoptionScore = lazy(`(?i)\b(?:carried|passed|passes|carries|approved|approvat[oaie]|passa)[ ,(]+` +
-		`(?:(?:by|on|with) a vote of |by |con |per )?` + scoreNumbers + `\)?(?:[.;,]|$)`)
-	// anyScore matches such totals anywhere, unless they are part of a date, an hour or a longer number.
-	anyScore = lazy(`(?:^|[^\d/:.,-])` + scoreNumbers + `(?:$|[^\d:%])`)
-	// rejection matches the words for a lost vote.
-	rejection = lazy(`(?i)\b(?:respin|bocci|rigett|non (?:è |viene )?(?:approv|pass)` +
+	// adoptionScorePattern matches totals such as "carried 5-2". After a rejection, their order is uncertain.
+	adoptionScorePattern = lazy(`(?i)\b(?:carried|passed|passes|carries|approved|approvat[oaie]|passa)[ ,(]+` +
+		`(?:(?:by|on|with) a vote of |by |con |per )?` + scoreExpr + `\)?(?:[.;,]|$)`)
+	// anyScorePattern matches totals such as "5-2" that are not part of a date, an hour or a longer number.
+	anyScorePattern = lazy(`(?:^|[^\d/:.,-])` + scoreExpr + `(?:$|[^\d:%])`)
+	// rejectionPattern matches a word for a lost vote, such as "defeated" or "respinta".
+	rejectionPattern = lazy(`(?i)\b(?:respin|bocci|rigett|non (?:è |viene )?(?:approv|pass)` +
 		`|reject|defeat|fail|lost|not (?:carr|pass))`)
-	// votingWord matches the words that show that the numbers of a sentence are votes.
-	votingWord = lazy(`(?i)\b(?:vot|approv|pass|carri|vinc|vint|finisce|finit|elett|elect|adopt|accolt` +
+	// votingWordPattern matches a sign that the numbers of a sentence are votes, such as "voted" or "carried".
+	votingWordPattern = lazy(`(?i)\b(?:vot|approv|pass|carri|vinc|vint|finisce|finit|elett|elect|adopt|accolt` +
 		`|motion|mozione|propost)`)
 )
 
-// readScore reads the totals from a match of scoreNumbers. It reports whether there was a match.
+// readScore records totals such as "5-2" from the three groups of scoreExpr. It reports false if match is nil.
 func (v *votes) readScore(match []string) bool {
 	if match == nil {
 		return false
 	}
 
 	for i, choice := range []eventv1.Choice{choiceFor, choiceAgainst, choiceAbstain} {
-		// Some bodies count the absent in third place, so only a zero there says how many abstained.
+		// The third number can also count the absent, so it gives the abstentions only if it is zero.
 		if count, ok := parseNumber(match[i+1]); ok && (choice != choiceAbstain || count == 0) {
 			v.counts[choice] = count
 		}
@@ -201,12 +213,15 @@ func (v *votes) readScore(match []string) bool {
 	return true
 }
 
-// readChosenScore reads totals such as "9 a 4" from a sentence that a person has marked as a decision, unless the
+// readMarkedScore reads totals such as "9 a 4" from a sentence that a person has marked as a decision, unless the
 // sentence has other totals. If the sentence reports a rejection, the larger number counts as the votes against.
-func (v *votes) readChosenScore(text string) {
-	isRejected := rejection().MatchString(text)
-	if v.mentions(choiceFor) || !isRejected && !votingWord().MatchString(text) ||
-		!v.readScore(anyScore().FindStringSubmatch(text)) {
+func (v *votes) readMarkedScore(text string) {
+	isRejected := rejectionPattern().MatchString(text)
+	isAboutVote := isRejected || votingWordPattern().MatchString(text)
+	if v.mentions(choiceFor) || !isAboutVote {
+		return
+	}
+	if !v.readScore(anyScorePattern().FindStringSubmatch(text)) {
 		return
 	}
 
@@ -215,8 +230,7 @@ func (v *votes) readChosenScore(text string) {
 	}
 }
 
-// findChoiceWords returns the words of a phrase that name a choice (for, against or abstain), with the numbers next to
-// them.
+// findChoiceWords returns the words of a phrase that mean for, against or abstain, with the numbers next to them.
 func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 	// "For", "sì" and "no" are choices only in pairs, or as the label of a number: "For: 5".
 	isLabel := len(p.words) == 3 && strings.Contains(":=-–", p.at(1))
@@ -224,30 +238,33 @@ func findChoiceWords(p phrase) (choiceWords []choiceWord) {
 	hasYes := slices.ContainsFunc(p.words, func(word string) bool { return word == "sì" || word == "yes" })
 
 	for i, word := range p.words {
-		m := choiceWord{index: i, before: numberBeside(p, i, -1, beforeChoice), after: numberBeside(p, i, 1, afterChoice)}
-		if before := p.at(m.before - 1); m.after >= 0 && (before == "presenti" || before == "votanti") {
-			m.before = -1
+		before, after := numberBeside(p, i, -1, beforeChoice), numberBeside(p, i, 1, afterChoice)
+		followsHeadCount := p.at(before-1) == "presenti" || p.at(before-1) == "votanti" // "presenti 12, favorevoli 9"
+		if followsHeadCount && after >= 0 {
+			before = -1
 		}
-		hasNumber := m.before >= 0 || m.after >= 0
+		hasNumber := before >= 0 || after >= 0
+		isShortFor := word == "sì" || word == "yes" || (word == "for" && (hasAgainst || isLabel))
+		isShortAgainst := word == "no" && (hasYes || isLabel) && !abstainWords[p.at(i+1)]
 
+		var choice eventv1.Choice
 		switch {
 		case p.at(i-1) == "parere": // "parere favorevole" is an opinion, not a vote
 			continue
-		case forWords[word], word == "for" && (hasAgainst || isLabel) && hasNumber,
-			(word == "sì" || word == "yes") && hasNumber:
-			m.choice = choiceFor
-		case againstWords[word], word == "no" && (hasYes || isLabel) && hasNumber && !abstainWords[p.at(i+1)]:
-			m.choice = choiceAgainst
+		case forWords[word], isShortFor && hasNumber:
+			choice = choiceFor
+		case againstWords[word], isShortAgainst && hasNumber:
+			choice = choiceAgainst
 		case abstainWords[word]:
-			m.choice = choiceAbstain
+			choice = choiceAbstain
 		default:
 			continue
 		}
 
-		if m.after >= 0 && (articles[p.at(m.after)] || p.at(m.after) == "no") { // "contro una proposta"
-			m.after = -1
+		if articles[p.at(after)] || p.at(after) == "no" { // in "contro una proposta", "una" is no number
+			after = -1
 		}
-		choiceWords = append(choiceWords, m)
+		choiceWords = append(choiceWords, choiceWord{choice: choice, index: i, numberBefore: before, numberAfter: after})
 	}
 
 	return choiceWords
@@ -285,7 +302,7 @@ func (v *votes) readVoters(choice eventv1.Choice, list string, people *roster) {
 	for _, entry := range splitEntries(strings.TrimRight(list, " .)")) {
 		name := leadingName(entry)
 		if index, ok := people.find(name); ok {
-			v.names[choice] = append(v.names[choice], index)
+			v.votersByChoice[choice] = append(v.votersByChoice[choice], index)
 		} else if name != "" && !voteFillers[strings.ToLower(name)] {
 			v.unclear = true
 		}
@@ -298,20 +315,21 @@ var voteFillers = newWordSet(articleList, prepositionList, "voto voti vota votan
 	"esprime parere assemblea maggioranza alzata mano palese all everyone by majority",
 	"assente assenti espressi seguente seguenti absent roll call")
 
-// hasSubject reports whether a sentence says what was decided. "Approvato all'unanimità" does not, because it gives
-// only the result.
-func hasSubject(p phrase) bool {
+// mentionsTopic reports whether a sentence says what was decided, and not only a result like "Carried unanimously".
+func mentionsTopic(p phrase) bool {
 	namesVoters := len(findChoiceWords(p)) > 0
 
 	for i, word := range p.words {
 		_, isVerb := verbs[word]
 		isChoice := forWords[word] || againstWords[word] || abstainWords[word]
-		isName := namesVoters && i > 0 && startsUpper(p.text[p.spans[i][0]:])
-		isGrammar := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0 || proposalNouns[word]
+		isVoterName := namesVoters && i > 0 && startsUpper(p.textFrom(i))
+		isGrammar := voteFillers[word] || verbModifiers[word] || auxiliaries[word] != 0
+		isGenericNoun := proposalNouns[word] || groupNouns[word]
 		isShort := len(word) <= 2 // initials, or the mark of a list such as "ii"
 
-		if !isVerb && !isChoice && !isName && !isGrammar && !isShort && !isSign(word) && !isNumber(word) &&
-			!bodyNouns[word] {
+		isAboutVote := isVerb || isChoice || isVoterName || isNumber(word)
+		isFiller := isGrammar || isGenericNoun || isShort || isPunctuation(word)
+		if !isAboutVote && !isFiller {
 			return true
 		}
 	}

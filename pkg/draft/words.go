@@ -57,25 +57,36 @@ func newPhrase(text string) phrase {
 	return p
 }
 
-// at returns the word at an index, or "" outside the phrase.
-func (p phrase) at(i int) string { return cellAt(p.words, i) }
+// at returns the token at an index, or "" outside the phrase.
+func (p phrase) at(i int) string { return stringAt(p.words, i) }
 
-// has reports whether the phrase contains one of the given word sequences, each written with spaces: "a maggioranza".
-func (p phrase) has(sequences ...string) bool {
+// textBefore, textFrom and textAfter cut the original text at the token with index i, which must exist.
+func (p phrase) textBefore(i int) string { return p.text[:p.spans[i][0]] }
+func (p phrase) textFrom(i int) string   { return p.text[p.spans[i][0]:] }
+func (p phrase) textAfter(i int) string  { return p.text[p.spans[i][1]:] }
+
+// hasAny reports whether the phrase contains one of the word sequences, such as "by majority".
+func (p phrase) hasAny(sequences ...string) bool {
 	joined := " " + strings.Join(p.words, " ") + " "
 	return slices.ContainsFunc(sequences, func(words string) bool { return strings.Contains(joined, " "+words+" ") })
 }
 
-// isSign reports whether a token has no letter or digit. That is true for punctuation, and for the "" that phrase.at
-// returns outside the phrase.
-func isSign(word string) bool {
+// isPunctuation reports whether a token has no letter or digit. That includes the "" beyond the ends of a phrase.
+func isPunctuation(word string) bool {
 	return !strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
 }
+
+// lastString returns the last element of a slice, or "" if the slice is empty.
+func lastString(list []string) string { return stringAt(list, len(list)-1) }
+
+func wordCount(text string) int { return len(strings.Fields(text)) }
+
+func hasSeveralWords(name string) bool { return strings.Contains(name, " ") }
 
 // foldedWords returns the words of a text in lower case and without accents, for comparisons.
 func foldedWords(text string) []string {
 	text = strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
+		if unicode.Is(unicode.Mn, r) { // an accent that NFD has separated from its letter
 			return -1
 		}
 		return unicode.ToLower(r)
@@ -94,7 +105,7 @@ func shorten(text string, limit int) string {
 		return text
 	}
 
-	head := string(runes[:limit-2])
+	head := string(runes[:limit-2]) // leaves room for " …"
 	if space := strings.LastIndexByte(head, ' '); space > 0 {
 		head = head[:space]
 	}
