@@ -21,7 +21,7 @@ import (
 // taken back.
 
 // buildEntry builds the public feed entry for a decision. It includes only facts that may be published.
-func (r *entryRecord) buildEntry(workspaceID string, decrypt present.Decrypt) *feedv1.Entry {
+func (r *decisionSnapshot) buildEntry(workspaceID string, decrypt present.Decrypt) *feedv1.Entry {
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
 	lastEvent := slices.MaxFunc(r.commit.Events, func(a, b *eventv1.Event) int {
 		return a.OccurredAt.AsTime().Compare(b.OccurredAt.AsTime())
@@ -58,21 +58,21 @@ func (r *entryRecord) buildEntry(workspaceID string, decrypt present.Decrypt) *f
 // isFirst reports whether this is the first published feed entry about its decision.
 func (r entryRow) isFirst() bool { return r.seq == r.firstSeq }
 
-// addResult adds the question, the rule, the outcome and the follow-up of a closed decision.
-func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
+// addResult copies the question, voting rule, outcome and follow-up of a closed decision into its public feed entry.
+func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 	vote := r.vote
 	entry.Question = decrypt(vote.Question)
 	entry.Outcome, entry.OutcomeReason, entry.Undecided = vote.Final(), vote.OutcomeReason, vote.NoDecisionReason()
-	privacyThreshold := vote.SmallCells.Current()
+	privacyThreshold := vote.SmallCells.Current()    // counts of fewer people are hidden
 	entry.Asked = vote.AskedBefore(privacyThreshold) // the stakeholder groups that were consulted before the vote
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
 	if entry.Rule = r.publishedRule(); entry.Rule != nil {
-		entry.RuleInWords = feed.ReleasedRuleInWords(entry.Rule)
+		entry.RuleInWords = feed.ReleasedRuleInWords(entry.Rule) // the rule as a sentence, in Italian and English
 	}
 
 	for _, option := range present.Options(vote, decrypt) {
-		if option.Place > 0 { // a winning option
+		if option.Place > 0 { // Place is the rank of a winning option, and 0 for the others
 			entry.Chosen = append(entry.Chosen, option.Title)
 		}
 	}
@@ -88,19 +88,19 @@ func (r *entryRecord) addResult(entry *feedv1.Entry, decrypt present.Decrypt) {
 }
 
 // addFollowUps lists in entry.Became what happened to a decision after its vote, for example that it was implemented.
-func (r *entryRecord) addFollowUps(entry *feedv1.Entry) {
-	for _, act := range r.vote.Acts {
-		recordedAfterClose := act.Late
-		deferredBeforeClose := act.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !recordedAfterClose
-		isPublishedKind := projector.ActEntryKind(act.ActRecorded) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
-		if deferredBeforeClose || !isPublishedKind {
+func (r *decisionSnapshot) addFollowUps(entry *feedv1.Entry) {
+	for _, followUp := range r.vote.Acts {
+		recordedAfterClose := followUp.Late
+		isPostponedVote := followUp.Kind == eventv1.ActKind_ACT_KIND_DEFERRED && !recordedAfterClose
+		isPublishedKind := projector.ActEntryKind(followUp.ActRecorded) != feedv1.EntryKind_ENTRY_KIND_UNSPECIFIED
+		if isPostponedVote || !isPublishedKind {
 			continue
 		}
 
-		entry.Proof = append(entry.Proof, act.Seq)
+		entry.Proof = append(entry.Proof, followUp.Seq) // Proof: the commits that the entry is based on
 		entry.Became = append(entry.Became, &feedv1.Became{
-			Kind: act.Kind, At: timestamppb.New(act.At), Due: act.Due, ByElectorate: act.ByElectorate,
-			SameAsOutcome: act.SameAsOutcome,
+			Kind: followUp.Kind, At: timestamppb.New(followUp.At), Due: followUp.Due, ByElectorate: followUp.ByElectorate,
+			SameAsOutcome: followUp.SameAsOutcome,
 		})
 	}
 }
@@ -108,30 +108,30 @@ func (r *entryRecord) addFollowUps(entry *feedv1.Entry) {
 // addRoles adds the role (such as decisive or consultative) that each stakeholder group had in the decision. Only the
 // first entry about a decision also gets the vote counts, because comparing the counts of two entries could reveal
 // someone's ballot.
-func (r *entryRecord) addRoles(entry *feedv1.Entry) {
-	counts := &figures{}
+func (r *decisionSnapshot) addRoles(entry *feedv1.Entry) {
+	publicCounts := &voteCounts{} // the zero value publishes no counts
 	if r.isFirst() {
-		counts = countFigures(r.vote)
-		entry.Figures = counts.published
+		publicCounts = countPublishable(r.vote)
+		entry.Figures = publicCounts.published
 		entry.Summary.Tally = entry.Figures.GetTally()
 	}
 
-	if r.roleCase == nil { // judge only once, although each entry is built twice for decryption
-		r.roleCase = role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
-		r.roleCase.Hurried = true // skip slow voting power calculations; entries omit individuals' power
-		r.judgements = role.Judge(r.roleCase)
+	if r.roleFacts == nil { // this function runs twice per entry (see Decrypter.Build), so keep the roles
+		r.roleFacts = role.NewCase(r.vote, r.agendaItem, r.meeting, entry.OccurredAt.AsTime())
+		r.roleFacts.Hurried = true // Hurried: skip slow voting power, which entries omit for individuals
+		r.computedRoles = role.Judge(r.roleFacts)
 	}
-	entry.RoleRules = r.roleCase.Version()
+	entry.RoleRules = r.roleFacts.Version()
 
-	privacyThreshold := r.vote.SmallCells.Current()
+	privacyThreshold := r.vote.SmallCells.Current() // counts of fewer people are hidden
 	isPrivateFlag := func(flag string) bool { return !slices.Contains(publishedFlags, flag) }
-	parties := r.roleCase.Parties() // the people and groups, in the order of their judgements
-	for i, judgement := range r.judgements {
-		if party := &parties[i]; party.Group && isPublishable(party, privacyThreshold) {
+	peopleAndGroups := r.roleFacts.Parties() // in the same order as r.computedRoles
+	for i, computed := range r.computedRoles {
+		if party := &peopleAndGroups[i]; party.Group && isPublishable(party, privacyThreshold) {
 			entry.Roles = append(entry.Roles, &feedv1.GroupRole{
-				Who: judgement.Who, Role: string(judgement.Role), Rule: uint32(judgement.Rule), Reason: string(judgement.Reason),
-				RoleAtDecision: string(judgement.RoleAtDecision), Power: counts.publishablePower(party, judgement.Power),
-				Flags: slices.DeleteFunc(slices.Clone(judgement.Flags), isPrivateFlag),
+				Who: computed.Who, Role: string(computed.Role), Rule: uint32(computed.Rule), Reason: string(computed.Reason),
+				RoleAtDecision: string(computed.RoleAtDecision), Power: publicCounts.publishablePower(party, computed.Power),
+				Flags: slices.DeleteFunc(slices.Clone(computed.Flags), isPrivateFlag),
 			})
 		}
 	}
@@ -156,8 +156,8 @@ var publishedFlags = []string{
 
 // publishedRule returns the decision's voting rule for publication. Each person whom the rule names, such as the chair,
 // is replaced by their constituency (stakeholder group). It returns nil if the decision has no rule.
-func (r *entryRecord) publishedRule() *feedv1.DecisionRule {
-	charter, rule := r.vote.Charter, r.vote.Charter.GetRule()
+func (r *decisionSnapshot) publishedRule() *feedv1.DecisionRule {
+	charter, rule := r.vote.Charter, r.vote.Charter.GetRule() // the charter holds all terms of the vote
 	if rule == nil {
 		return nil
 	}
@@ -165,30 +165,32 @@ func (r *entryRecord) publishedRule() *feedv1.DecisionRule {
 	constituencyOf := func(participant string) string { return strings.Join(r.constituencies(participant), "") }
 	return &feedv1.DecisionRule{
 		Method: rule.Method, Threshold: rule.Threshold, Base: rule.Base, Tie: rule.Tie, Quorum: rule.Quorum,
-		Constituencies: rule.Constituencies, MinMembersFor: rule.MinMembersFor, Call: rule.Call,
+		Constituencies: rule.Constituencies, MinMembersFor: rule.MinMembersFor,
+		Call: rule.Call, // 2 if the vote is a second attempt, with a lower quorum
 		Veto: r.constituencies(rule.Veto...), RequiresFor: r.constituencies(rule.RequiresFor...),
 		Chair: constituencyOf(rule.Chair), Holder: constituencyOf(rule.Holder), // Holder: the person who decides alone
+		// Precommitted: the person in authority promised in advance to accept the result.
 		Secret: charter.Secret, Ratification: charter.Ratification, Precommitted: charter.PrecommittedBy != "",
-		RolePromised: charter.RolePromised, RoleAsked: charter.RoleAsked,
+		RolePromised: charter.RolePromised, RoleAsked: charter.RoleAsked, // service users' say: promised, requested
 	}
 }
 
 // constituencies returns the constituencies of the given participants. The result is sorted and has no duplicates, so
 // that its order identifies no one.
-func (r *entryRecord) constituencies(participants ...string) (codes []string) {
+func (r *decisionSnapshot) constituencies(participants ...string) (codes []string) {
 	for _, id := range participants {
 		if id == "" {
 			continue
 		}
 
 		// Look the person up in the electorate, or else in the group's member list.
-		code := ""
+		constituencyCode := ""
 		if elector := r.vote.ElectorOf(id); elector != nil {
-			code = elector.Constituency
+			constituencyCode = elector.Constituency
 		} else if member, enrolled := r.group.Roll(id); enrolled {
-			code = member.Constituency
+			constituencyCode = member.Constituency
 		}
-		codes = append(codes, cmp.Or(code, present.Undeclared))
+		codes = append(codes, cmp.Or(constituencyCode, present.Undeclared))
 	}
 
 	slices.Sort(codes)

@@ -30,8 +30,9 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{bus.Handle(query.FeedEntries, store.WithWorkspace(s, nil, listEntries))}
 }
 
-// listEntries returns the published feed entries after a cursor, or the entries with the given sequences. If an entry's
-// initiative is no longer public, the entry is marked as withheld and loses most of its content.
+// listEntries returns entries of the public feed of decisions: either the page after a cursor, or the entries with the
+// given log sequences. If the group that took a decision is no longer public, the entry has Withheld set and loses most
+// of its content.
 func listEntries(
 	ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest,
 ) (*feedv1.FeedEntriesResponse, error) {
@@ -54,18 +55,18 @@ func listEntries(
 
 		rowsToReturn = append(rowsToReturn, row)
 		resp.Entries = append(resp.Entries, &feedv1.ReleasedEntry{
-			Released: uint64(row.releasedSeq), Withheld: !group.Initiative.Public,
+			Released: uint64(row.releasedSeq), Withheld: !group.Initiative.Public, // Released: when it became public
 		})
 	}
 
-	records, err := newRecordReader(ws).readAll(ctx, rowsToReturn)
+	snapshots, err := newSnapshotReader(ws).readAll(ctx, rowsToReturn)
 	if err != nil {
 		return nil, err
 	}
 
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for i, responseEntry := range resp.Entries {
-			entry := records[i].buildEntry(ws.ID, decrypt)
+			entry := snapshots[i].buildEntry(ws.ID, decrypt)
 			if responseEntry.Withheld {
 				entry = &feedv1.Entry{
 					Id: entry.Id, About: entry.About, Workspace: entry.Workspace, Initiative: entry.Initiative,
@@ -81,13 +82,14 @@ func listEntries(
 type entryRow struct {
 	seq           int64
 	releasedSeq   int64 // the log sequence at which the entry became public
-	firstSeq      int64 // the sequence of the first released entry about the same decision
+	firstSeq      int64 // the log sequence of the first public feed entry about the same decision
 	kind          feedv1.EntryKind
 	decisionRowID int64
 	decisionID    string
 }
 
-// readRows returns the rows of the entries that a request selects, by their sequences or after its cursor.
+// readRows reads the rows of the requested feed entries. If the request lists log sequences (in Sequences, or in Cached
+// for entries that the caller already has), it reads those entries. Otherwise it reads the page after the cursor.
 func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesRequest) ([]entryRow, error) {
 	requestedSeqs := slices.Concat(req.Sequences, req.Cached)
 	if len(requestedSeqs) > maxEntries {
@@ -95,20 +97,21 @@ func readRows(ctx context.Context, ws *store.Workspace, req *feedv1.FeedEntriesR
 			"found", strconv.Itoa(len(requestedSeqs)), "most", strconv.Itoa(maxEntries))
 	}
 
-	// The column "released" is the log sequence at which an entry became public, or 0 if it is not public yet.
+	// The column "released" is the log sequence at which an entry became public, or 0 if it is not public yet. The
+	// column "about" is the sequence of the first public entry about the same decision.
 	condition := `(released, seq) > (?, ?) ORDER BY released, seq LIMIT ?`
 	limit := min(cmp.Or(int64(req.Limit), defaultEntries), maxEntries)
-	args := []any{int64(req.AfterReleased), int64(req.AfterSequence), limit}
+	queryArgs := []any{int64(req.AfterReleased), int64(req.AfterSequence), limit} // the cursor, and the page size
 	if len(requestedSeqs) > 0 {
 		condition = `seq IN (` + tables.Repeat("?", len(requestedSeqs)) + `)`
-		args = nil
+		queryArgs = nil
 		for _, seq := range requestedSeqs {
-			args = append(args, int64(seq))
+			queryArgs = append(queryArgs, int64(seq))
 		}
 	}
 
 	query := tables.SQL("list feed entries", `SELECT entry.seq, released, about, entry.kind, decision, key
-		FROM entry JOIN aggregate ON aggregate.id = decision WHERE released > 0 AND `+condition, args...)
+		FROM entry JOIN aggregate ON aggregate.id = decision WHERE released > 0 AND `+condition, queryArgs...)
 	var r entryRow
 	rows, err := tables.Select(ctx, ws.DB, query, &r, &r.seq, &r.releasedSeq, &r.firstSeq, &r.kind, &r.decisionRowID,
 		&r.decisionID)

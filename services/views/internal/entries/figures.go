@@ -14,58 +14,59 @@ import (
 	"tavolo/services/views/internal/present"
 )
 
-// figures holds the counts of a vote, and records which of them may be published. The zero value publishes nothing.
-type figures struct {
-	published      *feedv1.Figures // the figures that may be published, or nil
-	publishedSizes map[string]int  // the numbers of voters that may be published, by constituency
+// voteCounts holds the numbers of voters and ballots in a vote, and says which numbers may be published without
+// exposing a person. The zero value publishes nothing.
+type voteCounts struct {
+	published         *feedv1.Figures // the figures that may be published, or nil
+	publicVoterCounts map[string]int  // the numbers of voters that may be published, by constituency
 	// votersByConstituency has the number of voters in every constituency, including numbers that must stay hidden.
 	votersByConstituency map[string]int
 	employedUsers        int // service users who vote and are employed by the department
 	threshold            int // the number of people below which a count is hidden
 }
 
-// countFigures counts the voters and ballots of a vote. It withholds every figure that would reveal something about
-// fewer people than the disclosure threshold.
-func countFigures(vote *decision.State) *figures {
+// countPublishable counts the voters and ballots of a vote, and selects the counts that may be published. It withholds
+// every count that would reveal something about fewer people than the privacy threshold.
+func countPublishable(vote *decision.State) *voteCounts {
 	thresholds := vote.SmallCells // the numbers of people below which counts are hidden
-	f := &figures{threshold: thresholds.Current(), votersByConstituency: map[string]int{}}
+	counts := &voteCounts{threshold: thresholds.Current(), votersByConstituency: map[string]int{}}
 	isSimpleMajority := disclosure.IsSimpleMajority(vote.Charter.GetRule())
-	counts := disclosure.Vote{Voters: f.votersByConstituency, SimpleMajority: isSimpleMajority}
+	exactCounts := disclosure.Vote{Voters: counts.votersByConstituency, SimpleMajority: isSimpleMajority}
 	for _, voter := range vote.Poll().Voters {
-		f.votersByConstituency[voter.Constituency]++
-		counts.Weighted = counts.Weighted || voter.Weight != 1
+		counts.votersByConstituency[voter.Constituency]++
+		exactCounts.Weighted = exactCounts.Weighted || voter.Weight != 1
 		if voter.Constituency == role.User && vote.ElectorOf(voter.Participant).GetEmployedByDepartment() {
-			f.employedUsers++
+			counts.employedUsers++
 		}
 	}
-	counts.All, counts.Parts = tallies(vote) // Parts are the tallies by constituency
+	exactCounts.All, exactCounts.Parts = tallies(vote) // Parts are the tallies by constituency
 
-	publishable := counts.FiguresUnder(thresholds)
+	publishable := exactCounts.FiguresUnder(thresholds)
 	if len(vote.Options) > 0 { // the tallies of a vote among several options are never published
 		publishable.Tally, publishable.Parts = nil, nil
 	}
 
-	f.publishedSizes = publishable.Sizes
+	counts.publicVoterCounts = publishable.Sizes
 	nothingToPublish := publishable.Voters == nil && len(publishable.Sizes) == 0 && publishable.Tally == nil
 	if nothingToPublish {
-		return f
+		return counts
 	}
 
-	f.published = &feedv1.Figures{
+	counts.published = &feedv1.Figures{
 		VotersByConstituency: present.Counts(publishable.Sizes), TallyByConstituency: map[string]*eventv1.Tally{},
 	}
 	if publishable.Voters != nil {
-		f.published.Voters = proto.Uint32(uint32(*publishable.Voters))
+		counts.published.Voters = proto.Uint32(uint32(*publishable.Voters))
 	}
 	if publishable.Tally != nil {
-		f.published.Tally = tallyMessage(*publishable.Tally)
-		f.published.Tally.AbstainUnknown = vote.Tally.GetAbstainUnknown()
+		counts.published.Tally = tallyMessage(*publishable.Tally)
+		counts.published.Tally.AbstainUnknown = vote.Tally.GetAbstainUnknown()
 	}
 	for code, tally := range publishable.Parts {
-		f.published.TallyByConstituency[code] = tallyMessage(tally)
+		counts.published.TallyByConstituency[code] = tallyMessage(tally)
 	}
 
-	return f
+	return counts
 }
 
 func tallyMessage(t disclosure.Tally) *eventv1.Tally {
@@ -82,11 +83,11 @@ func tallies(vote *decision.State) (total disclosure.Tally, byConstituency map[s
 	byConstituency = map[string]disclosure.Tally{}
 	if secret := vote.Secret; secret != nil {
 		for _, voter := range vote.Poll().Voters {
-			recorded := secret.ByConstituency[voter.Constituency]
-			if recorded == nil {
+			constituencyTally := secret.ByConstituency[voter.Constituency] // the stored totals of the secret vote
+			if constituencyTally == nil {
 				return tallyFromMessage(secret.Total), nil
 			}
-			byConstituency[voter.Constituency] = tallyFromMessage(recorded)
+			byConstituency[voter.Constituency] = tallyFromMessage(constituencyTally)
 		}
 		return tallyFromMessage(secret.Total), byConstituency
 	}
@@ -115,22 +116,23 @@ func addChoice(tally disclosure.Tally, choice eventv1.Choice) disclosure.Tally {
 
 // publishablePower formats a stakeholder group's voting power. It returns "" if the power would reveal a hidden count,
 // because anyone who knows the voting rule can derive the group's size from its power.
-func (f *figures) publishablePower(party *role.Party, power *big.Rat) string {
-	if f.publishedSizes == nil { // no counts are published at all
+func (c *voteCounts) publishablePower(party *role.Party, power *big.Rat) string {
+	if c.publicVoterCounts == nil { // no counts are published at all
 		return ""
 	}
 
-	// The strict definition of service users excludes those employed by the department, so this group's power would
-	// reveal how many are employed.
-	hasFewEmployedUsers := f.employedUsers > 0 && f.employedUsers < f.threshold
+	// The group "users:strict" is all service users minus the department's employees. Its voting power would therefore
+	// reveal the number of employees, which must stay hidden if it is small.
+	hasFewEmployedUsers := c.employedUsers > 0 && c.employedUsers < c.threshold
 	if role.IsStrictUsers(party.Who) && hasFewEmployedUsers {
 		return ""
 	}
 
 	hasHiddenSize := func(code string) bool {
-		_, published := f.publishedSizes[code]
-		return !published && f.votersByConstituency[code] > 0
+		_, published := c.publicVoterCounts[code]
+		return !published && c.votersByConstituency[code] > 0
 	}
+	// Sits lists the constituencies that make up the group, such as "user" and "family".
 	if constituencies := party.Sits; slices.ContainsFunc(constituencies, hasHiddenSize) {
 		return ""
 	}

@@ -20,61 +20,63 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// entryRecord holds a decision and its related aggregates as they were just after the commit of a feed entry.
-type entryRecord struct {
+// decisionSnapshot holds a decision and its related aggregates as they were just after the commit of a feed entry.
+type decisionSnapshot struct {
 	entryRow
 	commit     *eventv1.Commit
-	vote       *decision.State
+	vote       *decision.State // the decision, with its voting rule and ballots
 	agendaItem *item.State
 	meeting    *session.State
-	// group is the initiative. Its title, scope, area and stage are as of the entry's commit. Its member list may be
-	// newer, unless the voting rule names someone outside the electorate.
+	// group is the working group (initiative) that took the decision. Only its title, scope, area and stage are sure to
+	// be as of the entry's commit. Its member list is rewound only if the voting rule names a non-voter.
 	group      *initiative.State
 	department *workspace.State
 
-	roleCase   *role.Case // nil until the roles are judged
-	judgements []role.Judgement
+	roleFacts     *role.Case       // the input for computing each group's role; nil until addRoles runs
+	computedRoles []role.Judgement // the role of each person and group, such as decisive or consultative
 }
 
-// recordReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two
+// snapshotReader loads the aggregates for the feed entries of one request. If an aggregate did not change between two
 // entries, both entries share its state. This avoids replaying a long-lived initiative for each entry.
-type recordReader struct {
+type snapshotReader struct {
 	ws *store.Workspace
 	// aggregates caches the most recently loaded state of each aggregate.
-	aggregates map[aggregate.Key]stateUpTo
+	aggregates map[aggregate.Key]cachedAggregate
 }
 
-// stateUpTo is the state of an aggregate after all commits up to the log sequence seq.
-type stateUpTo struct {
+// cachedAggregate is the state of an aggregate after all commits up to the log sequence upToSeq.
+type cachedAggregate struct {
 	*aggregate.Aggregate
-	seq int64
+	upToSeq int64
 }
 
-func newRecordReader(ws *store.Workspace) *recordReader {
-	return &recordReader{ws: ws, aggregates: map[aggregate.Key]stateUpTo{}}
+// newSnapshotReader returns a reader that loads the past states of a workspace's decisions. Its cache starts empty.
+func newSnapshotReader(ws *store.Workspace) *snapshotReader {
+	return &snapshotReader{ws: ws, aggregates: map[aggregate.Key]cachedAggregate{}}
 }
 
-// stateAt returns a state of an aggregate in which the fields that the caller needs are as they were at the log
-// sequence seq. lastChange must return the sequence of the last commit that changed those fields.
-func (rr *recordReader) stateAt(
-	ctx context.Context, key aggregate.Key, seq int64, lastChange func(*aggregate.Aggregate) uint64,
+// stateAt returns an aggregate as it was at the log sequence seq. To avoid a replay, it may return a newer state if the
+// fields that the caller needs have not changed since. lastRelevantSeq must return the sequence of the last commit that
+// changed those fields.
+func (rr *snapshotReader) stateAt(
+	ctx context.Context, key aggregate.Key, seq int64, lastRelevantSeq func(*aggregate.Aggregate) uint64,
 ) (*aggregate.Aggregate, error) {
 	cached := rr.aggregates[key]
-	if cached.seq < seq { // nothing is cached, or the cached state is too old
+	if cached.upToSeq < seq { // nothing is cached, or the cached state is too old
 		current, err := rr.ws.Loader(ctx)(key)
 		if err != nil {
 			return current, err
 		}
-		cached = stateUpTo{current, tables.Latest}
+		cached = cachedAggregate{current, tables.Latest}
 	}
 
 	// A newer state serves as well, unless the fields changed after seq. In that case, replay the aggregate up to seq.
-	if int64(lastChange(cached.Aggregate)) > seq {
+	if int64(lastRelevantSeq(cached.Aggregate)) > seq {
 		earlier, err := rr.ws.Fold(ctx, key, seq, nil)
 		if err != nil {
 			return cached.Aggregate, err
 		}
-		cached = stateUpTo{earlier, seq}
+		cached = cachedAggregate{earlier, seq}
 	}
 
 	rr.aggregates[key] = cached
@@ -87,44 +89,45 @@ func lastCommit(agg *aggregate.Aggregate) uint64 { return agg.Seq }
 // stage.
 func lastDescriptionChange(agg *aggregate.Aggregate) uint64 { return agg.Initiative.DescribedSeq }
 
-// readAll returns the records of entries, in the same order.
-func (rr *recordReader) readAll(ctx context.Context, rows []entryRow) ([]*entryRecord, error) {
-	records := make([]*entryRecord, len(rows))
+// readAll returns a snapshot of the decision for each feed entry in rows, in the same order.
+func (rr *snapshotReader) readAll(ctx context.Context, rows []entryRow) ([]*decisionSnapshot, error) {
+	snapshots := make([]*decisionSnapshot, len(rows))
 	for i, row := range rows {
-		records[i] = &entryRecord{entryRow: row, commit: &eventv1.Commit{}}
+		snapshots[i] = &decisionSnapshot{entryRow: row, commit: &eventv1.Commit{}}
 	}
 
 	// Load the latest entry first, because an earlier entry can often reuse the aggregates of a later one.
-	latestFirst := func(a, b *entryRecord) int { return cmp.Compare(b.seq, a.seq) }
-	for _, record := range slices.SortedFunc(slices.Values(records), latestFirst) {
-		if err := rr.read(ctx, record); err != nil {
+	latestFirst := func(a, b *decisionSnapshot) int { return cmp.Compare(b.seq, a.seq) }
+	for _, snapshot := range slices.SortedFunc(slices.Values(snapshots), latestFirst) {
+		if err := rr.read(ctx, snapshot); err != nil {
 			return nil, err
 		}
 	}
 
-	return records, nil
+	return snapshots, nil
 }
 
-// read loads into r the commit of a feed entry, and the related aggregates as they were at that commit.
-func (rr *recordReader) read(ctx context.Context, r *entryRecord) (errs error) {
-	// load replays an aggregate only if lastChange reports a relevant change after the entry's commit.
-	load := func(kind aggregate.Kind, id string, lastChange func(*aggregate.Aggregate) uint64) *aggregate.Aggregate {
-		state, err := rr.stateAt(ctx, aggregate.Key{Kind: kind, ID: id}, r.seq, lastChange)
+// read fills in r. It loads the commit that a feed entry reports, and the decision, agenda item, meeting, department
+// and group as they were just after that commit.
+func (rr *snapshotReader) read(ctx context.Context, r *decisionSnapshot) (errs error) {
+	// loadPast returns an aggregate as of the log sequence r.seq. See stateAt for the parameter lastSeq.
+	loadPast := func(kind aggregate.Kind, id string, lastSeq func(*aggregate.Aggregate) uint64) *aggregate.Aggregate {
+		state, err := rr.stateAt(ctx, aggregate.Key{Kind: kind, ID: id}, r.seq, lastSeq)
 		errs = errors.Join(errs, err)
 		return state
 	}
 
 	initiativeID, sessionID, _ := decision.Split(r.decisionID)
-	r.vote = load(aggregate.Decision, r.decisionID, lastCommit).Decision
-	r.agendaItem = load(aggregate.Item, r.vote.Item, lastCommit).Item
-	r.meeting = load(aggregate.Session, sessionID, lastCommit).Session
-	r.department = load(aggregate.Workspace, rr.ws.ID, lastCommit).Workspace
+	r.vote = loadPast(aggregate.Decision, r.decisionID, lastCommit).Decision
+	r.agendaItem = loadPast(aggregate.Item, r.vote.Item, lastCommit).Item
+	r.meeting = loadPast(aggregate.Session, sessionID, lastCommit).Session
+	r.department = loadPast(aggregate.Workspace, rr.ws.ID, lastCommit).Workspace
 	// Replaying the group is expensive. Its past member list is needed only if the voting rule names a person outside
 	// the electorate. Otherwise only changes to its description, such as its title, are relevant.
 	if ruleMentionsNonElector(r.vote) {
-		r.group = load(aggregate.Initiative, initiativeID, lastCommit).Initiative
+		r.group = loadPast(aggregate.Initiative, initiativeID, lastCommit).Initiative
 	} else {
-		r.group = load(aggregate.Initiative, initiativeID, lastDescriptionChange).Initiative
+		r.group = loadPast(aggregate.Initiative, initiativeID, lastDescriptionChange).Initiative
 	}
 
 	const query = `SELECT body FROM record WHERE aggregate = ? AND seq = ?`
@@ -137,6 +140,7 @@ func (rr *recordReader) read(ctx context.Context, r *entryRecord) (errs error) {
 // the electorate. That person's constituency must then be looked up in the group's member list.
 func ruleMentionsNonElector(vote *decision.State) bool {
 	rule := vote.Charter.GetRule()
-	privileged := slices.Concat(rule.GetVeto(), rule.GetRequiresFor(), []string{rule.GetChair(), rule.GetHolder()})
-	return slices.ContainsFunc(privileged, func(id string) bool { return id != "" && vote.ElectorOf(id) == nil })
+	// RequiresFor lists the people whose vote in favour is required. Holder is the person who decides alone.
+	peopleInRule := slices.Concat(rule.GetVeto(), rule.GetRequiresFor(), []string{rule.GetChair(), rule.GetHolder()})
+	return slices.ContainsFunc(peopleInRule, func(id string) bool { return id != "" && vote.ElectorOf(id) == nil })
 }
