@@ -41,7 +41,7 @@ func BenchmarkRoleLedger(b *testing.B) {
 	}
 
 	dsm := department{Workspace: &store.Workspace{ID: "dsm", DB: db.Read()}}
-	s := &selection{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, who: evidence.Strict, asOf: time.Now()}
+	s := &selection{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, stakeholders: evidence.Strict, asOf: time.Now()}
 	for b.Loop() {
 		lines, err := s.decisionRoles(b.Context(), dsm)
 		if err != nil || len(lines) != decisions {

@@ -29,14 +29,14 @@ func compareShares(_ context.Context, req *apiv1.CompareSharesRequest) (*apiv1.C
 
 	resp := &apiv1.CompareSharesResponse{}
 	for _, pair := range req.Pairs {
-		first := evidence.Share{Part: int(pair.First.GetN()), Whole: int(pair.First.GetOf())}
-		second := evidence.Share{Part: int(pair.Second.GetN()), Whole: int(pair.Second.GetOf())}
-		if first.Part > first.Whole || second.Part > second.Whole {
+		firstShare := evidence.Share{Part: int(pair.First.GetN()), Whole: int(pair.First.GetOf())} // "N out of Of"
+		secondShare := evidence.Share{Part: int(pair.Second.GetN()), Whole: int(pair.Second.GetOf())}
+		if firstShare.Part > firstShare.Whole || secondShare.Part > secondShare.Whole {
 			return nil, decider.Refuse("evidence/share-above-whole")
 		}
 
-		difference, defined := first.Minus(second)
-		resp.Differences = append(resp.Differences, differenceMessage(difference, first, second, defined))
+		difference, defined := firstShare.Minus(secondShare)
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstShare, secondShare, defined))
 	}
 
 	return resp, nil
@@ -66,41 +66,41 @@ func (q *Queries) compareRoles(
 	}
 
 	resp := &apiv1.CompareRolesResponse{AsOf: timestamppb.New(first.asOf), KnownAt: reader.KnownAt()}
-	if differOnlyInGroup(req.First, req.Second) {
+	if differOnlyInStakeholders(req.First, req.Second) {
 		return resp, comparePaired(ctx, first, second, resp)
 	}
 
 	return resp, compareIndependent(ctx, first, second, resp)
 }
 
-// differOnlyInGroup reports whether two requests select the same decisions and differ only in whose roles they count
-// (Period.Who).
-func differOnlyInGroup(a, b *apiv1.ListRoleLedgerRequest) bool {
+// differOnlyInStakeholders reports whether two requests are equal except for the stakeholder group (Period.Who) that
+// they ask about, such as service users or family members.
+func differOnlyInStakeholders(a, b *apiv1.ListRoleLedgerRequest) bool {
 	if a.Period == nil || a.Period.Who == b.Period.GetWho() {
 		return false
 	}
 
-	bWithSameGroup := proto.CloneOf(b)
-	bWithSameGroup.Period = cmp.Or(bWithSameGroup.Period, &apiv1.EvidencePeriod{})
-	bWithSameGroup.Period.Who = a.Period.Who
-	return proto.Equal(a, bWithSameGroup)
+	normalizedB := proto.CloneOf(b)
+	normalizedB.Period = cmp.Or(normalizedB.Period, &apiv1.EvidencePeriod{})
+	normalizedB.Period.Who = a.Period.Who
+	return proto.Equal(a, normalizedB)
 }
 
 // compareIndependent compares the role distributions of two independent sets of decisions, and writes the differences
 // to resp.
 func compareIndependent(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
-	// Remove the shared departments from second, unless none would remain. For example, a department is then compared
-	// with the rest of its region.
-	isInFirst := func(d department) bool {
+	// Find the departments that both selections include. They are removed from the second selection, unless it would
+	// become empty. For example, a department is then compared with the rest of its region.
+	isInFirstSelection := func(d department) bool {
 		return slices.ContainsFunc(first.departments, func(other department) bool { return other.ID == d.ID })
 	}
-	onlyInSecond := slices.DeleteFunc(slices.Clone(second.departments), isInFirst)
+	onlyInSecond := slices.DeleteFunc(slices.Clone(second.departments), isInFirstSelection)
 	if len(onlyInSecond) > 0 {
 		second.departments = onlyInSecond
 	}
 
-	firstDistributions, firstErr := mapDepartments(ctx, first, first.distribution)
-	secondDistributions, secondErr := mapDepartments(ctx, second, second.distribution)
+	firstDistributions, firstErr := mapDepartments(ctx, first, first.countDecisionsByRole)
+	secondDistributions, secondErr := mapDepartments(ctx, second, second.countDecisionsByRole)
 	if err := cmp.Or(firstErr, secondErr); err != nil {
 		return err
 	}
@@ -109,24 +109,25 @@ func compareIndependent(ctx context.Context, first, second *selection, resp *api
 	for _, r := range roleOrder {
 		firstShares, secondShares := roleShares(firstDistributions, r), roleShares(secondDistributions, r)
 		difference, method, defined := evidence.IndependentDifference(firstShares, secondShares)
-		firstPooled, _, _ := evidence.Clustered(firstShares)
-		secondPooled, _, _ := evidence.Clustered(secondShares)
+		firstTotal, _, _ := evidence.Clustered(firstShares)   // sums the departments' shares
+		secondTotal, _, _ := evidence.Clustered(secondShares) // sums the departments' shares
 
 		resp.Method = method
-		resp.Differences = append(resp.Differences, differenceMessage(difference, firstPooled, secondPooled, defined))
+		resp.Differences = append(resp.Differences, differenceMessage(difference, firstTotal, secondTotal, defined))
 	}
 
 	return nil
 }
 
-// distribution counts the decisions of a department by role.
-func (s *selection) distribution(ctx context.Context, d department) (map[role.Role]int, error) {
-	result, err := s.aggregate(ctx, d, aggregateOptions{level: evidence.ByWorkspace, minDecisions: 1})
-	if err != nil || len(result.totals) == 0 {
+// countDecisionsByRole counts in how many of a department's decisions the selected stakeholder group had each role
+// (decisive, consultative or none).
+func (s *selection) countDecisionsByRole(ctx context.Context, d department) (map[role.Role]int, error) {
+	result, err := s.summarizeRoles(ctx, d, summaryOptions{level: evidence.ByWorkspace, minDecisions: 1})
+	if err != nil || len(result.summaries) == 0 {
 		return nil, err
 	}
 
-	return result.totals[0].Distribution, nil
+	return result.summaries[0].Distribution, nil
 }
 
 // roleShares returns, for each department's distribution, the proportion of decisions with role r.
@@ -145,13 +146,14 @@ func roleShares(distributions []map[role.Role]int, r role.Role) []evidence.Share
 // rolePair holds the roles that two stakeholder groups had in the same decision.
 type rolePair struct{ first, second role.Role }
 
-// comparePaired compares the roles of two stakeholder groups in the same decisions, and writes the differences to resp.
-// It skips a decision if the statistics exclude it for either group.
+// comparePaired compares how often two stakeholder groups had each role (decisive, consultative or none) in the same
+// decisions, and writes the differences to resp. It skips a decision that does not count for one of the groups, for
+// example because the vote had no outcome.
 func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.CompareRolesResponse) error {
 	countPairs := func(ctx context.Context, d department) (map[rolePair]int, error) {
-		firstLines, firstErr := first.decisionRoles(ctx, d)
-		secondLines, secondErr := second.decisionRoles(ctx, d)
-		return countRolePairs(firstLines, secondLines), cmp.Or(firstErr, secondErr)
+		firstGroupRoles, firstErr := first.decisionRoles(ctx, d)
+		secondGroupRoles, secondErr := second.decisionRoles(ctx, d)
+		return countRolePairs(firstGroupRoles, secondGroupRoles), cmp.Or(firstErr, secondErr)
 	}
 	countsByDepartment, err := mapDepartments(ctx, first, countPairs)
 	if err != nil {
@@ -160,7 +162,7 @@ func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.Co
 
 	resp.Departments = uint32(len(second.departments))
 	for _, r := range roleOrder {
-		// For each department, build the 2x2 table that says which of the two groups had role r.
+		// Count each department's decisions in which both compared stakeholder groups, one, or neither had role r.
 		contingencyTables := make([]evidence.Pairs, len(countsByDepartment))
 		for i, counts := range countsByDepartment {
 			for pair, n := range counts {
@@ -177,9 +179,10 @@ func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.Co
 			}
 		}
 
-		difference, firstPooled, secondPooled, method, defined := evidence.PairedApart(contingencyTables)
+		// PairedApart computes the difference between two proportions of the same decisions.
+		shareGap, firstShare, secondShare, method, defined := evidence.PairedApart(contingencyTables)
 		resp.Method = method
-		resp.Differences = append(resp.Differences, differenceMessage(difference, firstPooled, secondPooled, defined))
+		resp.Differences = append(resp.Differences, differenceMessage(shareGap, firstShare, secondShare, defined))
 	}
 
 	return nil
@@ -187,17 +190,17 @@ func comparePaired(ctx context.Context, first, second *selection, resp *apiv1.Co
 
 // countRolePairs counts how often each pair of roles occurs. Each list gives one stakeholder group's role in each
 // decision. A decision is skipped if one list lacks it or excludes it from the statistics.
-func countRolePairs(firstLines, secondLines []evidence.Line) map[rolePair]int {
-	firstRoles := map[string]role.Role{}
-	for _, line := range firstLines {
+func countRolePairs(firstGroupRoles, secondGroupRoles []evidence.Line) map[rolePair]int {
+	firstGroupRoleByDecision := map[string]role.Role{}
+	for _, line := range firstGroupRoles {
 		if !line.Reason.Excludes() {
-			firstRoles[line.Decision] = line.Role
+			firstGroupRoleByDecision[line.Decision] = line.Role
 		}
 	}
 
 	counts := map[rolePair]int{}
-	for _, line := range secondLines {
-		if firstRole, isInFirst := firstRoles[line.Decision]; isInFirst && !line.Reason.Excludes() {
+	for _, line := range secondGroupRoles {
+		if firstRole, isInFirst := firstGroupRoleByDecision[line.Decision]; isInFirst && !line.Reason.Excludes() {
 			counts[rolePair{first: firstRole, second: line.Role}]++
 		}
 	}

@@ -20,70 +20,72 @@ import (
 // table "tally"), without reading each decision.
 type countQuery struct {
 	ws *store.Workspace
-	// who is the stakeholder group whose roles are counted.
-	who              string
-	initiatives      []string // ids of the initiatives that match the filter
-	omitsInitiatives bool     // the filter excludes at least one initiative
-	sessionKind      int32
-	from, to         int64 // Unix milliseconds; from is inclusive, to is exclusive
+	// stakeholders is the stakeholder group whose roles are counted.
+	stakeholders        string
+	initiatives         []string // ids of the initiatives that match the filter
+	filtersByInitiative bool     // the filter excludes at least one initiative
+	sessionKind         int32
+	from, to            int64 // Unix milliseconds; from is inclusive, to is exclusive
 }
 
 // farFuture is a time, in Unix milliseconds, that is later than the close of any decision.
 const farFuture = int64(1) << 60
 
 // newCountQuery converts the selection to a query of one department's precomputed counts of decisions. It returns nil
-// if those counts cannot answer the request: they reflect only the current state, and cannot be filtered by session or
-// by origin (live or imported).
+// if the counts cannot answer the request. The counts reflect only the current state, have no decision ids
+// (WithDecisions), and cannot be filtered by session or by origin (live or imported).
 func (s *selection) newCountQuery(ctx context.Context, d department) (*countQuery, error) {
 	if s.Session != "" || s.WithDecisions || s.Period.GetOrigin() != 0 {
 		return nil, nil
 	}
 
-	latest, err := readLatestRoleTimes(ctx, d.Workspace, s.who)
+	latest, err := readLatestDecisionTimes(ctx, d.Workspace, s.stakeholders)
 	if err != nil {
 		return nil, err
 	}
 
 	asOf := s.asOf.UnixMilli()
-	if latest.lastEventAt > asOf {
-		// The counts are unusable if a decision that had closed by asOf changed afterwards.
+	if latest.lastChangedAt > asOf {
+		// Check whether a decision that had closed by asOf changed afterwards, which makes the stored counts too new.
 		// The query forces the index, because SQLite does not know that few rows are later than asOf.
-		query := tables.SQL("find decisions changed later", `SELECT EXISTS (SELECT 1 FROM decision
+		existsQuery := tables.SQL("find decisions changed later", `SELECT EXISTS (SELECT 1 FROM decision
 			INDEXED BY decision_by_last WHERE last_at > ?1 AND closed_at <= ?1 AND closed_at > 0)`, asOf)
-		var changedLater bool
-		if err := query.Scan(ctx, d.DB, &changedLater); err != nil || changedLater {
+		var changedAfterAsOf bool
+		if err := existsQuery.Scan(ctx, d.DB, &changedAfterAsOf); err != nil || changedAfterAsOf {
 			return nil, err
 		}
 	}
 
-	result := &countQuery{ws: d.Workspace, who: s.who, sessionKind: int32(s.Kind), to: asOf + 1} // to is exclusive
-	initiatives, err := s.readLabels(ctx, d.Workspace)
+	countsQuery := &countQuery{
+		ws: d.Workspace, stakeholders: s.stakeholders, sessionKind: int32(s.Kind), to: asOf + 1, // to is exclusive
+	}
+	initiatives, err := s.readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
 	for _, initiative := range initiatives {
-		matchesSomeLabel, matchesAllLabels := s.matchesInitiative(initiative)
+		everMatched, alwaysMatched := s.matchesInitiative(initiative)
 		switch {
-		case matchesAllLabels:
-			result.initiatives = append(result.initiatives, initiative.id)
-		case matchesSomeLabel: // the initiative matched the filter for only part of the time
+		case alwaysMatched:
+			countsQuery.initiatives = append(countsQuery.initiatives, initiative.id)
+		case everMatched: // the initiative matched the filter for only part of the time
 			return nil, nil
 		default:
-			result.omitsInitiatives = true
+			countsQuery.filtersByInitiative = true
 		}
 	}
 
 	if !s.from.IsZero() {
-		result.from = s.from.UnixMilli()
+		countsQuery.from = s.from.UnixMilli()
 	}
 	if !s.to.IsZero() {
-		result.to = min(result.to, s.to.UnixMilli())
+		countsQuery.to = min(countsQuery.to, s.to.UnixMilli())
 	}
-	if result.to > latest.lastClosedAt { // no decision is later, so the last month's precomputed count can be used
-		result.to = farFuture
+	if countsQuery.to > latest.lastClosedAt { // no decision is later, so the last month's precomputed count can be used
+		countsQuery.to = farFuture
 	}
 
-	return result, nil
+	return countsQuery, nil
 }
 
 // passesFilter reports whether value equals filter. A zero filter passes every value.
@@ -92,21 +94,22 @@ func passesFilter[T comparable](filter, value T) bool {
 	return filter == zero || filter == value
 }
 
-// latestRoleTimes says how recent a department's stored roles are. Both times are in Unix milliseconds.
-type latestRoleTimes struct {
-	lastEventAt  int64 // the latest event on which the role in any closed decision depends
-	lastClosedAt int64 // when the latest decision closed
+// latestDecisionTimes says when a department's closed decisions last changed and when the last one closed, in Unix
+// milliseconds.
+type latestDecisionTimes struct {
+	lastChangedAt int64 // the time of the latest event that affects a closed decision
+	lastClosedAt  int64 // when the latest decision closed
 }
 
-// readLatestRoleTimes returns two times: when any closed decision of the workspace last changed, and when the latest
-// decision closed in which stakeholderGroup had a role. The result is cached.
-func readLatestRoleTimes(ctx context.Context, ws *store.Workspace, stakeholderGroup string) (latestRoleTimes, error) {
-	return store.Cached(ws, "ledger extent "+stakeholderGroup, func() (latest latestRoleTimes, err error) {
-		query := tables.SQL("read extent of ledger", `SELECT
+// readLatestDecisionTimes returns when any closed decision of the workspace last changed, and the latest closing time.
+// The closing time considers only decisions with a stored role for the given stakeholders. The result is cached.
+func readLatestDecisionTimes(ctx context.Context, ws *store.Workspace, groupCode string) (latestDecisionTimes, error) {
+	return store.Cached(ws, "ledger extent "+groupCode, func() (latest latestDecisionTimes, err error) {
+		query := tables.SQL("read latest decision times", `SELECT
 			coalesce((SELECT last_at FROM decision INDEXED BY decision_by_last
 				WHERE closed_at > 0 ORDER BY last_at DESC LIMIT 1), 0),
-			coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)`, stakeholderGroup)
-		err = query.Scan(ctx, ws.DB, &latest.lastEventAt, &latest.lastClosedAt)
+			coalesce((SELECT max(closed_at) FROM ledger WHERE who = ?), 0)`, groupCode)
+		err = query.Scan(ctx, ws.DB, &latest.lastChangedAt, &latest.lastClosedAt)
 		return latest, err
 	})
 }
@@ -123,20 +126,21 @@ type roleCount struct {
 	evidence.Tally
 }
 
-// count returns the number of decisions for each role and reason. It reads whole months from the precomputed counts,
-// and counts the individual decisions in the partial months at both ends of the period.
+// count returns the number of decisions for each role and reason. It reads whole months from the table "tally", which
+// has precomputed counts. For the partial months at both ends of the period it counts rows of the table "ledger", which
+// has one row per decision and stakeholder group (column "who").
 func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, error) {
 	if len(c.initiatives) == 0 || c.from >= c.to {
 		return nil, nil
 	}
 
-	// A column that is not grouped by is replaced with a constant.
+	// Select constants in place of the initiative and the month, unless the caller groups by them.
 	initiativeColumn, monthColumn := "''", "0"
-	tallyCondition := "initiative <> ''" // the rows that count a single initiative
+	initiativeCondition := "initiative <> ''" // selects the per-initiative subtotals
 	if groupBy.initiative {
 		initiativeColumn = "initiative"
-	} else if !c.omitsInitiatives {
-		tallyCondition = "initiative = ''" // the rows that count all initiatives together
+	} else if !c.filtersByInitiative {
+		initiativeCondition = "initiative = ''" // selects the totals over all initiatives
 	}
 	if groupBy.month {
 		monthColumn = "month"
@@ -144,14 +148,14 @@ func (c *countQuery) count(ctx context.Context, groupBy grouping) ([]roleCount, 
 
 	firstMonth, endMonth, partialMonths := c.splitIntoMonths()
 	counts, err := c.runGrouped(ctx, `SELECT `+initiativeColumn+`, `+monthColumn+`, role, reason, sum(n) FROM tally
-		WHERE who = ? AND `+tallyCondition+` AND month >= ? AND month < ?`, c.who, firstMonth, endMonth)
+		WHERE who = ? AND `+initiativeCondition+` AND month >= ? AND month < ?`, c.stakeholders, firstMonth, endMonth)
 
 	for _, partial := range partialMonths {
 		if err == nil && partial.from < partial.to {
 			month := tables.MonthNumber(partial.from)
 			var partialCounts []roleCount
 			partialCounts, err = c.runGrouped(ctx, `SELECT `+initiativeColumn+`, ?, role, reason, count(*) FROM ledger
-				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, month, c.who, partial.from, partial.to)
+				WHERE who = ? AND closed_at >= ? AND closed_at < ?`, month, c.stakeholders, partial.from, partial.to)
 			counts = slices.Concat(counts, partialCounts) // append would change the cached slice
 		}
 	}
@@ -194,7 +198,7 @@ func (c *countQuery) runGrouped(ctx context.Context, query string, args ...any) 
 
 // filterSQL returns the SQL conditions for initiatives and kind of session, each with a leading AND.
 func (c *countQuery) filterSQL() (conditions string, args []any) {
-	if c.omitsInitiatives {
+	if c.filtersByInitiative {
 		conditions = " AND initiative IN (" + tables.Repeat("?", len(c.initiatives)) + ")"
 		for _, id := range c.initiatives {
 			args = append(args, id)
@@ -216,8 +220,9 @@ func (c roleCount) quarter() string {
 // totalsFromCounts computes one department's role totals from the precomputed monthly counts. ok is false if those
 // counts cannot answer the request.
 func (s *selection) totalsFromCounts(
-	ctx context.Context, d department, options aggregateOptions,
+	ctx context.Context, d department, options summaryOptions,
 ) (totals []evidence.Aggregate, ok bool, err error) {
+	// The counts are stored by month, so a quarter is summed from its months below.
 	groupBy := grouping{initiative: options.level == evidence.ByInitiative, month: options.level == evidence.ByQuarter}
 	if options.level != evidence.ByWorkspace && !groupBy.initiative && !groupBy.month {
 		return nil, false, nil // there are no counts per session or per decision
@@ -246,8 +251,8 @@ func (s *selection) totalsFromCounts(
 	}
 
 	for _, key := range slices.Sorted(maps.Keys(talliesByKey)) {
-		total := evidence.OverTallies(key, talliesByKey[key], options.minDecisions)
-		if options.withExamples {
+		summary := evidence.OverTallies(key, talliesByKey[key], options.minDecisions) // computes the median role
+		if options.withExampleDecisions {
 			// Narrow the query to this row's initiative or quarter, to find its example decisions.
 			rowQuery := *query
 			if groupBy.initiative {
@@ -258,26 +263,27 @@ func (s *selection) totalsFromCounts(
 				rowQuery.to = min(query.to, tables.MonthStart(lastMonth+1))
 			}
 
-			latestByRole, err := rowQuery.latestDecisions(ctx, total.Best, total.Worst)
+			exampleByRole, err := rowQuery.latestDecisions(ctx, summary.Best, summary.Worst)
 			if err != nil {
 				return nil, false, err
 			}
-			total.BestDecision, total.WorstDecision = latestByRole[total.Best], latestByRole[total.Worst]
+			summary.BestDecision, summary.WorstDecision = exampleByRole[summary.Best], exampleByRole[summary.Worst]
 		}
-		totals = append(totals, total)
+		totals = append(totals, summary)
 	}
 
 	return totals, true, nil
 }
 
-// latestDecisions returns an example decision for each of the two roles best and worst: the most recently closed
-// decision with that role. The result maps the role to "workspace/id".
+// latestDecisions finds two example decisions. best and worst are the strongest and the weakest role that the
+// stakeholder group had, such as decisive and none. The result maps each of the two roles to the "workspace/id" of the
+// latest decision with that role. The table "ledger" has one row per decision and stakeholder group ("who").
 func (c *countQuery) latestDecisions(ctx context.Context, best, worst role.Role) (map[role.Role]string, error) {
 	if best == "" || len(c.initiatives) == 0 {
 		return nil, nil
 	}
 
-	args := []any{c.who, c.from, c.to, string(best), string(worst)} // ?1 to ?5
+	args := []any{c.stakeholders, c.from, c.to, string(best), string(worst)} // ?1 to ?5
 	kindFilter := ""
 	if c.sessionKind != 0 {
 		kindFilter = " AND ledger.kind = ?6"
@@ -321,11 +327,12 @@ type pagedDecision struct {
 	evidence.Tally
 }
 
-// addPageFromCounts adds the requested page of decisions to resp, newest first, and takes the totals from the
-// precomputed counts. If those counts cannot answer the request, it adds nothing and returns false.
+// addPageFromCounts adds the requested page of decisions to resp, newest first, each with the stakeholder group's role
+// in it. It takes the numbers of decisions from precomputed counts. If those counts cannot answer the request, it adds
+// nothing and returns false.
 func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleLedgerResponse) (ok bool, err error) {
 	var candidates []pagedDecision
-	var selectedCount, matchingCount int // numbers of decisions before and after the role filter
+	var selectedCount, matchingCount int // numbers of decisions before and after the filter s.Role
 	for _, d := range s.departments {
 		query, err := s.newCountQuery(ctx, d)
 		if query == nil { // err may be nil
@@ -364,22 +371,22 @@ func (s *selection) addPageFromCounts(ctx context.Context, resp *apiv1.ListRoleL
 		candidates = paginate(candidates, s.Skip, s.Limit)
 	}
 
-	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount)
+	resp.Decisions, resp.Total = uint32(selectedCount), uint32(matchingCount) // before and after the role filter
 	for _, vote := range candidates {
 		const minDecisions = 1
-		total := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, minDecisions)
-		if total.Best != "" { // the row covers one decision, which is both its best and its worst example
-			total.BestDecision, total.WorstDecision = total.Key, total.Key
+		roleSummary := evidence.OverTallies(vote.workspace+"/"+vote.id, []evidence.Tally{vote.Tally}, minDecisions)
+		if roleSummary.Best != "" { // a single decision is the example of both the best and the worst role
+			roleSummary.BestDecision, roleSummary.WorstDecision = roleSummary.Key, roleSummary.Key
 		}
-		resp.Rows = append(resp.Rows, ledgerRow(total))
+		resp.Rows = append(resp.Rows, roleSummaryRow(roleSummary))
 	}
 
 	return true, nil
 }
 
 // readPage reads one department's decisions for the requested page, newest first. If several departments are selected,
-// it also returns the rows of all earlier pages, so that the caller can merge the departments. counts holds the
-// department's monthly numbers of decisions that pass the role filter.
+// it also returns the rows of all earlier pages, so that the caller can merge the departments. counts says how many
+// matching decisions each month has. The table "ledger" stores each stakeholder group's role per decision.
 func (s *selection) readPage(ctx context.Context, query countQuery, counts []roleCount) ([]pagedDecision, error) {
 	countByMonth, matchingRoles := map[int64]int{}, map[tables.GroupRole]bool{}
 	for _, count := range counts {
@@ -409,8 +416,8 @@ func (s *selection) readPage(ctx context.Context, query countQuery, counts []rol
 		}
 	}
 
-	args = slices.Concat([]any{query.who, query.from, query.to}, args, []any{limit, offset})
-	statement := tables.SQL("read page of ledger", `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
+	args = slices.Concat([]any{query.stakeholders, query.from, query.to}, args, []any{limit, offset})
+	statement := tables.SQL("read page of decisions", `SELECT l.closed_at, l.decision, a.key, l.role, l.reason
 		FROM (SELECT * FROM ledger WHERE who = ? AND closed_at >= ? AND closed_at < ?`+filter+`
 			ORDER BY closed_at DESC, decision LIMIT ? OFFSET ?) l
 		JOIN aggregate a ON a.id = l.decision ORDER BY l.closed_at DESC, l.decision`, args...)
@@ -430,19 +437,19 @@ func (s *selection) roleCounts(ctx context.Context, d department, groupBy groupi
 		return query.count(ctx, groupBy)
 	}
 
-	lines, err := s.decisionRoles(ctx, d)
-	counts := make([]roleCount, len(lines))
-	for i := range lines {
-		counts[i] = lineCount(&lines[i])
+	rolePerDecision, err := s.decisionRoles(ctx, d)
+	counts := make([]roleCount, len(rolePerDecision))
+	for i := range rolePerDecision {
+		counts[i] = singleDecisionCount(&rolePerDecision[i])
 	}
 
 	return counts, err
 }
 
-// lineCount converts the role in a single decision to a roleCount of 1.
-func lineCount(line *evidence.Line) roleCount {
-	tally := evidence.Tally{Role: line.Role, Reason: line.Reason, N: 1}
-	return roleCount{initiative: line.Initiative, month: tables.MonthNumber(line.ClosedAt.UnixMilli()), Tally: tally}
+// singleDecisionCount converts one decision to a roleCount with N = 1, so that it can be added to other counts.
+func singleDecisionCount(row *evidence.Line) roleCount {
+	tally := evidence.Tally{Role: row.Role, Reason: row.Reason, N: 1}
+	return roleCount{initiative: row.Initiative, month: tables.MonthNumber(row.ClosedAt.UnixMilli()), Tally: tally}
 }
 
 // tallies counts the decisions of one department by role and reason.

@@ -63,7 +63,7 @@ func TestCountsMatchLedgerRows(t *testing.T) {
 		}
 
 		for _, level := range []evidence.Level{evidence.ByWorkspace, evidence.ByInitiative, evidence.ByQuarter} {
-			got, ok, err := s.totalsFromCounts(ctx, d, aggregateOptions{level: level, withExamples: true})
+			got, ok, err := s.totalsFromCounts(ctx, d, summaryOptions{level: level, withExampleDecisions: true})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -4,7 +4,7 @@
 //   - headline: a department's overall result, with cautions about how far it can be trusted;
 //   - Table 3: the table of a national survey on user involvement, recomputed from recorded decisions;
 //   - finding: a sign in the event log that participation was obstructed or only nominal;
-//   - reading: the facts extracted from the event log, from which the figures are computed.
+//   - facts (evidence.Reading): the data extracted from the event log, from which the statistics are computed.
 package evaluation
 
 import (
@@ -37,20 +37,20 @@ import (
 type Queries struct {
 	store *store.Store
 	roles *roles.Queries
-	// readings caches the extracted facts of each initiative, and joined caches their combination for a department.
-	readings       *lru.Cache[readingKey, cachedReading]
-	joinedReadings *lru.Cache[joinedReadingKey, joinedReading]
-	// pastRoles caches roles that were recomputed as of a past time.
-	pastRoles *lru.Cache[pastRoleKey, pastRole]
+	// initiativeCache holds the input data for statistics per working group, and departmentCache per department.
+	initiativeCache *lru.Cache[initiativeFactsKey, cachedInitiativeFacts]
+	departmentCache *lru.Cache[departmentFactsKey, cachedDepartmentFacts]
+	// pastRoleCache caches roles that were recomputed as of a past time.
+	pastRoleCache *lru.Cache[pastRoleKey, pastRole]
 }
 
 // New returns the query handlers, with empty caches.
 func New(s *store.Store, roleQueries *roles.Queries) *Queries {
 	return &Queries{
 		store: s, roles: roleQueries,
-		readings:       tables.NewCache[readingKey, cachedReading](maxReadings),
-		joinedReadings: tables.NewCache[joinedReadingKey, joinedReading](maxJoinedReadings),
-		pastRoles:      tables.NewCache[pastRoleKey, pastRole](maxPastRoles),
+		initiativeCache: tables.NewCache[initiativeFactsKey, cachedInitiativeFacts](initiativeCacheSize),
+		departmentCache: tables.NewCache[departmentFactsKey, cachedDepartmentFacts](departmentCacheSize),
+		pastRoleCache:   tables.NewCache[pastRoleKey, pastRole](pastRoleCacheSize),
 	}
 }
 
@@ -78,15 +78,16 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 // error.
 func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 	unfiltered := &selection{
-		ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: q, who: evidence.Strict, asOf: q.store.Now(),
+		ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: q,
+		stakeholders: evidence.Strict, asOf: q.store.Now(),
 	}
 	for _, ws := range q.store.Workspaces() {
 		yield()
 		d := department{Workspace: ws}
-		_, err := unfiltered.reading(ctx, d) // fills the caches of facts extracted from the event log
+		_, err := unfiltered.departmentFacts(ctx, d) // fills the caches of facts extracted from the event log
 		if err == nil {
-			options := aggregateOptions{level: evidence.ByWorkspace, withExamples: true}
-			_, err = unfiltered.aggregate(ctx, d, options)
+			options := summaryOptions{level: evidence.ByWorkspace, withExampleDecisions: true}
+			_, err = unfiltered.summarizeRoles(ctx, d, options)
 		}
 
 		if err != nil {
@@ -98,14 +99,16 @@ func (q *Queries) WarmUp(ctx context.Context, yield func()) {
 	}
 }
 
-// selection says which decisions an evaluator's request covers: its filters, and the resolved departments and times.
-// Every kind of request is first converted to a ListRoleLedgerRequest, because that type has all the filters.
+// selection says which decisions a request for statistics covers. It holds the request's filters, the departments that
+// match them, and the period. Every such request is first converted to a ListRoleLedgerRequest, because that type has
+// all the filters.
 type selection struct {
 	*apiv1.ListRoleLedgerRequest
 	queries *Queries
 	reader  *store.Reader
-	// who is the stakeholder group whose roles are evaluated, such as "users:strict".
-	who            string
+	// stakeholders is the code of the stakeholder group to evaluate. For example, "users:strict" means the service
+	// users whom the department does not employ.
+	stakeholders   string
 	asOf, from, to time.Time // from and to may be zero; to is exclusive
 	departments    []department
 	rulesVersion   string // version of the rules that determine a group's role in a decision
@@ -134,8 +137,8 @@ func toLedgerRequest(req requestWithFilters) *apiv1.ListRoleLedgerRequest {
 	}
 }
 
-// selectForUsers is like newSelection, but refuses a request about any stakeholder group other than service users. Most
-// statistics are defined only for service users.
+// selectForUsers returns the departments, period and filters that a request for statistics covers. It refuses a request
+// about any stakeholder group except service users, because most statistics are defined only for them.
 func (q *Queries) selectForUsers(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*selection, error) {
@@ -143,43 +146,45 @@ func (q *Queries) selectForUsers(
 	if err != nil {
 		return s, err
 	}
-	if isServiceUsers := evidence.UserView(s.who); !isServiceUsers {
+	if isServiceUsers := evidence.UserView(s.stakeholders); !isServiceUsers {
 		return nil, decider.Refuse("evidence/users-only")
 	}
 
 	return s, nil
 }
 
-// newSelection resolves a request to its stakeholder group, period and departments. If the request asks for it,
-// newSelection first waits until the views have caught up with the event log.
+// newSelection determines which stakeholder group, time span and departments a request for statistics covers. Despite
+// its name, req.Period holds all these options. If its CaughtUp is set, newSelection first waits until the views have
+// caught up with the event log.
 func (q *Queries) newSelection(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*selection, error) {
-	period := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
-	who := cmp.Or(period.Who, evidence.Strict) // by default, service users in the narrow definition
-	s := &selection{ListRoleLedgerRequest: req, queries: q, reader: reader, who: who, asOf: reader.AsOf(period.AsOf)}
-	if !role.IsGroup(s.who) {
+	options := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
+	stakeholders := cmp.Or(options.Who, evidence.Strict) // default: service users not employed by the department
+	s := &selection{ListRoleLedgerRequest: req, queries: q, reader: reader, stakeholders: stakeholders,
+		asOf: reader.AsOf(options.AsOf)}
+	if !role.IsGroup(s.stakeholders) {
 		return nil, decider.Refuse("evidence/groups-only")
 	}
-	if period.From != nil {
-		s.from = period.From.AsTime()
+	if options.From != nil {
+		s.from = options.From.AsTime()
 	}
-	if period.To != nil {
-		s.to = period.To.AsTime()
+	if options.To != nil {
+		s.to = options.To.AsTime()
 	}
 
-	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{CaughtUp: period.CaughtUp})
+	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{CaughtUp: options.CaughtUp})
 	if err != nil {
 		return nil, err
 	}
-	if err := checkPeriodFilters(reader, period, workspaces); err != nil {
+	if err := checkPeriodFilters(reader, options, workspaces); err != nil {
 		return nil, err
 	}
 
 	slices.SortFunc(workspaces, func(a, b *store.Workspace) int { return cmp.Compare(a.ID, b.ID) })
 	var selected []*store.Workspace
 	for _, ws := range workspaces {
-		if len(period.Departments) > 0 && !slices.Contains(period.Departments, ws.ID) {
+		if len(options.Departments) > 0 && !slices.Contains(options.Departments, ws.ID) {
 			continue
 		}
 
@@ -187,7 +192,7 @@ func (q *Queries) newSelection(
 		if err != nil {
 			return nil, err
 		}
-		if existed && isInRegions(region, period.Regions) {
+		if existed && isInRegions(region, options.Regions) {
 			s.departments = append(s.departments, department{Workspace: ws, region: region})
 			selected = append(selected, ws)
 		}
@@ -233,8 +238,8 @@ func (s *selection) regionInPeriod(ctx context.Context, ws *store.Workspace) (re
 		periodEnd = s.to.Add(-time.Millisecond) // s.to is exclusive
 	}
 
-	status := department.Workspace.At(periodEnd)
-	closedBeforePeriod := status.Closed && !s.from.IsZero() && !status.From.After(s.from)
+	regionAndClosure := department.Workspace.At(periodEnd)
+	closedBeforePeriod := regionAndClosure.Closed && !s.from.IsZero() && !regionAndClosure.From.After(s.from)
 	switch {
 	case s.Workspace != "":
 		existed = true
@@ -246,14 +251,15 @@ func (s *selection) regionInPeriod(ctx context.Context, ws *store.Workspace) (re
 		existed, err = hasMeetingBy(ctx, ws, periodEnd)
 	}
 
-	return status.Region, existed, err
+	return regionAndClosure.Region, existed, err
 }
 
-// hasMeetingBy reports whether any meeting of the workspace began at or before t. The result is cached.
+// hasMeetingBy reports whether any meeting of the workspace began at or before t. The result is cached under a key that
+// includes t. The table "facet" has a row for each meeting, whose opened_at is 0 until the meeting begins.
 func hasMeetingBy(ctx context.Context, ws *store.Workspace, t time.Time) (bool, error) {
 	return store.Cached(ws, fmt.Sprint("met by ", t.UnixMilli()), func() (exists bool, err error) {
-		const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)` // 0 means not begun
-		err = tables.SQL("find first meeting", query, t.UnixMilli()).Scan(ctx, ws.DB, &exists)
+		const query = `SELECT EXISTS (SELECT 1 FROM facet WHERE opened_at BETWEEN 1 AND ?)`
+		err = tables.SQL("check for a meeting before a time", query, t.UnixMilli()).Scan(ctx, ws.DB, &exists)
 		return exists, err
 	})
 }
@@ -267,8 +273,8 @@ func isInRegions(regionName string, regions []string) bool {
 
 	region, found := territory.Find(regionName)
 	return found && slices.ContainsFunc(regions, func(name string) bool {
-		listed, _ := territory.Find(name)
-		return listed.Code == region.Code || listed.Code == region.Within
+		wantedRegion, _ := territory.Find(name)
+		return wantedRegion.Code == region.Code || wantedRegion.Code == region.Within
 	})
 }
 
@@ -302,9 +308,9 @@ func (q *Queries) partition(name string) (*territory.Partition, error) {
 	return partition, nil
 }
 
-// isPartial reports whether the request has a filter that selects only some of the decisions in its period: by
+// filtersDecisions reports whether the request has a filter that selects only some of the decisions in its period: by
 // initiative, session, label, kind of session, or origin (held live or imported).
-func (s *selection) isPartial() bool {
+func (s *selection) filtersDecisions() bool {
 	return s.Initiative != "" || s.Session != "" || s.filtersByLabel() || s.Kind != 0 || s.Period.GetOrigin() != 0
 }
 

@@ -30,8 +30,9 @@ const maxEvents = 20_000
 // Names of the event types that need special handling.
 const sessionOpened, sessionClosed, actRecorded = "session_opened", "session_closed", "act_recorded"
 
-// groupEvents lists the event types that researchers may read. They describe the group as a whole, not individuals.
-var groupEvents = []string{
+// exportableEvents lists the event types that researchers may read. They describe the group as a whole, not
+// individuals.
+var exportableEvents = []string{
 	"item_proposed", "item_admitted", "item_refused", "item_withdrawn",
 	"session_prepared", sessionOpened, sessionClosed, "session_called_off", "session_reopened",
 	"decision_posed", "charter_written", "standing_rule_applied", "voting_opened", "round_begun", "proposal_amended",
@@ -80,10 +81,10 @@ func listEvents(
 	return resp, nil
 }
 
-// readEvents returns the events that researchers may read (see groupEvents), grouped by aggregate. It reads one
-// initiative, or all initiatives if initiativeID is empty.
+// readEvents returns the events that researchers may read, grouped by aggregate. The collectors drop all other events.
+// It reads one initiative, or all initiatives if initiativeID is empty.
 func readEvents(ctx context.Context, ws *store.Workspace, initiativeID string) (events []*apiv1.EventView, err error) {
-	subjectsByRowID, err := readSubjects(ctx, ws, initiativeID)
+	collectorsByRowID, err := newEventCollectors(ctx, ws, initiativeID)
 	if err != nil {
 		return nil, err
 	}
@@ -96,53 +97,54 @@ func readEvents(ctx context.Context, ws *store.Workspace, initiativeID string) (
 	var seq uint64
 	var body sql.RawBytes
 	err = query.Each(ctx, ws.DB, []any{&rowID, &seq, &body}, func() error {
-		if subject := subjectsByRowID[rowID]; subject != nil {
-			return subject.addCommit(seq, body)
+		if collector := collectorsByRowID[rowID]; collector != nil {
+			return collector.addCommit(seq, body)
 		}
 		return nil
 	})
 
-	for _, rowID := range slices.Sorted(maps.Keys(subjectsByRowID)) {
-		events = append(events, subjectsByRowID[rowID].events...)
+	for _, rowID := range slices.Sorted(maps.Keys(collectorsByRowID)) {
+		events = append(events, collectorsByRowID[rowID].events...)
 	}
 
 	return events, err
 }
 
-// eventSubject collects the events of one agenda item, session or decision. Its ids are empty where they do not apply.
-type eventSubject struct {
-	initiative, item, session, decision string
-	events                              []*apiv1.EventView
+// eventCollector collects the events of one agenda item, session or decision. Its ids are empty where they do not
+// apply.
+type eventCollector struct {
+	initiativeID, itemID, sessionID, decisionID string
+	events                                      []*apiv1.EventView
 }
 
-// addCommit decodes a commit and appends its exportable events to s.events. If the commit is a correction, the events
-// that it replaces are removed from s.events.
-func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
-	recordedAt, outlines, err := outlineCommit(commit)
+// addCommit decodes a commit and appends its exportable events to c.events. If the commit is a correction, the events
+// that it replaces are removed from c.events.
+func (c *eventCollector) addCommit(seq uint64, commit []byte) error {
+	recordedAt, eventHeaders, err := decodeEventHeaders(commit)
 	if err != nil {
 		return err
 	}
 
-	const noAct = eventv1.ActKind_ACT_KIND_UNSPECIFIED // only act_recorded events have a kind of act
+	const noAct = eventv1.ActKind_ACT_KIND_UNSPECIFIED // an act is a step such as implementing a decision
 	addEvent := func(name string, occurredAt *timestamppb.Timestamp, act eventv1.ActKind) {
 		if occurredAt != nil {
-			s.events = append(s.events, &apiv1.EventView{
+			c.events = append(c.events, &apiv1.EventView{
 				Name: name, Act: act, OccurredAt: occurredAt, RecordedAt: recordedAt, Sequence: seq,
-				Initiative: s.initiative, Item: s.item, Session: s.session, Decision: s.decision,
+				Initiative: c.initiativeID, Item: c.itemID, Session: c.sessionID, Decision: c.decisionID,
 			})
 		}
 	}
 
-	for _, event := range outlines {
+	for _, event := range eventHeaders {
 		switch event.name {
 		case decisionCorrected, decisionStruck: // these void all earlier events of the decision
-			s.events = nil
+			c.events = nil
 		case sessionCorrected:
 			correction := &eventv1.SessionCorrected{}
 			if err := proto.Unmarshal(event.content, correction); err != nil {
 				return err
 			}
-			s.events = slices.DeleteFunc(s.events, func(e *apiv1.EventView) bool {
+			c.events = slices.DeleteFunc(c.events, func(e *apiv1.EventView) bool {
 				return e.Name == sessionOpened || e.Name == sessionClosed
 			})
 			addEvent(sessionOpened, correction.OpenedAt, noAct)
@@ -161,53 +163,55 @@ func (s *eventSubject) addCommit(seq uint64, commit []byte) error {
 	return nil
 }
 
-// readSubjects returns an empty eventSubject for each agenda item, session and decision, keyed by row id. It reads one
-// initiative, or all initiatives if initiativeID is empty.
-func readSubjects(ctx context.Context, ws *store.Workspace, initiativeID string) (map[int64]*eventSubject, error) {
+// newEventCollectors returns an eventCollector for each agenda item, session and decision, keyed by row id. Each has
+// its ids set, but no events yet. It covers one initiative, or all initiatives if initiativeID is empty.
+func newEventCollectors(
+	ctx context.Context, ws *store.Workspace, initiativeID string,
+) (map[int64]*eventCollector, error) {
 	// The key range selects the keys with the prefix "<initiativeID>:", because ';' follows ':' in ASCII.
-	query := tables.SQL("list subjects of events", `SELECT a.id, a.kind, a.key, coalesce(i.key, '') FROM aggregate a
+	query := tables.SQL("list exported aggregates", `SELECT a.id, a.kind, a.key, coalesce(i.key, '') FROM aggregate a
 		LEFT JOIN decision d ON d.aggregate = a.id LEFT JOIN aggregate i ON i.id = d.item
 		WHERE a.kind IN ('item', 'session', 'decision') AND (?1 = '' OR a.key > ?1 || ':' AND a.key < ?1 || ';')`,
 		initiativeID)
 
-	subjects := map[int64]*eventSubject{}
+	collectors := map[int64]*eventCollector{}
 	var rowID int64
 	var key aggregate.Key
 	var itemID string // the agenda item of a decision; empty for other aggregates
 	err := query.Each(ctx, ws.DB, []any{&rowID, &key.Kind, &key.ID, &itemID}, func() error {
-		subject := &eventSubject{initiative: tables.InitiativeID(key.ID), item: itemID}
+		collector := &eventCollector{initiativeID: tables.InitiativeID(key.ID), itemID: itemID}
 		switch key.Kind {
 		case aggregate.Item:
-			subject.item = key.ID
+			collector.itemID = key.ID
 		case aggregate.Session:
-			subject.session = key.ID
+			collector.sessionID = key.ID
 		case aggregate.Decision:
-			subject.decision = key.ID
-			_, subject.session, _ = decision.Split(key.ID)
+			collector.decisionID = key.ID
+			_, collector.sessionID, _ = decision.Split(key.ID)
 		}
-		subjects[rowID] = subject
+		collectors[rowID] = collector
 		return nil
 	})
 
-	return subjects, err
+	return collectors, err
 }
 
 // The functions below decode only the outline of a commit: its time, and the names and times of its events. Most
 // commits record an individual's action and are not needed, so decoding every commit fully would take three times as
 // long.
 
-// eventOutline is a partly decoded event: its name and time are decoded, but its content is not.
-type eventOutline struct {
+// eventHeader is a partly decoded event: its name and time are decoded, but its content is not.
+type eventHeader struct {
 	name       string
 	occurredAt *timestamppb.Timestamp
 	content    []byte // a slice of the commit's buffer, not a copy
 }
 
-// eventNamesByField maps protobuf field numbers of Event to event names. It contains only groupEvents and the events
-// that correct them.
+// eventNamesByField maps protobuf field numbers of Event to event names. It contains only exportableEvents and the
+// events that correct them.
 var eventNamesByField = func() map[protowire.Number]string {
 	names := map[protowire.Number]string{}
-	for _, name := range append([]string{decisionCorrected, decisionStruck, sessionCorrected}, groupEvents...) {
+	for _, name := range append([]string{decisionCorrected, decisionStruck, sessionCorrected}, exportableEvents...) {
 		names[tables.FieldNumber(&eventv1.Event{}, protoreflect.Name(name))] = name
 	}
 	return names
@@ -219,16 +223,16 @@ var (
 	occurredAtField = tables.FieldNumber(&eventv1.Event{}, "occurred_at")
 )
 
-// outlineCommit partly decodes a commit. It returns the commit's time and the events that are listed in
+// decodeEventHeaders partly decodes a commit. It returns the commit's time and the events that are listed in
 // eventNamesByField. If there are no such events, recordedAt is nil.
-func outlineCommit(commit []byte) (recordedAt *timestamppb.Timestamp, events []eventOutline, err error) {
+func decodeEventHeaders(commit []byte) (recordedAt *timestamppb.Timestamp, events []eventHeader, err error) {
 	var encodedTime []byte
 	err = tables.EachField(commit, func(number protowire.Number, content []byte) error {
 		switch number {
 		case recordedAtField:
 			encodedTime = content
 		case eventsField:
-			event, err := outlineEvent(content)
+			event, err := decodeEventHeader(content)
 			if event.name != "" { // the event is listed in eventNamesByField
 				events = append(events, event)
 			}
@@ -244,9 +248,9 @@ func outlineCommit(commit []byte) (recordedAt *timestamppb.Timestamp, events []e
 	return recordedAt, events, proto.Unmarshal(encodedTime, recordedAt)
 }
 
-// outlineEvent decodes the name and time of an event. If the event is not listed in eventNamesByField, the name is
-// empty.
-func outlineEvent(encoded []byte) (event eventOutline, err error) {
+// decodeEventHeader decodes the name and time of an event, and keeps its content as raw bytes. If the event is not
+// listed in eventNamesByField, the name is empty.
+func decodeEventHeader(encoded []byte) (event eventHeader, err error) {
 	var encodedTime []byte
 	err = tables.EachField(encoded, func(number protowire.Number, content []byte) error {
 		if number == occurredAtField {

@@ -16,8 +16,8 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// listFindings returns the findings (signs of obstructed or nominal participation) in the selected departments.
-// Depending on the request, it returns all of them, only the latest of each kind, or only their counts.
+// listFindings returns findings: signs that service users were obstructed, or took part only on paper. It returns all
+// findings of the selected departments, only the latest of each kind (req.Latest), or only their numbers (req.Counted).
 func (q *Queries) listFindings(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListFindingsRequest,
 ) (*apiv1.ListFindingsResponse, error) {
@@ -27,25 +27,25 @@ func (q *Queries) listFindings(
 	}
 
 	resp := &apiv1.ListFindingsResponse{Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt()}
-	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
+	factsPerDepartment, err := mapDepartments(ctx, s, s.departmentFacts)
 	if err != nil {
 		return nil, err
 	}
 
-	countsOnly, latestPerCode := req.Counted, int(req.Latest)
+	countsOnly, maxFindingsPerKind := req.Counted, int(req.Latest)
 	for i, d := range s.departments {
-		findings := readings[i].Findings(s.from, s.to, s.asOf)
+		findings := factsPerDepartment[i].Findings(s.from, s.to, s.asOf)
 		if req.Code != "" {
 			findings = slices.DeleteFunc(findings, func(f evidence.Finding) bool { return string(f.Code) != req.Code })
 		}
-		if countsOnly || latestPerCode > 0 {
+		if countsOnly || maxFindingsPerKind > 0 {
 			resp.Counts = append(resp.Counts, countFindings(d.ID, findings)...)
 		}
 		if countsOnly {
 			continue
 		}
-		if latestPerCode > 0 {
-			findings = latestFindings(findings, latestPerCode)
+		if maxFindingsPerKind > 0 {
+			findings = latestFindings(findings, maxFindingsPerKind)
 		}
 
 		views, err := findingViews(ctx, d.Workspace, findings)
@@ -79,8 +79,8 @@ func countFindings(workspaceID string, findings []evidence.Finding) (counts []*a
 	return counts
 }
 
-// findingViews converts a workspace's findings (signs of obstructed participation) to API messages. If a finding is
-// about a corrected decision, it decrypts the reason given for the correction.
+// findingViews converts a workspace's findings (signs of obstructed participation) to API messages. If a finding says
+// that someone rewrote a closed decision, the message includes their decrypted reason.
 func findingViews(
 	ctx context.Context, ws *store.Workspace, findings []evidence.Finding,
 ) (views []*apiv1.FindingView, err error) {
@@ -92,7 +92,7 @@ func findingViews(
 			}
 		}
 
-		correction, err := correctionMessage(ctx, ws, f)
+		rewrite, err := rewriteMessage(ctx, ws, f)
 		if err != nil {
 			return nil, err
 		}
@@ -100,7 +100,7 @@ func findingViews(
 		view := &apiv1.FindingView{
 			Workspace: ws.ID, Initiative: f.Initiative, Item: f.Item, Decisions: f.Decisions, Code: string(f.Code),
 			Groups: f.Groups, People: uint32(f.People), At: present.Time(f.At), Evidence: f.Evidence,
-			SmallCells: privacyThresholds[f.Initiative], Replacement: correction,
+			SmallCells: privacyThresholds[f.Initiative], Replacement: rewrite, // SmallCells: the privacy threshold
 		}
 		if change := f.Relabelling; change != nil {
 			view.ScopeBefore, view.ScopeAfter = change.Before, change.After
@@ -117,31 +117,32 @@ func findingViews(
 	})
 }
 
-// correctionMessage describes the correction that a finding is about: someone replaced the voting rule or the votes of
-// a closed decision. It returns nil for any other kind of finding. The caller adds the decrypted reason.
-func correctionMessage(ctx context.Context, ws *store.Workspace, finding evidence.Finding) (*apiv1.Replacement, error) {
-	correction := finding.Rewrite
-	if correction == nil {
+// rewriteMessage describes how someone rewrote a closed decision by replacing its voting rule or its votes. It returns
+// nil if the finding is about something else. The caller adds the decrypted reason.
+func rewriteMessage(ctx context.Context, ws *store.Workspace, finding evidence.Finding) (*apiv1.Replacement, error) {
+	rewrite := finding.Rewrite
+	if rewrite == nil {
 		return nil, nil
 	}
 
-	view := &apiv1.Replacement{
-		RecordedAt: timestamppb.New(correction.RecordedAt), Capacity: correction.Capacity, Rule: correction.Rule,
-		Votes: correction.Votes, WithoutReason: correction.Because.Sealed == nil,
+	rewriteView := &apiv1.Replacement{
+		RecordedAt: timestamppb.New(rewrite.RecordedAt), Capacity: rewrite.Capacity, // Capacity: the author's function
+		Rule: rewrite.Rule, Votes: rewrite.Votes,
+		WithoutReason: rewrite.Because.Sealed == nil, // Because: the encrypted reason
 	}
-	for _, change := range correction.Roles {
-		view.Roles = append(view.Roles, &apiv1.RoleChange{
+	for _, change := range rewrite.Roles {
+		rewriteView.Roles = append(rewriteView.Roles, &apiv1.RoleChange{
 			Who: change.Who, Before: string(change.Before), After: string(change.After),
 		})
 	}
 
-	// Identify the author by their position in the group's member list.
+	// Load the group, because the message identifies the author by their position in its member list.
 	group, err := ws.Current().Find(ctx, aggregate.Initiative, finding.Initiative)
-	if group != nil && correction.By != "" {
-		view.By = present.RollNumber(group.Initiative, correction.By)
+	if group != nil && rewrite.By != "" {
+		rewriteView.By = present.RollNumber(group.Initiative, rewrite.By)
 	}
 
-	return view, err
+	return rewriteView, err
 }
 
 // getSignals returns signs that a participant has difficulty taking part in a group, such as missed votes or unanswered
@@ -159,46 +160,47 @@ func getSignals(
 	}
 
 	now := ws.Now().UTC()
-	record, err := signalsRecord(ctx, ws, req, now)
+	participationHistory, err := loadParticipationHistory(ctx, ws, req, now)
 	if err != nil {
 		return nil, err
 	}
-	if len(record.Initiatives) == 0 {
+	if len(participationHistory.Initiatives) == 0 {
 		return nil, decider.Refuse("initiative/unknown", "initiative", req.Initiative)
 	}
-	group := record.Initiatives[0].Initiative
+	group := participationHistory.Initiatives[0].Initiative
 	if _, isMember := group.Roll(req.Participant); !isMember { // Roll searches the member list
 		return nil, decider.Refuse("evidence/signals-whose")
 	}
 
 	resp := &apiv1.GetSignalsResponse{AsOf: timestamppb.New(now)}
-	for _, s := range record.Signals(req.Participant) { // Against is the peers' median, to compare with Count
+	for _, signal := range participationHistory.Signals(req.Participant) {
 		resp.Signals = append(resp.Signals, &apiv1.SignalView{
-			Code: string(s.Code), Sessions: s.Sessions, Items: s.Items, Count: uint32(s.Count), Against: uint32(s.Against),
+			Code: string(signal.Code), Sessions: signal.Sessions, Items: signal.Items,
+			Count: uint32(signal.Count), Against: uint32(signal.Against), // Against: the peers' median count
 		})
 	}
 
 	return resp, nil
 }
 
-// recentSessions is the number of sessions that are examined if a request asks only for recent signals. It covers a
-// year of monthly meetings.
-const recentSessions = 12
+// recentSessionCount is how many of a group's latest meetings are searched for recent signs that a participant has
+// difficulty taking part. It covers a year of monthly meetings.
+const recentSessionCount = 12
 
-// signalsRecord loads the data needed to detect that a participant has difficulty taking part (see evidence.Signal). It
-// loads the whole initiative, or only its latest sessions if req.Recent is set.
-func signalsRecord(
+// loadParticipationHistory loads a group's meetings, agenda items and decisions, to detect that a participant has
+// difficulty taking part. If req.Recent is set, it loads only the latest meetings.
+func loadParticipationHistory(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetSignalsRequest, now time.Time,
 ) (*evidence.Record, error) {
 	if !req.Recent {
-		record, _, err := foldInitiative(ctx, ws, req.Initiative, now)
-		return record, err
+		history, _, err := replayInitiative(ctx, ws, req.Initiative, now)
+		return history, err
 	}
 
 	initiatives, initiativeErr := ws.FindAll(ctx, aggregate.Initiative, req.Initiative)
-	sessions, sessionsErr := ws.LastSessions(ctx, req.Initiative, recentSessions)
+	sessions, sessionsErr := ws.LastSessions(ctx, req.Initiative, recentSessionCount)
 	contents, contentsErr := ws.Excerpt(ctx, sessions) // their agenda items and decisions
 
-	record := evidence.NewRecord(ws.ID, now, slices.Concat(initiatives, sessions, contents.Items, contents.Decisions))
-	return record, cmp.Or(initiativeErr, sessionsErr, contentsErr)
+	history := evidence.NewRecord(ws.ID, now, slices.Concat(initiatives, sessions, contents.Items, contents.Decisions))
+	return history, cmp.Or(initiativeErr, sessionsErr, contentsErr)
 }

@@ -19,17 +19,19 @@ import (
 // department's result.
 const maxIDsPerCaution = 200
 
-// departmentHeadline holds one department's main result, the median role of service users, with the data behind it.
-type departmentHeadline struct {
-	message *apiv1.Headline
-	// data holds the votes and proposals from which the result was computed.
-	data evidence.PeriodData
-	// basis is the amount of evidence behind the result: its decisions, meetings and people.
-	basis evidence.Basis
+// departmentResult holds one department's main result, with the data behind it. The result says how much say service
+// users had in a typical decision: the median of their roles (none, consultative or decisive).
+type departmentResult struct {
+	apiResult *apiv1.Headline
+	// votesAndProposals holds the votes and proposals from which the result was computed.
+	votesAndProposals evidence.PeriodData
+	// sampleSize counts the decisions, meetings and people behind the result.
+	sampleSize evidence.Basis
 }
 
-// listHeadlines returns each selected department's main result (its headline): the median role of service users, the
-// amount of data behind it, and warnings about it.
+// listHeadlines returns each selected department's main result, which the API calls a headline. The result is the
+// median role of service users in decisions, with its sample size and warnings. If req.WithRows is set, it also lists
+// the individual votes and proposals.
 func (q *Queries) listHeadlines(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListHeadlinesRequest,
 ) (*apiv1.ListHeadlinesResponse, error) {
@@ -42,66 +44,66 @@ func (q *Queries) listHeadlines(
 		return nil, err
 	}
 
-	headlines, err := mapDepartments(ctx, s, s.headline)
+	departmentResults, err := mapDepartments(ctx, s, s.mainResult)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListHeadlinesResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+	resp := &apiv1.ListHeadlinesResponse{ // a "headline" is a department's main result
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
-	var totalBasis evidence.Basis // numbers of decisions, meetings and people
+	var totalSampleSize evidence.Basis // numbers of decisions, meetings and people
 	var allData []evidence.PeriodData
-	for _, headline := range headlines {
+	for _, result := range departmentResults {
 		if req.WithRows {
-			addVotesAndProposals(headline.message, headline.data)
+			addVotesAndProposals(result.apiResult, result.votesAndProposals)
 		}
-		resp.Headlines = append(resp.Headlines, headline.message)
-		totalBasis = totalBasis.Plus(headline.basis)
-		allData = append(allData, headline.data)
+		resp.Headlines = append(resp.Headlines, result.apiResult)
+		totalSampleSize = totalSampleSize.Plus(result.sampleSize)
+		allData = append(allData, result.votesAndProposals)
 	}
 
 	trend := evidence.DirectionOf(allData...)
-	resp.Basis, resp.Direction = basisMessage(totalBasis), directionMessage(trend)
+	resp.Basis, resp.Direction = sampleSizeMessage(totalSampleSize), trendMessage(trend)
 	return resp, nil
 }
 
-// headline computes the main result of one department: the median role of service users, with robustness checks and
-// warnings (cautions). If the request is for this department alone, it adds details per group and the department's
-// replies to the warnings.
-func (s *selection) headline(ctx context.Context, d department) (departmentHeadline, error) {
-	facts, err := s.reading(ctx, d)
+// mainResult computes the median role of service users in one department's decisions, with its trend, sensitivity
+// checks and warnings (cautions). If the request is for this department alone, it adds the sample size of each working
+// group and the department's replies to the warnings.
+func (s *selection) mainResult(ctx context.Context, d department) (departmentResult, error) {
+	facts, err := s.departmentFacts(ctx, d)
 	if err != nil {
-		return departmentHeadline{}, err
+		return departmentResult{}, err
 	}
 
 	const wholeQuarters = true // the response has no monthly figures
-	data := s.redactForCaller(facts, wholeQuarters).PeriodData(s.who, s.from, s.to, s.asOf)
-	basis := data.Basis() // numbers of decisions, meetings and people
-	sensitivityChecks := data.Checks()
-	headline := &apiv1.Headline{
-		Workspace: d.ID, Roles: roleCountMessage(data.Roles()), Basis: basisMessage(basis),
-		Direction: directionMessage(evidence.DirectionOf(data)), NewUsers: shareMessage(data.AllNewUsersShare),
-		Ballots: spanMessages(data.Ballots), BallotsWithheld: data.BallotsWithheld,
+	periodData := s.redactForCaller(facts, wholeQuarters).PeriodData(s.stakeholders, s.from, s.to, s.asOf)
+	sampleSize := periodData.Basis() // numbers of decisions, meetings and people
+	sensitivityChecks := periodData.Checks()
+	apiResult := &apiv1.Headline{
+		Workspace: d.ID, Roles: roleCountMessage(periodData.Roles()), Basis: sampleSizeMessage(sampleSize),
+		Direction: trendMessage(evidence.DirectionOf(periodData)), NewUsers: shareMessage(periodData.AllNewUsersShare),
+		Ballots: ballotStatisticMessages(periodData.Ballots), BallotsWithheld: periodData.BallotsWithheld,
 	}
 	for _, check := range sensitivityChecks {
-		headline.Checks = append(headline.Checks, checkMessage(check))
+		apiResult.Checks = append(apiResult.Checks, sensitivityCheckMessage(check))
 	}
 
-	isOnlyDepartment := s.Workspace != ""
-	for _, caution := range evidence.Cautions(data, sensitivityChecks) {
-		headline.Cautions = append(headline.Cautions, cautionMessage(caution, isOnlyDepartment))
+	requestsOneDepartment := s.Workspace != ""
+	for _, caution := range evidence.Cautions(periodData, sensitivityChecks) {
+		apiResult.Cautions = append(apiResult.Cautions, cautionMessage(caution, requestsOneDepartment))
 	}
 
-	if isOnlyDepartment {
-		headline.Groups = map[string]*apiv1.Basis{}
-		for id, groupBasis := range data.BasisByGroup() {
-			headline.Groups[id] = basisMessage(groupBasis)
+	if requestsOneDepartment {
+		apiResult.Groups = map[string]*apiv1.Basis{}
+		for id, groupSampleSize := range periodData.BasisByGroup() {
+			apiResult.Groups[id] = sampleSizeMessage(groupSampleSize)
 		}
-		err = s.addRepliesToCautions(ctx, d, headline.Cautions)
+		err = s.addRepliesToCautions(ctx, d, apiResult.Cautions)
 	}
 
-	return departmentHeadline{message: headline, data: data, basis: basis}, err
+	return departmentResult{apiResult: apiResult, votesAndProposals: periodData, sampleSize: sampleSize}, err
 }
 
 // addRepliesToCautions adds the department's written reply, if any, to each caution (a warning about its result). It
@@ -112,15 +114,15 @@ func (s *selection) addRepliesToCautions(ctx context.Context, d department, caut
 		return err
 	}
 
-	replies := map[*apiv1.Caution]workspace.Answer{}
+	replyByWarning := map[*apiv1.Caution]workspace.Answer{}
 	for _, caution := range cautions {
 		if reply, found := agg.Workspace.CommentOn(caution.Code, caution.Subject, s.from, s.to); found {
-			replies[caution] = reply
+			replyByWarning[caution] = reply
 		}
 	}
 
 	return d.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for caution, reply := range replies {
+		for caution, reply := range replyByWarning {
 			caution.Answer, caution.AnsweredAt = decrypt(reply.Text), timestamppb.New(reply.At)
 		}
 	})
@@ -137,18 +139,20 @@ func roleCountMessage(count evidence.RoleCount) *apiv1.RoleCount {
 	return message
 }
 
-// basisMessage converts the amount of evidence behind a result (its decisions, meetings and people) to an API message.
-func basisMessage(basis evidence.Basis) *apiv1.Basis {
+// sampleSizeMessage converts the numbers of decisions, meetings and people behind a result to an API message. HeldHere
+// counts the decisions taken live in Tavolo, and WrittenLater those entered afterwards. LeftOut counts further
+// decisions that the statistics exclude.
+func sampleSizeMessage(size evidence.Basis) *apiv1.Basis {
 	return &apiv1.Basis{
-		Decisions: uint32(basis.Decisions), Meetings: uint32(basis.Meetings), LeftOut: uint32(basis.LeftOut),
-		Users: proto.Uint32(uint32(basis.Users)), UsersIncomplete: basis.UsersIncomplete, Groups: uint32(basis.Groups),
-		HeldHere: uint32(basis.HeldLive), WrittenLater: uint32(basis.Decisions - basis.HeldLive),
+		Decisions: uint32(size.Decisions), Meetings: uint32(size.Meetings), LeftOut: uint32(size.LeftOut),
+		Users: proto.Uint32(uint32(size.Users)), UsersIncomplete: size.UsersIncomplete, Groups: uint32(size.Groups),
+		HeldHere: uint32(size.HeldLive), WrittenLater: uint32(size.Decisions - size.HeldLive),
 	}
 }
 
-// checkMessage converts a sensitivity check, which recomputes a result under other assumptions, to an API message. It
-// omits the roles if they are withheld for privacy.
-func checkMessage(check evidence.Check) *apiv1.RoleCheck {
+// sensitivityCheckMessage converts a sensitivity check, which recomputes a result under other assumptions, to an API
+// message. It omits the roles if they are withheld for privacy.
+func sensitivityCheckMessage(check evidence.Check) *apiv1.RoleCheck {
 	message := &apiv1.RoleCheck{Code: string(check.Code), Initiative: check.Initiative}
 	if !check.Withheld {
 		message.Roles = roleCountMessage(check.Roles)
@@ -178,8 +182,9 @@ func optionalShare(share evidence.Share) *apiv1.TableShare {
 	return shareMessage(share)
 }
 
-// spanMessages converts ballot-based figures, each of which covers a span of time, to API messages.
-func spanMessages(spans []evidence.BallotSpan) (messages []*apiv1.BallotSpan) {
+// ballotStatisticMessages converts statistics on how service users voted, such as the share of votes that they won, to
+// API messages. Each statistic covers a span of time. Its Band is a coarse value: low, middle or high.
+func ballotStatisticMessages(spans []evidence.BallotSpan) (messages []*apiv1.BallotSpan) {
 	for _, span := range spans {
 		messages = append(messages, &apiv1.BallotSpan{
 			Measure: string(span.Measure), From: present.Time(span.From), To: present.Time(span.To),
@@ -189,20 +194,22 @@ func spanMessages(spans []evidence.BallotSpan) (messages []*apiv1.BallotSpan) {
 	return messages
 }
 
-// directionMessage converts the trend between the earlier and the later part of a period to an API message.
-func directionMessage(direction evidence.Direction) *apiv1.Direction {
-	message := &apiv1.Direction{
-		Code: direction.Code, Role: string(direction.Role), Split: present.Time(direction.LaterHalfStart),
+// trendMessage converts a trend, which compares the earlier and the later half of a period, to an API message. Split is
+// the time at which the later half begins.
+func trendMessage(trend evidence.Direction) *apiv1.Direction {
+	apiTrend := &apiv1.Direction{
+		Code: trend.Code, Role: string(trend.Role), Split: present.Time(trend.LaterHalfStart),
 	}
-	if direction.Later.Whole > 0 { // the later part has decisions to compare
+	if trend.Later.Whole > 0 { // Whole is the number of decisions in the later half
 		const isDefined = true
-		message.Difference = differenceMessage(direction.Difference, direction.Later, direction.Earlier, isDefined)
+		apiTrend.Difference = differenceMessage(trend.Difference, trend.Later, trend.Earlier, isDefined)
 	}
-	return message
+	return apiTrend
 }
 
-// addVotesAndProposals adds the individual votes and proposals to a department's result, for exports.
-func addVotesAndProposals(headline *apiv1.Headline, data evidence.PeriodData) {
+// addVotesAndProposals adds the individual votes and proposals to a department's result, for exports. A vote's Effect
+// says whether it was implemented. Its Traits are notable properties, such as having been vetoed.
+func addVotesAndProposals(result *apiv1.Headline, data evidence.PeriodData) {
 	for _, vote := range data.Votes {
 		row := &apiv1.VoteRow{
 			Decision: vote.Decision, Item: vote.Item, ClosedAt: timestamppb.New(vote.ClosedAt),
@@ -215,12 +222,12 @@ func addVotesAndProposals(headline *apiv1.Headline, data evidence.PeriodData) {
 		for _, code := range vote.Findings {
 			row.Findings = append(row.Findings, string(code))
 		}
-		headline.Votes = append(headline.Votes, row)
+		result.Votes = append(result.Votes, row)
 	}
 
 	for _, p := range data.Proposals {
 		row := &apiv1.ProposalRow{Item: p.Item, ByUser: p.ByUser, Result: string(p.Result)}
-		headline.Proposals = append(headline.Proposals, row)
+		result.Proposals = append(result.Proposals, row)
 	}
 }
 

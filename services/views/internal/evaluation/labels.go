@@ -14,32 +14,34 @@ import (
 // labelledInitiative is an initiative with the history of its labels. A label classifies an initiative by scope,
 // subject area and stage.
 type labelledInitiative struct {
-	id     string
-	labels initiative.Labels
+	id           string
+	labelHistory initiative.Labels // its scope, subject area and stage over time
 }
 
-// usesLatestLabels reports whether all decisions of an initiative are classified by its latest label (scope, subject
-// area and stage). Normally each decision keeps the label of its own time. The option exists only to reproduce
-// statistics that an earlier version of Tavolo published.
-func (s *selection) usesLatestLabels() bool { return s.Period.GetLatestLabels() && s.reader.IsPast() }
+// usesLatestClassification reports whether old decisions are filed under their initiative's latest scope, subject area
+// and stage. Normally each decision keeps the classification of its own time. The option exists only to reproduce
+// statistics that an earlier version of Tavolo published, so it applies only to queries of a past state of the log.
+func (s *selection) usesLatestClassification() bool {
+	return s.Period.GetLatestLabels() && s.reader.IsPast()
+}
 
-// readLabels returns a department's initiatives, sorted by id, each with the history of its labels (scope, subject area
-// and stage). The result may be cached and must not be modified.
-func (s *selection) readLabels(ctx context.Context, ws *store.Workspace) ([]labelledInitiative, error) {
-	if !s.usesLatestLabels() {
-		return store.Cached(ws, "labels", func() ([]labelledInitiative, error) { return selectLabels(ctx, ws) })
+// readInitiatives returns a department's initiatives, sorted by id, each with the history of its labels (scope, subject
+// area and stage). The result may be cached and must not be modified.
+func (s *selection) readInitiatives(ctx context.Context, ws *store.Workspace) ([]labelledInitiative, error) {
+	if !s.usesLatestClassification() {
+		return store.Cached(ws, "labels", func() ([]labelledInitiative, error) { return selectInitiatives(ctx, ws) })
 	}
 
-	initiatives, err := selectLabels(ctx, ws)
+	initiatives, err := selectInitiatives(ctx, ws)
 	for i := range initiatives {
-		history := initiatives[i].labels
-		initiatives[i].labels = history[len(history)-1:] // keep only the latest label
+		labelHistory := initiatives[i].labelHistory                      // scope, subject area and stage over time
+		initiatives[i].labelHistory = labelHistory[len(labelHistory)-1:] // keep only the latest label
 	}
 	return initiatives, err
 }
 
-// selectLabels reads every initiative's history of labels from the database, sorted by initiative id.
-func selectLabels(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
+// selectInitiatives reads every initiative's history of labels from the database, sorted by initiative id.
+func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []labelledInitiative, err error) {
 	query := tables.SQL("read labels", `SELECT initiative, since, at, scope, area, stage FROM label ORDER BY 1, 2`)
 	var initiativeID string
 	var labelledAtMilli int64
@@ -52,20 +54,20 @@ func selectLabels(ctx context.Context, ws *store.Workspace) (initiatives []label
 
 		label.At = time.UnixMilli(labelledAtMilli).UTC()
 		current := &initiatives[len(initiatives)-1]
-		current.labels = append(current.labels, label)
+		current.labelHistory = append(current.labelHistory, label)
 		return nil
 	})
 
 	return initiatives, err
 }
 
-// findLabels returns the initiative with the given id and its labels (scope, subject area and stage). initiatives must
-// be sorted by id. An unknown initiative gets a single empty label.
-func findLabels(initiatives []labelledInitiative, id string) labelledInitiative {
+// findInitiative returns the initiative with the given id and its labels (scope, subject area and stage). initiatives
+// must be sorted by id. An unknown initiative gets a single empty label.
+func findInitiative(initiatives []labelledInitiative, id string) labelledInitiative {
 	compareID := func(entry labelledInitiative, id string) int { return strings.Compare(entry.id, id) }
 	i, found := slices.BinarySearchFunc(initiatives, id, compareID)
 	if !found {
-		return labelledInitiative{id: id, labels: initiative.Labels{{}}}
+		return labelledInitiative{id: id, labelHistory: initiative.Labels{{}}}
 	}
 	return initiatives[i]
 }
@@ -73,23 +75,23 @@ func findLabels(initiatives []labelledInitiative, id string) labelledInitiative 
 // filtersByLabel reports whether the request filters initiatives by scope, subject area or stage.
 func (s *selection) filtersByLabel() bool { return s.Scope != 0 || s.Area != 0 || s.Stage != 0 }
 
-// matchesLabel reports whether an initiative's scope, subject area and stage pass the request's filters.
-func (s *selection) matchesLabel(label initiative.Label) bool {
-	return passesFilter(s.Scope, label.Scope) && passesFilter(s.Area, label.Area) && passesFilter(s.Stage, label.Stage)
+// matchesScopeAreaStage reports whether an initiative's scope, subject area and stage pass the request's filters.
+func (s *selection) matchesScopeAreaStage(class initiative.Label) bool {
+	return passesFilter(s.Scope, class.Scope) && passesFilter(s.Area, class.Area) && passesFilter(s.Stage, class.Stage)
 }
 
-// matchesInitiative applies the request's filters to an initiative. Its label (scope, subject area and stage) may have
-// changed over time, so there are two results: whether any of its labels matches, and whether all of them match.
-func (s *selection) matchesInitiative(candidate labelledInitiative) (matchesSomeLabel, matchesAllLabels bool) {
+// matchesInitiative applies the request's filters to an initiative. The initiative's scope, subject area and stage may
+// have changed over time, so there are two results: whether it matched at some time, and whether it always matched.
+func (s *selection) matchesInitiative(candidate labelledInitiative) (everMatched, alwaysMatched bool) {
 	if !passesFilter(s.Initiative, candidate.id) {
 		return false, false
 	}
 
 	matchCount := 0
-	for _, label := range candidate.labels {
-		if s.matchesLabel(label) {
+	for _, classification := range candidate.labelHistory {
+		if s.matchesScopeAreaStage(classification) {
 			matchCount++
 		}
 	}
-	return matchCount > 0, matchCount == len(candidate.labels)
+	return matchCount > 0, matchCount == len(candidate.labelHistory)
 }

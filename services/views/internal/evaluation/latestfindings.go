@@ -18,8 +18,8 @@ import (
 // and then by time.
 func latestFindings(findings []evidence.Finding, limit int) (latest []evidence.Finding) {
 	for i, finding := range findings {
-		hasEnoughNewer := i+limit < len(findings) && findings[i+limit].Code == finding.Code
-		if !hasEnoughNewer {
+		isTooOldForLimit := i+limit < len(findings) && findings[i+limit].Code == finding.Code // limit newer ones follow
+		if !isTooOldForLimit {
 			latest = append(latest, finding)
 		}
 	}

@@ -40,19 +40,19 @@ var levelsWithinDepartment = map[apiv1.LedgerLevel]evidence.Level{
 // needs its own query.
 const maxDecisionsWithRoles = 100
 
-// listRoleLedger returns a stakeholder group's roles in the selected decisions, aggregated at the requested level, from
-// single decisions up to the nation.
+// listRoleLedger returns how much say a stakeholder group had in the selected decisions: its role (none, consultative
+// or decisive). The request chooses what a row summarizes, from a single decision up to the nation.
 func (q *Queries) listRoleLedger(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRoleLedgerRequest,
 ) (*apiv1.ListRoleLedgerResponse, error) {
-	partition, err := q.partition(req.Partition)
+	macroAreas, err := q.partition(req.Partition)
 	if err != nil {
 		return nil, err
 	}
 
 	level, withinDepartment := levelsWithinDepartment[req.Level]
-	isSmallDecisionPage := level == evidence.ByDecision && req.Limit > 0 && req.Limit <= maxDecisionsWithRoles
-	if req.WithRoles && !isSmallDecisionPage {
+	requestsFewDecisions := level == evidence.ByDecision && req.Limit > 0 && req.Limit <= maxDecisionsWithRoles
+	if req.WithRoles && !requestsFewDecisions {
 		return nil, decider.Refuse("evidence/roles-by-page",
 			"found", strconv.Itoa(int(req.Limit)), "most", strconv.Itoa(maxDecisionsWithRoles))
 	}
@@ -63,12 +63,12 @@ func (q *Queries) listRoleLedger(
 	}
 
 	resp := &apiv1.ListRoleLedgerResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
 	if withinDepartment {
-		err = s.addDepartmentRows(ctx, resp, level)
+		err = s.addRowsWithinDepartments(ctx, resp, level)
 	} else {
-		err = s.addTerritoryRows(ctx, resp, partition)
+		err = s.addTerritoryRows(ctx, resp, macroAreas)
 	}
 	if err != nil || !req.WithRoles {
 		return resp, err
@@ -91,13 +91,14 @@ func (q *Queries) listRoleLedger(
 	return resp, nil
 }
 
-// addDepartmentRows adds one row to resp for each decision, session, initiative, quarter or department, depending on
-// level. Rows are sorted by key, except that a page of decisions is sorted newest first.
-func (s *selection) addDepartmentRows(
+// addRowsWithinDepartments adds one row to resp for each decision, session, initiative, quarter or department,
+// depending on level. Rows are sorted by key, except that a page of decisions is sorted newest first.
+func (s *selection) addRowsWithinDepartments(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, level evidence.Level,
 ) error {
-	options := aggregateOptions{level: level, minDecisions: int(s.Least), withExamples: true}
-	if level == evidence.ByDecision { // a row has only one decision, so the default minimum must not apply
+	// s.Least is the number of decisions that a row needs to report a median role.
+	options := summaryOptions{level: level, minDecisions: int(s.Least), withExampleDecisions: true}
+	if level == evidence.ByDecision { // 0 would select the default minimum, which one decision cannot reach
 		options.minDecisions = max(options.minDecisions, 1)
 	}
 
@@ -108,7 +109,7 @@ func (s *selection) addDepartmentRows(
 		}
 	}
 
-	results, err := s.aggregateAll(ctx, resp, options)
+	results, err := s.summarizeDepartments(ctx, resp, options)
 	if err != nil {
 		return err
 	}
@@ -118,18 +119,18 @@ func (s *selection) addDepartmentRows(
 		readIndex int // breaks ties
 	}
 	orderByRowKey := map[string]sortOrder{}
-	var rows []pendingRow
+	var rows []unformattedRow
 	for _, result := range results {
-		for _, line := range result.lines {
+		for _, line := range result.rolePerDecision {
 			rowKey := line.Workspace + "/" + line.Decision
 			orderByRowKey[rowKey] = sortOrder{closedAt: line.ClosedAt, readIndex: len(orderByRowKey)}
 		}
-		for _, total := range result.totals {
-			rows = append(rows, pendingRow{Aggregate: total})
+		for _, total := range result.summaries {
+			rows = append(rows, unformattedRow{Aggregate: total})
 		}
 	}
 
-	slices.SortStableFunc(rows, func(a, b pendingRow) int {
+	slices.SortStableFunc(rows, func(a, b unformattedRow) int {
 		if !isDecisionPage {
 			return cmp.Compare(a.Key, b.Key)
 		}
@@ -142,16 +143,17 @@ func (s *selection) addDepartmentRows(
 }
 
 // addTerritoryRows adds one row to resp for each region or macro area, or one row for the nation. A row counts
-// departments, not decisions: each department counts once, with its median role.
+// departments, not decisions: each department counts once, with its median role. A department needs a minimum number of
+// decisions to be counted (s.Least, by default role.LeastIncluded).
 func (s *selection) addTerritoryRows(
 	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, partition *territory.Partition,
 ) error {
-	options := aggregateOptions{level: evidence.ByWorkspace}
+	options := summaryOptions{level: evidence.ByWorkspace}
 	if s.Least > 0 { // the request may raise the minimum number of decisions per department, but not lower it
 		options.minDecisions = max(int(s.Least), role.LeastIncluded)
 	}
 
-	results, err := s.aggregateAll(ctx, resp, options)
+	results, err := s.summarizeDepartments(ctx, resp, options)
 	if err != nil {
 		return err
 	}
@@ -159,29 +161,31 @@ func (s *selection) addTerritoryRows(
 	totalsByTerritory := map[string][]evidence.Aggregate{}
 	for i, d := range s.departments {
 		key := territoryKey(s.Level, partition, d.region)
-		totalsByTerritory[key] = append(totalsByTerritory[key], results[i].totals...)
+		totalsByTerritory[key] = append(totalsByTerritory[key], results[i].summaries...)
 	}
 
-	// Add the departments on other servers, which sent their median roles as files.
-	hasCustomMinimum := options.minDecisions > role.LeastIncluded
-	remote, omittedCount, err := s.remoteDepartments(s.isPartial() || hasCustomMinimum)
+	// Departments on other servers sent their median roles as files. Those medians assume the default minimum number of
+	// decisions, so they are unusable if the request raises the minimum.
+	raisesMinDecisions := options.minDecisions > role.LeastIncluded
+	remote, omittedCount, err := s.remoteDepartments(s.filtersDecisions() || raisesMinDecisions)
 	if err != nil {
 		return err
 	}
 
-	resp.ReceivedLeftOut = uint32(omittedCount)
+	resp.ReceivedLeftOut = uint32(omittedCount) // departments on other servers that could not be included
 	resp.Received = remoteMessages(remote, func(d remoteDepartment) string { return string(d.Median) })
 	for _, d := range remote {
 		key := territoryKey(s.Level, partition, d.Region)
-		total := evidence.Aggregate{Key: d.ID, Summary: role.Summary{Role: cmp.Or(d.Median, role.Other)}}
-		total.TooFew = d.Median == "" // too few decisions for a median
-		totalsByTerritory[key] = append(totalsByTerritory[key], total)
+		roleSummary := evidence.Aggregate{Key: d.ID, Summary: role.Summary{Role: cmp.Or(d.Median, role.Other)}}
+		roleSummary.TooFew = d.Median == "" // too few decisions for a median
+		totalsByTerritory[key] = append(totalsByTerritory[key], roleSummary)
 	}
 
-	var rows []pendingRow
+	var rows []unformattedRow
 	for _, key := range slices.Sorted(maps.Keys(totalsByTerritory)) {
-		total, tooFewCount := evidence.OverDepartments(key, totalsByTerritory[key])
-		rows = append(rows, pendingRow{Aggregate: total, departmentsLeftOut: tooFewCount})
+		// Take the median of the departments' medians. Departments with too few decisions are skipped.
+		roleSummary, skippedDepartments := evidence.OverDepartments(key, totalsByTerritory[key])
+		rows = append(rows, unformattedRow{Aggregate: roleSummary, departmentsLeftOut: skippedDepartments})
 	}
 
 	if s.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
@@ -192,65 +196,65 @@ func (s *selection) addTerritoryRows(
 	return nil
 }
 
-// aggregateOptions says how to combine the decisions of a department.
-type aggregateOptions struct {
-	level        evidence.Level
-	minDecisions int  // decisions needed to report a median role; 0 means the default
-	withExamples bool // also find the decisions with the best and the worst role
+// summaryOptions says how to combine the decisions of a department.
+type summaryOptions struct {
+	level                evidence.Level
+	minDecisions         int  // decisions needed to report a median role; 0 means the default
+	withExampleDecisions bool // also find a decision where the group had the most say, and one with the least
 }
 
-// departmentTotals holds one department's aggregated roles. lines has its individual decisions, and is set only if the
-// precomputed counts could not be used.
-type departmentTotals struct {
-	totals []evidence.Aggregate
-	lines  []evidence.Line
+// departmentSummaries says how often a stakeholder group had each role (such as decisive) in a department's decisions.
+type departmentSummaries struct {
+	summaries       []evidence.Aggregate
+	rolePerDecision []evidence.Line
 }
 
-// aggregateAll aggregates the roles of every selected department, and adds the total number of decisions to resp.
-func (s *selection) aggregateAll(
-	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, options aggregateOptions,
-) ([]departmentTotals, error) {
-	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (departmentTotals, error) {
-		return s.aggregate(ctx, d, options)
+// summarizeDepartments counts how often the stakeholder group had each role (such as decisive) in the decisions of
+// every selected department. It adds the total number of decisions to resp.
+func (s *selection) summarizeDepartments(
+	ctx context.Context, resp *apiv1.ListRoleLedgerResponse, options summaryOptions,
+) ([]departmentSummaries, error) {
+	results, err := mapDepartments(ctx, s, func(ctx context.Context, d department) (departmentSummaries, error) {
+		return s.summarizeRoles(ctx, d, options)
 	})
 	for i, result := range results {
-		for _, total := range result.totals {
-			resp.Decisions += uint32(total.Total())
+		for _, summary := range result.summaries {
+			resp.Decisions += uint32(summary.Total())
 		}
 
 		// A department without decisions still gets a row.
-		if options.level == evidence.ByWorkspace && len(result.totals) == 0 {
-			emptyTotal := evidence.Summarize(s.departments[i].ID, nil, options.minDecisions)
-			results[i].totals = []evidence.Aggregate{emptyTotal}
+		if options.level == evidence.ByWorkspace && len(result.summaries) == 0 {
+			noDecisionsSummary := evidence.Summarize(s.departments[i].ID, nil, options.minDecisions)
+			results[i].summaries = []evidence.Aggregate{noDecisionsSummary}
 		}
 	}
 
 	return results, err
 }
 
-// aggregate computes the role totals of one department. It uses the precomputed counts if possible, and otherwise reads
-// each decision.
-func (s *selection) aggregate(ctx context.Context, d department, options aggregateOptions) (departmentTotals, error) {
-	if totals, ok, err := s.totalsFromCounts(ctx, d, options); ok || err != nil {
-		return departmentTotals{totals: totals}, err
+// summarizeRoles counts how often the stakeholder group had each role (such as decisive) in one department's decisions.
+// It uses the precomputed counts if possible, and otherwise reads each decision.
+func (s *selection) summarizeRoles(ctx context.Context, d department, opts summaryOptions) (departmentSummaries, error) {
+	if summaries, ok, err := s.totalsFromCounts(ctx, d, opts); ok || err != nil {
+		return departmentSummaries{summaries: summaries}, err
 	}
 
-	if options.level != evidence.ByWorkspace || s.WithDecisions {
-		lines, err := s.decisionRoles(ctx, d)
-		totals := evidence.SummarizeBy(options.level, lines, options.minDecisions)
-		return departmentTotals{totals: totals, lines: lines}, err
+	if opts.level != evidence.ByWorkspace || s.WithDecisions {
+		rolePerDecision, err := s.decisionRoles(ctx, d)
+		summaries := evidence.SummarizeBy(opts.level, rolePerDecision, opts.minDecisions)
+		return departmentSummaries{summaries: summaries, rolePerDecision: rolePerDecision}, err
 	}
 
 	// The request needs only the department's total, without the ids of its decisions. That is small enough to cache.
-	cacheKey := fmt.Sprint("aggregates ", s.who, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
-		options.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
-	return store.Cached(d.Workspace, cacheKey, func() (departmentTotals, error) {
-		lines, err := s.decisionRoles(ctx, d)
-		totals := evidence.SummarizeBy(options.level, lines, options.minDecisions)
-		for i := range totals {
-			totals[i].Decisions = nil
+	cacheKey := fmt.Sprint("aggregates ", s.stakeholders, s.asOf.UnixMilli(), s.from.UnixMilli(), s.to.UnixMilli(),
+		opts.minDecisions, s.Scope, s.Area, s.Stage, s.Kind, s.Period.GetOrigin(), s.Initiative, " ", s.Session)
+	return store.Cached(d.Workspace, cacheKey, func() (departmentSummaries, error) {
+		rolePerDecision, err := s.decisionRoles(ctx, d)
+		summaries := evidence.SummarizeBy(opts.level, rolePerDecision, opts.minDecisions)
+		for i := range summaries {
+			summaries[i].Decisions = nil
 		}
-		return departmentTotals{totals: totals}, err
+		return departmentSummaries{summaries: summaries}, err
 	})
 }
 
@@ -269,30 +273,30 @@ func (s *selection) passesRoleFilter(rowRole role.Role, isCounted bool) bool {
 	}
 }
 
-// pendingRow is an aggregated result that has not been converted to a response row yet.
-type pendingRow struct {
+// unformattedRow is a summary of roles that has not been converted to a response row yet.
+type unformattedRow struct {
 	evidence.Aggregate
 	departmentsLeftOut int // departments that were omitted because they have too few decisions
 }
 
 // addPage filters rows by role and adds the requested page to resp. It converts only the rows on that page to API
 // messages, because computing confidence intervals is expensive and a year has thousands of sessions.
-func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []pendingRow) {
-	rows = slices.DeleteFunc(rows, func(row pendingRow) bool {
-		hasEnoughDecisions := !row.TooFew
-		return !s.passesRoleFilter(row.Role, hasEnoughDecisions)
+func (s *selection) addPage(resp *apiv1.ListRoleLedgerResponse, rows []unformattedRow) {
+	rows = slices.DeleteFunc(rows, func(responseRow unformattedRow) bool {
+		hasEnoughDecisions := !responseRow.TooFew
+		return !s.passesRoleFilter(responseRow.Role, hasEnoughDecisions)
 	})
 	resp.Total = uint32(len(rows))
 
-	for _, pending := range paginate(rows, s.Skip, s.Limit) {
-		row := ledgerRow(pending.Aggregate)
+	for _, summary := range paginate(rows, s.Skip, s.Limit) {
+		responseRow := roleSummaryRow(summary.Aggregate)
 		if s.WithDecisions {
-			row.Decisions = pending.Decisions
+			responseRow.Decisions = summary.Decisions
 		}
-		if pending.departmentsLeftOut > 0 {
-			row.Excluded["too_few"] = uint32(pending.departmentsLeftOut)
+		if summary.departmentsLeftOut > 0 {
+			responseRow.Excluded["too_few"] = uint32(summary.departmentsLeftOut)
 		}
-		resp.Rows = append(resp.Rows, row)
+		resp.Rows = append(resp.Rows, responseRow)
 	}
 }
 
@@ -306,11 +310,11 @@ func paginate[Row any](rows []Row, skip, limit uint32) []Row {
 	return rows
 }
 
-// decisionRoles returns one line for each of a department's decisions that match the request. A line holds the role
-// that the selected stakeholder group had in the decision, as of s.asOf.
-func (s *selection) decisionRoles(ctx context.Context, d department) (lines []evidence.Line, err error) {
+// decisionRoles returns the role (such as decisive) that the selected stakeholder group had in each of a department's
+// decisions, as of s.asOf. The result has one evidence.Line for each decision that matches the request.
+func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDecision []evidence.Line, err error) {
 	var where tables.Where
-	where.Add("r.who = ?", s.who)
+	where.Add("r.who = ?", s.stakeholders)
 	where.Add("d.phase = ?", int(decision.Closed))
 	where.Add("d.closed_at <= ?", s.asOf.UnixMilli())
 	where.AddIf(s.Initiative != "", "d.initiative = ?", s.Initiative)
@@ -321,44 +325,44 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (lines []ev
 	where.AddOrigin(s.Period.GetOrigin())
 	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
 
-	// The aliases are d for the decision, r for the role, g for the initiative's label and f for the session.
-	joins := tables.JoinLabel("d.initiative", "d.first_seq", s.usesLatestLabels())
+	// Join the initiative's scope and subject area (alias g) to each decision (alias d).
+	joins := tables.JoinLabel("d.initiative", "d.first_seq", s.usesLatestClassification())
 	if s.Kind != 0 {
-		joins += " LEFT JOIN facet f ON f.key = d.session"
+		joins += " LEFT JOIN facet f ON f.key = d.session" // adds the kind of session
 	}
 
-	query := tables.SQL("read ledger", `SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate,
+	query := tables.SQL("read roles", `SELECT d.initiative, d.session, d.own, d.closed_at, d.last_at, d.aggregate,
 		r.role, r.reason, coalesce(g.scope, 0), coalesce(g.area, 0)
 		FROM decision d JOIN ledger r ON r.closed_at = d.closed_at AND r.decision = d.aggregate`+
 		joins+where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 
-	line := evidence.Line{Workspace: d.ID, Region: d.region, Who: s.who}
-	var localID string
+	decisionRole := evidence.Line{Workspace: d.ID, Region: d.region, Who: s.stakeholders}
+	var localID string // the column "own": the decision's id within its session
 	var closedAt, lastEventAt, rowID int64
-	var outdated []outdatedRole
+	var outdated []decisionToRecompute
 	columns := []any{
-		&line.Initiative, &line.Session, &localID, &closedAt, &lastEventAt, &rowID, &line.Role, &line.Reason,
-		&line.Scope, &line.Area,
+		&decisionRole.Initiative, &decisionRole.Session, &localID, &closedAt, &lastEventAt, &rowID,
+		&decisionRole.Role, &decisionRole.Reason, &decisionRole.Scope, &decisionRole.Area,
 	}
 	err = query.Each(ctx, d.DB, columns, func() error {
 		if lastEventAt > s.asOf.UnixMilli() { // the stored role depends on events after the requested time
-			outdated = append(outdated, outdatedRole{index: len(lines), rowID: rowID})
+			outdated = append(outdated, decisionToRecompute{index: len(rolePerDecision), rowID: rowID})
 		}
-		line.Decision, line.ClosedAt = line.Session+":"+localID, time.UnixMilli(closedAt).UTC()
-		lines = append(lines, line)
+		decisionRole.Decision, decisionRole.ClosedAt = decisionRole.Session+":"+localID, time.UnixMilli(closedAt).UTC()
+		rolePerDecision = append(rolePerDecision, decisionRole)
 		return nil
 	})
 	if err != nil || len(outdated) == 0 {
-		return lines, err
+		return rolePerDecision, err
 	}
 
-	return s.recomputePastRoles(ctx, d, lines, outdated)
+	return s.recomputePastRoles(ctx, d, rolePerDecision, outdated)
 }
 
-// outdatedRole points to a decision whose role must be recomputed, because the stored role depends on events after the
-// requested time.
-type outdatedRole struct {
-	// index is the decision's position in the list of lines.
+// decisionToRecompute identifies a decision that changed after the requested time. The role that the stakeholder group
+// had in it at that time must be recomputed.
+type decisionToRecompute struct {
+	// index is the decision's position in the slice that decisionRoles returns.
 	index int
 	// rowID is the decision's row id in the table "aggregate".
 	rowID int64
@@ -367,44 +371,46 @@ type outdatedRole struct {
 // pastRoleKey is the cache key for one stakeholder group's role in one decision as of a past time. The cache pays off
 // because someone who examines a past date loads several pages about it.
 type pastRoleKey struct {
-	workspace, decision, who string
-	asOfMilli                int64
+	workspace, decision, stakeholders string
+	asOfMilli                         int64
 }
 
-// pastRole is a cached role that was recomputed as of a past time.
+// pastRole is a cache entry. It says how much say a stakeholder group had in a decision, as known at a past time.
 type pastRole struct {
 	tables.GroupRole
-	hasRole bool   // false if the group had no role at that time
-	seq     uint64 // the result is valid until the workspace has a later commit
+	hasRole       bool   // false if the group had no role at that time
+	computedAtSeq uint64 // the result is valid until the workspace has a later commit
 }
 
-// maxPastRoles is the capacity of the cache of past roles. Each entry takes about 200 bytes.
-const maxPastRoles = 32768
+// pastRoleCacheSize is the capacity of the cache for queries about a past date. An entry holds one stakeholder group's
+// role in one decision, and takes about 200 bytes.
+const pastRoleCacheSize = 32768
 
-// recomputePastRoles corrects the lines (one per decision) whose stored role depends on events after s.asOf. outdated
-// points to these lines. Each gets the role that applied at s.asOf, or is removed if the stakeholder group had no role
-// then.
+// recomputePastRoles corrects roles, which holds the stakeholder group's role in each decision. outdated lists the
+// decisions that changed after s.asOf. Each of these gets the role that applied at s.asOf, or is removed if the group
+// had no role then.
 func (s *selection) recomputePastRoles(
-	ctx context.Context, d department, lines []evidence.Line, outdated []outdatedRole,
+	ctx context.Context, d department, roles []evidence.Line, outdated []decisionToRecompute,
 ) ([]evidence.Line, error) {
-	cache, currentSeq := s.queries.pastRoles, d.Sequence()
-	cacheKey := func(line *evidence.Line) pastRoleKey {
-		return pastRoleKey{workspace: d.ID, decision: line.Decision, who: s.who, asOfMilli: s.asOf.UnixMilli()}
+	cache, currentSeq := s.queries.pastRoleCache, d.Sequence()
+	cacheKey := func(r *evidence.Line) pastRoleKey {
+		return pastRoleKey{workspace: d.ID, decision: r.Decision, stakeholders: s.stakeholders,
+			asOfMilli: s.asOf.UnixMilli()}
 	}
-	lacksRoleByDecision := map[string]bool{}
-	setRole := func(line *evidence.Line, past pastRole) {
-		line.Role, line.Reason = past.Role, past.Reason
-		lacksRoleByDecision[line.Decision] = !past.hasRole
+	shouldDropDecision := map[string]bool{}
+	setRole := func(r *evidence.Line, cacheEntry pastRole) {
+		r.Role, r.Reason = cacheEntry.Role, cacheEntry.Reason
+		shouldDropDecision[r.Decision] = !cacheEntry.hasRole
 	}
 
 	var uncached []*evidence.Line
 	var uncachedRowIDs []int64
 	for _, entry := range outdated {
-		line := &lines[entry.index]
-		if past, cached := cache.Get(cacheKey(line)); cached && past.seq == currentSeq {
-			setRole(line, past)
+		r := &roles[entry.index]
+		if cacheEntry, cached := cache.Get(cacheKey(r)); cached && cacheEntry.computedAtSeq == currentSeq {
+			setRole(r, cacheEntry)
 		} else {
-			uncached = append(uncached, line)
+			uncached = append(uncached, r)
 			uncachedRowIDs = append(uncachedRowIDs, entry.rowID)
 		}
 	}
@@ -416,15 +422,15 @@ func (s *selection) recomputePastRoles(
 			return err
 		}
 
-		past := pastRole{seq: currentSeq}
+		cacheEntry := pastRole{computedAtSeq: currentSeq} // filled in below
 		if decisionFacts != nil {
-			judgement, hasRole := role.JudgeOf(decisionFacts, s.who)
-			past.Role, past.Reason, past.hasRole = judgement.Role, judgement.Reason, hasRole
+			judgement, hasRole := role.JudgeOf(decisionFacts, s.stakeholders) // derives the group's role from the facts
+			cacheEntry.Role, cacheEntry.Reason, cacheEntry.hasRole = judgement.Role, judgement.Reason, hasRole
 		}
-		cache.Add(cacheKey(uncached[i]), past)
-		setRole(uncached[i], past)
+		cache.Add(cacheKey(uncached[i]), cacheEntry)
+		setRole(uncached[i], cacheEntry)
 		return nil
 	})
 
-	return slices.DeleteFunc(lines, func(line evidence.Line) bool { return lacksRoleByDecision[line.Decision] }), err
+	return slices.DeleteFunc(roles, func(r evidence.Line) bool { return shouldDropDecision[r.Decision] }), err
 }

@@ -326,7 +326,7 @@ func TestTablesMatchFolds(t *testing.T) {
 			}
 
 			for _, d := range s.departments {
-				record, _, err := foldInitiative(ctx, d.Workspace, "csm", asOf)
+				record, _, err := replayInitiative(ctx, d.Workspace, "csm", asOf)
 				if err != nil {
 					t.Fatal(err)
 				}

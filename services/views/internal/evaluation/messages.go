@@ -26,49 +26,52 @@ func intervalMessage(interval evidence.Interval) *apiv1.TableInterval {
 }
 
 // differenceMessage converts the difference between the proportions first and second to an API message, in percentage
-// points. If defined is false, for example because a proportion has no cases, Points stays unset.
+// points. If isComputable is false, for example because a proportion has no cases, Points stays unset. CanBeChance
+// means that the difference is not statistically significant.
 func differenceMessage(
-	difference evidence.Difference, first, second evidence.Share, defined bool,
+	difference evidence.Difference, first, second evidence.Share, isComputable bool,
 ) *apiv1.ShareDifference {
 	message := &apiv1.ShareDifference{
 		First: shareMessage(first), Second: shareMessage(second), CanBeChance: difference.CanBeChance(),
 		Interval: &apiv1.TableInterval{Low: evidence.InPoints(difference.Low), High: evidence.InPoints(difference.High)},
 	}
-	if defined {
+	if isComputable {
 		message.Points = evidence.InPoints(difference.By)
 	}
 
 	return message
 }
 
-// ledgerRow converts aggregated roles to an API row, with each role's share and confidence interval. It omits the list
-// of decisions.
-func ledgerRow(total evidence.Aggregate) *apiv1.LedgerRow {
+// roleSummaryRow converts a summary of a stakeholder group's roles in many decisions to an API row. The row has the
+// median role, the most frequent roles, and each role's share with its confidence interval. It omits the decisions'
+// ids.
+func roleSummaryRow(summary evidence.Aggregate) *apiv1.LedgerRow {
 	row := &apiv1.LedgerRow{
-		Key: total.Key, Role: string(total.Role), Included: uint32(total.Included), TooFew: total.TooFew,
-		Best: string(total.Best), Worst: string(total.Worst), Missing: uint32(total.Missing()),
-		BestDecision: total.BestDecision, WorstDecision: total.WorstDecision,
-		Distribution: present.Counts(total.Distribution), Excluded: present.Counts(total.Excluded),
-		Reasons: present.Counts(total.Reasons),
+		Key: summary.Key, Role: string(summary.Role), Included: uint32(summary.Included), TooFew: summary.TooFew,
+		Best: string(summary.Best), Worst: string(summary.Worst), Missing: uint32(summary.Missing()),
+		BestDecision: summary.BestDecision, WorstDecision: summary.WorstDecision,
+		Distribution: present.Counts(summary.Distribution), Excluded: present.Counts(summary.Excluded),
+		Reasons: present.Counts(summary.Reasons),
 	}
 
 	for _, r := range roleOrder {
-		share := total.Share(r)
-		message := &apiv1.LedgerShare{Role: string(r), Share: shareMessage(share), Interval: intervalMessage(share.Wilson())}
+		share := summary.Share(r)
+		roleShare := &apiv1.LedgerShare{Role: string(r), Share: shareMessage(share),
+			Interval: intervalMessage(share.Wilson())}
 		if row.Missing > 0 { // some roles are unknown, so add the lowest and highest possible share
-			message.Possible = boundsMessage(total.Possible(r))
+			roleShare.Possible = boundsMessage(summary.Possible(r))
 		}
-		row.Shares = append(row.Shares, message)
+		row.Shares = append(row.Shares, roleShare)
 	}
 
-	for _, r := range total.MostFrequent() {
+	for _, r := range summary.MostFrequent() {
 		row.Frequent = append(row.Frequent, string(r))
 	}
 
 	// If some roles are unknown, add the range in which the median role could lie.
-	if hasMedian := !total.TooFew; row.Missing > 0 && hasMedian {
-		lowest, highest := total.Span()
-		row.Lowest, row.Highest = string(lowest), string(highest)
+	if hasMedian := !summary.TooFew; row.Missing > 0 && hasMedian {
+		lowestMedian, highestMedian := summary.Span()
+		row.Lowest, row.Highest = string(lowestMedian), string(highestMedian)
 	}
 
 	return row

@@ -22,7 +22,8 @@ func publicMeetings(
 	ctx context.Context, ws *store.Workspace, req *apiv1.PublicMeetingsRequest,
 ) (*apiv1.PublicMeetingsResponse, error) {
 	from := req.From.AsTime()
-	// opened_at is 0 until a meeting begins. The table also has a row for each initiative, where key = initiative.
+	// The table "facet" has a row for each meeting, whose opened_at is 0 until the meeting begins. The last condition
+	// skips the table's other rows, which describe the groups (initiatives) themselves.
 	query := tables.SQL("list recent meetings", `SELECT key FROM facet
 		WHERE (opened_at = 0 OR opened_at >= ?) AND key <> initiative`, from.UnixMilli())
 	var id string

@@ -15,146 +15,148 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// A reading (evidence.Reading) holds the facts from which the evaluation figures are computed. The projector stores
-// these facts as one "part" per aggregate. A reading is assembled from an initiative's parts, and is cached until the
-// initiative gets a new commit. Cached readings are shared and must not be modified.
+// An evidence.Reading holds the facts from which statistics are computed. The projector stores these facts as one
+// evidence.Part per aggregate. An initiative's parts are combined and then cached until the initiative gets a new
+// commit. Cached facts are shared and must not be modified.
 
 const (
-	// maxReadings is the capacity of the cache of initiatives' facts. An entry for a hundred decisions takes about 50
-	// KB.
-	maxReadings = 4096
-	// maxJoinedReadings is the capacity of the cache of departments' combined facts. An entry is as large as those of
-	// its initiatives together.
-	maxJoinedReadings = 1024
+	// initiativeCacheSize is the number of initiatives (working groups) whose input data for statistics are cached. The
+	// data of an initiative with a hundred decisions take about 50 KB.
+	initiativeCacheSize = 4096
+	// departmentCacheSize is the capacity of the cache of departments' input data for statistics. An entry holds the
+	// data of all the department's initiatives, so its size is the sum of their sizes.
+	departmentCacheSize = 1024
 )
 
-// readingKey is the cache key for the facts from which an initiative's statistics are computed. asOfMilli is the
-// requested past time in Unix milliseconds, or 0 for the current state.
-type readingKey struct {
-	workspace, initiative string
-	asOfMilli             int64
+// initiativeFactsKey is the cache key for the facts from which an initiative's statistics are computed. asOfMilli is
+// the requested past time in Unix milliseconds, or 0 for the current state.
+type initiativeFactsKey struct {
+	workspaceID, initiativeID string
+	asOfMilli                 int64
 }
 
-// cachedReading is a cache entry with the facts from which an initiative's statistics are computed. It is valid until
-// the initiative has a commit after the log sequence seq.
-type cachedReading struct {
-	seq     int64
-	reading *evidence.Reading
+// cachedInitiativeFacts is a cache entry with the facts from which an initiative's statistics are computed. It is valid
+// until the initiative has a commit after the log sequence lastCommitSeq.
+type cachedInitiativeFacts struct {
+	lastCommitSeq int64
+	facts         *evidence.Reading
 }
 
-// joinedReadingKey is the cache key for a department's combined facts. It includes the filter that selected the
-// initiatives.
-type joinedReadingKey struct {
-	workspace, initiative string
-	scope                 eventv1.Scope
-	area                  eventv1.Area
-	stage                 eventv1.Stage
+// departmentFactsKey is the cache key for the facts from which a department's statistics are computed. All fields
+// except workspaceID are the request's filters on initiatives (working groups).
+type departmentFactsKey struct {
+	workspaceID, initiativeID string
+	scope                     eventv1.Scope
+	area                      eventv1.Area
+	stage                     eventv1.Stage
 }
 
-// joinedReading caches the combined facts of several initiatives.
-type joinedReading struct {
-	// initiatives holds the facts that were combined. The cache entry is valid as long as these pointers are current.
-	initiatives []*evidence.Reading
-	reading     *evidence.Reading
+// cachedDepartmentFacts is a cache entry with the facts from which a department's statistics are computed.
+type cachedDepartmentFacts struct {
+	// inputs has the facts of each initiative. The entry is valid as long as these pointers are current.
+	inputs   []*evidence.Reading
+	combined *evidence.Reading
 }
 
-// initiativeVersion says how recent an initiative's data are. It is a row of the table "pulse".
-type initiativeVersion struct {
-	initiative string
+// initiativeProgress says how far the events of an initiative (a working group) have been projected.
+type initiativeProgress struct {
+	initiativeID string
 	// seq is the log sequence of the initiative's last commit.
 	seq int64
 	// lastEventAt is the time of the initiative's latest event, in Unix milliseconds.
 	lastEventAt int64
 }
 
-// reading returns the facts from which one department's statistics are computed. It combines the facts of the
-// initiatives that match the request, as of s.asOf.
-func (s *selection) reading(ctx context.Context, d department) (*evidence.Reading, error) {
-	initiatives, err := s.readLabels(ctx, d.Workspace)
+// departmentFacts returns the facts about votes, meetings and proposals from which one department's statistics are
+// computed. It combines the facts of the initiatives (working groups) that match the request, as of s.asOf.
+func (s *selection) departmentFacts(ctx context.Context, d department) (*evidence.Reading, error) {
+	initiatives, err := s.readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
 
-	query := tables.SQL("list last commit of each initiative",
+	query := tables.SQL("list last commit of each initiative", // the table "pulse" has one row per initiative
 		`SELECT initiative, seq, last_at FROM pulse ORDER BY initiative`)
-	var row initiativeVersion
-	versions, err := tables.Select(ctx, d.DB, query, &row, &row.initiative, &row.seq, &row.lastEventAt)
+	var row initiativeProgress
+	progressRows, err := tables.Select(ctx, d.DB, query, &row, &row.initiativeID, &row.seq, &row.lastEventAt)
 	if err != nil {
 		return nil, err
 	}
 
-	var initiativeReadings []*evidence.Reading
-	for _, version := range versions {
-		initiative := findLabels(initiatives, version.initiative)
-		matchesSomeLabel, matchesAllLabels := s.matchesInitiative(initiative)
-		if !matchesSomeLabel {
+	var factsPerInitiative []*evidence.Reading
+	for _, progress := range progressRows {
+		initiative := findInitiative(initiatives, progress.initiativeID)
+		everMatched, alwaysMatched := s.matchesInitiative(initiative)
+		if !everMatched {
 			continue
 		}
 
-		reading, err := s.initiativeReading(ctx, d.Workspace, version)
+		facts, err := s.initiativeFacts(ctx, d.Workspace, progress)
 		if err != nil {
 			return nil, err
 		}
-		if !matchesAllLabels { // keep only the facts from the times when the initiative's label matched the filter
-			reading = reading.FilterBySequence(func(seq uint64) bool { return s.matchesLabel(initiative.labels.At(seq)) })
+		if !alwaysMatched { // keep only the facts from the periods in which the initiative matched the filter
+			facts = facts.FilterBySequence(func(seq uint64) bool {
+				return s.matchesScopeAreaStage(initiative.labelHistory.At(seq))
+			})
 		}
-		initiativeReadings = append(initiativeReadings, reading)
+		factsPerInitiative = append(factsPerInitiative, facts)
 	}
 
-	key := joinedReadingKey{workspace: d.ID, initiative: s.Initiative, scope: s.Scope, area: s.Area, stage: s.Stage}
-	combined, isCached := s.queries.joinedReadings.Get(key)
-	if !isCached || !slices.Equal(combined.initiatives, initiativeReadings) { // a changed initiative has a new pointer
-		combined = joinedReading{initiatives: initiativeReadings, reading: evidence.Join(initiativeReadings...)}
-		s.queries.joinedReadings.Add(key, combined)
+	cacheKey := departmentFactsKey{workspaceID: d.ID, initiativeID: s.Initiative,
+		scope: s.Scope, area: s.Area, stage: s.Stage}
+	cached, isCached := s.queries.departmentCache.Get(cacheKey)
+	if !isCached || !slices.Equal(cached.inputs, factsPerInitiative) { // a changed initiative has a new pointer
+		cached = cachedDepartmentFacts{inputs: factsPerInitiative, combined: evidence.Join(factsPerInitiative...)}
+		s.queries.departmentCache.Add(cacheKey, cached)
 	}
 
-	// Filter by the kind of session, and by whether the decisions were held live or imported.
-	reading := combined.reading.FilterBySessionKind(s.Kind)
+	facts := cached.combined.FilterBySessionKind(s.Kind) // for example, only focus groups
 	if origin := s.Period.GetOrigin(); origin != apiv1.Origin_ORIGIN_UNSPECIFIED {
-		reading = reading.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE)
+		facts = facts.FilterByOrigin(origin == apiv1.Origin_ORIGIN_HELD_HERE) // held live, or imported from minutes
 	}
 
-	return reading, nil
+	return facts, nil
 }
 
-// initiativeReading returns the facts from which one initiative's statistics are computed, as of s.asOf. The result is
+// initiativeFacts returns the facts from which one initiative's statistics are computed, as of s.asOf. The result is
 // cached until the initiative gets a new commit.
-func (s *selection) initiativeReading(
-	ctx context.Context, ws *store.Workspace, version initiativeVersion,
+func (s *selection) initiativeFacts(
+	ctx context.Context, ws *store.Workspace, progress initiativeProgress,
 ) (*evidence.Reading, error) {
-	key := readingKey{workspace: ws.ID, initiative: version.initiative}
-	if version.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
-		key.asOfMilli = s.asOf.UnixMilli()
+	cacheKey := initiativeFactsKey{workspaceID: ws.ID, initiativeID: progress.initiativeID}
+	if progress.lastEventAt > s.asOf.UnixMilli() { // a past state needs its own cache entry
+		cacheKey.asOfMilli = s.asOf.UnixMilli()
 	}
-	if entry, cached := s.queries.readings.Get(key); cached && entry.seq == version.seq {
-		return entry.reading, nil
+	if entry, cached := s.queries.initiativeCache.Get(cacheKey); cached && entry.lastCommitSeq == progress.seq {
+		return entry.facts, nil
 	}
 
-	parts, err := readParts(ctx, ws, version.initiative, s.asOf)
+	factsPerAggregate, err := readFactsPerAggregate(ctx, ws, progress.initiativeID, s.asOf)
 	if err != nil {
 		return nil, err
 	}
 
-	initiatives, err := selectLabels(ctx, ws) // not from the cache, which can be older than version
+	initiatives, err := selectInitiatives(ctx, ws) // uncached, because cached rows may lag behind progress.seq
 	if err != nil {
 		return nil, err
 	}
 
-	labels := findLabels(initiatives, version.initiative).labels // the history of its scope, subject area and stage
-	reading := evidence.Assemble(parts)
-	reading.ApplyLabels(version.initiative, labels)
-	s.queries.readings.Add(key, cachedReading{seq: version.seq, reading: reading})
-	return reading, nil
+	labelHistory := findInitiative(initiatives, progress.initiativeID).labelHistory // scope, area and stage over time
+	facts := evidence.Assemble(factsPerAggregate)
+	facts.ApplyLabels(progress.initiativeID, labelHistory)
+	s.queries.initiativeCache.Add(cacheKey, cachedInitiativeFacts{lastCommitSeq: progress.seq, facts: facts})
+	return facts, nil
 }
 
-// readParts returns the data needed to evaluate an initiative as of a given time, as one evidence.Part for each
-// aggregate. It uses the stored parts, but recomputes those that include events after asOf.
-func readParts(
+// readFactsPerAggregate returns the input for an initiative's statistics as of a given time. Each evidence.Part holds
+// the facts of one aggregate, such as a decision. Stored facts that include events after asOf are recomputed.
+func readFactsPerAggregate(
 	ctx context.Context, ws *store.Workspace, initiativeID string, asOf time.Time,
-) (parts []evidence.Part, err error) {
-	// since and last_at are the times of a part's first and last event. beside_at is the time of the last event in
-	// another aggregate on which the part depends.
-	query := tables.SQL("read parts", `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
+) (allFacts []evidence.Part, err error) {
+	// since and last_at are the times of the aggregate's first and last event. The stored facts may also depend on
+	// other aggregates; beside_at is the time of the last such event.
+	query := tables.SQL("read stored facts", `SELECT aggregate, session, max(last_at, beside_at) > ?1, body FROM part
 		WHERE initiative = ?2 AND since <= ?1`, asOf.UnixMilli(), initiativeID)
 
 	var outdatedIDs []int64
@@ -170,8 +172,8 @@ func readParts(
 			return nil
 		}
 
-		part, err := evidence.ReadPart(body)
-		parts = append(parts, part)
+		aggregateFacts, err := evidence.ReadPart(body)
+		allFacts = append(allFacts, aggregateFacts)
 		return err
 	})
 	if err != nil {
@@ -180,32 +182,32 @@ func readParts(
 
 	history := ws.AsOf(asOf)
 	err = history.Each(ctx, outdatedIDs, func(i int) error {
-		part, err := history.Part(ctx, outdatedIDs[i], outdatedSessions[i])
-		parts = append(parts, part)
+		aggregateFacts, err := history.Part(ctx, outdatedIDs[i], outdatedSessions[i])
+		allFacts = append(allFacts, aggregateFacts)
 		return err
 	})
 
-	return parts, err
+	return allFacts, err
 }
 
-// redactForCaller removes from a department's facts (reading) what an evaluator may not see. Evaluators get statistics
-// on ballots only for complete calendar quarters of a whole department. Otherwise they could subtract two responses and
-// learn how a few people voted. wholeQuarters is false if the response splits quarters, for example into months.
-func (s *selection) redactForCaller(reading *evidence.Reading, wholeQuarters bool) *evidence.Reading {
+// redactForCaller removes from a department's facts what an evaluator may not see. Evaluators get statistics on ballots
+// only for complete calendar quarters of a whole department. Otherwise they could subtract two responses and learn how
+// a few people voted. wholeQuarters is false if the response splits quarters, for example into months.
+func (s *selection) redactForCaller(facts *evidence.Reading, wholeQuarters bool) *evidence.Reading {
 	if !s.Period.GetForEvaluators() {
-		return reading
+		return facts
 	}
 
-	readsEarlierLog := s.Period.GetKnownAt() != nil
-	if s.isPartial() || readsEarlierLog || !wholeQuarters {
-		return reading.ForEvaluators(s.from, s.to, time.Time{}) // the zero time withholds all ballots
+	readsPastLogState := s.Period.GetKnownAt() != nil
+	if s.filtersDecisions() || readsPastLogState || !wholeQuarters {
+		return facts.ForEvaluators(s.from, s.to, time.Time{}) // no quarter is complete at time zero: no ballots
 	}
-	return reading.ForEvaluators(s.from, s.to, s.asOf)
+	return facts.ForEvaluators(s.from, s.to, s.asOf)
 }
 
-// foldInitiative rebuilds an initiative with its sessions, items and decisions by replaying their events up to asOf. It
-// does not use the stored facts.
-func foldInitiative(
+// replayInitiative rebuilds an initiative with its sessions, items and decisions by replaying their events up to asOf.
+// It returns their states and a timeline of their events. It uses no precomputed data.
+func replayInitiative(
 	ctx context.Context, ws *store.Workspace, id string, asOf time.Time,
 ) (*evidence.Record, *evidence.Timeline, error) {
 	// The key range selects the keys with the prefix "<id>:", because ';' follows ':' in ASCII.
@@ -221,7 +223,7 @@ func foldInitiative(
 	var body []byte
 	err := query.Each(ctx, ws.DB, []any{&key.Kind, &key.ID, &seq, &body}, func() error {
 		if len(aggregates) == 0 || aggregates[len(aggregates)-1].Key != key {
-			aggregates = append(aggregates, aggregate.ToRead(key))
+			aggregates = append(aggregates, aggregate.ToRead(key)) // an empty, read-only aggregate
 		}
 
 		current := aggregates[len(aggregates)-1]
@@ -229,8 +231,8 @@ func foldInitiative(
 		if err != nil {
 			return err
 		}
-		for _, fact := range decider.FactsOf(seq, commit) {
-			timeline.Note(key, fact)
+		for _, event := range decider.FactsOf(seq, commit) {
+			timeline.Note(key, event) // adds the event to the timeline
 		}
 		return nil
 	})

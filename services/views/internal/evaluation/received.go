@@ -28,15 +28,15 @@ type remoteDepartment struct {
 // in omittedCount. isFiltered says that the request filters decisions or changes how they are counted.
 func (s *selection) remoteDepartments(isFiltered bool) (departments []remoteDepartment, omittedCount int, err error) {
 	localStore := s.reader.Store
-	wantsRemote := s.Period.GetOtherMachines() && s.Workspace == ""
-	receivedDir := localStore.Figures
-	if !wantsRemote || receivedDir == "" {
+	includeOtherServers := s.Period.GetOtherMachines() && s.Workspace == ""
+	statisticsDir := localStore.Figures // the folder with the statistics files received from other servers
+	if !includeOtherServers || statisticsDir == "" {
 		return nil, 0, nil
 	}
 
-	files, damaged, err := figurefiles.Received(receivedDir)
+	files, damaged, err := figurefiles.Received(statisticsDir) // parses the statistics files from other servers
 	if len(damaged) > 0 {
-		localStore.Logger.Warn("views: skipped damaged figure files received from other departments' servers",
+		localStore.Logger.Warn("views: skipped damaged statistics files received from other departments' servers",
 			"files", damaged)
 	}
 	if err != nil {
@@ -44,20 +44,20 @@ func (s *selection) remoteDepartments(isFiltered bool) (departments []remoteDepa
 	}
 
 	hasPeriod := !s.from.IsZero() || !s.to.IsZero()
-	isAboutPast := s.reader.IsPast() // only the latest file of each server is kept
-	filesCannotAnswer := isFiltered || hasPeriod || isAboutPast || s.Period.GetOrigin() != 0
+	asksForPastState := s.reader.IsPast() // other servers' past statistics are not kept
+	needsMoreThanTotals := isFiltered || hasPeriod || asksForPastState || s.Period.GetOrigin() != 0
 	for _, file := range files {
 		for _, d := range file.Departments {
-			figures, hasFigures := d.Figures[s.who]
-			if !hasFigures || !isInRegions(d.Region, s.Period.GetRegions()) || localStore.Has(d.ID) {
+			statistics, hasStatistics := d.Figures[s.stakeholders]
+			if !hasStatistics || !isInRegions(d.Region, s.Period.GetRegions()) || localStore.Has(d.ID) {
 				continue
 			}
-			if filesCannotAnswer || file.AsOf.After(s.asOf) {
+			if needsMoreThanTotals || file.AsOf.After(s.asOf) {
 				omittedCount++
 				continue
 			}
 			departments = append(departments,
-				remoteDepartment{Department: d, Figures: figures, asOf: file.AsOf, rulesVersion: file.Rules})
+				remoteDepartment{Department: d, Figures: statistics, asOf: file.AsOf, rulesVersion: file.Rules})
 		}
 	}
 
@@ -67,8 +67,9 @@ func (s *selection) remoteDepartments(isFiltered bool) (departments []remoteDepa
 	return departments, omittedCount, nil
 }
 
-// table3Role returns the role that the department contributes to the survey table, or "" if it has too few decisions.
-func (d remoteDepartment) table3Role() string {
+// surveyRole returns the department's answer to the national survey's question on the role of service users,
+// such as "consultative". It returns "" if the department has too few decisions.
+func (d remoteDepartment) surveyRole() string {
 	if d.Table3.TooFew {
 		return ""
 	}

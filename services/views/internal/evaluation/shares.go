@@ -19,14 +19,14 @@ import (
 // shareDimensions lists the dimensions by which ListShares groups decisions, in the order of the response.
 var shareDimensions = []string{"all", "region", "area", "quarter"}
 
-// shareRow identifies one row of the ListShares response, such as the dimension "region" with a region's code.
-type shareRow struct{ dimension, key string }
+// breakdownKey identifies one row of the ListShares response, such as the dimension "region" with a region's code.
+type breakdownKey struct{ dimension, key string }
 
-// departmentRoles counts one department's decisions for one row of the ListShares response. distribution counts them by
-// role. excluded counts the decisions that the statistics leave out.
-type departmentRoles struct {
-	distribution map[role.Role]int
-	excluded     int
+// decisionCounts counts one department's decisions by the role that service users had in them, such as decisive.
+// excludedDecisions counts the decisions that the statistics leave out.
+type decisionCounts struct {
+	countByRole       map[role.Role]int
+	excludedDecisions int
 }
 
 // listShares returns the proportion of decisions with each role: overall, and by region, subject area and quarter. It
@@ -39,13 +39,13 @@ func (q *Queries) listShares(
 		return nil, err
 	}
 
-	countsByDepartment, err := mapDepartments(ctx, s, s.countByShareRow)
+	countsByDepartment, err := mapDepartments(ctx, s, s.countByBreakdown)
 	if err != nil {
 		return nil, err
 	}
 
-	countsByRow := map[shareRow][]*departmentRoles{}
-	countsByRow[shareRow{dimension: "all"}] = nil // the total has a row even without decisions
+	countsByRow := map[breakdownKey][]*decisionCounts{}
+	countsByRow[breakdownKey{dimension: "all"}] = nil // the total has a row even without decisions
 	for _, departmentRows := range countsByDepartment {
 		for row, counts := range departmentRows {
 			countsByRow[row] = append(countsByRow[row], counts)
@@ -53,10 +53,10 @@ func (q *Queries) listShares(
 	}
 
 	resp := &apiv1.ListSharesResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
 	for row, departmentCounts := range countsByRow {
-		resp.Groups = append(resp.Groups, row.message(departmentCounts))
+		resp.Groups = append(resp.Groups, row.toShareGroup(departmentCounts))
 	}
 
 	dimensionRank := func(group *apiv1.ShareGroup) int { return slices.Index(shareDimensions, group.By) }
@@ -67,50 +67,51 @@ func (q *Queries) listShares(
 	return resp, nil
 }
 
-// message converts the row to its API message. It adds up the departments' counts, and computes each role's share of
-// the decisions. The confidence intervals treat departments as clusters.
-func (row shareRow) message(departments []*departmentRoles) *apiv1.ShareGroup {
-	message := &apiv1.ShareGroup{By: row.dimension, Key: row.key}
+// toShareGroup builds the response row for this key, for example for one region. It adds up the departments' counts,
+// and computes the share of decisions in which service users had each role. The confidence intervals treat departments
+// as clusters.
+func (k breakdownKey) toShareGroup(departments []*decisionCounts) *apiv1.ShareGroup {
+	responseRow := &apiv1.ShareGroup{By: k.dimension, Key: k.key}
 	var distributions []map[role.Role]int
 	for _, d := range departments {
-		distributions = append(distributions, d.distribution)
-		message.Excluded += uint32(d.excluded)
-		if len(d.distribution) > 0 {
-			message.Departments++
+		distributions = append(distributions, d.countByRole)
+		responseRow.Excluded += uint32(d.excludedDecisions)
+		if len(d.countByRole) > 0 {
+			responseRow.Departments++
 		}
 	}
 
 	for _, r := range roleOrder {
-		pooledShare, interval, method := evidence.Clustered(roleShares(distributions, r))
-		message.Included, message.Method = uint32(pooledShare.Whole), method // Whole is the denominator
-		message.Shares = append(message.Shares, &apiv1.LedgerShare{
-			Role: string(r), Share: shareMessage(pooledShare), Interval: intervalMessage(interval),
+		overallShare, interval, method := evidence.Clustered(roleShares(distributions, r)) // sums the departments
+		responseRow.Included, responseRow.Method = uint32(overallShare.Whole), method      // Whole is the denominator
+		responseRow.Shares = append(responseRow.Shares, &apiv1.LedgerShare{
+			Role: string(r), Share: shareMessage(overallShare), Interval: intervalMessage(interval),
 		})
 	}
 
-	return message
+	return responseRow
 }
 
-// countByShareRow counts one department's decisions by role. Each decision counts in four rows of the response: the
+// countByBreakdown counts one department's decisions by role. Each decision counts in four rows of the response: the
 // total, its region, its subject area and its quarter.
-func (s *selection) countByShareRow(ctx context.Context, d department) (map[shareRow]*departmentRoles, error) {
+func (s *selection) countByBreakdown(ctx context.Context, d department) (map[breakdownKey]*decisionCounts, error) {
 	counts, err := s.countsByArea(ctx, d)
 	if err != nil {
 		return nil, err
 	}
 
-	countsByRow := map[shareRow]*departmentRoles{}
+	countsByRow := map[breakdownKey]*decisionCounts{}
 	region := territoryKey(apiv1.LedgerLevel_LEDGER_LEVEL_REGION, nil, d.region)
 	for _, count := range counts {
 		quarter := evidence.Quarter(time.UnixMilli(tables.MonthStart(count.month)))
-		for _, row := range []shareRow{{"all", ""}, {"region", region}, {"area", count.area}, {"quarter", quarter}} {
+		for _, row := range []breakdownKey{{"all", ""}, {"region", region}, {"area", count.area}, {"quarter", quarter}} {
 			if countsByRow[row] == nil {
-				countsByRow[row] = &departmentRoles{distribution: map[role.Role]int{}}
+				countsByRow[row] = &decisionCounts{countByRole: map[role.Role]int{}}
 			}
 			if count.Reason.Excludes() { // left out of the statistics, for example because there was no outcome
-				countsByRow[row].excluded += count.N
+				countsByRow[row].excludedDecisions += count.N
 			} else {
-				countsByRow[row].distribution[count.Role] += count.N
+				countsByRow[row].countByRole[count.Role] += count.N
 			}
 		}
 	}
@@ -127,14 +128,14 @@ type areaCount struct {
 // countsByArea counts one department's decisions by role, subject area and month. If any initiative has changed its
 // area, the precomputed counts cannot be used, and it reads each decision.
 func (s *selection) countsByArea(ctx context.Context, d department) (byArea []areaCount, err error) {
-	initiatives, err := s.readLabels(ctx, d.Workspace)
+	initiatives, err := s.readInitiatives(ctx, d.Workspace)
 	if err != nil {
 		return nil, err
 	}
 
 	areaByInitiative, anyAreaChanged := map[string]string{}, false
 	for _, initiative := range initiatives {
-		for _, label := range initiative.labels {
+		for _, label := range initiative.labelHistory {
 			area := areaKey(label.Scope, label.Area)
 			if previous := areaByInitiative[initiative.id]; previous != "" && previous != area {
 				anyAreaChanged = true
@@ -144,9 +145,9 @@ func (s *selection) countsByArea(ctx context.Context, d department) (byArea []ar
 	}
 
 	if anyAreaChanged {
-		lines, err := s.decisionRoles(ctx, d)
-		for _, line := range lines {
-			byArea = append(byArea, areaCount{roleCount: lineCount(&line), area: areaKey(line.Scope, line.Area)})
+		rolePerDecision, err := s.decisionRoles(ctx, d)
+		for _, row := range rolePerDecision {
+			byArea = append(byArea, areaCount{roleCount: singleDecisionCount(&row), area: areaKey(row.Scope, row.Area)})
 		}
 		return byArea, err
 	}

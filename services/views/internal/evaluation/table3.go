@@ -18,7 +18,7 @@ import (
 
 // getTable3 recomputes Table 3 of the national survey on user involvement from the recorded decisions. A row is one
 // answer to one survey question. It has three shares of departments with that answer: according to the event logs, as
-// published in the survey, and as declared by directors.
+// published in the survey, and as reported by directors.
 func (q *Queries) getTable3(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetTable3Request,
 ) (*apiv1.GetTable3Response, error) {
@@ -34,13 +34,14 @@ func (q *Queries) getTable3(
 		return nil, err
 	}
 
-	// Add the departments on other servers. Their answers assume the default minimum number of decisions (Least).
-	hasCustomMinimum := req.Least != 0 && req.Least != role.LeastIncluded
-	remote, omittedCount, err := s.remoteDepartments(hasCustomMinimum)
+	// req.Least is the minimum number of decisions per department, and role.LeastIncluded is its default. Departments
+	// on other servers can be included only with the default.
+	overridesMinDecisions := req.Least != 0 && req.Least != role.LeastIncluded
+	onOtherServers, omittedCount, err := s.remoteDepartments(overridesMinDecisions)
 	if err != nil {
 		return nil, err
 	}
-	for _, d := range remote {
+	for _, d := range onOtherServers {
 		departments = append(departments, evidence.Department{Workspace: d.ID, Region: d.Region, Answers: &d.Table3})
 	}
 
@@ -50,29 +51,29 @@ func (q *Queries) getTable3(
 		population = evidence.Departments // the number of departments in Italy
 	}
 
-	table, err := evidence.Table3(departments, population, int(req.Least))
+	surveyTable, err := evidence.Table3(departments, population, int(req.Least))
 	if err != nil {
 		return nil, err
 	}
 
-	declared, err := s.declaredShares(ctx, isRegional)
+	directorsAnswers, err := s.selfReportedShares(ctx, isRegional)
 	if err != nil {
 		return nil, err
 	}
-	table.Declare(declared)
+	surveyTable.Declare(directorsAnswers) // adds the column with the directors' answers
 
 	resp := &apiv1.GetTable3Response{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 		Departments: uint32(len(departments)), Population: uint32(population),
-		TooFew: uint32(table.TooFew), Silent: uint32(table.Silent),
-		Received: remoteMessages(remote, remoteDepartment.table3Role), ReceivedLeftOut: uint32(omittedCount),
+		TooFew: uint32(surveyTable.TooFew), Silent: uint32(surveyTable.Silent), // Silent: departments without any data
+		Received: remoteMessages(onOtherServers, remoteDepartment.surveyRole), ReceivedLeftOut: uint32(omittedCount),
 	}
-	for _, row := range table.Rows {
+	for _, row := range surveyTable.Rows {
 		// Remote departments count in the shares, but their ids are not listed.
 		row.Departments = slices.DeleteFunc(row.Departments, func(id string) bool {
-			return slices.ContainsFunc(remote, func(d remoteDepartment) bool { return d.ID == id })
+			return slices.ContainsFunc(onOtherServers, func(d remoteDepartment) bool { return d.ID == id })
 		})
-		resp.Rows = append(resp.Rows, table3Row(&row))
+		resp.Rows = append(resp.Rows, surveyRowMessage(&row))
 	}
 
 	return resp, nil
@@ -94,22 +95,23 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		lastMilli = min(lastMilli, s.to.UnixMilli()-1)
 	}
 
-	meetings := tables.SQL("list kinds of meetings", `SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
-			coalesce(g.area, 0) FROM facet f`+tables.JoinLabel("f.initiative", "f.aggregate", s.usesLatestLabels())+`
+	// The table "facet" has one row per meeting.
+	meetingKindsQuery := tables.SQL("list kinds of meetings", `SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
+			coalesce(g.area, 0) FROM facet f`+tables.JoinLabel("f.initiative", "f.aggregate", s.usesLatestClassification())+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
 	var area eventv1.Area
 	var usersAttended string // "yes", "no", or "" if unknown
-	err = meetings.Each(ctx, d.DB, []any{&kind, &usersAttended, &area}, func() error {
-		answers.Met = true // the department held at least one meeting
+	err = meetingKindsQuery.Each(ctx, d.DB, []any{&kind, &usersAttended, &area}, func() error {
+		answers.Met = true // Met: the department held at least one meeting
 		if kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
-			answers.Tools = true // the department uses tools for involving service users
+			answers.Tools = true // Tools: the department uses tools for involving service users
 		}
 		switch usersAttended {
 		case "yes":
-			answers.Engages = true
+			answers.Engages = true // Engages: service users take part in its meetings
 		case "":
-			answers.Unsaid = true // it is unknown whether service users attended
+			answers.Unsaid = true // Unsaid: it is unknown whether service users attended
 		}
 		if usersAttended == "yes" && area != 0 && !slices.Contains(answers.Areas, area) {
 			answers.Areas = append(answers.Areas, area)
@@ -121,14 +123,15 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 		return answers, err
 	}
 
-	// Like a focus group, a questionnaire that users answered before a decision counts as a tool for involving them.
-	requiredAudience := evidence.AskedStrict
-	if s.who == evidence.Broad {
-		requiredAudience = evidence.AskedBroad
+	// A questionnaire for service users before a decision also counts as a tool for involving them. The column "asked"
+	// says which kind of users it reached; a higher value is a narrower definition of service users.
+	minRespondentKind := evidence.AskedStrict
+	if s.stakeholders == evidence.Broad {
+		minRespondentKind = evidence.AskedBroad
 	}
 	const query = `SELECT EXISTS (SELECT 1 FROM decision WHERE closed_at BETWEEN ? AND ? AND asked >= ?)`
-	statement := tables.SQL("find consulted decision", query, firstMilli, lastMilli, requiredAudience)
-	err = statement.Scan(ctx, d.DB, &answers.Tools)
+	existsQuery := tables.SQL("check for a user questionnaire", query, firstMilli, lastMilli, minRespondentKind)
+	err = existsQuery.Scan(ctx, d.DB, &answers.Tools)
 
 	return answers, err
 }
@@ -137,19 +140,21 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 // Its value is "yes", "no", or "" if unknown.
 func (s *selection) usersAttendedSQL() string {
 	attendedColumn, listedColumn := "f.strict_attended", "f.strict"
-	if s.who == evidence.Broad {
+	if s.stakeholders == evidence.Broad {
 		attendedColumn, listedColumn = "f.broad_attended", "f.broad"
 	}
 
 	// Version 1 of the figures also counted absent service users, and its citations must keep their checksums.
-	if isVersion1 := s.usesLatestLabels(); isVersion1 {
+	if isVersion1 := s.usesLatestClassification(); isVersion1 {
 		return `CASE WHEN ` + listedColumn + ` THEN 'yes' WHEN f.unsaid THEN '' ELSE 'no' END`
 	}
 	return attendedColumn
 }
 
-// table3Row converts one row of the recomputed survey table to an API message.
-func table3Row(row *evidence.Row) *apiv1.Table3Row {
+// surveyRowMessage converts the statistics for one answer of the national survey to an API message. Sampled is a
+// confidence interval. Possible is the range that missing data allow. Printed is the percentage in the survey's
+// article.
+func surveyRowMessage(row *evidence.Row) *apiv1.Table3Row {
 	message := &apiv1.Table3Row{Item: row.Item, Option: row.Option, Departments: row.Departments}
 	if row.Evidenced != nil { // the share of departments according to their event logs
 		message.Evidenced, message.Sampled = shareMessage(*row.Evidenced), intervalMessage(row.Sampled)
@@ -175,10 +180,10 @@ func table3Row(row *evidence.Row) *apiv1.Table3Row {
 	return message
 }
 
-// declaredShares returns what department directors declared about user involvement: the share of directors who chose
+// selfReportedShares returns how department directors answered a questionnaire on user involvement: the share who chose
 // each answer. It uses the questionnaire with the most answers among those that closed during the period. It returns
-// nil if the request is about a single department.
-func (s *selection) declaredShares(
+// nil for a request about a single department. isRegional limits the respondents to the selected regions.
+func (s *selection) selfReportedShares(
 	ctx context.Context, isRegional bool,
 ) (bestShares map[evidence.DeclaredKey]evidence.Share, err error) {
 	if s.Workspace != "" {
@@ -206,10 +211,10 @@ func (s *selection) declaredShares(
 				continue
 			}
 
-			shares := evidence.Declared(agg.Questionnaire, isSelected)
-			for _, share := range shares {
+			shareByAnswer := evidence.Declared(agg.Questionnaire, isSelected)
+			for _, share := range shareByAnswer {
 				if answerCount := share.Whole; answerCount > mostAnswers {
-					bestShares, mostAnswers = shares, answerCount
+					bestShares, mostAnswers = shareByAnswer, answerCount
 				}
 			}
 		}

@@ -31,28 +31,28 @@ func (q *Queries) getFigures(
 		return nil, err
 	}
 
-	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
+	departmentFacts, err := mapDepartments(ctx, s, s.departmentFacts)
 	if err != nil {
 		return nil, err
 	}
 	const wholeQuarters = true // the response has no monthly figures
-	for i := range readings {
-		readings[i] = s.redactForCaller(readings[i], wholeQuarters)
+	for i := range departmentFacts {
+		departmentFacts[i] = s.redactForCaller(departmentFacts[i], wholeQuarters)
 	}
 
-	figures := evidence.JoinDepartments(readings...).Figures(s.who, s.from, s.to, s.asOf)
-	resp := figuresMessage(figures)
+	indicators := evidence.JoinDepartments(departmentFacts...).Figures(s.stakeholders, s.from, s.to, s.asOf)
+	resp := figuresMessage(indicators)
 	resp.AsOf, resp.KnownAt = timestamppb.New(s.asOf), reader.KnownAt()
 
-	// "Conditional" success is the share of wins among the divergent votes: those in which most professionals wanted
-	// the opposite of most service users.
-	success := clusteredShare(readings, func(r *evidence.Reading) evidence.Share {
-		return r.Success(s.who, s.from, s.to).Divergent
+	// Compute how often service users won the votes in which most professionals opposed them. The API calls these votes
+	// "divergent", and this win rate "conditional" success.
+	contestedWinRate := pooledShare(departmentFacts, func(r *evidence.Reading) evidence.Share {
+		return r.Success(s.stakeholders, s.from, s.to).Divergent
 	})
-	resp.ConditionalInterval, resp.ConditionalMethod = success.Interval, success.Method
+	resp.ConditionalInterval, resp.ConditionalMethod = contestedWinRate.Interval, contestedWinRate.Method
 
-	if len(readings) == 1 { // add the periods for which evaluators see the success only as low, middle or high
-		resp.ConditionalBands = spanMessages(readings[0].Bands(s.who, evidence.VotesWon))
+	if len(departmentFacts) == 1 { // add the periods for which evaluators see the success only as low, middle or high
+		resp.ConditionalBands = ballotStatisticMessages(departmentFacts[0].Bands(s.stakeholders, evidence.VotesWon))
 	}
 	if req.Period.GetForEvaluators() { // the ids of the divergent votes would reveal how people voted
 		resp.Divergent, resp.BallotsWithheld = nil, true
@@ -65,28 +65,30 @@ func (q *Queries) getFigures(
 	return resp, nil
 }
 
-// figuresMessage converts the participation indicators to their API message.
+// figuresMessage converts the indicators of service users' participation to their API message. Divergent votes are
+// those in which most professionals opposed most users; Enough says that there are enough of them to show a win rate.
 func figuresMessage(figures evidence.Figures) *apiv1.GetFiguresResponse {
-	success, speaking, agenda := figures.Success, figures.Voice, figures.Agenda
-	advice, implementation, votingPower := figures.Responsiveness, figures.Implementation, figures.Reach
+	votesWon, speaking, proposals := figures.Success, figures.Voice, figures.Agenda
+	replies, implementation, votingPower := figures.Responsiveness, figures.Implementation, figures.Reach
 	resp := &apiv1.GetFiguresResponse{
-		Success: shareMessage(success.All), ConditionalSuccess: shareMessage(success.Divergent),
-		Enough: success.Enough, Divergent: success.Decisions, SuccessWithheld: success.Withheld,
+		Success: shareMessage(votesWon.All), ConditionalSuccess: shareMessage(votesWon.Divergent),
+		Enough: votesWon.Enough, Divergent: votesWon.Decisions, SuccessWithheld: votesWon.Withheld,
 
 		Seconds: shareMessage(speaking.Seconds), Turns: shareMessage(speaking.Turns), Gini: speaking.Gini,
 
-		Agenda: shareMessage(agenda.Decided), Refused: shareMessage(agenda.Refused), RefusedItems: agenda.RefusedItems,
-		RefusedOthers: shareMessage(agenda.RefusedOthers),
-		Admitted:      uint32(agenda.Admitted), DaysToAdmission: agenda.DaysToAdmission,
-		AdmittedOthers: uint32(agenda.AdmittedOthers), DaysToAdmissionOthers: agenda.DaysToAdmissionOthers,
+		Agenda: shareMessage(proposals.Decided), Refused: shareMessage(proposals.Refused),
+		RefusedItems: proposals.RefusedItems, RefusedOthers: shareMessage(proposals.RefusedOthers),
+		Admitted: uint32(proposals.Admitted), DaysToAdmission: proposals.DaysToAdmission,
+		AdmittedOthers: uint32(proposals.AdmittedOthers), DaysToAdmissionOthers: proposals.DaysToAdmissionOthers,
 
-		Answered: shareMessage(advice.Answered), Pending: uint32(advice.Pending), MedianDays: advice.MedianDays,
-		Adopted: uint32(advice.Adopted), Partly: uint32(advice.Partly), AdviceRefused: uint32(advice.Refused),
+		Answered: shareMessage(replies.Answered), Pending: uint32(replies.Pending), MedianDays: replies.MedianDays,
+		Adopted: uint32(replies.Adopted), Partly: uint32(replies.Partly), AdviceRefused: uint32(replies.Refused),
 
 		Implemented: shareMessage(implementation.Done), Overdue: implementation.Overdue,
 		ImplementationRefused: implementation.Refused, MedianDelay: implementation.MedianDelay,
 		WithDate: uint32(implementation.WithDate), DueLater: uint32(implementation.Pending),
 
+		// Traced is the share of adopted decisions that were amended in response to a service user.
 		Changed: shareMessage(figures.Changes.Traced), ChangedDecisions: figures.Changes.Decisions,
 
 		Pivotal: shareMessage(votingPower.Pivotal), MedianPower: votingPower.MedianPower,
@@ -100,30 +102,30 @@ func figuresMessage(figures evidence.Figures) *apiv1.GetFiguresResponse {
 	return resp
 }
 
-// clusteredShare pools a proportion over several departments. measure computes the proportion from one department's
-// facts (its reading). The confidence interval treats the departments as clusters.
-func clusteredShare(readings []*evidence.Reading, measure func(*evidence.Reading) evidence.Share) *apiv1.TrendShare {
-	shares := make([]evidence.Share, len(readings))
-	for i, reading := range readings {
-		shares[i] = measure(reading)
+// pooledShare computes a proportion over several departments together. measure computes the proportion from one
+// department's facts. The confidence interval treats the departments as clusters.
+func pooledShare(departments []*evidence.Reading, measure func(*evidence.Reading) evidence.Share) *apiv1.TrendShare {
+	sharePerDepartment := make([]evidence.Share, len(departments))
+	for i, facts := range departments {
+		sharePerDepartment[i] = measure(facts)
 	}
 
-	pooled, interval, method := evidence.Clustered(shares)
-	return &apiv1.TrendShare{Share: shareMessage(pooled), Interval: intervalMessage(interval), Method: method}
+	overallShare, interval, method := evidence.Clustered(sharePerDepartment)
+	return &apiv1.TrendShare{Share: shareMessage(overallShare), Interval: intervalMessage(interval), Method: method}
 }
 
-// seriesInput holds the data for one line of a trend chart, which covers a department or a territory.
-type seriesInput struct {
-	counts   []roleCount
-	readings []*evidence.Reading // one for each department
+// trendLineData holds the data for one line of a trend chart, which covers a department or a territory.
+type trendLineData struct {
+	counts          []roleCount
+	departmentFacts []*evidence.Reading // for each department, the data from which its indicators are computed
 }
 
-// listTrends returns the roles and the participation indicators by month or by quarter, as one series for each
-// department or territory.
+// listTrends returns how service users' roles in decisions and their participation indicators developed, by month or by
+// quarter. The response has one series for each department or territory.
 func (q *Queries) listTrends(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListTrendsRequest,
 ) (*apiv1.ListTrendsResponse, error) {
-	partition, err := q.partition(req.Partition)
+	macroAreas, err := q.partition(req.Partition)
 	if err != nil {
 		return nil, err
 	}
@@ -140,13 +142,13 @@ func (q *Queries) listTrends(
 		return nil, err
 	}
 
-	readings, err := mapDepartments(ctx, s, s.reading) // each department's facts from the event log
+	departmentFacts, err := mapDepartments(ctx, s, s.departmentFacts)
 	if err != nil {
 		return nil, err
 	}
 
 	byQuarter := req.Step == apiv1.TrendStep_TREND_STEP_QUARTER
-	seriesByKey := map[string]seriesInput{}
+	dataByLineKey := map[string]trendLineData{}
 	for i, d := range s.departments {
 		counts, err := s.roleCounts(ctx, d, grouping{month: true})
 		if err != nil {
@@ -155,24 +157,24 @@ func (q *Queries) listTrends(
 
 		key := d.ID
 		if byTerritory {
-			key = territoryKey(req.Level, partition, d.region)
+			key = territoryKey(req.Level, macroAreas, d.region)
 		}
-		input := seriesByKey[key]
-		input.counts = append(input.counts, counts...)
-		input.readings = append(input.readings, s.redactForCaller(readings[i], byQuarter))
-		seriesByKey[key] = input
+		lineData := dataByLineKey[key]
+		lineData.counts = append(lineData.counts, counts...)
+		lineData.departmentFacts = append(lineData.departmentFacts, s.redactForCaller(departmentFacts[i], byQuarter))
+		dataByLineKey[key] = lineData
 	}
 
 	resp := &apiv1.ListTrendsResponse{
-		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.who,
+		Rules: s.rulesVersion, AsOf: timestamppb.New(s.asOf), KnownAt: reader.KnownAt(), Who: s.stakeholders,
 	}
 	if req.Level == apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA {
-		resp.Partition = partition.Label()
+		resp.Partition = macroAreas.Label()
 	}
-	for _, key := range slices.Sorted(maps.Keys(seriesByKey)) {
-		input := seriesByKey[key]
+	for _, key := range slices.Sorted(maps.Keys(dataByLineKey)) {
+		lineData := dataByLineKey[key]
 		resp.Series = append(resp.Series, &apiv1.TrendSeries{
-			Key: key, Departments: uint32(len(input.readings)), Points: s.trendPoints(input, byQuarter),
+			Key: key, Departments: uint32(len(lineData.departmentFacts)), Points: s.trendPoints(lineData, byQuarter),
 		})
 	}
 
@@ -181,45 +183,47 @@ func (q *Queries) listTrends(
 
 // trendPoints returns the points of one line in a trend chart, one for each month or quarter. The points run from the
 // first to the last event within the requested period.
-func (s *selection) trendPoints(input seriesInput, byQuarter bool) (messages []*apiv1.TrendPoint) {
-	first, last := evidence.Span(input.readings)
-	if !s.from.IsZero() && first.Before(s.from) {
-		first = s.from
+func (s *selection) trendPoints(lineData trendLineData, byQuarter bool) (points []*apiv1.TrendPoint) {
+	firstEventAt, lastEventAt := evidence.Span(lineData.departmentFacts)
+	if !s.from.IsZero() && firstEventAt.Before(s.from) {
+		firstEventAt = s.from
 	}
-	if !s.to.IsZero() && !last.Before(s.to) {
-		last = s.to.Add(-time.Millisecond) // s.to is exclusive
+	if !s.to.IsZero() && !lastEventAt.Before(s.to) {
+		lastEventAt = s.to.Add(-time.Millisecond) // s.to is exclusive
 	}
 
-	points := evidence.Points(first, last, byQuarter)
-	readingsByPoint := make([][]*evidence.Reading, len(points))
-	for _, reading := range input.readings {
+	periods := evidence.Points(firstEventAt, lastEventAt, byQuarter)
+	factsByPeriod := make([][]*evidence.Reading, len(periods))
+	for _, facts := range lineData.departmentFacts {
 		// Split each department's facts by month or quarter.
-		for i, readingInPeriod := range evidence.SplitByPeriod([]*evidence.Reading{reading}, points) {
-			readingsByPoint[i] = append(readingsByPoint[i], readingInPeriod)
+		for i, factsInPeriod := range evidence.SplitByPeriod([]*evidence.Reading{facts}, periods) {
+			factsByPeriod[i] = append(factsByPeriod[i], factsInPeriod)
 		}
 	}
 
-	for i, point := range points {
-		messages = append(messages, s.trendPoint(point, input.counts, readingsByPoint[i]))
+	for i, period := range periods {
+		points = append(points, s.trendPoint(period, lineData.counts, factsByPeriod[i]))
 	}
 
-	return messages
+	return points
 }
 
-// trendPoint computes the role shares and the participation indicators for one month or quarter.
+// trendPoint computes one point of a trend chart: service users' roles and participation indicators in one month or
+// quarter. facts has each department's data for that period. DaysToAdmission is how long their proposals waited to be
+// accepted for the agenda.
 func (s *selection) trendPoint(
-	point evidence.Point, counts []roleCount, readings []*evidence.Reading,
+	period evidence.Point, counts []roleCount, facts []*evidence.Reading,
 ) *apiv1.TrendPoint {
 	var tallies []evidence.Tally
 	for _, count := range counts {
-		if start := tables.MonthStart(count.month); start >= point.From.UnixMilli() && start < point.To.UnixMilli() {
+		if start := tables.MonthStart(count.month); start >= period.From.UnixMilli() && start < period.To.UnixMilli() {
 			tallies = append(tallies, count.Tally)
 		}
 	}
 	const minDecisions = 1
-	roles := ledgerRow(evidence.OverTallies(point.Key, tallies, minDecisions))
+	roleSummary := roleSummaryRow(evidence.OverTallies(period.Key, tallies, minDecisions))
 
-	from, to := point.From, point.To // clamped below to the requested period
+	from, to := period.From, period.To // clamped below to the requested period
 	if from.Before(s.from) {
 		from = s.from
 	}
@@ -227,22 +231,23 @@ func (s *selection) trendPoint(
 		to = s.to
 	}
 
-	// These functions compute each indicator for one department. winRate covers only the votes in which service users
-	// and professionals disagreed.
-	winRate := func(r *evidence.Reading) evidence.Share { return r.Success(s.who, from, to).Divergent }
-	adviceAnswered := func(r *evidence.Reading) evidence.Share { return r.Responsiveness(s.who, from, to, s.asOf).Answered }
-	implemented := func(r *evidence.Reading) evidence.Share { return r.Implementation(from, to, s.asOf).Done }
-	speakingTurns := func(r *evidence.Reading) evidence.Share { return r.Voice(s.who, from, to).Turns }
-	agendaShare := func(r *evidence.Reading) evidence.Share { return r.Agenda(s.who, from, to).Decided }
-	isWithheld := func(r *evidence.Reading) bool { return r.Success(s.who, from, to).Withheld }
+	// contestedWinRate is how often service users won the votes in which professionals opposed them.
+	contestedWinRate := func(f *evidence.Reading) evidence.Share { return f.Success(s.stakeholders, from, to).Divergent }
+	adviceReplyRate := func(f *evidence.Reading) evidence.Share {
+		return f.Responsiveness(s.stakeholders, from, to, s.asOf).Answered
+	}
+	implementationRate := func(f *evidence.Reading) evidence.Share { return f.Implementation(from, to, s.asOf).Done }
+	speakingTurnShare := func(f *evidence.Reading) evidence.Share { return f.Voice(s.stakeholders, from, to).Turns }
+	agendaItemShare := func(f *evidence.Reading) evidence.Share { return f.Agenda(s.stakeholders, from, to).Decided }
+	isWinRateHidden := func(f *evidence.Reading) bool { return f.Success(s.stakeholders, from, to).Withheld }
 
-	agenda := evidence.AgendaOver(readings, s.who, from, to) // all departments together
+	proposalStats := evidence.AgendaOver(facts, s.stakeholders, from, to) // all departments together
 	return &apiv1.TrendPoint{
-		Key: point.Key, Included: roles.Included, Excluded: roles.Excluded, Shares: roles.Shares,
-		ConditionalSuccess: clusteredShare(readings, winRate), Answered: clusteredShare(readings, adviceAnswered),
-		Implemented: clusteredShare(readings, implemented), Turns: clusteredShare(readings, speakingTurns),
-		Agenda:          clusteredShare(readings, agendaShare),
-		DaysToAdmission: agenda.DaysToAdmission, Admitted: uint32(agenda.Admitted),
-		SuccessWithheld: slices.ContainsFunc(readings, isWithheld),
+		Key: period.Key, Included: roleSummary.Included, Excluded: roleSummary.Excluded, Shares: roleSummary.Shares,
+		ConditionalSuccess: pooledShare(facts, contestedWinRate), Answered: pooledShare(facts, adviceReplyRate),
+		Implemented: pooledShare(facts, implementationRate), Turns: pooledShare(facts, speakingTurnShare),
+		Agenda:          pooledShare(facts, agendaItemShare),
+		DaysToAdmission: proposalStats.DaysToAdmission, Admitted: uint32(proposalStats.Admitted),
+		SuccessWithheld: slices.ContainsFunc(facts, isWinRateHidden),
 	}
 }

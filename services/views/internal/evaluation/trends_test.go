@@ -30,7 +30,7 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 		for _, ids := range [][2]string{{"dsm-a", "csm"}, {"dsm-c", "csm"}, {randomID, "i"}} {
 			ws, initiativeID := server.CatchUp(ids[0]), ids[1]
 			asOf := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, rapid.IntRange(0, 700).Draw(t, "as of"))
-			record, timeline, err := foldInitiative(ctx, ws, initiativeID, asOf)
+			record, timeline, err := replayInitiative(ctx, ws, initiativeID, asOf)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -38,7 +38,7 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 
 			s := &selection{ListRoleLedgerRequest: &apiv1.ListRoleLedgerRequest{}, queries: queries, asOf: asOf}
 			for range 2 {
-				reading, err := s.reading(ctx, department{Workspace: ws})
+				reading, err := s.departmentFacts(ctx, department{Workspace: ws})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -49,7 +49,7 @@ func TestCachedReadingMatchesAFreshOne(t *testing.T) {
 		}
 	})
 
-	if queries.readings.Len() == 0 {
+	if queries.initiativeCache.Len() == 0 {
 		t.Error("got no cached reading, want some")
 	}
 }
@@ -75,7 +75,7 @@ func TestWarmUpCachesEveryReading(t *testing.T) {
 	server.CatchUp("dsm")
 	queries := New(server.Store, nil)
 	queries.WarmUp(t.Context(), func() {})
-	viewstest.Equal(t, "cached readings of 4 departments with an initiative each", queries.readings.Len(), 4)
+	viewstest.Equal(t, "cached readings of 4 departments with an initiative each", queries.initiativeCache.Len(), 4)
 }
 
 func TestListTrends_AtEveryLevel(t *testing.T) {
