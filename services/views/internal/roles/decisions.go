@@ -21,14 +21,14 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// judgedDecision is a closed decision with the roles that people and groups had in it. Until decryptAndFilter has run,
-// its texts are encrypted and people are identified only by their participant ids.
-type judgedDecision struct {
+// decisionWithRoles is a closed decision with the roles that people and groups had in it. Until decryptAndFilter has
+// run, its texts are encrypted and people are identified only by their participant ids.
+type decisionWithRoles struct {
 	*apiv1.DecisionRoles
 	rowID               int64
 	fullID              string // "initiative:session:decision"
 	question, amendment decider.Words
-	asOf                time.Time
+	rolesAsOf           time.Time // the time at which the roles are evaluated
 	titles              present.OptionTitles
 }
 
@@ -39,24 +39,24 @@ type decisionRow struct {
 	outcome, statedOutcome           eventv1.Outcome // statedOutcome is what imported minutes claim
 	sessionKind                      eventv1.SessionKind
 	closedAt, lastEventAt, overdueAt int64
-	listing                          present.StoredListing
+	listEntry                        present.StoredListing
 	encodedRoles                     []byte
-	heldHere                         bool // the vote was held in Tavolo, not imported from minutes
-	label                            initiative.Label
+	heldLive                         bool             // the vote was held in Tavolo, not imported from minutes
+	classification                   initiative.Label // the scope, subject area and stage of the group's work
 }
 
 // readDecisions returns the decisions that match a request, in the order in which they closed. Their roles are those
 // that applied at asOf. It waits until powerDeadline for voting power that is still being computed in the background.
 func (q *Queries) readDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListRolesRequest, asOf, powerDeadline time.Time,
-) (decisions []*judgedDecision, err error) {
+) (decisions []*decisionWithRoles, err error) {
 	rows, err := selectDecisionRows(ctx, ws, req, asOf)
 	if err != nil {
 		return nil, err
 	}
 
 	history := ws.AsOf(asOf)
-	isWanted := roleFilter(req)
+	wantsRoleOf := roleFilter(req)
 	for i, row := range rows {
 		d, err := row.decode(ws.ID, asOf)
 		if err != nil {
@@ -66,9 +66,9 @@ func (q *Queries) readDecisions(
 		if row.lastEventAt > asOf.UnixMilli() { // the stored roles depend on events after asOf
 			err = q.recomputeRoles(ctx, ws, d, history, powerDeadline)
 		} else {
-			d.Roles, err = row.decodeRoles(isWanted, asOf)
+			d.Roles, err = row.decodeRoles(wantsRoleOf, asOf)
 			if err == nil {
-				err = q.powerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, nil, powerDeadline)
+				err = q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, nil, powerDeadline)
 			}
 		}
 		if err != nil {
@@ -107,64 +107,68 @@ func selectDecisionRows(
 	where.AddOrigin(req.Origin)
 	where.AddIf(req.Kind != 0, "d.kind = ?", int32(req.Kind))
 
-	joinLabel := tables.JoinLabel("d.initiative", "d.first_seq", req.LatestLabels && ws.Reader.IsPast())
-	query := tables.SQL("list judged decisions", `SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
+	joinClassification := tables.JoinLabel("d.initiative", "d.first_seq", req.LatestLabels && ws.Reader.IsPast())
+	// d.own is the decision's id within its session, and d.stated is the outcome that imported minutes claim. The table
+	// "judged" has the precomputed roles.
+	query := tables.SQL("list decisions with roles", `SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,
 			d.closed_at, d.last_at, d.due_end, d.question, d.question_commit, d.titles, d.summary, j.roles,
 			d.held_here, coalesce(g.scope, 0), coalesce(g.area, 0), coalesce(g.stage, 0)
-		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinLabel+
+		FROM decision d LEFT JOIN judged j ON j.decision = d.aggregate`+joinClassification+
 		where.String()+` ORDER BY d.closed_at, d.first_seq`, where.Args...)
 	var r decisionRow
 	return tables.Select(ctx, ws.DB, query, &r, &r.id, &r.sessionID, &r.localID, &r.outcome, &r.statedOutcome,
 		&r.sessionKind, &r.closedAt, &r.lastEventAt, &r.overdueAt,
-		&r.listing.Question, &r.listing.QuestionCommit, &r.listing.Titles, &r.listing.Summary, &r.encodedRoles,
-		&r.heldHere, &r.label.Scope, &r.label.Area, &r.label.Stage)
+		&r.listEntry.Question, &r.listEntry.QuestionCommit, &r.listEntry.Titles, &r.listEntry.Summary, &r.encodedRoles,
+		&r.heldLive, &r.classification.Scope, &r.classification.Area, &r.classification.Stage)
 }
 
-// decode converts the row to a judgedDecision, leaving its roles empty.
-func (r decisionRow) decode(workspaceID string, asOf time.Time) (*judgedDecision, error) {
-	listing, err := r.listing.Decode()
+// decode converts a database row to a closed decision with its outcome and its still encrypted texts. The caller adds
+// the role (such as decisive) that each person and group had in the decision.
+func (r decisionRow) decode(workspaceID string, asOf time.Time) (*decisionWithRoles, error) {
+	listEntry, err := r.listEntry.Decode()
 	initiativeID, localSessionID, _ := strings.Cut(r.sessionID, ":")
 
-	return &judgedDecision{
-		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listing.Question, titles: listing.Titles,
-		amendment: listing.Amendment, asOf: asOf,
+	return &decisionWithRoles{
+		rowID: r.id, fullID: r.sessionID + ":" + r.localID, question: listEntry.Question, titles: listEntry.Titles,
+		amendment: listEntry.Amendment, rolesAsOf: asOf,
 		DecisionRoles: &apiv1.DecisionRoles{
 			Workspace: workspaceID, Initiative: initiativeID, Session: localSessionID, Id: r.localID,
 			Outcome: r.outcome, StatedOutcome: r.statedOutcome, SessionKind: r.sessionKind,
 			ClosedAt: timestamppb.New(time.UnixMilli(r.closedAt)),
-			Winners:  listing.Summary.Winners, Tied: listing.Summary.Tied, Options: listing.Summary.Options,
-			Summary: listing.Summary.Summary, Origin: present.Origin(r.heldHere),
-			Scope: r.label.Scope, Area: r.label.Area, Stage: r.label.Stage,
+			Winners:  listEntry.Summary.Winners, Tied: listEntry.Summary.Tied, Options: listEntry.Summary.Options,
+			Summary: listEntry.Summary.Summary, Origin: present.Origin(r.heldLive),
+			Scope: r.classification.Scope, Area: r.classification.Area, Stage: r.classification.Stage,
 		},
 	}, err
 }
 
-// recomputeRoles overwrites the outcome and the roles in d with those at a past time, which history selects. It is
-// needed if the stored roles depend on later events.
+// recomputeRoles resets the outcome and the roles in d to what they were at the past time history.AsOf. It is needed if
+// the stored roles depend on later events. It waits until powerDeadline for voting power from the background worker.
 func (q *Queries) recomputeRoles(
-	ctx context.Context, ws *store.Workspace, d *judgedDecision, history *store.History, powerDeadline time.Time,
+	ctx context.Context, ws *store.Workspace, d *decisionWithRoles, history *store.History, powerDeadline time.Time,
 ) error {
-	roleCase, err := history.Case(ctx, d.fullID)
-	if err != nil || roleCase == nil { // nil if the decision was not closed at that time
+	decisionFacts, err := history.Case(ctx, d.fullID)
+	if err != nil || decisionFacts == nil { // nil if the decision was not closed at that time
 		return err
 	}
 
-	vote := roleCase.Decision
+	vote := decisionFacts.Decision
 	d.Outcome, d.StatedOutcome = vote.Final(), vote.StatedOutcome
 	d.Winners, d.Tied, d.titles = present.Winners(vote), vote.Tied, present.SealedTitles(vote)
-	status := vote.Summary()
-	d.Summary, d.amendment = present.StoredSummary(status), status.Amendment
-	d.Roles = present.Judgements(role.Judge(roleCase))
+	statusSummary := vote.Summary()
+	d.Summary, d.amendment = present.StoredSummary(statusSummary), statusSummary.Amendment
+	d.Roles = present.Judgements(role.Judge(decisionFacts))
 
-	return q.powerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)
+	return q.votingPowerWorker.addPostponedPower(ctx, ws, d.fullID, d.Roles, history, powerDeadline)
 }
 
-// roleFilter returns a predicate that accepts the people or groups whose roles a request needs, or nil if it needs all.
-// A request for one person needs all roles, because the person's short id can be matched only after decryption.
-func roleFilter(req *apiv1.ListRolesRequest) func(who string) bool {
+// roleFilter returns a predicate that says whether a request needs the role of the person or group with a given id. It
+// returns nil if no role can be skipped. That includes a request about one person, because it may name the person by a
+// short id, which can be matched only after decryption.
+func roleFilter(req *apiv1.ListRolesRequest) func(id string) bool {
 	switch {
 	case role.IsGroup(req.Who):
-		return func(who string) bool { return who == req.Who }
+		return func(id string) bool { return id == req.Who }
 	case req.Who == "" && req.UsersOnly:
 		return evidence.UserView // accepts "users:strict" and "users:broad"
 	}
@@ -211,6 +215,6 @@ func peekWho(encoded []byte) string {
 		return ""
 	}
 
-	who, _ := protowire.ConsumeBytes(encoded[tagSize:])
-	return string(who)
+	personOrGroupID, _ := protowire.ConsumeBytes(encoded[tagSize:])
+	return string(personOrGroupID)
 }

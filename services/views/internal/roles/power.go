@@ -23,14 +23,14 @@ func getPower(ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest
 		return plannedPower(ctx, reader, req.Planned)
 	}
 
-	preview, err := role.LookAhead(req.Rule, req.Electors)
+	powerPreview, err := role.LookAhead(req.Rule, req.Electors) // computes the voting power before any ballot is cast
 	if err != nil {
 		return nil, err
 	}
 
-	resp := PowerMessage(preview)
-	if req.Once { // the client wants each distinct set of figures only once
-		replaceRepeatedPower(resp.Seats)
+	resp := PowerMessage(powerPreview)
+	if req.Once { // Once: if voters have identical power indices, send them only for the first voter
+		replaceRepeatedPower(resp.Seats) // Seats has one entry per voter
 	}
 
 	return resp, nil
@@ -40,21 +40,21 @@ func getPower(ctx context.Context, reader *store.Reader, req *apiv1.PowerRequest
 // voter, the entry keeps only SameAs: the earlier voter's position, from 1. This matters because with two thousand
 // voters each fraction has 1,200 digits, and most voters have the same power.
 func replaceRepeatedPower(voters []*apiv1.SeatPower) {
-	type figures struct {
+	type powerIndices struct {
 		power, shapley, amongBlocs, prevent, initiate string
 		estimated                                     bool
 	}
 
-	firstPositions := map[figures]uint32{}
+	firstPositionByIndices := map[powerIndices]uint32{}
 	for i, voter := range voters {
-		key := figures{
+		voterIndices := powerIndices{
 			power: voter.Power, shapley: voter.Shapley, amongBlocs: voter.PowerAmongBlocs,
 			prevent: voter.Prevent, initiate: voter.Initiate, estimated: voter.Estimated,
 		}
-		if position, repeated := firstPositions[key]; repeated {
+		if position, repeated := firstPositionByIndices[voterIndices]; repeated {
 			voters[i] = &apiv1.SeatPower{Who: voter.Who, Voters: voter.Voters, SameAs: position}
 		} else {
-			firstPositions[key] = uint32(i + 1)
+			firstPositionByIndices[voterIndices] = uint32(i + 1)
 		}
 	}
 }
@@ -90,58 +90,59 @@ func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedV
 		return nil, err
 	}
 
-	meeting, group, err := ws.GetWithInitiative(ctx, aggregate.Session, req.Session)
+	meeting, initiative, err := ws.GetWithInitiative(ctx, aggregate.Session, req.Session)
 	if err != nil {
 		return nil, err
 	}
 
-	voteTerms, attendance := req.Charter, aggregate.RoomOf(group, meeting)
-	rule, electors, err := decision.Prospective(voteTerms, attendance, ws.Now())
+	voteTerms, attendance := req.Charter, aggregate.RoomOf(initiative, meeting)        // RoomOf: members and attendees
+	votingRule, electors, err := decision.Prospective(voteTerms, attendance, ws.Now()) // as if voting opened now
 	if err != nil {
 		return nil, err
 	}
 
-	return groupPower(rule, electors)
+	return groupPower(votingRule, electors)
 }
 
 // groupPower returns the power that a rule gives to each group of an electorate, without the figures of individuals.
 func groupPower(rule *eventv1.Rule, electors []*eventv1.Elector) (*apiv1.PowerResponse, error) {
-	preview, err := role.LookAhead(rule, electors)
+	powerPreview, err := role.LookAhead(rule, electors) // computes the voting power before any ballot is cast
 	if err != nil {
 		return nil, err
 	}
 
-	resp := PowerMessage(preview)
+	resp := PowerMessage(powerPreview)
 	resp.Seats = nil // the individual voters
 	return resp, nil
 }
 
-// PowerMessage converts a preview of the voting power under a rule to its API message. It covers each voter (seat),
-// each group, and alternative rules that would give service users more power.
+// PowerMessage converts a preview of the voting power under a rule to its API message. The preview covers the
+// individual voters (Seats), the stakeholder groups, and alternative rules that would give service users more power.
 func PowerMessage(preview *role.Prospect) *apiv1.PowerResponse {
 	resp := &apiv1.PowerResponse{}
 
-	// Format equal fractions only once, because with two thousand voters each has 1,200 digits. Voters with the same
-	// Swings (the number of coalitions in which their vote decides) have the same power.
-	formattedBySwings := map[*big.Int]*apiv1.SeatPower{}
-	for _, seat := range preview.Seats {
-		if seat.AmongBlocs != nil || seat.AmongOptions { // Swings does not determine these figures
-			resp.Seats = append(resp.Seats, seatMessage(seat))
+	// Formatting is slow: with two thousand voters, a fraction has 1,200 digits. So the formatted power is cached by
+	// Swings, the number of coalitions in which a voter's vote decides. Equal Swings mean equal power.
+	formattedPowerCache := map[*big.Int]*apiv1.SeatPower{}
+	for _, voter := range preview.Seats {
+		if voter.AmongBlocs != nil || voter.AmongOptions { // Swings does not determine bloc or multi-option power
+			resp.Seats = append(resp.Seats, powerIndicesMessage(voter))
 			continue
 		}
 
-		if formattedBySwings[seat.Index.Swings] == nil {
-			formattedBySwings[seat.Index.Swings] = seatMessage(seat)
+		if formattedPowerCache[voter.Index.Swings] == nil {
+			formattedPowerCache[voter.Index.Swings] = powerIndicesMessage(voter)
 		}
-		shared := formattedBySwings[seat.Index.Swings]
+		formattedPower := formattedPowerCache[voter.Index.Swings]
 		resp.Seats = append(resp.Seats, &apiv1.SeatPower{
-			Who: seat.Who, Voters: uint32(seat.Voters),
-			Power: shared.Power, Shapley: shared.Shapley, Prevent: shared.Prevent, Initiate: shared.Initiate,
+			Who: voter.Who, Voters: uint32(voter.Voters),
+			Power: formattedPower.Power, Shapley: formattedPower.Shapley,
+			Prevent: formattedPower.Prevent, Initiate: formattedPower.Initiate,
 		})
 	}
 
 	for _, group := range preview.Groups {
-		resp.Groups = append(resp.Groups, seatMessage(group))
+		resp.Groups = append(resp.Groups, powerIndicesMessage(group))
 	}
 
 	for _, alternative := range preview.Alternatives {
@@ -154,19 +155,19 @@ func PowerMessage(preview *role.Prospect) *apiv1.PowerResponse {
 	return resp
 }
 
-// seatMessage converts the voting power indices of one voter or group (a seat) to their API message.
-func seatMessage(seat role.Seat) *apiv1.SeatPower {
-	message := &apiv1.SeatPower{Who: seat.Who, Voters: uint32(seat.Voters), Power: present.Fraction(seat.Index.Banzhaf)}
-	if seat.AmongOptions { // a choice among options has no indices for blocking or passing a proposal
-		message.Estimated = seat.Estimated
+// powerIndicesMessage converts the voting power indices of one voter or one group of voters to their API message.
+func powerIndicesMessage(v role.Seat) *apiv1.SeatPower {
+	message := &apiv1.SeatPower{Who: v.Who, Voters: uint32(v.Voters), Power: present.Fraction(v.Index.Banzhaf)}
+	if v.AmongOptions { // the vote chooses among several options, so blocking or passing does not apply
+		message.Estimated = v.Estimated
 	} else {
-		message.Prevent, message.Initiate = present.Fraction(seat.Index.Prevent()), present.Fraction(seat.Index.Initiate())
+		message.Prevent, message.Initiate = present.Fraction(v.Index.Prevent()), present.Fraction(v.Index.Initiate())
 	}
 
-	if seat.AmongBlocs != nil { // a group's power if each other group votes as a bloc; nil for one person
-		message.PowerAmongBlocs = present.Fraction(seat.AmongBlocs.Banzhaf)
+	if v.AmongBlocs != nil { // a group's power if each other group votes as a bloc; nil for one person
+		message.PowerAmongBlocs = present.Fraction(v.AmongBlocs.Banzhaf)
 	} else {
-		message.Shapley = present.Fraction(seat.Index.Shapley)
+		message.Shapley = present.Fraction(v.Index.Shapley)
 	}
 
 	return message

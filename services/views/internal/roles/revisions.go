@@ -18,9 +18,9 @@ import (
 // maxCauses is the maximum number of commits that are listed as the causes of one changed decision.
 const maxCauses = 20
 
-// listRevisions returns the decisions that were changed after req.Since, for example by a correction. It reads the
-// event log as it was at req.Since, and as it was at req.Period.KnownAt (by default, now). It then compares each
-// decision's outcome, closing time and role of service users.
+// listRevisions returns the decisions that were changed after req.Since, for example by a correction. It reads two
+// versions of the event log: the version at req.Since, and a later version (at req.Period.KnownAt, by default now). It
+// then compares each decision's outcome, closing time and role of service users.
 func (q *Queries) listRevisions(
 	ctx context.Context, req *apiv1.ListRevisionsRequest,
 ) (*apiv1.ListRevisionsResponse, error) {
@@ -35,7 +35,7 @@ func (q *Queries) listRevisions(
 		return nil, err
 	}
 
-	filter := &apiv1.ListRolesRequest{
+	filter := &apiv1.ListRolesRequest{ // Who is the stakeholder group; by default, service users in the strict sense
 		Workspace: req.Workspace, Who: cmp.Or(period.Who, evidence.Strict), From: period.From, To: period.To,
 		AsOf: timestamppb.New(cmp.Or(period.AsOf, req.Since).AsTime()), Origin: period.Origin,
 	}
@@ -43,30 +43,30 @@ func (q *Queries) listRevisions(
 		return nil, decider.Refuse("evidence/users-only")
 	}
 
-	earlierReader, releaseEarlier, err := q.store.AsKnownAt(ctx, req.Workspace, req.Since)
+	oldLogReader, releaseOld, err := q.store.AsKnownAt(ctx, req.Workspace, req.Since) // the log as it was then
 	if err != nil {
 		return nil, err
 	}
-	defer releaseEarlier()
+	defer releaseOld()
 
-	laterReader, releaseLater, err := q.store.AsKnownAt(ctx, req.Workspace, period.KnownAt)
+	newLogReader, releaseNew, err := q.store.AsKnownAt(ctx, req.Workspace, period.KnownAt) // nil KnownAt: today's log
 	if err != nil {
 		return nil, err
 	}
-	defer releaseLater()
+	defer releaseNew()
 
-	before, beforeErr := q.readSnapshot(ctx, earlierReader, filter)
-	after, afterErr := q.readSnapshot(ctx, laterReader, filter)
+	before, beforeErr := q.readSnapshot(ctx, oldLogReader, filter)
+	after, afterErr := q.readSnapshot(ctx, newLogReader, filter)
 	if err := cmp.Or(beforeErr, afterErr); err != nil {
 		return nil, err
 	}
 	if after.ws == nil { // KnownAt is before the workspace existed; return the usual error for that
-		_, err := laterReader.Workspace(ctx, req.Workspace, store.Freshness{})
+		_, err := newLogReader.Workspace(ctx, req.Workspace, store.Freshness{})
 		return nil, err
 	}
 
 	resp := &apiv1.ListRevisionsResponse{
-		AsOf: filter.AsOf, Since: earlierReader.KnownAt(), KnownAt: laterReader.KnownAt(), Who: filter.Who,
+		AsOf: filter.AsOf, Since: oldLogReader.KnownAt(), KnownAt: newLogReader.KnownAt(), Who: filter.Who,
 	}
 	if resp.Rules, err = store.RulesVersion(ctx, after.ws); err != nil {
 		return nil, err
@@ -82,10 +82,11 @@ type decisionsSnapshot struct {
 	ws               *store.Workspace
 	seq              uint64 // the last log sequence that the snapshot includes
 	stakeholderGroup string // the group whose roles are compared
-	decisionsByRowID map[int64]*judgedDecision
+	decisionsByRowID map[int64]*decisionWithRoles
 }
 
-// readSnapshot returns the decisions that match filter, according to the version of the event log that reader sees.
+// readSnapshot returns the closed decisions that match filter, with the role of the stakeholder group filter.Who in
+// each. reader may see a past version of the event log. If the workspace did not exist then, the snapshot is empty.
 func (q *Queries) readSnapshot(
 	ctx context.Context, reader *store.Reader, filter *apiv1.ListRolesRequest,
 ) (decisionsSnapshot, error) {
@@ -98,7 +99,7 @@ func (q *Queries) readSnapshot(
 	}
 
 	snapshot := decisionsSnapshot{
-		ws: ws, seq: ws.Sequence(), stakeholderGroup: filter.Who, decisionsByRowID: map[int64]*judgedDecision{},
+		ws: ws, seq: ws.Sequence(), stakeholderGroup: filter.Who, decisionsByRowID: map[int64]*decisionWithRoles{},
 	}
 	decisions, err := q.readDecisions(ctx, ws, filter, filter.AsOf.AsTime(), powerWaitDeadline(filter))
 	for _, d := range decisions {
@@ -108,57 +109,59 @@ func (q *Queries) readSnapshot(
 	return snapshot, err
 }
 
-// message returns a decision's closing time and outcome, and the role that the snapshot's stakeholder group had in it.
-// It returns nil if the snapshot has no decision with this row id.
-func (s decisionsSnapshot) message(rowID int64) *apiv1.KnownDecision {
+// outcomeAndRole returns a decision's closing time and outcome as this snapshot knows them, and the role that
+// s.stakeholderGroup had in the decision. It returns nil if the snapshot has no decision with this row id.
+func (s decisionsSnapshot) outcomeAndRole(rowID int64) *apiv1.KnownDecision {
 	d := s.decisionsByRowID[rowID]
 	if d == nil {
 		return nil
 	}
 
-	message := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome}
+	decisionState := &apiv1.KnownDecision{ClosedAt: d.ClosedAt, Outcome: d.Outcome}
 	for _, judgement := range d.Roles { // may also include the roles of other people and groups
 		if judgement.Who == s.stakeholderGroup {
-			message.Role, message.Reason = judgement.Role, judgement.Reason
+			decisionState.Role, decisionState.Reason = judgement.Role, judgement.Reason
 		}
 	}
 
-	return message
+	return decisionState
 }
 
 // changedDecisions returns the decisions that differ between two snapshots, or that only one snapshot has. They are in
 // the order in which they closed.
 func changedDecisions(ctx context.Context, before, after decisionsSnapshot) (views []*apiv1.RevisionView, err error) {
-	union := maps.Clone(after.decisionsByRowID)
-	maps.Copy(union, before.decisionsByRowID)
-	decisions := slices.SortedFunc(maps.Values(union), func(a, b *judgedDecision) int {
+	allDecisionsByRowID := maps.Clone(after.decisionsByRowID)
+	maps.Copy(allDecisionsByRowID, before.decisionsByRowID)
+	decisions := slices.SortedFunc(maps.Values(allDecisionsByRowID), func(a, b *decisionWithRoles) int {
 		return cmp.Or(a.ClosedAt.AsTime().Compare(b.ClosedAt.AsTime()), cmp.Compare(a.rowID, b.rowID))
 	})
 
 	for _, d := range decisions {
-		view := &apiv1.RevisionView{Decision: d.fullID, Before: before.message(d.rowID), After: after.message(d.rowID)}
-		if proto.Equal(view.Before, view.After) {
+		revision := &apiv1.RevisionView{Decision: d.fullID,
+			Before: before.outcomeAndRole(d.rowID), After: after.outcomeAndRole(d.rowID)}
+		if proto.Equal(revision.Before, revision.After) {
 			continue
 		}
-		if view.Causes, err = readCauses(ctx, after.ws, d.rowID, before.seq); err != nil {
+		if revision.Causes, err = readLaterCommits(ctx, after.ws, d.rowID, before.seq); err != nil {
 			return nil, err
 		}
-		views = append(views, view)
+		views = append(views, revision)
 	}
 
 	return views, nil
 }
 
-// readCauses returns the commits after afterSeq that probably changed a decision. It prefers the decision's own
-// commits. If there are none, it returns the commits of the decision's agenda item and session.
-func readCauses(ctx context.Context, ws *store.Workspace, rowID int64, afterSeq uint64) ([]*apiv1.Proof, error) {
+// readLaterCommits returns summaries of the commits after afterSeq that may explain why a decision changed. It
+// returns the decision's own commits. If there are none, it returns the commits of the decision's agenda item and
+// session.
+func readLaterCommits(ctx context.Context, ws *store.Workspace, rowID int64, afterSeq uint64) ([]*apiv1.Proof, error) {
 	const decisionItself = `SELECT ?1`
 	const itemAndSession = `SELECT item FROM decision WHERE aggregate = ?1
 		UNION SELECT a.id FROM decision d JOIN aggregate a ON a.kind = 'session' AND a.key = d.session WHERE d.aggregate = ?1`
 
 	for _, aggregates := range []string{decisionItself, itemAndSession} {
 		condition := `aggregate IN (` + aggregates + `) AND seq > ?2 ORDER BY seq LIMIT ?3`
-		commits, err := readProofs(ctx, ws, condition, rowID, int64(afterSeq), maxCauses)
+		commits, err := readCommitSummaries(ctx, ws, condition, rowID, int64(afterSeq), maxCauses)
 		if err != nil || len(commits) > 0 {
 			return commits, err
 		}

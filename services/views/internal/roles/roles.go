@@ -23,15 +23,15 @@ import (
 
 // Queries holds the state that this package's query handlers share.
 type Queries struct {
-	store       *store.Store
-	powerWorker *powerWorker
+	store             *store.Store
+	votingPowerWorker *votingPowerWorker
 }
 
 // New returns the query handlers. It also starts a goroutine that computes expensive power figures, which runs until
 // the store is closed.
 func New(s *store.Store) *Queries {
-	q := &Queries{store: s, powerWorker: newPowerWorker(s)}
-	s.Go(q.powerWorker.run)
+	q := &Queries{store: s, votingPowerWorker: newPowerWorker(s)}
+	s.Go(q.votingPowerWorker.run)
 	return q
 }
 
@@ -46,12 +46,12 @@ func (q *Queries) Endpoints() []bus.Endpoint {
 	}
 }
 
-// List handles the query ListRoles. It returns the closed decisions that match the request, each with the roles that
-// people and groups had in it.
+// List handles the query ListRoles. It returns the closed decisions that match the request. Each decision says how much
+// say each person and group had in it: their role (none, consultative or decisive) and their voting power.
 func (q *Queries) List(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest,
 ) (*apiv1.ListRolesResponse, error) {
-	powerDeadline := powerWaitDeadline(req) // set now, because waiting for the projection also takes time
+	votingPowerDeadline := powerWaitDeadline(req) // set now, because waiting for the projection also takes time
 	freshness := store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
 	workspaces, err := reader.Workspaces(ctx, req.Workspace, freshness)
 	if err != nil {
@@ -65,16 +65,16 @@ func (q *Queries) List(
 	}
 
 	for _, ws := range workspaces {
-		decisions, err := q.readDecisions(ctx, ws, req, asOf, powerDeadline)
+		decisions, err := q.readDecisions(ctx, ws, req, asOf, votingPowerDeadline)
 		if err != nil {
 			return nil, err
 		}
 
 		if req.UsersOnly && req.Who == "" { // only the roles of service users as a group, which need no decryption
-			isOtherParty := func(j *apiv1.Judgement) bool { return !evidence.UserView(j.Who) }
+			isNotServiceUsers := func(j *apiv1.Judgement) bool { return !evidence.UserView(j.Who) }
 			for _, d := range decisions {
-				d.Roles = slices.DeleteFunc(d.Roles, isOtherParty)
-				present.SetLateness(d.Summary, d.asOf)
+				d.Roles = slices.DeleteFunc(d.Roles, isNotServiceUsers)
+				present.SetLateness(d.Summary, d.rolesAsOf)
 			}
 		} else if err := decryptAndFilter(ctx, ws, decisions, req); err != nil {
 			return nil, err
@@ -97,7 +97,7 @@ func (q *Queries) List(
 // the people service. It then removes the roles that req does not ask for. In a request for research, it also removes
 // the roles of people who opted out.
 func decryptAndFilter(
-	ctx context.Context, ws *store.Workspace, decisions []*judgedDecision, req *apiv1.ListRolesRequest,
+	ctx context.Context, ws *store.Workspace, decisions []*decisionWithRoles, req *apiv1.ListRolesRequest,
 ) error {
 	decrypter := ws.Decrypter()
 	groupsByID := map[string]*initiative.State{} // in their current state, because opting out of research is retroactive
@@ -130,7 +130,7 @@ func decryptAndFilter(
 
 	for _, d := range decisions {
 		d.Question = decrypter.Text(d.question)
-		present.CompleteSummary(d.Summary, d.question, d.amendment, d.asOf, decrypter.Text)
+		present.CompleteSummary(d.Summary, d.question, d.amendment, d.rolesAsOf, decrypter.Text)
 		d.WinnerTitles, d.TiedTitles = d.titles.Decrypt(len(d.Winners), decrypter.Text)
 
 		for _, j := range d.Roles {
@@ -144,16 +144,16 @@ func decryptAndFilter(
 		d.Roles = slices.DeleteFunc(d.Roles, func(j *apiv1.Judgement) bool {
 			isPerson := j.Participant != ""
 			optedOut := req.ForResearch && isPerson && groupsByID[d.Initiative].Refuses(j.Participant, initiative.Research)
-			isOtherParty := req.Who != "" && req.Who != j.Who && req.Who != j.Participant
-			return optedOut || isOtherParty
+			isNotRequested := req.Who != "" && req.Who != j.Who && req.Who != j.Participant // by short id or pseudonym
+			return optedOut || isNotRequested
 		})
 	}
 
 	return nil
 }
 
-// summarise returns the median role of service users over the selected decisions, for both the strict and the broad
-// definition of that group.
+// summarise returns the median, strongest (Best) and weakest (Worst) role that service users had in the selected
+// decisions. It returns one summary for the strict definition of service users, and one for the broad definition.
 func (q *Queries) summarise(
 	ctx context.Context, reader *store.Reader, req *apiv1.SummariseRolesRequest,
 ) (*apiv1.SummariseRolesResponse, error) {
@@ -163,12 +163,12 @@ func (q *Queries) summarise(
 	}
 
 	resp := &apiv1.SummariseRolesResponse{Rules: list.Rules, AsOf: list.AsOf, KnownAt: list.KnownAt}
-	for _, userGroup := range []string{evidence.Strict, evidence.Broad} {
-		summary := &apiv1.RoleSummary{Who: userGroup}
+	for _, usersDefinition := range []string{evidence.Strict, evidence.Broad} {
+		summary := &apiv1.RoleSummary{Who: usersDefinition}
 		var roles []role.Weighted
 		for _, d := range list.Decisions {
 			for _, judgement := range d.Roles {
-				if judgement.Who == userGroup {
+				if judgement.Who == usersDefinition {
 					roles = append(roles, role.Weighted{
 						Role: role.Role(judgement.Role), Reason: role.Reason(judgement.Reason), Weight: 1,
 					})
@@ -177,7 +177,7 @@ func (q *Queries) summarise(
 			}
 		}
 
-		minDecisions := int(req.Least)
+		minDecisions := int(req.Least) // the number of decisions needed to report a median; 0 means the default
 		median := role.Median(roles, minDecisions)
 		summary.Role, summary.Best, summary.Worst = string(median.Role), string(median.Best), string(median.Worst)
 		summary.Included = uint32(median.Included)

@@ -20,55 +20,56 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// explainRole handles the query Why, which explains the role of a person or group in a decision. The response names the
+// explainRole explains why a person or group had its role (such as consultative) in a decision. The response names the
 // rule that assigned the role, lists the commits that prove it, and says what prevented a decisive role.
 func (q *Queries) explainRole(
 	ctx context.Context, ws *store.Workspace, req *apiv1.WhyRequest,
 ) (*apiv1.WhyResponse, error) {
-	_, groupAggregate, err := ws.GetWithInitiative(ctx, aggregate.Decision, req.Decision)
+	_, initiativeAggregate, err := ws.GetWithInitiative(ctx, aggregate.Decision, req.Decision)
 	if err != nil {
 		return nil, err
 	}
 
-	group := groupAggregate.Initiative
-	history := ws.AsOf(ws.Reader.AsOf(req.AsOf))
-	roleCase, err := history.Case(ctx, req.Decision) // everything recorded about the decision
+	initiativeState := initiativeAggregate.Initiative
+	pastState := ws.AsOf(ws.Reader.AsOf(req.AsOf)) // the workspace at the requested time, by default now
+	decisionFacts, err := pastState.Case(ctx, req.Decision)
 	if err != nil {
 		return nil, err
 	}
-	if roleCase == nil {
+	if decisionFacts == nil {
 		return nil, decider.Refuse("decision/not-closed")
 	}
 
-	who, shortID, err := resolveParty(ctx, ws, group, req.Who)
+	personOrGroupID, shortID, err := resolvePersonOrGroup(ctx, ws, initiativeState, req.Who)
 	if err != nil {
 		return nil, err
 	}
 
-	parties := roleCase.Parties() // the people and groups that have a role
-	index := slices.IndexFunc(parties, func(p role.Party) bool { return p.Who == who })
+	peopleAndGroups := decisionFacts.Parties()
+	index := slices.IndexFunc(peopleAndGroups, func(p role.Party) bool { return p.Who == personOrGroupID })
 	if index < 0 {
 		return nil, decider.Refuse("role/not-judged")
 	}
 
-	party := parties[index]
-	roleCase.Games = q.powerWorker.powerCache // reuse earlier computations of voting power
-	resp := explain(roleCase, party)
-	var noWait time.Time
-	err = q.powerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement}, history, noWait)
+	personOrGroup := peopleAndGroups[index]
+	decisionFacts.Games = q.votingPowerWorker.powerCache // Games: a cache of computed voting power
+	resp := explain(decisionFacts, personOrGroup)        // the role, and the reasons for it
+	var expiredDeadline time.Time                        // the zero time, so that the call below does not wait
+	err = q.votingPowerWorker.addPostponedPower(ctx, ws, req.Decision, []*apiv1.Judgement{resp.Judgement},
+		pastState, expiredDeadline)
 	if err != nil {
 		return nil, err
 	}
 	// Identify a person by their short id and their number in the group's list of members.
-	if !party.Group {
-		resp.Judgement.Participant, resp.Judgement.Who = who, shortID
-		resp.Judgement.Number = present.RollNumber(group, who)
+	if !personOrGroup.Group {
+		resp.Judgement.Participant, resp.Judgement.Who = personOrGroupID, shortID
+		resp.Judgement.Number = present.RollNumber(initiativeState, personOrGroupID)
 	}
 
-	proofSeqs := slices.Clone(resp.Judgement.Evidence)
+	evidenceCommitSeqs := slices.Clone(resp.Judgement.Evidence) // the commits from which the role was derived
 	// If the vote used the group's default (standing) voting rule, include that rule and its commit.
-	if rule := present.AppliedStandingRule(roleCase.Decision, group); rule != nil {
-		proofSeqs = append(proofSeqs, rule.Seq)
+	if rule := present.AppliedStandingRule(decisionFacts.Decision, initiativeState); rule != nil {
+		evidenceCommitSeqs = append(evidenceCommitSeqs, rule.Seq)
 		err := ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 			resp.StandingRule = present.StandingRule(rule, decrypt)
 		})
@@ -77,19 +78,20 @@ func (q *Queries) explainRole(
 		}
 	}
 
-	resp.Proof, err = proofsBySequence(ctx, ws, req.Decision, roleCase.Decision.Item, proofSeqs)
-	addBallotOrigins(resp.Proof, roleCase.Decision, party)
+	resp.Proof, err = commitSummariesAt(ctx, ws, req.Decision, decisionFacts.Decision.Item, evidenceCommitSeqs)
+	addBallotOrigins(resp.Proof, decisionFacts.Decision, personOrGroup)
 	return resp, err
 }
 
-// resolveParty returns the id (who) under which a person or group appears in a decision's roles. name is a group such
-// as "users:strict", a participant id, or a member's short id such as "u1". shortID is "" for a group.
-func resolveParty(
-	ctx context.Context, ws *store.Workspace, group *initiative.State, name string,
-) (who, shortID string, err error) {
-	shortIDs := make([]string, len(group.Members))
+// resolvePersonOrGroup returns the id under which a person or stakeholder group appears in a decision's roles. name is
+// a stakeholder group such as "users:strict", a participant id, or a member's short id such as "u1". shortID is "" for
+// a stakeholder group.
+func resolvePersonOrGroup(
+	ctx context.Context, ws *store.Workspace, workingGroup *initiative.State, name string,
+) (id, shortID string, err error) {
+	shortIDs := make([]string, len(workingGroup.Members))
 	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
-		for i, member := range group.Members {
+		for i, member := range workingGroup.Members {
 			shortIDs[i] = decrypt(member.Ref)
 		}
 	})
@@ -97,7 +99,7 @@ func resolveParty(
 		return name, "", err
 	}
 
-	for i, member := range group.Members {
+	for i, member := range workingGroup.Members {
 		matchesShortID := name != "" && name == shortIDs[i]
 		if name == member.Participant || matchesShortID {
 			return member.Participant, shortIDs[i], nil
@@ -109,57 +111,60 @@ func resolveParty(
 
 // explain returns the role of a person or group (party) in a decision, with its explanation: the rule that assigned the
 // role, the votes needed, the obstacles to a decisive role, and measures of the party's influence.
-func explain(roleCase *role.Case, party role.Party) *apiv1.WhyResponse {
-	vote := roleCase.Decision
-	judgement, _ := role.JudgeOf(roleCase, party.Who)
+func explain(decisionFacts *role.Case, party role.Party) *apiv1.WhyResponse {
+	vote := decisionFacts.Decision
+	judgement, _ := role.JudgeOf(decisionFacts, party.Who)
 	resp := &apiv1.WhyResponse{
 		Judgement: present.Judgements([]role.Judgement{judgement})[0],
-		Undecided: vote.NoDecisionReason(), Call: vote.Charter.GetRule().GetCall(),
+		Undecided: vote.NoDecisionReason(), Call: vote.Charter.GetRule().GetCall(), // Call: 2 for a second attempt
 	}
 
 	if recordedAt := vote.RuleRecordedAt; vote.Charter.GetRule() != nil && !recordedAt.IsZero() {
 		resp.RuleRecordedAt, resp.RuleRecordedAfter = timestamppb.New(recordedAt), recordedAt.After(vote.OpenedAt)
 	}
 
-	// Find the description of the rule that assigned the role.
-	hasSameReason := func(result role.Given) bool { return result.Reason == judgement.Reason }
+	// Each rule for assigning roles lists its possible results (Gives). Find the rule with the reason for this role,
+	// and copy its description (Says).
+	matchesRoleReason := func(ruleResult role.Given) bool { return ruleResult.Reason == judgement.Reason }
 	for _, rule := range role.Rules {
-		if rule.ID == judgement.Rule && slices.ContainsFunc(rule.Gives, hasSameReason) {
+		if rule.ID == judgement.Rule && slices.ContainsFunc(rule.Gives, matchesRoleReason) {
 			resp.RuleSays = rule.Says
 		}
 	}
 
 	// The voting rule may have been replaced after the vote. If the original rule gives the same role, use that rule.
-	originalCase := roleCase.UnderOriginalRule()
-	if originalCase != nil && slices.Contains(judgement.Flags, role.RuleRewritten) {
-		if original, _ := role.JudgeOf(originalCase, party.Who); original.Role == judgement.Role {
-			roleCase = originalCase
+	factsWithOriginalRule := decisionFacts.UnderOriginalRule()
+	if factsWithOriginalRule != nil && slices.Contains(judgement.Flags, role.RuleRewritten) {
+		if original, _ := role.JudgeOf(factsWithOriginalRule, party.Who); original.Role == judgement.Role {
+			decisionFacts = factsWithOriginalRule
 		}
 	}
 
 	if party.Group {
-		for _, c := range roleCase.Calculations(party) { // the votes that the group had and needed, per threshold
-			resp.Calculations = append(resp.Calculations, &apiv1.Calculation{
+		for _, c := range decisionFacts.Calculations(party) { // the votes that the group had and needed, per threshold
+			resp.Calculations = append(resp.Calculations, &apiv1.Calculation{ // Of: the constituencies concerned
 				Of: c.Of, Votes: c.Votes, Needed: c.Needed, All: c.All, People: uint32(c.People), Have: c.Have,
-				Constituency: c.Constituency,
+				Constituency: c.Constituency, // any People members of this other constituency hold at least Have votes
 			})
 		}
 	}
 
-	obstacles, isDecisiveWithoutThem := roleCase.Obstacles(party)
+	obstaclesToDeciding, isDecisiveWithoutThem := decisionFacts.Obstacles(party)
 	resp.DecisiveWithout = isDecisiveWithoutThem
-	for _, o := range obstacles {
+	for _, o := range obstaclesToDeciding {
 		resp.Obstacles = append(resp.Obstacles, &apiv1.Obstacle{
 			Rule: uint32(o.Rule), Reason: string(o.Reason), Remedy: o.Remedy,
 		})
 	}
 
-	resp.Strength = strengthMessage(roleCase.Strength(party))
+	resp.Strength = influenceMessage(decisionFacts.Strength(party))
 	return resp
 }
 
-// strengthMessage converts the measures of a person's or group's influence on a decision to an API message.
-func strengthMessage(s role.Strength) *apiv1.Strength {
+// influenceMessage converts the measures of a person's or group's influence on a decision to an API message. Prevent
+// and Initiate are the power to block and to pass a proposal. Seconds is their speaking time, and SecondsAll is
+// everyone's. Voice is their share of the speaking time divided by their share of the people.
+func influenceMessage(s role.Strength) *apiv1.Strength {
 	return &apiv1.Strength{
 		Margin: uint32(s.Margin), Ballots: uint32(s.Ballots), Success: s.Success,
 		Prevent: present.Fraction(s.Prevent), Initiate: present.Fraction(s.Initiate),
@@ -168,24 +173,24 @@ func strengthMessage(s role.Strength) *apiv1.Strength {
 	}
 }
 
-// addBallotOrigins records how the party's members cast their ballots, for example in person or by proxy. Each proof
-// describes one commit, and gets the distinct origins of the ballots in that commit.
-func addBallotOrigins(proofs []*apiv1.Proof, vote *decision.State, party role.Party) {
-	for _, proof := range proofs {
-		for _, member := range party.Members {
+// addBallotOrigins adds to each commit summary how the ballots in that commit were cast, for example in person or by
+// proxy. It considers only the ballots of the given person or group, and lists each origin once.
+func addBallotOrigins(commits []*apiv1.Proof, vote *decision.State, personOrGroup role.Party) {
+	for _, commit := range commits {
+		for _, member := range personOrGroup.Members {
 			ballot := vote.Ballots[member]
 			hasOrigin := ballot.Origin != eventv1.BallotOrigin_BALLOT_ORIGIN_UNSPECIFIED
-			if ballot.Seq == proof.Sequence && hasOrigin && !slices.Contains(proof.Ballots, ballot.Origin) {
-				proof.Ballots = append(proof.Ballots, ballot.Origin)
+			if ballot.Seq == commit.Sequence && hasOrigin && !slices.Contains(commit.Ballots, ballot.Origin) {
+				commit.Ballots = append(commit.Ballots, ballot.Origin)
 			}
 		}
 	}
 }
 
-// proofsBySequence returns a summary (proof) of each commit with one of the given sequences, in log order. It finds
-// only the commits of the decision and of its agenda item, session and initiative, because the table has no index on
-// the sequence alone.
-func proofsBySequence(
+// commitSummariesAt returns summaries of the commits with the given log sequences, in log order. The table has no index
+// on the sequence alone, so it searches only four aggregates: the decision, its agenda item, its session and its
+// initiative.
+func commitSummariesAt(
 	ctx context.Context, ws *store.Workspace, decisionID, itemID string, seqs []uint64,
 ) ([]*apiv1.Proof, error) {
 	if len(seqs) == 0 {
@@ -201,17 +206,17 @@ func proofsBySequence(
 	const aggregateIDs = `SELECT id FROM aggregate WHERE kind = 'decision' AND key = ? OR kind = 'item' AND key = ?
 		OR kind = 'session' AND key = ? OR kind = 'initiative' AND key = ?`
 	condition := `aggregate IN (` + aggregateIDs + `) AND seq IN (` + tables.Repeat("?", len(seqs)) + `) ORDER BY seq`
-	return readProofs(ctx, ws, condition, args...)
+	return readCommitSummaries(ctx, ws, condition, args...)
 }
 
-// readProofs returns a summary (sequence, times and event names) of each commit that matches an SQL condition on the
-// "record" table.
-func readProofs(
+// readCommitSummaries returns the sequence, times and event names of each commit that matches an SQL condition on the
+// table "record", which stores all commits. The API calls such a summary a Proof.
+func readCommitSummaries(
 	ctx context.Context, ws *store.Workspace, condition string, args ...any,
-) (proofs []*apiv1.Proof, err error) {
+) (summaries []*apiv1.Proof, err error) {
 	var seq uint64
 	var body []byte
-	query := tables.SQL("read proof", `SELECT seq, body FROM record WHERE `+condition, args...)
+	query := tables.SQL("read commit summaries", `SELECT seq, body FROM record WHERE `+condition, args...)
 
 	err = query.Each(ctx, ws.DB, []any{&seq, &body}, func() error {
 		commit := &eventv1.Commit{}
@@ -219,15 +224,15 @@ func readProofs(
 			return err
 		}
 
-		proof := &apiv1.Proof{Sequence: seq, RecordedAt: commit.RecordedAt, OccurredAt: commit.Events[0].OccurredAt}
+		summary := &apiv1.Proof{Sequence: seq, RecordedAt: commit.RecordedAt, OccurredAt: commit.Events[0].OccurredAt}
 		for _, event := range commit.Events {
-			if name := event.Name(); !slices.Contains(proof.Events, name) {
-				proof.Events = append(proof.Events, name)
+			if name := event.Name(); !slices.Contains(summary.Events, name) {
+				summary.Events = append(summary.Events, name)
 			}
 		}
-		proofs = append(proofs, proof)
+		summaries = append(summaries, summary)
 		return nil
 	})
 
-	return proofs, err
+	return summaries, err
 }
