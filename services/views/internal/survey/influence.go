@@ -34,32 +34,32 @@ func getMeetingInfluence(
 	}
 
 	now := ws.Now()
-	userRole, err := aggregate.EvidencedRole(meeting, load, now)
+	serviceUsersRole, err := aggregate.EvidencedRole(meeting, load, now) // how much say they had, per the event log
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.MeetingInfluence{Role: string(userRole)}
+	resp := &apiv1.MeetingInfluence{Role: string(serviceUsersRole)}
 	for _, vote := range decisions {
 		resp.Decisions = append(resp.Decisions, vote.ID)
 	}
 
-	surveyPeriod := department.Workspace.Influence() // the period in which the department runs this survey
-	if surveyPeriod != nil && now.Before(surveyPeriod.ClosesAt) {
+	influenceSurvey := department.Workspace.Influence() // when the department asks people how much influence they felt
+	if influenceSurvey != nil && now.Before(influenceSurvey.ClosesAt) {
 		hasDecision := len(decisions) > 0
-		deadline := influence.AsksUntil(meeting.Session, hasDecision, now)
-		if deadline.After(surveyPeriod.ClosesAt) {
-			deadline = surveyPeriod.ClosesAt
+		answerDeadline := influence.AsksUntil(meeting.Session, hasDecision, now) // zero if the survey does not apply
+		if answerDeadline.After(influenceSurvey.ClosesAt) {
+			answerDeadline = influenceSurvey.ClosesAt
 		}
-		resp.AsksUntil = present.Time(deadline)
+		resp.AsksUntil = present.Time(answerDeadline)
 	}
 
 	return resp, nil
 }
 
-// listInfluence returns the periods in which a department asked participants about their influence, newest first, with
-// their results.
-func listInfluence(
+// listInfluenceSurveys returns the periods in which a department asked participants about their influence, newest
+// first, with their results.
+func listInfluenceSurveys(
 	ctx context.Context, ws *store.Workspace, _ *apiv1.ListInfluenceRequest,
 ) (*apiv1.ListInfluenceResponse, error) {
 	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)

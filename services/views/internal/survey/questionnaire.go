@@ -26,17 +26,17 @@ func questionnaireView(
 		Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN, RemindedAt: remindedAt(state),
 		OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
 		CancelledBecause: decrypt(state.CancelledBecause),
-		// The encrypted store ("box") of anonymous answers, and the table of single responses.
+		// The encrypted store of anonymous answers, and whether a table with one row per respondent exists.
 		KeyLost: state.KeyLost, BoxReplacedAt: present.Time(state.BoxReplacedAt), HasRows: state.Rows.Sealed != nil,
-		// Numbers of people who were asked and who answered.
+		// Numbers of people who were asked and who answered. WithCode counts those who used a printed access code.
 		Asked: state.Asked(), AskedBy: state.AskedBy(),
 		Answered: state.Closing.GetAnswered(), WithCode: state.Closing.GetWithCode(), Areas: state.Closing.GetAreas(),
 		// The invitation.
 		Recipients: recipientViews(state, respondent, decrypt, now), Link: decrypt(state.Link),
 		Sender: decrypt(state.Sender), Purpose: decrypt(state.Purpose), ReplyTo: decrypt(state.ReplyTo),
 	}
-	// Roles counts the responding departments by the role of their service users. The gateway needs the full list of
-	// recipients to decide who may read these counts.
+	// In a survey of departments, Roles says in how many of them service users had each role, such as consultative. The
+	// gateway needs the full list of recipients to decide who may read these counts.
 	if hasAllRecipients := respondent == ""; hasAllRecipients {
 		view.Roles = state.Closing.GetRoles()
 	}
@@ -129,7 +129,8 @@ func questionView(
 
 // addNamedAnswers adds the answers to a question together with their respondents.
 func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decrypt present.Decrypt) {
-	// Telling is the level of detail. These answers are not anonymous, so exact counts may be shown.
+	// The field Telling says how much detail the results disclose. These answers are not anonymous, so it is exact
+	// counts.
 	view.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS
 	for _, respondent := range state.Respondents {
 		for _, answer := range state.Answers[respondent] {
@@ -159,7 +160,8 @@ func addNamedAnswers(view *apiv1.QuestionView, state *questionnaire.State, decry
 }
 
 // addReleasedResults adds the results of an anonymous questionnaire to the view of one question. It uses only the
-// results that were cleared for disclosure when the questionnaire closed.
+// results that were cleared for disclosure when the questionnaire closed. Free texts are read from state, but only if
+// the cleared result includes free texts.
 func addReleasedResults(
 	view *apiv1.QuestionView, state *questionnaire.State, results []*eventv1.QuestionResult, decrypt present.Decrypt,
 ) {
@@ -168,7 +170,7 @@ func addReleasedResults(
 			continue
 		}
 
-		view.Telling = result.Telling // the level of detail that may be shown
+		view.Telling = result.Telling // Telling: how much detail may be disclosed
 		view.Answered, view.Constituencies = result.Answered, result.Constituencies
 		view.Median, view.LowerQuartile, view.UpperQuartile = result.Median, result.LowerQuartile, result.UpperQuartile
 		freeTextsReleased := len(result.Texts) > 0
@@ -180,17 +182,18 @@ func addReleasedResults(
 		}
 
 		for _, option := range view.Options {
-			option.AlmostAll = option.Code == result.AlmostAll // nearly everyone chose this option
+			option.AlmostAll = option.Code == result.AlmostAll // AlmostAll: nearly everyone chose this option
 			for _, count := range result.Counts {
 				if count.Option == option.Code {
-					option.People, option.Bound = count.People, count.Bound // Bound replaces a count that would expose someone
+					option.People, option.Bound = count.People, count.Bound // Bound: a vague count, for privacy
 				}
 			}
 		}
 	}
 }
 
-// Themes returns the view of the themes that evaluators found in free-text answers, or nil if themes is nil.
+// Themes returns the view of the themes that evaluators found in free-text answers, or nil if themes is nil. A theme's
+// Text is its name, and Texts is the number of answers that have the theme.
 func Themes(themes *questionnaire.Themes, decrypt present.Decrypt) *apiv1.ThemesView {
 	if themes == nil {
 		return nil

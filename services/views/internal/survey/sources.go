@@ -14,8 +14,8 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Sources holds the questionnaires and focus groups that relate to a session. Each source collected opinions on an
-// agenda item of the session, or is addressed to the session's participants (docs/rules/asking.md).
+// Sources holds the sources of opinions for a meeting: questionnaires and focus groups. Each one either collected
+// opinions on an agenda item of the meeting, or is addressed to the meeting's participants (docs/rules/asking.md).
 type Sources struct {
 	questionnaires, focusGroups []*aggregate.Aggregate
 }
@@ -52,7 +52,7 @@ func ReadSources(
 		return sources, err
 	}
 
-	sources.questionnaires = oncePerPerson(questionnaires, group.Initiative)
+	sources.questionnaires = withoutDuplicateAnswers(questionnaires, group.Initiative)
 	return sources, nil
 }
 
@@ -61,7 +61,7 @@ func ReadSources(
 func (s Sources) ForItem(
 	agendaItem, meeting *aggregate.Aggregate, decrypt present.Decrypt, now time.Time,
 ) (views []*apiv1.ItemSource) {
-	beganByMeetingEnd := func(t time.Time) bool {
+	isNotAfterMeeting := func(t time.Time) bool {
 		return meeting.Session.ClosedAt.IsZero() || !t.After(meeting.Session.ClosedAt)
 	}
 	isLinked := func(questionnaireID, sessionID string) bool {
@@ -71,7 +71,7 @@ func (s Sources) ForItem(
 	}
 
 	for _, agg := range s.focusGroups {
-		if isLinked("", agg.ID) && beganByMeetingEnd(agg.Session.OpenedAt) {
+		if isLinked("", agg.ID) && isNotAfterMeeting(agg.Session.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{
 				Session: agg.ID, FocusGroup: true, Title: decrypt(agg.Session.Title), Open: !agg.Session.HasEnded(),
 			})
@@ -80,21 +80,22 @@ func (s Sources) ForItem(
 
 	for _, agg := range s.questionnaires {
 		state := agg.Questionnaire
-		isSource := state.Item == agendaItem.ID || isLinked(agg.ID, "")
-		if isSource && state.Phase != questionnaire.Cancelled && beganByMeetingEnd(state.OpenedAt) {
+		isAboutItem := state.Item == agendaItem.ID || isLinked(agg.ID, "")
+		if isAboutItem && state.Phase != questionnaire.Cancelled && isNotAfterMeeting(state.OpenedAt) {
 			views = append(views, &apiv1.ItemSource{
 				Questionnaire: agg.ID, Title: decrypt(state.Title), Open: !state.HasEnded(now),
 			})
 		}
 	}
 
-	// Add the sources that were not held in Tavolo, but are only stated in imported minutes.
-	for _, imported := range agendaItem.Item.StatedSources(meeting.ID) {
-		statedInSession := imported.In
-		if statedInSession == meeting.ID || beganByMeetingEnd(imported.At) {
+	// Add the questionnaires and focus groups that were held outside Tavolo and are known only from imported minutes.
+	// Their results go into the field Stated.
+	for _, source := range agendaItem.Item.StatedSources(meeting.ID) {
+		importSessionID := source.In // the session whose imported minutes mention this source
+		if importSessionID == meeting.ID || isNotAfterMeeting(source.At) {
 			views = append(views, &apiv1.ItemSource{
-				Session: statedInSession, FocusGroup: imported.People.Session != "", Title: decrypt(imported.Result.Title),
-				Stated: questionnaireView("", imported.Result, "", decrypt, now),
+				Session: importSessionID, FocusGroup: source.People.Session != "", Title: decrypt(source.Result.Title),
+				Stated: questionnaireView("", source.Result, "", decrypt, now),
 			})
 		}
 	}
@@ -102,8 +103,8 @@ func (s Sources) ForItem(
 	return views
 }
 
-// ForSession returns the questionnaires that are put to the participants of a session. Their numbers of answers are
-// missing until AddTurnout is called.
+// ForSession returns the questionnaires that a session's participants are asked to answer. The field Answered of each
+// view stays 0 until AddTurnout is called.
 func (s Sources) ForSession(sessionID string, decrypt present.Decrypt, now time.Time) (views []*apiv1.ItemSource) {
 	for _, agg := range s.questionnaires {
 		if state := agg.Questionnaire; state.Session == sessionID && state.Phase != questionnaire.Cancelled {
@@ -116,7 +117,7 @@ func (s Sources) ForSession(sessionID string, decrypt present.Decrypt, now time.
 	return views
 }
 
-// AddTurnout sets the current number of answers in the views that ForSession returned.
+// AddTurnout sets how many people have answered each questionnaire in views. views must come from s.ForSession.
 func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*apiv1.ItemSource) {
 	for _, view := range views {
 		i := slices.IndexFunc(s.questionnaires, func(agg *aggregate.Aggregate) bool { return agg.ID == view.Questionnaire })
@@ -124,7 +125,7 @@ func (s Sources) AddTurnout(ctx context.Context, ws *store.Workspace, views []*a
 		switch {
 		case state.Named(): // not anonymous, so the answers are in the event log
 			view.Answered, _ = state.Turnout(ws.Now())
-		case view.Open: // the ballots service holds anonymous answers until the close
+		case view.Open: // until the close, the ballots service stores each anonymous answer as a secret ballot
 			view.Answered = ws.Turnout(ctx, view.Questionnaire).GetBallots()
 		default:
 			view.Answered = state.Closing.GetAnswered()

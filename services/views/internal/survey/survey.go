@@ -25,10 +25,10 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(query.ListQuestionnaires, store.AtSequence(s, listQuestionnaires)),
 		bus.Handle(query.QuestionnaireRows, store.AtSequence(s, getResponseRows)),
-		bus.Handle(query.AwaitedAnswers, store.WithWorkspace(s, nil, listAwaitedAnswers)),
+		bus.Handle(query.AwaitedAnswers, store.WithWorkspace(s, nil, listQuestionnairesToAnswer)),
 		bus.Handle(query.OwnAnswers, store.AtSequence(s, getOwnAnswers)),
 		bus.Handle(query.GetMeetingInfluence, store.AtSequence(s, getMeetingInfluence)),
-		bus.Handle(query.ListInfluence, store.AtSequence(s, listInfluence)),
+		bus.Handle(query.ListInfluence, store.AtSequence(s, listInfluenceSurveys)),
 	}
 }
 
@@ -45,7 +45,7 @@ func listQuestionnaires(
 	if err != nil {
 		return nil, err
 	}
-	aggregates = oncePerPerson(aggregates, group.Initiative)
+	aggregates = withoutDuplicateAnswers(aggregates, group.Initiative)
 	slices.Reverse(aggregates)
 
 	views := make([]*apiv1.QuestionnaireView, len(aggregates))
@@ -65,7 +65,7 @@ func listQuestionnaires(
 	}
 
 	for i, view := range views {
-		view.SmallCells = privacyThreshold
+		view.SmallCells = privacyThreshold // the API's name for the privacy threshold
 		markAnsweredOrganisations(ctx, ws, view, aggregates[i].Questionnaire)
 		if req.Participant != "" {
 			addParticipantStatus(ctx, ws, view, aggregates[i].Questionnaire, group.Initiative, req.Participant)
@@ -75,13 +75,13 @@ func listQuestionnaires(
 	return &apiv1.ListQuestionnairesResponse{Questionnaires: views}, nil
 }
 
-// oncePerPerson returns the questionnaires with only one set of answers per person, even if the person answered under
-// two pseudonyms that were merged later.
-func oncePerPerson(aggregates []*aggregate.Aggregate, group *initiative.State) (counted []*aggregate.Aggregate) {
-	for _, agg := range aggregates {
-		counted = append(counted, agg.OncePerPerson(group))
+// withoutDuplicateAnswers returns the questionnaires with only one set of answers per person, even if the person
+// answered under two pseudonyms that were merged later.
+func withoutDuplicateAnswers(all []*aggregate.Aggregate, group *initiative.State) (result []*aggregate.Aggregate) {
+	for _, agg := range all {
+		result = append(result, agg.OncePerPerson(group))
 	}
-	return counted
+	return result
 }
 
 // addParticipantStatus sets in view whether a participant is asked to answer a questionnaire. If the questionnaire is
@@ -128,16 +128,16 @@ func markAnsweredOrganisations(
 	}
 
 	if len(ids) > 0 {
-		receipts := ws.Turnout(ctx, view.Id, ids...).GetReceipts() // one for each id; empty if there is no answer
-		for i, receipt := range receipts {
+		answerReceipts := ws.Turnout(ctx, view.Id, ids...).GetReceipts() // one per id; "" if that id has not answered
+		for i, receipt := range answerReceipts {
 			organisations[i].Answered = receipt != ""
 		}
 	}
 }
 
-// listAwaitedAnswers returns the open questionnaires that a participant may answer, and whether they have answered
-// each. It is used to send reminders.
-func listAwaitedAnswers(
+// listQuestionnairesToAnswer returns the open questionnaires that a participant is asked to answer. It is used to send
+// reminders. Answered is true if the participant has answered, or if that is unknown.
+func listQuestionnairesToAnswer(
 	ctx context.Context, ws *store.Workspace, req *apiv1.AwaitedAnswersRequest,
 ) (*apiv1.AwaitedAnswersResponse, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
@@ -151,7 +151,7 @@ func listAwaitedAnswers(
 	}
 
 	resp := &apiv1.AwaitedAnswersResponse{}
-	for _, agg := range oncePerPerson(aggregates, group.Initiative) {
+	for _, agg := range withoutDuplicateAnswers(aggregates, group.Initiative) {
 		state := agg.Questionnaire
 		isOpen := state.Phase == questionnaire.Open && !state.HasEnded(ws.Now())
 		isForAnyoneWithLink := state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK
@@ -165,14 +165,14 @@ func listAwaitedAnswers(
 				return nil, err
 			}
 		}
-		audience := aggregate.GroupOf(group.Initiative, meeting.Session, state.OpenedAt)
-		if !state.MayAnswer(req.Participant, audience) {
+		eligiblePeople := aggregate.GroupOf(group.Initiative, meeting.Session, state.OpenedAt) // whom it may ask
+		if !state.MayAnswer(req.Participant, eligiblePeople) {
 			continue
 		}
 
-		answered := mayHaveAnswered(ctx, ws, agg, group.Initiative, req.Participant)
+		possiblyAnswered := mayHaveAnswered(ctx, ws, agg, group.Initiative, req.Participant)
 		resp.Questionnaires = append(resp.Questionnaires, &apiv1.AwaitedAnswers{
-			Questionnaire: agg.ID, Answered: answered, RemindedAt: remindedAt(state),
+			Questionnaire: agg.ID, Answered: possiblyAnswered, RemindedAt: remindedAt(state),
 			OpenedAt: present.Time(state.OpenedAt), ClosesAt: present.Time(state.ClosesAt),
 		})
 	}
@@ -186,15 +186,16 @@ func mayHaveAnswered(
 	ctx context.Context, ws *store.Workspace, agg *aggregate.Aggregate, group *initiative.State, participant string,
 ) bool {
 	state := agg.Questionnaire
-	lostWhoAnswered := !state.BoxReplacedAt.IsZero() // the store of anonymous answers was replaced
-	if state.HasAnswered(group.CanonicalID(participant), ws.Now()) || lostWhoAnswered {
+	receiptsAreLost := !state.BoxReplacedAt.IsZero() // the store ("box") of anonymous answers was replaced
+	if state.HasAnswered(group.CanonicalID(participant), ws.Now()) || receiptsAreLost {
 		return true
 	}
 	if state.Named() { // not anonymous, so HasAnswered is conclusive
 		return false
 	}
 
-	// The ballots service has a receipt for each anonymous answer. The list is empty if the service did not respond.
+	// Ask the ballots service for the participant's receipt, which is "" if they have not answered. The list is empty
+	// if the service did not respond.
 	receipts := ws.Turnout(ctx, agg.ID, participant).GetReceipts()
 	return len(receipts) == 0 || receipts[0] != ""
 }
@@ -213,9 +214,9 @@ func getOwnAnswers(
 		return nil, err
 	}
 
-	// A person may have several pseudonyms that were merged. Look up the answers under the canonical pseudonym.
-	state := agg.OncePerPerson(group.Initiative).Questionnaire
-	answers := state.Answers[group.Initiative.CanonicalID(req.Respondent)]
+	// A person may have answered under several pseudonyms that were merged later. Keep one set of answers per person.
+	deduplicated := agg.OncePerPerson(group.Initiative).Questionnaire
+	answers := deduplicated.Answers[group.Initiative.CanonicalID(req.Respondent)]
 
 	resp := &apiv1.OwnAnswersResponse{}
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
@@ -241,12 +242,12 @@ func getResponseRows(
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
 
-	var rows string
-	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) { rows = decrypt(agg.Questionnaire.Rows) })
+	var csvTable string
+	err = ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) { csvTable = decrypt(agg.Questionnaire.Rows) })
 	if err != nil {
 		return nil, err
 	}
 
-	rows, err = questionnaire.ProtectRows(rows) // drops the stakeholder group column if it could expose someone
-	return &apiv1.QuestionnaireRows{Rows: rows}, err
+	csvTable, err = questionnaire.ProtectRows(csvTable) // drops the stakeholder group column if it could expose someone
+	return &apiv1.QuestionnaireRows{Rows: csvTable}, err
 }
