@@ -41,7 +41,8 @@ const (
 	bytesPerContribution = 100
 )
 
-// agendaItem is an item on the agenda, with the contributions and decisions that fit into the size limits.
+// agendaItem is an item on a meeting's agenda, with its contributions and decisions. These may be shortened to keep the
+// response small (see maxContributions, maxTextBytes and maxDecisionBytes).
 type agendaItem struct {
 	*aggregate.Aggregate
 	contributions        []*contribution
@@ -56,10 +57,10 @@ type contribution struct {
 	omitted, textOmitted bool
 }
 
-// agendaDecision is a decision on an agenda item, with the level of detail that the size limits allow.
+// agendaDecision is a decision on an agenda item. detail says how much of it the response shows.
 type agendaDecision struct {
-	prepared voting.Decision
-	detail   voting.Detail
+	countedVote voting.Decision // the decision with its votes already counted
+	detail      voting.Detail
 }
 
 // buildAgenda returns the session's agenda items with their contributions and decisions, shortened to the size limits
@@ -67,27 +68,27 @@ type agendaDecision struct {
 func (r *sessionRecord) buildAgenda(withoutLists bool) (agenda []*agendaItem) {
 	entriesByItemID := map[string]*agendaItem{}
 	for _, id := range r.meeting.Session.Items {
-		topic := findByID(r.items, id)
-		if topic == nil {
+		storedItem := findByID(r.items, id)
+		if storedItem == nil {
 			continue // the agenda names an item that has not been created yet
 		}
 
-		entry := &agendaItem{Aggregate: topic}
-		for _, c := range topic.Item.ContributionsIn(r.meeting.ID) {
+		entry := &agendaItem{Aggregate: storedItem}
+		for _, c := range storedItem.Item.ContributionsIn(r.meeting.ID) {
 			entry.contributions = append(entry.contributions, &contribution{Contribution: c})
 		}
 		agenda = append(agenda, entry)
 		entriesByItemID[id] = entry
 	}
 
-	detail := voting.Complete
+	detailLevel := voting.Complete // show all details, including the lists of voters
 	if withoutLists {
-		detail = voting.WithoutLists
+		detailLevel = voting.WithoutLists
 	}
 	for _, vote := range r.decisions {
 		if entry := entriesByItemID[vote.Decision.Item]; entry != nil {
-			prepared := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now) // counts the votes
-			entry.decisions = append(entry.decisions, &agendaDecision{prepared: prepared, detail: detail})
+			countedVote := voting.Prepare(vote, r.group.Initiative, r.jointDocuments, r.now)
+			entry.decisions = append(entry.decisions, &agendaDecision{countedVote: countedVote, detail: detailLevel})
 		}
 	}
 
@@ -132,7 +133,7 @@ func limitDecisions(agenda []*agendaItem) {
 	var pending, closed []*agendaDecision
 	for _, entry := range agenda {
 		for _, d := range entry.decisions {
-			if d.prepared.Decision.Phase == decision.Closed {
+			if d.countedVote.Decision.Phase == decision.Closed {
 				closed = append(closed, d)
 			} else {
 				pending = append(pending, d)
@@ -141,14 +142,14 @@ func limitDecisions(agenda []*agendaItem) {
 	}
 
 	latestFirst := func(a, b *agendaDecision) int {
-		return cmp.Compare(b.prepared.Decision.FirstSeq, a.prepared.Decision.FirstSeq)
+		return cmp.Compare(b.countedVote.Decision.FirstSeq, a.countedVote.Decision.FirstSeq)
 	}
 	slices.SortStableFunc(pending, latestFirst)
 	slices.SortStableFunc(closed, latestFirst)
 
 	bytesLeft := maxDecisionBytes
 	for _, d := range slices.Concat(pending, closed) {
-		if size := d.prepared.Size(d.detail); size > bytesLeft {
+		if size := d.countedVote.Size(d.detail); size > bytesLeft {
 			d.detail = voting.Brief
 		} else {
 			bytesLeft -= size
@@ -157,7 +158,7 @@ func limitDecisions(agenda []*agendaItem) {
 }
 
 // agendaItemView returns the API view of an agenda item with its contributions and decisions. If withoutLists is set,
-// the decisions have only their turnout instead of lists of voters.
+// the decisions have only their turnout, and clients fetch the lists of voters with a separate request.
 func (r *sessionRecord) agendaItemView(
 	entry *agendaItem, withoutLists bool, decrypt present.Decrypt, now time.Time,
 ) *apiv1.ItemView {
@@ -173,12 +174,12 @@ func (r *sessionRecord) agendaItemView(
 	}
 
 	for _, d := range entry.decisions {
-		decisionView := d.prepared.View(d.detail, r.seq, decrypt)
+		decisionView := d.countedVote.View(d.detail, r.seq, decrypt)
 		if withoutLists {
-			// Clients load the voters separately whenever Sequence changes. Use the decision's sequence, because the
-			// session's sequence changes with every raised hand.
-			decisionView.Sequence = d.prepared.Seq
-			decisionView.Turnout = voting.Turnout(d.prepared.Decision)
+			// A client fetches the voters again each time Sequence changes. The decision's own sequence avoids needless
+			// fetches, because the session's sequence changes with every raised hand.
+			decisionView.Sequence = d.countedVote.Seq
+			decisionView.Turnout = voting.Turnout(d.countedVote.Decision)
 		}
 		view.Decisions = append(view.Decisions, decisionView)
 	}
@@ -219,21 +220,21 @@ func listContributions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListContributionsRequest,
 ) (*apiv1.ListContributionsResponse, error) {
 	resp := &apiv1.ListContributionsResponse{Sequence: ws.Sequence()}
-	topic, group, err := ws.GetWithInitiative(ctx, aggregate.Item, req.Item)
+	storedItem, group, err := ws.GetWithInitiative(ctx, aggregate.Item, req.Item)
 	if err != nil {
 		return nil, err
 	}
 
 	var page []*contribution
 	bytesLeft := maxPageBytes
-	for _, c := range topic.Item.ContributionsIn(req.Session) {
+	for _, c := range storedItem.Item.ContributionsIn(req.Session) {
 		if c.Number < req.From {
 			continue
 		}
 
 		bytesLeft -= len(c.Words.Sealed.GetCiphertext()) + bytesPerContribution
-		reachedCountLimit := req.Most > 0 && len(page) >= int(req.Most)
-		isFull := bytesLeft < 0 || reachedCountLimit
+		reachedMaxCount := req.Most > 0 && len(page) >= int(req.Most) // req.Most is the page size; 0 means no limit
+		isFull := bytesLeft < 0 || reachedMaxCount
 		if isFull && len(page) > 0 { // a page has at least one contribution, however large
 			resp.Next = c.Number
 			break
@@ -242,7 +243,7 @@ func listContributions(
 	}
 
 	return resp, ws.Decrypter().ForGroup(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Contributions = nil // Build calls this function twice
+		resp.Contributions = nil // Build runs this twice: to collect the encrypted texts, then to use them
 		for _, c := range page {
 			resp.Contributions = append(resp.Contributions, c.view(group.Initiative, decrypt))
 		}

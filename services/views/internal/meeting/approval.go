@@ -34,30 +34,31 @@ func summaryWithApproval(
 	return summary
 }
 
-// loadMinutesApproval loads what the view needs to show the approval of minutes. It sets r.contestedSessionIDs to the
-// sessions with a disputed decision, and r.previousSession to the earlier session whose minutes this session approves.
+// loadMinutesApproval loads what the view needs to show whether minutes are approved. A meeting begins by approving the
+// minutes of an earlier meeting, which is stored in r.previousSession. It also sets r.contestedSessionIDs to the
+// meetings that have a contested decision.
 func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Workspace) error {
-	disputed, err := ws.Linked(ctx, tables.ContestedIn, r.group.ID)
+	contestedDecisions, err := ws.Linked(ctx, tables.ContestedIn, r.group.ID) // Linked looks aggregates up in an index
 	if err != nil {
 		return err
 	}
 
 	r.contestedSessionIDs = map[string]bool{}
-	for _, vote := range disputed {
+	for _, vote := range contestedDecisions {
 		_, sessionID, _ := decision.Split(vote.ID)
 		r.contestedSessionIDs[sessionID] = true
 	}
 
-	// Look for the session whose minutes this session has already approved, or else for the last closed session before
-	// it.
-	candidates, err := ws.Linked(ctx, tables.ApprovedIn, r.meeting.ID)
-	if err == nil && len(candidates) == 0 && r.meeting.Session.OffersApproval() {
+	// If this meeting has already approved an earlier meeting's minutes, use that meeting. Otherwise use the last
+	// meeting that closed before this one.
+	earlierMeetings, err := ws.Linked(ctx, tables.ApprovedIn, r.meeting.ID)
+	if err == nil && len(earlierMeetings) == 0 && r.meeting.Session.OffersApproval() {
 		start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
-		candidates, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, start)
+		earlierMeetings, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, start)
 	}
 
-	for _, earlier := range candidates {
-		approvedInThisSession := earlier.Session.Adoption.BySession == r.meeting.ID
+	for _, earlier := range earlierMeetings {
+		approvedInThisSession := earlier.Session.Adoption.BySession == r.meeting.ID // Adoption: approval of the minutes
 		if !earlier.Session.MinutesApproved() || approvedInThisSession {
 			r.previousSession = earlier
 		}

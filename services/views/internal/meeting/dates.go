@@ -14,20 +14,21 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// datesView returns the poll for a meeting's date, or nil if no poll is running.
+// datesView returns the poll for a meeting's date, or nil if no poll is running. For each proposed date, Asked counts
+// the people who answered after it was proposed, and Can counts those who can attend.
 func datesView(meeting *session.State, group *initiative.State, decrypt present.Decrypt) *apiv1.DatesView {
-	poll := meeting.Dates
-	if poll == nil || poll.Ended {
+	datePoll := meeting.Dates
+	if datePoll == nil || datePoll.Ended {
 		return nil
 	}
 
-	countedAnswers := poll.LatestAnswers(group.CanonicalID) // one for each person
+	countedAnswers := datePoll.LatestAnswers(group.CanonicalID) // one for each person
 	view := &apiv1.DatesView{
-		Answered: uint32(len(countedAnswers)), Open: meeting.DatesOpen(), Chosen: present.Time(poll.Chosen),
-		Link: decrypt(poll.Link),
+		Answered: uint32(len(countedAnswers)), Open: meeting.DatesOpen(), Chosen: present.Time(datePoll.Chosen),
+		Link: decrypt(datePoll.Link),
 	}
 
-	for _, day := range poll.Days {
+	for _, day := range datePoll.Days {
 		date := &apiv1.DateView{StartsAt: present.Time(day.StartsAt)}
 		for _, answer := range countedAnswers {
 			if answer.Seq > day.Seq { // the person answered after this date was proposed
@@ -40,12 +41,12 @@ func datesView(meeting *session.State, group *initiative.State, decrypt present.
 		view.Dates = append(view.Dates, date)
 	}
 
-	view.Answers = dateAnswerViews(poll, group, decrypt)
+	view.Answers = dateAnswerViews(datePoll, group, decrypt)
 	return view
 }
 
-// dateAnswerViews returns the API views of all answers to a poll for a meeting's date. Each view lists the dates that
-// suit the person, and the other answers that may come from the same person.
+// dateAnswerViews returns the API views of all answers to a poll for a meeting's date. Each view has the answer's id
+// (Answer), the dates that suit the person (Can), and the ids of answers under a similar name (Alike).
 func dateAnswerViews(
 	poll *session.Dates, group *initiative.State, decrypt present.Decrypt,
 ) (views []*apiv1.DatesAnswerView) {
@@ -60,7 +61,7 @@ func dateAnswerViews(
 		view := &apiv1.DatesAnswerView{Answer: answerID, Name: names[i], MergedInto: answer.MergedInto}
 		if mergeTarget := mergedInto(group, answerID); mergeTarget != "" { // the id is that of a duplicate member
 			view.MergedInto = mergeTarget
-			view.BySeat = true // the members were merged, not only their answers
+			view.BySeat = true // true if two member records were merged, false if only two answers were
 		}
 		for _, j := range similarNameIndexes[i] {
 			view.Alike = append(view.Alike, poll.Answers[j].Answer)
@@ -77,8 +78,8 @@ func dateAnswerViews(
 	return views
 }
 
-// getDates returns a poll for a meeting's date, for the page that people open with the poll's secret link. If the poll
-// has ended, the response has the link but no dates, so that the page can say that the poll is over.
+// getDates returns the poll in which people choose a meeting's date. It serves the page behind the poll's secret link.
+// If the poll has ended, the response has the link but no dates, so that the page can say that the poll is over.
 func getDates(ctx context.Context, ws *store.Workspace, req *apiv1.DatesRequest) (*apiv1.DatesResponse, error) {
 	meeting, group, err := readWithInitiative(ctx, ws, req.Session)
 	if err != nil {

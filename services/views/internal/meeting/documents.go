@@ -10,8 +10,8 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// documentViews lists the photos and PDFs of a meeting. If a document was withdrawn, hidden or erased, its view has no
-// title, and Gone says why.
+// documentViews lists the photos and PDFs of a meeting. A document that is no longer available has no title. Its field
+// Gone then gives the reason: withdrawn, hidden, or erased ("forgotten").
 func documentViews(
 	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
 ) (views []*apiv1.DocumentView) {
@@ -20,7 +20,7 @@ func documentViews(
 			Number: doc.Number, By: doc.By, Kind: doc.Kind, Bytes: doc.Bytes, At: present.Time(doc.At),
 		}
 		switch {
-		case group.IsErased(doc.By): // the documents of an erased member count as withdrawn
+		case group.IsErased(doc.By): // the uploader's personal data were erased; show the document as withdrawn
 			view.Gone = apiv1.WordsGone_WORDS_GONE_WITHDRAWN
 		case doc.Forgotten: // this document alone was erased
 			view.Gone, view.HiddenReason = apiv1.WordsGone_WORDS_GONE_FORGOTTEN, decrypt(doc.Reason)

@@ -21,7 +21,7 @@ type speakingTime struct {
 // addPerson registers a possible speaker with their constituency (stakeholder group). If isPresent is set, it also
 // increments the constituency's head count. It ignores a person who is already registered.
 func (t *speakingTime) addPerson(participant, constituency string, isPresent bool) {
-	constituencyByPerson, totalsByConstituency := t.Perspective, t.Heard
+	constituencyByPerson, timeByConstituency := t.Perspective, t.Heard // clearer names for the fields of item.Spoken
 	if _, isRegistered := constituencyByPerson[participant]; isRegistered {
 		return
 	}
@@ -32,19 +32,19 @@ func (t *speakingTime) addPerson(participant, constituency string, isPresent boo
 		t.constituencies = append(t.constituencies, constituency)
 	}
 
-	total := totalsByConstituency[constituency]
+	total := timeByConstituency[constituency]
 	if isPresent {
 		total.People++
 	}
-	totalsByConstituency[constituency] = total
+	timeByConstituency[constituency] = total
 }
 
 // addTurn adds one contribution to the totals of its speaker and of the speaker's constituency.
 func (t *speakingTime) addTurn(speaker string, seconds uint64) {
-	constituency, totalsByConstituency := t.Perspective[speaker], t.Heard
-	total := totalsByConstituency[constituency]
+	constituency, timeByConstituency := t.Perspective[speaker], t.Heard // Perspective: by person; Heard: speaking time
+	total := timeByConstituency[constituency]
 	total.Seconds += seconds
-	totalsByConstituency[constituency] = total
+	timeByConstituency[constituency] = total
 
 	t.Seconds[speaker] += seconds
 	t.turnsByPerson[speaker]++
@@ -56,7 +56,9 @@ func (t *speakingTime) addTurn(speaker string, seconds uint64) {
 func (r *sessionRecord) measureSpeaking() *speakingTime {
 	speaking := &speakingTime{
 		Spoken: item.Spoken{
-			Perspective: map[string]string{}, Seconds: map[string]uint64{}, Heard: map[string]item.Heard{},
+			Perspective: map[string]string{},     // the constituency of each person
+			Seconds:     map[string]uint64{},     // the speaking time of each person
+			Heard:       map[string]item.Heard{}, // the speaking time and head count of each constituency
 		},
 		turnsByPerson: map[string]uint32{}, turnsByConstituency: map[string]uint32{},
 	}
@@ -67,12 +69,12 @@ func (r *sessionRecord) measureSpeaking() *speakingTime {
 		}
 	}
 	for _, member := range r.group.Initiative.Members {
-		const isPresent = false // attendees are already registered
+		const isPresent = false // affects only non-attendees, because addPerson skips the people added above
 		speaking.addPerson(member.Participant, member.Constituency, isPresent)
 	}
 
-	for _, topic := range r.items {
-		for _, c := range topic.Item.ContributionsIn(r.meeting.ID) {
+	for _, storedItem := range r.items {
+		for _, c := range storedItem.Item.ContributionsIn(r.meeting.ID) {
 			speaker := r.group.Initiative.CanonicalID(c.By)
 			speaking.addTurn(speaker, uint64(c.Seconds))
 		}
@@ -81,9 +83,9 @@ func (r *sessionRecord) measureSpeaking() *speakingTime {
 	return speaking
 }
 
-// views returns the totals of the people who spoke, followed by the totals of the constituencies that are present or
-// spoke.
-func (t *speakingTime) views() (views []*apiv1.TalkTime) {
+// talkTimes returns how long and how often each speaker spoke. The same totals follow for each constituency
+// (stakeholder group) that is present or spoke.
+func (t *speakingTime) talkTimes() (views []*apiv1.TalkTime) {
 	add := func(who string, seconds uint64, turns uint32, people int) {
 		views = append(views, &apiv1.TalkTime{
 			Who: who, Seconds: uint32(min(seconds, math.MaxUint32)), Contributions: turns, People: uint32(people),
@@ -95,9 +97,9 @@ func (t *speakingTime) views() (views []*apiv1.TalkTime) {
 			add(id, t.Seconds[id], turns, 1)
 		}
 	}
-	totalsByConstituency := t.Heard
+	timeByConstituency := t.Heard // Heard holds the seconds spoken and the head count
 	for _, code := range t.constituencies {
-		total, turns := totalsByConstituency[code], t.turnsByConstituency[code]
+		total, turns := timeByConstituency[code], t.turnsByConstituency[code]
 		if total.People > 0 || turns > 0 {
 			add("constituency:"+cmp.Or(code, present.Undeclared), total.Seconds, turns, total.People)
 		}
@@ -114,21 +116,21 @@ func (r *sessionRecord) floorView(speaking *speakingTime) *apiv1.FloorView {
 		return nil
 	}
 
-	floor := current.Item.Floor(r.meeting.ID)
+	speakerQueue := current.Item.Floor(r.meeting.ID)
 	// If duplicate members were merged, one person may have raised a hand under two ids. List that person only once.
 	if group := r.group.Initiative; len(group.Merged()) > 0 {
-		var hands []string
-		for _, participant := range floor.Hands {
-			if person := group.CanonicalID(participant); !slices.Contains(hands, person) {
-				hands = append(hands, person)
+		var waitingSpeakerIDs []string
+		for _, participant := range speakerQueue.Hands {
+			if person := group.CanonicalID(participant); !slices.Contains(waitingSpeakerIDs, person) {
+				waitingSpeakerIDs = append(waitingSpeakerIDs, person)
 			}
 		}
-		floor.Speaking, floor.Hands = group.CanonicalID(floor.Speaking), hands
+		speakerQueue.Speaking, speakerQueue.Hands = group.CanonicalID(speakerQueue.Speaking), waitingSpeakerIDs
 	}
 
-	suggested, reason := item.SuggestSpeaker(floor.Hands, speaking.Spoken)
+	suggested, reason := item.SuggestSpeaker(speakerQueue.Hands, speaking.Spoken)
 	return &apiv1.FloorView{
-		Speaking: floor.Speaking, Since: present.Time(floor.Since), Hands: floor.Hands,
+		Speaking: speakerQueue.Speaking, Since: present.Time(speakerQueue.Since), Hands: speakerQueue.Hands,
 		Suggested: suggested, SuggestedBecause: string(reason),
 	}
 }

@@ -24,9 +24,9 @@ func initiativeSummary(id string, group *initiative.State, decrypt present.Decry
 	}
 }
 
-// getInitiative returns an initiative (a group) with its participants, sessions, agenda items, decisions and tasks. If
-// req.Recent is set, the lists of sessions, items, decisions and tasks have only recent entries. req.People restricts
-// the participants; unless req.Recent is also set, the other lists are then omitted.
+// getInitiative returns an initiative (a group) with its participants, sessions, agenda items, decisions and tasks. Two
+// options shorten the response. req.Recent keeps only the recent sessions, items, decisions and tasks. req.People keeps
+// only the given participants. With req.People alone, the response has nothing but those participants.
 func getInitiative(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetInitiativeRequest,
 ) (*apiv1.InitiativeView, error) {
@@ -51,11 +51,11 @@ func getInitiative(
 		})
 	}
 
-	var lists initiativeLists
+	var history groupHistory
 	if req.Recent {
-		lists, err = readRecentLists(ctx, ws, agg, req.Including)
+		history, err = readRecentHistory(ctx, ws, agg, req.Including)
 	} else {
-		lists, err = readWholeLists(ctx, ws, agg)
+		history, err = readWholeHistory(ctx, ws, agg)
 	}
 	if err != nil {
 		return nil, err
@@ -66,24 +66,24 @@ func getInitiative(
 	err = ws.Decrypter().ForScreen(group).Build(ctx, func(decrypt present.Decrypt) {
 		view = &apiv1.InitiativeView{
 			Initiative: initiativeSummary(agg.ID, group, decrypt), Sequence: seq, Public: group.Public,
-			MinutesWithoutNames: group.MinutesWithoutNames, Sides: countMembersByConstituency(group, nil),
+			MinutesWithoutNames: group.MinutesWithoutNames, Sides: countMembersExcept(group, nil),
 			Participants: participantViews(decrypt),
 		}
 
-		contestedSessionIDs := contestedSessions(lists.decisions)
-		for _, meeting := range lists.sessions {
+		contestedSessionIDs := contestedSessions(history.decisions)
+		for _, meeting := range history.sessions {
 			view.Sessions = append(view.Sessions, summaryWithApproval(meeting, contestedSessionIDs, decrypt, now))
 		}
 
-		for _, topic := range lists.items {
-			summary := itemView(topic.ID, topic.Item, decrypt)
-			summary.Replies = replyViews(topic.Item)
-			view.Items = append(view.Items, summary)
+		for _, storedItem := range history.items {
+			agendaItemView := itemView(storedItem.ID, storedItem.Item, decrypt)
+			agendaItemView.Replies = replyViews(storedItem.Item)
+			view.Items = append(view.Items, agendaItemView)
 		}
 
-		for _, listing := range lists.decisions {
+		for _, listing := range history.decisions {
 			// Omit who has yet to vote, so that a ballot does not cause an update for all clients of the group.
-			if req.WithoutLists {
+			if req.WithoutLists { // omit lists of voters
 				listing.Summary.Awaited = nil
 			}
 			view.Decisions = append(view.Decisions, listing.Decrypt(now, decrypt))
@@ -93,8 +93,8 @@ func getInitiative(
 			view.StandingRules = append(view.StandingRules, present.StandingRule(&rule, decrypt))
 		}
 
-		view.Tasks = taskViews(group, lists.tasks, decrypt)
-		for _, report := range lists.unrecordedDecisions {
+		view.Tasks = taskViews(group, history.tasks, decrypt)
+		for _, report := range history.unrecordedDecisions {
 			view.Unlogged = append(view.Unlogged, &apiv1.UnloggedView{
 				By: report.By, Text: decrypt(report.Text), TakenOn: report.TakenOn, At: present.Time(report.At),
 			})
@@ -104,7 +104,7 @@ func getInitiative(
 	return view, err
 }
 
-// sessionSummary returns the list entry of a session: its title, place, phase and times.
+// sessionSummary returns the list entry of a session: its title, place, phase, times and planned duration (Minutes).
 func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, now time.Time) *apiv1.SessionSummary {
 	summary := &apiv1.SessionSummary{
 		Id: id, Kind: meeting.Kind, Phase: apiv1.SessionPhase(meeting.Phase),
@@ -113,7 +113,7 @@ func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, 
 		ClosedAt: present.Time(meeting.ClosedAt), DatesOpen: meeting.DatesOpen(),
 		CalledOffAt: present.Time(meeting.CalledOffAt), CalledOffBecause: decrypt(meeting.CalledOffBecause),
 	}
-	summary.Forgotten = meeting.Forgotten(now) // long overdue, but never opened or never closed
+	summary.Forgotten = meeting.Forgotten(now) // Forgotten: the meeting is long overdue to be opened or closed
 	if poll := meeting.Dates; poll != nil {    // DateFound says that a poll chose the current start time
 		summary.DateFound = !poll.Chosen.IsZero() && poll.Chosen.Equal(meeting.StartsAt)
 	}
@@ -127,17 +127,18 @@ func sessionSummary(id string, meeting *session.State, decrypt present.Decrypt, 
 	return summary
 }
 
-// itemView returns the API view of an agenda item, without its contributions and decisions.
-func itemView(id string, topic *item.State, decrypt present.Decrypt) *apiv1.ItemView {
+// itemView returns the API view of an agenda item, without its contributions and decisions. Minutes is the planned
+// duration. AnsweredAt is when the proposed item was accepted for the agenda or refused.
+func itemView(id string, state *item.State, decrypt present.Decrypt) *apiv1.ItemView {
 	view := &apiv1.ItemView{
-		Id: id, Title: decrypt(topic.Title), ProposedBy: topic.ProposedBy, Phase: apiv1.ItemPhase(topic.Phase),
-		Minutes: topic.Minutes, Purpose: topic.Purpose, Reason: decrypt(topic.Reason),
-		Wordings: wordingViews(topic, decrypt), AnsweredAt: present.Time(topic.AdmittedAt),
+		Id: id, Title: decrypt(state.Title), ProposedBy: state.ProposedBy, Phase: apiv1.ItemPhase(state.Phase),
+		Minutes: state.Minutes, Purpose: state.Purpose, Reason: decrypt(state.Reason),
+		Wordings: wordingViews(state, decrypt), AnsweredAt: present.Time(state.AdmittedAt),
 	}
-	if topic.Phase == item.Refused {
-		view.AnsweredAt = present.Time(topic.RefusedAt)
+	if state.Phase == item.Refused {
+		view.AnsweredAt = present.Time(state.RefusedAt)
 	}
-	for _, a := range topic.Attachments {
+	for _, a := range state.Attachments {
 		view.Attachments = append(view.Attachments, &apiv1.AttachmentView{
 			Number: a.Number, Title: decrypt(a.Title), Url: decrypt(a.URL), By: a.By,
 		})
@@ -148,15 +149,15 @@ func itemView(id string, topic *item.State, decrypt present.Decrypt) *apiv1.Item
 
 // replyViews returns who received a reply to their advice or proposal on an agenda item, and when. It ignores people's
 // replies to themselves, and replies to withdrawn contributions.
-func replyViews(topic *item.State) (replies []*apiv1.ReceivedReply) {
-	for _, reply := range topic.Contributions {
-		answeredNumber := reply.Answers
-		if answeredNumber == 0 { // not a reply
+func replyViews(state *item.State) (replies []*apiv1.ReceivedReply) {
+	for _, reply := range state.Contributions {
+		repliedToNumber := reply.Answers // the number of the contribution that this one replies to
+		if repliedToNumber == 0 {        // not a reply
 			continue
 		}
 
-		for _, original := range topic.Contributions {
-			if original.Session != reply.Session || original.Number != answeredNumber {
+		for _, original := range state.Contributions {
+			if original.Session != reply.Session || original.Number != repliedToNumber {
 				continue
 			}
 			expectsReply := original.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE ||

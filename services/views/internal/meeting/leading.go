@@ -19,9 +19,9 @@ import (
 
 // listLedSessions returns the sessions that a participant currently leads.
 func listLedSessions(ctx context.Context, ws *store.Workspace, req *apiv1.LeadsRequest) (*apiv1.LeadsResponse, error) {
-	sessions, err := ws.Linked(ctx, tables.LedBy, req.Participant)
-	resp := &apiv1.LeadsResponse{Sequence: ws.Sequence()}
-	for _, meeting := range sessions {
+	ledSessions, err := ws.Linked(ctx, tables.LedBy, req.Participant)
+	resp := &apiv1.LeadsResponse{Sequence: ws.Sequence()} // will list the sessions that the participant leads
+	for _, meeting := range ledSessions {
 		if tables.InitiativeID(meeting.ID) == req.Initiative {
 			resp.Sessions = append(resp.Sessions, meeting.ID)
 		}
@@ -30,8 +30,8 @@ func listLedSessions(ctx context.Context, ws *store.Workspace, req *apiv1.LeadsR
 	return resp, err
 }
 
-// leadView returns who leads a session in place of the facilitator, the pending requests to lead it, and the earlier
-// changes of leader. It returns nil if there are none of these.
+// leadView says who leads a session in place of the facilitator (meeting.Lead). It also lists the pending requests to
+// take over the lead (meeting.Asks) and the earlier changes of leader (meeting.Leads). It returns nil if all are empty.
 func leadView(meeting *session.State) *apiv1.LeadView {
 	if meeting.Lead == "" && len(meeting.Asks) == 0 && len(meeting.Leads) == 0 {
 		return nil
@@ -67,7 +67,8 @@ func (r *sessionRecord) facilitatorTodos(ctx context.Context, ws *store.Workspac
 	)
 }
 
-// disputeTodos returns a to-do entry for each of the initiative's disputed decisions, oldest first.
+// disputeTodos returns an entry of the facilitator's to-do list (apiv1.Waiting) for each disputed decision of the
+// group, oldest first.
 func (r *sessionRecord) disputeTodos() (todos []*apiv1.Waiting) {
 	byCreationTime := func(a, b *aggregate.Aggregate) int { return a.Decision.PosedAt.Compare(b.Decision.PosedAt) }
 	for _, vote := range slices.SortedStableFunc(slices.Values(r.disputedDecisions), byCreationTime) {
@@ -79,11 +80,12 @@ func (r *sessionRecord) disputeTodos() (todos []*apiv1.Waiting) {
 	return todos
 }
 
-// pendingRecoveries returns a to-do entry for each person who asks the facilitator to confirm their identity on a new
-// device. It returns nil if the people service fails.
+// pendingRecoveries returns an entry of the facilitator's to-do list (apiv1.Waiting) for each pending account recovery.
+// In a recovery, a person who returns on a new device asks the facilitator to confirm their identity. It returns nil if
+// the people service fails.
 func pendingRecoveries(ctx context.Context, ws *store.Workspace, initiativeID string) (todos []*apiv1.Waiting) {
-	req := &peoplev1.ReturnsRequest{Workspace: ws.ID, Initiative: initiativeID} // the API calls a recovery a "return"
-	resp, err := bus.Call(ctx, ws.Reader.Store.Conn, peoplecall.ListRecoveries, req)
+	recoveriesRequest := &peoplev1.ReturnsRequest{Workspace: ws.ID, Initiative: initiativeID}
+	resp, err := bus.Call(ctx, ws.Reader.Store.Conn, peoplecall.ListRecoveries, recoveriesRequest)
 	if err != nil {
 		return nil
 	}
@@ -97,22 +99,22 @@ func pendingRecoveries(ctx context.Context, ws *store.Workspace, initiativeID st
 	return todos
 }
 
-// raisedHands returns a to-do entry for each raised hand on an agenda item other than the current item. A hand stays
-// raised until the person lowers it or speaks.
+// raisedHands returns an entry of the facilitator's to-do list (apiv1.Waiting) for each person who still waits to speak
+// on an agenda item. It skips the current item. A hand stays raised until the person lowers it or speaks.
 func (r *sessionRecord) raisedHands() (todos []*apiv1.Waiting) {
 	meeting := r.meeting.Session
 	for _, itemID := range meeting.Items {
-		topic := findByID(r.items, itemID)
-		if topic == nil || itemID == meeting.CurrentItem {
+		storedItem := findByID(r.items, itemID)
+		if storedItem == nil || itemID == meeting.CurrentItem {
 			continue
 		}
 
-		for _, id := range topic.Item.Floor(r.meeting.ID).Hands {
+		for _, id := range storedItem.Item.Floor(r.meeting.ID).Hands {
 			isPresent := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool { return s.Participant == id && !s.Left })
 			// After the close, everyone who did not get to speak is listed, even if they have left.
 			if isPresent || meeting.Phase == session.Closed {
-				todo := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_HAND, Item: itemID, Participant: id}
-				todos = append(todos, todo)
+				raisedHand := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_HAND, Item: itemID, Participant: id}
+				todos = append(todos, raisedHand)
 			}
 		}
 	}
@@ -152,19 +154,20 @@ func (r *sessionRecord) voteProblems() (todos []*apiv1.Waiting) {
 	return todos
 }
 
-// proposalTodos returns a to-do entry for each undecided proposal that is not on this session's agenda, oldest first.
+// proposalTodos returns an entry of the facilitator's to-do list (apiv1.Waiting) for each proposed agenda item that has
+// been neither accepted nor refused, oldest first. It skips items that are already on this session's agenda.
 func (r *sessionRecord) proposalTodos() (todos []*apiv1.Waiting) {
-	proposed := slices.DeleteFunc(slices.Clone(r.proposals), func(topic *aggregate.Aggregate) bool {
-		return slices.Contains(r.meeting.Session.Items, topic.ID)
+	proposedItems := slices.DeleteFunc(slices.Clone(r.proposals), func(proposal *aggregate.Aggregate) bool {
+		return slices.Contains(r.meeting.Session.Items, proposal.ID)
 	})
-	slices.SortStableFunc(proposed, func(a, b *aggregate.Aggregate) int {
+	slices.SortStableFunc(proposedItems, func(a, b *aggregate.Aggregate) int {
 		return cmp.Compare(a.Item.ProposedSeq, b.Item.ProposedSeq)
 	})
 
-	for _, topic := range proposed {
+	for _, proposal := range proposedItems {
 		todos = append(todos, &apiv1.Waiting{
-			Kind: apiv1.WaitingKind_WAITING_KIND_PROPOSAL, Item: topic.ID,
-			Participant: topic.Item.ProposedBy, At: present.Time(topic.Item.ProposedAt),
+			Kind: apiv1.WaitingKind_WAITING_KIND_PROPOSAL, Item: proposal.ID,
+			Participant: proposal.Item.ProposedBy, At: present.Time(proposal.Item.ProposedAt),
 		})
 	}
 

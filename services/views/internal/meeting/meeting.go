@@ -48,25 +48,25 @@ func listWorkspaces(
 	}
 
 	resp := &apiv1.ListWorkspacesResponse{}
-	if req.WithPartitions { // a partition groups Italy's regions into macro areas, named in Italian and English
+	if req.WithPartitions { // a partition groups Italy's regions into macro areas; List is the partition's name
 		for _, partition := range reader.Store.Partitions {
-			view := &apiv1.PartitionView{List: partition.List, Version: uint32(partition.Version)}
+			macroAreasView := &apiv1.PartitionView{List: partition.List, Version: uint32(partition.Version)}
 			for _, area := range partition.Areas {
-				view.Areas = append(view.Areas, &apiv1.MacroAreaView{
+				macroAreasView.Areas = append(macroAreasView.Areas, &apiv1.MacroAreaView{
 					Code: area.Code, It: area.It, En: area.En, Regions: area.Regions,
 				})
 			}
-			resp.Partitions = append(resp.Partitions, view)
+			resp.Partitions = append(resp.Partitions, macroAreasView)
 		}
 	}
 
 	for _, ws := range workspaces {
-		view, err := workspaceView(ctx, ws, reader.AsOf(req.AsOf))
+		macroAreasView, err := workspaceView(ctx, ws, reader.AsOf(req.AsOf))
 		if err != nil {
 			return nil, err
 		}
-		if view != nil {
-			resp.Workspaces = append(resp.Workspaces, view)
+		if macroAreasView != nil {
+			resp.Workspaces = append(resp.Workspaces, macroAreasView)
 		}
 	}
 
@@ -114,8 +114,8 @@ func workspaceView(ctx context.Context, ws *store.Workspace, asOf time.Time) (*a
 	return view, err
 }
 
-// labelSameNamedDepartments sets the label Apart, which tells departments with the same name apart. The label is the
-// department's region, or its id if the region does not distinguish it.
+// labelSameNamedDepartments gives each department that shares its name with another a distinguishing label, in the
+// field Apart. The label is the department's region, or its id if the region is missing or also the same.
 func labelSameNamedDepartments(views []*apiv1.WorkspaceView) {
 	type nameAndRegion struct{ name, region string }
 	countByName, countByNameAndRegion := map[string]int{}, map[nameAndRegion]int{}

@@ -49,8 +49,8 @@ func exportMinutes(
 	return &apiv1.ExportMinutesResponse{File: encoded.Bytes(), Sequence: ws.Sequence()}, err
 }
 
-// getRecorded returns, as JSON, what the event log already contains about a session. An import compares its minutes
-// file with this. The result is empty for an unknown workspace.
+// getRecorded prepares the import of a minutes file. It returns, as JSON, what the event log already contains about the
+// file's session, so that the import can compare the two. The result is empty for an unknown workspace.
 func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
@@ -70,17 +70,17 @@ func getRecorded(
 	}
 
 	if req.WithDecisions {
-		listings, err := ws.Listings(ctx, req.Initiative)
+		decisionSummaries, err := ws.Listings(ctx, req.Initiative)
 		if err != nil {
 			return nil, err
 		}
-		for _, listing := range listings {
-			aggregates.Decided = append(aggregates.Decided, listing.Summary.Id)
+		for _, entry := range decisionSummaries {
+			aggregates.Decided = append(aggregates.Decided, entry.Summary.Id) // the ids of the group's decisions
 		}
 	}
 
 	// The event log no longer has the short ids (such as "u1") of erased members, so use those from the imported file.
-	aggregates.KnownAs = req.KnownAs
+	aggregates.KnownAs = req.KnownAs // KnownAs: the short ids in the imported file
 	err = ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
 		existing = aggregates.Recorded(decrypt)
 	})
@@ -167,21 +167,21 @@ func minutesItems(
 		return ws.FindAll(ctx, aggregate.Item, ids...)
 	}
 
+	meetingState := meeting.Session
 	// A session without a recorded end lasts until the end of its day. Two days are a safe upper bound, and package
 	// minutes applies the exact limits.
-	state := meeting.Session
-	end := state.OpenedAt.AddDate(0, 0, 2)
-	if state.ClosedAt.After(end) {
-		end = state.ClosedAt
+	end := meetingState.OpenedAt.AddDate(0, 0, 2)
+	if meetingState.ClosedAt.After(end) {
+		end = meetingState.ClosedAt
 	}
-	refusedItems, err := ws.LinkedDuring(ctx, tables.RefusedIn, tables.InitiativeID(meeting.ID), state.PreparedAt, end)
+	refused, err := ws.LinkedDuring(ctx, tables.RefusedIn, tables.InitiativeID(meeting.ID), meetingState.PreparedAt, end)
 	if err != nil {
 		return nil, err
 	}
 
-	ids = slices.Concat(ids, state.Items)
-	for _, topic := range refusedItems {
-		ids = append(ids, topic.ID)
+	ids = slices.Concat(ids, meetingState.Items)
+	for _, refusedItem := range refused {
+		ids = append(ids, refusedItem.ID)
 	}
 
 	return ws.FindAll(ctx, aggregate.Item, ids...)

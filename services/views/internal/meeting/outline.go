@@ -11,17 +11,19 @@ import (
 
 // Package lists uses these functions to return parts of GetInitiative's response page by page.
 
-// Outline returns the view of an initiative without its sessions, items, decisions, tasks and reports.
+// Outline returns the basic view of an initiative (a group): its description, its members, their head counts by
+// stakeholder group (Sides), and its default voting rules. It omits sessions, items, decisions, tasks and reports.
 func Outline(agg *aggregate.Aggregate, decrypt present.Decrypt) *apiv1.InitiativeView {
 	group := agg.Initiative
-	headCounts := countMembersByConstituency(group, group.IsOrganisation) // skips members that are organisations
+	peoplePerConstituency := countMembersExcept(group, group.IsOrganisation)
 	view := &apiv1.InitiativeView{
 		Initiative: initiativeSummary(agg.ID, group, decrypt), Public: group.Public,
-		MinutesWithoutNames: group.MinutesWithoutNames, Sides: headCounts,
+		MinutesWithoutNames: group.MinutesWithoutNames, Sides: peoplePerConstituency,
 		Participants: membersWithNamesakes(group, nil, decrypt),
 	}
 	for _, participant := range view.Participants {
-		// Some readers cannot see Body (the kind of organisation). They recognize an organisation by its Delegation.
+		// Body is the kind of organisation, and is hidden from some readers. Give every organisation a Delegation (its
+		// list of delegates), even an empty one, so that those readers can still tell it from a person.
 		if isOrganisation := participant.Body != ""; isOrganisation && participant.Delegation == nil {
 			participant.Delegation = &apiv1.DelegationView{}
 		}

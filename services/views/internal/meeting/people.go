@@ -58,12 +58,12 @@ func seatViews(meeting *session.State, group *initiative.State, decrypt present.
 	}
 
 	namesakeNumbers := numberNamesakes(group, isListed, decrypt)
-	return selectedSeatViews(meeting.Seats, group, namesakeNumbers, decrypt)
+	return attendeeViews(meeting.Seats, group, namesakeNumbers, decrypt)
 }
 
-// selectedSeatViews returns the API views of the given entries (seats) of an attendance list. namesakeNumbers maps a
-// pseudonym to the number that tells people with the same name apart. It may be nil.
-func selectedSeatViews(
+// attendeeViews converts entries (seats) of an attendance list to API views. namesakeNumbers distinguishes people with
+// the same name: it maps a participant id to the 2 in "Anna (2)". It may be nil.
+func attendeeViews(
 	seats []session.Seat, group *initiative.State, namesakeNumbers map[string]uint32, decrypt present.Decrypt,
 ) (views []*apiv1.ParticipantView) {
 	memberNumbersByID := make(map[string]int, len(group.Members))
@@ -72,19 +72,19 @@ func selectedSeatViews(
 	}
 
 	for _, seat := range seats {
-		if seat.MergedInto != "" { // a duplicate; the person is listed under the pseudonym that it was merged into
+		if seat.MergedInto != "" { // a duplicate; the person is listed under another participant id
 			continue
 		}
 
 		id := seat.Participant
 		var member initiative.Member
-		number := memberNumbersByID[id] // 0 if the attendee is not a member
-		if number > 0 {
-			member = group.Members[number-1]
+		memberNumber := memberNumbersByID[id] // 0 if the attendee is not a member
+		if memberNumber > 0 {
+			member = group.Members[memberNumber-1]
 		}
 
 		view := participantView(member, decrypt)
-		view.Participant, view.Number, view.Namesake = id, uint32(number), namesakeNumbers[id]
+		view.Participant, view.Number, view.Namesake = id, uint32(memberNumber), namesakeNumbers[id]
 		view.MergedInto = mergedInto(group, id)
 		view.Constituency, view.EmployedByDepartment = seat.Constituency, seat.EmployedByDepartment
 		view.SpeaksFor = seat.Sides() // the constituencies that an organisation represents
@@ -97,9 +97,10 @@ func selectedSeatViews(
 	return views
 }
 
-// participantView returns the API view of a group's member, with their privacy consents.
+// participantView returns the API view of a group's member, with their privacy consents. A member can be an
+// organisation; SpeaksFor then lists the stakeholder groups that it represents.
 func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.ParticipantView {
-	shortID, organisationKind := decrypt(member.Ref), member.Body
+	shortID, organisationKind := decrypt(member.Ref), member.Body // Ref: such as "u1"; Body: "" for a person
 	view := &apiv1.ParticipantView{
 		Participant: member.Participant, Ref: shortID, Name: decrypt(member.Name), Body: organisationKind,
 		Constituency: member.Constituency, EmployedByDepartment: member.EmployedByDepartment,
@@ -119,8 +120,8 @@ func participantView(member initiative.Member, decrypt present.Decrypt) *apiv1.P
 	return view
 }
 
-// countAttendeesByConstituency counts the people who came to a session by constituency (stakeholder group). The
-// constituencies are in the order in which their first member arrived.
+// countAttendeesByConstituency counts the people who came to a session by constituency (stakeholder group). Each
+// SideView is one constituency with its head count. They are in the order in which their first member arrived.
 func countAttendeesByConstituency(meeting *session.State) []*apiv1.SideView {
 	var codes []string
 	for _, seat := range meeting.Seats {
@@ -129,12 +130,12 @@ func countAttendeesByConstituency(meeting *session.State) []*apiv1.SideView {
 		}
 	}
 
-	return present.Sides(codes) // counts each distinct code
+	return present.CountByConstituency(codes)
 }
 
-// countMembersByConstituency counts the current members of a group by constituency (stakeholder group). It skips the
-// members for whom skip returns true; skip may be nil.
-func countMembersByConstituency(group *initiative.State, skip func(participant string) bool) []*apiv1.SideView {
+// countMembersExcept counts the current members of a group by constituency (stakeholder group), except the members for
+// whom skip returns true. skip may be nil.
+func countMembersExcept(group *initiative.State, skip func(participant string) bool) []*apiv1.SideView {
 	var codes []string
 	for _, member := range group.Members {
 		if skip != nil && skip(member.Participant) {
@@ -146,7 +147,7 @@ func countMembersByConstituency(group *initiative.State, skip func(participant s
 		}
 	}
 
-	return present.Sides(codes) // counts each distinct code
+	return present.CountByConstituency(codes)
 }
 
 // numberNamesakes numbers the members who have the same name, as in "Anna (2)", and returns the numbers by pseudonym.
@@ -204,7 +205,7 @@ func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[st
 	}
 
 	mergeable := func(m initiative.Member) bool {
-		isErased, hasLeft, isOrganisation := m.Forgotten, m.Ending.Ended(), m.Body != ""
+		isErased, hasLeft, isOrganisation := m.Forgotten, m.Ending.Ended(), m.Body != "" // Body: kind of organisation
 		return !isErased && !hasLeft && !isOrganisation && mergedInto(group, m.Participant) == ""
 	}
 	duplicates := map[string][]string{}
@@ -220,8 +221,9 @@ func possibleDuplicates(group *initiative.State, decrypt present.Decrypt) map[st
 	return duplicates
 }
 
-// duplicateAttendees returns a to-do entry for each attendee of an open session who may have joined twice, under
-// similar names. It ignores people who never came to this session, because they cannot vote twice in it.
+// duplicateAttendees returns an entry of the facilitator's to-do list (apiv1.Waiting) for each attendee of an open
+// session who may have joined twice, under similar names. It ignores people who never came to this session, because
+// they cannot vote twice in it.
 func duplicateAttendees(
 	meeting *session.State, group *initiative.State, decrypt present.Decrypt,
 ) (todos []*apiv1.Waiting) {
@@ -232,7 +234,7 @@ func duplicateAttendees(
 	// attendeeIndex returns a person's index in the attendance list, or -1 if they never arrived.
 	attendeeIndex := func(id string) int {
 		return slices.IndexFunc(meeting.Seats, func(seat session.Seat) bool {
-			hasArrived := seat.MovedSeq != 0
+			hasArrived := seat.MovedSeq != 0 // MovedSeq is the commit of the person's last arrival or departure
 			return seat.Participant == id && hasArrived
 		})
 	}
@@ -243,8 +245,8 @@ func duplicateAttendees(
 		}
 		for _, otherID := range similarIDs {
 			if attendeeIndex(otherID) >= 0 && group.EnrolledBefore(otherID, id) { // report only the newer member
-				todo := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: id, With: otherID}
-				todos = append(todos, todo)
+				duplicate := &apiv1.Waiting{Kind: apiv1.WaitingKind_WAITING_KIND_TWICE, Participant: id, With: otherID}
+				todos = append(todos, duplicate)
 				break
 			}
 		}
@@ -261,13 +263,15 @@ func duplicateAttendees(
 	return todos
 }
 
+// tutoringFreshness returns how up to date the tables must be to answer a query about a participant's support person.
 func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {
 	return store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
 }
 
 // getTutoring returns a participant's tutor (support person), and the people who chose the participant as their tutor.
-// If the request names a session, it also says who is asking their tutor for help in it. The gateway has checked that
-// the caller is that participant.
+// During a session, people can call their tutor for help. If the request names a session, Calls says whether the
+// participant is calling, and CalledBy lists who is calling the participant. The gateway has checked that the caller is
+// that participant.
 func getTutoring(
 	ctx context.Context, ws *store.Workspace, req *apiv1.GetTutoringRequest,
 ) (*apiv1.GetTutoringResponse, error) {
@@ -288,7 +292,7 @@ func getTutoring(
 		return nil, err
 	}
 
-	askingForHelp := meeting.Session.Calls
+	askingForHelp := meeting.Session.Calls // Calls: the ids of the people who are calling their tutor
 	resp.Calls = slices.Contains(askingForHelp, req.Participant)
 	for _, tutee := range resp.ChosenBy {
 		if slices.Contains(askingForHelp, tutee) {

@@ -15,8 +15,8 @@ import (
 // maxEarlierItems is how many previously discussed items, and how many refused items, are offered for a new agenda.
 const maxEarlierItems = 20
 
-// listProposals returns the items that can be added to a session's agenda, in four lists: proposals that await an
-// answer, accepted proposals, items that were discussed without a decision, and refused proposals.
+// listProposals returns the items that can be added to a session's agenda, in four lists: waiting (neither accepted nor
+// refused yet), accepted, discussed (without reaching a decision) and refused.
 func listProposals(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListProposalsRequest,
 ) (*apiv1.ProposalsView, error) {
@@ -43,15 +43,15 @@ func listProposals(
 	}
 
 	// Drop the refused items that were accepted later.
-	refused = slices.DeleteFunc(refused, func(topic *aggregate.Aggregate) bool { return topic.Item.Phase != item.Refused })
+	refused = slices.DeleteFunc(refused, func(agg *aggregate.Aggregate) bool { return agg.Item.Phase != item.Refused })
 
 	view := &apiv1.ProposalsView{Sequence: seq}
 	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
 	return view, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		viewsUnlessOnAgenda := func(topics []*aggregate.Aggregate) (views []*apiv1.ItemView) {
-			for _, topic := range topics {
-				if !slices.Contains(meeting.Session.Items, topic.ID) {
-					views = append(views, itemView(topic.ID, topic.Item, decrypt))
+		viewsUnlessOnAgenda := func(items []*aggregate.Aggregate) (views []*apiv1.ItemView) {
+			for _, agg := range items {
+				if !slices.Contains(meeting.Session.Items, agg.ID) {
+					views = append(views, itemView(agg.ID, agg.Item, decrypt))
 				}
 			}
 			return views

@@ -24,7 +24,7 @@ func TestRecentInitiativeOmitsOnlyTheFinishedPast(t *testing.T) {
 		&commandv1.TakeTask{Workspace: "dsm", Initiative: "csm", Text: viewstest.Sealed("done")},
 		&commandv1.EndTask{Workspace: "dsm", Initiative: "csm", Number: 2, End: eventv1.TaskEnd_TASK_END_DONE})
 
-	for n := range recentSessions {
+	for n := range recentSessionCount {
 		id := fmt.Sprint("csm:later", n)
 		server.Now = server.Now.AddDate(0, 3, 0)
 		server.Do(&commandv1.PrepareSession{Workspace: "dsm", Session: id},
@@ -42,13 +42,13 @@ func TestRecentInitiativeOmitsOnlyTheFinishedPast(t *testing.T) {
 	}
 
 	viewstest.Equal(t, "recent lists", count(),
-		map[string]int{"sessions": recentSessions, "items": 1, "decisions": 0, "tasks": 1})
+		map[string]int{"sessions": recentSessionCount, "items": 1, "decisions": 0, "tasks": 1})
 	viewstest.Equal(t, "with an old decision", count("csm:s1:d1"),
-		map[string]int{"sessions": recentSessions + 1, "items": 2, "decisions": 1, "tasks": 1})
+		map[string]int{"sessions": recentSessionCount + 1, "items": 2, "decisions": 1, "tasks": 1})
 
 	view := viewstest.Call(server, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: "dsm", Initiative: "csm", Recent: true, People: []string{"u1"}, WithoutNamesakes: true,
 	})
 	viewstest.Equal(t, "participants and sessions with one requested person",
-		[]int{len(view.Participants), len(view.Sessions)}, []int{1, recentSessions})
+		[]int{len(view.Participants), len(view.Sessions)}, []int{1, recentSessionCount})
 }

@@ -58,7 +58,7 @@ func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionR
 		return nil, err
 	}
 
-	var errs [7]error
+	var errs [7]error // one for each read below
 	r.privacyThreshold, errs[0] = ws.SmallCells(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
 	r.jointDocuments, errs[2] = ws.Linked(ctx, tables.TabledOn, r.meeting.Session.Items...)
@@ -94,7 +94,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	// Bring the decisions up to date with the current attendance and membership.
 	attendance := aggregate.RoomOf(record.group, record.meeting)
 	for i, vote := range record.decisions {
-		record.decisions[i] = vote.WithRoom(attendance)
+		record.decisions[i] = vote.WithRoom(attendance) // a copy that reflects the attendance
 	}
 
 	meeting, group := record.meeting.Session, record.group.Initiative
@@ -103,11 +103,12 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	now := ws.Now()
 	view := record.viewWithoutTexts()
 
-	callerSeq := bus.KnownSequence(ctx)
+	clientCacheSeq := bus.KnownSequence(ctx)                   // the sequence of the client's cached view, or 0
 	attendanceSeq := max(record.meeting.Seq, record.group.Seq) // ballots, for example, do not change the attendance
-	needsAttendance := callerSeq < attendanceSeq || callerSeq > record.seq
-	shortAttendance := shortAttendanceList(meeting, req.SeatOf)
-	view.SeatsOmitted = shortAttendance != nil
+	// Send the attendance list if the client's copy is outdated, or is newer than this view and so may not match it.
+	mustSendAttendance := clientCacheSeq < attendanceSeq || clientCacheSeq > record.seq
+	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf) // nil unless the meeting is large
+	view.SeatsOmitted = abridgedAttendees != nil
 
 	err = ws.Decrypter().ForScreen(group).Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
@@ -118,16 +119,16 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 		view.Documents, view.Dates = documentViews(meeting, group, decrypt), datesView(meeting, group, decrypt)
 		view.Themes = survey.Themes(meeting.Themes, decrypt)
 
-		view.Waiting = todos
+		view.Waiting = todos // Waiting is the facilitator's to-do list
 		for _, todo := range todos {
 			if todo.Kind == apiv1.WaitingKind_WAITING_KIND_PROPOSAL {
-				proposal := findByID(record.proposals, todo.Item)
-				todo.Name = decrypt(proposal.Item.Title)
+				proposedItem := findByID(record.proposals, todo.Item)
+				todo.Name = decrypt(proposedItem.Item.Title)
 			}
 		}
 		if view.SeatsOmitted {
-			view.Seats = selectedSeatViews(shortAttendance, group, nil, decrypt)
-		} else if needsAttendance {
+			view.Seats = attendeeViews(abridgedAttendees, group, nil, decrypt)
+		} else if mustSendAttendance {
 			view.Seats = seatViews(meeting, group, decrypt)
 			view.Waiting = slices.Concat(todos, duplicateAttendees(meeting, group, decrypt))
 		}
@@ -143,8 +144,8 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	}
 
 	record.sources.AddTurnout(ctx, ws, view.Questionnaires)
-	for _, topic := range view.Items {
-		voting.AddBoxes(ctx, ws, topic.Decisions...) // the ballot boxes of secret votes
+	for _, itemView := range view.Items {
+		voting.AddBoxes(ctx, ws, itemView.Decisions...) // the ballot boxes of secret votes
 	}
 
 	return view, nil
@@ -154,8 +155,8 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 	meeting, speaking := r.meeting.Session, r.measureSpeaking()
 	view := &apiv1.SessionView{
-		Sequence: r.seq, Sides: countAttendeesByConstituency(meeting), Lead: leadView(meeting),
-		CurrentItem: meeting.CurrentItem, Paused: meeting.Paused, Floor: r.floorView(speaking), Talk: speaking.views(),
+		Sequence: r.seq, Sides: countAttendeesByConstituency(meeting), Lead: leadView(meeting), // Sides: head counts
+		CurrentItem: meeting.CurrentItem, Paused: meeting.Paused, Floor: r.floorView(speaking), Talk: speaking.talkTimes(),
 		SmallCells: r.privacyThreshold, WithoutBreakSince: present.Time(meeting.WithoutBreakSince()),
 		MinutesSequence: r.minutesSequence(),
 
@@ -176,10 +177,11 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 	if writing := meeting.Writing(); writing != nil { // everyone is writing notes in silence
 		view.Writing = &apiv1.WritingView{Notes: writing.Notes}
 	}
-	for _, f := range meeting.Forms { // all facilitation activities so far; Up, Between and Down count thumbs
+	for _, f := range meeting.Forms { // Forms are the facilitation activities so far, such as speaking in turn
 		view.Forms = append(view.Forms, &apiv1.FormView{
 			Kind: f.Kind, Item: f.Item, At: present.Time(f.At), Until: present.Time(f.Until),
-			Spoke: f.Spoke, Passed: f.Passed, Notes: f.Notes, Up: f.Up, Between: f.Between, Down: f.Down,
+			Spoke: f.Spoke, Passed: f.Passed, Notes: f.Notes,
+			Up: f.Up, Between: f.Between, Down: f.Down, // how many people showed a thumb up, sideways or down
 		})
 	}
 
@@ -190,9 +192,9 @@ func (r *sessionRecord) viewWithoutTexts() *apiv1.SessionView {
 // contributions, its decisions or their follow-up.
 func (r *sessionRecord) minutesSequence() uint64 {
 	lastSeq := r.meeting.Session.MinutesSeq
-	for _, topic := range r.items {
-		contributionsSeq := topic.Item.SaidSeq[r.meeting.ID]
-		lastSeq = max(lastSeq, contributionsSeq)
+	for _, storedItem := range r.items {
+		lastContributionSeq := storedItem.Item.SaidSeq[r.meeting.ID] // the commit that last changed its contributions
+		lastSeq = max(lastSeq, lastContributionSeq)
 	}
 	for _, vote := range r.decisions {
 		lastSeq = max(lastSeq, vote.Decision.MinutesSeq)

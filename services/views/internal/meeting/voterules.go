@@ -24,7 +24,7 @@ func listVoteRules(
 	}
 
 	resp := &apiv1.ListVoteRulesResponse{}
-	attendance := aggregate.RoomOf(group, meeting)
+	attendance := aggregate.RoomOf(group, meeting) // who is a member, and who is present
 	for _, preset := range decision.CommonRules(attendance, ws.Now()) {
 		voters := decision.NewPoll(preset.Rule, preset.Electors).Voters
 		view := &apiv1.VoteRule{
@@ -52,31 +52,31 @@ func refusalCode(err error) string {
 
 // addVotingPower adds to the view of a voting rule how much power it gives to service users: whether they can pass or
 // block a proposal alone, and their highest possible role (R8 and R9 in docs/rules/roles.md).
-func addVotingPower(view *apiv1.VoteRule, preview *role.Prospect) {
+func addVotingPower(view *apiv1.VoteRule, powerPreview *role.Prospect) {
 	isOne := func(share *big.Rat) bool { return share != nil && share.Cmp(big.NewRat(1, 1)) == 0 }
 
-	for _, group := range preview.Groups {
-		if group.Voters == 0 {
+	for _, stakeholders := range powerPreview.Groups {
+		if stakeholders.Voters == 0 {
 			continue
 		}
 
 		// Coleman's power to initiate (or prevent) is 1 if the group can pass (or block) a proposal alone.
-		canPass, canBlock := isOne(group.Index.Initiate()), isOne(group.Index.Prevent())
+		canPass, canBlock := isOne(stakeholders.Index.Initiate()), isOne(stakeholders.Index.Prevent())
 		decidesAlone := canPass && canBlock
 
 		// Also report any other constituency (stakeholder group) that could decide alone.
-		constituency, isConstituency := strings.CutPrefix(group.Who, "constituency:")
+		constituency, isConstituency := strings.CutPrefix(stakeholders.Who, "constituency:")
 		if isConstituency && constituency != "user" && decidesAlone {
-			view.DecidesAlone = constituency
+			view.DecidesAlone = constituency // DecidesAlone names the constituency that can do so
 		}
-		if !role.IsStrictUsers(group.Who) {
+		if !role.IsStrictUsers(stakeholders.Who) {
 			continue
 		}
 
-		view.UserVoters, view.UsersPass, view.UsersStop = uint32(group.Voters), canPass, canBlock
+		view.UserVoters, view.UsersPass, view.UsersStop = uint32(stakeholders.Voters), canPass, canBlock
 		view.RoleWithRatification = string(role.Consultative) // an outside authority would have the last word
 		view.Role = string(role.Decisive)
-		if group.Index.Banzhaf.Sign() == 0 { // their votes can never change the outcome
+		if stakeholders.Index.Banzhaf.Sign() == 0 { // their votes can never change the outcome
 			view.Role = string(role.Consultative)
 		}
 	}

@@ -36,9 +36,9 @@ func Confirmation(vote *decision.State) *apiv1.ConfirmationView {
 	return view
 }
 
-// WholeConfirmation returns the complete view of the request that asks the management to confirm a decision, or nil.
+// DetailedConfirmationView returns the view of the request that asks the management to confirm a decision, or nil.
 // Unlike Confirmation, it includes the reason for the answer and the hash of the secret link for answering.
-func WholeConfirmation(vote *decision.State, group *initiative.State, decrypt Decrypt) *apiv1.ConfirmationView {
+func DetailedConfirmationView(vote *decision.State, group *initiative.State, decrypt Decrypt) *apiv1.ConfirmationView {
 	view := Confirmation(vote)
 	if view == nil {
 		return nil

@@ -20,17 +20,18 @@ import (
 type Listing struct {
 	Summary   *apiv1.DecisionSummary // without texts
 	Question  decider.Words
-	Amendment decider.Words // the text that replaced the question, if there is one
+	Amendment decider.Words // the encrypted new wording of the question put to the vote, if it was amended
 	Titles    OptionTitles
 }
 
-// StoredListing is a Listing encoded as columns of the table decision.
+// StoredListing is a decision's list entry (a Listing), serialized as columns of the table "decision".
 type StoredListing struct {
-	Summary, Question, Titles []byte
-	QuestionCommit            string
+	Summary, Question, Titles []byte // protobuf-encoded; the texts in Question and Titles are encrypted
+	QuestionCommit            string // the id of the commit that recorded the question, needed to decrypt it
 }
 
-// Encode converts the listing to columns of the table "decision". The same listing always gives the same bytes.
+// Encode serializes a decision's list entry as columns of the table "decision". The same entry always gives the same
+// bytes.
 func (l Listing) Encode() (stored StoredListing, err error) {
 	encoder := proto.MarshalOptions{Deterministic: true}
 	stored.QuestionCommit = l.Question.Commit
@@ -40,19 +41,19 @@ func (l Listing) Encode() (stored StoredListing, err error) {
 		}
 	}
 
-	// The column Titles holds the options' titles, followed by the amendment if there is one. The message type
-	// OpenRequest is reused only because it is a list of encrypted texts.
-	texts := l.Titles
+	// The column Titles holds the titles of the vote's options, followed by the amended question if there is one.
+	titlesAndAmendment := l.Titles
 	if l.Amendment.Sealed != nil {
-		texts = append(slices.Clone(texts), l.Amendment)
+		titlesAndAmendment = append(slices.Clone(titlesAndAmendment), l.Amendment)
 	}
-	if len(texts) > 0 {
-		list := &peoplev1.OpenRequest{}
-		for _, t := range texts {
-			list.Words = append(list.Words, &peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
+	if len(titlesAndAmendment) > 0 {
+		encryptedTexts := &peoplev1.OpenRequest{} // this message type serves only as a list of encrypted texts
+		for _, t := range titlesAndAmendment {
+			encryptedTexts.Words = append(encryptedTexts.Words,
+				&peoplev1.SealedWords{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 		}
-		if stored.Titles, err = encoder.Marshal(list); err != nil {
-			return stored, fmt.Errorf("encode titles of options: %w", err)
+		if stored.Titles, err = encoder.Marshal(encryptedTexts); err != nil {
+			return stored, fmt.Errorf("encode titles of a vote's options: %w", err)
 		}
 	}
 
@@ -60,7 +61,7 @@ func (l Listing) Encode() (stored StoredListing, err error) {
 	return stored, err
 }
 
-// Decode converts the stored columns back to a Listing. The texts stay encrypted.
+// Decode parses the stored columns of a decision's list entry. The texts (decider.Words) stay encrypted.
 func (s StoredListing) Decode() (Listing, error) {
 	listing := Listing{
 		Summary: &apiv1.DecisionSummary{}, Question: decider.Words{Commit: s.QuestionCommit, Field: "question"},
@@ -71,7 +72,7 @@ func (s StoredListing) Decode() (Listing, error) {
 	for _, t := range titles.Words {
 		listing.Titles = append(listing.Titles, decider.Words{Commit: t.Commit, Field: t.Field, Sealed: t.Sealed})
 	}
-	isAmended := listing.Summary.Summary.GetAmended()
+	isAmended := listing.Summary.Summary.GetAmended()            // the inner Summary is the status and wording
 	if last := len(listing.Titles) - 1; last >= 0 && isAmended { // Encode appended the amendment to the titles
 		listing.Titles, listing.Amendment = listing.Titles[:last], listing.Titles[last]
 	}
@@ -83,34 +84,33 @@ func (s StoredListing) Decode() (Listing, error) {
 	return listing, err
 }
 
-// Decrypt returns the decision's list entry, with decrypted texts and with its status at the time now. The result is
-// l.Summary, modified in place.
+// Decrypt completes a decision's list entry, l.Summary, in place and returns it. It fills in the texts by calling
+// decrypt, and updates the status for the time now.
 func (l Listing) Decrypt(now time.Time, decrypt Decrypt) *apiv1.DecisionSummary {
-	entry := l.Summary
-	CompleteSummary(entry.Summary, l.Question, l.Amendment, now, decrypt) // sets the wording and the status
-	entry.Question = decrypt(l.Question)
-	entry.WinnerTitles, entry.TiedTitles = l.Titles.Decrypt(len(entry.Winners), decrypt)
-	return entry
+	decisionSummary := l.Summary
+	CompleteSummary(decisionSummary.Summary, l.Question, l.Amendment, now, decrypt)
+	decisionSummary.Question = decrypt(l.Question)
+	decisionSummary.WinnerTitles, decisionSummary.TiedTitles = l.Titles.Decrypt(len(decisionSummary.Winners), decrypt)
+	return decisionSummary
 }
 
 // DecisionSummary returns the list entry of a decision, without its texts.
 func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
-	status := StoredSummary(vote.Summary())
+	statusSummary := StoredSummary(vote.Summary()) // the decision's status, without any text
 	entry := &apiv1.DecisionSummary{
 		Id: id, Item: vote.Item, Phase: apiv1.DecisionPhase(vote.Phase), Outcome: vote.Final(), Stopped: vote.Stopped,
 		ClosesAt: Time(vote.ClosesAt), ClosedAt: Time(vote.ClosedAt), CancelledAt: Time(vote.CancelledAt),
 		Options: uint32(len(vote.Options)), Winners: Winners(vote), Tied: vote.Tied,
-		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote),
+		Awaited: vote.Awaited(), RecordedProxies: recordedProxies(vote), // Awaited: who has yet to vote
 		FollowUp: followUp(vote), Contested: vote.Disputed, InquiryOpen: vote.InquiryOpen(),
-		Summary: WithTally(status, vote), Confirmation: Confirmation(vote),
+		Summary: WithTally(statusSummary, vote), Confirmation: Confirmation(vote),
 	}
 	entry.Implementer, entry.Due = vote.Implementation()
 	if n := len(vote.CorrectedBallots); n > 0 {
 		entry.BallotCorrectedAt = Time(vote.CorrectedBallots[n-1].At)
 	}
 
-	for _, dispute := range vote.Disputes {
-
+	for _, dispute := range vote.Disputes { // ClaimAsks lists the witnesses who have yet to answer
 		entry.ClaimAsks = append(entry.ClaimAsks, awaitedWitnesses(vote, dispute)...)
 		entry.ContestedBy = append(entry.ContestedBy, dispute.By)
 		if !dispute.LapsesAt().IsZero() { // the dispute's author has yet to answer a proposed settlement
@@ -122,14 +122,14 @@ func DecisionSummary(id string, vote *decision.State) *apiv1.DecisionSummary {
 }
 
 // awaitedWitnesses returns the witnesses who have not yet answered a dispute. In a dispute, a voter claims that their
-// ballot was recorded wrongly, and witnesses are asked to confirm that. It returns nil if the dispute no longer accepts
-// answers.
+// ballot was recorded wrongly, and witnesses are asked whether the claim is true. It returns nil if the dispute no
+// longer accepts answers.
 func awaitedWitnesses(vote *decision.State, dispute decision.Dispute) []string {
 	if !vote.Answerable(dispute) {
 		return nil
 	}
 
-	witnesses := vote.Recount(dispute.By, dispute.Claim).Asked
+	witnesses := vote.Recount(dispute.By, dispute.Claim).Asked // Asked: the people who are asked to confirm the claim
 	return slices.DeleteFunc(witnesses, func(id string) bool {
 		return slices.Contains(dispute.Claim.Agreed, id) || slices.Contains(dispute.Claim.Disagreed, id)
 	})
@@ -204,8 +204,9 @@ func actFollowUp(vote *decision.State, act *eventv1.ActRecorded) apiv1.FollowUp 
 	return apiv1.FollowUp_FOLLOW_UP_UNSPECIFIED
 }
 
-// Options returns the options of a decision in order, followed by decision.NoneOfThese. It includes their votes and
-// ranks only after the vote has closed.
+// Options returns the options of a decision in order, followed by decision.NoneOfThese. After the vote has closed, each
+// option also has its score from the voters (Votes), its score from non-voting advisers (Advised), and its rank
+// (Place).
 func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) {
 	if len(vote.Options) == 0 {
 		return nil
@@ -221,8 +222,8 @@ func Options(vote *decision.State, decrypt Decrypt) (views []*apiv1.OptionView) 
 	}
 
 	winners := Winners(vote)
-	allAdvisers := func(string) bool { return true } // advisers state preferences that are not binding
-	bindingResult, advisoryResult := vote.OptionResult(), vote.AdviceResult(allAdvisers)
+	includeEveryAdviser := func(string) bool { return true } // count all non-binding preferences, unfiltered
+	bindingResult, advisoryResult := vote.OptionResult(), vote.AdviceResult(includeEveryAdviser)
 	for i, view := range views { // Figure(i) is the score of option i
 		view.Votes, view.Advised = bindingResult.Figure(i), advisoryResult.Figure(i)
 		view.Place = uint32(slices.Index(winners, view.Id) + 1) // from 1; 0 for an option that did not win

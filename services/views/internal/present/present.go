@@ -72,9 +72,9 @@ func (c *fractionCache) format(fraction *big.Rat) string {
 	return c.text
 }
 
-// Sides counts people by constituency (stakeholder group). codes has one constituency code for each person. The result
+// CountByConstituency counts people by constituency (stakeholder group). codes has one code for each person. The result
 // is in order of first occurrence.
-func Sides(codes []string) (headCounts []*apiv1.SideView) {
+func CountByConstituency(codes []string) (headCounts []*apiv1.SideView) {
 	for _, code := range codes {
 		i := slices.IndexFunc(headCounts, func(count *apiv1.SideView) bool { return count.Constituency == code })
 		if i < 0 {
@@ -102,12 +102,12 @@ func AppliedStandingRule(vote *decision.State, group *initiative.State) *initiat
 	}
 
 	// A version of the rule is identified by the time from which it applied.
-	var since time.Time
+	var ruleValidSince time.Time
 	if vote.StandingSince != nil {
-		since = vote.StandingSince.AsTime()
+		ruleValidSince = vote.StandingSince.AsTime()
 	}
 
-	return group.StandingRuleSince(since)
+	return group.StandingRuleSince(ruleValidSince)
 }
 
 // StandingRule returns the API view of a group's default voting rule, or nil if rule is nil.

@@ -8,11 +8,12 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Summary returns the API message with a decision's wording and its status at the time now.
+// Summary returns a decision's wording and its status at the time now, as an API message. It first converts the stored
+// status, and then adds the decrypted wording and whether a deadline has passed.
 func Summary(vote *decision.State, now time.Time, decrypt Decrypt) *feedv1.Summary {
-	status := vote.Summary()
-	message := StoredSummary(status) // has no wording yet, and does not depend on now
-	return CompleteSummary(message, vote.Question, status.Amendment, now, decrypt)
+	statusSummary := vote.Summary()
+	storedMessage := StoredSummary(statusSummary) // the part that needs neither decryption nor the current time
+	return CompleteSummary(storedMessage, vote.Question, statusSummary.Amendment, now, decrypt)
 }
 
 // WithTally adds the totals of a closed yes-or-no vote to summary, and returns summary. The gateway redacts the totals
@@ -33,8 +34,9 @@ func StoredSummary(summary decision.Summary) *feedv1.Summary {
 	}
 }
 
-// CompleteSummary adds the decrypted wording to a decision's stored summary, and updates its state for the time now.
-// The wording is the question, or the shortened amendment if one replaced it. It modifies and returns summary.
+// CompleteSummary adds the decrypted wording to a decision's stored summary, and marks it as late if a deadline has
+// passed by now. The wording is normally the question. If the question was amended, the wording is the amended text,
+// shortened. It modifies and returns summary.
 func CompleteSummary(
 	summary *feedv1.Summary, question, amendment decider.Words, now time.Time, decrypt Decrypt,
 ) *feedv1.Summary {

@@ -57,7 +57,7 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
 		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote), Removed: vote.RemovedMembers,
-		Confirmation: present.WholeConfirmation(vote, d.group, decrypt), // the management's answer
+		Confirmation: present.DetailedConfirmationView(vote, d.group, decrypt), // the management's answer
 
 		// The terms of the vote (Charter), the privacy thresholds (SmallCells), and the group's default voting rule.
 		Charter: vote.Charter, Ratifier: decrypt(vote.Ratifier), SmallCells: vote.SmallCells.Numbers(),
@@ -190,7 +190,7 @@ func votersByConstituency(vote *decision.State) []*apiv1.SideView {
 		}
 	}
 
-	return present.Sides(constituencies) // counts each distinct value
+	return present.CountByConstituency(constituencies)
 }
 
 // quorumViews returns the quorums that the voting rule requires and, while voting is open, the attendance for each.
