@@ -31,6 +31,8 @@ func newPage(loc doc.Locale, titleKey, leadKey string, blocks ...doc.Block) doc.
 	return page
 }
 
+// helpPage builds the help page: how to find things, what the roles mean, and what to do about problems. It ends with
+// links to the pages that work without JavaScript, to the public pages, and to the API documentation.
 func helpPage(loc doc.Locale) doc.Document {
 	return newPage(loc, "page/frame-help", "page/help-lead",
 		loc.Section("find", "page/help-find", doc.Bullets(loc.Lines(
@@ -55,7 +57,7 @@ func accessibilityPage(loc doc.Locale) doc.Document {
 
 // departmentRetention contains a department's retention periods for personal data.
 type departmentRetention struct {
-	department *apiv1.WorkspaceView
+	department *apiv1.WorkspaceView // the API calls a department a workspace
 	rules      []*apiv1.RetentionRule
 }
 
@@ -63,12 +65,12 @@ type departmentRetention struct {
 func (r departmentRetention) section(loc doc.Locale) doc.Block {
 	var facts []doc.Fact
 	for _, rule := range r.rules {
-		period := loc.Plain("page/privacy-unlimited")
+		retentionText := loc.Plain("page/privacy-unlimited")
 		if rule.Months > 0 {
-			period = loc.Plain("page/privacy-months", "n", rule.Months)
+			retentionText = loc.Plain("page/privacy-months", "n", rule.Months)
 		}
-		legalBasis := doc.OptionalLine(doc.OwnWords(rule.Basis))
-		facts = append(facts, doc.Fact{Name: loc.Label(rule.Data), Values: append([]doc.Line{period}, legalBasis...)})
+		legalBasis := doc.OptionalLine(doc.OwnWords(rule.Basis)) // OwnWords shows user-written text verbatim
+		facts = append(facts, doc.Fact{Name: loc.Label(rule.Data), Values: append([]doc.Line{retentionText}, legalBasis...)})
 	}
 
 	title := doc.OwnWords(export.DepartmentName(r.department))
