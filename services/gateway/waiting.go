@@ -11,7 +11,7 @@ import (
 )
 
 // DateQuestion is the page that asks visitors for today's date when the server's clock may be wrong.
-type DateQuestion = admin.DateQuestion
+type DateQuestion = admin.ClockCheckPage
 
 // AskForDate starts a placeholder HTTP server on the gateway's address, for use while the system clock looks wrong.
 // Browsers get a page that asks for today's date, and programs get the temporary error clock/unconfirmed. The caller

@@ -16,25 +16,26 @@ import (
 // dateAct is the value of the hidden field "do" that identifies the date form.
 const dateAct = "date"
 
-// DateQuestion is the page that asks a visitor for today's date when the server's clock looks wrong. It is the only
-// page served until the clock is confirmed. It never shows the server's date, so that a careless tap cannot confirm a
-// wrong date.
-type DateQuestion struct {
-	// Now returns the server's current time, which the visitor's answer is compared with.
+// ClockCheckPage is the HTTP handler that verifies a suspicious server clock by asking a visitor for today's date. It
+// serves the only page until the clock is confirmed. It never shows the server's date, so that a careless tap cannot
+// confirm a wrong date.
+type ClockCheckPage struct {
+	// Now reads the server's clock, which is the clock under test.
 	Now func() time.Time
 	// Devices is the set of token hashes of the devices that may answer.
 	Devices map[string]bool
 	Logger  *slog.Logger
 
-	confirmed atomic.Bool
+	clockConfirmed atomic.Bool // set once a visitor enters a date that matches the server's clock
 }
 
-// Confirmed reports whether a visitor has entered a date that matches the server's clock.
-func (q *DateQuestion) Confirmed() bool { return q.confirmed.Load() }
+// Confirmed reports whether the server's clock has been verified, so that the server may start. A visitor verifies the
+// clock by entering a matching date.
+func (q *ClockCheckPage) Confirmed() bool { return q.clockConfirmed.Load() }
 
 // Serve asks the visitor for today's date, to check the server's clock, and handles the answer. It responds in the same
 // way for every URL, with status 503.
-func (q *DateQuestion) Serve(r *site.Request) error {
+func (q *ClockCheckPage) Serve(r *site.Request) error {
 	tokenHash := access.HashSecret(r.Visit().UnverifiedToken)
 	mayAnswer := q.Devices[string(tokenHash)] // only known devices may confirm the date
 	var day, month int
@@ -52,6 +53,7 @@ func (q *DateQuestion) Serve(r *site.Request) error {
 		}
 	}
 
+	// By default, the page says that the server needs today's date before it starts, and explains why.
 	page := forms.Page{Title: r.Say("page/date-waiting"), Notes: []string{r.Say("page/date-why")}, Problem: problem}
 	switch {
 	case q.Confirmed():
@@ -68,7 +70,7 @@ func (q *DateQuestion) Serve(r *site.Request) error {
 
 // checkAnswer marks the clock as confirmed if the entered day and month are within one day of the server's date.
 // Otherwise it returns an error message for the visitor.
-func (q *DateQuestion) checkAnswer(loc doc.Locale, day, month int) (problem string) {
+func (q *ClockCheckPage) checkAnswer(loc doc.Locale, day, month int) (problem string) {
 	if day == 0 || month == 0 {
 		return loc.Say("page/date-incomplete")
 	}
@@ -76,37 +78,37 @@ func (q *DateQuestion) checkAnswer(loc doc.Locale, day, month int) (problem stri
 	now := q.Now().In(doc.Rome)
 	for _, offset := range []int{-1, 0, 1} { // the visitor may be in another time zone
 		if date := now.AddDate(0, 0, offset); date.Day() == day && int(date.Month()) == month {
-			q.confirmed.Store(true)
-			q.Logger.Info("gateway: a visitor confirmed that the system clock shows today's date")
+			q.clockConfirmed.Store(true)
+			q.Logger.Info("gateway: startup clock check passed: a visitor entered the same date as the system clock")
 			return ""
 		}
 	}
 
-	q.Logger.Error("gateway: the date that a visitor entered differs from the system clock; correct the clock",
+	q.Logger.Error("gateway: startup clock check failed: a visitor, asked for today's date, gave another; fix the clock",
 		"clock", now.Format(time.DateOnly), "day", day, "month", month)
 	return loc.Say("page/date-differs")
 }
 
-// dateForm builds the form that asks for today's date, with drop-down lists for the day and the month. A date picker
-// would preselect the device's date, which is the wrong date if the browser runs on the server.
+// dateForm builds the form that asks a visitor for today's date, to verify the server's clock. It uses drop-down lists,
+// because a date picker preselects the date of the visitor's device. That device may be the server itself.
 func dateForm(loc doc.Locale, day, month int) forms.Form {
 	// dropDown builds a list with a blank option, followed by the numbers 1 to count.
 	dropDown := func(name, label string, count, chosen int, text func(string) string) forms.Detail {
-		detail := forms.Detail{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
+		selectField := forms.Detail{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
 		for i := 1; i <= count; i++ {
 			value := strconv.Itoa(i)
-			detail.Options = append(detail.Options, forms.Option{Value: value, Text: text(value), Chosen: i == chosen})
+			selectField.Options = append(selectField.Options, forms.Option{Value: value, Text: text(value), Chosen: i == chosen})
 		}
-		return detail
+		return selectField
 	}
-	dayText := func(number string) string { return number }
-	monthName := func(number string) string { return loc.Say("page/month-" + number) }
+	dayLabel := func(number string) string { return number } // a day's label is just its number
+	monthLabel := func(number string) string { return loc.Say("page/month-" + number) }
 
 	return forms.Form{
 		Title: loc.Say("page/date-question"), Button: loc.Say("page/date-send"), Act: dateAct,
 		Details: []forms.Detail{
-			dropDown("day", loc.Say("page/date-day"), 31, day, dayText),
-			dropDown("month", loc.Say("page/date-month"), 12, month, monthName),
+			dropDown("day", loc.Say("page/date-day"), 31, day, dayLabel),
+			dropDown("month", loc.Say("page/date-month"), 12, month, monthLabel),
 		},
 	}
 }

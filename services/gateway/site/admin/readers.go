@@ -19,8 +19,8 @@ import (
 // This file serves the page that shows a department's members who its evaluators are, and which pages and files they
 // opened.
 
-// ReadersInput is the data for the page that lists a department's evaluators.
-type ReadersInput struct {
+// EvaluatorsInput is the data for the page that lists a department's evaluators.
+type EvaluatorsInput struct {
 	Workspace *apiv1.WorkspaceView
 	// Initiatives contains the groups that the evaluators opened, by id, for looking up titles. Groups that the caller
 	// may not read are omitted.
@@ -33,33 +33,33 @@ type Evaluator struct {
 	Name string
 	// HasAccess is false if the evaluator's access has ended.
 	HasAccess bool
-	// Opened lists the pages and files that the evaluator opened, newest first.
-	Opened []*peoplev1.Opened
+	// AccessLog has one entry per page or file that the evaluator viewed, newest first.
+	AccessLog []*peoplev1.Opened
 }
 
-// readersPage builds the page that lists a department's evaluators and what each of them opened.
-func readersPage(loc doc.Locale, input ReadersInput) doc.Document {
+// evaluatorsPage builds the page that lists a department's evaluators and what each of them opened.
+func evaluatorsPage(loc doc.Locale, input EvaluatorsInput) doc.Document {
 	document := departmentPage(loc, "page/readers", input.Workspace, loc.Paragraph("page/readers-what"))
 	for i, evaluator := range input.Evaluators {
-		statusKey := "page/readers-may"
+		accessKey := "page/readers-may" // "Has access."
 		if !evaluator.HasAccess {
-			statusKey = "page/readers-may-not"
+			accessKey = "page/readers-may-not"
 		}
-		accessLog := loc.BulletsOr(input.linesByDay(loc, evaluator.Opened), "page/readers-nothing")
-		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(evaluator.Name), loc.Note(statusKey), accessLog))
+		accessLog := loc.BulletsOr(input.linesByDay(loc, evaluator.AccessLog), "page/readers-nothing")
+		document.Add(doc.NewSection("reader-"+doc.Itoa(i+1), doc.OwnWords(evaluator.Name), loc.Note(accessKey), accessLog))
 	}
 
 	if len(input.Evaluators) == 0 {
 		document.Add(loc.Empty("page/readers-none"))
 	}
 
-	document.Add(loc.Note("page/readers-kept"))
+	document.Add(loc.Note("page/readers-kept")) // says how long the access log is kept
 	doc.SetLevels(document.Blocks, 2)
 	return document
 }
 
 // linesByDay formats access log entries as one line of text per day. The entries must be sorted by day.
-func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
+func (in EvaluatorsInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (lines []doc.Line) {
 	var line doc.Line
 	for i, access := range accesses {
 		if line == nil {
@@ -77,12 +77,12 @@ func (in ReadersInput) linesByDay(loc doc.Locale, accesses []*peoplev1.Opened) (
 	return lines
 }
 
-// describeAccess formats one access log entry: the kind of page or file that was opened, followed by its title and a
-// link if they are known. entry.About is the id of the opened meeting or decision, or the name of the file.
-func (in ReadersInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened) doc.Line {
+// describeAccess formats one entry of the access log, which records who viewed what. The line has the kind of page or
+// file, then its title and a link if they are known.
+func (in EvaluatorsInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened) doc.Line {
 	group, workspacePath := in.Initiatives[entry.Initiative], "/w/"+in.Workspace.GetId()
 	title, href := "", ""
-	switch entry.Kind {
+	switch entry.Kind { // entry.About is the id of the viewed meeting or decision, or the file's name
 	case access.LogGroup:
 		title = group.GetInitiative().GetTitle()
 	case access.LogMeeting:
@@ -104,6 +104,7 @@ func (in ReadersInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened) do
 
 	line := loc.Plain(accessTextKeys[entry.Kind])
 	if title != "" {
+		// A title without a link is marked as user-written text (Verbatim).
 		line = append(line, doc.Piece{Text: " "}, doc.Piece{Text: title, Href: href, Verbatim: href == ""})
 	}
 
@@ -118,10 +119,10 @@ var accessTextKeys = map[string]string{
 	access.LogPeople: "page/opened-people", access.LogDocument: "page/opened-document",
 }
 
-// showReaders serves the list of a department's evaluators and the pages that they opened. The caller must be a member
-// of one of the department's groups, or facilitate the department. Entries about groups that the caller may not read
-// are omitted.
-func showReaders(r *site.Request) (err error) {
+// showEvaluators serves the list of a department's evaluators and the pages that they opened. The caller must be a
+// member of one of the department's groups, or facilitate the department. Entries about groups that the caller may not
+// read are omitted.
+func showEvaluators(r *site.Request) (err error) {
 	caller := r.Caller()
 	if !caller.Authenticated() {
 		return decider.Refuse("account/signed-out")
@@ -131,7 +132,7 @@ func showReaders(r *site.Request) (err error) {
 		return access.NotPermitted(apiv1connect.AccountServiceListGrantsProcedure)
 	}
 
-	input := ReadersInput{Initiatives: map[string]*apiv1.InitiativeView{}}
+	input := EvaluatorsInput{Initiatives: map[string]*apiv1.InitiativeView{}}
 	if input.Workspace, err = site.LoadDepartment(r); err != nil {
 		return err
 	}
@@ -141,31 +142,31 @@ func showReaders(r *site.Request) (err error) {
 		return err
 	}
 
-	openedIDsByGroup := map[string][]string{} // ids of the meetings and decisions whose titles are loaded below
+	viewedIDsByGroup := map[string][]string{} // the meetings and decisions that evaluators viewed
 	for _, evaluator := range list.Evaluators {
-		listed := Evaluator{Name: evaluator.Name, HasAccess: evaluator.Reads}
+		evaluatorRow := Evaluator{Name: evaluator.Name, HasAccess: evaluator.Reads} // Reads: may still read the data
 		for _, entry := range evaluator.Opened {
 			if groupID := entry.Initiative; groupID != "" {
-				group := r.InitiativeOf(groupID)
-				// An evaluator's limited read access does not count.
-				mayReadGroup := caller.GrantIn(group) >= apiv1.Grant_GRANT_READ && !caller.Evaluates(group)
+				groupRef := r.InitiativeOf(groupID) // the API calls a group an initiative
+				// A caller who is only an evaluator of the group may not see this entry.
+				mayReadGroup := caller.GrantIn(groupRef) >= apiv1.Grant_GRANT_READ && !caller.Evaluates(groupRef)
 				if !mayReadGroup {
 					continue
 				}
-				openedIDsByGroup[groupID] = append(openedIDsByGroup[groupID], entry.About)
+				viewedIDsByGroup[groupID] = append(viewedIDsByGroup[groupID], entry.About)
 			}
-			listed.Opened = append(listed.Opened, entry)
+			evaluatorRow.AccessLog = append(evaluatorRow.AccessLog, entry)
 		}
-		input.Evaluators = append(input.Evaluators, listed)
+		input.Evaluators = append(input.Evaluators, evaluatorRow)
 	}
 
-	for groupID, openedIDs := range openedIDsByGroup {
+	for groupID, viewedIDs := range viewedIDsByGroup {
 		request := site.RecentRequest(r.Workspace(), groupID)
-		request.Including = openedIDs // load these even if they are not recent
+		request.Including = viewedIDs // load these even if they are not recent
 		if input.Initiatives[groupID], err = rpc.GetInitiative.Call(r.Context(), r.API, request); err != nil {
 			return err
 		}
 	}
 
-	return r.Show(http.StatusOK, readersPage(r.Locale(), input))
+	return r.Show(http.StatusOK, evaluatorsPage(r.Locale(), input))
 }

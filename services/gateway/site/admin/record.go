@@ -12,17 +12,17 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// recordPage builds the page about a department's event log (its "record"). The page shows the log's size, each restore
-// from a backup, and how to verify the log.
-func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, logState *history.Standing) doc.Document {
-	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", logState.Size))
+// eventLogPage builds the page about a department's event log. The page shows the log's size, each restore from a
+// backup, and how to verify the log. The translation keys call the event log the "record".
+func eventLogPage(loc doc.Locale, department *apiv1.WorkspaceView, checkpoint *history.Standing) doc.Document {
+	document := departmentPage(loc, "page/record", department, loc.Paragraph("page/record-size", "n", checkpoint.Size))
 
 	var restoreLines []doc.Line
-	for _, restore := range logState.Restores {
+	for _, restore := range checkpoint.Restores {
 		day := loc.Date(timestamppb.New(restore.At))
 		commitsInBackup := restore.Kept
-		text := loc.Say("page/record-copied", "entry", restore.Sequence, "when", day, "kept", commitsInBackup)
-		line := doc.Plain(text + " ")
+		restoreSentence := loc.Say("page/record-copied", "entry", restore.Sequence, "when", day, "kept", commitsInBackup)
+		line := doc.Plain(restoreSentence + " ")
 		if restore.Explanation == "" {
 			line = line.Add(loc.Say("page/record-unexplained"))
 		} else {
@@ -33,7 +33,7 @@ func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, logState *histo
 	}
 
 	if len(restoreLines) == 0 {
-		document.Add(loc.Note("page/record-whole"))
+		document.Add(loc.Note("page/record-whole")) // says that the log was never restored
 	} else {
 		document.Add(doc.Bullets(restoreLines))
 	}
@@ -45,9 +45,9 @@ func recordPage(loc doc.Locale, department *apiv1.WorkspaceView, logState *histo
 	return document
 }
 
-// showRecord serves the page about the size and integrity of a department's event log.
-func showRecord(r *site.Request) error {
-	logState, err := r.Files.RecordStanding(r.Request)
+// showEventLog serves the page about the size and integrity of a department's event log.
+func showEventLog(r *site.Request) error {
+	checkpoint, err := r.Files.RecordStanding(r.Request) // returns the log's current signed checkpoint
 	if err != nil {
 		return err
 	}
@@ -55,5 +55,5 @@ func showRecord(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, recordPage(r.Locale(), department, logState))
+	return r.Show(http.StatusOK, eventLogPage(r.Locale(), department, checkpoint))
 }

@@ -37,14 +37,14 @@ type AdministratorAccess struct {
 	*peoplev1.Opened
 }
 
-// The form actions of the retention pages. actRetain sets one retention period. actRetainSuggested accepts the
-// suggested periods for the kinds of data that the form lists.
+// The form actions of the retention pages. The first sets how long one kind of personal data is kept. The second
+// accepts the suggested periods for all kinds of data that the form lists.
 var (
-	actRetain = forms.DeclareAct("retain", forms.ActTexts{
+	actionSetRetention = forms.DeclareAct("retain", forms.ActTexts{
 		Title: "page/data-do", TextLabel: "page/data-do-text", TextHint: "page/data-do-hint", Button: "page/data-do-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actRetainSuggested = forms.DeclareAct("retain-suggested", forms.ActTexts{
+	actionAcceptRetention = forms.DeclareAct("retain-suggested", forms.ActTexts{
 		Title: "page/data-suggested", Button: "page/data-suggested-yes",
 	})
 )
@@ -60,8 +60,8 @@ var expiryTextKeys = map[eventv1.PersonalData]string{
 	eventv1.PersonalData_PERSONAL_DATA_PEOPLE:    "page/data-does-people",
 }
 
-// dataCode returns the identifier of a kind of personal data, as used in URLs.
-func dataCode(data eventv1.PersonalData) string {
+// dataKindSlug returns the short name that identifies a kind of personal data in URLs, such as "documents".
+func dataKindSlug(data eventv1.PersonalData) string {
 	_, code := catalogue.Coded(data)
 	return code
 }
@@ -73,7 +73,7 @@ func personalDataPage(loc doc.Locale, input DataInput) doc.Document {
 
 	for _, rule := range input.Retention.GetRules() {
 		blocks := []doc.Block{doc.Paragraph(doc.Plain(retentionText(loc, rule)))}
-		if rule.Basis != "" {
+		if rule.Basis != "" { // the legal basis, in the administrator's words
 			blocks = append(blocks, doc.Facts(loc.FactLines("page/data-basis", []doc.Line{doc.OwnWords(rule.Basis)})))
 		}
 		if deletedCount := rule.Gone; deletedCount > 0 {
@@ -83,14 +83,15 @@ func personalDataPage(loc doc.Locale, input DataInput) doc.Document {
 			blocks = append(blocks, otherPeriodLinks(loc, input.Workspace.GetId(), rule))
 		}
 
-		document.Add(doc.NewSection(dataCode(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
+		document.Add(doc.NewSection(dataKindSlug(rule.Data), doc.Plain(loc.Label(rule.Data)), blocks...))
 	}
 
 	linkParagraph := func(key, page string) doc.Block {
 		return doc.Paragraph(doc.Line{loc.Link(key, "/w/"+input.Workspace.GetId()+page)})
 	}
-	accessLogSection := loc.Section("looked", "page/looked", input.administratorAccesses(loc)...)
-	document.Add(input.smallCellsSection(loc), accessLogSection, linkParagraph("page/record-link", "/record"))
+	// The section "looked" lists the groups that administrators have looked at.
+	accessLogSection := loc.Section("looked", "page/looked", input.adminAccessLog(loc)...)
+	document.Add(input.privacyThresholdSection(loc), accessLogSection, linkParagraph("page/record-link", "/record"))
 	if input.CanChange {
 		document.Add(linkParagraph("page/rights", "/rights"), linkParagraph("page/tokens-link", "/tokens"))
 	}
@@ -99,12 +100,13 @@ func personalDataPage(loc doc.Locale, input DataInput) doc.Document {
 	return document
 }
 
-// otherPeriodLinks renders a link for each retention period that an administrator can choose instead of the current one.
+// otherPeriodLinks renders a link for each retention period that an administrator can choose instead of the current
+// one.
 func otherPeriodLinks(loc doc.Locale, workspaceID string, rule *apiv1.RetentionRule) doc.Block {
 	line := doc.Plain(loc.Say("page/data-change") + " ")
 	for _, months := range retentionMonths {
 		if months != rule.Months {
-			address := "/w/" + workspaceID + "/data/" + dataCode(rule.Data) + "/" + doc.Itoa(months)
+			address := "/w/" + workspaceID + "/data/" + dataKindSlug(rule.Data) + "/" + doc.Itoa(months)
 			line = append(line, doc.Piece{Text: monthsText(loc, months), Href: address}, doc.Piece{Text: " · "})
 		}
 	}
@@ -117,14 +119,14 @@ func (in DataInput) KindsWithoutRule() (codes []string) {
 	for _, rule := range in.Retention.GetRules() {
 		isUnset := rule.Months == 0 && rule.Basis == "" // no period and no legal basis
 		if in.CanChange && isUnset {
-			codes = append(codes, dataCode(rule.Data))
+			codes = append(codes, dataKindSlug(rule.Data))
 		}
 	}
 	return codes
 }
 
-// suggestedRetentionPage builds the personal data page with an extra form, which accepts the suggested periods for all
-// kinds of data that have no retention rule yet.
+// suggestedRetentionPage builds the personal data page with an extra form. By submitting that form, an administrator
+// adopts the suggested retention period for every kind of data that has no period yet.
 func suggestedRetentionPage(loc doc.Locale, viewer forms.Reader, input DataInput) forms.Page {
 	document := personalDataPage(loc, input)
 	page := forms.Page{
@@ -132,37 +134,38 @@ func suggestedRetentionPage(loc doc.Locale, viewer forms.Reader, input DataInput
 		Blocks: document.Blocks[:1], After: document.Blocks[1:], // the form follows the introduction
 	}
 
-	kindsWithoutRule, suggestedPeriods := input.KindsWithoutRule(), workspace.Suggested()
-	if len(kindsWithoutRule) == 0 {
+	unsetKinds, suggestedPeriods := input.KindsWithoutRule(), workspace.Suggested()
+	if len(unsetKinds) == 0 {
 		return page
 	}
 
 	var periodTexts []string
 	for _, rule := range input.Retention.GetRules() {
-		if slices.Contains(kindsWithoutRule, dataCode(rule.Data)) {
+		if slices.Contains(unsetKinds, dataKindSlug(rule.Data)) {
 			periodTexts = append(periodTexts, loc.Label(rule.Data)+": "+monthsText(loc, suggestedPeriods.For(rule.Data)))
 		}
 	}
 
-	formSubject := strings.Join(kindsWithoutRule, " ") // tells the handler which kinds of data the form accepts
-	form := page.Offer(loc, viewer, actRetainSuggested, formSubject, "", "")
+	kindList := strings.Join(unsetKinds, " ")                                // submitted as a hidden field
+	form := page.Offer(loc, viewer, actionAcceptRetention, kindList, "", "") // adds the form
 	form.Explanation = loc.Say("page/data-suggested-what",
 		"periods", strings.Join(periodTexts, "; "), "basis", suggestedPeriods.Basis)
 
 	return page
 }
 
-// administratorAccesses renders the log of administrators' accesses to groups that they are not members of.
-func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
+// adminAccessLog renders the log of administrators' accesses to groups that they are not members of.
+func (in DataInput) adminAccessLog(loc doc.Locale) []doc.Block {
 	var lines []doc.Line
-	formatter := ReadersInput{Workspace: in.Workspace, Initiatives: in.Initiatives} // only for describeAccess
+	// The evaluators' page formats its access log in the same way, so reuse its method describeAccess.
+	logFormatter := EvaluatorsInput{Workspace: in.Workspace, Initiatives: in.Initiatives}
 	for _, entry := range in.Accesses {
 		administrator := doc.Piece{Text: entry.Name, Verbatim: true}
 		if entry.Name == "" { // the name was erased
 			administrator = doc.Piece{Text: loc.Say("page/looked-somebody")}
 		}
-		openedPage := formatter.describeAccess(loc, entry.Opened)
-		line := doc.Line{administrator}.Add(", "+loc.Moment(entry.At)+": ", openedPage...)
+		viewedPageText := logFormatter.describeAccess(loc, entry.Opened) // such as a meeting, with its title
+		line := doc.Line{administrator}.Add(", "+loc.Moment(entry.At)+": ", viewedPageText...)
 		groupTitle := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
 		// Add the group's title, unless the entry is about the group itself and so already shows it.
 		if groupTitle != "" && entry.Kind != access.LogGroup {
@@ -173,7 +176,7 @@ func (in DataInput) administratorAccesses(loc doc.Locale) []doc.Block {
 
 	return []doc.Block{
 		loc.Paragraph("page/looked-what"), loc.BulletsOr(lines, "page/looked-none"),
-		loc.Note("page/looked-kept"), loc.Note("page/looked-shell"),
+		loc.Note("page/looked-kept"), loc.Note("page/looked-shell"), // the log's lifetime; server access bypasses it
 	}
 }
 
@@ -185,8 +188,8 @@ func retentionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	return loc.Say("page/data-goes", "time", monthsText(loc, rule.Months)) + " " + firstDeletionText(loc, rule)
 }
 
-// firstDeletionText returns a sentence that says how many records (rule.Due) will be deleted on the day that a
-// retention rule takes effect.
+// firstDeletionText returns a sentence about the day on which a retention rule takes effect. The sentence says how many
+// items or people will be affected on that day; rule.Due is that number.
 func firstDeletionText(loc doc.Locale, rule *apiv1.RetentionRule) string {
 	when := loc.Date(rule.GetBeginsAt())
 	switch {
@@ -230,13 +233,14 @@ func retentionPage(
 		}
 	}
 
-	formSubject, periodText := dataCode(kind)+" "+doc.Itoa(months), monthsText(loc, months)
-	form := page.Offer(loc, viewer, actRetain, formSubject, "", "", "time", periodText)
-	if months == 0 { // keep the data forever
+	kindAndMonths, periodText := dataKindSlug(kind)+" "+doc.Itoa(months), monthsText(loc, months)
+	form := page.Offer(loc, viewer, actionSetRetention, kindAndMonths, "", "", "time", periodText) // adds the form
+	if months == 0 {                                                                               // keep the data forever
 		form.Explanation = loc.Say("page/data-no-more")
 	} else {
 		effect := loc.Say(expiryTextKeys[kind], "time", periodText)
-		proposedRule := retention.GetTried()
+		proposedRule := retention.GetTried() // Tried is the server's dry run of the new period
+		// The last sentence says that deletion is final and that the groups are notified.
 		form.Explanation = effect + " " + firstDeletionText(loc, proposedRule) + " " + loc.Say("page/data-told")
 	}
 

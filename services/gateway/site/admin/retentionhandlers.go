@@ -47,8 +47,8 @@ func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 
 	input = DataInput{CanChange: r.Administers(), Initiatives: map[string]*apiv1.InitiativeView{}}
 	retentionReq := &apiv1.GetRetentionRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
-	accessLogReq := &peoplev1.LookedRequest{Workspace: r.Workspace()}
-	if groups := ownGroups(r); !input.CanChange && len(groups) > 0 {
+	accessLogReq := &peoplev1.LookedRequest{Workspace: r.Workspace()} // asks what administrators have looked at
+	if groups := ownGroups(r); !input.CanChange && len(groups) > 0 {  // CanChange: the caller is an administrator
 		// To be authorized, a member must name one of their groups (initiatives). Any group will do.
 		retentionReq.Initiative = groups[len(groups)-1]
 		accessLogReq.Initiatives = groups
@@ -80,14 +80,14 @@ func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 // The form results in one command per kind of data.
 func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, error) {
 	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
-		if form.Act != actRetainSuggested {
+		if form.Act != actionAcceptRetention { // its Subject lists the accepted kinds of data
 			return nil
 		}
-		suggested, acceptedCodes := workspace.Suggested(), strings.Fields(form.Subject)
+		defaultPeriods, kindSlugs := workspace.Suggested(), strings.Fields(form.Subject)
 		for _, kind := range workspace.Retained() { // the kinds of data that can have a retention period
-			if slices.Contains(acceptedCodes, dataCode(kind)) {
+			if slices.Contains(kindSlugs, dataKindSlug(kind)) {
 				commands = append(commands, &commandv1.StateRetention{
-					Workspace: r.Workspace(), Data: kind, Months: suggested.For(kind), Basis: rpc.ClearText(suggested.Basis),
+					Workspace: r.Workspace(), Data: kind, Months: defaultPeriods.For(kind), Basis: rpc.ClearText(defaultPeriods.Basis),
 				})
 			}
 		}
@@ -97,7 +97,8 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 	input, err := loadPersonalDataInput(r)
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), viewer, input) },
-		// Command can return only one command. So it returns the last one, and Before sends the others.
+		// The handler first calls Before, and then sends the single command that Command returns. So Before sends all
+		// commands except the last.
 		Before: func(form forms.Submitted, send site.SendCommand) error {
 			commands := commandsFor(form)
 			for _, command := range commands[:len(commands)-1] {
@@ -120,15 +121,15 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 // sets the retention period of one kind of data.
 func loadRetentionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, error) {
 	if !r.Administers() {
-		return site.FormPage{}, site.NotPermitted(&commandv1.StateRetention{})
+		return site.FormPage{}, site.NotPermitted(&commandv1.StateRetention{}) // StateRetention sets a period
 	}
-	// Another setting, the privacy threshold for small counts, uses the same URL pattern.
-	if r.PathValue("data") == actSmallCells {
-		return loadSmallCellsFormPage(r)
+	// The privacy threshold for small counts shares this URL pattern, with its action name in place of {data}.
+	if r.PathValue("data") == actionSetThreshold {
+		return loadThresholdFormPage(r)
 	}
 
 	kinds := workspace.Retained() // the kinds of data that can have a retention period
-	isRequested := func(kind eventv1.PersonalData) bool { return dataCode(kind) == r.PathValue("data") }
+	isRequested := func(kind eventv1.PersonalData) bool { return dataKindSlug(kind) == r.PathValue("data") }
 	kindIndex := slices.IndexFunc(kinds, isRequested)
 	parsedMonths, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
 	if kindIndex < 0 || err != nil {
@@ -142,7 +143,7 @@ func loadRetentionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, erro
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return retentionPage(r.Locale(), viewer, preview, kind, months) },
 		Command: func(form forms.Submitted) proto.Message {
-			if form.Act != actRetain {
+			if form.Act != actionSetRetention {
 				return nil
 			}
 			return &commandv1.StateRetention{

@@ -14,13 +14,13 @@ import (
 // This file builds the page that shows administrators who has which access right in a department, when it expires, and
 // when it was last used.
 
-// The form actions of the rights page (the values of the hidden field "do").
+// The form actions of the access rights page (the values of the hidden field "do").
 const (
-	actWithdrawRight    = "withdraw"
-	actRenewRight       = "renew"
-	actInviteRight      = "invite"
-	actRevokeInvitation = "revoke"
-	actWithdrawToken    = "withdraw-token"
+	actionRevokeAccess     = "withdraw"
+	actionRenewAccess      = "renew"
+	actionInvitePerson     = "invite"
+	actionRevokeInvitation = "revoke"
+	actionRevokeToken      = "withdraw-token"
 )
 
 const (
@@ -58,7 +58,7 @@ type Rights struct {
 	Sections []RightsSection
 	// CopyableLink shows the link of the invitation that was just created, with a copy button. It may be nil.
 	CopyableLink []doc.Block
-	// LastDay is the suggested expiry date of a new right, as YYYY-MM-DD.
+	// LastDay is the default expiry date in the form that invites a person, as YYYY-MM-DD.
 	LastDay string
 }
 
@@ -75,11 +75,11 @@ func (r Rights) Render(w io.Writer, frame doc.Frame) error {
 // RightsSection is one section of the rights page, which lists the people or programs with one kind of right.
 type RightsSection struct {
 	ID, Title, Explanation string
-	Lines                  []RightLine
+	Lines                  []AccessRow
 }
 
-// RightLine is one row of the rights page: a person, an API token or an open invitation.
-type RightLine struct {
+// AccessRow is one row of the access rights page: a person, an API token or an open invitation.
+type AccessRow struct {
 	Name string
 	// Group is the title of the group in which the right applies, or "" for the whole department.
 	Group string
@@ -87,11 +87,11 @@ type RightLine struct {
 	Facts []string
 	// Note is a hint for the administrator, such as that the right ends soon; or "".
 	Note string
-	// Act is the form action that withdraws the right, or "" if the right cannot be withdrawn on this page.
+	// Act is the name of the form action that revokes the access, or "" if this page cannot revoke it.
 	Act string
-	// Button is the label of the withdraw button. Subject is the form value that identifies the right.
+	// Button is the label of the revoke button. Subject is the hidden form value that identifies the access to revoke.
 	Button, Subject string
-	// LastDay is the initial value of the field for a new expiry date, or "" if the reader cannot change the expiry.
+	// LastDay is the default expiry date in the renewal form, as YYYY-MM-DD. If it is "", the row has no such form.
 	LastDay string
 }
 
@@ -107,7 +107,7 @@ func rightsPage(loc doc.Locale, input RightsInput) Rights {
 	}
 
 	expiringCount := 0
-	linesBySection := map[string][]RightLine{}
+	linesBySection := map[string][]AccessRow{}
 	for _, right := range input.Rights {
 		sectionID := sectionByGrant[right.Grant]
 		if right.Initiative != "" { // the right applies to one group only
@@ -184,9 +184,9 @@ func (in RightsInput) suggestedLastDay() string {
 
 // personRow builds the row of the rights page for one person's access right, with its expiry, its last use and any
 // warning.
-func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) RightLine {
-	line := RightLine{
-		Name: right.Name, Act: actWithdrawRight, Button: loc.Say("page/token-withdraw"), Subject: right.Account,
+func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) AccessRow {
+	row := AccessRow{
+		Name: right.Name, Act: actionRevokeAccess, Button: loc.Say("page/token-withdraw"), Subject: right.Account,
 	}
 	lastUseText := loc.Say("page/right-unknown")
 	if right.UsedOn != "" {
@@ -194,62 +194,62 @@ func (in RightsInput) personRow(loc doc.Locale, right *apiv1.RightView) RightLin
 	}
 
 	if right.Initiative != "" { // the right applies to one group (initiative) only
-		line.Group = right.Initiative // fallback if the loop below finds no title
-		line.Subject = right.Account + " " + right.Initiative
-		line.Facts = []string{lastUseText}
+		row.Group = right.Initiative // fallback if the loop below finds no title
+		row.Subject = right.Account + " " + right.Initiative
+		row.Facts = []string{lastUseText}
 		for _, initiative := range in.Workspace.GetInitiatives() {
 			if initiative.Id == right.Initiative {
-				line.Group = initiative.Title
+				row.Group = initiative.Title
 			}
 		}
-		return line
+		return row
 	}
 
 	if right.Everywhere {
-		line.Act = "" // this page cannot withdraw a right that applies to all departments
-		line.Facts = []string{lastUseText}
-		line.Note = loc.Say("page/right-everywhere")
-		return line
+		row.Act = "" // this page cannot withdraw a right that applies to all departments
+		row.Facts = []string{lastUseText}
+		row.Note = loc.Say("page/right-everywhere")
+		return row
 	}
 
 	canRenew := right.Account != in.ViewerAccount // administrators cannot renew their own right
 	if canRenew {
-		line.LastDay = in.suggestedLastDay() // shows the renewal form
+		row.LastDay = in.suggestedLastDay() // shows the renewal form
 	}
 	if right.EndsAt == nil {
-		line.Facts = []string{loc.Say("page/right-endless"), lastUseText}
-		return line
+		row.Facts = []string{loc.Say("page/right-endless"), lastUseText}
+		return row
 	}
 
-	line.Facts = []string{loc.Say("page/token-until", "when", loc.Date(right.EndsAt)), lastUseText}
+	row.Facts = []string{loc.Say("page/token-until", "when", loc.Date(right.EndsAt)), lastUseText}
 	timeLeft := right.EndsAt.AsTime().Sub(in.Now)
 	switch {
 	case timeLeft <= 0:
-		line.Note = loc.Say("page/right-kept") // expired, but kept because there is no other administrator
+		row.Note = loc.Say("page/right-kept") // expired, but kept because there is no other administrator
 	case !canRenew:
-		line.Note = loc.Say("page/right-own")
+		row.Note = loc.Say("page/right-own")
 	case timeLeft <= expiryWarning:
-		line.Note = loc.Say("page/right-soon")
+		row.Note = loc.Say("page/right-soon")
 	}
 
-	return line
+	return row
 }
 
 // invitationRow builds the row of the rights page for an open invitation. The row is named after the right it grants.
-func invitationRow(loc doc.Locale, invitation *apiv1.Invitation) RightLine {
+func invitationRow(loc doc.Locale, invitation *apiv1.Invitation) AccessRow {
 	expiryText := loc.Say("page/token-until", "when", loc.Date(invitation.ExpiresAt))
-	useCountText := loc.Say("page/right-came", "n", invitation.Used)
-	return RightLine{
-		Name: loc.Say(sectionTitleKey(sectionByGrant[invitation.Grant])), Facts: []string{expiryText, useCountText},
-		Act: actRevokeInvitation, Button: loc.Say("page/right-revoke"), Subject: invitation.Id,
+	timesUsedText := loc.Say("page/right-came", "n", invitation.Used) // "3 people have used it."
+	return AccessRow{
+		Name: loc.Say(sectionTitleKey(sectionByGrant[invitation.Grant])), Facts: []string{expiryText, timesUsedText},
+		Act: actionRevokeInvitation, Button: loc.Say("page/right-revoke"), Subject: invitation.Id,
 	}
 }
 
 // tokenRow builds the row of the rights page for an API token.
-func tokenRow(loc doc.Locale, token *apiv1.TokenView) RightLine {
+func tokenRow(loc doc.Locale, token *apiv1.TokenView) AccessRow {
 	expiryText := loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
-	return RightLine{
-		Name: token.Name, Act: actWithdrawToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
+	return AccessRow{
+		Name: token.Name, Act: actionRevokeToken, Button: loc.Say("page/token-withdraw"), Subject: token.Id,
 		Facts: []string{loc.Label(token.Right) + ".", expiryText, tokenLastUseText(loc, token)},
 	}
 }

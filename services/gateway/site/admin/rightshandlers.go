@@ -16,11 +16,14 @@ import (
 // invitationDays is the number of days for which an invitation link from the access rights page is valid.
 const invitationDays = 7
 
-func showRights(r *site.Request) error { return showRightsWith(r, http.StatusOK, RightsInput{}) }
+// showAccessRights serves the page that tells administrators who has access to their department.
+func showAccessRights(r *site.Request) error {
+	return renderAccessRights(r, http.StatusOK, RightsInput{})
+}
 
-// showRightsWith loads a department's access rights, API tokens and invitations, and renders the rights page. If a form
-// was submitted, input already contains its success or error message.
-func showRightsWith(r *site.Request, status int, input RightsInput) error {
+// renderAccessRights loads a department's access rights, API tokens and invitations, and renders the rights page. If a
+// form was submitted, input already contains its success or error message.
+func renderAccessRights(r *site.Request, status int, input RightsInput) error {
 	if err := requireAdministrator(r, apiv1connect.AccountServiceListRightsProcedure); err != nil {
 		return err
 	}
@@ -67,15 +70,15 @@ func changeRights(r *site.Request) error {
 			if reason, ok := strings.CutPrefix(decider.CodeOf(err), "account/passkey-"); ok {
 				pageInput.PasskeyProblem = reason // the page then asks for a passkey
 			}
-			return showRightsWith(r, status, pageInput)
+			return renderAccessRights(r, status, pageInput)
 		})
 	}
 
-	withdrewOwnRight := form.Act == actWithdrawRight && form.Subject == r.Caller().Account
+	withdrewOwnRight := form.Act == actionRevokeAccess && form.Subject == r.Caller().Account
 	if withdrewOwnRight {
 		return r.Redirect("/") // the caller may no longer see this page
 	}
-	return showRightsWith(r, http.StatusOK, result)
+	return renderAccessRights(r, http.StatusOK, result)
 }
 
 // applyRightsForm executes the action of a form from the access rights page, and returns the success message to show.
@@ -83,13 +86,13 @@ func changeRights(r *site.Request) error {
 func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
 	expiry, hasExpiry := form.LastDay()
-	needsExpiry := form.Act == actRenewRight || form.Act == actInviteRight
+	needsExpiry := form.Act == actionRenewAccess || form.Act == actionInvitePerson
 	if needsExpiry && !hasExpiry {
 		return result, decider.Refuse("account/last-day")
 	}
 
 	switch form.Act {
-	case actWithdrawRight:
+	case actionRevokeAccess:
 		account, initiative, _ := strings.Cut(form.Subject, " ") // "account", or "account group" for a group's right
 		result.SuccessMessage = r.Say("page/right-withdrawn", "who", form.Text)
 		if initiative != "" {
@@ -98,12 +101,12 @@ func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput,
 		_, err = rpc.WithdrawRight.Call(ctx, r.API, &apiv1.WithdrawRightRequest{
 			Workspace: workspace, Initiative: initiative, Account: account,
 		})
-	case actRenewRight:
+	case actionRenewAccess:
 		result.SuccessMessage = r.Say("page/right-renewed", "who", form.Text, "when", r.Locale().Date(expiry))
 		_, err = rpc.RenewRight.Call(ctx, r.API, &apiv1.RenewRightRequest{
 			Workspace: workspace, Account: form.Subject, EndsAt: expiry,
 		})
-	case actInviteRight:
+	case actionInvitePerson:
 		grant := apiv1.Grant_GRANT_READ
 		if form.Subject == "administer" {
 			grant = apiv1.Grant_GRANT_ADMINISTER
@@ -112,10 +115,10 @@ func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput,
 			Workspace: workspace, Grant: grant, Hours: invitationDays * 24, Uses: 1, RightEndsAt: expiry,
 		})
 		return RightsInput{SuccessMessage: r.Say("page/right-link"), InvitationLink: invitation.GetLink()}, err
-	case actRevokeInvitation:
+	case actionRevokeInvitation:
 		result.SuccessMessage = r.Say("page/right-revoked")
 		_, err = rpc.RevokeInvitation.Call(ctx, r.API, &apiv1.RevokeInvitationRequest{Workspace: workspace, Id: form.Subject})
-	case actWithdrawToken:
+	case actionRevokeToken:
 		result.SuccessMessage = r.Say("page/right-withdrawn-program", "who", form.Text)
 		_, err = rpc.WithdrawToken.Call(ctx, r.API, &apiv1.WithdrawTokenRequest{Workspace: workspace, Token: form.Subject})
 	default:

@@ -17,11 +17,11 @@ import (
 
 // Routes lists the URL paths that this package serves, with their handlers.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/readers", Get: showReaders},
+	{Path: "/w/{workspace}/readers", Get: showEvaluators},
 	{Path: "/w/{workspace}/data", Get: showPersonalDataPage, Post: site.FormPageLoader(loadSuggestedRetention).Take},
 	site.FormPageRoute("/w/{workspace}/data/{data}/{months}", loadRetentionFormPage),
-	{Path: "/w/{workspace}/record", Get: showRecord},
-	{Path: "/w/{workspace}/rights", Get: showRights, Post: changeRights},
+	{Path: "/w/{workspace}/record", Get: showEventLog},
+	{Path: "/w/{workspace}/rights", Get: showAccessRights, Post: changeRights},
 	{Path: "/w/{workspace}/tokens", Get: showTokens, Post: changeTokens},
 	{Path: "/status", Get: showStatus},
 	{Path: "/v1/status", Kind: site.File, Get: serveStatusJSON},

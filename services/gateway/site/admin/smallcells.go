@@ -18,26 +18,28 @@ import (
 // This file lets administrators view and set a department's small-count threshold. Statistics suppress any count of
 // people below the threshold, so that individuals cannot be identified.
 
-// actSmallCells is the form action that sets the threshold below which counts of people are suppressed.
-var actSmallCells = forms.DeclareAct("small-cells", forms.ActTexts{Title: "page/small-do", Button: "page/data-do-yes"})
+// actionSetThreshold is the form action that sets the threshold below which counts of people are suppressed.
+var actionSetThreshold = forms.DeclareAct("small-cells", forms.ActTexts{
+	Title: "page/small-do", Button: "page/data-do-yes",
+})
 
-// smallCellThreshold returns the department's threshold below which counts of people are suppressed, or the default if
+// privacyThreshold returns the department's threshold below which counts of people are suppressed, or the default if
 // none is set.
-func smallCellThreshold(department *apiv1.WorkspaceView) uint32 {
+func privacyThreshold(department *apiv1.WorkspaceView) uint32 {
 	const defaultThreshold = disclosure.People
 	return cmp.Or(department.GetSmallCells(), defaultThreshold)
 }
 
-// smallCellsSection builds the section that shows the threshold below which counts of people are suppressed.
+// privacyThresholdSection builds the section that shows the threshold below which counts of people are suppressed.
 // Administrators also get a link for each other allowed value.
-func (in DataInput) smallCellsSection(loc doc.Locale) doc.Block {
-	current := smallCellThreshold(in.Workspace)
-	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", current)}
+func (in DataInput) privacyThresholdSection(loc doc.Locale) doc.Block {
+	currentThreshold := privacyThreshold(in.Workspace)
+	blocks := []doc.Block{loc.Paragraph("page/small-what", "n", currentThreshold)} // explains the threshold
 	if in.CanChange {
 		line := doc.Plain(loc.Say("page/small-change") + " ")
 		for threshold := uint32(disclosure.ThresholdLeast); threshold <= disclosure.ThresholdMost; threshold++ {
-			if threshold != current {
-				address := "/w/" + in.Workspace.GetId() + "/data/" + actSmallCells + "/" + doc.Itoa(threshold)
+			if threshold != currentThreshold {
+				address := "/w/" + in.Workspace.GetId() + "/data/" + actionSetThreshold + "/" + doc.Itoa(threshold)
 				text := loc.Say("page/small-people", "n", threshold)
 				line = append(line, doc.Piece{Text: text, Href: address}).Add(" · ")
 			}
@@ -45,50 +47,51 @@ func (in DataInput) smallCellsSection(loc doc.Locale) doc.Block {
 		blocks = append(blocks, doc.Paragraph(line[:len(line)-1])) // without the last separator
 	}
 
-	return loc.Section(actSmallCells, "page/small", blocks...)
+	return loc.Section(actionSetThreshold, "page/small", blocks...) // the action's name is also the anchor
 }
 
-// smallCellsPage builds the page on which an administrator confirms a new privacy threshold. Statistics hide any count
-// of people below that threshold. The page has no form if newThreshold is already in effect.
-func smallCellsPage(loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, newThreshold uint32) forms.Page {
-	current := smallCellThreshold(department)
+// thresholdPage builds the page on which an administrator confirms a new privacy threshold. Statistics hide any count
+// of people below that threshold. The page has no form if the proposed value is in effect.
+func thresholdPage(loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, proposed uint32) forms.Page {
+	currentThreshold := privacyThreshold(department)
 	page := forms.Page{
 		Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: viewer.Problem,
 		Links: doc.Line{loc.Link("page/data-all", "/w/"+viewer.Workspace+"/data")},
-		Notes: []string{loc.Say("page/small-what", "n", current)},
+		Notes: []string{loc.Say("page/small-what", "n", currentThreshold)},
 	}
-	if newThreshold == current {
+	if proposed == currentThreshold {
 		return page
 	}
 
-	form := page.Offer(loc, viewer, actSmallCells, doc.Itoa(newThreshold), "", "", "n", newThreshold)
+	// Add the confirmation form. It has no quotation and no input, and its texts show the new threshold as "n".
+	form := page.Offer(loc, viewer, actionSetThreshold, doc.Itoa(proposed), "", "", "n", proposed)
 	form.Explanation = loc.Say("page/small-higher")
-	if newThreshold < current {
+	if proposed < currentThreshold {
 		form.Explanation = loc.Say("page/small-lower")
 	}
 
 	return page
 }
 
-// loadSmallCellsFormPage returns the confirmation page and the form handler for changing the privacy threshold.
+// loadThresholdFormPage returns the confirmation page and the form handler for changing the privacy threshold.
 // Statistics hide any count of people below that threshold.
-func loadSmallCellsFormPage(r *site.Request) (site.FormPage, error) {
-	// The path value is named "months" because the URL pattern is shared with the retention periods.
-	threshold, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
-	if err != nil || disclosure.CheckThreshold(int(threshold)) != nil {
+func loadThresholdFormPage(r *site.Request) (site.FormPage, error) {
+	// This page reuses the route .../data/{data}/{months}, so {months} holds the threshold: a number of people.
+	minPeople, err := strconv.ParseUint(r.PathValue("months"), 10, 32)
+	if err != nil || disclosure.CheckThreshold(int(minPeople)) != nil {
 		return site.FormPage{}, decider.Refuse("gateway/not-found")
 	}
 
 	department, err := site.LoadDepartment(r)
 	return site.FormPage{
 		Page: func(reader forms.Reader) forms.Page {
-			return smallCellsPage(r.Locale(), reader, department, uint32(threshold))
+			return thresholdPage(r.Locale(), reader, department, uint32(minPeople))
 		},
 		Command: func(form forms.Submitted) proto.Message {
-			if form.Act != actSmallCells {
+			if form.Act != actionSetThreshold {
 				return nil
 			}
-			return &commandv1.SetSmallCells{Workspace: r.Workspace(), Threshold: uint32(threshold)}
+			return &commandv1.SetSmallCells{Workspace: r.Workspace(), Threshold: uint32(minPeople)}
 		},
 	}, err
 }

@@ -22,18 +22,18 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 		Kind: "Tavolo", Title: loc.Plain("page/status"), Blocks: []doc.Block{loc.Note("page/status-what")},
 	}
 	var problemSections []doc.Block
-	var advice, healthyChecks []doc.Fact
+	var checksWithAdvice, healthyChecks []doc.Fact
 
-	for _, check := range state.Matters() { // the results of the health checks
-		checkName := check.Of
+	for _, check := range state.Matters() { // Matters runs the health checks and returns their results
+		checkName := check.Of // Of names what was checked, such as "disk"
 		title, text := loc.Say(checkTitleKeys[checkName]), statusText(loc, check)
 		fact := doc.Fact{Name: title, Values: []doc.Line{emphasizeCommands(text)}}
 		switch {
-		case check.Todo: // the operator has to act
+		case check.Todo: // the operator has to fix something
 			notice := doc.Block{Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"}}
 			problemSections = append(problemSections, doc.NewSection("status-"+checkName, doc.Plain(title), notice))
 		case check.IsAdvice():
-			advice = append(advice, fact)
+			checksWithAdvice = append(checksWithAdvice, fact)
 		default:
 			healthyChecks = append(healthyChecks, fact)
 		}
@@ -44,8 +44,8 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 		healthyTitleKey = "page/status-rest"
 		document.Add(doc.NewSection("todo", loc.Plain("page/status-todo", "n", len(problemSections)), problemSections...))
 	}
-	if len(advice) > 0 {
-		document.Add(loc.Section("advice", "page/status-advice", doc.Facts(advice...)))
+	if len(checksWithAdvice) > 0 {
+		document.Add(loc.Section("advice", "page/status-advice", doc.Facts(checksWithAdvice...)))
 	}
 	document.Add(loc.Section("rest", healthyTitleKey, doc.Facts(healthyChecks...)))
 
@@ -57,9 +57,9 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 // "fine".
 func statusSentences(loc doc.Locale, state upkeep.State) map[string][]string {
 	sentences := map[string][]string{"todo": {}, "advice": {}, "fine": {}}
-	for _, result := range state.Matters() { // the results of the health checks
+	for _, result := range state.Matters() { // Matters runs the health checks and returns their results
 		severity := "fine"
-		if result.Todo {
+		if result.Todo { // the operator has to fix something
 			severity = "todo"
 		} else if result.IsAdvice() {
 			severity = "advice"
@@ -79,9 +79,9 @@ func emphasizeCommands(text string) (line doc.Line) {
 	return line
 }
 
-// statusText returns the translated message of a health check's result.
+// statusText returns the translated message of a health check's result (an upkeep.Matter).
 func statusText(loc doc.Locale, check upkeep.Matter) string {
-	message := check.Says
+	message := check.Says // Says is the untranslated message: a code and its arguments
 	args := maps.Clone(message.Args)
 	if day := args["day"]; day != "" {
 		args["day"] = loc.FormatDay(day)

@@ -18,13 +18,13 @@ import (
 
 // This file serves the page on which a department's administrators create and revoke API tokens.
 
-// actWithdrawListedToken is the form action that revokes a token on the tokens page.
-const actWithdrawListedToken = "withdraw"
+// actionRevokeOnTokensPage is the form action that revokes a token on the tokens page.
+const actionRevokeOnTokensPage = "withdraw"
 
-// tokenKind is a kind of API token. Act is the form action that creates such a token, and Right is its permission.
+// tokenKind pairs the permission of an API token with the form action that creates such a token.
 type tokenKind struct {
-	Act   string
-	Right apiv1.TokenRight
+	formAction string
+	permission apiv1.TokenRight
 }
 
 // tokenKinds lists the kinds of API token that an administrator can create.
@@ -73,7 +73,7 @@ func tokensPage(
 			statusText += " " + loc.Say("page/token-until", "when", loc.Date(token.ExpiresAt))
 			page.Forms = append(page.Forms, forms.Form{
 				Title: token.Name, Explanation: loc.Say("page/token-withdraw-what"), Button: loc.Say("page/token-withdraw"),
-				Command: viewer.NewCommandID(), Act: actWithdrawListedToken, Subject: token.Id,
+				Command: viewer.NewCommandID(), Act: actionRevokeOnTokensPage, Subject: token.Id,
 			})
 		}
 
@@ -82,8 +82,8 @@ func tokensPage(
 
 	page.Blocks = append(page.Blocks, loc.BulletsOr(lines, "page/tokens-none"))
 	keepInput := created == nil // after a success, the forms start empty again
-	createForms := newTokenForms(loc, viewer, groupOptions, keepInput, now)
-	page.Forms = append(createForms, page.Forms...)
+	creationForms := newTokenForms(loc, viewer, groupOptions, keepInput, now)
+	page.Forms = append(creationForms, page.Forms...)
 	return page
 }
 
@@ -103,21 +103,21 @@ func newTokenForms(
 	defaultExpiry := now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout)
 	for _, kind := range tokenKinds {
 		form := forms.Form{
-			Title: loc.Say("page/token-new") + " " + loc.Label(kind.Right), Button: loc.Say("page/token-create"),
-			Command: viewer.NewCommandID(), Act: kind.Act,
+			Title: loc.Say("page/token-new") + " " + loc.Label(kind.permission), Button: loc.Say("page/token-create"),
+			Command: viewer.NewCommandID(), Act: kind.formAction,
 			Text: &forms.Field{Label: loc.Say("page/token-name"), Hint: loc.Say("page/token-name-hint"), Required: true},
 			Time: &forms.Field{Label: loc.Say("page/token-last"), Value: defaultExpiry, Required: true},
 		}
 
 		// A token that imports minutes is limited to one group, which the user must choose.
-		if kind.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
+		if kind.permission == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
 			if len(groups) == 0 {
 				continue
 			}
 			form.Choice = &forms.ChoiceField{Label: loc.Say("page/token-group"), Options: groups}
 		}
 
-		if submitted := viewer.Last; submitted.Act == kind.Act && keepInput {
+		if submitted := viewer.Last; submitted.Act == kind.formAction && keepInput {
 			form.Text.Value, form.Time.Value = submitted.Text, submitted.Time
 		}
 
@@ -127,7 +127,8 @@ func newTokenForms(
 	return tokenForms
 }
 
-// tokenFormResult is the outcome of a form on the API tokens page. The zero value means that there is nothing to report.
+// tokenFormResult is the outcome of a form on the API tokens page. The zero value means that there is nothing to
+// report.
 type tokenFormResult struct {
 	problem      string // the error message, if the form was rejected
 	rejectedForm forms.Submitted
@@ -151,10 +152,11 @@ func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
 		return err
 	}
 
-	viewer := forms.Reader{Problem: result.problem, Last: result.rejectedForm, NewCommandID: site.NewFormID}
+	// A forms.Reader is the viewer's form state. Here it carries the error and the input of a rejected form.
+	formState := forms.Reader{Problem: result.problem, Last: result.rejectedForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
-	return r.Show(status, tokensPage(r.Locale(), viewer, department, list.Tokens, result.created, time.Now()))
+	return r.Show(status, tokensPage(r.Locale(), formState, department, list.Tokens, result.created, time.Now()))
 }
 
 // changeTokens handles the forms that create or revoke an API token. A new token's secret appears only in this
@@ -169,15 +171,15 @@ func changeTokens(r *site.Request) error {
 	}
 
 	var created *apiv1.CreateTokenResponse
-	kindIndex := slices.IndexFunc(tokenKinds, func(kind tokenKind) bool { return kind.Act == form.Act })
+	kindIndex := slices.IndexFunc(tokenKinds, func(kind tokenKind) bool { return kind.formAction == form.Act })
 	switch {
-	case form.Act == actWithdrawListedToken:
+	case form.Act == actionRevokeOnTokensPage:
 		request := &apiv1.WithdrawTokenRequest{Workspace: r.Workspace(), Token: form.Subject}
 		_, err = rpc.WithdrawToken.Call(r.Context(), r.API, request)
 	case kindIndex >= 0: // one of the "create token" forms
 		expiry, _ := form.Instant() // nil if the date is invalid
 		created, err = rpc.CreateToken.Call(r.Context(), r.API, &apiv1.CreateTokenRequest{
-			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenKinds[kindIndex].Right,
+			Workspace: r.Workspace(), Initiative: form.Subject, Name: form.Text, Right: tokenKinds[kindIndex].permission,
 			ExpiresAt: expiry,
 		})
 	default:
