@@ -23,7 +23,8 @@ func countParticipation(
 		userConstituencies = append(userConstituencies, "family", "psw")
 	}
 	isNonUser := func(constituency string) bool { return !slices.Contains(userConstituencies, constituency) }
-	isUser := func(constituency string, speaksFor []string, isEmployed bool) bool {
+	// speaksFor lists the stakeholder groups that an organisation represents.
+	isServiceUser := func(constituency string, speaksFor []string, isEmployed bool) bool {
 		if userDefinition == evidence.Strict && isEmployed { // excludes employees of the department
 			return false
 		}
@@ -33,17 +34,17 @@ func countParticipation(
 		return !slices.ContainsFunc(speaksFor, isNonUser) // an organisation must speak only for service users
 	}
 
-	hasVoted := actualVoters(decision)
+	votedByID := actualVoters(decision)
 	hasTotals := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
-	counts.VotedUnknown = len(hasVoted) == 0 && hasTotals
-	minutesStateOutcome := decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
-	counts.ConsensusClaimed = minutesStateOutcome && len(hasVoted) == 0 && !hasTotals
+	counts.HasOnlyTotals = len(votedByID) == 0 && hasTotals
+	hasOutcomeFromMinutes := decision.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	counts.ConsensusClaimed = hasOutcomeFromMinutes && len(votedByID) == 0 && !hasTotals
 
 	// Imported minutes may count voters without naming them. Each has one vote.
 	for constituency, voterCount := range decision.Unnamed {
 		counts.AllWeight += uint64(voterCount)
 		if !isNonUser(constituency) {
-			counts.WithVote += int(voterCount)
+			counts.EligibleCount += int(voterCount)
 			counts.Weight += uint64(voterCount)
 		}
 	}
@@ -58,16 +59,16 @@ func countParticipation(
 		id, proxy := elector.Participant, elector.Proxy
 		isElector[id] = true
 		countIf(&counts.Undeclared, elector.Constituency == "" && len(elector.SpeaksFor) == 0)
-		if !isUser(elector.Constituency, elector.SpeaksFor, elector.EmployedByDepartment) {
+		if !isServiceUser(elector.Constituency, elector.SpeaksFor, elector.EmployedByDepartment) {
 			continue
 		}
 
 		if mayVote[id] {
-			counts.WithVote++
+			counts.EligibleCount++
 			counts.Weight += max(elector.Weight, 1)
-			countIf(&counts.Voted, hasVoted[id])
+			countIf(&counts.Voted, votedByID[id])
 			countIf(&counts.ByProxy, proxy != nil)
-			countIf(&counts.ProxyOutside, proxy != nil && !proxy.Instructed && isNonUser(proxy.Constituency))
+			countIf(&counts.NonUserProxyCount, proxy != nil && !proxy.Instructed && isNonUser(proxy.Constituency))
 		}
 		if elector.Standing == eventv1.Standing_STANDING_CONSULTED {
 			counts.Asked++
@@ -75,7 +76,7 @@ func countParticipation(
 			countIf(&counts.Advised, slices.ContainsFunc(decision.Advice, isOwnAdvice))
 		}
 		countIf(&counts.Recused, elector.Recused)
-		countIf(&counts.Informed, elector.Standing == eventv1.Standing_STANDING_INFORMED)
+		countIf(&counts.InformedOnlyCount, elector.Standing == eventv1.Standing_STANDING_INFORMED)
 		countIf(&counts.Present, elector.Present)
 		countIf(&counts.Spoke, spoke[id])
 		countIf(&counts.SpokeWithoutVote, spoke[id] && !mayVote[id])
@@ -83,7 +84,7 @@ func countParticipation(
 
 	for _, member := range members { // members outside the electorate may have spoken too
 		id := member.Participant
-		if spoke[id] && !isElector[id] && isUser(member.Constituency, member.SpeaksFor, member.EmployedByDepartment) {
+		if spoke[id] && !isElector[id] && isServiceUser(member.Constituency, member.SpeaksFor, member.EmployedByDepartment) {
 			counts.Spoke++
 			counts.SpokeWithoutVote++
 		}
@@ -117,14 +118,14 @@ func actualVoters(decision *apiv1.DecisionView) map[string]bool {
 
 // Participation counts how service users took part in one decision.
 type Participation struct {
-	// WithVote is the number of service users with a binding vote. Voted is how many of them voted.
-	WithVote, Voted int
-	// VotedUnknown is true if only vote totals were recorded, so that it is unknown who voted.
-	VotedUnknown bool
+	// EligibleCount is the number of service users with a binding vote. Voted is how many of them voted.
+	EligibleCount, Voted int
+	// HasOnlyTotals is true if only vote totals were recorded, so that it is unknown who voted.
+	HasOnlyTotals bool
 	// Asked is the number of service users who were asked for advice. Advised is how many of them gave it.
 	Asked, Advised int
-	// Informed is the number of service users who were only entitled to be told about the decision.
-	Informed int
+	// InformedOnlyCount is the number of service users who only had the right to be told about the decision.
+	InformedOnlyCount int
 	// Present is the number of service users who attended.
 	Present int
 	// Spoke is the number of service users who spoke on the item before voting closed. SpokeWithoutVote is how many of
@@ -136,8 +137,9 @@ type Participation struct {
 	Weight, AllWeight uint64
 	// ByProxy is the number of service users who gave their vote to a proxy.
 	ByProxy int
-	// ProxyOutside is the number of service users whose proxy is not a service user and has no voting instructions.
-	ProxyOutside int
+	// NonUserProxyCount is the number of service users whose proxy is not a service user and has no voting
+	// instructions.
+	NonUserProxyCount int
 	// Undeclared is the number of people in the electorate who did not state their stakeholder group.
 	Undeclared int
 	// ConsensusClaimed reports that the minutes claim a consensus, but record neither assent nor objections.
@@ -148,21 +150,21 @@ type Participation struct {
 // service user.
 func (p Participation) facts(loc doc.Locale, userDefinition string) []doc.Block {
 	votedText := doc.Itoa(p.Voted)
-	if p.VotedUnknown {
+	if p.HasOnlyTotals {
 		votedText = loc.Say("page/coding-voted-unknown")
 	}
 
 	facts := []doc.Fact{
-		loc.Fact("page/coding-with-vote", doc.Itoa(p.WithVote)),
+		loc.Fact("page/coding-with-vote", doc.Itoa(p.EligibleCount)),
 		loc.Fact("page/coding-weight", loc.Say("page/coding-weight-of", "n", p.Weight, "all", p.AllWeight)),
 		loc.Fact("page/coding-voted", votedText),
 		loc.Fact("page/coding-proxy", doc.Itoa(p.ByProxy)),
-		loc.Fact("page/coding-proxy-outside", doc.Itoa(p.ProxyOutside)),
+		loc.Fact("page/coding-proxy-outside", doc.Itoa(p.NonUserProxyCount)),
 		loc.Fact("page/coding-recused", doc.Itoa(p.Recused)),
 		loc.Fact("page/coding-present", doc.Itoa(p.Present)),
 		loc.Fact("page/coding-asked", doc.Itoa(p.Asked)),
 		loc.Fact("page/coding-advised", doc.Itoa(p.Advised)),
-		loc.Fact("page/coding-informed", doc.Itoa(p.Informed)),
+		loc.Fact("page/coding-informed", doc.Itoa(p.InformedOnlyCount)),
 		loc.Fact("page/coding-spoke", doc.Itoa(p.Spoke)),
 		loc.Fact("page/coding-spoke-without-vote", doc.Itoa(p.SpokeWithoutVote)),
 		loc.Fact("page/coding-undeclared", doc.Itoa(p.Undeclared)),

@@ -38,20 +38,20 @@ func TestPartaking_CountsEveryFactOfTheRoleRules(t *testing.T) {
 	spoke := map[string]bool{"u1": true, "u5": true, "f1": true, "p1": true}
 
 	want := Participation{
-		WithVote: 2, Voted: 1, Recused: 1, Weight: 2, AllWeight: 10, ByProxy: 2, ProxyOutside: 1,
+		EligibleCount: 2, Voted: 1, Recused: 1, Weight: 2, AllWeight: 10, ByProxy: 2, NonUserProxyCount: 1,
 		Spoke: 2, SpokeWithoutVote: 1, Undeclared: 1,
 	}
 	if got := countParticipation(decision, members, spoke, evidence.Strict); got != want {
 		t.Errorf("strict\n got %+v\nwant %+v", got, want)
 	}
 
-	want.WithVote, want.Weight, want.Present, want.Spoke, want.SpokeWithoutVote = 3, 3, 1, 3, 2
+	want.EligibleCount, want.Weight, want.Present, want.Spoke, want.SpokeWithoutVote = 3, 3, 1, 3, 2
 	if got := countParticipation(decision, members, spoke, evidence.Broad); got != want {
 		t.Errorf("broad\n got %+v\nwant %+v", got, want)
 	}
 
 	claimed := &apiv1.DecisionView{Electors: decision.Electors, StatedOutcome: eventv1.Outcome_OUTCOME_ADOPTED}
-	if got := countParticipation(claimed, nil, nil, evidence.Strict); !got.ConsensusClaimed || got.VotedUnknown {
-		t.Errorf("a stated outcome without votes: got %+v, want ConsensusClaimed and not VotedUnknown", got)
+	if got := countParticipation(claimed, nil, nil, evidence.Strict); !got.ConsensusClaimed || got.HasOnlyTotals {
+		t.Errorf("a stated outcome without votes: got %+v, want ConsensusClaimed and not HasOnlyTotals", got)
 	}
 }

@@ -26,19 +26,19 @@ const (
 	defaultSampleSize = 20
 )
 
-// notJudged is stored in place of a role when the evaluator skips a decision. Skipped decisions are excluded from
+// skippedMarker is stored in place of a role when the evaluator leaves a decision out. Such decisions are excluded from
 // comparisons.
-const notJudged = "left_out"
+const skippedMarker = "left_out"
 
-// Coding is the template data for the pages on which an evaluator judges a sample of decisions.
-type Coding struct {
+// JudgingPage is the template data for the pages on which an evaluator judges a sample of decisions.
+type JudgingPage struct {
 	doc.Document
 	// Problem is the error message for the submitted form, or "".
 	Problem string
-	// Begin is the form that draws a sample, and Judge is the form that judges one decision. Each may be nil.
-	Begin *BeginForm
-	Judge *JudgeForm
-	// Finish shows the button that submits the evaluator's judgements for the whole sample.
+	// Begin is the form that draws a new random sample of decisions, or nil.
+	Begin *DrawSampleForm
+	Judge *JudgementForm // the form for judging one decision, or nil
+	// Finish is true if the page shows the "finish" button, which submits all judgements for the sample.
 	Finish bool
 	// BelowForm contains the blocks that appear below the form.
 	BelowForm []doc.Block
@@ -47,29 +47,30 @@ type Coding struct {
 var pageTemplate = doc.NewTemplate(templates, "sample.html")
 
 // Render writes the page.
-func (c Coding) Render(w io.Writer, frame doc.Frame) error {
+func (c JudgingPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, pageTemplate, doc.Head{Title: c.Kind + ": " + doc.PlainText(c.Title)}, c)
 }
 
-// BeginForm is the form that draws a sample of decisions.
-type BeginForm struct{ DefaultSize, MaxSize int }
+// DrawSampleForm is the form that draws a sample of decisions.
+type DrawSampleForm struct{ DefaultSize, MaxSize int }
 
-// JudgeForm is the form in which an evaluator enters the role of service users in one decision, with a reason.
-type JudgeForm struct {
-	Question, Decision, Role, Reason string
+// JudgementForm is the form in which an evaluator enters the role of service users in one decision, with a reason.
+type JudgementForm struct {
+	Question, Decision, Role, Reason string // the form's heading, the decision's id, and two prefilled inputs
 	Roles                            []RoleOption
 }
 
-// RoleOption is one choice in a JudgeForm: a role's code, translated name and explanation.
+// RoleOption is one choice in a JudgementForm: a role's code, translated name and explanation.
 type RoleOption struct{ Code, Name, Hint string }
 
-// Sample is a random sample of decisions that an evaluator judges by hand.
-type Sample struct {
+// DecisionSample is a random sample of decisions that an evaluator judges by hand.
+type DecisionSample struct {
 	Workspace string
-	// Query is the canonical URL query string that defines the sample. It also serves as the sample's id.
+	// Query is the URL query string from which this random sample of decisions can be drawn again, such as
+	// "n=20&seed=…". It is canonical, and also serves as the sample's id.
 	Query string
-	// UserDefinition says who counts as a service user: evidence.Strict, or evidence.Broad to include families and peer
-	// support workers.
+	// UserDefinition says who counts as a service user. It is "users:strict", or "users:broad" to include families and
+	// peer support workers.
 	UserDefinition string
 	Seed           string
 	// From and To are the first and the last day as yyyy-mm-dd; "" if the period is open.
@@ -99,11 +100,11 @@ type ManualJudgement struct{ Role, Reason string }
 
 // StartedSample is an entry in the list of the samples that the current evaluator has started.
 type StartedSample struct {
-	// Query is the URL query string that defines the sample.
+	// Query is the URL query string with the sample's size, random seed and period.
 	Query string
 	// Size is the number of decisions in the sample, and JudgedCount is how many of them the evaluator has judged.
 	Size, JudgedCount int
-	BegunAt           *timestamppb.Timestamp
+	BegunAt           *timestamppb.Timestamp // when the evaluator began to judge these decisions
 	FinishedAt        *timestamppb.Timestamp
 }
 
@@ -113,11 +114,12 @@ var roleExplanations = map[string]string{
 	"none": "page/coding-means-none", "other": "page/coding-means-other",
 }
 
-// startPage builds the page with the form that draws a new sample, and the list of the evaluator's earlier samples.
-func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSamples []StartedSample) Coding {
-	page := Coding{
+// startPage builds an evaluator's start page. It explains that Tavolo's results stay hidden while the evaluator judges.
+// It has the form that draws a new sample of decisions, and lists the evaluator's earlier samples.
+func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSamples []StartedSample) JudgingPage {
+	page := JudgingPage{
 		Document: doc.Document{Kind: loc.Say("page/coding"), Title: doc.OwnWords(departmentName)}, Problem: problem,
-		Begin: &BeginForm{DefaultSize: defaultSampleSize, MaxSize: maxSampleSize},
+		Begin: &DrawSampleForm{DefaultSize: defaultSampleSize, MaxSize: maxSampleSize},
 	}
 	page.Blocks = []doc.Block{
 		loc.Paragraph("page/coding-what"), loc.Paragraph("page/coding-blind"), loc.Note("page/coding-yours"),
@@ -143,7 +145,7 @@ func startPage(loc doc.Locale, workspace, departmentName, problem string, ownSam
 }
 
 // describe renders the parameters with which the sample was drawn, so that another evaluator can reproduce it.
-func (s Sample) describe(loc doc.Locale) []doc.Block {
+func (s DecisionSample) describe(loc doc.Locale) []doc.Block {
 	period := loc.DayRange(s.From, s.To)
 	return []doc.Block{doc.Facts(
 		loc.Fact("page/report-whose", loc.Users(s.UserDefinition)),
@@ -158,12 +160,12 @@ func (s Sample) describe(loc doc.Locale) []doc.Block {
 // facts, but not the role that Tavolo computed. prefilled is the judgement to show in the form, and problem is an error
 // message or "".
 func decisionPage(
-	loc doc.Locale, sample Sample, index int, input decisions.Input, participation Participation,
+	loc doc.Locale, sample DecisionSample, index int, input decisions.Input, participation Participation,
 	prefilled ManualJudgement, problem string,
-) Coding {
+) JudgingPage {
 	decision := input.Decision
 	builder := decisions.Builder{People: doc.NewGroupPeople(loc, input.Initiative.GetParticipants()), Decision: decision}
-	page := Coding{
+	page := JudgingPage{
 		Document: doc.Document{
 			Kind:  loc.Say("page/coding-at", "n", index+1, "all", len(sample.Decisions)),
 			Title: doc.OwnWords(feedv1.Wording(decision)),
@@ -184,11 +186,11 @@ func decisionPage(
 		loc.Section("outcome", "page/outcome", builder.Outcome()...),
 		loc.Section("charter", "page/charter", builder.Charter()), // the voting rules
 		loc.Section("electorate", "page/electorate", electorateSummary),
-		loc.Section("did", "page/coding-did", participation.facts(loc, sample.UserDefinition)...),
+		loc.Section("did", "page/coding-did", participation.facts(loc, sample.UserDefinition)...), // what they did
 		loc.Section("follow-up", "page/follow-up", builder.Acts()...),
 	)
 
-	page.Judge = &JudgeForm{
+	page.Judge = &JudgementForm{
 		Question: loc.Say("page/coding-asks"), Decision: decision.Id, Role: prefilled.Role, Reason: prefilled.Reason,
 	}
 	for _, code := range doc.RoleOrder {
@@ -202,14 +204,14 @@ func decisionPage(
 		Title: loc.Say("page/coding-all"), Open: allJudged,
 		Blocks: append([]doc.Block{sample.decisionLinks(loc)}, sample.describe(loc)...),
 	}}}
-	page.Finish = allJudged
+	page.Finish = allJudged // shows the button that submits all judgements
 	doc.SetLevels(page.Blocks, 2)
 
 	return page
 }
 
 // decisionLinks renders a link to each decision of the sample, followed by the current evaluator's judgement, if any.
-func (s Sample) decisionLinks(loc doc.Locale) doc.Block {
+func (s DecisionSample) decisionLinks(loc doc.Locale) doc.Block {
 	var lines []doc.Line
 	for _, decision := range s.Decisions {
 		address := "/w/" + s.Workspace + "/coding?" + s.Query + "&decision=" + decision.ID
@@ -224,34 +226,36 @@ func (s Sample) decisionLinks(loc doc.Locale) doc.Block {
 
 // judgedRole returns the translated name of the role that an evaluator chose, or a label for a skipped decision.
 func judgedRole(loc doc.Locale, role string) string {
-	if role == notJudged {
+	if role == skippedMarker {
 		return loc.Say("page/coding-left-out")
 	}
 	return loc.Say("role/" + role)
 }
 
-// A judge index says whose judgement is meant. From 0 upwards it is an index into SampledDecision.Judgements.
+// A rater is whoever assigned a role to a decision: an evaluator or Tavolo's rules. Evaluators are numbered by their
+// index in SampledDecision.Judgements.
 const (
-	tavoloJudge      = -1 // the judge index for the role that Tavolo computed
-	currentEvaluator = 0  // the judge index of the signed-in evaluator
+	tavoloRater      = -1 // used in place of an evaluator's index to select Tavolo's computed result
+	currentEvaluator = 0  // the index of the signed-in evaluator in SampledDecision.Judgements
 )
 
-// roleBy returns the role code that a judge gave the decision. judge is an index into Judgements, or tavoloJudge.
-func (decision SampledDecision) roleBy(judge int) string {
-	if judge != tavoloJudge {
-		return decision.Judgements[judge].Role
+// roleBy returns the role that service users had in the decision according to one rater. rater is an evaluator's index
+// in Judgements, or tavoloRater for the role that Tavolo computed.
+func (decision SampledDecision) roleBy(rater int) string {
+	if rater != tavoloRater {
+		return decision.Judgements[rater].Role
 	}
 	return decision.Computed.GetRole()
 }
 
-// judgedByBoth reports whether neither of the two judges skipped the decision.
-func (decision SampledDecision) judgedByBoth(judgeA, judgeB int) bool {
-	return decision.roleBy(judgeA) != notJudged && decision.roleBy(judgeB) != notJudged
+// judgedByBoth reports whether neither of the two raters skipped the decision.
+func (decision SampledDecision) judgedByBoth(raterA, raterB int) bool {
+	return decision.roleBy(raterA) != skippedMarker && decision.roleBy(raterB) != skippedMarker
 }
 
-// Agreement returns the inter-rater agreement between two judges of the sample, and their confusion matrix. Rows are
-// the roles that judgeA gave and columns those that judgeB gave, both in doc.RoleOrder.
-func (s Sample) Agreement(judgeA, judgeB int) (evidence.Agreement, [][]int) {
+// Agreement returns the inter-rater agreement between two raters of the sample, and their confusion matrix. Rows are
+// the roles that raterA gave and columns those that raterB gave, both in doc.RoleOrder.
+func (s DecisionSample) Agreement(raterA, raterB int) (evidence.Agreement, [][]int) {
 	matrix := make([][]int, len(doc.RoleOrder))
 	roleIndex := map[string]int{}
 	for i, code := range doc.RoleOrder {
@@ -260,10 +264,10 @@ func (s Sample) Agreement(judgeA, judgeB int) (evidence.Agreement, [][]int) {
 	}
 
 	for _, decision := range s.Decisions {
-		if !decision.judgedByBoth(judgeA, judgeB) {
+		if !decision.judgedByBoth(raterA, raterB) {
 			continue
 		}
-		row, column := roleIndex[decision.roleBy(judgeA)], roleIndex[decision.roleBy(judgeB)]
+		row, column := roleIndex[decision.roleBy(raterA)], roleIndex[decision.roleBy(raterB)]
 		matrix[row][column]++
 	}
 
@@ -272,23 +276,23 @@ func (s Sample) Agreement(judgeA, judgeB int) (evidence.Agreement, [][]int) {
 
 // resultPage builds the results of a finished sample: how well the current evaluator agrees with Tavolo and with each
 // other evaluator.
-func resultPage(loc doc.Locale, sample Sample, departmentName string) Coding {
-	page := Coding{Document: doc.Document{Kind: loc.Say("page/coding-result"), Title: doc.OwnWords(departmentName)}}
+func resultPage(loc doc.Locale, sample DecisionSample, departmentName string) JudgingPage {
+	page := JudgingPage{Document: doc.Document{Kind: loc.Say("page/coding-result"), Title: doc.OwnWords(departmentName)}}
 	page.Actions = doc.Line{
 		loc.Link("page/coding-as-csv", "/v1/workspaces/"+sample.Workspace+"/coding.csv?"+sample.Query),
 		loc.Link("page/coding-another", "/w/"+sample.Workspace+"/coding"),
 	}
-	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, currentEvaluator, tavoloJudge)...))
+	page.Add(loc.Section("tavolo", "page/coding-with-tavolo", sample.compare(loc, currentEvaluator, tavoloRater)...))
 
 	evaluatorCount := 0
 	if len(sample.Decisions) > 0 {
 		evaluatorCount = len(sample.Decisions[0].Judgements)
 	}
 
-	for judge := currentEvaluator + 1; judge < evaluatorCount; judge++ {
-		title := loc.Say("page/coding-with-other", "n", judge+1)
-		comparison := sample.compare(loc, currentEvaluator, judge)
-		page.Add(doc.NewSection("other-"+doc.Itoa(judge), doc.Plain(title), comparison...))
+	for rater := currentEvaluator + 1; rater < evaluatorCount; rater++ {
+		title := loc.Say("page/coding-with-other", "n", rater+1) // "You and person 2"
+		comparison := sample.compare(loc, currentEvaluator, rater)
+		page.Add(doc.NewSection("other-"+doc.Itoa(rater), doc.Plain(title), comparison...))
 	}
 
 	page.Add(
@@ -300,30 +304,31 @@ func resultPage(loc doc.Locale, sample Sample, departmentName string) Coding {
 	return page
 }
 
-// judgeName returns the label for a judge in a comparison: Tavolo, the current evaluator, or another evaluator's
-// number.
-func judgeName(loc doc.Locale, judge int) string {
-	switch judge {
-	case tavoloJudge:
+// raterName returns the column label for a rater when judgements are compared: "Tavolo", "you", or another evaluator's
+// number. The translation keys call judging "coding".
+func raterName(loc doc.Locale, rater int) string {
+	switch rater {
+	case tavoloRater:
 		return "Tavolo"
 	case currentEvaluator:
 		return loc.Say("page/coding-you")
 	}
-	return loc.Say("page/coding-other", "n", judge+1)
+	return loc.Say("page/coding-other", "n", rater+1)
 }
 
 // wideInterval is the widest confidence interval of Cohen's kappa that is shown without a warning about a small sample.
 // It equals two of the agreement levels of Landis and Koch (1977), each of which spans 0.2.
 const wideInterval = 0.4
 
-// compare renders the agreement between two judges: Cohen's kappa, the confusion matrix, and the decisions on which
+// compare renders the agreement between two raters: Cohen's kappa, the confusion matrix, and the decisions on which
 // they differ.
-func (s Sample) compare(loc doc.Locale, judgeA, judgeB int) []doc.Block {
-	agreement, matrix := s.Agreement(judgeA, judgeB)
+func (s DecisionSample) compare(loc doc.Locale, raterA, raterB int) []doc.Block {
+	agreement, matrix := s.Agreement(raterA, raterB)
 	if agreement.Cases == 0 {
 		return []doc.Block{loc.Empty("page/coding-none-shared")}
 	}
 
+	// For example, "Decisions judged alike: 17 of 20."
 	agreementText := loc.Say("page/coding-same", "same", agreement.Same, "n", agreement.Cases)
 	kappaSentence := loc.Say("page/coding-no-kappa")
 	if agreement.Defined {
@@ -337,11 +342,11 @@ func (s Sample) compare(loc doc.Locale, judgeA, judgeB int) []doc.Block {
 
 	blocks := []doc.Block{doc.Paragraph(doc.Strong(agreementText).Add(" " + kappaSentence))}
 	matrixTable := &doc.Table{
-		Caption: loc.Say("page/coding-crossed", "one", judgeName(loc, judgeA), "other", judgeName(loc, judgeB)),
-		Columns: []string{judgeName(loc, judgeA)},
+		Caption: loc.Say("page/coding-crossed", "one", raterName(loc, raterA), "other", raterName(loc, raterB)),
+		Columns: []string{raterName(loc, raterA)},
 	}
 	for _, code := range doc.RoleOrder {
-		matrixTable.Columns = append(matrixTable.Columns, judgeName(loc, judgeB)+": "+strings.ToLower(loc.Say("role/"+code)))
+		matrixTable.Columns = append(matrixTable.Columns, raterName(loc, raterB)+": "+strings.ToLower(loc.Say("role/"+code)))
 	}
 
 	for i, code := range doc.RoleOrder {
@@ -352,20 +357,20 @@ func (s Sample) compare(loc doc.Locale, judgeA, judgeB int) []doc.Block {
 		matrixTable.Rows = append(matrixTable.Rows, row)
 	}
 
-	return append(blocks, doc.Block{Table: matrixTable}, s.disagreements(loc, judgeA, judgeB))
+	return append(blocks, doc.Block{Table: matrixTable}, s.disagreements(loc, raterA, raterB))
 }
 
-// disagreements renders the decisions to which two judges gave different roles, with both judges' reasons.
-func (s Sample) disagreements(loc doc.Locale, judgeA, judgeB int) doc.Block {
+// disagreements renders the decisions to which two raters gave different roles, with both raters' reasons.
+func (s DecisionSample) disagreements(loc doc.Locale, raterA, raterB int) doc.Block {
 	differenceTable := &doc.Table{
 		Caption: loc.Say("page/coding-differences"),
-		Columns: []string{loc.Say("page/decision"), judgeName(loc, judgeA), judgeName(loc, judgeB)},
+		Columns: []string{loc.Say("page/decision"), raterName(loc, raterA), raterName(loc, raterB)},
 	}
 	for _, decision := range s.Decisions {
-		if decision.judgedByBoth(judgeA, judgeB) && decision.roleBy(judgeA) != decision.roleBy(judgeB) {
+		if decision.judgedByBoth(raterA, raterB) && decision.roleBy(raterA) != decision.roleBy(raterB) {
 			address := doc.DecisionAddress(s.Workspace, decision.ID)
 			question := doc.Line{{Text: cmp.Or(decision.Question, decision.ID), Href: address}}
-			differenceTable.AddRow(question, decision.judgementLine(loc, judgeA), decision.judgementLine(loc, judgeB))
+			differenceTable.AddRow(question, decision.judgementLine(loc, raterA), decision.judgementLine(loc, raterB))
 		}
 	}
 
@@ -381,18 +386,18 @@ func kappaText(loc doc.Locale, agreement evidence.Agreement) string {
 		"low", loc.Hundredths(agreement.Low), "high", loc.Hundredths(agreement.High))
 }
 
-// judgementLine formats the role that a judge gave the decision, followed by the judge's reason.
-func (decision SampledDecision) judgementLine(loc doc.Locale, judge int) doc.Line {
-	line := doc.Strong(loc.Say("role/" + decision.roleBy(judge)))
-	if judge != tavoloJudge {
-		return line.Add(". ", doc.OwnWords(decision.Judgements[judge].Reason)...)
+// judgementLine formats the role that a rater gave the decision, followed by the rater's reason.
+func (decision SampledDecision) judgementLine(loc doc.Locale, rater int) doc.Line {
+	line := doc.Strong(loc.Say("role/" + decision.roleBy(rater)))
+	if rater != tavoloRater {
+		return line.Add(". ", doc.OwnWords(decision.Judgements[rater].Reason)...)
 	}
 	return line.Add(". " + loc.Say("reason/"+decision.Computed.GetReason()))
 }
 
-// sampleTable returns a finished sample as an export table, with one row per decision and judge. It contains the
-// evaluators' reasons, but no text that group members wrote.
-func sampleTable(sample Sample) *export.Table {
+// sampleTable exports the judgements of a fully judged sample of decisions. It has one row per decision and rater; the
+// raters are Tavolo and the evaluators. It contains the evaluators' reasons, but no text that group members wrote.
+func sampleTable(sample DecisionSample) *export.Table {
 	table := export.NewTable("coding", []export.Column{
 		{Name: "decision"}, {Name: "rater", Kind: export.Integer},
 		{Name: "role", Kind: export.Code, Values: doc.RoleValues()}, {Name: "reason"}, {Name: "rule", Kind: export.Integer},
@@ -400,16 +405,16 @@ func sampleTable(sample Sample) *export.Table {
 
 	// Rater 0 is Tavolo; the evaluators are numbered from 1.
 	for _, decision := range sample.Decisions {
-		computed := decision.Computed
+		tavoloResult := decision.Computed
 		table.Rows = append(table.Rows, []any{
-			decision.ID, 0, computed.GetRole(), computed.GetReason(), int(computed.GetRule()),
+			decision.ID, 0, tavoloResult.GetRole(), tavoloResult.GetReason(), int(tavoloResult.GetRule()),
 		})
-		for judge, judgement := range decision.Judgements {
+		for evaluatorIndex, judgement := range decision.Judgements {
 			var role any // stays nil, an empty cell, if the evaluator skipped the decision
-			if judgement.Role != notJudged {
+			if judgement.Role != skippedMarker {
 				role = judgement.Role
 			}
-			table.Rows = append(table.Rows, []any{decision.ID, judge + 1, role, judgement.Reason, nil}) // no rule
+			table.Rows = append(table.Rows, []any{decision.ID, evaluatorIndex + 1, role, judgement.Reason, nil}) // no rule
 		}
 	}
 
@@ -417,7 +422,7 @@ func sampleTable(sample Sample) *export.Table {
 }
 
 // firstUnjudged returns the index of the first decision that the current evaluator has not judged, or -1.
-func (s *Sample) firstUnjudged() int {
+func (s *DecisionSample) firstUnjudged() int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool {
 		return decision.Judgements[currentEvaluator].Role == ""
 	})

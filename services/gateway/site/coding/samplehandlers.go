@@ -34,21 +34,21 @@ import (
 // Without these parameters the page offers to draw a new sample.
 
 const (
-	// sampleFormBytes is the maximum size of a submitted judgement form.
-	sampleFormBytes = 64 << 10
+	// maxFormBytes is the maximum size of a submitted form on the evaluator's pages.
+	maxFormBytes = 64 << 10
 	// seedBytes is the size of the random seed that selects a sample's decisions. It encodes to eight characters, which
 	// are unpredictable but short enough to read aloud.
 	seedBytes = 6
 	// maxSeedLength is the maximum length of the URL parameter "seed".
 	maxSeedLength = 40
-	// sampleDelay is subtracted from the current time to get the instant that a new sample is based on. A query about
+	// readModelLag is subtracted from the current time to get the instant that a new sample is based on. A query about
 	// the last two seconds would have to wait for the read models to catch up.
-	sampleDelay = 3 * time.Second
+	readModelLag = 3 * time.Second
 )
 
 // parseSample returns the sample that the request's URL defines, and its requested size. The sample is nil if the URL
 // has no seed. Its decisions are not loaded yet.
-func parseSample(r *site.Request) (*Sample, int, error) {
+func parseSample(r *site.Request) (*DecisionSample, int, error) {
 	query := r.URL.Query()
 	if !query.Has("seed") {
 		return nil, 0, nil
@@ -56,7 +56,7 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 
 	size, sizeErr := strconv.Atoi(query.Get("n"))
 	knownAt, timeErr := time.Parse(time.RFC3339, query.Get("knownAt"))
-	sample := &Sample{
+	sample := &DecisionSample{
 		Workspace: r.Workspace(), UserDefinition: query.Get("who"), Seed: query.Get("seed"),
 		From: query.Get("from"), To: query.Get("to"), KnownAt: timestamppb.New(knownAt),
 	}
@@ -89,7 +89,7 @@ func parseSample(r *site.Request) (*Sample, int, error) {
 }
 
 // encode returns the canonical query string of a sample.
-func (s *Sample) encode(size int) string {
+func (s *DecisionSample) encode(size int) string {
 	query := url.Values{
 		"n": {strconv.Itoa(size)}, "seed": {s.Seed}, "who": {s.UserDefinition}, "knownAt": {files.FormatTime(s.KnownAt)},
 	}
@@ -103,7 +103,7 @@ func (s *Sample) encode(size int) string {
 
 // draw fills s.Decisions with up to size decisions, chosen at random with the sample's seed. Each decision carries the
 // role that Tavolo computed for service users.
-func (s *Sample) draw(r *site.Request, size int) error {
+func (s *DecisionSample) draw(r *site.Request, size int) error {
 	request := &apiv1.ListRolesRequest{Workspace: s.Workspace, Who: s.UserDefinition, AsOf: s.KnownAt, KnownAt: s.KnownAt}
 	if day, err := time.Parse(time.DateOnly, s.From); err == nil {
 		request.From = timestamppb.New(day)
@@ -118,9 +118,10 @@ func (s *Sample) draw(r *site.Request, size int) error {
 
 	var candidateIDs []string
 	candidatesByID := map[string]SampledDecision{}
-	isAboutUsers := func(role *apiv1.Judgement) bool { return role.Who == s.UserDefinition }
+	// A decision has several computed roles. Who says whose role it is, such as "users:strict".
+	isForServiceUsers := func(computed *apiv1.Judgement) bool { return computed.Who == s.UserDefinition }
 	for _, decision := range list.Decisions {
-		if i := slices.IndexFunc(decision.Roles, isAboutUsers); i >= 0 {
+		if i := slices.IndexFunc(decision.Roles, isForServiceUsers); i >= 0 {
 			id := decision.Initiative + ":" + decision.Session + ":" + decision.Id
 			candidateIDs = append(candidateIDs, id)
 			candidatesByID[id] = SampledDecision{ID: id, Question: feedv1.Wording(decision), Computed: decision.Roles[i]}
@@ -137,18 +138,18 @@ func (s *Sample) draw(r *site.Request, size int) error {
 
 // addJudgements copies the evaluators' stored judgements to the sample's decisions. Until the current evaluator has
 // finished the sample, it also hides the roles that Tavolo computed, so that they cannot bias the evaluator.
-func (s *Sample) addJudgements(stored *peoplev1.CodingResponse) {
+func (s *DecisionSample) addJudgements(stored *peoplev1.CodingResponse) {
 	s.Finished = stored.GetOwn().GetFinishedAt() != nil
-	// A Coding holds one evaluator's judgements. The current evaluator's coding comes first.
-	codings := append([]*peoplev1.Coding{stored.GetOwn()}, stored.GetOthers()...)
+	// Each element holds all judgements of one evaluator. The current evaluator comes first.
+	workByEvaluator := append([]*peoplev1.Coding{stored.GetOwn()}, stored.GetOthers()...)
 
 	for i := range s.Decisions {
 		decision := &s.Decisions[i]
 		isAboutDecision := func(entry *peoplev1.Coded) bool { return entry.Decision == decision.ID }
-		for _, coding := range codings {
+		for _, evaluatorWork := range workByEvaluator {
 			var judgement ManualJudgement
-			if j := slices.IndexFunc(coding.GetCoded(), isAboutDecision); j >= 0 {
-				judgement = ManualJudgement{Role: coding.Coded[j].Role, Reason: coding.Coded[j].Reason}
+			if j := slices.IndexFunc(evaluatorWork.GetCoded(), isAboutDecision); j >= 0 {
+				judgement = ManualJudgement{Role: evaluatorWork.Coded[j].Role, Reason: evaluatorWork.Coded[j].Reason}
 			}
 			decision.Judgements = append(decision.Judgements, judgement)
 		}
@@ -160,13 +161,13 @@ func (s *Sample) addJudgements(stored *peoplev1.CodingResponse) {
 }
 
 // indexOfDecision returns the index of a decision in the sample, or -1.
-func (s *Sample) indexOfDecision(id string) int {
+func (s *DecisionSample) indexOfDecision(id string) int {
 	return slices.IndexFunc(s.Decisions, func(decision SampledDecision) bool { return decision.ID == id })
 }
 
 // loadSample returns the department's name and the sample of decisions that the request's URL defines, with its
 // judgements. The sample is nil if the URL defines none. It fails unless the caller is an evaluator.
-func loadSample(r *site.Request) (sample *Sample, departmentName string, err error) {
+func loadSample(r *site.Request) (sample *DecisionSample, departmentName string, err error) {
 	if err := site.RequireEvaluator(r); err != nil {
 		return nil, "", err
 	}
@@ -184,13 +185,13 @@ func loadSample(r *site.Request) (sample *Sample, departmentName string, err err
 		return nil, departmentName, err
 	}
 
-	if err := sample.draw(r, size); err != nil {
+	if err := sample.draw(r, size); err != nil { // picks the decisions at random
 		return nil, "", err
 	}
-	codings, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, &peoplev1.CodingRequest{
+	savedJudgements, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, &peoplev1.CodingRequest{
 		Account: r.Caller().Account, Workspace: sample.Workspace, Sample: sample.Query,
 	})
-	sample.addJudgements(codings)
+	sample.addJudgements(savedJudgements)
 
 	return sample, departmentName, err
 }
@@ -198,13 +199,13 @@ func loadSample(r *site.Request) (sample *Sample, departmentName string, err err
 // sampleStep contains everything that is needed to render the evaluator's current step in judging a sample.
 type sampleStep struct {
 	// sample is nil if no sample has been drawn yet.
-	sample         *Sample
+	sample         *DecisionSample
 	departmentName string
 	// decisionID selects the decision to show. If it is "", the first decision without a judgement is shown.
 	decisionID string
-	// problem and rejectedJudgement are the error message and the values of a rejected form.
-	problem           string
-	rejectedJudgement ManualJudgement
+	// problem and rejectedInput are the error message and the values of a rejected form.
+	problem       string
+	rejectedInput ManualJudgement
 }
 
 // showSample serves the page on which an evaluator draws a sample of decisions, judges them, or sees the results.
@@ -252,21 +253,22 @@ func (s sampleStep) show(r *site.Request) error {
 	// loadDecisionToJudge bypasses the access log, so write the entry here.
 	r.API.LogRead(r.Context(), &apiv1.GetDecisionRequest{Workspace: r.Workspace(), Decision: decision.ID})
 
-	prefilled := cmp.Or(s.rejectedJudgement, decision.Judgements[currentEvaluator])
-	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, prefilled, s.problem))
+	// Prefill the form with the input that just failed validation, or else with the saved judgement.
+	formValues := cmp.Or(s.rejectedInput, decision.Judgements[currentEvaluator])
+	return r.Show(status, decisionPage(r.Locale(), *s.sample, index, input, participation, formValues, s.problem))
 }
 
 // loadStartedSamples returns the samples of decisions that the current evaluator has begun to judge.
 func loadStartedSamples(r *site.Request) (samples []StartedSample, err error) {
 	request := &peoplev1.CodingsRequest{Account: r.Caller().Account, Workspace: r.Workspace()}
-	list, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListCodings, request)
+	response, err := rpc.CallPeople(r.Context(), r.API, peoplecall.ListCodings, request)
 
-	for _, coding := range list.GetCodings() {
-		query, _ := url.ParseQuery(coding.Sample) // cannot fail: Sample.encode wrote it
+	for _, progress := range response.GetCodings() { // each is this evaluator's progress on one sample
+		query, _ := url.ParseQuery(progress.Sample) // cannot fail: a sample's id is a query string that encode wrote
 		size, _ := strconv.Atoi(query.Get("n"))
 		samples = append(samples, StartedSample{
-			Query: coding.Sample, Size: size, JudgedCount: int(coding.Done),
-			BegunAt: coding.BegunAt, FinishedAt: coding.FinishedAt,
+			Query: progress.Sample, Size: size, JudgedCount: int(progress.Done),
+			BegunAt: progress.BegunAt, FinishedAt: progress.FinishedAt,
 		})
 	}
 
@@ -276,7 +278,7 @@ func loadStartedSamples(r *site.Request) (samples []StartedSample, err error) {
 // loadDecisionToJudge loads a decision of the sample, redacted for evaluators and without its computed roles. It also
 // counts how service users took part, which requires the unredacted data.
 func loadDecisionToJudge(
-	r *site.Request, sample *Sample, id string,
+	r *site.Request, sample *DecisionSample, id string,
 ) (input decisions.Input, counts Participation, err error) {
 	request := &apiv1.GetDecisionRequest{Workspace: sample.Workspace, Decision: id, KnownAt: sample.KnownAt}
 	decision, err := rpc.GetDecision.Unredacted(r.Context(), r.API, request)
@@ -312,7 +314,7 @@ func loadDecisionToJudge(
 // handleSampleForm handles an evaluator's three forms: draw a random sample of decisions, store the judgement of one
 // decision, and finish the sample.
 func handleSampleForm(r *site.Request) error {
-	form, err := r.ReadForm(sampleFormBytes)
+	form, err := r.ReadForm(maxFormBytes)
 	if err != nil {
 		return err
 	}
@@ -335,8 +337,8 @@ func handleSampleForm(r *site.Request) error {
 		if !isValidSize || form.Get("do") != "begin" {
 			return showProblem(r.Say("page/coding-bad-number"))
 		}
-		knownAt := time.Now().Add(-sampleDelay).Truncate(time.Second)
-		sample = &Sample{
+		knownAt := time.Now().Add(-readModelLag).Truncate(time.Second) // read the log as of a moment ago
+		sample = &DecisionSample{
 			UserDefinition: cmp.Or(form.Get("who"), evidence.Strict), Seed: access.NewSecret(seedBytes),
 			From: form.Get("from"), To: form.Get("to"), KnownAt: timestamppb.New(knownAt),
 		}
@@ -346,17 +348,18 @@ func handleSampleForm(r *site.Request) error {
 	decisionID := form.Get("decision")
 	judgement := ManualJudgement{Role: form.Get("role"), Reason: strings.ReplaceAll(form.Get("reason"), "\r\n", "\n")}
 	if form.Has("leave") { // the evaluator skips this decision
-		judgement.Role = notJudged
+		judgement.Role = skippedMarker
 	}
 
+	// A CodingRequest updates an evaluator's judgements. It identifies the sample by its URL query string.
 	request := &peoplev1.CodingRequest{Account: r.Caller().Account, Workspace: r.Workspace(), Sample: sample.Query}
 	switch form.Get("do") {
 	case "judge":
 		if sample.indexOfDecision(decisionID) < 0 || judgement.Role == "" {
-			step.decisionID, step.rejectedJudgement = decisionID, judgement
+			step.decisionID, step.rejectedInput = decisionID, judgement
 			return showProblem(r.Say("page/coding-no-role"))
 		}
-		request.Put = &peoplev1.Coded{Decision: decisionID, Role: judgement.Role, Reason: judgement.Reason}
+		request.Put = &peoplev1.Coded{Decision: decisionID, Role: judgement.Role, Reason: judgement.Reason} // to save
 	case "finish":
 		if sample.firstUnjudged() >= 0 {
 			return showProblem(r.Say("page/coding-not-all"))
@@ -367,9 +370,9 @@ func handleSampleForm(r *site.Request) error {
 	}
 
 	if _, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, request); err != nil {
-		step.decisionID, step.rejectedJudgement = decisionID, judgement
-		message := r.Announce(r.Refusal(err)) // also sets the error code header
-		return showProblem(message)
+		step.decisionID, step.rejectedInput = decisionID, judgement
+		errorText := r.Announce(r.Refusal(err)) // translates err, and puts its code into a header
+		return showProblem(errorText)
 	}
 	return r.Redirect(address + sample.Query)
 }

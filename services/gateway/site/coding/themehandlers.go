@@ -27,57 +27,57 @@ import (
 // The commands that record a list of themes have no API method. Only these handlers send them, because only they can
 // verify that two people have finished coding and compute how well they agreed.
 
-// themeRequest holds the data for one request to the page on which people assign themes to texts (thematic coding). The
-// texts are either the free-text answers to a question or the contributions in a focus group.
-type themeRequest struct {
-	ThemeSource
-	group access.InitiativeRef
-	// codingID is the key under which the people service stores the themes assigned to these texts.
-	codingID string
+// themeTask holds the state of the page on which two people independently assign themes to texts. The texts are either
+// the free-text answers to a question or the contributions in a focus group.
+type themeTask struct {
+	ThemeSource // the texts, with the page's title and URLs
+	group       access.InitiativeRef
+	// storageKey is the key under which the people service stores the themes assigned to these texts.
+	storageKey string
 	// questionnaire and question identify the question, if the texts are free-text answers.
 	questionnaire, question string
 	// session is the id of the meeting, if the texts are contributions in a focus group.
 	session string
-	// codings contains the themes that the current user assigned. Once two people have finished, it also contains both
-	// people's codings for comparison.
-	codings *peoplev1.CodingResponse
+	// assignments contains the themes that the current user gave the texts (Own). Once two people have finished, it
+	// also contains the themes that each of them gave (Compared).
+	assignments *peoplev1.CodingResponse
 }
 
-// loadTexts loads the texts to which themes are assigned, from the question or the focus group in the request's URL.
-// The caller must be allowed to take part in the group.
-func loadTexts(r *site.Request) (*themeRequest, error) {
+// loadThemeTask loads the texts to which themes are assigned, from the question or the focus group in the request's
+// URL. The caller must be allowed to take part in the group.
+func loadThemeTask(r *site.Request) (*themeTask, error) {
 	if r.Caller().Account == "" {
 		return nil, decider.Refuse("account/signed-out")
 	}
 
-	request := &themeRequest{session: r.PathValue("session"), question: r.PathValue("question")}
-	request.group = r.InitiativeOf(cmp.Or(request.session, r.PathValue("questionnaire")))
-	load := request.loadAnswers
-	if request.session != "" {
-		load = request.loadContributions
+	task := &themeTask{session: r.PathValue("session"), question: r.PathValue("question")}
+	task.group = r.InitiativeOf(cmp.Or(task.session, r.PathValue("questionnaire")))
+	load := task.loadAnswers
+	if task.session != "" {
+		load = task.loadContributions
 	}
 	if err := load(r); err != nil {
 		return nil, err
 	}
-	if r.Caller().GrantIn(request.group) < apiv1.Grant_GRANT_TAKE_PART {
+	if r.Caller().GrantIn(task.group) < apiv1.Grant_GRANT_TAKE_PART {
 		return nil, site.NotPermitted(&commandv1.RecordThemes{})
 	}
 
-	request.DownloadPath = request.Path + "/texts.txt"
-	if r.Caller().Facilitates(request.group) {
+	task.DownloadPath = task.Path + "/texts.txt"
+	if r.Caller().Facilitates(task.group) {
 		// Facilitators get a link that creates a questionnaire from the themes.
-		sourceID := request.questionnaire + request.session // only one of the two is set
-		query := url.Values{"themes": {sourceID}, "question": {request.question}}
-		newQuestionnairePath := doc.InitiativeAddress(r.Workspace(), request.group.Initiative, "/questions/new")
-		request.QuestionnaireAddress = newQuestionnairePath + "?" + query.Encode()
+		sourceID := task.questionnaire + task.session // only one of the two is set
+		query := url.Values{"themes": {sourceID}, "question": {task.question}}
+		newQuestionnairePath := doc.InitiativeAddress(r.Workspace(), task.group.Initiative, "/questions/new")
+		task.QuestionnaireAddress = newQuestionnairePath + "?" + query.Encode()
 	}
 
-	return request, nil
+	return task, nil
 }
 
 // loadAnswers loads the free-text answers to the question in the URL, so that themes can be assigned to them. The
 // questionnaire must be closed.
-func (t *themeRequest) loadAnswers(r *site.Request) error {
+func (t *themeTask) loadAnswers(r *site.Request) error {
 	questionnaire, _, err := questionnaires.Load(r, r.MinSequence())
 	if err != nil {
 		return err
@@ -95,12 +95,12 @@ func (t *themeRequest) loadAnswers(r *site.Request) error {
 
 	question := questionnaire.Questions[index]
 
-	t.questionnaire, t.codingID = questionnaire.Id, questionnaire.Id+":"+question.Code
-	t.Title, t.Recorded = question.Text, question.Themes
+	t.questionnaire, t.storageKey = questionnaire.Id, questionnaire.Id+":"+question.Code
+	t.Title, t.Recorded = question.Text, question.Themes // Recorded: the final themes, if already saved
 	t.Path = doc.QuestionnaireAddress(r.Workspace(), questionnaire.Id) + "/themes/" + url.PathEscape(question.Code)
 
 	for i, text := range question.Texts {
-		id := ""                       // must not depend on i, because positions change when an answer is deleted
+		id := ""                       // a stable id; an answer's position changes when another answer is deleted
 		if i < len(question.Authors) { // named answer: use a short hash of the author
 			authorHash := sha256.Sum256([]byte(question.Authors[i]))
 			id = hex.EncodeToString(authorHash[:6])
@@ -114,8 +114,8 @@ func (t *themeRequest) loadAnswers(r *site.Request) error {
 }
 
 // loadContributions loads what was said in the meeting t.session, so that themes can be assigned to it. The meeting
-// must be a focus group that has ended.
-func (t *themeRequest) loadContributions(r *site.Request) error {
+// must have ended. It must also be a focus group, because other meetings have no texts for this purpose.
+func (t *themeTask) loadContributions(r *site.Request) error {
 	view, err := rpc.GetSession.Call(r.Context(), r.API, &apiv1.GetSessionRequest{
 		Workspace: r.Workspace(), Session: t.session, WithoutLists: true, AtLeastSequence: r.MinSequence(),
 	})
@@ -128,7 +128,7 @@ func (t *themeRequest) loadContributions(r *site.Request) error {
 		return decider.Refuse("themes/too-early")
 	}
 
-	t.codingID = t.session
+	t.storageKey = t.session
 	t.Title, t.Recorded = view.Session.Title, view.Themes
 	t.Path = doc.SessionAddress(r.Workspace(), t.session) + "/themes"
 
@@ -148,38 +148,38 @@ func (t *themeRequest) loadContributions(r *site.Request) error {
 	return nil
 }
 
-// saveAndReload saves the theme that the user assigned to a text, and reloads all assignments into t.codings. If
-// assignment is nil, no theme is saved. If finish is true, it marks the user's work as complete.
-func (t *themeRequest) saveAndReload(r *site.Request, assignment *peoplev1.Coded, finish bool) (err error) {
-	t.codings, err = rpc.CallPeople(r.Context(), r.API, peoplecall.Theming, &peoplev1.CodingRequest{
-		Account: r.Caller().Account, Workspace: r.Workspace(), Sample: t.codingID, Put: assignment, Finish: finish,
+// syncAssignments saves the theme that the user assigned to a text, unless assignment is nil. It then loads all
+// assignments from the people service into t.assignments. If finish is true, it marks the user's work as complete.
+func (t *themeTask) syncAssignments(r *site.Request, assignment *peoplev1.Coded, finish bool) (err error) {
+	t.assignments, err = rpc.CallPeople(r.Context(), r.API, peoplecall.Theming, &peoplev1.CodingRequest{
+		Account: r.Caller().Account, Workspace: r.Workspace(), Sample: t.storageKey, Put: assignment, Finish: finish,
 	})
 	return err
 }
 
-// loadCodings loads the themes that were assigned so far into t.codings.
-func (t *themeRequest) loadCodings(r *site.Request) error {
-	return t.saveAndReload(r, nil, false) // saves nothing
+// loadAssignments loads the themes that were assigned to the texts so far into t.assignments.
+func (t *themeTask) loadAssignments(r *site.Request) error {
+	return t.syncAssignments(r, nil, false) // one call both saves and loads; these arguments save nothing
 }
 
-// loadTextsAndThemes loads the texts that the request's URL refers to, and the themes assigned to them so far.
-func loadTextsAndThemes(r *site.Request) (*themeRequest, error) {
-	request, err := loadTexts(r)
+// loadTaskWithThemes loads the texts that the request's URL refers to, and the themes assigned to them so far.
+func loadTaskWithThemes(r *site.Request) (*themeTask, error) {
+	task, err := loadThemeTask(r)
 	if err != nil {
 		return nil, err
 	}
-	return request, request.loadCodings(r)
+	return task, task.loadAssignments(r)
 }
 
 // mayRecord reports whether the current user may save the final list of themes. That is allowed to facilitators, and to
 // a user who has finished assigning themes.
-func (t *themeRequest) mayRecord(r *site.Request) bool {
-	return t.codings.Own.GetFinishedAt() != nil || r.Caller().Facilitates(t.group)
+func (t *themeTask) mayRecord(r *site.Request) bool {
+	return t.assignments.Own.GetFinishedAt() != nil || r.Caller().Facilitates(t.group)
 }
 
 // showThemes serves the page on which people assign themes to texts. ?text= selects a text by its one-based number.
 func showThemes(r *site.Request) error {
-	request, err := loadTextsAndThemes(r)
+	task, err := loadTaskWithThemes(r)
 	if err != nil {
 		return err
 	}
@@ -188,104 +188,104 @@ func showThemes(r *site.Request) error {
 	if number, err := strconv.Atoi(r.URL.Query().Get("text")); err == nil {
 		textIndex = number - 1
 	}
-	return request.show(r, textIndex, "", r.URL.Query())
+	return task.show(r, textIndex, "", r.URL.Query())
 }
 
 // nextUnassignedText is passed instead of a text's index to select the first text that has no theme yet.
 const nextUnassignedText = -1
 
-// show renders the current step of thematic coding, in which two people (coders) independently assign a theme to each
-// text. The steps are: assign themes, wait for the second coder, compare, and view the recorded result. index selects
-// the text to assign a theme to. problem and form are the error message and the values of a rejected form.
-func (t *themeRequest) show(r *site.Request, index int, problem string, form url.Values) error {
-	var page Themes
-	codings := t.codings.Compared
-	bothFinished := len(codings) > 1
-	mergedPairs := form["alike"] // pairs of themes that the coders marked as synonyms
+// show renders the current step of the task in which two people independently assign a theme to each text. The steps
+// are: assign themes, wait for the second person, compare, and view the recorded result. index selects the text to
+// assign a theme to. problem and form are the error message and the values of a rejected form.
+func (t *themeTask) show(r *site.Request, index int, problem string, form url.Values) error {
+	var page ThemesPageData
+	finishedWork := t.assignments.Compared // one entry per person, once two have finished
+	twoPeopleFinished := len(finishedWork) > 1
+	synonymPairs := form["alike"] // the themes that were marked as synonyms
 	isRevising := problem != "" || form.Has("change") || form.Has("alike")
 	switch {
-	case t.Recorded != nil && !isRevising:
-		page = recordedThemesPage(r.Locale(), t.ThemeSource, bothFinished && t.mayRecord(r))
-	case bothFinished:
-		comparison := t.Compare(codings, mergedPairs)
-		page = comparisonPage(r.Locale(), t.ThemeSource, comparison, mergedPairs, form, t.mayRecord(r))
-	case t.codings.Own.GetFinishedAt() != nil:
+	case t.Recorded != nil && !isRevising: // the final themes are saved, and nobody is changing them
+		page = recordedThemesPage(r.Locale(), t.ThemeSource, twoPeopleFinished && t.mayRecord(r))
+	case twoPeopleFinished:
+		comparison := t.Compare(finishedWork, synonymPairs)
+		page = comparisonPage(r.Locale(), t.ThemeSource, comparison, synonymPairs, form, t.mayRecord(r))
+	case t.assignments.Own.GetFinishedAt() != nil:
 		page = waitingPage(r.Locale(), r.Visit().Base, t.ThemeSource)
 	default:
-		page = assignThemesPage(r.Locale(), t.ThemeSource, t.codings.Own, index, form.Get("new"))
+		page = assignThemesPage(r.Locale(), t.ThemeSource, t.assignments.Own, index, form.Get("new"))
 	}
 
-	page.Problem, page.Command = problem, site.NewFormID()
+	page.Problem, page.Command = problem, site.NewFormID() // Command makes resubmitting the form safe
 	if problem != "" {
 		return r.Show(http.StatusUnprocessableEntity, page)
 	}
 	return r.Show(http.StatusOK, page)
 }
 
-// handleThemesForm handles the forms of the themes page, which assign a theme to a text, finish the user's coding, or
-// record the final list of themes.
+// handleThemesForm handles the forms of the themes page. They assign a theme to a text, mark the user's assignments as
+// finished, or record the final list of themes.
 func handleThemesForm(r *site.Request) error {
 	form, err := r.ReadForm(site.TextForm)
 	if err != nil {
 		return err
 	}
-	request, err := loadTextsAndThemes(r)
+	task, err := loadTaskWithThemes(r)
 	if err != nil {
 		return err
 	}
 
-	textIndex := slices.IndexFunc(request.Texts, func(text SourceText) bool { return text.ID == form.Get("text") })
-	// Coded was designed for judging decisions. Here its field Decision holds the text's id, and Reason holds the theme.
+	textIndex := slices.IndexFunc(task.Texts, func(text SourceText) bool { return text.ID == form.Get("text") })
+	// A theme assignment reuses the message type Coded: the text's id goes into Decision, and the theme into Reason.
 	var assignment *peoplev1.Coded
 	action := form.Get("do")
 	switch {
 	case action == "record":
-		return request.recordThemes(r, form)
+		return task.recordThemes(r, form)
 	case action == "finish":
-		if request.hasUnassignedText(request.codings.Own) {
-			return request.show(r, nextUnassignedText, r.Say("page/themes-not-all"), url.Values{})
+		if task.hasUnassignedText(task.assignments.Own) {
+			return task.show(r, nextUnassignedText, r.Say("page/themes-not-all"), url.Values{})
 		}
 	case textIndex < 0: // the text no longer exists
-		return request.show(r, nextUnassignedText, r.Say("page/stale"), url.Values{})
+		return task.show(r, nextUnassignedText, r.Say("page/stale"), url.Values{})
 	case action == "leave": // the user gives this text no theme
-		assignment = &peoplev1.Coded{Decision: request.Texts[textIndex].ID, Role: notJudged}
+		assignment = &peoplev1.Coded{Decision: task.Texts[textIndex].ID, Role: skippedMarker}
 	default:
 		theme := cmp.Or(typed.Line(form.Get("new")), form.Get("theme")) // a newly typed theme, or else the selected one
-		assignment = &peoplev1.Coded{Decision: request.Texts[textIndex].ID, Role: "theme", Reason: theme}
+		assignment = &peoplev1.Coded{Decision: task.Texts[textIndex].ID, Role: "theme", Reason: theme}
 	}
 
 	finish := action == "finish"
-	if err := request.saveAndReload(r, assignment, finish); err != nil {
+	if err := task.syncAssignments(r, assignment, finish); err != nil {
 		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
-			if err := request.loadCodings(r); err != nil {
+			if err := task.loadAssignments(r); err != nil {
 				return err
 			}
-			return request.show(r, textIndex, problem, form)
+			return task.show(r, textIndex, problem, form)
 		})
 	}
 
-	return r.Redirect(request.Path)
+	return r.Redirect(task.Path)
 }
 
-// recordThemes writes the final list of themes to the event log, with a measure of how well the two coders agreed. If
-// the coders gave a text different themes, the form must choose its final theme.
-func (t *themeRequest) recordThemes(r *site.Request, form url.Values) error {
-	if len(t.codings.Compared) < 2 || !t.mayRecord(r) {
+// recordThemes writes the final list of themes to the event log. Two people have each assigned themes to the texts, and
+// the event also says how well they agreed. Where they disagreed, the form must choose the text's final theme.
+func (t *themeTask) recordThemes(r *site.Request, form url.Values) error {
+	if len(t.assignments.Compared) < 2 || !t.mayRecord(r) { // two people must have finished
 		return site.NotPermitted(&commandv1.RecordThemes{})
 	}
 
-	comparison := t.Compare(t.codings.Compared, form["alike"]) // "alike" lists the themes to merge as synonyms
-	resolvedThemes, complete := parseResolvedThemes(comparison, form)
-	if !complete {
+	themeComparison := t.Compare(t.assignments.Compared, form["alike"]) // merges the synonyms listed in "alike"
+	resolvedThemes, complete := parseResolvedThemes(themeComparison, form)
+	if !complete { // a disagreement is still unresolved
 		return t.show(r, nextUnassignedText, r.Say("page/themes-undiscussed"), form)
 	}
-	commandID, isFormIDValid := forms.CommandID(form.Get("command"), t.codingID, form.Encode())
+	commandID, isFormIDValid := forms.CommandID(form.Get("command"), t.storageKey, form.Encode())
 	if !isFormIDValid {
 		return t.show(r, nextUnassignedText, r.Say("page/stale"), form)
 	}
 
-	themes := &commandv1.NewThemes{Agreement: coderAgreement(comparison.Agreement)}
-	for _, count := range comparison.Count(resolvedThemes) {
+	themes := &commandv1.NewThemes{Agreement: agreementMessage(themeComparison.Agreement)}
+	for _, count := range themeComparison.Count(resolvedThemes) {
 		themes.List = append(themes.List, &commandv1.NewTheme{Text: rpc.ClearText(count.Theme), Texts: uint32(count.Texts)})
 	}
 
@@ -312,9 +312,9 @@ func (t *themeRequest) recordThemes(r *site.Request, form url.Values) error {
 
 // downloadTexts serves the texts to which themes are assigned as a plain text file, with a number before each text.
 func downloadTexts(r *site.Request) error {
-	request, err := loadTexts(r)
+	task, err := loadThemeTask(r)
 	if err != nil {
 		return err
 	}
-	return r.Download(request.codingID+"-texts", "txt", "text/plain; charset=utf-8", numberedTexts(request.Texts))
+	return r.Download(task.storageKey+"-texts", "txt", "text/plain; charset=utf-8", numberedTexts(task.Texts))
 }

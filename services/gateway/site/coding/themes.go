@@ -41,38 +41,39 @@ type ThemeSource struct {
 // SourceText is one text to which a theme is assigned. Its ID stays the same when other texts are removed.
 type SourceText struct{ ID, Text string }
 
-// Themes is the template data for the pages on which people assign and compare themes. The template shows only the
-// parts that are set.
-type Themes struct {
+// ThemesPageData is the template data for the pages on which people assign and compare themes. The template shows only
+// the parts that are set.
+type ThemesPageData struct {
 	Kind, Title, Problem, Command string
 	Notes                         []string
-	// Address is the page's URL, which the first coder can pass to the second.
+	// Address is the page's URL. The first person to assign themes sends it to a second person, who does the same.
 	Address string
 	Links   []doc.Link
 	// Recorded lists the final themes from the event log, each with its number of texts.
 	Recorded []string
-	// Assign is the form that asks for the theme of one text.
+	// Assign is the form in which the user assigns a theme to one text, or nil.
 	Assign *ThemeForm
-	// Texts has a link to each text, labelled with the theme that the user gave it.
+	// Texts is the navigation list. It has a link to each text, labelled with the theme that the user gave the text.
 	Texts []doc.Link
-	// Finish shows the button with which the user submits all their theme assignments.
+	// Finish is true if the page shows the "finish" button, which submits all of the user's theme assignments.
 	Finish bool
-	// SynonymPairs lists pairs of themes that the coders can mark as synonyms.
+	// SynonymPairs has a checkbox for each pair of themes that the user can mark as synonyms.
 	SynonymPairs []forms.Option
-	// DisputedTexts lists the texts to which the two coders gave different themes.
+	// DisputedTexts lists the texts to which the two people gave different themes.
 	DisputedTexts []DisputedText
 	// CanRecord shows the button that records the final list of themes.
 	CanRecord bool
-	// Agreed lists the themes on which the coders agree so far, with their numbers of texts.
+	// Agreed has a line for each theme that both people gave to the same texts, with the number of those texts.
 	Agreed []string
-	// Merged lists the pairs of themes that are already marked as synonyms. The form carries them as hidden fields.
+	// Merged lists the pairs of themes that were merged as synonyms, such as "0-3". The forms resubmit them as hidden
+	// fields.
 	Merged []string
 }
 
 var themesTemplate = doc.NewTemplate(templates, "themes.html")
 
 // Render writes the page.
-func (t Themes) Render(w io.Writer, frame doc.Frame) error {
+func (t ThemesPageData) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, themesTemplate, doc.Titled(t.Kind, t.Title), t)
 }
 
@@ -80,7 +81,7 @@ func (t Themes) Render(w io.Writer, frame doc.Frame) error {
 type ThemeForm struct {
 	// ID and Text are the id and the content of the text. Position is a label such as "2 of 5".
 	ID, Position, Text string
-	// Typed prefills the input for a new theme.
+	// Typed is the name of a new theme that the user has typed. It prefills the input after an error.
 	Typed string
 	// Themes lists the themes that the coder has used so far.
 	Themes []forms.Option
@@ -88,15 +89,15 @@ type ThemeForm struct {
 
 // DisputedText is a text to which two people assigned different themes.
 type DisputedText struct {
-	// Field is the name of the form field in which the coders choose the final theme for Text.
+	// Field is the name of the radio buttons that choose the final theme. Text is the disputed text.
 	Field, Text string
 	Options     []forms.Option
 }
 
 // themesPage returns the parts that all pages for assigning themes share: the title, the final themes if they are
 // recorded, and the links.
-func themesPage(loc doc.Locale, source ThemeSource) Themes {
-	page := Themes{Kind: loc.Say("page/themes"), Title: source.Title}
+func themesPage(loc doc.Locale, source ThemeSource) ThemesPageData {
+	page := ThemesPageData{Kind: loc.Say("page/themes"), Title: source.Title}
 	if source.Recorded != nil {
 		for _, theme := range source.Recorded.Themes {
 			page.Recorded = append(page.Recorded, theme.Text+": "+loc.Say("page/themes-texts", "n", theme.Texts))
@@ -118,7 +119,7 @@ func themesPage(loc doc.Locale, source ThemeSource) Themes {
 // the input for a new theme.
 func assignThemesPage(
 	loc doc.Locale, source ThemeSource, ownCoding *peoplev1.Coding, index int, typedTheme string,
-) Themes {
+) ThemesPageData {
 	page := themesPage(loc, source)
 	switch {
 	case len(source.Texts) == 0:
@@ -138,16 +139,16 @@ func assignThemesPage(
 			firstUnassigned = i
 		}
 
-		label := cmp.Or(theme, loc.Say("page/themes-leave"))
+		themeLabel := cmp.Or(theme, loc.Say("page/themes-leave")) // "No theme" for a skipped text
 		if !isAssigned {
-			label = loc.Say("page/themes-missing")
+			themeLabel = loc.Say("page/themes-missing")
 		}
 		if theme != "" {
 			textsPerTheme[theme]++
 		}
 
 		page.Texts = append(page.Texts, doc.Link{
-			Text: loc.Say("page/themes-text", "n", i+1) + ": " + label, Href: source.Path + "?text=" + doc.Itoa(i+1),
+			Text: loc.Say("page/themes-text", "n", i+1) + ": " + themeLabel, Href: source.Path + "?text=" + doc.Itoa(i+1),
 		})
 	}
 
@@ -185,12 +186,11 @@ func sortedThemes(counts map[string]int) []string {
 	})
 }
 
-// assignedThemes returns the themes that one coder assigned, keyed by text id. A text that the coder skipped maps to
-// "".
-func assignedThemes(coding *peoplev1.Coding) map[string]string {
+// assignedThemes returns the themes that one person assigned, keyed by text id. A skipped text maps to "".
+func assignedThemes(personsWork *peoplev1.Coding) map[string]string {
 	themes := map[string]string{}
-	for _, assignment := range coding.GetCoded() {
-		// The message was designed for judging decisions, hence its field names.
+	for _, assignment := range personsWork.GetCoded() {
+		// Theme assignments reuse the message for judging decisions, so the field names do not fit.
 		textID, theme := assignment.Decision, assignment.Reason
 		themes[textID] = theme
 	}
@@ -198,9 +198,9 @@ func assignedThemes(coding *peoplev1.Coding) map[string]string {
 }
 
 // hasUnassignedText reports whether there is a text that the coder has neither given a theme nor skipped.
-func (in ThemeSource) hasUnassignedText(coding *peoplev1.Coding) bool {
-	themes := assignedThemes(coding)
-	return slices.ContainsFunc(in.Texts, func(t SourceText) bool {
+func (s ThemeSource) hasUnassignedText(personsWork *peoplev1.Coding) bool {
+	themes := assignedThemes(personsWork)
+	return slices.ContainsFunc(s.Texts, func(t SourceText) bool {
 		_, isAssigned := themes[t.ID]
 		return !isAssigned
 	})
@@ -208,17 +208,18 @@ func (in ThemeSource) hasUnassignedText(coding *peoplev1.Coding) bool {
 
 // waitingPage builds the page for a person who has finished assigning themes and now waits for a second person to do
 // the same. It shows the URL to send to that person.
-func waitingPage(loc doc.Locale, serverURL string, source ThemeSource) Themes {
+func waitingPage(loc doc.Locale, serverURL string, source ThemeSource) ThemesPageData {
 	page := themesPage(loc, source)
 	page.Notes, page.Address = []string{loc.Say("page/themes-waiting")}, serverURL+source.Path
 	return page
 }
 
-// Compare compares the themes that two coders assigned. mergedPairs lists the themes to treat as synonyms, as pairs of
-// theme indexes such as "0-3". Malformed pairs are ignored.
-func (in ThemeSource) Compare(codings []*peoplev1.Coding, mergedPairs []string) evidence.ThemeComparison {
+// Compare compares the themes that two people assigned to the same texts. workByPerson has one element for each person.
+// mergedPairs lists the themes to treat as synonyms, as pairs of theme indexes such as "0-3". Malformed pairs are
+// ignored.
+func (s ThemeSource) Compare(workByPerson []*peoplev1.Coding, mergedPairs []string) evidence.ThemeComparison {
 	var textIDs []string
-	for _, text := range in.Texts {
+	for _, text := range s.Texts {
 		textIDs = append(textIDs, text.ID)
 	}
 
@@ -232,27 +233,27 @@ func (in ThemeSource) Compare(codings []*peoplev1.Coding, mergedPairs []string) 
 		}
 	}
 
-	return evidence.CompareThemes(textIDs, assignedThemes(codings[0]), assignedThemes(codings[1]), pairs)
+	return evidence.CompareThemes(textIDs, assignedThemes(workByPerson[0]), assignedThemes(workByPerson[1]), pairs)
 }
 
 // noTheme is the theme index of a text without a theme.
 const noTheme = -1
 
-// resolutionField returns the name of the form field that holds the final theme of the text with this id.
-func resolutionField(id string) string { return "theme-" + id }
+// finalThemeField returns the name of the form field that holds the final theme of the text with this id.
+func finalThemeField(id string) string { return "theme-" + id }
 
-// parseResolvedThemes reads from the form the final theme of each text on which the two coders disagreed. It returns
-// the theme indexes by text id. complete is false if a choice is missing or invalid.
+// parseResolvedThemes reads the form that settles the texts to which two people gave different themes. It returns the
+// index of each final theme by text id. complete is false if a choice is missing or invalid.
 func parseResolvedThemes(comparison evidence.ThemeComparison, form url.Values) (themes map[string]int, complete bool) {
 	themes, complete = map[string]int{}, true
 	for _, text := range comparison.Texts {
 		if !text.Differs() {
 			continue
 		}
-		theme, err := strconv.Atoi(strings.Join(form[resolutionField(text.ID)], ""))
-		firstCodersTheme, secondCodersTheme := text.One, text.Other
-		isOffered := theme == noTheme || theme == firstCodersTheme || theme == secondCodersTheme
-		if err != nil || !isOffered {
+		theme, err := strconv.Atoi(strings.Join(form[finalThemeField(text.ID)], ""))
+		themeA, themeB := text.One, text.Other // the themes that the two people gave this text
+		isValidChoice := theme == noTheme || theme == themeA || theme == themeB
+		if err != nil || !isValidChoice {
 			themes[text.ID], complete = noTheme, false
 			continue
 		}
@@ -263,7 +264,7 @@ func parseResolvedThemes(comparison evidence.ThemeComparison, form url.Values) (
 }
 
 // recordedThemesPage builds the page that shows the recorded list of themes and how well the two coders agreed.
-func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Themes {
+func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) ThemesPageData {
 	page := themesPage(loc, source)
 	agreement := source.Recorded.GetAgreement()
 	agreementText := loc.Say("page/themes-before") + " " +
@@ -282,12 +283,12 @@ func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Them
 	return page
 }
 
-// comparisonPage builds the page on which two people (coders) review the texts to which they gave different themes.
-// They can also merge synonymous themes. If canRecord is true, the page offers to record the final list.
+// comparisonPage builds the page on which two people review the texts to which they gave different themes. They can
+// also merge synonymous themes. If canRecord is true, the page offers to record the final list.
 func comparisonPage(
 	loc doc.Locale, source ThemeSource, comparison evidence.ThemeComparison, mergedPairs []string, form url.Values,
 	canRecord bool,
-) Themes {
+) ThemesPageData {
 	page := themesPage(loc, source)
 	page.Merged, page.CanRecord = mergedPairs, canRecord
 	page.Notes = []string{
@@ -312,12 +313,12 @@ func comparisonPage(
 			continue
 		}
 
-		disputed := DisputedText{Field: resolutionField(text.ID), Text: textsByID[text.ID]}
+		disputed := DisputedText{Field: finalThemeField(text.ID), Text: textsByID[text.ID]}
 		chosen := strings.Join(form[disputed.Field], "")
-		themeA, themeB := text.One, text.Other // each coder's theme index, or noTheme
-		options := []int{themeA, themeB}
+		themeA, themeB := text.One, text.Other // the indexes of the themes that the two people gave, or noTheme
+		selectableThemes := []int{themeA, themeB}
 		if themeA >= 0 && themeB >= 0 { // both chose a theme, so the two themes may be synonyms
-			options = append(options, noTheme)
+			selectableThemes = append(selectableThemes, noTheme)
 			pair := doc.Itoa(min(themeA, themeB)) + "-" + doc.Itoa(max(themeA, themeB))
 			if !isPairListed[pair] {
 				isPairListed[pair] = true
@@ -326,7 +327,7 @@ func comparisonPage(
 			}
 		}
 
-		for _, theme := range options {
+		for _, theme := range selectableThemes {
 			value := doc.Itoa(theme)
 			option := forms.Option{Value: value, Text: themeName(theme), Chosen: chosen == value}
 			disputed.Options = append(disputed.Options, option)
@@ -335,8 +336,8 @@ func comparisonPage(
 		page.DisputedTexts = append(page.DisputedTexts, disputed)
 	}
 
-	noResolvedDisputes := map[string]int{} // so only the texts on which the coders agree are counted
-	for _, count := range comparison.Count(noResolvedDisputes) {
+	finalThemesByTextID := map[string]int{} // empty, so that Count ignores the disputed texts
+	for _, count := range comparison.Count(finalThemesByTextID) {
 		page.Agreed = append(page.Agreed, count.Theme+": "+loc.Say("page/themes-texts", "n", count.Texts))
 	}
 
@@ -357,8 +358,9 @@ func kappaNote(loc doc.Locale, agreement evidence.Agreement) string {
 	return text
 }
 
-// coderAgreement converts the measured agreement of two coders to the message that is stored in the event log.
-func coderAgreement(measured evidence.Agreement) *eventv1.CoderAgreement {
+// agreementMessage converts the inter-rater agreement of two people's theme assignments to its form in the event log.
+// Each compared case is one text.
+func agreementMessage(measured evidence.Agreement) *eventv1.CoderAgreement {
 	agreement := &eventv1.CoderAgreement{Texts: uint32(measured.Cases), Same: uint32(measured.Same)}
 	if measured.Defined {
 		twoDecimals := func(v float64) string { return strconv.FormatFloat(v, 'f', 2, 64) }
