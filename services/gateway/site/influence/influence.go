@@ -15,8 +15,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// SurveyPage is the template data of all pages about perceived influence: a question, the thank-you page and the
-// results. The template leaves out the fields that are empty.
+// SurveyPage is the template data for the survey that asks how much influence service users had in a meeting. It serves
+// the questions, the thank-you page and the results. The template leaves out the fields that are empty.
 type SurveyPage struct {
 	Kind, Title, Problem, Command string
 	Notes                         []string
@@ -26,7 +26,7 @@ type SurveyPage struct {
 	Options []forms.Option
 	// EarlierAnswers has the answers to the earlier questions, which the form submits again as hidden fields.
 	EarlierAnswers []forms.Option
-	// Links lead to the pages that explain the role which Tavolo computed.
+	// Links lead to the pages that explain how Tavolo computed the role of service users.
 	Links   []doc.Link
 	Periods []PeriodResult
 	// PeriodMonthOptions lists the durations, in months, that an administrator can choose for a new survey period. If
@@ -71,12 +71,13 @@ func parseAnswers(form url.Values) *commandv1.SubmitInfluence {
 		return 0
 	}
 
-	// Both enums are numbered from 0 (unspecified) without gaps.
-	highestRole, highestSame := len(eventv1.PerceivedRole_name)-1, len(eventv1.SameWithout_name)-1
+	// Find the highest valid answers. Both enums are numbered from 0 (unspecified) without gaps. SameWithout answers
+	// the question "Would the outcome be the same without service users?".
+	maxRoleAnswer, maxOutcomeAnswer := len(eventv1.PerceivedRole_name)-1, len(eventv1.SameWithout_name)-1
 	return &commandv1.SubmitInfluence{
-		Role:   eventv1.PerceivedRole(answerNumber("role", highestRole)), // which role did service users have?
-		Extent: uint32(answerNumber("extent", maxInfluenceRating)),       // how much say did they have?
-		Same:   eventv1.SameWithout(answerNumber("same", highestSame)),   // would the outcome be the same without them?
+		Role:   eventv1.PerceivedRole(answerNumber("role", maxRoleAnswer)),  // which role did service users have?
+		Extent: uint32(answerNumber("extent", maxInfluenceRating)),          // how much say did they have?
+		Same:   eventv1.SameWithout(answerNumber("same", maxOutcomeAnswer)), // would the outcome be the same without them?
 	}
 }
 
@@ -141,7 +142,7 @@ func thanksPage(
 	}
 
 	for _, id := range influence.Decisions {
-		decisionText := typed.Own(textByDecisionID[id]) // isolates right-to-left script
+		decisionText := typed.Own(textByDecisionID[id]) // Own keeps right-to-left text from reordering the link's label
 		page.Links = append(page.Links, doc.Link{
 			Text: loc.Say("page/influence-why") + " " + decisionText,
 			Href: "/w/" + url.PathEscape(workspace) + "/d/" + url.PathEscape(id) + "/why",
@@ -159,7 +160,7 @@ func resultsPage(
 	page := SurveyPage{
 		Kind: loc.Say("page/influence"), Title: departmentName, Notes: []string{loc.Say("page/influence-what")},
 	}
-	hasOpenPeriod := false
+	isSurveyRunning := false
 	for _, period := range periods {
 		firstDay, lastDay := loc.Day(period.OpenedAt.AsTime()), loc.Day(period.ClosesAt.AsTime())
 		entry := PeriodResult{Title: loc.Say("page/influence-period", "from", firstDay, "to", lastDay)}
@@ -167,7 +168,7 @@ func resultsPage(
 		switch {
 		case result == nil: // results appear only after the period has closed
 			entry.Summary = loc.Say("page/influence-open")
-			hasOpenPeriod = true
+			isSurveyRunning = true
 		case len(result.Results) == 0:
 			entry.Summary = loc.Say("page/influence-too-few", "n", result.People)
 		default:
@@ -180,17 +181,19 @@ func resultsPage(
 		page.Periods = append(page.Periods, entry)
 	}
 
-	if mayStartPeriod && !hasOpenPeriod {
+	if mayStartPeriod && !isSurveyRunning {
 		page.PeriodMonthOptions = allowedPeriodMonths
 	}
 
 	return page
 }
 
-// describeConstituency summarizes the survey answers of one stakeholder group in sentences.
+// describeConstituency summarizes in sentences how one stakeholder group answered the survey on service users'
+// influence.
 func describeConstituency(loc doc.Locale, result *eventv1.InfluenceResult) ConstituencyResult {
 	summary := ConstituencyResult{Title: loc.Constituency(result.Constituency) + " (" + doc.Itoa(result.People) + ")"}
-	// gap is positive if people perceived more influence than Tavolo computed, and negative if they perceived less.
+	// gap compares the respondents' impression with Tavolo's computed role. It is positive if the respondents saw more
+	// influence, and negative if they saw less.
 	if gap, ok := influence.Gap(result.Roles); ok {
 		verdictKey := "page/influence-equal"
 		switch {
@@ -207,8 +210,8 @@ func describeConstituency(loc doc.Locale, result *eventv1.InfluenceResult) Const
 	}
 
 	if result.Extent > 0 {
-		rating := int(result.Extent) // the median answer, from 1 to 5, to how much say service users had
-		summary.Notes = append(summary.Notes, loc.Say("page/influence-extent")+" "+loc.Say(influenceRatingKeys[rating-1]))
+		median := int(result.Extent) // Extent is the median rating of service users' influence, from 1 to 5
+		summary.Notes = append(summary.Notes, loc.Say("page/influence-extent")+" "+loc.Say(influenceRatingKeys[median-1]))
 	}
 
 	if sameOutcome := result.Same; sameOutcome != nil { // would the outcome be the same without service users?

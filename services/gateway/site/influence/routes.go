@@ -39,8 +39,8 @@ func show(r *site.Request, status int, page SurveyPage) error {
 	return r.Show(status, page)
 }
 
-// loadMeetingInfluence returns the title of the session named in the URL path, and the role that Tavolo computed for
-// service users in that session.
+// loadMeetingInfluence loads the title and the survey data of the meeting in the URL path. The survey data includes the
+// role that Tavolo computed for service users in that meeting.
 func loadMeetingInfluence(r *site.Request) (title string, meetingInfluence *apiv1.MeetingInfluence, err error) {
 	sessionID := r.PathValue("session")
 	request := &apiv1.GetMeetingInfluenceRequest{Workspace: r.Workspace(), Session: sessionID}
@@ -48,6 +48,7 @@ func loadMeetingInfluence(r *site.Request) (title string, meetingInfluence *apiv
 		return "", nil, err
 	}
 
+	// Load the meeting's group ("initiative" in the API) without its older history, to find the title.
 	group, err := rpc.GetInitiative.Call(r.Context(), r.API, site.RecentRequest(r.Workspace(), sessionID))
 	for _, session := range group.GetSessions() {
 		if session.Id == sessionID {
@@ -121,8 +122,8 @@ func loadDecisionTexts(r *site.Request, decisions []string) map[string]string {
 
 func showResults(r *site.Request) error { return renderResults(r, http.StatusOK, "") }
 
-// renderResults renders a department's results with the given HTTP status and error message. problem is "" if there
-// is no error.
+// renderResults renders the results of a department's survey on service users' influence. status is the HTTP status,
+// and problem is an error message or "".
 func renderResults(r *site.Request, status int, problem string) error {
 	request := &apiv1.ListInfluenceRequest{Workspace: r.Workspace(), AtLeastSequence: r.MinSequence()}
 	list, err := rpc.ListInfluence.Call(r.Context(), r.API, request)
@@ -134,7 +135,7 @@ func renderResults(r *site.Request, status int, problem string) error {
 		return err
 	}
 
-	departmentName := cmp.Or(typed.Own(department.Name), department.Id) // Own isolates right-to-left script
+	departmentName := cmp.Or(typed.Own(department.Name), department.Id) // Own keeps right-to-left text in place
 	page := resultsPage(r.Locale(), departmentName, list.Periods, r.Administers())
 	page.Problem = problem
 	page.Links = []doc.Link{{
@@ -160,8 +161,8 @@ func startSurveyPeriod(r *site.Request) error {
 	}
 
 	closesAt := timestamppb.New(time.Now().AddDate(0, months, 0))
-	command := &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
-	receipt, err := r.API.Command(r.Context(), command, commandID)
+	startSurveyCommand := &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
+	receipt, err := r.API.Command(r.Context(), startSurveyCommand, commandID)
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblem)
 	}
