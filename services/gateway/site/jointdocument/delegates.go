@@ -12,19 +12,20 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// The form actions that add an organisation to a group and change its delegates.
+// The form actions that add an organisation to a group and change its delegates. The submitted action names and the
+// translation keys say "body" for an organisation, "send" for adding a delegate, and "seats" for the delegate limit.
 var (
-	actAddOrganisation = forms.DeclareAct("body-add", forms.ActTexts{
+	actionAddOrganisation = forms.DeclareAct("body-add", forms.ActTexts{
 		Title: "page/text-body-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actAddDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
+	actionAddDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
 		Title: "page/text-send", Button: "page/text-add-yes",
 	})
-	actRemoveDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
+	actionRemoveDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
 		Title: "page/text-recall", Button: "page/text-remove-yes",
 	})
-	actSetDelegateLimit = forms.DeclareAct("seats-set", forms.ActTexts{
+	actionSetDelegateLimit = forms.DeclareAct("seats-set", forms.ActTexts{
 		Title: "page/text-seats", TextLabel: "page/text-seats-text", TextHint: "page/text-seats-hint",
 		Button: "page/text-write-yes",
 	})
@@ -68,12 +69,12 @@ func organisationsPage(loc doc.Locale, viewer forms.Reader, group *apiv1.Initiat
 
 	builder.addBlocks(builder.BulletsOr(lines, "page/text-no-bodies"))
 	if viewer.Facilitates { // hidden from others, because small counts could reveal who is a service user
-		builder.addDelegateBalance()
+		builder.addDelegateStatistics()
 	}
 
 	builder.addWorkingGroupLinks()
 	if viewer.Facilitates && selectedID == "" {
-		builder.addForm(actAddOrganisation, "", "")
+		builder.addForm(actionAddOrganisation, "", "")
 	}
 
 	return builder.build()
@@ -83,48 +84,49 @@ func organisationsPage(loc doc.Locale, viewer forms.Reader, group *apiv1.Initiat
 // (service users, relatives or peer support workers) per professional.
 const expertsPerProfessional = 3
 
-// addDelegateBalance adds statistics about the organisations' delegates to the page. It shows the number of vacant
-// delegate positions, and the ratio of experts by experience (service users, relatives and peer support workers) to
-// professionals.
-func (b *pageBuilder) addDelegateBalance() {
+// addDelegateStatistics adds the number of unfilled delegate positions to the page. It also adds the ratio of delegates
+// with lived experience (service users, relatives and peer support workers) to professionals. If that ratio is below
+// the target, it says how to reach the target.
+func (b *pageBuilder) addDelegateStatistics() {
 	constituencyByID := map[string]string{}
 	for _, participant := range b.group.GetParticipants() {
 		constituencyByID[participant.Participant] = participant.Constituency
 	}
 
-	experts, professionals, vacantSeats := 0, 0, 0
+	// Peers are service users, relatives and peer support workers. The page's texts call them "experts".
+	peerDelegates, staffDelegates, unfilledPositions := 0, 0, 0
 	for _, participant := range b.group.GetParticipants() {
 		if participant.Forgotten { // the participant's data was erased
 			continue
 		}
 
 		delegates := participant.GetDelegation().GetDelegates()
-		vacantSeats += max(0, int(participant.GetDelegation().GetSeats())-len(delegates))
+		unfilledPositions += max(0, int(participant.GetDelegation().GetSeats())-len(delegates))
 
 		for _, delegate := range delegates {
 			switch constituencyByID[delegate] {
 			case role.User, role.Family, role.PSW: // PSW: peer support worker
-				experts++
+				peerDelegates++
 			case "professional", "director":
-				professionals++
+				staffDelegates++
 			}
 		}
 	}
 
-	if vacantSeats > 0 {
-		b.addBlocks(b.Paragraph("page/text-seats-free", "n", vacantSeats))
+	if unfilledPositions > 0 {
+		b.addBlocks(b.Paragraph("page/text-seats-free", "n", unfilledPositions))
 	}
-	if professionals == 0 {
+	if staffDelegates == 0 {
 		return
 	}
 
-	ratio := b.Decimal(math.Round(100*float64(experts)/float64(professionals)) / 100) // two decimal places
+	ratio := b.Decimal(math.Round(100*float64(peerDelegates)/float64(staffDelegates)) / 100) // 2 decimals
 	blocks := []doc.Block{b.Paragraph(
-		"page/text-experts-count", "experts", experts, "professionals", professionals, "ratio", ratio,
+		"page/text-experts-count", "experts", peerDelegates, "professionals", staffDelegates, "ratio", ratio,
 	)}
 
 	// The group reaches the target ratio by adding experts, or by replacing some professionals with experts.
-	toAdd, toReplace := initiative.MissingExperts(experts, professionals, expertsPerProfessional)
+	toAdd, toReplace := initiative.MissingExperts(peerDelegates, staffDelegates, expertsPerProfessional)
 	if toAdd > 0 {
 		blocks = append(blocks, b.Paragraph("page/text-experts-missing", "n", toAdd, "seats", toReplace))
 	}
@@ -151,7 +153,8 @@ func (b *pageBuilder) addWorkingGroupLinks() {
 }
 
 // addDelegateForms adds the forms that add a delegate to an organisation, remove a delegate, and limit the number of
-// delegates. A person who is already a delegate of any organisation cannot be added.
+// delegates. A person who is already a delegate of any organisation cannot be added. In the forms' titles, the
+// placeholder "who" stands for the organisation's name.
 func (b *pageBuilder) addDelegateForms(organisation *apiv1.ParticipantView) {
 	isDelegate, organisationName := map[string]bool{}, b.Name(organisation.Participant)
 	for _, participant := range b.group.GetParticipants() {
@@ -171,17 +174,17 @@ func (b *pageBuilder) addDelegateForms(organisation *apiv1.ParticipantView) {
 	}
 
 	if len(candidates.Options) > 0 {
-		b.addForm(actAddDelegate, organisation.Participant, "", "who", organisationName).Choice = candidates
+		b.addForm(actionAddDelegate, organisation.Participant, "", "who", organisationName).Choice = candidates
 	}
 
 	limitText := ""
-	if limit := organisation.GetDelegation().GetSeats(); limit > 0 {
+	if limit := organisation.GetDelegation().GetSeats(); limit > 0 { // Seats is the maximum number of delegates
 		limitText = doc.Itoa(limit)
 	}
 
-	b.addForm(actSetDelegateLimit, organisation.Participant, limitText, "who", organisationName)
+	b.addForm(actionSetDelegateLimit, organisation.Participant, limitText, "who", organisationName)
 	for _, delegate := range organisation.GetDelegation().GetDelegates() {
-		subject := organisation.Participant + " " + delegate
-		b.addForm(actRemoveDelegate, subject, "", "who", organisationName, "person", b.Name(delegate))
+		organisationAndDelegate := organisation.Participant + " " + delegate
+		b.addForm(actionRemoveDelegate, organisationAndDelegate, "", "who", organisationName, "person", b.Name(delegate))
 	}
 }

@@ -13,46 +13,47 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// The form actions on a joint document and its passages.
+// The form actions on a joint document and its passages (paragraphs). DeclareAct registers a form's texts under the
+// action name that the form submits. Those names can differ from the Go names: to "table" is to put on the agenda.
 var (
-	actCreateDocument = forms.DeclareAct("text-begin", forms.ActTexts{
+	actionCreateDocument = forms.DeclareAct("text-begin", forms.ActTexts{
 		Title: "page/text-begin", TextLabel: "page/text-title", Button: "page/text-begin-yes", IfEmpty: "page/lacks-text",
 	})
-	actAddPassage = forms.DeclareAct("passage-add", forms.ActTexts{
+	actionAddPassage = forms.DeclareAct("passage-add", forms.ActTexts{
 		Title: "page/text-add", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actWritePassage = forms.DeclareAct("passage-write", forms.ActTexts{
+	actionEditPassage = forms.DeclareAct("passage-write", forms.ActTexts{
 		Title: "page/text-write", TextLabel: "page/text-text", Button: "page/text-write-yes", IfEmpty: "page/lacks-text",
 	})
-	actInsertPassage = forms.DeclareAct("passage-insert", forms.ActTexts{
+	actionInsertPassage = forms.DeclareAct("passage-insert", forms.ActTexts{
 		Title: "page/text-insert", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actRemovePassage = forms.DeclareAct("passage-remove", forms.ActTexts{
+	actionRemovePassage = forms.DeclareAct("passage-remove", forms.ActTexts{
 		Title: "page/text-remove", Explanation: "page/text-remove-what", Button: "page/text-remove-yes",
 	})
-	actMovePassage = forms.DeclareAct("passage-move", forms.ActTexts{
+	actionMovePassage = forms.DeclareAct("passage-move", forms.ActTexts{
 		Title: "page/text-move", Button: "page/text-move-yes",
 	})
-	actDispute = forms.DeclareAct("passage-dispute", forms.ActTexts{
+	actionRaiseObjection = forms.DeclareAct("passage-dispute", forms.ActTexts{
 		Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text",
 		Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason",
 	})
-	actEndDispute = forms.DeclareAct("passage-agree", forms.ActTexts{
+	actionWithdrawObjection = forms.DeclareAct("passage-agree", forms.ActTexts{
 		Title: "page/text-agree", Button: "page/text-agree-yes",
 	})
-	actPutOnAgenda = forms.DeclareAct("text-table", forms.ActTexts{
+	actionPutOnAgenda = forms.DeclareAct("text-table", forms.ActTexts{
 		Title: "page/text-table", Explanation: "page/text-table-what", Button: "page/text-dispute-yes",
 	})
-	actPublishText = forms.DeclareAct("text-publish", forms.ActTexts{
+	actionPublishVersion = forms.DeclareAct("text-publish", forms.ActTexts{
 		Title: "page/text-publish", Explanation: "page/text-publish-what", Button: "page/text-publish-yes",
 	})
-	actEndorse = forms.DeclareAct("endorse", forms.ActTexts{
+	actionEndorse = forms.DeclareAct("endorse", forms.ActTexts{
 		Title: "page/text-endorse", Explanation: "page/text-endorse-what", Button: "page/text-endorse-yes",
 	})
-	actNotEndorse = forms.DeclareAct("endorse-not", forms.ActTexts{
+	actionDeclineToEndorse = forms.DeclareAct("endorse-not", forms.ActTexts{
 		Title: "page/text-endorse-not", Button: "page/text-endorse-not-yes",
 	})
-	actWithdrawEndorsement = forms.DeclareAct("endorse-back", forms.ActTexts{
+	actionUndoEndorsement = forms.DeclareAct("endorse-back", forms.ActTexts{
 		Title: "page/text-endorse-back", Button: "page/text-endorse-back-yes",
 	})
 )
@@ -78,7 +79,7 @@ func passagePath(workspace, id string, passage uint32) string {
 // pages that are not about a single document.
 type pageBuilder struct {
 	doc.People
-	viewer   forms.Reader
+	viewer   forms.Reader // the current user's id, permissions and last form input
 	group    *apiv1.InitiativeView
 	document *apiv1.JointDocumentView
 	page     forms.Page
@@ -102,10 +103,10 @@ func (b *pageBuilder) addBlocks(blocks ...doc.Block) {
 	b.page.Blocks = append(b.page.Blocks, blocks...)
 }
 
-// addForm adds the form for the action act to the page and returns the form. subject identifies what the action applies
-// to, value prefills the input, and pairs are the placeholder arguments for the form's texts.
-func (b *pageBuilder) addForm(act, subject, value string, pairs ...any) *forms.Form {
-	return b.page.Offer(b.Locale, b.viewer, act, subject, "", value, pairs...)
+// addForm adds the form for an action to the page, and returns the form. targetID identifies what the action applies
+// to, and initialValue prefills the input. placeholders has alternating names and values for the form's texts.
+func (b *pageBuilder) addForm(action, targetID, initialValue string, placeholders ...any) *forms.Form {
+	return b.page.Offer(b.Locale, b.viewer, action, targetID, "", initialValue, placeholders...) // "": no quotation
 }
 
 // boldParagraph returns a paragraph with the translated text for key, in bold.
@@ -128,7 +129,8 @@ func (b *pageBuilder) build() forms.Page {
 	return b.page
 }
 
-// listPage builds the list of a group's joint documents.
+// listPage builds the list of a group's joint documents, with a link to the group's organisations. Facilitators also
+// get the form that creates a document. The translation keys call a joint document a "text".
 func listPage(
 	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView,
 ) forms.Page {
@@ -155,7 +157,7 @@ func listPage(
 
 	builder.addBlocks(builder.BulletsOr(lines, "page/texts-none"))
 	if viewer.Facilitates {
-		builder.addForm(actCreateDocument, "", "")
+		builder.addForm(actionCreateDocument, "", "")
 	}
 
 	return builder.build()
@@ -202,16 +204,16 @@ func draftPage(
 	builder.addRemovedPassages()
 
 	if builder.viewerIsParticipant() {
-		builder.addForm(actAddPassage, "", "")
+		builder.addForm(actionAddPassage, "", "")
 		if len(undecidedPassages(document)) > 0 {
-			builder.addForm(actPutOnAgenda, "", "")
+			builder.addForm(actionPutOnAgenda, "", "")
 		}
 	}
 
 	switch {
 	case viewer.Facilitates && canPublish:
-		latestChange := doc.Itoa(document.Change) // identifies the state of the draft that the facilitator saw
-		publishForm := builder.addForm(actPublishText, latestChange, "", "n", latestVersion+1)
+		draftRevision := doc.Itoa(document.Change) // Change counts edits, so a stale form can be detected
+		publishForm := builder.addForm(actionPublishVersion, draftRevision, "", "n", latestVersion+1)
 		publishForm.Choice = builder.dissentChoice()
 	case viewer.Facilitates && len(document.Passages) > 0:
 		builder.addBlocks(builder.Notice("page/text-not-ready"))
@@ -267,16 +269,17 @@ func (b *pageBuilder) positionChoice(index int) *forms.ChoiceField {
 // dissentChoice returns the form field that selects which rejected passages to publish as dissenting views. It returns
 // nil if there are none.
 func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
-	// Each option's value is the draft's latest change number, followed by the numbers of the passages to keep.
-	latestChange := doc.Itoa(b.document.Change)
-	options := []forms.Option{{Value: latestChange, Text: b.Say("page/text-leave-out")}}
-	keepAllValue := latestChange
+	// An option's value is the draft's revision counter, followed by the passages to keep. For example, "12 3 5" keeps
+	// passages 3 and 5 of revision 12, and "12" alone keeps none.
+	draftRevision := doc.Itoa(b.document.Change)
+	options := []forms.Option{{Value: draftRevision, Text: b.Say("page/text-leave-out")}}
+	keepAllOptionValue := draftRevision         // the loop appends every rejected passage
 	isWrittenByGroup := b.document.Source == "" // not imported from another source
 	for i, passage := range b.document.Passages {
 		if passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED && isWrittenByGroup {
-			passageSuffix := " " + doc.Itoa(passage.Passage)
-			options = append(options, forms.Option{Value: latestChange + passageSuffix, Text: b.Say("page/text-keep", "n", i+1)})
-			keepAllValue += passageSuffix
+			suffix := " " + doc.Itoa(passage.Passage)
+			options = append(options, forms.Option{Value: draftRevision + suffix, Text: b.Say("page/text-keep", "n", i+1)})
+			keepAllOptionValue += suffix
 		}
 	}
 
@@ -284,7 +287,7 @@ func (b *pageBuilder) dissentChoice() *forms.ChoiceField {
 	case len(options) == 1: // only "leave out"
 		return nil
 	case len(options) > 2: // several rejected passages
-		options = append(options, forms.Option{Value: keepAllValue, Text: b.Say("page/text-keep-all")})
+		options = append(options, forms.Option{Value: keepAllOptionValue, Text: b.Say("page/text-keep-all")})
 	}
 
 	return &forms.ChoiceField{Label: b.Say("page/text-rejected"), Options: options}
@@ -296,8 +299,8 @@ func undecidedPassages(document *apiv1.JointDocumentView) (numbers []uint32) {
 	isOnAgenda := func(item *apiv1.PassageItem) bool { return !item.Withdrawn }
 	for _, passage := range document.Passages {
 		isUndecided := passage.Status == eventv1.PassageStatus_PASSAGE_STATUS_OPEN && passage.Decision == ""
-		hasSingleText := len(passage.Texts) == 1
-		if isUndecided && hasSingleText && !slices.ContainsFunc(passage.Items, isOnAgenda) {
+		hasNoEditConflict := len(passage.Texts) == 1 // concurrent edits leave several competing texts
+		if isUndecided && hasNoEditConflict && !slices.ContainsFunc(passage.Items, isOnAgenda) {
 			numbers = append(numbers, passage.Passage)
 		}
 	}
@@ -383,12 +386,14 @@ func (b *pageBuilder) draftPassageBlocks(passage *apiv1.PassageView) []doc.Block
 	return blocks
 }
 
-// isOpenObjection reports whether an agenda item objects to a passage, and is neither withdrawn nor decided.
+// isOpenObjection reports whether an agenda item is an objection to a passage, and is neither withdrawn nor decided.
+// The API calls an objection a dispute.
 func isOpenObjection(passage *apiv1.PassageView, item *apiv1.PassageItem) bool {
 	return item.Disputes && !item.Withdrawn && passage.Disputed // Disputed is false once the group has decided
 }
 
-// passagePage builds the page for one passage of a draft, with the forms that edit, dispute, move or remove it.
+// passagePage builds the page for one passage (paragraph) of a draft. Its forms edit, move or remove the passage, or
+// object to it. An objection is stored as one of the passage's agenda items.
 func passagePage(
 	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, number uint32,
 ) forms.Page {
@@ -411,29 +416,29 @@ func passagePage(
 
 	// The forms submit the revisions that the viewer saw, so that concurrent edits are detected.
 	seenRevisions := formatRevisionNumbers(passage)
-	isRetryOfEdit := viewer.Problem != "" && viewer.Last.Act == actWritePassage
+	isRetryOfEdit := viewer.Problem != "" && viewer.Last.Act == actionEditPassage
 	if isRetryOfEdit { // keep the revisions that the first attempt was based on
-		seenRevisions = viewer.Last.Subject
+		seenRevisions = viewer.Last.Subject // from the rejected form
 	}
 
 	lastText := passage.Texts[len(passage.Texts)-1].Text
-	builder.addForm(actWritePassage, seenRevisions, lastText)
+	builder.addForm(actionEditPassage, seenRevisions, lastText)
 
 	// A viewer who already has an open objection to the passage can withdraw it. Anyone else can raise one.
 	objectionIndex := slices.IndexFunc(passage.Items, func(item *apiv1.PassageItem) bool {
 		return item.By == viewer.Me && isOpenObjection(passage, item)
 	})
 	if objectionIndex >= 0 {
-		builder.addForm(actEndDispute, passage.Items[objectionIndex].Item, "")
+		builder.addForm(actionWithdrawObjection, passage.Items[objectionIndex].Item, "")
 	} else {
-		builder.addForm(actDispute, doc.Itoa(index+1), "")
+		builder.addForm(actionRaiseObjection, doc.Itoa(index+1), "")
 	}
 
-	builder.addForm(actInsertPassage, "", "")
+	builder.addForm(actionInsertPassage, "", "")
 	if len(document.Passages) > 1 {
-		builder.addForm(actMovePassage, "", "").Choice = builder.positionChoice(index)
+		builder.addForm(actionMovePassage, "", "").Choice = builder.positionChoice(index)
 	}
-	builder.addForm(actRemovePassage, seenRevisions, "")
+	builder.addForm(actionRemovePassage, seenRevisions, "")
 
 	return builder.build()
 }

@@ -13,16 +13,16 @@ import (
 
 // The form actions on the working groups page.
 var (
-	actAddGroup = forms.DeclareAct("group-add", forms.ActTexts{
+	actionAddGroup = forms.DeclareAct("group-add", forms.ActTexts{
 		Title: "page/groups-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actAssignGroups = forms.DeclareAct("group-deal", forms.ActTexts{
+	actionAssignGroups = forms.DeclareAct("group-deal", forms.ActTexts{ // deals the participants out to the groups
 		Title: "page/groups-deal", Explanation: "page/groups-deal-what", Button: "page/groups-deal-yes",
 	})
-	actChooseGroup = forms.DeclareAct("group-choose", forms.ActTexts{
+	actionChooseGroup = forms.DeclareAct("group-choose", forms.ActTexts{
 		Title: "page/groups-choose", Button: "page/groups-choose-yes",
 	})
-	actReport = forms.DeclareAct("group-report", forms.ActTexts{
+	actionReport = forms.DeclareAct("group-report", forms.ActTexts{
 		Title: "page/groups-report", TextLabel: "page/groups-report-text", Button: "page/groups-report-yes",
 		IfEmpty: "page/lacks-text",
 	})
@@ -53,9 +53,9 @@ func workingGroupsPage(
 			joinableGroups.Options = append(joinableGroups.Options, forms.Option{Value: group.Session.Id, Text: group.Session.Title})
 		}
 
-		groupPath := "/w/" + viewer.Workspace + "/s/" + group.Session.Id
+		groupMeetingPath := "/w/" + viewer.Workspace + "/s/" + group.Session.Id
 		if group.Speaker == "" {
-			blocks = append(blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", groupPath+"/lead")}))
+			blocks = append(blocks, doc.Paragraph(doc.Line{builder.Link("page/groups-speaker-none", groupMeetingPath+"/lead")}))
 		} else {
 			blocks = append(blocks, builder.Paragraph("page/groups-speaker", "who", builder.Name(group.Speaker)))
 		}
@@ -64,12 +64,12 @@ func workingGroupsPage(
 			blocks = append(blocks, doc.Paragraph(doc.OwnWords(group.Report)))
 		}
 
-		title := doc.Line{{Text: group.Session.Title, Href: groupPath}}
+		title := doc.Line{{Text: group.Session.Title, Href: groupMeetingPath}}
 		builder.addBlocks(doc.NewSection("g"+doc.Itoa(i+1), title, blocks...))
 
 		viewerIsSpeaker := builder.viewerIsParticipant() && group.Speaker == viewer.Me
 		if viewerIsSpeaker && reportItem != "" && !plenaryIsOver {
-			builder.addForm(actReport, group.Session.Id, group.Report, "group", group.Session.Title)
+			builder.addForm(actionReport, group.Session.Id, group.Report, "group", group.Session.Title)
 		}
 	}
 
@@ -81,14 +81,14 @@ func workingGroupsPage(
 	}
 
 	if builder.viewerIsParticipant() && len(joinableGroups.Options) > 0 {
-		builder.addForm(actChooseGroup, "", "").Choice = joinableGroups
+		builder.addForm(actionChooseGroup, "", "").Choice = joinableGroups
 	}
 
 	if viewer.Facilitates {
 		if len(groups) > 0 {
-			builder.addForm(actAssignGroups, "", "")
+			builder.addForm(actionAssignGroups, "", "")
 		}
-		builder.addForm(actAddGroup, "", "")
+		builder.addForm(actionAddGroup, "", "")
 	}
 
 	return builder.build()

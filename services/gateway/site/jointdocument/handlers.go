@@ -42,20 +42,20 @@ func loadDocument(
 		return nil, nil, err
 	}
 
-	group, err := loadGroup(r, request.Jointdocument)
+	group, err := loadGroup(r, request.Jointdocument) // a document's id starts with its group's id
 	return list.Documents[0], group, err
 }
 
-// passageInPath returns the number of the passage in the path, or 0.
-func passageInPath(r *site.Request) uint32 {
+// passageNumberFromURL returns the number of the passage in the path, or 0.
+func passageNumberFromURL(r *site.Request) uint32 {
 	number, _ := strconv.ParseUint(r.PathValue("passage"), 10, 32)
 	return uint32(number)
 }
 
 // newID returns the full id, "initiative:prefix…", for an object that a form creates. A retry of the same form gives
-// the same id. The initiative is taken from siblingID, which may be any id within that initiative.
-func newID(siblingID, prefix string, form forms.Submitted) string {
-	initiative, _, _ := strings.Cut(siblingID, ":")
+// the same id. idInInitiative is the id of the initiative (group), or of any object in it.
+func newID(idInInitiative, prefix string, form forms.Submitted) string {
+	initiative, _, _ := strings.Cut(idInInitiative, ":")
 	commandID, _ := form.ID()
 	return initiative + ":" + site.NewID(prefix, commandID)
 }
@@ -79,7 +79,7 @@ func loadListFormPage(r *site.Request, caller forms.Reader) (site.FormPage, erro
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return listPage(r.Locale(), viewer, group, list.Documents) },
 		Command: func(form forms.Submitted) proto.Message {
-			if form.Act != actCreateDocument {
+			if form.Act != actionCreateDocument {
 				return nil
 			}
 			return &commandv1.CreateJointDocument{
@@ -126,7 +126,7 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page { return draftPage(r.Locale(), viewer, group, draft) },
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != actPutOnAgenda {
+			if form.Act != actionPutOnAgenda {
 				return nil
 			}
 
@@ -134,7 +134,7 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 			if err := proposeItem(r, caller, itemID, draft.Title, draftPath(workspace, draft.Id), send); err != nil {
 				return err
 			}
-			for _, passage := range undecided[1:] { // Command below handles the first passage
+			for _, passage := range undecided[1:] { // Command below returns the command for the first passage
 				if err := send(agendaCommand(form, passage)); err != nil {
 					return err
 				}
@@ -143,19 +143,19 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch {
-			case form.Act == actAddPassage:
+			case form.Act == actionAddPassage:
 				return &commandv1.WritePassage{
 					Workspace: workspace, Jointdocument: draft.Id, Text: rpc.ClearText(form.Text), By: caller.Me,
 				}
-			case form.Act == actPutOnAgenda && len(undecided) > 0:
+			case form.Act == actionPutOnAgenda && len(undecided) > 0:
 				return agendaCommand(form, undecided[0])
-			case form.Act == actPublishText:
-				// The subject is the draft's change number, followed by the rejected passages to keep (see
-				// dissentChoice).
-				changeText, dissent, _ := strings.Cut(form.Subject, " ")
-				change, _ := strconv.ParseUint(changeText, 10, 32)
+			case form.Act == actionPublishVersion:
+				// The form submits numbers such as "12 3 5": the draft's revision, and then the rejected passages to
+				// publish as dissenting views.
+				revisionDigits, dissentNumbers, _ := strings.Cut(form.Subject, " ")
+				revision, _ := strconv.ParseUint(revisionDigits, 10, 32)
 				return &commandv1.PublishVersion{
-					Workspace: workspace, Jointdocument: draft.Id, Change: uint32(change), Dissent: parseNumbers(dissent),
+					Workspace: workspace, Jointdocument: draft.Id, Change: uint32(revision), Dissent: parseNumbers(dissentNumbers),
 				}
 			}
 			return nil
@@ -170,7 +170,7 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 		return site.FormPage{}, err
 	}
 
-	number, draftURL := passageInPath(r), draftPath(caller.Workspace, draft.Id)
+	number, draftURL := passageNumberFromURL(r), draftPath(caller.Workspace, draft.Id)
 
 	return site.FormPage{
 		Next: draftURL,
@@ -179,17 +179,17 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 			unchanged := slices.ContainsFunc(draft.Passages, func(passage *apiv1.PassageView) bool {
 				return passage.Passage == number && len(passage.Texts) == 1 && passage.Texts[0].Text == form.Text
 			})
-			if form.Act == actWritePassage && unchanged {
+			if form.Act == actionEditPassage && unchanged {
 				return r.Say("page/text-as-before")
 			}
 			return ""
 		},
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != actDispute {
+			if form.Act != actionRaiseObjection {
 				return nil
 			}
-			// A dispute needs an agenda item, on which the group will discuss the passage.
-			passageName := r.Say("page/text-passage", "n", form.Subject) // the subject is the passage's position
+			// An objection needs an agenda item, on which the group will discuss the passage.
+			passageName := r.Say("page/text-passage", "n", form.Subject) // "Passage 3"; the form submits the number
 			title := draft.Title + ": " + strings.ToLower(passageName)
 			passageURL := draftURL + "#p" + r.PathValue("passage")
 			return proposeItem(r, caller, newID(draft.Id, itemIDPrefix, form), title, passageURL, send)
@@ -198,36 +198,35 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 	}, nil
 }
 
-// passageCommand converts a form from passagePage into its command. id identifies the joint document. The meaning of
-// form.Subject depends on the action: the revisions that the user saw, the passage to move after, or an agenda item. It
-// returns nil for an unknown action.
+// passageCommand converts a form from passagePage into its command, or returns nil for an unknown action. id identifies
+// the joint document. form.Subject is a hidden field whose meaning depends on the action.
 func passageCommand(caller forms.Reader, id string, passage uint32, form forms.Submitted) proto.Message {
 	workspace, text := caller.Workspace, rpc.ClearText(form.Text)
 
 	switch form.Act {
-	case actWritePassage:
+	case actionEditPassage:
 		return &commandv1.WritePassage{
 			Workspace: workspace, Jointdocument: id, Text: text, By: caller.Me, Passage: passage,
-			Replaces: parseNumbers(form.Subject),
+			Replaces: parseNumbers(form.Subject), // the revisions that the user saw
 		}
-	case actInsertPassage:
+	case actionInsertPassage:
 		return &commandv1.WritePassage{Workspace: workspace, Jointdocument: id, Text: text, By: caller.Me, After: passage}
-	case actMovePassage:
-		after, _ := strconv.ParseUint(form.Subject, 10, 32)
+	case actionMovePassage:
+		predecessor, _ := strconv.ParseUint(form.Subject, 10, 32) // the passage to move it behind
 		return &commandv1.MovePassage{
-			Workspace: workspace, Jointdocument: id, Passage: passage, After: uint32(after), By: caller.Me,
+			Workspace: workspace, Jointdocument: id, Passage: passage, After: uint32(predecessor), By: caller.Me,
 		}
-	case actRemovePassage:
-		return &commandv1.RemovePassage{
+	case actionRemovePassage:
+		return &commandv1.RemovePassage{ // Texts are the revisions that the user saw
 			Workspace: workspace, Jointdocument: id, Passage: passage, Texts: parseNumbers(form.Subject), By: caller.Me,
 		}
-	case actDispute:
+	case actionRaiseObjection:
 		return &commandv1.TablePassage{ // puts the passage on the agenda
 			Workspace: workspace, Jointdocument: id, Passage: passage, Item: newID(id, itemIDPrefix, form), By: caller.Me,
 			Objection: text,
 		}
-	case actEndDispute:
-		return &commandv1.WithdrawItem{Workspace: workspace, Item: form.Subject}
+	case actionWithdrawObjection:
+		return &commandv1.WithdrawItem{Workspace: workspace, Item: form.Subject} // the objection's agenda item
 	}
 
 	return nil
@@ -235,8 +234,8 @@ func passageCommand(caller forms.Reader, id string, passage uint32, form forms.S
 
 // loadHistoryFormPage returns the page with a passage's revision history. Its form restores an earlier revision.
 func loadHistoryFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
-	number := passageInPath(r)
-	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{HistoryOf: number})
+	passageNumber := passageNumberFromURL(r)
+	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{HistoryOf: passageNumber})
 	if err != nil {
 		return site.FormPage{}, err
 	}
@@ -246,23 +245,26 @@ func loadHistoryFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 
 	return site.FormPage{
 		Next: draftPath(caller.Workspace, draft.Id),
-		Page: func(viewer forms.Reader) forms.Page { return historyPage(r.Locale(), viewer, group, draft, number) },
+		Page: func(viewer forms.Reader) forms.Page {
+			return historyPage(r.Locale(), viewer, group, draft, passageNumber)
+		},
 		Command: func(form forms.Submitted) proto.Message {
 			revisionNumbers := parseNumbers(form.Subject)
-			if form.Act != actRestore || len(revisionNumbers) == 0 {
+			if form.Act != actionRestoreRevision || len(revisionNumbers) == 0 {
 				return nil
 			}
-			toRestore, toReplace := revisionNumbers[0], revisionNumbers[1:]
+			// The form lists the old revision to bring back, and then the current revisions that it overwrites.
+			oldRevision, currentRevisions := revisionNumbers[0], revisionNumbers[1:]
 			i := slices.IndexFunc(draft.History, func(revision *apiv1.PassageRevision) bool {
-				return revision.Text.GetNumber() == toRestore
+				return revision.Text.GetNumber() == oldRevision
 			})
 			if i < 0 {
 				return nil
 			}
 
 			return &commandv1.WritePassage{
-				Workspace: caller.Workspace, Jointdocument: draft.Id, Passage: number, By: caller.Me,
-				Text: rpc.ClearText(draft.History[i].Text.Text), Replaces: toReplace,
+				Workspace: caller.Workspace, Jointdocument: draft.Id, Passage: passageNumber, By: caller.Me,
+				Text: rpc.ClearText(draft.History[i].Text.Text), Replaces: currentRevisions,
 			}
 		},
 	}, nil
@@ -292,8 +294,8 @@ func downloadAs(extension string) site.Handler {
 
 // endorsementsByAction maps a form action to the answer that it records for an organisation: yes, no or withdrawn.
 var endorsementsByAction = map[string]eventv1.Endorsement{
-	actEndorse: eventv1.Endorsement_ENDORSEMENT_YES, actNotEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
-	actWithdrawEndorsement: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
+	actionEndorse: eventv1.Endorsement_ENDORSEMENT_YES, actionDeclineToEndorse: eventv1.Endorsement_ENDORSEMENT_NO,
+	actionUndoEndorsement: eventv1.Endorsement_ENDORSEMENT_WITHDRAWN,
 }
 
 // loadVersionFormPage returns the page of a published version of a joint document. Delegates use its forms to endorse
@@ -335,29 +337,30 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPa
 	if err != nil {
 		return site.FormPage{}, err
 	}
-	// Command returns this message. For a new organisation, Before fills in the id before the message is sent.
+	// The callbacks below share this command. When an organisation is added, Before runs first: it creates the
+	// organisation and stores the new id here.
 	delegation := &commandv1.SetDelegation{Workspace: caller.Workspace, Initiative: groupID}
 
 	return site.FormPage{
 		Page: func(viewer forms.Reader) forms.Page {
-			return organisationsPage(r.Locale(), viewer, group, r.URL.Query().Get("of"))
+			return organisationsPage(r.Locale(), viewer, group, r.URL.Query().Get("of")) // "of" selects an organisation
 		},
 		Check: func(form forms.Submitted) string {
 			_, isNumber := r.Locale().ParseNumber(form.Text)
-			if form.Act == actSetDelegateLimit && form.Text != "" && !isNumber {
-				return r.Say("page/text-seats-lacks")
+			if form.Act == actionSetDelegateLimit && form.Text != "" && !isNumber {
+				return r.Say("page/text-seats-lacks") // asks for the limit in digits
 			}
 			return ""
 		},
 		Before: func(form forms.Submitted, send site.SendCommand) error {
-			if form.Act != actAddOrganisation {
+			if form.Act != actionAddOrganisation {
 				return nil
 			}
 
-			// An organisation is enrolled like a participant. Body is the kind of organisation.
-			name := typed.Line(form.Text)
-			enrolment := &commandv1.Enrolment{
-				Ref: rpc.ClearText(name), Name: rpc.ClearText(name), Constituency: "association", Body: "association",
+			// The entered text is the name of the organisation, which joins the group like a participant.
+			orgName := typed.Line(form.Text)
+			enrolment := &commandv1.Enrolment{ // Body is the kind of organisation
+				Ref: rpc.ClearText(orgName), Name: rpc.ClearText(orgName), Constituency: "association", Body: "association",
 			}
 			err := send(&commandv1.EnrolParticipants{
 				Workspace: caller.Workspace, Initiative: groupID, Enrolments: []*commandv1.Enrolment{enrolment},
@@ -377,7 +380,7 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPa
 func changeDelegation(
 	loc doc.Locale, command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
 ) proto.Message {
-	if form.Act == actAddOrganisation { // a new organisation has no delegates
+	if form.Act == actionAddOrganisation { // a new organisation has no delegates
 		return command
 	}
 
@@ -385,17 +388,17 @@ func changeDelegation(
 	command.Organisation = organisationID
 	for _, participant := range group.Participants {
 		if participant.Participant == organisationID { // start from the current limit (Seats) and delegates
-			current := participant.GetDelegation()
-			command.Seats, command.Delegates = current.GetSeats(), slices.Clone(current.GetDelegates())
+			delegation := participant.GetDelegation()
+			command.Seats, command.Delegates = delegation.GetSeats(), slices.Clone(delegation.GetDelegates())
 		}
 	}
 
 	switch form.Act {
-	case actAddDelegate:
+	case actionAddDelegate:
 		command.Delegates = append(command.Delegates, personID)
-	case actRemoveDelegate:
+	case actionRemoveDelegate:
 		command.Delegates = slices.DeleteFunc(command.Delegates, func(delegate string) bool { return delegate == personID })
-	case actSetDelegateLimit:
+	case actionSetDelegateLimit:
 		command.Seats, _ = loc.ParseNumber(form.Text) // an empty field removes the limit
 	default:
 		return nil
@@ -424,7 +427,7 @@ func loadWorkingGroupsFormPage(r *site.Request, caller forms.Reader) (site.FormP
 		return site.FormPage{}, err
 	}
 
-	// The groups' reports are recorded under the current agenda item, or else the first.
+	// The working groups report to the plenary under its current agenda item, or else under its first item.
 	reportItem := plenary.CurrentItem
 	if reportItem == "" && len(plenary.Items) > 0 {
 		reportItem = plenary.Items[0].Id
@@ -436,29 +439,29 @@ func loadWorkingGroupsFormPage(r *site.Request, caller forms.Reader) (site.FormP
 		},
 		Command: func(form forms.Submitted) proto.Message {
 			switch form.Act {
-			case actAddGroup:
+			case actionAddGroup:
 				return &commandv1.PrepareSession{
 					Workspace: workspace, Session: newID(plenaryID, sessionIDPrefix, form), PartOf: plenaryID,
 					Title: rpc.ClearText(typed.Line(form.Text)), Kind: eventv1.SessionKind_SESSION_KIND_WORKING_GROUP,
 					StartsAt: plenary.Session.StartsAt,
 				}
-			case actAssignGroups:
+			case actionAssignGroups:
 				assignment := &commandv1.AssignWorkingGroups{Workspace: workspace, Session: plenaryID}
 				for _, workingGroup := range list.Groups {
 					assignment.Groups = append(assignment.Groups, workingGroup.Session.Id)
 				}
 				return assignment
-			case actChooseGroup:
+			case actionChooseGroup:
 				return &commandv1.ChooseWorkingGroup{
 					Workspace: workspace, Session: plenaryID, Participant: caller.Me, Group: form.Subject,
 				}
-			case actReport:
-				report := &commandv1.Contribution{
+			case actionReport:
+				groupReport := &commandv1.Contribution{
 					By: caller.Me, Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT, Text: rpc.ClearText(form.Text),
 					ReportsOn: form.Subject,
 				}
 				return &commandv1.RecordContributions{
-					Workspace: workspace, Item: reportItem, Session: plenaryID, Contributions: []*commandv1.Contribution{report},
+					Workspace: workspace, Item: reportItem, Session: plenaryID, Contributions: []*commandv1.Contribution{groupReport},
 				}
 			}
 			return nil

@@ -10,9 +10,9 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// actRestore is the form action that restores an earlier revision of a passage. The form submits the number of that
-// revision, followed by the numbers of the texts that it replaces.
-var actRestore = forms.DeclareAct("passage-restore", forms.ActTexts{
+// actionRestoreRevision is the form action that restores an earlier revision of a passage. For example, the form
+// submits "2 5" to bring back revision 2 in place of the current revision 5.
+var actionRestoreRevision = forms.DeclareAct("passage-restore", forms.ActTexts{
 	Title: "page/text-restore", Explanation: "page/text-restore-what", Button: "page/text-restore-yes",
 })
 
@@ -49,14 +49,14 @@ func historyPage(
 		isErased := text.Text == ""
 		equalsCurrentText := len(currentPassage.Texts) == 1 && currentPassage.Texts[0].Text == text.Text
 		if !isErased && !equalsCurrentText {
-			// The revision to restore, followed by the current texts that it replaces.
-			subject := strings.TrimSpace(doc.Itoa(text.Number) + " " + formatRevisionNumbers(currentPassage))
-			restoreField.Options = append(restoreField.Options, forms.Option{Value: subject, Text: revisionName})
+			// For example, "2 5" restores revision 2 in place of the current revision 5.
+			optionValue := strings.TrimSpace(doc.Itoa(text.Number) + " " + formatRevisionNumbers(currentPassage))
+			restoreField.Options = append(restoreField.Options, forms.Option{Value: optionValue, Text: revisionName})
 		}
 	}
 
 	if builder.viewerIsParticipant() && len(restoreField.Options) > 0 {
-		builder.addForm(actRestore, "", "").Choice = restoreField
+		builder.addForm(actionRestoreRevision, "", "").Choice = restoreField
 	}
 
 	return builder.build()

@@ -6,8 +6,8 @@ package jointdocument
 
 import "tavolo/services/gateway/site"
 
-// filePath is the URL pattern of a joint document's download, without the file extension.
-const filePath = "/v1/workspaces/{workspace}/jointdocuments/{jointdocument}/text."
+// downloadURLPattern is the URL pattern of a joint document's download, without the file extension.
+const downloadURLPattern = "/v1/workspaces/{workspace}/jointdocuments/{jointdocument}/text."
 
 // Routes lists the HTTP routes of the pages on joint documents, organisations and working groups.
 var Routes = []site.Route{
@@ -15,8 +15,8 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}", loadDraftFormPage),
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}/passages/{passage}", loadPassageFormPage),
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}/passages/{passage}/history", loadHistoryFormPage),
-	{Path: filePath + "docx", Kind: site.File, Get: downloadAs("docx")},
-	{Path: filePath + "odt", Kind: site.File, Get: downloadAs("odt")},
+	{Path: downloadURLPattern + "docx", Kind: site.File, Get: downloadAs("docx")},
+	{Path: downloadURLPattern + "odt", Kind: site.File, Get: downloadAs("odt")},
 	site.FormPageRoute("/w/{workspace}/t/{jointdocument}/{version}", loadVersionFormPage),
 	site.FormPageRoute("/w/{workspace}/i/{initiative}/organisations", loadOrganisationFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/groups", loadWorkingGroupsFormPage),

@@ -131,11 +131,11 @@ func (b *pageBuilder) addEndorsementForms(answersByOrganisation map[string]event
 		organisationName := b.Name(participant.Participant)
 		switch answersByOrganisation[participant.Participant] {
 		case eventv1.Endorsement_ENDORSEMENT_YES, eventv1.Endorsement_ENDORSEMENT_NO:
-			b.addForm(actWithdrawEndorsement, participant.Participant, "", "who", organisationName)
+			b.addForm(actionUndoEndorsement, participant.Participant, "", "who", organisationName)
 		default:
 			if isLatest {
-				b.addForm(actEndorse, participant.Participant, "", "who", organisationName)
-				b.addForm(actNotEndorse, participant.Participant, "", "who", organisationName)
+				b.addForm(actionEndorse, participant.Participant, "", "who", organisationName)
+				b.addForm(actionDeclineToEndorse, participant.Participant, "", "who", organisationName)
 			}
 		}
 	}
