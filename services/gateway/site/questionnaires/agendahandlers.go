@@ -17,7 +17,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// resultIDPrefix is the first letter of the ids of agenda items and decisions that are created from a result.
+// resultIDPrefix is the first letter of the ids of agenda items and decisions that a facilitator creates from a
+// questionnaire's results.
 const resultIDPrefix = "r"
 
 // proposeFromResult handles the form that turns a questionnaire's result into an agenda item, with the questionnaire
@@ -28,7 +29,7 @@ func proposeFromResult(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, _, err := loadAsFacilitator(r, 0, &commandv1.LinkSource{})
+	view, _, err := loadFacilitatorSurvey(r, 0, &commandv1.LinkSource{})
 	if err != nil {
 		return err
 	}
@@ -54,29 +55,29 @@ func proposeFromResult(r *site.Request) error {
 	)
 }
 
-// voteOnStatements handles the form that puts statements from a questionnaire to a vote, because rating a statement
-// does not adopt it. It adds an agenda item to the meeting in progress, makes it the current item, and prepares a
-// decision by consent on the selected statements. The facilitator opens the vote later, in the meeting.
+// voteOnStatements handles the form that puts statements from a questionnaire to a formal vote. The questionnaire's
+// ratings alone decide nothing. The handler adds an agenda item to the meeting in progress, makes it the current item,
+// and prepares a decision by consent on the selected statements. The facilitator opens the vote later, in the meeting.
 func voteOnStatements(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {
 		return err
 	}
-	view, group, err := loadAsFacilitator(r, 0, &commandv1.PoseDecision{})
+	survey, group, err := loadFacilitatorSurvey(r, 0, &commandv1.PoseDecision{})
 	if err != nil {
 		return err
 	}
 
-	selectedCodes := form["keep"]
+	selectedCodes := form["keep"] // the statements that the facilitator ticked
 	var statements []string
-	for _, question := range view.Questions {
+	for _, question := range survey.Questions {
 		if slices.Contains(selectedCodes, question.Code) {
 			statements = append(statements, "• "+question.Text)
 		}
 	}
 
-	workspace, sessionID := r.Workspace(), currentSession(group, view.Session)
-	submissionID, valid := forms.CommandID(form.Get("command"), view.Id, strings.Join(selectedCodes, " "))
+	workspace, sessionID := r.Workspace(), currentSession(group, survey.Session)
+	submissionID, valid := forms.CommandID(form.Get("command"), survey.Id, strings.Join(selectedCodes, " "))
 	showProblem := showProblemOnResultPage(r, rejectedForm{})
 	switch {
 	case len(statements) == 0:
@@ -92,26 +93,27 @@ func voteOnStatements(r *site.Request) error {
 	}
 
 	localID := site.NewID(resultIDPrefix, submissionID)
-	item, decision := groupInPath(r).Initiative+":"+localID, sessionID+":"+localID
+	// The item and the decision can share localID, because their prefixes differ.
+	itemID, decisionID := groupInPath(r).Initiative+":"+localID, sessionID+":"+localID
 	var agenda []string
 	for _, existingItem := range session.Items {
-		if existingItem.Id != item { // after a retry, the new item may already be on the agenda
+		if existingItem.Id != itemID { // after a retry, the new item may already be on the agenda
 			agenda = append(agenda, existingItem.Id)
 		}
 	}
 
 	return sendInOrder(r, form.Get("command"), submissionID, doc.SessionAddress(workspace, sessionID),
-		&commandv1.ProposeItem{Workspace: workspace, Item: item, Title: rpc.ClearText(view.Title)},
-		&commandv1.LinkSource{Workspace: workspace, Item: item, Questionnaire: view.Id},
-		&commandv1.SetAgenda{Workspace: workspace, Session: sessionID, Items: append(agenda, item)},
-		&commandv1.SetCurrentItem{Workspace: workspace, Session: sessionID, Item: item},
+		&commandv1.ProposeItem{Workspace: workspace, Item: itemID, Title: rpc.ClearText(survey.Title)},
+		&commandv1.LinkSource{Workspace: workspace, Item: itemID, Questionnaire: survey.Id},
+		&commandv1.SetAgenda{Workspace: workspace, Session: sessionID, Items: append(agenda, itemID)},
+		&commandv1.SetCurrentItem{Workspace: workspace, Session: sessionID, Item: itemID},
 		&commandv1.PoseDecision{ // creates the decision
-			Workspace: workspace, Decision: decision, Item: item, Question: rpc.ClearText(r.Say("page/keep-question")),
+			Workspace: workspace, Decision: decisionID, Item: itemID, Question: rpc.ClearText(r.Say("page/keep-question")),
 		},
 		&commandv1.AmendProposal{
-			Workspace: workspace, Decision: decision, Text: rpc.ClearText(strings.Join(statements, "\n")),
+			Workspace: workspace, Decision: decisionID, Text: rpc.ClearText(strings.Join(statements, "\n")),
 		},
-		&commandv1.WriteCharter{Workspace: workspace, Decision: decision, Charter: &eventv1.Charter{ // the voting rules
+		&commandv1.WriteCharter{Workspace: workspace, Decision: decisionID, Charter: &eventv1.Charter{ // the voting rules
 			Rule:       &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT},
 			Electorate: &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}, // those present vote
 		}},

@@ -13,7 +13,7 @@ import (
 // CodeSheet is the template data for the page that prints access codes for a questionnaire. Each respondent gets one
 // sheet with their code and the questions, which they can also answer on paper.
 type CodeSheet struct {
-	// People lists the respondents for whom a code can be issued.
+	// People has a checkbox for each respondent who can be given a printed access code.
 	People []forms.Option
 	// Printouts contains one printable sheet for each newly issued code.
 	Printouts []Printout
@@ -36,9 +36,10 @@ type PrintedQuestion struct {
 	BlankLines []int
 }
 
-// offersCodes reports whether printed access codes can be issued for a questionnaire. Codes are not needed if anyone
-// with the link may answer. If the answers carry names, only recipients outside the group can use a code.
-func offersCodes(view *apiv1.QuestionnaireView) bool {
+// canIssueAccessCodes reports whether respondents of a questionnaire can get printed access codes. Codes are not needed
+// if anyone with the link may answer. If the answers carry names, group members must sign in, so only recipients
+// outside the group can use a code.
+func canIssueAccessCodes(view *apiv1.QuestionnaireView) bool {
 	if view.Respondents == eventv1.Respondents_RESPONDENTS_LINK {
 		return false
 	}
@@ -55,14 +56,14 @@ func answerCodesPage(
 	loc doc.Locale, workspace string, view *apiv1.QuestionnaireView, participants []*apiv1.ParticipantView,
 	codes map[string]string,
 ) Page {
-	page := Page{Kind: loc.Say("page/ask-paper"), Title: view.Title, Sheet: &CodeSheet{}}
+	page := Page{Kind: loc.Say("page/ask-paper"), Title: view.Title, Sheet: &CodeSheet{}} // Kind labels the title
 	page.Links = []doc.Link{{Text: loc.Say("page/ask-back-to"), Href: doc.QuestionnaireAddress(workspace, view.Id)}}
 	people := doc.NewGroupPeople(loc, participants)
 
 	hasNewCodes := len(codes) > 0
 	addRespondent := func(respondent, name string, preselected bool) {
 		option := forms.Option{Value: respondent, Text: name, Chosen: preselected && !hasNewCodes}
-		page.Sheet.People = append(page.Sheet.People, option)
+		page.Sheet.People = append(page.Sheet.People, option) // the respondent's checkbox
 		if code := codes[respondent]; code != "" {
 			page.Sheet.Printouts = append(page.Sheet.Printouts, Printout{
 				Name: name, Code: doc.GroupByFour(code), Questions: printedQuestions(loc.Easy(), view),
@@ -83,7 +84,7 @@ func answerCodesPage(
 			addRespondent(recipient.Respondent, recipient.Organisation, !recipient.HasCode)
 		case questionnaire.IsOutside(recipient.Respondent): // a person outside the group, with the id "#1", "#2" and so on
 			addRespondent(recipient.Respondent, loc.Say("page/ask-person", "n", recipient.Respondent[1:]), !recipient.HasCode)
-		case !isNamed: // a group member; a named questionnaire would require them to sign in instead
+		case !isNamed: // a group member, who would have to sign in if the answers carried names
 			addRespondent(recipient.Respondent, people.Name(recipient.Respondent), false)
 		}
 	}

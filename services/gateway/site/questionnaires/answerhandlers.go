@@ -32,7 +32,7 @@ func showQuestions(r *site.Request) error {
 
 	view := person.view
 	if view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-		discardUnsent(r)
+		discardDraftAnswers(r)
 		if person.isNamed() { // the result contains names, so use the page that checks who may see them
 			return r.Redirect(doc.QuestionnaireAddress(person.workspace, view.Id))
 		}
@@ -44,8 +44,8 @@ func showQuestions(r *site.Request) error {
 		return show(r, http.StatusOK, page)
 	}
 
-	if unsent := person.unsentFromCookies(r); unsent != nil {
-		return person.showUnsent(r, unsent)
+	if draft := person.draftFromCookies(r); draft != nil {
+		return person.resumeDraft(r, draft)
 	}
 
 	submittedAnswers, err := person.loadAnswers(r, r.MinSequence())
@@ -78,27 +78,27 @@ func showQuestions(r *site.Request) error {
 		return r.Redirect(r.URL.EscapedPath() + "?" + query.Encode())
 	}
 
-	return show(r, http.StatusOK, person.questionPage(r, &unsentAnswers{}))
+	return show(r, http.StatusOK, person.questionPage(r, &draftAnswers{}))
 }
 
-// showUnsent resumes a questionnaire with the unsubmitted answers from the cookies. It normally shows the question
+// resumeDraft resumes a questionnaire with the unsubmitted answers from the cookies. It normally shows the question
 // whose number is in the URL.
-func (p *respondent) showUnsent(r *site.Request, unsent *unsentAnswers) error {
+func (p *respondent) resumeDraft(r *site.Request, draft *draftAnswers) error {
 	number, err := strconv.Atoi(r.URL.Query().Get("question"))
-	if err == nil && time.Since(unsent.SavedAt) < idleTimeout {
+	if err == nil && time.Since(draft.SavedAt) < idleTimeout {
 		// The requested question has the index number-1. If it does not apply, this finds an earlier one that does.
-		if index := previousQuestion(p.view, number, unsent.Answers); index != unsent.Index {
-			unsent.Index, unsent.Problem, unsent.Notes = index, "", nil
+		if index := previousQuestion(p.view, number, draft.Answers); index != draft.Index {
+			draft.Index, draft.Problem, draft.Notes = index, "", nil
 		}
-		return p.showQuestion(r, unsent)
+		return p.showQuestion(r, draft)
 	}
 
 	// The URL has no question or the answers are old, so a different person may be using the device. Hide anonymous
 	// answers, and offer to continue or start over.
 	if !p.isNamed() {
-		unsent.conceal()
+		draft.markAnswersHidden()
 	}
-	if _, err := p.saveUnsent(r, unsent); err != nil {
+	if _, err := p.saveDraftInCookies(r, draft); err != nil {
 		return err
 	}
 
@@ -113,25 +113,25 @@ func (p *respondent) showUnsent(r *site.Request, unsent *unsentAnswers) error {
 }
 
 // showQuestion renders the respondent's current question, with status 422 if it has an error message.
-func (p *respondent) showQuestion(r *site.Request, unsent *unsentAnswers) error {
-	if unsent.Problem != "" {
-		return show(r, http.StatusUnprocessableEntity, p.questionPage(r, unsent))
+func (p *respondent) showQuestion(r *site.Request, draft *draftAnswers) error {
+	if draft.Problem != "" {
+		return show(r, http.StatusUnprocessableEntity, p.questionPage(r, draft))
 	}
-	return show(r, http.StatusOK, p.questionPage(r, unsent))
+	return show(r, http.StatusOK, p.questionPage(r, draft))
 }
 
-// saveAndRedirect saves the unsent answers in cookies and redirects to their current question. If the browser will not
+// saveAndRedirect saves the draft answers in cookies and redirects to their current question. If the browser will not
 // keep the cookies, it renders that question directly instead.
-func (p *respondent) saveAndRedirect(r *site.Request, unsent *unsentAnswers) error {
-	saved, err := p.saveUnsent(r, unsent)
+func (p *respondent) saveAndRedirect(r *site.Request, draft *draftAnswers) error {
+	saved, err := p.saveDraftInCookies(r, draft)
 	if err != nil {
 		return err
 	}
 	if !saved {
-		return p.showQuestion(r, unsent)
+		return p.showQuestion(r, draft)
 	}
 
-	return r.Redirect(r.URL.EscapedPath() + "?question=" + strconv.Itoa(unsent.Index+1))
+	return r.Redirect(r.URL.EscapedPath() + "?question=" + strconv.Itoa(draft.Index+1))
 }
 
 // thanksPage builds the confirmation page that a respondent sees after submitting or withdrawing their answers.
@@ -160,8 +160,8 @@ func (p *respondent) thanksPage(r *site.Request, answers url.Values) Page {
 			page.Notes = append(page.Notes, loc.Say("page/ask-stopped"))
 		}
 	}
-	if p.canUseOtherDevice() {
-		page.WarnOfRestore(loc, p.view)
+	if p.hasAccountOrCode() {
+		page.AddRestoredBackupNote(loc, p.view)
 	}
 	if p.isParticipant {
 		page.LinkToSession(loc, p.workspace, p.view)
@@ -171,13 +171,14 @@ func (p *respondent) thanksPage(r *site.Request, answers url.Values) Page {
 	return page
 }
 
-// questionPage builds the page for the respondent's current question. If the questionnaire repeats an earlier one, the
-// page also shows the earlier result for that question.
-func (p *respondent) questionPage(r *site.Request, unsent *unsentAnswers) Page {
-	index := unsent.Index
-	page := questionPage(r.Locale(), p.view, index, unsent.Answers)
-	page.conceal(r.Locale(), unsent.Concealed)
-	page.Code, page.Problem, page.Notes = p.code, unsent.Problem, slices.Concat(unsent.Notes, page.Notes)
+// questionPage builds the page for the respondent's current question. draft has the answers so far, the question's
+// index and any error message. If the questionnaire repeats an earlier one, the page also shows the earlier result for
+// that question.
+func (p *respondent) questionPage(r *site.Request, draft *draftAnswers) Page {
+	index := draft.Index
+	page := questionPage(r.Locale(), p.view, index, draft.Answers)
+	page.hideAnswers(r.Locale(), draft.Concealed)
+	page.Code, page.Problem, page.Notes = p.code, draft.Problem, slices.Concat(draft.Notes, page.Notes)
 	if p.isParticipant {
 		page.LinkToGroup(r)
 	}
@@ -186,13 +187,13 @@ func (p *respondent) questionPage(r *site.Request, unsent *unsentAnswers) Page {
 		page.EarlierResults = p.loadEarlierResult(r, p.view.Questions[index].Text)
 	}
 	isFirstQuestion := index == 0
-	if isFirstQuestion && p.canUseOtherDevice() {
-		page.WarnOfRestore(r.Locale(), p.view)
+	if isFirstQuestion && p.hasAccountOrCode() {
+		page.AddRestoredBackupNote(r.Locale(), p.view)
 	}
 
 	// Warn that new answers replace earlier ones. The server cannot look up anonymous answers, so it cannot rule out
 	// that the respondent has answered on another device.
-	mayHaveAnsweredElsewhere := !p.isNamed() && p.canUseOtherDevice()
+	mayHaveAnsweredElsewhere := !p.isNamed() && p.hasAccountOrCode()
 	needsWarning := p.hasSubmitted || (isFirstQuestion && mayHaveAnsweredElsewhere)
 	if needsWarning && len(p.view.Questions) > 1 {
 		page.Notes = append(page.Notes, r.Say("page/ask-replaces"))
@@ -201,18 +202,19 @@ func (p *respondent) questionPage(r *site.Request, unsent *unsentAnswers) Page {
 	return page
 }
 
-// loadEarlierResult returns the result that a question had the previous time that the questionnaire was run. It finds
-// the question by its text, because the facilitator may have added or reordered questions. It returns nil on any error,
-// because the result is only a hint.
+// loadEarlierResult returns a question's result in the previous run of a repeated questionnaire. It finds the question
+// by its text, because the facilitator may have added or reordered questions. It returns nil on any error, because the
+// result is only a hint.
 func (p *respondent) loadEarlierResult(r *site.Request, questionText string) []QuestionResult {
+	// Repeats is the previous run's id. The query skips the access check, so names are removed below.
 	request := &apiv1.ListQuestionnairesRequest{Workspace: p.workspace, Questionnaire: p.view.Repeats}
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, request)
 	if err != nil || len(list.Questionnaires) == 0 {
 		return nil
 	}
 
-	earlier := withoutNames(list.Questionnaires[0])
-	results := resultPage(r.Locale(), earlier, nil).Results
+	previousRun := withoutNames(list.Questionnaires[0])
+	results := resultPage(r.Locale(), previousRun, nil).Results
 	results = slices.DeleteFunc(results, func(result QuestionResult) bool { return result.Text != questionText })
 	// Drop the options that nobody chose, to save space on phones. A Total of 0 means that the count is suppressed.
 	hasNoVotes := func(option OptionCount) bool { return option.People == 0 && option.Total > 0 }
@@ -244,11 +246,11 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 		return decider.Refuse("questionnaire/not-open")
 	}
 
-	unsent, err := p.unsentFromForm(r, form)
+	draft, err := p.draftFromForm(r, form)
 	if err != nil {
 		return err
 	}
-	question, answers := p.view.Questions[unsent.Index], unsent.Answers
+	question, answers := p.view.Questions[draft.Index], draft.Answers
 
 	switch button := form.Get("do"); button {
 	case "change", "continue": // edit the answers that were already submitted
@@ -256,109 +258,110 @@ func (p *respondent) handleButton(r *site.Request, form url.Values) error {
 		if err != nil {
 			return err
 		}
-		unsent = &unsentAnswers{Answers: submittedAnswers}
+		draft = &draftAnswers{Answers: submittedAnswers}
 		if button == "continue" {
-			unsent.Index, _ = firstUnanswered(p.view, submittedAnswers)
+			draft.Index, _ = firstUnanswered(p.view, submittedAnswers)
 		}
-		return p.saveAndRedirect(r, unsent)
+		return p.saveAndRedirect(r, draft)
 	case "resume": // continue with the answers saved in the cookies
-		return p.saveAndRedirect(r, cmp.Or(p.unsentFromCookies(r), unsent))
+		return p.saveAndRedirect(r, cmp.Or(p.draftFromCookies(r), draft))
 	case "other": // another person wants to answer on this device
 		p.deviceID = access.NewSecret(access.SecretBytes)
 		p.hasSubmitted, p.isGuest = false, true
 		p.setDeviceCookie(r)
 		fallthrough
 	case "restart":
-		discardUnsent(r)
+		discardDraftAnswers(r)
 		return r.Redirect(r.URL.EscapedPath())
 	case "language":
 		r.Locale() // stores the chosen language in a cookie as a side effect
-		return p.saveAndRedirect(r, unsent)
+		return p.saveAndRedirect(r, draft)
 	case "back":
-		unsent.Index = previousQuestion(p.view, unsent.Index, answers)
-		return p.saveAndRedirect(r, unsent)
+		draft.Index = previousQuestion(p.view, draft.Index, answers)
+		return p.saveAndRedirect(r, draft)
 	case "skip":
 		answers.Del(question.Code)
-		unsent.Concealed = slices.DeleteFunc(unsent.Concealed, func(code string) bool { return code == question.Code })
+		draft.Concealed = slices.DeleteFunc(draft.Concealed, func(code string) bool { return code == question.Code })
 	case "withdraw":
-		return p.submit(r, form, &unsentAnswers{})
+		return p.submit(r, form, &draftAnswers{})
 	case "stop": // sends the answers so far
-		return p.submit(r, form, unsent)
+		return p.submit(r, form, draft)
 	default:
 		if lacksAnswer(question, answers) {
-			return p.showProblem(r, unsent, &answerProblem{index: unsent.Index, message: r.Say("page/ask-lacks")})
+			return p.showProblem(r, draft, &answerProblem{index: draft.Index, message: r.Say("page/ask-lacks")})
 		}
 	}
 
-	if _, problem := validateAnswers(r.Locale(), p.view, answers, unsent.Index); problem != nil {
-		return p.showProblem(r, unsent, problem)
+	if _, problem := validateAnswers(r.Locale(), p.view, answers, draft.Index); problem != nil {
+		return p.showProblem(r, draft, problem)
 	}
-	if next := nextQuestion(p.view, unsent.Index, answers); next < len(p.view.Questions) {
-		unsent.Index = next
-		return p.saveAndRedirect(r, unsent)
+	if next := nextQuestion(p.view, draft.Index, answers); next < len(p.view.Questions) {
+		draft.Index = next
+		return p.saveAndRedirect(r, draft)
 	}
 
-	return p.submit(r, form, unsent)
+	return p.submit(r, form, draft)
 }
 
-// unsentFromForm returns the answers in a submitted question form. The form lacks the answers that were hidden for
-// privacy (see unsentAnswers.Concealed). These come from the cookies, unless the respondent has answered again.
-func (p *respondent) unsentFromForm(r *site.Request, form url.Values) (*unsentAnswers, error) {
+// draftFromForm returns the draft answers that a question page posted. On a shared device, the page omits earlier
+// answers, so that the next person cannot read them. Those answers come from the cookies, unless the respondent has
+// answered again.
+func (p *respondent) draftFromForm(r *site.Request, form url.Values) (*draftAnswers, error) {
 	index, _ := strconv.Atoi(form.Get("at"))
 	if index < 0 || index >= len(p.view.Questions) {
 		return nil, decider.Refuse("questionnaire/answer-malformed")
 	}
 
-	unsent := &unsentAnswers{Answers: url.Values{}, Index: index}
-	fromCookies := cmp.Or(p.unsentFromCookies(r), &unsentAnswers{})
+	draft := &draftAnswers{Answers: url.Values{}, Index: index}
+	fromCookies := cmp.Or(p.draftFromCookies(r), &draftAnswers{})
 	for _, question := range p.view.Questions {
 		switch code := question.Code; {
 		case !isBlank(form[code]):
-			unsent.Answers[code] = form[code]
+			draft.Answers[code] = form[code]
 		case slices.Contains(fromCookies.Concealed, code):
-			unsent.Answers[code] = fromCookies.Answers[code]
-			unsent.Concealed = append(unsent.Concealed, code)
+			draft.Answers[code] = fromCookies.Answers[code]
+			draft.Concealed = append(draft.Concealed, code)
 		}
 	}
 
-	return unsent, nil
+	return draft, nil
 }
 
 // showProblem takes the respondent to the question with an invalid answer, and shows the error message there.
-func (p *respondent) showProblem(r *site.Request, unsent *unsentAnswers, problem *answerProblem) error {
-	unsent.Index, unsent.Problem = problem.index, problem.message
-	return p.saveAndRedirect(r, unsent)
+func (p *respondent) showProblem(r *site.Request, draft *draftAnswers, problem *answerProblem) error {
+	draft.Index, draft.Problem = problem.index, problem.message
+	return p.saveAndRedirect(r, draft)
 }
 
-// submit validates and sends the unsent answers, and then shows the thank-you page. If the form's button is "withdraw",
-// it sends no answers, which withdraws the earlier ones.
-func (p *respondent) submit(r *site.Request, form url.Values, unsent *unsentAnswers) error {
-	answers, problem := validateAnswers(r.Locale(), p.view, unsent.Answers, len(p.view.Questions))
+// submit validates and sends the draft answers, and then shows the thank-you page. For the button "withdraw", the
+// caller passes an empty draft; sending no answers withdraws the earlier ones.
+func (p *respondent) submit(r *site.Request, form url.Values, draft *draftAnswers) error {
+	answers, problem := validateAnswers(r.Locale(), p.view, draft.Answers, len(p.view.Questions))
 	button := form.Get("do")
-	commandID, valid := forms.CommandID(form.Get("command"), p.id, button+"\n"+unsent.Answers.Encode())
+	commandID, valid := forms.CommandID(form.Get("command"), p.id, button+"\n"+draft.Answers.Encode())
 	switch {
 	case problem != nil:
-		return p.showProblem(r, unsent, problem)
+		return p.showProblem(r, draft, problem)
 	case len(answers) == 0 && button != "withdraw":
-		return p.showProblem(r, unsent, &answerProblem{index: 0, message: r.Say("page/ask-lacks-all")})
+		return p.showProblem(r, draft, &answerProblem{index: 0, message: r.Say("page/ask-lacks-all")})
 	case !valid:
-		return p.showProblem(r, unsent, &answerProblem{index: unsent.Index, message: r.Say("page/stale")})
+		return p.showProblem(r, draft, &answerProblem{index: draft.Index, message: r.Say("page/stale")})
 	}
 
-	_, unansweredCount := firstUnanswered(p.view, unsent.Answers)
-	continuesLater := button == "stop" && unansweredCount > 0
-	receipt, err := p.send(r, answers, continuesLater, commandID)
+	_, unansweredCount := firstUnanswered(p.view, draft.Answers)
+	isPartial := button == "stop" && unansweredCount > 0 // "stop" is the button "continue later"
+	receipt, err := p.send(r, answers, isPartial, commandID)
 	if err != nil && button == "withdraw" { // there is no question page to return to
 		return err
 	}
 	if err != nil {
-		return p.showSubmitError(r, unsent, err)
+		return p.showSubmitError(r, draft, err)
 	}
 
-	discardUnsent(r)
+	discardDraftAnswers(r)
 	p.hasSubmitted = button != "withdraw"
-	if p.code != "" { // discardUnsent also forgot the access code, so a redirect would ask for it again
-		return show(r, http.StatusOK, p.thanksPage(r, unsent.Answers))
+	if p.code != "" { // discardDraftAnswers also forgot the access code, so a redirect would ask for it again
+		return show(r, http.StatusOK, p.thanksPage(r, draft.Answers))
 	}
 
 	p.setDeviceCookie(r)
@@ -367,8 +370,8 @@ func (p *respondent) submit(r *site.Request, form url.Values, unsent *unsentAnsw
 
 // showSubmitError handles a failed submission. It saves the answers in cookies, and shows the current question again
 // with the error, so that the respondent can retry.
-func (p *respondent) showSubmitError(r *site.Request, unsent *unsentAnswers, cause error) error {
-	if _, err := p.saveUnsent(r, unsent); err != nil {
+func (p *respondent) showSubmitError(r *site.Request, draft *draftAnswers, cause error) error {
+	if _, err := p.saveDraftInCookies(r, draft); err != nil {
 		return err
 	}
 
@@ -376,7 +379,7 @@ func (p *respondent) showSubmitError(r *site.Request, unsent *unsentAnswers, cau
 	if r.IsTemporary(cause) {
 		status = http.StatusServiceUnavailable
 	}
-	unsent.Problem = r.Announce(r.Refusal(cause))
+	draft.Problem = r.Announce(r.Refusal(cause)) // translates the error, and puts its code into a header
 
-	return show(r, status, p.questionPage(r, unsent))
+	return show(r, status, p.questionPage(r, draft))
 }

@@ -66,9 +66,9 @@ func questionForm(loc doc.Locale, view *apiv1.QuestionnaireView, index int, answ
 	return form
 }
 
-// conceal hides the respondent's answers to the questions with the given codes, because another person may be using the
-// device. It removes them from the hidden form fields and from the visible input.
-func (p *Page) conceal(loc doc.Locale, codes []string) {
+// hideAnswers hides the respondent's answers to the questions with the given codes, because another person may be using
+// the device. It removes them from the hidden form fields and from the visible input.
+func (p *Page) hideAnswers(loc doc.Locale, codes []string) {
 	p.OtherAnswers = slices.DeleteFunc(p.OtherAnswers, func(field forms.Option) bool {
 		return slices.Contains(codes, field.Name)
 	})
@@ -87,7 +87,7 @@ func (p *Page) conceal(loc doc.Locale, codes []string) {
 // them.
 func introduction(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) {
 	if view.Sender != "" {
-		sender := typed.Own(view.Sender) // isolates right-to-left text from the sentence around it
+		sender := typed.Own(view.Sender) // Own keeps a right-to-left name from reordering the sentence
 		notes = append(notes, loc.Say("page/ask-from", "name", sender))
 	}
 	if view.Purpose != "" {
@@ -108,12 +108,12 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 		notes = append(notes, loc.Say("page/ask-text-without-name"))
 	default:
 		notes = append(notes, loc.Say("page/ask-without-name"))
-		if !asksOrganisations(view) { // results of fewer than disclosure.People people are hidden, but not of organisations
+		if !asksOrganisations(view) { // results from very few people are hidden; this does not apply to organisations
 			notes = append(notes, loc.Say("page/ask-hidden-result", "fewest", disclosure.People))
 		}
 	}
 
-	// In this mode, evaluators can read each response as a whole, without the name.
+	// ANONYMOUS keeps each response, not only the totals. Evaluators can read the responses without names.
 	if view.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS {
 		notes = append(notes, loc.Say("page/ask-rows-read"))
 	}
@@ -121,7 +121,7 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 	// A department's answer about the role of service users is compared with the role that its records show.
 	if index == 0 && asksOrganisations(view) && roleQuestion(view) != nil {
 		notes = append(notes, loc.Say("page/ask-compares"))
-		if view.EvidencedRoles { // the role from the records is stored with the answers
+		if view.EvidencedRoles { // the role computed from the department's decisions is stored with its answers
 			notes = append(notes, loc.Say("page/ask-adds-role"))
 		}
 	}
@@ -129,10 +129,11 @@ func privacyNotes(loc doc.Locale, view *apiv1.QuestionnaireView, index int) (not
 	return notes
 }
 
-// WarnOfRestore adds a note that asks respondents not to answer twice, if the anonymous answers were restored from a
-// backup. Callers skip it for respondents who use a link, because their device's cookie still identifies them.
-func (p *Page) WarnOfRestore(loc doc.Locale, view *apiv1.QuestionnaireView) {
-	if restoredAt := view.BoxReplacedAt; restoredAt != nil {
+// AddRestoredBackupNote adds a note that asks respondents not to answer twice, if the anonymous answers were restored
+// from a backup. Only respondents with an account or an access code need the note. A cookie still identifies the
+// others.
+func (p *Page) AddRestoredBackupNote(loc doc.Locale, view *apiv1.QuestionnaireView) {
+	if restoredAt := view.BoxReplacedAt; restoredAt != nil { // the "box" is the store of anonymous answers
 		p.Notes = append(p.Notes, loc.Say("page/ask-restored", "when", loc.Moment(restoredAt)))
 	}
 }
@@ -198,7 +199,7 @@ type QuestionForm struct {
 	MaxLength        int
 	// Remarks are notes on the question, for example that its wording was corrected.
 	Remarks []string
-	// AgreementRule is shown with a rating scale. It says how many people must agree for the group to agree.
+	// AgreementRule is a sentence under a rating scale, such as "The group agrees if at least 75 in 100 people agree".
 	AgreementRule string
 	Options       []forms.Option
 	// CanPause offers to send the answers so far and to continue later.

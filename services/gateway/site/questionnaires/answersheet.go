@@ -24,7 +24,7 @@ import (
 // questions whose condition is not met are left out.
 func askedQuestions(view *apiv1.QuestionnaireView, answers url.Values) (indexes []int) {
 	chosenByQuestion := map[string][]string{}
-	for i, question := range domainQuestions(view) {
+	for i, question := range toDomainQuestions(view) {
 		if question.IsAsked(chosenByQuestion) {
 			indexes = append(indexes, i)
 			chosenByQuestion[question.Code] = answers[question.Code]
@@ -89,7 +89,7 @@ type answerProblem struct {
 func validateAnswers(
 	loc doc.Locale, view *apiv1.QuestionnaireView, fields url.Values, lastIndex int,
 ) (answers []*commandv1.SecretAnswer, problem *answerProblem) {
-	questions := domainQuestions(view)
+	questions := toDomainQuestions(view)
 	for _, i := range askedQuestions(view, fields) {
 		values := fields[questions[i].Code]
 		if i > lastIndex || isBlank(values) {
@@ -103,14 +103,14 @@ func validateAnswers(
 		}
 
 		answers = append(answers, answer)
-		answersToMeasure := answers
+		lengthCheckedAnswers := answers
 		// The length limit applies to all anonymous answers together, but to each named answer separately.
 		if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
-			answersToMeasure = answers[len(answers)-1:]
+			lengthCheckedAnswers = answers[len(answers)-1:]
 		}
 
 		var refusal *decider.Refusal
-		if errors.As(questionnaire.CheckTexts(answersToMeasure), &refusal) {
+		if errors.As(questionnaire.CheckTexts(lengthCheckedAnswers), &refusal) {
 			return nil, &answerProblem{index: i, message: catalogue.Sentence(refusal.Code, string(loc), refusal.Args)}
 		}
 	}

@@ -26,13 +26,13 @@ func showCodes(r *site.Request) error { return showCodesWith(r, http.StatusOK, "
 // showCodesWith renders the page on which a facilitator issues access codes. problem is an error message or "". If
 // codes contains new codes by respondent id, the page includes their printable sheets.
 func showCodesWith(r *site.Request, status int, problem string, codes map[string]string) error {
-	view, group, err := loadAsFacilitator(r, r.MinSequence(), &commandv1.GiveAnswerCodes{})
+	survey, group, err := loadFacilitatorSurvey(r, r.MinSequence(), &commandv1.GiveAnswerCodes{})
 	if err != nil {
 		return err
 	}
 
 	entryURL := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
-	page := answerCodesPage(r.Locale(), r.Workspace(), view, group.Participants, codes)
+	page := answerCodesPage(r.Locale(), r.Workspace(), survey, group.Participants, codes)
 	page.Problem = problem
 	page.LinkToGroup(r)
 	page.Sheet.Address = strings.TrimPrefix(entryURL, "https://")
@@ -56,7 +56,7 @@ func printCodes(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	view, _, err := loadAsFacilitator(r, 0, &commandv1.GiveAnswerCodes{})
+	survey, _, err := loadFacilitatorSurvey(r, 0, &commandv1.GiveAnswerCodes{})
 	if err != nil {
 		return err
 	}
@@ -71,9 +71,9 @@ func printCodes(r *site.Request) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	codes, err := giveCodes(r, view.Id, commandID, respondents)
+	codes, err := giveCodes(r, survey.Id, commandID, respondents)
 	if err == nil {
-		err = replaceSentCodes(r, view.Id, codes)
+		err = replaceSentCodes(r, survey.Id, codes)
 	}
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblem)
@@ -82,8 +82,9 @@ func printCodes(r *site.Request) error {
 	return showCodesWith(r, http.StatusOK, "", codes)
 }
 
-// askForCode serves the page that asks for a questionnaire's access code. If the respondent has recently entered a code
-// on this device and the URL names a question, it shows that question instead.
+// askForCode serves the page that asks for a questionnaire's access code, and forgets any code entered earlier. There
+// is one exception: if the URL names a question and the cookies hold a code and recent draft answers, it resumes at
+// that question.
 func askForCode(r *site.Request) error {
 	if site.RedirectChangedLink(r.Writer, r.Request) { // repairs a link that a mail program has mangled
 		return nil
@@ -95,9 +96,9 @@ func askForCode(r *site.Request) error {
 			return err
 		}
 		if err == nil && person.view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
-			unsent := person.unsentFromCookies(r)
-			if unsent != nil && time.Since(unsent.SavedAt) < idleTimeout {
-				return person.showUnsent(r, unsent)
+			draft := person.draftFromCookies(r)
+			if draft != nil && time.Since(draft.SavedAt) < idleTimeout {
+				return person.resumeDraft(r, draft)
 			}
 		}
 	}
@@ -117,7 +118,7 @@ func answerWithCode(r *site.Request) error {
 	code := typed.Line(form.Get("code"))
 	person, err := loadRespondentOfCode(r, code)
 	if err != nil {
-		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
+		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error { // shows the form again
 			return show(r, status, codePage(r.Locale(), code, problem))
 		})
 	}
@@ -129,44 +130,45 @@ func answerWithCode(r *site.Request) error {
 		return person.handleButton(r, form)
 	}
 
-	unsent := person.unsentFromCookies(r)
-	if unsent == nil {
-		unsent = &unsentAnswers{}
-		if unsent.Answers, err = person.loadAnswers(r, 0); err != nil {
+	draft := person.draftFromCookies(r)
+	if draft == nil {
+		draft = &draftAnswers{}
+		if draft.Answers, err = person.loadAnswers(r, 0); err != nil { // starts from any answers submitted earlier
 			return err
 		}
-		unsent.Index, _ = firstUnanswered(person.view, unsent.Answers)
+		draft.Index, _ = firstUnanswered(person.view, draft.Answers)
 	}
 	if !person.isNamed() { // hide earlier answers, because the facilitator also knows the code
-		unsent.conceal()
+		draft.markAnswersHidden()
 	}
-	unsent.Notes = greeting(r.Locale(), person.view, unsent.Answers, person.organisation())
+	draft.Notes = greeting(r.Locale(), person.view, draft.Answers, person.organisation())
 
-	return person.saveAndRedirect(r, unsent)
+	return person.saveAndRedirect(r, draft)
 }
 
 // loadRespondentOfCode looks up a printed access code, and returns its respondent together with the questionnaire. It
 // rejects a code that was issued for a vote.
 func loadRespondentOfCode(r *site.Request, code string) (*respondent, error) {
-	holder, err := site.LookUpCode(r, code)
+	codeOwner, err := site.LookUpCode(r, code)
 	if err != nil {
 		return nil, err
 	}
-	// Despite its name, holder.Decision is the id of a questionnaire (with one colon) or of a vote (with two).
-	isForQuestionnaire := strings.Count(holder.Decision, ":") == 1
+	// The field Decision holds the id of whatever the code was issued for. A questionnaire's id has the form
+	// "group:questionnaire", and a vote's id has the form "group:meeting:decision".
+	isForQuestionnaire := strings.Count(codeOwner.Decision, ":") == 1
 	if !isForQuestionnaire {
 		return nil, decider.Refuse("ballots/code-for-a-vote")
 	}
 
 	list, err := rpc.ListQuestionnaires.Unredacted(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
-		Workspace: holder.Workspace, Questionnaire: holder.Decision, Respondent: holder.Participant,
+		Workspace: codeOwner.Workspace, Questionnaire: codeOwner.Decision, Respondent: codeOwner.Participant,
 	})
 	if err != nil {
 		return nil, err
 	}
 
 	return &respondent{
-		workspace: holder.Workspace, view: list.Questionnaires[0], id: holder.Participant, code: code,
+		workspace: codeOwner.Workspace, view: list.Questionnaires[0], id: codeOwner.Participant, code: code,
 		acceptsCookies: len(r.CookiesNamed(codeCookie)) > 0,
 	}, nil
 }

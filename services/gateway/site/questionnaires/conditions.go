@@ -18,25 +18,26 @@ import (
 // text, not their position, so it stays valid when the facilitator reorders them. If such an option is reworded or
 // removed, the form is rejected.
 
-// condition says that a question is asked only if an earlier question was answered with one of the listed options. The
-// zero value means that the question is always asked.
-type condition struct {
+// displayCondition says that a question is asked only if an earlier question was answered with one of the listed
+// options. The zero value means that the question is always asked.
+type displayCondition struct {
 	// question is the one-based number of the earlier question in the form.
 	question int
-	options  []string
+	options  []string // the texts of the earlier question's options that trigger this question
 }
 
-// fields returns the values of the fields "if-question" and "if-options".
-func (c condition) fields() (question, options string) {
+// formValues formats the condition for the question editor's two inputs: the number of the earlier question, and the
+// triggering options, one per line.
+func (c displayCondition) formValues() (question, options string) {
 	if c.question == 0 {
 		return "", ""
 	}
 	return doc.Itoa(c.question), strings.Join(c.options, "\n")
 }
 
-// existingCondition returns a question's display condition as the editing form needs it: the number of the earlier
+// conditionOf returns a question's display condition as the editing form needs it: the number of the earlier
 // question that it depends on, and the texts of the options that lead to it.
-func existingCondition(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) (c condition) {
+func conditionOf(loc doc.Locale, view *apiv1.QuestionnaireView, question *apiv1.QuestionView) (c displayCondition) {
 	for i, parent := range view.Questions {
 		for _, option := range parent.Options {
 			if parent.Code == question.AskedIf && slices.Contains(question.AnyOf, option.Code) {
@@ -57,19 +58,19 @@ func setCondition(
 	loc doc.Locale, form url.Values, index int, question *commandv1.NewQuestion, parsedQuestions []*commandv1.NewQuestion,
 	finalNumbers map[uint32]uint32,
 ) (problem string) {
-	parentInput := strings.TrimSpace(valueAt(form, "if-question", index))
-	optionTexts := nonEmptyLines(valueAt(form, "if-options", index))
-	if parentInput == "" && len(optionTexts) == 0 {
+	dependsOnInput := strings.TrimSpace(valueAt(form, "if-question", index)) // the question that this one depends on
+	triggerOptions := nonEmptyLines(valueAt(form, "if-options", index))
+	if dependsOnInput == "" && len(triggerOptions) == 0 {
 		return ""
 	}
 
-	parentNumber, _ := loc.ParseNumber(parentInput)
+	parentNumber, _ := loc.ParseNumber(dependsOnInput)
 	question.AskedIf = finalNumbers[parentNumber] // 0 if there is no such earlier question
-	if question.AskedIf == 0 || len(optionTexts) == 0 {
+	if question.AskedIf == 0 || len(triggerOptions) == 0 {
 		return loc.Say("page/ask-if-incomplete", "n", index+1)
 	}
 
-	for _, optionText := range optionTexts {
+	for _, optionText := range triggerOptions {
 		optionNumbers := findOptionsByText(parsedQuestions[question.AskedIf-1], optionText)
 		if len(optionNumbers) == 0 {
 			isolated := typed.Own(optionText) // right-to-left text must not reorder the message
@@ -95,7 +96,8 @@ func findOptionsByText(question *commandv1.NewQuestion, wording string) (numbers
 		return numbers
 	}
 
-	emptyQuestion := questionnaire.Outline(0, question.Kind, 0) // has only the built-in options of this kind
+	// Build a first question (index 0) with no custom options, to get the built-in options of this kind.
+	emptyQuestion := questionnaire.Outline(0, question.Kind, 0)
 	for _, builtIn := range emptyQuestion.Options {
 		for _, language := range catalogue.Languages() {
 			label := OptionText(doc.Locale(language), question.Kind, &apiv1.OptionResult{Code: builtIn.Code})

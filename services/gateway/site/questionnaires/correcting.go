@@ -25,7 +25,7 @@ var actCorrect = forms.DeclareAct("wording-correct", forms.ActTexts{
 // loadCorrectionFormPage returns the page on which a facilitator corrects the text of a question or an option. The
 // query parameter "of" identifies the question or option.
 func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, error) {
-	view, _, err := loadAsFacilitator(r, r.MinSequence(), &commandv1.CorrectWording{})
+	view, _, err := loadFacilitatorSurvey(r, r.MinSequence(), &commandv1.CorrectWording{})
 	if err != nil {
 		return site.FormPage{}, err
 	}

@@ -22,9 +22,9 @@ import (
 )
 
 const (
-	// uploadBytes is the maximum size of a form with a file, and uploadTimeout is the time allowed for uploading it.
-	uploadBytes   = 8 << 20
-	uploadTimeout = 3 * time.Minute
+	// maxUploadBytes is the maximum size of a form with a file, and uploadTimeout is the time allowed for uploading it.
+	maxUploadBytes = 8 << 20
+	uploadTimeout  = 3 * time.Minute
 )
 
 // importLimeSurvey handles an uploaded LimeSurvey file. By default it creates a draft questionnaire from the file's
@@ -38,7 +38,7 @@ func importLimeSurvey(r *site.Request) error {
 	if !facilitates(r) {
 		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
-	form, file, err := r.ReadUpload(uploadBytes, uploadTimeout)
+	form, file, err := r.ReadUpload(maxUploadBytes, uploadTimeout)
 	if err != nil {
 		return err
 	}
@@ -107,9 +107,9 @@ func downloadFile(name, extension string) site.Handler {
 // addRestoreWarning adds a warning column to a data file if the anonymous answers were restored from a backup. The
 // warning is a column because CSV and SPSS files have no other place for a note.
 func addRestoreWarning(loc doc.Locale, table *export.Table, view *apiv1.QuestionnaireView) {
-	restoredAt := view.BoxReplacedAt
-	hasNoAnswers := table.Name == "codebook" || table.Name == "questions"
-	if restoredAt == nil || hasNoAnswers {
+	restoredAt := view.BoxReplacedAt // the "box" is the store of anonymous answers
+	onlyDescribesQuestions := table.Name == "codebook" || table.Name == "questions"
+	if restoredAt == nil || onlyDescribesQuestions {
 		return
 	}
 
@@ -175,7 +175,7 @@ func loadAnswersTable(r *site.Request) (*apiv1.QuestionnaireView, *export.Table,
 	}
 	// One column is derived from the responding departments' own records. It requires read access to all of them.
 	if !access.EvaluatesAll(r.Caller(), view) {
-		removeEvidencedRoles(table)
+		removeComputedRoleColumn(table)
 	}
 
 	return view, table, nil

@@ -40,7 +40,8 @@ func hasAddresses(list []questionnaire.Listed) bool {
 // newOrganisations converts a parsed list of organisations for use in a command. If the caller can see a department (a
 // workspace on this server) with the same name as an organisation, the organisation is linked to that department.
 func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisations []*commandv1.NewOrganisation) {
-	// An error is ignored. The links only serve to compare the answers with the departments' records.
+	// Load the departments to match by name. An error is ignored, because a match is optional: it only lets the results
+	// compare an organisation's answers with its recorded decisions.
 	departments, _ := rpc.ListWorkspaces.Call(r.Context(), r.API, &apiv1.ListWorkspacesRequest{})
 
 	for _, entry := range list {
@@ -53,7 +54,8 @@ func newOrganisations(r *site.Request, list []questionnaire.Listed) (organisatio
 	return organisations
 }
 
-// loadInvitations returns the delivery state of the email invitations to a questionnaire.
+// loadInvitations returns the delivery state of the email invitations to a questionnaire. The call InviteOrganisations
+// sends nothing here, because the request has no addresses.
 func loadInvitations(r *site.Request, questionnaireID string) (*peoplev1.InviteOrganisationsResponse, error) {
 	request := &peoplev1.InviteOrganisationsRequest{Workspace: r.Workspace(), Questionnaire: questionnaireID}
 	return rpc.CallPeople(r.Context(), r.API, peoplecall.InviteOrganisations, request)
@@ -131,7 +133,7 @@ func replaceSentCodes(r *site.Request, questionnaireID string, codes map[string]
 
 	var addresses []*peoplev1.OrganisationAddress
 	for _, invitation := range invitations.Organisations {
-		isDeliverable := invitation.Address != "" && !invitation.Wrong // Wrong means that the address does not exist
+		isDeliverable := invitation.Address != "" && !invitation.Wrong // Wrong: the mail server rejected the address
 		if code := codes[invitation.Respondent]; code != "" && isDeliverable {
 			addresses = append(addresses, &peoplev1.OrganisationAddress{
 				Respondent: invitation.Respondent, Address: invitation.Address, Code: code,

@@ -41,7 +41,7 @@ func limeSurveyFiles(loc doc.Locale, survey *limesurvey.Survey, now time.Time) (
 	}
 
 	tables := map[string]*export.Table{
-		"answers": answers, "tables": tablesFile(view, rows), "codebook": codebookFile(view),
+		"answers": answers, "tables": frequenciesFile(view, rows), "codebook": codebookFile(view),
 		"questions": questionsFile(view),
 	}
 
@@ -114,7 +114,7 @@ func unsupportedQuestionsNote(loc doc.Locale, survey *limesurvey.Survey) (text s
 func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []questionnaire.Row) {
 	questionnaireView := &apiv1.QuestionnaireView{
 		Title: survey.Title, Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED,
-		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // only then do the tables count who was not asked a question
+		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, // the tables report skipped questions only for NAMED
 	}
 
 	rows := make([]questionnaire.Row, len(survey.Rows))
@@ -125,7 +125,7 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 	for index, question := range survey.Questions {
 		questionView := &apiv1.QuestionView{
 			Code: "q" + doc.Itoa(index+1), Kind: kindByLimeKind[question.Kind], Text: cmp.Or(question.Text, question.Code),
-			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, // the exact counts may be shown
+			Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, // the disclosure level: show exact counts
 		}
 		limeCodes := optionCodes(survey, &question)
 
@@ -146,18 +146,18 @@ func limeSurveyView(survey *limesurvey.Survey) (*apiv1.QuestionnaireView, []ques
 			}
 
 			questionView.Answered++
-			converted := questionnaire.Given{}
+			tavoloAnswer := questionnaire.Given{} // Given is one respondent's answer to one question
 			for _, code := range answer.Options {
 				option := questionView.Options[slices.Index(limeCodes, code)]
 				option.People++
-				converted.Options = append(converted.Options, option.Code)
+				tavoloAnswer.Options = append(tavoloAnswer.Options, option.Code)
 			}
 
 			if answer.Number != nil {
-				converted.Number = new(uint32) // a placeholder; responsesTable fills in the real number
+				tavoloAnswer.Number = new(uint32) // a placeholder; responsesTable fills in the real number
 			}
 
-			rows[i].Answers[questionView.Code] = converted
+			rows[i].Answers[questionView.Code] = tavoloAnswer
 		}
 
 		addLimeCondition(questionView, survey, &question)
@@ -208,15 +208,15 @@ func addLimeCondition(view *apiv1.QuestionView, survey *limesurvey.Survey, quest
 // linkToPublishedSurvey looks for a question with the same text in the published national survey of 2025. If there is
 // one, it stores the codes from that survey in the SameAs fields of view and its options.
 func linkToPublishedSurvey(view *apiv1.QuestionView) {
-	// matchPublishedQuestion takes a NewQuestion, so convert the view and copy the result back.
-	candidate := &commandv1.NewQuestion{Text: rpc.ClearText(view.Text)}
+	// Copy the texts into a NewQuestion, the type that the matching below needs.
+	questionToMatch := &commandv1.NewQuestion{Text: rpc.ClearText(view.Text)}
 	for _, option := range view.Options {
-		candidate.Options = append(candidate.Options, &commandv1.NewOption{Title: rpc.ClearText(option.Title)})
+		questionToMatch.Options = append(questionToMatch.Options, &commandv1.NewOption{Title: rpc.ClearText(option.Title)})
 	}
 
-	matchPublishedQuestion(candidate, nil)
-	view.SameAs = candidate.SameAs
-	for i, o := range candidate.Options {
+	matchNationalQuestion(questionToMatch, nil)
+	view.SameAs = questionToMatch.SameAs
+	for i, o := range questionToMatch.Options {
 		view.Options[i].SameAs = o.SameAs
 	}
 }
@@ -224,9 +224,9 @@ func linkToPublishedSurvey(view *apiv1.QuestionView) {
 // limeSurveyAnswers returns the table with one row per LimeSurvey response. Responses that were never submitted come
 // last, and are marked in an extra column "submitted".
 func limeSurveyAnswers(survey *limesurvey.Survey) (*export.Table, error) {
-	combined := *survey
-	combined.Rows, combined.Unsubmitted = slices.Concat(survey.Rows, survey.Unsubmitted), nil
-	table, err := responsesTable(&combined)
+	withAllResponses := *survey // a copy that lists the unsubmitted responses too
+	withAllResponses.Rows, withAllResponses.Unsubmitted = slices.Concat(survey.Rows, survey.Unsubmitted), nil
+	table, err := responsesTable(&withAllResponses)
 	if err != nil || len(survey.Unsubmitted) == 0 {
 		return table, err
 	}
@@ -245,8 +245,8 @@ func limeSurveyAnswers(survey *limesurvey.Survey) (*export.Table, error) {
 // responsesTable returns an export table with one row for each response of a LimeSurvey survey.
 func responsesTable(survey *limesurvey.Survey) (*export.Table, error) {
 	view, rows := limeSurveyView(survey)
-	codedLines := answerLines(domainQuestions(view), rows)
-	table, err := codedAnswersTable(view, nil, codedLines)
+	numericRows := encodeResponses(toDomainQuestions(view), rows)
+	table, err := codedAnswersTable(view, nil, numericRows)
 	if err != nil {
 		return nil, err
 	}
@@ -303,17 +303,17 @@ func withoutEmpty(responses []limesurvey.Row) []limesurvey.Row {
 }
 
 // commentFieldsLast moves LimeSurvey's extra text fields for "other" and for comments to the end of the questions, so
-// that they do not shift the numbering of the real questions.
+// that they do not shift the numbering of the main questions.
 func commentFieldsLast(questions []limesurvey.Question) []limesurvey.Question {
-	var realQuestions, commentFields []limesurvey.Question
+	var mainQuestions, commentFields []limesurvey.Question
 	for _, question := range questions {
 		if question.Box { // an extra text box
 			commentFields = append(commentFields, question)
 		} else {
-			realQuestions = append(realQuestions, question)
+			mainQuestions = append(mainQuestions, question)
 		}
 	}
-	return append(realQuestions, commentFields...)
+	return append(mainQuestions, commentFields...)
 }
 
 // withoutEmptyResponses returns a copy of the survey without its empty responses. It fails if no response is left, or

@@ -15,7 +15,7 @@ func showList(r *site.Request) error {
 	if err != nil {
 		return err
 	}
-	questionnaires, err := loadAll(r, r.MinSequence())
+	questionnaires, err := loadGroupQuestionnaires(r, r.MinSequence())
 	if err != nil {
 		return err
 	}
@@ -35,8 +35,8 @@ func showList(r *site.Request) error {
 	return show(r, http.StatusOK, page)
 }
 
-// linkFocusGroup handles the form that records a focus group as a source for an agenda item. It ignores a form whose
-// hidden command id is invalid.
+// linkFocusGroup handles the form that records that a focus group prepared an agenda item. If the form's hidden command
+// id is malformed, it changes nothing and reloads the page, which gives the form a new id.
 func linkFocusGroup(r *site.Request) error {
 	form, err := r.ReadForm(site.SmallForm)
 	if err != nil {

@@ -38,13 +38,13 @@ func newQuestionnairePage(loc doc.Locale, group *apiv1.InitiativeView, form url.
 	}
 
 	keepsResponses := form.Get("rows") == "yes"
-	splitsResults := form.Get("breakdown") > "0" // by stakeholder group; "" and "0" mean no split
+	splitsByStakeholders := form.Get("breakdown") > "0" // "1" and "2" split the results; "" and "0" do not
 	draft := &NewQuestionnaire{
 		Title: form.Get("title"), Repeats: form.Get("repeats"), Session: form.Get("session"),
 		OutsiderCount: form.Get("people"),
 		Organisations: form.Get("organisations"), Questions: draftQuestions(loc, form),
 		Sender: form.Get("sender"), Purpose: form.Get("purpose"), ReplyTo: form.Get("reply-to"),
-		ListOpen: form.Get("who") == "listed", AdvancedOpen: keepsResponses || splitsResults,
+		ListOpen: form.Get("who") == "listed", AdvancedOpen: keepsResponses || splitsByStakeholders,
 	}
 	if !form.Has("sender") {
 		draft.Sender = group.GetInitiative().GetTitle()
@@ -72,14 +72,14 @@ func newQuestionnairePage(loc doc.Locale, group *apiv1.InitiativeView, form url.
 
 // draftQuestions returns the question editors of the questionnaire form, filled in from its values. It appends an empty
 // editor if the facilitator pressed the button for another question.
-func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
+func draftQuestions(loc doc.Locale, form url.Values) (questions []QuestionEditor) {
 	count := max(1, len(form["text"]))
-	if form.Get("do") == "more" && count < questionnaire.MostQuestions {
+	if form.Get("do") == "more" && count < questionnaire.MostQuestions { // the button "add a question"
 		count++
 	}
 
 	for i := range count {
-		question := NewQuestion{
+		question := QuestionEditor{
 			N: i + 1, IsLast: i == count-1, Position: loc.Say("page/ask-number", "n", i+1), Text: valueAt(form, "text", i),
 			Options: valueAt(form, "options", i), IfQuestion: valueAt(form, "if-question", i),
 			IfOptions: valueAt(form, "if-options", i),
@@ -87,8 +87,8 @@ func draftQuestions(loc doc.Locale, form url.Values) (questions []NewQuestion) {
 		if i >= len(form["options"]) { // prefill a new question with the most common options
 			question.Options = loc.Say("page/ask-options-usual")
 		}
-		if form.Has("same") { // this field links imported questions to the 2025 national survey
-			question.NationalQuestions = publishedQuestionOptions(loc, valueAt(form, "same", i))
+		if form.Has("same") { // an imported question can be marked as the same as one in Italy's 2025 survey
+			question.NationalQuestions = nationalQuestionOptions(loc, valueAt(form, "same", i))
 		}
 
 		for _, kind := range questionKinds {
@@ -159,7 +159,8 @@ func (d *NewQuestionnaire) addSettings(loc doc.Locale, form url.Values, inMeetin
 func closingTime(now time.Time, days int) *timestamppb.Timestamp {
 	year, month, day := now.In(doc.Rome).Date()
 	end := time.Date(year, month, day+days, 23, 59, 59, 0, doc.Rome)
-	// Rounding up to midnight can exceed the maximum duration. If the form offers this many days, close earlier.
+	// Rounding up to midnight can exceed the longest time that a questionnaire may stay open. In that case, close on an
+	// earlier day. Do not shorten a duration that exceeds every choice in the form.
 	const maxDuration = questionnaire.OpenFor
 	for days <= slices.Max(durationsInDays) && end.Sub(now) > maxDuration {
 		end = end.AddDate(0, 0, -1)
@@ -185,14 +186,14 @@ var respondentsFormValues = map[eventv1.Respondents]string{
 }
 
 // addQuestion adds the fields of a question to the form for a new questionnaire.
-func addQuestion(form url.Values, text string, kind eventv1.QuestionKind, options []string, askedIf condition) {
+func addQuestion(form url.Values, text string, kind eventv1.QuestionKind, options []string, showIf displayCondition) {
 	form.Add("text", text)
 	form.Add("kind", doc.Itoa(int(kind)))
 	form.Add("options", strings.Join(options, "\n"))
 
-	ifQuestion, ifOptions := askedIf.fields()
-	form.Add("if-question", ifQuestion)
-	form.Add("if-options", ifOptions)
+	dependsOnNumber, triggerOptions := showIf.formValues()
+	form.Add("if-question", dependsOnNumber)
+	form.Add("if-options", triggerOptions)
 }
 
 // repeatForm returns form values that copy an existing questionnaire's questions and settings, for running it again.
@@ -200,7 +201,7 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 	form := url.Values{
 		"title": {view.Title}, "repeats": {view.Id}, "session": {view.Session}, "item": {view.Item},
 		"who":       {respondentsFormValues[view.Respondents]},
-		"breakdown": {doc.Itoa(int(view.Breakdown))}, "names": {"no"}, "rows": {"no"},
+		"breakdown": {doc.Itoa(int(view.Breakdown))}, "names": {"no"}, "rows": {"no"}, // "rows": keep individual responses
 		"sender": {view.Sender}, "purpose": {view.Purpose}, "reply-to": {view.ReplyTo},
 	}
 
@@ -225,7 +226,7 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 		form.Set("people", doc.Itoa(outsiderCount))
 	}
 
-	hasPublishedQuestions := slices.ContainsFunc(view.Questions, func(question *apiv1.QuestionView) bool {
+	usesNationalSurvey := slices.ContainsFunc(view.Questions, func(question *apiv1.QuestionView) bool {
 		return question.SameAs != "" // the code of the equivalent question in the 2025 national survey
 	})
 	for _, question := range view.Questions {
@@ -236,9 +237,9 @@ func repeatForm(loc doc.Locale, view *apiv1.QuestionnaireView) url.Values {
 			}
 		}
 
-		addQuestion(form, question.Text, question.Kind, options, existingCondition(loc, view, question))
-		if hasPublishedQuestions {
-			form.Add("same", question.SameAs)
+		addQuestion(form, question.Text, question.Kind, options, conditionOf(loc, view, question))
+		if usesNationalSurvey {
+			form.Add("same", question.SameAs) // links the copy to the same national question
 		}
 	}
 
@@ -323,16 +324,16 @@ func anonymityWarnings(
 
 // NewQuestionnaire is the form for a new questionnaire.
 type NewQuestionnaire struct {
-	// Draft is the id under which the form is saved.
+	// Draft is the id of the saved draft of this form.
 	Draft string
 	// Preview shows the questions above the form, or is nil.
 	Preview                         *Preview
 	Title, Sender, Purpose, ReplyTo string
 	Items                           []forms.Option
-	Questions                       []NewQuestion
+	Questions                       []QuestionEditor
 	// Settings contains the main settings: anonymity, respondents and duration.
 	Settings []FormSetting
-	// Repeats is the id of the earlier questionnaire that this one repeats, or "".
+	// Repeats is the id of the original questionnaire if this questionnaire is a rerun, and otherwise "".
 	Repeats string
 	// Session is the full id of the meeting from which the form was opened, or "".
 	Session string
@@ -343,14 +344,15 @@ type NewQuestionnaire struct {
 	OutsiderCount, Organisations string
 	// AdvancedSettings are the settings that few groups need, such as results by stakeholder group.
 	AdvancedSettings []FormSetting
-	// ListOpen expands the section with the recipients, and AdvancedOpen expands the advanced settings.
+	// ListOpen is true if the collapsible list of recipients starts expanded. AdvancedOpen is the same for the advanced
+	// settings.
 	ListOpen, AdvancedOpen bool
 	// Warnings appear once, before the questionnaire opens.
 	Warnings []string
 }
 
-// NewQuestion is the editor for one question in the form for a new questionnaire.
-type NewQuestion struct {
+// QuestionEditor is the editor for one question in the form for a new questionnaire.
+type QuestionEditor struct {
 	// N is the question's one-based number in the form.
 	N                       int
 	IsLast                  bool
@@ -367,14 +369,14 @@ type NewQuestion struct {
 // FormSetting is one setting in the form for a new questionnaire, such as its duration, with the options to choose
 // from.
 type FormSetting struct {
-	Name, Text string
+	Name, Text string // Name is the form field's name, and Text is its visible label
 	Options    []forms.Option
 }
 
-// publishedQuestionOptions lists the questions of the published national survey of 2025 as form options, and preselects
+// nationalQuestionOptions lists the questions of the published national survey of 2025 as form options, and preselects
 // chosenCode. A facilitator picks one to declare that an imported question is the same despite different wording.
-func publishedQuestionOptions(loc doc.Locale, chosenCode string) []forms.Option {
-	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}}
+func nationalQuestionOptions(loc doc.Locale, chosenCode string) []forms.Option {
+	options := []forms.Option{{Text: loc.Say("page/ask-same-none")}} // the first option means "no equivalent"
 	for _, q := range survey2025.Questions() {
 		options = append(options, forms.Option{Value: q.Code, Text: loc.InLanguage(q.It, q.En), Chosen: q.Code == chosenCode})
 	}

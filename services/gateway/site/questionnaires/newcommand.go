@@ -47,8 +47,8 @@ func parseQuestionnaire(
 	}
 
 	if command.Respondents != eventv1.Respondents_RESPONDENTS_LINK { // visitors have no stakeholder group to split by
-		breakdown, _ := strconv.Atoi(form.Get("breakdown"))
-		command.Breakdown = eventv1.Breakdown(breakdown)
+		enumValue, _ := strconv.Atoi(form.Get("breakdown")) // how to split the results by stakeholder group
+		command.Breakdown = eventv1.Breakdown(enumValue)
 	}
 	if command.Title == nil && len(command.Questions) > 0 { // a single question needs no title of its own
 		command.Title = rpc.ClearText(typed.Line(command.Questions[0].Text.GetClear()))
@@ -80,11 +80,11 @@ func parseQuestions(loc doc.Locale, form url.Values) (questions []*commandv1.New
 		if problem := setCondition(loc, form, i, question, questions, finalNumbers); problem != "" {
 			problems = append(problems, problem)
 		}
-		var publishedCodes []string // the field "same" can name the equivalent question of the 2025 national survey
+		var nationalQuestionCodes []string // the equivalent question in the 2025 national survey, if the user picked one
 		if i < len(form["same"]) {
-			publishedCodes = form["same"][i : i+1]
+			nationalQuestionCodes = form["same"][i : i+1]
 		}
-		matchPublishedQuestion(question, publishedCodes)
+		matchNationalQuestion(question, nationalQuestionCodes)
 
 		questions = append(questions, question)
 		finalNumbers[uint32(i+1)] = uint32(len(questions))

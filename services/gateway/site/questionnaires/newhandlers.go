@@ -32,7 +32,7 @@ func showNewForm(r *site.Request) error {
 		return site.NotPermitted(&commandv1.OpenQuestionnaire{})
 	}
 
-	form := r.URL.Query()
+	form := r.URL.Query() // the query parameters are the form's initial values
 	// Only a saved draft may supply a status or messages. Otherwise a crafted link could put text on the page.
 	for _, name := range []string{fieldStatus, fieldProblem, fieldWarning, fieldNote} {
 		form.Del(name)
@@ -49,12 +49,12 @@ func showNewForm(r *site.Request) error {
 		if form, err = loadThemesForm(r, form.Get("themes"), form.Get("question")); err != nil {
 			return err
 		}
-	case form.Get("again") != "":
-		original, err := loadByID(r, form.Get("again"), 0)
+	case form.Get("again") != "": // the id of a questionnaire to run again
+		questionnaireToRepeat, err := loadByID(r, form.Get("again"), 0)
 		if err != nil {
 			return err
 		}
-		form = repeatForm(r.Locale(), original)
+		form = repeatForm(r.Locale(), questionnaireToRepeat)
 	}
 
 	return showForm(r, group, form)
@@ -83,7 +83,7 @@ func loadThemesForm(r *site.Request, sourceID, questionCode string) (url.Values,
 // handleNewForm handles the form for a new questionnaire according to the button that was pressed. It opens the
 // questionnaire, discards the draft, or saves the draft after reordering, adding or previewing questions.
 func handleNewForm(r *site.Request) error {
-	form, file, err := r.ReadUpload(uploadBytes, uploadTimeout)
+	form, file, err := r.ReadUpload(maxUploadBytes, uploadTimeout)
 	if err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func handleNewForm(r *site.Request) error {
 	if file != nil { // an uploaded list of organisations means that only those listed may answer
 		form.Set("who", "listed")
 	}
-	var organisations []questionnaire.Listed
+	var organisations []questionnaire.Listed // the rows of the pasted or uploaded list
 	var problems []string
 	if form.Get("who") == "listed" {
 		organisations, problems = parseOrganisationsForm(r.Locale(), form, file)
@@ -220,7 +220,7 @@ func parseOpenCommand(
 func loadWarnings(
 	r *site.Request, command *commandv1.OpenQuestionnaire, group *apiv1.InitiativeView, organisations []questionnaire.Listed,
 ) ([]string, error) {
-	previousQuestionnaires, err := loadAll(r, 0)
+	groupQuestionnaires, err := loadGroupQuestionnaires(r, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -229,7 +229,7 @@ func loadWarnings(
 		return nil, err
 	}
 
-	warnings := openingWarnings(r.Locale(), command, group, previousQuestionnaires, time.Now())
+	warnings := openingWarnings(r.Locale(), command, group, groupQuestionnaires, time.Now())
 	warnings = append(warnings, sharedAddressWarnings(r.Locale(), organisations)...)
 	if canSendMail := invitations.Mail; !canSendMail && hasAddresses(organisations) {
 		warnings = append(warnings, r.Say("page/mail-unavailable"))

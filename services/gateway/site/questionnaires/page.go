@@ -13,8 +13,8 @@ import (
 
 // Page is the template data for all pages about questionnaires. The template shows only the parts that are set.
 type Page struct {
-	// Kind is the label above the page's Title, such as "Questionnaire". Problem is an error message or "". Command is
-	// the id that the page's forms submit, which makes resubmitting them safe.
+	// Kind is the small label above the Title, such as "Questionnaire". Problem is an error message, or "". Command is
+	// an idempotency key that the page's forms submit.
 	Kind, Title, Problem, Command string
 	// Problems lists error messages for a form that can have several, such as a list with invalid rows.
 	Problems []string
@@ -25,13 +25,13 @@ type Page struct {
 	Drafts []doc.Link
 	// Group is the link back to the group at the bottom of the page. It is nil for respondents who are not members.
 	Group *doc.Link
-	// OffersResume shows the buttons that continue with the unsent answers or start over.
+	// OffersResume shows the buttons that continue with the draft answers or start over.
 	OffersResume bool
 	// CanRemind shows the button that reminds the people who have not answered. LastReminderNote says when the last
 	// reminder was sent.
 	CanRemind        bool
 	LastReminderNote string
-	// Question is the current question. OtherAnswers contains the answers to the other questions, as hidden fields.
+	// Question is the current question. OtherAnswers has the answers to all remaining questions, as hidden fields.
 	Question     *QuestionForm
 	OtherAnswers []forms.Option
 	// IsThanksPage shows the buttons that change or withdraw submitted answers. OffersNextPerson adds a button that
@@ -48,26 +48,26 @@ type Page struct {
 	// closing date.
 	CanClose        bool
 	DurationsInDays []int
-	// New is the form for a new questionnaire, or nil.
+	// New is the form that creates a questionnaire. It is nil on all other pages.
 	New *NewQuestionnaire
 	// Code is the printed access code that the respondent entered, or "". The forms include it as a hidden field.
 	Code string
-	// AsksCode shows the field for the code.
+	// AsksCode is true if the page shows the input for a respondent's printed access code.
 	AsksCode bool
-	// EarlierResults is the current question's result in the earlier questionnaire that this one repeats.
+	// EarlierResults shows how the current question was answered last time, if the questionnaire is a rerun.
 	EarlierResults []QuestionResult
-	// Sheet is the form that issues printed access codes, with the sheets of any new codes.
+	// Sheet has the form that issues access codes, and a printout for each new code.
 	Sheet *CodeSheet
 	// SourceForm is the form that links a focus group to an agenda item, or nil.
 	SourceForm *SourceForm
-	// Progress shows the response rate of a survey of organisations. Roles compares their answers on the role of
-	// service users with their recorded decisions.
-	Progress *Progress
-	Roles    *RolesCompared
+	// Progress has the response rates of a survey of organisations.
+	Progress *ResponseRates
+	Roles    *RoleComparisonTable // compares service users' role as declared in the survey and as computed from decisions
 	Files    []FileLinks
 	// UnansweredCount is the number of questions that the respondent has left unanswered.
 	UnansweredCount int
-	// StatementsToVote lists the rated statements that a facilitator can put to a vote in the current meeting.
+	// StatementsToVote has a checkbox for each agree/disagree statement in the questionnaire. A facilitator can put the
+	// ticked statements to a vote in the current meeting.
 	StatementsToVote []forms.Option
 	// AgendaTopics lists the choices for proposing an agenda item: the whole questionnaire, or one of its questions.
 	AgendaTopics []forms.Option
@@ -79,10 +79,11 @@ var pageTemplate = doc.NewTemplate(templates, "page.html")
 func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	head := doc.Titled(p.Kind, p.Title)
 	head.Script = p.AsksCode // the script reads an access code from the URL fragment
-	switch {                 // head.Unsent identifies the form whose input must survive a change of language
+	// Tell the language switcher which form has unsaved input, so that the input survives the switch.
+	switch {
 	case p.Question != nil:
 		head.Unsent = &doc.UnsentForm{Action: frame.Here.EscapedPath(), OnEnter: "next"}
-	case p.New != nil:
+	case p.New != nil: // the form for a new questionnaire
 		head.Unsent = &doc.UnsentForm{Action: "new"}
 	}
 
@@ -217,7 +218,8 @@ func StateNotes(loc doc.Locale, view *apiv1.QuestionnaireView) (notes []string) 
 	return notes
 }
 
-// show renders page with a new id for its forms.
+// show renders page. It first gives the page a new idempotency key (Command), so that submitting a form twice has no
+// further effect.
 func show(r *site.Request, status int, page Page) error {
 	page.Command = site.NewFormID()
 	return r.Show(status, page)

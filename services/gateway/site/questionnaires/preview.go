@@ -31,15 +31,17 @@ func previewQuestions(loc doc.Locale, group *apiv1.InitiativeView, form url.Valu
 		return nil
 	}
 
-	const outsiderCount = 0 // the preview does not show recipients
+	const outsiderCount = 0 // recipients outside the group do not affect the preview
 	view := draftView(parseQuestionnaire(group, form, questions, outsiderCount))
+	// The notes are the same as on the page of the first question (index 0).
 	preview := &Preview{Title: view.Title, Notes: append(introduction(loc, view), privacyNotes(loc, view, 0)...)}
 	for i, question := range view.Questions {
-		entry := PreviewQuestion{QuestionForm: questionForm(loc, view, i, nil)}
-		if askedIf := existingCondition(loc, view, question); askedIf.question > 0 {
-			entry.Condition = loc.Say("page/ask-preview-if", "parent", askedIf.question, "what", strings.Join(askedIf.options, ", "))
+		item := PreviewQuestion{QuestionForm: questionForm(loc, view, i, nil)}
+		if showIf := conditionOf(loc, view, question); showIf.question > 0 {
+			item.Condition = loc.Say("page/ask-preview-if",
+				"parent", showIf.question, "what", strings.Join(showIf.options, ", "))
 		}
-		preview.Questions = append(preview.Questions, entry)
+		preview.Questions = append(preview.Questions, item)
 	}
 
 	return preview

@@ -11,26 +11,26 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Progress is the template data for the response rate of a survey of organisations, and the list of those that have not
-// answered.
-type Progress struct {
+// ResponseRates is the template data for the response rate of a survey of organisations, and the list of those that
+// have not answered.
+type ResponseRates struct {
 	Areas, Regions []ProgressLine
-	Waiting        []WaitingOrganisation
+	Waiting        []NonRespondent // the organisations that have not answered yet
 	// Open reports whether organisations can still answer.
 	Open bool
 	// ReminderNote says on which days reminders are due.
 	ReminderNote string
-	// CanAdd shows the form that adds organisations and corrects their email addresses. EnteredList is its input.
+	// CanAdd is true if the viewer may add organisations to the survey and correct their email addresses.
 	CanAdd      bool
-	EnteredList string
+	EnteredList string // the list of organisations that the viewer pasted, shown again after an error
 }
 
 // ProgressLine is one row of the progress table: an area, the share of its organisations that answered, and the share
 // of its residents that those organisations serve.
 type ProgressLine struct{ Area, Answered, Covered string }
 
-// WaitingOrganisation is an organisation that has not answered a survey yet.
-type WaitingOrganisation struct {
+// NonRespondent is an organisation that has not answered a survey yet.
+type NonRespondent struct {
 	Name string
 	// MailStatus describes the delivery state of the email invitation.
 	MailStatus string
@@ -44,31 +44,31 @@ type WaitingOrganisation struct {
 // individuals. invitations is the delivery state of the emails, or nil if the reader may not see addresses.
 func surveyProgress(
 	loc doc.Locale, view *apiv1.QuestionnaireView, invitations *peoplev1.InviteOrganisationsResponse,
-) *Progress {
+) *ResponseRates {
 	if !asksOrganisations(view) {
 		return nil
 	}
 
-	progress := &Progress{}
-	var organisations []questionnaire.Unit
+	progress := &ResponseRates{}
+	var organisations []questionnaire.Unit // a Unit is one surveyed organisation
 	for _, recipient := range view.Recipients {
 		organisations = append(organisations, questionnaire.Unit{
 			Area: recipient.Region, Answered: recipient.Answered, WithoutTerritory: recipient.WithoutTerritory,
 			Residents: uint64(recipient.Residents),
 		})
 		if !recipient.Answered {
-			progress.Waiting = append(progress.Waiting, waitingOrganisation(loc, recipient, invitations))
+			progress.Waiting = append(progress.Waiting, describeNonRespondent(loc, recipient, invitations))
 		}
 	}
 
 	progress.Open = view.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN
 	if !progress.Open && view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		// After an anonymous survey has closed, it is no longer known which organisations answered.
-		return &Progress{Areas: anonymousAreaProgress(loc, view, organisations)}
+		return &ResponseRates{Areas: anonymousAreaProgress(loc, view, organisations)}
 	}
 
 	progress.Areas = areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
-		return coverageInAreas(organisations, includes)
+		return responsesInAreas(organisations, includes)
 	})
 
 	var regions []string
@@ -81,7 +81,7 @@ func surveyProgress(
 	slices.Sort(regions)
 	for _, region := range regions {
 		coverage := questionnaire.CoverageOf(organisations, func(o questionnaire.Unit) bool { return o.Area == region })
-		progress.Regions = appendProgress(loc, progress.Regions, region, coverage)
+		progress.Regions = appendResponseRate(loc, progress.Regions, region, coverage)
 	}
 
 	if progress.Open {
@@ -109,13 +109,14 @@ func reminderNote(loc doc.Locale, view *apiv1.QuestionnaireView, byMail bool) st
 	return loc.Say("page/ask-reminders", "days", strings.Join(days, ", "))
 }
 
-// waitingOrganisation builds the list entry for an organisation that has not answered. If the server sends email, the
+// describeNonRespondent builds the list entry for an organisation that has not answered. If the server sends email, the
 // entry includes the delivery state of the invitation.
-func waitingOrganisation(
+func describeNonRespondent(
 	loc doc.Locale, recipient *apiv1.RecipientView, invitations *peoplev1.InviteOrganisationsResponse,
-) WaitingOrganisation {
-	organisation := WaitingOrganisation{Name: recipient.Organisation, Begun: recipient.Begun}
-	if !invitations.GetMail() { // the server cannot send email, or the reader may not see the invitations
+) NonRespondent {
+	organisation := NonRespondent{Name: recipient.Organisation, Begun: recipient.Begun} // Begun: has partly answered
+	// Mail is false if the server cannot send email, or if the reader may not see the invitations.
+	if !invitations.GetMail() {
 		return organisation
 	}
 
@@ -152,11 +153,11 @@ func anonymousAreaProgress(
 	}
 	if len(view.Areas) == 0 && view.Answered > 0 { // older versions and restored backups have no totals per area
 		total := questionnaire.Coverage{Answered: int(view.Answered), Listed: len(organisations)}
-		return appendProgress(loc, nil, loc.Say("page/ask-everywhere"), total)
+		return appendResponseRate(loc, nil, loc.Say("page/ask-everywhere"), total)
 	}
 
 	return areaLines(loc, func(includes func(area string) bool) questionnaire.Coverage {
-		coverage := coverageInAreas(organisations, includes) // supplies the denominators; the loop adds those who answered
+		coverage := responsesInAreas(organisations, includes) // supplies the denominators; the loop adds those who answered
 		for _, turnout := range view.Areas {
 			if includes(turnout.Area) {
 				coverage.Answered += int(turnout.Answered)
@@ -167,36 +168,37 @@ func anonymousAreaProgress(
 	})
 }
 
-// areaLines returns the rows of the progress table: one for the whole country and one per macro area (a group of
-// regions). coverageOf takes a filter on area codes, and returns the response figures of the matching areas.
-func areaLines(loc doc.Locale, coverageOf func(includes func(area string) bool) questionnaire.Coverage) []ProgressLine {
-	nationwide := coverageOf(func(string) bool { return true })
-	lines := appendProgress(loc, nil, loc.Say("page/ask-everywhere"), nationwide)
-	for _, area := range questionnaire.Areas.Areas {
-		inArea := coverageOf(func(code string) bool { return code == area.Code })
-		lines = appendProgress(loc, lines, loc.InLanguage(area.It, area.En), inArea)
+// areaLines returns the rows of a survey's table of response rates: one for the whole country, and one per macro area
+// (a group of regions). countIn must add up the responses from the areas that its argument accepts.
+func areaLines(loc doc.Locale, countIn func(includes func(area string) bool) questionnaire.Coverage) []ProgressLine {
+	nationalCounts := countIn(func(string) bool { return true })
+	lines := appendResponseRate(loc, nil, loc.Say("page/ask-everywhere"), nationalCounts)
+	for _, area := range questionnaire.Areas.Areas { // the macro areas
+		areaCounts := countIn(func(code string) bool { return code == area.Code })
+		lines = appendResponseRate(loc, lines, loc.InLanguage(area.It, area.En), areaCounts)
 	}
 	return lines
 }
 
-// coverageInAreas returns the response figures of the organisations in some macro areas (groups of regions). includes
-// selects the areas by their code.
-func coverageInAreas(organisations []questionnaire.Unit, includes func(area string) bool) questionnaire.Coverage {
+// responsesInAreas counts how many organisations were asked and answered in some macro areas (groups of regions), and
+// how many residents they serve. includes selects the areas by their code.
+func responsesInAreas(organisations []questionnaire.Unit, includes func(area string) bool) questionnaire.Coverage {
 	return questionnaire.CoverageOf(organisations, func(organisation questionnaire.Unit) bool {
 		return includes(questionnaire.AreaCode(organisation.Area))
 	})
 }
 
-// appendProgress appends a row with an area's response rate to the progress table. It skips an area without
-// organisations.
-func appendProgress(loc doc.Locale, lines []ProgressLine, title string, coverage questionnaire.Coverage) []ProgressLine {
-	if coverage.Listed == 0 {
+// appendResponseRate appends a row with an area's response rate to lines. It skips an area without organisations.
+func appendResponseRate(
+	loc doc.Locale, lines []ProgressLine, area string, counts questionnaire.Coverage,
+) []ProgressLine {
+	if counts.Listed == 0 { // Listed is the number of organisations that were asked
 		return lines
 	}
 
-	line := ProgressLine{Area: title, Answered: shareWithPercent(loc, coverage.Answered, coverage.Listed)}
-	if coverage.Residents > 0 { // also show the share of residents whom the responding organisations serve
-		line.Covered = shareWithPercent(loc, coverage.Covered, coverage.Residents)
+	line := ProgressLine{Area: area, Answered: shareWithPercent(loc, counts.Answered, counts.Listed)}
+	if counts.Residents > 0 { // also show the share of residents whom the responding organisations serve
+		line.Covered = shareWithPercent(loc, counts.Covered, counts.Residents)
 	}
 	return append(lines, line)
 }

@@ -27,7 +27,8 @@ func loadGroup(r *site.Request, olderItemIDs ...string) (*apiv1.InitiativeView, 
 	return rpc.GetInitiative.Call(r.Context(), r.API, groupRequest(r, olderItemIDs...))
 }
 
-// groupRequest returns the request that loadGroup sends.
+// groupRequest returns the query for the group that the request's URL refers to. The query omits the lists of voters
+// and the older history, except for the agenda items in olderItemIDs.
 func groupRequest(r *site.Request, olderItemIDs ...string) *apiv1.GetInitiativeRequest {
 	return &apiv1.GetInitiativeRequest{
 		Workspace: r.Workspace(), Initiative: groupInPath(r).Initiative, WithoutLists: true, Recent: true,
@@ -59,9 +60,9 @@ func Load(r *site.Request, minSequence uint64) (*apiv1.QuestionnaireView, *apiv1
 	return view, group, err
 }
 
-// loadAsFacilitator works like Load, but fails unless the caller facilitates the group. command is not sent; it only
-// names the refused action in the error.
-func loadAsFacilitator(
+// loadFacilitatorSurvey loads the questionnaire in the URL and its group, like Load. It fails unless the caller
+// facilitates the group. command is not sent; it only names the refused action in the error.
+func loadFacilitatorSurvey(
 	r *site.Request, minSequence uint64, command proto.Message,
 ) (*apiv1.QuestionnaireView, *apiv1.InitiativeView, error) {
 	view, group, err := Load(r, minSequence)
@@ -71,8 +72,8 @@ func loadAsFacilitator(
 	return view, group, err
 }
 
-// loadAll returns the questionnaires of the group in the path.
-func loadAll(r *site.Request, minSequence uint64) ([]*apiv1.QuestionnaireView, error) {
+// loadGroupQuestionnaires returns all questionnaires of the group whose id is the URL path value "initiative".
+func loadGroupQuestionnaires(r *site.Request, minSequence uint64) ([]*apiv1.QuestionnaireView, error) {
 	list, err := rpc.ListQuestionnaires.Call(r.Context(), r.API, &apiv1.ListQuestionnairesRequest{
 		Workspace: r.Workspace(), Initiative: r.PathValue("initiative"), AtLeastSequence: minSequence,
 	})

@@ -7,7 +7,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// questionFields lists the form fields that are repeated for each question in the form for a new questionnaire.
+// questionFields lists the inputs that the questionnaire editor has for each question. The "if-" inputs hold the
+// question's display condition, and "same" names its equivalent in the 2025 national survey.
 var questionFields = []string{"text", "kind", "options", "if-question", "if-options", "same"}
 
 // swapQuestions swaps two adjacent questions in the form, and updates the conditions that refer to them. first is the
@@ -22,8 +23,8 @@ func swapQuestions(loc doc.Locale, form url.Values, first int) (problem string) 
 
 	// parentOf returns the number of the question that the question at index depends on, or 0.
 	parentOf := func(index int) int {
-		parent, _ := loc.ParseNumber(strings.TrimSpace(valueAt(form, "if-question", index)))
-		return int(parent)
+		dependsOnNumber, _ := loc.ParseNumber(strings.TrimSpace(valueAt(form, "if-question", index)))
+		return int(dependsOnNumber)
 	}
 	if parentOf(secondIndex) == first {
 		return loc.Say("page/ask-order-condition", "n", second, "parent", first)

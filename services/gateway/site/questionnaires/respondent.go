@@ -30,7 +30,7 @@ const (
 	// guestMark is stored in the cookie if the respondent is not the person who is signed in on the device.
 	guestMark = "guest"
 	// These are the lengths of two MACs: a visitor's respondent id, and the cookie's proof of submitted answers.
-	pseudonymBytes, submittedMarkBytes = 16, 6
+	pseudonymBytes, submissionProofBytes = 16, 6
 )
 
 // respondent is the person who is answering a questionnaire in the current request.
@@ -68,7 +68,7 @@ func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 	}
 
 	person := &respondent{workspace: r.Workspace(), view: list.Questionnaires[0]}
-	submittedMarkInCookie := person.readCookie(r)
+	proofInCookie := person.readCookie(r) // set if answers were submitted from this device
 	group := r.InitiativeOf(questionnaireID)
 	mayTakePart := r.Caller().GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART
 	if mayTakePart && !person.isGuest { // a guest borrows the device of the person who is signed in
@@ -76,6 +76,7 @@ func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 		person.isParticipant = person.id != ""
 	}
 
+	// view.Link is the secret part of the questionnaire's public URL.
 	secret, requiresLink := person.view.Link, person.view.Respondents == eventv1.Respondents_RESPONDENTS_LINK
 	hasValidLink := secret != "" && subtle.ConstantTimeCompare([]byte(secret), []byte(r.PathValue("link"))) == 1
 	switch {
@@ -89,7 +90,7 @@ func loadRespondent(r *site.Request, minSequence uint64) (*respondent, error) {
 		return nil, errInvalidLink
 	}
 
-	person.hasSubmitted = submittedMarkInCookie != "" && submittedMarkInCookie == person.submittedMark()
+	person.hasSubmitted = proofInCookie != "" && proofInCookie == person.submissionProof()
 	return person, nil
 }
 
@@ -100,20 +101,22 @@ func (p *respondent) deviceMAC(text string, length int) string {
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:length])
 }
 
-// submittedMark returns the value that is stored in the cookie once this respondent has submitted answers. It depends
+// submissionProof returns the value that is stored in the cookie once this respondent has submitted answers. It depends
 // on the respondent's id, so it does not match for another person on the same device.
-func (p *respondent) submittedMark() string { return p.deviceMAC("done\n"+p.id, submittedMarkBytes) }
+func (p *respondent) submissionProof() string {
+	return p.deviceMAC("done\n"+p.id, submissionProofBytes)
+}
 
 // readCookie restores the respondent's device id from its cookie, or creates a new id and cookie. It returns the
-// cookie's proof that answers were submitted (see submittedMark), or "".
+// cookie's proof that answers were submitted (see submissionProof), or "".
 func (p *respondent) readCookie(r *site.Request) string {
 	if cookie, err := r.Cookie(respondentCookie); err == nil {
 		parts := append(strings.Split(cookie.Value, "."), "", "") // pad, because the last two parts are optional
-		deviceID, guestPart, submittedPart := parts[0], parts[1], parts[2]
+		deviceID, guestFlag, submissionProof := parts[0], parts[1], parts[2]
 		if len(deviceID) >= access.SecretBytes {
-			p.deviceID, p.isGuest = deviceID, guestPart == guestMark
+			p.deviceID, p.isGuest = deviceID, guestFlag == guestMark
 			p.acceptsCookies = true
-			return submittedPart
+			return submissionProof
 		}
 	}
 
@@ -122,18 +125,18 @@ func (p *respondent) readCookie(r *site.Request) string {
 	return ""
 }
 
-// setDeviceCookie writes the respondent cookie, whose value is "deviceID.guestMark.submittedMark". The last two parts
+// setDeviceCookie writes the respondent cookie, whose value is "deviceID.guestMark.submissionProof". The last two parts
 // are optional.
 func (p *respondent) setDeviceCookie(r *site.Request) {
-	value := p.deviceID + "."
+	cookieValue := p.deviceID + "."
 	if p.isGuest {
-		value += guestMark
+		cookieValue += guestMark
 	}
 	if p.hasSubmitted {
-		value += "." + p.submittedMark()
+		cookieValue += "." + p.submissionProof()
 	}
 
-	setCookie(r, respondentCookie, value, questionnaire.OpenFor) // the longest time that a questionnaire can be open
+	setCookie(r, respondentCookie, cookieValue, questionnaire.OpenFor) // the longest time that a questionnaire can be open
 }
 
 // setCookie sets a cookie that is scoped to the pages of the current questionnaire, or to the current path if the URL
@@ -157,8 +160,9 @@ func setCookie(r *site.Request, name, value string, lifetime time.Duration) {
 // isNamed reports whether the answers are recorded with the respondent's name.
 func (p *respondent) isNamed() bool { return p.view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED }
 
-// canUseOtherDevice reports whether an account or an access code identifies the respondent, instead of a cookie.
-func (p *respondent) canUseOtherDevice() bool { return p.isParticipant || p.code != "" }
+// hasAccountOrCode reports whether an account or an access code identifies the respondent. Unlike a respondent who has
+// only a cookie, such a respondent can answer from several devices.
+func (p *respondent) hasAccountOrCode() bool { return p.isParticipant || p.code != "" }
 
 // organisation returns the name of the organisation for which a respondent answers, or "".
 func (p *respondent) organisation() string {
@@ -177,12 +181,12 @@ func (p *respondent) mayAnswer(r *site.Request) (bool, error) {
 		return true, nil
 	}
 
-	awaited, err := rpc.AwaitedAnswers.Unredacted(r.Context(), r.API, &apiv1.AwaitedAnswersRequest{
+	openForRespondent, err := rpc.AwaitedAnswers.Unredacted(r.Context(), r.API, &apiv1.AwaitedAnswersRequest{
 		Workspace: p.workspace, Initiative: r.InitiativeOf(p.view.Id).Initiative, Participant: p.id,
 	})
 	isThisQuestionnaire := func(entry *apiv1.AwaitedAnswers) bool { return entry.Questionnaire == p.view.Id }
 
-	return slices.ContainsFunc(awaited.GetQuestionnaires(), isThisQuestionnaire), err
+	return slices.ContainsFunc(openForRespondent.GetQuestionnaires(), isThisQuestionnaire), err
 }
 
 // loadAnswers returns the answers that the respondent has already submitted, as form values. It returns nil for an
@@ -198,16 +202,17 @@ func (p *respondent) loadAnswers(r *site.Request, minSequence uint64) (url.Value
 	return answerFields(response.GetAnswers()), err
 }
 
-// send submits the respondent's answers. unfinished is true if the respondent intends to continue later. A
-// participant's command goes through the normal authorization (API.Command). Other respondents have no account. Their
-// link or code has already authorized them, so their command is sent directly (API.Send).
+// send submits the respondent's answers. unfinished is true if the respondent intends to continue later.
+//
+// API.Command checks the caller's permissions, and is used for signed-in participants. API.Send skips that check, and
+// is used for respondents whom a link or a code has already authorized.
 func (p *respondent) send(
 	r *site.Request, answers []*commandv1.SecretAnswer, unfinished bool, commandID string,
 ) (*commandv1.Receipt, error) {
 	command := r.NewCommand(commandID, &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT})
 
 	if !p.isNamed() {
-		anonymousAnswers := &commandv1.SubmitSecretAnswers{
+		anonymousAnswers := &commandv1.SubmitSecretAnswers{ // the API calls anonymous answers "secret"
 			Workspace: p.workspace, Questionnaire: p.view.Id, Respondent: p.id, Answers: answers,
 		}
 		if p.isParticipant {
@@ -216,7 +221,7 @@ func (p *respondent) send(
 
 		command.Of = &commandv1.Command_SubmitSecretAnswers{SubmitSecretAnswers: anonymousAnswers}
 		if p.code != "" {
-			command.Box = &commandv1.BoxWork{Code: site.HashCode(p.code)} // the service that stores the answers checks the code
+			command.Box = &commandv1.BoxWork{Code: site.HashCode(p.code)} // the "box" (anonymous answer store) checks the code
 		}
 		return r.API.Send(r.Context(), p.workspace, command)
 	}

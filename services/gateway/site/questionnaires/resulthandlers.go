@@ -32,7 +32,7 @@ type rejectedForm struct {
 // showResult serves a questionnaire's page for its group. It shows the questionnaire's state and, once it is closed,
 // the result and the group's response.
 func showResult(r *site.Request) error {
-	return showResultWith(r, http.StatusOK, r.MinSequence(), rejectedForm{})
+	return renderResult(r, http.StatusOK, r.MinSequence(), rejectedForm{})
 }
 
 // showProblemOnResultPage returns an error handler that shows the questionnaire's result page again. The page shows the
@@ -40,13 +40,13 @@ func showResult(r *site.Request) error {
 func showProblemOnResultPage(r *site.Request, form rejectedForm) site.ShowProblem {
 	return func(status int, problem string) error {
 		form.problems = []string{problem}
-		return showResultWith(r, status, 0, form)
+		return renderResult(r, status, 0, form)
 	}
 }
 
-// showResultWith renders a questionnaire's page for its group, with the results, downloads and forms that the caller
-// may use. form carries the errors and input of a rejected form, if there was one.
-func showResultWith(r *site.Request, status int, minSequence uint64, rejected rejectedForm) error {
+// renderResult renders a questionnaire's page for its group, with the results, downloads and forms that the caller may
+// use. rejected carries the errors and input of a rejected form, if there was one.
+func renderResult(r *site.Request, status int, minSequence uint64, rejected rejectedForm) error {
 	view, err := loadByID(r, r.PathValue("questionnaire"), minSequence)
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func showResultWith(r *site.Request, status int, minSequence uint64, rejected re
 
 	page := resultPage(r.Locale(), view, group.Participants)
 	if omitsNames {
-		urlWithNames := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "?all"
+		urlWithNames := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "?all" // "?all" shows all respondents' names
 		page.Links = append(page.Links, doc.Link{Text: r.Say("page/ask-who-answered"), Href: urlWithNames})
 	}
 	page.Problems, page.EnteredReply = rejected.problems, rejected.text
@@ -101,7 +101,7 @@ func showResultWith(r *site.Request, status int, minSequence uint64, rejected re
 		page.addOpenActions(r, view)
 	case isClosed && facilitates(r):
 		page.ReplyOptions = replyOptions(r.Locale())
-		page.OfferToFacilitator(view)
+		page.AddFacilitatorOptions(view)
 		if currentSession(group, "") != "" {
 			page.StatementsToVote = statementsToVoteOn(view)
 		}
@@ -135,15 +135,15 @@ func (p *Page) addOpenActions(r *site.Request, view *apiv1.QuestionnaireView) {
 
 	correctionsURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/correct"
 	p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-correct"), Href: correctionsURL})
-	if offersCodes(view) {
+	if canIssueAccessCodes(view) {
 		codesURL := doc.QuestionnaireAddress(r.Workspace(), view.Id) + "/paper"
 		p.Links = append(p.Links, doc.Link{Text: r.Say("page/ask-paper"), Href: codesURL})
 	}
 }
 
-// addSurveyProgress adds the response rates of a survey of organisations to the page. It also adds a table that
-// compares the departments' answers on the role of service users with their recorded decisions. enteredList prefills
-// the form that adds organisations.
+// addSurveyProgress adds the response rates of a survey of organisations to the page. It also adds a table about the
+// role of service users, which compares what departments declared with what Tavolo computed. enteredList prefills the
+// form that adds organisations.
 func (p *Page) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView, enteredList string) (err error) {
 	var invitations *peoplev1.InviteOrganisationsResponse
 	if facilitates(r) { // only facilitators may see email addresses
@@ -158,29 +158,30 @@ func (p *Page) addSurveyProgress(r *site.Request, view *apiv1.QuestionnaireView,
 
 	if view.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED {
 		p.Roles = compareAnonymousRoles(r.Locale(), view)
-	} else if recordedRoles := loadEvidencedRoles(r, view); len(recordedRoles) > 0 {
+	} else if recordedRoles := loadComputedRoles(r, view); len(recordedRoles) > 0 {
 		p.Roles = compareRoles(r.Locale(), view, recordedRoles)
 	}
 
 	return nil
 }
 
-// loadEvidencedRoles returns the role of service users in each responding department, by department id. The role is
+// loadComputedRoles returns the role of service users in each responding department, by department id. The role is
 // derived from the department's recorded decisions in the year before the survey closed. A department is omitted if its
 // query fails, for example because the caller may not read it.
-func loadEvidencedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[string]string {
+func loadComputedRoles(r *site.Request, view *apiv1.QuestionnaireView) map[string]string {
 	roles := map[string]string{}
 	for _, departmentID := range comparedDepartments(view) {
-		// This query computes Table 3 of the 2025 national survey from the department's own records.
+		// Table 3 of the 2025 national survey covers service users' role. This query recomputes that table from the
+		// department's recorded decisions.
 		request := &apiv1.GetTable3Request{Workspace: departmentID, Period: yearBefore(view.ClosesAt.AsTime())}
-		table, err := rpc.GetTable3.Call(r.Context(), r.API, request)
+		computedTable, err := rpc.GetTable3.Call(r.Context(), r.API, request)
 		if err != nil {
 			continue
 		}
 
-		for _, row := range table.Rows {
-			hasEvidence := row.GetEvidenced().GetN() > 0
-			if row.Item == "role" && hasEvidence { // each row of this indicator is one possible role
+		for _, row := range computedTable.Rows {
+			departmentMatches := row.GetEvidenced().GetN() > 0 // Evidenced holds the figures computed from decisions
+			if row.Item == "role" && departmentMatches {       // each row of this indicator is one possible role
 				roles[departmentID] = row.Option
 			}
 		}
@@ -248,18 +249,18 @@ func changeCommand(workspace, id string, form url.Values, text *commandv1.Text) 
 
 // changeOrganisations adds organisations to an open survey, and corrects the addresses of those already listed.
 func changeOrganisations(r *site.Request) error {
-	form, file, err := r.ReadUpload(uploadBytes, uploadTimeout)
+	form, file, err := r.ReadUpload(maxUploadBytes, uploadTimeout)
 	if err != nil {
 		return err
 	}
-	view, _, err := loadAsFacilitator(r, 0, &commandv1.AddRecipients{})
+	survey, _, err := loadFacilitatorSurvey(r, 0, &commandv1.AddRecipients{})
 	if err != nil {
 		return err
 	}
 
 	list, problems := parseOrganisationsForm(r.Locale(), form, file)
 	isAlreadyRecipient := func(entry questionnaire.Listed) bool {
-		return slices.ContainsFunc(view.Recipients, func(recipient *apiv1.RecipientView) bool {
+		return slices.ContainsFunc(survey.Recipients, func(recipient *apiv1.RecipientView) bool {
 			return sameName(recipient.Organisation, entry.Name)
 		})
 	}
@@ -274,30 +275,30 @@ func changeOrganisations(r *site.Request) error {
 		problems = []string{r.Say("page/stale")}
 	default:
 		for _, entry := range newEntries {
-			if entry.Region == "" { // require a region, so that a typo in a name does not add an organisation
+			if entry.Region == "" { // a name without a region may be a misspelling of a listed name, so reject it
 				problems = append(problems, r.Say("page/list-not-there", "name", entry.Name))
 			}
 		}
 	}
 	rejected := rejectedForm{problems: problems, organisations: form.Get("organisations")}
 	if len(problems) > 0 {
-		return showResultWith(r, http.StatusUnprocessableEntity, 0, rejected)
+		return renderResult(r, http.StatusUnprocessableEntity, 0, rejected)
 	}
 
 	var receipt *commandv1.Receipt
 	if len(newEntries) > 0 {
 		receipt, err = r.API.Command(r.Context(), &commandv1.AddRecipients{
-			Workspace: r.Workspace(), Questionnaire: view.Id,
+			Workspace: r.Workspace(), Questionnaire: survey.Id,
 			Recipients: &commandv1.NewRecipients{Organisations: newOrganisations(r, newEntries)},
 		}, commandID)
 	}
 	if err == nil {
 		invitationsID, _ := forms.CommandID(form.Get("command"), "invitations", commandID)
-		err = invite(r, view.Id, receipt.GetSequence(), invitationsID, list)
+		err = invite(r, survey.Id, receipt.GetSequence(), invitationsID, list)
 	}
 	if err != nil {
 		return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, rejected))
 	}
 
-	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), view.Id))
+	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), survey.Id))
 }

@@ -23,7 +23,8 @@ type QuestionResult struct {
 	Texts []string
 	// Corrections describes the changes that were made to the question's text while the questionnaire was open.
 	Corrections []string
-	// Deletable lists the free-text answers that the reader may delete. Each Value has the form "question-number".
+	// Deletable lists the free-text answers that the viewer may delete. Each Value is a question code and an answer
+	// number, such as "q2-5".
 	Deletable []forms.Option
 	// Table shows the counts as a frequency table instead of Options. It is set only for a survey of organisations.
 	Table *SurveyTable
@@ -33,7 +34,7 @@ type QuestionResult struct {
 type OptionCount struct {
 	// Text is the option's label, Count is its formatted count, and Names lists who chose it in a named questionnaire.
 	Text, Count, Names string
-	People, Total      uint32
+	People, Total      uint32 // People chose this option, out of Total who answered the question
 }
 
 // statementsToVoteOn lists a questionnaire's rated statements as checkboxes for a vote. The statements that the group
@@ -63,7 +64,7 @@ func isAgreed(question *apiv1.QuestionView) bool {
 // resultPage builds the page with a questionnaire's state, its results and the group's response.
 func resultPage(loc doc.Locale, view *apiv1.QuestionnaireView, people []*apiv1.ParticipantView) Page {
 	page := Page{Kind: loc.Say("page/ask"), Title: view.Title, Notes: StateNotes(loc, view)}
-	if askedOmitsNewMembers(view) {
+	if isAskedCountFromOpening(view) {
 		page.Notes = append(page.Notes, loc.Say("page/ask-asked-at-opening", "n", view.Asked))
 	}
 
@@ -122,21 +123,22 @@ func questionResult(
 	}
 
 	takesNoAnswer := question.Kind == eventv1.QuestionKind_QUESTION_KIND_NOTE
+	// Evaluators are outsiders, and only the group itself may see answers that carry names.
 	isHiddenFromEvaluator := view.ForEvaluators && view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	hasOnlyGroupResults := question.Answered == 0 && len(question.Constituencies) > 0 // by stakeholder group
 	if takesNoAnswer || isHiddenFromEvaluator || hasOnlyGroupResults {
 		return result
 	}
 
-	disclosure := question.Telling // how much of the result may be revealed
+	disclosureLevel := question.Telling // Telling is the API's word for how much of a result may be revealed
 	switch {
-	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "": // a follow-up question
+	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW && question.AskedIf != "": // a follow-up question
 		result.Summary = names.Say("page/ask-too-few-follow-up")
-	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
+	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW:
 		result.Summary = names.Say("page/ask-too-few")
 	case question.Answered == 0:
 		result.Summary = names.Say("page/ask-no-answers")
-	case disclosure == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
+	case disclosureLevel == eventv1.AnswerTelling_ANSWER_TELLING_ALMOST_ALL:
 		for _, option := range question.Options {
 			if option.AlmostAll {
 				result.Summary = names.Say("page/ask-almost", "what", OptionText(names.Locale, question.Kind, option))
@@ -178,17 +180,18 @@ func (r *QuestionResult) addAnswers(names respondentNames, question *apiv1.Quest
 	}
 }
 
-// OfferToFacilitator adds the facilitator's choices to the result page of a closed questionnaire: the topics that can
-// become an agenda item, and the anonymous free-text answers that can be deleted.
-func (p *Page) OfferToFacilitator(view *apiv1.QuestionnaireView) {
+// AddFacilitatorOptions adds two lists to the result page of a closed questionnaire: the topics that can become an
+// agenda item, and the anonymous free-text answers that can be deleted. The questionnaire's title is the first topic,
+// so a question with the same text is skipped.
+func (p *Page) AddFacilitatorOptions(view *apiv1.QuestionnaireView) {
 	p.AgendaTopics = []forms.Option{{Text: view.Title}}
 	for i, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE && question.Text != view.Title {
 			p.AgendaTopics = append(p.AgendaTopics, forms.Option{Value: question.Code, Text: question.Text})
 		}
 		for j, number := range question.TextNumbers { // the ids of the anonymous texts
-			deletable := forms.Option{Value: question.Code + "-" + doc.Itoa(number), Text: question.Texts[j]}
-			p.Results[i].Deletable = append(p.Results[i].Deletable, deletable)
+			deleteOption := forms.Option{Value: question.Code + "-" + doc.Itoa(number), Text: question.Texts[j]}
+			p.Results[i].Deletable = append(p.Results[i].Deletable, deleteOption)
 		}
 	}
 }
@@ -301,9 +304,10 @@ func withoutNames(view *apiv1.QuestionnaireView) *apiv1.QuestionnaireView {
 	return view
 }
 
-// askedOmitsNewMembers reports whether view.Asked, the number of people asked, omits members who joined after the
-// questionnaire opened. Only anonymous questionnaires count the group's members again when they close.
-func askedOmitsNewMembers(view *apiv1.QuestionnaireView) bool {
+// isAskedCountFromOpening reports whether view.Asked, the number of people asked, is the group's size when the
+// questionnaire opened. Anonymous questionnaires count the members again when they close. It returns false for a
+// cancelled questionnaire, whose page does not show the number.
+func isAskedCountFromOpening(view *apiv1.QuestionnaireView) bool {
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	asksWholeGroup := view.Respondents == eventv1.Respondents_RESPONDENTS_GROUP
 	return isNamed && asksWholeGroup && view.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CANCELLED

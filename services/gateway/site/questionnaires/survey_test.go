@@ -92,7 +92,7 @@ func TestSurvey_ProgressAndTables(t *testing.T) {
 	doctest.Want(t, "answered", progress.Areas[0].Answered, "2 su 3 (66,7 %)")
 	doctest.Want(t, "covered", progress.Areas[0].Covered, "300 su 400 (75,0 %)")
 	doctest.Want(t, "second area", progress.Areas[1].Area, "Centro")
-	doctest.Want(t, "waiting", progress.Waiting, []WaitingOrganisation{{Name: "DSM B"}})
+	doctest.Want(t, "waiting", progress.Waiting, []NonRespondent{{Name: "DSM B"}})
 
 	results := resultPage("it", view, nil).Results
 	doctest.Want(t, "summary", results[1].Summary, "Base: 1. Non chiesto: 1. Senza risposta: 0.")
@@ -189,7 +189,7 @@ func TestSurvey_AnswersForOtherPrograms(t *testing.T) {
 		t.Errorf("with evidenced roles: got %+v, %v; want the roles nil and none", roles, err)
 	}
 
-	if removeEvidencedRoles(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
+	if removeComputedRoleColumn(roles); len(roles.Columns) != 4 || roles.Rows[0][0] != "1" || roles.Check() != nil {
 		t.Errorf("without evidenced roles: got %+v, want 4 valid columns, sorted again", roles)
 	}
 
@@ -288,13 +288,13 @@ func TestSurvey_PublishedQuestions(t *testing.T) {
 	}
 
 	same := question("Che ruolo hanno gli utenti nella programmazione strategica del dipartimento?", "Decisivo", "Nessuno")
-	matchPublishedQuestion(same, nil)
+	matchNationalQuestion(same, nil)
 	doctest.Want(t, "match by wording", same.SameAs+" "+same.Options[0].SameAs, "role decisive")
 
 	named := question("Quanto contano?", "Niente", "Consultati", "Decidono", "Altro ancora")
-	matchPublishedQuestion(named, nil)
+	matchNationalQuestion(named, nil)
 	doctest.Want(t, "match of another wording", named.SameAs, "")
-	matchPublishedQuestion(named, []string{"role"})
+	matchNationalQuestion(named, []string{"role"})
 	doctest.Want(t, "match by choice", named.SameAs+" "+named.Options[3].SameAs, "role other")
 }
 
@@ -376,7 +376,7 @@ func TestSurveyWithoutNames_KeepsItsCoverageAfterTheClose(t *testing.T) {
 		})
 	}
 
-	closeWith := func(respondents ...string) *Progress {
+	closeWith := func(respondents ...string) *ResponseRates {
 		var sealed []questionnaire.SealedAnswers
 		for _, respondent := range respondents {
 			sealed = append(sealed, questionnaire.SealedAnswers{
@@ -389,10 +389,10 @@ func TestSurveyWithoutNames_KeepsItsCoverageAfterTheClose(t *testing.T) {
 		return surveyProgress("it", view, nil)
 	}
 
-	doctest.Want(t, "progress", closeWith("#1", "#3"), &Progress{Areas: []ProgressLine{
+	doctest.Want(t, "progress", closeWith("#1", "#3"), &ResponseRates{Areas: []ProgressLine{
 		{"Tutte", "2 su 3 (66,7 %)", "300 su 400 (75,0 %)"}, {"Centro", "2 su 3 (66,7 %)", "300 su 400 (75,0 %)"},
 	}})
-	doctest.Want(t, "progress after a restore", closeWith("#1", ""), &Progress{Areas: []ProgressLine{
+	doctest.Want(t, "progress after a restore", closeWith("#1", ""), &ResponseRates{Areas: []ProgressLine{
 		{"Tutte", "2 su 3 (66,7 %)", ""},
 	}})
 }

@@ -22,8 +22,8 @@ import (
 // This file builds a questionnaire's downloadable data files: the answers per respondent, the frequency tables, the
 // codebook, the questions and the free-text answers.
 
-// domainQuestions converts the questions of a view to the types that package questionnaire works with.
-func domainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
+// toDomainQuestions converts the questions of a view to the types that package questionnaire works with.
+func toDomainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Question) {
 	for _, question := range view.Questions {
 		converted := questionnaire.Question{
 			Code: question.Code, Kind: question.Kind, AskedIf: question.AskedIf, AnyOf: question.AnyOf,
@@ -37,9 +37,9 @@ func domainQuestions(view *apiv1.QuestionnaireView) (questions []questionnaire.Q
 	return questions
 }
 
-// namedRows regroups the results of a non-anonymous questionnaire by respondent. It returns one row of answers per
-// respondent, and the respondents' ids in the same order.
-func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
+// responsesByPerson regroups the results of a non-anonymous questionnaire by respondent. It returns one row of answers
+// per respondent, and the respondents' ids in the same order.
+func responsesByPerson(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respondents []string) {
 	byRespondent := map[string]questionnaire.Row{}
 	// answersOf returns a respondent's answers by question code. It adds a row for a new respondent.
 	answersOf := func(respondent string) map[string]questionnaire.Given {
@@ -64,7 +64,8 @@ func namedRows(view *apiv1.QuestionnaireView) (rows []questionnaire.Row, respond
 			answersOf(question.Authors[i])[question.Code] = questionnaire.Given{Number: &question.Numbers[i]}
 		}
 		for i := range min(len(question.Texts), len(question.Authors)) { // anonymous texts have no authors
-			// A row does not store the text. An empty entry records that the question was answered.
+			// Get the answers of this text's author. Add an empty entry to mark the question as answered; the text
+			// itself is not copied.
 			answers := answersOf(question.Authors[i])
 			if _, found := answers[question.Code]; !found {
 				answers[question.Code] = questionnaire.Given{}
@@ -86,9 +87,9 @@ func answersTable(view *apiv1.QuestionnaireView, anonymousCSV string, people doc
 		return anonymousAnswersTable(view, anonymousCSV)
 	}
 
-	answers, respondents := namedRows(view)
-	codedLines := answerLines(domainQuestions(view), answers)
-	table, err := codedAnswersTable(view, nil, codedLines)
+	responses, respondents := responsesByPerson(view)
+	numericRows := encodeResponses(toDomainQuestions(view), responses)
+	table, err := codedAnswersTable(view, nil, numericRows)
 	if err != nil {
 		return nil, err
 	}
@@ -121,14 +122,15 @@ func anonymousAnswersTable(view *apiv1.QuestionnaireView, csvText string) (*expo
 		return nil, decider.Refuse("questionnaire/no-rows")
 	}
 
-	// The columns before the answers describe the respondent: their stakeholder group, or their department's role.
+	// The columns before the answers describe the respondent. They hold the stakeholder group, or the role that Tavolo
+	// computed for service users in the responding department.
 	header := records[0]
-	answerColumnCount := len(questionnaire.Columns(domainQuestions(view)))
+	answerColumnCount := len(questionnaire.Columns(toDomainQuestions(view)))
 	var leadingColumns []export.Column
 	for _, name := range header[:len(header)-answerColumnCount] {
 		column := export.Column{Name: name, Labels: export.LabelsFor("column/constituency")}
-		if name == evidencedColumn {
-			column = evidencedRoleColumn()
+		if name == computedRoleColumnName {
+			column = computedRoleColumn()
 		}
 		leadingColumns = append(leadingColumns, column)
 	}
@@ -142,7 +144,7 @@ func codedAnswersTable(
 	view *apiv1.QuestionnaireView, leadingColumns []export.Column, lines [][]string,
 ) (*export.Table, error) {
 	table := &export.Table{Name: "answers", Labels: export.LabelsFor("table/answers"), Columns: leadingColumns}
-	for _, column := range questionnaire.Columns(domainQuestions(view)) {
+	for _, column := range questionnaire.Columns(toDomainQuestions(view)) {
 		table.Columns = append(table.Columns, answerColumn(view, column))
 	}
 
@@ -194,7 +196,7 @@ func parseRow(columns []export.Column, cells []string) (row []any, err error) {
 			if value, err = strconv.Atoi(cell); err != nil {
 				return nil, fmt.Errorf("parse the integer in column %s: %w", columns[i].Name, err)
 			}
-		} else if columns[i].Name == evidencedColumn && cell == "" { // no role is known for this department
+		} else if columns[i].Name == computedRoleColumnName && cell == "" { // no role is known for this department
 			value = nil
 		}
 		row = append(row, value)
@@ -203,8 +205,8 @@ func parseRow(columns []export.Column, cells []string) (row []any, err error) {
 	return row, nil
 }
 
-// answerLines encodes each respondent's answers as a line of numeric codes, with one cell per answer column.
-func answerLines(questions []questionnaire.Question, answers []questionnaire.Row) (lines [][]string) {
+// encodeResponses encodes each respondent's answers as a line of numeric codes, with one cell per answer column.
+func encodeResponses(questions []questionnaire.Question, answers []questionnaire.Row) (lines [][]string) {
 	for _, row := range answers {
 		var line []string
 		for _, column := range questionnaire.Columns(questions) {
@@ -216,19 +218,20 @@ func answerLines(questions []questionnaire.Question, answers []questionnaire.Row
 	return lines
 }
 
-// evidencedColumn is the name of a column in the file of answers. It holds the role of service users that the
-// responding department's recorded decisions show.
-const evidencedColumn = "evidenced_role"
+// computedRoleColumnName names a column in the file of answers. The column holds the role of service users, as Tavolo
+// computed it from the responding department's decisions.
+const computedRoleColumnName = "evidenced_role"
 
-func evidencedRoleColumn() export.Column {
+// computedRoleColumn defines the export column for the role that Tavolo computed for a department's service users.
+func computedRoleColumn() export.Column {
 	labels := export.LabelsFor("column/evidenced_role")
-	return export.Column{Name: evidencedColumn, Kind: export.Code, Values: doc.RoleValues(), Labels: labels}
+	return export.Column{Name: computedRoleColumnName, Kind: export.Code, Values: doc.RoleValues(), Labels: labels}
 }
 
-// removeEvidencedRoles removes the column that is derived from the departments' own records (evidencedColumn), for
-// readers who may not see those records. It then sorts the rows, because their order would reveal the removed values.
-func removeEvidencedRoles(table *export.Table) {
-	index := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == evidencedColumn })
+// removeComputedRoleColumn removes the column that Tavolo computed from the departments' decisions. It is for readers
+// who may not see those decisions. It then sorts the rows, because their order would reveal the removed values.
+func removeComputedRoleColumn(table *export.Table) {
+	index := slices.IndexFunc(table.Columns, func(c export.Column) bool { return c.Name == computedRoleColumnName })
 	if index < 0 {
 		return
 	}
@@ -346,8 +349,8 @@ func downloadLinks(
 // its own authorization (see loadAnswersTable).
 var tableBuilders = map[string]func(view *apiv1.QuestionnaireView) *export.Table{
 	"tables": func(view *apiv1.QuestionnaireView) *export.Table {
-		rows, _ := namedRows(view)
-		return tablesFile(view, rows)
+		rows, _ := responsesByPerson(view)
+		return frequenciesFile(view, rows)
 	},
 	"codebook": codebookFile, "questions": questionsFile, "texts": textsFile,
 }
@@ -363,10 +366,10 @@ func textsFile(view *apiv1.QuestionnaireView) *export.Table {
 	return table
 }
 
-// tablesFile returns the data file with a questionnaire's frequency tables, one row per option. Each row includes the
-// matching figure from the published national survey of 2025, if there is one. rows contains the individual responses
-// of a named questionnaire.
-func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
+// frequenciesFile returns the data file with a questionnaire's frequency tables, one row per option. If the 2025
+// national survey has an equivalent option (SameAs), the row includes the published figure. rows contains the
+// individual responses, if they carry names.
+func frequenciesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export.Table {
 	table := export.NewTable("tables", []export.Column{
 		{Name: "question"}, {Name: "text"}, {Name: "option"},
 		{Name: "n", Kind: export.Integer}, {Name: "base", Kind: export.Integer}, {Name: "percent", Kind: export.Decimal},
@@ -382,22 +385,23 @@ func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export
 		return float64(questionnaire.TenthsOfPercent(part, total)) / 10
 	}
 
-	tables := questionnaire.Tables(domainQuestions(view), rows)
+	tables := questionnaire.Tables(toDomainQuestions(view), rows)
 	for _, question := range view.Questions {
 		tableIndex := slices.IndexFunc(tables, func(t questionnaire.Table) bool { return t.Question == question.Code })
 		for _, option := range question.Options {
 			answeredCount, chosenCount := int(question.Answered), int(option.People)
 			var count, share any = chosenCount, percent(chosenCount, answeredCount)
-			var notAsked, notAnswered, lowestShare, highestShare, publishedCount, publishedBase any
+			var notAskedCount, notAnswered, lowestShare, highestShare, publishedCount, publishedBase any // nil: an empty cell
 
-			// For privacy, the question may have no published counts, or this option only a bound instead of a count.
+			// Counts can be hidden for privacy. Telling says whether the question's counts may be shown. Bound is set
+			// if a vague range replaces this option's count.
 			isSuppressed := question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS ||
 				option.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
 			if isSuppressed {
 				count, share = export.Suppressed{}, export.Suppressed{}
 			} else if view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED && tableIndex >= 0 {
 				nonResponses := tables[tableIndex].NotAnswered
-				notAsked, notAnswered = tables[tableIndex].NotAsked, nonResponses
+				notAskedCount, notAnswered = tables[tableIndex].NotAsked, nonResponses
 				// The share if none, or all, of the non-respondents had chosen the option.
 				lowestShare = percent(chosenCount, answeredCount+nonResponses)
 				highestShare = percent(chosenCount+nonResponses, answeredCount+nonResponses)
@@ -408,7 +412,7 @@ func tablesFile(view *apiv1.QuestionnaireView, rows []questionnaire.Row) *export
 
 			table.Rows = append(table.Rows, []any{
 				question.Code, question.Text, OptionText(doc.Locale("it"), question.Kind, option), count, answeredCount, share,
-				notAsked, notAnswered, lowestShare, highestShare, publishedCount, publishedBase,
+				notAskedCount, notAnswered, lowestShare, highestShare, publishedCount, publishedBase,
 			})
 		}
 	}
@@ -422,7 +426,7 @@ func codebookFile(view *apiv1.QuestionnaireView) *export.Table {
 		{Name: "variable"}, {Name: "label"}, {Name: "value", Kind: export.Integer}, {Name: "value_label"},
 	})
 
-	for _, source := range questionnaire.Columns(domainQuestions(view)) {
+	for _, source := range questionnaire.Columns(toDomainQuestions(view)) {
 		column := answerColumn(view, source)
 		for _, value := range column.Values {
 			code, _ := strconv.Atoi(value.Code)                                            // all codes of answers are numbers

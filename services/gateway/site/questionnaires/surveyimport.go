@@ -38,21 +38,22 @@ func importedForm(survey *limesurvey.Survey) url.Values {
 			publishedCode = published.Code
 		}
 
-		var askedIf condition
+		var condition displayCondition
+		// A conditional question is shown if the question AskedIf was answered with one of the options in AnyOf.
 		for i, parent := range survey.Questions {
 			if question.AskedIf == "" || parent.Code != question.AskedIf {
 				continue
 			}
 			for _, option := range parent.Options {
 				if slices.Contains(question.AnyOf, option.Code) {
-					askedIf.question = i + 1
-					askedIf.options = append(askedIf.options, cmp.Or(option.Text, option.Code))
+					condition.question = i + 1
+					condition.options = append(condition.options, cmp.Or(option.Text, option.Code))
 				}
 			}
 		}
 
-		addQuestion(form, cmp.Or(question.Text, question.Code), kindByLimeKind[question.Kind], options, askedIf)
-		form.Add("same", publishedCode) // the equivalent question of the 2025 national survey, if any
+		addQuestion(form, cmp.Or(question.Text, question.Code), kindByLimeKind[question.Kind], options, condition)
+		form.Add("same", publishedCode) // "same" names the equivalent question in the 2025 national survey, if any
 	}
 
 	return form
@@ -67,12 +68,13 @@ func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
 
 	for _, note := range survey.Notes {
 		// Refer to the question by its number in the new form or, if it was dropped, by its position in the file.
-		number := note.At
-		isAffected := func(q limesurvey.Question) bool { return note.Question != "" && q.Source == note.Question }
-		if index := slices.IndexFunc(survey.Questions, isAffected); index >= 0 {
-			number = index + 1
+		questionNumber := note.At // At is the question's position in the file
+		isSubjectOfNote := func(q limesurvey.Question) bool { return note.Question != "" && q.Source == note.Question }
+		if index := slices.IndexFunc(survey.Questions, isSubjectOfNote); index >= 0 {
+			questionNumber = index + 1
 		}
-		notes = append(notes, loc.Say(lossMessageKeys[note.Reason], "n", number, "question", note.Question, "what", note.Detail))
+		notes = append(notes, loc.Say(lossMessageKeys[note.Reason],
+			"n", questionNumber, "question", note.Question, "what", note.Detail))
 	}
 
 	return notes
@@ -95,7 +97,7 @@ var lossMessageKeys = map[limesurvey.Reason]string{
 // published national survey of 2025.
 func nationalSurveyForm(loc doc.Locale) url.Values {
 	questions := survey2025.Questions()
-	// The survey is answered by name, by a list of organisations, within 45 days.
+	// Default settings: the answers carry names, only listed recipients may answer, and they have 45 days.
 	form := url.Values{"title": {loc.Say("page/ask-2025")}, "names": {"yes"}, "who": {"listed"}, "days": {"45"}}
 	for _, question := range questions {
 		var options []string
@@ -108,26 +110,26 @@ func nationalSurveyForm(loc doc.Locale) url.Values {
 			kind = eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		}
 
-		var askedIf condition
+		var condition displayCondition
 		for i, parent := range questions {
 			for _, option := range parent.Options {
 				if parent.Code == question.AskedIf.Question && slices.Contains(question.AskedIf.AnyOf, option.Code) {
-					askedIf.question = i + 1
-					askedIf.options = append(askedIf.options, loc.InLanguage(option.It, option.En))
+					condition.question = i + 1
+					condition.options = append(condition.options, loc.InLanguage(option.It, option.En))
 				}
 			}
 		}
 
-		addQuestion(form, loc.InLanguage(question.It, question.En), kind, options, askedIf)
+		addQuestion(form, loc.InLanguage(question.It, question.En), kind, options, condition)
 	}
 
 	return form
 }
 
-// matchPublishedQuestion links a new question and its options to their equivalents in the national survey of 2025, by
-// setting their SameAs fields. chosenCodes[0], if present, is the survey question that the facilitator selected.
-// Otherwise the question is matched by its text.
-func matchPublishedQuestion(question *commandv1.NewQuestion, chosenCodes []string) {
+// matchNationalQuestion links a new question and its options to their equivalents in the national survey of 2025. It
+// stores the codes from that survey in their SameAs fields. chosenCodes has at most one element: the national question
+// that the facilitator selected. Without it, the question is matched by its text.
+func matchNationalQuestion(question *commandv1.NewQuestion, chosenCodes []string) {
 	published, ok := survey2025.Match(question.Text.GetClear())
 	if len(chosenCodes) > 0 {
 		published, ok = survey2025.Find(chosenCodes[0])

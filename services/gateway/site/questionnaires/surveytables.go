@@ -23,8 +23,8 @@ import (
 type SurveyTable struct {
 	Columns []string
 	Rows    []SurveyRow
-	// Estimates gives, for each option, the estimated share among all invited organisations, including those that did
-	// not answer. It is shown as secondary information below the observed counts.
+	// Estimates has one line per option. The line estimates what share of all invited organisations would choose the
+	// option, including those that did not answer. The page shows the lines below the observed counts.
 	Estimates []string
 	// EstimatesTitle is the heading above the Estimates.
 	EstimatesTitle string
@@ -42,9 +42,9 @@ type SurveyRow struct {
 
 // addTables adds a frequency table to the result of each choice question in a survey of organisations.
 func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []QuestionResult) {
-	rows, _ := namedRows(view)
-	tables := questionnaire.Tables(domainQuestions(view), rows)
-	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
+	rows, _ := responsesByPerson(view)
+	tables := questionnaire.Tables(toDomainQuestions(view), rows)
+	answersHaveNames := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
 	for i, question := range view.Questions {
 		if len(question.Options) == 0 || results[i].Options == nil { // not a choice question, or no counts to show
 			continue
@@ -52,15 +52,15 @@ func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []Question
 
 		answeredCount := int(question.Answered)
 		tableIndex := slices.IndexFunc(tables, func(table questionnaire.Table) bool { return table.Question == question.Code })
-		if isNamed && tableIndex >= 0 {
-			table := tables[tableIndex]
+		if answersHaveNames && tableIndex >= 0 {
+			table := tables[tableIndex] // its Base is the number of organisations that answered the question
 			results[i].Summary = loc.Say(
 				"page/ask-base", "n", table.Base, "unasked", table.NotAsked, "unanswered", table.NotAnswered,
 			)
 		}
 
 		results[i].Table = surveyTable(loc, view, question, answeredCount)
-		results[i].Table.ListsNames = isNamed && answeredCount > 0
+		results[i].Table.ListsNames = answersHaveNames && answeredCount > 0
 		for j, option := range question.Options {
 			results[i].Options[j].Count = shareWithPercent(loc, int(option.People), answeredCount)
 		}
@@ -70,7 +70,7 @@ func addTables(loc doc.Locale, view *apiv1.QuestionnaireView, results []Question
 // countCompleteResponses returns how many recipients of a non-anonymous survey answered every question that applied to
 // them.
 func countCompleteResponses(view *apiv1.QuestionnaireView) (count int) {
-	questions := domainQuestions(view)
+	questions := toDomainQuestions(view)
 	// Both slices have one map per question, keyed by respondent id.
 	choices := make([]map[string][]string, len(questions))
 	authors := make([]map[string]bool, len(questions)) // who gave a text or a number
@@ -162,9 +162,9 @@ func populationEstimate(
 	choices map[string][]string,
 ) string {
 	isNamed := view.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED
-	isConditional := question.AskedIf != "" // it is unknown how many non-respondents would have been asked
+	isConditional := question.AskedIf != "" // the question is asked only after certain answers
 	everyoneAnswered := int(question.Answered) >= len(view.Recipients)
-	if !isNamed || isConditional || everyoneAnswered {
+	if !isNamed || isConditional || everyoneAnswered { // nobody knows which conditions non-respondents would meet
 		return ""
 	}
 
@@ -201,12 +201,12 @@ func populationEstimate(
 	return loc.Say("page/ask-estimated", "percent", percent(share), "low", percent(low), "high", percent(high))
 }
 
-// RolesCompared is a cross table of the role that service users have in the responding departments. The rows are the
-// roles that departments declared in the survey. The columns are the roles that the departments' decisions on this
+// RoleComparisonTable is a cross table of the role that service users have in the responding departments. The rows are
+// the roles that departments declared in the survey. The columns are the roles that the departments' decisions on this
 // server show.
-type RolesCompared struct {
-	Summary string
-	SurveyTable
+type RoleComparisonTable struct {
+	Summary     string
+	SurveyTable // the columns and rows of the cross table
 }
 
 // roleQuestion returns the question about the role of service users, which was taken from the 2025 national survey. It
@@ -245,27 +245,27 @@ func yearBefore(end time.Time) *apiv1.EvidencePeriod {
 	}
 }
 
-// compareAnonymousRoles builds a cross table of service users' role for an anonymous survey. The rows are the roles
-// that departments declared, and the columns are the roles that their recorded decisions show. It uses the counts that
-// were stored when the survey closed, and returns nil if there are none.
-func compareAnonymousRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *RolesCompared {
+// compareAnonymousRoles builds a table that compares two views of the role that service users have in departments. The
+// rows are the roles that departments declared in an anonymous survey. The columns are the roles that Tavolo computed
+// from their decisions. It uses the counts that were stored when the survey closed, and returns nil if there are none.
+func compareAnonymousRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *RoleComparisonTable {
 	question := roleQuestion(view)
 	if question == nil || len(view.Roles) == 0 {
 		return nil
 	}
 
-	table := &RolesCompared{Summary: loc.Say("page/ask-compared-without-names")}
-	table.Columns = []string{loc.Say("page/ask-declared")}
+	comparison := &RoleComparisonTable{Summary: loc.Say("page/ask-compared-without-names")} // the code below fills it in
+	comparison.Columns = []string{loc.Say("page/ask-declared")}
 
 	countIndex := func(option, recordedRole string) int {
 		return slices.IndexFunc(view.Roles, func(c *eventv1.RoleCount) bool {
-			return c.Option == option && c.Evidenced == recordedRole
+			return c.Option == option && c.Evidenced == recordedRole // Option was declared, and Evidenced was computed
 		})
 	}
 
 	for _, role := range doc.RoleOrder {
 		if countIndex(question.Options[0].Code, role) >= 0 { // the first row determines the columns
-			table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
+			comparison.Columns = append(comparison.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
 		}
 	}
 
@@ -276,18 +276,18 @@ func compareAnonymousRoles(loc doc.Locale, view *apiv1.QuestionnaireView) *Roles
 				row.Cells = append(row.Cells, doc.Itoa(view.Roles[index].Departments))
 			}
 		}
-		table.Rows = append(table.Rows, row)
+		comparison.Rows = append(comparison.Rows, row)
 	}
 
-	return table
+	return comparison
 }
 
 // compareRoles builds a cross table of service users' role for a non-anonymous survey. The rows are the roles that
 // departments declared. The columns are the roles that their recorded decisions show, which recordedRoles contains by
 // department id. It returns nil if no department can be compared.
-func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles map[string]string) *RolesCompared {
+func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles map[string]string) *RoleComparisonTable {
 	question, comparedCount := roleQuestion(view), 0
-	table := &RolesCompared{}
+	table := &RoleComparisonTable{}
 	table.Columns = []string{loc.Say("page/ask-declared")}
 	for _, role := range doc.RoleOrder {
 		table.Columns = append(table.Columns, loc.Say("page/ask-record-says", "role", loc.Say("role/"+role)))
@@ -297,9 +297,9 @@ func compareRoles(loc doc.Locale, view *apiv1.QuestionnaireView, recordedRoles m
 	for _, option := range question.Options {
 		counts := make([]int, len(doc.RoleOrder))
 		for _, recipient := range view.Recipients {
-			column := slices.Index(doc.RoleOrder, recordedRoles[recipient.Department])
-			hasRecordedRole := recipient.Department != "" && column >= 0
-			if hasRecordedRole && slices.Contains(choices[recipient.Respondent], option.Code) {
+			column := slices.Index(doc.RoleOrder, recordedRoles[recipient.Department]) // -1 if no role was computed
+			hasComputedRole := recipient.Department != "" && column >= 0
+			if hasComputedRole && slices.Contains(choices[recipient.Respondent], option.Code) {
 				counts[column]++
 				comparedCount++
 			}

@@ -44,7 +44,7 @@ func focusGroupThemeLinks(loc doc.Locale, workspace string, group *apiv1.Initiat
 func themesForm(themes *apiv1.ThemesView) url.Values {
 	form := url.Values{"who": {"present"}} // ask the people at the current meeting
 	for _, theme := range themes.GetThemes() {
-		addQuestion(form, theme.Text, eventv1.QuestionKind_QUESTION_KIND_SCALE, nil, condition{})
+		addQuestion(form, theme.Text, eventv1.QuestionKind_QUESTION_KIND_SCALE, nil, displayCondition{})
 	}
 
 	return form

@@ -26,8 +26,8 @@ const (
 	// maxCookieBytes limits the value of one cookie. Two such cookies stay below the 8 kB that proxies accept in a
 	// header.
 	maxCookieBytes = 3500
-	// maxUnsentBytes is the maximum size of the unsubmitted answers in the cookies, after decompression.
-	maxUnsentBytes = 1 << 20
+	// maxDraftBytes is the maximum size of the unsubmitted answers in the cookies, after decompression.
+	maxDraftBytes = 1 << 20
 	// idleTimeout is the period of inactivity after which a different person may be using the device.
 	idleTimeout = 30 * time.Minute
 
@@ -36,11 +36,11 @@ const (
 	codeCookie, noCode = "tavolo-code", "-"
 )
 
-// unsentCookies lists the names of the cookies across which the unsent answers are split.
-var unsentCookies = []string{"tavolo-unsent", "tavolo-unsent-2"}
+// draftCookies lists the names of the cookies across which the draft answers are split.
+var draftCookies = []string{"tavolo-unsent", "tavolo-unsent-2"}
 
-// unsentAnswers is a respondent's progress through a questionnaire before the answers are submitted.
-type unsentAnswers struct {
+// draftAnswers is a respondent's progress through a questionnaire before the answers are submitted.
+type draftAnswers struct {
 	// Answers contains the form values so far, keyed by question code.
 	Answers url.Values
 	// Concealed lists the codes of the questions whose answers will be submitted but are no longer displayed, in case
@@ -49,40 +49,40 @@ type unsentAnswers struct {
 	// Index is the position of the current question. Problem and Notes are messages to show on that question's page.
 	Index   int
 	Problem string
-	Notes   []string
+	Notes   []string // informational messages, such as a greeting
 	SavedAt time.Time
 }
 
-// conceal marks all answers so far as hidden, because another person may be using the device. They will still be
-// submitted.
-func (u *unsentAnswers) conceal() {
+// markAnswersHidden marks all answers so far as hidden, because another person may be using the device. They will still
+// be submitted.
+func (u *draftAnswers) markAnswersHidden() {
 	u.Concealed, u.Problem = slices.Sorted(maps.Keys(u.Answers)), ""
 }
 
-// unsentCipher returns the cipher that encrypts the respondent's unsubmitted answers in cookies. The key is derived
-// from the questionnaire and the respondent's identity, so that another respondent cannot decrypt them.
-func (p *respondent) unsentCipher() (cipher.AEAD, error) {
+// draftCookieCipher returns the cipher that encrypts the respondent's unsubmitted answers in cookies. The key is
+// derived from the questionnaire and the respondent's identity, so that another respondent cannot decrypt them.
+func (p *respondent) draftCookieCipher() (cipher.AEAD, error) {
 	identity := fmt.Appendf(nil, "unsent\n%s\n%s\n%s\n%s\n%x", p.workspace, p.view.Id, p.id, p.deviceID, site.HashCode(p.code))
 	key := sha256.Sum256(identity)
 	block, err := aes.NewCipher(key[:])
 	if err != nil {
-		return nil, fmt.Errorf("create cipher for unsent answers: %w", err)
+		return nil, fmt.Errorf("create the cipher that encrypts draft answers in cookies: %w", err)
 	}
 	return cipher.NewGCMWithRandomNonce(block)
 }
 
-// unsentFromCookies returns the unsent answers from the browser's cookies. It returns nil if the cookies are missing,
+// draftFromCookies returns the draft answers from the browser's cookies. It returns nil if the cookies are missing,
 // damaged, or belong to another respondent.
-func (p *respondent) unsentFromCookies(r *site.Request) *unsentAnswers {
+func (p *respondent) draftFromCookies(r *site.Request) *draftAnswers {
 	var encoded string
-	for _, name := range unsentCookies {
+	for _, name := range draftCookies {
 		if cookie, err := r.Cookie(name); err == nil {
 			encoded += cookie.Value
 		}
 	}
 
 	encrypted, _ := base64.RawURLEncoding.DecodeString(encoded) // damaged data fails decryption below
-	aead, err := p.unsentCipher()
+	aead, err := p.draftCookieCipher()
 	if err != nil {
 		return nil
 	}
@@ -91,25 +91,25 @@ func (p *respondent) unsentFromCookies(r *site.Request) *unsentAnswers {
 		return nil
 	}
 
-	var unsent unsentAnswers
+	var draft draftAnswers
 	decompressor := flate.NewReader(bytes.NewReader(compressed))
-	err = json.NewDecoder(io.LimitReader(decompressor, maxUnsentBytes)).Decode(&unsent)
-	if err != nil || unsent.Index < 0 || unsent.Index >= len(p.view.Questions) {
+	err = json.NewDecoder(io.LimitReader(decompressor, maxDraftBytes)).Decode(&draft)
+	if err != nil || draft.Index < 0 || draft.Index >= len(p.view.Questions) {
 		return nil
 	}
 
-	return &unsent
+	return &draft
 }
 
-// saveUnsent compresses and encrypts the unsubmitted answers into cookies. It returns false if the cookies will not
-// come back with the next request. That happens if the browser rejects cookies, or if the answers exceed about 10,000
-// characters.
-func (p *respondent) saveUnsent(r *site.Request, unsent *unsentAnswers) (bool, error) {
-	unsent.SavedAt = time.Now()
+// saveDraftInCookies compresses and encrypts the unsubmitted answers into cookies. It returns false if the cookies will
+// not come back with the next request. That happens if the browser rejects cookies, or if the answers exceed about
+// 10,000 characters.
+func (p *respondent) saveDraftInCookies(r *site.Request, draft *draftAnswers) (bool, error) {
+	draft.SavedAt = time.Now()
 	var compressed bytes.Buffer
 	compressor, err := flate.NewWriter(&compressed, flate.DefaultCompression)
 	if err == nil {
-		err = json.NewEncoder(compressor).Encode(unsent)
+		err = json.NewEncoder(compressor).Encode(draft)
 	}
 	if err == nil {
 		err = compressor.Close()
@@ -118,18 +118,18 @@ func (p *respondent) saveUnsent(r *site.Request, unsent *unsentAnswers) (bool, e
 		return false, fmt.Errorf("compress unsubmitted answers for a cookie: %w", err)
 	}
 
-	aead, err := p.unsentCipher()
+	aead, err := p.draftCookieCipher()
 	if err != nil {
 		return false, err
 	}
 	encrypted := aead.Seal(nil, nil, compressed.Bytes(), nil)
 	encoded := base64.RawURLEncoding.EncodeToString(encrypted)
-	if len(encoded) > maxCookieBytes*len(unsentCookies) {
+	if len(encoded) > maxCookieBytes*len(draftCookies) {
 		return false, nil
 	}
 
 	lifetime := max(time.Until(p.view.ClosesAt.AsTime()), idleTimeout)
-	for _, name := range unsentCookies {
+	for _, name := range draftCookies {
 		part := encoded[:min(len(encoded), maxCookieBytes)]
 		encoded = encoded[len(part):]
 		setCookie(r, name, part, lifetime)
@@ -141,10 +141,10 @@ func (p *respondent) saveUnsent(r *site.Request, unsent *unsentAnswers) (bool, e
 	return p.acceptsCookies, nil
 }
 
-// discardUnsent deletes the cookies with the unsubmitted answers. On the page for access codes, it also forgets the
-// entered code.
-func discardUnsent(r *site.Request) {
-	for _, name := range unsentCookies {
+// discardDraftAnswers deletes the cookies with the unsubmitted answers. On the page for access codes, it also forgets
+// the entered code.
+func discardDraftAnswers(r *site.Request) {
+	for _, name := range draftCookies {
 		setCookie(r, name, "", 0)
 	}
 	if r.PathValue("questionnaire") == "" { // only the page for access codes has no questionnaire in its URL
