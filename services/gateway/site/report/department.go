@@ -27,14 +27,16 @@ type Input struct {
 	From, To string
 	// Query is the report's URL query string with its "?", for use in links.
 	Query string
-	// Filter is the filter for decisions; nil for all decisions of the period.
+	// Filter selects the decisions to report on. It reuses the request type of the query for role counts. It is nil for
+	// all decisions of the period.
 	Filter *apiv1.ListRoleLedgerRequest
-	// Department summarizes the roles that service users had in the department's decisions.
-	Department *apiv1.LedgerRow
-	// Other is the same summary as Department, but with the alternative definition of service users (broad instead of
-	// strict, or the reverse).
-	Other *apiv1.LedgerRow
-	// Who is the definition of service users that the report uses: "users:strict" or "users:broad".
+	// OverallRoles counts how often service users had each role, over everything that the report covers.
+	OverallRoles *apiv1.LedgerRow
+	// AlternativeRoles counts the roles under the definition of service users that the report does not use. For
+	// example, if the report uses the strict definition, this row uses the broad one.
+	AlternativeRoles *apiv1.LedgerRow
+	// Who says who counts as a service user: "users:strict", or "users:broad" to include families and peer support
+	// workers.
 	Who string
 	// Rules is the version of the rules that computed the roles, such as "roles/1".
 	Rules string
@@ -44,13 +46,13 @@ type Input struct {
 	KnownAt *timestamppb.Timestamp
 	// Quarters contains the summary of service users' roles for each quarter of the period.
 	Quarters []*apiv1.LedgerRow
-	// Figures contains the indicators of service users' influence, such as their voting power and speaking time.
-	Figures *apiv1.GetFiguresResponse
+	// Indicators contains the indicators of service users' influence, such as their voting power and speaking time.
+	Indicators *apiv1.GetFiguresResponse
 	// Findings lists the problems that the audit rules found in the period's decisions.
 	Findings []*apiv1.FindingView
-	// Headlines contains each department's main result (the median role of service users), with the data behind it and
+	// MainResults contains each department's main result (the median role of service users), with the data behind it and
 	// any warnings about it.
-	Headlines *apiv1.ListHeadlinesResponse
+	MainResults *apiv1.ListHeadlinesResponse
 	// ItemTitles contains the titles of the agenda items that the report's warnings refer to, by full item id.
 	ItemTitles map[string]string
 	// Decisions lists the decisions of the period, each with the role that service users had in it.
@@ -76,8 +78,8 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 	const onFirstPage = true
 	document.Add(
 		builder.Section("role", "page/report-role", builder.roleSummary()...),
-		builder.cautionsSection(),
-		builder.Section("checks", "page/checks", builder.checks(onFirstPage)),
+		builder.warningsSection(),
+		builder.Section("checks", "page/checks", builder.robustnessChecks(onFirstPage)),
 		builder.actionsSection(countByKind(input.Findings), builder.sectionAddress("cautions"), findingAddress),
 		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes()}},
 	)
@@ -101,17 +103,17 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 func (r report) annexes() []doc.Block {
 	blocks := []doc.Block{
 		r.Section("trend", "page/report-trend", r.trendByQuarter()...),
-		r.Section("more-checks", "page/checks-more", r.checks(false)), // the checks that are not on the first page
-		r.Section("strength", "page/report-strength", r.influenceIndicators()...),
+		r.Section("more-checks", "page/checks-more", r.robustnessChecks(false)),   // those that are not on the first page
+		r.Section("strength", "page/report-strength", r.influenceIndicators()...), // how strong their influence was
 	}
-	if details := r.cautionDetails(); len(details) > 0 {
-		blocks = append(blocks, r.Section("behind", "page/cautions-behind", details...))
+	if details := r.warningDetails(); len(details) > 0 {
+		blocks = append(blocks, r.Section("behind", "page/cautions-behind", details...)) // the cases behind each warning
 	}
 
 	return append(blocks,
 		r.Section("findings", "page/report-findings", r.findings()...),
 		r.Section("decisions", "page/report-decisions", r.decisions()...),
-		r.Section("method", "page/report-method", r.method()...),
+		r.Section("method", "page/report-method", r.methodologyAnnex()...),
 	)
 }
 
@@ -126,33 +128,33 @@ func (r report) subtitle(kindKey string) string {
 // notice gives the role of service users before and after the change, who made the change, and why.
 func (r report) replacementNotices() (blocks []doc.Block) {
 	for _, finding := range r.input.Findings {
-		replacement := finding.Replacement
-		if replacement == nil || len(finding.Decisions) == 0 {
+		changeAfterVote := finding.Replacement // describes the change to the voting rule or the votes
+		if changeAfterVote == nil || len(finding.Decisions) == 0 {
 			continue
 		}
 
-		changedBy := r.Say("page/report-replaced-operator")
+		authorText := r.Say("page/report-replaced-operator") // "by the operator"
 		switch {
-		case replacement.By > 0: // people are identified only by a number
-			changedBy = r.Say("page/report-replaced-person", "n", replacement.By)
-		case replacement.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
-			changedBy = r.Say("page/report-replaced-import")
+		case changeAfterVote.By > 0: // people are identified only by a number
+			authorText = r.Say("page/report-replaced-person", "n", changeAfterVote.By)
+		case changeAfterVote.Capacity == eventv1.Capacity_CAPACITY_IMPORT:
+			authorText = r.Say("page/report-replaced-import")
 		}
 
 		reason := r.Say("page/report-replaced-no-reason")
 		switch {
-		case replacement.Reason != "":
-			reason = r.Say("page/report-replaced-why", "reason", replacement.Reason)
-		case !replacement.WithoutReason: // a reason was given, but its text was erased
+		case changeAfterVote.Reason != "":
+			reason = r.Say("page/report-replaced-why", "reason", changeAfterVote.Reason)
+		case !changeAfterVote.WithoutReason: // a reason was given, but its text was erased
 			reason = r.Say("page/report-replaced-why", "reason", r.Say("page/inquiry-gone"))
 		}
 
-		for _, roleChange := range replacement.Roles {
+		for _, roleChange := range changeAfterVote.Roles {
 			if roleChange.Who == r.input.Who { // same definition of service users as in the report
 				blocks = append(blocks, r.Notice("page/report-replaced",
 					"question", r.question(finding.Decisions[0]),
 					"before", r.Say("role/"+roleChange.Before), "after", r.Say("role/"+roleChange.After),
-					"when", r.Moment(replacement.RecordedAt), "by", changedBy, "reason", reason))
+					"when", r.Moment(changeAfterVote.RecordedAt), "by", authorText, "reason", reason))
 			}
 		}
 	}
@@ -219,18 +221,18 @@ func (r report) chart(bars ...doc.Bar) doc.Block {
 // roleSummary returns the opening of the report: a sentence with the median role of service users, a bar chart of the
 // roles, and what the result is based on.
 func (r report) roleSummary() []doc.Block {
-	summary := r.input.Department
-	opening := r.Notice("page/report-too-few")
+	summary := r.input.OverallRoles
+	openingBlock := r.Notice("page/report-too-few") // the default, if there are too few decisions for a median
 	if !summary.GetTooFew() {
 		medianRole := cmp.Or(summary.GetRole(), "other")
 		sentence := r.Say(medianSentenceKeys[medianRole])
 		if warningCount := len(r.headline().GetCautions()); warningCount > 0 {
 			sentence += " " + r.Say("page/cautions-read-with", "n", warningCount)
 		}
-		opening = doc.Paragraph(doc.Strong(sentence))
+		openingBlock = doc.Paragraph(doc.Strong(sentence))
 	}
 
-	blocks := []doc.Block{opening}
+	blocks := []doc.Block{openingBlock}
 	if summary.GetIncluded() > 0 {
 		countChart := r.chart(doc.NewBar("", r.roleChartParts(summary)...))
 		legend := r.roleChartParts(summary)
@@ -247,20 +249,20 @@ func (r report) roleSummary() []doc.Block {
 		blocks = append(blocks, r.Notice("page/report-missing", "n", summary.Missing, "lowest", lowest, "highest", highest))
 	}
 
-	return append(blocks, r.dataBasis()...)
+	return append(blocks, r.sampleSizeAndTrend()...)
 }
 
 // roleDetails returns the statistics behind the median role of service users. It shows each role's share with its
-// confidence interval, the best and the worst decision, and the excluded decisions. A final note gives the median under
-// the alternative definition of service users.
+// confidence interval, the decisions in which they had the most and the least say, and the excluded decisions. A final
+// note gives the median under the alternative definition of service users.
 func (r report) roleDetails() []doc.Block {
-	summary := r.input.Department
-	basisText := r.Say("page/report-stands-on", "n", summary.GetIncluded())
+	summary := r.input.OverallRoles
+	sampleSizeText := r.Say("page/report-stands-on", "n", summary.GetIncluded()) // "Based on 12 decisions."
 	if !summary.GetTooFew() {
-		basisText = strings.TrimSpace(r.frequentRolesText(summary) + " " + basisText)
+		sampleSizeText = strings.TrimSpace(r.frequentRolesText(summary) + " " + sampleSizeText)
 	}
 
-	blocks := []doc.Block{doc.Paragraph(doc.Plain(basisText))}
+	blocks := []doc.Block{doc.Paragraph(doc.Plain(sampleSizeText))}
 	if summary.GetIncluded() > 0 {
 		table := r.Table(
 			"page/report-role-caption", "page/role", "page/report-n", "page/report-percent", "page/report-interval",
@@ -290,11 +292,12 @@ func (r report) roleDetails() []doc.Block {
 
 	blocks = append(blocks, r.exclusions(summary)...)
 	return append(blocks, r.Note("page/report-other-view",
-		"view", r.Users(otherUserDefinition(r.input.Who)), "role", r.medianRole(r.input.Other),
-		"n", r.input.Other.GetIncluded()))
+		"view", r.Users(otherUserDefinition(r.input.Who)), "role", r.medianRole(r.input.AlternativeRoles),
+		"n", r.input.AlternativeRoles.GetIncluded()))
 }
 
-// medianSentenceKeys maps each median role to the translation key of the sentence that explains it.
+// medianSentenceKeys maps the typical (median) role of service users in decisions to the translation key of the
+// report's opening sentence.
 var medianSentenceKeys = map[string]string{
 	"decisive": "page/report-median-decisive", "consultative": "page/report-median-consultative",
 	"none": "page/report-median-none", "other": "page/report-median-other",
@@ -316,7 +319,7 @@ func (r report) frequentRolesText(row *apiv1.LedgerRow) string {
 		key = "page/report-frequent-tied"
 	}
 
-	decisionCount := row.Distribution[row.Frequent[0]] // the same for all tied roles
+	decisionCount := row.Distribution[row.Frequent[0]] // Frequent lists the most frequent roles, which tie
 	return r.Say(key, "roles", strings.Join(roles, ", "), "n", decisionCount, "all", row.Included)
 }
 
@@ -489,11 +492,15 @@ func (r report) decisions() []doc.Block {
 	return append(truncationNote, doc.Block{Table: table})
 }
 
-// method returns the annex on methodology: the statistics behind the median role, and how they are computed.
-func (r report) method() []doc.Block { return append(r.roleDetails(), r.methodNotes()...) }
+// methodologyAnnex returns the report's last annex: detailed statistics on service users' role, and how they are
+// computed.
+func (r report) methodologyAnnex() []doc.Block {
+	return append(r.roleDetails(), r.methodologyNotes()...)
+}
 
-// methodNotes explains how the figures are computed, and which period and decisions they cover.
-func (r report) methodNotes() []doc.Block {
+// methodologyNotes explains how the figures are computed. It then lists the report's region, period, filter, definition
+// of service users, cut-off times and version of the rules.
+func (r report) methodologyNotes() []doc.Block {
 	input := r.input
 	lines := r.Lines(
 		"page/report-method-role", "page/report-method-median", "page/report-method-interval", "page/report-method-limits",

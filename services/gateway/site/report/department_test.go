@@ -39,8 +39,9 @@ func sampleReport() Input {
 	return Input{
 		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM <di prova>", Region: "Umbria"}, From: "2026-01-01",
 		Query: "?from=2026-01-01", Who: "users:strict", Rules: "roles/1", AsOf: march,
-		Department: row("dsm"), Other: &apiv1.LedgerRow{Role: "other"}, Quarters: []*apiv1.LedgerRow{row("dsm/2026-Q1")},
-		Figures: &apiv1.GetFiguresResponse{
+		OverallRoles: row("dsm"), AlternativeRoles: &apiv1.LedgerRow{Role: "other"},
+		Quarters: []*apiv1.LedgerRow{row("dsm/2026-Q1")},
+		Indicators: &apiv1.GetFiguresResponse{
 			Success: shareOf(2, 3, "66.7"), ConditionalSuccess: shareOf(1, 2, "50.0"), Pivotal: shareOf(1, 3, "33.3"),
 			MedianPower: 0.625, WithPower: 2, Agenda: shareOf(0, 0, ""),
 		},
@@ -69,10 +70,10 @@ func reportIn(t *testing.T, lang doc.Locale, input Input) string {
 func TestReportShowsChangedTextsAndMedianMargin(t *testing.T) {
 	t.Parallel()
 	input := sampleReport()
-	input.Figures.MedianMargin, input.Figures.WithMargin, input.Figures.Changed = 2, 3, shareOf(1, 2, "50.0")
+	input.Indicators.MedianMargin, input.Indicators.WithMargin, input.Indicators.Changed = 2, 3, shareOf(1, 2, "50.0")
 	doctest.WantTexts(t, "report", reportIn(t, "en", input), "Texts changed", "1 of 2 (50.0%)", ">2, over 3 decisions")
 
-	input.Figures.MedianMargin = 1.5
+	input.Indicators.MedianMargin = 1.5
 	doctest.WantTexts(t, "report", reportIn(t, "en", input), ">1.5, over 3 decisions")
 }
 
@@ -134,7 +135,7 @@ func TestReportHeadlineStatesMedianAndMostFrequentRole(t *testing.T) {
 	t.Parallel()
 
 	input := sampleReport()
-	row := input.Department
+	row := input.OverallRoles
 	row.Included, row.Frequent = 6, []string{"none"}
 	row.Distribution = map[string]uint32{"none": 3, "consultative": 1, "decisive": 2}
 	row.Missing, row.Lowest, row.Highest = 1, "none", "consultative"
@@ -171,7 +172,7 @@ func TestReportBeginsWithSentenceBarAndCounts(t *testing.T) {
 func TestReportWithoutDecisionsSaysSo(t *testing.T) {
 	t.Parallel()
 	html := reportIn(t, "it", Input{
-		Workspace: &apiv1.WorkspaceView{Id: "dsm"}, Department: &apiv1.LedgerRow{Role: "other", TooFew: true},
+		Workspace: &apiv1.WorkspaceView{Id: "dsm"}, OverallRoles: &apiv1.LedgerRow{Role: "other", TooFew: true},
 		Who: "users:strict",
 	})
 	doctest.WantTexts(t, "page", html,
@@ -192,7 +193,8 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 	quarter := proto.CloneOf(row)
 	quarter.Key = "dsm/2026-Q1"
 	input := Input{
-		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM"}, Who: "users:strict", Department: row, Other: row,
+		Workspace: &apiv1.WorkspaceView{Id: "dsm", Name: "DSM"}, Who: "users:strict",
+		OverallRoles: row, AlternativeRoles: row,
 		Quarters:  []*apiv1.LedgerRow{quarter},
 		Decisions: []*apiv1.DecisionRoles{{Initiative: "orari", Session: "s", Id: "d", Question: "Apriamo il sabato?"}},
 	}

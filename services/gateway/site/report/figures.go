@@ -8,10 +8,10 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// shareText formats a proportion as "n of all (percent)". It returns a placeholder text if the figure has no cases, or
-// is withheld because it could reveal a person's stakeholder group.
+// shareText formats a proportion as "n of all (percent)". It returns "not known" if the denominator is 0. It returns
+// "withheld" if the proportion could reveal a person's stakeholder group.
 func (r report) shareText(share *apiv1.TableShare) string {
-	if share == nil && r.input.Figures.GetSidesWithheld() { // a "side" is a stakeholder group
+	if share == nil && r.input.Indicators.GetSidesWithheld() { // a "side" is a stakeholder group
 		return r.Say("page/figure-withheld")
 	}
 	if total := share.GetOf(); total == 0 {
@@ -25,36 +25,39 @@ func (r report) formatNumber(v float64, digits int) string {
 }
 
 // influenceIndicators returns the table of indicators of how much influence service users had, such as their voting
-// power and their share of speaking time.
+// power and their share of speaking time. Each getter GetWith… returns the number of decisions behind a median. The
+// translation keys for this table start with "strength".
 func (r report) influenceIndicators() []doc.Block {
-	figures := r.input.Figures
+	indicators := r.input.Indicators
 
-	// overDecisions formats a value together with the number of decisions that it is based on.
-	overDecisions := func(value float64, digits int, decisions uint32) string {
+	// withSampleSize formats a value together with the number of decisions that it is based on.
+	withSampleSize := func(value float64, digits int, decisions uint32) string {
 		if decisions == 0 {
 			return r.Say("page/strength-nothing")
 		}
 		return r.Say("page/strength-over", "value", r.formatNumber(value, digits), "n", decisions)
 	}
 
-	valueOrNone := func(value float64, digits int, cases uint32) string {
+	// formatIfKnown formats a value with that many decimals, or says "not known" if it is based on no cases.
+	formatIfKnown := func(value float64, digits int, cases uint32) string {
 		if cases == 0 {
 			return r.Say("page/strength-nothing")
 		}
 		return r.formatNumber(value, digits)
 	}
 
-	speakingRatioText := r.Say("page/strength-nothing")
-	if figures != nil && figures.Voice != nil { // service users' share of speaking time, divided by their share of people
-		speakingRatioText = r.formatNumber(figures.GetVoice(), 2)
+	speakingRatioText := r.Say("page/strength-nothing") // "Not known"
+	if indicators != nil && indicators.Voice != nil {   // service users' share of speaking time / their share of people
+		speakingRatioText = r.formatNumber(indicators.GetVoice(), 2)
 	}
 
-	pivotalText := r.shareText(figures.GetPivotal()) // how often their votes could have changed the outcome
-	const asManyAsNeeded = -1                        // for strconv.FormatFloat: use as many decimals as needed
-	marginText := overDecisions(figures.GetMedianMargin(), asManyAsNeeded, figures.GetWithMargin())
-	if figures.GetBallotsWithheld() { // these figures would reveal how people voted
-		pivotalText = r.Say("page/strength-withheld")
-		marginText = pivotalText
+	couldTipVoteText := r.shareText(indicators.GetPivotal()) // how often service users could have changed the outcome
+	const allDecimals = -1                                   // for strconv.FormatFloat: use as many decimals as needed
+	// The margin is the number of service users' ballots that would have had to change for another outcome.
+	marginText := withSampleSize(indicators.GetMedianMargin(), allDecimals, indicators.GetWithMargin())
+	if indicators.GetBallotsWithheld() { // these figures would reveal how people voted
+		couldTipVoteText = r.Say("page/strength-withheld")
+		marginText = couldTipVoteText
 	}
 
 	table := r.Table("page/strength-caption", "page/strength-measure", "page/strength-value", "page/strength-what")
@@ -62,56 +65,56 @@ func (r report) influenceIndicators() []doc.Block {
 		table.AddRow(r.Plain(nameKey), doc.Plain(value), r.Plain(explanationKey))
 	}
 
-	powerText := overDecisions(figures.GetMedianPower()*100, 0, figures.GetWithPower()) // voting power in percent
-	giniText := valueOrNone(figures.GetGini(), 2, figures.GetSeconds().GetOf())         // inequality of speaking time
-	medianDaysToAnswer := valueOrNone(figures.GetMedianDays(), 1, figures.GetAnswered().GetN())
-	medianDelay := valueOrNone(figures.GetMedianDelay(), 1, figures.GetWithDate()) // days past the implementation deadline
+	votingPowerText := withSampleSize(indicators.GetMedianPower()*100, 0, indicators.GetWithPower()) // in percent
+	giniText := formatIfKnown(indicators.GetGini(), 2, indicators.GetSeconds().GetOf())              // speaking inequality
+	medianDaysToAnswer := formatIfKnown(indicators.GetMedianDays(), 1, indicators.GetAnswered().GetN())
+	daysLateText := formatIfKnown(indicators.GetMedianDelay(), 1, indicators.GetWithDate()) // past the deadline
 
-	if figures.GetSidesWithheld() { // these figures would reveal who is a service user
+	if indicators.GetSidesWithheld() { // these figures would reveal who is a service user
 		withheld := r.Say("page/figure-withheld")
 		speakingRatioText, medianDaysToAnswer, giniText = withheld, withheld, withheld
 	}
 
-	addRow("page/strength-power", "page/strength-power-means", powerText)
-	addRow("page/strength-pivotal", "page/strength-pivotal-means", pivotalText)
+	addRow("page/strength-power", "page/strength-power-means", votingPowerText)
+	addRow("page/strength-pivotal", "page/strength-pivotal-means", couldTipVoteText)
 	addRow("page/strength-margin", "page/strength-margin-means", marginText)
-	addRow("page/strength-conditional", "page/strength-conditional-means", r.conditionalSuccess())
-	addRow("page/strength-agenda", "page/strength-agenda-means", r.shareText(figures.GetAgenda()))
-	addRow("page/strength-refused", "page/strength-refused-means", r.shareText(figures.GetRefused()))
+	addRow("page/strength-conditional", "page/strength-conditional-means", r.winsAgainstProfessionals())
+	addRow("page/strength-agenda", "page/strength-agenda-means", r.shareText(indicators.GetAgenda()))
+	addRow("page/strength-refused", "page/strength-refused-means", r.shareText(indicators.GetRefused()))
 	addRow("page/strength-voice", "page/strength-voice-means", speakingRatioText)
 	addRow("page/strength-gini", "page/strength-gini-means", giniText)
-	addRow("page/strength-answered", "page/strength-answered-means", r.shareText(figures.GetAnswered()))
+	addRow("page/strength-answered", "page/strength-answered-means", r.shareText(indicators.GetAnswered()))
 	addRow("page/strength-days", "page/strength-days-means", medianDaysToAnswer)
-	addRow("page/strength-changed", "page/strength-changed-means", r.shareText(figures.GetChanged()))
-	addRow("page/strength-implemented", "page/strength-implemented-means", r.shareText(figures.GetImplemented()))
-	addRow("page/strength-delay", "page/strength-delay-means", medianDelay)
+	addRow("page/strength-changed", "page/strength-changed-means", r.shareText(indicators.GetChanged()))
+	addRow("page/strength-implemented", "page/strength-implemented-means", r.shareText(indicators.GetImplemented()))
+	addRow("page/strength-delay", "page/strength-delay-means", daysLateText)
 
 	return []doc.Block{r.Paragraph("page/strength-intro"), {Table: table}}
 }
 
-// conditionalSuccess formats how often service users won a vote against the majority of professionals, with a
+// winsAgainstProfessionals formats how often service users won a vote against the majority of professionals, with a
 // confidence interval. If there are too few such votes, it says so instead.
-func (r report) conditionalSuccess() string {
-	figures := r.input.Figures
+func (r report) winsAgainstProfessionals() string {
+	indicators := r.input.Indicators
 	var parts []string
 	switch {
-	case figures.GetEnough(): // at least five such votes
-		interval := r.Say("page/strength-between", "interval", r.interval(figures.ConditionalInterval))
-		parts = append(parts, r.shareText(figures.ConditionalSuccess)+". "+interval+".")
-		if figures.SuccessWithheld {
+	case indicators.GetEnough(): // at least five such votes
+		interval := r.Say("page/strength-between", "interval", r.interval(indicators.ConditionalInterval))
+		parts = append(parts, r.shareText(indicators.ConditionalSuccess)+". "+interval+".")
+		if indicators.SuccessWithheld {
 			parts = append(parts, r.Say("page/withheld-partly"))
 		}
-	case figures.GetSuccessWithheld():
+	case indicators.GetSuccessWithheld():
 		parts = append(parts, r.Say("page/strength-withheld"))
 	default:
-		parts = append(parts, r.Say("page/strength-needs-five", "n", figures.GetConditionalSuccess().GetOf()))
+		parts = append(parts, r.Say("page/strength-needs-five", "n", indicators.GetConditionalSuccess().GetOf()))
 	}
 
 	// If a period's exact counts are withheld for privacy, give a rough range such as "more than two thirds".
-	for _, span := range figures.GetConditionalBands() {
+	for _, span := range indicators.GetConditionalBands() { // one "band" (rough range) per period
 		lastDay := span.To.AsTime().AddDate(0, 0, -1) // To is exclusive
-		roughRange := r.textWriter(nil).Band(span, r.Date(span.From), r.Day(lastDay))
-		parts = append(parts, roughRange)
+		approximateShareText := r.textWriter(nil).Band(span, r.Date(span.From), r.Day(lastDay))
+		parts = append(parts, approximateShareText)
 	}
 
 	return strings.Join(parts, " ")

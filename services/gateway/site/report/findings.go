@@ -44,16 +44,16 @@ func commonFindings(counts []*apiv1.FindingCount) []findingKind {
 	return kinds[:min(maxActions, len(kinds))]
 }
 
-// actionsSection lists up to maxActions recommended actions. Each action links to its cause, which is either a warning
-// (caution) about the main result or an audit finding. Warnings come first, because they concern the whole period.
+// actionsSection lists up to maxActions recommended actions. Each action links to its cause: a warning about the main
+// result, or an audit finding. Warnings come first, because they concern the whole period.
 func (r report) actionsSection(
-	counts []*apiv1.FindingCount, cautionsHref string, findingHref func(code string) string,
+	counts []*apiv1.FindingCount, warningsHref string, findingHref func(code string) string,
 ) doc.Block {
 	var lines []doc.Line
-	for _, kind := range r.cautionKinds() {
+	for _, kind := range r.warningTallies() {
 		action := doc.Strong(r.Say("page/act-caution-" + kind.code))
-		cause := doc.Piece{Text: r.textWriter(nil).CautionName(kind.code), Href: cautionsHref}
-		lines = append(lines, action.Add(" (", cause).Add(")"))
+		causeLink := doc.Piece{Text: r.textWriter(nil).CautionName(kind.code), Href: warningsHref}
+		lines = append(lines, action.Add(" (", causeLink).Add(")"))
 	}
 
 	for _, kind := range commonFindings(counts) {
@@ -62,12 +62,12 @@ func (r report) actionsSection(
 			countText = r.Say("page/report-found-in", "n", kind.count, "departments", kind.departments)
 		}
 		action := doc.Strong(r.Say("page/act-" + kind.code))
-		cause := doc.Piece{Text: countText, Href: findingHref(kind.code)}
-		lines = append(lines, action.Add(" ", cause))
+		causeLink := doc.Piece{Text: countText, Href: findingHref(kind.code)}
+		lines = append(lines, action.Add(" ", causeLink))
 	}
 
 	title := r.Plain("page/report-act")
-	if len(lines) < maxActions {
+	if len(lines) < maxActions { // use a title that does not promise three actions
 		title = r.Plain("page/report-act-fewer")
 	}
 	if len(lines) == 0 {

@@ -17,7 +17,7 @@ import (
 // headline returns the department's main result, with its warnings and robustness checks. It returns nil unless the
 // report covers exactly one department with a result.
 func (r report) headline() *apiv1.Headline {
-	if headlines := r.input.Headlines.GetHeadlines(); len(headlines) == 1 {
+	if headlines := r.input.MainResults.GetHeadlines(); len(headlines) == 1 {
 		return headlines[0]
 	}
 	return nil
@@ -25,33 +25,33 @@ func (r report) headline() *apiv1.Headline {
 
 // dateLines renders the date of the report's data, so that two printouts of the same report can be told apart.
 func (r report) dateLines() []doc.Block {
-	// KnownAt is the time up to which the event log was read. AsOf is the time of the last meetings to include.
-	day := r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
-	blocks := []doc.Block{r.Note("page/report-date", "day", day)}
-	if asOf := r.Date(r.input.AsOf); asOf != day {
-		blocks[0] = r.Note("page/report-date-as-of", "day", day, "as_of", asOf)
+	// The report is dated by the time up to which the event log was read (KnownAt), or else by its cut-off.
+	reportDay := r.Date(cmp.Or(r.input.KnownAt, r.input.AsOf))
+	blocks := []doc.Block{r.Note("page/report-date", "day", reportDay)}
+	if asOf := r.Date(r.input.AsOf); asOf != reportDay { // AsOf is the cut-off: later decisions are not included
+		blocks[0] = r.Note("page/report-date-as-of", "day", reportDay, "as_of", asOf)
 	}
 
-	// Say so if the report reproduces older figures, which classified all decisions of a group by the group's latest
-	// scope.
+	// LatestLabels reproduces figures under the earlier rules. These applied a group's most recent scope even to its
+	// older decisions. Tell the reader about that.
 	if period := r.input.Filter.GetPeriod(); period.GetLatestLabels() && period.GetKnownAt() != nil {
 		blocks = append(blocks, r.Notice("page/report-latest-labels"))
 	}
 	return blocks
 }
 
-// dataBasis renders two sentences: how much data the report's main result is based on, and whether the role of service
-// users is improving. It returns nil if there are no decisions.
-func (r report) dataBasis() []doc.Block {
-	headlines := r.input.Headlines
-	decisionCount := headlines.GetBasis().GetDecisions() + headlines.GetBasis().GetLeftOut()
+// sampleSizeAndTrend renders two sentences: how much data the report's main result is based on, and whether the role of
+// service users is improving. It returns nil if there are no decisions.
+func (r report) sampleSizeAndTrend() []doc.Block {
+	results := r.input.MainResults
+	decisionCount := results.GetBasis().GetDecisions() + results.GetBasis().GetLeftOut() // counted + excluded
 	if decisionCount == 0 {
 		return nil
 	}
 
 	writer := r.textWriter(nil)
-	basisText, trendText := writer.Basis(headlines.Basis), writer.Direction(headlines.Direction)
-	return []doc.Block{doc.Paragraph(doc.Plain(basisText)), doc.Paragraph(doc.Plain(trendText))}
+	sampleSizeText, trendText := writer.Basis(results.Basis), writer.Direction(results.Direction)
+	return []doc.Block{doc.Paragraph(doc.Plain(sampleSizeText)), doc.Paragraph(doc.Plain(trendText))}
 }
 
 // cautionAnchor returns the HTML id of the report section that gives the details of a warning (caution).
@@ -59,21 +59,21 @@ func cautionAnchor(caution *apiv1.Caution) string {
 	return strings.TrimSuffix("caution-"+caution.Code+"-"+caution.Subject, "-") // Subject may be empty
 }
 
-// cautionsSection lists the warnings (cautions) about a department's main result. Each has a link to the decisions
-// behind it, and the department's reply if there is one.
-func (r report) cautionsSection() doc.Block {
-	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
+// warningsSection lists the warnings about a department's main result; the API calls them cautions. Each warning has a
+// link to the decisions behind it, and the department's reply if there is one.
+func (r report) warningsSection() doc.Block {
+	mainResult, writer := r.headline(), r.textWriter(r.input.Workspace)
 	var lines []doc.Line
-	for _, caution := range headline.GetCautions() {
-		anchor := cautionAnchor(caution)
-		if len(caution.Decisions)+len(caution.Items) == 0 {
+	for _, warning := range mainResult.GetCautions() {
+		anchor := cautionAnchor(warning)
+		if len(warning.Decisions)+len(warning.Items) == 0 {
 			anchor = "decisions" // the warning has no section of its own, so link to the list of all decisions
 		}
 
-		line := doc.Strong(writer.Caution(caution)).Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
-		if caution.AnsweredAt != nil {
-			replyLabel := r.Say("page/caution-answer", "day", r.Date(caution.AnsweredAt))
-			line = line.Add(". "+replyLabel+" ", doc.OwnWords(caution.Answer)...)
+		line := doc.Strong(writer.Caution(warning)).Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
+		if warning.AnsweredAt != nil {
+			replyLabel := r.Say("page/caution-answer", "day", r.Date(warning.AnsweredAt))
+			line = line.Add(". "+replyLabel+" ", doc.OwnWords(warning.Answer)...)
 		}
 		lines = append(lines, line)
 	}
@@ -84,9 +84,9 @@ func (r report) cautionsSection() doc.Block {
 	}
 
 	switch {
-	case headline.GetSidesWithheld(): // some warnings are hidden, because they could reveal a person's stakeholder group
+	case mainResult.GetSidesWithheld(): // some warnings are hidden, because they could reveal a person's stakeholder group
 		blocks = append(blocks, r.Note("page/cautions-sides-withheld"))
-	case headline.GetBallotsWithheld(): // some warnings are hidden, because they could reveal how a person voted
+	case mainResult.GetBallotsWithheld(): // some warnings are hidden, because they could reveal how a person voted
 		blocks = append(blocks, r.Note("page/cautions-ballots-withheld"))
 	}
 
@@ -98,29 +98,31 @@ func (r report) sectionAddress(anchor string) string {
 	return "/w/" + r.input.Workspace.GetId() + "/report" + r.input.Query + "#" + anchor
 }
 
-// firstPageChecks lists the robustness checks (alternative ways to compute the main result) on the report's first page.
-// The other checks are in an annex.
+// firstPageChecks lists the robustness checks on the report's first page; the rest are in an annex. They recompute the
+// main result with each meeting counted once, with only the votes held live, and with only the items that a service
+// user marked as important.
 var firstPageChecks = []evidence.CheckCode{evidence.PerMeeting, evidence.OnlyHeldLive, evidence.OnlyMarked}
 
-// checks lists the results of the robustness checks, which recompute the main result in other ways. onFirstPage selects
-// either the checks of the first page or those of the annex.
-func (r report) checks(onFirstPage bool) doc.Block {
-	headline, writer := r.headline(), r.textWriter(r.input.Workspace)
+// robustnessChecks lists what the main result would be if it were computed in other ways. onFirstPage selects either
+// the checks of the first page or those of the annex.
+func (r report) robustnessChecks(onFirstPage bool) doc.Block {
+	mainResult, writer := r.headline(), r.textWriter(r.input.Workspace)
 	var lines []doc.Line
-	for _, check := range headline.GetChecks() {
+	for _, check := range mainResult.GetChecks() {
 		belongsOnFirstPage := slices.Contains(firstPageChecks, evidence.CheckCode(check.Code))
 		if belongsOnFirstPage == onFirstPage {
-			name := writer.CheckName(check.Code, check.Initiative)
-			lines = append(lines, doc.Plain(name+": "+writer.CheckResult(check, headline.SidesWithheld)))
+			checkLabel := writer.CheckName(check.Code, check.Initiative) // the check's translated name
+			// SidesWithheld is true if some results are hidden, because they could reveal a stakeholder group.
+			lines = append(lines, doc.Plain(checkLabel+": "+writer.CheckResult(check, mainResult.SidesWithheld)))
 		}
 	}
 
 	return r.BulletsOr(lines, "page/report-no-decisions")
 }
 
-// cautionDetails returns one section per caution (warning about the main result), with links to the decisions and
+// warningDetails returns one section per caution (warning about the main result), with links to the decisions and
 // agenda items that triggered it.
-func (r report) cautionDetails() (blocks []doc.Block) {
+func (r report) warningDetails() (blocks []doc.Block) {
 	writer := r.textWriter(r.input.Workspace)
 	for _, caution := range r.headline().GetCautions() {
 		var links []doc.Line
@@ -146,30 +148,30 @@ func (r report) cautionDetails() (blocks []doc.Block) {
 	return blocks
 }
 
-// cautionKind is a kind of warning about a report's main result, with the number of departments that it applies to.
-type cautionKind struct {
-	code string
+// warningTally counts the departments whose main result gets one kind of warning.
+type warningTally struct {
+	code string // identifies the kind of warning; one of evidence.CautionCodes
 	// departmentCount is the number of departments that get this warning.
 	departmentCount int
 }
 
-// cautionKinds returns the kinds of warning (caution) that apply to at least one department. The kind with the most
-// departments comes first. Ties are ordered by seriousness, as in evidence.CautionCodes.
-func (r report) cautionKinds() (kinds []cautionKind) {
+// warningTallies returns a tally for each kind of warning that applies to at least one department. The kind with the
+// most departments comes first. Ties are ordered by seriousness, as in evidence.CautionCodes.
+func (r report) warningTallies() (tallies []warningTally) {
 	for _, code := range evidence.CautionCodes {
-		kind := cautionKind{code: string(code)}
-		for _, headline := range r.input.Headlines.GetHeadlines() {
-			if slices.ContainsFunc(headline.Cautions, func(c *apiv1.Caution) bool { return c.Code == kind.code }) {
-				kind.departmentCount++
+		tally := warningTally{code: string(code)}
+		for _, mainResult := range r.input.MainResults.GetHeadlines() {
+			if slices.ContainsFunc(mainResult.Cautions, func(c *apiv1.Caution) bool { return c.Code == tally.code }) {
+				tally.departmentCount++
 			}
 		}
-		if kind.departmentCount > 0 {
-			kinds = append(kinds, kind)
+		if tally.departmentCount > 0 {
+			tallies = append(tallies, tally)
 		}
 	}
 
-	slices.SortStableFunc(kinds, func(a, b cautionKind) int {
+	slices.SortStableFunc(tallies, func(a, b warningTally) int {
 		return cmp.Compare(b.departmentCount, a.departmentCount)
 	})
-	return kinds
+	return tallies
 }

@@ -54,9 +54,9 @@ func download(load loader) site.Handler {
 	}
 }
 
-// loadLedger queries how often service users had each role (the "role ledger") in the decisions that filter selects.
-// level sets the grouping of the rows, for example by department or by quarter.
-func loadLedger(
+// loadRoleCounts queries how often service users had each role in the decisions that filter selects. The API calls
+// these counts the role ledger. level groups the rows, for example by department (WORKSPACE) or by quarter.
+func loadRoleCounts(
 	r *site.Request, filter *apiv1.ListRoleLedgerRequest, initiative string, level apiv1.LedgerLevel,
 ) (*apiv1.ListRoleLedgerResponse, error) {
 	return rpc.ListRoleLedger.Call(r.Context(), r.API, &apiv1.ListRoleLedgerRequest{
@@ -74,13 +74,13 @@ func loadHeadlines(r *site.Request, filter *apiv1.ListRoleLedgerRequest) (*apiv1
 	})
 }
 
-// loadItemTitles loads the titles of agenda items, keyed by full item id. It loads all items of each group that a
-// warning (caution) in list mentions.
+// loadItemTitles loads the titles of the agenda items that the report's warnings refer to, keyed by full item id. It
+// loads all items of each group that has such an item.
 func loadItemTitles(r *site.Request, list *apiv1.ListHeadlinesResponse) (map[string]string, error) {
 	groupIDs := map[string]bool{}
-	for _, headline := range list.Headlines {
-		for _, caution := range headline.Cautions {
-			for _, id := range caution.Items {
+	for _, mainResult := range list.Headlines { // one main result per department
+		for _, warning := range mainResult.Cautions {
+			for _, id := range warning.Items {
 				groupID, _, _ := strings.Cut(id, ":") // an item's id starts with its group's id
 				groupIDs[groupID] = true
 			}
@@ -108,13 +108,13 @@ func firstRowOrEmpty(ledger *apiv1.ListRoleLedgerResponse) *apiv1.LedgerRow {
 	return ledger.Rows[0]
 }
 
-// setOverallSummary stores the response to the report's first query, the overall summary of roles. It also pins the
-// filter to the instant of that response, so that all further queries see the same state.
-func (in *Input) setOverallSummary(ledger *apiv1.ListRoleLedgerResponse) {
-	in.Department, in.Rules = firstRowOrEmpty(ledger), ledger.Rules
-	in.AsOf, in.KnownAt = ledger.AsOf, ledger.KnownAt
-	in.Filter.Period.AsOf = ledger.AsOf
-	in.Filter.Period.CaughtUp = false // further queries need not wait for newer events
+// setOverallSummary stores the response to the report's first query, which counts service users' roles over all
+// decisions. It also pins the filter to the instant of that response, so that all further queries see the same state.
+func (in *Input) setOverallSummary(roleCounts *apiv1.ListRoleLedgerResponse) {
+	in.OverallRoles, in.Rules = firstRowOrEmpty(roleCounts), roleCounts.Rules
+	in.AsOf, in.KnownAt = roleCounts.AsOf, roleCounts.KnownAt
+	in.Filter.Period.AsOf = roleCounts.AsOf
+	in.Filter.Period.CaughtUp = false // CaughtUp would make each query wait for the newest events
 }
 
 // loadDepartment builds the report of the department in the URL, with the filter from the query string.
@@ -147,26 +147,26 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	ctx, workspace := r.Context(), r.Workspace()
 	filter, period := in.Filter, in.Filter.Period
 
-	departmentLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+	overallCounts, err := loadRoleCounts(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {
 		return err
 	}
-	in.setOverallSummary(departmentLedger)
+	in.setOverallSummary(overallCounts)
 
-	quarterLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER)
+	countsByQuarter, err := loadRoleCounts(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER)
 	if err != nil {
 		return err
 	}
-	in.Quarters = quarterLedger.Rows
+	in.Quarters = countsByQuarter.Rows
 
-	if in.Headlines, err = loadHeadlines(r, filter); err != nil {
+	if in.MainResults, err = loadHeadlines(r, filter); err != nil {
 		return err
 	}
-	if in.ItemTitles, err = loadItemTitles(r, in.Headlines); err != nil {
+	if in.ItemTitles, err = loadItemTitles(r, in.MainResults); err != nil {
 		return err
 	}
 
-	in.Figures, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
+	in.Indicators, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
 		Workspace: workspace, Period: period,
 		Initiative: filter.Initiative, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
 	})
@@ -193,15 +193,16 @@ func (in *Input) loadEvidence(r *site.Request) error {
 	}
 	in.Decisions = roles.Decisions
 
-	// Repeat the summary under the other definition of service users. This changes filter too, which points to period.
+	// Count the roles again under the other definition of service users. period is filter.Period, so the next line
+	// changes the filter.
 	period.Who = otherUserDefinition(in.Who)
-	otherDefinitionLedger, err := loadLedger(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+	alternativeCounts, err := loadRoleCounts(r, filter, filter.Initiative, apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
 	if err != nil {
 		return err
 	}
-	in.Other = firstRowOrEmpty(otherDefinitionLedger)
+	in.AlternativeRoles = firstRowOrEmpty(alternativeCounts)
 
-	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // a department's region can change over time
+	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // when to look up the region, which can change
 	request := &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt}
 	departments, err := rpc.ListWorkspaces.Call(ctx, r.API, request)
 	in.Workspace = site.FindDepartment(departments, workspace)
@@ -245,35 +246,36 @@ func loadTerritory(r *site.Request) (doc.Document, string, error) {
 func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 	ctx, filter, period := r.Context(), in.Filter, in.Filter.Period
 
-	total, err := loadLedger(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_NATION)
+	overallCounts, err := loadRoleCounts(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_NATION)
 	if err != nil {
 		return err
 	}
-	in.setOverallSummary(total)
-	in.Received, in.ReceivedLeftOut = total.Received, total.ReceivedLeftOut // departments on other Tavolo servers
-	// The comparison with the national survey must cover the same departments as the total. So it includes the other
-	// servers only if the total left none of their departments out.
-	period.OtherMachines = total.ReceivedLeftOut == 0
+	in.setOverallSummary(overallCounts)
+	in.RemoteDepartments, in.OmittedRemoteCount = overallCounts.Received, overallCounts.ReceivedLeftOut // on other servers
+	// The comparison with the national survey must cover the same departments as the total. So it includes departments
+	// on other Tavolo servers (OtherMachines) only if the total includes all of them.
+	period.OtherMachines = overallCounts.ReceivedLeftOut == 0
 
 	return concurrently(
 		func() (err error) {
-			in.Headlines, err = loadHeadlines(r, filter)
+			in.MainResults, err = loadHeadlines(r, filter)
 			return err
 		},
 		func() error {
-			departments, err := loadLedger(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
-			in.Rows = departments.GetRows()
+			countsByDepartment, err := loadRoleCounts(r, filter, "", apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)
+			in.Rows = countsByDepartment.GetRows()
 			return err
 		},
 		func() error {
 			shares, err := rpc.ListShares.Call(ctx, r.API, &apiv1.ListSharesRequest{
 				Period: period, Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
 			})
-			in.Shares = shares.GetGroups()
+			in.RoleShares = shares.GetGroups()
 			return err
 		},
 		func() (err error) { // the comparison with Table 3 of the national survey
-			in.Table3, err = rpc.GetTable3.Call(ctx, r.API, &apiv1.GetTable3Request{Period: period, Regional: in.Place != ""})
+			in.SurveyComparison, err = rpc.GetTable3.Call(ctx, r.API,
+				&apiv1.GetTable3Request{Period: period, Regional: in.Place != ""})
 			return err
 		},
 		func() error {
@@ -284,7 +286,7 @@ func (in *TerritoryInput) loadEvidence(r *site.Request) error {
 			return err
 		},
 		func() (err error) {
-			in.Figures, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
+			in.Indicators, err = rpc.GetFigures.Call(ctx, r.API, &apiv1.GetFiguresRequest{
 				Period: proto.CloneOf(period), Scope: filter.Scope, Area: filter.Area, Stage: filter.Stage, Kind: filter.Kind,
 			})
 			return err

@@ -22,25 +22,26 @@ import (
 // TerritoryInput is the data for the report of a region, a macro area or the country. All of it is read as of the same
 // instant.
 type TerritoryInput struct {
-	// Input contains the period, the filter and the figures. Here its field Department summarizes the whole territory,
-	// and counts departments instead of decisions.
+	// Input contains the period, the filter and the figures. For a territory, OverallRoles counts departments instead
+	// of decisions.
 	Input
-	// Place identifies the territory in URLs, for example "region/03" or "macro5/centre". It is empty for the whole
-	// country. Name is the territory's display name.
+	// Place is the territory's id in URLs, such as "region/03", or "macro5/centre" for one of Italy's five macro areas.
+	// It is empty for the whole country. Name is the territory's display name.
 	Place, Name string
 	Departments []*apiv1.WorkspaceView
 	// Rows contains one role summary per department.
 	Rows []*apiv1.LedgerRow
-	// Shares contains each role's share of decisions, by region, subject area and quarter.
-	Shares []*apiv1.ShareGroup
-	// Table3 compares the roles in Tavolo's data with the results of the published national survey (its Table 3).
-	Table3 *apiv1.GetTable3Response
+	// RoleShares says how often service users had each role in decisions, by region, subject area and quarter.
+	RoleShares []*apiv1.ShareGroup
+	// SurveyComparison compares Tavolo's figures on service users' role with Table 3 of the published national survey.
+	SurveyComparison *apiv1.GetTable3Response
 	// Counts contains the number of audit findings per department and kind.
 	Counts []*apiv1.FindingCount
-	// Received lists the included departments that run their own Tavolo server and sent their results to this one.
-	Received []*apiv1.ReceivedDepartment
-	// ReceivedLeftOut is the number of departments on other Tavolo servers whose results are not included.
-	ReceivedLeftOut uint32
+	// RemoteDepartments lists the included departments that run their own Tavolo server and sent their results to this
+	// one.
+	RemoteDepartments []*apiv1.ReceivedDepartment
+	// OmittedRemoteCount is the number of departments on other Tavolo servers whose results are not included.
+	OmittedRemoteCount uint32
 }
 
 // territoryReport builds the sections of a territory's report. It reuses the sections of a department's report.
@@ -55,19 +56,19 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 	document := doc.Document{Kind: builder.subtitle("page/territory-report"), Title: doc.Plain(input.Name)}
 	document.Add(builder.dateLines()...)
 	document.Add(builder.medianSentence())
-	document.Add(builder.dataBasis()...)
+	document.Add(builder.sampleSizeAndTrend()...)
 	document.Add(builder.remoteDepartmentsSection()...)
 	document.Add(
-		builder.cautionsSection(),
+		builder.warningsSection(),
 		builder.surveySection(),
-		builder.actionsSection(input.Counts, builder.cautionsAddress(), builder.findingAddress),
+		builder.actionsSection(input.Counts, builder.warningsAddress(), builder.findingAddress),
 		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
-			builder.Section("shares", "page/territory-shares", builder.shares()...),
-			builder.Section("departments", "page/territory-departments", builder.departments()...),
-			builder.Section("all-cautions", "page/cautions-by-department", builder.cautionsByDepartment()),
+			builder.Section("shares", "page/territory-shares", builder.roleSharesTable()...),
+			builder.Section("departments", "page/territory-departments", builder.departmentsTable()...),
+			builder.Section("all-cautions", "page/cautions-by-department", builder.warningsByDepartment()),
 			builder.Section("strength", "page/report-strength", builder.influenceIndicators()...),
 			builder.Section("findings", "page/report-findings", builder.findings()...),
-			builder.Section("method", "page/report-method", builder.method()...),
+			builder.Section("method", "page/report-method", builder.methodologyAnnex()...),
 		}}},
 	)
 
@@ -93,9 +94,9 @@ func (r territoryReport) findingAddress(code string) string {
 	return r.pageAddress("findings", nil) + "#finding-" + code
 }
 
-// addressIn returns the URL of a page about the territory place, such as "region/03" or "" for the whole country. The
-// URL keeps the report's filter, with the given parameters added or replaced.
-func (r territoryReport) addressIn(place, page string, parameters map[string]string) string {
+// addressIn returns the URL of a page about any territory. territoryID is, for example, "region/03", or "" for the
+// whole country. The URL keeps the report's filter, with the given parameters added or replaced.
+func (r territoryReport) addressIn(territoryID, page string, parameters map[string]string) string {
 	query, _ := url.ParseQuery(strings.TrimPrefix(r.input.Query, "?"))
 	for _, droppedName := range []string{"place", "departments", "lang"} {
 		query.Del(droppedName)
@@ -105,7 +106,7 @@ func (r territoryReport) addressIn(place, page string, parameters map[string]str
 		query.Set(name, value)
 	}
 
-	address := strings.TrimSuffix("/territory/"+place, "/") + "/" + page
+	address := strings.TrimSuffix("/territory/"+territoryID, "/") + "/" + page
 	if len(query) > 0 {
 		address += "?" + query.Encode()
 	}
@@ -122,34 +123,34 @@ var territoryMedianKeys = map[string]string{
 // medianSentence returns the first sentence of the report, which states the median role of service users across the
 // departments.
 func (r territoryReport) medianSentence() doc.Block {
-	total := r.input.Department // in a territory's report, this row covers all departments
-	if total.GetIncluded() == 0 {
+	total := r.input.OverallRoles
+	if total.GetIncluded() == 0 { // no department has enough decisions
 		return r.Notice("page/territory-too-few")
 	}
 	sentenceKey := territoryMedianKeys[cmp.Or(total.Role, "other")]
-	median := doc.Strong(r.Say(sentenceKey, "n", total.Included))
-	return doc.Paragraph(median.Add(" " + r.Say("page/territory-all-decisions")))
+	boldSentence := doc.Strong(r.Say(sentenceKey, "n", total.Included))
+	return doc.Paragraph(boldSentence.Add(" " + r.Say("page/territory-all-decisions")))
 }
 
 func (r territoryReport) surveySection() doc.Block {
-	return r.Section("survey", "page/territory-survey", r.survey()...)
+	return r.Section("survey", "page/territory-survey", r.compareWithSurvey()...)
 }
 
-// survey compares two sources on how many departments give service users each role: Tavolo's data and a published
-// national survey. For each role it says whether the difference could be due to chance.
-func (r territoryReport) survey() []doc.Block {
-	tavoloLabel, surveyLabel := r.Say("page/territory-record"), r.Say("page/territory-published")
+// compareWithSurvey compares two sources on how many departments give service users each role: Tavolo's data and a
+// published national survey. For each role it says whether the difference could be due to chance.
+func (r territoryReport) compareWithSurvey() []doc.Block {
+	tavoloLabel, surveyLabel := r.Say("page/territory-record"), r.Say("page/territory-published") // chart labels
 	table := r.Table("page/territory-survey-caption",
 		"page/role", "page/territory-record", "page/territory-published", "page/territory-chance")
 
 	var tavoloSegments, surveySegments []doc.Part
 	hasTavoloData := false
 	for _, code := range doc.RoleOrder {
-		for _, row := range r.input.Table3.GetRows() { // one row per survey question (Item) and answer (Option)
+		for _, row := range r.input.SurveyComparison.GetRows() { // one row per survey question (Item) and answer (Option)
 			if row.Item != "role" || row.Option != code {
 				continue
 			}
-			tavoloShare, surveyShare := row.Evidenced, row.Published
+			tavoloShare, surveyShare := row.Evidenced, row.Published // computed from decisions; printed in the survey
 			hasTavoloData = hasTavoloData || tavoloShare.GetOf() > 0
 			table.AddRow(r.RoleName(code), doc.Plain(r.shareText(tavoloShare)), doc.Plain(r.shareText(surveyShare)),
 				doc.Plain(r.chanceText(row.Difference)))
@@ -160,7 +161,7 @@ func (r territoryReport) survey() []doc.Block {
 		}
 	}
 
-	if !hasTavoloData {
+	if !hasTavoloData { // like the survey, the comparison counts only decisions on service planning
 		return []doc.Block{r.Empty("page/territory-no-planning")}
 	}
 
@@ -176,7 +177,7 @@ func (r territoryReport) survey() []doc.Block {
 // remoteDepartmentsSection lists the included departments whose results came from other Tavolo servers, and says how
 // many such departments were left out.
 func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
-	if departments := r.input.Received; len(departments) > 0 {
+	if departments := r.input.RemoteDepartments; len(departments) > 0 {
 		var lines []doc.Line
 		for _, department := range departments {
 			name := department.Name
@@ -184,27 +185,28 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 				name += " (" + department.Region + ")"
 			}
 
-			role := r.Say("page/territory-few") // too few decisions for a result
+			roleText := r.Say("page/territory-few") // shown in place of a role if there are too few decisions
 			if department.Role != "" {
-				role = r.Say("role/" + department.Role)
+				roleText = r.Say("role/" + department.Role)
 			}
 
-			line := r.Say("page/territory-received-one", "name", name, "role", role, "day", r.Date(department.AsOf))
+			// The entry has the form "name: role, as of day".
+			entryText := r.Say("page/territory-received-one", "name", name, "role", roleText, "day", r.Date(department.AsOf))
 			if department.Rules != r.input.Rules { // that server used another version of the rules
-				line += " (" + department.Rules + ")"
+				entryText += " (" + department.Rules + ")"
 			}
 
-			lines = append(lines, doc.Plain(line))
+			lines = append(lines, doc.Plain(entryText))
 		}
 
-		title := r.Say("page/territory-received", "n", len(departments))
+		title := r.Say("page/territory-received", "n", len(departments)) // "Includes 2 departments on other machines"
 		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
 			Title: title, Unprinted: title, // while the section is collapsed, a printout shows only its title
 			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
 		}})
 	}
 
-	if omittedCount := r.input.ReceivedLeftOut; omittedCount > 0 {
+	if omittedCount := r.input.OmittedRemoteCount; omittedCount > 0 {
 		blocks = append(blocks, r.Note("page/territory-received-left-out", "n", omittedCount))
 	}
 
@@ -218,30 +220,30 @@ func (r territoryReport) chanceText(difference *apiv1.ShareDifference) string {
 		return "–"
 	}
 
-	verdictKey := "page/territory-no-chance"
+	significanceKey := "page/territory-no-chance" // "Unlikely to be chance"
 	if difference.CanBeChance {
-		verdictKey = "page/territory-can-be-chance"
+		significanceKey = "page/territory-can-be-chance"
 	}
 
-	formatPoints := r.textWriter(nil).Points
-	return r.Say(verdictKey, "points", formatPoints(difference.Points),
-		"low", formatPoints(difference.Interval.GetLow()), "high", formatPoints(difference.Interval.GetHigh()))
+	formatPercentPoints := r.textWriter(nil).Points
+	return r.Say(significanceKey, "points", formatPercentPoints(difference.Points),
+		"low", formatPercentPoints(difference.Interval.GetLow()), "high", formatPercentPoints(difference.Interval.GetHigh()))
 }
 
-// shares returns a table of how often service users had each role, by region, subject area and quarter. Each count
-// links to the decisions behind it.
-func (r territoryReport) shares() []doc.Block {
+// roleSharesTable returns a table of how often service users had each role, by region, subject area and quarter. Each
+// count links to the decisions behind it.
+func (r territoryReport) roleSharesTable() []doc.Block {
 	table := r.roleCountTable("page/territory-shares-caption", "page/territory-group", "page/report-n")
-	for _, group := range r.input.Shares {
-		if group.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
+	for _, tableRow := range r.input.RoleShares {
+		if tableRow.By == "region" && strings.HasPrefix(r.input.Place, "region/") {
 			continue // in a report on one region, this row would repeat the total
 		}
-		totalLink := r.countLink(group.Included, r.decisionsAddress(group, "counted"), "")
-		row := []doc.Line{doc.Plain(r.groupName(group)), totalLink}
-		for _, share := range group.Shares {
+		totalLink := r.countLink(tableRow.Included, r.decisionsAddress(tableRow, "counted"), "") // "counted": any role
+		row := []doc.Line{doc.Plain(r.groupName(tableRow)), totalLink}
+		for _, share := range tableRow.Shares {
 			percent := " (" + r.percent(share.Share) + ")"
-			count := r.countLink(share.GetShare().GetN(), r.decisionsAddress(group, share.Role), percent)
-			row = append(row, count.Add(", "+r.interval(share.Interval)))
+			countCell := r.countLink(share.GetShare().GetN(), r.decisionsAddress(tableRow, share.Role), percent)
+			row = append(row, countCell.Add(", "+r.interval(share.Interval)))
 		}
 		table.Rows = append(table.Rows, row)
 	}
@@ -283,19 +285,19 @@ func (r report) regionName(code string) string {
 	return r.InLanguage(region.It, region.En)
 }
 
-// decisionsAddress returns the URL of the list of decisions in which service users had the given role. group is a row
-// of the report's table, and restricts the list to a region, a subject area or a quarter.
-func (r territoryReport) decisionsAddress(group *apiv1.ShareGroup, role string) string {
+// decisionsAddress returns the URL of the page ("ledger") that lists the decisions in which service users had the given
+// role. tableRow restricts the list to its region, subject area or quarter.
+func (r territoryReport) decisionsAddress(tableRow *apiv1.ShareGroup, role string) string {
 	parameters := map[string]string{"role": role}
 	switch {
-	case group.By == "region":
-		return r.addressIn("region/"+group.Key, "ledger", parameters)
-	case group.By == "area" && strings.HasPrefix(group.Key, "SCOPE_"): // the key is either a Scope or an Area enum name
-		parameters["scope"] = group.Key
-	case group.By == "area" && group.Key != "unknown":
-		parameters["area"] = group.Key
-	case group.By == "quarter":
-		parameters["from"], parameters["to"] = quarterDays(group.Key)
+	case tableRow.By == "region":
+		return r.addressIn("region/"+tableRow.Key, "ledger", parameters)
+	case tableRow.By == "area" && strings.HasPrefix(tableRow.Key, "SCOPE_"): // rows by area can also stand for a scope
+		parameters["scope"] = tableRow.Key
+	case tableRow.By == "area" && tableRow.Key != "unknown":
+		parameters["area"] = tableRow.Key
+	case tableRow.By == "quarter":
+		parameters["from"], parameters["to"] = quarterDays(tableRow.Key)
 		// Clip the quarter to the report's period. Dates in the form yyyy-mm-dd compare as strings.
 		parameters["from"] = max(parameters["from"], r.input.From)
 		if r.input.To != "" {
@@ -331,26 +333,25 @@ func (r territoryReport) departmentAddress(id string) string {
 	return strings.TrimSuffix("/w/"+url.PathEscape(id)+"/report?"+parameters.Encode(), "?")
 }
 
-// planningRole returns the role of service users in a department's planning decisions. It reads the role from the
-// comparison with the national survey (Table3), which has one row per survey question (Item) and answer (Option).
+// planningRole returns the role of service users in a department's decisions on service planning, or "not known".
 func (r territoryReport) planningRole(departmentID string) doc.Line {
-	for _, row := range r.input.Table3.GetRows() {
-		if row.Item == "role" && slices.Contains(row.Departments, departmentID) {
+	for _, row := range r.input.SurveyComparison.GetRows() {
+		if row.Item == "role" && slices.Contains(row.Departments, departmentID) { // Item: question; Option: answer
 			return r.RoleName(row.Option)
 		}
 	}
 	return r.Plain("page/strength-nothing")
 }
 
-// departments returns the table of the territory's departments, sorted by name. Each row links to the department's
-// report. It shows the role of service users in planning decisions, their role in all decisions, and the number of
-// decisions per role.
-func (r territoryReport) departments() []doc.Block {
+// departmentsTable returns the table of the territory's departments, sorted by name. Each row links to the department's
+// report. It shows service users' median role, in planning decisions and in all decisions. It also shows how many
+// decisions gave service users each role.
+func (r territoryReport) departmentsTable() []doc.Block {
 	table := r.roleCountTable("page/territory-departments-caption",
 		"page/territory-department", "page/territory-role-planning", "page/territory-role-all", "page/report-n")
 
 	for _, department := range r.departmentsByName() {
-		i := slices.IndexFunc(r.input.Rows, func(cells *apiv1.LedgerRow) bool { return cells.Key == department.Id })
+		i := slices.IndexFunc(r.input.Rows, func(row *apiv1.LedgerRow) bool { return row.Key == department.Id })
 		if i < 0 {
 			continue
 		}
@@ -396,8 +397,8 @@ func (r territoryReport) findings() []doc.Block {
 	return []doc.Block{r.Paragraph("page/report-findings-what"), {Table: table}}
 }
 
-// method explains how the figures are computed, and which decisions and departments they exclude.
-func (r territoryReport) method() []doc.Block {
+// methodologyAnnex explains how the figures are computed, and which decisions and departments they exclude.
+func (r territoryReport) methodologyAnnex() []doc.Block {
 	excludedByReason := map[string]uint32{}
 	for _, department := range r.input.Rows {
 		for reason, count := range department.Excluded {
@@ -405,7 +406,7 @@ func (r territoryReport) method() []doc.Block {
 		}
 	}
 
-	total := r.input.Department // in a territory's report, this row covers all departments
+	total := r.input.OverallRoles
 	var blocks []doc.Block
 	if tooFewCount := total.GetExcluded()["too_few"]; tooFewCount > 0 { // departments with too few decisions
 		blocks = append(blocks, r.Paragraph("page/territory-left-out", "n", tooFewCount))
@@ -413,16 +414,19 @@ func (r territoryReport) method() []doc.Block {
 
 	blocks = append(blocks, doc.Paragraph(doc.Plain(r.Say("page/territory-method")+" "+r.Say("page/territory-act-how"))))
 	blocks = append(blocks, r.exclusions(&apiv1.LedgerRow{Excluded: excludedByReason})...)
-	return append(blocks, r.methodNotes()...)
+	return append(blocks, r.methodologyNotes()...)
 }
 
-// FirstPage returns a department's report without its annexes. It adds a section that compares the department with the
-// published national survey, using table3.
-func FirstPage(loc doc.Locale, input Input, table3 *apiv1.GetTable3Response) doc.Document {
+// FirstPage returns the first page of a department's report, which is everything before the annexes. It adds a section
+// that compares the department with the published national survey.
+func FirstPage(loc doc.Locale, input Input, comparison *apiv1.GetTable3Response) doc.Document {
 	document := departmentReport(loc, input)
-	isActions := func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" } // recommended actions
-	actionsIndex := slices.IndexFunc(document.Blocks, isActions)
-	builder := territoryReport{report: report{loc, input}, input: TerritoryInput{Input: input, Table3: table3}}
+	// The section with the id "act" lists the recommended actions, and is the last one before the annexes.
+	isActionsSection := func(b doc.Block) bool { return b.Section != nil && b.Section.ID == "act" }
+	actionsIndex := slices.IndexFunc(document.Blocks, isActionsSection)
+	builder := territoryReport{
+		report: report{loc, input}, input: TerritoryInput{Input: input, SurveyComparison: comparison},
+	}
 	withoutAnnexes := document.Blocks[:actionsIndex+1]
 	document.Blocks = slices.Insert(withoutAnnexes, actionsIndex, builder.surveySection())
 	return document
@@ -438,69 +442,68 @@ func TerritoryFirstPage(loc doc.Locale, input TerritoryInput) doc.Document {
 // maxKindsOnFirstPage is the maximum number of kinds of cautions (warnings) on the first page of a territory's report.
 const maxKindsOnFirstPage = 5
 
-// cautionsSection summarizes the warnings (cautions) about the main results of the territory's departments.
-func (r territoryReport) cautionsSection() doc.Block {
+// warningsSection summarizes the warnings about the main results of the territory's departments.
+func (r territoryReport) warningsSection() doc.Block {
 	var blocks []doc.Block
 	// Other Tavolo servers do not send their warnings, so the summary covers only local departments.
-	hasRemote := len(r.input.Received) > 0
-	isOnlyRemote := hasRemote && len(r.input.Headlines.GetHeadlines()) == 0
+	hasRemoteDepartments := len(r.input.RemoteDepartments) > 0
+	isOnlyRemote := hasRemoteDepartments && len(r.input.MainResults.GetHeadlines()) == 0 // no local results
 	if !isOnlyRemote {
-		blocks = r.commonCautions()
+		blocks = r.commonWarnings()
 	}
-	if hasRemote {
+	if hasRemoteDepartments {
 		blocks = append(blocks, r.Notice("page/cautions-elsewhere"))
 	}
 
 	return r.Section("cautions", "page/cautions", blocks...)
 }
 
-// commonCautions renders how many of this server's departments have warnings (cautions) about their main result, and
-// which kinds of warning are the most common.
-func (r territoryReport) commonCautions() []doc.Block {
-	headlines, departmentsWithCautions := r.input.Headlines.GetHeadlines(), 0
-	for _, headline := range headlines {
-		if len(headline.Cautions) > 0 {
-			departmentsWithCautions++
+// commonWarnings renders how many of this server's departments have warnings about their median role of service users.
+// It also lists the most common kinds of warning.
+func (r territoryReport) commonWarnings() []doc.Block {
+	mainResults, warnedCount := r.input.MainResults.GetHeadlines(), 0
+	for _, mainResult := range mainResults {
+		if len(mainResult.Cautions) > 0 {
+			warnedCount++
 		}
 	}
-	if departmentsWithCautions == 0 {
+	if warnedCount == 0 {
 		return []doc.Block{r.Empty("page/cautions-none")}
 	}
 
 	var lines []doc.Line
-	kinds := r.cautionKinds()
-	for _, kind := range kinds[:min(len(kinds), maxKindsOnFirstPage)] {
-		lines = append(lines, doc.Plain(r.textWriter(nil).CautionName(kind.code)+": "+doc.Itoa(kind.departmentCount)))
+	tallies := r.warningTallies()
+	for _, tally := range tallies[:min(len(tallies), maxKindsOnFirstPage)] {
+		lines = append(lines, doc.Plain(r.textWriter(nil).CautionName(tally.code)+": "+doc.Itoa(tally.departmentCount)))
 	}
 
-	summary := r.Plain("page/cautions-departments", "n", departmentsWithCautions, "all", len(headlines)).
-		Add(" ", r.Link("page/cautions-all", r.cautionsAddress()))
+	summary := r.Plain("page/cautions-departments", "n", warnedCount, "all", len(mainResults)).
+		Add(" ", r.Link("page/cautions-all", r.warningsAddress()))
 	return []doc.Block{doc.Paragraph(summary), doc.Bullets(lines)}
 }
 
-// cautionsAddress returns the URL of the report's section that lists the warnings (cautions) of all departments.
-func (r territoryReport) cautionsAddress() string { return "/report" + r.input.Query + "#all-cautions" }
+// warningsAddress returns the URL of the report's section that lists the warnings (cautions) of all departments.
+func (r territoryReport) warningsAddress() string { return "/report" + r.input.Query + "#all-cautions" }
 
-// cautionsByDepartment lists the warnings (cautions) about each department's main result (headline), with a link to
-// that department's report.
-func (r territoryReport) cautionsByDepartment() doc.Block {
+// warningsByDepartment lists the warnings about each department's main result, with a link to that department's report.
+func (r territoryReport) warningsByDepartment() doc.Block {
 	var lines []doc.Line
 	for _, department := range r.departmentsByName() {
-		for _, headline := range r.input.Headlines.GetHeadlines() {
-			if headline.Workspace != department.Id || len(headline.Cautions) == 0 {
+		for _, mainResult := range r.input.MainResults.GetHeadlines() {
+			if mainResult.Workspace != department.Id || len(mainResult.Cautions) == 0 {
 				continue
 			}
 
 			address := r.departmentAddress(department.Id) + "#cautions"
 			line := doc.Line{{Text: export.DepartmentName(department), Verbatim: true, Href: address}, {Text: ":"}}
-			for _, caution := range headline.Cautions {
-				line = line.Add(" " + r.textWriter(department).Caution(caution))
+			for _, warning := range mainResult.Cautions {
+				line = line.Add(" " + r.textWriter(department).Caution(warning))
 			}
 			lines = append(lines, line)
 		}
 	}
 
-	if len(r.input.Received) > 0 { // departments on other Tavolo servers do not send their warnings
+	if len(r.input.RemoteDepartments) > 0 { // departments on other Tavolo servers do not send their warnings
 		lines = append(lines, r.Plain("page/cautions-elsewhere"))
 	}
 

@@ -15,7 +15,7 @@ import (
 // sampleTerritory returns the data of a region with two departments of the same name.
 func sampleTerritory() TerritoryInput {
 	input := sampleReport()
-	input.Department = &apiv1.LedgerRow{
+	input.OverallRoles = &apiv1.LedgerRow{
 		Role: "consultative", Included: 2, Distribution: map[string]uint32{"decisive": 1, "consultative": 1},
 		Excluded: map[string]uint32{"too_few": 1},
 	}
@@ -45,7 +45,7 @@ func sampleTerritory() TerritoryInput {
 			{Key: "a", Role: "decisive", Included: 5, Excluded: map[string]uint32{"no_rule": 2}},
 			{Key: "b", Role: "consultative", Included: 3, Excluded: map[string]uint32{"no_rule": 1}},
 		},
-		Shares: []*apiv1.ShareGroup{{By: "all", Included: 8, Shares: []*apiv1.LedgerShare{{
+		RoleShares: []*apiv1.ShareGroup{{By: "all", Included: 8, Shares: []*apiv1.LedgerShare{{
 			Role: "decisive", Share: shareOf(5, 8, "62.5"), Interval: between("20.0", "90.0"),
 		}}},
 			{By: "area", Key: "AREA_STAFF_TRAINING", Included: 3, Shares: []*apiv1.LedgerShare{{
@@ -54,7 +54,7 @@ func sampleTerritory() TerritoryInput {
 			{By: "quarter", Key: "2026-Q1", Included: 8, Shares: []*apiv1.LedgerShare{{
 				Role: "decisive", Share: shareOf(5, 8, "62.5"),
 			}}}},
-		Table3: &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{
+		SurveyComparison: &apiv1.GetTable3Response{Rows: []*apiv1.Table3Row{
 			row("decisive", 1, 4, &apiv1.ShareDifference{Points: "43.4", Interval: between("7.3", "78.7")}),
 			row("none", 1, 21, &apiv1.ShareDifference{Points: "-9.4", Interval: between("-33.4", "36.8"), CanBeChance: true}),
 		}},
@@ -98,7 +98,7 @@ func TestTerritoryReport_CautionsOfOtherMachinesAreUnknown(t *testing.T) {
 	t.Parallel()
 
 	input := sampleTerritory()
-	input.Headlines, input.Received = nil, []*apiv1.ReceivedDepartment{{Id: "c", Name: "DSM", Role: "decisive"}}
+	input.MainResults, input.RemoteDepartments = nil, []*apiv1.ReceivedDepartment{{Id: "c", Name: "DSM", Role: "decisive"}}
 
 	var page strings.Builder
 	if err := doc.Text(&page, TerritoryFirstPage("en", input)); err != nil {
@@ -167,7 +167,7 @@ func TestEveryCautionAndCheckHasItsTexts(t *testing.T) {
 			{Code: string(code), Subject: subject, Role: "none", Share: shareOf(7, 9, "77.8"), Decisions: []string{"csm:s:d1"}},
 		}
 		input := sampleReport()
-		input.Headlines = &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
+		input.MainResults = &apiv1.ListHeadlinesResponse{Headlines: []*apiv1.Headline{headline}}
 
 		for _, lang := range doctest.Locales() {
 			var text strings.Builder

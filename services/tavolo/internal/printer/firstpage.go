@@ -44,7 +44,7 @@ func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
 		Filter: &apiv1.ListRoleLedgerRequest{Period: p.Period},
 	}
 
-	input.Headlines, err = p.Queries.ListHeadlines(ctx,
+	input.MainResults, err = p.Queries.ListHeadlines(ctx,
 		&apiv1.ListHeadlinesRequest{Workspace: p.Workspace, Period: p.Period})
 	if err != nil {
 		return err
@@ -56,9 +56,9 @@ func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
 	hasOneDepartment := len(overview.Rows) == 1 && len(remoteDepartments) == 0 && len(p.Period.Regions) == 0
 	if p.Workspace != "" || hasOneDepartment {
 		if len(overview.Rows) > 0 {
-			input.Department = overview.Rows[0]
+			input.OverallRoles = overview.Rows[0]
 		}
-		workspace := cmp.Or(p.Workspace, input.Department.GetKey())
+		workspace := cmp.Or(p.Workspace, input.OverallRoles.GetKey())
 		path = "/w/" + url.PathEscape(workspace) + path
 		page, err = p.departmentPage(ctx, workspace, input)
 	} else {
@@ -89,7 +89,8 @@ func (p SummaryPage) departmentPage(
 
 	// The response has the department's self-assessment only if the request names the workspace, so query again.
 	if p.Workspace == "" {
-		input.Headlines, err = p.Queries.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
+		input.MainResults, err = p.Queries.ListHeadlines(ctx,
+			&apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
 		if err != nil {
 			return page, err
 		}
@@ -136,7 +137,7 @@ func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (pag
 		return page, err
 	}
 	if len(totals.Rows) > 0 {
-		input.Department = totals.Rows[0] // the page shows the whole territory in place of a department
+		input.OverallRoles = totals.Rows[0] // the page shows the whole territory in place of a department
 	}
 
 	// Table 3 is the comparison with the national survey. It must count the same departments as the totals.
@@ -153,8 +154,8 @@ func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (pag
 	}
 
 	return report.TerritoryFirstPage(doc.Locale(terminal.Language()), report.TerritoryInput{
-		Input: input, Name: territoryName(period.Regions), Table3: table3, Counts: findings.Counts,
-		Received: totals.Received, ReceivedLeftOut: totals.ReceivedLeftOut,
+		Input: input, Name: territoryName(period.Regions), SurveyComparison: table3, Counts: findings.Counts,
+		RemoteDepartments: totals.Received, OmittedRemoteCount: totals.ReceivedLeftOut,
 	}), nil
 }
 
