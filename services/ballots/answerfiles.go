@@ -215,59 +215,61 @@ func (a *answerFiles) eachQuestionnaire(visit func(aggregateRef) error) error {
 	return err
 }
 
-// usesAnswerFiles reports whether each respondent's answers are written to a file as well as to the ballot box. That is
-// the case if evaluators may read individual responses without names, but not if the questionnaire publishes only
-// totals.
-func usesAnswerFiles(form *questionnaire.State) bool {
-	return form.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
+// usesAnswerFiles reports whether each respondent's answers are also written to a file, so that backups include them.
+// That applies to ANONYMITY_ANONYMOUS, which keeps individual responses but drops the names. A questionnaire that
+// publishes only totals has no files.
+func usesAnswerFiles(state *questionnaire.State) bool {
+	return state.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 }
 
-// answerFileName returns the name of a respondent's answer file. For an anonymous device that answers through a public
-// link, it is a hash of the device's id. For everyone else it is a MAC of their id under the ballot box's key.
-func answerFileName(form snapshot, group *aggregate.Aggregate, box *box, respondent string) string {
-	_, wasEnrolled := group.Initiative.Roll(respondent)
-	hasPublicLink := form.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK
-	isDevice := hasPublicLink && !wasEnrolled
-	if !isDevice {
+// answerFileName returns the name of a respondent's answer file. Normally the name is a MAC of their id under the
+// ballot box's key, so that a backup does not reveal who answered. A visitor from a public link has a random id that
+// the server does not store. So a plain hash suffices, and lets the visitor replace their answers even after a restore.
+func answerFileName(latestState loadedAggregate, group *aggregate.Aggregate, box *ballotBox, respondent string) string {
+	_, wasEnrolled := group.Initiative.Roll(respondent) // Roll looks up a member of the group
+	hasPublicLink := latestState.Questionnaire.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK
+	isLinkVisitor := hasPublicLink && !wasEnrolled // not a member, so they came through the public link
+	if !isLinkVisitor {
 		return box.key.secrets.pseudonym("answers\x00" + respondent)
 	}
 
-	sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + form.ID + "\x00" + respondent))
+	sum := sha256.Sum256([]byte("tavolo/answers/1\x00" + latestState.ID + "\x00" + respondent))
 	return hex.EncodeToString(sum[:16])
 }
 
-// writeAnswerFile writes a respondent's answers to their file. The ballot box must have accepted the answers already.
-func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *box, entry *ballotsv1.Paper) error {
-	form, err := s.aggregates.latest(ctx, ref)
+// writeAnswerFile writes a respondent's questionnaire answers (entry) to their file. The ballot box must have accepted
+// the answers already.
+func (s *Service) writeAnswerFile(ctx context.Context, ref aggregateRef, box *ballotBox, entry *ballotsv1.Paper) error {
+	latestState, err := s.aggregates.latest(ctx, ref)
 	if err != nil {
 		return err
 	}
-	group, err := form.loadInitiative()
+	group, err := latestState.loadInitiative()
 	if err != nil {
 		return err
 	}
 
 	answers := &ballotsv1.StoredAnswers{Answers: entry.Answers, WithCode: len(entry.Code) > 0}
-	enrolment, _ := group.Initiative.Roll(entry.Participant)
-	// Store the constituency (stakeholder group) only if it is large enough to keep the respondent anonymous.
-	if form.Questionnaire.NamesConstituency(enrolment.Constituency) {
-		answers.Constituency = enrolment.Constituency
+	member, _ := group.Initiative.Roll(entry.Participant) // Roll looks up a member of the group
+	// Label the answers with the stakeholder group only if that group is large enough to hide the respondent.
+	if latestState.Questionnaire.NamesConstituency(member.Constituency) {
+		answers.Constituency = member.Constituency
 	}
 
 	defer crashPoint("answers stored")
-	file := answerFile{aggregateRef: ref, name: answerFileName(form, group, box, entry.Participant)}
+	file := answerFile{aggregateRef: ref, name: answerFileName(latestState, group, box, entry.Participant)}
 	return s.answers.put(file, answers, box.paddedSize)
 }
 
-// listRestoredAnswers returns the answer files of a questionnaire that were restored from a backup. Backups have
-// neither the ballot box nor its key, so after a restore the questionnaire gets a new box. The restored files are those
-// that match no respondent in the new box.
-func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box *box) ([]answerFile, error) {
-	form, err := s.aggregates.latest(ctx, ref)
-	if err != nil || form.Questionnaire.BoxReplacedAt.IsZero() {
+// listRestoredAnswers returns the answer files of a questionnaire that were restored from a backup. A backup contains
+// these files but not the ballot box, so a restored questionnaire starts with a new, empty box. A file therefore counts
+// as restored if its name belongs to no respondent in the new box.
+func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box *ballotBox) ([]answerFile, error) {
+	latestState, err := s.aggregates.latest(ctx, ref)
+	if err != nil || latestState.Questionnaire.BoxReplacedAt.IsZero() {
 		return nil, err
 	}
-	group, err := form.loadInitiative()
+	group, err := latestState.loadInitiative()
 	if err != nil {
 		return nil, err
 	}
@@ -276,19 +278,19 @@ func (s *Service) listRestoredAnswers(ctx context.Context, ref aggregateRef, box
 		return nil, err
 	}
 
-	namesInBox := map[string]bool{}
+	currentFileNames := map[string]bool{} // the files of respondents who answered after the restore
 	for _, respondent := range respondents {
-		namesInBox[answerFileName(form, group, box, respondent)] = true
+		currentFileNames[answerFileName(latestState, group, box, respondent)] = true
 	}
 
 	files, err := s.answers.list(ref)
-	return slices.DeleteFunc(files, func(file answerFile) bool { return namesInBox[file.name] }), err
+	return slices.DeleteFunc(files, func(file answerFile) bool { return currentFileNames[file.name] }), err
 }
 
-// readRestoredAnswers decrypts the answer files that were restored from a backup. The results have no respondent,
-// because the files do not identify one.
+// readRestoredAnswers decrypts the answer files that were restored from a backup. Despite its name, SealedAnswers holds
+// plaintext. The results have no respondent, because the files do not identify one.
 func (s *Service) readRestoredAnswers(
-	ctx context.Context, ref aggregateRef, box *box,
+	ctx context.Context, ref aggregateRef, box *ballotBox,
 ) (answers []questionnaire.SealedAnswers, err error) {
 	files, err := s.listRestoredAnswers(ctx, ref, box)
 	for _, file := range files {
@@ -297,6 +299,7 @@ func (s *Service) readRestoredAnswers(
 			return nil, err
 		}
 		answers = append(answers, questionnaire.SealedAnswers{
+			// WithCode: the respondent used a printed access code.
 			Constituency: stored.Constituency, WithCode: stored.WithCode, Answers: stored.Answers,
 		})
 	}
@@ -304,17 +307,18 @@ func (s *Service) readRestoredAnswers(
 	return answers, err
 }
 
-// replaceBox opens a new ballot box for an open questionnaire whose key is lost, for example after a restore from a
-// backup. The earlier answers remain in their files. It does nothing if the key exists or the questionnaire is over.
+// replaceBox gives an open questionnaire a new ballot box (its store of encrypted answers) and a new key, if the old
+// key is lost. That happens after a restore from a backup. The earlier answers remain in their files. It does nothing
+// if the key exists or the questionnaire is over.
 func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
 	s.replaceBoxMu.Lock()
 	defer s.replaceBoxMu.Unlock()
 
-	form, err := s.aggregates.latest(ctx, ref)
-	if err != nil || form.Questionnaire.Phase != questionnaire.Open {
+	latestState, err := s.aggregates.latest(ctx, ref)
+	if err != nil || latestState.Questionnaire.Phase != questionnaire.Open {
 		return err
 	}
-	boxID := form.Questionnaire.Terms.GetBox().GetId()
+	boxID := latestState.Questionnaire.Terms.GetBox().GetId()
 	if key, err := s.keys.find(ctx, boxID); err != nil || key != nil {
 		return err // the key is not lost, or another request has replaced it
 	}
@@ -327,15 +331,15 @@ func (s *Service) replaceBox(ctx context.Context, ref aggregateRef) error {
 	return err
 }
 
-// reconcileAnswers erases the answer files of questionnaires that are over. For questionnaires that are still open, it
-// replaces the box if its key is lost.
+// reconcileAnswers erases the answer files of questionnaires that are over. If an open questionnaire has lost its
+// encryption key, reconcileAnswers creates a new key and an empty ballot box for further answers.
 func (s *Service) reconcileAnswers(ctx context.Context) error {
 	return s.answers.eachQuestionnaire(func(ref aggregateRef) error {
-		form, err := s.aggregates.latest(ctx, ref)
+		latestState, err := s.aggregates.latest(ctx, ref)
 		if err != nil {
 			return err
 		}
-		if form.Questionnaire.Phase != questionnaire.Open {
+		if latestState.Questionnaire.Phase != questionnaire.Open {
 			return s.answers.removeAll(ref)
 		}
 		return s.replaceBox(ctx, ref)

@@ -61,9 +61,9 @@ var (
 
 // Options configure the service.
 type Options struct {
-	// Conn is the NATS connection to the other services. Box is the NATS connection that may access the stream of
-	// encrypted ballots.
-	Conn, Box *nats.Conn
+	// Conn is the NATS connection to the other services. BallotsConn is the NATS connection that may access the stream
+	// of encrypted ballots.
+	Conn, BallotsConn *nats.Conn
 	// Dir is the folder of the vote keys. Backups must not include it.
 	Dir string
 	// AnswersDir is the folder for the answers to open anonymous questionnaires. Backups include it.
@@ -88,20 +88,22 @@ type Options struct {
 
 // Service is a running ballots service.
 type Service struct {
-	conn       *nats.Conn
-	keys       *keyStore
-	stream     *ballotStream
-	aggregates *aggregateCache
-	answers    answerFiles
-	clock      func() time.Time
-	logger     *slog.Logger
-	allowBlind bool
+	conn                 *nats.Conn
+	keys                 *keyStore
+	stream               *ballotStream
+	aggregates           *aggregateCache
+	answers              answerFiles
+	clock                func() time.Time
+	logger               *slog.Logger
+	allowAnonymousTokens bool
 
-	castBatcher  batcher[aggregateRef, *commandv1.Command, castResult] // ballots of signed-in voters and printed codes
-	blindBatcher batcher[votingBox, *ballotsv1.Paper, error]           // ballots of blind votes, already checked
+	// identifiedBatcher groups concurrent ballots of known voters, who are signed in or have a printed code.
+	identifiedBatcher batcher[aggregateRef, *commandv1.Command, castResult]
+	// anonymousBatcher groups concurrent ballots that were cast with anonymous tokens and are already checked.
+	anonymousBatcher batcher[decisionAndBox, *ballotsv1.Paper, error]
 
 	mu    sync.Mutex // guards boxes, the cache of open ballot boxes by id
-	boxes map[string]*box
+	boxes map[string]*ballotBox
 
 	replaceBoxMu sync.Mutex // serializes replaceBox
 
@@ -119,9 +121,9 @@ var crashPoint = func(string) {}
 // background until Stop is called.
 func Start(ctx context.Context, o Options) (_ *Service, err error) {
 	s := &Service{
-		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowBlind: o.Blind,
+		conn: o.Conn, clock: o.Clock, logger: cmp.Or(o.Logger, slog.Default()), allowAnonymousTokens: o.Blind,
 		answers: answerFiles{dir: o.AnswersDir, kek: o.KEK, mirror: o.Mirror},
-		boxes:   map[string]*box{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
+		boxes:   map[string]*ballotBox{}, wakeup: make(chan struct{}, 1), done: make(chan struct{}),
 	}
 	if s.clock == nil {
 		s.clock = time.Now
@@ -132,8 +134,8 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		return nil, err
 	}
 	s.aggregates = newAggregateCache(log)
-	s.castBatcher.run = s.castBatch
-	s.blindBatcher.run = s.putBlindBallots
+	s.identifiedBatcher.run = s.castBatch
+	s.anonymousBatcher.run = s.putBlindBallots
 
 	if s.stream, err = openBallotStream(ctx, o); err != nil {
 		return nil, fmt.Errorf("ballots: open the ballot stream: %w", err)
@@ -149,7 +151,7 @@ func Start(ctx context.Context, o Options) (_ *Service, err error) {
 		s.logger.Warn("ballots: failed to finish closing votes at startup; will retry", "error", err)
 	}
 	if err := s.purgeKeylessBoxes(ctx); err != nil {
-		return nil, fmt.Errorf("ballots: delete ballots whose decryption key no longer exists: %w", err)
+		return nil, fmt.Errorf("ballots: failed to delete leftover ballots of finished votes: %w", err)
 	}
 
 	if s.commitNotifications, err = o.Conn.Subscribe(announce.AnyInitiative, s.wakeAfterCommit); err != nil {
@@ -216,9 +218,9 @@ func (s *Service) watch(ctx context.Context) {
 	}
 }
 
-// reconcileAll checks the key of every ballot box against the event log. A box belongs to a vote, a questionnaire or a
-// period of the survey on perceived influence. reconcileAll closes the boxes that are due or half closed, and destroys
-// the keys that are no longer needed. It continues after an error, and returns the first error.
+// reconcileAll checks the key of every ballot box against the event log. A ballot box holds the encrypted ballots of a
+// vote, or the encrypted answers to a questionnaire or survey. reconcileAll closes the boxes that are due, finishes
+// interrupted closes, and destroys unneeded keys. It continues after an error, and returns the first error.
 func (s *Service) reconcileAll(ctx context.Context) error {
 	keys, err := s.keys.list(ctx)
 	if err != nil {
@@ -239,8 +241,8 @@ func (s *Service) reconcileAll(ctx context.Context) error {
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	maps.DeleteFunc(s.boxes, func(boxID string, _ *box) bool { // evict boxes whose key no longer exists
-		hasKey := slices.ContainsFunc(keys, func(key *boxKey) bool { return key.boxID == boxID })
+	maps.DeleteFunc(s.boxes, func(boxID string, _ *ballotBox) bool { // evict boxes whose key no longer exists
+		hasKey := slices.ContainsFunc(keys, func(key *ballotBoxKey) bool { return key.boxID == boxID })
 		return !hasKey
 	})
 
@@ -268,8 +270,8 @@ func (s *Service) purgeKeylessBoxes(ctx context.Context) error {
 	return nil
 }
 
-// execute handles the commands that the ledger cannot execute alone, because they need a secret key or the encrypted
-// ballots.
+// execute dispatches the commands for secret votes and anonymous answers. They need a secret key or the encrypted
+// ballots, so they pass through this service before any of them reaches the service that writes the event log.
 func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	workspace, aggregateKey, err := aggregate.TargetOf(cmd)
 	if err != nil {
@@ -282,13 +284,13 @@ func (s *Service) execute(ctx context.Context, cmd *commandv1.Command) (*command
 		return s.openBox(ctx, ref, cmd)
 	case *commandv1.Command_CastSecretBallot:
 		return s.cast(ctx, ref, cmd)
-	case *commandv1.Command_TakeBallotPaper: // a "ballot paper" is an anonymous voting token
+	case *commandv1.Command_TakeBallotPaper: // a voter requests an anonymous voting token
 		return s.issueToken(ctx, ref, cmd)
 	case *commandv1.Command_CloseVoting:
 		return s.closeVote(ctx, ref, cmd)
-	case *commandv1.Command_GivePaperCodes, *commandv1.Command_GiveAnswerCodes:
+	case *commandv1.Command_GivePaperCodes, *commandv1.Command_GiveAnswerCodes: // printed access codes
 		return s.issueCodes(ctx, ref, cmd)
-	case *commandv1.Command_SubmitInfluence:
+	case *commandv1.Command_SubmitInfluence: // a survey answer on how much influence a participant felt they had
 		return s.submitInfluence(ctx, ref, cmd)
 	case *commandv1.Command_SubmitSecretAnswers:
 		return s.submitAnswers(ctx, ref, cmd)
@@ -320,7 +322,7 @@ func asSystemCommand(cmd *commandv1.Command) *commandv1.Command {
 // destroys the key. If the ledger's answer is lost, the key stays until reconcileAll has checked the log.
 func (s *Service) openBox(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	isBlind := cmd.GetOpenVoting().GetBlind() // voters use anonymous tokens instead of their ids
-	if isBlind && !s.allowBlind {
+	if isBlind && !s.allowAnonymousTokens {
 		return nil, decider.Refuse("ballots/blind-off")
 	}
 
@@ -330,10 +332,10 @@ func (s *Service) openBox(ctx context.Context, ref aggregateRef, cmd *commandv1.
 	}
 	crashPoint("key")
 
-	publicBox := key.publicBox()
-	cmd.Box = &commandv1.BoxWork{Box: publicBox}
+	boxIDAndPublicKey := key.idAndPublicKey()
+	cmd.Box = &commandv1.BoxWork{Box: boxIDAndPublicKey}
 	if isBlind {
-		if publicBox.PaperKey, err = key.secrets.newSigningKey(); err != nil { // signs the voting tokens
+		if boxIDAndPublicKey.PaperKey, err = key.secrets.newSigningKey(); err != nil { // signs the voting tokens
 			return nil, err
 		}
 	}
@@ -358,7 +360,7 @@ func isDefiniteRefusal(err error) bool {
 
 // findBox returns the ballot box with this id, or nil if its key does not exist. It caches the box. paddedBytes is the
 // length to which the box pads its ballots.
-func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*box, error) {
+func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*ballotBox, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -367,14 +369,14 @@ func (s *Service) findBox(ctx context.Context, id string, paddedBytes int) (*box
 		if err != nil || key == nil {
 			return nil, err
 		}
-		s.boxes[id] = &box{stream: s.stream, key: key, paddedSize: paddedBytes, ballots: map[string]*ballotsv1.Paper{}}
+		s.boxes[id] = &ballotBox{stream: s.stream, key: key, paddedSize: paddedBytes, ballots: map[string]*ballotsv1.Paper{}}
 	}
 
 	return s.boxes[id], nil
 }
 
-// destroyBox destroys the key of a finished box and then deletes its ballots. The key goes first, so that the ballots
-// are unreadable even if the process crashes in between.
+// destroyBox destroys the key of a ballot box that is no longer needed, and then deletes its encrypted ballots. The key
+// goes first, so that the ballots are unreadable even if the process crashes in between.
 func (s *Service) destroyBox(ctx context.Context, boxID string) error {
 	s.mu.Lock()
 	delete(s.boxes, boxID)
@@ -393,20 +395,21 @@ func (s *Service) destroyBox(ctx context.Context, boxID string) error {
 	return nil
 }
 
-// turnout returns how many people have voted or answered so far, and the receipts of the requested participants. A
+// turnout returns how many people have taken part in a secret vote or a questionnaire; req.Decision is the id of
+// either. It also returns each requested participant's receipt, a hash that confirms that their ballot is stored. A
 // participant without a ballot gets an empty receipt.
 func (s *Service) turnout(
 	ctx context.Context, req *ballotsv1.TurnoutRequest,
 ) (_ *ballotsv1.TurnoutResponse, err error) {
-	var box *box
+	var box *ballotBox             // nil unless the vote or questionnaire is open
 	var restoredFiles []answerFile // answers that came from a backup, and so are not in the box
-	ref := boxOwner(req.Workspace, req.Decision)
-	if ref.Kind == aggregate.Decision {
-		_, box, err = s.loadVote(ctx, ref)
+	voteOrQuestionnaire := aggregateRefByID(req.Workspace, req.Decision)
+	if voteOrQuestionnaire.Kind == aggregate.Decision {
+		_, box, err = s.loadVote(ctx, voteOrQuestionnaire)
 	} else {
-		_, box, err = s.loadQuestionnaire(ctx, ref)
+		_, box, err = s.loadQuestionnaire(ctx, voteOrQuestionnaire)
 		if box != nil {
-			restoredFiles, err = s.listRestoredAnswers(ctx, ref, box)
+			restoredFiles, err = s.listRestoredAnswers(ctx, voteOrQuestionnaire, box)
 		}
 	}
 	if err != nil || box == nil {
@@ -425,9 +428,9 @@ func (s *Service) turnout(
 // ("initiative:session:decision").
 func isQuestionnaire(id string) bool { return strings.Count(id, ":") == 1 }
 
-// boxOwner returns a reference to the aggregate that owns a ballot box. The form of id determines whether that is a
-// questionnaire or a decision.
-func boxOwner(workspace, id string) aggregateRef {
+// aggregateRefByID returns a reference to the aggregate that owns a ballot box. The form of id determines whether that
+// is a questionnaire or a decision.
+func aggregateRefByID(workspace, id string) aggregateRef {
 	if isQuestionnaire(id) {
 		return aggregateRef{workspace, aggregate.Key{Kind: aggregate.Questionnaire, ID: id}}
 	}

@@ -23,9 +23,9 @@ import (
 //	CastPaper ──► verify the signature ──► check the rules ──► encrypt ──► stream BOX
 
 const (
-	// tokenBytes is the extra space that a ballot of a blind vote needs for the serial number and the signature of its
-	// voting token.
-	tokenBytes = 512
+	// votingTokenBytes is the space in a stored ballot for the serial number and signature of an anonymous voting
+	// token. Such a token proves the right to vote without identifying the voter.
+	votingTokenBytes = 512
 	// minBallotIDBytes and maxBallotIDBytes limit the length of the id that a device gives its ballot to make retries
 	// idempotent.
 	minBallotIDBytes, maxBallotIDBytes = 16, 64
@@ -52,9 +52,9 @@ func (s *Service) issueToken(
 		return nil, cmp.Or(err, errVoteOver)
 	}
 
-	// Sign the token only if the log records it. The receipt does not prove that: for a repeated command id, the ledger
-	// returns the earlier receipt even if the token differs.
-	blindedToken := cmd.GetTakeBallotPaper().Blinded
+	// Sign the token only if the event log records it. A successful sendToLedger is not enough, because a client could
+	// repeat an old command id with a different token and still get the old receipt.
+	blindedToken := cmd.GetTakeBallotPaper().Blinded // the API calls a voting token a "ballot paper"
 	if !vote.MaySign(blindedToken) {
 		return nil, decider.Refuse("decision/paper-taken")
 	}
@@ -63,15 +63,15 @@ func (s *Service) issueToken(
 	return receipt, err
 }
 
-// castBlindBallot stores an anonymous ballot of a blind vote. The request is authorized only by its signed voting token
-// (req.Paper). A retry of a stored ballot gets the same receipt again, even after the close.
+// castBlindBallot stores a ballot whose sender is anonymous. Instead of signing in, the sender presents a signed voting
+// token (req.Paper). A retry of a stored ballot gets the same receipt again, even after the close.
 func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPaperRequest) (*commandv1.Receipt, error) {
-	// Check the signature first, so that a sender without a valid token learns nothing about the vote.
-	ref, err := s.checkToken(ctx, req)
+	// Check the token's signature first, so that a sender without a valid token learns nothing about the vote.
+	decisionRef, err := s.checkToken(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	vote, box, err := s.loadVote(ctx, ref)
+	vote, box, err := s.loadVote(ctx, decisionRef)
 	if err != nil {
 		return nil, err
 	}
@@ -91,22 +91,26 @@ func (s *Service) castBlindBallot(ctx context.Context, req *apiv1.CastBallotPape
 		return withBallotReceipt(receipt), err
 	}
 
-	selection, err := vote.CheckPaperBallot(req.Choice, req.Selection, s.clock())
+	markedOptions, err := vote.CheckPaperBallot(req.Choice, req.Selection, s.clock()) // validates the choice
 	if err != nil {
 		return nil, err
 	}
 
 	token := &eventv1.BallotPaper{Serial: req.Paper.Serial, Signature: req.Paper.Signature} // without unknown fields
-	ballot := &ballotsv1.Paper{
-		Participant: anonymousID, Choice: req.Choice, Selection: selection, Receipt: receipt, BallotPaper: token,
+
+	ballot := &ballotsv1.Paper{ // Paper is the stored form of any ballot
+		Participant: anonymousID, Choice: req.Choice, Selection: markedOptions, Receipt: receipt, BallotPaper: token,
 	}
-	ballotErr, batchErr := s.blindBatcher.do(ctx, votingBox{ref, box}, ballot)
-	return withBallotReceipt(receipt), cmp.Or(batchErr, ballotErr)
+	ownBallotErr, wholeBatchErr := s.anonymousBatcher.do(ctx, decisionAndBox{decisionRef, box}, ballot)
+	return withBallotReceipt(receipt), cmp.Or(wholeBatchErr, ownBallotErr)
 }
 
-// putBlindBallots adapts putBundle to the signature of batcher.run.
-func (s *Service) putBlindBallots(ctx context.Context, vote votingBox, ballots []*ballotsv1.Paper) ([]error, error) {
-	return s.putBundle(ctx, vote, ballots), nil
+// putBlindBallots stores a batch of ballots that were cast with anonymous tokens, and returns an error, or nil, for
+// each ballot. The second result is always nil; batcher.run requires it.
+func (s *Service) putBlindBallots(
+	ctx context.Context, vote decisionAndBox, ballots []*ballotsv1.Paper,
+) ([]error, error) {
+	return s.storeBallots(ctx, vote, ballots), nil
 }
 
 // checkToken validates the ids in a request, and the signature of its anonymous voting token (req.Paper). It returns a
@@ -124,7 +128,7 @@ func (s *Service) checkToken(ctx context.Context, req *apiv1.CastBallotPaperRequ
 	}
 
 	vote, err := s.aggregates.decision(ctx, ref)
-	if err == nil && !isTokenSigned(req.Paper, vote.Box) {
+	if err == nil && !isTokenSigned(req.Paper, vote.Box) { // vote.Box has the public key that verifies tokens
 		err = decider.Refuse("ballots/paper-invalid")
 	}
 

@@ -23,38 +23,42 @@ import (
 // maxPutAttempts is how often putAll tries a write that conflicts with another process's write to the same ballot box.
 const maxPutAttempts = 20
 
-// box is the ballot box of one secret vote, questionnaire or period of the influence survey. The encrypted ballots are
-// in the stream. In memory it keeps only who has voted and their receipts, never the choices.
-type box struct {
+// ballotBox collects the secret ballots of one vote, or the anonymous answers to one questionnaire or survey. The
+// encrypted ballots are stored in a JetStream stream. The struct caches who has voted and their receipts, but never
+// their choices.
+type ballotBox struct {
 	stream     *ballotStream
-	key        *boxKey
+	key        *ballotBoxKey
 	paddedSize int // length in bytes to which every ballot is padded
 
-	closeMu           sync.Mutex // serializes counting and closing; guards viewsFailingSince
-	viewsFailingSince time.Time  // when the views service first failed to answer during the close; zero if never
+	// closeMu serializes counting and closing, and guards statsFailingSince.
+	closeMu sync.Mutex
+	// statsFailingSince is when a query for the statistics in a survey's result first failed, or zero.
+	statsFailingSince time.Time
 	answersMu         sync.Mutex // serializes writes of answers, so that the box and the answer file agree
 
-	mu           sync.Mutex                  // guards the fields below
-	loaded       bool                        // true if the box's messages were read to the end
-	lastSequence uint64                      // stream sequence of the last message read or written
-	ballots      map[string]*ballotsv1.Paper // the current ballot of each participant, without the choice
-	closeCommand *commandv1.Command          // the command that closed the box; nil while it is open
+	mu             sync.Mutex                  // guards the fields below
+	isCacheCurrent bool                        // true once all stored ballots have been read
+	lastSequence   uint64                      // stream sequence of the last message read or written
+	ballots        map[string]*ballotsv1.Paper // the current ballot of each participant, without the choice
+	closeCommand   *commandv1.Command          // the command that closed the box; nil while it is open
 }
 
-// reset discards the state that was read from the stream. The caller must hold b.mu.
-func (b *box) reset() {
-	b.loaded, b.lastSequence = false, 0
+// reset clears the cached ballots, so that the next load reads the ballot box from JetStream again. The caller must
+// hold b.mu.
+func (b *ballotBox) reset() {
+	b.isCacheCurrent, b.lastSequence = false, 0
 	b.ballots = map[string]*ballotsv1.Paper{}
 	b.closeCommand = nil
 }
 
 // readNewer reads the messages after b.lastSequence from the stream, updates the state of the box, and passes each
 // decrypted ballot to visit. The caller must hold b.mu.
-func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error {
+func (b *ballotBox) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error {
 	for {
 		msg, err := b.stream.next(ctx, b.key.boxID, b.lastSequence+1)
 		if errors.Is(err, jetstream.ErrMsgNotFound) {
-			b.loaded = true
+			b.isCacheCurrent = true
 			return nil
 		}
 		if err != nil {
@@ -76,25 +80,25 @@ func (b *box) readNewer(ctx context.Context, visit func(*ballotsv1.Paper)) error
 		}
 		for _, ballot := range ballots {
 			visit(ballot)
-			b.remember(ballot, msg.Sequence)
+			b.cacheBallot(ballot, msg.Sequence)
 		}
 	}
 }
 
-// remember records a ballot in memory, without its choice. sequence is the ballot's position in the stream. The caller
-// must hold b.mu.
-func (b *box) remember(ballot *ballotsv1.Paper, sequence uint64) {
+// cacheBallot records in memory that a participant has voted, without their choice. sequence is the ballot's position
+// in the JetStream stream. The caller must hold b.mu.
+func (b *ballotBox) cacheBallot(ballot *ballotsv1.Paper, sequence uint64) {
 	b.lastSequence = sequence
-	b.ballots[ballot.Participant] = &ballotsv1.Paper{
+	b.ballots[ballot.Participant] = &ballotsv1.Paper{ // Replaced has the receipts of earlier ballots
 		InPerson: ballot.InPerson, Receipt: ballot.Receipt, Replaced: ballot.Replaced, Code: ballot.Code,
 	}
 }
 
-// load reads the unread messages of the box from the stream, unless b.loaded is set. If an earlier load timed out, it
-// continues where that load stopped. This matters after a failover, when one request may be too short to read all
-// ballots. The caller must hold b.mu.
-func (b *box) load(ctx context.Context) error {
-	if b.loaded {
+// load reads the unread messages of the box from the stream, unless b.isCacheCurrent is set. If an earlier load timed
+// out, it continues where that load stopped. This matters after a failover, when one request may be too short to read
+// all ballots. The caller must hold b.mu.
+func (b *ballotBox) load(ctx context.Context) error {
+	if b.isCacheCurrent {
 		return nil
 	}
 	return b.readNewer(ctx, func(*ballotsv1.Paper) {})
@@ -103,12 +107,12 @@ func (b *box) load(ctx context.Context) error {
 // hasReceipt reports whether receipt belongs to ballot, or to one of the earlier ballots that it replaced. ballot may
 // be nil.
 func hasReceipt(ballot *ballotsv1.Paper, receipt []byte) bool {
-	replacedPrefixes := ballot.GetReplaced() // only the start of an earlier ballot's receipt is kept
-	return bytes.Equal(ballot.GetReceipt(), receipt) || containsBytes(replacedPrefixes, receipt[:replacedBytes])
+	oldReceiptPrefixes := ballot.GetReplaced() // the first bytes of the receipts of earlier ballots
+	return bytes.Equal(ballot.GetReceipt(), receipt) || containsBytes(oldReceiptPrefixes, receipt[:receiptPrefixBytes])
 }
 
 // hasReceipt reports whether the participant's current or an earlier ballot has this receipt.
-func (b *box) hasReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
+func (b *ballotBox) hasReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
@@ -116,7 +120,7 @@ func (b *box) hasReceipt(ctx context.Context, participant string, receipt []byte
 }
 
 // isLatestReceipt reports whether the participant's last ballot has this receipt.
-func (b *box) isLatestReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
+func (b *ballotBox) isLatestReceipt(ctx context.Context, participant string, receipt []byte) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
@@ -124,7 +128,7 @@ func (b *box) isLatestReceipt(ctx context.Context, participant string, receipt [
 }
 
 // respondents returns the ids of all participants who have a ballot or answers in the box, in no particular order.
-func (b *box) respondents(ctx context.Context) ([]string, error) {
+func (b *ballotBox) respondents(ctx context.Context) ([]string, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
@@ -132,7 +136,7 @@ func (b *box) respondents(ctx context.Context) ([]string, error) {
 }
 
 // usedCode reports whether the participant's current ballot was cast with the printed voting code that has this hash.
-func (b *box) usedCode(ctx context.Context, participant string, hash []byte) (bool, error) {
+func (b *ballotBox) usedCode(ctx context.Context, participant string, hash []byte) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
@@ -140,15 +144,15 @@ func (b *box) usedCode(ctx context.Context, participant string, hash []byte) (bo
 	return err == nil && len(hashPrefix) > 0 && bytes.HasPrefix(hash, hashPrefix), err
 }
 
-// put stores a ballot. When put returns nil, the ballot is on disk and will be counted unless the participant
-// replaces it.
-func (b *box) put(ctx context.Context, ballot *ballotsv1.Paper) error {
+// put stores a ballot. When put returns nil, the ballot is on disk and will be counted unless the participant replaces
+// it. Despite its name, Paper is the type of every stored electronic ballot.
+func (b *ballotBox) put(ctx context.Context, ballot *ballotsv1.Paper) error {
 	return b.putAll(ctx, []*ballotsv1.Paper{ballot})[0]
 }
 
 // putAll is like put, but stores several ballots with one write. The ballots must be in their order of arrival. It
 // returns one error, or nil, for each ballot.
-func (b *box) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
+func (b *ballotBox) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -172,13 +176,13 @@ func (b *box) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
 		ack, err := b.stream.publish(ctx, subject, encrypted, ifBoxUnchanged)
 		if err == nil {
 			for _, ballot := range accepted {
-				b.remember(ballot, ack.Sequence)
+				b.cacheBallot(ballot, ack.Sequence)
 			}
 			crashPoint("ballot")
 			return refusals
 		}
 
-		b.loaded = false // after any error, read the box again before relying on its state
+		b.isCacheCurrent = false // after any error, read the box again before relying on its state
 		if !isConflict(err) {
 			return failAll(fmt.Errorf("ballots: store ballot: %w", err))
 		}
@@ -188,9 +192,9 @@ func (b *box) putAll(ctx context.Context, ballots []*ballotsv1.Paper) []error {
 	return failAll(decider.Refuse("eventlog/conflict"))
 }
 
-// admit decides which of the incoming ballots to store. accepted has the last valid ballot of each participant, and
-// refusals has an error, or nil, for each incoming ballot. The caller must hold b.mu.
-func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, refusals []error) {
+// admit decides which of the incoming ballots (Papers) to store. accepted has the last valid ballot of each
+// participant. refusals has an error, or nil, for each incoming ballot. The caller must hold b.mu.
+func (b *ballotBox) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, refusals []error) {
 	latestByParticipant := map[string]*ballotsv1.Paper{}
 	refusals = make([]error, len(incoming))
 	for i, ballot := range incoming {
@@ -200,9 +204,9 @@ func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, r
 			continue
 		case b.closeCommand != nil:
 			refusals[i] = errVoteOver
-		case earlier != nil: // a changed ballot, which keeps the earlier receipts so that late retries are recognized
+		case earlier != nil: // a changed ballot; Replaced keeps the start of each old receipt, to detect late retries
 			refusals[i] = checkReplacement(earlier, ballot)
-			ballot.Replaced = append(slices.Clone(earlier.Replaced), earlier.Receipt[:replacedBytes])
+			ballot.Replaced = append(slices.Clone(earlier.Replaced), earlier.Receipt[:receiptPrefixBytes])
 		}
 
 		if refusals[i] == nil {
@@ -213,24 +217,25 @@ func (b *box) admit(incoming []*ballotsv1.Paper) (accepted []*ballotsv1.Paper, r
 	return slices.Collect(maps.Values(latestByParticipant)), refusals
 }
 
-// checkReplacement returns an error if next may not replace the same participant's earlier ballot. A proxy holder
-// cannot replace a ballot that the participant cast in person. A printed code cannot replace a ballot that the
-// participant cast while signed in. A ballot can be changed at most maxReplaced times.
+// checkReplacement returns an error if the ballot next may not replace the same participant's earlier ballot. A
+// participant's own ballot (InPerson) cannot be replaced by their proxy. If they cast it while signed in, it also
+// cannot be replaced with a printed voting code. A ballot can be changed at most maxBallotChanges times.
 func checkReplacement(earlier, next *ballotsv1.Paper) error {
-	proxyReplacesVoter := earlier.InPerson && !next.InPerson
-	codeReplacesSignIn := earlier.InPerson && len(earlier.Code) == 0 && len(next.Code) > 0
-	if proxyReplacesVoter || codeReplacesSignIn {
+	proxyOverridesOwnBallot := earlier.InPerson && !next.InPerson // InPerson: cast by the voter, not by a proxy
+	// InPerson without a Code means that the voter was signed in.
+	codeOverridesSignedIn := earlier.InPerson && len(earlier.Code) == 0 && len(next.Code) > 0
+	if proxyOverridesOwnBallot || codeOverridesSignedIn {
 		return decider.Refuse("decision/own-ballot", "participant", next.Participant)
 	}
-	if len(earlier.Replaced) == maxReplaced {
+	if len(earlier.Replaced) == maxBallotChanges {
 		return decider.Refuse("ballots/changed-too-often")
 	}
 	return nil
 }
 
-// writeMarker closes the box by writing the close marker to the stream, unless a marker exists already. The marker
-// contains the closing command, so that any process can finish the close after a crash.
-func (b *box) writeMarker(ctx context.Context, closeCommand *commandv1.Command) error {
+// writeMarker closes the ballot box by appending a final message, the close marker, to its JetStream stream. The marker
+// contains closeCommand, so that any process can finish the close after a crash. An existing marker is kept.
+func (b *ballotBox) writeMarker(ctx context.Context, closeCommand *commandv1.Command) error {
 	data, err := marshal(closeCommand)
 	if err != nil {
 		return err
@@ -239,7 +244,7 @@ func (b *box) writeMarker(ctx context.Context, closeCommand *commandv1.Command) 
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
-	b.loaded = false // makes the next load read the marker
+	b.isCacheCurrent = false // makes the next load read the marker
 	if err := b.stream.markClosed(ctx, b.key.boxID, data); err != nil {
 		return err
 	}
@@ -248,17 +253,20 @@ func (b *box) writeMarker(ctx context.Context, closeCommand *commandv1.Command) 
 	return nil
 }
 
-// isClosed reports whether the box has a close marker.
-func (b *box) isClosed(ctx context.Context) (bool, error) {
+// isClosed reports whether a command has closed the ballot box, so that it accepts no more ballots.
+func (b *ballotBox) isClosed(ctx context.Context) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	err := b.load(ctx)
 	return b.closeCommand != nil, err
 }
 
-// readClosed decrypts a closed box. It returns the last ballot of each participant, in the order of the stream, and the
-// command that closed the box. It returns errVoteOver if the stream has no such command.
-func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, closeCmd *commandv1.Command, err error) {
+// readClosed decrypts a closed ballot box. It returns the last ballot of each participant, in the order of the stream,
+// and the command that closed the box. If that command is missing, there is nothing to count, and readClosed returns
+// errVoteOver, whose code means "not open".
+func (b *ballotBox) readClosed(
+	ctx context.Context,
+) (ballots []*ballotsv1.Paper, closeCmd *commandv1.Command, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -272,7 +280,7 @@ func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, close
 		return nil, nil, err
 	}
 	if b.closeCommand == nil || b.closeCommand.Of == nil {
-		return nil, nil, errVoteOver // the box is still open, or was purged without a close command
+		return nil, nil, errVoteOver // the box was never closed, or was purged without a close command
 	}
 
 	// Drop replaced ballots. They remain in the stream if they share a message with other ballots.
@@ -282,7 +290,7 @@ func (b *box) readClosed(ctx context.Context) (ballots []*ballotsv1.Paper, close
 
 // turnout returns the number of ballots in the box, and the hexadecimal receipt of each requested participant (""
 // without a ballot).
-func (b *box) turnout(ctx context.Context, participants []string) (*ballotsv1.TurnoutResponse, error) {
+func (b *ballotBox) turnout(ctx context.Context, participants []string) (*ballotsv1.TurnoutResponse, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 

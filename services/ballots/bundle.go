@@ -25,11 +25,11 @@ const (
 
 // bundleInfo returns the HPKE info string that binds a bundle to its vote. It differs from the string for a single
 // ballot, so that an older version of Tavolo fails to decrypt a bundle instead of counting only part of it.
-func (s *boxSecrets) bundleInfo() []byte { return slices.Concat(s.info, []byte("\x00bundle")) }
+func (s *ballotBoxSecrets) bundleInfo() []byte { return slices.Concat(s.info, []byte("\x00bundle")) }
 
 // sealMessage encrypts ballots as one message: a single ballot, or a bundle if there are several. Each ballot is padded
 // to size bytes. It also returns the subject on which to publish the message.
-func (s *boxSecrets) sealMessage(
+func (s *ballotBoxSecrets) sealMessage(
 	boxID string, ballots []*ballotsv1.Paper, size int,
 ) (subject string, sealed []byte, err error) {
 	if len(ballots) == 1 {
@@ -58,7 +58,7 @@ func (s *boxSecrets) sealMessage(
 
 // openMessage decrypts a message from sealMessage. The message holds one ballot, or a bundle of ballots of equal
 // length; its subject shows which.
-func (s *boxSecrets) openMessage(subject string, sealed []byte) (ballots []*ballotsv1.Paper, err error) {
+func (s *ballotBoxSecrets) openMessage(subject string, sealed []byte) (ballots []*ballotsv1.Paper, err error) {
 	lastToken := subject[strings.LastIndexByte(subject, '.')+1:]
 	if !strings.HasPrefix(lastToken, bundlePrefix) {
 		ballot, err := s.open(sealed)
@@ -79,7 +79,7 @@ func (s *boxSecrets) openMessage(subject string, sealed []byte) (ballots []*ball
 	}
 
 	for padded := range slices.Chunk(paddedBallots, len(paddedBallots)/count) {
-		ballot := &ballotsv1.Paper{}
+		ballot := &ballotsv1.Paper{} // Paper is the stored form of any ballot
 		if err := unmarshalPadded(padded, ballot); err != nil {
 			return nil, err
 		}

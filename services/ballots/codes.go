@@ -56,8 +56,8 @@ type issuedCode struct {
 	hash                            vault.Key // SHA-256 of the code
 }
 
-// owner returns the identity to which the encrypted hash is bound, so that it cannot be moved to another participant or
-// vote.
+// owner returns the associated data for encrypting the hash of a printed code. It binds the encrypted hash to its
+// participant and vote, so that the hash cannot be copied to another row.
 func (c issuedCode) owner() vault.Owner {
 	return vault.Owner{Workspace: c.workspace, Subject: c.participant, Record: "code " + c.ownerID}
 }
@@ -68,13 +68,13 @@ func (c issuedCode) owner() vault.Owner {
 func (s *Service) issueCodes(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
-	hashes := cmd.Box.GetCodes()
+	codeHashes := cmd.Box.GetCodes()                                 // cmd.Box carries extra data for this service
 	recipients := cmd.GetGivePaperCodes().GetParticipants()          // for a vote
 	if answerCodes := cmd.GetGiveAnswerCodes(); answerCodes != nil { // for a questionnaire
 		recipients = answerCodes.Respondents
 	}
 	isMalformed := func(hash []byte) bool { return len(hash) != sha256.Size }
-	if len(hashes) != len(recipients) || slices.ContainsFunc(hashes, isMalformed) {
+	if len(codeHashes) != len(recipients) || slices.ContainsFunc(codeHashes, isMalformed) {
 		return nil, decider.Refuse("command/malformed")
 	}
 
@@ -84,8 +84,8 @@ func (s *Service) issueCodes(
 		return nil, err
 	}
 
-	codes := make([]issuedCode, len(hashes))
-	for i, hash := range hashes {
+	codes := make([]issuedCode, len(codeHashes))
+	for i, hash := range codeHashes {
 		codes[i] = issuedCode{
 			workspace: ref.workspace, ownerID: ref.ID, participant: recipients[i],
 			sequence: receipt.Sequence, hash: vault.Key(hash),
@@ -95,8 +95,9 @@ func (s *Service) issueCodes(
 	return receipt, s.keys.saveCodes(ctx, codes)
 }
 
-// saveCodes stores the hashes of codes in one transaction, replacing each participant's older code. It refuses with
-// ballots/codes-shown if a participant already has a different code from the same or a later commit.
+// saveCodes stores the hashes of printed voting codes in one transaction, replacing each participant's older code. It
+// fails with ballots/codes-shown if a participant already has a different code that is at least as recent, because that
+// code may be printed already. The column "decision" holds the id of the decision or questionnaire.
 func (k *keyStore) saveCodes(ctx context.Context, codes []issuedCode) error {
 	allCodes, err := k.readCodes(ctx, `TRUE`)
 	if err != nil {
@@ -160,9 +161,9 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 		if err != nil {
 			return codeState{}, err
 		}
-		notOpenYet := vote.Phase == decision.Posed // the question is put, but voting has not started
-		expired := !notOpenYet && vote.Phase != decision.Open
-		return codeState{notOpenYet: notOpenYet, expired: expired, latestCodeSequence: vote.PaperCodeOf}, nil
+		beforeVoting := vote.Phase == decision.Posed            // the question is put, but voting has not started
+		expired := !beforeVoting && vote.Phase != decision.Open // voting is over, and its codes with it
+		return codeState{notOpenYet: beforeVoting, expired: expired, latestCodeSequence: vote.PaperCodeOf}, nil
 	}
 
 	state, err := s.aggregates.latest(ctx, ref)
@@ -170,14 +171,14 @@ func (s *Service) loadCodeState(ctx context.Context, ref aggregateRef) (codeStat
 		return codeState{}, err
 	}
 
-	form, now := state.Questionnaire, s.clock()
-	expired := form.Phase != questionnaire.Open
+	questionnaireState, now := state.Questionnaire, s.clock()
+	expired := questionnaireState.Phase != questionnaire.Open // by default, codes expire at the close
 	// After a regular end, the codes stay valid for a while, so that respondents can view the result.
-	if form.HasEnded(now) {
-		expired = now.After(form.ClosesAt.Add(resultViewingPeriod))
+	if questionnaireState.HasEnded(now) {
+		expired = now.After(questionnaireState.ClosesAt.Add(resultViewingPeriod))
 	}
 
-	latestCodeSequence := func(respondent string) uint64 { return form.Codes[respondent] }
+	latestCodeSequence := func(respondent string) uint64 { return questionnaireState.Codes[respondent] }
 	return codeState{expired: expired, latestCodeSequence: latestCodeSequence}, nil
 }
 
@@ -193,7 +194,7 @@ func (s *Service) deleteExpiredCodes(ctx context.Context) error {
 
 	var expiredRefs []aggregateRef
 	for _, ref := range refsWithCodes {
-		state, err := s.loadCodeState(ctx, boxOwner(ref.workspace, ref.ID))
+		state, err := s.loadCodeState(ctx, aggregateRefByID(ref.workspace, ref.ID))
 		if err != nil {
 			return err
 		}
@@ -241,7 +242,7 @@ func (s *Service) findCode(ctx context.Context, hash []byte) (*issuedCode, error
 		return nil, errCodeUnknown
 	}
 
-	state, err := s.loadCodeState(ctx, boxOwner(match.workspace, match.ownerID))
+	state, err := s.loadCodeState(ctx, aggregateRefByID(match.workspace, match.ownerID))
 	switch {
 	case err != nil:
 		return nil, err
@@ -268,7 +269,7 @@ func (s *Service) lookUpCode(ctx context.Context, req *ballotsv1.CodeRequest) (*
 		return resp, nil
 	}
 
-	_, box, err := s.loadVote(ctx, boxOwner(code.workspace, code.ownerID))
+	_, box, err := s.loadVote(ctx, aggregateRefByID(code.workspace, code.ownerID))
 	if err != nil || box == nil {
 		return nil, cmp.Or[error](err, errCodeUnknown)
 	}
@@ -296,20 +297,21 @@ func (s *Service) checkCode(ctx context.Context, ref aggregateRef, participant s
 	return hash[:codePrefixBytes], nil
 }
 
-// checkBallotCode is like checkCode, but also refuses a code that was already used, because in a vote each code works
-// only once.
+// checkBallotCode verifies that a participant's printed voting code is valid and was not used yet. It returns the first
+// bytes of codeHash, which are stored with the ballot to mark the code as used. If codeHash is empty, the participant
+// votes without a code, and the result is nil.
 func (s *Service) checkBallotCode(
-	ctx context.Context, ref aggregateRef, box *box, participant string, hash []byte,
+	ctx context.Context, ref aggregateRef, box *ballotBox, participant string, codeHash []byte,
 ) ([]byte, error) {
-	hashPrefix, err := s.checkCode(ctx, ref, participant, hash)
-	if err != nil || hashPrefix == nil {
+	codeHashPrefix, err := s.checkCode(ctx, ref, participant, codeHash)
+	if err != nil || codeHashPrefix == nil {
 		return nil, err
 	}
 
-	used, err := box.usedCode(ctx, participant, hash)
+	used, err := box.usedCode(ctx, participant, codeHash)
 	if used {
 		return nil, decider.Refuse("ballots/code-used")
 	}
 
-	return hashPrefix, err
+	return codeHashPrefix, err
 }

@@ -18,11 +18,11 @@ import (
 // closes without the statistics from that service, because respondents were promised a result.
 const maxWaitForViews = 2 * time.Minute
 
-// fetchRecordedRoles asks the views service how much say (which "role") service users had in each surveyed department.
-// The role is derived from the decisions of the year before the survey closed. The result is keyed by workspace id. The
-// caller must hold box.closeMu.
+// fetchRecordedRoles returns the role of service users in each surveyed department, by workspace id. A role, such as
+// "consultative", says how much say they had in decisions. The views service derives it from the decisions of the year
+// before the survey closed. The caller must hold box.closeMu.
 func (s *Service) fetchRecordedRoles(
-	ctx context.Context, survey *questionnaire.State, box *box,
+	ctx context.Context, survey *questionnaire.State, box *ballotBox,
 ) (map[string]string, error) {
 	now := s.clock()
 	end := survey.ClosesAt
@@ -36,26 +36,26 @@ func (s *Service) fetchRecordedRoles(
 
 	rolesByDepartment := map[string]string{}
 	for _, department := range survey.DepartmentsToCompare() {
-		// "Table 3" is the report of the views service that contains this role.
+		// "Table 3" is a statistics report. One of its items is the role of service users in decisions.
 		request := &apiv1.GetTable3Request{Workspace: department, Period: lastYear}
-		table, err := bus.Call(ctx, s.conn, query.GetTable3, request)
+		statistics, err := bus.Call(ctx, s.conn, query.GetTable3, request)
 		if decider.CodeOf(err) == "workspace/unknown" { // the listed department does not use this installation
 			continue
 		}
 		if err != nil {
 			// Return the error so that the close is retried, but give up after maxWaitForViews.
-			box.viewsFailingSince = cmp.Or(box.viewsFailingSince, now)
-			if now.Sub(box.viewsFailingSince) < maxWaitForViews {
+			box.statsFailingSince = cmp.Or(box.statsFailingSince, now)
+			if now.Sub(box.statsFailingSince) < maxWaitForViews {
 				return nil, err
 			}
-			s.logger.Error("ballots: failed to query the views service; closing the survey without role statistics",
+			s.logger.Error("ballots: failed to query decision statistics; the survey's result will omit them",
 				"error", err)
 			return nil, nil
 		}
 
-		for _, row := range table.Rows {
-			isShownByLog := row.GetEvidenced().GetN() > 0
-			if row.Item == "role" && isShownByLog {
+		for _, row := range statistics.Rows {
+			hasRecordedCases := row.GetEvidenced().GetN() > 0 // N counts cases in the event log
+			if row.Item == "role" && hasRecordedCases {
 				rolesByDepartment[department] = row.Option
 			}
 		}

@@ -20,7 +20,7 @@ type Vote struct{ Workspace, Decision, Box string }
 
 // OpensWith reports whether key, used as the secret of the vote, decrypts a ballot.
 func OpensWith(key vault.Key, v Vote, sealed []byte) bool {
-	s, err := deriveBoxSecrets(key, &boxKey{workspace: v.Workspace, ownerID: v.Decision, boxID: v.Box})
+	s, err := deriveBoxSecrets(key, &ballotBoxKey{workspace: v.Workspace, ownerID: v.Decision, boxID: v.Box})
 	if err != nil {
 		return false
 	}
@@ -38,7 +38,7 @@ func KeysIn(dir string, kek *vault.KEK) (keys []vault.Key, wrapped [][]byte, err
 
 	query := sqlq.Read(context.Background(), store.db).Query(`SELECT box, workspace, decision, key_id, wrapped FROM vote`)
 	keys, err = sqlq.Values(query, func(row *sql.Rows, key *vault.Key) (err error) {
-		var vote boxKey
+		var vote ballotBoxKey
 		var id, wrappedKey []byte
 		if err := row.Scan(&vote.boxID, &vote.workspace, &vote.ownerID, &id, &wrappedKey); err != nil {
 			return err

@@ -43,7 +43,7 @@ func newAggregateCache(log *eventlog.Log) *aggregateCache {
 // cachedAggregate is an entry of the aggregate cache.
 type cachedAggregate struct {
 	*aggregate.Aggregate
-	upTo uint64 // the last sequence of the workspace's log when this state was brought up to date
+	checkedAtSequence uint64 // the state is current up to this sequence of the workspace's log
 }
 
 // aggregateRef identifies an aggregate in any workspace.
@@ -52,38 +52,39 @@ type aggregateRef struct {
 	aggregate.Key
 }
 
-// snapshot is the current state of an aggregate, with access to the other aggregates of its workspace.
-type snapshot struct {
+// loadedAggregate is an aggregate that was replayed from the event log, together with a function that loads related
+// aggregates.
+type loadedAggregate struct {
 	*aggregate.Aggregate
-	// load returns another aggregate of the same workspace, in a state at least as recent as this snapshot. It does not
-	// query the log's last sequence again.
+	// load returns another aggregate of the same workspace, in a state at least as recent as this aggregate. It does
+	// not query the log's last sequence again.
 	load func(aggregate.Key) (*aggregate.Aggregate, error)
 }
 
 // loadInitiative returns the initiative (the group) that the aggregate belongs to.
-func (s snapshot) loadInitiative() (*aggregate.Aggregate, error) {
+func (s loadedAggregate) loadInitiative() (*aggregate.Aggregate, error) {
 	initiativeKey, _ := s.InitiativeKey()
 	return s.load(initiativeKey)
 }
 
-// latest returns the latest state of an aggregate. Concurrent calls share one query for the log's last sequence, which
-// may delay a call by batchPause. A workspace without a log counts as empty.
-func (c *aggregateCache) latest(ctx context.Context, ref aggregateRef) (snapshot, error) {
-	last, err := c.lastSequences.do(ctx, ref.workspace, struct{}{})
+// latest returns the latest state of an aggregate. Concurrent calls share one query for the log's last sequence, so a
+// call may wait a few milliseconds for others. A workspace without a log counts as empty.
+func (c *aggregateCache) latest(ctx context.Context, ref aggregateRef) (loadedAggregate, error) {
+	last, err := c.lastSequences.do(ctx, ref.workspace, struct{}{}) // the workspace is the query's only argument
 	if err != nil {
-		return snapshot{}, err
+		return loadedAggregate{}, err
 	}
-	return c.snapshotAt(ctx, ref, last)
+	return c.loadAtLeast(ctx, ref, last)
 }
 
-// latestUnbatched is like latest, but queries the log at once instead of sharing the query with other calls. It is
+// latestAtOnce is like latest, but queries the log at once instead of sharing the query with other calls. It is
 // for callers that already handle a whole batch of requests.
-func (c *aggregateCache) latestUnbatched(ctx context.Context, ref aggregateRef) (snapshot, error) {
+func (c *aggregateCache) latestAtOnce(ctx context.Context, ref aggregateRef) (loadedAggregate, error) {
 	last, err := c.lastSequence(ctx, ref.workspace)
 	if err != nil {
-		return snapshot{}, err
+		return loadedAggregate{}, err
 	}
-	return c.snapshotAt(ctx, ref, last)
+	return c.loadAtLeast(ctx, ref, last)
 }
 
 // lastSequence returns the sequence of the last commit in a workspace's log, or 0 if the workspace has no log.
@@ -95,14 +96,15 @@ func (c *aggregateCache) lastSequence(ctx context.Context, workspace string) (ui
 	return last, err
 }
 
-// snapshotAt returns a snapshot of an aggregate that includes at least its commits up to the log sequence lastSeq.
-func (c *aggregateCache) snapshotAt(ctx context.Context, ref aggregateRef, lastSeq uint64) (snapshot, error) {
+// loadAtLeast returns an aggregate with all its commits up to the log sequence lastSeq, and possibly later ones. The
+// result can load related aggregates with the same guarantee.
+func (c *aggregateCache) loadAtLeast(ctx context.Context, ref aggregateRef, lastSeq uint64) (loadedAggregate, error) {
 	load := func(key aggregate.Key) (*aggregate.Aggregate, error) {
 		return c.loadUpTo(ctx, aggregateRef{ref.workspace, key}, lastSeq)
 	}
 	state, err := load(ref.Key)
 
-	return snapshot{state, load}, err
+	return loadedAggregate{state, load}, err
 }
 
 // loadUpTo returns the state of an aggregate, including at least its commits up to the log sequence lastSeq. It reads
@@ -115,7 +117,7 @@ func (c *aggregateCache) loadUpTo(ctx context.Context, ref aggregateRef, lastSeq
 	state := cached.Aggregate
 	if !isCached {
 		state = aggregate.New(ref.Key)
-	} else if cached.upTo == lastSeq { // not >=, because Load below must detect a log that has shrunk
+	} else if cached.checkedAtSequence == lastSeq { // not >=, because Load below must detect a log that has shrunk
 		return state, nil
 	}
 
@@ -153,9 +155,9 @@ func (c *aggregateCache) decision(ctx context.Context, ref aggregateRef) (*decis
 	return state.decision()
 }
 
-// decision returns the decision in the snapshot. While voting is open, it first updates the electorate with the group's
-// current members and the meeting's current attendance.
-func (s snapshot) decision() (*decision.State, error) {
+// decision returns the state of the aggregate, which must be a decision. While voting is open, it first updates the
+// electorate with the group's current members and the meeting's current attendance.
+func (s loadedAggregate) decision() (*decision.State, error) {
 	if s.Decision.Phase != decision.Open {
 		return s.Decision, nil
 	}
@@ -164,7 +166,7 @@ func (s snapshot) decision() (*decision.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, sessionID, _ := decision.Split(s.ID)
+	_, sessionID, _ := decision.Split(s.ID) // the decision's id contains the id of its meeting
 	session, err := s.load(aggregate.Key{Kind: aggregate.Session, ID: sessionID})
 	if err != nil {
 		return nil, err

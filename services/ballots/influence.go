@@ -25,29 +25,29 @@ import (
 // ends, this service counts the answers, compares them with the roles that the recorded decisions show, and starts the
 // next period of the same length.
 
-// influenceSize is the length in bytes to which every answer to the influence survey is padded. The dummy option of 512
-// bytes reserves room for the ids of a session and a participant.
-var influenceSize = paddedSize([]string{string(make([]byte, 512))})
+// influenceAnswerBytes is the length to which every answer to the influence survey is padded. It is the size of a
+// ballot plus 512 bytes for a session id and a participant id.
+var influenceAnswerBytes = paddedSize([]string{string(make([]byte, 512))})
 
 // errNoPeriod refuses an answer to the influence survey while that survey is not open.
 var errNoPeriod = decider.Refuse("influence/not-asked-now")
 
 // loadWorkspace returns the current state of the workspace aggregate with this id.
-func (s *Service) loadWorkspace(ctx context.Context, id string) (snapshot, error) {
+func (s *Service) loadWorkspace(ctx context.Context, id string) (loadedAggregate, error) {
 	return s.aggregates.latest(ctx, aggregateRef{id, aggregate.Key{Kind: aggregate.Workspace, ID: id}})
 }
 
 // loadPeriod returns the open period of the workspace's influence survey, and the ballot box with its answers. Both are
 // nil if no period is open. Only the box is nil if its key is lost.
-func (s *Service) loadPeriod(ctx context.Context, workspaceID string) (*workspace.InfluencePeriod, *box, error) {
+func (s *Service) loadPeriod(ctx context.Context, workspaceID string) (*workspace.InfluencePeriod, *ballotBox, error) {
 	department, err := s.loadWorkspace(ctx, workspaceID)
 	if err != nil || department.Workspace.Influence() == nil {
 		return nil, nil, err
 	}
 
-	period := department.Workspace.Influence()
-	box, err := s.findBox(ctx, period.Box, influenceSize)
-	return period, box, err
+	openPeriod := department.Workspace.Influence()                         // the current round of the influence survey
+	answerBox, err := s.findBox(ctx, openPeriod.Box, influenceAnswerBytes) // holds the encrypted answers
+	return openPeriod, answerBox, err
 }
 
 // submitInfluence stores how much influence a participant felt they had in a meeting. It replaces their earlier answers
@@ -59,23 +59,23 @@ func (s *Service) submitInfluence(
 		return nil, err
 	}
 
-	period, box, err := s.loadPeriod(ctx, session.workspace)
-	// Answers are collected in one ballot box per survey period. An open period without a box has lost its key.
-	isKeyLost := err == nil && period != nil && box == nil
+	surveyPeriod, answerBox, err := s.loadPeriod(ctx, session.workspace)
+	// loadPeriod returns a period but no ballot box if the key that encrypts the period's answers is lost.
+	isKeyLost := err == nil && surveyPeriod != nil && answerBox == nil // the key that encrypts the answers is gone
 	if isKeyLost {
-		if err := s.restartPeriod(ctx, session.workspace, period); err != nil {
+		if err := s.restartPeriod(ctx, session.workspace, surveyPeriod); err != nil {
 			return nil, err
 		}
-		period, box, err = s.loadPeriod(ctx, session.workspace)
+		surveyPeriod, answerBox, err = s.loadPeriod(ctx, session.workspace)
 	}
-	if err != nil || box == nil { // the period may have closed since the check above
+	if err != nil || answerBox == nil { // the period may have closed since decide accepted the command
 		return nil, cmp.Or[error](err, errNoPeriod)
 	}
 
 	answer := cmd.GetSubmitInfluence()
 	entryID := session.ID + " " + answer.Participant // one entry per meeting and participant
-	err = box.put(ctx, &ballotsv1.Paper{
-		Participant: entryID, Influence: answer, Receipt: ballotReceipt(period.Box, cmd.Id),
+	err = answerBox.put(ctx, &ballotsv1.Paper{       // answers are stored like a ballot, with entryID as the voter
+		Participant: entryID, Influence: answer, Receipt: ballotReceipt(surveyPeriod.Box, cmd.Id),
 	})
 	if errors.Is(err, errVoteOver) {
 		err = errNoPeriod
@@ -92,27 +92,28 @@ func closePeriodCommand(workspaceID string, nextEnd time.Time) *commandv1.Comman
 	}})
 }
 
-// restartPeriod replaces a period of the influence survey whose key is lost, for example after a restore. It closes the
-// period without a result, and opens a new one with a new key and the same end date.
+// restartPeriod restarts the survey on perceived influence after the key for its answers was lost, for example in a
+// restore. One command closes the current period without a result, and opens a new period with a new key and the same
+// end date.
 func (s *Service) restartPeriod(ctx context.Context, workspaceID string, period *workspace.InfluencePeriod) error {
-	newKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the workspace itself owns the box
+	newKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the second id is the key's owner
 	if err != nil {
 		return err
 	}
 
-	s.logger.Error("ballots: influence survey encryption key is missing; discarding its answers and restarting it",
+	s.logger.Error("ballots: key for survey answers is lost; discarding the answers and restarting the survey",
 		"workspace", workspaceID)
 	closeCmd := closePeriodCommand(workspaceID, period.ClosesAt)
-	closeCmd.Box = &commandv1.BoxWork{KeyLost: true, Box: newKey.publicBox()}
+	closeCmd.Box = &commandv1.BoxWork{KeyLost: true, Box: newKey.idAndPublicKey()} // the key for the new period
 
 	_, err = s.sendToLedger(ctx, workspaceID, closeCmd)
 	return err
 }
 
-// reconcileInfluence checks the key of a ballot box against the current period of the survey on perceived influence. It
-// destroys the key if the key's period is over or was never opened. It closes a period that is half closed or whose
-// time is up.
-func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
+// reconcileInfluence does the periodic upkeep for one encryption key of the survey that asks participants how much
+// influence they had. The survey runs in periods, each with its own key. If the key's period is over or was never
+// opened, the key is destroyed. If the period is due, or its close was interrupted, the period is closed.
+func (s *Service) reconcileInfluence(ctx context.Context, key *ballotBoxKey) error {
 	period, box, err := s.loadPeriod(ctx, key.workspace)
 	if err != nil {
 		return err
@@ -139,7 +140,7 @@ func (s *Service) reconcileInfluence(ctx context.Context, key *boxKey) error {
 			return nil
 		}
 		closeCmd := closePeriodCommand(key.workspace, nextPeriodEnd(period, now))
-		if err := box.writeMarker(ctx, closeCmd); err != nil {
+		if err := box.writeMarker(ctx, closeCmd); err != nil { // the box accepts no more answers
 			return err
 		}
 	}
@@ -172,9 +173,9 @@ func addPeriod(period *workspace.InfluencePeriod, start time.Time) time.Time {
 	return start.Add(max(length, length.Round(time.Hour))) // rounds to the nearest hour, but never down
 }
 
-// isKeyOfAnyPeriod reports whether any period of the influence survey, open or closed, uses this key. It returns false
-// if the log cannot be read.
-func (s *Service) isKeyOfAnyPeriod(ctx context.Context, key *boxKey) bool {
+// isKeyOfAnyPeriod reports whether the event log records a survey period, open or closed, whose answers this key
+// encrypts. If the log cannot be read, it returns false, so that the caller does not destroy the key for this reason.
+func (s *Service) isKeyOfAnyPeriod(ctx context.Context, key *ballotBoxKey) bool {
 	department, err := s.loadWorkspace(ctx, key.workspace)
 	return err == nil && slices.ContainsFunc(department.Workspace.InfluencePeriods,
 		func(period workspace.InfluencePeriod) bool { return period.Box == key.boxID })
@@ -182,7 +183,7 @@ func (s *Service) isKeyOfAnyPeriod(ctx context.Context, key *boxKey) bool {
 
 // finishPeriod ends a period of the influence survey after its ballot box was closed. It counts the answers, and
 // records the result and the opening of the next period in one commit. It then destroys the old key and the answers.
-func (s *Service) finishPeriod(ctx context.Context, box *box) error {
+func (s *Service) finishPeriod(ctx context.Context, box *ballotBox) error {
 	box.closeMu.Lock()
 	defer box.closeMu.Unlock()
 
@@ -196,15 +197,15 @@ func (s *Service) finishPeriod(ctx context.Context, box *box) error {
 		return err
 	}
 
-	nextKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // the workspace itself owns the box
+	nextKey, err := s.keys.create(ctx, workspaceID, workspaceID, s.clock()) // encrypts the next period's answers
 	if err != nil {
 		return err
 	}
 	crashPoint("next key")
 
-	closeCommand.Box = &commandv1.BoxWork{
+	closeCommand.Box = &commandv1.BoxWork{ // the data that this service adds to the command
 		Influence: &commandv1.DrawnInfluence{Box: box.key.boxID, Result: result}, // for the period that ends
-		Box:       nextKey.publicBox(),                                           // for the next period
+		Box:       nextKey.idAndPublicKey(),                                      // for the next period
 	}
 	if _, err := s.sendToLedger(ctx, workspaceID, closeCommand); err != nil {
 		return err
@@ -214,12 +215,13 @@ func (s *Service) finishPeriod(ctx context.Context, box *box) error {
 	return s.destroyBox(ctx, box.key.boxID)
 }
 
-// countInfluence computes the result of a period of the influence survey, in which people say how much influence they
-// felt they had in a meeting. It skips the answers of people whose data was erased.
+// countInfluence computes the result of a survey in which people say how much influence they felt they had in a
+// meeting. entries has the decrypted answers of one survey period. It skips the answers of people whose data was
+// erased.
 func (s *Service) countInfluence(
 	ctx context.Context, workspaceID string, entries []*ballotsv1.Paper,
 ) (*eventv1.InfluencePeriodClosed, error) {
-	department, err := s.loadWorkspace(ctx, workspaceID)
+	workspaceState, err := s.loadWorkspace(ctx, workspaceID)
 	if err != nil {
 		return nil, err
 	}
@@ -228,38 +230,38 @@ func (s *Service) countInfluence(
 	rolesBySession := map[string]role.Role{}
 	for _, entry := range entries {
 		influenceAnswer := entry.Influence
-		session, err := department.load(aggregate.Key{Kind: aggregate.Session, ID: influenceAnswer.GetSession()})
+		session, err := workspaceState.load(aggregate.Key{Kind: aggregate.Session, ID: influenceAnswer.GetSession()})
 		if err != nil {
 			return nil, err
 		}
-		sessionSnapshot := snapshot{Aggregate: session, load: department.load}
-		group, err := sessionSnapshot.loadInitiative()
+		loadedSession := loadedAggregate{Aggregate: session, load: workspaceState.load}
+		initiative, err := loadedSession.loadInitiative()
 		if err != nil {
 			return nil, err
 		}
-		if group.Initiative.IsErased(influenceAnswer.GetParticipant()) {
+		if initiative.Initiative.IsErased(influenceAnswer.GetParticipant()) {
 			continue
 		}
 
 		// Look up how much say service users had in this meeting according to the log. If the log does not show that,
 		// the answer still counts, but is not compared with the log.
 		if _, cached := rolesBySession[session.ID]; !cached {
-			if rolesBySession[session.ID], err = aggregate.EvidencedRole(session, department.load, s.clock()); err != nil {
+			if rolesBySession[session.ID], err = aggregate.EvidencedRole(session, workspaceState.load, s.clock()); err != nil {
 				return nil, err
 			}
 		}
 
-		enrolment, _ := group.Initiative.Roll(influenceAnswer.Participant)
+		member, _ := initiative.Initiative.Roll(influenceAnswer.Participant) // Roll looks up a member
 		answers = append(answers, influence.Answer{
-			Person:       group.ID + " " + group.Initiative.CanonicalID(influenceAnswer.Participant),
-			Constituency: enrolment.Constituency,
-			Evidenced:    rolesBySession[session.ID],
+			Person:       initiative.ID + " " + initiative.Initiative.CanonicalID(influenceAnswer.Participant),
+			Constituency: member.Constituency,
+			Evidenced:    rolesBySession[session.ID], // the role according to the event log
 			Role:         influenceAnswer.Role,
 			Extent:       influenceAnswer.Extent,
 			Same:         influenceAnswer.Same, // would the outcome have been the same without service users?
 		})
 	}
 
-	privacyThreshold := department.Workspace.Threshold()
+	privacyThreshold := workspaceState.Workspace.Threshold()
 	return influence.Count(answers, privacyThreshold), nil
 }

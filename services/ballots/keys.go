@@ -41,7 +41,7 @@ CREATE TABLE vote (
 ) STRICT;
 `
 
-// keysFile is the name of the database in the service's folder.
+// keysFile is the name of the SQLite database that holds the encryption keys of open secret votes.
 const keysFile = "votes.db"
 
 // errDamaged is returned for stored data that is malformed or cannot be decrypted.
@@ -53,27 +53,29 @@ type keyStore struct {
 	kek *vault.KEK
 }
 
-// boxKey holds the decrypted keys of one ballot box, and identifies the box and the vote that it belongs to.
-type boxKey struct {
+// ballotBoxKey holds the decrypted keys of one ballot box, and identifies the box and the vote that it belongs to.
+type ballotBoxKey struct {
 	boxID, workspace string
-	ownerID          string // id of the decision or questionnaire; for the influence survey, the workspace id
+	ownerID          string // id of the decision, questionnaire or workspace that uses the ballot box
 	created          time.Time
-	secrets          *boxSecrets
+	secrets          *ballotBoxSecrets // the keys that encrypt ballots and compute pseudonyms
 }
 
 // owner returns the identity to which the encrypted secret is bound, so that it cannot be moved to another vote.
-func (k *boxKey) owner() vault.Owner {
+func (k *ballotBoxKey) owner() vault.Owner {
 	return vault.Owner{Workspace: k.workspace, Record: "vote " + k.ownerID + " " + k.boxID}
 }
 
-// publicBox returns the id and the public key of the box, as the event log records them.
-func (k *boxKey) publicBox() *eventv1.Box {
+// idAndPublicKey returns the id and the public key of the box, as the event log records them.
+func (k *ballotBoxKey) idAndPublicKey() *eventv1.Box {
 	return &eventv1.Box{Id: k.boxID, Key: k.secrets.private.PublicKey().Bytes()}
 }
 
 // isPendingTooLong reports whether the key is older than pendingKeyTTL. If the log still has no vote for such a key,
 // the command to open the vote has failed.
-func (k *boxKey) isPendingTooLong(now time.Time) bool { return now.Sub(k.created) > pendingKeyTTL }
+func (k *ballotBoxKey) isPendingTooLong(now time.Time) bool {
+	return now.Sub(k.created) > pendingKeyTTL
+}
 
 // openKeys opens or creates the key store in dir. mirror may be nil.
 func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, error) {
@@ -89,24 +91,26 @@ func openKeys(dir string, kek *vault.KEK, mirror sqlite.Mirror) (*keyStore, erro
 	})
 }
 
-// create generates the id and the secret of a new ballot box. The secret is synced to disk before create returns.
-func (k *keyStore) create(ctx context.Context, workspace, ownerID string, now time.Time) (_ *boxKey, err error) {
-	key := &boxKey{boxID: rand.Text(), workspace: workspace, ownerID: ownerID, created: now}
-	secret := vault.NewKey()
-	if key.secrets, err = deriveBoxSecrets(secret, key); err != nil {
+// create generates the id and the random root key of a new ballot box. The box's other keys are derived from the root
+// key, which is synced to disk before create returns. ownerID identifies the vote, questionnaire or workspace that uses
+// the box; its column is always called "decision".
+func (k *keyStore) create(ctx context.Context, workspace, ownerID string, now time.Time) (_ *ballotBoxKey, err error) {
+	key := &ballotBoxKey{boxID: rand.Text(), workspace: workspace, ownerID: ownerID, created: now}
+	rootKey := vault.NewKey()
+	if key.secrets, err = deriveBoxSecrets(rootKey, key); err != nil {
 		return nil, err
 	}
 
-	secretID := secret.ID()
+	rootKeyID := rootKey.ID()
 	return key, sqlq.Write(ctx, k.db, func(tx sqlq.Conn) error {
-		encryptedSecret := k.kek.Wrap(key.owner(), secretID, secret)
+		encryptedRootKey := k.kek.Wrap(key.owner(), rootKeyID, rootKey)
 		return tx.Exec(`INSERT INTO vote (box, workspace, decision, key_id, wrapped, created) VALUES (?, ?, ?, ?, ?, ?)`,
-			key.boxID, workspace, ownerID, secretID[:], encryptedSecret, now.Unix())
+			key.boxID, workspace, ownerID, rootKeyID[:], encryptedRootKey, now.Unix())
 	})
 }
 
 // find returns the key of the box with this id, or nil if there is none.
-func (k *keyStore) find(ctx context.Context, boxID string) (*boxKey, error) {
+func (k *keyStore) find(ctx context.Context, boxID string) (*ballotBoxKey, error) {
 	keys, err := k.read(ctx, `WHERE box = ?`, boxID)
 	if err != nil || len(keys) == 0 {
 		return nil, err
@@ -114,17 +118,18 @@ func (k *keyStore) find(ctx context.Context, boxID string) (*boxKey, error) {
 	return keys[0], nil
 }
 
-// list returns all stored keys, the oldest first.
-func (k *keyStore) list(ctx context.Context) ([]*boxKey, error) {
+// list returns the encryption keys of all ballot boxes, the oldest first.
+func (k *keyStore) list(ctx context.Context) ([]*ballotBoxKey, error) {
 	return k.read(ctx, `ORDER BY created, box`)
 }
 
-// read returns the decrypted keys that an SQL clause (WHERE or ORDER BY) selects.
-func (k *keyStore) read(ctx context.Context, clause string, args ...any) ([]*boxKey, error) {
+// read returns the decrypted keys of the ballot boxes that an SQL clause (WHERE or ORDER BY) selects. The table "vote"
+// has one row per ballot box. Its column "decision" may also hold the id of a questionnaire or a workspace.
+func (k *keyStore) read(ctx context.Context, clause string, args ...any) ([]*ballotBoxKey, error) {
 	query := sqlq.Read(ctx, k.db).Query(
 		`SELECT box, workspace, decision, key_id, wrapped, created FROM vote `+clause, args...)
 
-	return sqlq.Messages(query, func(row *sql.Rows, key *boxKey) error {
+	return sqlq.Messages(query, func(row *sql.Rows, key *ballotBoxKey) error {
 		var secretID, encryptedSecret []byte
 		var created int64
 		if err := row.Scan(&key.boxID, &key.workspace, &key.ownerID, &secretID, &encryptedSecret, &created); err != nil {
@@ -159,17 +164,17 @@ func (k *keyStore) destroy(ctx context.Context, boxID string) error {
 	return k.db.Rewrite(ctx)
 }
 
-// boxSecrets holds the cryptographic keys of one ballot box, all derived from one stored secret.
-type boxSecrets struct {
+// ballotBoxSecrets holds the cryptographic keys of one ballot box, all derived from one stored secret.
+type ballotBoxSecrets struct {
 	private      hpke.PrivateKey
 	pseudonymKey []byte // MAC key for the participants' pseudonyms in the box
 	info         []byte // HPKE info string, so that a ballot decrypts only in its own vote
 }
 
 // deriveBoxSecrets derives the keys of a ballot box from its stored secret.
-func deriveBoxSecrets(secret vault.Key, key *boxKey) (*boxSecrets, error) {
+func deriveBoxSecrets(secret vault.Key, key *ballotBoxKey) (*ballotBoxSecrets, error) {
 	info := "tavolo/ballot/1\x00" + key.workspace + "\x00" + key.ownerID + "\x00" + key.boxID
-	secrets := &boxSecrets{info: []byte(info)}
+	secrets := &ballotBoxSecrets{info: []byte(info)}
 
 	const seedBytes = 64
 	seed, err := hkdf.Key(sha256.New, secret[:], nil, "tavolo/box/1 key pair", seedBytes)
@@ -185,7 +190,7 @@ func deriveBoxSecrets(secret vault.Key, key *boxKey) (*boxSecrets, error) {
 
 // pseudonym returns the MAC of a participant id, under which their ballot is stored. Without the box's key, it cannot
 // be linked to the participant.
-func (s *boxSecrets) pseudonym(participant string) string {
+func (s *ballotBoxSecrets) pseudonym(participant string) string {
 	mac := hmac.New(sha256.New, s.pseudonymKey)
 	mac.Write([]byte(participant))
 	return hex.EncodeToString(mac.Sum(nil)[:16])
@@ -194,26 +199,27 @@ func (s *boxSecrets) pseudonym(participant string) string {
 const (
 	// receiptBytes is the length of a receipt, long enough to rule out collisions.
 	receiptBytes = 16
-	// replacedBytes is how many bytes of a ballot's receipt are kept after the voter has replaced that ballot. They
-	// serve to recognize a delayed retry of the old ballot.
-	replacedBytes = 8
-	// maxReplaced is how often a participant can change a ballot.
-	maxReplaced = 40
+	// receiptPrefixBytes is how many bytes of a ballot's receipt are kept after the voter has replaced that ballot.
+	// They serve to recognize a delayed retry of the old ballot.
+	receiptPrefixBytes = 8
+	// maxBallotChanges is the maximum number of times that a participant can change their ballot.
+	maxBallotChanges = 40
 	// lengthBytes is the size of the length prefix of a padded message; see marshalPadded.
 	lengthBytes = 4
 )
 
 // paddedSize returns the length in bytes to which all ballots of a vote with these option ids are padded, so that a
-// ballot's length reveals nothing. It is enough for a ballot that marks every option and was changed maxReplaced times.
+// ballot's length reveals nothing. It is enough for a ballot that marks every option and was changed maxBallotChanges
+// times.
 func paddedSize(options []string) int {
 	const fixedFieldBytes, bytesPerOption, blockBytes = 512, 16, 256
-	const bytesPerChange = replacedBytes + 2 // the start of the old receipt, plus its protobuf tag and length
+	const bytesPerChange = receiptPrefixBytes + 2 // the start of the old receipt, plus its protobuf tag and length
 
-	size := fixedFieldBytes + maxReplaced*bytesPerChange
+	maxBallotBytes := fixedFieldBytes + maxBallotChanges*bytesPerChange
 	for _, id := range append(options, "none") {
-		size += len(id) + bytesPerOption
+		maxBallotBytes += len(id) + bytesPerOption
 	}
-	return (size + blockBytes - 1) / blockBytes * blockBytes // rounded up to whole blocks
+	return (maxBallotBytes + blockBytes - 1) / blockBytes * blockBytes // rounded up to whole blocks
 }
 
 // marshal encodes m deterministically, so that a repeated message has the same bytes.
@@ -250,7 +256,7 @@ func unmarshalPadded(padded []byte, m proto.Message) error {
 }
 
 // seal encrypts a ballot, padded to size bytes.
-func (s *boxSecrets) seal(ballot *ballotsv1.Paper, size int) ([]byte, error) {
+func (s *ballotBoxSecrets) seal(ballot *ballotsv1.Paper, size int) ([]byte, error) {
 	padded, err := marshalPadded(ballot, size)
 	if err != nil {
 		return nil, err
@@ -259,12 +265,12 @@ func (s *boxSecrets) seal(ballot *ballotsv1.Paper, size int) ([]byte, error) {
 }
 
 // open decrypts a single ballot that seal has encrypted.
-func (s *boxSecrets) open(sealed []byte) (*ballotsv1.Paper, error) {
+func (s *ballotBoxSecrets) open(sealed []byte) (*ballotsv1.Paper, error) {
 	padded, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), s.info, sealed)
 	if err != nil {
 		return nil, err
 	}
 
-	ballot := &ballotsv1.Paper{}
+	ballot := &ballotsv1.Paper{} // Paper is the stored form of any ballot
 	return ballot, unmarshalPadded(padded, ballot)
 }

@@ -29,11 +29,13 @@ const (
 
 // signingKeyInfo returns the HPKE info string for encrypting the key that signs voting tokens. It differs from the
 // string for ballots, so that neither can be decrypted as the other.
-func (s *boxSecrets) signingKeyInfo() []byte { return slices.Concat(s.info, []byte("\x00paper key")) }
+func (s *ballotBoxSecrets) signingKeyInfo() []byte {
+	return slices.Concat(s.info, []byte("\x00paper key"))
+}
 
-// newSigningKey generates the RSA key that signs the anonymous voting tokens of a blind vote. It returns the public
-// modulus and the encrypted private key.
-func (s *boxSecrets) newSigningKey() (*eventv1.PaperKey, error) {
+// newSigningKey generates the RSA key that signs anonymous voting tokens, which the API calls "papers". A voter
+// presents such a token instead of signing in. The result has the public modulus and the encrypted private key.
+func (s *ballotBoxSecrets) newSigningKey() (*eventv1.PaperKey, error) {
 	key, err := rsa.GenerateKey(rand.Reader, signingKeyBits)
 	if err != nil {
 		return nil, err
@@ -46,7 +48,7 @@ func (s *boxSecrets) newSigningKey() (*eventv1.PaperKey, error) {
 
 // signToken returns the blind signature of a blinded voting token. The signature is deterministic, so a repeated
 // request can be signed again and no signature needs to be stored.
-func (s *boxSecrets) signToken(signingKey *eventv1.PaperKey, blindedToken []byte) ([]byte, error) {
+func (s *ballotBoxSecrets) signToken(signingKey *eventv1.PaperKey, blindedToken []byte) ([]byte, error) {
 	der, err := hpke.Open(s.private, hpke.HKDFSHA256(), hpke.AES256GCM(), s.signingKeyInfo(), signingKey.GetSealed())
 	if err != nil {
 		return nil, err

@@ -22,12 +22,12 @@ import (
 // errQuestionnaireOver refuses answers that arrive after the questionnaire has closed.
 var errQuestionnaireOver = decider.Refuse("questionnaire/not-open")
 
-// answersSize returns the length in bytes to which every response to a questionnaire is padded. It is enough for the
-// longest possible response.
-func answersSize(form *questionnaire.State) int {
+// paddedAnswersSize returns the length in bytes to which every response to a questionnaire is padded. It is enough for
+// the longest possible response.
+func paddedAnswersSize(state *questionnaire.State) int {
 	var possibleValues []string
 	textBytes := 0
-	for _, question := range form.Questions {
+	for _, question := range state.Questions {
 		possibleValues = append(possibleValues, question.Code)
 		switch question.Kind {
 		case eventv1.QuestionKind_QUESTION_KIND_TEXT:
@@ -46,26 +46,26 @@ func answersSize(form *questionnaire.State) int {
 // loadQuestionnaire returns a questionnaire and the ballot box that holds its encrypted answers. The box is nil if the
 // questionnaire is not open or has none. It returns errKeyLost if it had to cancel the questionnaire because the box's
 // key is lost.
-func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*questionnaire.State, *box, error) {
+func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*questionnaire.State, *ballotBox, error) {
 	for attempt := 1; ; attempt++ {
-		state, err := s.aggregates.latest(ctx, ref)
+		latestState, err := s.aggregates.latest(ctx, ref)
 		if err != nil {
 			return nil, nil, err
 		}
 
-		form := state.Questionnaire
-		if form.Phase != questionnaire.Open || form.Terms.Box == nil {
-			return form, nil, nil
+		state := latestState.Questionnaire
+		if state.Phase != questionnaire.Open || state.Terms.Box == nil {
+			return state, nil, nil
 		}
-		if box, err := s.findBox(ctx, form.Terms.Box.Id, answersSize(form)); err != nil || box != nil {
-			return form, box, err
+		if box, err := s.findBox(ctx, state.Terms.Box.Id, paddedAnswersSize(state)); err != nil || box != nil {
+			return state, box, err
 		}
 
 		if attempt == 1 { // the key is missing, perhaps because the questionnaire has just closed: read the log again
 			continue
 		}
 		// The key is lost. The questionnaire can continue with a new box only if its answers are also stored in files.
-		if !usesAnswerFiles(form) {
+		if !usesAnswerFiles(state) {
 			return nil, nil, s.cancelQuestionnaire(ctx, ref)
 		}
 		if err := s.replaceBox(ctx, ref); err != nil {
@@ -74,7 +74,8 @@ func (s *Service) loadQuestionnaire(ctx context.Context, ref aggregateRef) (*que
 	}
 }
 
-// cancelQuestionnaire cancels a questionnaire whose key is lost. It returns errKeyLost if that succeeds.
+// cancelQuestionnaire cancels a questionnaire whose encryption key is lost. It never returns nil: after cancelling, it
+// returns errKeyLost, so that the client learns why its request failed.
 func (s *Service) cancelQuestionnaire(ctx context.Context, ref aggregateRef) error {
 	s.logger.Error("ballots: the key of a questionnaire is lost; the questionnaire is cancelled and must be repeated",
 		"questionnaire", ref.ID)
@@ -84,21 +85,21 @@ func (s *Service) cancelQuestionnaire(ctx context.Context, ref aggregateRef) err
 	return s.recordKeyLost(ctx, ref, cancelCmd)
 }
 
-// submitAnswers stores a respondent's answers to a questionnaire in its ballot box, replacing their earlier answers. If
-// the questionnaire keeps individual responses, it also writes them to a file, which backups include. Repeating the
-// same command changes nothing.
+// submitAnswers encrypts and stores a respondent's answers to a questionnaire, replacing their earlier answers. The
+// answers go into a ballot box, like secret ballots. If the questionnaire keeps individual responses, they are also
+// written to a file, which backups include. Repeating the same command changes nothing.
 func (s *Service) submitAnswers(
 	ctx context.Context, ref aggregateRef, cmd *commandv1.Command,
 ) (*commandv1.Receipt, error) {
-	form, box, err := s.loadQuestionnaire(ctx, ref)
+	questionnaireState, answerBox, err := s.loadQuestionnaire(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
 
 	submission := cmd.GetSubmitSecretAnswers()
-	entry := &ballotsv1.Paper{
+	entry := &ballotsv1.Paper{ // answers are stored in the same form as a ballot
 		Participant: submission.Respondent, Answers: submission.Answers,
-		Receipt: ballotReceipt(form.Terms.GetBox().GetId(), cmd.Id),
+		Receipt: ballotReceipt(questionnaireState.Terms.GetBox().GetId(), cmd.Id),
 	}
 	if entry.Code, err = s.checkCode(ctx, ref, entry.Participant, cmd.Box.GetCode()); err != nil {
 		return nil, err
@@ -108,33 +109,33 @@ func (s *Service) submitAnswers(
 		return nil, errCodeUnknown
 	}
 
-	if box == nil { // the questionnaire is not open; the domain rules may give a more specific reason
+	if answerBox == nil { // the questionnaire is not open; the domain rules may give a more specific reason
 		_, err := s.aggregates.decide(ctx, ref, cmd, s.clock())
 		return nil, cmp.Or[error](err, errQuestionnaireOver)
 	}
-	if !usesAnswerFiles(form) {
-		return &commandv1.Receipt{}, s.putAnswers(ctx, ref, box, cmd, entry)
+	if !usesAnswerFiles(questionnaireState) {
+		return &commandv1.Receipt{}, s.putAnswers(ctx, ref, answerBox, cmd, entry)
 	}
 
-	box.answersMu.Lock()
-	defer box.answersMu.Unlock()
-	if err := s.putAnswers(ctx, ref, box, cmd, entry); err != nil {
+	answerBox.answersMu.Lock()
+	defer answerBox.answersMu.Unlock()
+	if err := s.putAnswers(ctx, ref, answerBox, cmd, entry); err != nil {
 		return nil, err
 	}
 
 	// Write the file for a repeated command too, because a crash may have prevented it the first time. Skip it only if
 	// newer answers have replaced these.
-	if isLatest, err := box.isLatestReceipt(ctx, entry.Participant, entry.Receipt); err != nil || !isLatest {
+	if isLatest, err := answerBox.isLatestReceipt(ctx, entry.Participant, entry.Receipt); err != nil || !isLatest {
 		return &commandv1.Receipt{}, err
 	}
 
-	return &commandv1.Receipt{}, s.writeAnswerFile(ctx, ref, box, entry)
+	return &commandv1.Receipt{}, s.writeAnswerFile(ctx, ref, answerBox, entry)
 }
 
 // putAnswers checks a respondent's answers against the domain rules, and stores them in the ballot box. It does nothing
 // if the box already has answers with the same receipt.
 func (s *Service) putAnswers(
-	ctx context.Context, ref aggregateRef, box *box, cmd *commandv1.Command, entry *ballotsv1.Paper,
+	ctx context.Context, ref aggregateRef, box *ballotBox, cmd *commandv1.Command, entry *ballotsv1.Paper,
 ) error {
 	if isRetry, err := box.hasReceipt(ctx, entry.Participant, entry.Receipt); err != nil || isRetry {
 		return err
@@ -173,7 +174,9 @@ func (s *Service) closeQuestionnaire(
 
 // finishQuestionnaire counts the answers in a closed ballot box and records the result. It then destroys the key and
 // the answers.
-func (s *Service) finishQuestionnaire(ctx context.Context, ref aggregateRef, box *box) (*commandv1.Receipt, error) {
+func (s *Service) finishQuestionnaire(
+	ctx context.Context, ref aggregateRef, box *ballotBox,
+) (*commandv1.Receipt, error) {
 	box.closeMu.Lock()
 	defer box.closeMu.Unlock()
 
@@ -215,7 +218,7 @@ func (s *Service) finishQuestionnaire(ctx context.Context, ref aggregateRef, box
 // countAnswers computes the result of a questionnaire from the entries of its ballot box, and from any answer files
 // that were restored from a backup.
 func (s *Service) countAnswers(
-	ctx context.Context, state snapshot, box *box, entries []*ballotsv1.Paper,
+	ctx context.Context, state loadedAggregate, box *ballotBox, entries []*ballotsv1.Paper,
 ) (*commandv1.BoxWork, error) {
 	group, err := state.loadInitiative()
 	if err != nil {
@@ -223,15 +226,15 @@ func (s *Service) countAnswers(
 	}
 
 	var answers []questionnaire.SealedAnswers
-	for _, entry := range slices.Backward(entries) { // newest first, because shouldCount keeps a person's first entry
-		enrolment, _ := group.Initiative.Roll(entry.Participant)
+	for _, entry := range slices.Backward(entries) { // newest first, so that a person's latest answers count
+		member, _ := group.Initiative.Roll(entry.Participant) // Roll looks up a member of the group
 		answers = append(answers, questionnaire.SealedAnswers{
-			Respondent: entry.Participant, Constituency: enrolment.Constituency, WithCode: len(entry.Code) > 0,
+			Respondent: entry.Participant, Constituency: member.Constituency, WithCode: len(entry.Code) > 0,
 			Answers: entry.Answers,
 		})
 	}
 
-	// A survey of departments may compare each answer with the role that service users had in the department's log.
+	// A survey may compare its answers with how much say service users really had in each department's decisions.
 	rolesByDepartment, err := s.fetchRecordedRoles(ctx, state.Questionnaire, box)
 	if err != nil {
 		return nil, err
@@ -259,45 +262,47 @@ func (s *Service) countAnswers(
 	return &commandv1.BoxWork{Answers: anonymized}, nil
 }
 
-// reconcileQuestionnaire checks the key of a ballot box against the state of its questionnaire. It destroys the key if
-// the questionnaire is over or does not use this key. It closes a questionnaire that is half closed or whose time is
-// up.
-func (s *Service) reconcileQuestionnaire(ctx context.Context, key *boxKey) error {
-	ref := boxOwner(key.workspace, key.ownerID)
-	state, err := s.aggregates.latest(ctx, ref)
+// reconcileQuestionnaire does the periodic upkeep for a key that encrypts a questionnaire's answers. It destroys the
+// key if the questionnaire is over or does not use this key. It closes the questionnaire if its time is up, or if an
+// earlier close was interrupted.
+func (s *Service) reconcileQuestionnaire(ctx context.Context, key *ballotBoxKey) error {
+	questionnaireRef := aggregateRefByID(key.workspace, key.ownerID)
+	latestState, err := s.aggregates.latest(ctx, questionnaireRef)
 	if err != nil {
 		return err
 	}
 
-	form := state.Questionnaire
-	isOver := form.Terms != nil && form.Phase != questionnaire.Open // Terms is nil until the questionnaire opens
-	isCurrentKey := form.Terms.GetBox().GetId() == key.boxID
+	state := latestState.Questionnaire
+	isOver := state.Terms != nil && state.Phase != questionnaire.Open // Terms are set when the questionnaire opens
+	isKeyOfCurrentBox := state.Terms.GetBox().GetId() == key.boxID
 	if isOver {
 		return s.destroyBox(ctx, key.boxID)
 	}
-	if !isCurrentKey {
+	if !isKeyOfCurrentBox {
 		if key.isPendingTooLong(s.clock()) {
 			return s.destroyBox(ctx, key.boxID)
 		}
 		return nil // the command that opens or replaces the box may still be in progress
 	}
 
-	box, err := s.findBox(ctx, key.boxID, answersSize(form))
-	if err != nil || box == nil {
+	answerBox, err := s.findBox(ctx, key.boxID, paddedAnswersSize(state)) // holds the encrypted answers
+	if err != nil || answerBox == nil {
 		return err
 	}
 
-	closed, err := box.isClosed(ctx)
+	closed, err := answerBox.isClosed(ctx)
 	switch {
 	case err != nil:
 		return err
 	case closed:
-		_, err = s.finishQuestionnaire(ctx, ref, box)
-	case !s.clock().Before(form.ClosesAt):
+		_, err = s.finishQuestionnaire(ctx, questionnaireRef, answerBox)
+	case !s.clock().Before(state.ClosesAt):
 		cmd := asSystemCommand(&commandv1.Command{Of: &commandv1.Command_CloseQuestionnaire{
-			CloseQuestionnaire: &commandv1.CloseQuestionnaire{Workspace: ref.workspace, Questionnaire: ref.ID},
+			CloseQuestionnaire: &commandv1.CloseQuestionnaire{
+				Workspace: questionnaireRef.workspace, Questionnaire: questionnaireRef.ID,
+			},
 		}})
-		_, err = s.closeQuestionnaire(ctx, ref, cmd)
+		_, err = s.closeQuestionnaire(ctx, questionnaireRef, cmd)
 	}
 
 	return err

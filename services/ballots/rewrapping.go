@@ -44,12 +44,12 @@ func (k *keyStore) rewrap(ctx context.Context) error {
 				continue
 			}
 
-			// Each encrypted value is bound to its row (its owner).
-			owner := (&boxKey{workspace: key.workspace, ownerID: key.decision, boxID: key.name}).owner()
+			// Each value is encrypted with its row's identity as associated data, which owner() builds.
+			rowBinding := (&ballotBoxKey{workspace: key.workspace, ownerID: key.decision, boxID: key.name}).owner()
 			if key.table == "code" {
-				owner = issuedCode{workspace: key.workspace, ownerID: key.decision, participant: key.name}.owner()
+				rowBinding = issuedCode{workspace: key.workspace, ownerID: key.decision, participant: key.name}.owner()
 			}
-			rewrapped, err := k.kek.Rewrap(owner, vault.KeyID(key.id), key.wrapped)
+			rewrapped, err := k.kek.Rewrap(rowBinding, vault.KeyID(key.id), key.wrapped)
 			if err != nil || rewrapped == nil { // damaged, or already wrapped with the current KEK
 				continue
 			}

@@ -155,7 +155,7 @@ func (s *testServer) startService(o serverOptions) error {
 	}
 
 	service, err := ballots.Start(context.Background(), ballots.Options{
-		Conn: conn, Box: boxConn, Dir: s.keysDir(), AnswersDir: filepath.Join(s.dir, "answers"), KEK: o.kek,
+		Conn: conn, BallotsConn: boxConn, Dir: s.keysDir(), AnswersDir: filepath.Join(s.dir, "answers"), KEK: o.kek,
 		Version: "0.0.1", Blind: !o.blindOff,
 		Clock:  func() time.Time { return time.Now().Add(time.Duration(s.clockOffset.Load())) },
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),

@@ -24,9 +24,9 @@ import (
 
 const (
 	streamName = "BOX"
-	// errCodeInProgress is the JetStream error code with which a cluster rejects a write while an earlier write to the
-	// same box is still being replicated.
-	errCodeInProgress = 10164
+	// writeInProgressCode is the JetStream error code for a write that a cluster rejects because an earlier write to
+	// the same ballot box is still being replicated.
+	writeInProgressCode = 10164
 	// clusterAckWait is how long a write waits for its acknowledgement in a cluster, whose leader may have failed.
 	clusterAckWait = 2 * time.Second
 	// clusterRetryPause is the pause before retrying a write that the cluster did not acknowledge.
@@ -51,7 +51,7 @@ func ballotSubject(boxID, pseudonym string) string { return "box." + boxID + ".b
 // openBallotStream returns the stream BOX, and creates it if it does not exist. It fails if an existing stream has
 // unexpected settings.
 func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
-	js, err := jetstream.New(o.Box)
+	js, err := jetstream.New(o.BallotsConn)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func openBallotStream(ctx context.Context, o Options) (*ballotStream, error) {
 	// After a failover, open the stream without checking its settings. The previous machine has checked them, and a new
 	// check would have to wait until the cluster has elected its meta leader.
 	if o.TakenOver {
-		stream, err := bus.AwaitLeader(ctx, o.Box, func(ctx context.Context) (jetstream.Stream, error) {
+		stream, err := bus.AwaitLeader(ctx, o.BallotsConn, func(ctx context.Context) (jetstream.Stream, error) {
 			return js.Stream(ctx, streamName)
 		})
 		if err == nil {
@@ -105,7 +105,7 @@ func (s *ballotStream) publish(
 		attemptCtx, cancel := context.WithTimeout(ctx, clusterAckWait)
 		ack, err := s.js.Publish(attemptCtx, subject, data, precondition, jetstream.WithRetryAttempts(0))
 		cancel()
-		isRetryable := hasErrorCode(err, errCodeInProgress) || bus.Leaderless(err) ||
+		isRetryable := hasErrorCode(err, writeInProgressCode) || bus.Leaderless(err) ||
 			errors.Is(err, context.DeadlineExceeded)
 		if !isRetryable {
 			return ack, err
@@ -124,8 +124,8 @@ func hasErrorCode(err error, code jetstream.ErrorCode) bool {
 	return ok && apiErr.ErrorCode == code
 }
 
-// isConflict reports whether err means that a write was rejected because the box's last sequence was not the expected
-// one.
+// isConflict reports whether JetStream rejected a write because the last sequence was not the one that the writer
+// expected (optimistic concurrency).
 func isConflict(err error) bool {
 	jsErr, ok := errors.AsType[jetstream.JetStreamError](err)
 	return ok && jsErr.APIError() != nil && jsErr.APIError().ErrorCode == jetstream.JSErrCodeStreamWrongLastSequence
@@ -144,10 +144,11 @@ func (s *ballotStream) purge(ctx context.Context, boxID string) error {
 	return nil
 }
 
-// markClosed writes the close marker unless there is one already.
+// markClosed publishes the final message of a ballot box, after which the box accepts no ballots. The payload is the
+// encoded command that closed the box, or empty. If the box is closed already, markClosed changes nothing.
 func (s *ballotStream) markClosed(ctx context.Context, boxID string, closeCommand []byte) error {
-	ifNoMarker := jetstream.WithExpectLastSequencePerSubject(0)
-	_, err := s.publish(ctx, closeSubject(boxID), closeCommand, ifNoMarker)
+	ifSubjectEmpty := jetstream.WithExpectLastSequencePerSubject(0)
+	_, err := s.publish(ctx, closeSubject(boxID), closeCommand, ifSubjectEmpty)
 	if err != nil && !isConflict(err) {
 		return fmt.Errorf("ballots: mark ballot box as closed: %w", err)
 	}

@@ -22,18 +22,18 @@ import (
 
 // loadVote returns the current state of a decision and its ballot box. The box is nil if the vote is not secret or not
 // open. If the key of an open vote is lost, loadVote cancels the vote and returns errKeyLost.
-func (s *Service) loadVote(ctx context.Context, ref aggregateRef) (*decision.State, *box, error) {
+func (s *Service) loadVote(ctx context.Context, ref aggregateRef) (*decision.State, *ballotBox, error) {
 	state, err := s.aggregates.latest(ctx, ref)
 	if err != nil {
 		return nil, nil, err
 	}
-	return s.loadVoteFromSnapshot(ctx, ref, state)
+	return s.loadVoteFromState(ctx, ref, state)
 }
 
-// loadVoteFromSnapshot is like loadVote, but starts from a snapshot of the decision that the caller has just read.
-func (s *Service) loadVoteFromSnapshot(
-	ctx context.Context, ref aggregateRef, state snapshot,
-) (*decision.State, *box, error) {
+// loadVoteFromState is like loadVote, but starts from a state of the decision that the caller has just read.
+func (s *Service) loadVoteFromState(
+	ctx context.Context, ref aggregateRef, state loadedAggregate,
+) (*decision.State, *ballotBox, error) {
 	vote, err := state.decision()
 	if err != nil || vote.Box == nil || vote.Phase != decision.Open {
 		return vote, nil, err
@@ -43,7 +43,7 @@ func (s *Service) loadVoteFromSnapshot(
 		return vote, box, err
 	}
 
-	// The key is missing, perhaps because the vote has closed since the snapshot. A key is destroyed only after the
+	// The key is missing, perhaps because the vote has closed since it was read. A key is destroyed only after the
 	// close is in the log, so if a fresh read still shows the vote as open, the key is really lost.
 	if vote, err = s.aggregates.decision(ctx, ref); err != nil || vote.Phase != decision.Open {
 		return vote, nil, err
@@ -57,20 +57,20 @@ func (s *Service) loadVoteFromSnapshot(
 	return nil, nil, s.recordKeyLost(ctx, ref, cancelCmd)
 }
 
-// recordKeyLost cancels a vote or questionnaire whose key is lost, by sending cancelCmd to the ledger. On success it
-// returns errKeyLost, which callers pass on to the client.
+// recordKeyLost cancels a vote or questionnaire whose encryption key is lost, by sending cancelCmd to the ledger. It
+// never returns nil: after cancelling, it returns errKeyLost, so that the client learns why its request failed.
 func (s *Service) recordKeyLost(ctx context.Context, ref aggregateRef, cancelCmd *commandv1.Command) error {
 	cancelCmd.Correlation = bus.Correlation(ctx)
-	cancelCmd.Box = &commandv1.BoxWork{KeyLost: true}
+	cancelCmd.Box = &commandv1.BoxWork{KeyLost: true} // tells the ledger the reason
 	_, err := s.sendToLedger(ctx, ref.workspace, asSystemCommand(cancelCmd))
 	return cmp.Or(err, errKeyLost)
 }
 
 // findVoteBox returns the ballot box of an open secret vote, or nil if its key is missing.
-func (s *Service) findVoteBox(ctx context.Context, vote *decision.State) (*box, error) {
+func (s *Service) findVoteBox(ctx context.Context, vote *decision.State) (*ballotBox, error) {
 	size := paddedSize(vote.OptionIDs())
 	if vote.Blind() { // each ballot also holds an anonymous voting token
-		size += tokenBytes
+		size += votingTokenBytes
 	}
 	return s.findBox(ctx, vote.Box.Id, size)
 }
@@ -89,7 +89,7 @@ func withBallotReceipt(receipt []byte) *commandv1.Receipt {
 
 // wasCounted reports whether the vote is closed, and receipt is among the published receipts of its counted ballots.
 func wasCounted(vote *decision.State, receipt []byte) bool {
-	countedReceipts := vote.Opened.GetReceipts() // Opened is nil until the box is opened for counting
+	countedReceipts := vote.Opened.GetReceipts() // Opened is the published count; it is nil before the close
 	return containsBytes(countedReceipts, receipt)
 }
 
@@ -100,7 +100,7 @@ func containsBytes(list [][]byte, wanted []byte) bool {
 // cast checks and stores a secret ballot, and returns its receipt. Ballots of one vote that arrive at the same time are
 // handled as a batch. A retry of a stored ballot gets the same receipt again, even after the vote has closed.
 func (s *Service) cast(ctx context.Context, ref aggregateRef, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	result, err := s.castBatcher.do(ctx, ref, cmd)
+	result, err := s.identifiedBatcher.do(ctx, ref, cmd)
 	if err := cmp.Or(err, result.err); err != nil {
 		return nil, err
 	}
@@ -116,40 +116,40 @@ type castResult struct {
 // castBatch checks and stores several secret ballots of one vote, and returns the result of each. The ballots share one
 // read of the event log, one encryption and one disk sync.
 func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*commandv1.Command) ([]castResult, error) {
-	state, err := s.aggregates.latestUnbatched(ctx, ref)
+	state, err := s.aggregates.latestAtOnce(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
-	vote, box, err := s.loadVoteFromSnapshot(ctx, ref, state)
+	vote, box, err := s.loadVoteFromState(ctx, ref, state)
 	if err != nil {
 		return nil, err
 	}
 
 	results := make([]castResult, len(cmds))
-	var accepted []*ballotsv1.Paper
-	var acceptedResults []*castResult // the entry of results for each accepted ballot
+	var validBallots []*ballotsv1.Paper // Paper is the stored form of any ballot
+	var acceptedResults []*castResult   // the entry of results for each accepted ballot
 	for i, cmd := range cmds {
 		result := &results[i]
 		result.receipt = ballotReceipt(vote.Box.GetId(), cmd.Id)
 		// The vote has no open ballot box, so only the retry of a counted ballot succeeds.
 		if box == nil {
-			result.err = s.refuseUnlessCounted(ctx, ref, vote, cmd, result.receipt)
+			result.err = s.closedVoteError(ctx, ref, vote, cmd, result.receipt)
 			continue
 		}
 
 		ballot, refusal := s.checkBallot(ctx, ref, state, box, cmd)
 		if refusal != nil {
-			result.err = refuseUnlessStored(ctx, box, cmd, result.receipt, refusal)
+			result.err = refusalUnlessRetry(ctx, box, cmd, result.receipt, refusal)
 			continue
 		}
 
 		ballot.Receipt = result.receipt
-		accepted = append(accepted, ballot)
+		validBallots = append(validBallots, ballot)
 		acceptedResults = append(acceptedResults, result)
 	}
 
-	if len(accepted) > 0 {
-		putErrs := s.putBundle(ctx, votingBox{ref, box}, accepted)
+	if len(validBallots) > 0 {
+		putErrs := s.storeBallots(ctx, decisionAndBox{ref, box}, validBallots)
 		for i, err := range putErrs {
 			acceptedResults[i].err = err
 		}
@@ -158,9 +158,9 @@ func (s *Service) castBatch(ctx context.Context, ref aggregateRef, cmds []*comma
 	return results, nil
 }
 
-// refuseUnlessCounted returns the error for a ballot that arrives while its vote has no open ballot box. It returns nil
+// closedVoteError returns the error for a ballot that arrives while its vote has no open ballot box. It returns nil
 // if the ballot is a retry, and was already counted when the vote closed.
-func (s *Service) refuseUnlessCounted(
+func (s *Service) closedVoteError(
 	ctx context.Context, ref aggregateRef, vote *decision.State, cmd *commandv1.Command, receipt []byte,
 ) error {
 	if wasCounted(vote, receipt) {
@@ -171,9 +171,11 @@ func (s *Service) refuseUnlessCounted(
 	return cmp.Or(refusal, errVoteOver)
 }
 
-// refuseUnlessStored returns refusal, or nil if the refused ballot is a retry of one that is already stored. The rules
+// refusalUnlessRetry returns refusal, or nil if the refused ballot is a retry of one that is already stored. The rules
 // can refuse a retry although they accepted the first attempt, for example after the deadline.
-func refuseUnlessStored(ctx context.Context, box *box, cmd *commandv1.Command, receipt []byte, refusal error) error {
+func refusalUnlessRetry(
+	ctx context.Context, box *ballotBox, cmd *commandv1.Command, receipt []byte, refusal error,
+) error {
 	isStored, err := box.hasReceipt(ctx, cmd.GetCastSecretBallot().Participant, receipt)
 	if err != nil || isStored {
 		return err
@@ -184,41 +186,41 @@ func refuseUnlessStored(ctx context.Context, box *box, cmd *commandv1.Command, r
 // checkBallot checks a secret ballot against the domain rules, and verifies its printed voting code, if any. It returns
 // the ballot in its stored form (a Paper), without the receipt.
 func (s *Service) checkBallot(
-	ctx context.Context, ref aggregateRef, state snapshot, box *box, cmd *commandv1.Command,
+	ctx context.Context, ref aggregateRef, state loadedAggregate, box *ballotBox, cmd *commandv1.Command,
 ) (_ *ballotsv1.Paper, err error) {
 	if _, err := aggregate.Decide(state.Aggregate, cmd, state.load, s.clock()); err != nil {
 		return nil, err
 	}
 
 	request := cmd.GetCastSecretBallot()
-	ballot := &ballotsv1.Paper{
+	ballot := &ballotsv1.Paper{ // Paper is the stored form of any ballot
 		Participant: request.Participant, Choice: request.Choice,
 		InPerson: cmd.Actor.GetParticipant() == request.Participant, // not cast by a proxy
 	}
-	codeHash := cmd.Box.GetCode()
+	codeHash := cmd.Box.GetCode() // empty unless the voter used a printed code
 	if ballot.Code, err = s.checkBallotCode(ctx, ref, box, request.Participant, codeHash); err != nil {
 		return nil, err
 	}
 
-	// Validate and normalize the marked options.
+	// SelectionKept validates the marked options, and normalizes them for storage.
 	ballot.Selection, err = state.Decision.SelectionKept(request.Selection)
 	return ballot, err
 }
 
-// votingBox is a ballot box together with the decision that it belongs to.
-type votingBox struct {
+// decisionAndBox pairs a decision with the ballot box of its secret vote.
+type decisionAndBox struct {
 	aggregateRef
-	*box
+	*ballotBox
 }
 
-// putBundle stores ballots with one write, and returns an error, or nil, for each ballot. If any ballot succeeds, it
-// notifies clients that the turnout has changed.
-func (s *Service) putBundle(ctx context.Context, vote votingBox, ballots []*ballotsv1.Paper) []error {
+// storeBallots stores ballots (Papers) in a vote's ballot box with one write, and returns an error, or nil, for each
+// ballot. If any ballot succeeds, it notifies clients that the turnout has changed.
+func (s *Service) storeBallots(ctx context.Context, vote decisionAndBox, ballots []*ballotsv1.Paper) []error {
 	errs := vote.putAll(ctx, ballots)
 	if slices.Contains(errs, nil) {
 		initiativeKey, _ := vote.InitiativeKey()
 		notification := nats.NewMsg(announce.Changed(vote.workspace, initiativeKey.ID))
-		notification.Header.Set(bus.HeaderCalm, "1") // not urgent: the gateway may delay the refresh
+		notification.Header.Set(bus.HeaderCalm, "1") // "calm" means not urgent: the gateway may delay the refresh
 		_ = s.conn.PublishMsg(notification)          // best effort, because it only refreshes the turnout
 	}
 
@@ -248,8 +250,9 @@ func (s *Service) closeVote(ctx context.Context, ref aggregateRef, cmd *commandv
 	return receipt, err
 }
 
-// finishVote counts the ballots of a closed box, records the result and destroys the key and the ballots.
-func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*commandv1.Receipt, error) {
+// finishVote completes a secret vote whose ballot box is closed. It decrypts the ballots, and sends them to the ledger
+// service, separated from their voters, to be counted. It then destroys the key and the ballots.
+func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *ballotBox) (*commandv1.Receipt, error) {
 	box.closeMu.Lock()
 	defer box.closeMu.Unlock()
 
@@ -271,7 +274,7 @@ func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*
 				InPerson: stored.InPerson, Receipt: stored.Receipt, Paper: stored.BallotPaper,
 			}
 		}
-		closeCmd.Box = &commandv1.BoxWork{Drawn: vote.AnonymizeBallots(ballots)}
+		closeCmd.Box = &commandv1.BoxWork{Drawn: vote.AnonymizeBallots(ballots)} // Drawn: the decrypted ballots
 	}
 
 	receipt, err := s.sendToLedger(ctx, ref.workspace, closeCmd) // idempotent, because its id was stored in the box
@@ -289,15 +292,15 @@ func (s *Service) finishVote(ctx context.Context, ref aggregateRef, box *box) (*
 
 // reconcileVote checks the key of a ballot box against the state of its secret vote. It destroys the key if the vote is
 // over or was never opened. It finishes closing a vote whose box is closed but not yet counted.
-func (s *Service) reconcileVote(ctx context.Context, key *boxKey) error {
-	ref := boxOwner(key.workspace, key.ownerID)
-	vote, err := s.aggregates.decision(ctx, ref)
+func (s *Service) reconcileVote(ctx context.Context, key *ballotBoxKey) error {
+	decisionRef := aggregateRefByID(key.workspace, key.ownerID)
+	vote, err := s.aggregates.decision(ctx, decisionRef)
 	if err != nil {
 		return err
 	}
 
-	mayStillOpen := vote.Box == nil && !key.isPendingTooLong(s.clock())
-	if mayStillOpen {
+	openCommandMayBePending := vote.Box == nil && !key.isPendingTooLong(s.clock()) // Box is set when voting opens
+	if openCommandMayBePending {
 		return nil
 	}
 	if vote.Box.GetId() != key.boxID || vote.Phase != decision.Open {
@@ -312,6 +315,6 @@ func (s *Service) reconcileVote(ctx context.Context, key *boxKey) error {
 		return err
 	}
 
-	_, err = s.finishVote(ctx, ref, box)
+	_, err = s.finishVote(ctx, decisionRef, box)
 	return err
 }

@@ -27,7 +27,7 @@ type delivery struct {
 }
 
 // errWebhookEnded reports that a webhook was deleted or its subscription has ended, so that its goroutine must stop.
-var errWebhookEnded = errors.New("feeds: this webhook has ended")
+var errWebhookEnded = errors.New("feeds: webhook was deleted, or its subscription was revoked or has expired")
 
 // resumeDeliveries starts the delivery goroutine of every webhook that still has its signing secret. If a webhook's
 // subscription ended while the service was stopped, its goroutine deletes the secret and exits.
@@ -107,7 +107,7 @@ func (s *Service) runDelivery(ctx context.Context, webhookID string, wake <-chan
 // deliverNext makes one delivery attempt if an entry is due for a webhook. Rejected entries (dead letters) that a
 // manager asked to resend go first. It returns how long to wait before the next call.
 func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.Duration, err error) {
-	webhook, err := s.loadTarget(ctx, webhookID)
+	webhook, err := s.loadWebhookTarget(ctx, webhookID)
 	if decider.CodeOf(err) == "feeds/unknown" {
 		return 0, errWebhookEnded
 	}
@@ -115,7 +115,7 @@ func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.
 		return 0, err
 	}
 
-	subscription, err := s.readerByID(ctx, webhook.subscription)
+	subscription, err := s.subscriptionByID(ctx, webhook.subscription)
 	if subscriptionEnded(err) {
 		return 0, s.wipeEndedSubscription(ctx, webhook.subscription, decider.CodeOf(err))
 	}
@@ -124,7 +124,7 @@ func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.
 	}
 
 	// Even an idle webhook wakes up when its subscription expires, to delete its secret.
-	idleWait := min(longestRetry, subscription.expires.Sub(s.clock()))
+	idleWait := min(maxRetryDelay, subscription.expires.Sub(s.clock()))
 	if !webhook.enabled {
 		return idleWait, nil
 	}
@@ -160,27 +160,28 @@ func (s *Service) deliverNext(ctx context.Context, webhookID string) (wait time.
 	}
 }
 
-// resendDeadLetter resends the oldest dead letter (an entry that the receiver rejected) that a manager has asked to
-// resend. It reports whether there was such an entry.
+// resendDeadLetter resends one dead letter, which is an entry that the webhook's receiver rejected. It picks the oldest
+// dead letter that a user has asked to resend; the column "again" counts these requests. It reports whether there was
+// such an entry.
 func (s *Service) resendDeadLetter(ctx context.Context, webhookID string) (found bool, err error) {
 	var ref entryRef
-	var resendRequests uint64 // the column "again"
+	var resendRequestCount uint64 // how many times a user has asked to resend the entry
 	found, err = s.store.query(ctx, `SELECT e.n, e.workspace, e.seq, d.again
 		FROM dead_letter d JOIN entry e ON e.n = d.n WHERE webhook = ? AND again > 0 ORDER BY d.n LIMIT 1`, webhookID).
-		Find(&ref.number, &ref.workspace, &ref.seq, &resendRequests)
+		Find(&ref.number, &ref.workspace, &ref.logSequence, &resendRequestCount)
 	if !found {
 		return false, wrap("find dead letter", err)
 	}
 
-	entries, resolvedCount, err := s.index.loadEntries(ctx, []entryRef{ref})
+	entries, countKnownToViews, err := s.index.loadEntries(ctx, []entryRef{ref})
 	switch {
-	case err != nil || resolvedCount == 0: // 0: the views service does not have the entry yet
+	case err != nil || countKnownToViews == 0: // 0: the views service does not have the entry yet
 		return false, err
 	case len(entries) == 0: // no longer public; it can be resent once its initiative is public again
 		return true, s.store.exec(ctx, "cancel resend",
 			`UPDATE dead_letter SET again = 0 WHERE webhook = ? AND n = ?`, webhookID, int64(ref.number))
 	default:
-		return true, s.attemptDelivery(ctx, webhookID, entries[0], resendRequests)
+		return true, s.attemptDelivery(ctx, webhookID, entries[0], resendRequestCount)
 	}
 }
 
@@ -196,11 +197,11 @@ func (s *Service) attemptDelivery(
 	}
 
 	msg := message.NewMessage(fmt.Sprint(webhookID, "/", entry.N), payload)
-	msg.Metadata.Set(keyWebhook, webhookID)
-	messaging.SetNumber(msg, keyNumber, entry.N)
-	messaging.SetNumber(msg, keyResendRequests, resendRequests)
+	msg.Metadata.Set(metadataWebhook, webhookID)
+	messaging.SetNumber(msg, metadataEntryNumber, entry.N)
+	messaging.SetNumber(msg, metadataResendCount, resendRequests)
 	if !s.webhookAttempts.Deliver(ctx, msg) {
-		return fmt.Errorf("deliver feed entry %d to webhook: the result of the attempt was not stored", entry.N)
+		return fmt.Errorf("deliver feed entry %d to webhook: outcome unknown, because it could not be stored", entry.N)
 	}
 
 	return nil
@@ -227,10 +228,9 @@ type webhookTarget struct {
 	nextAttempt time.Time
 }
 
-// loadTarget reads and decrypts a webhook.
-//
-// Refusals: feeds/unknown.
-func (s *Service) loadTarget(ctx context.Context, id string) (webhookTarget, error) {
+// loadWebhookTarget reads a webhook from the database, and decrypts its URL and secret. For an unknown id, it returns
+// the error code feeds/unknown.
+func (s *Service) loadWebhookTarget(ctx context.Context, id string) (webhookTarget, error) {
 	webhook := webhookTarget{id: id}
 	var sealedURL, sealedSecret []byte
 	var nextAttemptMillis int64

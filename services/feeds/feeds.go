@@ -53,11 +53,11 @@ const pollInterval = 5 * time.Second
 type Options struct {
 	// Conn is the service's own connection. The caller closes it, after Stop.
 	Conn *nats.Conn
-	// Herald is the NATS connection for external feed readers. If it is nil, readers cannot connect over NATS. The
-	// caller closes it after Stop.
-	Herald *nats.Conn
-	// Issuer is the seed of the key that signs the NATS permissions of external feed readers (see bus.OpenDoor).
-	Issuer string
+	// ExternalConn is the NATS connection that serves external feed clients. If it is nil, clients cannot read feeds
+	// over NATS. The caller closes it after Stop.
+	ExternalConn *nats.Conn
+	// IssuerSeed is the seed of the private key that signs the NATS permissions of external feed clients.
+	IssuerSeed string
 	// Dir is the folder of feeds.db and its key. Backups must include both.
 	Dir string
 	// PublicURL is the base address of links in webhooks. Its host name is part of the ids in Atom and CloudEvents.
@@ -67,8 +67,8 @@ type Options struct {
 	Version string
 	// Loopback allows webhooks to this machine, without TLS. For tests only.
 	Loopback bool
-	// Receivers are internal addresses to which the operator allows webhooks, with or without TLS.
-	Receivers []netip.AddrPort
+	// AllowedInternalAddrs are internal addresses to which the operator allows webhooks, with or without TLS.
+	AllowedInternalAddrs []netip.AddrPort
 	// Clock returns the current time. Nil means the system clock.
 	Clock func() time.Time
 	// Retry returns how long to wait before retrying a webhook that has failed the given number of times. Nil means an
@@ -86,11 +86,11 @@ type Service struct {
 	clock           func() time.Time
 	log             *slog.Logger
 	store           *store
-	notices         *notices
+	tokenMonitor    *tokenMonitor
 	index           *entryIndex
 	client          *http.Client
 	webhookAttempts *messaging.Subscriber // passes entries to the handler that posts them to webhooks
-	natsReaders     *natsReaders          // nil if Options.Herald is nil
+	natsReaders     *natsReaders          // serves feeds over NATS; nil if that is disabled
 
 	ctx                 context.Context // ends with Stop
 	cancel              context.CancelFunc
@@ -118,7 +118,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 
 	s := &Service{
 		options: options, clock: options.Clock, log: cmp.Or(options.Logger, slog.Default()),
-		client: newClient(options.Loopback, options.Receivers...), webhookAttempts: messaging.NewSubscriber(),
+		client: newClient(options.Loopback, options.AllowedInternalAddrs...), webhookAttempts: messaging.NewSubscriber(),
 		newEntries: make(chan struct{}), pendingUses: map[string]tokenUses{}, deliveries: map[string]*delivery{},
 	}
 
@@ -126,7 +126,7 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 	if s.store, err = openStore(options.Dir, options.Mirror); err != nil {
 		return nil, err
 	}
-	if s.notices, err = openNotices(options.Dir, s.store.key[:]); err != nil {
+	if s.tokenMonitor, err = openTokenMonitor(options.Dir, s.store.key[:]); err != nil {
 		return nil, errors.Join(err, s.store.db.Close())
 	}
 
@@ -139,19 +139,20 @@ func Start(ctx context.Context, options Options) (*Service, error) {
 	return s, nil
 }
 
-// startWork starts the import of entries, the deliveries, the readers on NATS and the endpoints.
+// startWork starts importing feed entries, delivering webhooks, serving external NATS clients, and handling requests.
 func (s *Service) startWork(ctx context.Context) (err error) {
-	// The first call stores the current time as the start of per-subscription signing keys. That time must be earlier
-	// than any new webhook.
-	if _, err := s.store.subscriptionKeysSince(ctx); err != nil {
+	// Older installations signed all webhooks with one key. On the first start, store the time of the switch to one key
+	// per subscription. This must happen before a new webhook can be added.
+	if _, err := s.store.keySwitchTime(ctx); err != nil {
 		return err
 	}
-	if s.index, err = newEntryIndex(s.store, s.options.Conn, s.clock, s.authority); err != nil {
+	if s.index, err = newEntryIndex(s.store, s.options.Conn, s.clock, s.entryIDHost); err != nil {
 		return err
 	}
 
 	s.changeNotifications, err = s.options.Conn.Subscribe(announce.AnyInitiative, func(msg *nats.Msg) {
-		isMinorChange := msg.Header.Get(bus.HeaderCalm) != "" // such as a ballot or a raised hand; it changes no feed
+		// The "calm" header marks frequent, minor changes, such as a ballot or a raised hand. They affect no feed.
+		isMinorChange := msg.Header.Get(bus.HeaderCalm) != ""
 		if !isMinorChange {
 			ws, _ := announce.ParseChanged(msg.Subject)
 			s.index.markChanged(ws)
@@ -167,7 +168,7 @@ func (s *Service) startWork(ctx context.Context) (err error) {
 		return err
 	}
 
-	if s.options.Herald != nil { // the NATS connection for external readers
+	if s.options.ExternalConn != nil {
 		if s.natsReaders, err = startNATSReaders(s); err != nil {
 			return err
 		}
@@ -198,7 +199,7 @@ func (s *Service) shutdown() error {
 	s.stopRouter()
 	s.client.CloseIdleConnections()
 
-	return errors.Join(s.flushUses(context.Background()), s.notices.db.Close(), s.store.db.Close())
+	return errors.Join(s.flushUses(context.Background()), s.tokenMonitor.db.Close(), s.store.db.Close())
 }
 
 // followViews imports new feed entries from the views service, and notifies the waiting readers. It does so after every
@@ -229,7 +230,7 @@ func (s *Service) followViews() {
 // announceNewEntries notifies waiting readers, here and in the gateway, of new entries.
 func (s *Service) announceNewEntries() {
 	if err := s.options.Conn.Publish(announce.FeedEntries, nil); err != nil {
-		s.log.Warn("feeds: failed to announce new entries", "error", err)
+		s.log.Warn("feeds: failed to notify the gateway of new feed entries", "error", err)
 	}
 
 	s.mu.Lock()

@@ -21,11 +21,11 @@ func newClient(allowLoopback bool, allowedInternal ...netip.AddrPort) *http.Clie
 //
 // Refusals: feeds/webhook-url (malformed), feeds/webhook-address (internal address).
 func checkURL(address string, allowLoopback bool, allowedInternal ...netip.AddrPort) error {
-	malformed, internal := outside.Check(address, allowLoopback, allowedInternal...)
+	isMalformed, isInternalHost := outside.Check(address, allowLoopback, allowedInternal...)
 	switch {
-	case malformed:
+	case isMalformed:
 		return decider.Refuse("feeds/webhook-url")
-	case internal:
+	case isInternalHost:
 		return decider.Refuse("feeds/webhook-address")
 	}
 	return nil

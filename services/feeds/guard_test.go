@@ -132,7 +132,7 @@ func TestBackoffGrowsWithJitter(t *testing.T) {
 
 	total := time.Duration(0)
 	for failures := 1; failures < maxAttempts; failures++ {
-		longest := min(longestRetry, firstRetry<<min(failures-1, 20))
+		longest := min(maxRetryDelay, firstRetryDelay<<min(failures-1, 20))
 		seen := map[time.Duration]bool{}
 		for range 20 {
 			wait := backoff(failures)

@@ -19,8 +19,8 @@ const (
 	// subscriptionsPerWorkspace limits the active subscriptions of a department. It suffices for a dozen associations
 	// with two tokens each. That holds even while old and new tokens overlap, as they do every 90 days.
 	subscriptionsPerWorkspace = 50
-	// webhooksPerWorkspace limits the webhooks of a department, to one per subscription on average. Each webhook has a
-	// goroutine, so 61 departments at the limit need 3,050 goroutines.
+	// webhooksPerWorkspace limits the webhooks of a department, because each webhook has a goroutine. For example, an
+	// installation with 61 departments needs at most 3,050 goroutines for them.
 	webhooksPerWorkspace = 50
 	// webhooksPerSubscription limits the webhooks of one subscription. It leaves room to add a webhook before removing
 	// its predecessor.
@@ -34,8 +34,9 @@ type activeSubscription struct {
 	webhookCount int
 }
 
-// scopeWorkspaces returns the set of workspaces whose limits apply to a subscription with this scope. A scope that
-// lists no workspace covers all of them. Such scopes share a separate limit, under the key "".
+// scopeWorkspaces returns the workspaces against whose quotas of subscriptions and webhooks a subscription counts. A
+// scope that lists no workspace covers the whole installation. All subscriptions with such a scope share one extra
+// quota, under the key "".
 func scopeWorkspaces(scope *feedv1.FeedScope) map[string]bool {
 	workspaces := map[string]bool{}
 	for _, place := range scope.GetPlaces() {
@@ -92,8 +93,8 @@ func (s *Service) checkSubscriptionLimit(tx sqlq.Conn, scope *feedv1.FeedScope) 
 		return err
 	}
 
-	subscriptionCount, _ := highestUsage(active, scopeWorkspaces(scope))
-	if subscriptionCount >= subscriptionsPerWorkspace {
+	mostInAnyWorkspace, _ := highestUsage(active, scopeWorkspaces(scope))
+	if mostInAnyWorkspace >= subscriptionsPerWorkspace {
 		return decider.Refuse("feeds/subscriptions-too-many", "most", strconv.Itoa(subscriptionsPerWorkspace))
 	}
 	return nil

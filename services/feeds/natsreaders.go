@@ -33,23 +33,22 @@ import (
 var requestDuration = 30 * time.Second
 
 const (
-	// entriesPerRequest is the number of entries after which a request ends.
+	// entriesPerRequest is the maximum number of feed entries that are sent in response to one request.
 	entriesPerRequest = 200
 	// requestsPerReader limits the concurrent requests of one reader, and requestsInTotal those of all readers.
 	requestsPerReader, requestsInTotal = 20, 2000
-	// requestsPerSecond and requestBurst limit how often a reader sends requests.
+	// requestsPerSecond and requestBurst are the rate limit for each client that reads a feed over NATS.
 	requestsPerSecond, requestBurst = 5, 60
-	// headerCompleteTo and headerCode are headers of the final message that answers a reader's request.
-	// headerCompleteTo has the entry number after which the reader continues. headerCode, if present, has the code of
-	// the error that ended the request.
-	headerCompleteTo, headerCode = "Tavolo-Complete-To", "Nats-Service-Error-Code"
+	// headerNextCursor and headerCode are headers of the last message in a response. headerNextCursor has the cursor
+	// for the client's next request. headerCode, if present, has the code of the error that ended the response.
+	headerNextCursor, headerCode = "Tavolo-Complete-To", "Nats-Service-Error-Code"
 )
 
 // natsReaders serves the feed readers that are connected over NATS.
 type natsReaders struct {
 	service *Service
 	nc      *nats.Conn
-	// authenticator checks the tokens of readers when they connect.
+	// authenticator is the NATS auth callout, which checks the token of each client that connects.
 	authenticator *bus.Door
 	subscription  *nats.Subscription
 
@@ -61,23 +60,24 @@ type natsReaders struct {
 
 type readerRequest struct{ cancel context.CancelFunc }
 
-// startNATSReaders starts authenticating external feed readers on NATS and answering their requests.
+// startNATSReaders starts serving the feeds to external clients over NATS. It authenticates the clients and answers
+// their requests for entries.
 func startNATSReaders(service *Service) (*natsReaders, error) {
-	n := &natsReaders{
-		service: service, nc: service.options.Herald,
+	server := &natsReaders{
+		service: service, nc: service.options.ExternalConn,
 		requests: map[string]map[string]*readerRequest{}, limiters: map[string]*rate.Limiter{},
 	}
 
 	var err error
-	if n.subscription, err = n.nc.Subscribe(bus.Asks, n.handleRequest); err != nil { // the requests of all readers
+	if server.subscription, err = server.nc.Subscribe(bus.Asks, server.handleRequest); err != nil { // Asks: all requests
 		return nil, wrap("subscribe to requests of readers", err)
 	}
-	if n.authenticator, err = bus.OpenDoor(n.nc, service.options.Issuer, n.admit); err != nil {
-		_ = n.subscription.Unsubscribe() // fails only if the connection is closed
+	if server.authenticator, err = bus.OpenDoor(server.nc, service.options.IssuerSeed, server.admit); err != nil {
+		_ = server.subscription.Unsubscribe() // fails only if the connection is closed
 		return nil, err
 	}
 
-	return n, nil
+	return server, nil
 }
 
 func (n *natsReaders) stop() {
@@ -87,8 +87,8 @@ func (n *natsReaders) stop() {
 
 // admit decides whether a reader may connect to NATS, which requires a valid token.
 //
-// Refusals: feeds/token-missing, feeds/token-in-clear, and those of findReader. The reader does not see these codes,
-// because NATS only refuses the connection.
+// Refusals: feeds/token-missing, feeds/token-in-clear, and those of findSubscription. The reader does not see these
+// codes, because NATS only refuses the connection.
 func (n *natsReaders) admit(ctx context.Context, client bus.Newcomer) (bus.Admission, error) {
 	switch {
 	case client.Token == "":
@@ -98,24 +98,25 @@ func (n *natsReaders) admit(ctx context.Context, client bus.Newcomer) (bus.Admis
 	}
 
 	tokenHash := sha256.Sum256([]byte(client.Token))
-	reader, err := n.service.readerByToken(ctx, tokenHash[:])
-	n.service.recordTokenUse(reader, feed.Network(client.Host), err)
+	subscription, err := n.service.subscriptionByToken(ctx, tokenHash[:])
+	n.service.recordTokenUse(subscription, feed.Network(client.Host), err)
 
-	return bus.Admission{ID: reader.id, Until: reader.expires}, err
+	return bus.Admission{ID: subscription.id, Until: subscription.expires}, err
 }
 
 // handleRequest checks the limits for a reader's request, and starts a goroutine that streams the entries. It can trust
 // the subscription id in the subject, because NATS lets each reader publish only to its own subject.
 func (n *natsReaders) handleRequest(msg *nats.Msg) {
-	subscriptionID := bus.ReaderOf(msg.Subject)
-	replySubject, isAllowed := bus.TellSubject(subscriptionID, msg.Reply)
+	subscriptionID := bus.ReaderOf(msg.Subject)                           // the subject ends with the id
+	replySubject, isAllowed := bus.TellSubject(subscriptionID, msg.Reply) // validates or defaults msg.Reply
+
 	if !isAllowed { // a reader must not direct entries to another reader's subject
 		return
 	}
 
 	after, err := parseCursor(msg.Data)
 	if err != nil {
-		n.finish(replySubject, 0, err)
+		n.sendEndOfResponse(replySubject, 0, err)
 		return
 	}
 
@@ -134,11 +135,12 @@ func (n *natsReaders) handleRequest(msg *nats.Msg) {
 	atStreamLimit := len(n.requests[subscriptionID]) >= requestsPerReader || n.activeRequests >= requestsInTotal
 	switch {
 	case !n.limiters[subscriptionID].Allow():
-		n.service.notices.count(subscriptionID, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
-		n.finish(replySubject, after, decider.Refuse("feeds/too-fast"))
+		n.service.tokenMonitor.countUnusualUse(subscriptionID, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
+		n.sendEndOfResponse(replySubject, after, decider.Refuse("feeds/too-fast"))
 		return
 	case previous == nil && atStreamLimit:
-		n.finish(replySubject, after, decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(requestsPerReader)))
+		n.sendEndOfResponse(replySubject, after,
+			decider.Refuse("feeds/too-many-streams", "most", strconv.Itoa(requestsPerReader)))
 		return
 	case previous != nil:
 		previous.cancel()
@@ -205,17 +207,17 @@ func (n *natsReaders) streamEntries(ctx context.Context, subscriptionID, replySu
 		page, err := n.sendPage(ctx, subscriptionID, replySubject, cursor, min(remaining, pageSize))
 		switch {
 		case subscriptionEnded(err):
-			n.finish(replySubject, cursor, err)
+			n.sendEndOfResponse(replySubject, cursor, err)
 			return
 		case err == nil:
-			advanced := page.resumeAfter > cursor
+			cursorMoved := page.resumeAfter > cursor
 			cursor = page.resumeAfter
 			remaining -= len(page.entries)
 			if remaining <= 0 {
-				n.finish(replySubject, cursor, nil)
+				n.sendEndOfResponse(replySubject, cursor, nil)
 				return
 			}
-			if page.hasMore && advanced {
+			if page.hasMore && cursorMoved {
 				continue
 			}
 		case ctx.Err() == nil: // keep running, because the reader waits for a final message before it asks again
@@ -231,7 +233,7 @@ func (n *natsReaders) streamEntries(ctx context.Context, subscriptionID, replySu
 
 	timedOut := ctx.Err() == context.DeadlineExceeded
 	if timedOut && n.service.ctx.Err() == nil { // no final message if the request was replaced or the service stops
-		n.finish(replySubject, cursor, nil)
+		n.sendEndOfResponse(replySubject, cursor, nil)
 	}
 }
 
@@ -240,17 +242,17 @@ func (n *natsReaders) streamEntries(ctx context.Context, subscriptionID, replySu
 func (n *natsReaders) sendPage(
 	ctx context.Context, subscriptionID, replySubject string, after uint64, limit int,
 ) (page, error) {
-	reader, err := n.service.readerByID(ctx, subscriptionID)
+	subscription, err := n.service.subscriptionByID(ctx, subscriptionID)
 	if err != nil {
 		return page{}, err
 	}
 
-	site, err := n.service.site(ctx)
+	site, err := n.service.feedSite(ctx)
 	if err != nil {
 		return page{}, err
 	}
 
-	nextPage, err := n.service.index.pageAfter(ctx, reader.scope, after, limit)
+	nextPage, err := n.service.index.pageAfter(ctx, subscription.scope, after, limit)
 	if err != nil || ctx.Err() != nil {
 		return page{}, cmp.Or(err, ctx.Err())
 	}
@@ -269,16 +271,16 @@ func (n *natsReaders) sendPage(
 	return nextPage, nil
 }
 
-// finish sends the last message for a request. The message has the number after which the reader continues and, if
-// reason is not nil, its error code.
-func (n *natsReaders) finish(replySubject string, after uint64, reason error) {
+// sendEndOfResponse sends the empty message that ends the response to a request for feed entries. Its headers have the
+// cursor for the client's next request (after) and, if reason is not nil, an error code.
+func (n *natsReaders) sendEndOfResponse(replySubject string, after uint64, reason error) {
 	msg := nats.NewMsg(replySubject)
-	msg.Header.Set(headerCompleteTo, strconv.FormatUint(after, 10))
+	msg.Header.Set(headerNextCursor, strconv.FormatUint(after, 10))
 	if reason != nil {
 		msg.Header.Set(headerCode, decider.CodeOf(reason))
 	}
 
 	if err := n.nc.PublishMsg(msg); err != nil {
-		n.service.log.Warn("feeds: failed to send the final message to a NATS reader", "error", err)
+		n.service.log.Warn("feeds: failed to send the end-of-response message to a feed client on NATS", "error", err)
 	}
 }

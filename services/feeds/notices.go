@@ -42,91 +42,99 @@ const (
 	secondsPerDay = 24 * 60 * 60
 )
 
-// unusualUse identifies a subscription and a kind of unusual use of its token. It is the key for counting such uses.
-type unusualUse struct {
-	subscription string
-	kind         feedv1.NoticeKind
+// unusualTokenUse identifies a subscription and a kind of unusual use of its token. It is the key for counting such
+// uses.
+type unusualTokenUse struct {
+	subscriptionID string
+	kind           feedv1.NoticeKind
 }
 
-// notices collects unusual uses of tokens in memory, and stores them in batches.
-type notices struct {
-	db *sqlite.DB
-	// key is the HMAC key for the hashes of networks.
-	key []byte
+// tokenMonitor watches for signs that a feed subscription's access token has leaked, such as a use from a new network.
+// It counts these signs in memory, and stores them in batches as notices for the subscription's managers.
+type tokenMonitor struct {
+	db *sqlite.DB // stores the notices, the known IP ranges and the daily request counts
+	// networkHashKey is the HMAC key for hashing the IP ranges of clients, which are not stored in clear.
+	networkHashKey []byte
 
-	mu            sync.Mutex
-	pendingCounts map[unusualUse]uint64      // number of unusual uses not written yet
-	networks      map[string]map[string]bool // networks used since the last write, by subscription and hash
+	mu              sync.Mutex
+	pendingCounts   map[unusualTokenUse]uint64 // number of unusual uses not written yet
+	pendingNetworks map[string]map[string]bool // hashed IP ranges not stored yet, by subscription id
 }
 
-// openNotices opens the database of unusual token uses. It derives the key for hashing client networks from storeKey.
-func openNotices(dir string, storeKey []byte) (*notices, error) {
+// openTokenMonitor opens the database that records unusual uses of subscription tokens. It derives the key for hashing
+// the IP ranges of clients from storeKey.
+func openTokenMonitor(dir string, storeKey []byte) (*tokenMonitor, error) {
 	mac := hmac.New(sha256.New, storeKey)
 	mac.Write([]byte("networks"))
 
-	n := &notices{key: mac.Sum(nil), pendingCounts: map[unusualUse]uint64{}, networks: map[string]map[string]bool{}}
+	n := &tokenMonitor{
+		networkHashKey: mac.Sum(nil),
+		pendingCounts:  map[unusualTokenUse]uint64{}, pendingNetworks: map[string]map[string]bool{},
+	}
 	var err error
 	n.db, err = sqlite.Open(filepath.Join(dir, noticesFile), sqlite.Options{SecureDelete: true, Schema: noticesSchema})
 
 	return n, err
 }
 
-// count records one unusual use of a subscription's token. The next call of write stores it.
-func (n *notices) count(subscription string, kind feedv1.NoticeKind) {
+// countUnusualUse counts one suspicious use of a subscription's token, such as too many requests. The count stays in
+// memory until the next flush.
+func (n *tokenMonitor) countUnusualUse(subscription string, kind feedv1.NoticeKind) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.pendingCounts[unusualUse{subscription, kind}]++
+	n.pendingCounts[unusualTokenUse{subscription, kind}]++
 }
 
 // recordNetwork records that a subscription's token was used from a network, that is, an IP range such as 203.0.0.0/16.
 // It keeps only a keyed hash of the network.
-func (n *notices) recordNetwork(subscription, network string) {
+func (n *tokenMonitor) recordNetwork(subscription, network string) {
 	if network == "" {
 		return
 	}
 
-	mac := hmac.New(sha256.New, n.key)
+	mac := hmac.New(sha256.New, n.networkHashKey)
 	mac.Write([]byte(subscription + " " + network))
 	hash := string(mac.Sum(nil)[:networkHashBytes])
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	if n.networks[subscription] == nil {
-		n.networks[subscription] = map[string]bool{}
+	if n.pendingNetworks[subscription] == nil {
+		n.pendingNetworks[subscription] = map[string]bool{}
 	}
-	n.networks[subscription][hash] = true
+	n.pendingNetworks[subscription][hash] = true
 }
 
 // recordTokenUse records the network (IP range) from which a valid token was used, or the attempt to use a revoked or
-// expired token. reader and tokenErr are the results of looking up the token.
-func (s *Service) recordTokenUse(reader reader, network string, tokenErr error) {
+// expired token. subscription and tokenErr are the results of looking up the token.
+func (s *Service) recordTokenUse(subscription subscriptionInfo, network string, tokenErr error) {
 	code := decider.CodeOf(tokenErr)
 	switch {
 	case tokenErr == nil:
-		s.notices.recordNetwork(reader.id, network)
+		s.tokenMonitor.recordNetwork(subscription.id, network)
 	case code == "feeds/token-revoked", code == "feeds/token-expired":
-		s.notices.count(reader.id, feedv1.NoticeKind_NOTICE_KIND_AFTER_END)
+		s.tokenMonitor.countUnusualUse(subscription.id, feedv1.NoticeKind_NOTICE_KIND_AFTER_END) // used after the token ended
 	}
 }
 
-// recordRefusal records that the gateway rejected a token because of too many requests.
+// recordRefusal records that the gateway rate-limited a request, so that the managers of the token's subscription get a
+// notice. Revoked and expired subscriptions get the notice too.
 func (s *Service) recordRefusal(ctx context.Context, request *feedv1.RefusedRequest) (*feedv1.RefusedResponse, error) {
-	reader, err := s.readerByToken(ctx, request.Token)
-	isValidOrEnded := err == nil || subscriptionEnded(err)
-	if reader.id != "" && isValidOrEnded { // the id is empty for an unknown token
-		s.notices.count(reader.id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
+	subscription, err := s.subscriptionByToken(ctx, request.Token)
+	tokenLookupWorked := err == nil || subscriptionEnded(err) // false after a database error
+	if subscription.id != "" && tokenLookupWorked {           // the id is empty for an unknown token
+		s.tokenMonitor.countUnusualUse(subscription.id, feedv1.NoticeKind_NOTICE_KIND_TOO_FAST)
 	}
 	return &feedv1.RefusedResponse{}, nil
 }
 
-// write stores the notices of unusual token use that were collected since its last call, and deletes expired notices.
-// It adds notices for new client networks and for unusually busy days. usesBySubscription has all token uses since the
-// last call.
-func (n *notices) write(ctx context.Context, now time.Time, usesBySubscription map[string]tokenUses) error {
+// flush stores the suspicious token uses since its last call as notices (warnings for a subscription's managers), and
+// deletes expired notices. It also adds notices for new client networks and for unusually busy days. Each subscription
+// has one token, and usesBySubscription counts the requests with that token since the last call.
+func (n *tokenMonitor) flush(ctx context.Context, now time.Time, usesBySubscription map[string]tokenUses) error {
 	n.mu.Lock()
-	noticeCounts, networks := n.pendingCounts, n.networks
-	n.pendingCounts, n.networks = map[unusualUse]uint64{}, map[string]map[string]bool{}
+	noticeCounts, networks := n.pendingCounts, n.pendingNetworks
+	n.pendingCounts, n.pendingNetworks = map[unusualTokenUse]uint64{}, map[string]map[string]bool{}
 	n.mu.Unlock()
 
 	if len(noticeCounts) == 0 && len(networks) == 0 && len(usesBySubscription) == 0 {
@@ -142,25 +150,25 @@ func (n *notices) write(ctx context.Context, now time.Time, usesBySubscription m
 					return err
 				}
 				if isNew {
-					noticeCounts[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_NEW_NETWORK}]++
+					noticeCounts[unusualTokenUse{id, feedv1.NoticeKind_NOTICE_KIND_NEW_NETWORK}]++
 				}
 			}
 		}
 
 		for id, uses := range usesBySubscription {
-			becameUnusual, err := addDailyUses(tx, id, day, uses.count)
+			dayBecameBusy, err := addDailyUses(tx, id, day, uses.count)
 			if err != nil {
 				return err
 			}
-			if becameUnusual {
-				noticeCounts[unusualUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
+			if dayBecameBusy {
+				noticeCounts[unusualTokenUse{id, feedv1.NoticeKind_NOTICE_KIND_MANY_USES}]++
 			}
 		}
 
 		for use, times := range noticeCounts {
 			err := tx.Exec(`INSERT INTO notice (subscription, day, kind, at, times) VALUES (?, ?, ?, ?, ?)
 				ON CONFLICT DO UPDATE SET times = times + excluded.times`,
-				use.subscription, day, int64(use.kind), now.Truncate(time.Hour).Unix(), int64(times))
+				use.subscriptionID, day, int64(use.kind), now.Truncate(time.Hour).Unix(), int64(times))
 			if err != nil {
 				return err
 			}
@@ -216,7 +224,7 @@ func addDailyUses(tx sqlq.Conn, subscriptionID string, day int64, newUses uint64
 }
 
 // list returns the notices of a subscription, newest first.
-func (n *notices) list(ctx context.Context, subscription string) ([]*feedv1.Notice, error) {
+func (n *tokenMonitor) list(ctx context.Context, subscription string) ([]*feedv1.Notice, error) {
 	rows := sqlq.Read(ctx, n.db).Query(`SELECT kind, at, times FROM notice
 		WHERE subscription = ? ORDER BY day DESC, kind LIMIT ?`, subscription, maxNotices)
 	newestFirst, err := sqlq.Messages(rows, func(row *sql.Rows, notice *feedv1.Notice) error {

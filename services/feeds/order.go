@@ -41,8 +41,8 @@ const (
 	maxEntryNumber = 1 << 62
 )
 
-// maxScanRows is how many rows of the table entry one scan reads at most. A subscription with a narrow scope may
-// therefore get an empty page, with a cursor to continue from. Tests lower the value.
+// maxScanRows is the maximum number of database rows that one search for feed entries reads. A subscription with a
+// narrow scope may therefore get an empty page, with a cursor to continue from. Tests lower the value.
 var maxScanRows = 20_000
 
 // entryIndex assigns consecutive numbers to the feed entries of all workspaces, and reads pages of entries by those
@@ -51,12 +51,13 @@ type entryIndex struct {
 	store *store
 	nc    *nats.Conn
 	clock func() time.Time
-	// authority returns the host name that is part of public entry ids.
-	authority func(context.Context) (string, error)
+	// entryIDHost returns the host name that is part of the public ids of feed entries.
+	entryIDHost func(context.Context) (string, error)
 	// wake is signalled when a workspace has to be polled.
 	wake       chan struct{}
 	entryCache *lru.Cache[uint64, cachedEntry] // by number
-	pageCache  *lru.Cache[string, refPage]     // by scope, start and limit; the entries below a number never change
+	// pageCache is keyed by scope, cursor and limit. It never gets stale, because numbered entries keep their numbers.
+	pageCache *lru.Cache[string, refPage]
 
 	mu                sync.Mutex
 	changedWorkspaces map[string]bool // workspaces to poll
@@ -74,8 +75,9 @@ type refPage struct {
 	hasMore bool
 }
 
+// newEntryIndex returns an index of feed entries with empty caches. entryIDHost supplies the host name for their ids.
 func newEntryIndex(
-	store *store, nc *nats.Conn, clock func() time.Time, authority func(context.Context) (string, error),
+	store *store, nc *nats.Conn, clock func() time.Time, entryIDHost func(context.Context) (string, error),
 ) (*entryIndex, error) {
 	entryCache, err := lru.New[uint64, cachedEntry](entryCacheSize)
 	if err != nil {
@@ -84,7 +86,7 @@ func newEntryIndex(
 
 	pageCache, err := lru.New[string, refPage](pageCacheSize)
 	return &entryIndex{
-		store: store, nc: nc, clock: clock, authority: authority, wake: make(chan struct{}, 1), entryCache: entryCache,
+		store: store, nc: nc, clock: clock, entryIDHost: entryIDHost, wake: make(chan struct{}, 1), entryCache: entryCache,
 		pageCache: pageCache, changedWorkspaces: map[string]bool{}, allChanged: true,
 	}, err
 }
@@ -123,19 +125,21 @@ func (idx *entryIndex) importEntries(ctx context.Context) (imported bool, err er
 	}
 
 	for _, ws := range slices.Sorted(maps.Keys(changed)) {
-		hadEntries, importErr := idx.importWorkspace(ctx, ws)
-		imported = imported || hadEntries
+		importedFromWorkspace, importErr := idx.importWorkspace(ctx, ws)
+		imported = imported || importedFromWorkspace
 		err = errors.Join(err, importErr)
 	}
 
 	return imported, err
 }
 
-// importWorkspace numbers the new entries of one workspace, page by page. It reports whether there were any.
+// importWorkspace fetches a workspace's new feed entries from the views service, page by page, and gives each entry the
+// next global number. It reports whether there were any.
 func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported bool, err error) {
 	for {
 		request := &feedv1.FeedEntriesRequest{Workspace: ws, Limit: pageSize}
-		// Continue after the last imported entry. "released" is the sequence of the commit that made an entry public.
+		// Continue after the last imported entry. The column "released" has the log sequence at which an entry became
+		// public.
 		const lastEntry = `SELECT released, seq FROM entry WHERE workspace = ? ORDER BY released DESC, seq DESC LIMIT 1`
 		if _, err := idx.store.query(ctx, lastEntry, ws).Find(&request.AfterReleased, &request.AfterSequence); err != nil {
 			return imported, wrap("read last entry", err)
@@ -156,8 +160,8 @@ func (idx *entryIndex) importWorkspace(ctx context.Context, ws string) (imported
 	}
 }
 
-// assignNumbers gives entries the next numbers. The numbers are on disk when it returns, because a published number
-// must never be reused.
+// assignNumbers gives newly published ("released") feed entries the next global numbers. The numbers are on disk when
+// it returns, because a published number must never be reused.
 func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.ReleasedEntry) error {
 	numbers := make([]uint64, len(entries))
 	err := sqlq.Write(ctx, idx.store.db, func(tx sqlq.Conn) error {
@@ -166,10 +170,10 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 			return err
 		}
 
-		for i, released := range entries {
-			entry := released.Entry
+		for i, published := range entries {
+			entry := published.Entry // the content of the feed entry
 			outcome := int64(entry.Outcome)
-			// A follow-up entry is stored with the first entry's outcome, so that a filter by outcome selects both.
+			// A later entry about a decision inherits the first entry's outcome, so that outcome filters select both.
 			isFollowUp := entry.About != entry.Id // About is the id of the decision's first entry
 			if isFollowUp {
 				const firstOutcome = `SELECT outcome FROM entry WHERE workspace = ? AND seq = ?`
@@ -181,7 +185,7 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 			lastNumber++
 			numbers[i] = uint64(lastNumber)
 			err := tx.Exec(`INSERT INTO entry (n, workspace, seq, released, initiative, area, outcome)
-				VALUES (?, ?, ?, ?, ?, ?, ?)`, lastNumber, entry.Workspace, int64(entry.Sequence), int64(released.Released),
+				VALUES (?, ?, ?, ?, ?, ?, ?)`, lastNumber, entry.Workspace, int64(entry.Sequence), int64(published.Released),
 				entry.Initiative, int64(entry.Area), outcome)
 			if err != nil {
 				return err
@@ -194,9 +198,9 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 		return wrap("assign numbers to entries", err)
 	}
 
-	for i, released := range entries {
-		if !released.Withheld { // a withheld entry is no longer public, and has no content
-			idx.entryCache.Add(numbers[i], cachedEntry{entry: released.Entry, cachedAt: idx.clock()})
+	for i, published := range entries {
+		if !published.Withheld { // a withheld entry is no longer public, and has no content
+			idx.entryCache.Add(numbers[i], cachedEntry{entry: published.Entry, cachedAt: idx.clock()})
 		}
 	}
 
@@ -206,16 +210,16 @@ func (idx *entryIndex) assignNumbers(ctx context.Context, entries []*feedv1.Rele
 // firstEntrySequence returns the log sequence of the first entry about the same decision as entry. For a malformed id
 // it returns 0, which matches no entry.
 func firstEntrySequence(entry *feedv1.Entry) uint64 {
-	firstEntryID := entry.About // ends with ":<sequence>"
+	firstEntryID := entry.About // About is the id of the decision's first entry, and ends with ":<sequence>"
 	lastField := firstEntryID[strings.LastIndex(firstEntryID, ":")+1:]
 	seq, _ := strconv.ParseUint(lastField, 10, 63)
 	return seq
 }
 
-// entryRef identifies an entry by its global number, and by the sequence of its commit in its workspace's log.
+// entryRef identifies a feed entry.
 type entryRef struct {
-	number, seq uint64
-	workspace   string
+	number, logSequence uint64 // position in the global feed; position in the workspace's event log
+	workspace           string
 }
 
 // page is a list of entries for a reader. The reader continues after the entry number resumeAfter. hasMore reports
@@ -245,8 +249,8 @@ func (idx *entryIndex) pageAfter(ctx context.Context, scope *feedv1.FeedScope, a
 	return page{entries: entries, resumeAfter: max(after, lastScanned), hasMore: hasMore}, nil
 }
 
-// pageBefore returns up to limit entries of a scope whose numbers are less than before, newest first. If before is 0,
-// it starts with the newest entry.
+// pageBefore returns up to limit feed entries that match scope, newest first. All of them have a number below before.
+// If before is 0, the page starts with the newest entry.
 func (idx *entryIndex) pageBefore(
 	ctx context.Context, scope *feedv1.FeedScope, before uint64, limit int,
 ) (page, error) {
@@ -270,29 +274,29 @@ func (idx *entryIndex) pageBefore(
 		if len(collected) >= limit || isExhausted {
 			hasMore := candidates.hasMore || len(collected) > limit
 			collected = collected[:min(limit, len(collected))]
-			return page{entries: collected, hasMore: hasMore}, idx.addStruckQuestions(ctx, collected)
+			return page{entries: collected, hasMore: hasMore}, idx.fillMissingQuestions(ctx, collected)
 		}
 
 		before = candidates.refs[len(candidates.refs)-1].number
 	}
 }
 
-// addStruckQuestions fills in the question of each entry that reports a decision as struck from the record. Such an
-// entry has no question itself, so the question is copied from the first entry about the same decision.
-func (idx *entryIndex) addStruckQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
+// fillMissingQuestions completes the feed entries that announce the removal ("striking") of a decision from the record.
+// These entries lack the question that was decided, so it copies the question from the decision's first entry.
+func (idx *entryIndex) fillMissingQuestions(ctx context.Context, entries []*feedv1.NumberedEntry) error {
 	for _, numbered := range entries {
 		entry := numbered.Entry
 		if entry.Kind != feedv1.EntryKind_ENTRY_KIND_STRUCK || entry.Question != "" {
 			continue
 		}
 
-		firstRef := entryRef{seq: firstEntrySequence(entry), workspace: entry.Workspace}
+		firstRef := entryRef{logSequence: firstEntrySequence(entry), workspace: entry.Workspace}
 		const findNumber = `SELECT n FROM entry WHERE workspace = ? AND seq = ?`
-		isNumbered, err := idx.store.query(ctx, findNumber, firstRef.workspace, firstRef.seq).Find(&firstRef.number)
+		isIndexed, err := idx.store.query(ctx, findNumber, firstRef.workspace, firstRef.logSequence).Find(&firstRef.number)
 		if err != nil {
 			return wrap("find first entry", err)
 		}
-		if !isNumbered {
+		if !isIndexed {
 			continue
 		}
 
@@ -337,9 +341,9 @@ func (idx *entryIndex) findPage(
 	// One scan reads a limited number of rows. Repeat until a row matches, because a client would take an empty page
 	// for the end of the feed.
 	result.hasMore = true
-	from := before
+	scanCursor := before
 	for result.hasMore && len(result.refs) == 0 {
-		result.refs, from, result.hasMore, err = idx.scan(ctx, scope, `n < ? ORDER BY n DESC`, from, limit)
+		result.refs, scanCursor, result.hasMore, err = idx.scan(ctx, scope, `n < ? ORDER BY n DESC`, scanCursor, limit)
 		if err != nil {
 			return result, err
 		}
@@ -367,7 +371,7 @@ func (idx *entryIndex) scan(
 		var ref entryRef
 		var initiative string
 		var area, outcome int32
-		if err := rows.Scan(&ref.number, &ref.workspace, &ref.seq, &initiative, &area, &outcome); err != nil {
+		if err := rows.Scan(&ref.number, &ref.workspace, &ref.logSequence, &initiative, &area, &outcome); err != nil {
 			return nil, 0, false, wrap("scan entries", err)
 		}
 
@@ -385,14 +389,14 @@ func (idx *entryIndex) scan(
 	return refs, lastScanned, false, rows.Err()
 }
 
-// loadEntries returns the content of the referenced entries, omitting those whose initiative is no longer public. It
-// asks the views service what is public on every call, even for cached entries. It stops at the first entry that the
-// views lack, which happens while they are rebuilt. resolvedCount is the number of refs before that entry, or
-// len(refs).
+// loadEntries returns the content of the referenced feed entries, but omits entries that are no longer public. Because
+// an entry can become private at any time, every call checks with the views service, even for cached entries. While the
+// views are rebuilt, an entry may be missing there, and loadEntries stops at that entry. resolvedCount is the number of
+// refs before the missing entry, or len(refs).
 func (idx *entryIndex) loadEntries(
 	ctx context.Context, refs []entryRef,
 ) (entries []*feedv1.NumberedEntry, resolvedCount int, err error) {
-	authority, err := idx.authority(ctx)
+	idHost, err := idx.entryIDHost(ctx)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -411,12 +415,12 @@ func (idx *entryIndex) loadEntries(
 		}
 	}
 
-	for i, released := range entriesByIndex {
+	for i, published := range entriesByIndex {
 		switch {
-		case released == nil: // the views do not have it yet
+		case published == nil: // the views do not have it yet
 			return entries, i, nil
-		case !released.Withheld: // still public
-			entries = append(entries, withPublicIDs(authority, refs[i].number, released.Entry))
+		case !published.Withheld: // still public
+			entries = append(entries, withPublicIDs(idHost, refs[i].number, published.Entry))
 		}
 	}
 
@@ -433,10 +437,10 @@ func (idx *entryIndex) loadWorkspaceEntries(
 		cached, ok := idx.entryCache.Get(refs[i].number)
 		if ok && idx.clock().Sub(cached.cachedAt) < cacheTTL {
 			entriesByIndex[i] = &feedv1.ReleasedEntry{Entry: cached.entry}
-			request.Cached = append(request.Cached, refs[i].seq)
+			request.Cached = append(request.Cached, refs[i].logSequence)
 			continue
 		}
-		request.Sequences = append(request.Sequences, refs[i].seq)
+		request.Sequences = append(request.Sequences, refs[i].logSequence)
 	}
 
 	response, err := bus.Call(ctx, idx.nc, query.FeedEntries, request)
@@ -445,32 +449,32 @@ func (idx *entryIndex) loadWorkspaceEntries(
 	}
 
 	bySequence := map[uint64]*feedv1.ReleasedEntry{}
-	for _, released := range response.Entries {
-		bySequence[released.Entry.Sequence] = released
+	for _, fetchedEntry := range response.Entries {
+		bySequence[fetchedEntry.Entry.Sequence] = fetchedEntry
 	}
 
-	// The response includes a cached entry only if that entry is no longer public (Withheld). It then overrides the
-	// cache.
+	// The response has the requested entries. It also has each cached entry that is no longer public, marked as
+	// Withheld. In both cases the response overrides the cache.
 	for _, i := range indexes {
-		released := bySequence[refs[i].seq]
-		if released == nil {
+		fetchedEntry := bySequence[refs[i].logSequence]
+		if fetchedEntry == nil {
 			continue
 		}
-		entriesByIndex[i] = released
-		if !released.Withheld {
-			idx.entryCache.Add(refs[i].number, cachedEntry{entry: released.Entry, cachedAt: idx.clock()})
+		entriesByIndex[i] = fetchedEntry
+		if !fetchedEntry.Withheld {
+			idx.entryCache.Add(refs[i].number, cachedEntry{entry: fetchedEntry.Entry, cachedAt: idx.clock()})
 		}
 	}
 
 	return nil
 }
 
-// withPublicIDs returns a copy of an entry with its number. It adds the host name (authority) to the entry's ids, which
+// withPublicIDs returns a copy of an entry with its number. It adds the host name idHost to the entry's ids, which
 // are otherwise unique only within this installation.
-func withPublicIDs(authority string, number uint64, entry *feedv1.Entry) *feedv1.NumberedEntry {
+func withPublicIDs(idHost string, number uint64, entry *feedv1.Entry) *feedv1.NumberedEntry {
 	public := proto.CloneOf(entry)
-	public.Id = feed.Tag(authority, entry.Id)
-	public.About = feed.Tag(authority, entry.About) // the id of the first entry about the same decision
+	public.Id = feed.Tag(idHost, entry.Id)
+	public.About = feed.Tag(idHost, entry.About) // the id of the first entry about the same decision
 	return &feedv1.NumberedEntry{N: number, Entry: public}
 }
 

@@ -83,7 +83,7 @@ func TestAuthority_IsPublicNameOncePublic(t *testing.T) {
 		{"https://other.example.it", "tavolo.example.it"}, {"", "tavolo.example.it"},
 	} {
 		service.options.PublicURL = tc.address
-		if got, err := service.authority(t.Context()); err != nil || got != tc.want {
+		if got, err := service.entryIDHost(t.Context()); err != nil || got != tc.want {
 			t.Errorf("with the address %q the ids have %q, %v, want %q", tc.address, got, err, tc.want)
 		}
 	}

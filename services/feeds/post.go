@@ -39,18 +39,18 @@ const (
 	maxAttempts = feed.DeliveryAttempts
 	// maxDeadLetters is the number of dead letters (entries that the receiver rejected) at which a webhook is disabled.
 	maxDeadLetters = 1000
-	// firstRetry is the delay before the first retry. The delay doubles with each failure, up to longestRetry.
-	firstRetry, longestRetry = 5 * time.Second, 16 * time.Hour
+	// firstRetryDelay is the delay before the first retry. The delay doubles with each failure, up to maxRetryDelay.
+	firstRetryDelay, maxRetryDelay = 5 * time.Second, 16 * time.Hour
 	// maxRetryAfter is the longest Retry-After that the service respects.
 	maxRetryAfter = 24 * time.Hour
 )
 
 // The metadata keys of a message to the handler. The payload of such a message is a feedv1.Entry.
 const (
-	keyWebhook        = "webhook"
-	keyNumber         = "number"
-	keyResendRequests = "resend_requests" // how often a manager asked to resend the dead letter; 0 for a new entry
-	keyStatus         = "status"          // HTTP status with which the receiver rejected the entry
+	metadataWebhook     = "webhook"
+	metadataEntryNumber = "number"
+	metadataResendCount = "resend_requests" // how often a manager asked to resend the dead letter; 0 for a new entry
+	metadataStatus      = "status"          // HTTP status with which the receiver rejected the entry
 )
 
 // errRejected makes Watermill move a message to its poison queue, which stores it as a dead letter.
@@ -73,16 +73,16 @@ func (s *Service) webhookHandler() messaging.Handler {
 
 // handleAttempt posts the entry of a message to its webhook and stores the outcome.
 func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error {
-	entry := &feedv1.NumberedEntry{N: messaging.Number(msg, keyNumber), Entry: &feedv1.Entry{}}
+	entry := &feedv1.NumberedEntry{N: messaging.Number(msg, metadataEntryNumber), Entry: &feedv1.Entry{}}
 	if err := proto.Unmarshal(msg.Payload, entry.Entry); err != nil {
 		return wrap("decode entry", err)
 	}
 
-	webhook, err := s.loadTarget(ctx, msg.Metadata.Get(keyWebhook))
+	webhook, err := s.loadWebhookTarget(ctx, msg.Metadata.Get(metadataWebhook))
 	if err != nil && decider.CodeOf(err) != "feeds/unknown" {
 		return err
 	}
-	if !webhook.enabled { // also true for an unknown webhook: it has just been deleted or revoked
+	if !webhook.enabled { // disabled, or just deleted; an unknown webhook has the zero value
 		return nil
 	}
 
@@ -91,7 +91,7 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 		return ctx.Err() // interrupted by Stop: sent again after the next start
 	}
 
-	isResend := messaging.Number(msg, keyResendRequests) > 0
+	isResend := messaging.Number(msg, metadataResendCount) > 0
 	isLastAttempt := webhook.failures+1 >= maxAttempts
 	verdict := classify(response.status)
 	switch {
@@ -100,10 +100,10 @@ func (s *Service) handleAttempt(ctx context.Context, msg *message.Message) error
 			`DELETE FROM dead_letter WHERE webhook = ? AND n = ?`, webhook.id, int64(entry.N))
 	case verdict == accepted:
 		return s.advanceCursor(ctx, webhook.id, entry.N, response.status)
-	case verdict == rejected && (isResend || isLastAttempt):
-		messaging.SetNumber(msg, keyStatus, uint64(response.status))
+	case verdict == rejected && (isResend || isLastAttempt): // a 4xx status, and no retry is left
+		messaging.SetNumber(msg, metadataStatus, uint64(response.status))
 		return errRejected // the middleware stores the entry as a dead letter
-	case isLastAttempt, verdict == endpointGone && !isResend:
+	case isLastAttempt, verdict == endpointGone && !isResend: // out of attempts, or 410 Gone for a new entry
 		return s.disable(ctx, webhook.id, failureCode(response.status, postErr), response.status)
 	default:
 		delay := max(s.options.Retry(webhook.failures+1), response.retryAfter)
@@ -149,12 +149,12 @@ func (deadLetterQueue) Close() error { return nil }
 // existing row. Otherwise it adds a dead letter and moves the webhook's cursor past the entry. It disables a webhook
 // that has reached maxDeadLetters.
 func (s *Service) storeDeadLetter(ctx context.Context, msg *message.Message) error {
-	webhookID := msg.Metadata.Get(keyWebhook)
-	entryNumber := int64(messaging.Number(msg, keyNumber))
-	status := int(messaging.Number(msg, keyStatus))
+	webhookID := msg.Metadata.Get(metadataWebhook)
+	entryNumber := int64(messaging.Number(msg, metadataEntryNumber))
+	status := int(messaging.Number(msg, metadataStatus))
 
 	// The column "again" counts the pending requests to resend. Requests that arrived during this attempt stay pending.
-	if servedRequests := int64(messaging.Number(msg, keyResendRequests)); servedRequests > 0 {
+	if servedRequests := int64(messaging.Number(msg, metadataResendCount)); servedRequests > 0 {
 		return s.store.exec(ctx, "update dead letter",
 			`UPDATE dead_letter SET again = again - ?, status = ?, at = ? WHERE webhook = ? AND n = ?`,
 			servedRequests, status, s.clock().Unix(), webhookID, entryNumber)
@@ -188,7 +188,7 @@ type response struct {
 
 // postEntry posts an entry to a webhook as a CloudEvent.
 func (s *Service) postEntry(ctx context.Context, webhook webhookTarget, entry *feedv1.NumberedEntry) (response, error) {
-	site, err := s.site(ctx)
+	site, err := s.feedSite(ctx)
 	if err != nil {
 		return response{}, err
 	}
@@ -203,14 +203,14 @@ func (s *Service) postEntry(ctx context.Context, webhook webhookTarget, entry *f
 	return s.post(ctx, webhook, messageID, body)
 }
 
-// post signs and posts a message. It returns the response, or an error if there was none.
+// post signs body and sends it to a webhook in an HTTP POST. It returns the response, or an error if there was none.
 func (s *Service) post(ctx context.Context, webhook webhookTarget, messageID string, body []byte) (response, error) {
 	keys, err := s.store.signingKeys(ctx, webhook.id, webhook.subscription)
 	if err != nil {
 		return response{}, err
 	}
 
-	const timeout, maxBodyBytes = outside.Within, outside.AnswerMost
+	const timeout, maxBodyBytes = outside.Within, outside.AnswerMost // the limits for all outgoing requests
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
@@ -251,7 +251,7 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 func backoff(failures int) time.Duration {
 	const maxDoublings = 20 // prevents an overflow
 	doublings := min(failures-1, maxDoublings)
-	wait := min(longestRetry, firstRetry<<doublings)
+	wait := min(maxRetryDelay, firstRetryDelay<<doublings)
 	return wait/2 + rand.N(wait/2)
 }
 

@@ -12,8 +12,8 @@ func TestEntryIsRetriedForAtLeastADay(t *testing.T) {
 	total := time.Duration(0)
 	for failures := 1; failures < maxAttempts; failures++ {
 		wait := backoff(failures)
-		if failures == 1 && wait > firstRetry || wait > longestRetry {
-			t.Errorf("backoff(%d) = %s, want at most %s at first and %s later", failures, wait, firstRetry, longestRetry)
+		if failures == 1 && wait > firstRetryDelay || wait > maxRetryDelay {
+			t.Errorf("backoff(%d) = %s, want at most %s at first and %s later", failures, wait, firstRetryDelay, maxRetryDelay)
 		}
 		total += wait
 	}

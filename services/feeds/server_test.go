@@ -92,7 +92,7 @@ func (server *testServer) start() {
 	server.t.Helper()
 	var err error
 	server.service, err = feeds.Start(context.Background(), feeds.Options{
-		Conn: server.connect(bus.Feeds), Herald: server.connect(bus.Herald), Issuer: server.bus.Password(bus.Issuer), Dir: server.dir,
+		Conn: server.connect(bus.Feeds), ExternalConn: server.connect(bus.Herald), IssuerSeed: server.bus.Password(bus.Issuer), Dir: server.dir,
 		PublicURL: "https://tavolo.example.it", Loopback: true, Clock: server.clock,
 		Retry: func(int) time.Duration { return 0 }, Logger: slog.New(slog.DiscardHandler),
 	})

@@ -23,9 +23,9 @@ import (
 // For v2a and v1a, the receiver needs only the subscription's public key.
 
 const (
-	secretPrefix = "whsec_"
-	publicPrefix = "whpk_"
-	secretBytes  = 32
+	secretPrefix    = "whsec_"
+	publicKeyPrefix = "whpk_" // starts an encoded public key in the format of Standard Webhooks
+	secretBytes     = 32
 )
 
 // newSecret returns a random shared secret in the format of Standard Webhooks.
@@ -38,7 +38,7 @@ func newSecret() string {
 // publicKey returns the public half of a key in the format of Standard Webhooks.
 func publicKey(key ed25519.PrivateKey) string {
 	public, _ := key.Public().(ed25519.PublicKey)
-	return publicPrefix + base64.StdEncoding.EncodeToString(public)
+	return publicKeyPrefix + base64.StdEncoding.EncodeToString(public)
 }
 
 // sign sets the id, timestamp and signature headers of a webhook request, as in Standard Webhooks. keys[0] must be the

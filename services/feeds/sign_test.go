@@ -45,7 +45,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	for before := time.Now().UnixMilli(); time.Now().UnixMilli() == before; {
 	}
 
-	if _, err := store.subscriptionKeysSince(t.Context()); err != nil {
+	if _, err := store.keySwitchTime(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 
@@ -89,7 +89,7 @@ func TestEachSubscriptionHasItsOwnKey(t *testing.T) {
 	}
 
 	for _, public := range olderKeys {
-		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(public, publicPrefix))
+		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(public, publicKeyPrefix))
 		verified := false
 		for _, part := range strings.Fields(header.Get("webhook-signature")) {
 			signature, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(part, "v1a,"))

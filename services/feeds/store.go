@@ -70,12 +70,12 @@ func openStore(dir string, mirror sqlite.Mirror) (*store, error) {
 		return s, err
 	}
 
-	// Entry ids contain a permanent host name (the "authority"), for which earlier versions stored "localhost". If
-	// there are no subscriptions, no reader knows these ids. So delete the value, and let the public host name replace
-	// it.
+	// Feed entry ids contain a host name that is stored once, as the constant "authority". Earlier versions stored
+	// "localhost". Delete that value so that the public host name can replace it, but only if no subscriber has seen
+	// the old ids. The table "fixed" holds constants by name (the column "what").
 	return s, s.exec(context.Background(), "reset authority",
 		`DELETE FROM fixed WHERE what = 'authority' AND value = ? AND NOT EXISTS (SELECT 1 FROM subscription)`,
-		[]byte(localAuthority))
+		[]byte(localIDHost))
 }
 
 // openKey reads the encryption key from a file. It creates a missing key only if the database does not exist either,
@@ -136,8 +136,9 @@ func (s *store) unseal(rowID, field string, data []byte) (string, error) {
 	return vault.Open(s.key, encryptionContext(rowID, field), sealed)
 }
 
-// encryptionContext returns the location to which an encrypted value in the database is bound. vault.Place is made for
-// the event log, so the file name stands in for the workspace, and the row id for the commit.
+// encryptionContext returns the associated data for encrypting one field of one row, so that the ciphertext cannot be
+// copied elsewhere. The field names of vault.Place come from the event log; here they hold the file name, the row id
+// and the column.
 func encryptionContext(rowID, field string) vault.Place {
 	return vault.Place{Workspace: databaseFile, Commit: rowID, Field: field}
 }
@@ -170,8 +171,9 @@ func (s *store) getOrCreate(ctx context.Context, name string, create func() ([]b
 	}
 
 	err = sqlq.Write(ctx, s.db, func(tx sqlq.Conn) error {
-		found, err := tx.Query(`SELECT value FROM fixed WHERE what = ?`, name).Find(&value)
-		if found || err != nil {
+		// The table "fixed" holds constants, and its column "what" is their name.
+		isStored, err := tx.Query(`SELECT value FROM fixed WHERE what = ?`, name).Find(&value)
+		if isStored || err != nil {
 			return err
 		}
 		if value, err = create(); err != nil {
@@ -240,18 +242,18 @@ func (s *store) subscriptionKey(ctx context.Context, subscription string) (ed255
 	return ed25519.NewKeyFromSeed(mac.Sum(nil)), nil
 }
 
-// subscriptionKeysSince returns the time since which each subscription has its own signing key. The first call stores
-// the current time. Webhooks created before that time are also signed with the installation's key, because their
-// receivers know only that key.
-func (s *store) subscriptionKeysSince(ctx context.Context) (time.Time, error) {
-	value, err := s.getOrCreate(ctx, "own-keys", func() ([]byte, error) {
+// keySwitchTime returns when this installation switched from one shared signing key to one key per
+// subscription. The first call stores the current time as that moment. Older webhooks are also signed with the shared
+// key, because their receivers know only that key.
+func (s *store) keySwitchTime(ctx context.Context) (time.Time, error) {
+	millisAsText, err := s.getOrCreate(ctx, "own-keys", func() ([]byte, error) { // Unix time in ms
 		return []byte(strconv.FormatInt(time.Now().UnixMilli(), 10)), nil
 	})
 	if err != nil {
 		return time.Time{}, err
 	}
 
-	millis, err := strconv.ParseInt(string(value), 10, 64)
+	millis, err := strconv.ParseInt(string(millisAsText), 10, 64)
 	if err != nil {
 		return time.Time{}, decider.Refuse("feeds/key-damaged", "file", databaseFile)
 	}
@@ -267,7 +269,7 @@ func (s *store) signingKeys(ctx context.Context, webhookID, subscriptionID strin
 		return nil, err
 	}
 
-	subscriptionKeysSince, err := s.subscriptionKeysSince(ctx)
+	keySwitchedAt, err := s.keySwitchTime(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -278,7 +280,7 @@ func (s *store) signingKeys(ctx context.Context, webhookID, subscriptionID strin
 	}
 
 	createdAt := time.Unix(webhookUUID.Time().UnixTime()) // a version 7 UUID contains its creation time
-	if !createdAt.Before(subscriptionKeysSince) {
+	if !createdAt.Before(keySwitchedAt) {
 		return []ed25519.PrivateKey{subscriptionKey}, nil
 	}
 

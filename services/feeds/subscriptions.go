@@ -31,7 +31,7 @@ const (
 	flushInterval = 10 * time.Second
 )
 
-// tokenUses counts the uses of a subscription's token that are not stored yet.
+// tokenUses counts the requests that were made with a subscription's token since the last write to the database.
 type tokenUses struct {
 	count      uint64
 	lastUsedAt time.Time
@@ -65,7 +65,7 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 		return nil, err
 	}
 	// Entry ids contain the host name. Store it permanently before the subscriber can read any entry.
-	if _, err := s.authority(ctx); err != nil {
+	if _, err := s.entryIDHost(ctx); err != nil {
 		return nil, err
 	}
 
@@ -98,22 +98,22 @@ func (s *Service) subscribe(ctx context.Context, request *feedv1.SubscribeReques
 	return s.loadSubscription(ctx, id)
 }
 
-// localAuthority is the host name in tag: URIs while Tavolo has no public address.
-const localAuthority = "localhost"
+// localIDHost is the host name in tag: URIs while Tavolo has no public address.
+const localIDHost = "localhost"
 
-// authority returns the host name for the tag: URIs that identify entries. The first public host name is stored and
+// entryIDHost returns the host name for the tag: URIs that identify entries. The first public host name is stored and
 // then never changes, because feed readers would treat entries with changed ids as new. Until the installation has a
-// public host name, it returns localAuthority.
-func (s *Service) authority(ctx context.Context) (string, error) {
+// public host name, it returns localIDHost.
+func (s *Service) entryIDHost(ctx context.Context) (string, error) {
 	publicURL, err := url.Parse(s.options.PublicURL)
 	if err != nil || publicURL.Hostname() == "" {
-		value, err := s.store.lookup(ctx, "authority")
-		return cmp.Or(string(value), localAuthority), err
+		storedHost, err := s.store.lookup(ctx, "authority")
+		return cmp.Or(string(storedHost), localIDHost), err
 	}
 
-	hostname := func() ([]byte, error) { return []byte(publicURL.Hostname()), nil }
-	value, err := s.store.getOrCreate(ctx, "authority", hostname)
-	return string(value), err
+	publicHostAsBytes := func() ([]byte, error) { return []byte(publicURL.Hostname()), nil }
+	storedHost, err := s.store.getOrCreate(ctx, "authority", publicHostAsBytes)
+	return string(storedHost), err
 }
 
 func (s *Service) loadSubscription(ctx context.Context, id string) (*feedv1.Subscription, error) {
@@ -146,7 +146,7 @@ func (s *Service) listSubscriptions(
 	}
 
 	for _, subscription := range subscriptions {
-		if subscription.Notices, err = s.notices.list(ctx, subscription.Id); err != nil {
+		if subscription.Notices, err = s.tokenMonitor.list(ctx, subscription.Id); err != nil {
 			return nil, err
 		}
 		if subscription.Webhooks, err = s.listWebhooks(ctx, `subscription = ? ORDER BY id`, subscription.Id); err != nil {
@@ -203,26 +203,28 @@ func (s *Service) revoke(ctx context.Context, request *feedv1.SubscriptionReques
 	return s.loadSubscription(ctx, request.Id)
 }
 
-// reader has the id, expiry and scope of a subscription: what is needed to serve entries to its client.
-type reader struct {
+// subscriptionInfo holds the fields of a feed subscription that are needed to serve entries to its client.
+type subscriptionInfo struct {
 	id      string
 	expires time.Time
 	scope   *feedv1.FeedScope
 }
 
-func (s *Service) readerByID(ctx context.Context, subscription string) (reader, error) {
-	return s.findReader(ctx, `id = ?`, subscription)
+func (s *Service) subscriptionByID(ctx context.Context, id string) (subscriptionInfo, error) {
+	return s.findSubscription(ctx, `id = ?`, id)
 }
 
-func (s *Service) readerByToken(ctx context.Context, tokenHash []byte) (reader, error) {
-	return s.findReader(ctx, `token = ?`, tokenHash)
+func (s *Service) subscriptionByToken(ctx context.Context, tokenHash []byte) (subscriptionInfo, error) {
+	return s.findSubscription(ctx, `token = ?`, tokenHash)
 }
 
-// findReader returns the subscription that matches an SQL condition with one placeholder. For a revoked or expired
-// subscription, it returns the id together with the refusal.
+// findSubscription returns the subscription that matches an SQL condition with one placeholder. For a revoked or
+// expired subscription, it returns the id together with the refusal.
 //
 // Refusals: feeds/token-unknown, feeds/token-revoked, feeds/token-expired.
-func (s *Service) findReader(ctx context.Context, where string, arg any) (subscription reader, err error) {
+func (s *Service) findSubscription(
+	ctx context.Context, where string, arg any,
+) (subscription subscriptionInfo, err error) {
 	var encodedScope []byte
 	var expiresAt, revokedAt int64 // Unix seconds
 	err = s.store.query(ctx, `SELECT id, scope, expires, revoked FROM subscription WHERE `+where, arg).
@@ -241,7 +243,7 @@ func (s *Service) findReader(ctx context.Context, where string, arg any) (subscr
 }
 
 // subscriptionEnded reports whether err means that a subscription is unknown, revoked or expired. Any other error of
-// findReader is temporary.
+// findSubscription is temporary.
 func subscriptionEnded(err error) bool {
 	code := decider.CodeOf(err)
 	return code == "feeds/token-unknown" || code == "feeds/token-revoked" || code == "feeds/token-expired"
@@ -249,23 +251,23 @@ func subscriptionEnded(err error) bool {
 
 // pull returns a page of entries to the holder of a subscription's token, and counts the request as a use of the token.
 func (s *Service) pull(ctx context.Context, request *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	reader, tokenErr := s.readerByToken(ctx, request.Token)
+	subscription, tokenErr := s.subscriptionByToken(ctx, request.Token)
 	if request.Network != "" { // the client's IP range; empty for the follow-up requests of an open stream
-		s.recordTokenUse(reader, request.Network, tokenErr)
+		s.recordTokenUse(subscription, request.Network, tokenErr)
 	}
 	if tokenErr != nil {
 		return nil, tokenErr
 	}
 	if !request.Uncounted { // an open stream counts only once
-		s.countUse(reader.id)
+		s.countUse(subscription.id)
 	}
 
-	response, err := s.readPage(ctx, reader.scope, request.After, request.Limit, request.NewestFirst)
+	response, err := s.readPage(ctx, subscription.scope, request.After, request.Limit, request.NewestFirst)
 	if err != nil {
 		return nil, err
 	}
-	response.Subscription = reader.id
-	response.Authority, err = s.authority(ctx) // the host name in entry ids
+	response.Subscription = subscription.id
+	response.Authority, err = s.entryIDHost(ctx) // the host name in entry ids
 
 	return response, err
 }
@@ -279,7 +281,7 @@ func (s *Service) listEntries(ctx context.Context, request *feedv1.EntriesReques
 
 	response, err := s.readPage(ctx, request.Scope, request.After, request.Limit, request.NewestFirst)
 	if err == nil && request.NewestFirst { // only the public feeds, which list the newest first, need the host name
-		response.Authority, err = s.authority(ctx)
+		response.Authority, err = s.entryIDHost(ctx)
 	}
 
 	return response, err
@@ -290,13 +292,13 @@ func (s *Service) listEntries(ctx context.Context, request *feedv1.EntriesReques
 func (s *Service) readPage(
 	ctx context.Context, scope *feedv1.FeedScope, cursor uint64, limit uint32, newestFirst bool,
 ) (*feedv1.PullResponse, error) {
-	read := s.index.pageAfter
+	loadPage := s.index.pageAfter
 	if newestFirst {
-		read = s.index.pageBefore
+		loadPage = s.index.pageBefore
 	}
 
 	pageLimit := min(cmp.Or(limit, defaultEntries), maxEntries)
-	page, err := read(ctx, scope, cursor, int(pageLimit))
+	page, err := loadPage(ctx, scope, cursor, int(pageLimit))
 	return &feedv1.PullResponse{
 		Entries: page.entries, Scope: scope, CompleteTo: page.resumeAfter, More: page.hasMore,
 	}, err
@@ -338,8 +340,8 @@ func (s *Service) flushUses(ctx context.Context) error {
 		pending = nil // the next call counts them for the notices
 	}
 
-	if err := s.notices.write(ctx, s.clock(), pending); err != nil { // notices are not essential
-		s.log.Warn("feeds: failed to store notices about suspicious token activity", "error", err)
+	if err := s.tokenMonitor.flush(ctx, s.clock(), pending); err != nil { // notices are not essential
+		s.log.Warn("feeds: failed to store warnings about suspicious use of subscription tokens", "error", err)
 	}
 
 	return storeErr

@@ -23,11 +23,11 @@ func TestFlushUses_CountsOnceAfterAFailedWrite(t *testing.T) {
 	store, err := openStore(dir, nil)
 	must(err)
 	defer func() { _ = store.db.Close() }()
-	notices, err := openNotices(dir, nil)
+	notices, err := openTokenMonitor(dir, nil)
 	must(err)
 	defer func() { _ = notices.db.Close() }()
 
-	service := &Service{store: store, notices: notices, clock: time.Now, log: slog.Default(), pendingUses: map[string]tokenUses{}}
+	service := &Service{store: store, tokenMonitor: notices, clock: time.Now, log: slog.Default(), pendingUses: map[string]tokenUses{}}
 	service.countUse("s")
 
 	must(store.exec(t.Context(), "hide the table", `ALTER TABLE subscription RENAME TO hidden`))

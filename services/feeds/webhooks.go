@@ -18,15 +18,15 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// maxReplays limits the number of rejected entries (dead letters) that one request to resend may list.
-const maxReplays = 1000
+// maxResendsPerRequest limits the number of rejected entries (dead letters) that one request to resend may list.
+const maxResendsPerRequest = 1000
 
 // addWebhook adds a webhook to a subscription. The response contains the webhook's secret, which cannot be retrieved
 // later.
 //
 // Refusals: feeds/unknown, feeds/webhook-url, feeds/webhook-address, and those of checkWebhookLimit.
 func (s *Service) addWebhook(ctx context.Context, request *feedv1.WebhookRequest) (*feedv1.WebhookAdded, error) {
-	if err := checkURL(request.Url, s.options.Loopback, s.options.Receivers...); err != nil {
+	if err := checkURL(request.Url, s.options.Loopback, s.options.AllowedInternalAddrs...); err != nil {
 		return nil, err
 	}
 	if _, err := s.loadSubscription(ctx, request.Subscription); err != nil { // it must exist
@@ -101,8 +101,8 @@ func (s *Service) scanWebhook(rows *sql.Rows, webhook *feedv1.Webhook) error {
 	if nextAttemptMillis > 0 {
 		webhook.NextTryAt = timestamppb.New(time.UnixMilli(nextAttemptMillis))
 	}
-	address, err := s.store.unseal(webhook.Id, "url", sealedURL)
-	webhook.Url = withoutQuery(address) // the query may contain a secret
+	decryptedURL, err := s.store.unseal(webhook.Id, "url", sealedURL)
+	webhook.Url = withoutQuery(decryptedURL) // the query may contain a secret
 
 	return err
 }
@@ -111,12 +111,12 @@ func (s *Service) scanWebhook(rows *sql.Rows, webhook *feedv1.Webhook) error {
 //
 // Refusals: feeds/unknown, feeds/subscription-ended.
 func (s *Service) loadActiveTarget(ctx context.Context, id string) (webhookTarget, error) {
-	webhook, err := s.loadTarget(ctx, id)
+	webhook, err := s.loadWebhookTarget(ctx, id)
 	if err != nil {
 		return webhook, err
 	}
 
-	if _, err = s.readerByID(ctx, webhook.subscription); subscriptionEnded(err) {
+	if _, err = s.subscriptionByID(ctx, webhook.subscription); subscriptionEnded(err) {
 		return webhook, decider.Refuse("feeds/subscription-ended")
 	}
 
@@ -132,7 +132,7 @@ func (s *Service) testWebhook(ctx context.Context, request *feedv1.WebhookActReq
 		return nil, err
 	}
 
-	site, err := s.site(ctx)
+	site, err := s.feedSite(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -217,8 +217,9 @@ func (s *Service) replayDeadLetters(
 	if _, err := s.loadActiveTarget(ctx, request.Webhook); err != nil {
 		return nil, err
 	}
-	if count := len(request.Numbers); count > maxReplays {
-		return nil, decider.Refuse("feeds/replay-too-many", "found", strconv.Itoa(count), "most", strconv.Itoa(maxReplays))
+	if count := len(request.Numbers); count > maxResendsPerRequest {
+		return nil, decider.Refuse("feeds/replay-too-many",
+			"found", strconv.Itoa(count), "most", strconv.Itoa(maxResendsPerRequest))
 	}
 
 	where, args := `webhook = ?`, []any{request.Webhook}
@@ -231,10 +232,10 @@ func (s *Service) replayDeadLetters(
 
 	var replayed int64
 	err := s.store.db.Write(ctx, func(tx *sql.Tx) error {
-		// The column "again" counts the pending requests to resend.
-		result, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
+		// Request a resend of each selected dead letter, by incrementing its counter "again".
+		updateResult, err := tx.ExecContext(ctx, `UPDATE dead_letter SET again = again + 1 WHERE `+where, args...)
 		if err == nil {
-			replayed, err = result.RowsAffected()
+			replayed, err = updateResult.RowsAffected()
 		}
 		return err
 	})
@@ -246,7 +247,7 @@ func (s *Service) replayDeadLetters(
 // publicKeys returns the public key for verifying webhook signatures. With a token, that is the key of the token's
 // subscription. Without a token it is the installation's key, which the receivers of older webhooks use.
 func (s *Service) publicKeys(ctx context.Context, request *feedv1.KeysRequest) (*feedv1.KeysResponse, error) {
-	key, err := s.keyForToken(ctx, request.Token)
+	key, err := s.signingKeyForToken(ctx, request.Token)
 	if err != nil {
 		return nil, err
 	}
@@ -254,22 +255,25 @@ func (s *Service) publicKeys(ctx context.Context, request *feedv1.KeysRequest) (
 	return &feedv1.KeysResponse{Keys: []string{publicKey(key)}}, nil
 }
 
-func (s *Service) keyForToken(ctx context.Context, tokenHash []byte) (ed25519.PrivateKey, error) {
+// signingKeyForToken returns the key that signs the webhooks of the token's subscription. Without a token, it returns
+// the installation's shared key, which also signs older webhooks.
+func (s *Service) signingKeyForToken(ctx context.Context, tokenHash []byte) (ed25519.PrivateKey, error) {
 	if len(tokenHash) == 0 {
 		return s.store.installationKey(ctx)
 	}
 
-	reader, err := s.readerByToken(ctx, tokenHash)
+	subscription, err := s.subscriptionByToken(ctx, tokenHash)
 	if err != nil {
 		return nil, err
 	}
-	return s.store.subscriptionKey(ctx, reader.id)
+	return s.store.subscriptionKey(ctx, subscription.id)
 }
 
-// site returns the base URL for the links in entries, and the host name for their ids.
-func (s *Service) site(ctx context.Context) (feed.Site, error) {
-	authority, err := s.authority(ctx)
-	return feed.Site{Base: strings.TrimRight(s.options.PublicURL, "/"), Authority: authority}, err
+// feedSite returns what is needed to format feed entries: the base URL for their links, and the host name (Authority)
+// for their ids.
+func (s *Service) feedSite(ctx context.Context) (feed.Site, error) {
+	idHost, err := s.entryIDHost(ctx)
+	return feed.Site{Base: strings.TrimRight(s.options.PublicURL, "/"), Authority: idHost}, err
 }
 
 // wipeWebhooks disables the webhooks of an ended subscription, and returns their ids. It deletes each webhook's signing

@@ -216,7 +216,8 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 	}
 
 	service, err := ballots.Start(ctx, ballots.Options{
-		Conn: nc, Box: ballotBoxConn, Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
+		Conn: nc, BallotsConn: ballotBoxConn,
+		Dir: o.path(datadir.BallotsFolder), AnswersDir: o.path(datadir.AnswersFolder),
 		KEK: kek, Clock: o.Clock, Version: o.Version, Logger: o.Logger, Blind: o.BlindVotes,
 		Replicas: o.replicas(), Mirror: n.mirror(), TakenOver: n.tookOver(),
 	})
@@ -252,15 +253,15 @@ func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
 func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
 	o := n.options
 	feedOptions := feeds.Options{
-		Conn: nc, Issuer: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
-		Loopback: o.Loopback, Receivers: o.Receivers, Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(),
+		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
+		Loopback: o.Loopback, AllowedInternalAddrs: o.Receivers, Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(),
 	}
 	if o.RetryImmediately {
 		feedOptions.Retry = func(int) time.Duration { return time.Millisecond }
 	}
 
 	if n.issuerSeed != "" { // readers can get NATS credentials, so the feeds are also published over NATS
-		if feedOptions.Herald, err = n.dialFeedPublisher(); err != nil {
+		if feedOptions.ExternalConn, err = n.dialFeedPublisher(); err != nil {
 			return err
 		}
 	}
