@@ -39,7 +39,7 @@ import (
 )
 
 const (
-	// discoverInterval is how often the clerk lists the workspaces to find new ones.
+	// discoverInterval is how often this service lists the workspaces to find new ones.
 	discoverInterval = 2 * time.Second
 	discoverTimeout  = 10 * time.Second
 	// minBackoff and maxBackoff bound the wait after an error. The wait doubles each time.
@@ -48,7 +48,7 @@ const (
 
 // Options configures a Clerk. Only Conn is required.
 type Options struct {
-	// Conn is the clerk's own connection. The caller closes it, after Stop.
+	// Conn is this service's NATS connection. The caller closes it, after Stop.
 	Conn *nats.Conn
 	// Logger defaults to slog.Default.
 	Logger *slog.Logger
@@ -59,7 +59,8 @@ type Options struct {
 	Replicas int
 }
 
-// Clerk is the running service. It sends commands when a deadline or a retention period ends.
+// Clerk is the scheduler service. It sends a command when a deadline or a retention period ends, for example to close a
+// vote.
 type Clerk struct {
 	conn         *nats.Conn
 	log          *eventlog.Log
@@ -75,7 +76,7 @@ type Clerk struct {
 	// and then discoverWorkspaces use it.
 	followedWorkspaces map[string]bool
 
-	workers sync.WaitGroup
+	workers sync.WaitGroup // the goroutines that read event logs, consume timers and erase data
 	cancel  context.CancelFunc
 	done    chan struct{} // closed when the workers and the router have ended
 }
@@ -84,8 +85,8 @@ type Clerk struct {
 // the clerk is reading the event log of every existing workspace.
 //
 // Several clerks may run at once, because the NATS server delivers each timer to only one of them. Start fails with
-// CodeTimersDrift or CodeTimersUnavailable if the timer stream is unusable, and with eventlog.CodeUnavailable if it
-// cannot list the logs.
+// CodeTimersMisconfigured or CodeTimersUnavailable if the timer stream is unusable, and with eventlog.CodeUnavailable
+// if it cannot list the logs.
 func Start(ctx context.Context, options Options) (*Clerk, error) {
 	c := &Clerk{
 		conn: options.Conn, clock: clock.New(options.Clock), logger: cmp.Or(options.Logger, slog.Default()),
@@ -172,12 +173,12 @@ type schedule struct {
 }
 
 // runPeriodically runs a task until ctx ends, each time with a new correlation id.
-func (c *Clerk) runPeriodically(ctx context.Context, plan schedule, task func(context.Context) error) {
-	for wait := plan.firstDelay; sleep(ctx, wait); wait = plan.interval {
+func (c *Clerk) runPeriodically(ctx context.Context, taskSchedule schedule, task func(context.Context) error) {
+	for wait := taskSchedule.firstDelay; sleep(ctx, wait); wait = taskSchedule.interval {
 		correlationID := uuid.Must(uuid.NewV7()).String()
-		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, correlationID), plan.timeout)
+		runCtx, cancel := context.WithTimeout(bus.WithCorrelation(ctx, correlationID), taskSchedule.timeout)
 		if err := task(runCtx); err != nil && ctx.Err() == nil {
-			c.logger.Warn(plan.failureMessage, "error", err)
+			c.logger.Warn(taskSchedule.failureMessage, "error", err) // such as "failed to erase a person"
 		}
 		cancel()
 	}

@@ -398,7 +398,7 @@ func TestStartRefusesTimersWithOtherSettings(t *testing.T) {
 	}
 
 	started, err := clerk.Start(t.Context(), clerk.Options{Conn: nc, Logger: env.output.logger()})
-	wantCode(t, err, clerk.CodeTimersDrift)
+	wantCode(t, err, clerk.CodeTimersMisconfigured)
 
 	if started != nil {
 		t.Error("Start returned a clerk with its error, want nil")

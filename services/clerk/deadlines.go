@@ -30,8 +30,9 @@ import (
 // Since the timer was set, the vote may have been closed, voided, or reopened with another deadline, and a proposed
 // settlement may have been answered or replaced. The handler therefore always reads the decision first.
 
-// nothingToCloseCodes is the set of ledger error codes after which a timer is dropped instead of retried.
-var nothingToCloseCodes = map[string]bool{
+// dropTimerCodes is the set of error codes for which retrying a timer's command cannot help, for example because
+// the vote is already closed. The timer is then dropped.
+var dropTimerCodes = map[string]bool{
 	"decision/not-open":            true,
 	"decision/amended-since-asked": true, // the vote must be repeated, without a deadline
 	"decision/unknown":             true,
@@ -41,9 +42,9 @@ var nothingToCloseCodes = map[string]bool{
 	"workspace/unknown":            true,
 }
 
-// errLogBehind is returned if a timer fires, but the replica of the event log that was read does not yet have the
-// commit that set the timer. This can happen in a cluster.
-var errLogBehind = errors.New("clerk: this event log replica does not yet contain the commit that set the timer")
+// errReplicaLacksCommit is returned if a timer fires, but the replica of the event log that was read does not yet have
+// the commit that set the timer. This can happen in a cluster.
+var errReplicaLacksCommit = errors.New("clerk: this event log replica does not yet have the commit that set the timer")
 
 // dueTimersHandler returns the handler for timers that have fired. It retries a failed timer twice, which covers a
 // short loss of the connection to the ledger. After that, the NATS server redelivers the timer later.
@@ -67,7 +68,7 @@ func (c *Clerk) dueTimersHandler() messaging.Handler {
 func (c *Clerk) consumeDueTimers(ctx context.Context) {
 	var pause time.Duration
 	for ctx.Err() == nil {
-		err := c.dueTimers.ConsumeQueue(ctx, c.timers.due)
+		err := c.dueTimers.ConsumeQueue(ctx, c.timers.firedConsumer)
 		if err == nil || ctx.Err() != nil {
 			pause = 0
 			continue
@@ -84,7 +85,7 @@ func (c *Clerk) consumeDueTimers(ctx context.Context) {
 func (c *Clerk) handleTimer(msg *message.Message) error {
 	timer, err := decodeTimer(msg.Metadata.Get(messaging.KeySubject), msg.Payload)
 	if err != nil { // not written by a clerk, so a retry cannot help
-		c.logger.Error("clerk: dropped an unreadable timer", "error", err)
+		c.logger.Error("clerk: failed to decode a deadline timer; dropping it without sending its command", "error", err)
 		return nil
 	}
 	logger := c.logger.With("timer", timer.id())
@@ -94,33 +95,33 @@ func (c *Clerk) handleTimer(msg *message.Message) error {
 		return err
 	}
 	if !applies {
-		logger.Debug("clerk: dropped an obsolete timer")
+		logger.Debug("clerk: dropped a timer because the decision no longer has that deadline")
 		return nil
 	}
 	if remaining := deadline.Sub(c.clock.Now()); remaining > 0 {
 		// Postpone asks for a later redelivery, and always returns an error that the handler must pass on.
-		return fmt.Errorf("clerk: timer is not due yet: %w", messaging.Postpone(msg, remaining))
+		return fmt.Errorf("clerk: timer fired too early and will be redelivered: %w", messaging.Postpone(msg, remaining))
 	}
 
 	receipt, err := c.sendCommand(msg.Context(), timer)
 	code := decider.CodeOf(err)
 	switch {
-	case nothingToCloseCodes[code]:
-		logger.Debug("clerk: dropped a timer because its vote can no longer be closed", "code", code)
+	case dropTimerCodes[code]:
+		logger.Debug("clerk: dropped a deadline timer because its command can never succeed", "code", code)
 	case err != nil:
 		return fmt.Errorf("clerk: send the command for timer %s: %w", timer.id(), err)
 	case receipt.GetCommits() == 0:
-		logger.Debug("clerk: a timer's command had no effect; its vote was already closed")
+		logger.Debug("clerk: a deadline passed, but nothing was left to do (e.g. vote already closed)")
 	default:
-		logger.Info("clerk: a timer fired and its command was recorded",
+		logger.Info("clerk: a decision's deadline passed, and the scheduled command was recorded",
 			"sequence", receipt.GetSequence(), "late", c.clock.Now().Sub(deadline))
 	}
 
 	return nil
 }
 
-// readDeadline rebuilds the timer's decision from the event log. It returns the decision's current deadline, and
-// whether the timer still applies.
+// readDeadline replays the events of the decision for which the timer was set. It returns the decision's current
+// deadline, and whether the timer still applies.
 func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Time, applies bool, err error) {
 	const fromStart = 0
 	commits, err := c.log.Load(ctx, timer.workspace, string(aggregate.Decision), timer.decision, fromStart)
@@ -133,31 +134,31 @@ func (c *Clerk) readDeadline(ctx context.Context, timer timer) (deadline time.Ti
 
 	replayed := aggregate.New(aggregate.Key{Kind: aggregate.Decision, ID: timer.decision})
 	for _, recorded := range commits {
-		// Saw ensures that the clock never returns a time before this commit.
+		// Advance the clock to at least this commit's time, in case the system clock is behind.
 		c.clock.Saw(recorded.Commit.GetRecordedAt().AsTime())
 		if err := replayed.Apply(recorded.Seq, recorded.Commit); err != nil {
 			return time.Time{}, false, err
 		}
 	}
 	if replayed.Seq < timer.sequence() {
-		return time.Time{}, false, fmt.Errorf("%w (timer %s)", errLogBehind, timer.id())
+		return time.Time{}, false, fmt.Errorf("%w; timer %s will be retried", errReplicaLacksCommit, timer.id())
 	}
 
 	deadline, applies = timer.currentDeadline(replayed.Decision)
 	return deadline, applies, nil
 }
 
-// currentDeadline returns the timer's deadline according to the current state of the decision. It also reports whether
-// the timer still applies, which depends on the kind of timer:
-//   - an implementation deadline applies while the decision is not implemented;
-//   - a proposed settlement of a dispute applies until it is answered;
-//   - a tie applies until a random draw (a lot) has broken it;
-//   - a voting deadline applies while the same vote is open.
+// currentDeadline returns the timer's deadline according to the current state of the decision, and whether the timer is
+// still needed. The timer's non-zero sequence field tells what the timer waits for:
+//   - DueDateSeq: the date for implementing the decision; needed until the decision is implemented.
+//   - ProposedSeq: the deadline for answering an offer to settle a dispute; needed until the offer is answered.
+//   - TiedSeq: a random draw (a lot) to break a tied vote; needed until the draw is made.
+//   - OpenedSeq: the deadline for voting; needed while the same vote is open.
 func (t timer) currentDeadline(state *decision.State) (deadline time.Time, applies bool) {
 	switch {
 	case t.DueDateSeq > 0: // implementation deadline
 		summary := state.Summary()
-		deadline, err := decision.DueEnd(summary.Until)
+		deadline, err := decision.DueEnd(summary.Until) // Until is the due date; DueEnd is the end of that day
 		awaitsImplementation := summary.WaitsFor == decision.NextStepImplementation
 		isLatestDueDate := t.DueDateSeq == state.DueSeq()
 		return deadline, err == nil && awaitsImplementation && isLatestDueDate
@@ -170,8 +171,8 @@ func (t timer) currentDeadline(state *decision.State) (deadline time.Time, appli
 		}
 		return time.Time{}, false
 	case t.TiedSeq > 0: // tie
-		sameTieAwaitsDraw := state.ClosedSeq == t.TiedSeq && state.AwaitsLot()
-		return state.ClosedAt, sameTieAwaitsDraw && state.Lot.Seed.Sealed != nil // the draw needs its encrypted seed
+		tieIsStillUnbroken := state.ClosedSeq == t.TiedSeq && state.AwaitsLot()   // a lot is a random draw
+		return state.ClosedAt, tieIsStillUnbroken && state.Lot.Seed.Sealed != nil // the draw needs its encrypted seed
 	default: // voting deadline
 		sameVoteIsOpen := state.Phase == decision.Open && state.OpenedSeq == t.OpenedSeq
 		return state.ClosesAt, sameVoteIsOpen && !state.ClosesAt.IsZero()
@@ -192,11 +193,11 @@ func (c *Clerk) sendCommand(ctx context.Context, timer timer) (*commandv1.Receip
 		body = &commandv1.LapseDispute{Workspace: ws, Decision: timer.decision, ContestedBy: timer.ContestedBy}
 	case timer.TiedSeq > 0: // a vote ended in a tie: fetch the random seed, and draw the winner
 		request := &apiv1.LotRequest{Workspace: ws, Decision: timer.decision, AtLeastSequence: timer.TiedSeq}
-		lot, err := bus.Call(ctx, c.conn, query.Lot, request)
+		tieBreakDraw, err := bus.Call(ctx, c.conn, query.Lot, request)
 		if err != nil {
 			return nil, err
 		}
-		body = &commandv1.DrawLot{Workspace: ws, Decision: timer.decision, Seed: lot.Seed}
+		body = &commandv1.DrawLot{Workspace: ws, Decision: timer.decision, Seed: tieBreakDraw.Seed}
 	default: // the deadline for voting has passed
 		body = &commandv1.CloseVoting{Workspace: ws, Decision: timer.decision}
 	}

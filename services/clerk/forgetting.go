@@ -29,7 +29,8 @@ var erasureSchedule = schedule{
 
 // eraseDuePeople erases the personal data of every person whose scheduled erasure is due.
 func (c *Clerk) eraseDuePeople(ctx context.Context) error {
-	due, err := bus.Call(ctx, c.conn, peoplecall.BeginErasures, &peoplev1.LeavingRequest{})
+	// BeginErasures returns the people whose erasure is due. The API calls them "leaving".
+	dueErasures, err := bus.Call(ctx, c.conn, peoplecall.BeginErasures, &peoplev1.LeavingRequest{})
 	if decider.CodeOf(err) == bus.CodeUnavailable { // the people service is not running; the next run tries again
 		return nil
 	}
@@ -37,7 +38,7 @@ func (c *Clerk) eraseDuePeople(ctx context.Context) error {
 		return fmt.Errorf("list due erasures: %w", err)
 	}
 
-	for _, person := range due.People {
+	for _, person := range dueErasures.People {
 		if err := c.erasePerson(ctx, person); err != nil {
 			return err
 		}
@@ -47,30 +48,30 @@ func (c *Clerk) eraseDuePeople(ctx context.Context) error {
 }
 
 // erasePerson erases a person's texts in each of their groups, and then asks the people service to delete their
-// account.
-func (c *Clerk) erasePerson(ctx context.Context, person *peoplev1.Leaving) error {
-	for _, membership := range person.Seats {
-		err := c.eraseParticipantTexts(ctx, person, membership)
+// account. erasure describes the scheduled erasure; its Seats are the person's group memberships.
+func (c *Clerk) erasePerson(ctx context.Context, erasure *peoplev1.Leaving) error {
+	for _, membership := range erasure.Seats {
+		err := c.eraseParticipantTexts(ctx, erasure, membership)
 		if err != nil && !notInLogCodes[decider.CodeOf(err)] {
 			return fmt.Errorf("erase a person's texts in workspace %s: %w", membership.Workspace, err)
 		}
 	}
 
-	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: person.Id}); err != nil {
+	if _, err := bus.Call(ctx, c.conn, peoplecall.CompleteErasure, &peoplev1.ForgetRequest{Id: erasure.Id}); err != nil {
 		return fmt.Errorf("complete a person's erasure in the people service: %w", err)
 	}
-	if person.Again { // repeated in case a backup was restored; the first erasure was already counted and logged
+	if erasure.Again { // Again: a repeat of an earlier erasure, which was already counted and logged
 		return nil
 	}
 
-	erasedForInactivity := person.Unused
-	if erasedForInactivity && len(person.Seats) > 0 { // count one person in the retention report
-		err := c.recordRetention(ctx, person.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1)
+	erasedForInactivity := erasure.Unused              // Unused: the person has not used their account for too long
+	if erasedForInactivity && len(erasure.Seats) > 0 { // count one person in the retention report
+		err := c.recordRetention(ctx, erasure.Seats[0].Workspace, eventv1.PersonalData_PERSONAL_DATA_PEOPLE, 1)
 		if err != nil {
 			return err
 		}
 	}
-	c.logger.Info("clerk: erased a person's data", "groups", len(person.Seats))
+	c.logger.Info("clerk: erased a person's account and their texts in all their groups", "groups", len(erasure.Seats))
 
 	return nil
 }
@@ -83,23 +84,24 @@ var notInLogCodes = map[string]bool{
 
 // eraseParticipantTexts erases a person's texts in one group. It repeats until no text is left, because other people
 // may enter new texts on the person's behalf in the meantime.
-func (c *Clerk) eraseParticipantTexts(ctx context.Context, person *peoplev1.Leaving, membership *peoplev1.Seat) error {
-	request := &apiv1.WordsOfRequest{
+func (c *Clerk) eraseParticipantTexts(ctx context.Context, erasure *peoplev1.Leaving, membership *peoplev1.Seat) error {
+	keysRequest := &apiv1.WordsOfRequest{ // asks for the encryption keys of the participant's texts ("words")
 		Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	}
 
-	// Again marks an erasure that is repeated in case a backup was restored. Skip it if the event log already has it.
-	if person.Again {
-		request.OnlyKnown = true // asks only whether the participant was erased (Forgotten)
-		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, request)
+	// Again means that the person was erased before. The erasure is repeated because restoring a backup may have undone
+	// it. If the event log still has the erasure, there is nothing to do.
+	if erasure.Again {
+		keysRequest.OnlyKnown = true // asks only whether the participant was erased (Forgotten)
+		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, keysRequest)
 		if err != nil || texts.Forgotten {
 			return err
 		}
-		request.OnlyKnown = false
+		keysRequest.OnlyKnown = false
 	}
 
 	for {
-		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, request)
+		texts, err := bus.Call(ctx, c.conn, query.PersonalTexts, keysRequest)
 		if err != nil {
 			return err
 		}
@@ -108,11 +110,11 @@ func (c *Clerk) eraseParticipantTexts(ctx context.Context, person *peoplev1.Leav
 			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 			Keys: texts.Keys, // the encryption keys to destroy
 		}
-		if person.Reason != "" {
-			command.Reason = clearText(person.Reason)
+		if erasure.Reason != "" {
+			command.Reason = clearText(erasure.Reason)
 		}
 
-		receipt, err := c.sendAs(ctx, membership.Workspace, person.Actor, command)
+		receipt, err := c.sendAs(ctx, membership.Workspace, erasure.Actor, command)
 		if err != nil || receipt.Commits == 0 { // no commit means that nothing was left to erase
 			return err
 		}

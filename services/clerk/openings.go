@@ -30,8 +30,9 @@ const (
 	ballotEventType = "BallotCast"
 )
 
-// commitsHandler returns the handler that sets timers for new commits. It retries a failed commit forever, and later
-// commits of the same workspace wait until it succeeds.
+// commitsHandler returns the message handler that sets a timer for each commit that introduces a deadline, such as the
+// opening of a vote (hence "openings"). It retries a failed commit forever, and later commits of the same workspace
+// wait until it succeeds.
 func (c *Clerk) commitsHandler(log messaging.Logger) messaging.Handler {
 	const unlimited = -1
 	retry := middleware.Retry{
@@ -48,8 +49,8 @@ func (c *Clerk) commitsHandler(log messaging.Logger) messaging.Handler {
 func (c *Clerk) followLog(ctx context.Context, ws string) {
 	isRelevant := func(seq uint64, subject, eventTypes string) bool {
 		isDecision := strings.HasPrefix(subject, "log."+ws+".decision.")
-		maySetTimer := isDecision && eventTypes != ballotEventType
-		isCheckpoint := seq%positionInterval == 0 // the handler stores its read position at these commits
+		maySetTimer := isDecision && eventTypes != ballotEventType // ballots never introduce a deadline
+		isCheckpoint := seq%positionInterval == 0                  // the handler stores its read position at these commits
 		return maySetTimer || isCheckpoint
 	}
 
@@ -120,7 +121,7 @@ func (c *Clerk) handleCommit(msg *message.Message) error {
 		if err := c.timers.set(msg.Context(), timer, deadline); err != nil {
 			return err
 		}
-		c.logger.Debug("clerk: timer set", "workspace", ws, "decision", timer.decision, "at", deadline)
+		c.logger.Debug("clerk: set a deadline timer", "workspace", ws, "decision", timer.decision, "at", deadline)
 	}
 
 	if needsTimer || seq%positionInterval == 0 {

@@ -56,8 +56,8 @@ func (c *Clerk) eraseAllExpired(ctx context.Context) error {
 	return nil
 }
 
-// eraseExpired erases the texts and documents of a workspace whose retention period has ended, and schedules the
-// erasure of inactive people. It reports whether it erased anything.
+// eraseExpired erases the expired texts and documents in one workspace, and schedules the erasure of inactive people.
+// Data expires when its retention period ends. eraseExpired reports whether it erased anything.
 func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err error) {
 	overdue, err := bus.Call(ctx, c.conn, query.Overdue, &apiv1.OverdueRequest{Workspace: ws})
 	if err != nil {
@@ -70,42 +70,43 @@ func (c *Clerk) eraseExpired(ctx context.Context, ws string) (erased bool, err e
 		return false, err
 	}
 
-	// Contributions (overdue.Words), questionnaire answers and documents are erased at once.
-	var textCommands, documentCommands []proto.Message
+	// Build the erasure ("Forget") commands. Words are the texts that people contributed in meetings.
+	var textErasures, documentErasures []proto.Message
 	for _, text := range overdue.Words {
-		textCommands = append(textCommands, &commandv1.ForgetContribution{
+		textErasures = append(textErasures, &commandv1.ForgetContribution{
 			Workspace: ws, Item: text.Item, Session: text.Session, Number: text.Number,
 			Reason: clearText(legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_WORDS)),
 		})
 	}
 	for _, id := range overdue.Questionnaires {
-		textCommands = append(textCommands, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
+		textErasures = append(textErasures, &commandv1.ForgetAnswers{Workspace: ws, Questionnaire: id})
 	}
 	for _, document := range overdue.Documents {
-		documentCommands = append(documentCommands, &commandv1.ForgetDocument{
+		documentErasures = append(documentErasures, &commandv1.ForgetDocument{
 			Workspace: ws, Session: document.Session, Number: document.Number,
 			Reason: clearText(legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS)),
 		})
 	}
 
-	erasedTexts, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_WORDS, textCommands)
+	didEraseTexts, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_WORDS, textErasures)
 	if err != nil {
 		return false, err
 	}
-	erasedDocuments, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, documentCommands)
+	didEraseDocuments, err := c.sendErasures(ctx, ws, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS, documentErasures)
 
-	return erasedTexts || erasedDocuments, err
+	return didEraseTexts || didEraseDocuments, err
 }
 
 // inactivePeopleRequest builds the request that tells the people service which participants of a workspace have been
-// inactive for the whole retention period.
-func inactivePeopleRequest(ws string, overdue *apiv1.OverdueResponse) *peoplev1.UnusedRequest {
-	request := &peoplev1.UnusedRequest{
-		Workspace: ws, Since: overdue.UnusedSince, Reason: legalBasis(overdue, eventv1.PersonalData_PERSONAL_DATA_PEOPLE),
+// inactive ("unused") for the whole retention period.
+func inactivePeopleRequest(ws string, expiredData *apiv1.OverdueResponse) *peoplev1.UnusedRequest {
+	request := &peoplev1.UnusedRequest{ // lists unused accounts
+		Workspace: ws, Since: expiredData.UnusedSince,
+		Reason: legalBasis(expiredData, eventv1.PersonalData_PERSONAL_DATA_PEOPLE),
 	}
-	for _, seat := range overdue.Seats { // a seat is a person's membership in one group
+	for _, membership := range expiredData.Seats { // the group memberships of the inactive people
 		request.Seats = append(request.Seats,
-			&peoplev1.Seat{Workspace: ws, Initiative: seat.Initiative, Participant: seat.Participant})
+			&peoplev1.Seat{Workspace: ws, Initiative: membership.Initiative, Participant: membership.Participant})
 	}
 	return request
 }
@@ -115,21 +116,21 @@ func legalBasis(overdue *apiv1.OverdueResponse, kind eventv1.PersonalData) strin
 	return overdue.Basis[int32(kind)]
 }
 
-// sendErasures sends the erasure commands one by one, and records in the event log how many of them erased something.
-// It logs and skips a command that the ledger rejects, but stops at any other error.
+// sendErasures sends the erasure commands one by one. It then records in the event log, for the retention report, how
+// many of them erased something. It logs and skips a rejected command, but stops at any other error.
 func (c *Clerk) sendErasures(
 	ctx context.Context, ws string, kind eventv1.PersonalData, commands []proto.Message,
 ) (erased bool, err error) {
 	var erasedCount uint32
 	for _, command := range commands {
-		receipt, err := c.sendAs(ctx, ws, nil, command) // nil: the clerk itself is the actor
+		receipt, err := c.sendAs(ctx, ws, nil, command) // nil: sent by this service, not by a user
 		code := decider.CodeOf(err)
 		isRefusal := code != "" && code != bus.CodeUnavailable && ctx.Err() == nil
 		switch {
 		case err != nil && !isRefusal: // stop, but still record what was erased so far
 			return erasedCount > 0, errors.Join(err, c.recordRetention(ctx, ws, kind, erasedCount))
 		case err != nil:
-			c.logger.Error("clerk: the ledger rejected a command to erase expired personal data",
+			c.logger.Error("clerk: a command to erase expired personal data was rejected; skipping it",
 				"workspace", ws, "code", code)
 		case receipt.Commits > 0:
 			erasedCount++
@@ -146,7 +147,7 @@ func (c *Clerk) recordRetention(ctx context.Context, ws string, kind eventv1.Per
 		return nil
 	}
 	report := &commandv1.ReportRetention{Workspace: ws, Data: kind, Count: count}
-	_, err := c.sendAs(ctx, ws, nil, report) // nil: the clerk itself is the actor
+	_, err := c.sendAs(ctx, ws, nil, report) // nil: sent by this service, not by a user
 	return err
 }
 

@@ -32,20 +32,20 @@ import (
 const (
 	// streamTimers is the name of the JetStream stream that stores the timers.
 	streamTimers = "TIMERS"
-	// consumerDue is the name of the durable consumer that delivers fired timers.
-	consumerDue = "clerk"
+	// firedConsumerName is the name of the durable consumer that delivers fired timers.
+	firedConsumerName = "clerk"
 	// pendingPrefix is the subject prefix of timers that have not fired yet.
 	pendingPrefix = "timer.at."
-	// duePrefix is the subject prefix under which the NATS server republishes a timer when it fires.
-	duePrefix = "timer.due."
+	// firedSubjectPrefix is the subject prefix under which the NATS server republishes a timer when it fires.
+	firedSubjectPrefix = "timer.due."
 	// positionPrefix is the subject prefix of the messages that store how far each event log has been read.
 	positionPrefix = "timer.position."
 )
 
 const (
-	// CodeTimersDrift is the error code for a TIMERS stream whose settings could lose timers. Start fails instead of
-	// changing the settings.
-	CodeTimersDrift = "clerk/timers-drift"
+	// CodeTimersMisconfigured is the error code for a TIMERS stream whose settings could lose timers. Start fails
+	// instead of changing the settings.
+	CodeTimersMisconfigured = "clerk/timers-drift"
 	// CodeTimersUnavailable is the error code for a failure to open or create the timer stream on the NATS server.
 	CodeTimersUnavailable = "clerk/timers-unavailable"
 	// CodeTimerUnreadable is the error code for a timer message that cannot be decoded. The error includes the
@@ -81,30 +81,30 @@ var timersConfig = jetstream.StreamConfig{
 	AllowDirect:       true,
 }
 
-// timer is the payload of a timer message. It stands for a vote's deadline, a tie, a proposed settlement of a dispute,
-// or an implementation deadline. Exactly one of the four sequence fields is non-zero, and that field determines the
-// kind of timer.
+// timer is the payload of a scheduled message about a decision. When it fires, this service closes a vote (OpenedSeq),
+// ends a dispute (ProposedSeq), breaks a tie (TiedSeq), or notes a missed implementation date (DueDateSeq). Exactly one
+// of these four fields is non-zero.
 type timer struct {
 	// workspace and decision are not in the payload. They are parsed from the message's NATS subject.
 	workspace, decision string
 	// OpenedSeq is the sequence of the commit that opened the vote. The deadline itself is not stored; the clerk reads
 	// it from the event log when the timer fires.
 	OpenedSeq uint64 `json:"opened,omitempty"`
-	// ProposedSeq is the sequence of the commit that proposed to settle a dispute about the decision. ContestedBy is
-	// the participant who raised that dispute. Both are empty for other timers.
+	// ProposedSeq is the sequence of the commit in which someone offered to settle a dispute about the decision.
+	// ContestedBy is the participant who disputes the decision. Both are empty for other timers.
 	ProposedSeq uint64 `json:"proposed,omitempty"`
 	ContestedBy string `json:"contested_by,omitempty"`
-	// TiedSeq is the sequence of the commit that closed a vote with a tie, which may have to be broken by drawing lots.
+	// TiedSeq is the sequence of the commit that closed a tied vote. The timer starts a random draw to break the tie.
 	TiedSeq uint64 `json:"closed,omitempty"`
-	// DueDateSeq is the sequence of the commit that set the date by which the decision is to be implemented.
+	// DueDateSeq is the sequence of the commit that set the promised date for implementing the decision.
 	DueDateSeq uint64 `json:"promised,omitempty"`
 	// Correlation is the correlation id of the commit that set the timer. The timer's command gets the same id.
 	Correlation string `json:"correlation,omitempty"`
 }
 
-// subjectSuffix returns the last part of the timer's NATS subject. A timer replaces any earlier timer with the same
-// subject. So the timers for settlements and implementation deadlines, which must not replace the decision's other
-// timers, add their sequence.
+// subjectSuffix returns "<workspace>.<decision>", the end of the timer's NATS subject. A timer replaces any earlier
+// timer with the same subject. Timers for settlements and implementation dates must not replace other timers, so their
+// suffix also has the commit's sequence.
 func (t timer) subjectSuffix() string {
 	suffix := t.workspace + "." + t.decision
 	if t.ProposedSeq > 0 || t.DueDateSeq > 0 {
@@ -116,15 +116,16 @@ func (t timer) subjectSuffix() string {
 // sequence returns the sequence of the commit that set the timer. Only one of the four fields is non-zero.
 func (t timer) sequence() uint64 { return max(t.OpenedSeq, t.ProposedSeq, t.TiedSeq, t.DueDateSeq) }
 
-// id returns a unique id for the timer. It is recorded as the causation id of the commits that the timer causes.
+// id returns a unique id for the timer, of the form "timer.due.<workspace>.<decision>[.<sequence>]@<sequence>". It is
+// recorded as the causation id of the commits that the timer causes.
 func (t timer) id() string {
-	return duePrefix + t.subjectSuffix() + "@" + strconv.FormatUint(t.sequence(), 10)
+	return firedSubjectPrefix + t.subjectSuffix() + "@" + strconv.FormatUint(t.sequence(), 10)
 }
 
 // decodeTimer parses the message of a fired timer, whose subject is timer.due.<workspace>.<decision>[.<sequence>]. It
 // fails with CodeTimerUnreadable.
 func decodeTimer(subject string, data []byte) (timer, error) {
-	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, duePrefix), ".")
+	ws, rest, hasDecision := strings.Cut(strings.TrimPrefix(subject, firedSubjectPrefix), ".")
 	decision, _, _ := strings.Cut(rest, ".")
 
 	t := timer{workspace: ws, decision: decision}
@@ -144,9 +145,9 @@ type position struct {
 
 // timers gives access to the TIMERS stream and to its consumer of fired timers.
 type timers struct {
-	js     jetstream.JetStream
-	stream jetstream.Stream
-	due    jetstream.Consumer
+	js            jetstream.JetStream
+	stream        jetstream.Stream
+	firedConsumer jetstream.Consumer
 }
 
 // openTimers creates the TIMERS stream and its consumer if they are missing.
@@ -172,16 +173,16 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 		return nil, wrapStreamError(err)
 	}
 
-	dueConfig := jetstream.ConsumerConfig{
-		Durable:       consumerDue,
-		FilterSubject: duePrefix + ">",
+	firedConsumerConfig := jetstream.ConsumerConfig{
+		Durable:       firedConsumerName,
+		FilterSubject: firedSubjectPrefix + ">",
 		AckPolicy:     jetstream.AckExplicitPolicy,
 		AckWait:       ackWait,
 		MaxDeliver:    -1, // unlimited
 		MaxAckPending: maxAckPending,
 	}
-	t.due, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
-		return t.stream.CreateOrUpdateConsumer(ctx, dueConfig)
+	t.firedConsumer, err = bus.AwaitLeader(ctx, nc, func(ctx context.Context) (jetstream.Consumer, error) {
+		return t.stream.CreateOrUpdateConsumer(ctx, firedConsumerConfig)
 	})
 	if err != nil {
 		return nil, wrapStreamError(err)
@@ -192,19 +193,21 @@ func openTimers(ctx context.Context, nc *nats.Conn, replicas int) (*timers, erro
 
 // checkTimersConfig returns an error if the stream's settings could lose timers or keep acknowledged ones. It ignores
 // replicas and placement, which the operator may choose.
-func checkTimersConfig(got jetstream.StreamConfig) error {
+func checkTimersConfig(actual jetstream.StreamConfig) error {
 	want := timersConfig
-	sameStorage := slices.Equal(got.Subjects, want.Subjects) && got.Storage == want.Storage
-	sameRetention := got.Retention == want.Retention && got.Discard == want.Discard &&
-		got.MaxMsgsPerSubject == want.MaxMsgsPerSubject
-	hasNoLimits := got.MaxAge == 0 && got.MaxMsgs <= 0 && got.MaxBytes <= 0
-	supportsTimers := got.AllowMsgSchedules && got.AllowDirect && !got.Sealed // a sealed stream is read-only
-	if sameStorage && sameRetention && hasNoLimits && supportsTimers {
+	sameStorage := slices.Equal(actual.Subjects, want.Subjects) && actual.Storage == want.Storage
+	sameRetention := actual.Retention == want.Retention && actual.Discard == want.Discard &&
+		actual.MaxMsgsPerSubject == want.MaxMsgsPerSubject
+	hasNoLimits := actual.MaxAge == 0 && actual.MaxMsgs <= 0 && actual.MaxBytes <= 0
+	// Schedules fire the timers, and direct gets read the stored log positions. A sealed stream is read-only.
+	hasNeededFeatures := actual.AllowMsgSchedules && actual.AllowDirect && !actual.Sealed
+	if sameStorage && sameRetention && hasNoLimits && hasNeededFeatures {
 		return nil
 	}
 
-	return fmt.Errorf("%w: the stream %s has unexpected settings; stop all clerks and delete the stream, "+
-		"so that the next start rebuilds it from the event log", decider.Refuse(CodeTimersDrift), streamTimers)
+	return fmt.Errorf("%w: the stream %s has the wrong subjects, storage, retention, limits or features; "+
+		"stop the clerk service everywhere and delete the stream; the next start rebuilds it from the event log",
+		decider.Refuse(CodeTimersMisconfigured), streamTimers)
 }
 
 // wrapStreamError wraps an error from opening the timer stream in CodeTimersUnavailable. An error that already has a
@@ -222,7 +225,7 @@ func wrapStreamError(err error) error {
 func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 	data, err := json.Marshal(t)
 	if err != nil {
-		return fmt.Errorf("clerk: encode timer: %w", err)
+		return fmt.Errorf("clerk: encode deadline timer as JSON: %w", err)
 	}
 
 	// The server stores times as int64 nanoseconds, which a time before the year 1678 would overflow.
@@ -234,10 +237,10 @@ func (ts *timers) set(ctx context.Context, t timer, deadline time.Time) error {
 	msg.Data = data
 	// Set the headers by hand, because jetstream.WithScheduleAt truncates to seconds and so fires too early.
 	msg.Header.Set(jetstream.ScheduleHeader, "@at "+deadline.UTC().Format(time.RFC3339Nano))
-	msg.Header.Set(jetstream.ScheduleTargetHeader, duePrefix+t.subjectSuffix())
+	msg.Header.Set(jetstream.ScheduleTargetHeader, firedSubjectPrefix+t.subjectSuffix())
 
 	if _, err := ts.js.PublishMsg(ctx, msg); err != nil {
-		return fmt.Errorf("clerk: set timer %s: %w", t.id(), err)
+		return fmt.Errorf("clerk: schedule deadline timer %s on the NATS server: %w", t.id(), err)
 	}
 
 	return nil
