@@ -49,7 +49,7 @@ func (c *benchCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	options := bench.Options{
-		Rounds: c.Rounds, Dir: c.Dir, Only: c.Only, Year: c.Year, Page: c.Page, Commits: c.Commits, Small: c.Small,
+		Rounds: c.Rounds, Dir: c.Dir, Only: c.Only, YearDir: c.Year, Page: c.Page, Commits: c.Commits, Small: c.Small,
 	}
 	measurements, err := bench.Run(ctx, benchProgram{}, options, t.Err)
 	if err != nil {

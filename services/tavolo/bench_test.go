@@ -30,7 +30,7 @@ func TestBench_EveryMeasurementRuns(t *testing.T) {
 		if failed, ok := err.(*exec.ExitError); ok {
 			t.Fatalf("tavolo %v failed: %v\n%s", args, err, failed.Stderr)
 		}
-		var figures []bench.Figure
+		var figures []bench.ResultRow
 		if args[0] == "bench" && (json.Unmarshal(out, &figures) != nil || len(figures) == 0) {
 			t.Errorf("tavolo %v measured nothing: %s", args, out)
 		}

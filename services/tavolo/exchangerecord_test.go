@@ -103,7 +103,7 @@ func (g *preparedGroup) holdMeeting(t *testing.T, secrets secrets) *exchangeServ
 		t.Fatalf("copy the data folder: %v: %s", err, output)
 	}
 
-	server := &nodeServer{t: t, options: options, room: &bench.Room{Workspace: exchangeWorkspace}}
+	server := &nodeServer{t: t, options: options, room: &bench.Meeting{Workspace: exchangeWorkspace}}
 	server.start()
 	t.Cleanup(server.stop)
 

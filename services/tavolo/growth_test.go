@@ -67,7 +67,7 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 	}
 	defer func() { _ = department.Close() }()
 
-	screens, err := department.Screens()
+	screens, err := department.Resources()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,13 +80,13 @@ func countReadsOfScreens(t *testing.T, years int) map[string]reads {
 
 		isFeed := bench.IsFeed(screen.Name)
 		loaded, err := department.Load(ctx, &screen)
-		if err == nil && !isFeed && counter.sum(loaded.Correlations).queries > 0 {
+		if err == nil && !isFeed && counter.sum(loaded.CorrelationIDs).queries > 0 {
 			if err = department.CastBallot(ctx); err == nil {
 				loaded, err = department.Load(ctx, &screen)
 			}
 		}
 
-		switch read := counter.sum(loaded.Correlations); {
+		switch read := counter.sum(loaded.CorrelationIDs); {
 		case err != nil:
 			t.Errorf("load %s: %v", screen.Name, err)
 		case isFeed && feedsCached:

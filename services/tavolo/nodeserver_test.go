@@ -38,7 +38,7 @@ type nodeServer struct {
 	t       *testing.T
 	options node.Options
 	node    *node.Node
-	room    *bench.Room
+	room    *bench.Meeting
 	url     string
 }
 
@@ -46,7 +46,7 @@ func startWithRoom(t *testing.T) *nodeServer {
 	t.Helper()
 	server := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", Loopback: true})
 
-	room, err := bench.OpenRoom(t.Context(), benchNode{server.node})
+	room, err := bench.OpenExampleMeeting(t.Context(), benchNode{server.node})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	address := testport.Address(t)
 	cmd, _ := serve(t, "--data", data, "--listen", address)
 
-	room := &bench.VotingRoom{Address: address, OperatorToken: mustReadToken(t, data)}
+	room := &bench.VotingMeeting{Address: address, OperatorToken: mustReadToken(t, data)}
 	if err := room.Fill(t.Context(), people); err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 	voters := map[string]int{}      // by decision: the number of voters
 
 	// After so many responses some ballots have certainly not been sent, because at most VotersAtOnce are in flight.
-	const last = people - bench.VotersAtOnce - 16
+	const last = people - bench.ConcurrentBallots - 16
 	kills := []int64{1, 10, 25, 40, 55, last}
 	if n, err := strconv.Atoi(os.Getenv("TAVOLO_KILL_ROUNDS")); err == nil { // more kills, spread over the vote
 		kills = nil
@@ -139,7 +139,7 @@ func TestBallotsSurviveServerKillsUnderLoad(t *testing.T) {
 
 	t.Logf("killed %d times, %d ballots acknowledged", len(kills)+1, len(receipts))
 	cast := map[string]int{} // by decision and person
-	for r, err := range log.Read(t.Context(), bench.HallWorkspace, 1, 0) {
+	for r, err := range log.Read(t.Context(), bench.VotingWorkspace, 1, 0) {
 		if err != nil {
 			t.Fatal(err)
 		}

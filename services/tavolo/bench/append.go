@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	singleAppends    = 600 // writes per round in the single-client benchmark
-	appendsPerClient = 40  // commands that each concurrent client sends per round
-	latencySamples   = 300 // commands per round that are timed until the read model shows them
+	singleClientWrites = 600 // writes per round in the single-client benchmark
+	appendsPerClient   = 40  // commands that each concurrent client sends per round
+	latencySamples     = 300 // commands per round that are timed until the read model shows them
 )
 
 // concurrentClients is the number of clients that send commands at once in benchAppend.
@@ -32,9 +32,9 @@ const concurrentClients = 64
 const benchWorkspace = "bench"
 
 // benchAppend measures how many commands per second are synced to disk and acknowledged, from one client and from many.
-// It also measures how soon a command is visible in the read models. The floor (baseline) appends to a plain file and
-// syncs it.
-func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
+// It also measures how soon a command is visible in the read models. The baseline (printed as "floor") appends to a
+// plain file and syncs it.
+func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]ResultRow, error) {
 	nc, err := node.Dial(bus.Operator)
 	if err != nil {
 		return nil, err
@@ -63,25 +63,25 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 		})
 	}
 
-	var floorRates, singleClientRates, concurrentRates []float64
-	var floorLatencies, visibleP50, visibleP99, libraryLatencies []float64
+	var fileAppendRates, singleClientRates, concurrentRates []float64
+	var fileSyncMillis, untilVisibleP50, untilVisibleP99, libraryLatencies []float64
 	for round := range rounds {
-		syncMillis, err := appendAndSync(filepath.Join(dir, "floor"), singleAppends)
+		syncMillis, err := appendAndSync(filepath.Join(dir, "floor"), singleClientWrites) // the baseline
 		if err != nil {
 			return nil, err
 		}
 
-		floorRates = append(floorRates, float64(len(syncMillis))/sum(syncMillis)*millisecondsPerSecond)
-		floorLatencies = append(floorLatencies, median(syncMillis))
+		fileAppendRates = append(fileAppendRates, float64(len(syncMillis))/sum(syncMillis)*millisecondsPerSecond)
+		fileSyncMillis = append(fileSyncMillis, median(syncMillis))
 
 		start := time.Now()
-		for range singleAppends {
+		for range singleClientWrites {
 			if _, err := send(newSessionCommand()); err != nil {
 				return nil, err
 			}
 		}
 
-		singleClientRates = append(singleClientRates, float64(singleAppends)/time.Since(start).Seconds())
+		singleClientRates = append(singleClientRates, float64(singleClientWrites)/time.Since(start).Seconds())
 
 		rate, err := measureConcurrentRate(send, newSessionCommand)
 		if err != nil {
@@ -104,8 +104,8 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 			millisUntilVisible = append(millisUntilVisible, millisecondsSince(start))
 		}
 
-		visibleP50 = append(visibleP50, median(millisUntilVisible))
-		visibleP99 = append(visibleP99, percentile(millisUntilVisible, 0.99))
+		untilVisibleP50 = append(untilVisibleP50, median(millisUntilVisible))
+		untilVisibleP99 = append(untilVisibleP99, percentile(millisUntilVisible, 0.99))
 
 		// For comparison, time the same path through NATS and SQLite alone.
 		libraryMillis, err := appendAndInsert(ctx, filepath.Join(dir, fmt.Sprint("libraries-", round)), latencySamples)
@@ -116,25 +116,25 @@ func benchAppend(ctx context.Context, node Node, dir string, rounds int) ([]Figu
 		libraryLatencies = append(libraryLatencies, median(libraryMillis))
 	}
 
-	millisAboveFloor := max(0, median(visibleP50)-median(floorLatencies))
-	return []Figure{
-		compareToFloor(
+	millisBeyondSync := max(0, median(untilVisibleP50)-median(fileSyncMillis)) // Tavolo's own share of the delay
+	return []ResultRow{
+		compareToBaseline(
 			"commands acknowledged and synced, one client", "/s", ">= 0.9 of the floor", "floor: append and fsync of a file",
-			floorRates, singleClientRates,
+			fileAppendRates, singleClientRates,
 		),
-		compareToFloor(
+		compareToBaseline(
 			fmt.Sprintf("commands acknowledged and synced, %d clients", concurrentClients), "/s", ">= 3 x the floor", "",
-			floorRates, concurrentRates,
+			fileAppendRates, concurrentRates,
 		),
-		compareToFloor(
+		compareToBaseline(
 			"command to visible in the view, p50", "ms", "<= 2 x the floor",
-			fmt.Sprintf("floor: append and fsync; on a disk of any speed it is about that and %.1f ms", millisAboveFloor),
-			floorLatencies, visibleP50,
+			fmt.Sprintf("floor: append and fsync; on a disk of any speed it is about that and %.1f ms", millisBeyondSync),
+			fileSyncMillis, untilVisibleP50,
 		),
-		compareToFloor("command to visible in the view, p99", "ms", "< 2 ms", "", floorLatencies, visibleP99),
-		compareToFloor(
+		compareToBaseline("command to visible in the view, p99", "ms", "< 2 ms", "", fileSyncMillis, untilVisibleP99),
+		compareToBaseline(
 			"the libraries alone: commit to row, p50", "ms", "", "append to the log, read it, insert it; no command or query",
-			floorLatencies, libraryLatencies,
+			fileSyncMillis, libraryLatencies,
 		),
 	}, nil
 }

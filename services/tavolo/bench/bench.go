@@ -1,9 +1,9 @@
 // Package bench measures Tavolo on this machine.
 //
-// Most figures come with a floor: the baseline that Tavolo is compared with. Usually the floor is the least work that
+// Most figures come with a baseline, which the output calls "floor". Usually the baseline is the least work that
 // could achieve the same, such as a plain write and sync. In scaling benchmarks, it is Tavolo itself with less data.
-// The floor is measured in the same run and on the same disk. All figures are medians over the rounds. On a shared
-// machine, the ratio to the floor is more reliable than the figure itself.
+// The baseline is measured in the same run and on the same disk. All figures are medians over the rounds. On a shared
+// machine, the ratio to the baseline is more reliable than the figure itself.
 //
 // The package starts servers through the interface Program. The program's tests also use its simulated meetings and
 // devices.
@@ -37,30 +37,31 @@ type Options struct {
 	Dir string
 	// Only is the name of the benchmark to run, or "all".
 	Only string
-	// Year is the path of a data folder with a generated year. If it is set, only the evaluators' pages are measured.
-	Year string
+	// YearDir is the path of a data folder that `tavolo generate` has filled with one year of data. If it is set, only
+	// the evaluators' pages are measured.
+	YearDir string
 	// Page restricts the measured pages to those whose name contains it.
 	Page string
 	// Commits is the size of the event log, in commits, for the benchmark that rebuilds the read models. It must be at
 	// least 1.
 	Commits int
-	// Small reduces every measurement to the least work that still exercises it.
+	// Small shrinks all data sizes to the minimum, for a quick check that the benchmarks still run.
 	Small bool
 }
 
-// Figure is one row of the benchmark results.
-type Figure struct {
-	What   string  `json:"what"`
-	Unit   string  `json:"unit"`
-	Floor  float64 `json:"floor"`  // the baseline value that Tavolo is compared with
-	Ours   float64 `json:"ours"`   // the value measured for Tavolo
-	Ratio  float64 `json:"ratio"`  // Tavolo's value divided by the baseline (Floor), or 0 without a baseline
-	Target string  `json:"target"` // the goal as text, such as "< 2 ms"
-	Note   string  `json:"note,omitempty"`
+// ResultRow is one row of the benchmark results.
+type ResultRow struct {
+	Label    string  `json:"what"` // describes what was measured
+	Unit     string  `json:"unit"`
+	Baseline float64 `json:"floor"`  // the baseline value that Tavolo is compared with
+	Measured float64 `json:"ours"`   // the value measured for Tavolo ("ours")
+	Ratio    float64 `json:"ratio"`  // Measured divided by Baseline, or 0 without a baseline
+	Target   string  `json:"target"` // the goal as text, such as "< 2 ms"
+	Note     string  `json:"note,omitempty"`
 }
 
 // benchmark measures one subject. Its files go below dir.
-type benchmark func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error)
+type benchmark func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error)
 
 // measurements lists the benchmarks in the order of the table.
 var measurements = []struct {
@@ -69,8 +70,8 @@ var measurements = []struct {
 }{
 	{"append", onNode("append", benchAppend, queryServices...)},
 	{"projection", onNode("projection", benchProjection, bus.Ledger)},
-	{"ledger", benchLedger}, {"votes", benchVotes}, {"rooms", onNode("rooms", benchRooms)},
-	{"screens", onNode("screens", benchScreens)}, {"line", onNode("line", benchTraffic)},
+	{"ledger", benchLedger}, {"votes", benchVotes}, {"rooms", onNode("rooms", benchLargeMeetings)},
+	{"screens", onNode("screens", benchBroadcast)}, {"line", onNode("line", benchTraffic)},
 	{"feeds", onNode("feeds", benchFeeds)}, {"power", benchPower}, {"process", benchProcess},
 	{"survey", onNode("survey", benchSurvey)}, {"people", onNode("people", benchPeople)},
 }
@@ -78,16 +79,16 @@ var measurements = []struct {
 // onNode returns a benchmark that starts a Tavolo server (a node) in a subfolder, calls measure, and stops the server.
 // The server runs the named services, or all services if none is named.
 func onNode(
-	folder string, measure func(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error),
+	folder string, measure func(ctx context.Context, node Node, dir string, rounds int) ([]ResultRow, error),
 	services ...string,
 ) benchmark {
-	return func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
+	return func(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
 		node, err := p.Start(ctx, filepath.Join(dir, folder), progress, services...)
 		if err != nil {
 			return nil, err
 		}
-		figures, err := measure(ctx, node, dir, rounds)
-		return figures, errors.Join(err, node.Close())
+		rows, err := measure(ctx, node, dir, rounds)
+		return rows, errors.Join(err, node.Close())
 	}
 }
 
@@ -113,26 +114,27 @@ func inParallel(n, workers int, do func(i int) error) error {
 
 // useSmallestSizes reduces every benchmark to the least work that still exercises it.
 func useSmallestSizes() {
-	singleAppends, appendsPerClient, latencySamples = 5, 1, 5
+	singleClientWrites, appendsPerClient, latencySamples = 5, 1, 5
 	replayCommits = 500
-	ledgerDecisions, ledgerQueries = 2000, 2
+	fakeDecisionCount, ledgerQueries = 2000, 2
 	exportDecisions = exportDepartments * sample.LeastPerDepartment
-	smallRoomVoters, largeRoomVoters, ballotsPerRound = 5, 8, 8 // a secret vote needs at least five voters
+	fewVoters, manyVoters, ballotsPerRound = 5, 8, 8 // a secret vote needs at least five voters
 	secretPairsPerRound = 1
-	roomSizes = []int{5, 10}
-	ballotLimit, votesInRoom = 5, 1
-	screenCount, resultsPerRound = 5, 1
+	meetingHeadcounts = []int{5, 10}
+	ballotLimit, votesPerMeeting = 5, 1
+	wsClientCount, resultsPerRound = 5, 1
 	MeetingSizes = []MeetingSize{{Name: "a small meeting", People: 5, Items: 2, Contributions: 4, votes: 1}}
-	resultScreens = 5
-	eventReaders, phoneMeetingVoters = 3, 5
-	auditSessions = 20
+	largeMeetingVoters = 5
+	feedClientCount, phoneMeetingVoters = 3, 5
+	auditFileCount = 20
 	surveyOrganisations, surveyQuestions, ballotsBeforeSurvey = 3, 2, 3
-	enteringSizes, respondentSizes = [2]int{3, 6}, [2]int{3, 6}
-	longYears, historyGroups, historyMonths, mainLoadsPerRound = 2, 1, 1, 2
+	joinGroupSizes, respondentCounts = [2]int{3, 6}, [2]int{3, 6}
+	longHistoryYears, historyGroups, meetingsPerYear, mainLoadsPerRound = 2, 1, 1, 2
 }
 
-// Run runs the benchmarks that options selects, and writes the name of each finished benchmark to progress.
-func Run(ctx context.Context, p Program, options Options, progress io.Writer) (figures []Figure, err error) {
+// Run runs the benchmarks that options selects, and returns the rows of the results table. It writes the name of each
+// finished benchmark to progress.
+func Run(ctx context.Context, p Program, options Options, progress io.Writer) (rows []ResultRow, err error) {
 	replayCommits = options.Commits
 	if options.Small {
 		useSmallestSizes()
@@ -144,11 +146,11 @@ func Run(ctx context.Context, p Program, options Options, progress io.Writer) (f
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	if options.Year != "" {
+	if options.YearDir != "" {
 		return benchYear(ctx, p, options, progress)
 	}
 
-	if options.Only == "years" { // "all" omits this benchmark, because it prints a row for every screen
+	if options.Only == "years" { // compares one year with many; not in "all", because it has a row per page
 		return benchYears(ctx, p, dir, options.Rounds, options.Page, progress)
 	}
 
@@ -156,30 +158,31 @@ func Run(ctx context.Context, p Program, options Options, progress io.Writer) (f
 		if options.Only != "all" && options.Only != m.name {
 			continue
 		}
-		newFigures, err := m.measure(ctx, p, dir, options.Rounds, progress)
+		newRows, err := m.measure(ctx, p, dir, options.Rounds, progress)
 		if err != nil {
 			return nil, err
 		}
-		figures = append(figures, newFigures...)
+		rows = append(rows, newRows...)
 		_, _ = fmt.Fprintf(progress, "measured: %s\n", m.name)
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
-// WriteTable writes the figures as a text table. The column "ours" has Tavolo's value, and "floor" has the baseline
-// that it is compared with.
-func WriteTable(w io.Writer, figures []Figure, rounds int) error {
+// WriteTable writes the benchmark results as a text table. The column "ours" has Tavolo's value, and "floor" has the
+// baseline. The last line states the number of rounds, of which each value is the median, and describes the machine.
+func WriteTable(w io.Writer, rows []ResultRow, rounds int) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	_, _ = fmt.Fprintln(table, "what\tfloor\tours\tours/floor\ttarget\t")
 
-	for _, f := range figures {
-		ratio, floor := "", "-"
+	for _, f := range rows {
+		ratioText, baselineText := "", "-"
 		if f.Ratio > 0 {
-			ratio, floor = fmt.Sprintf("%.2f", f.Ratio), formatNumber(f.Floor)+" "+f.Unit
+			ratioText, baselineText = fmt.Sprintf("%.2f", f.Ratio), formatNumber(f.Baseline)+" "+f.Unit
 		}
 		_, _ = fmt.Fprintf(
-			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n", f.What, floor, formatNumber(f.Ours), f.Unit, ratio, f.Target, f.Note,
+			table, "%s\t%s\t%s %s\t%s\t%s\t%s\n",
+			f.Label, baselineText, formatNumber(f.Measured), f.Unit, ratioText, f.Target, f.Note,
 		)
 	}
 
@@ -211,18 +214,18 @@ func percentile(values []float64, p float64) float64 {
 	return sorted[min(len(sorted)-1, int(p*float64(len(sorted))))]
 }
 
-// compareToFloor returns a result row that compares Tavolo's samples (measured) with baseline samples (floor). Samples
-// with the same index form a pair. The row has the median of each series, and the median of the pairs' ratios.
-func compareToFloor(what, unit, target, note string, floor, measured []float64) Figure {
+// compareToBaseline returns a result row that compares Tavolo's samples (measured) with baseline samples. Samples with
+// the same index form a pair. The row has the median of each series, and the median of the pairs' ratios.
+func compareToBaseline(label, unit, target, note string, baseline, measured []float64) ResultRow {
 	ratios := make([]float64, len(measured))
 	for i := range measured {
-		if floor[i] > 0 { // the sample is 0 if the time was too short to measure
-			ratios[i] = measured[i] / floor[i]
+		if baseline[i] > 0 { // the sample is 0 if the time was too short to measure
+			ratios[i] = measured[i] / baseline[i]
 		}
 	}
-	return Figure{
-		What: what, Unit: unit, Target: target, Note: note,
-		Floor: median(floor), Ours: median(measured), Ratio: median(ratios),
+	return ResultRow{
+		Label: label, Unit: unit, Target: target, Note: note,
+		Baseline: median(baseline), Measured: median(measured), Ratio: median(ratios),
 	}
 }
 

@@ -11,62 +11,64 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// crowd is a set of WebSocket clients ("screens") that subscribe to the same live document. It records when each client
-// receives a frame. Waiting for a particular log sequence would not work, because the gateway may send a change in a
-// frame that carries an earlier sequence.
-type crowd struct {
-	conns   []*websocket.Conn
-	reading sync.WaitGroup
+// wsClientSet is a set of WebSocket clients that subscribe to the same live document. It records when each client
+// receives a frame. It tracks arrival times and not log sequences, because a frame can carry an earlier sequence than
+// the change that it contains.
+type wsClientSet struct {
+	conns     []*websocket.Conn
+	readLoops sync.WaitGroup // one goroutine per connection
 
 	mu           sync.Mutex
-	firstFrameAt []time.Time // by screen: arrival of the first frame since resetFrames, or zero
-	lastFrameAt  time.Time   // when any screen last received a frame
-	sampleFrame  []byte      // the most recent frame that screen 0 received
+	firstFrameAt []time.Time // by client: when its first frame since the last reset arrived, or zero
+	lastFrameAt  time.Time   // when any client last received a frame
+	sampleFrame  []byte      // the most recent frame that the first client received
 }
 
-// sequenceKey is the JSON key that distinguishes frames with a document or a change from other frames.
+// sequenceKey is the JSON key of the log sequence. Only WebSocket frames that carry data have this key.
 var sequenceKey = []byte(`"sequence":`)
 
-// operatorCrowd connects the given number of WebSocket clients ("screens"), and waits until each has received the
-// subscribed document. All clients use the operator's token. That does not distort the timings, because the gateway
-// authorizes a client only once, when it subscribes.
-func operatorCrowd(ctx context.Context, node Node, screens int, subscription []byte) (*crowd, error) {
+// connectAsOperator connects count WebSocket clients, and waits until each has received the subscribed document. All
+// clients use the operator's token. That does not distort the timings, because the gateway authorizes a client only
+// once, when it subscribes.
+func connectAsOperator(ctx context.Context, node Node, count int, subscription []byte) (*wsClientSet, error) {
 	header, err := operatorHeader(node)
 	if err != nil {
 		return nil, err
 	}
 
-	c, err := newCrowd(ctx, screens, liveURL(node.Address()), header, subscription)
+	clients, err := connectClients(ctx, count, liveURL(node.Address()), header, subscription)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := c.waitForFrames(time.Now()); err != nil {
-		c.close()
+	if _, err := clients.waitForFrames(time.Now()); err != nil {
+		clients.close()
 		return nil, err
 	}
 
-	return c, nil
+	return clients, nil
 }
 
-// newCrowd connects the given number of WebSocket clients ("screens") to url, and starts recording their frames.
-func newCrowd(ctx context.Context, screens int, url string, header http.Header, subscription []byte) (*crowd, error) {
-	c := &crowd{firstFrameAt: make([]time.Time, screens)}
-	for i := range screens {
-		viewer, err := openScreen(ctx, websocket.DefaultDialer, url, header, subscription)
+// connectClients connects count WebSocket clients to url, and starts recording their frames.
+func connectClients(
+	ctx context.Context, count int, url string, header http.Header, subscription []byte,
+) (*wsClientSet, error) {
+	clients := &wsClientSet{firstFrameAt: make([]time.Time, count)}
+	for i := range count {
+		viewer, err := openWSClient(ctx, websocket.DefaultDialer, url, header, subscription)
 		if err != nil {
-			c.close()
-			return nil, fmt.Errorf("connect WebSocket client %d of %d: %w (each needs two open files)", i+1, screens, err)
+			clients.close()
+			return nil, fmt.Errorf("connect WebSocket client %d of %d (each uses two file descriptors): %w", i+1, count, err)
 		}
 
-		c.conns = append(c.conns, viewer.conn)
-		c.reading.Go(func() { c.read(i, viewer.conn) })
+		clients.conns = append(clients.conns, viewer.conn)
+		clients.readLoops.Go(func() { clients.read(i, viewer.conn) })
 	}
 
-	return c, nil
+	return clients, nil
 }
 
-// read records the arrival of frames on the screen with index i, until its connection closes.
-func (c *crowd) read(i int, conn *websocket.Conn) {
+// read records when the WebSocket client with index i receives data frames, until its connection closes.
+func (c *wsClientSet) read(i int, conn *websocket.Conn) {
 	for {
 		_, data, err := conn.ReadMessage()
 		if err != nil {
@@ -75,7 +77,7 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 
 		now := time.Now()
 		if !bytes.Contains(data, sequenceKey) {
-			continue // the frame has neither the document nor a change to it
+			continue // a status frame, without data
 		}
 
 		c.mu.Lock()
@@ -92,15 +94,15 @@ func (c *crowd) read(i int, conn *websocket.Conn) {
 	}
 }
 
-// resetFrames forgets the frames received so far, so that waitForFrames waits for new ones.
-func (c *crowd) resetFrames() {
+// resetArrivalTimes clears the recorded arrival times, so that waitForFrames waits for new frames.
+func (c *wsClientSet) resetArrivalTimes() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.firstFrameAt = make([]time.Time, len(c.firstFrameAt))
 }
 
-// waitUntilQuiet waits until no screen has received a frame for quietPeriod, so that all earlier changes have arrived.
-func (c *crowd) waitUntilQuiet() {
+// waitUntilQuiet waits until no client has received a frame for quietPeriod, so that all earlier changes have arrived.
+func (c *wsClientSet) waitUntilQuiet() {
 	for {
 		c.mu.Lock()
 		idleTime := time.Since(c.lastFrameAt)
@@ -112,16 +114,17 @@ func (c *crowd) waitUntilQuiet() {
 	}
 }
 
-// waitForFrames waits until every screen has received a frame since resetFrames. It returns each screen's delay after
-// start, in ms.
-func (c *crowd) waitForFrames(start time.Time) ([]float64, error) {
+// waitForFrames waits until every client has received a frame since resetArrivalTimes. It returns each client's delay
+// after start, in ms.
+func (c *wsClientSet) waitForFrames(start time.Time) ([]float64, error) {
 	delays := make([]float64, len(c.conns))
-	missing := waitForAll(&c.mu, len(delays), func(i int) bool {
+	missingCount := waitForAll(&c.mu, len(delays), func(i int) bool {
 		delays[i] = millisecondsBetween(start, c.firstFrameAt[i])
 		return !c.firstFrameAt[i].IsZero()
 	})
-	if missing > 0 {
-		return nil, fmt.Errorf("%d of %d WebSocket clients received no frame within %s", missing, len(delays), benchTimeout)
+	if missingCount > 0 {
+		return nil, fmt.Errorf("%d of %d WebSocket clients received no frame within %s",
+			missingCount, len(delays), benchTimeout)
 	}
 	return delays, nil
 }
@@ -147,15 +150,15 @@ func waitForAll(mu *sync.Mutex, n int, isReady func(i int) bool) (missing int) {
 	}
 }
 
-func (c *crowd) lastFrame() []byte {
+func (c *wsClientSet) latestSampleFrame() []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.sampleFrame
 }
 
-func (c *crowd) close() {
+func (c *wsClientSet) close() {
 	for _, conn := range c.conns {
 		_ = conn.Close()
 	}
-	c.reading.Wait()
+	c.readLoops.Wait()
 }

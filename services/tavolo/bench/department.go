@@ -25,73 +25,75 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// Department is a freshly started server with an invented history. In its first group, a focus group has just ended, a
-// meeting is in progress with an open vote, and a poll is running for the date of the next meeting.
-type Department struct {
+// DepartmentServer is a Tavolo server that is filled with the invented history of one health department. In the
+// department's first group, a focus group has just ended, a meeting is in progress with an open vote, and a poll is
+// running for the date of the next meeting.
+type DepartmentServer struct {
 	Node
 	// ImportMillis is the processor time, in ms, that importing the history took.
 	ImportMillis float64
 
-	history sample.History
-	readers map[Reader]*browser
-	// room is the meeting in progress, and vote is the id of its open vote.
-	room  *Room
-	vote  string
-	voter string // the simulated participant's id in the first group
-	// ballotCount counts the calls of CastBallot, so that each call can flip the choice.
-	ballotCount int
+	history  sample.History
+	browsers map[UserKind]*browser
+	// meeting is in progress, and voteID is the id of its open vote.
+	meeting       *Meeting
+	voteID        string
+	participantID string // the id under which the simulated user Participant votes
+	// castBallotCalls counts the calls of CastBallot, which alternates between voting for and against.
+	castBallotCalls int
 }
 
-// Reader is a kind of user, such as a participant or an evaluator, as whom the benchmark loads screens.
-type Reader string
+// UserKind is a kind of simulated user, such as a participant or an evaluator. It determines the access rights of the
+// benchmark's requests.
+type UserKind string
 
-// The kinds of users who load screens from a Department. Participant is a member of up to three groups, and Facilitator
-// facilitates the first group. Anyone is not signed in.
+// The kinds of simulated users. Participant is a member of up to three groups, and Facilitator facilitates the first
+// group. Association is an outside organisation with a feed token. Anyone is not signed in.
 const (
-	Participant   Reader = "participant"
-	Facilitator   Reader = "facilitator"
-	Administrator Reader = "administrator"
-	Evaluator     Reader = "evaluator"
-	Association   Reader = "association"
-	Anyone        Reader = "anyone"
+	Participant   UserKind = "participant"
+	Facilitator   UserKind = "facilitator"
+	Administrator UserKind = "administrator"
+	Evaluator     UserKind = "evaluator"
+	Association   UserKind = "association" // an outside organisation with a feed token
+	Anyone        UserKind = "anyone"      // not signed in
 
-	operator Reader = "operator"
+	operator UserKind = "operator" // the person who runs the server
 )
 
 // participantGroups is the number of groups that the simulated participant joins.
 const participantGroups = 3
 
-// browser is the HTTP client of one reader, with their cookies or their token.
+// browser is the HTTP client of one simulated user, with their cookies or their token.
 type browser struct {
 	client http.Client
 	token  string
 }
 
 // OpenDepartment imports an invented history into a new data folder, and starts a server on that folder. The caller
-// must close the returned Department.
+// must close the returned DepartmentServer.
 func OpenDepartment(
 	ctx context.Context, p Program, dir string, history sample.History, progress io.Writer,
-) (*Department, error) {
-	d := &Department{history: history, readers: map[Reader]*browser{}}
-	if err := d.record(ctx, p, dir, progress); err != nil {
-		return nil, fmt.Errorf("record history: %w", err)
+) (*DepartmentServer, error) {
+	server := &DepartmentServer{history: history, browsers: map[UserKind]*browser{}}
+	if err := server.importHistory(ctx, p, dir, progress); err != nil {
+		return nil, fmt.Errorf("import the sample meetings into the data folder: %w", err)
 	}
 
 	var err error
-	if d.Node, err = p.StartUnlimited(ctx, dir, progress); err != nil {
+	if server.Node, err = p.StartUnlimited(ctx, dir, progress); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(d.prepare(ctx), d.Close()); err != nil {
-		return nil, fmt.Errorf("prepare department: %w", err)
+	if err := errors.Join(server.prepare(ctx), server.Close()); err != nil {
+		return nil, fmt.Errorf("create the benchmark's users and current meetings: %w", err)
 	}
 
 	// Restart the server, so that measurements begin with empty caches.
-	d.Node, err = p.StartUnlimited(ctx, dir, progress)
-	return d, err
+	server.Node, err = p.StartUnlimited(ctx, dir, progress)
+	return server, err
 }
 
-// record imports the history into dir, and sets d.ImportMillis.
-func (d *Department) record(ctx context.Context, p Program, dir string, progress io.Writer) (err error) {
+// importHistory imports the invented past meetings (d.history) into the data folder dir, and sets d.ImportMillis.
+func (d *DepartmentServer) importHistory(ctx context.Context, p Program, dir string, progress io.Writer) (err error) {
 	node, err := p.Start(ctx, dir, progress, queryServices...)
 	if err != nil {
 		return err
@@ -110,30 +112,32 @@ func (d *Department) record(ctx context.Context, p Program, dir string, progress
 	return err
 }
 
-// prepare signs in one user of each kind (Reader). It then records a finished, a running and a planned meeting, and
+// prepare signs in one simulated user of each kind. It then records a finished, a running and a planned meeting, and
 // waits until the feed of decisions is up to date.
-func (d *Department) prepare(ctx context.Context) error {
-	for _, reader := range []Reader{Participant, Facilitator, Administrator, Evaluator, Association, Anyone, operator} {
+func (d *DepartmentServer) prepare(ctx context.Context) error {
+	for _, kind := range []UserKind{Participant, Facilitator, Administrator, Evaluator, Association, Anyone, operator} {
 		jar, _ := cookiejar.New(nil) // cannot fail without options
-		d.readers[reader] = &browser{client: http.Client{Jar: jar}}
+		d.browsers[kind] = &browser{client: http.Client{Jar: jar}}
 	}
 
 	var err error
-	if d.readers[operator].token, err = d.Token(); err != nil {
+	if d.browsers[operator].token, err = d.Token(); err != nil {
 		return err
 	}
 
 	const wholeDepartment = ""
-	_, adminErr := d.enter(ctx, Administrator, apiv1.Grant_GRANT_ADMINISTER, wholeDepartment)
-	_, evaluatorErr := d.enter(ctx, Evaluator, apiv1.Grant_GRANT_READ, wholeDepartment)
-	_, facilitatorErr := d.enter(ctx, Facilitator, apiv1.Grant_GRANT_FACILITATE, sample.HistoryGroup(1))
+	_, adminErr := d.inviteAndAccept(ctx, Administrator, apiv1.Grant_GRANT_ADMINISTER, wholeDepartment)
+	_, evaluatorErr := d.inviteAndAccept(ctx, Evaluator, apiv1.Grant_GRANT_READ, wholeDepartment)
+	_, facilitatorErr := d.inviteAndAccept(ctx, Facilitator, apiv1.Grant_GRANT_FACILITATE, sample.HistoryGroup(1))
 	if err := cmp.Or(adminErr, evaluatorErr, facilitatorErr); err != nil {
 		return err
 	}
 
-	// The participant has a different id in each group. Join group 1 last, so that d.voter keeps that group's id.
+	// The participant has a different id in each group. Join group 1 last, so that d.participantID keeps that group's
+	// id.
 	for n := min(participantGroups, d.history.Groups); n >= 1; n-- {
-		if d.voter, err = d.enter(ctx, Participant, apiv1.Grant_GRANT_TAKE_PART, sample.HistoryGroup(n)); err != nil {
+		if d.participantID, err = d.inviteAndAccept(ctx, Participant,
+			apiv1.Grant_GRANT_TAKE_PART, sample.HistoryGroup(n)); err != nil {
 			return err
 		}
 	}
@@ -144,23 +148,26 @@ func (d *Department) prepare(ctx context.Context) error {
 	return d.subscribe(ctx)
 }
 
-// enter invites a user to a group and accepts the invitation for them. If group is empty, the invitation is to the
-// whole department. It returns the user's pseudonym.
-func (d *Department) enter(ctx context.Context, reader Reader, grant apiv1.Grant, group string) (string, error) {
-	invitation, me := &apiv1.InvitationMade{}, &apiv1.MeView{}
+// inviteAndAccept invites a user to a group and accepts the invitation for them. If group is empty, the invitation is
+// to the whole department. It returns the user's pseudonym.
+func (d *DepartmentServer) inviteAndAccept(
+	ctx context.Context, userKind UserKind, grant apiv1.Grant, group string,
+) (string, error) {
+	invitation, account := &apiv1.InvitationMade{}, &apiv1.MeView{}
 	err := d.call(ctx, operator, apiv1connect.AccountServiceInviteProcedure,
 		&apiv1.InviteRequest{Workspace: sample.HistoryWorkspace, Initiative: group, Grant: grant}, invitation)
 	if err != nil {
 		return "", err
 	}
 
-	err = d.call(ctx, reader, apiv1connect.AccountServiceEnterProcedure,
-		&apiv1.EnterRequest{Secret: invitation.Secret, Name: string(reader), Constituency: "user", Id: NewCommandID()}, me)
+	err = d.call(ctx, userKind, apiv1connect.AccountServiceEnterProcedure,
+		&apiv1.EnterRequest{Secret: invitation.Secret, Name: string(userKind), Constituency: "user", Id: NewCommandID()},
+		account)
 	if err != nil {
 		return "", err
 	}
 
-	for _, membership := range me.Memberships {
+	for _, membership := range account.Memberships {
 		if membership.Initiative == group {
 			return membership.Participant, nil
 		}
@@ -169,23 +176,23 @@ func (d *Department) enter(ctx context.Context, reader Reader, grant apiv1.Grant
 	return "", nil
 }
 
-// subscribe creates a feed subscription for the simulated outside association. It then polls the feed until the newest
-// decision, from the meeting that just ended, appears.
-func (d *Department) subscribe(ctx context.Context) error {
+// subscribe creates a feed subscription for the simulated user Association, an outside organisation. It then polls the
+// feed until the feed mentions the meeting that has just ended, which has the newest decision.
+func (d *DepartmentServer) subscribe(ctx context.Context) error {
 	const pollInterval = 250 * time.Millisecond // slow enough for the feed's rate limit
 
 	created, err := d.send(ctx, operator, apiv1connect.FeedServiceCreateSubscriptionProcedure,
-		[]byte(`{"label":"Associazione","scope":{}}`), decompress)
+		[]byte(`{"label":"Associazione","scope":{}}`), gunzipResponse)
 	if err != nil {
 		return err
 	}
-	d.readers[Association].token = JSONString(created.body, "token")
+	d.browsers[Association].token = JSONString(created.body, "token")
 
 	ctx, cancel := context.WithTimeout(ctx, 5*benchTimeout)
 	defer cancel()
 
 	for {
-		feed, err := d.send(ctx, Association, "/v1/feeds/json?limit=1", nil, decompress)
+		feed, err := d.send(ctx, Association, "/v1/feeds/json?limit=1", nil, gunzipResponse)
 		if err != nil || strings.Contains(string(feed.body), endedSession) {
 			return err
 		}
@@ -195,10 +202,10 @@ func (d *Department) subscribe(ctx context.Context) error {
 
 // CastBallot makes the simulated participant flip their ballot in the open vote. It waits until the read models have
 // applied the ballot.
-func (d *Department) CastBallot(ctx context.Context) error {
-	d.ballotCount++
+func (d *DepartmentServer) CastBallot(ctx context.Context) error {
+	d.castBallotCalls++
 	receipt := &commandv1.Receipt{}
-	ballot := d.room.ballot(d.vote, d.voter, alternatingChoice(d.ballotCount))
+	ballot := d.meeting.ballot(d.voteID, d.participantID, alternatingChoice(d.castBallotCalls))
 	if err := d.call(ctx, Participant, apiv1connect.DecisionServiceCastBallotsProcedure, ballot, receipt); err != nil {
 		return err
 	}
@@ -206,18 +213,20 @@ func (d *Department) CastBallot(ctx context.Context) error {
 	// This query serves only to wait for AtLeastSequence.
 	return d.call(ctx, Participant, apiv1connect.WorkspaceServiceGetHomeChangeProcedure,
 		&apiv1.GetHomeChangeRequest{
-			Workspace: d.room.Workspace, Initiative: sample.HistoryGroup(1), AtLeastSequence: receipt.Sequence,
+			Workspace: d.meeting.Workspace, Initiative: sample.HistoryGroup(1), AtLeastSequence: receipt.Sequence,
 		}, &apiv1.HomeChange{})
 }
 
 // call sends request to an API procedure as the given kind of user, and decodes the result into response.
-func (d *Department) call(ctx context.Context, reader Reader, procedure string, request, response proto.Message) error {
+func (d *DepartmentServer) call(
+	ctx context.Context, userKind UserKind, procedure string, request, response proto.Message,
+) error {
 	body, err := protojson.Marshal(request)
 	if err != nil {
 		return err
 	}
 
-	answer, err := d.send(ctx, reader, procedure, body, decompress)
+	answer, err := d.send(ctx, userKind, procedure, body, gunzipResponse)
 	if err != nil {
 		return err
 	}
@@ -233,17 +242,17 @@ type response struct {
 }
 
 // errRefused reports a response whose status is neither 200 nor a server error.
-var errRefused = errors.New("request refused")
+var errRefused = errors.New("the server rejected the HTTP request")
 
-// gzipMode says whether Department.send decompresses a response.
+// gzipMode says whether DepartmentServer.send decompresses a response.
 type gzipMode bool
 
-const decompress, keepCompressed gzipMode = false, true
+const gunzipResponse, keepGzipped gzipMode = false, true // the value says whether the body stays compressed
 
 // send sends an HTTP request as the given kind of user: a POST with body, or a GET if body is nil. Timed requests use
-// keepCompressed: client and server share this process, so decompressing would count as the server's processor time.
-func (d *Department) send(
-	ctx context.Context, reader Reader, path string, body []byte, mode gzipMode,
+// keepGzipped: client and server share this process, so decompressing would count as the server's processor time.
+func (d *DepartmentServer) send(
+	ctx context.Context, userKind UserKind, path string, body []byte, mode gzipMode,
 ) (result response, err error) {
 	method, origin := http.MethodGet, "http://"+d.Address()
 	if body != nil {
@@ -258,14 +267,14 @@ func (d *Department) send(
 	request.Header.Set("Content-Type", "application/json")
 	request.Header.Set("Sec-Fetch-Site", "same-origin")
 	request.Header.Set("Tavolo-Command-Id", NewCommandID())
-	if token := d.readers[reader].token; token != "" {
+	if token := d.browsers[userKind].token; token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)
 	}
-	if mode == keepCompressed { // net/http does not decompress if the caller sets this header
+	if mode == keepGzipped { // net/http does not decompress if the caller sets this header
 		request.Header.Set("Accept-Encoding", "gzip")
 	}
 
-	httpResponse, err := d.readers[reader].client.Do(request)
+	httpResponse, err := d.browsers[userKind].client.Do(request)
 	if err != nil {
 		return result, err
 	}

@@ -19,74 +19,75 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// eventReaders is the number of clients that follow the feed.
-var eventReaders = 50
+// feedClientCount is the number of clients that follow the feed.
+var feedClientCount = 50
 
 // benchFeeds measures how soon feed subscribers receive a decision as a server-sent event. It closes a vote, and times
 // from the command's acknowledgement until each client has the event. That time includes the update of the read models,
-// the durable write of the entry's number, and one request to the feeds service per client. The floor (baseline) is a
-// server that only writes the same bytes to as many streams.
-func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
-	room, err := OpenRoom(ctx, node)
+// the durable write of the entry's number, and one request to the feeds service per client. The baseline (printed as
+// "floor") is a server that only writes the same bytes to as many streams.
+func benchFeeds(ctx context.Context, node Node, _ string, rounds int) ([]ResultRow, error) {
+	meeting, err := OpenExampleMeeting(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 
-	publish := &commandv1.SetPublication{Workspace: room.Workspace, Initiative: "csm-orari", Public: true}
-	if _, err := room.Record(ctx, publish); err != nil {
+	publish := &commandv1.SetPublication{Workspace: meeting.Workspace, Initiative: "csm-orari", Public: true}
+	if _, err := meeting.Record(ctx, publish); err != nil {
 		return nil, err
 	}
 
-	readers, err := followEvents(ctx, "http://"+node.Address()+"/v1/feeds/events", func() (string, error) {
+	feedClients, err := followEvents(ctx, "http://"+node.Address()+"/v1/feeds/events", func() (string, error) {
 		return subscribeToFeeds(ctx, node)
 	})
 	if err != nil {
 		return nil, err
 	}
-	defer readers.close()
+	defer feedClients.close()
 
-	floorServer := startStreamServer()
-	defer floorServer.Close()
+	baselineServer := startStreamServer()
+	defer baselineServer.Close()
 
-	floorReaders, err := followEvents(ctx, floorServer.URL, func() (string, error) { return "", nil })
+	baselineClients, err := followEvents(ctx, baselineServer.URL, func() (string, error) { return "", nil })
 	if err != nil {
 		return nil, err
 	}
-	defer floorReaders.close()
+	defer baselineClients.close()
 
 	const exampleDecisions = 4 // the decisions in the example data; each causes one event
-	if _, err := readers.waitForEvents(exampleDecisions, time.Now()); err != nil {
+	if _, err := feedClients.waitForEvents(exampleDecisions, time.Now()); err != nil {
 		return nil, err
 	}
 
-	var floorTimes, tavoloTimes screenTimes
+	var baselineTimes, tavoloTimes clientDelays
 	for votesBefore := range rounds * resultsPerRound {
-		acknowledged, err := room.holdAndCloseVote(ctx)
+		acknowledgedAt, err := meeting.holdAndCloseVote(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		delays, err := readers.waitForEvents(exampleDecisions+votesBefore+1, acknowledged)
+		delays, err := feedClients.waitForEvents(exampleDecisions+votesBefore+1, acknowledgedAt)
 		if err != nil {
 			return nil, err
 		}
 
 		tavoloTimes.add(delays)
 		began := time.Now()
-		floorServer.write(readers.lastEvent())
+		baselineServer.write(feedClients.latestSampleEvent())
 
-		if delays, err = floorReaders.waitForEvents(votesBefore+1, began); err != nil {
+		if delays, err = baselineClients.waitForEvents(votesBefore+1, began); err != nil {
 			return nil, err
 		}
 
-		floorTimes.add(delays)
+		baselineTimes.add(delays)
 	}
 
-	labelPrefix := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", eventReaders)
-	return []Figure{
-		compareToFloor(labelPrefix+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
-			floorTimes.p50, tavoloTimes.p50),
-		compareToFloor(labelPrefix+"p99", "ms", "", "", floorTimes.p99, tavoloTimes.p99),
+	// The label says: time from the acknowledgement of the closing command until the feed clients have the decision.
+	labelPrefix := fmt.Sprintf("a decision at %d readers of events, from the command acknowledged, ", feedClientCount)
+	return []ResultRow{
+		compareToBaseline(labelPrefix+"p50", "ms", "", "floor: a loop writing the same bytes to as many streams",
+			baselineTimes.p50, tavoloTimes.p50),
+		compareToBaseline(labelPrefix+"p99", "ms", "", "", baselineTimes.p99, tavoloTimes.p99),
 	}, nil
 }
 
@@ -106,10 +107,10 @@ func subscribeToFeeds(ctx context.Context, node Node) (string, error) {
 
 // holdAndCloseVote opens a vote, casts all ballots and closes the vote. It returns the time at which the closing
 // command was acknowledged.
-func (r *Room) holdAndCloseVote(ctx context.Context) (acknowledged time.Time, err error) {
+func (r *Meeting) holdAndCloseVote(ctx context.Context) (acknowledgedAt time.Time, err error) {
 	id, _, err := r.openVote(ctx)
 	if err != nil {
-		return acknowledged, err
+		return acknowledgedAt, err
 	}
 
 	for len(r.announcements) > 0 { // drain the unused change notifications, so that the channel never fills up
@@ -125,8 +126,8 @@ func (r *Room) holdAndCloseVote(ctx context.Context) (acknowledged time.Time, er
 // eventStreams is a set of clients of server-sent events. For each client it records the number of events and the time
 // of the last event.
 type eventStreams struct {
-	cancel  context.CancelFunc
-	reading sync.WaitGroup
+	cancel    context.CancelFunc
+	readLoops sync.WaitGroup // one goroutine per client
 
 	mu          sync.Mutex
 	eventCounts []int       // by client
@@ -134,15 +135,15 @@ type eventStreams struct {
 	sampleEvent []byte      // the latest event of client 0
 }
 
-// followEvents connects eventReaders clients to the stream of server-sent events at url. newToken supplies each
+// followEvents connects feedClientCount clients to the stream of server-sent events at url. newToken supplies each
 // client's bearer token.
 func followEvents(ctx context.Context, url string, newToken func() (string, error)) (*eventStreams, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	streams := &eventStreams{
-		cancel: cancel, eventCounts: make([]int, eventReaders), receivedAt: make([]time.Time, eventReaders),
+		cancel: cancel, eventCounts: make([]int, feedClientCount), receivedAt: make([]time.Time, feedClientCount),
 	}
 	client := &http.Client{Transport: &http.Transport{}}
-	for i := range eventReaders {
+	for i := range feedClientCount {
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 		if err != nil {
 			return nil, err
@@ -163,7 +164,7 @@ func followEvents(ctx context.Context, url string, newToken func() (string, erro
 			return nil, fmt.Errorf("open event stream: %s", response.Status)
 		}
 
-		streams.reading.Go(func() {
+		streams.readLoops.Go(func() {
 			defer func() { _ = response.Body.Close() }()
 			streams.read(i, response.Body)
 		})
@@ -199,18 +200,18 @@ func (s *eventStreams) read(i int, body io.Reader) {
 // waitForEvents waits until every client has received n events. For each client, it returns the time from start to the
 // client's latest event, in ms.
 func (s *eventStreams) waitForEvents(n int, start time.Time) ([]float64, error) {
-	delays := make([]float64, eventReaders)
-	missing := waitForAll(&s.mu, eventReaders, func(i int) bool {
+	delays := make([]float64, feedClientCount)
+	missing := waitForAll(&s.mu, feedClientCount, func(i int) bool {
 		delays[i] = max(0, millisecondsBetween(start, s.receivedAt[i]))
 		return s.eventCounts[i] >= n
 	})
 	if missing > 0 {
-		return nil, fmt.Errorf("%d of %d feed clients did not get event %d in %s", missing, eventReaders, n, benchTimeout)
+		return nil, fmt.Errorf("%d of %d feed clients did not get event %d in %s", missing, feedClientCount, n, benchTimeout)
 	}
 	return delays, nil
 }
 
-func (s *eventStreams) lastEvent() string {
+func (s *eventStreams) latestSampleEvent() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return string(s.sampleEvent)
@@ -218,7 +219,7 @@ func (s *eventStreams) lastEvent() string {
 
 func (s *eventStreams) close() {
 	s.cancel()
-	s.reading.Wait()
+	s.readLoops.Wait()
 }
 
 // streamServer is a minimal HTTP server that only keeps event streams open and writes to them. benchFeeds compares

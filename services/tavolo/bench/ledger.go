@@ -27,9 +27,9 @@ import (
 )
 
 var (
-	ledgerDecisions = 1_000_000 // decisions in the database that benchLedger queries
-	ledgerQueries   = 200       // repetitions of each query per round
-	exportDecisions = 600       // decisions in the data that benchExport exports
+	fakeDecisionCount = 1_000_000 // decisions in the database that benchLedger queries
+	ledgerQueries     = 200       // repetitions of each query per round
+	exportDecisions   = 600       // decisions in the data that benchExport exports
 )
 
 const (
@@ -39,10 +39,10 @@ const (
 	exportDepartments = 6
 )
 
-// benchLedger measures two things that evaluators use: the role ledger with a million decisions, and the export of a
-// year. The role ledger is a report that lists decisions with the role that service users had in each. Recording a
-// million decisions would take hours, so their rows are inserted directly into the read model's tables.
-func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
+// benchLedger runs two benchmarks. The first queries the "role ledger", a report that lists decisions with the role
+// that service users had in each. Recording its million decisions would take hours, so their rows are inserted directly
+// into the read model's tables. The second benchmark exports one year of data.
+func benchLedger(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
 	folder := filepath.Join(dir, "ledger")
 	node, err := p.Start(ctx, folder, progress, queryServices...)
 	if err != nil {
@@ -54,12 +54,12 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 		err = createInitiatives(ctx, nc)
 	}
 	if err == nil {
-		err = fillLedger(ctx, filepath.Join(folder, "views", "bench.db"))
+		err = insertFakeDecisions(ctx, filepath.Join(folder, "views", "bench.db"))
 	}
 
-	var figures []Figure
+	var rows []ResultRow
 	if err == nil {
-		figures, err = measureLedger(ctx, nc, rounds)
+		rows, err = measureLedger(ctx, nc, rounds)
 	}
 
 	if err = errors.Join(err, node.Close()); err != nil {
@@ -67,8 +67,8 @@ func benchLedger(ctx context.Context, p Program, dir string, rounds int, progres
 	}
 
 	_ = os.RemoveAll(folder)
-	exportFigures, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
-	return append(figures, exportFigures...), err
+	exportRows, err := benchExport(ctx, p, filepath.Join(dir, "year"), rounds, progress)
+	return append(rows, exportRows...), err
 }
 
 // createInitiatives creates the benchmark's workspace with ledgerInitiatives initiatives, and waits until the read
@@ -81,19 +81,19 @@ func createInitiatives(ctx context.Context, nc *nats.Conn) error {
 		})
 	}
 
-	room := &Room{Workspace: benchWorkspace, Conn: nc}
-	lastSequence, err := room.Record(ctx, commands...)
+	commandSender := &Meeting{Workspace: benchWorkspace, Conn: nc}
+	lastSequence, err := commandSender.Record(ctx, commands...)
 
-	// Wait with a dummy query. A query of the role ledger would cache its counts before fillLedger has inserted the
-	// rows.
+	// Wait with a query that finds nothing. A real report query would cache its counts too early, before the benchmark
+	// has inserted the decisions.
 	queryMissingInitiative(ctx, nc, lastSequence)
 
 	return err
 }
 
-// fillLedger inserts ledgerDecisions closed decisions directly into the read model's database at dbPath. The decisions
-// are spread over ten years. Each gets a random value for the role that service users had in it.
-func fillLedger(ctx context.Context, dbPath string) (err error) {
+// insertFakeDecisions fills the read model at dbPath with invented, closed decisions for the report on service users'
+// roles (the table "ledger"). The decisions are spread over ten years, and each gets a random role.
+func insertFakeDecisions(ctx context.Context, dbPath string) (err error) {
 	db, err := sqlite.Open(dbPath, sqlite.Options{})
 	if err != nil {
 		return err
@@ -106,11 +106,11 @@ func fillLedger(ctx context.Context, dbPath string) (err error) {
 	}
 	startMillis := time.Date(2016, 1, 1, 0, 0, 0, 0, time.UTC).UnixMilli()
 	const firstID, tenYearsMillis = 1_000, 10 * 365 * 24 * 3600 * 1000
-	intervalMillis := tenYearsMillis / ledgerDecisions
-	rowsPerTransaction := min(50_000, ledgerDecisions)
+	intervalMillis := tenYearsMillis / fakeDecisionCount
+	rowsPerTransaction := min(50_000, fakeDecisionCount)
 	random := rand.New(rand.NewPCG(1, 1))
 
-	for from := 0; from < ledgerDecisions; from += rowsPerTransaction {
+	for from := 0; from < fakeDecisionCount; from += rowsPerTransaction {
 		err := db.Write(ctx, func(tx *sql.Tx) error {
 			var statements []*sql.Stmt
 			for _, statement := range []string{
@@ -165,10 +165,10 @@ func fillLedger(ctx context.Context, dbPath string) (err error) {
 	})
 }
 
-// measureLedger measures the 99th percentile of the response time for two queries of the role ledger (the report on
-// service users' role in decisions): the median role, and a random page. The floor (baseline) is a query that looks up
-// a single row.
-func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, error) {
+// measureLedger measures the p99 response time of the "role ledger", a report on the role that service users had in
+// each decision. It queries the median role, and a random page. The baseline (printed as "floor") is a query for an
+// initiative that does not exist, which looks up a single row.
+func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]ResultRow, error) {
 	random := rand.New(rand.NewPCG(2, 2))
 	queries := []struct {
 		what string
@@ -176,15 +176,15 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 	}{
 		{"role ledger at 1,000,000 decisions: median role of the department", func() error {
 			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{Workspace: benchWorkspace})
-			if err == nil && int(page.Decisions) != ledgerDecisions {
-				return fmt.Errorf("ListRoleLedger reported %d decisions, want %d", page.Decisions, ledgerDecisions)
+			if err == nil && int(page.Decisions) != fakeDecisionCount {
+				return fmt.Errorf("ListRoleLedger reported %d decisions, want %d", page.Decisions, fakeDecisionCount)
 			}
 			return err
 		}},
 		{"role ledger at 1,000,000 decisions: a page of 50, anywhere", func() error {
 			page, err := bus.Call(ctx, nc, query.ListRoleLedger, &apiv1.ListRoleLedgerRequest{
 				Workspace: benchWorkspace, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: 50,
-				Skip: uint32(random.IntN(ledgerDecisions - 50)),
+				Skip: uint32(random.IntN(fakeDecisionCount - 50)),
 			})
 			if err == nil && len(page.Rows) != 50 {
 				return fmt.Errorf("ListRoleLedger returned %d rows, want 50", len(page.Rows))
@@ -193,15 +193,15 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 		}},
 	}
 
-	var figures []Figure
+	var rows []ResultRow
 	for _, q := range queries {
-		var floorP99s, queryP99s []float64
+		var baselineP99s, queryP99s []float64
 		for range rounds {
-			var floorMillis, queryMillis []float64
+			var baselineMillis, queryMillis []float64
 			for range ledgerQueries {
 				start := time.Now()
 				queryMissingInitiative(ctx, nc, 0)
-				floorMillis = append(floorMillis, millisecondsSince(start))
+				baselineMillis = append(baselineMillis, millisecondsSince(start))
 
 				start = time.Now()
 				if err := q.send(); err != nil {
@@ -211,39 +211,40 @@ func measureLedger(ctx context.Context, nc *nats.Conn, rounds int) ([]Figure, er
 				queryMillis = append(queryMillis, millisecondsSince(start))
 			}
 
-			floorP99s = append(floorP99s, percentile(floorMillis, 0.99))
+			baselineP99s = append(baselineP99s, percentile(baselineMillis, 0.99))
 			queryP99s = append(queryP99s, percentile(queryMillis, 0.99))
 		}
 
+		// In the output, "floor" is the baseline, and "a question over the bus" is a NATS request.
 		note := "floor: a question over the bus that looks up one row; " +
 			"the decisions were written into the tables, not recorded"
-		figures = append(figures, compareToFloor(q.what+", p99", "ms", "< 20 ms", note, floorP99s, queryP99s))
+		rows = append(rows, compareToBaseline(q.what+", p99", "ms", "< 20 ms", note, baselineP99s, queryP99s))
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
 // benchExport starts a server in dir, and measures how long it takes to export an invented year as a data package.
-func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
+func benchExport(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
 	node, err := p.Start(ctx, dir, progress, queryServices...)
 	if err != nil {
 		return nil, err
 	}
 
 	nc, err := node.Dial(bus.Operator)
-	var figures []Figure
+	var rows []ResultRow
 	if err == nil {
-		figures, err = measureExport(ctx, p, nc, dir, rounds, progress)
+		rows, err = measureExport(ctx, p, nc, dir, rounds, progress)
 	}
 
-	return figures, errors.Join(err, node.Close())
+	return rows, errors.Join(err, node.Close())
 }
 
 // measureExport records a year of sample data, and measures how long it takes to export it as a data package. The floor
 // (baseline) only writes and syncs the finished file.
 func measureExport(
 	ctx context.Context, p Program, nc *nats.Conn, dir string, rounds int, progress io.Writer,
-) ([]Figure, error) {
+) ([]ResultRow, error) {
 	year := sample.Year{
 		Departments: exportDepartments, Decisions: exportDecisions, Seed: 1, Calendar: 2025, Roles: sample.Survey,
 	}
@@ -251,7 +252,7 @@ func measureExport(
 		return nil, err
 	}
 
-	var floorMillis, exportMillis []float64
+	var baselineMillis, exportMillis []float64
 	for range rounds {
 		var file bytes.Buffer
 		start := time.Now()
@@ -277,12 +278,12 @@ func measureExport(
 			return nil, err
 		}
 
-		floorMillis = append(floorMillis, millisecondsSince(start))
+		baselineMillis = append(baselineMillis, millisecondsSince(start))
 	}
 
-	return []Figure{compareToFloor(
+	return []ResultRow{compareToBaseline(
 		fmt.Sprintf("export of a year as a data package, %d decisions of %d departments", exportDecisions, exportDepartments),
-		"ms", "-", "floor: writing and syncing the same bytes", floorMillis, exportMillis,
+		"ms", "-", "floor: writing and syncing the same bytes", baselineMillis, exportMillis,
 	)}, nil
 }
 

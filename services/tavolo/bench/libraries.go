@@ -25,50 +25,52 @@ import (
 
 // This file measures the cost of Connect, NATS and SQLite alone, without Tavolo's sign-in, rules, views and pages.
 
-// bareLog is a NATS server with an event log, but without Tavolo's services. It stores the ballots of a single vote.
-type bareLog struct {
+// standaloneLog is a NATS server with an event log, but without Tavolo's services. It stores the ballots of a single
+// vote.
+type standaloneLog struct {
 	server       *bus.Server
-	writer       *nats.Conn
+	writerConn   *nats.Conn
 	log          *eventlog.Log
-	version      uint64 // the number of commits of the vote's aggregate
+	version      uint64 // the aggregate version of the single decision in the log
 	lastSequence uint64 // the log position of the latest commit
 }
 
-// startBareLog starts a NATS server in dir with an empty event log, and none of Tavolo's services.
-func startBareLog(ctx context.Context, dir string) (_ *bareLog, err error) {
-	bare := &bareLog{}
-	if bare.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
+// startStandaloneLog starts a NATS server in dir with an empty event log, and none of Tavolo's services.
+func startStandaloneLog(ctx context.Context, dir string) (_ *standaloneLog, err error) {
+	eventLog := &standaloneLog{}
+	if eventLog.server, err = bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true}); err != nil {
 		return nil, err
 	}
 
-	bare.writer, err = bare.server.Connect(bus.Ledger)
+	eventLog.writerConn, err = eventLog.server.Connect(bus.Ledger)
 	if err == nil {
-		bare.log, err = eventlog.New(bare.writer)
+		eventLog.log, err = eventlog.New(eventLog.writerConn)
 	}
 	if err == nil {
-		err = bare.log.Create(ctx, HallWorkspace)
+		err = eventLog.log.Create(ctx, VotingWorkspace)
 	}
 	if err != nil {
-		bare.server.Shutdown()
+		eventLog.server.Shutdown()
 		return nil, err
 	}
 
-	return bare, nil
+	return eventLog, nil
 }
 
-// append stores a commit for each ballot, as the ledger does.
-func (b *bareLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) error {
+// append writes one commit per ballot to the event log. All ballots belong to one fixed decision, with the short id
+// "d".
+func (b *standaloneLog) append(ctx context.Context, ballots ...*eventv1.BallotCast) error {
 	pending := make([]eventlog.Pending, len(ballots))
 	now := timestamppb.Now()
 	for i, ballot := range ballots {
 		b.version++
 		pending[i] = eventlog.Pending{After: b.lastSequence, Commit: &eventv1.Commit{
-			Id: NewCommandID(), Aggregate: "decision", AggregateId: hallSession + ":d", Version: b.version, Schema: 1,
+			Id: NewCommandID(), Aggregate: "decision", AggregateId: votingSessionID + ":d", Version: b.version, Schema: 1,
 			RecordedAt: now, Events: []*eventv1.Event{{OccurredAt: now, Fact: &eventv1.Event_BallotCast{BallotCast: ballot}}},
 		}}
 	}
 
-	sequences, err := b.log.AppendEach(ctx, HallWorkspace, pending)
+	sequences, err := b.log.AppendEach(ctx, VotingWorkspace, pending)
 	if err == nil {
 		b.lastSequence = sequences[len(sequences)-1]
 	}
@@ -84,14 +86,14 @@ type waitingBallot struct {
 
 // appendInBatches appends queued ballots to the log in batches, until ctx ends. Like the ledger service, it writes a
 // batch once half of the concurrent voters are waiting, or after 3 ms without a new ballot.
-func (b *bareLog) appendInBatches(ctx context.Context, queue <-chan waitingBallot) {
+func (b *standaloneLog) appendInBatches(ctx context.Context, queue <-chan waitingBallot) {
 	for ctx.Err() == nil {
 		var batch []waitingBallot
 		var ballots []*eventv1.BallotCast
 		var idle <-chan time.Time
 		timedOut := false
 		for !timedOut {
-			if len(batch) >= VotersAtOnce/2 && len(queue) == 0 {
+			if len(batch) >= ConcurrentBallots/2 && len(queue) == 0 {
 				break
 			}
 
@@ -113,21 +115,21 @@ func (b *bareLog) appendInBatches(ctx context.Context, queue <-chan waitingBallo
 	}
 }
 
-// serveLibraries runs a comparison server that uses Tavolo's libraries without its logic. It receives each ballot over
-// Connect RPC, forwards it in one NATS request, and responds once the ballot is in the log.
-func serveLibraries(ctx context.Context, dir string, runUntilStopped func(string) error) error {
+// runLibrariesOnlyServer runs a comparison server that uses Tavolo's libraries without its logic. It receives each
+// ballot over Connect RPC, forwards it in one NATS request, and responds once the ballot is in the log.
+func runLibrariesOnlyServer(ctx context.Context, dir string, runUntilStopped func(string) error) error {
 	debug.SetGCPercent(400) // otherwise this server's small heap would cause more collections than Tavolo has
-	bare, err := startBareLog(ctx, dir)
+	eventLog, err := startStandaloneLog(ctx, dir)
 	if err != nil {
 		return err
 	}
-	defer bare.server.Shutdown()
+	defer eventLog.server.Shutdown()
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	queue := make(chan waitingBallot, VotersAtOnce)
-	go bare.appendInBatches(ctx, queue)
+	queue := make(chan waitingBallot, ConcurrentBallots)
+	go eventLog.appendInBatches(ctx, queue)
 
 	store := func(_ context.Context, request *commandv1.CastBallots) (*commandv1.Receipt, error) {
 		w := waitingBallot{ballot: request.Ballots[0], result: make(chan error, 1)}
@@ -135,9 +137,9 @@ func serveLibraries(ctx context.Context, dir string, runUntilStopped func(string
 		return &commandv1.Receipt{Sequence: 1, Commits: 1}, <-w.result
 	}
 
-	// The NATS request is the bare CastBallots message, not a command batch as in Tavolo.
-	method := call.Describe[*commandv1.CastBallots, *commandv1.Receipt](ledgercall.Service, HallWorkspace)
-	stop, err := bus.Serve(bare.writer, bus.Ledger, "1.0.0", map[string]bus.Handler{
+	// To keep the work minimal, send the CastBallots message itself over NATS. Tavolo would wrap it in a batch.
+	method := call.Describe[*commandv1.CastBallots, *commandv1.Receipt](ledgercall.Service, VotingWorkspace)
+	stop, err := bus.Serve(eventLog.writerConn, bus.Ledger, "1.0.0", map[string]bus.Handler{
 		ledgercall.Service.Wildcard(): bus.Handle(method, store).Handler,
 	})
 	if err != nil {
@@ -145,27 +147,27 @@ func serveLibraries(ctx context.Context, dir string, runUntilStopped func(string
 	}
 	defer stop()
 
-	gateway, err := bare.server.Connect(bus.Gateway)
+	gatewayConn, err := eventLog.server.Connect(bus.Gateway)
 	if err != nil {
 		return err
 	}
 
 	forward := func(ctx context.Context, ballot *commandv1.CastBallots) (*commandv1.Receipt, error) {
-		return bus.Call(ctx, gateway, method, ballot)
+		return bus.Call(ctx, gatewayConn, method, ballot)
 	}
 	handler := connect.NewUnaryHandlerSimple(apiv1connect.DecisionServiceCastBallotsProcedure, forward)
 
-	return serveVotes(handler, runUntilStopped)
+	return serveOnLoopback(handler, runUntilStopped)
 }
 
 // appendAndInsert appends n commits to an event log, one after another, while a consumer inserts each commit into an
 // SQLite table. It returns the time from each append to its insert, in ms.
 func appendAndInsert(ctx context.Context, dir string, n int) (millis []float64, err error) {
-	bare, err := startBareLog(ctx, dir)
+	eventLog, err := startStandaloneLog(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	defer bare.server.Shutdown()
+	defer eventLog.server.Shutdown()
 
 	db, err := sqlite.Open(filepath.Join(dir, "raw.db"), sqlite.Options{Schema: rawSchema})
 	if err != nil {
@@ -173,12 +175,12 @@ func appendAndInsert(ctx context.Context, dir string, n int) (millis []float64, 
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	reader, err := bare.server.Connect(bus.Reader)
+	readerConn, err := eventLog.server.Connect(bus.Reader)
 	if err != nil {
 		return nil, err
 	}
 
-	consumer, err := orderedConsumer(ctx, reader, HallWorkspace)
+	consumer, err := orderedConsumer(ctx, readerConn, VotingWorkspace)
 	if err != nil {
 		return nil, err
 	}
@@ -197,7 +199,7 @@ func appendAndInsert(ctx context.Context, dir string, n int) (millis []float64, 
 
 	for range n {
 		began := time.Now()
-		if err := bare.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
+		if err := eventLog.append(ctx, &eventv1.BallotCast{Participant: "p", Choice: eventv1.Choice_CHOICE_FOR}); err != nil {
 			return nil, err
 		}
 

@@ -32,14 +32,14 @@ var MeetingSizes = []MeetingSize{
 // meeting may receive because of it. It does not depend on the meeting's size.
 const actionTargetBytes = 1024
 
-// groupPageTargetBytes is the traffic budget for a whole vote, for a client that shows the group's page instead of
-// the meeting. It does not depend on the number of voters.
+// groupPageTargetBytes is how many bytes a client that shows the group's overview page may receive during one whole
+// vote. It does not depend on the number of voters.
 const groupPageTargetBytes = 2048
 
 // benchTraffic measures how many bytes each phone in a meeting receives when one participant raises a hand, votes or
-// speaks. Tavolo sends only the changed list entries. The floor (baseline) is a JSON merge patch, which resends whole
-// lists. benchTraffic also measures how soon a vote's result arrives.
-func benchTraffic(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
+// speaks. Tavolo sends only the changed list entries. The baseline (printed as "floor") is a JSON merge patch, which
+// resends whole lists. benchTraffic also measures how soon a vote's result arrives.
+func benchTraffic(ctx context.Context, node Node, _ string, rounds int) (rows []ResultRow, err error) {
 	for i, size := range MeetingSizes {
 		costs, err := MeasureActions(ctx, node, i, size)
 		if err != nil {
@@ -49,104 +49,107 @@ func benchTraffic(ctx context.Context, node Node, _ string, rounds int) (figures
 		for _, cost := range costs {
 			label := fmt.Sprintf("%s, to each phone: %s", cost.Action, size.Name)
 			target := "< " + strconv.Itoa(cost.Limit())
-			figure := compareToFloor(label, "bytes", target, "floor: the same with lists sent whole",
-				[]float64{float64(cost.wholeListBytes)}, []float64{float64(cost.Bytes)})
+			row := compareToBaseline(label, "bytes", target, "floor: the same with lists sent whole",
+				[]float64{float64(cost.baselineBytes)}, []float64{float64(cost.Bytes)})
 
 			switch {
-			case cost.Action == wholeVoteLabel:
-				figure.Note = "floor: the same with the names of who is awaited"
-			case cost.wholeListBytes == 0: // a series of ballots, for which no floor was measured
-				figure.Floor, figure.Ratio, figure.Note = 0, 0, "one after the other"
+			case cost.Action == wholeVoteLabel: // its baseline also gets the names of those who have not voted
+				row.Note = "floor: the same with the names of who is awaited"
+			case cost.baselineBytes == 0: // a series of ballots, for which no baseline was measured
+				row.Baseline, row.Ratio, row.Note = 0, 0, "one after the other"
 			}
 
-			figures = append(figures, figure)
+			rows = append(rows, row)
 		}
 	}
 
-	latencyFigure, err := measureResultLatency(ctx, node, rounds)
+	latencyRow, err := measureResultLatency(ctx, node, rounds)
 	if err != nil {
 		return nil, err
 	}
 
-	unusedMeetingIndex := len(MeetingSizes) + 1
-	phoneFigures, err := measurePhone(ctx, node, unusedMeetingIndex, rounds)
-	return slices.Concat(figures, []Figure{latencyFigure}, phoneFigures), err
+	phoneMeetingIndex := len(MeetingSizes) + 1 // the lower indexes are taken by the meetings above
+	slowPhoneRows, err := measurePhone(ctx, node, phoneMeetingIndex, rounds)
+	return slices.Concat(rows, []ResultRow{latencyRow}, slowPhoneRows), err
 }
 
-// resultScreens is the number of voters and of connected clients in measureResultLatency.
-var resultScreens = 500
+// largeMeetingVoters is the number of voters in measureResultLatency. Each voter has one WebSocket client.
+var largeMeetingVoters = 500
 
-// measureResultLatency measures how soon all participants in a large room see the result, once the command that closes
-// the vote is acknowledged. The server and all screens share the processors.
-func measureResultLatency(ctx context.Context, node Node, rounds int) (figure Figure, err error) {
-	unusedMeetingIndex := len(MeetingSizes)
-	size := MeetingSize{People: resultScreens, Items: 6, Contributions: 60}
-	room, err := OpenMeeting(ctx, node, unusedMeetingIndex, size)
+// measureResultLatency measures how soon the result of a vote reaches all WebSocket clients of a large meeting. The
+// time starts when the command that closes the vote is acknowledged. The server and all clients share the processors.
+func measureResultLatency(ctx context.Context, node Node, rounds int) (row ResultRow, err error) {
+	uniqueMeetingIndex := len(MeetingSizes) // the lower indexes are taken by benchTraffic
+	size := MeetingSize{People: largeMeetingVoters, Items: 6, Contributions: 60}
+	meeting, err := OpenMeeting(ctx, node, uniqueMeetingIndex, size)
 	if err != nil {
-		return figure, err
+		return row, err
 	}
 
-	subscription := subscribeMessage(room.Workspace, "room:"+room.Session, changedEntries)
-	viewers, err := operatorCrowd(ctx, node, resultScreens, subscription)
+	subscription := subscribeMessage(meeting.Workspace, "room:"+meeting.Session, changedEntries)
+	viewers, err := connectAsOperator(ctx, node, largeMeetingVoters, subscription)
 	if err != nil {
-		return figure, err
+		return row, err
 	}
 	defer viewers.close()
 
-	figure = Figure{
-		What: fmt.Sprintf("a result on %d screens after as many ballots, from the command acknowledged, p99", resultScreens),
+	row = ResultRow{
+		Label: fmt.Sprintf("a result on %d screens after as many ballots, from the command acknowledged, p99",
+			largeMeetingVoters),
 		Unit: "ms", Target: "< 100",
 	}
 	var p99s []float64
 
 	for range rounds {
-		vote, _, err := room.openVote(ctx)
+		vote, _, err := meeting.openVote(ctx)
 		if err != nil {
-			return figure, err
+			return row, err
 		}
 
 		viewers.waitUntilQuiet()
-		viewers.resetFrames()
+		viewers.resetArrivalTimes()
 
-		if _, err := room.closeVoting(ctx, vote); err != nil {
-			return figure, err
+		if _, err := meeting.closeVoting(ctx, vote); err != nil {
+			return row, err
 		}
 
 		delays, err := viewers.waitForFrames(time.Now())
 		if err != nil {
-			return figure, err
+			return row, err
 		}
 
 		p99s = append(p99s, percentile(delays, 0.99))
 	}
 
-	figure.Ours, figure.Note = median(p99s), fmt.Sprint(len(viewers.lastFrame()), " bytes to each")
-	return figure, nil
+	row.Measured, row.Note = median(p99s), fmt.Sprint(len(viewers.latestSampleFrame()), " bytes to each")
+	return row, nil
 }
 
 // ActionCost is the WebSocket traffic that one kind of participant action, such as raising a hand, causes for a
 // client.
 type ActionCost struct {
 	Action string // describes the action
-	// Bytes is the traffic to a client that receives only the changed entries of lists.
+	// Bytes is the number of bytes that one client receives. When a list changes, it gets only the changed entries.
 	Bytes int
-	// wholeListBytes is the number of bytes sent to a client that receives whole lists.
-	wholeListBytes int
-	actionCount    int // how many actions were measured together; if several, wholeListBytes is 0
+	// baselineBytes is the traffic to a comparison client, which gets each changed list in full. For a whole vote, the
+	// comparison client also gets the names of those who have not voted. It is 0 if it was not measured.
+	baselineBytes int
+	// actionCount is the number of actions that Bytes covers.
+	actionCount int
 }
 
 // Limit returns the traffic budget of the measured action, in bytes. c.Bytes must stay below it.
 func (c ActionCost) Limit() int {
-	if c.Action == wholeVoteLabel {
+	if c.Action == wholeVoteLabel { // a whole vote has a fixed budget; it is measured on the group's page
 		return groupPageTargetBytes
 	}
 	return actionTargetBytes * c.actionCount
 }
 
-// MeasureActions holds a meeting, and measures the bytes that each kind of participant action sends to the connected
-// clients. index must be unique on the node; see OpenMeeting.
+// MeasureActions simulates a meeting with several connected WebSocket clients. It measures the bytes that the clients
+// receive for each kind of participant action. index must be unique on the node; see OpenMeeting.
 func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize) ([]ActionCost, error) {
-	room, err := OpenMeeting(ctx, node, index, size)
+	meeting, err := OpenMeeting(ctx, node, index, size)
 	if err != nil {
 		return nil, err
 	}
@@ -156,22 +159,22 @@ func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize)
 		return nil, err
 	}
 
-	var entriesScreen, wholeListsScreen, groupScreen, groupWithNamesScreen *screen
-	initiative, _, _ := strings.Cut(room.Session, ":")
+	var changesOnlyClient, fullListsClient, groupPageClient, groupWithNamesClient *wsClient
+	initiativeID, _, _ := strings.Cut(meeting.Session, ":") // a session id is "<initiative>:<name>"
 	for _, client := range []struct {
-		screen **screen
+		target **wsClient
 		topic  string
 		mode   listMode
 	}{
 		// Two clients show the meeting.
-		{&entriesScreen, "room:" + room.Session, changedEntries},
-		{&wholeListsScreen, "session:" + room.Session, wholeLists},
+		{&changesOnlyClient, "room:" + meeting.Session, changedEntries},
+		{&fullListsClient, "session:" + meeting.Session, wholeLists},
 		// Two clients show the group's page. The second also gets the names of those who have not voted yet.
-		{&groupScreen, "group:" + initiative, changedEntries},
-		{&groupWithNamesScreen, "initiative:" + initiative, changedEntries},
+		{&groupPageClient, "group:" + initiativeID, changedEntries},
+		{&groupWithNamesClient, "initiative:" + initiativeID, changedEntries},
 	} {
-		request := subscribeMessage(room.Workspace, client.topic, client.mode)
-		viewer, err := openScreen(ctx, websocket.DefaultDialer, liveURL(node.Address()), header, request)
+		request := subscribeMessage(meeting.Workspace, client.topic, client.mode)
+		viewer, err := openWSClient(ctx, websocket.DefaultDialer, liveURL(node.Address()), header, request)
 		if err != nil {
 			return nil, err
 		}
@@ -180,12 +183,12 @@ func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize)
 		if _, err := viewer.awaitMessage("snapshot"); err != nil {
 			return nil, err
 		}
-		*client.screen = viewer
+		*client.target = viewer
 	}
 
-	participant := room.People[len(room.People)-1]
-	vote := room.Session + ":now"
-	opening := room.openingCommands(vote)
+	participant := meeting.People[len(meeting.People)-1]
+	voteID := meeting.Session + ":now" // "now" is an arbitrary name
+	openVoteCommands := meeting.openingCommands(voteID)
 
 	var costs []ActionCost
 
@@ -194,70 +197,70 @@ func MeasureActions(ctx context.Context, node Node, index int, size MeetingSize)
 		command proto.Message
 	}{
 		{"a raised hand", &commandv1.RaiseHand{
-			Workspace: room.Workspace, Item: room.Item, Session: room.Session, Participant: participant,
+			Workspace: meeting.Workspace, Item: meeting.Item, Session: meeting.Session, Participant: participant,
 		}},
-		{"a contribution of 100 letters", room.contribution(room.Item, participant, 100)},
-		{"", opening[0]}, {"", opening[1]}, {"", opening[2]},
-		{"a ballot", room.ballot(vote, participant, eventv1.Choice_CHOICE_FOR)},
+		{"a contribution of 100 letters", meeting.contribution(meeting.Item, participant, 100)},
+		{"", openVoteCommands[0]}, {"", openVoteCommands[1]}, {"", openVoteCommands[2]},
+		{"a ballot", meeting.ballot(voteID, participant, eventv1.Choice_CHOICE_FOR)},
 	} {
-		if _, err = room.Record(ctx, step.command); err != nil {
+		if _, err = meeting.Record(ctx, step.command); err != nil {
 			return nil, err
 		}
 
-		changeSize, err := entriesScreen.awaitMessage("change")
+		changeSize, err := changesOnlyClient.awaitMessage("change")
 		if err != nil {
 			return nil, err
 		}
 
-		patchSize, err := wholeListsScreen.awaitMessage("patch")
+		patchSize, err := fullListsClient.awaitMessage("patch")
 		if err != nil {
 			return nil, err
 		}
 
 		if step.action != "" {
 			costs = append(costs, ActionCost{
-				Action: step.action, Bytes: changeSize, wholeListBytes: patchSize, actionCount: 1,
+				Action: step.action, Bytes: changeSize, baselineBytes: patchSize, actionCount: 1,
 			})
 		}
 	}
 
 	// The clients read only after all ballots are cast. Whole lists would overflow the socket's buffer by then.
-	wholeListsScreen.close()
-	allBallots, err := measureBallots(ctx, room, vote, entriesScreen)
+	fullListsClient.close()
+	allBallots, err := measureBallots(ctx, meeting, voteID, changesOnlyClient)
 	if err != nil {
 		return nil, err
 	}
 
-	closeSequence, err := room.closeVoting(ctx, vote)
+	closeSequence, err := meeting.closeVoting(ctx, voteID)
 	if err != nil {
 		return nil, err
 	}
 
-	groupPageCost := ActionCost{Action: wholeVoteLabel, actionCount: 1}
-	if groupPageCost.Bytes, err = groupScreen.readUntil(closeSequence); err != nil {
+	wholeVoteCost := ActionCost{Action: wholeVoteLabel, actionCount: 1}
+	if wholeVoteCost.Bytes, err = groupPageClient.readUntil(closeSequence); err != nil {
 		return nil, err
 	}
 
-	groupPageCost.wholeListBytes, err = groupWithNamesScreen.readUntil(closeSequence)
-	return append(costs, allBallots, groupPageCost), err
+	wholeVoteCost.baselineBytes, err = groupWithNamesClient.readUntil(closeSequence)
+	return append(costs, allBallots, wholeVoteCost), err
 }
 
-// wholeVoteLabel labels the benchmark row for the traffic of a whole vote, as received by a client that shows the
-// group's page.
+// wholeVoteLabel labels the benchmark row for the traffic of one whole vote. "The first screen" is the group's overview
+// page.
 const wholeVoteLabel = "a vote of everybody, on the first screen"
 
 // measureBallots casts a ballot for each participant in turn, except for the last participant, who has already voted.
 // It returns the bytes that viewer receives because of these ballots.
-func measureBallots(ctx context.Context, room *Room, vote string, viewer *screen) (cost ActionCost, err error) {
+func measureBallots(ctx context.Context, meeting *Meeting, vote string, viewer *wsClient) (cost ActionCost, err error) {
 	lastSequence := uint64(0)
-	voters := room.People[:len(room.People)-1]
-	for _, participant := range voters {
-		if lastSequence, err = room.Record(ctx, room.ballot(vote, participant, eventv1.Choice_CHOICE_FOR)); err != nil {
+	remainingVoters := meeting.People[:len(meeting.People)-1] // the last person has already voted
+	for _, participant := range remainingVoters {
+		if lastSequence, err = meeting.Record(ctx, meeting.ballot(vote, participant, eventv1.Choice_CHOICE_FOR)); err != nil {
 			return cost, err
 		}
 	}
 
-	cost = ActionCost{Action: "the ballots of everybody", actionCount: len(voters)}
+	cost = ActionCost{Action: "the ballots of everybody", actionCount: len(remainingVoters)}
 	cost.Bytes, err = viewer.readUntil(lastSequence)
 	return cost, err
 }

@@ -10,30 +10,30 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// livePages holds one WebSocket subscription to the meeting for each person in a VotingRoom. Like the web client, each
-// one requests only changed list entries and accepts compression.
-type livePages struct {
-	screens        []*screen
-	shownSequences []atomic.Uint64       // by page: the sequence of its last message
-	failure        atomic.Pointer[error] // the first read error of any page
-	reading        sync.WaitGroup
+// liveClients holds one WebSocket client for each voter in a simulated meeting. Like the web client, each one
+// subscribes to the meeting, requests only changed list entries, and accepts compression.
+type liveClients struct {
+	clients        []*wsClient
+	shownSequences []atomic.Uint64       // by client: the log sequence of its last message
+	failure        atomic.Pointer[error] // the first read error of any client
+	readLoops      sync.WaitGroup        // one goroutine per client
 }
 
-// open connects the meeting's live page for each person in the room. It returns when every page has received its first
+// open subscribes each person to the meeting's live updates. It returns when every client has received its first
 // message.
-func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
+func (p *liveClients) open(ctx context.Context, meeting *VotingMeeting) error {
 	dialer := websocket.Dialer{EnableCompression: true}
-	p.shownSequences = make([]atomic.Uint64, len(room.people))
-	for i, device := range room.people {
-		page, err := device.followRoom(ctx, &dialer, room.Address, HallWorkspace, hallSession)
+	p.shownSequences = make([]atomic.Uint64, len(meeting.people))
+	for i, device := range meeting.people {
+		client, err := device.subscribeToMeeting(ctx, &dialer, meeting.Address, VotingWorkspace, votingSessionID)
 		if err != nil {
-			return fmt.Errorf("open live page %d of %d: %w", i+1, len(room.people), err)
+			return fmt.Errorf("subscribe WebSocket client %d of %d to the meeting: %w", i+1, len(meeting.people), err)
 		}
 
-		p.screens = append(p.screens, page)
-		p.reading.Go(func() {
+		p.clients = append(p.clients, client)
+		p.readLoops.Go(func() {
 			for {
-				sequence, _, err := page.read(benchTimeout)
+				sequence, _, err := client.read(benchTimeout)
 				if err != nil {
 					p.failure.CompareAndSwap(nil, &err)
 					return
@@ -46,8 +46,8 @@ func (p *livePages) open(ctx context.Context, room *VotingRoom) error {
 	return p.waitFor(1) // every message has a log sequence of at least 1
 }
 
-// waitFor waits until every live page has received the changes up to this log sequence. It fails after benchTimeout.
-func (p *livePages) waitFor(sequence uint64) error {
+// waitFor waits until every client has received the changes up to this log sequence. It fails after benchTimeout.
+func (p *liveClients) waitFor(sequence uint64) error {
 	deadline := time.Now().Add(benchTimeout)
 	for i := range p.shownSequences {
 		for p.shownSequences[i].Load() < sequence {
@@ -55,7 +55,7 @@ func (p *livePages) waitFor(sequence uint64) error {
 				return fmt.Errorf("receive live updates of the meeting: %w", *err)
 			}
 			if time.Now().After(deadline) {
-				return fmt.Errorf("live page %d has reached log sequence %d, want %d (waited %s)",
+				return fmt.Errorf("timed out: WebSocket client %d is at log sequence %d, want %d (waited %s)",
 					i+1, p.shownSequences[i].Load(), sequence, benchTimeout)
 			}
 			time.Sleep(time.Millisecond)
@@ -65,10 +65,10 @@ func (p *livePages) waitFor(sequence uint64) error {
 	return nil
 }
 
-// close closes all pages. It may be called more than once.
-func (p *livePages) close() {
-	for _, page := range p.screens {
-		page.close()
+// close disconnects all clients and waits for their goroutines. It may be called more than once.
+func (p *liveClients) close() {
+	for _, client := range p.clients {
+		client.close()
 	}
-	p.reading.Wait()
+	p.readLoops.Wait()
 }

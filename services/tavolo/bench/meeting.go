@@ -23,8 +23,8 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// enrol creates the room's workspace and group, and enrols the given number of participants.
-func (r *Room) enrol(ctx context.Context, people int) error {
+// enrol creates the meeting's workspace and group, and enrols the given number of participants.
+func (r *Meeting) enrol(ctx context.Context, people int) error {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	shortIDs := make([]string, people)
 	for i := range shortIDs {
@@ -48,10 +48,10 @@ func (r *Room) enrol(ctx context.Context, people int) error {
 
 		var enrolments []*commandv1.Enrolment
 		for i, participant := range enrolled.Participants {
-			n := len(r.People) // counts across chunks
+			personIndex := len(r.People) // position among all people, not within the chunk
 			enrolments = append(enrolments, &commandv1.Enrolment{
-				Participant: participant, Ref: clearText(chunk[i]), Name: clearText(fmt.Sprint("Persona ", n+1)),
-				Constituency: []string{"user", "family", "professional"}[n%3],
+				Participant: participant, Ref: clearText(chunk[i]), Name: clearText(fmt.Sprint("Persona ", personIndex+1)),
+				Constituency: []string{"user", "family", "professional"}[personIndex%3],
 			})
 			r.People = append(r.People, participant)
 		}
@@ -77,7 +77,7 @@ func SimpleMajority() *eventv1.Charter {
 }
 
 // Electors returns an electorate in which every participant has one binding vote.
-func (r *Room) Electors() (electors []*eventv1.Elector) {
+func (r *Meeting) Electors() (electors []*eventv1.Elector) {
 	for _, p := range r.People {
 		electors = append(electors, &eventv1.Elector{
 			Participant: p, Standing: eventv1.Standing_STANDING_BINDING_VOTE, Weight: 1, Present: true,
@@ -87,7 +87,7 @@ func (r *Room) Electors() (electors []*eventv1.Elector) {
 }
 
 // contribution returns a command that records a participant's statement with a filler text of length bytes.
-func (r *Room) contribution(item, participant string, length int) *commandv1.RecordContributions {
+func (r *Meeting) contribution(item, participant string, length int) *commandv1.RecordContributions {
 	const sentence = "La porta sul retro. "
 	text := slices.Repeat([]byte(sentence), length/len(sentence)+1)[:length]
 	return &commandv1.RecordContributions{
@@ -100,55 +100,55 @@ func (r *Room) contribution(item, participant string, length int) *commandv1.Rec
 
 // OpenMeeting opens a meeting of the given size, with its contributions and closed votes already recorded. Each meeting
 // gets its own workspace, named after index, so index must be unique on the node.
-func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*Room, error) {
-	room := &Room{Workspace: fmt.Sprint("riunione-", index), Session: "casa:oggi", Item: "casa:punto-0"}
+func OpenMeeting(ctx context.Context, node Node, index int, size MeetingSize) (*Meeting, error) {
+	meeting := &Meeting{Workspace: fmt.Sprint("riunione-", index), Session: "casa:oggi", Item: "casa:punto-0"}
 	var err error
-	if room.Conn, err = node.Dial(bus.Operator); err != nil {
+	if meeting.Conn, err = node.Dial(bus.Operator); err != nil {
 		return nil, err
 	}
-	if err := room.enrol(ctx, size.People); err != nil {
+	if err := meeting.enrol(ctx, size.People); err != nil {
 		return nil, err
 	}
 
-	commands := room.sessionCommands("Assemblea")
+	commands := meeting.sessionCommands("Assemblea")
 
 	var items []string
 	for i := range size.Items {
 		id := fmt.Sprint("casa:punto-", i)
 		items = append(items, id)
-		commands = append(commands, room.itemCommands(id, fmt.Sprint("La porta sul retro, parte ", i+1))...)
+		commands = append(commands, meeting.itemCommands(id, fmt.Sprint("La porta sul retro, parte ", i+1))...)
 	}
 
 	commands = append(commands,
-		&commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: items},
-		&commandv1.SetCurrentItem{Workspace: room.Workspace, Session: room.Session, Item: room.Item})
+		&commandv1.SetAgenda{Workspace: meeting.Workspace, Session: meeting.Session, Items: items},
+		&commandv1.SetCurrentItem{Workspace: meeting.Workspace, Session: meeting.Session, Item: meeting.Item})
 	for i := range size.Contributions {
 		const textLength = 200
-		item, author := items[i%len(items)], room.People[i%len(room.People)]
-		commands = append(commands, room.contribution(item, author, textLength))
+		item, author := items[i%len(items)], meeting.People[i%len(meeting.People)]
+		commands = append(commands, meeting.contribution(item, author, textLength))
 	}
 
-	lastSequence, err := room.Record(ctx, commands...)
+	lastSequence, err := meeting.Record(ctx, commands...)
 	if err != nil {
 		return nil, err
 	}
 
 	for range size.votes {
-		id, _, err := room.openVote(ctx)
+		id, _, err := meeting.openVote(ctx)
 		if err != nil {
 			return nil, err
 		}
-		if lastSequence, err = room.closeVoting(ctx, id); err != nil {
+		if lastSequence, err = meeting.closeVoting(ctx, id); err != nil {
 			return nil, err
 		}
 	}
 
-	return room, room.awaitSession(ctx, lastSequence)
+	return meeting, meeting.awaitSession(ctx, lastSequence)
 }
 
-// Room is an open session with its participants.
-type Room struct {
-	Workspace, Session, Item string
+// Meeting is a simulated meeting in progress, to which a benchmark sends commands.
+type Meeting struct {
+	Workspace, Session, Item string // the ids of the workspace, the meeting and its agenda item
 	// People has the pseudonyms of the participants.
 	People        []string
 	Conn          *nats.Conn // connected with the rights of the server's operator
@@ -163,60 +163,61 @@ type announcement struct {
 	receivedAt time.Time
 }
 
-// OpenRoom imports the example minutes, and opens a new meeting of the group that they describe. The returned Room
-// collects the change notifications of its workspace.
-func OpenRoom(ctx context.Context, node Node) (*Room, error) {
+// OpenExampleMeeting imports the example minutes, and opens a new meeting of the group that they describe. The returned
+// Meeting collects the change notifications of its workspace.
+func OpenExampleMeeting(ctx context.Context, node Node) (*Meeting, error) {
 	if err := node.RecordExamples(ctx); err != nil {
 		return nil, err
 	}
 
-	room := &Room{
+	meeting := &Meeting{
 		Workspace: "dsm-esempio", Session: "csm-orari:2026-06-11", Item: "csm-orari:porta",
 		announcements: make(chan announcement, 1024),
 	}
 
 	var err error
-	if room.Conn, err = node.Dial(bus.Operator); err != nil {
+	if meeting.Conn, err = node.Dial(bus.Operator); err != nil {
 		return nil, err
 	}
 
-	listener, err := node.Dial(bus.Gateway)
+	notificationConn, err := node.Dial(bus.Gateway)
 	if err != nil {
 		return nil, err
 	}
 
-	changesInWorkspace := announce.Changed(room.Workspace, ">")
-	if _, err := listener.Subscribe(changesInWorkspace, func(m *nats.Msg) {
+	changesInWorkspace := announce.Changed(meeting.Workspace, ">")
+	if _, err := notificationConn.Subscribe(changesInWorkspace, func(m *nats.Msg) {
 		now := time.Now()
 		if sequence, err := strconv.ParseUint(string(m.Data), 10, 64); err == nil {
-			room.announcements <- announcement{sequence, now}
+			meeting.announcements <- announcement{sequence, now}
 		}
 	}); err != nil {
 		return nil, err
 	}
 
-	if err := listener.Flush(); err != nil { // makes sure that the subscription is active before the first change
+	if err := notificationConn.Flush(); err != nil { // makes sure that the subscription is active before the first change
 		return nil, err
 	}
 
-	request := &apiv1.GetInitiativeRequest{Workspace: room.Workspace, Initiative: "csm-orari"}
-	view, err := bus.Call(ctx, room.Conn, query.GetInitiative, request)
+	request := &apiv1.GetInitiativeRequest{Workspace: meeting.Workspace, Initiative: "csm-orari"}
+	view, err := bus.Call(ctx, meeting.Conn, query.GetInitiative, request)
 	if err != nil {
 		return nil, err
 	}
 
 	for _, p := range view.Participants {
-		room.People = append(room.People, p.Participant)
+		meeting.People = append(meeting.People, p.Participant)
 	}
 
-	commands := slices.Concat(room.sessionCommands("Quinto incontro"), room.itemCommands(room.Item, "La porta sul retro"))
-	agenda := &commandv1.SetAgenda{Workspace: room.Workspace, Session: room.Session, Items: []string{room.Item}}
-	lastSequence, err := room.Record(ctx, append(commands, agenda)...)
+	commands := slices.Concat(meeting.sessionCommands("Quinto incontro"),
+		meeting.itemCommands(meeting.Item, "La porta sul retro"))
+	agenda := &commandv1.SetAgenda{Workspace: meeting.Workspace, Session: meeting.Session, Items: []string{meeting.Item}}
+	lastSequence, err := meeting.Record(ctx, append(commands, agenda)...)
 	if err != nil {
 		return nil, err
 	}
 
-	return room, room.awaitSession(ctx, lastSequence)
+	return meeting, meeting.awaitSession(ctx, lastSequence)
 }
 
 func clearText(text string) *commandv1.Text {
@@ -232,7 +233,7 @@ func recordCommand(ctx context.Context, nc *nats.Conn, workspace string, cmd *co
 }
 
 // Send encrypts the texts of a command and records it as the operator. It returns the log sequence from the receipt.
-func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error) {
+func (r *Meeting) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error) {
 	cmd.Id = NewCommandID()
 	if err := sealing.Seal(ctx, r.Conn, r.Workspace, cmd); err != nil {
 		return 0, err
@@ -241,7 +242,7 @@ func (r *Room) Send(ctx context.Context, cmd *commandv1.Command) (uint64, error)
 }
 
 // Record sends one command for each body, in order, and returns the log sequence of the last command.
-func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (lastSequence uint64, err error) {
+func (r *Meeting) Record(ctx context.Context, bodies ...proto.Message) (lastSequence uint64, err error) {
 	for _, body := range bodies {
 		if lastSequence, err = r.Send(ctx, commandv1.NewCommand(body)); err != nil {
 			return 0, err
@@ -252,14 +253,15 @@ func (r *Room) Record(ctx context.Context, bodies ...proto.Message) (lastSequenc
 
 // awaitSession waits until the read model of the session has reached a log sequence. Before the session is in the read
 // model, a client's subscription to it would be refused.
-func (r *Room) awaitSession(ctx context.Context, sequence uint64) error {
+func (r *Meeting) awaitSession(ctx context.Context, sequence uint64) error {
 	request := &apiv1.GetSessionRequest{Workspace: r.Workspace, Session: r.Session, AtLeastSequence: sequence}
 	_, err := bus.Call(ctx, r.Conn, query.GetSession, request)
 	return err
 }
 
-// awaitViews waits until the views service has processed the whole event log. It sends a dummy query with CaughtUp set.
-func (r *Room) awaitViews(ctx context.Context) error {
+// awaitViews waits until the views service has processed the whole event log.
+func (r *Meeting) awaitViews(ctx context.Context) error {
+	// Any query with CaughtUp waits for the whole log. Its result is unused, so the ids are placeholders.
 	request := &apiv1.RecordedRequest{Workspace: r.Workspace, Initiative: "none", Session: "none", CaughtUp: true}
 	_, err := bus.Call(ctx, r.Conn, query.Recorded, request)
 	return err
@@ -267,7 +269,7 @@ func (r *Room) awaitViews(ctx context.Context) error {
 
 // sessionCommands returns the commands that prepare and open the session, and add all participants to its attendance
 // list.
-func (r *Room) sessionCommands(title string) []proto.Message {
+func (r *Meeting) sessionCommands(title string) []proto.Message {
 	var seats []*eventv1.ParticipantSeated
 	for _, participant := range r.People {
 		seats = append(seats, &eventv1.ParticipantSeated{Participant: participant})
@@ -283,7 +285,7 @@ func (r *Room) sessionCommands(title string) []proto.Message {
 }
 
 // itemCommands returns the commands that propose and admit an agenda item.
-func (r *Room) itemCommands(item, title string) []proto.Message {
+func (r *Meeting) itemCommands(item, title string) []proto.Message {
 	return []proto.Message{
 		&commandv1.ProposeItem{Workspace: r.Workspace, Item: item, Title: clearText(title)},
 		&commandv1.AdmitItem{Workspace: r.Workspace, Item: item, Reason: clearText("Riguarda tutti.")},
@@ -292,7 +294,7 @@ func (r *Room) itemCommands(item, title string) []proto.Message {
 
 // openingCommands returns the commands that pose a question, choose the simple majority as its rule, and open the vote
 // for all participants.
-func (r *Room) openingCommands(vote string) []proto.Message {
+func (r *Meeting) openingCommands(vote string) []proto.Message {
 	return []proto.Message{
 		&commandv1.PoseDecision{
 			Workspace: r.Workspace, Decision: vote, Item: r.Item, Question: clearText("Tenere aperta la porta sul retro?"),
@@ -302,19 +304,19 @@ func (r *Room) openingCommands(vote string) []proto.Message {
 	}
 }
 
-func (r *Room) ballot(vote, participant string, choice eventv1.Choice) *commandv1.CastBallots {
+func (r *Meeting) ballot(vote, participant string, choice eventv1.Choice) *commandv1.CastBallots {
 	return &commandv1.CastBallots{
 		Workspace: r.Workspace, Decision: vote, Ballots: []*eventv1.BallotCast{{Participant: participant, Choice: choice}},
 	}
 }
 
-func (r *Room) closeVoting(ctx context.Context, vote string) (sequence uint64, err error) {
+func (r *Meeting) closeVoting(ctx context.Context, vote string) (sequence uint64, err error) {
 	return r.Record(ctx, &commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote})
 }
 
 // openVote opens a vote and casts a ballot for every participant. It returns the decision's id and the log sequence of
 // the ballots.
-func (r *Room) openVote(ctx context.Context) (id string, sequence uint64, err error) {
+func (r *Meeting) openVote(ctx context.Context) (id string, sequence uint64, err error) {
 	r.VoteCount++
 	id = r.Session + ":d" + strconv.Itoa(r.VoteCount)
 

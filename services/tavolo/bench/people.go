@@ -14,13 +14,13 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// enteringSizes and respondentSizes each hold a small and a large number of people. The benchmark compares the cost of
-// entering a meeting, or of loading a questionnaire's result, between the two sizes.
-var enteringSizes, respondentSizes = [2]int{300, 3000}, [2]int{100, 1000}
+// joinGroupSizes and respondentCounts are the group sizes, in people, that benchPeople compares. The first pair is
+// for joining a meeting, and the second is for loading a questionnaire's result.
+var joinGroupSizes, respondentCounts = [2]int{300, 3000}, [2]int{100, 1000}
 
 // benchPeople measures how the processor time of two requests grows with the size of a group: entering a meeting, and
-// loading the result of a questionnaire. The floor (baseline) is the same request in a smaller group.
-func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
+// loading the result of a questionnaire. The baseline (printed as "floor") is the same request in a smaller group.
+func benchPeople(ctx context.Context, node Node, _ string, rounds int) (rows []ResultRow, err error) {
 	token, err := node.Token()
 	if err != nil {
 		return nil, err
@@ -29,21 +29,22 @@ func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures 
 	for scenarioIndex, scenario := range []struct {
 		what, target string
 		sizes        [2]int
-		prepare      func(context.Context, *Room, *VotingRoom) (measuredCall func() error, err error)
+		prepare      func(context.Context, *Meeting, *VotingMeeting) (measuredCall func() error, err error)
 	}{
-		{"entering a room of %d people", "", enteringSizes, prepareEntering},
-		{"the result of a questionnaire with %d named answers", "< 10 of the floor", respondentSizes, prepareResult("")},
-		{"that result of %d answers with all names", "< 10 of the floor", respondentSizes, prepareResult("?all")},
+		// "Room" means meeting. "< 10 of the floor" allows ten times the cost in the smaller group.
+		{"entering a room of %d people", "", joinGroupSizes, prepareEntering},
+		{"the result of a questionnaire with %d named answers", "< 10 of the floor", respondentCounts, prepareResultPage("")},
+		{"that result of %d answers with all names", "< 10 of the floor", respondentCounts, prepareResultPage("?all")},
 	} {
 		var millisBySize [2][]float64
 		for sizeIndex, people := range scenario.sizes {
 			meetingIndex := scenarioIndex*len(scenario.sizes) + sizeIndex // unique for each meeting
-			room, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
+			meeting, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
 			if err != nil {
 				return nil, err
 			}
 
-			measuredCall, err := scenario.prepare(ctx, room, &VotingRoom{Address: node.Address(), OperatorToken: token})
+			measuredCall, err := scenario.prepare(ctx, meeting, &VotingMeeting{Address: node.Address(), OperatorToken: token})
 			if err != nil {
 				return nil, err
 			}
@@ -54,12 +55,12 @@ func benchPeople(ctx context.Context, node Node, _ string, rounds int) (figures 
 			}
 		}
 
-		note := fmt.Sprintf("processor time; floor: the same with %d people", scenario.sizes[0])
-		what := fmt.Sprintf(scenario.what, scenario.sizes[1])
-		figures = append(figures, compareToFloor(what, "ms", scenario.target, note, millisBySize[0], millisBySize[1]))
+		note := fmt.Sprintf("processor time; floor: the same with %d people", scenario.sizes[0]) // floor: baseline
+		label := fmt.Sprintf(scenario.what, scenario.sizes[1])
+		rows = append(rows, compareToBaseline(label, "ms", scenario.target, note, millisBySize[0], millisBySize[1]))
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
 // measureWarm runs call once to fill the caches, and then once per round. It returns the processor time of each round
@@ -85,11 +86,11 @@ func measureWarm(profileName string, rounds int, call func() error) (millis []fl
 
 // prepareEntering creates an invitation, and returns the function to benchmark. On each call of that function, a new
 // person redeems the invitation, joins the meeting and loads it.
-func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func() error, error) {
+func prepareEntering(ctx context.Context, meeting *Meeting, api *VotingMeeting) (func() error, error) {
 	type object = map[string]any
-	initiative, _, _ := strings.Cut(room.Session, ":")
-	invitation, err := server.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
-		object{"workspace": room.Workspace, "initiative": initiative})
+	initiativeID, _, _ := strings.Cut(meeting.Session, ":") // a session id is "<initiative>:<name>"
+	invitation, err := api.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
+		object{"workspace": meeting.Workspace, "initiative": initiativeID})
 	if err != nil {
 		return nil, err
 	}
@@ -98,12 +99,12 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 	return func() error {
 		device := &Device{}
 		defer device.Disconnect()
-		if err := device.Connect(ctx, server.Address); err != nil {
+		if err := device.Connect(ctx, api.Address); err != nil {
 			return err
 		}
 
 		guestCount++
-		me, err := device.Call(apiv1connect.AccountServiceEnterProcedure, "", object{
+		accountJSON, err := device.Call(apiv1connect.AccountServiceEnterProcedure, "", object{
 			"secret": JSONString(invitation, "secret"), "name": fmt.Sprint("Ospite ", guestCount), "constituency": "user",
 			"id": NewCommandID(),
 		})
@@ -112,39 +113,39 @@ func prepareEntering(ctx context.Context, room *Room, server *VotingRoom) (func(
 		}
 
 		_, err = device.Call(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
-			"workspace": room.Workspace, "session": room.Session,
-			"seats": []object{{"participant": JSONString(me, "participant")}},
+			"workspace": meeting.Workspace, "session": meeting.Session,
+			"seats": []object{{"participant": JSONString(accountJSON, "participant")}},
 		})
-		if err := errors.Join(err, room.awaitViews(ctx)); err != nil {
+		if err := errors.Join(err, meeting.awaitViews(ctx)); err != nil {
 			return err
 		}
 
 		_, err = device.Call(apiv1connect.SessionServiceGetSessionProcedure, "",
-			object{"workspace": room.Workspace, "session": room.Session, "withoutLists": true, "fewSeats": true})
+			object{"workspace": meeting.Workspace, "session": meeting.Session, "withoutLists": true, "fewSeats": true})
 		return err
 	}, nil
 }
 
-// prepareResult returns the setup step for benchmarking a questionnaire's result page. The step has everyone answer the
-// questionnaire, and returns a function that loads the page. query is appended to the page's URL.
-func prepareResult(query string) func(context.Context, *Room, *VotingRoom) (func() error, error) {
-	return func(ctx context.Context, room *Room, server *VotingRoom) (func() error, error) {
-		id, err := room.recordNamedAnswers(ctx)
+// prepareResultPage returns the setup step for benchmarking a questionnaire's result page. The step has everyone answer
+// the questionnaire, and returns a function that loads the page. query is appended to the page's URL.
+func prepareResultPage(query string) func(context.Context, *Meeting, *VotingMeeting) (func() error, error) {
+	return func(ctx context.Context, meeting *Meeting, api *VotingMeeting) (func() error, error) {
+		id, err := meeting.recordNamedAnswers(ctx)
 		if err != nil {
 			return nil, err
 		}
 
-		page := pageRequest{path: "/w/" + room.Workspace + "/q/" + id + query}
+		page := benchRequest{path: "/w/" + meeting.Workspace + "/q/" + id + query}
 		return func() error {
-			_, err := sendRequest(ctx, "http://"+server.Address, server.OperatorToken, page)
+			_, err := sendRequest(ctx, "http://"+api.Address, api.OperatorToken, page)
 			return err
 		}, nil
 	}
 }
 
-// recordNamedAnswers opens a non-anonymous questionnaire, submits an answer for everyone in the room, and closes it. It
-// returns the questionnaire's id.
-func (r *Room) recordNamedAnswers(ctx context.Context) (string, error) {
+// recordNamedAnswers opens a non-anonymous questionnaire, submits an answer for everyone in the meeting, and closes it.
+// It returns the questionnaire's id.
+func (r *Meeting) recordNamedAnswers(ctx context.Context) (string, error) {
 	initiative, _, _ := strings.Cut(r.Session, ":")
 	id := initiative + ":orari"
 	_, err := r.Record(ctx, &commandv1.OpenQuestionnaire{

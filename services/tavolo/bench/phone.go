@@ -37,7 +37,7 @@ func (c *slowConn) Read(p []byte) (int, error) {
 // measurePhone measures one phone on a slow connection while a large meeting votes. It returns the bytes that the phone
 // receives from the question to the result, and how soon it has the result. Like the web client, the phone requests
 // only changed list entries and accepts compression.
-func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]Figure, error) {
+func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]ResultRow, error) {
 	size := MeetingSize{People: phoneMeetingVoters, Items: 6, Contributions: 60}
 	meeting, err := OpenMeeting(ctx, node, meetingIndex, size)
 	if err != nil {
@@ -49,18 +49,18 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]F
 		return nil, err
 	}
 
-	// The phone belongs to a participant, because the server does not compress what it sends to facilitators.
-	server := &VotingRoom{Address: node.Address(), OperatorToken: token}
+	// Invite the phone's user as an ordinary participant, because Tavolo does not compress messages to facilitators.
+	api := &VotingMeeting{Address: node.Address(), OperatorToken: token}
 	guest := &Device{}
 	initiative, _, _ := strings.Cut(meeting.Session, ":")
-	invitation, err := server.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
+	invitation, err := api.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure, map[string]any{
 		"workspace": meeting.Workspace, "initiative": initiative,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	if err := guest.Connect(ctx, server.Address); err != nil {
+	if err := guest.Connect(ctx, api.Address); err != nil {
 		return nil, err
 	}
 	defer guest.Disconnect()
@@ -83,13 +83,13 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]F
 			return slow, conn.(*net.TCPConn).SetReadBuffer(16 << 10)
 		}}
 
-	phone, err := guest.followRoom(ctx, &dialer, server.Address, meeting.Workspace, meeting.Session)
+	phoneSocket, err := guest.subscribeToMeeting(ctx, &dialer, api.Address, meeting.Workspace, meeting.Session)
 	if err != nil {
 		return nil, err
 	}
-	defer phone.close()
+	defer phoneSocket.close()
 
-	if _, err := phone.awaitMessage("snapshot"); err != nil {
+	if _, err := phoneSocket.awaitMessage("snapshot"); err != nil {
 		return nil, err
 	}
 
@@ -102,7 +102,7 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]F
 
 	go func() { // until the connection is closed
 		for {
-			sequence, _, err := phone.read(benchTimeout)
+			sequence, _, err := phoneSocket.read(benchTimeout)
 			arrivals <- arrival{sequence, time.Now(), err}
 			if err != nil {
 				return
@@ -128,7 +128,7 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]F
 			select {
 			case lastArrival = <-arrivals:
 			case <-time.After(benchTimeout):
-				lastArrival.err = fmt.Errorf("the phone did not receive the result within %s", benchTimeout)
+				lastArrival.err = fmt.Errorf("the simulated phone did not receive the vote's result within %s", benchTimeout)
 			case <-ctx.Done():
 				lastArrival.err = ctx.Err()
 			}
@@ -142,11 +142,12 @@ func measurePhone(ctx context.Context, node Node, meetingIndex, rounds int) ([]F
 	}
 
 	labelPrefix := fmt.Sprintf("a vote of %d people at once, on a phone with 1 Mbit/s: ", phoneMeetingVoters)
-	return []Figure{
+	return []ResultRow{
 		{
-			What: labelPrefix + "all that is sent to it", Unit: "bytes", Ours: median(bytesPerVote),
-			Target: fmt.Sprint("< ", mobileBytesPerSecond, ", a second"), Note: "packed, from the question to the result",
+			Label: labelPrefix + "all that is sent to it", Unit: "bytes", Measured: median(bytesPerVote),
+			Target: fmt.Sprint("< ", mobileBytesPerSecond, ", a second"),
+			Note:   "packed, from the question to the result", // compressed
 		},
-		{What: labelPrefix + "it has the result after", Unit: "ms", Ours: median(delays), Target: "< 1,000 ms"},
+		{Label: labelPrefix + "it has the result after", Unit: "ms", Measured: median(delays), Target: "< 1,000 ms"},
 	}, nil
 }

@@ -14,7 +14,7 @@ import (
 
 // benchPower measures two computations for 120 voters in three stakeholder groups (constituencies): the exact indices
 // of voting power, and the search for pivotal voters, whose ballot could have changed the outcome.
-func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer) ([]Figure, error) {
+func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer) ([]ResultRow, error) {
 	var electors []*eventv1.Elector
 	for i := range 120 { // 80 service users, 9 family members and 31 professionals
 		constituency := "professional"
@@ -37,33 +37,33 @@ func benchPower(_ context.Context, _ Program, _ string, rounds int, _ io.Writer)
 	}
 
 	poll := decision.NewPoll(rule, electors)
-	var indicesMillis, allocatedMiB, pivotalMicros []float64
+	var powerIndexMillis, allocatedMiB, searchMicros []float64
 	for range max(rounds, 5) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		start := time.Now()
 
-		game, _ := poll.Game()
-		if _, err := power.All(game); err != nil {
+		weightedVotingGame, _ := poll.Game()
+		if _, err := power.All(weightedVotingGame); err != nil {
 			return nil, err
 		}
 
-		indicesMillis = append(indicesMillis, millisecondsSince(start))
+		powerIndexMillis = append(powerIndexMillis, millisecondsSince(start))
 		runtime.ReadMemStats(&after)
 		allocatedMiB = append(allocatedMiB, float64(after.TotalAlloc-before.TotalAlloc)/(1<<20))
 
 		start = time.Now()
 		poll.PivotalEach(alternatingChoice)
-		pivotalMicros = append(pivotalMicros, float64(time.Since(start).Nanoseconds())/1000)
+		searchMicros = append(searchMicros, float64(time.Since(start).Nanoseconds())/1000)
 	}
 
-	return []Figure{
+	return []ResultRow{
 		{
-			What: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Ours: median(indicesMillis),
+			Label: "both power indices of 120 people in 3 constituencies, exact", Unit: "ms", Measured: median(powerIndexMillis),
 			Target: "< 5 ms",
 		},
-		{What: "the same, memory allocated", Unit: "MiB", Ours: median(allocatedMiB), Target: "< 1 MiB"},
-		{What: "who of 120 could have changed the outcome", Unit: "us", Ours: median(pivotalMicros), Target: "< 100 us"},
+		{Label: "the same, memory allocated", Unit: "MiB", Measured: median(allocatedMiB), Target: "< 1 MiB"},
+		{Label: "who of 120 could have changed the outcome", Unit: "us", Measured: median(searchMicros), Target: "< 100 us"},
 	}, nil
 }
 

@@ -16,9 +16,11 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// This file records the three current meetings of a Department. They follow the imported history, in the first group.
+// This file records the three current meetings of a DepartmentServer. They follow the imported history, in the first
+// group.
 
-// The ids of the three current sessions of a Department. The suffixes are Italian for yesterday, today and tomorrow.
+// The ids of the three current sessions of a DepartmentServer. The suffixes are Italian for yesterday, today and
+// tomorrow.
 var (
 	endedSession   = sample.HistoryGroup(1) + ":ieri"
 	runningSession = sample.HistoryGroup(1) + ":oggi"
@@ -31,7 +33,7 @@ const linkSecret = "segreto"
 
 // recordCurrentSessions records three sessions: one that has just ended, one in progress, and a planned one. It also
 // starts the survey that asks participants how much influence they had.
-func (d *Department) recordCurrentSessions(ctx context.Context) error {
+func (d *DepartmentServer) recordCurrentSessions(ctx context.Context) error {
 	const workspace = sample.HistoryWorkspace
 	nc, err := d.Dial(bus.Operator)
 	if err != nil {
@@ -45,13 +47,13 @@ func (d *Department) recordCurrentSessions(ctx context.Context) error {
 		return err
 	}
 
-	newRoom := func(session, item string) *Room {
-		return &Room{
+	newMeeting := func(session, item string) *Meeting {
+		return &Meeting{
 			Workspace: workspace, Session: session, Item: sample.HistoryGroup(1) + ":" + item,
-			People: []string{d.voter}, Conn: nc,
+			People: []string{d.participantID}, Conn: nc,
 		}
 	}
-	d.room, d.vote = newRoom(runningSession, "porta"), runningSession+":d1"
+	d.meeting, d.voteID = newMeeting(runningSession, "porta"), runningSession+":d1" // "porta": a sample agenda item
 	datePoll := []proto.Message{
 		&commandv1.PrepareSession{
 			Workspace: workspace, Session: nextSession, Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
@@ -63,27 +65,27 @@ func (d *Department) recordCurrentSessions(ctx context.Context) error {
 		},
 	}
 
-	endedFocusGroup := newRoom(endedSession, "orari").focusGroupCommands()
-	runningMeeting := d.room.voteCommands("L'incontro di oggi")
-	if _, err := d.room.Record(ctx, slices.Concat(endedFocusGroup, runningMeeting, datePoll)...); err != nil {
+	focusGroupCommands := newMeeting(endedSession, "orari").focusGroupCommands()
+	meetingCommands := d.meeting.voteCommands("L'incontro di oggi")
+	if _, err := d.meeting.Record(ctx, slices.Concat(focusGroupCommands, meetingCommands, datePoll)...); err != nil {
 		return err
 	}
 
-	return d.room.awaitViews(ctx)
+	return d.meeting.awaitViews(ctx)
 }
 
 // voteCommands returns the commands that open the session with one agenda item, and open a vote on that item. The
 // vote's id is the session's id plus ":d1".
-func (r *Room) voteCommands(title string) []proto.Message {
+func (r *Meeting) voteCommands(title string) []proto.Message {
 	agenda := &commandv1.SetAgenda{Workspace: r.Workspace, Session: r.Session, Items: []string{r.Item}}
 	return slices.Concat(
 		r.sessionCommands(title), r.itemCommands(r.Item, "La porta"), []proto.Message{agenda},
 		r.openingCommands(r.Session+":d1"))
 }
 
-// focusGroupCommands returns the commands that hold a focus group from start to end. Its only decision is left waiting
-// for the management's confirmation.
-func (r *Room) focusGroupCommands() []proto.Message {
+// focusGroupCommands returns the commands that record a whole focus group session, from opening to closing. Its only
+// decision is left waiting for the management's confirmation.
+func (r *Meeting) focusGroupCommands() []proto.Message {
 	commands := r.voteCommands("Ascolto degli utenti")
 	// Adapt the commands of an ordinary meeting: make it a focus group, and let the decision require confirmation.
 	for _, command := range commands {
@@ -91,16 +93,16 @@ func (r *Room) focusGroupCommands() []proto.Message {
 		case *commandv1.PrepareSession:
 			c.Kind = eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP
 		case *commandv1.WriteCharter:
-			c.Charter.Ratification = eventv1.Ratification_RATIFICATION_MERIT
+			c.Charter.Ratification = eventv1.Ratification_RATIFICATION_MERIT // the management has the final word
 		}
 	}
 
-	vote, linkHash := r.Session+":d1", sha256.Sum256([]byte(linkSecret))
+	voteID, linkHash := r.Session+":d1", sha256.Sum256([]byte(linkSecret)) // voteCommands named the vote "d1"
 	return append(commands,
 		r.contribution(r.Item, r.People[0], 200),
-		r.ballot(vote, r.People[0], eventv1.Choice_CHOICE_FOR),
-		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: vote},
-		&commandv1.RequestConfirmation{Workspace: r.Workspace, Decision: vote, LinkHash: linkHash[:]},
+		r.ballot(voteID, r.People[0], eventv1.Choice_CHOICE_FOR),
+		&commandv1.CloseVoting{Workspace: r.Workspace, Decision: voteID},
+		&commandv1.RequestConfirmation{Workspace: r.Workspace, Decision: voteID, LinkHash: linkHash[:]},
 		&commandv1.CloseSession{Workspace: r.Workspace, Session: r.Session},
 	)
 }

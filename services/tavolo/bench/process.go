@@ -17,15 +17,15 @@ import (
 	"tavolo/pkg/sqlite"
 )
 
-// auditSessions is the number of minutes files in the large benchmark of `tavolo audit`.
-var auditSessions = 1000
+// auditFileCount is the number of minutes files in the large benchmark of `tavolo audit`.
+var auditFileCount = 1000
 
 // auditInitiatives is the number of initiatives over which the benchmark of `tavolo audit` spreads its sessions.
 const auditInitiatives = 20
 
 // benchProcess measures whole processes: the memory and start time of an idle server, and the duration of `tavolo
-// audit`. The floor (baseline) is a process with only an empty NATS server and an empty database.
-func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.Writer) ([]Figure, error) {
+// audit`. The baseline (printed as "floor") is a process with only an empty NATS server and an empty database.
+func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.Writer) ([]ResultRow, error) {
 	executable, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -56,9 +56,9 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 		return nil, err
 	}
 
-	var floorRSS, floorReady, rss, ready, floorTotal, auditMillis, largeAuditSeconds []float64
+	var baselineRSS, baselineReadyMillis, rss, readyMillis, baselineTotalMillis, auditMillis, largeAuditSeconds []float64
 	for i := range rounds {
-		floorProcess, err := measureChild(ctx, p, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
+		baselineProcess, err := measureChild(ctx, p, "floor", filepath.Join(dir, fmt.Sprintf("idle-floor-%d", i)))
 		if err != nil {
 			return nil, err
 		}
@@ -68,9 +68,10 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 			return nil, err
 		}
 
-		floorRSS, floorReady = append(floorRSS, floorProcess.rss), append(floorReady, floorProcess.readyMillis)
-		floorTotal = append(floorTotal, floorProcess.totalMillis)
-		rss, ready = append(rss, server.rss), append(ready, server.readyMillis)
+		baselineRSS, baselineReadyMillis = append(baselineRSS, baselineProcess.rss),
+			append(baselineReadyMillis, baselineProcess.readyMillis)
+		baselineTotalMillis = append(baselineTotalMillis, baselineProcess.totalMillis)
+		rss, readyMillis = append(rss, server.rss), append(readyMillis, server.readyMillis)
 
 		millis, err := timeProcess(ctx, executable, "audit", smallFile)
 		if err != nil {
@@ -87,24 +88,24 @@ func benchProcess(ctx context.Context, p Program, dir string, rounds int, _ io.W
 		}
 	}
 
-	return []Figure{
-		compareToFloor("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite",
-			floorRSS, rss),
-		compareToFloor("idle: ready after", "ms", "< 500 ms", "", floorReady, ready),
-		{What: "the program's size", Unit: "MB", Ours: float64(executableInfo.Size()) / 1e6, Target: "<= 45 MB"},
-		compareToFloor(
+	return []ResultRow{
+		compareToBaseline("idle: resident memory", "MiB", "<= 64 MiB", "floor: empty NATS server and SQLite",
+			baselineRSS, rss),
+		compareToBaseline("idle: ready after", "ms", "< 500 ms", "", baselineReadyMillis, readyMillis),
+		{Label: "the program's size", Unit: "MB", Measured: float64(executableInfo.Size()) / 1e6, Target: "<= 45 MB"},
+		compareToBaseline(
 			"audit of a small file, whole process", "ms", "< 400 ms", "floor: empty NATS server and SQLite, start and stop",
-			floorTotal, auditMillis,
+			baselineTotalMillis, auditMillis,
 		),
 		{
-			What: fmt.Sprintf("audit of %d sessions, whole process", auditSessions), Unit: "s", Ours: largeAuditSeconds[0],
+			Label: fmt.Sprintf("audit of %d sessions, whole process", auditFileCount), Unit: "s", Measured: largeAuditSeconds[0],
 			Target: "< 5 s", Note: "one run",
 		},
 	}, nil
 }
 
-// writeSessionFiles writes auditSessions copies of a minutes file to dir, and returns their paths. The copies differ in
-// their date and initiative, so that each is a separate session.
+// writeSessionFiles writes auditFileCount copies of a minutes file to dir, and returns their paths. The copies differ
+// in their date and initiative, so that each is a separate session.
 func writeSessionFiles(dir string, minutes []byte) ([]string, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
@@ -113,7 +114,7 @@ func writeSessionFiles(dir string, minutes []byte) ([]string, error) {
 	const exampleDate, exampleInitiative = "2026-03-05", "csm-orari" // the values in the original file
 	const daysBetweenSessions = 4                                    // within one initiative
 	var paths []string
-	for i := range auditSessions {
+	for i := range auditFileCount {
 		day := time.Date(2015, 1, 1, 0, 0, 0, 0, time.UTC).AddDate(0, 0, daysBetweenSessions*(i/auditInitiatives))
 		initiative := fmt.Sprintf("iniziativa-%02d", i%auditInitiatives)
 		replacer := strings.NewReplacer(exampleDate, day.Format(time.DateOnly), exampleInitiative, initiative)
@@ -132,38 +133,39 @@ func timeProcess(ctx context.Context, executable string, args ...string) (ms flo
 	start := time.Now()
 	out, err := exec.CommandContext(ctx, executable, args...).CombinedOutput()
 	if err != nil {
-		return 0, fmt.Errorf("run measured process: %w: %s", err, out)
+		return 0, fmt.Errorf("run the tavolo command to be timed: %w: %s", err, out)
 	}
 	return millisecondsSince(start), nil
 }
 
-// processFigures holds the measurements of one child process.
-type processFigures struct {
+// processStats holds the measurements of one child process.
+type processStats struct {
 	rss         float64 // resident memory in MiB
 	readyMillis float64 // the time to start
 	totalMillis float64 // the time from start to exit
 }
 
-// measureChild starts a process, waits until it prints "ready", measures it once it is idle, and stops it.
-func measureChild(ctx context.Context, p Program, kind, dir string) (figures processFigures, err error) {
+// measureChild starts a server in a child process, and stops it once it is idle. It returns the server's start time,
+// idle memory and total run time. serverKind is "serve" for a full Tavolo server, or "floor" for the empty baseline.
+func measureChild(ctx context.Context, p Program, serverKind, dir string) (stats processStats, err error) {
 	start := time.Now()
-	child, err := startChild(ctx, kind, dir, nil)
+	child, err := startChild(ctx, serverKind, dir, nil)
 	if err != nil {
-		return figures, err
+		return stats, err
 	}
 
-	figures.readyMillis = millisecondsSince(start)
+	stats.readyMillis = millisecondsSince(start)
 	readyAt := time.Now()
 
-	if kind == "serve" { // a full server: wait until it has released the memory that it needed only to start
+	if serverKind == "serve" { // a full server: wait until it has released the memory that it needed only to start
 		time.Sleep(p.MemoryReleaseDelay() + time.Second)
 	}
 
-	figures.rss = residentMemory(child.process.Process.Pid)
+	stats.rss = residentMemory(child.process.Process.Pid)
 	err = child.close()
-	figures.totalMillis = figures.readyMillis + millisecondsSince(readyAt)
+	stats.totalMillis = stats.readyMillis + millisecondsSince(readyAt)
 
-	return figures, err
+	return stats, err
 }
 
 // residentMemory returns the resident memory of a process in MiB, or 0 if /proc does not show it.
@@ -181,7 +183,7 @@ func residentMemory(pid int) float64 {
 
 // RunChild is the main function of a child process that a benchmark measures. It starts the server that kind selects,
 // prints "ready" and the server's address, and stops when its standard input is closed.
-func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writer) error {
+func RunChild(ctx context.Context, p Program, serverKind, dir string, out, log io.Writer) error {
 	runUntilStopped := func(address string) error {
 		if _, err := fmt.Fprintln(out, "ready", address); err != nil {
 			return err
@@ -189,22 +191,22 @@ func RunChild(ctx context.Context, p Program, kind, dir string, out, log io.Writ
 		return profileOnRequest(os.Stdin) // blocks until the input is closed
 	}
 
-	switch kind {
+	switch serverKind {
 	case "votes", "serve":
 		node, err := p.Start(ctx, dir, log)
 		if err != nil {
 			return err
 		}
 		return errors.Join(runUntilStopped(node.Address()), node.Close())
-	case "votes-libraries":
-		return serveLibraries(ctx, dir, runUntilStopped)
-	case "votes-floor":
-		return serveFloor(dir, runUntilStopped)
-	case "votes-sql":
+	case "votes-libraries": // comparison servers for the ballot benchmark: Connect and NATS only
+		return runLibrariesOnlyServer(ctx, dir, runUntilStopped)
+	case "votes-floor": // a synced file only
+		return serveFileBaseline(dir, runUntilStopped)
+	case "votes-sql": // a conventional SQL server
 		return serveSQL(dir, runUntilStopped)
 	}
 
-	// Any other kind is the floor (baseline) for an idle server: an empty NATS server and an empty database.
+	// Otherwise, run the baseline for an idle server: an empty NATS server and an empty database.
 	server, err := bus.Start(bus.Options{StoreDir: filepath.Join(dir, "log"), Temporary: true})
 	if err != nil {
 		return err

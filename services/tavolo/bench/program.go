@@ -12,7 +12,7 @@ import (
 	"tavolo/pkg/sample"
 )
 
-// Program starts the Tavolo servers that the benchmarks measure.
+// Program gives the benchmarks access to the tavolo program: it starts servers, and fills them with sample data.
 type Program interface {
 	// Start starts the named services, or all if none is named, in a temporary folder that may lie in memory. They log
 	// their errors to progress.

@@ -27,9 +27,9 @@ import (
 // replayCommits is the number of commits from which benchProjection rebuilds the read model.
 var replayCommits = 20_000
 
-// benchProjection measures how fast the read models are rebuilt from the event log. The floor (baseline) reads the same
-// commits and inserts them undecoded, with a prepared statement.
-func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]Figure, error) {
+// benchProjection measures how fast the read models are rebuilt from the event log. The baseline (printed as "floor")
+// reads the same commits and inserts them undecoded, with a prepared statement.
+func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]ResultRow, error) {
 	writer, err := node.Dial(bus.Ledger)
 	if err != nil {
 		return nil, err
@@ -49,11 +49,11 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		return nil, err
 	}
 
-	cpuMicrosPerCommit := func(cpuMillisBefore, commits float64) float64 {
-		return (processorTime(os.Getpid()) - cpuMillisBefore) * microsecondsPerMillisecond / commits
+	cpuMicrosPerCommit := func(cpuMillisBefore, commitCount float64) float64 {
+		return (processorTime(os.Getpid()) - cpuMillisBefore) * microsecondsPerMillisecond / commitCount
 	}
 
-	var floorRates, rebuildRates, floorCPUMicros, rebuildCPUMicros, rebuildSeconds, peakMiB []float64
+	var baselineRates, rebuildRates, baselineCPUMicros, rebuildCPUMicros, rebuildSeconds, peakMiB []float64
 	for i := range rounds {
 		cpuBefore := processorTime(os.Getpid())
 		rate, err := measureRawConsumer(ctx, reader, filepath.Join(dir, fmt.Sprintf("raw-%d.db", i)))
@@ -61,8 +61,8 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 			return nil, err
 		}
 
-		floorRates = append(floorRates, rate)
-		floorCPUMicros = append(floorCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(replayCommits)))
+		baselineRates = append(baselineRates, rate)
+		baselineCPUMicros = append(baselineCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(replayCommits)))
 
 		stopProfile, err := startProfile(fmt.Sprintf("projection-%d", i))
 		if err != nil {
@@ -72,15 +72,15 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		start := time.Now()
 		cpuBefore = processorTime(os.Getpid())
 		folder := filepath.Join(dir, fmt.Sprintf("views-%d", i))
-		peakMemory := watchMemory()
-		commits, err := views.Rebuild(ctx, reader, folder, benchWorkspace)
-		rebuildSeconds, peakMiB = append(rebuildSeconds, time.Since(start).Seconds()), append(peakMiB, peakMemory())
+		stopWatchingMemory := watchMemory()
+		commitCount, err := views.Rebuild(ctx, reader, folder, benchWorkspace)
+		rebuildSeconds, peakMiB = append(rebuildSeconds, time.Since(start).Seconds()), append(peakMiB, stopWatchingMemory())
 		if err != nil {
 			return nil, errors.Join(err, stopProfile())
 		}
 
-		rebuildRates = append(rebuildRates, float64(commits)/time.Since(start).Seconds())
-		rebuildCPUMicros = append(rebuildCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(commits)))
+		rebuildRates = append(rebuildRates, float64(commitCount)/time.Since(start).Seconds())
+		rebuildCPUMicros = append(rebuildCPUMicros, cpuMicrosPerCommit(cpuBefore, float64(commitCount)))
 
 		if err := stopProfile(); err != nil {
 			return nil, err
@@ -89,23 +89,24 @@ func benchProjection(ctx context.Context, node Node, dir string, rounds int) ([]
 		_ = os.RemoveAll(folder)
 	}
 
+	// In the labels, "one" is one commit. "Folds and judges" means that Tavolo applies events and computes roles.
 	label := fmt.Sprintf("rebuild the views, %d commits of votes", replayCommits)
-	return []Figure{
-		compareToFloor(
+	return []ResultRow{
+		compareToBaseline(
 			label, "commits/s", ">= 0.5 of the floor",
 			"floor: raw consumer and one prepared insert a commit, 500 a transaction; ours also folds and judges",
-			floorRates, rebuildRates,
+			baselineRates, rebuildRates,
 		),
-		compareToFloor(
+		compareToBaseline(
 			label+": processor time of one", "µs", "<= 2 of the floor", "hardly changed by other work on the machine",
-			floorCPUMicros, rebuildCPUMicros,
+			baselineCPUMicros, rebuildCPUMicros,
 		),
 		{
-			What: label + ": all of them", Unit: "s", Ours: median(rebuildSeconds), Target: "< 30 s for a million",
+			Label: label + ": all of them", Unit: "s", Measured: median(rebuildSeconds), Target: "< 30 s for a million",
 			Note: "--commits says how many",
 		},
 		{
-			What: label + ": memory of the process at most", Unit: "MiB", Ours: median(peakMiB),
+			Label: label + ": memory of the process at most", Unit: "MiB", Measured: median(peakMiB),
 			Note: "with the server of the log in it",
 		},
 	}, nil

@@ -12,56 +12,57 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// roomSizes are the meeting sizes to measure, in people. The other sizes are compared with the first.
-var roomSizes = []int{100, 1000, 10_000}
+// meetingHeadcounts are the meeting sizes to measure, in people. The other sizes are compared with the first.
+var meetingHeadcounts = []int{100, 1000, 10_000}
 
 var (
 	// ballotLimit limits the ballots in one vote, so that the largest meeting takes only seconds. The cost of a ballot
 	// does not depend on how many people vote.
 	ballotLimit = 1000
-	// votesInRoom is the number of votes that benchRooms holds in each meeting, regardless of the number of rounds.
-	votesInRoom = 3
+	// votesPerMeeting is the number of votes that benchLargeMeetings holds in each meeting. It ignores Options.Rounds.
+	votesPerMeeting = 3
 )
 
-// roomCost holds the times, in µs per person, to cast a ballot, to load the meeting's screen, and to load its minutes.
-type roomCost struct{ ballot, screen, minutes []float64 }
+// meetingTimes holds the times, in µs per person, to cast a ballot, to load the meeting, and to load its minutes.
+type meetingTimes struct{ ballot, meetingPage, minutes []float64 }
 
-// benchRooms measures three times per person in large meetings: casting a ballot, loading the meeting, and loading its
-// minutes. The floor (baseline) is the time per person in the smallest meeting. A ratio of about 1 shows that the total
-// cost grows linearly with the number of people.
-func benchRooms(ctx context.Context, node Node, _ string, rounds int) (figures []Figure, err error) {
-	var smallest roomCost
-	for index, people := range roomSizes {
+// benchLargeMeetings times three operations in large meetings: casting a ballot, loading the meeting with the list of
+// missing voters, and loading its minutes. Each time is divided by the number of people. The baseline (printed as
+// "floor") is the same value in the smallest meeting. A ratio of about 1 shows that the total cost grows linearly with
+// the number of people.
+func benchLargeMeetings(ctx context.Context, node Node, _ string, rounds int) (rows []ResultRow, err error) {
+	var smallestMeetingTimes meetingTimes
+	for index, people := range meetingHeadcounts {
 
-		cost, err := measureRoom(ctx, node, index, people, rounds)
+		cost, err := measureMeeting(ctx, node, index, people, rounds)
 		if err != nil {
 			return nil, err
 		}
 
 		if index == 0 {
-			smallest = cost
+			smallestMeetingTimes = cost
 			continue
 		}
 
-		addFigure := func(label string, smallestRoomCosts, measured []float64) {
-			floor := slices.Repeat([]float64{median(smallestRoomCosts)}, len(measured))
-			note := fmt.Sprintf("floor: the same with %d people", roomSizes[0])
+		addRow := func(label string, smallestMeetingMicros, measured []float64) {
+			baselineSamples := slices.Repeat([]float64{median(smallestMeetingMicros)}, len(measured))
+			note := fmt.Sprintf("floor: the same with %d people", meetingHeadcounts[0]) // floor: baseline
 			label = fmt.Sprintf("%s, %d people", label, people)
-			figures = append(figures, compareToFloor(label, "µs", "about 1 of the floor", note, floor, measured))
+			rows = append(rows, compareToBaseline(label, "µs", "about 1 of the floor", note, baselineSamples, measured))
 		}
 
-		addFigure("one ballot of many, until it is in the view", smallest.ballot, cost.ballot)
-		addFigure("the room with who is awaited, for one of them", smallest.screen, cost.screen)
-		addFigure("the first page of the minutes, for one of them", smallest.minutes, cost.minutes)
+		addRow("one ballot of many, until it is in the view", smallestMeetingTimes.ballot, cost.ballot)
+		addRow("the room with who is awaited, for one of them", smallestMeetingTimes.meetingPage, cost.meetingPage)
+		addRow("the first page of the minutes, for one of them", smallestMeetingTimes.minutes, cost.minutes)
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
-// measureRoom opens a meeting of the given size and holds votes in it. It then loads the meeting and its minutes once
-// per round. It returns the time per person of each of these steps.
-func measureRoom(ctx context.Context, node Node, meetingIndex, people, rounds int) (cost roomCost, err error) {
-	room, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
+// measureMeeting opens a meeting of the given size and holds votes in it. It then loads the meeting and its minutes
+// once per round. It returns the time per person of each of these steps.
+func measureMeeting(ctx context.Context, node Node, meetingIndex, people, rounds int) (cost meetingTimes, err error) {
+	meeting, err := OpenMeeting(ctx, node, meetingIndex, MeetingSize{People: people, Items: 1})
 	if err != nil {
 		return cost, err
 	}
@@ -76,9 +77,9 @@ func measureRoom(ctx context.Context, node Node, meetingIndex, people, rounds in
 	}
 
 	lastSequence := uint64(0)
-	for range votesInRoom {
+	for range votesPerMeeting {
 		var microsPerBallot float64
-		if lastSequence, microsPerBallot, err = room.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
+		if lastSequence, microsPerBallot, err = meeting.voteInParallel(ctx, min(people, ballotLimit)); err != nil {
 			return cost, err
 		}
 		cost.ballot = append(cost.ballot, microsPerBallot)
@@ -87,16 +88,16 @@ func measureRoom(ctx context.Context, node Node, meetingIndex, people, rounds in
 	for range rounds {
 		began := time.Now()
 		request := &apiv1.GetSessionRequest{
-			Workspace: room.Workspace, Session: room.Session, AtLeastSequence: lastSequence, WithoutLists: true,
+			Workspace: meeting.Workspace, Session: meeting.Session, AtLeastSequence: lastSequence, WithoutLists: true,
 		}
-		if _, err := bus.Call(ctx, room.Conn, query.GetSession, request); err != nil {
+		if _, err := bus.Call(ctx, meeting.Conn, query.GetSession, request); err != nil {
 			return cost, err
 		}
 
-		cost.screen = append(cost.screen, microsPerPerson(began, people))
+		cost.meetingPage = append(cost.meetingPage, microsPerPerson(began, people))
 		began = time.Now()
 
-		page := pageRequest{path: "/w/" + room.Workspace + "/s/" + room.Session + "/minutes"}
+		page := benchRequest{path: "/w/" + meeting.Workspace + "/s/" + meeting.Session + "/minutes"}
 		if _, err := sendRequest(ctx, "http://"+node.Address(), token, page); err != nil {
 			return cost, err
 		}
@@ -107,9 +108,9 @@ func measureRoom(ctx context.Context, node Node, meetingIndex, people, rounds in
 	return cost, nil
 }
 
-// voteInParallel opens a vote and casts the given number of ballots, VotersAtOnce at a time. The timing includes the
-// wait until the read models have all ballots.
-func (r *Room) voteInParallel(
+// voteInParallel opens a vote and casts the given number of ballots, ConcurrentBallots at a time. The timing includes
+// the wait until the read models have all ballots.
+func (r *Meeting) voteInParallel(
 	ctx context.Context, ballots int,
 ) (lastSequence uint64, microsPerBallot float64, err error) {
 	r.VoteCount++
@@ -123,7 +124,7 @@ func (r *Room) voteInParallel(
 
 	sequences := make([]uint64, ballots)
 	began := time.Now()
-	err = inParallel(ballots, VotersAtOnce, func(i int) (err error) {
+	err = inParallel(ballots, ConcurrentBallots, func(i int) (err error) {
 		sequences[i], err = r.Record(ctx, r.ballot(vote, r.People[i], eventv1.Choice_CHOICE_FOR))
 		return err
 	})
@@ -135,5 +136,5 @@ func (r *Room) voteInParallel(
 	return slices.Max(sequences), microsPerBallot, err
 }
 
-// parallelVoteID returns the id of the vote that voteInParallel has just opened.
-func (r *Room) parallelVoteID() string { return fmt.Sprint(r.Session, ":rush-", r.VoteCount) }
+// parallelVoteID returns the id of the latest vote that voteInParallel has opened. "rush" is an arbitrary prefix.
+func (r *Meeting) parallelVoteID() string { return fmt.Sprint(r.Session, ":rush-", r.VoteCount) }

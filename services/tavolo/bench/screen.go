@@ -14,13 +14,13 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// screen is a WebSocket client that follows a live document, as a browser does.
-type screen struct{ conn *websocket.Conn }
+// wsClient is a WebSocket client that follows a live document, as a browser does.
+type wsClient struct{ conn *websocket.Conn }
 
-// openScreen connects to a WebSocket and sends the subscription message, unless that is nil.
-func openScreen(
+// openWSClient connects to a WebSocket and sends the subscription message, unless that is nil.
+func openWSClient(
 	ctx context.Context, dialer *websocket.Dialer, url string, header http.Header, subscription []byte,
-) (*screen, error) {
+) (*wsClient, error) {
 	conn, response, err := dialer.DialContext(ctx, url, header)
 	if err != nil {
 		return nil, err
@@ -32,7 +32,7 @@ func openScreen(
 			return nil, errors.Join(err, conn.Close())
 		}
 	}
-	return &screen{conn}, nil
+	return &wsClient{conn}, nil
 }
 
 func liveURL(address string) string { return "ws://" + address + "/v1/live" }
@@ -45,6 +45,7 @@ func operatorHeader(node Node) (http.Header, error) {
 // listMode says what a subscriber receives when a list changes: the whole list, or only its changed entries.
 type listMode bool
 
+// wholeLists and changedEntries select whether a WebSocket client gets a changed list in full, or only the changes.
 const wholeLists, changedEntries listMode = false, true
 
 // subscribeMessage returns the WebSocket message with which a client subscribes to a topic.
@@ -53,19 +54,21 @@ func subscribeMessage(workspace, topic string, mode listMode) []byte {
 		workspace, topic, mode == changedEntries)
 }
 
-// followRoom subscribes the device to a meeting, as the web client does.
-func (d *Device) followRoom(
+// subscribeToMeeting opens a WebSocket with the device's cookie, and subscribes to a meeting (the topic "room:"). Like
+// the web client, it asks for only the changed entries of lists.
+func (d *Device) subscribeToMeeting(
 	ctx context.Context, dialer *websocket.Dialer, address, workspace, session string,
-) (*screen, error) {
+) (*wsClient, error) {
 	header := http.Header{"Cookie": {d.cookie}, "Origin": {"http://" + address}}
-	return openScreen(ctx, dialer, liveURL(address), header, subscribeMessage(workspace, "room:"+session, changedEntries))
+	return openWSClient(ctx, dialer, liveURL(address), header,
+		subscribeMessage(workspace, "room:"+session, changedEntries))
 }
 
-func (s *screen) close() { _ = s.conn.Close() }
+func (s *wsClient) close() { _ = s.conn.Close() }
 
 // awaitMessage waits for the next message whose first JSON key is kind, such as "snapshot", and returns its size in
 // bytes.
-func (s *screen) awaitMessage(kind string) (size int, err error) {
+func (s *wsClient) awaitMessage(kind string) (size int, err error) {
 	if err := s.conn.SetReadDeadline(time.Now().Add(benchTimeout)); err != nil {
 		return 0, err
 	}
@@ -81,13 +84,13 @@ func (s *screen) awaitMessage(kind string) (size int, err error) {
 	}
 }
 
-// screenIdleTimeout is how long readUntil waits for a further message before it assumes that the client is up to date.
-const screenIdleTimeout = 5 * time.Second
+// clientIdleTimeout is how long readUntil waits for a further message before it assumes that the client is up to date.
+const clientIdleTimeout = 5 * time.Second
 
-// readUntil reads messages until one has at least the given log sequence, and returns their total size. Such a message
-// may never come, because the last change can arrive in a message with an earlier sequence. So readUntil also stops
-// after screenIdleTimeout without a message. After such a timeout, the connection is unusable.
-func (s *screen) readUntil(sequence uint64) (size int, err error) {
+// readUntil reads messages until one has at least the given log sequence, and returns their total size. That message
+// may never come, because the gateway can label the final change with an earlier sequence. So readUntil also stops
+// after clientIdleTimeout without a message. After such a timeout, the connection is unusable.
+func (s *wsClient) readUntil(sequence uint64) (size int, err error) {
 	timeout := benchTimeout // for the first message
 	var currentSequence uint64
 	for currentSequence < sequence {
@@ -105,14 +108,14 @@ func (s *screen) readUntil(sequence uint64) (size int, err error) {
 		}
 
 		size += messageSize
-		timeout = screenIdleTimeout
+		timeout = clientIdleTimeout
 	}
 
 	return size, nil
 }
 
 // read waits for one message until the timeout, and returns its sequence and size.
-func (s *screen) read(timeout time.Duration) (sequence uint64, size int, err error) {
+func (s *wsClient) read(timeout time.Duration) (sequence uint64, size int, err error) {
 	if err := s.conn.SetReadDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, 0, err
 	}
@@ -130,7 +133,7 @@ func (s *screen) read(timeout time.Duration) (sequence uint64, size int, err err
 	_, after, _ := bytes.Cut(data, sequenceKey)
 	digits, _, _ := strings.Cut(strings.TrimPrefix(string(after), `"`), `"`)
 	if sequence, err = strconv.ParseUint(digits, 10, 64); err != nil {
-		return 0, 0, fmt.Errorf("live message has no valid sequence: %s", data[:min(200, len(data))])
+		return 0, 0, fmt.Errorf("WebSocket message has no valid log sequence: %s", data[:min(200, len(data))])
 	}
 
 	return sequence, len(data), nil

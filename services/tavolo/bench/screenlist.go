@@ -27,29 +27,27 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// The list of screens is derived from the routing tables and the API definition, so a new page, feed or query is
-// measured without a change here. Only the web client's main screens, which send several queries, are listed
-// explicitly.
+// The list of resources is derived from the routing tables and the API definition, so a new page, feed or query is
+// measured without a change here. Only the web client's main pages, which send several queries, are listed explicitly.
 
-// Screen is something that a reader loads: a page, a feed, a file, an API query, or a screen of the web client with all
-// its queries.
-type Screen struct {
+// Resource is something that a user loads over HTTP: an HTML page, a feed, a file, an API query, or a page of the web
+// client with all its queries.
+type Resource struct {
 	Name string
 	// CoversHistory marks reports and exports. They read the whole history, so their cost may grow with it.
 	CoversHistory bool
 
-	// readers lists the kinds of users as whom the benchmark tries to load the screen. The first who has access is
-	// used.
-	readers  []Reader
-	requests []pageRequest
-	// afterBallot makes the simulated participant cast a ballot before each load of the screen.
+	// userKinds lists the simulated users who try to load the resource, in order. The first who has access is used.
+	userKinds []UserKind
+	requests  []benchRequest // the HTTP requests that make up one load
+	// afterBallot makes the simulated participant cast a ballot before each load of the resource.
 	afterBallot bool
-	// isMain marks the screens that people open most. The benchmark loads them more often, for a steadier ratio.
-	isMain bool
+	// isFrequentlyUsed marks the pages that people open most. The benchmark loads them more often, to reduce noise.
+	isFrequentlyUsed bool
 }
 
-// unloadable maps the name of each screen that the benchmark cannot load to the reason. None of these screens is a page
-// or a feed.
+// unloadable lists the resources that the benchmark cannot load, with the reason for each. It must not list an HTML
+// page or a feed.
 var unloadable = map[string]string{
 	"/v1/export/progress/{id}": "two counters that exist only while an export runs",
 
@@ -60,91 +58,93 @@ var unloadable = map[string]string{
 	queryName(apiv1connect.DecisionServiceGetBallotPapersProcedure): "a query about a blind vote, which is off by default",
 }
 
-// queryName returns the name of the screen for an API method: its procedure without the package.
+// queryName returns an API procedure's name without its package, such as "SessionService/GetSession".
 func queryName(procedure string) string { return procedure[strings.LastIndexByte(procedure, '.')+1:] }
 
-// WhyUnloadable returns the reason why the benchmark cannot load the screen, or "" if it can.
-func (s Screen) WhyUnloadable() string { return unloadable[strings.TrimSuffix(s.Name, todaySuffix)] }
+// WhyUnloadable returns the reason why the benchmark cannot load the resource, or "" if it can.
+func (s Resource) WhyUnloadable() string { return unloadable[strings.TrimSuffix(s.Name, todaySuffix)] }
 
-// todaySuffix is appended to the name of a benchmarked page if it shows the meeting in progress or its open vote.
+// todaySuffix distinguishes the benchmark of a page about today's running meeting from the same page about a past one.
 const todaySuffix = ", today"
 
-// wholeHistoryPattern matches the names of the screens that read a department's whole history, such as reports and
+// reportNamePattern matches the names of the resources that read a department's whole history, such as reports and
 // exports.
-var wholeHistoryPattern = regexp.MustCompile(strings.Join([]string{
+var reportNamePattern = regexp.MustCompile(strings.Join([]string{
 	`report`, `export`, `snapshot`, `open-data`, `/me/data`, `coding`, `\{initiative\}/roles`,
 	`EvidenceService/(GetFigures|ListTrends|ListShares|Compare|GetTable3|ListEvents|ListRevisions)`,
 	`findings`, `ListFindings`, `ListHeadlines`, // they count all years of their period
 }, "|"))
 
-// Screens returns all screens that people and programs can load from the department.
-func (d *Department) Screens() ([]Screen, error) {
-	queries, err := d.queryScreens()
-	screens := slices.Concat(d.clientScreens(), d.routeScreens(), queries)
-	for i := range screens {
-		screens[i].CoversHistory = wholeHistoryPattern.MatchString(screens[i].Name)
+// Resources returns every page, feed, file and API query that the server offers. It recognizes reports and exports by
+// their names, and marks them with CoversHistory.
+func (d *DepartmentServer) Resources() ([]Resource, error) {
+	queries, err := d.queryResources()
+	resources := slices.Concat(d.webClientResources(), d.routeResources(), queries)
+	for i := range resources {
+		resources[i].CoversHistory = reportNamePattern.MatchString(resources[i].Name)
 	}
 
-	return screens, err
+	return resources, err
 }
 
-// clientScreens returns the screens that people open most, each with the requests that it sends.
-func (d *Department) clientScreens() []Screen {
+// webClientResources returns the web client's most used pages, each with the requests that it sends.
+func (d *DepartmentServer) webClientResources() []Resource {
 	const workspace = sample.HistoryWorkspace
-	group, session := sample.HistoryGroup(1), d.room.Session
+	group, session := sample.HistoryGroup(1), d.meeting.Session
 
-	me := pageRequest{apiv1connect.AccountServiceGetMeProcedure, &apiv1.GetMeRequest{}}
-	home := pageRequest{apiv1connect.WorkspaceServiceGetHomeProcedure, &apiv1.GetHomeRequest{}}
-	room := pageRequest{apiv1connect.SessionServiceGetSessionProcedure, &apiv1.GetSessionRequest{
-		Workspace: workspace, Session: session, WithoutLists: true, FewSeats: true,
+	me := benchRequest{apiv1connect.AccountServiceGetMeProcedure, &apiv1.GetMeRequest{}}
+	home := benchRequest{apiv1connect.WorkspaceServiceGetHomeProcedure, &apiv1.GetHomeRequest{}}
+	meetingRequest := benchRequest{apiv1connect.SessionServiceGetSessionProcedure, &apiv1.GetSessionRequest{
+		Workspace: workspace, Session: session, WithoutLists: true, FewSeats: true, // FewSeats: shorten the attendee list
 	}}
-	ownBallots := pageRequest{apiv1connect.DecisionServiceGetOwnBallotsProcedure, &apiv1.GetOwnBallotsRequest{
-		Workspace: workspace, Session: session, Participant: d.voter,
+	ownBallots := benchRequest{apiv1connect.DecisionServiceGetOwnBallotsProcedure, &apiv1.GetOwnBallotsRequest{
+		Workspace: workspace, Session: session, Participant: d.participantID,
 	}}
-	recentGroupActivity := pageRequest{apiv1connect.InitiativeServiceGetInitiativeProcedure, &apiv1.GetInitiativeRequest{
+	recentGroupActivity := benchRequest{apiv1connect.InitiativeServiceGetInitiativeProcedure, &apiv1.GetInitiativeRequest{
 		Workspace: workspace, Initiative: group, Recent: true,
 	}}
-	meetingsOfYear := pageRequest{apiv1connect.GroupServiceListGroupMeetingsProcedure, &apiv1.ListGroupMeetingsRequest{
+	meetingsOfYear := benchRequest{apiv1connect.GroupServiceListGroupMeetingsProcedure, &apiv1.ListGroupMeetingsRequest{
 		Workspace: workspace, Initiative: group, Page: &apiv1.ListPage{Year: uint32(d.history.LastYear), Size: 200},
 	}}
-	signals := pageRequest{apiv1connect.EvidenceServiceGetSignalsProcedure, &apiv1.GetSignalsRequest{
-		Workspace: workspace, Initiative: group, Participant: d.voter, Recent: true,
+	// "Signals" are signs that something keeps a participant from taking part.
+	obstaclesRequest := benchRequest{apiv1connect.EvidenceServiceGetSignalsProcedure, &apiv1.GetSignalsRequest{
+		Workspace: workspace, Initiative: group, Participant: d.participantID, Recent: true,
 	}}
-	findings := pageRequest{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
+	findings := benchRequest{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
 		Workspace: workspace, Latest: findingsShown, WithQuestions: true,
 	}}
 
-	screen := func(name string, reader Reader, requests ...pageRequest) Screen {
-		return Screen{Name: name, readers: []Reader{reader}, requests: requests, isMain: true}
+	newResource := func(name string, userKind UserKind, requests ...benchRequest) Resource {
+		return Resource{Name: name, userKinds: []UserKind{userKind}, requests: requests, isFrequentlyUsed: true}
 	}
-	ballotScreen := screen("one ballot, with the room and a home page", Participant, room, home)
-	ballotScreen.afterBallot = true
+	ballotAndReload := newResource("one ballot, with the room and a home page", Participant, meetingRequest, home)
+	ballotAndReload.afterBallot = true
 
-	return []Screen{
-		screen("home of a participant", Participant, me, home),
-		screen("home of an administrator", Administrator, me, home),
-		screen("/me", Participant, me, recentGroupActivity, signals),
-		screen("room of a participant", Participant, me, room, ownBallots, recentGroupActivity),
-		screen("form for a past meeting", Facilitator, me, recentGroupActivity, meetingsOfYear),
-		screen("findings", Evaluator, me, findings),
-		screen("/public, for anyone", Anyone, pageRequest{path: "/public"}),
-		screen("/public/{workspace}, for anyone", Anyone, pageRequest{path: "/public/" + workspace}),
-		ballotScreen,
+	return []Resource{
+		newResource("home of a participant", Participant, me, home),
+		newResource("home of an administrator", Administrator, me, home),
+		newResource("/me", Participant, me, recentGroupActivity, obstaclesRequest),
+		newResource("room of a participant", Participant, me, meetingRequest, ownBallots, recentGroupActivity),
+		newResource("form for a past meeting", Facilitator, me, recentGroupActivity, meetingsOfYear),
+		newResource("findings", Evaluator, me, findings),
+		newResource("/public, for anyone", Anyone, benchRequest{path: "/public"}),
+		newResource("/public/{workspace}, for anyone", Anyone, benchRequest{path: "/public/" + workspace}),
+		ballotAndReload,
 	}
 }
 
 // findingsShown is how many findings of a kind the client shows at first.
 const findingsShown = 5
 
-// sampleValues maps the name of each route wildcard and query field to a value that the benchmark fills in. The session
-// and the decision are those of the last imported meeting.
-func (d *Department) sampleValues() map[string]string {
+// sampleValues returns example values for route wildcards and API request fields, by name. The session and the decision
+// are those of the last imported meeting. "who" selects a definition of service users, and "words" is a search term.
+func (d *DepartmentServer) sampleValues() map[string]string {
 	group, session, year := sample.HistoryGroup(1), d.history.LastSession(1), strconv.Itoa(d.history.LastYear)
 	return map[string]string{
 		"workspace": sample.HistoryWorkspace, "initiative": group, "session": session, "decision": session + ":d1",
-		"item": d.room.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
-		"question": "q2", "passage": "1", "task": "1", "participant": d.voter, "who": evidence.Strict, "words": "orari",
-		"file": "tavolo-data.zip", "link": linkSecret, "number": "1",
+		"item": d.meeting.Item, "questionnaire": group + ":q" + year, "jointdocument": group + ":t" + year,
+		"question": "q2", "passage": "1", "task": "1", "participant": d.participantID, "who": evidence.Strict,
+		"words": "orari", "file": "tavolo-data.zip", "link": linkSecret, "number": "1",
 		"token": "expired", // the page behind a notification's link also loads with an unknown token
 		"text":  "Verbale del 5 marzo 2026\nPresenti: Ada Rossi, Bruno Neri.\nSi approva l'apertura del sabato.",
 	}
@@ -152,64 +152,68 @@ func (d *Department) sampleValues() map[string]string {
 
 var (
 	wildcardPattern = regexp.MustCompile(`\{(\w+)\}`)
-	// allReaders lists the kinds of users in the order in which the benchmark tries them, to find one who may load a
-	// screen.
-	allReaders = []Reader{Facilitator, Participant, Evaluator, Administrator, Association, operator}
+	// allUserKinds lists the kinds of users in the order in which the benchmark tries them, to find one who may load a
+	// resource.
+	allUserKinds = []UserKind{Facilitator, Participant, Evaluator, Administrator, Association, operator}
 )
 
-// sessionOverride names the session to use for all routes whose pattern contains text. Those routes need a state that
+// sessionOverride assigns a particular session to the routes that match routeSubstring. These routes need a state that
 // no imported session has, such as an open date poll.
-type sessionOverride struct{ text, session string }
+type sessionOverride struct{ routeSubstring, session string }
 
-func (s sessionOverride) matches(pattern string) bool { return strings.Contains(pattern, s.text) }
+// matches reports whether the override applies to a route.
+func (s sessionOverride) matches(pattern string) bool {
+	return strings.Contains(pattern, s.routeSubstring)
+}
 
 var sessionOverrides = []sessionOverride{
 	{"/when/", nextSession}, {"/confirm/", endedSession},
 	{"{session}/influence", endedSession}, {"{session}/themes", endedSession},
 }
 
-// routeScreens returns a screen for each page, file and feed. A page about a meeting or a decision appears twice: once
-// for a past meeting, and once for the meeting in progress.
-func (d *Department) routeScreens() (screens []Screen) {
-	add := func(name, pattern string, values map[string]string, readers ...Reader) {
+// routeResources returns a resource for each page, file and feed. A page about a meeting or a decision appears twice:
+// once for a past meeting, and once for the meeting in progress.
+func (d *DepartmentServer) routeResources() (resources []Resource) {
+	add := func(name, pattern string, values map[string]string, userKinds ...UserKind) {
 		path := wildcardPattern.ReplaceAllStringFunc(pattern, func(wildcard string) string {
 			return values[strings.Trim(wildcard, "{}")]
 		})
-		screens = append(screens, Screen{Name: name, readers: readers, requests: []pageRequest{{path: path}}})
+		resources = append(resources, Resource{Name: name, userKinds: userKinds, requests: []benchRequest{{path: path}}})
 	}
 
-	pastValues, runningValues := d.sampleValues(), d.sampleValues()
-	runningValues["session"], runningValues["decision"] = d.room.Session, d.vote
-	for _, pattern := range readableRoutes() {
+	pastMeetingParams, runningMeetingParams := d.sampleValues(), d.sampleValues()
+	runningMeetingParams["session"], runningMeetingParams["decision"] = d.meeting.Session, d.voteID
+	for _, pattern := range allGETRoutes() {
 		// Some routes work only with a particular session, such as one with an open date poll.
 		if i := slices.IndexFunc(sessionOverrides, func(s sessionOverride) bool { return s.matches(pattern) }); i >= 0 {
 			values, session := d.sampleValues(), sessionOverrides[i].session
 			values["session"], values["decision"] = session, session+":d1"
-			add(pattern, pattern, values, allReaders...)
+			add(pattern, pattern, values, allUserKinds...)
 			continue
 		}
 
-		add(pattern, pattern, pastValues, allReaders...)
+		add(pattern, pattern, pastMeetingParams, allUserKinds...)
 		isAboutMeeting := strings.Contains(pattern, "{session}") || strings.Contains(pattern, "{decision}")
 		isCalendarFile := strings.HasSuffix(pattern, ".ics") // needs a planned date, which the running meeting lacks
 		if isAboutMeeting && !isCalendarFile {
-			add(pattern+todaySuffix, pattern, runningValues, allReaders...)
+			add(pattern+todaySuffix, pattern, runningMeetingParams, allUserKinds...)
 		}
 	}
 
 	const decisionPage = "/w/{workspace}/d/{decision}/page"
-	add(decisionPage+", for anyone", decisionPage, pastValues, Anyone)
+	add(decisionPage+", for anyone", decisionPage, pastMeetingParams, Anyone)
 
-	return screens
+	return resources
 }
 
 // fixedFeedLength is a query string that fixes the length of a feed, so that short and long histories are comparable.
 // Without a limit, a feed would contain the whole freshly imported history.
 const fixedFeedLength = "?limit=20"
 
-// readableRoutes returns the route patterns of all pages, files and feeds. They are sorted, so that every run loads
-// them in the same order; that matters because the first feed fills a cache for the others.
-func readableRoutes() []string {
+// allGETRoutes returns the patterns of all GET routes: pages, files and feeds. It adds query strings that limit feeds
+// to a fixed length, and the export to the sample department. The patterns are sorted, so that every run loads them in
+// the same order; that matters because the first feed fills a cache for the others.
+func allGETRoutes() []string {
 	patterns := []string{
 		"/me/data.html", "/me/data.json", "/v1/workspaces/{workspace}/initiatives/{initiative}/tasks.ics",
 		"/v1/workspaces/{workspace}/sessions/{session}.ics", "/v1/feeds/keys", "/feeds/sample.atom", "/feeds/sample.json",
@@ -245,12 +249,12 @@ func readableRoutes() []string {
 
 var feedPathPattern = regexp.MustCompile(`/feed\.(atom|json)|/feeds/(atom|json|entries)`)
 
-// IsFeed reports whether a screen, by its name, is a feed of decisions.
+// IsFeed reports whether name, a route pattern or URL path, belongs to a feed of decisions.
 func IsFeed(name string) bool { return feedPathPattern.MatchString(name) }
 
-// queryScreens returns a benchmark screen for each query of the API. Each request is filled with sample ids, so that it
-// selects as little data as possible.
-func (d *Department) queryScreens() (screens []Screen, err error) {
+// queryResources returns a benchmark resource for each query of the API. Each request is filled with sample ids, so
+// that it selects as little data as possible.
+func (d *DepartmentServer) queryResources() (resources []Resource, err error) {
 	methods, err := rpc.Methods()
 	if err != nil {
 		return nil, err
@@ -264,13 +268,13 @@ func (d *Department) queryScreens() (screens []Screen, err error) {
 
 		request := dynamicpb.NewMessage(method.Descriptor.Input())
 		fillRequest(request, values)
-		screens = append(screens, Screen{
-			Name: queryName(method.Procedure), readers: allReaders,
-			requests: []pageRequest{{method.Procedure, request}},
+		resources = append(resources, Resource{
+			Name: queryName(method.Procedure), userKinds: allUserKinds,
+			requests: []benchRequest{{method.Procedure, request}},
 		})
 	}
 
-	return screens, nil
+	return resources, nil
 }
 
 // fillRequest sets each string field of a request whose name is a key in values. It also sets the fields that limit a
@@ -297,50 +301,52 @@ func fillRequest(request protoreflect.Message, values map[string]string) {
 	}
 }
 
-// Loaded describes the responses to the requests of a screen.
-type Loaded struct {
-	// Bytes is their size before compression.
+// LoadResult summarizes the HTTP responses from loading one resource.
+type LoadResult struct {
+	// Bytes is the total size of the response bodies, before compression.
 	Bytes int
-	// Correlations are the ids that the services log with each request.
-	Correlations []string
+	// CorrelationIDs has the correlation id of each request, which the services log.
+	CorrelationIDs []string
 }
 
-// ErrNoReader means that a screen was refused to every reader, usually because the department lacks the data that it
-// shows.
-var ErrNoReader = errors.New("the server refused this screen to every kind of user")
+// ErrRefusedToAll means that the server refused a page to every simulated user, usually because the data that the page
+// shows does not exist.
+var ErrRefusedToAll = errors.New("the server refused the page to every simulated user")
 
-// Load sends the requests of a screen. It tries the screen's readers (kinds of users) in order, until the server
-// accepts one. Refused readers are removed from the screen, so that later calls skip them.
-func (d *Department) Load(ctx context.Context, screen *Screen) (loaded Loaded, err error) {
-	for ; len(screen.readers) > 0; screen.readers = screen.readers[1:] {
-		if loaded, err = d.loadAs(ctx, screen.readers[0], screen); !errors.Is(err, errRefused) {
+// Load sends the requests of a resource. It tries each kind of user in order, until the server accepts one. It removes
+// the refused kinds from resource.userKinds, so that later calls skip them.
+func (d *DepartmentServer) Load(ctx context.Context, resource *Resource) (loaded LoadResult, err error) {
+	for ; len(resource.userKinds) > 0; resource.userKinds = resource.userKinds[1:] {
+		if loaded, err = d.loadAs(ctx, resource.userKinds[0], resource); !errors.Is(err, errRefused) {
 			return loaded, err
 		}
 	}
 
-	return loaded, fmt.Errorf("%w; last refusal: %w", ErrNoReader, err)
+	return loaded, fmt.Errorf("%w; error for the last user: %w", ErrRefusedToAll, err)
 }
 
-// loadAs sends the requests of a screen as the given kind of user, and adds up the sizes of the responses.
-func (d *Department) loadAs(ctx context.Context, reader Reader, screen *Screen) (loaded Loaded, err error) {
-	if screen.afterBallot {
+// loadAs sends the requests of a resource as the given kind of user, and adds up the sizes of the responses.
+func (d *DepartmentServer) loadAs(
+	ctx context.Context, userKind UserKind, resource *Resource,
+) (loaded LoadResult, err error) {
+	if resource.afterBallot {
 		if err := d.CastBallot(ctx); err != nil {
 			return loaded, err
 		}
 	}
 
-	for _, request := range screen.requests {
+	for _, request := range resource.requests {
 		body, err := encodeRequest(request.message)
 		if err != nil {
 			return loaded, err
 		}
 
-		answer, err := d.send(ctx, reader, request.path, body, keepCompressed)
+		answer, err := d.send(ctx, userKind, request.path, body, keepGzipped)
 		if err != nil {
 			return loaded, err
 		}
 		loaded.Bytes += answer.uncompressedSize
-		loaded.Correlations = append(loaded.Correlations, answer.correlation)
+		loaded.CorrelationIDs = append(loaded.CorrelationIDs, answer.correlation)
 	}
 
 	return loaded, nil

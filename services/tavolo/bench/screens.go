@@ -15,8 +15,8 @@ import (
 )
 
 var (
-	// screenCount is how many clients follow the session.
-	screenCount = 2000
+	// wsClientCount is the number of WebSocket clients that follow the meeting.
+	wsClientCount = 2000
 	// resultsPerRound is how many votes are closed in each round of a benchmark.
 	resultsPerRound = 5
 )
@@ -28,131 +28,133 @@ const (
 	// quietPeriod is how long all clients must have been without a message before the benchmark closes a vote. It is
 	// several times the usual delay between a command and its update.
 	quietPeriod = 300 * time.Millisecond
-	// benchTimeout is how long a benchmark waits for all screens.
+	// benchTimeout is how long a benchmark waits for all clients.
 	benchTimeout = 30 * time.Second
 )
 
-// benchScreens measures how soon the result of a vote reaches every client. screenCount WebSockets follow one session,
-// a vote is closed, and the time runs until each has the outcome. The floor (baseline) is a server that only writes the
-// same prepared frame to as many sockets. In both cases the clients share this process and its processors with the
-// server.
-func benchScreens(ctx context.Context, node Node, _ string, rounds int) ([]Figure, error) {
-	room, err := OpenRoom(ctx, node)
+// benchBroadcast measures how soon the result of a vote reaches wsClientCount WebSocket clients. It times from the
+// acknowledgement of the closing command, and also from the views service's change notification ("announcement"). The
+// baseline (printed as "floor") is a server that only writes the same prepared frame to as many sockets. In both cases
+// the clients share this process and its processors with the server.
+func benchBroadcast(ctx context.Context, node Node, _ string, rounds int) ([]ResultRow, error) {
+	meeting, err := OpenExampleMeeting(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 
-	floorServer := startRawServer()
-	defer floorServer.close()
+	baselineServer := startBaselineWSServer()
+	defer baselineServer.close()
 
-	floorViewers, err := newCrowd(ctx, screenCount, floorServer.url, nil, nil)
+	baselineClients, err := connectClients(ctx, wsClientCount, baselineServer.url, nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	defer floorViewers.close()
+	defer baselineClients.close()
 
-	subscription := subscribeMessage(room.Workspace, "session:"+room.Session, wholeLists)
-	viewers, err := operatorCrowd(ctx, node, screenCount, subscription)
+	subscription := subscribeMessage(meeting.Workspace, "session:"+meeting.Session, wholeLists)
+	tavoloClients, err := connectAsOperator(ctx, node, wsClientCount, subscription)
 	if err != nil {
 		return nil, err
 	}
-	defer viewers.close()
+	defer tavoloClients.close()
 
-	var floorTimes, fromAck, fromAnnouncement screenTimes
+	var baselineTimes, fromAck, fromNotification clientDelays
 	for range rounds {
 		for range resultsPerRound {
-			began, acknowledged, announced, err := room.closeVote(ctx, viewers)
+			sentAt, acknowledgedAt, announcedAt, err := meeting.timeVoteClose(ctx, tavoloClients)
 			if err != nil {
 				return nil, err
 			}
 
-			delays, err := viewers.waitForFrames(began)
+			delays, err := tavoloClients.waitForFrames(sentAt)
 			if err != nil {
 				return nil, err
 			}
 
-			fromAck.add(shiftTimes(delays, began, acknowledged))
-			fromAnnouncement.add(shiftTimes(delays, began, announced))
+			fromAck.add(shiftTimes(delays, sentAt, acknowledgedAt))
+			fromNotification.add(shiftTimes(delays, sentAt, announcedAt))
 
-			delays, err = floorServer.write(floorViewers, viewers.lastFrame())
+			delays, err = baselineServer.write(baselineClients, tavoloClients.latestSampleFrame())
 			if err != nil {
 				return nil, err
 			}
 
-			floorTimes.add(delays)
+			baselineTimes.add(delays)
 		}
 	}
 
 	label := func(suffix string) string {
-		return fmt.Sprintf("a result on every screen, %d clients, %s", screenCount, suffix)
+		return fmt.Sprintf("a result on every screen, %d clients, %s", wsClientCount, suffix)
 	}
-	return []Figure{
-		compareToFloor(
+	return []ResultRow{
+		compareToBaseline(
 			label("from its announcement, p50"), "ms", "", "floor: a loop writing the same prepared frame to as many sockets",
-			floorTimes.p50, fromAnnouncement.p50,
+			baselineTimes.p50, fromNotification.p50,
 		),
-		compareToFloor(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
-			floorTimes.p99, fromAnnouncement.p99),
-		compareToFloor(label("from the command acknowledged, p50"), "ms", "", "", floorTimes.p50, fromAck.p50),
-		compareToFloor(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
-			floorTimes.p99, fromAck.p99),
+		compareToBaseline(label("from its announcement, p99"), "ms", "<= 1.5 x the floor", "",
+			baselineTimes.p99, fromNotification.p99),
+		compareToBaseline(label("from the command acknowledged, p50"), "ms", "", "", baselineTimes.p50, fromAck.p50),
+		compareToBaseline(label("from the command acknowledged, p99"), "ms", "<= 1.5 x the floor", "",
+			baselineTimes.p99, fromAck.p99),
 	}, nil
 }
 
-// screenTimes holds, for each closed vote, the median and the 99th percentile of the clients' delays in ms.
-type screenTimes struct{ p50, p99 []float64 }
+// clientDelays holds, for each closed vote, the median and the 99th percentile of the clients' delays in ms.
+type clientDelays struct{ p50, p99 []float64 }
 
-func (s *screenTimes) add(delays []float64) {
+func (s *clientDelays) add(delays []float64) {
 	s.p50, s.p99 = append(s.p50, median(delays)), append(s.p99, percentile(delays, 0.99))
 }
 
 // shiftTimes takes delays in ms that were measured from oldStart, and returns them as if measured from the later
 // newStart. No result is negative.
 func shiftTimes(delays []float64, oldStart, newStart time.Time) []float64 {
-	shifted := slices.Clone(delays)
-	for i := range shifted {
-		shifted[i] = max(0, shifted[i]-millisecondsBetween(oldStart, newStart))
+	delaysFromNewStart := slices.Clone(delays)
+	for i := range delaysFromNewStart {
+		delaysFromNewStart[i] = max(0, delaysFromNewStart[i]-millisecondsBetween(oldStart, newStart))
 	}
-	return shifted
+	return delaysFromNewStart
 }
 
-// rawServer is a minimal server that only accepts WebSockets and writes to them. benchScreens compares Tavolo with it.
-type rawServer struct {
+// baselineWSServer is a minimal server that only accepts WebSockets and writes to them. benchBroadcast compares Tavolo
+// with it.
+type baselineWSServer struct {
 	url    string
 	server *httptest.Server
 	mu     sync.Mutex
 	conns  []*websocket.Conn
 }
 
-func startRawServer() *rawServer {
-	r := &rawServer{}
-	r.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+func startBaselineWSServer() *baselineWSServer {
+	baseline := &baselineWSServer{}
+	baseline.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		conn, err := (&websocket.Upgrader{}).Upgrade(w, req, nil)
 		if err != nil {
 			return
 		}
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.conns = append(r.conns, conn)
+		baseline.mu.Lock()
+		defer baseline.mu.Unlock()
+		baseline.conns = append(baseline.conns, conn)
 	}))
 
-	r.url = "ws" + strings.TrimPrefix(r.server.URL, "http")
-	return r
+	baseline.url = "ws" + strings.TrimPrefix(baseline.server.URL, "http")
+	return baseline
 }
 
-func (r *rawServer) close() {
+func (r *baselineWSServer) close() {
 	for _, conn := range r.conns {
 		_ = conn.Close()
 	}
 	r.server.Close()
 }
 
-// write sends the frame to every socket, and returns how long it took to reach each, in ms.
-func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
+// write waits until all clients are connected, pauses as before a real vote result, and sends the frame to every
+// client. It returns how long the frame took to reach each client, in ms.
+func (r *baselineWSServer) write(clients *wsClientSet, frame []byte) ([]float64, error) {
 	// Wait until all connections are in r.conns. A client can finish its handshake just before the handler stores it.
-	missing := waitForAll(&r.mu, screenCount, func(i int) bool { return i < len(r.conns) })
-	if missing > 0 {
-		return nil, errors.New("the comparison server did not accept all WebSocket connections in time")
+	missingCount := waitForAll(&r.mu, wsClientCount, func(i int) bool { return i < len(r.conns) })
+	if missingCount > 0 {
+		return nil, errors.New("the benchmark's baseline server did not accept all WebSocket connections in time")
 	}
 
 	prepared, err := websocket.NewPreparedMessage(websocket.TextMessage, frame)
@@ -161,7 +163,7 @@ func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
 	}
 
 	time.Sleep(pauseBeforeResult)
-	viewers.resetFrames()
+	clients.resetArrivalTimes()
 	began := time.Now()
 
 	for _, conn := range r.conns {
@@ -170,17 +172,17 @@ func (r *rawServer) write(viewers *crowd, frame []byte) ([]float64, error) {
 		}
 	}
 
-	return viewers.waitForFrames(began)
+	return clients.waitForFrames(began)
 }
 
-// closeVote opens a vote, waits until all viewers have received it, and closes it. It returns three times: when the
+// timeVoteClose opens a vote, waits until all viewers have received it, and closes it. It returns three times: when the
 // closing command was sent, when it was acknowledged, and when the views service announced the result.
-func (r *Room) closeVote(
-	ctx context.Context, viewers *crowd,
-) (began, acknowledged, announced time.Time, err error) {
+func (r *Meeting) timeVoteClose(
+	ctx context.Context, viewers *wsClientSet,
+) (sentAt, acknowledgedAt, announcedAt time.Time, err error) {
 	id, _, err := r.openVote(ctx)
 	if err != nil {
-		return began, acknowledged, announced, err
+		return sentAt, acknowledgedAt, announcedAt, err
 	}
 
 	viewers.waitUntilQuiet()
@@ -188,13 +190,13 @@ func (r *Room) closeVote(
 		<-r.announcements
 	}
 
-	viewers.resetFrames()
-	began = time.Now()
+	viewers.resetArrivalTimes()
+	sentAt = time.Now()
 	sequence, err := r.closeVoting(ctx, id)
-	acknowledged = time.Now()
+	acknowledgedAt = time.Now()
 
 	if err != nil {
-		return began, acknowledged, announced, err
+		return sentAt, acknowledgedAt, announcedAt, err
 	}
 
 	timeout := time.After(benchTimeout)
@@ -202,10 +204,10 @@ func (r *Room) closeVote(
 		select {
 		case a := <-r.announcements:
 			if a.sequence >= sequence {
-				return began, acknowledged, a.receivedAt, nil
+				return sentAt, acknowledgedAt, a.receivedAt, nil
 			}
 		case <-timeout:
-			return began, acknowledged, announced,
+			return sentAt, acknowledgedAt, announcedAt,
 				errors.New("timed out waiting for the views service to announce the vote's result")
 		}
 	}

@@ -27,8 +27,8 @@ import (
 var (
 	// The size of the survey: the number of organisations that answer it, and the number of its questions.
 	surveyOrganisations, surveyQuestions = 1000, 8
-	// ballotsBeforeSurvey is the number of ballots that are timed on the idle server, for comparison with those during
-	// the survey.
+	// ballotsBeforeSurvey is the number of ballots that are timed on the idle server. They are the baseline that shows
+	// how much a running survey slows down voting.
 	ballotsBeforeSurvey = 50
 )
 
@@ -39,24 +39,25 @@ const (
 )
 
 // benchSurvey measures how long many organisations take to answer a questionnaire, and how much that slows down ballots
-// in a concurrent meeting. The floor (baseline) is the time of a ballot before the survey opens.
-func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, error) {
-	room, err := OpenMeeting(ctx, node, 0, MeetingSize{People: 30, Items: 1})
+// in a concurrent meeting. The baseline (printed as "floor") is the time of a ballot before the survey opens.
+func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]ResultRow, error) {
+	meeting, err := OpenMeeting(ctx, node, 0, MeetingSize{People: 30, Items: 1})
 	if err != nil {
 		return nil, err
 	}
 
-	vote := room.Session + ":survey"
-	if _, err := room.Record(ctx, room.openingCommands(vote)...); err != nil {
+	voteID := meeting.Session + ":survey" // a vote that runs alongside the survey
+	if _, err := meeting.Record(ctx, meeting.openingCommands(voteID)...); err != nil {
 		return nil, err
 	}
 
-	quietLatencies, err := room.castSteadily(ctx, vote, func(cast int) bool { return cast < ballotsBeforeSurvey })
+	millisBeforeSurvey, err := meeting.timeBallotsWhile(ctx, voteID,
+		func(cast int) bool { return cast < ballotsBeforeSurvey })
 	if err != nil {
 		return nil, err
 	}
 
-	s := survey{baseURL: "http://" + node.Address(), room: room}
+	s := survey{baseURL: "http://" + node.Address(), meeting: meeting}
 	if s.operatorToken, err = node.Token(); err != nil {
 		return nil, err
 	}
@@ -74,7 +75,7 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		finished.Store(true)
 	})
 
-	busyLatencies, err := room.castSteadily(ctx, vote, func(int) bool { return !finished.Load() })
+	millisDuringSurvey, err := meeting.timeBallotsWhile(ctx, voteID, func(int) bool { return !finished.Load() })
 	working.Wait()
 	took := time.Since(began)
 
@@ -82,34 +83,35 @@ func benchSurvey(ctx context.Context, node Node, _ string, _ int) ([]Figure, err
 		return nil, err
 	}
 
-	return []Figure{
+	return []ResultRow{
 		{
-			What: fmt.Sprintf("%d organisations answer %d questions with a code", surveyOrganisations, surveyQuestions),
-			Unit: "s",
-			Ours: took.Seconds(), Target: "< 60 s",
+			Label:    fmt.Sprintf("%d organisations answer %d questions with a code", surveyOrganisations, surveyQuestions),
+			Unit:     "s",
+			Measured: took.Seconds(), Target: "< 60 s",
 			Note: fmt.Sprintf("%.0f pages per second", float64(surveyOrganisations*(surveyQuestions+1))/took.Seconds()),
 		},
 		{
-			What: "the same, processor time of server and clients", Unit: "s",
-			Ours: (processorTime(os.Getpid()) - cpuBefore) / millisecondsPerSecond, Target: "< 100 s",
+			Label: "the same, processor time of server and clients", Unit: "s",
+			Measured: (processorTime(os.Getpid()) - cpuBefore) / millisecondsPerSecond, Target: "< 100 s",
+			// Unlike the elapsed time, the processor time hardly depends on other work on the machine.
 			Note: "what a shared machine would need alone, times its processors",
 		},
-		compareToFloor("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
-			[]float64{median(quietLatencies)}, []float64{median(busyLatencies)}),
-		compareToFloor("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
-			[]float64{percentile(quietLatencies, 0.99)}, []float64{percentile(busyLatencies, 0.99)}),
+		compareToBaseline("a ballot in a meeting meanwhile, p50", "ms", "", "floor: before the survey",
+			[]float64{median(millisBeforeSurvey)}, []float64{median(millisDuringSurvey)}),
+		compareToBaseline("a ballot in a meeting meanwhile, p99", "ms", "< 500 ms", "floor: before the survey",
+			[]float64{percentile(millisBeforeSurvey, 0.99)}, []float64{percentile(millisDuringSurvey, 0.99)}),
 	}, nil
 }
 
-// castSteadily casts one ballot after the other while proceed returns true, and returns how long each took, in ms. When
-// everyone has voted, it goes on by changing their ballots.
-func (r *Room) castSteadily(
+// timeBallotsWhile casts one ballot after the other while proceed returns true, and returns how long each took, in ms.
+// When everyone has voted, it goes on by changing their ballots.
+func (r *Meeting) timeBallotsWhile(
 	ctx context.Context, vote string, proceed func(ballotsSoFar int) bool,
 ) (millis []float64, err error) {
 
 	for i := 0; proceed(i); i++ {
-		voter, pass := r.People[i%len(r.People)], i/len(r.People)
-		ballot := r.ballot(vote, voter, alternatingChoice(pass))
+		voter, timesVoted := r.People[i%len(r.People)], i/len(r.People)
+		ballot := r.ballot(vote, voter, alternatingChoice(timesVoted))
 
 		began := time.Now()
 		if _, err := r.Record(ctx, ballot); err != nil {
@@ -125,7 +127,7 @@ func (r *Room) castSteadily(
 // survey is an open questionnaire for organisations. codes has the access code of each organisation.
 type survey struct {
 	baseURL, operatorToken string
-	room                   *Room
+	meeting                *Meeting // supplies the workspace and the group, and sends commands
 	codes                  []string
 }
 
@@ -134,10 +136,10 @@ var paperCodePattern = regexp.MustCompile(`<strong class="paper-code">([^<]+)</s
 
 // open creates the survey with its questions and organisations, and stores each organisation's access code in s.codes.
 func (s *survey) open(ctx context.Context) error {
-	initiative, _, _ := strings.Cut(s.room.Session, ":")
+	initiative, _, _ := strings.Cut(s.meeting.Session, ":")
 	id := initiative + ":survey"
 	questionnaire := &commandv1.OpenQuestionnaire{
-		Workspace: s.room.Workspace, Questionnaire: id, Title: clearText("Indagine"),
+		Workspace: s.meeting.Workspace, Questionnaire: id, Title: clearText("Indagine"),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_LISTED,
 		ClosesAt: timestamppb.New(time.Now().Add(time.Hour)), Recipients: &commandv1.NewRecipients{},
 	}
@@ -158,20 +160,20 @@ func (s *survey) open(ctx context.Context) error {
 		})
 	}
 
-	if _, err := s.room.Record(ctx, questionnaire); err != nil {
+	if _, err := s.meeting.Record(ctx, questionnaire); err != nil {
 		return err
 	}
-	if err := s.room.awaitViews(ctx); err != nil {
+	if err := s.meeting.awaitViews(ctx); err != nil {
 		return err
 	}
 
-	// The access codes are available only on the printable invitation sheets, so request a sheet for each organisation.
-	form := url.Values{"command": {NewCommandID()}}
+	// Build the form that requests a printable invitation sheet for each organisation. Only these show the codes.
+	sheetsForm := url.Values{"command": {NewCommandID()}}
 	for i := range surveyOrganisations {
-		form.Add("who", "#"+strconv.Itoa(i+1))
+		sheetsForm.Add("who", "#"+strconv.Itoa(i+1))
 	}
 
-	page, err := s.post(ctx, "/w/"+s.room.Workspace+"/q/"+id+"/paper", form, s.operatorToken)
+	page, err := s.post(ctx, "/w/"+s.meeting.Workspace+"/q/"+id+"/paper", sheetsForm, s.operatorToken)
 	if err != nil {
 		return err
 	}
@@ -214,6 +216,7 @@ func (s *survey) answer(ctx context.Context, code string) error {
 	return nil
 }
 
+// post submits an HTML form and returns the resulting page, in English. token is a bearer token, or empty.
 func (s *survey) post(ctx context.Context, path string, form url.Values, token string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.baseURL+path+"?lang=en",
 		strings.NewReader(form.Encode()))

@@ -17,7 +17,7 @@ import (
 )
 
 // The ballot benchmark simulates a meeting in which each person votes on their own device, with and without the
-// meeting's live page open. Everyone votes at once, with VotersAtOnce requests in flight. For comparison, the same
+// meeting's live page open. Everyone votes at once, with ConcurrentBallots requests in flight. For comparison, the same
 // requests are sent in turn to three other servers on the same disk:
 //
 //	floor      the baseline: responds to each request after one append to a file and one sync
@@ -26,12 +26,12 @@ import (
 //
 // Each server runs in its own process, so that its processor time can be measured separately from that of the clients.
 
-// VotersAtOnce is how many ballots are in flight at a time.
-const VotersAtOnce = 64
+// ConcurrentBallots is how many ballots are in flight at a time.
+const ConcurrentBallots = 64
 
 var (
 	// The numbers of voters in the two meetings that benchVotes measures.
-	smallRoomVoters, largeRoomVoters = 200, 1000
+	fewVoters, manyVoters = 200, 1000
 	// ballotsPerRound is the number of ballots in one measurement: one vote of a thousand people, or five votes of two
 	// hundred.
 	ballotsPerRound = 1000
@@ -41,25 +41,26 @@ var (
 )
 
 // benchVotes measures how fast a server accepts ballots over HTTP, in a small and in a large meeting.
-func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]Figure, error) {
-	var figures []Figure
-	for _, people := range []int{smallRoomVoters, largeRoomVoters} {
-		roomFigures, err := measureVotes(ctx, p, filepath.Join(dir, fmt.Sprint("votes-", people)), people, rounds, progress)
+func benchVotes(ctx context.Context, p Program, dir string, rounds int, progress io.Writer) ([]ResultRow, error) {
+	var rows []ResultRow
+	for _, people := range []int{fewVoters, manyVoters} {
+		rowsForSize, err := measureVotes(ctx, p, filepath.Join(dir, fmt.Sprint("votes-", people)), people, rounds, progress)
 		if err != nil {
 			return nil, err
 		}
-		figures = append(figures, roomFigures...)
+		rows = append(rows, rowsForSize...)
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
 // measureVotes starts Tavolo and three comparison servers in dir, and measures how fast each accepts the ballots of the
-// given number of people. The floor (baseline) only appends and syncs each request. The other two are a conventional
-// SQL server, and Tavolo's libraries without its logic.
+// given number of people. The baseline (printed as "floor") only appends and syncs each request. The other two are a
+// conventional SQL server, and Tavolo's libraries without its logic. In the output, "with open pages" means that each
+// voter receives live updates, and "open ballots" are not secret.
 func measureVotes(
 	ctx context.Context, p Program, dir string, people, rounds int, progress io.Writer,
-) (figures []Figure, err error) {
+) (rows []ResultRow, err error) {
 	var servers [4]*childServer
 	for i, kind := range []string{"votes", "votes-floor", "votes-sql", "votes-libraries"} {
 		if servers[i], err = startChild(ctx, kind, filepath.Join(dir, kind), progress); err != nil {
@@ -67,127 +68,130 @@ func measureVotes(
 		}
 		defer func() { err = errors.Join(err, servers[i].close()) }()
 	}
-	tavolo, floorServer, sqlServer, librariesServer := servers[0], servers[1], servers[2], servers[3]
+	tavolo, fileServer, sqlServer, librariesOnlyServer := servers[0], servers[1], servers[2], servers[3]
 
-	token, err := p.OperatorToken(filepath.Join(dir, "votes"))
+	operatorToken, err := p.OperatorToken(filepath.Join(dir, "votes")) // "votes" is the Tavolo server's data folder
 	if err != nil {
 		return nil, err
 	}
 
-	room := &VotingRoom{Address: tavolo.address, OperatorToken: token}
-	if err := room.Fill(ctx, people); err != nil {
+	meeting := &VotingMeeting{Address: tavolo.address, OperatorToken: operatorToken}
+	if err := meeting.Fill(ctx, people); err != nil {
 		return nil, err
 	}
-	if err := room.register(ctx, sqlServer.address); err != nil {
+	if err := meeting.register(ctx, sqlServer.address); err != nil {
 		return nil, err
 	}
 
-	var withPages, withoutPages, floor, sql, libraries ballotFigures
-	contenders := []contender{
-		{name: "pages", server: tavolo, withPages: true, figures: &withPages},
-		{name: "no-pages", server: tavolo, figures: &withoutPages},
-		{name: "floor", server: floorServer, figures: &floor},
-		{name: "sql", server: sqlServer, figures: &sql},
-		{name: "libraries", server: librariesServer, figures: &libraries},
+	var withLiveUpdates, withoutLiveUpdates, fileBaseline, sqlBaseline, librariesOnly ballotSamples
+	scenarios := []ballotScenario{
+		{name: "pages", server: tavolo, withLiveUpdates: true, samples: &withLiveUpdates},
+		{name: "no-pages", server: tavolo, samples: &withoutLiveUpdates},
+		{name: "floor", server: fileServer, samples: &fileBaseline},
+		{name: "sql", server: sqlServer, samples: &sqlBaseline},
+		{name: "libraries", server: librariesOnlyServer, samples: &librariesOnly},
 	}
-	if err := measureInTurn(ctx, room, contenders, rounds); err != nil {
+	if err := measureInTurn(ctx, meeting, scenarios, rounds); err != nil {
 		return nil, err
 	}
 
 	// One measurement lasts only a third of a second, so secret and open votes are compared in many adjacent pairs.
-	var open, secret ballotFigures
-	contenders = []contender{
-		{name: "open", server: tavolo, withPages: true, figures: &open},
-		{name: "secret", server: tavolo, withPages: true, secret: true, figures: &secret},
+	var openVoteSamples, secretVoteSamples ballotSamples
+	scenarios = []ballotScenario{
+		{name: "open", server: tavolo, withLiveUpdates: true, samples: &openVoteSamples},
+		{name: "secret", server: tavolo, withLiveUpdates: true, secret: true, samples: &secretVoteSamples},
 	}
-	if err := measureInTurn(ctx, room, contenders, rounds*secretPairsPerRound); err != nil {
+	if err := measureInTurn(ctx, meeting, scenarios, rounds*secretPairsPerRound); err != nil {
 		return nil, err
 	}
 
-	prefix := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, VotersAtOnce)
+	prefix := fmt.Sprintf("ballots of %d people with open pages, %d at a time, ", people, ConcurrentBallots)
 
-	comparisonNote := func(withoutPages, libraries, sql []float64) string {
-		return "without pages: " + formatNumber(median(withoutPages)) +
-			"; the libraries alone: " + formatNumber(median(libraries)) +
-			"; SQL: " + formatNumber(median(sql))
+	// comparisonNote lists the medians for Tavolo without live updates, and for two of the comparison servers.
+	comparisonNote := func(withoutLiveUpdates, librariesOnly, sqlBaseline []float64) string {
+		return "without pages: " + formatNumber(median(withoutLiveUpdates)) +
+			"; the libraries alone: " + formatNumber(median(librariesOnly)) +
+			"; SQL: " + formatNumber(median(sqlBaseline))
 	}
 
-	return []Figure{
-		compareToFloor(prefix+"acknowledged and synced", "/s", "> 0.85 of the floor",
-			comparisonNote(withoutPages.rate, libraries.rate, sql.rate)+"; floor: an append and a sync each",
-			floor.rate, withPages.rate),
-		compareToFloor(prefix+"p50", "ms", "",
-			comparisonNote(withoutPages.p50, libraries.p50, sql.p50), floor.p50, withPages.p50),
-		compareToFloor(prefix+"p99", "ms", "< 44 ms",
-			comparisonNote(withoutPages.p99, libraries.p99, sql.p99), floor.p99, withPages.p99),
-		compareToFloor(prefix+"processor time of the server for one", "ms", "",
-			comparisonNote(withoutPages.cpu, libraries.cpu, sql.cpu), floor.cpu, withPages.cpu),
-		compareToFloor("secret "+prefix+"acknowledged and synced", "/s", "> 0.8 of the floor",
-			fmt.Sprintf("floor: open ballots, in %d pairs; p99: %s ms", len(secret.rate), formatNumber(median(secret.p99))),
-			open.rate, secret.rate),
-		compareToFloor("secret "+prefix+"processor time of the server for one", "ms", "",
-			"floor: open ballots", open.cpu, secret.cpu),
+	return []ResultRow{
+		compareToBaseline(prefix+"acknowledged and synced", "/s", "> 0.85 of the floor",
+			comparisonNote(withoutLiveUpdates.rate, librariesOnly.rate, sqlBaseline.rate)+"; floor: an append and a sync each",
+			fileBaseline.rate, withLiveUpdates.rate),
+		compareToBaseline(prefix+"p50", "ms", "",
+			comparisonNote(withoutLiveUpdates.p50, librariesOnly.p50, sqlBaseline.p50), fileBaseline.p50, withLiveUpdates.p50),
+		compareToBaseline(prefix+"p99", "ms", "< 44 ms",
+			comparisonNote(withoutLiveUpdates.p99, librariesOnly.p99, sqlBaseline.p99), fileBaseline.p99, withLiveUpdates.p99),
+		compareToBaseline(prefix+"processor time of the server for one", "ms", "",
+			comparisonNote(withoutLiveUpdates.cpu, librariesOnly.cpu, sqlBaseline.cpu), fileBaseline.cpu, withLiveUpdates.cpu),
+		compareToBaseline("secret "+prefix+"acknowledged and synced", "/s", "> 0.8 of the floor",
+			fmt.Sprintf("floor: open ballots, in %d pairs; p99: %s ms",
+				len(secretVoteSamples.rate), formatNumber(median(secretVoteSamples.p99))),
+			openVoteSamples.rate, secretVoteSamples.rate),
+		compareToBaseline("secret "+prefix+"processor time of the server for one", "ms", "",
+			"floor: open ballots", openVoteSamples.cpu, secretVoteSamples.cpu),
 	}, nil
 }
 
-// measureInTurn measures every contender once in each round. The order is reversed after each round, because a
-// contender can be slowed down by the cleanup after its predecessor.
-func measureInTurn(ctx context.Context, room *VotingRoom, contenders []contender, rounds int) error {
-	contenders = slices.Clone(contenders)
+// measureInTurn measures every scenario once in each round. The order is reversed after each round, because a
+// scenario can be slowed down by the cleanup after its predecessor.
+func measureInTurn(ctx context.Context, meeting *VotingMeeting, scenarios []ballotScenario, rounds int) error {
+	scenarios = slices.Clone(scenarios)
 	for round := range rounds {
-		for _, c := range contenders {
-			if err := c.measure(ctx, room, fmt.Sprintf("votes-%d-%s-%d", len(room.people), c.name, round)); err != nil {
-				return fmt.Errorf("measure ballots (%s): %w", c.name, err)
+		for _, c := range scenarios {
+			if err := c.measure(ctx, meeting, fmt.Sprintf("votes-%d-%s-%d", len(meeting.people), c.name, round)); err != nil {
+				return fmt.Errorf("measure ballot throughput in scenario %s: %w", c.name, err)
 			}
 		}
-		slices.Reverse(contenders)
+		slices.Reverse(scenarios)
 	}
 
 	return nil
 }
 
-// ballotFigures collects the results for one contender, with one element for each measurement.
-type ballotFigures struct {
+// ballotSamples collects the measurements of one scenario of the ballot benchmark, with one element for each round.
+type ballotSamples struct {
 	rate     []float64 // ballots per second
 	p50, p99 []float64 // percentiles of the response time in ms
 	cpu      []float64 // the server's processor time per ballot in ms
 }
 
-// contender is one configuration that the ballot benchmark measures: a server, and the kind of vote.
-type contender struct {
-	name      string
-	server    *childServer
-	withPages bool // each voter has the meeting's live page open
-	secret    bool // the vote uses secret ballots
-	figures   *ballotFigures
+// ballotScenario is one configuration that the ballot benchmark measures: a server, and the kind of vote.
+type ballotScenario struct {
+	name            string         // used in errors and profile names
+	server          *childServer   // the server under test
+	withLiveUpdates bool           // each voter receives live updates over a WebSocket
+	secret          bool           // the vote uses secret ballots
+	samples         *ballotSamples // receives the measurements
 }
 
-// measure casts ballotsPerRound ballots and appends the results to c.figures. For a non-secret vote, the processor time
-// includes updating every live page with the last ballot. profileName names the CPU profile, if profiling is on.
-func (c contender) measure(ctx context.Context, room *VotingRoom, profileName string) error {
-	voteIDs := make([]string, ballotsPerRound/len(room.people))
+// measure casts ballotsPerRound ballots and appends the results to c.samples. For a non-secret vote, the processor time
+// includes sending the last ballot to every live client. profileName names the CPU profile, if profiling is on. It also
+// serves to make unique vote ids for the comparison servers.
+func (c ballotScenario) measure(ctx context.Context, meeting *VotingMeeting, profileName string) error {
+	voteIDs := make([]string, ballotsPerRound/len(meeting.people))
 	// Only Tavolo needs its votes opened and closed. The comparison servers accept ballots for any id.
-	isTavolo := c.server.address == room.Address
+	isTavolo := c.server.address == meeting.Address // meeting.Address is always Tavolo's address
 	for i := range voteIDs {
 		voteIDs[i] = fmt.Sprint(profileName, "-", i)
 		if isTavolo {
 			var err error
-			if voteIDs[i], err = room.openVote(ctx, c.secret); err != nil {
+			if voteIDs[i], err = meeting.openVote(ctx, c.secret); err != nil {
 				return err
 			}
 		}
 	}
 
-	pages := &livePages{}
+	pages := &liveClients{}
 	defer pages.close()
 
-	if c.withPages {
-		if err := pages.open(ctx, room); err != nil {
+	if c.withLiveUpdates {
+		if err := pages.open(ctx, meeting); err != nil {
 			return err
 		}
 	}
 
-	if err := room.Connect(ctx, c.server.address); err != nil { // connecting is not measured
+	if err := meeting.Connect(ctx, c.server.address); err != nil { // connecting is not measured
 		return err
 	}
 	if err := c.server.switchProfile(profileName); err != nil {
@@ -198,7 +202,7 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profileName st
 	var latencies []float64
 	var lastSequence uint64
 	for _, id := range voteIDs {
-		millis, sequence, err := room.castAllBallots(id, c.secret)
+		millis, sequence, err := meeting.castAllBallots(id, c.secret)
 		if err != nil {
 			return err
 		}
@@ -206,15 +210,15 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profileName st
 		lastSequence = sequence
 	}
 
-	figures := c.figures
-	figures.rate = append(figures.rate, float64(len(latencies))/time.Since(began).Seconds())
-	figures.p50, figures.p99 = append(figures.p50, median(latencies)), append(figures.p99, percentile(latencies, 0.99))
+	samples := c.samples
+	samples.rate = append(samples.rate, float64(len(latencies))/time.Since(began).Seconds())
+	samples.p50, samples.p99 = append(samples.p50, median(latencies)), append(samples.p99, percentile(latencies, 0.99))
 
 	if err := pages.waitFor(lastSequence); err != nil {
 		return err
 	}
 
-	figures.cpu = append(figures.cpu, (c.server.cpuMillis()-cpuBefore)/float64(len(latencies)))
+	samples.cpu = append(samples.cpu, (c.server.cpuMillis()-cpuBefore)/float64(len(latencies)))
 	if err := c.server.switchProfile(""); err != nil { // stops profiling
 		return err
 	}
@@ -223,7 +227,7 @@ func (c contender) measure(ctx context.Context, room *VotingRoom, profileName st
 	}
 
 	pages.close()
-	return room.closeVotes(ctx, voteIDs)
+	return meeting.closeVotes(ctx, voteIDs)
 }
 
 // childServer is a server that the benchmark runs in a child process.
@@ -310,7 +314,7 @@ func processorTime(pid int) float64 {
 		return 0
 	}
 
-	user, _ := strconv.ParseFloat(fields[userTimeField], 64)
-	system, _ := strconv.ParseFloat(fields[systemTimeField], 64)
-	return (user + system) * msPerTick
+	userTicks, _ := strconv.ParseFloat(fields[userTimeField], 64)
+	systemTicks, _ := strconv.ParseFloat(fields[systemTimeField], 64)
+	return (userTicks + systemTicks) * msPerTick
 }

@@ -21,15 +21,16 @@ import (
 // This file has two servers that the ballot benchmark compares Tavolo with: one that does the least possible work for a
 // durable ballot, and a typical SQL server.
 
-// ballotRequest is the part of a request that the SQL server reads.
+// ballotRequest is the JSON body of a request to cast ballots, reduced to the fields that the benchmark's conventional
+// SQL-backed server needs.
 type ballotRequest struct {
 	Decision string
 	Ballots  []struct{ Participant, Choice string }
 }
 
-// serveVotes serves handler on a free loopback port. It calls runUntilStopped with the address, and stops the server
-// when that call returns.
-func serveVotes(handler http.Handler, runUntilStopped func(address string) error) error {
+// serveOnLoopback serves handler on a free loopback port. It calls runUntilStopped with the address, and stops the
+// server when that call returns.
+func serveOnLoopback(handler http.Handler, runUntilStopped func(address string) error) error {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
@@ -44,9 +45,9 @@ func serveVotes(handler http.Handler, runUntilStopped func(address string) error
 	return errors.Join(runUntilStopped(listener.Addr().String()), server.Close())
 }
 
-// serveFloor runs the floor (baseline) of the ballot benchmark: a server that does the least work for a durable ballot.
-// It appends each request body to a file and syncs the file before responding.
-func serveFloor(dir string, runUntilStopped func(string) error) error {
+// serveFileBaseline runs the baseline (printed as "floor") of the ballot benchmark: a server that does the least work
+// for a durable ballot. It appends each request body to a file and syncs the file before responding.
+func serveFileBaseline(dir string, runUntilStopped func(string) error) error {
 	f, err := os.OpenFile(filepath.Join(dir, "ballots"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
@@ -54,7 +55,7 @@ func serveFloor(dir string, runUntilStopped func(string) error) error {
 	defer func() { _ = f.Close() }()
 
 	var mu sync.Mutex
-	return serveVotes(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	return serveOnLoopback(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		data, err := io.ReadAll(r.Body)
 		if err == nil {
 			mu.Lock()
@@ -100,8 +101,8 @@ func serveSQL(dir string, runUntilStopped func(string) error) error {
 		respond(w, err)
 	})
 
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { respond(w, castAsRow(r, db)) })
-	return errors.Join(serveVotes(mux, runUntilStopped), db.Close())
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { respond(w, storeBallotInSQL(r, db)) })
+	return errors.Join(serveOnLoopback(mux, runUntilStopped), db.Close())
 }
 
 func hashCookie(cookie string) []byte {
@@ -109,9 +110,9 @@ func hashCookie(cookie string) []byte {
 	return sum[:]
 }
 
-// castAsRow handles a ballot in the SQL server: it authenticates the device, checks that the vote is open, and stores
-// the ballot in a synced transaction.
-func castAsRow(r *http.Request, db *sqlite.DB) error {
+// storeBallotInSQL handles a ballot in the conventional SQL-backed server that the benchmark compares Tavolo with. It
+// authenticates the device, checks that the vote is open, and stores the ballot in a synced transaction.
+func storeBallotInSQL(r *http.Request, db *sqlite.DB) error {
 	var request ballotRequest
 	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
 		return err

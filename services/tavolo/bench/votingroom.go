@@ -14,22 +14,23 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// VotingRoom simulates a meeting in which each person votes on their own device. Address is that of the Tavolo server.
-type VotingRoom struct {
+// VotingMeeting simulates a meeting in which each person votes on their own device. Address is that of the Tavolo
+// server.
+type VotingMeeting struct {
 	Address, OperatorToken string
 	people                 []*Device
 	voteCount              int
 }
 
-// The ids of the workspace, initiative, session and agenda item that a VotingRoom creates.
+// The ids of the workspace, initiative, session and agenda item that a VotingMeeting creates. The values are arbitrary.
 const (
-	HallWorkspace, hallInitiative = "sala", "assemblea"
-	hallSession                   = hallInitiative + ":s1"
-	hallItem                      = hallInitiative + ":i1"
+	VotingWorkspace, votingInitiativeID = "sala", "assemblea"
+	votingSessionID                     = votingInitiativeID + ":s1"
+	votingItemID                        = votingInitiativeID + ":i1"
 )
 
 // sendCommand calls an API procedure with the operator's token, on a new connection, and returns the response body.
-func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any) ([]byte, error) {
+func (v *VotingMeeting) sendCommand(ctx context.Context, procedure string, body any) ([]byte, error) {
 	device := &Device{Token: v.OperatorToken}
 	defer device.Disconnect()
 	if err := device.Connect(ctx, v.Address); err != nil {
@@ -40,23 +41,23 @@ func (v *VotingRoom) sendCommand(ctx context.Context, procedure string, body any
 
 // Fill creates a workspace with a group and an open session. It then lets the given number of people accept an
 // invitation on their own devices and join the session.
-func (v *VotingRoom) Fill(ctx context.Context, people int) error {
+func (v *VotingMeeting) Fill(ctx context.Context, people int) error {
 	type object = map[string]any
 	for _, step := range []struct {
 		method string
 		body   object
 	}{
-		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, object{"workspace": HallWorkspace}},
+		{apiv1connect.WorkspaceServiceFoundWorkspaceProcedure, object{"workspace": VotingWorkspace}},
 		{apiv1connect.InitiativeServiceOpenInitiativeProcedure, object{
-			"workspace": HallWorkspace, "initiative": hallInitiative, "title": object{"clear": "Assemblea"},
+			"workspace": VotingWorkspace, "initiative": votingInitiativeID, "title": object{"clear": "Assemblea"},
 		}},
 		{apiv1connect.SessionServicePrepareSessionProcedure, object{
-			"workspace": HallWorkspace, "session": hallSession, "kind": "SESSION_KIND_MEETING",
+			"workspace": VotingWorkspace, "session": votingSessionID, "kind": "SESSION_KIND_MEETING",
 		}},
-		{apiv1connect.SessionServiceOpenSessionProcedure, object{"workspace": HallWorkspace, "session": hallSession}},
-		{apiv1connect.ItemServiceProposeItemProcedure, object{"workspace": HallWorkspace, "item": hallItem, "title": object{
-			"clear": "La porta sul retro",
-		}}},
+		{apiv1connect.SessionServiceOpenSessionProcedure, object{"workspace": VotingWorkspace, "session": votingSessionID}},
+		{apiv1connect.ItemServiceProposeItemProcedure, object{
+			"workspace": VotingWorkspace, "item": votingItemID, "title": object{"clear": "La porta sul retro"},
+		}},
 	} {
 		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
 			return err
@@ -64,7 +65,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	}
 
 	invitation, err := v.sendCommand(ctx, apiv1connect.AccountServiceInviteProcedure,
-		object{"workspace": HallWorkspace, "initiative": hallInitiative})
+		object{"workspace": VotingWorkspace, "initiative": votingInitiativeID})
 	if err != nil {
 		return err
 	}
@@ -89,7 +90,7 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 
 		device.Participant = JSONString(me, "participant")
 		_, err = device.callWithRetry(apiv1connect.SessionServiceSeatParticipantsProcedure, NewCommandID(), object{
-			"workspace": HallWorkspace, "session": hallSession, "seats": []object{{"participant": device.Participant}},
+			"workspace": VotingWorkspace, "session": votingSessionID, "seats": []object{{"participant": device.Participant}},
 		})
 
 		return err
@@ -98,9 +99,9 @@ func (v *VotingRoom) Fill(ctx context.Context, people int) error {
 	return err
 }
 
-// register sends the cookie and the participant id of every device to the SQL comparison server at address, so that it
-// can authenticate them.
-func (v *VotingRoom) register(ctx context.Context, address string) error {
+// register tells the server at address which cookie belongs to which participant. That server is the benchmark's
+// conventional SQL-backed alternative to Tavolo, and has no sign-in of its own.
+func (v *VotingMeeting) register(ctx context.Context, address string) error {
 	device := &Device{}
 	defer device.Disconnect()
 
@@ -117,22 +118,22 @@ func (v *VotingRoom) register(ctx context.Context, address string) error {
 	return err
 }
 
-// OpenVote opens a non-secret majority vote for everyone in the room, with the same requests as the web client. It
+// OpenVote opens a non-secret majority vote for everyone in the meeting, with the same requests as the web client. It
 // returns the id of the decision.
-func (v *VotingRoom) OpenVote(ctx context.Context) (id string, err error) {
+func (v *VotingMeeting) OpenVote(ctx context.Context) (id string, err error) {
 	return v.openVote(ctx, false)
 }
 
-// openVote opens a majority vote, secret or not, for everyone in the room. It returns the id of the decision.
-func (v *VotingRoom) openVote(ctx context.Context, secret bool) (id string, err error) {
+// openVote opens a majority vote, secret or not, for everyone in the meeting. It returns the id of the decision.
+func (v *VotingMeeting) openVote(ctx context.Context, secret bool) (id string, err error) {
 	v.voteCount++
-	id = hallSession + ":d" + strconv.Itoa(v.voteCount)
+	id = votingSessionID + ":d" + strconv.Itoa(v.voteCount)
 	charter := SimpleMajority()
 	// Everyone who attends the session may vote.
 	charter.Electorate = &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
 	charter.Boxed = secret // boxed ballots stay encrypted until the count
 	charterRequest, err := protojson.Marshal(&commandv1.WriteCharter{
-		Workspace: HallWorkspace, Decision: id, Charter: charter,
+		Workspace: VotingWorkspace, Decision: id, Charter: charter,
 	})
 	if err != nil {
 		return "", err
@@ -144,10 +145,11 @@ func (v *VotingRoom) openVote(ctx context.Context, secret bool) (id string, err 
 		body   any
 	}{
 		{apiv1connect.DecisionServicePoseDecisionProcedure, object{
-			"workspace": HallWorkspace, "decision": id, "item": hallItem, "question": object{"clear": "Tenere aperta la porta?"},
+			"workspace": VotingWorkspace, "decision": id, "item": votingItemID,
+			"question": object{"clear": "Tenere aperta la porta?"},
 		}},
 		{apiv1connect.DecisionServiceWriteCharterProcedure, charterRequest},
-		{apiv1connect.DecisionServiceOpenVotingProcedure, object{"workspace": HallWorkspace, "decision": id}},
+		{apiv1connect.DecisionServiceOpenVotingProcedure, object{"workspace": VotingWorkspace, "decision": id}},
 	} {
 		if _, err := v.sendCommand(ctx, step.method, step.body); err != nil {
 			return "", err
@@ -159,7 +161,9 @@ func (v *VotingRoom) openVote(ctx context.Context, secret bool) (id string, err 
 
 // castAllBallots casts one ballot from every device, on the server that the device is connected to. It returns the
 // response time of each ballot in ms, and the highest log sequence in any receipt.
-func (v *VotingRoom) castAllBallots(decision string, secret bool) (millis []float64, lastSequence uint64, err error) {
+func (v *VotingMeeting) castAllBallots(
+	decision string, secret bool,
+) (millis []float64, lastSequence uint64, err error) {
 	procedure, buildRequest := apiv1connect.DecisionServiceCastBallotsProcedure, BallotRequest
 	if secret {
 		procedure, buildRequest = apiv1connect.DecisionServiceCastSecretBallotProcedure, secretBallotRequest
@@ -175,9 +179,9 @@ func (v *VotingRoom) castAllBallots(decision string, secret bool) (millis []floa
 }
 
 // closeVotes closes the votes with these ids, and waits until the views show each result.
-func (v *VotingRoom) closeVotes(ctx context.Context, votes []string) error {
+func (v *VotingMeeting) closeVotes(ctx context.Context, votes []string) error {
 	for _, id := range votes {
-		request := map[string]any{"workspace": HallWorkspace, "decision": id}
+		request := map[string]any{"workspace": VotingWorkspace, "decision": id}
 		receipt, err := v.sendCommand(ctx, apiv1connect.DecisionServiceCloseVotingProcedure, request)
 		if err != nil {
 			return err
@@ -199,17 +203,17 @@ var choices = [...]string{"CHOICE_FOR", "CHOICE_AGAINST", "CHOICE_ABSTAIN"}
 // BallotRequest returns the JSON body of a non-secret ballot. i is the index of the device, and selects the choice.
 func BallotRequest(decision, participant string, i int) []byte {
 	return fmt.Appendf(nil, `{"workspace":%q,"decision":%q,"ballots":[{"participant":%q,"choice":%q}]}`,
-		HallWorkspace, decision, participant, choices[i%len(choices)])
+		VotingWorkspace, decision, participant, choices[i%len(choices)])
 }
 
 // secretBallotRequest is like BallotRequest, but for a secret ballot.
 func secretBallotRequest(decision, participant string, i int) []byte {
 	return fmt.Appendf(nil, `{"workspace":%q,"decision":%q,"participant":%q,"choice":%q}`,
-		HallWorkspace, decision, participant, choices[i%len(choices)])
+		VotingWorkspace, decision, participant, choices[i%len(choices)])
 }
 
 // Connect connects every device to a server.
-func (v *VotingRoom) Connect(ctx context.Context, address string) error {
+func (v *VotingMeeting) Connect(ctx context.Context, address string) error {
 	for _, device := range v.people {
 		if err := device.Connect(ctx, address); err != nil {
 			return err
@@ -218,10 +222,10 @@ func (v *VotingRoom) Connect(ctx context.Context, address string) error {
 	return nil
 }
 
-// RunParallel calls do for every device, VotersAtOnce at a time, and returns how long each call took, in ms.
-func (v *VotingRoom) RunParallel(do func(i int, device *Device) error) (millis []float64, err error) {
+// RunParallel calls do for every device, ConcurrentBallots at a time, and returns how long each call took, in ms.
+func (v *VotingMeeting) RunParallel(do func(i int, device *Device) error) (millis []float64, err error) {
 	millis = make([]float64, len(v.people))
-	return millis, inParallel(len(v.people), VotersAtOnce, func(i int) error {
+	return millis, inParallel(len(v.people), ConcurrentBallots, func(i int) error {
 		began := time.Now()
 		err := do(i, v.people[i])
 		millis[i] = millisecondsSince(began)

@@ -25,8 +25,9 @@ import (
 	"tavolo/proto/tavolo/api/v1/apiv1connect"
 )
 
-// pageRequest is one request of a page: a call of an API method, or a GET of the path if message is nil.
-type pageRequest struct {
+// benchRequest is an HTTP request that the benchmark sends: a call of an API method, or a GET of the path if message is
+// nil.
+type benchRequest struct {
 	path    string
 	message proto.Message
 }
@@ -34,26 +35,26 @@ type pageRequest struct {
 // evaluatorPage is a page for evaluators, with its target time and the requests that it sends.
 type evaluatorPage struct {
 	name, target string
-	requests     []pageRequest
+	requests     []benchRequest
 }
 
-// pageTarget and fileTarget are the target times for a page with warm caches and for an export of all tables.
-const pageTarget, fileTarget = "< 300 ms", "< 5 s"
+// pageTimeGoal and exportTimeGoal are the target times for a page with warm caches and for an export of all tables.
+const pageTimeGoal, exportTimeGoal = "< 300 ms", "< 5 s"
 
-// benchYear measures every page and export for evaluators, on a data folder that `tavolo generate` has filled with one
-// year. It loads them through the gateway as the operator, for the country, for the region with the most departments,
-// and for the department with the longest log.
+// benchYear measures how fast the evaluators' statistics pages and exports load. It uses a data folder in which `tavolo
+// generate` has stored one year of sample data. It loads the pages as the operator, for the country, for the region
+// with the most departments, and for the department with the longest log.
 //
-// Each figure's note has the time of the first, uncached request, and the processor time of all services. On a shared
-// machine, processor time is more reliable than elapsed time.
-func benchYear(ctx context.Context, p Program, options Options, progress io.Writer) ([]Figure, error) {
-	node, err := p.Open(ctx, options.Year, progress)
+// The note in each result row has the time of the first, uncached request, and the processor time of all services. On a
+// shared machine, processor time is more reliable than elapsed time.
+func benchYear(ctx context.Context, p Program, options Options, progress io.Writer) ([]ResultRow, error) {
+	node, err := p.Open(ctx, options.YearDir, progress)
 	if err != nil {
 		return nil, err
 	}
 	waitUntilIdle(ctx)
-	figures, err := measureYear(ctx, node, options.Rounds, options.Page)
-	return figures, errors.Join(err, node.Close())
+	rows, err := measureStatsPages(ctx, node, options.Rounds, options.Page)
+	return rows, errors.Join(err, node.Close())
 }
 
 // waitUntilIdle waits up to a minute until this process uses little processor time. After the first start on imported
@@ -70,17 +71,18 @@ func waitUntilIdle(ctx context.Context) {
 	}
 }
 
-// measureYear measures the evaluators' pages whose name contains nameFilter. The floor (baseline) is a server that
-// returns the same bytes immediately. The figures are sorted by processor time, slowest first.
-func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) ([]Figure, error) {
+// measureStatsPages measures the load time of each statistics page whose name contains nameFilter. The baseline
+// (printed as "floor") is a server that returns the same bytes immediately. The rows are sorted by processor time,
+// slowest first.
+func measureStatsPages(ctx context.Context, node Node, rounds int, nameFilter string) ([]ResultRow, error) {
 	token, err := node.Token()
 	if err != nil {
 		return nil, err
 	}
 
-	send := func(r pageRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
+	send := func(r benchRequest) ([]byte, error) { return sendRequest(ctx, "http://"+node.Address(), token, r) }
 	list := &apiv1.ListWorkspacesResponse{}
-	listRequest := pageRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}
+	listRequest := benchRequest{apiv1connect.WorkspaceServiceListWorkspacesProcedure, &apiv1.ListWorkspacesRequest{}}
 	if err := decodeResponse(send, listRequest, list); err != nil {
 		return nil, err
 	}
@@ -95,42 +97,42 @@ func measureYear(ctx context.Context, node Node, rounds int, nameFilter string) 
 	}
 
 	pages = slices.DeleteFunc(pages, func(p evaluatorPage) bool { return !strings.Contains(p.name, nameFilter) })
-	var floorResponse []byte
-	floorServer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = w.Write(floorResponse)
+	var baselineResponse []byte
+	baselineServer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write(baselineResponse)
 	}))
-	defer floorServer.Close()
+	defer baselineServer.Close()
 
 	measured := make([]measuredPage, len(pages))
 	for n, page := range pages {
-		loadFromFloor := func(content []byte) error {
-			floorResponse = content
-			_, err := sendRequest(ctx, floorServer.URL, token, page.requests[0])
+		loadFromBaseline := func(content []byte) error {
+			baselineResponse = content
+			_, err := sendRequest(ctx, baselineServer.URL, token, page.requests[0])
 			return err
 		}
-		if measured[n], err = measurePage(page, rounds, send, loadFromFloor); err != nil {
+		if measured[n], err = measurePage(page, rounds, send, loadFromBaseline); err != nil {
 			return nil, fmt.Errorf("measure load time of page %q: %w", page.name, err)
 		}
 	}
 
 	slices.SortStableFunc(measured, func(a, b measuredPage) int { return cmp.Compare(b.cpuMillis, a.cpuMillis) })
-	figures := make([]Figure, len(measured))
+	rows := make([]ResultRow, len(measured))
 	for n, m := range measured {
-		figures[n] = m.Figure
+		rows[n] = m.ResultRow
 	}
 
-	return figures, nil
+	return rows, nil
 }
 
 type measuredPage struct {
-	Figure
+	ResultRow
 	cpuMillis float64 // the average processor time of one load
 }
 
 // measurePage loads a page once with empty caches, and then once per round. In each round it also times the floor
-// (baseline): loadFromFloor fetches the same content from a server that does no work.
+// (baseline): loadFromBaseline fetches the same content from a server that does no work.
 func measurePage(
-	page evaluatorPage, rounds int, send func(pageRequest) ([]byte, error), loadFromFloor func(content []byte) error,
+	page evaluatorPage, rounds int, send func(benchRequest) ([]byte, error), loadFromBaseline func(content []byte) error,
 ) (measuredPage, error) {
 	load := func() (content []byte, millis float64, err error) {
 		began := time.Now()
@@ -149,7 +151,7 @@ func measurePage(
 		return content, millisecondsSince(began), nil
 	}
 
-	content, firstMillis, err := load()
+	content, coldMillis, err := load()
 	if err != nil {
 		return measuredPage{}, err
 	}
@@ -159,7 +161,7 @@ func measurePage(
 		return measuredPage{}, err
 	}
 
-	var loadMillis, floorMillis []float64
+	var loadMillis, baselineMillis []float64
 	var cpuMillis float64
 	for range rounds {
 		before := processorTime(os.Getpid())
@@ -171,21 +173,21 @@ func measurePage(
 		cpuMillis += processorTime(os.Getpid()) - before
 		began := time.Now()
 
-		if err := loadFromFloor(content); err != nil {
+		if err := loadFromBaseline(content); err != nil {
 			return measuredPage{}, errors.Join(err, stopProfile())
 		}
 
-		loadMillis, floorMillis = append(loadMillis, millis), append(floorMillis, millisecondsSince(began))
+		loadMillis, baselineMillis = append(loadMillis, millis), append(baselineMillis, millisecondsSince(began))
 	}
 
 	cpuMillis /= float64(rounds)
-	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", cpuMillis, formatNumber(firstMillis), len(content)/1024)
-	figure := compareToFloor(page.name, "ms", page.target, note, floorMillis, loadMillis)
-	return measuredPage{Figure: figure, cpuMillis: cpuMillis}, stopProfile()
+	note := fmt.Sprintf("processor %.0f ms, first %s ms, %d KB", cpuMillis, formatNumber(coldMillis), len(content)/1024)
+	row := compareToBaseline(page.name, "ms", page.target, note, baselineMillis, loadMillis)
+	return measuredPage{ResultRow: row, cpuMillis: cpuMillis}, stopProfile()
 }
 
 // sendRequest sends one request of a page to the server at base, and returns the body of the response.
-func sendRequest(ctx context.Context, base, token string, request pageRequest) ([]byte, error) {
+func sendRequest(ctx context.Context, base, token string, request benchRequest) ([]byte, error) {
 	method := http.MethodGet
 	var requestBody io.Reader
 	if request.message != nil {
@@ -234,7 +236,7 @@ func fetch(r *http.Request, token string) ([]byte, error) {
 
 // evaluatorPages lists the pages in the order in which an evaluator reads them: from the country down to one decision.
 func evaluatorPages(
-	departments []*apiv1.WorkspaceView, send func(pageRequest) ([]byte, error),
+	departments []*apiv1.WorkspaceView, send func(benchRequest) ([]byte, error),
 ) ([]evaluatorPage, error) {
 	busiestDepartment := slices.MaxFunc(departments, func(a, b *apiv1.WorkspaceView) int {
 		return cmp.Compare(a.Sequence, b.Sequence) // the length of the event log
@@ -251,7 +253,7 @@ func evaluatorPages(
 		return cmp.Compare(len(departmentsByRegion[a]), len(departmentsByRegion[b]))
 	})
 
-	decision, closedAt, err := middleDecision(busiestDepartment, send)
+	sampleDecisionID, closedAt, err := pickSampleDecision(busiestDepartment, send)
 	if err != nil {
 		return nil, err
 	}
@@ -260,87 +262,90 @@ func evaluatorPages(
 	return slices.Concat(
 		territoryPages("country", country, departmentIDs, nil),
 		territoryPages("region", "region/"+largestRegion, departmentsByRegion[largestRegion], nil),
-		departmentPages(busiestDepartment, decision),
+		departmentPages(busiestDepartment, sampleDecisionID),
 		territoryPages("country on a past day", country, departmentIDs, closedAt),
 	), nil
 }
 
-// middleDecision picks a sample decision: the middle row of the department's list of decisions (the role ledger). It
-// returns the decision's id and when it closed.
-func middleDecision(
-	department string, send func(pageRequest) ([]byte, error),
+// pickSampleDecision returns the id and the closing time of a sample decision. It takes the middle row of the report
+// that lists the department's decisions, which the API calls the "role ledger".
+func pickSampleDecision(
+	department string, send func(benchRequest) ([]byte, error),
 ) (id string, closedAt *timestamppb.Timestamp, err error) {
-	ledger := &apiv1.ListRoleLedgerResponse{}
-	listRequest := ledgerRequest(&apiv1.ListRoleLedgerRequest{
+	decisionList := &apiv1.ListRoleLedgerResponse{}
+	listRequest := roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
 		Workspace: department, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION,
 	})
-	if err := decodeResponse(send, listRequest, ledger); err != nil {
+	if err := decodeResponse(send, listRequest, decisionList); err != nil {
 		return "", nil, err
 	}
 
-	if len(ledger.Rows) == 0 {
+	if len(decisionList.Rows) == 0 {
 		return "", nil, errors.New("the data folder contains no decisions; run `tavolo generate` to create sample data")
 	}
 
-	middleRow := ledger.Rows[len(ledger.Rows)/2]
+	middleRow := decisionList.Rows[len(decisionList.Rows)/2]
 	id = strings.TrimPrefix(middleRow.Key, department+"/")
 	view := &apiv1.DecisionView{}
-	err = decodeResponse(send, pageRequest{
+	err = decodeResponse(send, benchRequest{
 		apiv1connect.DecisionServiceGetDecisionProcedure, &apiv1.GetDecisionRequest{Workspace: department, Decision: id},
 	}, view)
 
 	return id, view.ClosedAt, err
 }
 
-func ledgerRequest(q *apiv1.ListRoleLedgerRequest) pageRequest {
-	return pageRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
+// roleLedgerRequest returns the HTTP request for the "role ledger", the report on the role of service users in
+// decisions.
+func roleLedgerRequest(q *apiv1.ListRoleLedgerRequest) benchRequest {
+	return benchRequest{apiv1connect.EvidenceServiceListRoleLedgerProcedure, q}
 }
 
-// withBroadUsers returns a copy of period that uses the broad definition of service users, which includes relatives and
+// withBroadUsers returns a copy of filter that uses the broad definition of service users, which includes relatives and
 // peer workers.
-func withBroadUsers(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
-	broadPeriod := proto.CloneOf(period)
-	broadPeriod.Who = evidence.Broad
-	return broadPeriod
+func withBroadUsers(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+	broadUsersFilter := proto.CloneOf(filter)
+	broadUsersFilter.Who = evidence.Broad
+	return broadUsersFilter
 }
 
 // territoryPages lists the evaluators' pages about a region or the country, with the requests that each page sends.
 // placePath identifies the region in URLs, and is empty for the country. If asOf is set, the pages show the data as it
 // was at that time, and the report and the exports are left out.
 func territoryPages(name, placePath string, departments []string, asOf *timestamppb.Timestamp) []evaluatorPage {
-	period := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
-	ledger := func(level apiv1.LedgerLevel) pageRequest {
-		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Period: period, Level: level})
+	// Strict selects the narrow definition of service users, without those whom the department employs.
+	filter := &apiv1.EvidencePeriod{Who: evidence.Strict, Departments: departments, AsOf: asOf}
+	rolesReportAt := func(level apiv1.LedgerLevel) benchRequest {
+		return roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Period: filter, Level: level})
 	}
 
 	query := "?place=" + cmp.Or(placePath, "nation")
 	pages := []evaluatorPage{
-		{name + ": roles", pageTarget, []pageRequest{
-			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
-			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
-			ledgerRequest(&apiv1.ListRoleLedgerRequest{
-				Period: withBroadUsers(period), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
+		{name + ": roles", pageTimeGoal, []benchRequest{
+			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_NATION), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE),
+			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_REGION), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_MACRO_AREA),
+			roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
+				Period: withBroadUsers(filter), Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}),
 		}},
-		{name + ": departments", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
-		{name + ": decisions", pageTarget, []pageRequest{ledgerRequest(&apiv1.ListRoleLedgerRequest{
-			Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+		{name + ": departments", pageTimeGoal, []benchRequest{rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE)}},
+		{name + ": decisions", pageTimeGoal, []benchRequest{roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
+			Period: filter, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 			WithRoles: true,
 		})}},
-		{name + ": shares", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: period}},
+		{name + ": shares", pageTimeGoal, []benchRequest{
+			{apiv1connect.EvidenceServiceListSharesProcedure, &apiv1.ListSharesRequest{Period: filter}},
 		}},
-		{name + ": strength and trends", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: period}},
+		{name + ": strength and trends", pageTimeGoal, []benchRequest{
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Period: filter}},
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
-				Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
+				Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER, Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION,
 			}},
 		}},
-		{name + ": findings", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: period, Counted: true}},
+		{name + ": findings", pageTimeGoal, []benchRequest{ // Counted: only the number per department
+			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{Period: filter, Counted: true}},
 		}},
-		{name + ": Table 3", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: period, Regional: placePath != ""}},
+		{name + ": Table 3", pageTimeGoal, []benchRequest{ // a statistics report
+			{apiv1connect.EvidenceServiceGetTable3Procedure, &apiv1.GetTable3Request{Period: filter, Regional: placePath != ""}},
 		}},
 	}
 
@@ -349,9 +354,9 @@ func territoryPages(name, placePath string, departments []string, asOf *timestam
 	}
 
 	return append(pages,
-		evaluatorPage{name + ": report", pageTarget, []pageRequest{{"/report" + query, nil}}},
-		evaluatorPage{name + ": workbook", fileTarget, []pageRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
-		evaluatorPage{name + ": data package", fileTarget, []pageRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
+		evaluatorPage{name + ": report", pageTimeGoal, []benchRequest{{"/report" + query, nil}}},
+		evaluatorPage{name + ": workbook", exportTimeGoal, []benchRequest{{"/v1/export/tavolo.xlsx" + query, nil}}},
+		evaluatorPage{name + ": data package", exportTimeGoal, []benchRequest{{"/v1/export/tavolo-data.zip" + query, nil}}},
 	)
 }
 
@@ -361,52 +366,52 @@ const decisionsPerPage = 20
 // departmentPages lists the evaluators' pages about one department and one of its decisions, with the requests that
 // each page sends.
 func departmentPages(department, decision string) []evaluatorPage {
-	period := &apiv1.EvidencePeriod{Who: evidence.Strict}
-	ledger := func(level apiv1.LedgerLevel) pageRequest {
-		return ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: period, Level: level})
+	filter := &apiv1.EvidencePeriod{Who: evidence.Strict} // the narrow definition of service users
+	rolesReportAt := func(level apiv1.LedgerLevel) benchRequest {
+		return roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: filter, Level: level})
 	}
 
-	decisions := ledgerRequest(&apiv1.ListRoleLedgerRequest{
-		Workspace: department, Period: period, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
+	decisionsRequest := roleLedgerRequest(&apiv1.ListRoleLedgerRequest{
+		Workspace: department, Period: filter, Level: apiv1.LedgerLevel_LEDGER_LEVEL_DECISION, Limit: decisionsPerPage,
 		WithRoles: true,
 	})
-	roles := pageRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
+	rolesRequest := benchRequest{apiv1connect.RoleServiceListRolesProcedure, &apiv1.ListRolesRequest{
 		Workspace: department, Who: evidence.Strict,
 	}}
 
 	return []evaluatorPage{
-		{"department: roles", pageTarget, []pageRequest{
-			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), ledger(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
-			ledgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(period)}),
-			ledger(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
+		{"department: roles", pageTimeGoal, []benchRequest{
+			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE), rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_QUARTER),
+			roleLedgerRequest(&apiv1.ListRoleLedgerRequest{Workspace: department, Period: withBroadUsers(filter)}),
+			rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_INITIATIVE),
 		}},
-		{"department: decisions", pageTarget, []pageRequest{decisions}},
-		{"department: sessions", pageTarget, []pageRequest{ledger(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
-		{"department: strength and trends", pageTarget, []pageRequest{
-			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: period}},
-			roles,
+		{"department: decisions", pageTimeGoal, []benchRequest{decisionsRequest}},
+		{"department: sessions", pageTimeGoal, []benchRequest{rolesReportAt(apiv1.LedgerLevel_LEDGER_LEVEL_SESSION)}},
+		{"department: strength and trends", pageTimeGoal, []benchRequest{
+			{apiv1connect.EvidenceServiceGetFiguresProcedure, &apiv1.GetFiguresRequest{Workspace: department, Period: filter}},
+			rolesRequest,
 			{apiv1connect.EvidenceServiceListTrendsProcedure, &apiv1.ListTrendsRequest{
-				Workspace: department, Period: period, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
+				Workspace: department, Period: filter, Step: apiv1.TrendStep_TREND_STEP_QUARTER,
 				Level: apiv1.LedgerLevel_LEDGER_LEVEL_WORKSPACE,
 			}},
 		}},
-		{"department: findings", pageTarget, []pageRequest{
+		{"department: findings", pageTimeGoal, []benchRequest{
 			{apiv1connect.EvidenceServiceListFindingsProcedure, &apiv1.ListFindingsRequest{
-				Workspace: department, Period: period,
+				Workspace: department, Period: filter,
 			}},
-			roles,
+			rolesRequest,
 		}},
-		{"department: report", pageTarget, []pageRequest{{"/w/" + department + "/report", nil}}},
-		{"index of pages", pageTarget, []pageRequest{{"/pages", nil}}},
-		{"decision: page", pageTarget, []pageRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
-		{"decision: why", pageTarget, []pageRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
+		{"department: report", pageTimeGoal, []benchRequest{{"/w/" + department + "/report", nil}}},
+		{"index of pages", pageTimeGoal, []benchRequest{{"/pages", nil}}},
+		{"decision: page", pageTimeGoal, []benchRequest{{"/w/" + department + "/d/" + decision + "/page", nil}}},
+		{"decision: why", pageTimeGoal, []benchRequest{{apiv1connect.RoleServiceWhyProcedure, &apiv1.WhyRequest{
 			Workspace: department, Decision: decision, Who: evidence.Strict,
 		}}}},
 	}
 }
 
 // decodeResponse sends r with send, and decodes the JSON result into response.
-func decodeResponse(send func(pageRequest) ([]byte, error), r pageRequest, response proto.Message) error {
+func decodeResponse(send func(benchRequest) ([]byte, error), r benchRequest, response proto.Message) error {
 	content, err := send(r)
 	if err != nil {
 		return err
