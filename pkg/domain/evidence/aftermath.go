@@ -12,17 +12,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// AnswerWithin is the time within which a piece of advice or a proposal should get an answer.
+// AnswerWithin is the time limit (30 days) for answering advice or a proposal. It repeats package role's limit.
 const AnswerWithin = role.AnsweredWithin
 
 // Responsiveness measures how often and how quickly service users' advice and proposals were answered.
 type Responsiveness struct {
-	// Answered is the share of the advice that another person answered in time (AnswerWithin). Advice whose time limit
-	// has not passed counts only once it is answered.
+	// Answered is the share of advice that another person answered in time. It leaves out the Pending advice.
 	Answered Share
 	// Pending counts the unanswered advice for which the time limit has not passed yet.
 	Pending int
-	// Adopted, Partly and Refused count the advice by the verdict in its answer, if the answer had one.
+	// Adopted, Partly and Refused count the answers that accepted, partly accepted and refused the advice.
 	Adopted, Partly, Refused int
 	// MedianDays is the median number of days until the answer. It is 0 if there are no answers.
 	MedianDays float64
@@ -30,7 +29,8 @@ type Responsiveness struct {
 	Unanswered []Advice
 }
 
-// Advice identifies a contribution to a discussion that expects an answer: a piece of advice or a proposal.
+// Advice is a reference to a suggestion (advice or a proposal) that someone made in a discussion and that needs an
+// answer.
 type Advice struct {
 	Item, Session string // full ids of the agenda item and the session
 	Number        uint32 // the contribution's number on that item in that session
@@ -40,38 +40,38 @@ type Advice struct {
 	Seq uint64
 }
 
-// Responsiveness evaluates the advice and proposals that service users gave between from and to, with the answers known
-// at asOf. definition says who counts as a service user: Strict or Broad.
-func (r *Reading) Responsiveness(definition string, from, to, asOf time.Time) Responsiveness {
-	var result Responsiveness
+// Responsiveness measures how often and how quickly the service users' advice and proposals were answered. It covers
+// the advice given between from and to, and the answers known at asOf.
+func (facts *Reading) Responsiveness(whoCountsAsUser string, from, to, asOf time.Time) Responsiveness {
+	var answerStats Responsiveness
 	var daysToAnswer []float64
-	for _, advice := range r.advice {
-		if !advice.byUser.under(definition) || !inPeriod(advice.At, from, to) {
+	for _, advice := range facts.advice {
+		if !advice.authorIsUser.get(whoCountsAsUser) || !inPeriod(advice.At, from, to) {
 			continue
 		}
 
 		switch {
 		case advice.answered:
-			result.Answered.addCase(true)
+			answerStats.Answered.addCase(true)
 			daysToAnswer = append(daysToAnswer, inDays(advice.answerDelay))
 			switch advice.reply {
 			case eventv1.Reply_REPLY_ACCEPTED:
-				result.Adopted++
+				answerStats.Adopted++
 			case eventv1.Reply_REPLY_PARTLY:
-				result.Partly++
+				answerStats.Partly++
 			case eventv1.Reply_REPLY_REFUSED:
-				result.Refused++
+				answerStats.Refused++
 			}
 		case asOf.Sub(advice.At) <= AnswerWithin:
-			result.Pending++
+			answerStats.Pending++
 		default:
-			result.Answered.addCase(false)
-			result.Unanswered = append(result.Unanswered, advice.Advice)
+			answerStats.Answered.addCase(false)
+			answerStats.Unanswered = append(answerStats.Unanswered, advice.Advice)
 		}
 	}
 
-	result.MedianDays = median(daysToAnswer)
-	return result
+	answerStats.MedianDays = median(daysToAnswer)
+	return answerStats
 }
 
 // inDays converts a duration to days.
@@ -83,12 +83,13 @@ func expectsAnswer(c item.Contribution) bool {
 		c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
 }
 
-// timelyAnswer reports whether another person answered a piece of advice within AnswerWithin. delay is the time until
-// the first such answer. reply is the latest verdict in these answers: accepted, partly accepted or refused.
+// timelyAnswer reports whether another person answered the advice within 30 days. delay is the time until the first
+// answer. verdict is what the latest answer with a verdict said: accepted, partly accepted or refused.
 func timelyAnswer(
 	agendaItem *item.State, advice item.Contribution,
-) (reply eventv1.Reply, delay time.Duration, answered bool) {
+) (verdict eventv1.Reply, delay time.Duration, answered bool) {
 	for _, contribution := range agendaItem.Contributions {
+		// Answers is the number of the earlier contribution to which this contribution replies.
 		refersToAdvice := contribution.Session == advice.Session && contribution.Answers == advice.Number
 		elapsed := contribution.At.Sub(advice.At)
 		if !refersToAdvice || contribution.By == advice.By || elapsed > AnswerWithin {
@@ -97,21 +98,21 @@ func timelyAnswer(
 		if !answered {
 			delay, answered = elapsed, true
 		}
-		reply = cmp.Or(contribution.Reply, reply) // an answer without a verdict keeps the earlier one
+		verdict = cmp.Or(contribution.Reply, verdict) // an answer without a verdict keeps the earlier one
 	}
 
-	return reply, delay, answered
+	return verdict, delay, answered
 }
 
-// isUser reports whether the participant is on the attendance list of s as a service user. s may be nil.
-func isUser(definition string, s *session.State, participant string) bool {
+// isUser reports whether the participant is listed as a service user in the session s, which may be nil.
+func isUser(whoCountsAsUser string, s *session.State, participant string) bool {
 	if s == nil {
 		return false
 	}
 
-	for _, seat := range s.Seats {
+	for _, seat := range s.Seats { // the attendance list
 		if seat.Participant == participant {
-			return InView(definition, seat.Capacity)
+			return InView(whoCountsAsUser, seat.Capacity) // whether their stakeholder group counts as service users
 		}
 	}
 
@@ -133,108 +134,109 @@ func median(values []float64) float64 {
 	return (values[middle-1] + values[middle]) / 2
 }
 
-// Changes measures how often service users changed the text of an adopted decision.
+// Changes holds statistics on amendments: how often service users got the text of an adopted decision changed.
 type Changes struct {
-	// Traced is the share of adopted decisions amended in response to a service user's contribution or objection.
+	// Traced is the share of adopted decisions with an amendment that can be traced to a service user.
 	Traced Share
 	// Amended counts the adopted decisions whose text was changed at all.
 	Amended int
-	// Decisions lists the full ids of the decisions that are counted in Traced.Part.
+	// Decisions lists the full ids of the decisions that were amended in response to a service user.
 	Decisions []string
 }
 
 // Changes counts the decisions adopted between from and to whose text was amended in response to a service user. An
 // amendment counts only if it explicitly refers to the user's contribution or objection.
-func (r *Reading) Changes(definition string, from, to time.Time) Changes {
-	var changes Changes
-	for _, d := range r.decisions {
+func (facts *Reading) Changes(whoCountsAsUser string, from, to time.Time) Changes {
+	var amendmentStats Changes
+	for _, d := range facts.decisions {
 		if !d.adopted || !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		amendedForUsers := d.users.under(definition).amendedForUsers
-		changes.Traced.addCase(amendedForUsers)
+		usersPromptedAmendment := d.userInfluence.get(whoCountsAsUser).promptedAmendment
+		amendmentStats.Traced.addCase(usersPromptedAmendment)
 
-		if amendedForUsers {
-			changes.Decisions = append(changes.Decisions, d.id)
+		if usersPromptedAmendment {
+			amendmentStats.Decisions = append(amendmentStats.Decisions, d.id)
 		}
 		if d.amended {
-			changes.Amended++
+			amendmentStats.Amended++
 		}
 	}
 
-	return changes
+	return amendmentStats
 }
 
 // amendedForUser reports whether an amendment responds to a service user. It must either address the user's objection,
 // or adopt what the user said about the agenda item in this session.
 func amendedForUser(
-	definition string, agendaItem *item.State, meeting *session.State, sessionID string, amendment decision.Amendment,
+	whoCountsAsUser string, agendaItem *item.State, meeting *session.State,
+	sessionID string, amendment decision.Amendment,
 ) bool {
-	if amendment.Objector != "" && isUser(definition, meeting, amendment.Objector) {
+	if amendment.Objector != "" && isUser(whoCountsAsUser, meeting, amendment.Objector) {
 		return true
 	}
 
-	adoptedNumber := amendment.TakesUp // the number of the contribution that the amendment adopts, or 0
-	if adoptedNumber == 0 || agendaItem == nil {
+	adoptedContributionNumber := amendment.TakesUp // 0 if the amendment adopts no contribution
+	if adoptedContributionNumber == 0 || agendaItem == nil {
 		return false
 	}
 
 	return slices.ContainsFunc(agendaItem.ContributionsIn(sessionID), func(c item.Contribution) bool {
-		return c.Number == adoptedNumber && isUser(definition, meeting, c.By)
+		return c.Number == adoptedContributionNumber && isUser(whoCountsAsUser, meeting, c.By)
 	})
 }
 
-// Implementation counts adopted decisions by the state of their implementation.
+// Implementation holds statistics on how many adopted decisions were carried out, refused or delayed.
 type Implementation struct {
-	// Done is the share of implemented decisions among those that are implemented, refused or past their due date.
+	// Done is the completion rate: implemented decisions out of all that are implemented, refused or overdue.
 	Done Share
 	// Pending counts the decisions whose due date is still in the future.
 	Pending   int
 	Refused   []string // full ids of the decisions whose implementation was formally refused
-	Explained []string // full ids of the decisions that are late with an explanation
-	Overdue   []string // full ids of the decisions that are late without an explanation
+	Explained []string // full ids of the overdue decisions whose delay someone has explained
+	Overdue   []string // full ids of the overdue decisions whose delay no one has explained
 	// MedianDelay is the median number of days by which implemented decisions were late. Early ones count as 0.
 	MedianDelay float64
-	// WithDate is the number of implemented decisions that had a due date, on which MedianDelay is based.
+	// WithDate is the sample size of MedianDelay: the number of implemented decisions that had a due date.
 	WithDate int
 }
 
-// Implementation counts the decisions adopted between from and to by the state of their implementation at asOf. It
-// skips decisions that have neither a due date nor a reported result.
-func (r *Reading) Implementation(from, to, asOf time.Time) Implementation {
-	var result Implementation
+// Implementation counts how many decisions had been carried out, refused or delayed at asOf. It covers the decisions
+// adopted between from and to, but skips a decision that has neither a due date nor a reported result.
+func (facts *Reading) Implementation(from, to, asOf time.Time) Implementation {
+	var completionStats Implementation
 	var delays []float64
-	for _, facts := range r.decisions {
-		if !facts.adopted || !inPeriod(facts.closedAt, from, to) {
+	for _, d := range facts.decisions {
+		if !d.adopted || !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		progress := facts.implementation
+		implementation := d.implementation
 		switch {
-		case progress.done:
-			result.Done.addCase(true)
-			if !progress.due.IsZero() {
-				daysLate := inDays(progress.doneAt.Sub(progress.due))
+		case implementation.done:
+			completionStats.Done.addCase(true)
+			if !implementation.due.IsZero() {
+				daysLate := inDays(implementation.doneAt.Sub(implementation.due))
 				delays = append(delays, max(daysLate, 0))
 			}
-		case progress.refused:
-			result.Done.addCase(false)
-			result.Refused = append(result.Refused, facts.id)
-		case progress.due.IsZero(): // without a due date, it is not counted
-		case asOf.Before(progress.due):
-			result.Pending++
-		case progress.explained: // late, but with an explanation
-			result.Done.addCase(false)
-			result.Explained = append(result.Explained, facts.id)
+		case implementation.refused:
+			completionStats.Done.addCase(false)
+			completionStats.Refused = append(completionStats.Refused, d.id)
+		case implementation.due.IsZero(): // without a due date, it is not counted
+		case asOf.Before(implementation.due):
+			completionStats.Pending++
+		case implementation.explained: // late, but with an explanation
+			completionStats.Done.addCase(false)
+			completionStats.Explained = append(completionStats.Explained, d.id)
 		default:
-			result.Done.addCase(false)
-			result.Overdue = append(result.Overdue, facts.id)
+			completionStats.Done.addCase(false)
+			completionStats.Overdue = append(completionStats.Overdue, d.id)
 		}
 	}
 
-	result.MedianDelay, result.WithDate = median(delays), len(delays)
-	return result
+	completionStats.MedianDelay, completionStats.WithDate = median(delays), len(delays)
+	return completionStats
 }
 
 // implementationFacts is the progress of a decision's implementation.

@@ -12,34 +12,34 @@ import (
 // This file summarizes the roles in many decisions as a median role (see package role), with the details that
 // docs/rules/figures.md requires to be shown with it.
 
-// Aggregate summarizes the roles that one person or group had in many decisions: the median role and the numbers behind
-// it. It is a statistic, not an event-sourced aggregate.
+// Aggregate is a statistical summary of the roles (none, consultative or decisive) that one person or group had in many
+// decisions. It holds the median role and the counts behind it. The name is unrelated to event sourcing.
 type Aggregate struct {
 	role.Summary
-	// Key identifies what the decisions have in common, for example their session, initiative or workspace.
+	// Key labels this statistical summary with what its decisions have in common, for example their session.
 	Key string
-	// BestDecision and WorstDecision are the latest decisions with the best and with the worst role, in the form
-	// "workspace/id". They are empty if there is none.
+	// BestDecision is the latest decision in which the person or group had their strongest role, and WorstDecision the
+	// latest in which they had their weakest role. Each is "workspace/id", or empty if there is none.
 	BestDecision, WorstDecision string
-	// Decisions lists all decisions as "workspace/id", sorted, including those excluded from the median.
+	// Decisions lists all summarized decisions as "workspace/id", sorted. It includes those with unusable data.
 	Decisions []string
-	// Reasons counts the decisions that are included in the median, by the reason for their role.
+	// Reasons counts the usable decisions of this summary by why the person or group had their role.
 	Reasons map[role.Reason]int
-	// Unjudged counts the departments with too few decisions for a median role. Only OverDepartments sets it.
+	// Unjudged counts the departments that this summary skips for having too few decisions. OverDepartments sets it.
 	Unjudged int
 	// TooFew is true if there are too few usable decisions for a median. The role is then Other.
 	TooFew bool
 }
 
-// Summarize computes the median role over many decisions, with the counts behind it. Each line gives the role in one
-// decision, and all lines must be about the same person or group. key labels the result. The median needs at least
-// minIncluded usable decisions; 0 selects the default.
+// Summarize computes the median of the roles (none < consultative < decisive) that one person or group had in many
+// decisions. Each line gives their role in one decision. key labels the result. The median needs at least minIncluded
+// usable decisions; 0 selects the default.
 func Summarize(key string, lines []Line, minIncluded int) Aggregate {
 	weighted := make([]role.Weighted, len(lines))
 	ids := make([]string, len(lines))
 	reasons := map[role.Reason]int{}
 	for i, line := range lines {
-		if isUsable := !line.Reason.Excludes(); isUsable {
+		if isUsable := !line.Reason.Excludes(); isUsable { // unusable: no outcome, no rule, or unknown participants
 			reasons[line.Reason]++
 		}
 		weighted[i] = role.Weighted{Role: line.Role, Reason: line.Reason, Weight: line.Weight}
@@ -51,16 +51,17 @@ func Summarize(key string, lines []Line, minIncluded int) Aggregate {
 		minIncluded = role.LeastIncluded
 	}
 
-	summary := role.Median(weighted, minIncluded)
+	medianSummary := role.Median(weighted, minIncluded)
 	return Aggregate{
-		Key: key, Summary: summary, TooFew: summary.Included < minIncluded,
+		Key: key, Summary: medianSummary, TooFew: medianSummary.Included < minIncluded,
 		Decisions: slices.Compact(ids), Reasons: reasons,
-		BestDecision: latestDecision(lines, summary.Best), WorstDecision: latestDecision(lines, summary.Worst),
+		BestDecision:  latestDecision(lines, medianSummary.Best),
+		WorstDecision: latestDecision(lines, medianSummary.Worst),
 	}
 }
 
-// latestDecision returns the most recently closed decision with the wanted role, as "workspace/id", or "" if there is
-// none. It skips decisions that are excluded from the median role.
+// latestDecision returns the latest decision in which a person or group had the wanted role, as "workspace/id", or "".
+// Each line gives their role in one decision. It skips decisions with unusable data.
 func latestDecision(lines []Line, wanted role.Role) string {
 	var latest *Line
 	for i := range lines {
@@ -85,11 +86,11 @@ func (a *Aggregate) Share(r role.Role) Share { return Share{a.Distribution[r], a
 
 // Total returns the number of decisions, including those that are excluded from the median.
 func (a *Aggregate) Total() int {
-	n := a.Included
-	for _, excluded := range a.Excluded {
-		n += excluded
+	decisionCount := a.Included // the decisions with usable data
+	for _, excludedCount := range a.Excluded {
+		decisionCount += excludedCount
 	}
-	return n
+	return decisionCount
 }
 
 // Level is the unit by which decisions are grouped before their roles are summarized.
@@ -98,27 +99,28 @@ type Level string
 // The levels within one workspace. Across workspaces, each department counts once with its median role (see table3.go),
 // so that a large department does not outweigh a small one.
 const (
-	ByPerson     Level = "who" // by person or group; see Line.Who
+	ByPerson     Level = "who" // groups by whose role it is: a participant's or a stakeholder group's
 	ByDecision   Level = "decision"
 	BySession    Level = "session"
 	ByInitiative Level = "initiative"
 	ByWorkspace  Level = "workspace"
-	ByQuarter    Level = "quarter" // quarter of a year in UTC, by workspace
+	ByQuarter    Level = "quarter" // groups by workspace and calendar quarter (UTC)
 )
 
-// SummarizeBy groups the lines (roles in single decisions) at the given level, for example by session, and computes
-// each group's median role. The results are sorted by key. Each key starts with the workspace, because ids are unique
-// only within a workspace.
+// SummarizeBy groups the lines at the given level, for example by session, and calls Summarize on each group. A line
+// gives someone's role in one decision. minIncluded is the number of usable decisions that a group needs.
+//
+// The results are sorted by key. Each key starts with the workspace, because ids are unique only within a workspace.
 func SummarizeBy(level Level, lines []Line, minIncluded int) []Aggregate {
 	linesByKey := map[string][]Line{}
 	for _, l := range lines {
-		key := l.key(level)
-		linesByKey[key] = append(linesByKey[key], l)
+		groupingKey := l.key(level)
+		linesByKey[groupingKey] = append(linesByKey[groupingKey], l)
 	}
 
 	aggregates := make([]Aggregate, len(linesByKey))
-	for i, key := range slices.Sorted(maps.Keys(linesByKey)) {
-		aggregates[i] = Summarize(key, linesByKey[key], minIncluded)
+	for i, groupingKey := range slices.Sorted(maps.Keys(linesByKey)) {
+		aggregates[i] = Summarize(groupingKey, linesByKey[groupingKey], minIncluded)
 	}
 
 	return aggregates
@@ -149,8 +151,8 @@ func Quarter(at time.Time) string {
 	return fmt.Sprintf("%d-Q%d", at.Year(), quarterNumber)
 }
 
-// OverDepartments computes the median of the departments' median roles, giving each department the same weight. It
-// skips the departments that have too few decisions, and returns how many it skipped. key labels the result.
+// OverDepartments combines the statistical summaries of several departments. The overall role is the median of their
+// median roles, with equal weights. It skips and counts departments with too few decisions. key labels the result.
 func OverDepartments(key string, departments []Aggregate) (overall Aggregate, skipped int) {
 	var weighted []role.Weighted
 	for _, d := range departments {

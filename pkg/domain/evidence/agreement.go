@@ -7,70 +7,71 @@ import (
 
 // Agreement measures how well two evaluators agree after judging the same cases independently.
 type Agreement struct {
-	// Cases is the number of cases, and Same the number on which both evaluators gave the same judgement.
+	// Same counts the cases that both evaluators judged identically. Cases counts all cases that they judged.
 	Same, Cases int
 	// Kappa is Cohen's kappa (1960), if Defined is true: 1 means full agreement, and 0 means chance level.
 	Kappa float64
 	Interval
-	// Defined is false if Kappa is meaningless: there are no cases, or one evaluator never varied their judgement.
+	// Defined is true if Kappa is meaningful. It is false if nothing was judged, or if an evaluator's answer never
+	// varied.
 	Defined bool
 }
 
 // Agree computes Cohen's kappa for two evaluators, with its 95% confidence interval. table[i][j] is the number of cases
 // to which the first evaluator gave judgement i and the second gave judgement j.
 func Agree(table [][]int) Agreement {
-	judgementCount := len(table)
-	// rows and columns first hold the table's totals, and then their shares of all cases.
-	rows, columns := make([]float64, judgementCount), make([]float64, judgementCount)
+	categoryCount := len(table)
+	// How often each evaluator chose each category. The counts are divided by the sample size below.
+	rowMarginals, colMarginals := make([]float64, categoryCount), make([]float64, categoryCount)
 	result := Agreement{Interval: Interval{-1, 1}}
 	for i, row := range table {
 		for j, n := range row {
 			result.Cases += n
-			rows[i] += float64(n)
-			columns[j] += float64(n)
+			rowMarginals[i] += float64(n)
+			colMarginals[j] += float64(n)
 		}
 		result.Same += row[i]
 	}
 
-	cases := float64(result.Cases)
+	sampleSize := float64(result.Cases)
 	chanceAgreement := 0.0
-	for i := range judgementCount {
-		rows[i], columns[i] = rows[i]/cases, columns[i]/cases
-		chanceAgreement += rows[i] * columns[i]
+	for i := range categoryCount {
+		rowMarginals[i], colMarginals[i] = rowMarginals[i]/sampleSize, colMarginals[i]/sampleSize
+		chanceAgreement += rowMarginals[i] * colMarginals[i]
 	}
 
 	// If an evaluator never varied, kappa would be 0 with an interval of zero width, so leave it undefined.
-	if result.Cases == 0 || slices.Max(rows) == 1 || slices.Max(columns) == 1 {
+	if result.Cases == 0 || slices.Max(rowMarginals) == 1 || slices.Max(colMarginals) == 1 {
 		return result
 	}
 
 	result.Defined = true
-	observedAgreement := float64(result.Same) / cases
+	observedAgreement := float64(result.Same) / sampleSize
 	result.Kappa = (observedAgreement - chanceAgreement) / (1 - chanceAgreement)
 	if result.Same == result.Cases {
-		// The usual interval would have zero width, which a small sample cannot justify. Compute the lower end from the
-		// Wilson interval of the observed agreement instead.
-		lowestAgreement := Share{result.Same, result.Cases}.Wilson().Low
-		result.Interval = Interval{Low: (lowestAgreement - chanceAgreement) / (1 - chanceAgreement), High: 1}
+		// With perfect agreement, the variance formula below gives an interval of zero width, which a small sample
+		// cannot justify. Use the lowest plausible rate of agreement (by the Wilson interval) for the lower end.
+		minAgreementRate := Share{result.Same, result.Cases}.Wilson().Low
+		result.Interval = Interval{Low: (minAgreementRate - chanceAgreement) / (1 - chanceAgreement), High: 1}
 		return result
 	}
 
-	// The large-sample variance of kappa, from Fleiss, Cohen and Everitt (1969).
-	diagonal, offDiagonal := 0.0, 0.0
+	// Sum the two terms of kappa's large-sample variance, from Fleiss, Cohen and Everitt (1969).
+	diagonalTerm, offDiagonalTerm := 0.0, 0.0
 	for i, row := range table {
 		for j, n := range row {
-			p := float64(n) / cases
+			p := float64(n) / sampleSize
 			if i == j {
-				diagonal += p * math.Pow(1-(rows[i]+columns[i])*(1-result.Kappa), 2)
+				diagonalTerm += p * math.Pow(1-(rowMarginals[i]+colMarginals[i])*(1-result.Kappa), 2)
 			} else {
-				offDiagonal += p * math.Pow(columns[i]+rows[j], 2)
+				offDiagonalTerm += p * math.Pow(colMarginals[i]+rowMarginals[j], 2)
 			}
 		}
 	}
 
 	correction := math.Pow(result.Kappa-chanceAgreement*(1-result.Kappa), 2)
-	scaledVariance := max(diagonal+math.Pow(1-result.Kappa, 2)*offDiagonal-correction, 0)
-	halfWidth := normalQuantile * math.Sqrt(scaledVariance/cases) / (1 - chanceAgreement)
+	scaledVariance := max(diagonalTerm+math.Pow(1-result.Kappa, 2)*offDiagonalTerm-correction, 0)
+	halfWidth := normalQuantile * math.Sqrt(scaledVariance/sampleSize) / (1 - chanceAgreement)
 	result.Interval = Interval{max(result.Kappa-halfWidth, -1), min(result.Kappa+halfWidth, 1)}
 
 	return result

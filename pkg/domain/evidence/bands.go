@@ -10,11 +10,11 @@ import (
 // a band (low, middle or high), and only for spans with so many votes that the band does not reveal any single vote
 // (docs/rules/figures.md, "Bands").
 
-// Measure is the statistic that a BallotSpan reports. Its values are part of the API and must not change.
+// Measure selects a statistic on the service users' ballots. Its values are part of the API and must not change.
 type Measure string
 
 const (
-	// VotesWon is the share of votes that service users won when most professionals wanted the opposite.
+	// VotesWon is the service users' win rate in disputed votes, in which most professionals wanted the opposite.
 	VotesWon Measure = "won"
 	// AllAbstained is the share of votes in which all service users abstained. Only votes in which they cast non-secret
 	// ballots are counted.
@@ -25,179 +25,184 @@ const (
 // the API and must not change.
 type Band string
 
-// The bands. wonBand and abstainedBand define their limits.
+// The bands. rateWins and rateAbstentions define their limits.
 const (
-	BandLow    Band = "low"
-	BandMiddle Band = "middle"
-	BandHigh   Band = "high"
+	BandLow    Band = "low"    // service users rarely won, or did not often abstain
+	BandMiddle Band = "middle" // service users neither clearly won nor clearly lost most disputed votes
+	BandHigh   Band = "high"   // service users usually won, or often abstained
 )
 
-// BallotSpan is one statistic about service users' ballots over a span of time.
+// BallotSpan is the service users' win rate or abstention rate during one span of time.
 type BallotSpan struct {
-	// Measure says which statistic this is, such as the share of votes that service users won.
+	// Measure says which rate is reported for the time span: the service users' win rate or their abstention rate.
 	Measure Measure
 	// From (inclusive) and To (exclusive) delimit the span. Both are zero if it covers the whole requested period.
 	From, To time.Time
-	// Band is the coarse value of the statistic: low, middle or high.
+	// Band rates the service users' win rate or abstention rate coarsely, as low, middle or high.
 	Band Band
 	// Share holds the exact numbers. It is zero if they are withheld.
 	Share Share
-	// decisions lists the ids of the votes to warn about: those that service users lost (for VotesWon), or in which
-	// they all abstained (for AllAbstained). It is empty if the reader may not know them.
-	decisions []string
+	// flaggedVoteIDs lists the votes behind a bad rate: the votes that service users lost, or in which they all
+	// abstained. It is empty if the reader may not know these votes.
+	flaggedVoteIDs []string
 }
 
-// wonBand classifies the share of votes won. It is BandLow below one third and BandHigh above two thirds, provided that
-// the confidence interval excludes one half. Otherwise it is BandMiddle.
-func wonBand(won Share) Band {
-	switch interval := won.Wilson(); {
-	case 3*won.Part < won.Whole && interval.High < 0.5:
+// rateWins rates the service users' win rate as low (below one third), high (above two thirds) or middle. Low and high
+// also require that the confidence interval excludes one half.
+func rateWins(winRate Share) Band {
+	switch interval := winRate.Wilson(); {
+	case 3*winRate.Part < winRate.Whole && interval.High < 0.5:
 		return BandLow
-	case 3*won.Part > 2*won.Whole && interval.Low > 0.5:
+	case 3*winRate.Part > 2*winRate.Whole && interval.Low > 0.5:
 		return BandHigh
 	}
 	return BandMiddle
 }
 
-// abstainedBand returns BandHigh if all users abstained in at least half of minCases or more votes, else BandLow.
-func abstainedBand(abstained Share) Band {
+// rateAbstentions rates the abstention rate as high if it is 50% or more, over at least minCases votes, or else as low.
+func rateAbstentions(abstained Share) Band {
 	if atLeastHalf(abstained) {
 		return BandHigh
 	}
 	return BandLow
 }
 
-// ballotSpans returns two statistics for the time between from and to: how often service users won the votes in which
-// professionals disagreed, and how often they all abstained.
+// winAndAbstentionRates returns two rates for the time between from and to: how often service users won the votes in
+// which professionals disagreed, and how often they all abstained.
 //
-// If r was redacted for evaluators, the result starts with coarse ratings (bands) for parts of the period. withheld
-// reports whether some redacted vote is not even covered by a band.
-func (r *Reading) ballotSpans(definition string, from, to time.Time) (spans []BallotSpan, withheld bool) {
-	spans = slices.Clone(r.bands.under(definition))
-	won, abstained := BallotSpan{Measure: VotesWon}, BallotSpan{Measure: AllAbstained}
-	for i := range r.decisions {
-		d := &r.decisions[i]
-		users := d.users.under(definition)
+// If the facts were redacted for evaluators, the result starts with coarse ratings (low, middle or high) for parts of
+// the period. withheld is true if a redacted vote lies outside all of these parts, so that no rate includes it.
+func (facts *Reading) winAndAbstentionRates(
+	whoCountsAsUser string, from, to time.Time,
+) (rates []BallotSpan, withheld bool) {
+	rates = slices.Clone(facts.coarseRatings.get(whoCountsAsUser))
+	winStats, abstentionStats := BallotSpan{Measure: VotesWon}, BallotSpan{Measure: AllAbstained}
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
+		influence := d.userInfluence.get(whoCountsAsUser)
 		if !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		isCoveredByBand := slices.ContainsFunc(spans, func(s BallotSpan) bool {
+		isInRatedPeriod := slices.ContainsFunc(rates, func(s BallotSpan) bool {
 			return s.Measure == VotesWon && inPeriod(d.closedAt, s.From, s.To)
 		})
-		if users.withheld && !isCoveredByBand {
+		if influence.isRedacted && !isInRatedPeriod {
 			withheld = true
 		}
 
-		if users.opposedProfessionals {
-			usersWon := users.gotPreferredOutcome == "yes"
-			won.Share.addCase(usersWon)
-			if !usersWon && !r.redacted { // list the lost votes, except for evaluators
-				won.decisions = append(won.decisions, d.id)
+		if influence.professionalsDisagreed {
+			usersWon := influence.gotPreferredOutcome == "yes"
+			winStats.Share.addCase(usersWon)
+			if !usersWon && !facts.redacted { // list the lost votes, except for evaluators
+				winStats.flaggedVoteIDs = append(winStats.flaggedVoteIDs, d.id)
 			}
 		}
-		if users.castOpenly && !r.redacted {
-			abstained.Share.addCase(users.abstained)
-			if users.abstained {
-				abstained.decisions = append(abstained.decisions, d.id)
+		if influence.castNonSecretBallot && !facts.redacted {
+			abstentionStats.Share.addCase(influence.abstained)
+			if influence.abstained {
+				abstentionStats.flaggedVoteIDs = append(abstentionStats.flaggedVoteIDs, d.id)
 			}
 		}
 	}
 
-	won.Band, abstained.Band = wonBand(won.Share), abstainedBand(abstained.Share)
-	for _, span := range []BallotSpan{won, abstained} {
-		if span.Share.Whole >= minCases {
-			spans = append(spans, span)
+	winStats.Band, abstentionStats.Band = rateWins(winStats.Share), rateAbstentions(abstentionStats.Share)
+	for _, rate := range []BallotSpan{winStats, abstentionStats} {
+		if rate.Share.Whole >= minCases {
+			rates = append(rates, rate)
 		}
 	}
 
-	return spans, withheld
+	return rates, withheld
 }
 
-// Bands returns the time spans for which evaluators see a statistic (measure) only as low, middle or high. It is empty
-// unless r is the result of ForEvaluators.
-func (r *Reading) Bands(definition string, measure Measure) []BallotSpan {
-	return filter(r.bands.under(definition), func(s *BallotSpan) bool { return s.Measure == measure })
+// Bands returns the coarse ratings (low, middle or high) that evaluators see instead of exact win or abstention rates.
+// Each rating covers a span of time. The result is empty unless the facts were redacted by ForEvaluators.
+func (facts *Reading) Bands(whoCountsAsUser string, measure Measure) []BallotSpan {
+	return filter(facts.coarseRatings.get(whoCountsAsUser), func(s *BallotSpan) bool { return s.Measure == measure })
 }
 
-// quarterBallots counts the votes of one or more calendar quarters. The int fields decide what may be published. That
-// leaks nothing, because evaluators can compute these fields from the published totals.
-type quarterBallots struct {
-	// hiddenPreferenceVotes is the number of votes whose published totals do not reveal what most service users wanted.
-	hiddenPreferenceVotes int
-	// maxHiddenInQuarter is the highest value of hiddenPreferenceVotes in any single quarter.
-	maxHiddenInQuarter int
-	// possibleAbstentions is the number of votes whose totals are consistent with all service users abstaining.
+// ballotTotals holds the service users' win and abstention rates in one or more calendar quarters. Its three counters
+// are used to check whether publishing the rates is safe. The check leaks nothing, because evaluators can compute the
+// counters from the published totals.
+type ballotTotals struct {
+	// secretSideVotes counts the votes in which evaluators cannot tell which side the service users took.
+	secretSideVotes int
+	// maxSecretSideVotes is the largest number of votes in one quarter in which the service users' side is secret.
+	maxSecretSideVotes int
+	// possibleAbstentions counts the votes in which all service users may have abstained, judging by the totals.
 	possibleAbstentions int
-	// The shares of disputed votes that service users won, and of votes in which they all abstained.
-	won, abstained Share
+	// winRate is how often service users won when professionals disagreed. abstained is how often they all abstained.
+	winRate, abstentionRate Share
 }
 
 // add adds the counts of one more quarter to q.
-func (q *quarterBallots) add(other quarterBallots) {
-	q.hiddenPreferenceVotes += other.hiddenPreferenceVotes
-	q.maxHiddenInQuarter = max(q.maxHiddenInQuarter, other.hiddenPreferenceVotes)
+func (q *ballotTotals) add(other ballotTotals) {
+	q.secretSideVotes += other.secretSideVotes
+	q.maxSecretSideVotes = max(q.maxSecretSideVotes, other.secretSideVotes)
 	q.possibleAbstentions += other.possibleAbstentions
-	q.won, q.abstained = q.won.plus(other.won), q.abstained.plus(other.abstained)
+	q.winRate, q.abstentionRate = q.winRate.plus(other.winRate), q.abstentionRate.plus(other.abstentionRate)
 }
 
-// abstentionPrivacyMargin protects the secrecy of abstentions. "Service users abstained in at least n votes" is
-// published only if the totals leave n plus this many votes in which they might have.
+// abstentionPrivacyMargin keeps abstentions secret. "Service users abstained in at least 5 votes" is published only if
+// the totals allow for such abstentions in at least 5 + 2 votes, so that no one can tell which 5 they were.
 const abstentionPrivacyMargin = 2
 
-// bandRules has one entry for each statistic on ballots that evaluators see only as a band (low, middle or high). The
-// function band rates the votes of a time span, and returns "" if they are too few to rate. isLongEnough is false if
-// publishing the band could reveal ballots.
-var bandRules = []struct {
+// ratingRules says how to rate each statistic on ballots for evaluators, who see only low, middle or high. An entry's
+// callback returns the rating of a time span, or "" if there are too few votes. isSafeToPublish is false if the rating
+// could reveal ballots.
+var ratingRules = []struct {
 	measure Measure
-	band    func(quarterBallots) (band Band, isLongEnough bool)
+	band    func(ballotTotals) (band Band, isSafeToPublish bool)
 }{
-	{VotesWon, func(q quarterBallots) (Band, bool) {
-		hiddenOutsideFullestQuarter := q.hiddenPreferenceVotes - q.maxHiddenInQuarter
-		isLongEnough := hiddenOutsideFullestQuarter >= LeastDivergent
-		if q.won.Whole < LeastDivergent {
-			return "", isLongEnough
+	{VotesWon, func(q ballotTotals) (Band, bool) {
+		// Enough votes must hide which side service users took, even without the quarter that has the most of them.
+		secretVotesInOtherQuarters := q.secretSideVotes - q.maxSecretSideVotes
+		isSafeToPublish := secretVotesInOtherQuarters >= LeastDivergent // a minimum number of votes
+		if q.winRate.Whole < LeastDivergent {
+			return "", isSafeToPublish
 		}
-		return wonBand(q.won), isLongEnough
+		return rateWins(q.winRate), isSafeToPublish
 	}},
-	{AllAbstained, func(q quarterBallots) (Band, bool) {
-		// BandHigh means that users abstained in at least half of the votes. If hardly more votes than that could
-		// have been such abstentions, the band would reveal which votes they were.
-		half := (q.abstained.Whole + 1) / 2
-		wouldIdentifyVotes := q.possibleAbstentions >= half && q.possibleAbstentions < half+abstentionPrivacyMargin
-		return abstainedBand(q.abstained), q.abstained.Whole >= minCases && !wouldIdentifyVotes
+	{AllAbstained, func(q ballotTotals) (Band, bool) {
+		// The rating "high" says that users abstained in at least half of the votes. If the totals allow for
+		// abstentions in barely half of the votes, the rating would reveal which votes those were.
+		halfOfVotes := (q.abstentionRate.Whole + 1) / 2
+		wouldRevealAbstentions := q.possibleAbstentions >= halfOfVotes &&
+			q.possibleAbstentions < halfOfVotes+abstentionPrivacyMargin
+		return rateAbstentions(q.abstentionRate), q.abstentionRate.Whole >= minCases && !wouldRevealAbstentions
 	}},
 }
 
-// publishableBands summarizes the service users' ballots for evaluators as coarse bands (low, middle or high). Each
-// band covers as many consecutive quarters of one year as are needed to keep the ballots secret. It returns only the
-// spans that lie between from and to and have ended by asOf.
+// publishableRatings rates the service users' win and abstention rates as low, middle or high, for evaluators. It pools
+// consecutive quarters of one year until their rating no longer reveals any ballot. It returns only the time spans that
+// lie between from and to and have ended by asOf.
 //
-// isExact reports whether the votes won in a quarter are published as exact numbers. Those votes need no band.
-func (r *Reading) publishableBands(
-	definition string, isExact func(quarter time.Time) bool, from, to, asOf time.Time,
+// isExact reports whether a quarter's win rate is published as exact numbers. Such a win rate needs no rating.
+func (facts *Reading) publishableRatings(
+	whoCountsAsUser string, isExact func(quarter time.Time) bool, from, to, asOf time.Time,
 ) []BallotSpan {
-	ballotsByQuarter := r.countBallotsByQuarter(definition, isExact)
+	ballotsByQuarter := facts.countBallotsByQuarter(whoCountsAsUser, isExact)
 	quarterStarts := slices.SortedFunc(maps.Keys(ballotsByQuarter), time.Time.Compare)
 
 	var spans []BallotSpan
-	for _, rule := range bandRules {
+	for _, rule := range ratingRules {
 		var spanStart time.Time // zero if no span is in progress
-		var sum quarterBallots
+		var pooledBallots ballotTotals
 		for _, start := range quarterStarts {
 			if spanStart.Year() != start.Year() { // no span is in progress, or a new year has begun
-				spanStart, sum = start, quarterBallots{}
+				spanStart, pooledBallots = start, ballotTotals{}
 			}
-			sum.add(ballotsByQuarter[start])
+			pooledBallots.add(ballotsByQuarter[start])
 
-			band, isLongEnough := rule.band(sum)
-			if !isLongEnough {
+			rating, isSafeToPublish := rule.band(pooledBallots) // low, middle or high
+			if !isSafeToPublish {
 				continue
 			}
 
 			spanEnd := start.AddDate(0, monthsPerQuarter, 0)
-			if band != "" && liesWithin(spanStart, spanEnd, from, to, asOf) {
-				spans = append(spans, BallotSpan{Measure: rule.measure, From: spanStart, To: spanEnd, Band: band})
+			if rating != "" && liesWithin(spanStart, spanEnd, from, to, asOf) {
+				spans = append(spans, BallotSpan{Measure: rule.measure, From: spanStart, To: spanEnd, Band: rating})
 			}
 			spanStart = time.Time{}
 		}
@@ -206,26 +211,26 @@ func (r *Reading) publishableBands(
 	return spans
 }
 
-// countBallotsByQuarter counts the service users' wins and abstentions, keyed by the start of the quarter. It skips the
-// wins of the quarters for which isExact is true, because those are published as exact numbers.
-func (r *Reading) countBallotsByQuarter(
-	definition string, isExact func(quarter time.Time) bool,
-) map[time.Time]quarterBallots {
-	ballotsByQuarter := map[time.Time]quarterBallots{}
-	for i := range r.decisions {
-		d := &r.decisions[i]
-		users, quarter := d.users.under(definition), quarterStart(d.closedAt)
+// countBallotsByQuarter counts the service users' wins and abstentions, keyed by the start of the quarter. It also
+// counts the votes whose totals keep these secret. It skips the wins of a quarter whose exact win rate is published.
+func (facts *Reading) countBallotsByQuarter(
+	whoCountsAsUser string, isExact func(quarter time.Time) bool,
+) map[time.Time]ballotTotals {
+	ballotsByQuarter := map[time.Time]ballotTotals{}
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
+		influence, quarter := d.userInfluence.get(whoCountsAsUser), quarterStart(d.closedAt)
 		counts := ballotsByQuarter[quarter]
-		if users.preferenceHidden && !isExact(quarter) { // evaluators cannot tell what the users wanted
-			counts.hiddenPreferenceVotes++
-			if users.opposedProfessionals {
-				counts.won.addCase(users.gotPreferredOutcome == "yes")
+		if influence.usersSideIsSecret && !isExact(quarter) { // evaluators cannot tell what the users wanted
+			counts.secretSideVotes++
+			if influence.professionalsDisagreed {
+				counts.winRate.addCase(influence.gotPreferredOutcome == "yes")
 			}
 		}
-		if users.castOpenly { // an abstention counts only if it fits what evaluators see of the vote
-			counts.abstained.addCase(users.abstained && users.mayAllHaveAbstained)
+		if influence.castNonSecretBallot { // count an abstention only if the published totals allow for it
+			counts.abstentionRate.addCase(influence.abstained && influence.mayAllHaveAbstained)
 		}
-		if users.mayAllHaveAbstained {
+		if influence.mayAllHaveAbstained {
 			counts.possibleAbstentions++
 		}
 		ballotsByQuarter[quarter] = counts

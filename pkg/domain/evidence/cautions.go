@@ -19,31 +19,31 @@ type CautionCode string
 
 // The kinds of cautions. "Users" are service users. CautionCodes gives the display order.
 const (
-	NoRole          CautionCode = "no_role"          // the users' median role is None
-	NotInvited      CautionCode = "not_invited"      // the role is higher in the decisions to which users were invited
+	NoRole          CautionCode = "no_role"          // service users typically had no role in decisions
+	NotInvited      CautionCode = "not_invited"      // service users' role is lower because they were not invited
 	ProposalsFailed CautionCode = "proposals_failed" // most agenda items that users proposed failed
 	FewProposals    CautionCode = "few_proposals"    // users proposed almost no agenda items
 	Vetoed          CautionCode = "vetoed"           // others vetoed or refused many decisions
-	Deferred        CautionCode = "deferred"         // many votes ended without a decision
+	Deferred        CautionCode = "deferred"         // many questions were put off or otherwise left undecided
 	Unanswered      CautionCode = "unanswered"       // most of the users' advice got no answer
 	MostlyNotDone   CautionCode = "not_carried_out"  // most decisions that were due were not implemented
 	NoDueDate       CautionCode = "no_due_date"      // most adopted decisions have no due date and no result
 	Reversed        CautionCode = "reversed"         // many adopted decisions were reversed or replaced
-	FewUsers        CautionCode = "few_users"        // users were often a token minority of the voters
+	FewUsers        CautionCode = "few_users"        // service users were often a tiny minority of the voters
 	NewUsers        CautionCode = "new_users"        // at most meetings, no user had attended before
-	LowWeightVotes  CautionCode = "light_votes"      // the users' votes often weighed less than the others'
+	LowWeightVotes  CautionCode = "light_votes"      // service users' votes were often "lighter": they had less weight
 	FewTurns        CautionCode = "few_turns"        // users almost never spoke
-	Abstained       CautionCode = "abstained"        // all users often abstained
+	Abstained       CautionCode = "abstained"        // in many votes, every service user abstained
 	Outvoted        CautionCode = "outvoted"         // users lost most votes in which professionals disagreed
-	LeftOut         CautionCode = "left_out"         // many votes lack the data that are needed for a role
-	Unrecorded      CautionCode = "unrecorded"       // participants reported decisions taken outside Tavolo
+	LeftOut         CautionCode = "left_out"         // many votes are left out of the statistics for missing data
+	Unrecorded      CautionCode = "unrecorded"       // participants reported decisions that Tavolo has no record of
 	OneMeeting      CautionCode = "one_meeting"      // most decisions were taken in a single meeting
-	SameMeeting     CautionCode = "same_meeting"     // imported meetings look like copies of each other
+	SameMeeting     CautionCode = "same_meeting"     // the same meeting seems to have been imported more than once
 	DecidedAlone    CautionCode = "decided_alone"    // a single non-user took many decisions
-	Fragile         CautionCode = "fragile"          // a robustness check gives a lower role than the median
-	TotalsOnly      CautionCode = "totals_only"      // many votes were imported late and without ballots
-	ScopeChanged    CautionCode = "relabelled"       // a group changed its scope after its decisions
-	FrequentFinding CautionCode = "frequent_finding" // many votes share the same procedural finding
+	Fragile         CautionCode = "fragile"          // service users' role is weaker when counted in another way
+	TotalsOnly      CautionCode = "totals_only"      // many votes have only totals, from minutes imported late
+	ScopeChanged    CautionCode = "relabelled"       // a group relabelled itself with a new scope after deciding
+	FrequentFinding CautionCode = "frequent_finding" // the same flaw, such as closing early, affects many votes
 )
 
 // CautionCodes lists all kinds of cautions, the most serious first.
@@ -53,22 +53,23 @@ var CautionCodes = []CautionCode{
 	FrequentFinding, Unanswered, NewUsers, NoDueDate, FewProposals, FewTurns,
 }
 
-// Caution is a warning about a pattern that the service users' median role hides, with the supporting numbers.
+// Caution is a warning that is shown with the service users' overall role, for example that many decisions were vetoed.
 type Caution struct {
 	Code CautionCode
-	// Subject is the code of the robustness check (for Fragile) or of the finding (for FrequentFinding).
+	// Subject names the robustness check that failed, or the frequent flaw. It is empty for other kinds of warnings.
 	Subject string
-	// Share is the share of the relevant cases that show the pattern, or zero if withheld for privacy.
+	// Share says how often the problem occurred, such as 4 of 10 votes vetoed. It is zero if withheld for privacy.
 	Share Share
 	// NonUserShare is the failure rate of the proposals by people who are not service users, for comparison. It is set
 	// only if Code is ProposalsFailed.
 	NonUserShare Share
-	// Role is the median role that the robustness check gives, if Code is Fragile or NotInvited.
+	// Role is the service users' median role when counted in another way. Only two kinds of warnings set it: Fragile
+	// and NotInvited.
 	Role role.Role
-	// Initiative is the id of the group that the robustness check leaves out, if any.
+	// Initiative is set if the service users' role depends on a single group. It is that group's id.
 	Initiative string
-	// Decisions and Items list the full ids of the decisions and agenda items that show the pattern. They are empty if
-	// they would reveal how people voted or which items they marked as important.
+	// Decisions and Items list the full ids of the decisions and agenda items that caused the warning. They are empty
+	// if they would reveal how people voted or which items they marked as important.
 	Decisions, Items []string
 }
 
@@ -97,37 +98,37 @@ func nearlyAll(s Share) bool { return 20*s.Part >= 19*s.Whole }
 // atLeastOne reports whether the numerator of s is not zero.
 func atLeastOne(s Share) bool { return s.Part > 0 }
 
-// threeOrMore reports whether the numerator of s is at least three (role.LeastIncluded).
-func threeOrMore(s Share) bool { return s.Part >= role.LeastIncluded }
+// hasThreeMatches reports whether s has at least three matching cases, the same minimum that a median role needs.
+func hasThreeMatches(s Share) bool { return s.Part >= role.LeastIncluded }
 
-// significantShare returns a test for a share. The share must pass isLargeEnough, and must be significantly higher than
-// baselineRate, the rate expected in a group without problems.
-func significantShare(isLargeEnough func(Share) bool, baselineRate float64) func(Share) bool {
+// thresholdTest returns a predicate for a share. The share must pass isLargeEnough, and must be significantly higher
+// than baselineRate, the rate expected in a group without problems.
+func thresholdTest(isLargeEnough func(Share) bool, baselineRate float64) func(Share) bool {
 	return func(s Share) bool { return isLargeEnough(s) && s.exceeds(baselineRate) }
 }
 
-// These predicates report whether a share is high enough to raise a caution (a warning next to the median role). Each
-// combines a minimum size with a significance test against a baseline rate; see docs/rules/figures.md.
+// These functions report whether a share is high enough for a warning. The first argument is the minimum share. The
+// second is the normal rate, which the share must exceed significantly; see docs/rules/figures.md.
 var (
-	isOftenOverruled = significantShare(atLeastAThird, 1.0/10)    // decisions that were vetoed or reversed
-	isOftenFlawed    = significantShare(atLeastAThird, 1.0/5)     // votes with a procedural flaw
-	isOftenWeak      = significantShare(atLeastHalf, 1.0/5)       // votes with few users, low weights or no ballots
-	isMostlyMissed   = significantShare(moreThanHalf, 1.0/3)      // missed due dates, or meetings with only new users
-	isMostlyOmitted  = significantShare(moreThanTwoThirds, 1.0/2) // missing due dates or missing answers
-	isOftenBypassed  = significantShare(threeOrMore, 1.0/20)      // decisions that bypassed the group
+	overruledRateTest = thresholdTest(atLeastAThird, 1.0/10)    // vetoes or reversals; 1 in 10 is normal
+	flawedRateTest    = thresholdTest(atLeastAThird, 1.0/5)     // flawed votes; 1 in 5 is normal
+	weakVoteRateTest  = thresholdTest(atLeastHalf, 1.0/5)       // votes with few users, low weights or no ballots
+	majorityRateTest  = thresholdTest(moreThanHalf, 1.0/3)      // missed due dates, or users who never attended before
+	omissionRateTest  = thresholdTest(moreThanTwoThirds, 1.0/2) // no due date or no answer; half is normal
+	bypassRateTest    = thresholdTest(hasThreeMatches, 1.0/20)  // the group was bypassed; 1 in 20 is normal
 
-	othersDominateAgenda     = significantShare(nearlyAll, 3.0/4) // agenda items proposed by non-users
-	othersDominateDiscussion = significantShare(nearlyAll, 4.0/5) // contributions made by non-users
+	agendaDominanceTest   = thresholdTest(nearlyAll, 3.0/4) // others propose almost all items; 3 in 4 is normal
+	speakingDominanceTest = thresholdTest(nearlyAll, 4.0/5) // others do almost all the talking; 4 in 5 is normal
 )
 
-// cautionPattern defines a caution that is raised when too large a share of votes has some property.
-type cautionPattern struct {
+// warningRule defines when to warn: if too large a share of votes has a problem, such as a veto.
+type warningRule struct {
 	code CautionCode
-	// subject is the code of the finding that the caution is about, if any.
-	subject   string
-	appliesTo func(*Vote) bool // selects the votes to examine
-	matches   func(*Vote) bool // reports whether an examined vote has the property
-	isEnough  func(Share) bool // reports whether the share of matching votes raises the caution
+	// subject names the flaw, such as "closed_early", if the warning is about a frequent procedural flaw.
+	subject    string
+	appliesTo  func(*Vote) bool // selects the votes to examine
+	hasProblem func(*Vote) bool // reports whether a vote has the problem, such as a veto
+	warnIf     func(Share) bool // reports whether the share of votes with the problem calls for a warning
 }
 
 // hasEffect returns a predicate that selects the votes whose Effect is one of the given values.
@@ -135,53 +136,56 @@ func hasEffect(effects ...Effect) func(*Vote) bool {
 	return func(v *Vote) bool { return slices.Contains(effects, v.Effect) }
 }
 
-// isInForce reports whether the vote adopted a decision that is still in force.
+// isInForce reports whether the vote's decision is in force. EffectNotAdopted also covers overturned decisions.
 func isInForce(v *Vote) bool { return v.Effect != EffectNotAdopted }
 
 // wasAdopted reports whether the vote's decision is in force, or was until it was reversed.
 func wasAdopted(v *Vote) bool { return isInForce(v) || v.Traits.Has(WasReversed) }
 
-// usersCouldVote reports whether v counts towards the median role and a service user was entitled to vote in it.
-func usersCouldVote(v *Vote) bool { return v.IsInMedian() && v.Traits.Has(UsersCouldVote) }
+// usersCouldVote reports whether v is usable for the statistics and a service user was entitled to vote in it.
+func usersCouldVote(v *Vote) bool { return v.CountsInRoleStats() && v.Traits.Has(UsersCouldVote) }
 
-// isDeferred reports whether the vote ended without a decision.
-func isDeferred(v *Vote) bool { return v.Reason == role.NoDecision }
+// endedUndecided reports whether the vote ended without a decision.
+func endedUndecided(v *Vote) bool { return v.Reason == role.NoDecision }
 
-// isLeftOut reports whether the vote is excluded from the median role because data are missing.
-func isLeftOut(v *Vote) bool { return !v.IsInMedian() && !isDeferred(v) }
+// lacksData reports whether the statistics exclude the vote for missing data. The only other reason for excluding a
+// vote is that it ended undecided.
+func lacksData(v *Vote) bool { return !v.CountsInRoleStats() && !endedUndecided(v) }
 
-// generalCautionPatterns defines the cautions (warnings) that are checked whatever the service users' median role is.
-var generalCautionPatterns = []cautionPattern{
-	{code: Vetoed, appliesTo: (*Vote).IsInMedian, matches: hasTrait(WasVetoed), isEnough: isOftenOverruled},
-	{code: Deferred, appliesTo: anyVote, matches: isDeferred, isEnough: isOftenFlawed},
-	{code: MostlyNotDone, appliesTo: hasEffect(EffectDone, EffectNotDone), matches: hasEffect(EffectNotDone),
-		isEnough: isMostlyMissed},
-	{code: NoDueDate, appliesTo: isInForce, matches: hasEffect(EffectUndated), isEnough: isMostlyOmitted},
-	{code: Reversed, appliesTo: wasAdopted, matches: hasTrait(WasReversed), isEnough: isOftenOverruled},
-	{code: FewUsers, appliesTo: usersCouldVote, matches: hasTrait(HasFewUsers), isEnough: isOftenWeak},
-	{code: LowWeightVotes, appliesTo: usersCouldVote, matches: hasTrait(HasLowWeightVotes), isEnough: isOftenWeak},
-	{code: LeftOut, appliesTo: anyVote, matches: isLeftOut, isEnough: isOftenFlawed},
-	{code: TotalsOnly, appliesTo: (*Vote).IsInMedian, matches: hasTrait(HasTotalsOnly), isEnough: isOftenWeak},
-	{code: ScopeChanged, appliesTo: anyVote, matches: hasTrait(WasRelabelled), isEnough: atLeastOne},
+// generalWarningRules defines the warnings that are always checked, however strong the service users' role is.
+var generalWarningRules = []warningRule{
+	{code: Vetoed, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(WasVetoed), warnIf: overruledRateTest},
+	{code: Deferred, appliesTo: anyVote, hasProblem: endedUndecided, warnIf: flawedRateTest},
+	{code: MostlyNotDone, appliesTo: hasEffect(EffectDone, EffectNotDone), hasProblem: hasEffect(EffectNotDone),
+		warnIf: majorityRateTest},
+	{code: NoDueDate, appliesTo: isInForce, hasProblem: hasEffect(EffectUndated), warnIf: omissionRateTest},
+	{code: Reversed, appliesTo: wasAdopted, hasProblem: hasTrait(WasReversed), warnIf: overruledRateTest},
+	{code: FewUsers, appliesTo: usersCouldVote, hasProblem: hasTrait(HasFewUsers), warnIf: weakVoteRateTest},
+	{code: LowWeightVotes, appliesTo: usersCouldVote, hasProblem: hasTrait(HasLowWeightVotes),
+		warnIf: weakVoteRateTest},
+	{code: LeftOut, appliesTo: anyVote, hasProblem: lacksData, warnIf: flawedRateTest},
+	{code: TotalsOnly, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(WasLateTotalsImport),
+		warnIf: weakVoteRateTest},
+	{code: ScopeChanged, appliesTo: anyVote, hasProblem: hasTrait(ScopeChangedLater), warnIf: atLeastOne},
 }
 
-// Cautions returns the warnings to show next to the service users' median role in a period, the most serious first.
-// checks are the robustness checks that data.Checks returns.
+// Cautions returns the warnings to show next to the service users' median role (none, consultative or decisive) in a
+// period. The most serious warning comes first. checks are the robustness checks that data.Checks returns.
 func Cautions(data PeriodData, checks []Check) []Caution {
 	medianRole := data.Roles().Median()
 	cautions := slices.Concat(
 		data.roleCautions(medianRole, checks), data.robustnessCautions(medianRole, checks), data.agendaCautions(medianRole),
-		data.voiceCautions(medianRole), data.ballotCautions(), data.meetingCautions(),
-		data.checkPatterns(generalCautionPatterns...),
+		data.participationCautions(medianRole), data.ballotCautions(), data.meetingCautions(),
+		data.applyWarningRules(generalWarningRules...),
 	)
 
-	for _, code := range procedureFindings {
-		hasFinding := func(v *Vote) bool { return slices.Contains(v.Findings, code) }
-		pattern := cautionPattern{
+	for _, code := range proceduralFlaws {
+		hasFlaw := func(v *Vote) bool { return slices.Contains(v.Findings, code) }
+		frequentFlawRule := warningRule{
 			code: FrequentFinding, subject: string(code),
-			appliesTo: anyVote, matches: hasFinding, isEnough: isOftenFlawed,
+			appliesTo: anyVote, hasProblem: hasFlaw, warnIf: flawedRateTest,
 		}
-		cautions = append(cautions, data.checkPatterns(pattern)...)
+		cautions = append(cautions, data.applyWarningRules(frequentFlawRule)...)
 	}
 
 	slices.SortStableFunc(cautions, func(a, b Caution) int {
@@ -190,20 +194,20 @@ func Cautions(data PeriodData, checks []Check) []Caution {
 	return cautions
 }
 
-// checkPatterns returns a caution (a warning) for each pattern that occurs in a large enough share of the votes.
-func (r PeriodData) checkPatterns(patterns ...cautionPattern) (cautions []Caution) {
-	for _, pattern := range patterns {
-		var share Share
+// applyWarningRules applies each rule to the votes, and returns a warning for each problem that too many votes have.
+func (r PeriodData) applyWarningRules(rules ...warningRule) (cautions []Caution) {
+	for _, rule := range rules {
+		var problemRate Share
 		for i := range r.Votes {
-			if v := &r.Votes[i]; pattern.appliesTo(v) {
-				share.addCase(pattern.matches(v))
+			if v := &r.Votes[i]; rule.appliesTo(v) {
+				problemRate.addCase(rule.hasProblem(v))
 			}
 		}
 
-		if pattern.isEnough(share) {
-			decisions := r.decisionIDs(func(v *Vote) bool { return pattern.appliesTo(v) && pattern.matches(v) })
+		if rule.warnIf(problemRate) {
+			decisions := r.decisionIDs(func(v *Vote) bool { return rule.appliesTo(v) && rule.hasProblem(v) })
 			cautions = append(cautions, Caution{
-				Code: pattern.code, Subject: pattern.subject, Share: share, Decisions: decisions,
+				Code: rule.code, Subject: rule.subject, Share: problemRate, Decisions: decisions,
 			})
 		}
 	}
@@ -233,26 +237,28 @@ func rank(r role.Role) int {
 	return slices.Index([]role.Role{role.None, role.Consultative, role.Decisive}, r)
 }
 
-// roleCautions returns at most one warning about the service users' median role. It warns if the role is low because
-// they were not invited, if they had no role, or if a decisive role hides decisions that one person took alone.
+// roleCautions returns at most one warning about the service users' median role (none, consultative or decisive). It
+// warns if the role is low because they were not invited, or if it is none. If it is decisive, it warns if one person
+// still took many decisions alone. checks holds the roles recounted in other ways.
 func (r PeriodData) roleCautions(medianRole role.Role, checks []Check) []Caution {
 	always := func(Share) bool { return true }
-	onlyInvitedIndex := slices.IndexFunc(checks, func(c Check) bool { return c.Code == OnlyInvited })
-	roleWhenInvited := checks[onlyInvitedIndex].Roles.Median()
-	isHigherWhenInvited := rank(roleWhenInvited) > rank(medianRole) && rank(roleWhenInvited) > rank(role.None)
+	// One of the recounts covers only the decisions to which service users were invited.
+	recountIndex := slices.IndexFunc(checks, func(c Check) bool { return c.Code == OnlyInvited })
+	userRoleIfInvited := checks[recountIndex].Roles.Median() // the median of none, consultative and decisive
+	usersGainRoleIfInvited := rank(userRoleIfInvited) > rank(medianRole) && rank(userRoleIfInvited) > rank(role.None)
 
 	switch {
-	case isHigherWhenInvited:
-		notInvited := func(v *Vote) bool { return !isInvited(v) }
-		cautions := r.checkPatterns(cautionPattern{
-			code: NotInvited, appliesTo: (*Vote).IsInMedian, matches: notInvited, isEnough: always,
+	case usersGainRoleIfInvited:
+		notInvited := func(v *Vote) bool { return !usersWereInvited(v) }
+		cautions := r.applyWarningRules(warningRule{
+			code: NotInvited, appliesTo: (*Vote).CountsInRoleStats, hasProblem: notInvited, warnIf: always,
 		})
-		cautions[0].Role = roleWhenInvited // exists, because isEnough is always true
+		cautions[0].Role = userRoleIfInvited // exists, because warnIf is always true
 		return cautions
 	case medianRole == role.None:
 		hadNoRole := func(v *Vote) bool { return v.Role == role.None }
-		return r.checkPatterns(cautionPattern{
-			code: NoRole, appliesTo: (*Vote).IsInMedian, matches: hadNoRole, isEnough: always,
+		return r.applyWarningRules(warningRule{
+			code: NoRole, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hadNoRole, warnIf: always,
 		})
 	case medianRole == role.Decisive:
 		return r.decidedAloneCautions()
@@ -261,33 +267,35 @@ func (r PeriodData) roleCautions(medianRole role.Role, checks []Check) []Caution
 	return nil
 }
 
-// decidedAloneCautions returns the warning DecidedAlone if too many decisions were taken by a single person who is not
-// a service user. Their share must be at least a fifth, and must be statistically significant.
+// decidedAloneCautions warns if too many decisions were taken by a single person who is not a service user. Their share
+// must be at least a fifth. It must also be statistically significant, either for all these decisions or for just the
+// decisions that ignored the users' advice.
 func (r PeriodData) decidedAloneCautions() []Caution {
-	var aloneIgnoringAdvice Share // decided by one person, who did not adopt the users' advice
+	var ignoredAdviceRate Share // share of decisions that one person took without adopting the users' advice
 	for i := range r.Votes {
-		if v := &r.Votes[i]; v.IsInMedian() {
-			aloneIgnoringAdvice.addCase(v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceAdopted)
+		if v := &r.Votes[i]; v.CountsInRoleStats() {
+			ignoredAdviceRate.addCase(v.Traits.Has(WasDecidedAlone) && v.Reason != role.AdviceAdopted)
 		}
 	}
 
 	const baselineRate = 1.0 / 10 // expected in a group without problems
-	isTooMany := func(decidedAlone Share) bool {
-		isAtLeastAFifth := 5*decidedAlone.Part >= decidedAlone.Whole
-		isSignificant := threeOrMore(decidedAlone) && decidedAlone.exceeds(baselineRate)
+	tooManySoloDecisions := func(soloDecisionRate Share) bool {
+		isAFifthOfDecisions := 5*soloDecisionRate.Part >= soloDecisionRate.Whole
+		isSignificant := hasThreeMatches(soloDecisionRate) && soloDecisionRate.exceeds(baselineRate)
 		// Ignoring advice is tested against a lower baseline, so fewer such decisions suffice.
-		isSignificant = isSignificant || isOftenBypassed(aloneIgnoringAdvice)
-		return isAtLeastAFifth && isSignificant
+		isSignificant = isSignificant || bypassRateTest(ignoredAdviceRate)
+		return isAFifthOfDecisions && isSignificant
 	}
 
-	return r.checkPatterns(cautionPattern{
-		code: DecidedAlone, appliesTo: (*Vote).IsInMedian, matches: hasTrait(WasDecidedAlone), isEnough: isTooMany,
+	return r.applyWarningRules(warningRule{
+		code: DecidedAlone, appliesTo: (*Vote).CountsInRoleStats, hasProblem: hasTrait(WasDecidedAlone),
+		warnIf: tooManySoloDecisions,
 	})
 }
 
 // robustnessCautions returns a warning for each robustness check that contradicts the service users' median role. A
-// check recounts the roles in another way, for example once per meeting. It contradicts the median if users had that
-// role or a higher one in at most a third of its cases, and chance does not explain this.
+// check recounts the roles in another way, for example once per meeting. Suppose the median role is "decisive". A check
+// contradicts it if at most a third of the recounted roles are decisive, and chance does not explain this.
 func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (cautions []Caution) {
 	if rank(medianRole) <= rank(role.None) { // no check can give a lower role
 		return nil
@@ -295,19 +303,20 @@ func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (ca
 
 	overallShare := r.Roles().ShareAtLeast(medianRole)
 	for _, check := range checks {
-		checkShare, checkMedian := check.Roles.ShareAtLeast(medianRole), check.Roles.Median()
-		isAboveAThird := 3*checkShare.Part > checkShare.Whole
-		hasTooFewCases := checkMedian == ""
-		if hasTooFewCases || isAboveAThird || check.canBeChance(checkShare, overallShare) {
+		recountedShare, recountedMedian := check.Roles.ShareAtLeast(medianRole), check.Roles.Median()
+		isAboveAThird := 3*recountedShare.Part > recountedShare.Whole
+		hasTooFewCases := recountedMedian == "" // the median of too few cases is ""
+		if hasTooFewCases || isAboveAThird || check.canBeChance(recountedShare, overallShare) {
 			continue
 		}
 
 		caution := Caution{
-			Code: Fragile, Subject: string(check.Code), Share: checkShare, Role: checkMedian, Initiative: check.Initiative,
+			Code: Fragile, Subject: string(check.Code), Share: recountedShare, Role: recountedMedian,
+			Initiative: check.Initiative,
 		}
 		if check.Code != OnlyMarked { // listing these decisions would reveal which items users marked as important
 			caution.Decisions = r.decisionIDs(func(v *Vote) bool {
-				return v.IsInMedian() && rank(v.Role) < rank(medianRole) && check.includes(v)
+				return v.CountsInRoleStats() && rank(v.Role) < rank(medianRole) && check.includes(v)
 			})
 		}
 		cautions = append(cautions, caution)
@@ -316,22 +325,22 @@ func (r PeriodData) robustnessCautions(medianRole role.Role, checks []Check) (ca
 	return cautions
 }
 
-// canBeChance reports whether a robustness check's low result could be due to chance. checkShare is the share of the
-// check's cases in which service users had at least their median role. overallShare is the same share among all
-// decisions.
-func (c Check) canBeChance(checkShare, overallShare Share) bool {
+// canBeChance reports whether a robustness check's low result could be due to chance. Both shares say how often service
+// users reached their overall role, for example "decisive". recountedShare is measured on the subset that the check
+// selects, and overallShare on all decisions.
+func (c Check) canBeChance(recountedShare, overallShare Share) bool {
 	switch c.Code {
-	case OnlyMarked, PerItem: // no random sample: OnlyMarked has the items that users chose, and PerItem has all items
+	case OnlyMarked, PerItem: // not random samples: the items that users marked as important, or all items
 		return false
 	case PerMeeting:
-		return checkShare.Whole < minCases
+		return recountedShare.Whole < minCases
 	}
 
-	return !checkShare.fallsShortOf(overallShare)
+	return !recountedShare.fallsShortOf(overallShare)
 }
 
-// includes reports whether the vote is among those that the robustness check c recounts. It must not be used for the
-// checks OnlyMarked and OnlyInvited, whose filters it does not apply.
+// includes reports whether the vote is in the subset that c recounts. It does not implement the filters of two checks,
+// OnlyMarked and OnlyInvited, and would wrongly return true for all their votes.
 func (c Check) includes(v *Vote) bool {
 	switch c.Code {
 	case OnlyHeldLive:
@@ -339,7 +348,7 @@ func (c Check) includes(v *Vote) bool {
 	case OnlyPlanning:
 		return v.Traits.Has(InPlanningGroup)
 	case LaterHalf:
-		return !v.ClosedAt.Before(c.since)
+		return !v.ClosedAt.Before(c.laterHalfStart)
 	case WithoutGroup: // c.Initiative is the group to leave out
 		return v.Initiative != c.Initiative
 	}
@@ -372,7 +381,7 @@ func (r PeriodData) agendaCautions(medianRole role.Role) (cautions []Caution) {
 		}
 	}
 
-	if failTooOften(userFailureRate, othersFailureRate) {
+	if userProposalsFailOften(userFailureRate, othersFailureRate) {
 		decisions := r.decisionIDs(func(v *Vote) bool { return isFailedItem[v.Item] })
 		cautions = append(cautions, Caution{
 			Code: ProposalsFailed, Share: userFailureRate, NonUserShare: othersFailureRate,
@@ -381,39 +390,40 @@ func (r PeriodData) agendaCautions(medianRole role.Role) (cautions []Caution) {
 	}
 
 	proposedByOthers := proposedByUsers.complement()
-	if othersDominateAgenda(proposedByOthers) && medianRole != role.None { // for None, the warning NoRole suffices
+	if agendaDominanceTest(proposedByOthers) && medianRole != role.None { // for None, the warning NoRole suffices
 		cautions = append(cautions, Caution{Code: FewProposals, Share: proposedByUsers})
 	}
 
 	return cautions
 }
 
-// failTooOften reports whether the service users' proposals fail unusually often. users and others are the failure
-// rates of the two groups. The users' rate must be at least two thirds, and significantly higher than the others'.
-func failTooOften(users, others Share) bool {
-	isBelowTwoThirds := 3*users.Part < 2*users.Whole
-	if users.Whole < minCases || isBelowTwoThirds {
+// userProposalsFailOften reports whether the service users' proposals fail unusually often. Their failure rate must be
+// at least two thirds, and significantly higher than everyone else's.
+func userProposalsFailOften(userFailures, otherFailures Share) bool {
+	isBelowTwoThirds := 3*userFailures.Part < 2*userFailures.Whole
+	if userFailures.Whole < minCases || isBelowTwoThirds {
 		return false
 	}
 
 	// If the others made few proposals, or all of theirs failed, compare with one half instead.
-	if others.Whole < minCases || others.Part == others.Whole {
-		return users.exceeds(1.0 / 2)
+	if otherFailures.Whole < minCases || otherFailures.Part == otherFailures.Whole {
+		return userFailures.exceeds(1.0 / 2)
 	}
 
-	userSuccessRate, overallSuccessRate := users.complement(), users.plus(others).complement()
+	// The significance test looks for an unusually low rate, so turn the failure rates into success rates.
+	userSuccessRate, overallSuccessRate := userFailures.complement(), userFailures.plus(otherFailures).complement()
 	return userSuccessRate.fallsShortOf(overallSuccessRate)
 }
 
-// voiceCautions returns up to three warnings: service users rarely speak, rarely get answers to their advice, or rarely
-// return to a later meeting.
-func (r PeriodData) voiceCautions(medianRole role.Role) (cautions []Caution) {
-	turnsOfOthers := r.TurnShare.complement()
-	if othersDominateDiscussion(turnsOfOthers) && medianRole != role.None { // for None, the warning NoRole suffices
-		cautions = append(cautions, Caution{Code: FewTurns, Share: r.TurnShare})
+// participationCautions returns up to three warnings: service users rarely speak, rarely get answers to their advice,
+// or rarely return to a later meeting.
+func (r PeriodData) participationCautions(medianRole role.Role) (cautions []Caution) {
+	turnsOfOthers := r.SpeakingTurnShare.complement()
+	if speakingDominanceTest(turnsOfOthers) && medianRole != role.None { // for None, the warning NoRole suffices
+		cautions = append(cautions, Caution{Code: FewTurns, Share: r.SpeakingTurnShare})
 	}
 
-	if unanswered := r.Advice.Answered.complement(); isMostlyOmitted(unanswered) {
+	if unanswered := r.Advice.Answered.complement(); omissionRateTest(unanswered) {
 		var items []string
 		for _, advice := range r.Advice.Unanswered {
 			items = append(items, advice.Item)
@@ -421,38 +431,38 @@ func (r PeriodData) voiceCautions(medianRole role.Role) (cautions []Caution) {
 		cautions = append(cautions, Caution{Code: Unanswered, Share: unanswered, Items: slices.Compact(items)})
 	}
 
-	if isMostlyMissed(r.AllNewUsersShare) { // at most meetings, no service user had attended before
+	if majorityRateTest(r.AllNewUsersShare) { // usually, every service user at a meeting was a newcomer
 		cautions = append(cautions, Caution{Code: NewUsers, Share: r.AllNewUsersShare})
 	}
 
 	return cautions
 }
 
-// ballotCautions returns up to two warnings about the service users' ballots: Outvoted if they mostly lost the votes in
-// which professionals disagreed, and Abstained if they mostly abstained.
+// ballotCautions returns up to two warnings about the service users' ballots. Outvoted means that their win rate
+// against the professionals is low. Abstained means that their abstention rate is high.
 func (r PeriodData) ballotCautions() (cautions []Caution) {
-	if caution, isRaised := r.bandCaution(Outvoted, VotesWon, BandLow); isRaised {
+	if caution, isRaised := r.badRateCaution(Outvoted, VotesWon, BandLow); isRaised {
 		caution.Share = caution.Share.complement() // show the votes lost instead of the votes won
 		cautions = append(cautions, caution)
 	}
-	if caution, isRaised := r.bandCaution(Abstained, AllAbstained, BandHigh); isRaised {
+	if caution, isRaised := r.badRateCaution(Abstained, AllAbstained, BandHigh); isRaised {
 		cautions = append(cautions, caution)
 	}
 	return cautions
 }
 
-// bandCaution returns a warning with the given code if a statistic on ballots (measure) is mostly bad. r.Ballots rates
-// the statistic as low, middle or high for one or more time spans. More than half of them must have the rating badBand.
-func (r PeriodData) bandCaution(code CautionCode, measure Measure, badBand Band) (caution Caution, isRaised bool) {
-	spans := filter(r.Ballots, func(s *BallotSpan) bool { return s.Measure == measure })
-	badSpans := filter(spans, func(s *BallotSpan) bool { return s.Band == badBand })
-	if 2*len(badSpans) <= len(spans) {
+// badRateCaution returns a warning with the given code if the service users' win rate or abstention rate is mostly bad.
+// measure selects the rate, which is rated low, middle or high for each time span. Most spans must have badRating.
+func (r PeriodData) badRateCaution(code CautionCode, measure Measure, badRating Band) (caution Caution, isRaised bool) {
+	ratedPeriods := filter(r.Ballots, func(s *BallotSpan) bool { return s.Measure == measure })
+	badlyRatedPeriods := filter(ratedPeriods, func(s *BallotSpan) bool { return s.Band == badRating })
+	if 2*len(badlyRatedPeriods) <= len(ratedPeriods) {
 		return Caution{}, false
 	}
 
 	caution.Code = code
-	if len(spans) == 1 { // the numbers of several spans are not combined
-		caution.Share, caution.Decisions = spans[0].Share, spans[0].decisions
+	if len(ratedPeriods) == 1 { // the numbers of several spans are not combined
+		caution.Share, caution.Decisions = ratedPeriods[0].Share, ratedPeriods[0].flaggedVoteIDs
 	}
 	return caution, true
 }
@@ -461,33 +471,33 @@ func (r PeriodData) bandCaution(code CautionCode, measure Measure, badBand Band)
 // other, or participants reported decisions taken outside Tavolo.
 func (r PeriodData) meetingCautions() (cautions []Caution) {
 	rolesBySession := r.rolesBy(func(v *Vote) string { return v.Session })
-	decisionCount := r.Roles().Cases()
-	evenShare := 1 / float64(max(len(rolesBySession), 2)) // of one meeting, if decisions were spread evenly; at most 1/2
-	holdsMostDecisions := significantShare(moreThanHalf, evenShare)
+	decisionCount := r.Roles().Cases()                                  // there is one role per usable decision
+	expectedSharePerMeeting := 1 / float64(max(len(rolesBySession), 2)) // if decisions were spread evenly
+	isSignificantMajority := thresholdTest(moreThanHalf, expectedSharePerMeeting)
 	for id, roles := range rolesBySession { // the map order does not matter, because only one meeting can hold a majority
-		share := Share{roles.Cases(), decisionCount}
-		if share.Part > maxUsualVotesPerMeeting && holdsMostDecisions(share) {
-			decisions := r.decisionIDs(func(v *Vote) bool { return v.IsInMedian() && v.Session == id })
-			cautions = append(cautions, Caution{Code: OneMeeting, Share: share, Decisions: decisions})
+		meetingShare := Share{roles.Cases(), decisionCount} // this meeting's decisions out of all decisions
+		if meetingShare.Part > maxUsualVotesPerMeeting && isSignificantMajority(meetingShare) {
+			decisions := r.decisionIDs(func(v *Vote) bool { return v.CountsInRoleStats() && v.Session == id })
+			cautions = append(cautions, Caution{Code: OneMeeting, Share: meetingShare, Decisions: decisions})
 		}
 	}
 
-	if copies := r.copiedMeetings(); len(copies) > 0 {
-		decisions := r.decisionIDs(func(v *Vote) bool { return v.IsInMedian() && copies[v.Session] })
-		share := Share{len(copies), len(rolesBySession)}
-		cautions = append(cautions, Caution{Code: SameMeeting, Share: share, Decisions: decisions})
+	if isDuplicateMeeting := r.copiedMeetings(); len(isDuplicateMeeting) > 0 {
+		decisions := r.decisionIDs(func(v *Vote) bool { return v.CountsInRoleStats() && isDuplicateMeeting[v.Session] })
+		meetingShare := Share{len(isDuplicateMeeting), len(rolesBySession)} // duplicates out of all meetings
+		cautions = append(cautions, Caution{Code: SameMeeting, Share: meetingShare, Decisions: decisions})
 	}
 
-	takenOutside := Share{Part: r.UnrecordedDecisions, Whole: r.UnrecordedDecisions + len(r.Votes)}
-	if isOftenBypassed(takenOutside) {
-		cautions = append(cautions, Caution{Code: Unrecorded, Share: takenOutside})
+	unrecordedDecisionRate := Share{Part: r.UnrecordedDecisions, Whole: r.UnrecordedDecisions + len(r.Votes)}
+	if bypassRateTest(unrecordedDecisionRate) {
+		cautions = append(cautions, Caution{Code: Unrecorded, Share: unrecordedDecisionRate})
 	}
 
 	return cautions
 }
 
-// copiedMeetings returns the ids of the imported meetings that look like copies of another meeting, because their votes
-// have the same times, outcomes, roles and voting power.
+// copiedMeetings returns the ids of the imported meetings that look like duplicates of another meeting, because their
+// votes have the same times, outcomes, roles and voting power.
 func (r PeriodData) copiedMeetings() map[string]bool {
 	voteKeysBySession := r.simultaneousImportedVotes()
 	sessionsByFingerprint := map[string][]string{}
@@ -497,33 +507,33 @@ func (r PeriodData) copiedMeetings() map[string]bool {
 		sessionsByFingerprint[fingerprint] = append(sessionsByFingerprint[fingerprint], session)
 	}
 
-	copies := map[string]bool{}
+	isDuplicateBySession := map[string]bool{}
 	for _, sessions := range sessionsByFingerprint {
-		// Two groups that meet at the same hour can have one or two equal votes by chance.
-		areTwoGroups := len(sessions) == 2 && initiativeOf(sessions[0]) != initiativeOf(sessions[1])
+		// Meetings of two different groups at the same hour can have one or two identical votes by chance.
+		isPairFromDifferentGroups := len(sessions) == 2 && initiativeOf(sessions[0]) != initiativeOf(sessions[1])
 		voteCount := len(voteKeysBySession[sessions[0]])
-		isCoincidence := areTwoGroups && voteCount < role.LeastIncluded
-		if len(sessions) == 1 || isCoincidence {
+		mayMatchByChance := isPairFromDifferentGroups && voteCount < role.LeastIncluded // fewer than three votes
+		if len(sessions) == 1 || mayMatchByChance {
 			continue
 		}
 
 		for _, session := range sessions {
-			copies[session] = true
+			isDuplicateBySession[session] = true
 		}
 	}
 
-	return copies
+	return isDuplicateBySession
 }
 
-// simultaneousImportedVotes finds the few imported meetings that could be copies: each of their votes closed in the
-// same second as a vote of another meeting. It returns their votes by session id, encoded as comparable strings.
+// simultaneousImportedVotes finds the imported meetings in which every vote closed in the same second as a vote of
+// another meeting. Only these meetings can be duplicates. It returns a fingerprint of each vote, by session id.
 func (r PeriodData) simultaneousImportedVotes() (voteKeysBySession map[string][]string) {
-	// Working groups are exempt, because they meet in parallel.
-	isCandidate := func(v *Vote) bool { return v.IsInMedian() && !v.HeldLive && !v.Traits.Has(InWorkingGroup) }
+	// Only imported votes can be duplicates. Skip working groups, because it is normal for them to meet in parallel.
+	mayBeCopy := func(v *Vote) bool { return v.CountsInRoleStats() && !v.HeldLive && !v.Traits.Has(InWorkingGroup) }
 
 	firstSessionByTime, isSharedTime := map[int64]string{}, map[int64]bool{}
 	for i := range r.Votes {
-		if v := &r.Votes[i]; isCandidate(v) {
+		if v := &r.Votes[i]; mayBeCopy(v) {
 			at := v.ClosedAt.Unix()
 			if firstSession, seen := firstSessionByTime[at]; !seen {
 				firstSessionByTime[at] = v.Session
@@ -537,10 +547,10 @@ func (r PeriodData) simultaneousImportedVotes() (voteKeysBySession map[string][]
 	hasUniqueTime := map[string]bool{} // by session id
 	for i := range r.Votes {
 		switch v := &r.Votes[i]; {
-		case !isCandidate(v): // skip
+		case !mayBeCopy(v): // skip
 		case isSharedTime[v.ClosedAt.Unix()]:
-			voteKey := fmt.Sprint(v.ClosedAt.Unix(), wasAdopted(v), v.Reason, v.Power)
-			voteKeysBySession[v.Session] = append(voteKeysBySession[v.Session], voteKey)
+			voteFingerprint := fmt.Sprint(v.ClosedAt.Unix(), wasAdopted(v), v.Reason, v.Power)
+			voteKeysBySession[v.Session] = append(voteKeysBySession[v.Session], voteFingerprint)
 		default:
 			hasUniqueTime[v.Session] = true
 		}

@@ -5,7 +5,7 @@ import "math"
 // The methods by which a confidence interval was computed, as reported in the API.
 const (
 	MethodWilson      = "wilson"      // the Wilson interval of a single share
-	MethodDepartments = "departments" // Wilson intervals, widened because decisions are clustered by department
+	MethodDepartments = "departments" // the Wilson method, adjusted for clustering by department
 	MethodIndependent = "independent" // Newcombe's interval for the difference of two independent shares
 	MethodPaired      = "paired"      // Newcombe's interval for the difference of two shares of the same cases
 )
@@ -53,38 +53,39 @@ func effectiveSampleSize(sum Share, departments []Share) float64 {
 }
 
 // IndependentDifference returns first minus second for two independent samples of decisions, with its 95% confidence
-// interval and the method used. Each sample has one share per department. ok is false if either sample is empty.
+// interval. Each sample has one proportion (Share) per department. method names how the interval was computed, and is
+// MethodDepartments if the interval was widened for clustering by department. ok is false if a sample is empty.
 func IndependentDifference(first, second []Share) (d Difference, method string, ok bool) {
-	firstSum, firstInterval, firstMethod := Clustered(first)
-	secondSum, secondInterval, secondMethod := Clustered(second)
+	firstPooledShare, firstInterval, firstMethod := Clustered(first) // pools the departments' shares
+	secondPooledShare, secondInterval, secondMethod := Clustered(second)
 	method = MethodIndependent
 	if firstMethod == MethodDepartments || secondMethod == MethodDepartments {
 		method = MethodDepartments
 	}
 
-	d, ok = newcombeDifference(firstSum, secondSum, firstInterval, secondInterval)
+	d, ok = newcombeDifference(firstPooledShare, secondPooledShare, firstInterval, secondInterval)
 	return d, method, ok
 }
 
-// Pairs is a 2x2 table for decisions that were each judged in two ways. It counts the decisions that have some property
-// under both judgements, only the first, only the second, or neither.
+// Pairs is a 2x2 contingency table for two yes/no questions about the same decisions, such as "were users decisive?"
+// and "were professionals decisive?". It counts yes to both, to only the first, to only the second, and to neither.
 type Pairs struct{ Both, First, Second, Neither int }
 
-// Shares returns the share of decisions that have the property under the first judgement, and under the second.
+// Shares returns the marginals of the 2x2 table: the share of "yes" for its first question and for its second.
 func (p Pairs) Shares() (first, second Share) {
-	n := p.Both + p.First + p.Second + p.Neither
-	return Share{p.Both + p.First, n}, Share{p.Both + p.Second, n}
+	decisionCount := p.Both + p.First + p.Second + p.Neither // the four cells of the 2x2 table
+	return Share{p.Both + p.First, decisionCount}, Share{p.Both + p.Second, decisionCount}
 }
 
-// Difference returns the share under the first judgement minus the share under the second, with its 95% confidence
-// interval (Newcombe 1998, paired shares, method 10). ok is false if there are no decisions.
+// Difference returns the 2x2 table's share of "yes" for its first question minus the share for its second, with a 95%
+// confidence interval (Newcombe 1998, paired shares, method 10). ok is false if the table is empty.
 func (p Pairs) Difference() (d Difference, ok bool) {
 	first, second := p.Shares()
 	if first.Whole == 0 {
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
 
-	phi := p.correlation()
+	phi := p.correlation() // the phi coefficient between the two paired shares
 	combineMargins := func(u, v float64) float64 { return math.Sqrt(max(u*u-2*phi*u*v+v*v, 0)) }
 
 	x, y := first.fraction(), second.fraction()
@@ -94,54 +95,55 @@ func (p Pairs) Difference() (d Difference, ok bool) {
 	return Difference{By: x - y, Interval: Interval{Low: x - y - marginBelow, High: x - y + marginAbove}}, true
 }
 
-// correlation returns the phi coefficient of the 2x2 table p, with the continuity correction of Newcombe (1998).
+// correlation returns the phi coefficient of the 2x2 contingency table p, with Newcombe's (1998) continuity correction.
 func (p Pairs) correlation() float64 {
-	first, second := p.Shares()
-	n, firstCount, secondCount := float64(first.Whole), float64(first.Part), float64(second.Part)
-	productOfTotals := firstCount * (n - firstCount) * secondCount * (n - secondCount)
-	if productOfTotals <= 0 { // one of the two judgements never varies
+	rowMarginal, colMarginal := p.Shares()
+	n, rowTotal, colTotal := float64(rowMarginal.Whole), float64(rowMarginal.Part), float64(colMarginal.Part)
+	productOfTotals := rowTotal * (n - rowTotal) * colTotal * (n - colTotal)
+	if productOfTotals <= 0 { // a row or a column is empty
 		return 0
 	}
 
-	determinant := float64(p.Both*p.Neither - p.First*p.Second)
+	determinant := float64(p.Both*p.Neither - p.First*p.Second) // First and Second are the off-diagonal cells
 	if determinant > 0 {
 		determinant = max(determinant-n/2, 0) // the continuity correction
 	}
 	return determinant / math.Sqrt(productOfTotals)
 }
 
-// PairedApart compares two shares of the same decisions, pooled over several departments. It returns their difference
-// with a 95% confidence interval, the two pooled shares, and the name of the method used. ok is false if there are no
-// decisions.
+// PairedApart compares two paired shares, for example how often users and professionals were decisive in the same
+// decisions. It pools one 2x2 table per department. It returns the difference with a 95% confidence interval, the two
+// pooled shares, and the name of the method used. ok is false if there are no decisions.
 func PairedApart(departments []Pairs) (difference Difference, first, second Share, method string, ok bool) {
-	var sum Pairs
-	var nonEmpty []Pairs
+	var pooledTable Pairs
+	var nonEmptyTables []Pairs
 	for _, p := range departments {
 		if share, _ := p.Shares(); share.Whole > 0 {
-			nonEmpty = append(nonEmpty, p)
-			sum.Both += p.Both
-			sum.First += p.First
-			sum.Second += p.Second
-			sum.Neither += p.Neither
+			nonEmptyTables = append(nonEmptyTables, p)
+			pooledTable.Both += p.Both
+			pooledTable.First += p.First
+			pooledTable.Second += p.Second
+			pooledTable.Neither += p.Neither
 		}
 	}
 
-	first, second = sum.Shares()
-	difference, ok = sum.Difference()
-	if len(nonEmpty) < 2 || !ok {
+	first, second = pooledTable.Shares()
+	difference, ok = pooledTable.Difference()
+	if len(nonEmptyTables) < 2 || !ok {
 		return difference, first, second, MethodPaired, ok
 	}
 
-	// Widen the interval if the difference varies between departments.
-	caseCount, departmentCount := float64(first.Whole), float64(len(nonEmpty))
+	// Widen the interval if the difference varies between departments. A department's gap is its first "yes" count
+	// minus its second. The expected gap is the overall difference times the department's number of decisions.
+	decisionCount, departmentCount := float64(first.Whole), float64(len(nonEmptyTables))
 	squaredDeviations := 0.0
-	for _, p := range nonEmpty {
+	for _, p := range nonEmptyTables {
 		share, _ := p.Shares()
-		observed, expected := float64(p.First-p.Second), difference.By*float64(share.Whole)
-		squaredDeviations += math.Pow(observed-expected, 2)
+		observedGap, expectedGap := float64(p.First-p.Second), difference.By*float64(share.Whole)
+		squaredDeviations += math.Pow(observedGap-expectedGap, 2)
 	}
 
-	halfWidth := normalQuantile * math.Sqrt(departmentCount/(departmentCount-1)*squaredDeviations) / caseCount
+	halfWidth := normalQuantile * math.Sqrt(departmentCount/(departmentCount-1)*squaredDeviations) / decisionCount
 	difference.Low = min(difference.Low, difference.By-halfWidth)
 	difference.High = max(difference.High, difference.By+halfWidth)
 	return difference, first, second, MethodPaired, true

@@ -16,121 +16,124 @@ import (
 // Each type has a single method that both encodes and decodes its fields, so the two directions cannot disagree. The
 // format is not stable: after a change, the stored parts must be rebuilt.
 
-// coder is a binary encoder or decoder. Each method takes a pointer to a value. When encoding, it appends the value to
+// codec is a binary encoder or decoder. Each method takes a pointer to a value. When encoding, it appends the value to
 // output. When decoding, it overwrites the value with data from input.
-type coder struct {
+type codec struct {
 	decoding bool
 	output   []byte
-	input    string
+	input    string // the bytes that remain to be decoded
 	// invalid is set after any encoding or decoding error.
 	invalid bool
 }
 
 // Append appends the binary encoding of p to buffer and returns the extended buffer.
 func (p Part) Append(buffer []byte) []byte {
-	c := &coder{output: buffer}
-	c.part(&p)
+	c := &codec{output: buffer}
+	c.readOrWritePart(&p)
 	return c.output
 }
 
-// ReadPart decodes the output of Part.Append. Empty data gives the zero Part, and invalid data an error.
+// ReadPart decodes the statistical facts about one aggregate, as encoded by Part.Append. Empty data gives the zero
+// Part, and invalid data an error.
 func ReadPart(data []byte) (Part, error) {
-	var p Part
+	var decodedFacts Part
 	if len(data) == 0 {
-		return p, nil
+		return decodedFacts, nil
 	}
 
-	c := &coder{decoding: true, input: string(data)}
-	c.part(&p)
+	decoder := &codec{decoding: true, input: string(data)}
+	decoder.readOrWritePart(&decodedFacts)
 
-	if hasTrailingData := c.input != ""; c.invalid || hasTrailingData {
+	if hasTrailingData := decoder.input != ""; decoder.invalid || hasTrailingData {
 		return Part{}, decider.Refuse("evidence/part-unreadable")
 	}
 
-	return p, nil
+	return decodedFacts, nil
 }
 
-// part encodes or decodes a Part.
-func (c *coder) part(p *Part) {
-	codeOptional(c, &p.decision, (*coder).decision)
-	codeOptional(c, &p.session, (*coder).session)
-	codeOptional(c, &p.item, (*coder).item)
-	codeOptional(c, &p.discussion, (*coder).discussion)
-	codeOptional(c, &p.initiative, (*coder).initiative)
+// readOrWritePart encodes or decodes the statistical facts that were extracted from one aggregate.
+func (c *codec) readOrWritePart(p *Part) {
+	readOrWriteOptional(c, &p.decision, (*codec).readOrWriteDecision)
+	readOrWriteOptional(c, &p.session, (*codec).readOrWriteSession)
+	readOrWriteOptional(c, &p.item, (*codec).readOrWriteItem)
+	readOrWriteOptional(c, &p.discussion, (*codec).readOrWriteDiscussion)
+	readOrWriteOptional(c, &p.initiative, (*codec).readOrWriteInitiative)
 }
 
-// decision encodes or decodes the stored fields of decisionFacts. The other fields are derived after decoding.
-func (c *coder) decision(d *decisionFacts) {
+// readOrWriteDecision encodes or decodes the stored fields of decisionFacts. The other fields are derived after
+// decoding.
+func (c *codec) readOrWriteDecision(d *decisionFacts) {
 	c.text(&d.id)
 	c.text(&d.item)
 	c.instant(&d.closedAt)
 	c.instant(&d.openedAt)
-	codeNumber(c, &d.openedSeq)
-	codeNumber(c, &d.closedSeq)
-	codeNumber(c, &d.outcome)
+	readOrWriteNumber(c, &d.openedSeq)
+	readOrWriteNumber(c, &d.closedSeq)
+	readOrWriteNumber(c, &d.outcome)
 	c.flags(&d.adopted, &d.undecided, &d.amended,
 		&d.implementation.done, &d.implementation.refused, &d.implementation.explained)
 	c.flags(&d.heldInTavolo, &d.isInForce, &d.awaitsManagement)
-	codeNumber(c, &d.firstSeq)
+	readOrWriteNumber(c, &d.firstSeq)
 	c.instant(&d.implementation.due)
 	c.instant(&d.implementation.doneAt)
 	c.instant(&d.confirmation.deadline)
-	codeNumber(c, &d.confirmation.lateAnswerSeq)
+	readOrWriteNumber(c, &d.confirmation.lateAnswerSeq)
 
-	for n := range d.users {
-		c.userInfluence(&d.users[n])
+	for n := range d.userInfluence {
+		c.readOrWriteInfluence(&d.userInfluence[n])
 	}
 
-	codeList(c, &d.findings, (*coder).finding)
-	codeList(c, &d.actSeqs, codeNumber[uint64])
+	readOrWriteList(c, &d.findings, (*codec).readOrWriteFinding)
+	readOrWriteList(c, &d.actSeqs, readOrWriteNumber[uint64])
 }
 
-// userInfluence encodes or decodes the stored fields of a userInfluence.
-func (c *coder) userInfluence(influence *userInfluence) {
+// readOrWriteInfluence encodes or decodes the facts about the service users' influence on one decision.
+func (c *codec) readOrWriteInfluence(influence *userInfluence) {
 	c.text(&influence.gotPreferredOutcome)
 	c.text((*string)(&influence.pivotal))
-	c.flags(&influence.opposedProfessionals, &influence.amendedForUsers, &influence.amendedForContribution,
-		&influence.totalsHidePreference)
-	c.flags(&influence.castOpenly, &influence.abstained, &influence.preferenceHidden, &influence.mayAllHaveAbstained)
+	c.flags(&influence.professionalsDisagreed, &influence.promptedAmendment, &influence.adoptedUserSuggestion,
+		&influence.totalsHideUsersSide)
+	c.flags(&influence.castNonSecretBallot, &influence.abstained,
+		&influence.usersSideIsSecret, &influence.mayAllHaveAbstained)
 	c.text((*string)(&influence.role))
-	c.text((*string)(&influence.reason))
-	codeNumber(c, &influence.traits)
+	c.text((*string)(&influence.roleReason))
+	readOrWriteNumber(c, &influence.traits)
 
-	// The float is coded as its bit pattern. When encoding, this round trip leaves it unchanged.
-	bits := math.Float64bits(influence.power)
-	codeNumber(c, &bits)
-	influence.power = math.Float64frombits(bits)
-	codeNumber(c, &influence.ballotsToFlip)
+	// A float is stored as its 64 bits. When decoding, the bits are overwritten and then converted back.
+	powerBits := math.Float64bits(influence.power)
+	readOrWriteNumber(c, &powerBits)
+	influence.power = math.Float64frombits(powerBits)
+	readOrWriteNumber(c, &influence.ballotsToFlip)
 }
 
-// finding encodes or decodes a Finding.
-func (c *coder) finding(f *Finding) {
+// readOrWriteFinding encodes or decodes a Finding.
+func (c *codec) readOrWriteFinding(f *Finding) {
 	c.text((*string)(&f.Code))
-	codeList(c, &f.Decisions, (*coder).text)
+	readOrWriteList(c, &f.Decisions, (*codec).text)
 	c.text(&f.Item)
 	c.text(&f.Initiative)
-	codeList(c, &f.Groups, (*coder).text)
-	codeNumber(c, &f.People)
+	readOrWriteList(c, &f.Groups, (*codec).text)
+	readOrWriteNumber(c, &f.People)
 	c.instant(&f.At)
-	codeList(c, &f.Evidence, codeNumber[uint64])
-	codeOptional(c, &f.Rewrite, (*coder).replacement)
+	readOrWriteList(c, &f.Evidence, readOrWriteNumber[uint64])
+	readOrWriteOptional(c, &f.Rewrite, (*codec).readOrWriteCorrection)
 }
 
-// replacement encodes or decodes the description of a correction to a closed decision.
-func (c *coder) replacement(r *Replacement) {
+// readOrWriteCorrection encodes or decodes the description of a correction to a closed decision.
+func (c *codec) readOrWriteCorrection(r *Replacement) {
 	c.instant(&r.RecordedAt)
 	c.text(&r.By)
-	codeNumber(c, &r.Capacity)
+	readOrWriteNumber(c, &r.Capacity)
 	c.flags(&r.Rule, &r.Votes)
 	c.text(&r.Because.Commit)
 	c.text(&r.Because.Field)
 
-	// Because.Sealed is the encrypted reason for the correction. It is stored in protobuf format, or as "" if nil.
+	// The reason for the correction is encrypted (r.Because.Sealed). It is stored in protobuf format, or as "" if nil.
 	encodedReason := ""
 	if r.Because.Sealed != nil {
-		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
+		reasonBytes, err := proto.MarshalOptions{Deterministic: true}.Marshal(r.Because.Sealed)
 		c.invalid = c.invalid || err != nil
-		encodedReason = string(encoded)
+		encodedReason = string(reasonBytes)
 	}
 
 	c.text(&encodedReason)
@@ -139,88 +142,89 @@ func (c *coder) replacement(r *Replacement) {
 		c.invalid = c.invalid || proto.Unmarshal([]byte(encodedReason), r.Because.Sealed) != nil
 	}
 
-	codeList(c, &r.Roles, func(c *coder, change *RoleChange) {
+	readOrWriteList(c, &r.Roles, func(c *codec, change *RoleChange) {
 		c.text(&change.Who)
 		c.text((*string)(&change.Before))
 		c.text((*string)(&change.After))
 	})
 }
 
-// session encodes or decodes a sessionPart.
-func (c *coder) session(s *sessionPart) {
+// readOrWriteSession encodes or decodes a sessionExtract.
+func (c *codec) readOrWriteSession(s *sessionExtract) {
 	c.text(&s.id)
 	c.instant(&s.openedAt)
-	codeNumber(c, &s.kind)
-	codeList(c, &s.attendanceList, (*coder).member)
-	codeNumber(c, &s.openedSeq)
-	codeList(c, &s.agenda, (*coder).text)
+	readOrWriteNumber(c, &s.kind)
+	readOrWriteList(c, &s.attendanceList, (*codec).readOrWriteMember)
+	readOrWriteNumber(c, &s.openedSeq)
+	readOrWriteList(c, &s.agenda, (*codec).text)
 
 	for n := range s.attendance {
-		codeList(c, &s.attendance[n].Users, (*coder).text)
-		codeNumber(c, &s.attendance[n].Unnamed)
+		readOrWriteList(c, &s.attendance[n].Users, (*codec).text)
+		readOrWriteNumber(c, &s.attendance[n].Unnamed)
 		c.flags(&s.attendance[n].Incomplete)
 	}
 }
 
-// member encodes or decodes a participant id with its two service user flags, strict and broad.
-func (c *coder) member(member *classifiedMember) {
+// readOrWriteMember encodes or decodes a participant id with its two service user flags, strict and broad.
+func (c *codec) readOrWriteMember(member *classifiedMember) {
 	c.text(&member.participant)
-	c.flags(&member.isUser[0], &member.isUser[1])
+	c.flags(&member.isServiceUser[0], &member.isServiceUser[1]) // 0 is the strict definition, and 1 the broad
 }
 
-// item encodes or decodes the stored fields of itemFacts.
-func (c *coder) item(item *itemFacts) {
+// readOrWriteItem encodes or decodes the stored facts about an agenda item.
+func (c *codec) readOrWriteItem(item *itemFacts) {
 	c.text(&item.id)
 	c.text(&item.proposer)
 	c.instant(&item.proposedAt)
 	c.instant(&item.admittedAt)
-	c.flags(&item.refused, &item.waiting)
-	codeNumber(c, &item.proposedSeq)
-	codeList(c, &item.marks, (*coder).mark)
+	c.flags(&item.admissionRefused, &item.waiting)
+	readOrWriteNumber(c, &item.proposedSeq)
+	readOrWriteList(c, &item.importanceMarks, (*codec).readOrWriteMark)
 }
 
-// mark encodes or decodes a participant's "important to me" mark on an agenda item.
-func (c *coder) mark(m *item.Mark) {
+// readOrWriteMark encodes or decodes a participant's "important to me" mark on an agenda item.
+func (c *codec) readOrWriteMark(m *item.Mark) {
 	c.text(&m.By)
 	c.instant(&m.From)
 	c.instant(&m.Until)
 }
 
-// discussion encodes or decodes a discussion.
-func (c *coder) discussion(d *discussion) {
+// readOrWriteDiscussion encodes or decodes the speakers and the advice on one agenda item in one session.
+func (c *codec) readOrWriteDiscussion(d *discussion) {
 	c.text(&d.item)
 	c.text(&d.session)
-	codeList(c, &d.speakers, (*coder).speaker)
-	codeList(c, &d.advice, (*coder).advice)
+	readOrWriteList(c, &d.speakers, (*codec).readOrWriteSpeaker)
+	readOrWriteList(c, &d.advice, (*codec).readOrWriteAdvice)
 }
 
-// speaker encodes or decodes a speakerTotals.
-func (c *coder) speaker(totals *speakerTotals) {
+// readOrWriteSpeaker encodes or decodes one person's number of turns and speaking time.
+func (c *codec) readOrWriteSpeaker(totals *speakerTotals) {
 	c.text(&totals.participant)
-	codeNumber(c, &totals.turns)
-	codeNumber(c, &totals.seconds)
+	readOrWriteNumber(c, &totals.turns)
+	readOrWriteNumber(c, &totals.seconds)
 }
 
-// advice encodes or decodes the stored fields of adviceFacts.
-func (c *coder) advice(a *adviceFacts) {
-	codeNumber(c, &a.Number)
+// readOrWriteAdvice encodes or decodes the stored fields of adviceFacts.
+func (c *codec) readOrWriteAdvice(a *adviceFacts) {
+	readOrWriteNumber(c, &a.Number)
 	c.text(&a.By)
 	c.instant(&a.At)
-	codeNumber(c, &a.Seq)
+	readOrWriteNumber(c, &a.Seq)
 	c.flags(&a.answered)
-	codeNumber(c, &a.reply)
-	codeNumber(c, &a.answerDelay)
+	readOrWriteNumber(c, &a.reply)
+	readOrWriteNumber(c, &a.answerDelay)
 }
 
-// initiative encodes or decodes an initiativePart.
-func (c *coder) initiative(part *initiativePart) {
+// readOrWriteInitiative encodes or decodes an initiativeFacts.
+func (c *codec) readOrWriteInitiative(part *initiativeFacts) {
 	c.text(&part.id)
-	codeList(c, &part.members, (*coder).member)
-	codeList(c, &part.findings, (*coder).finding)
+	readOrWriteList(c, &part.members, (*codec).readOrWriteMember)
+	readOrWriteList(c, &part.findings, (*codec).readOrWriteFinding)
 }
 
-// codeNumber encodes or decodes an integer as an unsigned varint, so small non-negative values take the least space.
-func codeNumber[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, value *T) {
+// readOrWriteNumber encodes or decodes an integer as an unsigned varint, so small non-negative values take the least
+// space.
+func readOrWriteNumber[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *codec, value *T) {
 	if !c.decoding {
 		c.output = binary.AppendUvarint(c.output, uint64(*value))
 		return
@@ -241,12 +245,12 @@ func codeNumber[T ~int | ~int32 | ~int64 | ~uint32 | ~uint64](c *coder, value *T
 }
 
 // abortDecoding marks the input as invalid and discards the rest of it.
-func (c *coder) abortDecoding() { c.invalid, c.input = true, "" }
+func (c *codec) abortDecoding() { c.invalid, c.input = true, "" }
 
 // text encodes or decodes a string, prefixed by its length.
-func (c *coder) text(s *string) {
+func (c *codec) text(s *string) {
 	length := len(*s)
-	codeNumber(c, &length) // overwrites the length when decoding
+	readOrWriteNumber(c, &length) // overwrites the length when decoding
 
 	if !c.decoding {
 		c.output = append(c.output, *s...)
@@ -262,26 +266,26 @@ func (c *coder) text(s *string) {
 }
 
 // instant encodes or decodes a time. It keeps nanoseconds, because a period can end in the middle of a second.
-func (c *coder) instant(t *time.Time) {
+func (c *codec) instant(t *time.Time) {
 	var seconds int64
-	var nanosPlusOne int // 0 stands for the zero time, which has no seconds in the encoding
+	var nanosPlusOne int // shifted by one so that 0 can mean the zero time.Time
 	if !t.IsZero() {
 		seconds, nanosPlusOne = t.Unix(), t.Nanosecond()+1
 	}
 
-	codeNumber(c, &nanosPlusOne) // overwrites the variable when decoding
+	readOrWriteNumber(c, &nanosPlusOne) // overwrites the variable when decoding
 	if nanosPlusOne == 0 {
 		return
 	}
 
-	codeNumber(c, &seconds)
+	readOrWriteNumber(c, &seconds)
 	if c.decoding {
 		*t = time.Unix(seconds, int64(nanosPlusOne-1)).UTC()
 	}
 }
 
 // flags encodes or decodes booleans as the bits of one number. Up to seven fit in one byte.
-func (c *coder) flags(flags ...*bool) {
+func (c *codec) flags(flags ...*bool) {
 	bits := 0
 	for n, f := range flags {
 		if *f {
@@ -289,16 +293,16 @@ func (c *coder) flags(flags ...*bool) {
 		}
 	}
 
-	codeNumber(c, &bits) // overwrites bits when decoding; when encoding, the loop below changes nothing
+	readOrWriteNumber(c, &bits) // overwrites bits when decoding; when encoding, the loop below changes nothing
 	for n, f := range flags {
 		*f = bits&(1<<n) != 0
 	}
 }
 
-// codeList encodes or decodes a slice as its length followed by its elements.
-func codeList[T any](c *coder, list *[]T, codeElement func(*coder, *T)) {
+// readOrWriteList encodes or decodes a slice as its length followed by its elements.
+func readOrWriteList[T any](c *codec, list *[]T, readOrWriteElement func(*codec, *T)) {
 	length := len(*list)
-	codeNumber(c, &length) // overwrites the length when decoding
+	readOrWriteNumber(c, &length) // overwrites the length when decoding
 
 	if c.decoding && length != 0 {
 		if length < 0 || length > len(c.input) { // each element takes at least one byte
@@ -309,21 +313,21 @@ func codeList[T any](c *coder, list *[]T, codeElement func(*coder, *T)) {
 	}
 
 	for i := range *list {
-		codeElement(c, &(*list)[i])
+		readOrWriteElement(c, &(*list)[i])
 	}
 }
 
-// codeOptional encodes or decodes a pointer that may be nil, as a presence flag followed by the value.
-func codeOptional[T any](c *coder, p **T, codeElement func(*coder, *T)) {
-	present := *p != nil
-	c.flags(&present) // overwrites present when decoding
+// readOrWriteOptional encodes or decodes a pointer that may be nil, as a presence flag followed by the value.
+func readOrWriteOptional[T any](c *codec, p **T, readOrWriteValue func(*codec, *T)) {
+	isNonNil := *p != nil
+	c.flags(&isNonNil) // overwrites isNonNil when decoding
 
-	if !present {
+	if !isNonNil {
 		return
 	}
 	if c.decoding {
 		*p = new(T)
 	}
 
-	codeElement(c, *p)
+	readOrWriteValue(c, *p)
 }

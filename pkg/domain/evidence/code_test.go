@@ -17,19 +17,20 @@ func fullPart() Part {
 		decision: &decisionFacts{id: "n:s:d", item: "i", closedAt: at, openedSeq: 7, closedSeq: 9, outcome: 2, undecided: true,
 			amended: true, implementation: implementationFacts{due: at, doneAt: at.Add(time.Hour), explained: true},
 			confirmation: pendingConfirmation{deadline: at, lateAnswerSeq: 12},
-			users: perDefinition[userInfluence]{
-				{gotPreferredOutcome: "yes", pivotal: "p", opposedProfessionals: true, power: 0.25, ballotsToFlip: -3},
-				{power: -1, amendedForUsers: true},
+			userInfluence: perUserDefinition[userInfluence]{
+				{gotPreferredOutcome: "yes", pivotal: "p", professionalsDisagreed: true, power: 0.25,
+					ballotsToFlip: -3},
+				{power: -1, promptedAmendment: true},
 			}, findings: found, actSeqs: []uint64{8}},
-		session: &sessionPart{id: "n:s", openedAt: at, kind: 2, attendanceList: []classifiedMember{{
-			participant: "p1", isUser: perDefinition[bool]{true, false},
+		session: &sessionExtract{id: "n:s", openedAt: at, kind: 2, attendanceList: []classifiedMember{{
+			participant: "p1", isServiceUser: perUserDefinition[bool]{true, false},
 		}}},
-		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, refused: true},
+		item: &itemFacts{id: "i", proposer: "p1", proposedAt: at, admissionRefused: true},
 		discussion: &discussion{
 			item: "i", session: "n:s", speakers: []speakerTotals{{participant: "p1", turns: 2, seconds: 61}},
 			advice: []adviceFacts{{Advice: Advice{Number: 1, By: "p1", At: at, Seq: 5}, answered: true, reply: 1, answerDelay: 6}},
 		},
-		initiative: &initiativePart{id: "n", members: []classifiedMember{{participant: "p1"}}, findings: found},
+		initiative: &initiativeFacts{id: "n", members: []classifiedMember{{participant: "p1"}}, findings: found},
 	}
 }
 

@@ -9,12 +9,13 @@ import (
 // (docs/rules/figures.md, "Declared").
 const minSurveyRespondents = 3
 
-// DeclaredKey identifies an answer in the national survey of 2025 by its question code (Item) and option code.
+// DeclaredKey is the map key for survey results. Item is a question code in the 2025 national survey, and Option an
+// answer code. The results are called "declared" because organisations report them about themselves.
 type DeclaredKey struct{ Item, Option string }
 
-// Declared returns the results of a survey of organisations, for comparison with the national survey of 2025. It covers
-// only the questions that both surveys share. An option's share is relative to the organisations that answered the
-// question.
+// Declared returns the results of a survey in which organisations report on ("declare") their own practice. It covers
+// only the questions that the national survey of 2025 also asked, so that the two can be compared. An option's share is
+// relative to the organisations that answered the question.
 //
 // If include is not nil, only the organisations that it accepts are counted. An anonymous survey cannot be filtered, so
 // the result is then nil.
@@ -26,7 +27,7 @@ func Declared(survey *questionnaire.State, include func(questionnaire.Recipient)
 		return nil
 	}
 
-	shares := map[DeclaredKey]Share{}
+	sharesByAnswer := map[DeclaredKey]Share{}
 	for i := range survey.Questions {
 		question := &survey.Questions[i]
 		// SameAs is the code of the corresponding question or option in the national survey.
@@ -41,13 +42,13 @@ func Declared(survey *questionnaire.State, include func(questionnaire.Recipient)
 
 		for _, option := range question.Options {
 			if option.SameAs != "" {
-				key := DeclaredKey{Item: question.SameAs, Option: option.SameAs}
-				shares[key] = Share{countByOption[option.Code], answered}
+				nationalAnswerKey := DeclaredKey{Item: question.SameAs, Option: option.SameAs} // the national codes
+				sharesByAnswer[nationalAnswerKey] = Share{countByOption[option.Code], answered}
 			}
 		}
 	}
 
-	return shares
+	return sharesByAnswer
 }
 
 // countSurveyAnswers returns the number of organisations that answered a survey question, and the number that chose
@@ -56,7 +57,7 @@ func countSurveyAnswers(
 	survey *questionnaire.State, questionCode string, include func(questionnaire.Recipient) bool,
 ) (answered int, countByOption map[string]int) {
 	countByOption = map[string]int{}
-	if isAnonymous := !survey.Named(); isAnonymous { // only the totals from the closing event exist
+	if isAnonymous := !survey.Named(); isAnonymous { // an anonymous survey keeps only its final totals
 		for _, result := range survey.Closing.GetResults() {
 			if result.Question == questionCode {
 				answered = int(result.Answered)
@@ -68,7 +69,7 @@ func countSurveyAnswers(
 		return answered, countByOption
 	}
 
-	for i, organisation := range survey.Outside { // the recipients outside the group
+	for i, organisation := range survey.Outside { // the survey's external recipients
 		if include != nil && !include(organisation) {
 			continue
 		}
@@ -87,7 +88,8 @@ func countSurveyAnswers(
 	return answered, countByOption
 }
 
-// Declare copies the shares from a survey of organisations to the Declared fields of the matching rows.
+// Declare adds the results of a survey of organisations to the table. Each share goes into the Declared field of its
+// row, which holds what organisations said about themselves.
 func (t *Table) Declare(shares map[DeclaredKey]Share) {
 	for i := range t.Rows {
 		row := &t.Rows[i]

@@ -94,4 +94,4 @@ func Cut(readings []*Reading, points []Point) []*Reading { return SplitByPeriod(
 // In is the former name of FilterBySessionKind.
 //
 // Deprecated: use FilterBySessionKind.
-func (r *Reading) In(kind eventv1.SessionKind) *Reading { return r.FilterBySessionKind(kind) }
+func (facts *Reading) In(kind eventv1.SessionKind) *Reading { return facts.FilterBySessionKind(kind) }

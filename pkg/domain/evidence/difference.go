@@ -4,7 +4,7 @@ import "math"
 
 // Difference is the difference between two shares, with its confidence interval.
 type Difference struct {
-	// By is the first share minus the second, in [-1,1].
+	// By is the value of the difference: by how much the first share exceeds the second, in [-1,1].
 	By float64
 	Interval
 }
@@ -22,10 +22,10 @@ func newcombeDifference(first, second Share, firstInterval, secondInterval Inter
 		return Difference{Interval: Interval{-1, 1}}, false
 	}
 
-	p, q := first.fraction(), second.fraction()
-	marginBelow := math.Hypot(p-firstInterval.Low, secondInterval.High-q)
-	marginAbove := math.Hypot(firstInterval.High-p, q-secondInterval.Low)
-	return Difference{By: p - q, Interval: Interval{Low: p - q - marginBelow, High: p - q + marginAbove}}, true
+	p1, p2 := first.fraction(), second.fraction()                           // the two proportions
+	marginBelow := math.Hypot(p1-firstInterval.Low, secondInterval.High-p2) // how far the interval goes below p1 - p2
+	marginAbove := math.Hypot(firstInterval.High-p1, p2-secondInterval.Low) // how far the interval goes above p1 - p2
+	return Difference{By: p1 - p2, Interval: Interval{Low: p1 - p2 - marginBelow, High: p1 - p2 + marginAbove}}, true
 }
 
 // CanBeChance reports whether the difference is statistically insignificant: its interval contains 0.

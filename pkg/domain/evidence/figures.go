@@ -8,57 +8,58 @@ import (
 )
 
 // This file computes statistics on the influence of service users over many decisions. They are shown next to the roles
-// and never change them. The parameter definition says who counts as a service user: Strict or Broad.
+// and never change them. The parameter whoCountsAsUser selects a definition of service users: Strict or Broad.
 
-// LeastDivergent is the minimum number of disputed votes, in which service users and professionals disagreed. With
-// fewer, the users' success rate would mostly reflect chance, so it is not reported.
+// LeastDivergent is a minimum sample size: the number of votes needed in which service users and professionals
+// disagreed ("diverged"). With fewer, the users' success rate would mostly reflect chance, so it is not reported.
 const LeastDivergent = 5
 
-// Success measures how often the outcome of a vote was what most service users wanted.
+// Success holds the service users' win rates: how often a vote ended as the majority of them wanted.
 type Success struct {
-	// All is the service users' success rate in all votes in which most of them wanted the same. It includes unanimous
+	// All is the service users' win rate over all votes in which they had a majority preference. It includes unanimous
 	// votes, so it does not measure influence.
 	All Share
-	// Divergent is the service users' success rate in the votes in which most professionals wanted the opposite. This
-	// rate measures their influence.
+	// Divergent is the service users' win rate in disputed votes, which measures their influence. A vote is disputed if
+	// the majority of service users and the majority of professionals wanted different outcomes.
 	Divergent Share
-	// Interval is the 95% confidence interval of Divergent.
+	// Interval is the 95% confidence interval of the service users' win rate in disputed votes.
 	Interval Interval
-	// Enough is true if Divergent has at least LeastDivergent votes. Otherwise it must not be shown.
+	// Enough is true if there are enough disputed votes to show the service users' win rate in them.
 	Enough bool
-	// Decisions lists the full ids of the votes that are counted in Divergent.
+	// Decisions lists the full ids of the votes in which service users and professionals disagreed.
 	Decisions []string
-	// Withheld is true if the shares omit votes whose details are hidden from evaluators.
+	// Withheld is true if the service users' win rates omit some votes, to keep the ballots secret from evaluators.
 	Withheld bool
 }
 
 // professionalsGroupID is the id of the professionals as a stakeholder group, with which users are compared.
 const professionalsGroupID = "constituency:professional"
 
-// Success counts how often most service users got the outcome they wanted, in the period's non-secret votes.
-func (r *Reading) Success(definition string, from, to time.Time) Success {
-	var success Success
-	for _, d := range r.decisions {
-		influence := d.users.under(definition)
+// Success computes the service users' win rates in the non-secret votes between from and to. They win a vote if it ends
+// as the majority of them wanted.
+func (facts *Reading) Success(whoCountsAsUser string, from, to time.Time) Success {
+	var winRates Success
+	for _, d := range facts.decisions {
+		influence := d.userInfluence.get(whoCountsAsUser)
 		if !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		success.Withheld = success.Withheld || influence.withheld
+		winRates.Withheld = winRates.Withheld || influence.isRedacted
 		if influence.gotPreferredOutcome == "" { // unknown
 			continue
 		}
 
 		usersWon := influence.gotPreferredOutcome == "yes"
-		success.All.addCase(usersWon)
-		if influence.opposedProfessionals {
-			success.Divergent.addCase(usersWon)
-			success.Decisions = append(success.Decisions, d.id)
+		winRates.All.addCase(usersWon)
+		if influence.professionalsDisagreed {
+			winRates.Divergent.addCase(usersWon) // the win rate in disputed votes
+			winRates.Decisions = append(winRates.Decisions, d.id)
 		}
 	}
 
-	success.setUncertainty()
-	return success
+	winRates.setUncertainty()
+	return winRates
 }
 
 // setUncertainty derives the confidence interval from the votes in which service users and professionals disagreed
@@ -68,63 +69,63 @@ func (s *Success) setUncertainty() {
 	s.Enough = s.Divergent.Whole >= LeastDivergent
 }
 
-// Join returns the combined figures of s and other, which come from different workspaces.
+// Join adds up the service users' win rates from two workspaces.
 func (s Success) Join(other Success) Success {
 	s.All = s.All.plus(other.All)
-	s.Divergent = s.Divergent.plus(other.Divergent)
+	s.Divergent = s.Divergent.plus(other.Divergent) // the votes in which professionals disagreed
 	s.Decisions = append(slices.Clone(s.Decisions), other.Decisions...)
-	s.Withheld = s.Withheld || other.Withheld
+	s.Withheld = s.Withheld || other.Withheld // some votes are omitted for privacy
 	s.setUncertainty()
 	return s
 }
 
-// Voice measures the service users' share of the discussion in meetings.
+// Voice holds statistics on speaking: how much of the talking in meetings was done by service users.
 type Voice struct {
-	// Seconds is the service users' share of the speaking time, in the sessions that measured it. Turns is their share
-	// of the contributions in all sessions.
+	// Seconds is the ratio of the service users' speaking seconds to everyone's, in the sessions that measured them.
+	// Turns is the ratio of their contributions to everyone's, in all sessions.
 	Seconds, Turns Share
-	// Expected is the service users' speaking time in seconds if all attendees had spoken equally long.
+	// Expected is how many seconds the service users would have spoken if all attendees had spoken equally long.
 	Expected float64
-	// Sessions is the number of sessions in which speaking time was measured.
+	// Sessions counts the sessions behind these speaking statistics: those in which speaking time was measured.
 	Sessions int
-	// Gini is the Gini coefficient of all speaking times: 0 if all are equal, near 1 if only one person spoke.
+	// Gini measures how unequal the speaking times were: 0 if all were equal, near 1 if only one person spoke.
 	Gini float64
 }
 
-// Ratio compares the service users' speaking time with their proportional share: 1 means that they spoke as long as the
-// average attendee. ok is false if their proportional share is 0.
+// Ratio divides the service users' actual speaking time by the time that they would have had if everyone had spoken
+// equally long (v.Expected). 1 means that they spoke as long as the average attendee. ok is false if v.Expected is 0.
 func (v *Voice) Ratio() (ratio float64, ok bool) {
 	if v.Expected == 0 {
 		return 0, false
 	}
-	userSeconds := float64(v.Seconds.Part)
-	return userSeconds / v.Expected, true
+	serviceUserSeconds := float64(v.Seconds.Part) // Part is the numerator of their share of the time
+	return serviceUserSeconds / v.Expected, true
 }
 
-// Voice computes the service users' share of the discussion in the sessions that began between from and to.
-func (r *Reading) Voice(definition string, from, to time.Time) Voice {
-	var voice Voice
+// Voice computes statistics on how much service users spoke in the sessions that began between from and to.
+func (facts *Reading) Voice(whoCountsAsUser string, from, to time.Time) Voice {
+	var speaking Voice
 	var speakingTimes []int
-	for _, meeting := range r.sessions {
+	for _, meeting := range facts.sessions {
 		if !inPeriod(meeting.openedAt, from, to) {
 			continue
 		}
 
-		voice.Turns = voice.Turns.plus(Share{meeting.usersTurns.under(definition), meeting.turns})
+		speaking.Turns = speaking.Turns.plus(Share{meeting.userTurnCount.get(whoCountsAsUser), meeting.turnCount})
 		if meeting.seconds == 0 { // speaking time was not measured
 			continue
 		}
 
-		voice.Sessions++
-		voice.Seconds = voice.Seconds.plus(Share{meeting.usersSeconds.under(definition), meeting.seconds})
-		userCount := meeting.users.under(definition)
-		proportionalSeconds := float64(meeting.seconds) * float64(userCount) / float64(meeting.listedPeople)
-		voice.Expected += proportionalSeconds
+		speaking.Sessions++
+		speaking.Seconds = speaking.Seconds.plus(Share{meeting.usersSeconds.get(whoCountsAsUser), meeting.seconds})
+		serviceUserCount := meeting.userCount.get(whoCountsAsUser)
+		secondsIfAllEqual := float64(meeting.seconds) * float64(serviceUserCount) / float64(meeting.listedPeople)
+		speaking.Expected += secondsIfAllEqual
 		speakingTimes = append(speakingTimes, meeting.speakingTimes...)
 	}
 
-	voice.Gini = gini(speakingTimes)
-	return voice
+	speaking.Gini = gini(speakingTimes)
+	return speaking
 }
 
 // gini returns the Gini coefficient of amounts, or 0 if their sum is 0. It sorts amounts in place.
@@ -144,38 +145,39 @@ func gini(amounts []int) float64 {
 	return float64(weightedSum) / (float64(len(amounts)) * float64(sum))
 }
 
-// Agenda measures how much service users influence which topics are discussed.
+// Agenda holds statistics on agenda setting: how much service users influence which topics are discussed.
 type Agenda struct {
-	// Decided is the share of items proposed by service users, among the decided items with a known proposer.
+	// Decided is the service users' share of the decided agenda items: how many of those with a known proposer they
+	// proposed.
 	Decided Share
 	// Unattributed is the number of decided items whose proposer is unknown.
 	Unattributed int
-	// Refused is the share of the service users' items that were not admitted to the agenda. RefusedOthers is the same
-	// share for the items of everyone else.
+	// Refused is the refusal rate of the agenda items that service users proposed. RefusedOthers is the refusal rate of
+	// the items that everyone else proposed.
 	Refused, RefusedOthers Share
 	// RefusedItems lists the full ids of the service users' items that were not admitted.
 	RefusedItems []string
 	// DaysToAdmission is the median number of days from proposing an item to its admission, for the service users'
 	// items. DaysToAdmissionOthers is the same for the items of everyone else.
 	DaysToAdmission, DaysToAdmissionOthers float64
-	// Admitted and AdmittedOthers count the service users' and the others' items that were admitted to the agenda.
+	// Admitted counts the admitted agenda items that service users proposed. AdmittedOthers counts everyone else's.
 	Admitted, AdmittedOthers int
 }
 
-// Agenda computes the statistics on the agenda items that were proposed between from and to. Whether a proposer is a
-// service user is taken from the group's list of members.
-func (r *Reading) Agenda(definition string, from, to time.Time) Agenda {
-	return AgendaOver([]*Reading{r}, definition, from, to)
+// Agenda compares the agenda items that service users proposed between from and to with everyone else's. Whether a
+// proposer is a service user is taken from the group's list of members.
+func (facts *Reading) Agenda(whoCountsAsUser string, from, to time.Time) Agenda {
+	return AgendaOver([]*Reading{facts}, whoCountsAsUser, from, to)
 }
 
-// AgendaOver computes statistics on the agenda items that were proposed between from and to, over several readings. It
-// compares the service users' items with everyone else's. definition says who counts as a service user.
-func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agenda {
+// AgendaOver compares the agenda items that service users proposed between from and to with everyone else's. It pools
+// several sets of facts, for example one per group.
+func AgendaOver(factSets []*Reading, whoCountsAsUser string, from, to time.Time) Agenda {
 	var agenda Agenda
 	var usersWaitDays, othersWaitDays []float64
-	for _, r := range readings {
-		for n := range r.items {
-			item := &r.items[n]
+	for _, facts := range factSets {
+		for n := range facts.items {
+			item := &facts.items[n]
 			if !inPeriod(item.proposedAt, from, to) {
 				continue
 			}
@@ -187,22 +189,22 @@ func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agen
 				continue
 			}
 
-			byUser := item.proposedByUser.under(definition)
+			proposerIsUser := item.proposerIsUser.get(whoCountsAsUser)
 			if item.decided {
-				agenda.Decided.addCase(byUser)
+				agenda.Decided.addCase(proposerIsUser)
 			}
 
-			refusedShare, waitingDays := &agenda.RefusedOthers, &othersWaitDays
-			if byUser {
-				refusedShare, waitingDays = &agenda.Refused, &usersWaitDays
+			refusalRate, waitingDays := &agenda.RefusedOthers, &othersWaitDays // "others" are not service users
+			if proposerIsUser {
+				refusalRate, waitingDays = &agenda.Refused, &usersWaitDays
 			}
 
-			refusedShare.addCase(item.refused)
+			refusalRate.addCase(item.admissionRefused)
 			if !item.admittedAt.IsZero() {
 				wait := item.admittedAt.Sub(item.proposedAt)
 				*waitingDays = append(*waitingDays, inDays(wait))
 			}
-			if byUser && item.refused {
+			if proposerIsUser && item.admissionRefused {
 				agenda.RefusedItems = append(agenda.RefusedItems, item.id)
 			}
 		}
@@ -213,76 +215,76 @@ func AgendaOver(readings []*Reading, definition string, from, to time.Time) Agen
 	return agenda
 }
 
-// Reach measures the voting power of service users: in theory under the rule, and with the actual ballots.
+// Reach holds statistics on the voting power of service users: in theory under the rule, and with the actual ballots.
 type Reach struct {
-	// Pivotal is the share of decisions in which service users could have changed the outcome by voting differently.
-	// Decisions for which this is unknown are left out.
+	// Pivotal is the share of decisions in which the service users' ballots were pivotal: voting differently could have
+	// changed the outcome. Decisions for which this is unknown are left out.
 	Pivotal Share
 	// MedianPower is the median voting power of the service users as a bloc, in [0,1].
 	MedianPower  float64
-	WithPower    int // number of decisions in which the users' voting power is defined, even if it is 0
-	WithoutPower int // number of decisions in which the users' voting power is 0
+	WithPower    int // the sample size of MedianPower: decisions with a known voting power, including 0
+	WithoutPower int // the number of decisions in which service users had a voting power of 0
 	// MedianMargin is the median number of service users who would have had to vote differently to change the outcome.
 	MedianMargin float64
-	// WithMargin counts the decisions whose outcome service users could have changed. MedianMargin covers these.
+	// WithMargin is the sample size of MedianMargin: the decisions whose outcome service users could have changed.
 	WithMargin int
 }
 
-// Reach computes the voting power of service users in the decisions that closed between from and to.
-func (r *Reading) Reach(definition string, from, to time.Time) Reach {
-	var reach Reach
+// Reach computes statistics on the voting power of service users in the decisions that closed between from and to.
+func (facts *Reading) Reach(whoCountsAsUser string, from, to time.Time) Reach {
+	var powerStats Reach
 	var powers, margins []float64
-	for _, d := range r.decisions {
+	for _, d := range facts.decisions {
 		if !inPeriod(d.closedAt, from, to) {
 			continue
 		}
 
-		influence := d.users.under(definition)
+		influence := d.userInfluence.get(whoCountsAsUser)
 		couldChangeOutcome := influence.pivotal == role.IsPivotal
 		if isKnown := couldChangeOutcome || influence.pivotal == role.NotPivotal; isKnown {
-			reach.Pivotal.addCase(couldChangeOutcome)
+			powerStats.Pivotal.addCase(couldChangeOutcome)
 		}
 		if influence.power >= 0 { // negative means undefined
 			powers = append(powers, influence.power)
 		}
 		if influence.power == 0 {
-			reach.WithoutPower++
+			powerStats.WithoutPower++
 		}
 		if influence.ballotsToFlip > 0 {
 			margins = append(margins, float64(influence.ballotsToFlip))
 		}
 	}
 
-	reach.MedianPower, reach.WithPower = median(powers), len(powers)
-	reach.MedianMargin, reach.WithMargin = median(margins), len(margins)
-	return reach
+	powerStats.MedianPower, powerStats.WithPower = median(powers), len(powers) // each median with its sample size
+	powerStats.MedianMargin, powerStats.WithMargin = median(margins), len(margins)
+	return powerStats
 }
 
-// Figures holds all statistics on the influence of service users in one workspace.
+// Figures is the full set of statistics on the influence of service users in one workspace.
 type Figures struct {
-	View           string         // the definition of service users that the statistics use: Strict or Broad
-	Reach          Reach          // the users' voting power
-	Success        Success        // how often the outcome was what most users wanted
-	Voice          Voice          // the users' share of the discussion
+	View           string         // who counts as a service user in these statistics: Strict or Broad
+	Reach          Reach          // statistics on the service users' voting power
+	Success        Success        // the service users' win rates in votes
+	Voice          Voice          // how much of the talking in meetings was done by service users
 	Agenda         Agenda         // who proposed the agenda items
-	Responsiveness Responsiveness // how the users' advice and proposals were answered
-	Changes        Changes        // decisions whose text was amended in response to a user
+	Responsiveness Responsiveness // how often and how quickly the service users' suggestions got an answer
+	Changes        Changes        // how often service users got the text of a decision amended
 	Implementation Implementation // how many adopted decisions were carried out
 }
 
 // Figures computes all statistics on the influence of service users between from and to, as known at asOf.
-func (r *Reading) Figures(definition string, from, to, asOf time.Time) Figures {
+func (facts *Reading) Figures(whoCountsAsUser string, from, to, asOf time.Time) Figures {
 	return Figures{
-		View:           definition,
-		Reach:          r.Reach(definition, from, to),
-		Success:        r.Success(definition, from, to),
-		Voice:          r.Voice(definition, from, to),
-		Agenda:         r.Agenda(definition, from, to),
-		Responsiveness: r.Responsiveness(definition, from, to, asOf),
-		Changes:        r.Changes(definition, from, to),
-		Implementation: r.Implementation(from, to, asOf),
+		View:           whoCountsAsUser,
+		Reach:          facts.Reach(whoCountsAsUser, from, to),   // voting power
+		Success:        facts.Success(whoCountsAsUser, from, to), // win rates
+		Voice:          facts.Voice(whoCountsAsUser, from, to),   // speaking time
+		Agenda:         facts.Agenda(whoCountsAsUser, from, to),
+		Responsiveness: facts.Responsiveness(whoCountsAsUser, from, to, asOf),
+		Changes:        facts.Changes(whoCountsAsUser, from, to),
+		Implementation: facts.Implementation(from, to, asOf),
 	}
 }
 
-// UserView reports whether who is the id of the service users as a group, in the strict or the broad definition.
-func UserView(who string) bool { return who == Strict || who == Broad }
+// UserView reports whether a stakeholder group's id stands for the service users, either narrowly or widely defined.
+func UserView(groupID string) bool { return groupID == Strict || groupID == Broad }

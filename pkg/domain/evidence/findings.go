@@ -16,13 +16,13 @@ import (
 // This file computes findings: individual cases that an auditor should look at, with the decisions and commits that
 // prove them. A finding does not assign blame, and never changes a role.
 
-// Code identifies a kind of finding for auditors. The codes must not change, because clients translate them.
+// Code is the kind of an audit finding, such as "closed_early". Codes must not change, because clients translate them.
 type Code string
 
 // The kinds of findings, in display order. In findings about a role, "users" are service users in the broad sense,
 // which includes family members and peer workers.
 const (
-	// TokenVote means that service users voted under a rule with which their votes could never change the outcome.
+	// TokenVote means a merely symbolic vote: under the rule, the service users' votes could never change the outcome.
 	TokenVote Code = "token_vote"
 	// Overridden means that service users took part in a decision that an outside authority then reversed or replaced.
 	Overridden Code = "overridden"
@@ -34,18 +34,18 @@ const (
 	AdviceUnanswered Code = "advice_unanswered"
 	// EntitledAbsent means that service users were entitled to vote but did not take part.
 	EntitledAbsent Code = "entitled_absent"
-	// ProxyOutside means that a proxy from another stakeholder group voted for a service user without instructions.
+	// ProxyOutside means that a service user's proxy came from outside their stakeholder group and had no instructions.
 	ProxyOutside Code = "proxy_outside"
 	// NotCarriedOut means that a decision's implementation was formally refused, or is late without an explanation.
 	NotCarriedOut Code = "not_carried_out"
-	// RuleChanged means that the voting rule was replaced in the 48 hours (Shortly) before voting opened.
+	// RuleChanged means that the voting rule was replaced in the 48 hours before voting opened.
 	RuleChanged Code = "rule_changed"
 	// PeopleAdded means that a voter joined the group or changed constituency in the 48 hours before voting opened.
 	PeopleAdded Code = "people_added"
 	// EnteredByStaff means that staff entered most of the service users' ballots, and the users did not confirm them.
 	EnteredByStaff Code = "entered_by_staff"
-	// ArrivalTipped means that people arrived during the vote, and a stakeholder group thereby gained or lost the power
-	// to adopt or block the proposal.
+	// ArrivalTipped means that late arrivals tipped the balance of power in a vote: a stakeholder group gained or lost
+	// the power to adopt or block the proposal.
 	ArrivalTipped Code = "arrival_tipped"
 	// Rerun means that a later vote on an agenda item had a different outcome than the previous one.
 	Rerun Code = "rerun"
@@ -57,13 +57,13 @@ const (
 	OutcomeDiffers Code = "outcome_differs"
 	// Rewritten means that the rule or the votes of a decision were replaced after it closed.
 	Rewritten Code = "rewritten"
-	// Relabelled means that a group changed its scope or area after it had taken decisions.
+	// Relabelled means that a group changed how it is labelled (its scope or subject area) after taking decisions.
 	Relabelled Code = "relabelled"
 	// UnloggedDecision means that a participant reported a decision that was taken outside Tavolo.
 	UnloggedDecision Code = "unlogged_decision"
 	// ClosedEarly means that a vote was closed before its announced deadline.
 	ClosedEarly Code = "closed_early"
-	// ReplyMissing means that a questionnaire's respondents still have no reply, more than AnswerWithin after it closed.
+	// ReplyMissing means that a questionnaire closed over 30 days ago and its respondents still have no reply.
 	ReplyMissing Code = "reply_missing"
 	// AnswerLate means that the management missed its deadline for confirming or refusing a decision.
 	AnswerLate Code = "answer_late"
@@ -71,7 +71,7 @@ const (
 	PeopleRemoved Code = "people_removed"
 )
 
-// Codes lists all kinds of findings in display order.
+// Codes lists the codes of all kinds of audit findings, in display order.
 var Codes = []Code{
 	TokenVote, Overridden, UnverifiedConsensus, ObjectionDismissed, AdviceUnanswered, EntitledAbsent, ProxyOutside,
 	NotCarriedOut, RuleChanged, PeopleAdded, EnteredByStaff, ArrivalTipped, Rerun, VoteCancelled, VoteRepeated,
@@ -90,37 +90,37 @@ type Finding struct {
 	Groups []string
 	// People is the number of people concerned. A finding never identifies them.
 	People int
-	// At is when the case occurred, for example when the decision closed or the advice was given.
+	// At is when the irregularity occurred, for example when the decision closed or the advice was given.
 	At time.Time
 	// Evidence lists the log sequences of the commits that prove the finding, in ascending order.
 	Evidence []uint64
-	// Rewrite describes how the voting rule or the ballots were replaced. It is nil unless Code is Rewritten.
+	// Rewrite describes a correction of a closed decision's rule or ballots. Other kinds of findings leave it nil.
 	Rewrite *Replacement
-	// Relabelling holds the group's scope before and after the change. It is nil unless Code is Relabelled.
-	Relabelling *Relabelling
+	// Relabelling is set only if the finding is that a group changed its scope or area. It has the old and new scope.
+	Relabelling *ScopeChange
 }
 
-// Findings returns the irregularities between from and to that an auditor should look at, as known at asOf. They are
-// sorted by code and then by time.
-func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
+// Findings returns the period's irregularities for an auditor to look at, as known at asOf. The period runs between
+// from and to. The findings are sorted by code and then by time.
+func (facts *Reading) Findings(from, to, asOf time.Time) []Finding {
 	var findings []Finding
-	for _, d := range r.decisions {
+	for _, d := range facts.decisions {
 		if inPeriod(d.closedAt, from, to) {
 			findings = append(findings, d.findings...)
 			findings = append(findings, d.lateConfirmationFindings(asOf)...)
 		}
 	}
 
-	findings = append(findings, r.adviceFindings(from, to, asOf)...)
-	for _, f := range r.otherFindings {
-		isReplyNotDueYet := f.Code == ReplyMissing && asOf.Sub(f.At) <= AnswerWithin
-		isFutureRelabelling := f.Code == Relabelled && f.At.After(asOf)
-		if inPeriod(f.At, from, to) && !isReplyNotDueYet && !isFutureRelabelling {
+	findings = append(findings, facts.adviceFindings(from, to, asOf)...)
+	for _, f := range facts.otherFindings {
+		isReplyNotDueYet := f.Code == ReplyMissing && asOf.Sub(f.At) <= AnswerWithin // the limit is 30 days
+		isFutureScopeChange := f.Code == Relabelled && f.At.After(asOf)
+		if inPeriod(f.At, from, to) && !isReplyNotDueYet && !isFutureScopeChange {
 			findings = append(findings, f)
 		}
 	}
 
-	findings = append(findings, r.notCarriedOutFindings(from, to, asOf)...)
+	findings = append(findings, facts.notCarriedOutFindings(from, to, asOf)...)
 
 	for i := range findings {
 		f := &findings[i]
@@ -142,14 +142,14 @@ func (r *Reading) Findings(from, to, asOf time.Time) []Finding {
 
 // notCarriedOutFindings returns a finding for each decision of the period whose implementation was refused, or is
 // overdue at asOf without an explanation.
-func (r *Reading) notCarriedOutFindings(from, to, asOf time.Time) (findings []Finding) {
-	implementation := r.Implementation(from, to, asOf)
+func (facts *Reading) notCarriedOutFindings(from, to, asOf time.Time) (findings []Finding) {
+	completionStats := facts.Implementation(from, to, asOf)
 	isNotCarriedOut := map[string]bool{} // by decision id
-	for _, id := range slices.Concat(implementation.Refused, implementation.Overdue) {
+	for _, id := range slices.Concat(completionStats.Refused, completionStats.Overdue) {
 		isNotCarriedOut[id] = true
 	}
 
-	for _, d := range r.decisions {
+	for _, d := range facts.decisions {
 		if isNotCarriedOut[d.id] {
 			findings = append(findings, Finding{
 				Code: NotCarriedOut, Decisions: []string{d.id}, Item: d.item, At: d.closedAt, Evidence: d.actSeqs,
@@ -166,7 +166,8 @@ func newFinding(code Code, d *aggregate.Aggregate, evidence ...uint64) Finding {
 	return Finding{Code: code, Decisions: []string{d.ID}, Item: vote.Item, At: vote.ClosedAt, Evidence: evidence}
 }
 
-// findingsByReason maps each irregular reason for a service user's role to the finding that auditors see.
+// findingsByReason says which explanations of a service user's role are reported to auditors, and under which code. For
+// example, a vote that could never change the outcome (role.TokenVote) is reported.
 var findingsByReason = map[role.Reason]Code{
 	role.TokenVote:              TokenVote,
 	role.Overridden:             Overridden,
@@ -175,15 +176,15 @@ var findingsByReason = map[role.Reason]Code{
 	role.ProxyOutOfConstituency: ProxyOutside,
 }
 
-// roleFindings returns the irregularities in the service users' roles in one decision, for example that their vote had
-// no power. judgements gives the role of each person and group. The result has at most one finding per code.
+// roleFindings reports to auditors how service users were sidelined in one decision, for example that their vote had no
+// power. judgements gives the role of each person and group. The result has at most one finding per code.
 func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgement) []Finding {
 	findingsByCode := map[Code]*Finding{}
 	for _, judgement := range judgements {
 		isIndividualUser := slices.ContainsFunc(c.Participants, func(p role.Participant) bool {
 			return p.ID == judgement.Who && isUserInBroadSense(p.Constituency)
 		})
-		isUserGroup := UserView(judgement.Who)
+		isUserGroup := UserView(judgement.Who) // UserView: the id stands for the service users as a group
 		if !isIndividualUser && !isUserGroup {
 			continue
 		}
@@ -215,31 +216,33 @@ func roleFindings(d *aggregate.Aggregate, c *role.Case, judgements []role.Judgem
 	return findings
 }
 
-// findingCodesOf returns the kinds of irregularities that follow from a service user's role in a decision.
+// findingCodesOf returns the problems to report to auditors, given the assessment of a service user's role in a
+// decision.
 func findingCodesOf(judgement role.Judgement) (codes []Code) {
 	if code, isIrregular := findingsByReason[judgement.Reason]; isIrregular {
 		codes = append(codes, code)
 	}
 
-	hasClearRole := judgement.Role != role.Other // none, consultative or decisive
-	if hasClearRole && slices.Contains(judgement.Flags, "entitled_absent") {
+	hasClearRole := judgement.Role != role.Other                             // none, consultative or decisive
+	if hasClearRole && slices.Contains(judgement.Flags, "entitled_absent") { // could vote, but did not take part
 		codes = append(codes, EntitledAbsent)
 	}
 
 	return codes
 }
 
-// lastMinuteChangeFindings reports a replaced voting rule and newly added voters shortly before a vote opened.
+// lastMinuteChangeFindings returns audit findings for two kinds of changes in the 48 hours before a vote opened: the
+// voting rule was replaced, or voters were added.
 func lastMinuteChangeFindings(d *aggregate.Aggregate, changes RecentChanges) (findings []Finding) {
 	if len(changes.Rule) > 0 {
-		evidence := append(slices.Clone(changes.Rule), d.Decision.OpenedSeq)
-		findings = append(findings, newFinding(RuleChanged, d, evidence...))
+		proofSeqs := append(slices.Clone(changes.Rule), d.Decision.OpenedSeq) // Rule has the rules' log sequences
+		findings = append(findings, newFinding(RuleChanged, d, proofSeqs...))
 	}
 
 	peopleAdded := newFinding(PeopleAdded, d)
 	for _, e := range d.Decision.Electors {
-		joinedSeq, isNewcomer := changes.Came[e.Participant]
-		mayVote := decision.Binding(e.Standing)
+		joinedSeq, isNewcomer := changes.Came[e.Participant] // Came holds the people who joined recently
+		mayVote := decision.Binding(e.Standing)              // the elector may vote, object or veto, not only advise
 		if !isNewcomer || !mayVote {
 			continue
 		}
@@ -319,7 +322,7 @@ func staffEntryFindings(d *aggregate.Aggregate, c *role.Case) []Finding {
 func electorsAtOpening(vote *decision.State) (electors []*eventv1.Elector) {
 	for _, elector := range vote.Electors {
 		originalEntry, arrivedLate := elector, false
-		for _, change := range vote.Joined {
+		for _, change := range vote.Joined { // lists both arrivals and declarations of a constituency
 			if change.Participant == elector.Participant {
 				originalEntry = change.Was // the entry before the change, or nil if there was none
 				arrivedLate = arrivedLate || originalEntry == nil
@@ -342,41 +345,41 @@ func arrivalFindings(d *aggregate.Aggregate) []Finding {
 		return nil
 	}
 
-	withArrivals := decision.NewPoll(vote.Charter.Rule, vote.Electors)
-	withoutArrivals := decision.NewPoll(vote.Charter.Rule, electorsAtOpening(vote))
+	finalElectorate := decision.NewPoll(vote.Charter.Rule, vote.Electors)
+	initialElectorate := decision.NewPoll(vote.Charter.Rule, electorsAtOpening(vote))
 
-	// The groups to examine are the service users and each constituency.
-	memberTestByGroup := map[string]func(decision.Voter) bool{
+	// Build a function that selects the members of each group: all service users (Broad), and each constituency.
+	memberFilterByGroup := map[string]func(decision.Voter) bool{
 		Broad: func(v decision.Voter) bool { return isUserInBroadSense(v.Constituency) },
 	}
-	for _, voter := range withArrivals.Voters {
+	for _, voter := range finalElectorate.Voters {
 		group := constituencyGroupID(voter.Constituency)
-		memberTestByGroup[group] = func(v decision.Voter) bool { return v.Constituency == voter.Constituency }
+		memberFilterByGroup[group] = func(v decision.Voter) bool { return v.Constituency == voter.Constituency }
 	}
 
-	finding := newFinding(ArrivalTipped, d)
-	for _, group := range slices.Sorted(maps.Keys(memberTestByGroup)) {
-		isMember := memberTestByGroup[group]
-		canAdopt, canBlock := withArrivals.Sways(isMember)
-		couldAdopt, couldBlock := withoutArrivals.Sways(isMember)
+	powerShiftFinding := newFinding(ArrivalTipped, d)
+	for _, group := range slices.Sorted(maps.Keys(memberFilterByGroup)) {
+		memberFilter := memberFilterByGroup[group]
+		canAdopt, canBlock := finalElectorate.Sways(memberFilter)       // what the group can do on its own
+		couldAdopt, couldBlock := initialElectorate.Sways(memberFilter) // what it could do before the arrivals
 		if canAdopt != couldAdopt || canBlock != couldBlock {
-			finding.Groups = append(finding.Groups, group)
+			powerShiftFinding.Groups = append(powerShiftFinding.Groups, group)
 		}
 	}
 
-	if len(finding.Groups) == 0 {
+	if len(powerShiftFinding.Groups) == 0 {
 		return nil
 	}
 
 	for _, joined := range vote.Joined {
-		if isVoter := withArrivals.Index(joined.Participant) >= 0; isVoter {
-			finding.People++
-			finding.Evidence = append(finding.Evidence, joined.Seq)
+		if isVoter := finalElectorate.Index(joined.Participant) >= 0; isVoter {
+			powerShiftFinding.People++
+			powerShiftFinding.Evidence = append(powerShiftFinding.Evidence, joined.Seq)
 		}
 	}
 
-	finding.Evidence = append(finding.Evidence, vote.OpenedSeq, vote.ClosedSeq)
-	return []Finding{finding}
+	powerShiftFinding.Evidence = append(powerShiftFinding.Evidence, vote.OpenedSeq, vote.ClosedSeq)
+	return []Finding{powerShiftFinding}
 }
 
 // rerunFinding returns a finding if the vote d overturned the previous vote on the same agenda item. The previous vote
@@ -417,8 +420,8 @@ func (d *decisionFacts) hasOutcome() bool {
 	return d.outcome == eventv1.Outcome_OUTCOME_ADOPTED || d.outcome == eventv1.Outcome_OUTCOME_REJECTED
 }
 
-// OfUndecided extracts the findings for auditors from a decision that is not closed: one for each of its cancelled or
-// withdrawn votes. Such a decision affects no statistic, so the returned Part holds nothing else.
+// OfUndecided extracts audit findings from a decision that is not closed. It reports each attempt to vote on the
+// decision that was cancelled or withdrawn. Such a decision affects no statistic, so the result holds only findings.
 func OfUndecided(a *aggregate.Aggregate) Part {
 	initiativeKey, _ := a.InitiativeKey()
 	vote := a.Decision
@@ -433,7 +436,7 @@ func OfUndecided(a *aggregate.Aggregate) Part {
 		return Part{}
 	}
 
-	return Part{initiative: &initiativePart{id: initiativeKey.ID, findings: findings}}
+	return Part{initiative: &initiativeFacts{id: initiativeKey.ID, findings: findings}}
 }
 
 // removedVoteFindings returns a finding for each vote on the decision that was later withdrawn from the minutes.
@@ -448,7 +451,8 @@ func removedVoteFindings(a *aggregate.Aggregate) (findings []Finding) {
 	return findings
 }
 
-// unloggedDecisionFindings returns a finding for each report by a group member that a decision was taken outside Tavolo.
+// unloggedDecisionFindings returns a finding for each report by a group member that a decision was taken outside
+// Tavolo.
 func unloggedDecisionFindings(a *aggregate.Aggregate) (findings []Finding) {
 	for _, report := range a.Initiative.Unlogged {
 		findings = append(findings, Finding{
@@ -458,9 +462,9 @@ func unloggedDecisionFindings(a *aggregate.Aggregate) (findings []Finding) {
 	return findings
 }
 
-// OfQuestionnaire checks whether the group still owes a reply to the people who answered a questionnaire. If so, it
-// returns a Part (an input to the audit report) with the finding ReplyMissing. The report shows the finding only after
-// the time for a reply (AnswerWithin) is up.
+// OfQuestionnaire extracts the audit finding ReplyMissing from a questionnaire whose respondents still await the
+// group's reply. Otherwise it returns the zero value. The audit report shows the finding only after the 30 days allowed
+// for a reply.
 func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	q := a.Questionnaire
 	hasAnswers := len(q.Answers) > 0 || q.Closing.GetAnswered() > 0
@@ -468,7 +472,8 @@ func OfQuestionnaire(a *aggregate.Aggregate) Part {
 		return Part{}
 	}
 
-	// An anonymous questionnaire runs until a command closes it. Any other ends at its deadline, even in the phase Open.
+	// An anonymous questionnaire runs until a command closes it. Any other ends at its deadline, even in the phase
+	// Open.
 	if isAnonymous := !q.Named(); isAnonymous && q.Phase == questionnaire.Open {
 		return Part{}
 	}
@@ -477,26 +482,25 @@ func OfQuestionnaire(a *aggregate.Aggregate) Part {
 	finding := Finding{
 		Code: ReplyMissing, Initiative: initiativeKey.ID, Item: q.Item, At: q.ClosesAt, Evidence: []uint64{q.ClosedSeq},
 	}
-	return Part{initiative: &initiativePart{id: initiativeKey.ID, findings: []Finding{finding}}}
+	return Part{initiative: &initiativeFacts{id: initiativeKey.ID, findings: []Finding{finding}}}
 }
 
-// unansweredImportFindings checks the questionnaires that were imported from minutes for the agenda item a. It returns
-// the finding ReplyMissing for each questionnaire whose respondents got no reply from the group, or nil if there is
-// none.
-func unansweredImportFindings(a *aggregate.Aggregate) *initiativePart {
+// unansweredImportFindings checks an agenda item's questionnaires that were imported from minutes. It returns the
+// finding ReplyMissing for each questionnaire whose respondents got no reply from the group, or nil if there is none.
+func unansweredImportFindings(a *aggregate.Aggregate) *initiativeFacts {
 	initiativeKey, _ := a.InitiativeKey()
 	var findings []Finding
-	for _, imported := range a.Item.StatedSources("") { // the latest version of each imported source
-		questionnaireID := imported.People.Questionnaire // empty for a focus group
+	for _, imported := range a.Item.StatedSources("") { // the latest version of each imported consultation
+		questionnaireID := imported.People.Questionnaire // People says who was asked; a focus group has no such id
 		if questionnaireID == "" || imported.People.Answered == 0 {
 			continue
 		}
 
-		// The minutes of several sessions can describe the same questionnaire, and any version can have the reply.
-		hasReply := slices.ContainsFunc(a.Item.Stated, func(version questionnaire.Stated) bool {
+		// Stated holds all imported versions of the questionnaire. The group's reply can be in any of them.
+		groupHasReplied := slices.ContainsFunc(a.Item.Stated, func(version questionnaire.Stated) bool {
 			return version.People.Questionnaire == questionnaireID && version.Result.Reply != nil
 		})
-		if !hasReply {
+		if !groupHasReplied {
 			closedAt := cmp.Or(imported.Result.ClosesAt, imported.At) // falls back to the time of the session
 			findings = append(findings, Finding{
 				Code: ReplyMissing, Initiative: initiativeKey.ID, Item: a.ID,
@@ -509,20 +513,20 @@ func unansweredImportFindings(a *aggregate.Aggregate) *initiativePart {
 		return nil
 	}
 
-	return &initiativePart{id: initiativeKey.ID, findings: findings}
+	return &initiativeFacts{id: initiativeKey.ID, findings: findings}
 }
 
-// adviceFindings returns findings for the service users' advice that was not answered in time. All such advice on one
+// adviceFindings reports to auditors the service users' advice that was not answered in time. All such advice on one
 // agenda item in one session is merged into a single finding.
-func (r *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
+func (facts *Reading) adviceFindings(from, to, asOf time.Time) []Finding {
 	type discussionKey struct{ item, session string }
 	type adviserKey struct{ item, session, participant string }
 	var findings []Finding
 	findingIndexes := map[discussionKey]int{}
 	countedAdvisers := map[adviserKey]bool{}
-	for _, advice := range r.advice {
+	for _, advice := range facts.advice {
 		isOverdue := !advice.answered && asOf.Sub(advice.At) > AnswerWithin
-		isFromServiceUser := advice.byUser.under(Broad)
+		isFromServiceUser := advice.authorIsUser.get(Broad) // Broad includes family members and peer workers
 		if !isOverdue || !isFromServiceUser || !inPeriod(advice.At, from, to) {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 // This file computes the context for the headline, which is the median role of service users in a period: the data on
 // which it is based, its trend, and robustness checks that compute the role in other ways (docs/rules/figures.md).
 
-// RoleCount is the number of cases, usually decisions, in which service users had each role.
+// RoleCount counts how often service users had each role in decisions. Some recounts use meetings or items as the unit.
 type RoleCount struct{ Decisive, Consultative, None, Other int }
 
 func (c *RoleCount) add(r role.Role) {
@@ -39,7 +39,7 @@ func (c RoleCount) Tallies() []Tally {
 	return slices.DeleteFunc(tallies, func(t Tally) bool { return t.N == 0 })
 }
 
-// Median returns the median role, or "" if there are fewer than role.LeastIncluded cases.
+// Median returns the middle role in the order none < consultative < decisive, or "" if fewer than 3 roles were counted.
 func (c RoleCount) Median() role.Role {
 	if c.Cases() < role.LeastIncluded {
 		return ""
@@ -47,14 +47,14 @@ func (c RoleCount) Median() role.Role {
 	return c.medianWithoutMinimum()
 }
 
-// medianWithoutMinimum returns the median role, however few cases there are.
+// medianWithoutMinimum returns the middle role in the order none < consultative < decisive, for a sample of any size.
 func (c RoleCount) medianWithoutMinimum() role.Role {
 	tallies := c.Tallies()
 	if len(tallies) == 1 { // fast path: most agenda items have only one decision
 		return tallies[0].Role
 	}
 	const key, minIncluded = "", 1
-	return OverTallies(key, tallies, minIncluded).Role
+	return OverTallies(key, tallies, minIncluded).Role // computes the median from the counts
 }
 
 // ShareAtLeast returns the share of cases in which service users had the role r or a stronger one. r should be Decisive
@@ -69,7 +69,7 @@ func (c RoleCount) ShareAtLeast(r role.Role) Share {
 // countRoles counts the service users' roles in the votes that pass keep and count towards the median role.
 func countRoles(votes []Vote, keep func(*Vote) bool) (count RoleCount) {
 	for i := range votes {
-		if v := &votes[i]; v.IsInMedian() && keep(v) {
+		if v := &votes[i]; v.CountsInRoleStats() && keep(v) {
 			count.add(v.Role)
 		}
 	}
@@ -81,21 +81,21 @@ func anyVote(*Vote) bool { return true }
 // Roles counts the period's decisions by the role that service users had.
 func (r PeriodData) Roles() RoleCount { return countRoles(r.Votes, anyVote) }
 
-// Basis describes the amount of data on which a median role is based.
+// Basis holds the sample sizes behind the statistics on the service users' role: decisions, meetings and people.
 type Basis struct {
-	Decisions int // number of decisions that count towards the median role
-	HeldLive  int // how many of them were held live in Tavolo, not imported
-	LeftOut   int // number of decisions that are excluded from the median role
-	// Meetings and Groups are the numbers of meetings and groups that took the included decisions.
+	Decisions int // the number of decisions in the sample
+	HeldLive  int // the number of sampled decisions that were voted on live in Tavolo, not imported
+	LeftOut   int // the number of decisions excluded from the sample, for lack of data or of an outcome
+	// Meetings and Groups count the meetings and the groups that took the decisions in the sample.
 	Meetings, Groups int
-	// Users is the number of distinct service users at these meetings. A person in several groups is counted once per
-	// group, because their participant ids are not linked.
+	// Users counts the distinct service users at the meetings in the sample. A person in several groups is counted once
+	// per group, because their participant ids are not linked.
 	Users int
-	// UsersIncomplete is true if more service users may have attended, so that Users is a lower bound.
+	// UsersIncomplete is true if attendance is only partly known, so that the count of service users is a lower bound.
 	UsersIncomplete bool
 }
 
-// Plus returns the sum of b and the basis of another department.
+// Plus adds up the sample sizes of two departments, field by field.
 func (b Basis) Plus(other Basis) Basis {
 	return Basis{
 		Decisions: b.Decisions + other.Decisions, HeldLive: b.HeldLive + other.HeldLive, LeftOut: b.LeftOut + other.LeftOut,
@@ -104,12 +104,12 @@ func (b Basis) Plus(other Basis) Basis {
 	}
 }
 
-// Basis counts the decisions, meetings, groups and service users behind the period's median role.
+// Basis returns the sample sizes of the period's statistics: its decisions, meetings, groups and service users.
 func (r PeriodData) Basis() (basis Basis) {
 	sessionIDs := map[string]bool{}
 	for i := range r.Votes {
 		v := &r.Votes[i]
-		if !v.IsInMedian() {
+		if !v.CountsInRoleStats() {
 			basis.LeftOut++
 			continue
 		}
@@ -141,7 +141,7 @@ func (r PeriodData) Basis() (basis Basis) {
 	return basis
 }
 
-// BasisByGroup counts the decisions, meetings and service users behind each group's median role, by group id.
+// BasisByGroup returns each group's sample sizes (its decisions, meetings and service users), by group id.
 func (r PeriodData) BasisByGroup() map[string]Basis {
 	votesByGroup := map[string][]Vote{}
 	for _, v := range r.Votes {
@@ -156,18 +156,18 @@ func (r PeriodData) BasisByGroup() map[string]Basis {
 	return bases
 }
 
-// CheckCode identifies a robustness check: an alternative way to compute the median role. The codes must not change,
-// because clients translate them.
+// CheckCode identifies a robustness check, which recounts the service users' roles in another way to see whether the
+// result holds. The codes must not change, because clients translate them.
 type CheckCode string
 
 const (
-	PerMeeting   CheckCode = "per_meeting"   // counts each meeting once, with its own median role
-	PerItem      CheckCode = "per_item"      // counts each agenda item once, with its own median role
-	OnlyHeldLive CheckCode = "held_here"     // counts only votes held live in Tavolo, not imported ones
-	OnlyMarked   CheckCode = "important"     // counts only agenda items that a service user marked as important
+	PerMeeting   CheckCode = "per_meeting"   // recounts the users' roles with one value per meeting, not per decision
+	PerItem      CheckCode = "per_item"      // recounts the users' roles with one value per agenda item
+	OnlyHeldLive CheckCode = "held_here"     // recounts only the votes held "here", live in Tavolo, and not imported
+	OnlyMarked   CheckCode = "important"     // recounts only the agenda items that a service user marked "important"
 	OnlyPlanning CheckCode = "planning"      // counts only decisions on strategic planning
-	LaterHalf    CheckCode = "later_half"    // counts only the later half of the period's quarters
-	WithoutGroup CheckCode = "without_group" // leaves out the group that raises the role the most
+	LaterHalf    CheckCode = "later_half"    // recounts only the decisions in the second half of the period
+	WithoutGroup CheckCode = "without_group" // recounts without the group that most improves the users' result
 	OnlyInvited  CheckCode = "invited"       // counts only decisions to which service users were invited
 )
 
@@ -176,23 +176,23 @@ var CheckCodes = []CheckCode{
 	PerMeeting, OnlyHeldLive, OnlyMarked, PerItem, OnlyPlanning, LaterHalf, WithoutGroup, OnlyInvited,
 }
 
-// Check is the result of a robustness check, which counts the service users' roles in an alternative way.
+// Check holds the result of one robustness check: the service users' roles, recounted in another way.
 type Check struct {
 	Code CheckCode
-	// Roles counts the cases by the role that service users had, under this check's way of counting.
+	// Roles says how often service users had each role in this recount, for example in how many meetings.
 	Roles RoleCount
-	// Withheld is true if too few decisions are on items that users marked as important, so that the check OnlyMarked
-	// cannot be shown. Roles is then empty.
+	// Withheld is true if the recount of "important" agenda items is hidden, because it covers too few decisions. Roles
+	// is then empty.
 	Withheld bool
-	// Initiative is the id of the group that the check WithoutGroup omits.
+	// Initiative is set if this recount leaves out one group (initiative). It is that group's id.
 	Initiative string
-	// since is the start of the later half of the period, for the check LaterHalf.
-	since time.Time
+	// laterHalfStart is set if this recount covers only the second half of the period. It is the start of that half.
+	laterHalfStart time.Time
 }
 
-// Checks runs the robustness checks, each of which recounts the service users' roles in another way. The results are in
-// the order of CheckCodes. The check LaterHalf needs decisions in several quarters, and WithoutGroup needs several
-// groups; otherwise they are omitted.
+// Checks tests whether the service users' overall role holds when it is computed in other ways, for example per meeting
+// instead of per decision. The results are in the order of CheckCodes. LaterHalf is omitted unless several quarters
+// have decisions, and WithoutGroup is omitted unless there are several groups.
 func (r PeriodData) Checks() []Check {
 	isMarkedImportant := func(v *Vote) bool { return v.important }
 	importantOnly := Check{Code: OnlyMarked, Roles: countRoles(r.Votes, isMarkedImportant)}
@@ -208,30 +208,30 @@ func (r PeriodData) Checks() []Check {
 		{Code: OnlyPlanning, Roles: countRoles(r.Votes, hasTrait(InPlanningGroup))},
 	}
 	if start, found := laterHalfStart(r); found {
-		laterHalf := Check{Code: LaterHalf, since: start}
-		laterHalf.Roles = countRoles(r.Votes, laterHalf.includes)
-		checks = append(checks, laterHalf)
+		secondHalfRecount := Check{Code: LaterHalf, laterHalfStart: start}
+		secondHalfRecount.Roles = countRoles(r.Votes, secondHalfRecount.includes)
+		checks = append(checks, secondHalfRecount)
 	}
-	if weakest, found := r.leaveOneGroupOut(); found {
-		checks = append(checks, weakest)
+	if withoutBestGroup, found := r.leaveOneGroupOut(); found {
+		checks = append(checks, withoutBestGroup)
 	}
 
-	return append(checks, Check{Code: OnlyInvited, Roles: countRoles(r.Votes, isInvited)})
+	return append(checks, Check{Code: OnlyInvited, Roles: countRoles(r.Votes, usersWereInvited)})
 }
 
-// isInvited reports whether service users were invited to take part in the vote in any way.
-func isInvited(v *Vote) bool { return v.Reason != role.NotInvited }
+// usersWereInvited reports whether service users were invited to take part in the vote in any way.
+func usersWereInvited(v *Vote) bool { return v.Reason != role.NotInvited } // Reason explains their role
 
 // hasTrait returns a predicate that selects the votes with the given trait.
 func hasTrait(trait Traits) func(*Vote) bool {
 	return func(v *Vote) bool { return v.Traits.Has(trait) }
 }
 
-// rolesBy counts the service users' roles for each key, in the votes that count towards the median role.
+// rolesBy groups the usable votes by key, such as their session, and counts the service users' roles in each group.
 func (r PeriodData) rolesBy(key func(*Vote) string) map[string]RoleCount {
 	counts := map[string]RoleCount{}
 	for i := range r.Votes {
-		if v := &r.Votes[i]; v.IsInMedian() {
+		if v := &r.Votes[i]; v.CountsInRoleStats() {
 			count := counts[key(v)]
 			count.add(v.Role)
 			counts[key(v)] = count
@@ -240,7 +240,8 @@ func (r PeriodData) rolesBy(key func(*Vote) string) map[string]RoleCount {
 	return counts
 }
 
-// countMediansBy groups the votes by key, and counts each group as a single case that has the group's median role.
+// countMediansBy groups the votes by key, such as their session. It finds the service users' median role in each
+// session, and counts how many sessions had each role.
 func (r PeriodData) countMediansBy(key func(*Vote) string) (medians RoleCount) {
 	for _, count := range r.rolesBy(key) {
 		medians.add(count.medianWithoutMinimum())
@@ -248,55 +249,56 @@ func (r PeriodData) countMediansBy(key func(*Vote) string) (medians RoleCount) {
 	return medians
 }
 
-// leaveOneGroupOut tests whether the service users' median role depends on a single group. It recounts the roles
-// without each group in turn, and returns the recount in which users least often have the median role or a stronger
-// one. found is false if no recount has enough decisions.
+// leaveOneGroupOut tests whether the service users' overall role depends on a single group. It recounts the roles
+// without each group in turn, and returns the recount that is worst for them. If their overall role is "decisive", that
+// is the recount with the lowest share of decisive roles. found is false if no recount has enough decisions.
 func (r PeriodData) leaveOneGroupOut() (weakest Check, found bool) {
-	total := r.Roles()
-	medianRole := total.Median()
+	allRoles := r.Roles()
+	medianRole := allRoles.Median()
 	rolesByGroup := r.rolesBy(func(v *Vote) string { return v.Initiative })
 
 	for _, id := range slices.Sorted(maps.Keys(rolesByGroup)) {
-		omittedRoles := rolesByGroup[id]
-		remainingRoles := RoleCount{
-			Decisive: total.Decisive - omittedRoles.Decisive, Consultative: total.Consultative - omittedRoles.Consultative,
-			None: total.None - omittedRoles.None, Other: total.Other - omittedRoles.Other,
+		groupRoles := rolesByGroup[id]
+		otherGroupsRoles := RoleCount{
+			Decisive:     allRoles.Decisive - groupRoles.Decisive,
+			Consultative: allRoles.Consultative - groupRoles.Consultative,
+			None:         allRoles.None - groupRoles.None, Other: allRoles.Other - groupRoles.Other,
 		}
-		if remainingRoles.Cases() < role.LeastIncluded {
+		if otherGroupsRoles.Cases() < role.LeastIncluded {
 			continue
 		}
 
-		share := remainingRoles.ShareAtLeast(medianRole).fraction()
+		share := otherGroupsRoles.ShareAtLeast(medianRole).fraction()
 		if !found || share < weakest.Roles.ShareAtLeast(medianRole).fraction() {
-			weakest, found = Check{Code: WithoutGroup, Roles: remainingRoles, Initiative: id}, true
+			weakest, found = Check{Code: WithoutGroup, Roles: otherGroupsRoles, Initiative: id}, true
 		}
 	}
 
 	return weakest, found
 }
 
-// Direction is the trend of the service users' role from the earlier to the later half of a period's quarters.
+// Direction is a trend: whether the service users' role got better or worse in the second half of a period.
 type Direction struct {
 	// Code is the trend: "better", "worse", "unclear" (not significant) or "too_few" (not enough decisions). For
 	// "too_few", the other fields are zero.
 	Code string
-	// Role is the role whose share is compared between the two halves.
+	// Role is the role whose frequency the trend compares between the first and the second half of the period.
 	Role role.Role
-	// Earlier and Later are the shares of Role in the two halves of the period.
+	// Earlier and Later say how often service users had the compared role in the period's first and second half.
 	Earlier, Later Share
-	// Difference is Later minus Earlier, with its confidence interval.
+	// Difference is the size of the trend: the share in the second half minus the first, with its confidence interval.
 	Difference Difference
-	// LaterHalfStart is the start of the later half.
+	// LaterHalfStart is the time at which the period is split into the two halves that the trend compares.
 	LaterHalfStart time.Time
 }
 
-// laterHalfStart splits the calendar quarters that have decisions into an earlier and a later half. It returns the
-// start of the later half. found is false if fewer than two quarters have decisions.
+// laterHalfStart splits the calendar quarters that have usable decisions into an earlier and a later half. It returns
+// the start of the later half. found is false if fewer than two quarters have usable decisions.
 func laterHalfStart(departments ...PeriodData) (start time.Time, found bool) {
 	quarters := map[time.Time]bool{}
 	for _, data := range departments {
 		for i := range data.Votes {
-			if v := &data.Votes[i]; v.IsInMedian() {
+			if v := &data.Votes[i]; v.CountsInRoleStats() {
 				quarters[quarterStart(v.ClosedAt)] = true
 			}
 		}
@@ -309,14 +311,14 @@ func laterHalfStart(departments ...PeriodData) (start time.Time, found bool) {
 	return quarterStarts[len(quarterStarts)/2], true
 }
 
-// DirectionOf returns the trend of the service users' role. It compares how often they had a decisive role in the
+// DirectionOf computes the trend of the service users' role. It compares how often they had a decisive role in the
 // earlier and the later half of the period. If they never had one, it compares the consultative role instead. The
 // confidence interval accounts for clustering by department.
 func DirectionOf(departments ...PeriodData) Direction {
-	tooFew := Direction{Code: "too_few"}
+	tooFewDecisionsResult := Direction{Code: "too_few"}
 	midpoint, found := laterHalfStart(departments...)
 	if !found {
-		return tooFew
+		return tooFewDecisionsResult
 	}
 
 	comparedRole := role.Consultative
@@ -324,7 +326,7 @@ func DirectionOf(departments ...PeriodData) Direction {
 		comparedRole = role.Decisive
 	}
 
-	direction := Direction{Role: comparedRole, LaterHalfStart: midpoint}
+	trend := Direction{Role: comparedRole, LaterHalfStart: midpoint}
 	isEarlier := func(v *Vote) bool { return v.ClosedAt.Before(midpoint) }
 	isLater := func(v *Vote) bool { return !isEarlier(v) }
 	var earlierShares, laterShares []Share
@@ -332,21 +334,21 @@ func DirectionOf(departments ...PeriodData) Direction {
 		earlierShare := countRoles(data.Votes, isEarlier).ShareAtLeast(comparedRole)
 		laterShare := countRoles(data.Votes, isLater).ShareAtLeast(comparedRole)
 		earlierShares, laterShares = append(earlierShares, earlierShare), append(laterShares, laterShare)
-		direction.Earlier, direction.Later = direction.Earlier.plus(earlierShare), direction.Later.plus(laterShare)
+		trend.Earlier, trend.Later = trend.Earlier.plus(earlierShare), trend.Later.plus(laterShare)
 	}
-	if min(direction.Earlier.Whole, direction.Later.Whole) < role.LeastIncluded {
-		return tooFew
+	if min(trend.Earlier.Whole, trend.Later.Whole) < role.LeastIncluded { // Whole counts a half's decisions
+		return tooFewDecisionsResult
 	}
 
-	direction.Difference, _, _ = IndependentDifference(laterShares, earlierShares) // later minus earlier
+	trend.Difference, _, _ = IndependentDifference(laterShares, earlierShares) // later minus earlier
 	switch {
-	case direction.Difference.CanBeChance():
-		direction.Code = "unclear"
-	case direction.Difference.By > 0:
-		direction.Code = "better"
+	case trend.Difference.CanBeChance():
+		trend.Code = "unclear"
+	case trend.Difference.By > 0: // the share rose
+		trend.Code = "better"
 	default:
-		direction.Code = "worse"
+		trend.Code = "worse"
 	}
 
-	return direction
+	return trend
 }

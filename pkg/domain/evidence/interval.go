@@ -16,15 +16,15 @@ type Interval struct{ Low, High float64 }
 // Wilson returns the 95% Wilson score interval of the share (Wilson 1927). It returns [0,1] if there are no cases.
 func (s Share) Wilson() Interval { return wilson(s, float64(s.Whole)) }
 
-// WilsonOf returns the 95% Wilson interval of a share that was sampled from a population of known size. It applies the
-// finite population correction, so the interval has zero width if the whole population was observed.
+// WilsonOf returns the 95% Wilson interval with the finite population correction, for a share that was sampled from a
+// population of known size. The interval has zero width if the whole population was observed.
 func (s Share) WilsonOf(population int) Interval {
 	if s.Whole > 0 && s.Whole >= population {
 		return Interval{s.fraction(), s.fraction()}
 	}
-	n, N := float64(s.Whole), float64(population)
-	effectiveSize := n * (N - 1) / (N - n)
-	return wilson(s, effectiveSize)
+	sampleSize, populationSize := float64(s.Whole), float64(population)
+	correctedSampleSize := sampleSize * (populationSize - 1) / (populationSize - sampleSize)
+	return wilson(s, correctedSampleSize)
 }
 
 // wilson returns the 95% Wilson score interval of s for the effective sample size n.
@@ -34,7 +34,7 @@ func wilson(s Share, n float64) Interval {
 	}
 
 	const z = normalQuantile
-	p := s.fraction()
+	p := s.fraction() // the observed proportion
 	middle := (p + z*z/(2*n)) / (1 + z*z/n)
 	halfWidth := z / (1 + z*z/n) * math.Sqrt(p*(1-p)/n+z*z/(4*n*n))
 
@@ -44,9 +44,9 @@ func wilson(s Share, n float64) Interval {
 // WorstCase returns bounds for the share in a population of which only s.Whole cases were observed. low assumes that
 // none of the unobserved cases has the property, and high assumes that all of them do.
 func (s Share) WorstCase(population int) (low, high Share) {
-	unobserved := max(population-s.Whole, 0)
-	total := s.Whole + unobserved
-	return Share{s.Part, total}, Share{s.Part + unobserved, total}
+	unobservedCount := max(population-s.Whole, 0) // s.Whole is the sample size
+	total := s.Whole + unobservedCount
+	return Share{s.Part, total}, Share{s.Part + unobservedCount, total}
 }
 
 // Percent formats the two bounds as percentages with one decimal.
@@ -54,6 +54,6 @@ func (i Interval) Percent() (low, high string) { return oneDecimal(i.Low), oneDe
 
 // oneDecimal formats a share in [0,1] as a percentage with one decimal, rounding half up.
 func oneDecimal(share float64) string {
-	thousandths := int(math.Floor(share*thousand + 0.5))
-	return Share{thousandths, thousand}.Percent()
+	thousandths := int(math.Floor(share*perMilleScale + 0.5))
+	return Share{thousandths, perMilleScale}.Percent()
 }

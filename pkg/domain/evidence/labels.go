@@ -13,16 +13,16 @@ import (
 // This file filters a Reading by the labels of its groups (scope, area and stage) and by the origin of its decisions.
 // Each fact keeps the labels that its group had when the fact was first recorded (docs/rules/figures.md, "Labels").
 
-// Relabelling holds a group's scope before and after its scope or area was changed.
-type Relabelling struct{ Before, After eventv1.Scope }
+// ScopeChange holds a group's scope before and after a change. The two are equal if only its subject area changed.
+type ScopeChange struct{ Before, After eventv1.Scope }
 
-// ApplyLabels adds what follows from a group's labels, the history of its declared scope and subject area. It records
-// for each decision whether it was about strategic planning, and when the scope changed afterwards. It also adds audit
-// findings. It modifies r, so call it before r is shared.
-func (r *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
+// ApplyLabels takes labels, the history of a group's declared scope and subject area, and updates the facts with it. It
+// records for each decision whether it was about strategic planning, and when the scope changed afterwards. It also
+// adds audit findings. It modifies the facts in place, so call it before they are shared.
+func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
 	var firstDecisionSeq uint64
-	for i := range r.decisions {
-		d := &r.decisions[i]
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
 		if initiativeOf(d.id) != initiativeID {
 			continue
 		}
@@ -30,11 +30,11 @@ func (r *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
 			firstDecisionSeq = d.firstSeq
 		}
 
-		labelAtDecision := labels.At(d.firstSeq)
-		d.isPlanning = labelAtDecision.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING
-		changesScope := func(l initiative.Label) bool { return l.Seq > d.firstSeq && l.Scope != labelAtDecision.Scope }
-		if n := slices.IndexFunc(labels, changesScope); n >= 0 {
-			d.relabelledAt = labels[n].At
+		groupAtDecision := labels.At(d.firstSeq) // the group's scope and subject area at that time
+		d.isStrategicPlanning = groupAtDecision.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING
+		hasNewScope := func(l initiative.Label) bool { return l.Seq > d.firstSeq && l.Scope != groupAtDecision.Scope }
+		if n := slices.IndexFunc(labels, hasNewScope); n >= 0 {
+			d.scopeChangedAt = labels[n].At
 		}
 	}
 
@@ -47,9 +47,9 @@ func (r *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
 		oldLabel, newLabel := labels[n-1], labels[n]
 		differs := oldLabel.Scope != newLabel.Scope || oldLabel.Area != newLabel.Area
 		if differs && newLabel.Seq > firstDecisionSeq {
-			r.otherFindings = append(r.otherFindings, Finding{
+			facts.otherFindings = append(facts.otherFindings, Finding{
 				Code: Relabelled, Initiative: initiativeID, At: newLabel.At, Evidence: []uint64{oldLabel.Seq, newLabel.Seq},
-				Relabelling: &Relabelling{Before: oldLabel.Scope, After: newLabel.Scope},
+				Relabelling: &ScopeChange{Before: oldLabel.Scope, After: newLabel.Scope},
 			})
 		}
 	}
@@ -61,33 +61,33 @@ func initiativeOf(fullID string) string {
 	return id
 }
 
-// FilterBySequence returns the facts whose position in the event log passes keep. The position is the log sequence at
-// which the fact was first recorded. Findings about a group's change of scope or area (Relabelled) are always kept.
-func (r *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
+// FilterBySequence keeps the decisions, sessions, agenda items, advice and findings whose first log sequence passes
+// keep. A finding that a group changed its scope or area concerns the whole group, and is always kept.
+func (facts *Reading) FilterBySequence(keep func(seq uint64) bool) *Reading {
 	return &Reading{
-		decisions: filter(r.decisions, func(d *decisionFacts) bool { return keep(d.firstSeq) }),
-		sessions:  filter(r.sessions, func(s *sessionFacts) bool { return keep(s.openedSeq) }),
-		items:     filter(r.items, func(i *itemFacts) bool { return keep(i.proposedSeq) }),
-		advice:    filter(r.advice, func(a *adviceFacts) bool { return keep(a.Seq) }),
-		otherFindings: filter(r.otherFindings, func(f *Finding) bool {
+		decisions: filter(facts.decisions, func(d *decisionFacts) bool { return keep(d.firstSeq) }),
+		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return keep(s.openedSeq) }),
+		items:     filter(facts.items, func(i *itemFacts) bool { return keep(i.proposedSeq) }),
+		advice:    filter(facts.advice, func(a *adviceFacts) bool { return keep(a.Seq) }),
+		otherFindings: filter(facts.otherFindings, func(f *Finding) bool {
 			return f.Code == Relabelled || len(f.Evidence) == 0 || keep(f.Evidence[0])
 		}),
 	}
 }
 
 // FilterByOrigin keeps only the decisions that were held live in Tavolo or, if heldLive is false, only the imported
-// ones. It also keeps their sessions, agenda items and advice, and the findings about their groups' changes of scope or
-// area.
-func (r *Reading) FilterByOrigin(heldLive bool) *Reading {
+// ones. It also keeps their sessions, agenda items and advice. If their group changed its scope or area, it keeps the
+// audit finding about that change.
+func (facts *Reading) FilterByOrigin(heldLive bool) *Reading {
 	decisionsByInitiative, itemHasVote := map[string][]*decisionFacts{}, map[string]bool{}
-	for i := range r.decisions {
-		d := &r.decisions[i]
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
 		initiativeID := initiativeOf(d.id)
 		decisionsByInitiative[initiativeID] = append(decisionsByInitiative[initiativeID], d)
 		itemHasVote[d.item] = true
 	}
 
-	decisions := filter(r.decisions, func(d *decisionFacts) bool { return d.heldInTavolo == heldLive })
+	decisions := filter(facts.decisions, func(d *decisionFacts) bool { return d.heldInTavolo == heldLive })
 	keptInitiatives, keptSessions, keptItems := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for i := range decisions {
 		d := &decisions[i]
@@ -96,22 +96,22 @@ func (r *Reading) FilterByOrigin(heldLive bool) *Reading {
 		keptItems[d.item] = true
 	}
 
-	keepsItem := func(item *itemFacts) bool {
+	itemPassesFilter := func(item *itemFacts) bool {
 		initiativeID := initiativeOf(item.id)
 		if itemHasVote[item.id] || !keptInitiatives[initiativeID] {
 			return keptItems[item.id]
 		}
-		// An item without a vote, such as a refused one, takes the origin of the group's vote that is nearest in time.
-		nearest := nearestVote(decisionsByInitiative[initiativeID], item.proposedAt)
-		return nearest.heldInTavolo == heldLive
+		// An item without a vote counts as live or imported like the group's vote that is closest in time.
+		closestVote := nearestVote(decisionsByInitiative[initiativeID], item.proposedAt)
+		return closestVote.heldInTavolo == heldLive
 	}
 
 	return &Reading{
 		decisions: decisions,
-		sessions:  filter(r.sessions, func(s *sessionFacts) bool { return keptSessions[s.id] }),
-		items:     filter(r.items, keepsItem),
-		advice:    filter(r.advice, func(a *adviceFacts) bool { return keptSessions[a.Session] }),
-		otherFindings: filter(r.otherFindings, func(f *Finding) bool {
+		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return keptSessions[s.id] }),
+		items:     filter(facts.items, itemPassesFilter),
+		advice:    filter(facts.advice, func(a *adviceFacts) bool { return keptSessions[a.Session] }),
+		otherFindings: filter(facts.otherFindings, func(f *Finding) bool {
 			return f.Code == Relabelled && keptInitiatives[f.Initiative]
 		}),
 	}

@@ -11,7 +11,7 @@ import (
 // came late. The zero value means that no answer is missing or late.
 type pendingConfirmation struct {
 	deadline time.Time
-	// lateAnswerSeq is the log sequence of the late answer, or 0 if the answer is still missing.
+	// lateAnswerSeq is the log sequence of the management's late answer, or 0 if they have not answered yet.
 	lateAnswerSeq uint64
 }
 
@@ -38,7 +38,8 @@ func missingOrLateConfirmation(vote *decision.State) pendingConfirmation {
 	return pendingConfirmation{}
 }
 
-// lateConfirmationFindings returns a finding if the management's confirmation or refusal was overdue by asOf.
+// lateConfirmationFindings returns an audit finding if the management missed its deadline for confirming or refusing
+// the decision. d.confirmation is zero if they answered in time, so only the deadline needs checking.
 func (d *decisionFacts) lateConfirmationFindings(asOf time.Time) []Finding {
 	if d.confirmation.deadline.IsZero() || asOf.Before(d.confirmation.deadline) {
 		return nil

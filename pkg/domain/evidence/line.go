@@ -9,20 +9,21 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Line is a row in the table of roles: the role of one person or group in one decision. It includes all properties by
-// which rows can be filtered and grouped.
+// Line records the role (none, consultative or decisive) of one person or group in one decision. It is a row of a
+// table, and includes all properties by which rows can be filtered and grouped.
 type Line struct {
 	Workspace, Region, Initiative string
 	// Session and Decision are full ids.
 	Session, Decision string
-	Scope             eventv1.Scope
-	Area              eventv1.Area
+	Scope             eventv1.Scope // whether the deciding group works on strategic planning
+	Area              eventv1.Area  // the deciding group's subject area, such as staff training
 	Stage             eventv1.Stage
 	Kind              eventv1.SessionKind
 	ClosedAt          time.Time
-	// Who identifies the person or group: a participant id, "users:strict", "users:broad" or "constituency:<code>".
+	// Who says whose role this row gives. It is a participant id, or the id of a stakeholder group: "users:strict" or
+	// "users:broad" for service users, narrowly or widely defined, or "constituency:<code>".
 	Who string
-	// Role is the current role. RoleAtDecision is the role when the vote closed, before any later reversal.
+	// Role is the person's or group's role in the decision as of now. RoleAtDecision ignores later reversals.
 	Role, RoleAtDecision role.Role
 	// Rule is the number of the rule in docs/rules/roles.md that determined the role.
 	Rule   int
@@ -31,25 +32,27 @@ type Line struct {
 	Power *big.Rat
 	// Pivotal says whether the person or group could have changed the outcome by voting differently.
 	Pivotal role.Pivotal
-	// Flags lists codes that add detail to the role without changing it, such as "outvoted".
+	// Flags lists codes that add detail on how the person or group took part in the decision, such as "outvoted".
 	Flags []string
-	// Weight is the decision's weight when a median role is computed. 0 is treated as 1.
+	// Weight is how much this row's decision counts when many decisions are summarized. 0 is treated as 1.
 	Weight uint64
 }
 
 // The two definitions of "service users". Comparing them shows how much the statistics depend on the definition.
 const (
-	// Strict defines service users narrowly, without those whom the department employs. The main statistics use it.
+	// Strict is the id of the narrow definition of service users, which the main statistics use. It excludes the users
+	// whom the department employs.
 	Strict = "users:strict"
-	// Broad is the wide definition of service users, which includes family members, peer workers and employed users.
+	// Broad is the id of the wide definition of service users. It adds family members, peer workers, and the users whom
+	// the department employs.
 	Broad = "users:broad"
 )
 
-// Filter selects rows from the table of roles. A field with its zero value matches every row.
+// Filter selects among rows that each give someone's role in a decision. A zero field matches every row.
 type Filter struct {
 	Workspaces, Regions []string
 	Initiative, Session string
-	// Who selects the rows of one participant or stakeholder group, by its id.
+	// Who is the id of a participant or a stakeholder group. Only the rows that give their role are selected.
 	Who   string
 	Scope eventv1.Scope
 	Area  eventv1.Area
@@ -79,5 +82,5 @@ func (f *Filter) Matches(l *Line) bool {
 	return true
 }
 
-// Choose returns the lines that match the filter, in their original order.
-func (f *Filter) Choose(lines []Line) []Line { return filter(lines, f.Matches) }
+// Choose returns the rows (each gives someone's role in a decision) that match the filter, in their original order.
+func (f *Filter) Choose(rows []Line) []Line { return filter(rows, f.Matches) }

@@ -12,33 +12,33 @@ import (
 // data. Statistics exclude these cases and report their number. They also give bounds, which assume that none or all of
 // the missing cases had a given role.
 
-// Missing returns the number of cases whose role is unknown. In a summary of decisions, these are the decisions with
-// unknown participants. In a summary of departments, they are the departments with too few decisions.
+// Missing returns how many data points this statistical summary lacks. In a summary of decisions, these are the
+// decisions with unknown participants. In a summary of departments, they are the departments with too few decisions.
 func (a *Aggregate) Missing() int {
-	missing := a.Unjudged // departments with too few decisions
+	missingCount := a.Unjudged // Unjudged counts the departments that were skipped for lack of decisions
 	for reason, decisionCount := range a.Excluded {
 		if reason.Unknown() { // the record does not say who took part
-			missing += decisionCount
+			missingCount += decisionCount
 		}
 	}
-	return missing
+	return missingCount
 }
 
-// Possible returns the lowest and the highest share that the role r could have if no data were missing. They assume
-// that none, or all, of the cases with missing data had this role.
+// Possible returns worst-case bounds for how often the role r, such as "decisive", occurred. The lower bound assumes
+// that none of the cases with missing data had this role, and the upper bound that all of them did.
 func (a *Aggregate) Possible(r role.Role) Bounds {
 	allCases := a.Included + a.Missing()
 	low, high := a.Share(r).WorstCase(allCases)
 	return Bounds{low, high}
 }
 
-// Span returns the range in which the median role would lie if no data were missing. lowest assumes that every decision
-// with missing data had the role None, and highest that it had the role Decisive. Every decision has weight 1.
+// Span returns worst-case bounds for the median role in this statistical summary. lowest assumes the weakest role
+// (None) for every decision with missing data, and highest the strongest (Decisive). Every decision has weight 1.
 func (a *Aggregate) Span() (lowest, highest role.Role) {
-	medianIfMissing := func(assumed role.Role) role.Role {
+	imputedMedian := func(roleForMissingData role.Role) role.Role {
 		distribution := map[role.Role]int{}
 		maps.Copy(distribution, a.Distribution)
-		distribution[assumed] += a.Missing()
+		distribution[roleForMissingData] += a.Missing()
 
 		var weighted []role.Weighted
 		for r, n := range distribution {
@@ -51,13 +51,13 @@ func (a *Aggregate) Span() (lowest, highest role.Role) {
 		return role.Median(weighted, minIncluded).Role
 	}
 
-	return medianIfMissing(role.None), medianIfMissing(role.Decisive)
+	return imputedMedian(role.None), imputedMedian(role.Decisive)
 }
 
 // UsersAttended returns "yes" if a service user came to the session, "no" if none did, and "" if the record cannot
-// tell. definition says who counts as a service user: Strict or Broad.
-func UsersAttended(s *session.State, definition string) string {
-	attendance := attendanceOf(s, definition)
+// tell. whoCountsAsUser is Strict or Broad.
+func UsersAttended(s *session.State, whoCountsAsUser string) string {
+	attendance := attendanceOf(s, whoCountsAsUser)
 	listsAttendees := slices.ContainsFunc(s.Seats, session.Seat.Attended) // false if it lists only absent people
 	switch {
 	case len(attendance.Users) > 0, attendance.Unnamed > 0:
@@ -71,9 +71,9 @@ func UsersAttended(s *session.State, definition string) string {
 // UserAttendanceUnknown reports whether service users may have attended a session without being recorded as such. That
 // is the case if the attendance list is empty, or if someone's constituency (stakeholder group) is unknown.
 func UserAttendanceUnknown(s *session.State) bool {
-	isUndeclared := func(attendee session.Seat) bool {
-		represented := attendee.Sides() // the constituencies for which an organisation speaks
-		return attendee.Constituency == "" && len(represented) == 0
+	hasUnknownGroup := func(attendee session.Seat) bool {
+		representedGroups := attendee.Sides() // the stakeholder groups that an organisation speaks for
+		return attendee.Constituency == "" && len(representedGroups) == 0
 	}
-	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, isUndeclared)
+	return len(s.Seats) == 0 || slices.ContainsFunc(s.Seats, hasUnknownGroup)
 }

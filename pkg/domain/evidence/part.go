@@ -17,14 +17,14 @@ import (
 // later by Assemble: who attended a session as a service user, what was decided on an agenda item, and which votes
 // repeat earlier ones.
 
-// Part holds the facts that the statistics and audit findings need from one aggregate, such as a decision or a session.
-// Assemble combines many parts. The zero value holds no facts.
+// Part is one aggregate's part of the input to the statistics and audit findings, for example the facts about one
+// decision or one session. Assemble combines many parts. The zero value holds no facts.
 type Part struct {
-	decision   *decisionFacts
-	session    *sessionPart
-	item       *itemFacts
-	discussion *discussion
-	initiative *initiativePart
+	decision   *decisionFacts   // facts extracted from a closed decision, or nil
+	session    *sessionExtract  // facts extracted from a session, or nil
+	item       *itemFacts       // facts extracted from an agenda item, or nil
+	discussion *discussion      // facts about the discussion of one agenda item in one session, or nil
+	initiative *initiativeFacts // a group's members and audit findings, or nil
 }
 
 // decisionFacts holds what the evaluation needs to know about a closed decision.
@@ -36,8 +36,8 @@ type decisionFacts struct {
 	adopted, undecided   bool            // the final outcome; a deferred question is undecided
 	amended              bool            // the text of the proposal was changed
 	implementation       implementationFacts
-	confirmation         pendingConfirmation // set if the management's confirmation is missing or was late
-	users                perDefinition[userInfluence]
+	confirmation         pendingConfirmation              // set if the management's confirmation is missing or was late
+	userInfluence        perUserDefinition[userInfluence] // for service users, narrowly and widely defined
 	findings             []Finding
 	actSeqs              []uint64 // log sequences of objections and follow-up steps, such as the implementation
 	firstSeq             uint64   // log sequence at which the question was first posed
@@ -47,9 +47,10 @@ type decisionFacts struct {
 	isInForce, awaitsManagement bool
 
 	// The remaining fields are not stored. Assemble and Reading.ApplyLabels set them.
-	kind         eventv1.SessionKind // the kind of the decision's session
-	isPlanning   bool                // the group's scope was strategic planning
-	relabelledAt time.Time           // when the group first changed its scope after the decision, or zero
+
+	sessionKind         eventv1.SessionKind // the kind of the decision's session
+	isStrategicPlanning bool                // the deciding group was working on strategic planning
+	scopeChangedAt      time.Time           // when the group first changed its scope after the decision, or zero
 }
 
 func (d *decisionFacts) sessionID() string {
@@ -61,8 +62,8 @@ func (d *decisionFacts) sessionID() string {
 type userInfluence struct {
 	// gotPreferredOutcome says whether the outcome was what most users wanted: "yes", "no", or "" if that is unknown.
 	gotPreferredOutcome string
-	// opposedProfessionals is true if most users and most professionals wanted different outcomes.
-	opposedProfessionals bool
+	// professionalsDisagreed is true if most users and most professionals wanted different outcomes.
+	professionalsDisagreed bool
 	// pivotal says whether the users could have changed the outcome by voting differently.
 	pivotal role.Pivotal
 	// power is the users' voting power as a bloc, or -1 if it is undefined.
@@ -70,31 +71,32 @@ type userInfluence struct {
 	// ballotsToFlip is the smallest number of users who could have changed the outcome by voting differently. It is 0
 	// if they could not have changed it.
 	ballotsToFlip int
-	// amendedForUsers is true if the text was amended in response to a user's contribution or objection.
-	amendedForUsers bool
-	// amendedForContribution is true if an amendment adopted a user's contribution. Objections do not count.
-	amendedForContribution bool
-	// totalsHidePreference is true if evaluators see the vote's totals but cannot infer what most users wanted.
-	totalsHidePreference bool
+	// promptedAmendment is true if the text was amended in response to a user's contribution or objection.
+	promptedAmendment bool
+	// adoptedUserSuggestion is true if something that a user suggested in the discussion became an amendment.
+	// Objections do not count.
+	adoptedUserSuggestion bool
+	// totalsHideUsersSide is true if the totals are published and do not reveal which side the users took.
+	totalsHideUsersSide bool
 
 	role role.Role // empty if no role was derived for the users
-	// reason says why the users had this role.
-	reason     role.Reason
-	traits     Traits
-	castOpenly bool // at least one service user cast a non-secret ballot
-	abstained  bool // service users cast non-secret ballots, and all of these were abstentions
-	// preferenceHidden is true if evaluators cannot tell which outcome most users wanted.
-	preferenceHidden bool
+	// roleReason explains the service users' role in the decision, for example that they were not invited.
+	roleReason          role.Reason
+	traits              Traits // a bit set of the vote's notable properties, such as a veto
+	castNonSecretBallot bool   // at least one service user cast a non-secret ballot
+	abstained           bool   // service users cast non-secret ballots, and all of these were abstentions
+	// usersSideIsSecret is true if evaluators cannot tell which outcome most users wanted.
+	usersSideIsSecret bool
 	// mayAllHaveAbstained is true if evaluators cannot rule out that all users abstained.
 	mayAllHaveAbstained bool
 	// markedImportant is true if a user had marked the agenda item as important when voting opened. Assemble sets it.
 	markedImportant bool
-	// withheld is true if gotPreferredOutcome was cleared to keep the users' ballots secret from evaluators.
-	withheld bool
+	// isRedacted is true if the fact whether the users won was erased, to keep their ballots secret from evaluators.
+	isRedacted bool
 }
 
-// sessionPart holds what the evaluation needs to know about a session.
-type sessionPart struct {
+// sessionExtract holds what the evaluation needs to know about a session.
+type sessionExtract struct {
 	id       string
 	openedAt time.Time // zero if the session has not begun
 	kind     eventv1.SessionKind
@@ -102,40 +104,41 @@ type sessionPart struct {
 	attendanceList []classifiedMember
 	openedSeq      uint64
 	agenda         []string // full ids of the agenda items
-	// attendance has the service users who were present.
-	attendance perDefinition[Attendance]
+	// attendance lists the service users who were present, once narrowly and once widely defined.
+	attendance perUserDefinition[Attendance]
 }
 
 // classifiedMember is a group member or an attendee, classified as a service user or not.
 type classifiedMember struct {
-	participant string
-	isUser      perDefinition[bool]
+	participant   string
+	isServiceUser perUserDefinition[bool] // under the narrow and under the wide definition of the term
 }
 
-// classifyMember classifies a participant under the strict and the broad definition of service users.
+// classifyMember determines whether a participant is a service user, narrowly (Strict) and widely (Broad) defined. c
+// holds their stakeholder group and whether the department employs them.
 func classifyMember(participant string, c decision.Capacity) classifiedMember {
-	isUser := perDefinition[bool]{InView(Strict, c), InView(Broad, c)}
+	isUser := perUserDefinition[bool]{InView(Strict, c), InView(Broad, c)} // InView: counts as a service user
 	return classifiedMember{participant, isUser}
 }
 
 // isUser reports whether the participant is listed as a service user, in the strict and the broad definition.
-func (s *sessionPart) isUser(participant string) perDefinition[bool] {
+func (s *sessionExtract) isUser(participant string) perUserDefinition[bool] {
 	for i := range s.attendanceList {
 		if s.attendanceList[i].participant == participant {
-			return s.attendanceList[i].isUser
+			return s.attendanceList[i].isServiceUser
 		}
 	}
-	return perDefinition[bool]{}
+	return perUserDefinition[bool]{}
 }
 
 // itemFacts holds what the evaluation needs to know about an agenda item.
 type itemFacts struct {
 	id, proposer           string // proposer is empty if none is recorded
 	proposedAt, admittedAt time.Time
-	refused                bool        // the item was not admitted to the agenda
+	admissionRefused       bool        // the proposed item was refused a place on the agenda
 	waiting                bool        // the item is proposed, and not yet admitted, refused or withdrawn
 	proposedSeq            uint64      // log sequence of the commit that proposed the item
-	marks                  []item.Mark // the participants' "important to me" marks
+	importanceMarks        []item.Mark // the participants' "important to me" marks
 
 	// Assemble sets the remaining fields.
 
@@ -145,7 +148,7 @@ type itemFacts struct {
 	passed, failed bool
 	// onAgenda is true if the item is on the agenda of any session.
 	onAgenda       bool
-	proposedByUser perDefinition[bool]
+	proposerIsUser perUserDefinition[bool] // for service users, narrowly and widely defined
 	// sessionKinds has the bit 1<<kind set for each kind of session in which the item was discussed or decided.
 	sessionKinds uint64
 }
@@ -163,103 +166,106 @@ type speakerTotals struct {
 	turns, seconds int
 }
 
-// adviceFacts is a piece of advice or a proposal, with the answer that it got within AnswerWithin.
+// adviceFacts holds a suggestion (advice or a proposal) from a discussion, and the answer that it got within 30 days.
 type adviceFacts struct {
-	Advice
+	Advice      // who made the suggestion, when, and on which agenda item
 	answered    bool
 	reply       eventv1.Reply // whether the advice was accepted, partly accepted or refused
 	answerDelay time.Duration
+
 	// Assemble sets the remaining fields.
-	byUser    perDefinition[bool]
-	decisions []string // ids of the decisions on the same item in the same session
-	kind      eventv1.SessionKind
+
+	authorIsUser perUserDefinition[bool] // for service users, narrowly and widely defined
+	decisions    []string                // ids of the decisions on the same item in the same session
+	sessionKind  eventv1.SessionKind
 }
 
-// initiativePart holds the members of an initiative, and the findings that do not belong to a closed decision.
-type initiativePart struct {
+// initiativeFacts holds the facts about a group: its members, and its audit findings that concern no closed decision.
+type initiativeFacts struct {
 	id       string
-	members  []classifiedMember
+	members  []classifiedMember // each member's id, and whether they are a service user
 	findings []Finding
 }
 
-// OfInitiative extracts what the statistics and audit findings need from an initiative (a group): its members, and
-// their reports of decisions taken outside Tavolo.
+// OfInitiative extracts the facts about an initiative (a group) for the statistics and audit findings. These are its
+// members, and their reports of decisions taken outside Tavolo.
 func OfInitiative(a *aggregate.Aggregate) Part {
-	part := &initiativePart{id: a.ID, findings: unloggedDecisionFindings(a)}
+	groupFacts := &initiativeFacts{id: a.ID, findings: unloggedDecisionFindings(a)}
 	for _, m := range a.Initiative.Members {
-		part.members = append(part.members, classifyMember(m.Participant, m.Capacity()))
+		groupFacts.members = append(groupFacts.members, classifyMember(m.Participant, m.Capacity()))
 	}
-	return Part{initiative: part}
+	return Part{initiative: groupFacts}
 }
 
-// OfSession extracts what the statistics need from a session, mainly its agenda and attendance.
+// OfSession extracts the facts about a session for the statistics, mainly its agenda and which service users attended.
 func OfSession(a *aggregate.Aggregate) Part {
-	part := &sessionPart{id: a.ID, openedAt: a.Session.OpenedAt, kind: a.Session.Kind}
-	part.openedSeq, part.agenda = a.Session.OpenedSeq, a.Session.Items
-	for n, definition := range userDefinitions {
-		part.attendance[n] = attendanceOf(a.Session, definition)
+	extract := &sessionExtract{id: a.ID, openedAt: a.Session.OpenedAt, kind: a.Session.Kind}
+	extract.openedSeq, extract.agenda = a.Session.OpenedSeq, a.Session.Items
+	for n, whoCountsAsUser := range userDefinitions {
+		extract.attendance[n] = attendanceOf(a.Session, whoCountsAsUser)
 	}
 
 	for _, seat := range a.Session.Seats {
 		if seat.MergedInto == "" { // skip duplicates that were merged into another participant
-			part.attendanceList = append(part.attendanceList, classifyMember(seat.Participant, seat.Capacity))
+			extract.attendanceList = append(extract.attendanceList, classifyMember(seat.Participant, seat.Capacity))
 		}
 	}
 
-	return Part{session: part}
+	return Part{session: extract}
 }
 
-// attendanceOf returns the attendees of a session who are service users under definition, Strict or Broad.
-func attendanceOf(s *session.State, definition string) Attendance {
+// attendanceOf summarizes which service users attended a session, and whether that list may be incomplete.
+func attendanceOf(s *session.State, whoCountsAsUser string) Attendance {
 	attendance := Attendance{Incomplete: UserAttendanceUnknown(s)}
 	for _, seat := range s.Seats { // the attendance list
-		if seat.Attended() && InView(definition, seat.Capacity) {
+		if seat.Attended() && InView(whoCountsAsUser, seat.Capacity) { // InView: counts as a service user
 			attendance.Users = append(attendance.Users, seat.Participant)
 		}
 	}
 
 	// Imported minutes can give a head count for each constituency instead of names.
 	for constituency, headCount := range s.Unnamed {
-		if InView(definition, decision.Capacity{Constituency: constituency}) {
+		if InView(whoCountsAsUser, decision.Capacity{Constituency: constituency}) {
 			attendance.Unnamed += int(headCount)
 		}
 	}
 
-	hasUnknownConstituency := s.Unnamed[""] > 0
+	hasUnknownConstituency := s.Unnamed[""] > 0 // the key "" counts the unnamed attendees whose group is unknown
 	attendance.Incomplete = attendance.Incomplete || attendance.Unnamed > 0 || hasUnknownConstituency
 	return attendance
 }
 
-// OfItem extracts what the statistics and audit findings need from an agenda item, except for its discussion.
+// OfItem extracts the facts about an agenda item for the statistics, except for its discussion. It also returns audit
+// findings about the item's imported questionnaires.
 func OfItem(a *aggregate.Aggregate) Part {
 	state := a.Item
 	facts := &itemFacts{
 		id: a.ID, proposer: state.ProposedBy, proposedAt: state.ProposedAt, proposedSeq: state.ProposedSeq,
-		admittedAt: state.AdmittedAt, marks: state.Marks,
-		refused: state.Phase == item.Refused, waiting: state.Phase == item.Proposed,
+		admittedAt: state.AdmittedAt, importanceMarks: state.Marks,
+		admissionRefused: state.Phase == item.Refused, waiting: state.Phase == item.Proposed,
 	}
 	return Part{item: facts, initiative: unansweredImportFindings(a)}
 }
 
 // OfTalk extracts the facts about the discussion of an agenda item in one session: each person's turns and speaking
-// time, and the advice that expects an answer. sessionID is a full id.
+// time, and the advice that expects an answer. sessionID has the form "initiative:session".
 func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
-	facts := &discussion{item: a.ID, session: sessionID}
+	summary := &discussion{item: a.ID, session: sessionID}
 	for _, contribution := range a.Item.Contributions {
 		if contribution.Session != sessionID {
 			continue
 		}
 
-		speakerIndex := slices.IndexFunc(facts.speakers, func(speaker speakerTotals) bool {
+		speakerIndex := slices.IndexFunc(summary.speakers, func(speaker speakerTotals) bool {
 			return speaker.participant == contribution.By
 		})
 		if speakerIndex < 0 {
-			speakerIndex = len(facts.speakers)
-			facts.speakers = append(facts.speakers, speakerTotals{participant: contribution.By})
+			speakerIndex = len(summary.speakers)
+			summary.speakers = append(summary.speakers, speakerTotals{participant: contribution.By})
 		}
 
-		facts.speakers[speakerIndex].turns++
-		facts.speakers[speakerIndex].seconds += int(contribution.Seconds)
+		summary.speakers[speakerIndex].turns++
+		summary.speakers[speakerIndex].seconds += int(contribution.Seconds)
 
 		if !expectsAnswer(contribution) {
 			continue
@@ -269,20 +275,20 @@ func OfTalk(a *aggregate.Aggregate, sessionID string) Part {
 			Number: contribution.Number, By: contribution.By, At: contribution.At, Seq: contribution.Seq,
 		}}
 		advice.reply, advice.answerDelay, advice.answered = timelyAnswer(a.Item, contribution)
-		facts.advice = append(facts.advice, advice)
+		summary.advice = append(summary.advice, advice)
 	}
 
-	return Part{discussion: facts}
+	return Part{discussion: summary}
 }
 
-// OfDecision extracts what the statistics and audit findings need from the closed decision d. meeting may be nil.
+// OfDecision extracts the facts about the closed decision d for the statistics and audit findings. meeting may be nil.
 // judgements holds everyone's role, as returned by role.Judge(roleInput). changes lists the changes to the voting rule
 // and the membership shortly before the vote.
 func OfDecision(
 	d *aggregate.Aggregate, agendaItem *item.State, meeting *session.State,
 	roleInput *role.Case, judgements []role.Judgement, changes RecentChanges,
 ) Part {
-	vote, finalOutcome := d.Decision, d.Decision.Final()
+	vote, finalOutcome := d.Decision, d.Decision.Final() // a decision's state is mainly its vote
 	facts := &decisionFacts{
 		id: d.ID, item: vote.Item, outcome: vote.Outcome, firstSeq: vote.FirstSeq,
 		openedAt: vote.OpenedAt, closedAt: vote.ClosedAt, openedSeq: vote.OpenedSeq, closedSeq: vote.ClosedSeq,
@@ -290,7 +296,7 @@ func OfDecision(
 		undecided:      finalOutcome == eventv1.Outcome_OUTCOME_NO_DECISION,
 		amended:        len(vote.Amendments) > 0,
 		implementation: implementationState(vote),
-		users:          ballotInfluence(vote, roleInput, judgements),
+		userInfluence:  ballotInfluence(vote, roleInput, judgements),
 		confirmation:   missingOrLateConfirmation(vote),
 		heldInTavolo:   vote.HeldHere(),
 	}
@@ -305,22 +311,23 @@ func OfDecision(
 	}
 
 	_, sessionID, _ := decision.Split(d.ID)
-	for n, definition := range userDefinitions {
+	for n, whoCountsAsUser := range userDefinitions {
 		for _, amendment := range vote.Amendments {
-			if amendedForUser(definition, agendaItem, meeting, sessionID, amendment) {
-				facts.users[n].amendedForUsers = true
+			if amendedForUser(whoCountsAsUser, agendaItem, meeting, sessionID, amendment) {
+				facts.userInfluence[n].promptedAmendment = true
 			}
-			withoutObjection := amendment
-			withoutObjection.Objector = ""
-			if amendedForUser(definition, agendaItem, meeting, sessionID, withoutObjection) {
-				facts.users[n].amendedForContribution = true
+			// Test a copy without the objector too, because evaluators must not learn who objected.
+			amendmentCopy := amendment
+			amendmentCopy.Objector = ""
+			if amendedForUser(whoCountsAsUser, agendaItem, meeting, sessionID, amendmentCopy) {
+				facts.userInfluence[n].adoptedUserSuggestion = true
 			}
 		}
 	}
 
 	facts.findings = slices.Concat(roleFindings(d, roleInput, judgements), lastMinuteChangeFindings(d, changes),
 		staffEntryFindings(d, roleInput), arrivalFindings(d), earlyCloseFindings(d), removedVoteFindings(d),
-		removedMemberFindings(d), rewriteFindings(d, agendaItem, meeting, roleInput.AsOf, judgements))
+		removedMemberFindings(d), correctionFindings(d, agendaItem, meeting, roleInput.AsOf, judgements))
 	if vote.Repeats != "" && !vote.OnSecondCall() { // repeating a vote that missed its quorum is regular
 		repeatFinding := newFinding(VoteRepeated, d, vote.PosedSeq)
 		repeatFinding.Decisions = []string{vote.Repeats, d.ID}
@@ -334,49 +341,51 @@ func OfDecision(
 	return Part{decision: facts}
 }
 
-// ballotInfluence computes how the service users' ballots influenced a vote, under both definitions of users.
+// ballotInfluence computes how the service users' ballots influenced a vote. It does so twice: for service users
+// narrowly defined, and widely defined. A "party" is a person or a stakeholder group.
 func ballotInfluence(
 	vote *decision.State, roleInput *role.Case, judgements []role.Judgement,
-) (users perDefinition[userInfluence]) {
+) (influences perUserDefinition[userInfluence]) {
 	// For users and professionals, find out whether most of them wanted the outcome: "yes", "no" or "" (unknown).
-	wonByGroup, partyByGroup := map[string]string{}, map[string]role.Party{}
+	wonYesNoByGroup, partyByGroup := map[string]string{}, map[string]role.Party{}
 	for _, party := range roleInput.Parties() { // every person and stakeholder group
-		isUserGroup := UserView(party.Who)
-		if !isUserGroup && party.Who != professionalsGroupID {
+		isServiceUsers := UserView(party.Who) // UserView: the id stands for the service users as a group
+		if !isServiceUsers && party.Who != professionalsGroupID {
 			continue
 		}
-		wonByGroup[party.Who], partyByGroup[party.Who] = roleInput.Success(party), party
-		if isUserGroup {
-			n := slices.Index(userDefinitions, party.Who)
-			users[n].ballotsToFlip = roleInput.Margin(party)
+		wonYesNoByGroup[party.Who], partyByGroup[party.Who] = roleInput.Success(party), party // Success: did they win?
+		if isServiceUsers {
+			definitionIndex := slices.Index(userDefinitions, party.Who) // Who is the group's id: Strict or Broad
+			influences[definitionIndex].ballotsToFlip = roleInput.Margin(party)
 		}
 	}
 
 	poll := vote.Poll()
-	for n, definition := range userDefinitions { // a definition is also the id of its group of users
-		influence, userParty := &users[n], partyByGroup[definition]
-		usersWon, professionalsWon := wonByGroup[definition], wonByGroup[professionalsGroupID]
+	for definitionIndex, whoCountsAsUser := range userDefinitions { // also the id of that group of users
+		influence, userGroup := &influences[definitionIndex], partyByGroup[whoCountsAsUser]
+		usersWon, professionalsWon := wonYesNoByGroup[whoCountsAsUser], wonYesNoByGroup[professionalsGroupID]
 		influence.gotPreferredOutcome = usersWon
-		influence.traits = voteTraits(vote, poll, userParty)
-		influence.setBallotFields(vote, poll, userParty)
+		influence.traits = voteTraits(vote, poll, userGroup)
+		influence.setBallotFields(vote, poll, userGroup)
 
 		if usersWon == "no" && professionalsWon == "no" { // opposed only if they backed different losing options
-			influence.opposedProfessionals = roleInput.LostApart(userParty, partyByGroup[professionalsGroupID])
+			influence.professionalsDisagreed = roleInput.LostApart(userGroup, partyByGroup[professionalsGroupID])
 		} else if usersWon != "" && professionalsWon != "" {
-			influence.opposedProfessionals = usersWon != professionalsWon
+			influence.professionalsDisagreed = usersWon != professionalsWon
 		}
 
 		influence.power = -1 // undefined
 		for _, judgement := range judgements {
-			if judgement.Who != definition {
+			if judgement.Who != whoCountsAsUser {
 				continue
 			}
-			influence.role, influence.reason, influence.pivotal = judgement.Role, judgement.Reason, judgement.Pivotal
+			influence.role, influence.roleReason, influence.pivotal =
+				judgement.Role, judgement.Reason, judgement.Pivotal
 			if judgement.Power != nil {
 				influence.power, _ = judgement.Power.Float64()
 			}
 		}
 	}
 
-	return users
+	return influences
 }

@@ -22,42 +22,42 @@ var publications embed.FS
 
 // The size of the national survey of 2025.
 const (
-	// Surveyed is the number of departments that answered the national survey of 2025.
+	// Surveyed is the sample size of the national survey of 2025: the number of departments that answered.
 	Surveyed = 61
-	// Departments is the number of all departments in Italy.
+	// Departments is the survey's population size: the number of mental health departments in Italy.
 	Departments = 135
 )
 
 // PublishedRow is one row of a table in the published national survey of 2025.
 type PublishedRow struct {
-	// Item is the question's stable code, such as "role" or "tools". Question and Option are the printed texts.
+	// Item is the code of the survey item (the question), such as "role". Question and Option are the printed texts.
 	Item, Question, Option string
-	Share
+	Share                  // how many departments chose the option, out of how many
 	// Printed is the percentage as it appears in the published article.
 	Printed string
 	// Note is a remark on the row from the embedded table, or empty.
 	Note string
 }
 
-// Agrees reports whether the printed percentage matches the counts.
+// Agrees reports whether the percentage printed in the survey's article matches the article's own counts.
 //
-// Deprecated: Tavolo does not call it.
+// Deprecated: Tavolo no longer needs it, because it always computes percentages from the counts.
 func (r *PublishedRow) Agrees() bool {
-	printed, err := strconv.ParseFloat(r.Printed, 64)
-	n, ok := r.Thousandths()
-	return err == nil && ok && math.Round(10*printed) == float64(n)
+	percentInArticle, err := strconv.ParseFloat(r.Printed, 64)
+	computedPerMille, ok := r.Thousandths()
+	return err == nil && ok && math.Round(10*percentInArticle) == float64(computedPerMille)
 }
 
 // Published returns the rows of table 1 or table 3 of the national survey of 2025, in their printed order.
 func Published(table int) ([]PublishedRow, error) {
 	file, err := publications.Open(fmt.Sprintf("published/table%d.csv", table))
 	if err != nil {
-		return nil, fmt.Errorf("open published table %d: %w", table, err)
+		return nil, fmt.Errorf("open embedded table %d of the 2025 national survey: %w", table, err)
 	}
 
 	records, err := csv.NewReader(file).ReadAll()
 	if err = errors.Join(err, file.Close()); err != nil {
-		return nil, fmt.Errorf("read published table %d: %w", table, err)
+		return nil, fmt.Errorf("read embedded table %d of the 2025 national survey: %w", table, err)
 	}
 
 	var rows []PublishedRow
@@ -65,14 +65,14 @@ func Published(table int) ([]PublishedRow, error) {
 	for _, record := range records[1:] { // skip the header
 		questionCode, questionText, option := record[1], record[2], record[3]
 		count, denominator, printedPercent, note := record[4], record[5], record[6], record[9]
-		part, errPart := strconv.Atoi(count)
-		whole, errWhole := strconv.Atoi(denominator)
+		numerator, errPart := strconv.Atoi(count)
+		total, errWhole := strconv.Atoi(denominator)
 		if err := errors.Join(errPart, errWhole); err != nil {
-			return nil, fmt.Errorf("parse counts of published table %d: %w", table, err)
+			return nil, fmt.Errorf("parse counts in embedded table %d of the 2025 national survey: %w", table, err)
 		}
 		rows = append(rows, PublishedRow{
 			Item: questionCode, Question: questionText, Option: option,
-			Share: Share{part, whole}, Printed: printedPercent, Note: note,
+			Share: Share{numerator, total}, Printed: printedPercent, Note: note,
 		})
 	}
 

@@ -13,173 +13,174 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Reading is a compact extract of the facts about one or more initiatives. Statistics, findings and trends for any
-// period are computed from it. Unlike the aggregates, it is small enough to cache.
+// Reading is the set of facts that was read from the aggregates of one or more initiatives (groups). Statistics,
+// findings and trends for any period are computed from it. Unlike the aggregates, it is small enough to cache.
 type Reading struct {
-	decisions []decisionFacts
-	sessions  []sessionFacts
-	items     []itemFacts
-	advice    []adviceFacts
+	decisions []decisionFacts // the closed decisions, as input for the statistics
+	sessions  []sessionFacts  // attendance and speaking times of the sessions that have begun
+	items     []itemFacts     // the proposed agenda items and what became of them
+	advice    []adviceFacts   // the suggestions made in discussions, with their answers
 	// otherFindings holds the findings that do not belong to a closed decision, such as cancelled votes.
 	otherFindings []Finding
 	// redacted is true if the data that could reveal individual ballots have been removed (see ForEvaluators).
 	redacted bool
-	// bands holds coarse ratings of the ballots (low, middle or high), which replace the redacted exact data.
-	bands perDefinition[[]BallotSpan]
+	// coarseRatings rates the service users' win and abstention rates as low, middle or high. It replaces the redacted
+	// data.
+	coarseRatings perUserDefinition[[]BallotSpan]
 }
 
-// perDefinition holds one value for each definition of service users: index 0 for Strict and index 1 for Broad.
-type perDefinition[T any] [2]T
+// perUserDefinition holds a value twice: for service users narrowly defined (index 0) and widely defined (index 1).
+type perUserDefinition[T any] [2]T
 
-// under returns the value under the given definition of service users, Strict or Broad.
-func (values perDefinition[T]) under(definition string) T {
-	if definition == Broad {
+// get returns the value for the wide definition of service users (Broad), or else for the narrow one (Strict).
+func (values perUserDefinition[T]) get(whoCountsAsUser string) T {
+	if whoCountsAsUser == Broad {
 		return values[1]
 	}
 	return values[0]
 }
 
-// userDefinitions lists the two definitions of service users, in the order in which perDefinition stores their values.
+// userDefinitions lists the narrow and the wide definition of service users. Pairs of values use the same order.
 var userDefinitions = []string{Strict, Broad}
 
 // sessionFacts holds the attendance and the speaking times of a session that has begun.
 type sessionFacts struct {
-	id                       string
-	openedSeq                uint64
-	attendance               perDefinition[Attendance]
-	openedAt                 time.Time
-	kind                     eventv1.SessionKind
-	listedPeople             int                // number of people on the attendance list
-	seconds                  int                // total speaking time
-	turns                    int                // number of contributions to the discussion
-	speakingTimes            []int              // seconds spoken by each person, sorted
-	users                    perDefinition[int] // number of service users among the listed people
-	usersSeconds, usersTurns perDefinition[int] // speaking time and number of contributions of the service users
+	id                          string
+	openedSeq                   uint64
+	attendance                  perUserDefinition[Attendance] // service users present, narrowly and widely defined
+	openedAt                    time.Time
+	kind                        eventv1.SessionKind
+	listedPeople                int                    // number of people on the attendance list
+	seconds                     int                    // total speaking time
+	turnCount                   int                    // number of contributions to the discussion
+	speakingTimes               []int                  // seconds spoken by each person, sorted
+	userCount                   perUserDefinition[int] // service users on that list, narrowly and widely defined
+	usersSeconds, userTurnCount perUserDefinition[int] // the service users' speaking time and contributions
 }
 
-// Reading extracts from all aggregates of the record the facts that the statistics and audit findings need. timeline
-// must be built from the same events as the record. If timeline is nil, changes to the voting rule or the membership
+// Reading extracts the facts for the statistics and audit findings from each aggregate in r, and combines them.
+// timeline must be built from the same events as r. If timeline is nil, changes to the voting rule or the membership
 // shortly before a vote are not detected.
 func (r *Record) Reading(timeline *Timeline) *Reading {
-	var parts []Part
+	var extracts []Part
 	for _, a := range r.Initiatives {
-		parts = append(parts, OfInitiative(a))
+		extracts = append(extracts, OfInitiative(a))
 	}
 
 	for _, s := range r.Sessions {
-		parts = append(parts, OfSession(s))
+		extracts = append(extracts, OfSession(s))
 	}
 
 	for _, i := range r.Items {
-		parts = append(parts, OfItem(i))
+		extracts = append(extracts, OfItem(i))
 		for sessionID := range i.Item.SaidSeq { // each session that discussed the item
-			parts = append(parts, OfTalk(i, sessionID))
+			extracts = append(extracts, OfTalk(i, sessionID)) // the facts about that discussion
 		}
 	}
 
 	for _, d := range r.Undecided {
-		parts = append(parts, OfUndecided(d))
+		extracts = append(extracts, OfUndecided(d))
 	}
 
 	for _, q := range r.Questionnaires {
-		parts = append(parts, OfQuestionnaire(q))
+		extracts = append(extracts, OfQuestionnaire(q))
 	}
 
 	for _, d := range r.Decisions {
 		_, sessionID, _ := decision.Split(d.ID)
-		roleInput := r.Case(d)
+		roleInput := r.Case(d) // the vote, agenda item and session from which everyone's role is derived
 		agendaItem, changes := r.Item(d.Decision.Item), timeline.changesBefore(d)
 		judgements := role.Judge(roleInput)
-		parts = append(parts, OfDecision(d, agendaItem, r.Session(sessionID), roleInput, judgements, changes))
+		extracts = append(extracts, OfDecision(d, agendaItem, r.Session(sessionID), roleInput, judgements, changes))
 	}
 
-	reading := Assemble(parts)
+	facts := Assemble(extracts) // merges the facts about single aggregates
 	for _, a := range r.Initiatives {
-		reading.ApplyLabels(a.ID, a.Initiative.Labels)
+		facts.ApplyLabels(a.ID, a.Initiative.Labels) // the history of the group's scope and subject area
 	}
 
-	return reading
+	return facts
 }
 
-// Assemble combines the facts of single aggregates (parts, in any order) into a Reading, from which statistics are
+// Assemble merges the facts about single aggregates, in any order, into the set of facts from which statistics are
 // computed. It also derives the facts that span several aggregates, such as whether an agenda item was decided.
 func Assemble(parts []Part) *Reading {
-	reading := &Reading{}
-	isUserByMember := map[scopedID]perDefinition[bool]{}
-	sessionsByID := map[string]*sessionPart{}
+	allFacts := &Reading{}
+	isServiceUser := map[scopedID]perUserDefinition[bool]{} // keyed by group id and participant id
+	sessionsByID := map[string]*sessionExtract{}
 	var discussions []*discussion
 	for i := range parts {
 		part := &parts[i]
 		switch {
 		case part.decision != nil:
-			reading.decisions = append(reading.decisions, *part.decision)
+			allFacts.decisions = append(allFacts.decisions, *part.decision)
 		case part.session != nil:
 			sessionsByID[part.session.id] = part.session
 		case part.item != nil:
-			reading.items = append(reading.items, *part.item)
+			allFacts.items = append(allFacts.items, *part.item)
 			if part.initiative != nil { // findings about the item's imported questionnaires
-				reading.otherFindings = append(reading.otherFindings, part.initiative.findings...)
+				allFacts.otherFindings = append(allFacts.otherFindings, part.initiative.findings...)
 			}
 		case part.discussion != nil:
 			discussions = append(discussions, part.discussion)
 		case part.initiative != nil:
-			reading.otherFindings = append(reading.otherFindings, part.initiative.findings...)
+			allFacts.otherFindings = append(allFacts.otherFindings, part.initiative.findings...)
 			for _, m := range part.initiative.members {
-				isUserByMember[scopedID{part.initiative.id, m.participant}] = m.isUser
+				isServiceUser[scopedID{part.initiative.id, m.participant}] = m.isServiceUser
 			}
 		}
 	}
 
-	slices.SortFunc(reading.decisions, func(a, b decisionFacts) int { return strings.Compare(a.id, b.id) })
-	slices.SortFunc(reading.items, func(a, b itemFacts) int { return strings.Compare(a.id, b.id) })
+	slices.SortFunc(allFacts.decisions, func(a, b decisionFacts) int { return strings.Compare(a.id, b.id) })
+	slices.SortFunc(allFacts.items, func(a, b itemFacts) int { return strings.Compare(a.id, b.id) })
 	slices.SortFunc(discussions, func(a, b *discussion) int {
 		return cmp.Or(strings.Compare(a.item, b.item), strings.Compare(a.session, b.session))
 	})
-	slices.SortStableFunc(reading.otherFindings, func(a, b Finding) int {
+	slices.SortStableFunc(allFacts.otherFindings, func(a, b Finding) int {
 		return cmp.Or(strings.Compare(a.Initiative, b.Initiative), a.At.Compare(b.At))
 	})
 
-	reading.connectDecisions(sessionsByID, discussions)
+	allFacts.connectDecisions(sessionsByID, discussions)
 
-	for i := range reading.items {
-		agendaItem := &reading.items[i]
+	for i := range allFacts.items {
+		agendaItem := &allFacts.items[i]
 		proposer := scopedID{initiativeOf(agendaItem.id), agendaItem.proposer}
-		agendaItem.proposedByUser = isUserByMember[proposer]
+		agendaItem.proposerIsUser = isServiceUser[proposer]
 	}
 
-	reading.flagImportantDecisions(isUserByMember)
-	reading.addSpeakingTime(sessionsByID, discussions)
-	return reading
+	allFacts.flagImportantDecisions(isServiceUser)
+	allFacts.addSpeakingTime(sessionsByID, discussions)
+	return allFacts
 }
 
-// flagImportantDecisions sets markedImportant on a decision if, when voting opened, a service user had marked its
-// agenda item as "important to me". It skips groups with only one service user, because the statistics would reveal
-// that person's marks.
-func (r *Reading) flagImportantDecisions(isUserByMember map[scopedID]perDefinition[bool]) {
-	marksByItem := map[string][]item.Mark{}
-	for i := range r.items {
-		if len(r.items[i].marks) > 0 {
-			marksByItem[r.items[i].id] = r.items[i].marks
+// flagImportantDecisions finds the decisions that service users cared about, and sets markedImportant on them. A
+// service user's "important to me" mark must have been on the agenda item when voting opened. Groups with only one
+// service user are skipped, because the statistics would reveal that person's marks.
+func (facts *Reading) flagImportantDecisions(isUserByMember map[scopedID]perUserDefinition[bool]) {
+	importanceMarksByItem := map[string][]item.Mark{}
+	for i := range facts.items {
+		if len(facts.items[i].importanceMarks) > 0 {
+			importanceMarksByItem[facts.items[i].id] = facts.items[i].importanceMarks
 		}
 	}
 
-	for definitionIndex := range userDefinitions {
-		userCountByGroup := map[string]int{}
+	for definitionIndex := range userDefinitions { // service users narrowly defined, then widely defined
+		userCountByInitiative := map[string]int{}
 		for member, isUser := range isUserByMember {
 			if isUser[definitionIndex] {
-				userCountByGroup[member.scope]++
+				userCountByInitiative[member.scope]++
 			}
 		}
 
-		for i := range r.decisions {
-			d := &r.decisions[i]
-			group := initiativeOf(d.id)
-			isActiveUserMark := func(m item.Mark) bool {
-				isByUser := isUserByMember[scopedID{group, m.By}][definitionIndex]
+		for i := range facts.decisions {
+			d := &facts.decisions[i]
+			initiativeID := initiativeOf(d.id)
+			wasSetByUserAtOpening := func(m item.Mark) bool {
+				isByUser := isUserByMember[scopedID{initiativeID, m.By}][definitionIndex]
 				return isByUser && m.Covers(d.openedAt)
 			}
-			d.users[definitionIndex].markedImportant = userCountByGroup[group] > 1 &&
-				slices.ContainsFunc(marksByItem[d.item], isActiveUserMark)
+			d.userInfluence[definitionIndex].markedImportant = userCountByInitiative[initiativeID] > 1 &&
+				slices.ContainsFunc(importanceMarksByItem[d.item], wasSetByUserAtOpening)
 		}
 	}
 }
@@ -190,14 +191,14 @@ type scopedID struct {
 	id    string // id of a participant or an agenda item
 }
 
-// connectDecisions fills in the facts that link decisions, agenda items, sessions and advice, for example whether an
-// item was decided. It also adds a finding for each vote that overturned the previous vote on its item.
-func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions []*discussion) {
+// connectDecisions cross-references the decisions, agenda items, sessions and advice, for example to record whether an
+// item was decided. It also adds an audit finding for each vote that overturned the previous vote on its item.
+func (facts *Reading) connectDecisions(sessions map[string]*sessionExtract, discussions []*discussion) {
 	decisionsByItem := map[string][]*decisionFacts{}
 	decisionIDsByDiscussion := map[scopedID][]string{} // keyed by session id and item id
 	itemsByID := map[string]*itemFacts{}
-	for i := range r.items {
-		itemsByID[r.items[i].id] = &r.items[i]
+	for i := range facts.items {
+		itemsByID[facts.items[i].id] = &facts.items[i]
 	}
 
 	for _, meeting := range sessions {
@@ -208,11 +209,11 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 		}
 	}
 
-	for i := range r.decisions {
-		d := &r.decisions[i]
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
 		sessionID := d.sessionID()
 		if meeting := sessions[sessionID]; meeting != nil {
-			d.kind = meeting.kind
+			d.sessionKind = meeting.kind
 		}
 		decisionsByItem[d.item] = append(decisionsByItem[d.item], d)
 		key := scopedID{sessionID, d.item}
@@ -222,8 +223,8 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 		}
 	}
 
-	for i := range r.decisions {
-		d := &r.decisions[i]
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
 		if f, ok := d.rerunFinding(decisionsByItem[d.item]); ok {
 			d.findings = append(slices.Clip(d.findings), f) // Clip, because the array is shared with the caller's Part
 		}
@@ -235,9 +236,9 @@ func (r *Reading) connectDecisions(sessions map[string]*sessionPart, discussions
 			advice.Item, advice.Session = itemDiscussion.item, itemDiscussion.session
 			advice.decisions = decisionIDsByDiscussion[scopedID{advice.Session, advice.Item}]
 			if meeting != nil {
-				advice.kind, advice.byUser = meeting.kind, meeting.isUser(advice.By)
+				advice.sessionKind, advice.authorIsUser = meeting.kind, meeting.isUser(advice.By)
 			}
-			r.advice = append(r.advice, advice)
+			facts.advice = append(facts.advice, advice)
 		}
 
 		if item := itemsByID[itemDiscussion.item]; item != nil && meeting != nil {
@@ -258,12 +259,13 @@ func (i *itemFacts) addDecision(d *decisionFacts) {
 		i.failed = true
 	}
 
-	i.sessionKinds |= 1 << d.kind // add the kind to the bit set
+	i.sessionKinds |= 1 << d.sessionKind // add the kind to the bit set
 }
 
-// addSpeakingTime fills r.sessions with the turns and speaking times of each session that began with attendees.
-func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions []*discussion) {
-	sessionIndexes := map[string]int{} // index in r.sessions, by session id
+// addSpeakingTime totals how often and how long people spoke in each session, and stores the totals in facts.sessions.
+// It skips sessions that have not begun or have an empty attendance list.
+func (facts *Reading) addSpeakingTime(sessions map[string]*sessionExtract, discussions []*discussion) {
+	sessionIndexes := map[string]int{} // index in facts.sessions, by session id
 	secondsByPerson := map[scopedID]int{}
 	for _, id := range slices.Sorted(maps.Keys(sessions)) {
 		meeting := sessions[id]
@@ -271,21 +273,21 @@ func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions 
 			continue
 		}
 
-		facts := sessionFacts{
+		totals := sessionFacts{
 			id: id, openedAt: meeting.openedAt, openedSeq: meeting.openedSeq, kind: meeting.kind,
 			listedPeople: len(meeting.attendanceList), attendance: meeting.attendance,
 		}
 		for _, attendee := range meeting.attendanceList {
 			secondsByPerson[scopedID{id, attendee.participant}] = 0 // people who never speak must be counted too
 			for n := range userDefinitions {
-				if attendee.isUser[n] {
-					facts.users[n]++
+				if attendee.isServiceUser[n] {
+					totals.userCount[n]++
 				}
 			}
 		}
 
-		sessionIndexes[id] = len(r.sessions)
-		r.sessions = append(r.sessions, facts)
+		sessionIndexes[id] = len(facts.sessions)
+		facts.sessions = append(facts.sessions, totals)
 	}
 
 	for _, itemDiscussion := range discussions {
@@ -294,44 +296,44 @@ func (r *Reading) addSpeakingTime(sessions map[string]*sessionPart, discussions 
 			continue
 		}
 
-		facts := &r.sessions[sessionIndex]
+		totals := &facts.sessions[sessionIndex]
 		for _, speaker := range itemDiscussion.speakers {
-			facts.turns += speaker.turns
-			facts.seconds += speaker.seconds
+			totals.turnCount += speaker.turns
+			totals.seconds += speaker.seconds
 			secondsByPerson[scopedID{itemDiscussion.session, speaker.participant}] += speaker.seconds
 			isUser := sessions[itemDiscussion.session].isUser(speaker.participant)
 			for n := range userDefinitions {
 				if isUser[n] {
-					facts.usersTurns[n] += speaker.turns
-					facts.usersSeconds[n] += speaker.seconds
+					totals.userTurnCount[n] += speaker.turns
+					totals.usersSeconds[n] += speaker.seconds
 				}
 			}
 		}
 	}
 
-	for person, seconds := range secondsByPerson {
-		sessionID := person.scope
-		facts := &r.sessions[sessionIndexes[sessionID]]
-		facts.speakingTimes = append(facts.speakingTimes, seconds)
+	for sessionAndPerson, seconds := range secondsByPerson {
+		sessionID := sessionAndPerson.scope // the first half of the key
+		totals := &facts.sessions[sessionIndexes[sessionID]]
+		totals.speakingTimes = append(totals.speakingTimes, seconds)
 	}
 
-	for i := range r.sessions {
-		slices.Sort(r.sessions[i].speakingTimes)
+	for i := range facts.sessions {
+		slices.Sort(facts.sessions[i].speakingTimes)
 	}
 }
 
-// FilterBySessionKind returns a reading with only the facts from one kind of session: its decisions, advice and
-// speaking times, and the agenda items that it discussed or decided. Findings that do not belong to a closed decision
-// are dropped. SESSION_KIND_UNSPECIFIED returns r itself.
-func (r *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
+// FilterBySessionKind returns only the facts from one kind of session: its decisions, suggestions and speaking times,
+// and the agenda items that it discussed or decided. Audit findings that do not belong to a closed decision are
+// dropped. SESSION_KIND_UNSPECIFIED returns the facts unfiltered.
+func (facts *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
 	if kind == eventv1.SessionKind_SESSION_KIND_UNSPECIFIED {
-		return r
+		return facts
 	}
 
 	sessionsByGroup := map[string][]*sessionFacts{}
-	for i := range r.sessions {
-		group := initiativeOf(r.sessions[i].id)
-		sessionsByGroup[group] = append(sessionsByGroup[group], &r.sessions[i])
+	for i := range facts.sessions {
+		group := initiativeOf(facts.sessions[i].id)
+		sessionsByGroup[group] = append(sessionsByGroup[group], &facts.sessions[i])
 	}
 
 	hasKind := func(item *itemFacts) bool {
@@ -339,23 +341,23 @@ func (r *Reading) FilterBySessionKind(kind eventv1.SessionKind) *Reading {
 			return item.sessionKinds&(1<<kind) != 0
 		}
 
-		// The item reached no session, for example because it was refused. It takes the kind of its group's session
-		// that is nearest in time. Otherwise refused items would be missing from the statistics of every kind.
-		sessions := sessionsByGroup[initiativeOf(item.id)]
-		if len(sessions) == 0 {
+		// No session dealt with the item, for example because it was refused. Among its group's sessions, use the one
+		// closest in time to the proposal. Otherwise refused items would be missing from the statistics of every kind.
+		groupSessions := sessionsByGroup[initiativeOf(item.id)]
+		if len(groupSessions) == 0 {
 			return false
 		}
-		nearest := slices.MinFunc(sessions, func(a, b *sessionFacts) int {
+		closestSession := slices.MinFunc(groupSessions, func(a, b *sessionFacts) int {
 			return cmp.Compare(a.openedAt.Sub(item.proposedAt).Abs(), b.openedAt.Sub(item.proposedAt).Abs())
 		})
-		return nearest.kind == kind
+		return closestSession.kind == kind
 	}
 
 	return &Reading{
-		decisions: filter(r.decisions, func(d *decisionFacts) bool { return d.kind == kind }),
-		sessions:  filter(r.sessions, func(s *sessionFacts) bool { return s.kind == kind }),
-		items:     filter(r.items, hasKind),
-		advice:    filter(r.advice, func(a *adviceFacts) bool { return a.kind == kind }),
+		decisions: filter(facts.decisions, func(d *decisionFacts) bool { return d.sessionKind == kind }),
+		sessions:  filter(facts.sessions, func(s *sessionFacts) bool { return s.kind == kind }),
+		items:     filter(facts.items, hasKind),
+		advice:    filter(facts.advice, func(a *adviceFacts) bool { return a.sessionKind == kind }),
 	}
 }
 
@@ -368,10 +370,10 @@ func filter[T any](elements []T, matches func(*T) bool) (matching []T) {
 	return matching
 }
 
-// Join combines the readings of different initiatives of one department, and sorts their facts by id.
-func Join(readings ...*Reading) *Reading {
-	joined := JoinDepartments(readings...)
-	if len(readings) > 1 {
+// Join merges the sets of facts about different initiatives (groups) of one department, and sorts the facts by id.
+func Join(factSets ...*Reading) *Reading {
+	joined := JoinDepartments(factSets...) // only concatenates, so it works within a department too
+	if len(factSets) > 1 {
 		joined.decisions = sortedBy(joined.decisions, func(d *decisionFacts) string { return d.id })
 		joined.items = sortedBy(joined.items, func(i *itemFacts) string { return i.id })
 		joined.advice = sortedBy(joined.advice, func(a *adviceFacts) string { return a.Item })
@@ -381,25 +383,25 @@ func Join(readings ...*Reading) *Reading {
 	return joined
 }
 
-// JoinDepartments concatenates the facts of several departments into one reading. It does not sort them by id, because
-// ids are unique only within a department.
-func JoinDepartments(readings ...*Reading) *Reading {
+// JoinDepartments concatenates several departments' sets of facts. It does not sort the facts by id, because ids are
+// unique only within a department.
+func JoinDepartments(factSets ...*Reading) *Reading {
 	return &Reading{
-		decisions:     concat(readings, func(r *Reading) []decisionFacts { return r.decisions }),
-		sessions:      concat(readings, func(r *Reading) []sessionFacts { return r.sessions }),
-		items:         concat(readings, func(r *Reading) []itemFacts { return r.items }),
-		advice:        concat(readings, func(r *Reading) []adviceFacts { return r.advice }),
-		otherFindings: concat(readings, func(r *Reading) []Finding { return r.otherFindings }),
+		decisions:     concat(factSets, func(r *Reading) []decisionFacts { return r.decisions }),
+		sessions:      concat(factSets, func(r *Reading) []sessionFacts { return r.sessions }),
+		items:         concat(factSets, func(r *Reading) []itemFacts { return r.items }),
+		advice:        concat(factSets, func(r *Reading) []adviceFacts { return r.advice }),
+		otherFindings: concat(factSets, func(r *Reading) []Finding { return r.otherFindings }),
 	}
 }
 
-// concat calls factsOf on each reading and concatenates the results.
-func concat[T any](readings []*Reading, factsOf func(*Reading) []T) []T {
-	lists := make([][]T, len(readings))
-	for i, r := range readings {
-		lists[i] = factsOf(r)
+// concat uses factsOf to pick one slice from each set of facts, and concatenates the slices.
+func concat[T any](factSets []*Reading, factsOf func(*Reading) []T) []T {
+	pickedSlices := make([][]T, len(factSets))
+	for i, r := range factSets {
+		pickedSlices[i] = factsOf(r)
 	}
-	return slices.Concat(lists...)
+	return slices.Concat(pickedSlices...)
 }
 
 // sortedBy returns the facts stably sorted by id. The facts are large, so it sorts keys and copies each fact once.

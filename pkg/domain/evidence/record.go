@@ -13,8 +13,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Record holds the folded aggregates of one workspace as of the time AsOf, from which roles, statistics and findings
-// are computed. Each list is sorted by id.
+// Record is a snapshot of one workspace's aggregates at the time AsOf. Roles, statistics and findings are computed from
+// it. Each list is sorted by id.
 type Record struct {
 	Workspace, Region string
 	AsOf              time.Time
@@ -22,7 +22,7 @@ type Record struct {
 	Sessions          []*aggregate.Aggregate
 	Items             []*aggregate.Aggregate
 	Decisions         []*aggregate.Aggregate // the closed decisions
-	Undecided         []*aggregate.Aggregate // the decisions that are not closed: not yet open, open, cancelled or struck
+	Undecided         []*aggregate.Aggregate // all other decisions: not yet open, open, cancelled or withdrawn
 	Questionnaires    []*aggregate.Aggregate
 	byKey             map[aggregate.Key]*aggregate.Aggregate
 }
@@ -73,22 +73,22 @@ func (r *Record) Session(id string) *session.State {
 	return nil
 }
 
-// Case collects the vote, agenda item and session from which package role derives the roles in the decision d.
+// Case returns the input for assessing everyone's role in the decision d: its vote, agenda item and session.
 func (r *Record) Case(d *aggregate.Aggregate) *role.Case {
 	_, sessionID, _ := decision.Split(d.ID)
 	return role.NewCase(d.Decision, r.Item(d.Decision.Item), r.Session(sessionID), r.AsOf)
 }
 
-// Lines returns the table of roles, which has one row for each person or stakeholder group in each closed decision.
+// Lines assesses the role of each person and stakeholder group in each closed decision, and returns one row for each.
 func (r *Record) Lines() []Line {
 	var lines []Line
 	for _, d := range r.Decisions {
-		template := r.lineTemplate(d)
-		for _, judgement := range role.Judge(r.Case(d)) {
-			line := template
-			line.Who, line.Role, line.RoleAtDecision = judgement.Who, judgement.Role, judgement.RoleAtDecision
-			line.Rule, line.Reason = judgement.Rule, judgement.Reason
-			line.Power, line.Pivotal, line.Flags = judgement.Power, judgement.Pivotal, judgement.Flags
+		decisionColumns := r.decisionRow(d) // the fields that all rows of this decision share
+		for _, assessment := range role.Judge(r.Case(d)) {
+			line := decisionColumns
+			line.Who, line.Role, line.RoleAtDecision = assessment.Who, assessment.Role, assessment.RoleAtDecision
+			line.Rule, line.Reason = assessment.Rule, assessment.Reason // why they had this role
+			line.Power, line.Pivotal, line.Flags = assessment.Power, assessment.Pivotal, assessment.Flags
 			lines = append(lines, line)
 		}
 	}
@@ -96,17 +96,18 @@ func (r *Record) Lines() []Line {
 	return lines
 }
 
-// lineTemplate returns a row of the table of roles for the decision d. The caller adds the person and their role.
-func (r *Record) lineTemplate(d *aggregate.Aggregate) Line {
+// decisionRow returns a table row with only the fields that describe the decision d. The caller adds a person or
+// group, and their role in the decision.
+func (r *Record) decisionRow(d *aggregate.Aggregate) Line {
 	initiativeID, sessionID, _ := decision.Split(d.ID)
 	line := Line{
 		Workspace: r.Workspace, Region: r.Region, Initiative: initiativeID, Session: sessionID, Decision: d.ID,
 		ClosedAt: d.Decision.ClosedAt,
 	}
 	if group := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID}]; group != nil {
-		// Use the labels that the group had when the decision was first recorded.
-		label := group.Initiative.Labels.At(d.Decision.FirstSeq)
-		line.Scope, line.Area, line.Stage = label.Scope, label.Area, label.Stage
+		// Use the scope, subject area and stage that the group had when the decision was first recorded.
+		classification := group.Initiative.Labels.At(d.Decision.FirstSeq)
+		line.Scope, line.Area, line.Stage = classification.Scope, classification.Area, classification.Stage
 	}
 	if s := r.Session(sessionID); s != nil {
 		line.Kind = s.Kind
@@ -116,67 +117,69 @@ func (r *Record) lineTemplate(d *aggregate.Aggregate) Line {
 }
 
 // Department derives the department's answers to the national survey's questions from its sessions and decisions
-// between from (inclusive) and to (exclusive). definition says who counts as a service user: Strict or Broad.
-func (r *Record) Department(definition string, from, to time.Time) Department {
-	planningFilter := Filter{Who: definition, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, From: from, To: to}
-	planningRoles := Tallies(planningFilter.Choose(r.Lines()))
-	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: planningRoles}
+// between from (inclusive) and to (exclusive). whoCountsAsUser is Strict or Broad.
+func (r *Record) Department(whoCountsAsUser string, from, to time.Time) Department {
+	// The definition (Strict or Broad) is also the id of the service users as a group.
+	planningFilter := Filter{Who: whoCountsAsUser, Scope: eventv1.Scope_SCOPE_STRATEGIC_PLANNING, From: from, To: to}
+	planningRoleCounts := Tallies(planningFilter.Choose(r.Lines())) // the users' roles in planning decisions
+	department := Department{Workspace: r.Workspace, Region: r.Region, Planning: planningRoleCounts}
 	for _, meeting := range r.Sessions {
 		if inPeriod(meeting.Session.OpenedAt, from, to) {
-			r.addMeetingTo(&department, meeting, definition)
+			r.addMeetingTo(&department, meeting, whoCountsAsUser)
 		}
 	}
 
 	slices.Sort(department.Areas)
 
-	// A questionnaire that users answered before a decision counts as one of the survey's "tools" for involving them.
-	requiredAudience := AskedStrict
-	if definition == Broad {
-		requiredAudience = AskedBroad
+	// The survey asks about "tools" for involving users. A questionnaire before a decision counts as such a tool if it
+	// reached the right audience: service users in the narrow sense, or in the wide sense if that is selected.
+	minAudience := AskedStrict
+	if whoCountsAsUser == Broad {
+		minAudience = AskedBroad
 	}
 
-	consultedUsers := func(d *aggregate.Aggregate) bool {
-		return inPeriod(d.Decision.ClosedAt, from, to) && AskedUsers(d.Decision) >= requiredAudience
+	hadUserQuestionnaire := func(d *aggregate.Aggregate) bool {
+		return inPeriod(d.Decision.ClosedAt, from, to) && AskedUsers(d.Decision) >= minAudience
 	}
-	department.Tools = department.Tools || slices.ContainsFunc(r.Decisions, consultedUsers)
+	department.Tools = department.Tools || slices.ContainsFunc(r.Decisions, hadUserQuestionnaire)
 
 	return department
 }
 
 // addMeetingTo updates a department's answers to the national survey with one meeting that it held.
-func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggregate, definition string) {
-	department.Met = true
+func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggregate, whoCountsAsUser string) {
+	department.Met = true // it held at least one meeting
 	if meeting.Session.Kind == eventv1.SessionKind_SESSION_KIND_FOCUS_GROUP {
 		department.Tools = true // a focus group is a tool for involving service users
 	}
 
-	usersAttended := UsersAttended(meeting.Session, definition)
+	usersAttended := UsersAttended(meeting.Session, whoCountsAsUser)
 	if usersAttended == "" {
 		department.Unsaid = true // service users may have attended without being recorded as such
 	}
 
 	initiativeKey, _ := meeting.InitiativeKey()
 	if group := r.byKey[initiativeKey]; group != nil && usersAttended == "yes" {
-		department.Engages = true
-		labelAtMeeting := group.Initiative.Labels.At(meeting.Session.OpenedSeq)
-		if labelAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
-			department.Areas = appendNew(department.Areas, labelAtMeeting.Area)
+		department.Engages = true                                               // it involves service users
+		groupAtMeeting := group.Initiative.Labels.At(meeting.Session.OpenedSeq) // its scope and subject area then
+		if groupAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
+			department.Areas = appendNew(department.Areas, groupAtMeeting.Area)
 		}
 	}
 }
 
 // The kinds of service users that a questionnaire can reach, as returned by AskedUsers.
 const (
-	AskedBroad  = 1 // only family members, peer workers, or users whom the department employs
-	AskedStrict = 2 // at least one service user whom the department does not employ
+	AskedBroad  = 1 // it reached service users only in the broad sense: relatives, peer workers or employed users
+	AskedStrict = 2 // it reached at least one service user in the strict sense: not employed by the department
 )
 
-// AskedUsers returns which kind of service users were consulted by questionnaire before the vote on d opened:
-// AskedStrict, AskedBroad, or 0 for none.
+// AskedUsers returns which audience a questionnaire reached before the vote on d opened. It is AskedStrict for service
+// users in the narrow sense, AskedBroad for only the wide sense (such as family members), and 0 for neither.
 func AskedUsers(d *decision.State) (audience int) {
 	for _, source := range d.Sources {
 		isImportedFocusGroup := source.FromMinutes && source.Session != ""
-		if isImportedFocusGroup { // counts under both definitions of service users, like a focus group held in Tavolo
+		if isImportedFocusGroup { // any focus group is taken to have reached service users, like one held in Tavolo
 			return AskedStrict
 		}
 
@@ -202,20 +205,22 @@ func inPeriod(instant, from, to time.Time) bool {
 	return !instant.IsZero() && !isTooEarly && !isTooLate
 }
 
-// InView reports whether a person or organisation counts as a service user under the given definition, Strict or Broad.
-// c holds their constituency (stakeholder group) and whether the department employs them.
-func InView(definition string, c decision.Capacity) bool {
+// InView reports whether a person or organisation counts as a service user. The definition is narrow (Strict) or wide
+// (Broad). c holds their constituency (stakeholder group) and whether the department employs them.
+func InView(whoCountsAsUser string, c decision.Capacity) bool {
 	// An organisation counts if every constituency that it represents counts.
-	if represented := c.Sides(); len(represented) > 0 {
-		for _, code := range represented {
-			if !InView(definition, decision.Capacity{Constituency: code, EmployedByDepartment: c.EmployedByDepartment}) {
+	if representedGroups := c.Sides(); len(representedGroups) > 0 {
+		for _, code := range representedGroups {
+			if !InView(whoCountsAsUser, decision.Capacity{
+				Constituency: code, EmployedByDepartment: c.EmployedByDepartment,
+			}) {
 				return false
 			}
 		}
 		return true
 	}
 
-	if definition == Broad {
+	if whoCountsAsUser == Broad {
 		return isUserInBroadSense(c.Constituency)
 	}
 
@@ -227,14 +232,14 @@ func isUserInBroadSense(constituency string) bool {
 	return constituency == role.User || constituency == role.Family || constituency == role.PSW
 }
 
-// Findings returns the irregularities between from and to that an auditor should look at. The timeline must have been
-// built from the same events as the record.
+// Findings returns the workspace's irregularities between from and to, for an auditor to look at. timeline holds the
+// history of voting rules and memberships. It must have been built from the same events as the snapshot r.
 func (r *Record) Findings(timeline *Timeline, from, to time.Time) []Finding {
 	return r.Reading(timeline).Findings(from, to, r.AsOf)
 }
 
-// Figures computes all statistics on the influence of service users between from and to.
-func (r *Record) Figures(definition string, from, to time.Time) Figures {
-	facts := r.Reading(nil) // no statistic needs the history of rule and membership changes
-	return facts.Figures(definition, from, to, r.AsOf)
+// Figures computes all statistics on the influence of service users between from and to, from the snapshot r.
+func (r *Record) Figures(whoCountsAsUser string, from, to time.Time) Figures {
+	facts := r.Reading(nil) // extracts the facts; nil omits the history of rules and members, which is not needed
+	return facts.Figures(whoCountsAsUser, from, to, r.AsOf)
 }

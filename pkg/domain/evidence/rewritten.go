@@ -15,64 +15,64 @@ import (
 
 // Replacement describes a correction that replaced the rule or the votes of a closed decision.
 type Replacement struct {
-	// RecordedAt is when the correction was written to the event log, regardless of the date of the meeting.
+	// RecordedAt is when the replacement of the rule or votes was written to the event log, not the meeting's date.
 	RecordedAt time.Time
 	// By is the participant who made the correction. It can be empty if an operator or an import made it.
 	By string
 	// Capacity says in what function the correction was made, for example as facilitator or by an import.
 	Capacity eventv1.Capacity
-	// Because is the reason that was given. It is empty if there is none.
+	// Because is the encrypted text that explains why the rule or the votes were replaced. It can be empty.
 	Because decider.Words
-	// Rule is true if the voting rule was replaced, and Votes is true if the votes were.
+	// Rule and Votes are flags that say what was replaced: the voting rule, the votes, or both.
 	Rule, Votes bool
-	// Roles holds the role of service users before and after the correction, for the strict and the broad definition.
+	// Roles says how the replacement changed the service users' role. It has one entry for each definition of them.
 	Roles []RoleChange
 }
 
 // RoleChange says how a correction of a decision's rule or votes changed the role of service users.
 type RoleChange struct {
-	// Who is the definition of service users: Strict or Broad.
+	// Who says whose role changed: the service users narrowly defined (Strict) or widely defined (Broad).
 	Who           string
 	Before, After role.Role
 }
 
-// rewriteFindings returns a finding for each correction that replaced the rule or the votes of a closed decision. Each
+// correctionFindings returns an audit finding for each correction (rewrite) of a closed decision's rule or votes. Each
 // finding includes the role of service users before and after the correction. judgements holds the current roles.
-func rewriteFindings(
+func correctionFindings(
 	d *aggregate.Aggregate, agendaItem *item.State, meeting *session.State, asOf time.Time, judgements []role.Judgement,
 ) (findings []Finding) {
 	userRolesIn := func(vote *decision.State) (roles []role.Judgement) {
-		roleInput := role.NewCase(vote, agendaItem, meeting, asOf)
-		roleInput.OnlyRoles = true // skip the slow power computations, which the finding does not need
-		for _, definition := range userDefinitions {
-			if judgement, hasRole := role.JudgeOf(roleInput, definition); hasRole {
+		roleInput := role.NewCase(vote, agendaItem, meeting, asOf) // the input for assessing the roles in the vote
+		roleInput.OnlyRoles = true                                 // skip the slow, unneeded power computations
+		for _, whoCountsAsUser := range userDefinitions {
+			if judgement, hasRole := role.JudgeOf(roleInput, whoCountsAsUser); hasRole {
 				roles = append(roles, judgement)
 			}
 		}
 		return roles
 	}
 
-	rewrites := d.Decision.Rewrites // oldest first; each holds the state before it in Was
-	for n, rewrite := range rewrites {
-		rolesBefore := userRolesIn(rewrite.Was)
-		stateAfter, rolesAfter := d.Decision, judgements // the last correction led to the current state
-		if n+1 < len(rewrites) {
-			stateAfter = rewrites[n+1].Was
-			rolesAfter = userRolesIn(stateAfter)
+	corrections := d.Decision.Rewrites // oldest first
+	for n, correction := range corrections {
+		rolesBefore := userRolesIn(correction.Was)               // Was is the decision's state before the correction
+		correctedState, correctedRoles := d.Decision, judgements // the last correction led to the current state
+		if n+1 < len(corrections) {
+			correctedState = corrections[n+1].Was
+			correctedRoles = userRolesIn(correctedState)
 		}
 
-		replacement := &Replacement{
-			RecordedAt: rewrite.At, Because: rewrite.Because,
-			By: rewrite.Actor.GetParticipant(), Capacity: rewrite.Actor.GetCapacity(),
+		details := &Replacement{
+			RecordedAt: correction.At, Because: correction.Because,
+			By: correction.Actor.GetParticipant(), Capacity: correction.Actor.GetCapacity(),
 		}
-		replacement.Rule, replacement.Votes = rewrite.Changed(stateAfter)
-		for _, definition := range userDefinitions {
-			before, after := roleIn(rolesBefore, definition), roleIn(rolesAfter, definition)
-			replacement.Roles = append(replacement.Roles, RoleChange{Who: definition, Before: before, After: after})
+		details.Rule, details.Votes = correction.Changed(correctedState)
+		for _, whoCountsAsUser := range userDefinitions {
+			before, after := roleIn(rolesBefore, whoCountsAsUser), roleIn(correctedRoles, whoCountsAsUser)
+			details.Roles = append(details.Roles, RoleChange{Who: whoCountsAsUser, Before: before, After: after})
 		}
 
-		f := newFinding(Rewritten, d, rewrite.Was.ClosedSeq, rewrite.Seq)
-		f.Rewrite = replacement
+		f := newFinding(Rewritten, d, correction.Was.ClosedSeq, correction.Seq)
+		f.Rewrite = details
 		findings = append(findings, f)
 	}
 

@@ -9,28 +9,28 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// PeriodData holds the votes, proposals and attendance of one period. The service users' median role and the warnings
-// about it are computed from these data. All fields use the same definition of service users, Strict or Broad.
+// PeriodData holds the votes, proposals and attendance of one period. The service users' overall role and the warnings
+// about it are computed from these data. All fields use the same definition of who is a service user.
 type PeriodData struct {
 	Votes     []Vote
 	Proposals []Proposal
 	// AttendanceBySession holds the service users' attendance, by full session id.
 	AttendanceBySession map[string]Attendance
-	// TurnShare is the service users' share of the contributions to discussions.
-	TurnShare Share
-	// Advice says how much of the service users' advice was answered.
+	// SpeakingTurnShare is the service users' share of all speaking turns in discussions.
+	SpeakingTurnShare Share
+	// Advice holds statistics on how often and how quickly the service users' advice was answered.
 	Advice Responsiveness
 	// AllNewUsersShare is the share of meetings at which every service user was attending for the first time.
 	AllNewUsersShare Share
 	// UnrecordedDecisions is the number of decisions that participants reported as taken outside Tavolo.
 	UnrecordedDecisions int
-	// Ballots summarizes how service users voted, in as much detail as the reader may see.
+	// Ballots holds the service users' win and abstention rates, in as much detail as the reader may see.
 	Ballots []BallotSpan
 	// BallotsWithheld is true if Ballots omits some votes to protect the voters.
 	BallotsWithheld bool
 }
 
-// Vote describes a closed vote and the role that service users had in it.
+// Vote is the statistics' summary of a closed vote: the service users' role in it, and what became of the decision.
 type Vote struct {
 	Decision, Item, Session, Initiative string // full ids
 	ClosedAt                            time.Time
@@ -38,7 +38,7 @@ type Vote struct {
 	Reason                              role.Reason // why service users had this role
 	Power                               float64     // the service users' voting power as a bloc; negative if it is undefined
 	HeldLive                            bool        // the vote was held live in Tavolo rather than imported
-	Effect                              Effect      // whether the decision was implemented
+	Effect                              Effect      // the implementation status, such as "done"
 	Traits                              Traits      // a bit set of the vote's notable properties, such as WasVetoed
 	// Findings lists the procedural irregularities of the vote, such as a rule that was changed just before it.
 	Findings []Code
@@ -47,15 +47,17 @@ type Vote struct {
 	important bool
 }
 
-// IsInMedian reports whether the vote counts towards the median role. For example, a vote without a result does not.
-func (v *Vote) IsInMedian() bool { return !v.Reason.Excludes() }
+// CountsInRoleStats reports whether the vote is usable for the statistics on the service users' role. It is not if the
+// vote had no outcome or no rule, or if its participants are unknown.
+func (v *Vote) CountsInRoleStats() bool { return !v.Reason.Excludes() }
 
-// Effect says whether the result of a vote was implemented. Its values are part of the API and must not change.
+// Effect is a decision's implementation status: whether it took effect. Its values are part of the API and must not
+// change.
 type Effect string
 
 const (
-	EffectNotAdopted Effect = "not_adopted" // no decision is in force: not adopted, overturned, or still unconfirmed
-	EffectUndated    Effect = "no_due_date" // the decision has neither a due date nor a reported result
+	EffectNotAdopted Effect = "not_adopted" // nothing to implement: not adopted, overturned or still unconfirmed
+	EffectUndated    Effect = "no_due_date" // adopted, but no one set a due date or reported on the implementation
 	EffectDueLater   Effect = "due_later"   // the due date is still in the future
 	EffectDone       Effect = "done"        // the decision was implemented
 	EffectNotDone    Effect = "not_done"    // the implementation was refused or is overdue
@@ -83,58 +85,59 @@ const maxProposalWait = 90 * 24 * time.Hour
 
 // Attendance lists the service users who attended a meeting.
 type Attendance struct {
-	Users []string // participant ids
+	Users []string // participant ids of the service users who are known to have attended
 	// Unnamed is the number of service users whom imported minutes count but do not name.
 	Unnamed int
-	// Incomplete is true if service users who are not in Users may have attended.
+	// Incomplete is true if the list Users may be missing some service users who attended.
 	Incomplete bool
 }
 
-// procedureFindings lists the irregularities in how a vote was held, which do not affect anyone's role in it.
+// proceduralFlaws lists the irregularities in how a vote was held, which do not affect anyone's role in it.
 // PeopleAdded is left out, because it is normal for an open group to get new voters at most meetings.
-var procedureFindings = []Code{
+var proceduralFlaws = []Code{
 	RuleChanged, EnteredByStaff, ArrivalTipped, Rerun, VoteRepeated, OutcomeDiffers, Rewritten, ClosedEarly,
 	PeopleRemoved,
 }
 
 // PeriodData collects the votes, proposals and attendance between from and to, as known at asOf. The service users'
-// median role and the warnings about it are computed from them. definition says who counts as a service user: Strict or
-// Broad.
-func (r *Reading) PeriodData(definition string, from, to, asOf time.Time) PeriodData {
+// overall role in the period, and the warnings about it, are computed from these data.
+func (facts *Reading) PeriodData(whoCountsAsUser string, from, to, asOf time.Time) PeriodData {
 	data := PeriodData{
-		Votes:               make([]Vote, 0, len(r.decisions)),
-		AttendanceBySession: make(map[string]Attendance, len(r.sessions)),
+		Votes:               make([]Vote, 0, len(facts.decisions)),
+		AttendanceBySession: make(map[string]Attendance, len(facts.sessions)),
 	}
-	data.Ballots, data.BallotsWithheld = r.ballotSpans(definition, from, to)
-	data.Advice = r.Responsiveness(definition, from, to, asOf)
-	data.AllNewUsersShare = r.allNewcomersShare(definition, from, to)
+	data.Ballots, data.BallotsWithheld = facts.winAndAbstentionRates(whoCountsAsUser, from, to)
+	data.Advice = facts.Responsiveness(whoCountsAsUser, from, to, asOf)
+	data.AllNewUsersShare = facts.allNewcomersShare(whoCountsAsUser, from, to)
 
-	for i := range r.decisions {
-		d := &r.decisions[i]
-		hasRoleForUsers := d.users.under(definition).role != ""
-		if hasRoleForUsers && inPeriod(d.closedAt, from, to) {
-			data.Votes = append(data.Votes, d.asVote(definition, asOf))
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
+		userRoleIsKnown := d.userInfluence.get(whoCountsAsUser).role != ""
+		if userRoleIsKnown && inPeriod(d.closedAt, from, to) {
+			data.Votes = append(data.Votes, d.asVote(whoCountsAsUser, asOf))
 		}
 	}
 
-	for i := range r.items {
-		if item := &r.items[i]; item.proposer != "" && inPeriod(item.proposedAt, from, to) {
-			proposal := Proposal{Item: item.id, ByUser: item.proposedByUser.under(definition), Result: item.result(asOf)}
+	for i := range facts.items {
+		if item := &facts.items[i]; item.proposer != "" && inPeriod(item.proposedAt, from, to) {
+			proposal := Proposal{
+				Item: item.id, ByUser: item.proposerIsUser.get(whoCountsAsUser), Result: item.result(asOf),
+			}
 			data.Proposals = append(data.Proposals, proposal)
 		}
 	}
 
-	for i := range r.sessions {
-		s := &r.sessions[i]
-		data.AttendanceBySession[s.id] = s.attendance.under(definition)
+	for i := range facts.sessions {
+		s := &facts.sessions[i]
+		data.AttendanceBySession[s.id] = s.attendance.get(whoCountsAsUser)
 		if inPeriod(s.openedAt, from, to) {
-			userTurns := Share{Part: s.usersTurns.under(definition), Whole: s.turns}
-			data.TurnShare = data.TurnShare.plus(userTurns)
+			userShareOfTurns := Share{Part: s.userTurnCount.get(whoCountsAsUser), Whole: s.turnCount}
+			data.SpeakingTurnShare = data.SpeakingTurnShare.plus(userShareOfTurns)
 		}
 	}
 
-	for i := range r.otherFindings {
-		if finding := &r.otherFindings[i]; finding.Code == UnloggedDecision && inPeriod(finding.At, from, to) {
+	for i := range facts.otherFindings {
+		if finding := &facts.otherFindings[i]; finding.Code == UnloggedDecision && inPeriod(finding.At, from, to) {
 			data.UnrecordedDecisions++
 		}
 	}
@@ -150,11 +153,11 @@ var oneOffKinds = []eventv1.SessionKind{
 
 // allNewcomersShare returns the share of meetings between from and to at which every service user was attending for the
 // first time. It skips each group's first meeting, one-off events, and meetings without any named service user.
-func (r *Reading) allNewcomersShare(definition string, from, to time.Time) (share Share) {
+func (facts *Reading) allNewcomersShare(whoCountsAsUser string, from, to time.Time) (share Share) {
 	var meetings []*sessionFacts
-	for i := range r.sessions {
-		meeting := &r.sessions[i]
-		hasNamedUsers := len(meeting.attendance.under(definition).Users) > 0
+	for i := range facts.sessions {
+		meeting := &facts.sessions[i]
+		hasNamedUsers := len(meeting.attendance.get(whoCountsAsUser).Users) > 0
 		if hasNamedUsers && !slices.Contains(oneOffKinds, meeting.kind) {
 			meetings = append(meetings, meeting)
 		}
@@ -163,41 +166,42 @@ func (r *Reading) allNewcomersShare(definition string, from, to time.Time) (shar
 		return cmp.Or(a.openedAt.Compare(b.openedAt), cmp.Compare(a.openedSeq, b.openedSeq))
 	})
 
-	groupHasMet, hasAttended := map[string]bool{}, map[string]bool{}
+	initiativeHasMet, hasAttended := map[string]bool{}, map[string]bool{}
 	for _, meeting := range meetings {
-		group, allAreNewcomers := initiativeOf(meeting.id), true
-		for _, user := range meeting.attendance.under(definition).Users {
+		initiativeID, allAreNewcomers := initiativeOf(meeting.id), true
+		for _, user := range meeting.attendance.get(whoCountsAsUser).Users {
 			if hasAttended[user] {
 				allAreNewcomers = false
 			}
 			hasAttended[user] = true
 		}
 
-		if groupHasMet[group] && inPeriod(meeting.openedAt, from, to) {
+		if initiativeHasMet[initiativeID] && inPeriod(meeting.openedAt, from, to) {
 			share.addCase(allAreNewcomers)
 		}
-		groupHasMet[group] = true
+		initiativeHasMet[initiativeID] = true
 	}
 
 	return share
 }
 
-// asVote converts the decision to a Vote as known at asOf, under one definition of service users.
-func (d *decisionFacts) asVote(definition string, asOf time.Time) Vote {
-	users := d.users.under(definition)
+// asVote summarizes the decision and the service users' role in it, as known at asOf.
+func (d *decisionFacts) asVote(whoCountsAsUser string, asOf time.Time) Vote {
+	influence := d.userInfluence.get(whoCountsAsUser)
 	vote := Vote{
 		Decision: d.id, Item: d.item, Session: d.sessionID(), Initiative: initiativeOf(d.id), ClosedAt: d.closedAt,
-		Role: users.role, Reason: users.reason, Power: users.power, HeldLive: d.heldInTavolo, Effect: d.effect(asOf),
-		Traits: users.traits, important: users.markedImportant,
+		Role: influence.role, Reason: influence.roleReason, Power: influence.power, HeldLive: d.heldInTavolo,
+		Effect: d.implementationStatus(asOf),
+		Traits: influence.traits, important: influence.markedImportant,
 	}
 
-	vote.Traits.setIf(d.isPlanning, InPlanningGroup)
-	vote.Traits.setIf(d.kind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
-	groupChangedScope := !d.relabelledAt.IsZero() && !d.relabelledAt.After(asOf)
-	vote.Traits.setIf(groupChangedScope, WasRelabelled)
+	vote.Traits.setIf(d.isStrategicPlanning, InPlanningGroup)
+	vote.Traits.setIf(d.sessionKind == eventv1.SessionKind_SESSION_KIND_WORKING_GROUP, InWorkingGroup)
+	groupChangedScope := !d.scopeChangedAt.IsZero() && !d.scopeChangedAt.After(asOf)
+	vote.Traits.setIf(groupChangedScope, ScopeChangedLater)
 
 	for i := range d.findings {
-		if code := d.findings[i].Code; slices.Contains(procedureFindings, code) {
+		if code := d.findings[i].Code; slices.Contains(proceduralFlaws, code) {
 			vote.Findings = appendNew(vote.Findings, code)
 		}
 	}
@@ -205,19 +209,19 @@ func (d *decisionFacts) asVote(definition string, asOf time.Time) Vote {
 	return vote
 }
 
-// effect returns the state of the decision's implementation at asOf.
-func (d *decisionFacts) effect(asOf time.Time) Effect {
-	progress := d.implementation
+// implementationStatus says how far the decision was carried out at asOf. Refused and overdue both count as not done.
+func (d *decisionFacts) implementationStatus(asOf time.Time) Effect {
+	implementation := d.implementation
 	switch {
 	case !d.isInForce: // rejected, overturned or still unconfirmed
 		return EffectNotAdopted
-	case progress.done:
+	case implementation.done:
 		return EffectDone
-	case progress.refused:
+	case implementation.refused:
 		return EffectNotDone
-	case progress.due.IsZero():
+	case implementation.due.IsZero():
 		return EffectUndated
-	case asOf.Before(progress.due):
+	case asOf.Before(implementation.due):
 		return EffectDueLater
 	}
 
@@ -226,13 +230,13 @@ func (d *decisionFacts) effect(asOf time.Time) Effect {
 
 // result returns whether the proposed agenda item had passed or failed by asOf. A long-ignored item has failed.
 func (i *itemFacts) result(asOf time.Time) ProposalResult {
-	wasDiscussedOrVotedOn := i.sessionKinds != 0
-	reachedNoSession := !wasDiscussedOrVotedOn && !i.onAgenda
-	isIgnored := i.waiting && reachedNoSession && asOf.Sub(i.proposedAt) > maxProposalWait
+	wasDiscussedOrVotedOn := i.sessionKinds != 0 // has one bit for each kind of session that dealt with the item
+	wasNeverScheduled := !wasDiscussedOrVotedOn && !i.onAgenda
+	isIgnored := i.waiting && wasNeverScheduled && asOf.Sub(i.proposedAt) > maxProposalWait
 	switch {
 	case i.passed:
 		return ProposalPassed
-	case i.failed || i.refused || isIgnored:
+	case i.failed || i.admissionRefused || isIgnored:
 		return ProposalFailed
 	}
 

@@ -24,8 +24,8 @@ type Share struct{ Part, Whole int }
 // fraction returns the share as a number in [0,1]. s.Whole must not be 0.
 func (s Share) fraction() float64 { return float64(s.Part) / float64(s.Whole) }
 
-// thousand is the scale to which shares are rounded, which gives percentages with one decimal.
-const thousand = 1000
+// perMilleScale is the scale to which shares are rounded, which gives percentages with one decimal.
+const perMilleScale = 1000
 
 // Thousandths returns the share in thousandths, rounded half up. ok is false if there are no cases.
 func (s Share) Thousandths() (n int, ok bool) {
@@ -33,7 +33,7 @@ func (s Share) Thousandths() (n int, ok bool) {
 		return 0, false
 	}
 	// This is thousand*Part/Whole + 1/2, in integer arithmetic.
-	return (2*thousand*s.Part + s.Whole) / (2 * s.Whole), true
+	return (2*perMilleScale*s.Part + s.Whole) / (2 * s.Whole), true
 }
 
 // Percent formats the share as a percentage with one decimal, such as "34.4". It returns "" if there are no cases.

@@ -14,43 +14,43 @@ import (
 // Evaluators can query any period and group, and could isolate a single vote by comparing two responses. These
 // statistics therefore cover whole calendar quarters of a department, or are omitted.
 
-// minVotesForExactSuccess protects the secrecy of ballots: evaluators see exactly how often service users won only in
-// quarters with at least this many votes. A vote does not count if its totals already reveal what the users wanted.
-const minVotesForExactSuccess = 5
+// minVotesForExactWinRate keeps ballots secret. Evaluators see the service users' exact win rate for a quarter only if
+// it has this many votes in which the totals do not show which side the users took.
+const minVotesForExactWinRate = 5
 
-// ForEvaluators returns a copy of r without the data that could reveal how individuals voted.
+// ForEvaluators returns a copy of the facts without the data that could reveal how individuals voted.
 //
-// The copy says whether service users won a vote only for some calendar quarters (UTC). The quarter must lie between
-// from and to, must have ended by asOf, and must have minVotesForExactSuccess votes. The users must also have won some
-// votes and lost some, or else each result would be known. Other quarters get at most a coarse band: low, middle or
-// high.
+// The copy says whether service users won a vote only in calendar quarters (UTC) that meet all of these conditions:
+//   - The quarter lies between from and to, and has ended by asOf.
+//   - It has at least minVotesForExactWinRate votes whose totals do not show which side the users took.
+//   - The users won some of these votes and lost some. Otherwise each result would be known.
 //
-// The copy never says whether users could have changed an outcome, or by how many ballots. Together with the totals,
-// that would show which vote was close.
-func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
-	redacted := *r
-	redacted.decisions, redacted.redacted = slices.Clone(r.decisions), true
+// Other quarters get at most a coarse rating: low, middle or high. The copy never says whether users could have changed
+// an outcome, or by how many ballots. Together with the totals, that would show which vote was close.
+func (facts *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
+	redacted := *facts
+	redacted.decisions, redacted.redacted = slices.Clone(facts.decisions), true
 
-	for n, definition := range userDefinitions {
-		winsByQuarter := r.hiddenWinsByQuarter(definition)
-		mayShowExactly := func(quarter time.Time) bool {
-			wins := winsByQuarter[quarter]
+	for n, whoCountsAsUser := range userDefinitions {
+		winRateByQuarter := facts.secretWinRateByQuarter(whoCountsAsUser)
+		mayShowExactWinRate := func(quarter time.Time) bool {
+			wins := winRateByQuarter[quarter]
 			wonSomeAndLostSome := wins.Part > 0 && wins.Part < wins.Whole
-			return wins.Whole >= minVotesForExactSuccess && wonSomeAndLostSome
+			return wins.Whole >= minVotesForExactWinRate && wonSomeAndLostSome
 		}
-		redacted.bands[n] = r.publishableBands(definition, mayShowExactly, from, to, asOf)
+		redacted.coarseRatings[n] = facts.publishableRatings(whoCountsAsUser, mayShowExactWinRate, from, to, asOf)
 
 		for i := range redacted.decisions {
 			d := &redacted.decisions[i]
-			influence := &d.users[n]
+			influence := &d.userInfluence[n]
 			influence.pivotal, influence.ballotsToFlip, influence.abstained = "", 0, false
-			influence.amendedForUsers = influence.amendedForContribution // ignore objections, because they reveal a ballot
+			influence.promptedAmendment = influence.adoptedUserSuggestion // omits objections, which reveal a ballot
 
 			quarter := quarterStart(d.closedAt)
 			quarterEnd := quarter.AddDate(0, monthsPerQuarter, 0)
-			if !mayShowExactly(quarter) || !liesWithin(quarter, quarterEnd, from, to, asOf) {
-				influence.gotPreferredOutcome, influence.opposedProfessionals = "", false
-				influence.withheld = influence.traits.Has(UsersCouldVote)
+			if !mayShowExactWinRate(quarter) || !liesWithin(quarter, quarterEnd, from, to, asOf) {
+				influence.gotPreferredOutcome, influence.professionalsDisagreed = "", false
+				influence.isRedacted = influence.traits.Has(UsersCouldVote)
 			}
 		}
 	}
@@ -58,14 +58,14 @@ func (r *Reading) ForEvaluators(from, to, asOf time.Time) *Reading {
 	return &redacted
 }
 
-// hiddenWinsByQuarter returns the share of votes that service users won, keyed by the start of the quarter. It counts
-// only the votes whose published totals do not reveal what the users wanted.
-func (r *Reading) hiddenWinsByQuarter(definition string) map[time.Time]Share {
+// secretWinRateByQuarter returns the service users' win rate, keyed by the start of the quarter. It skips the votes
+// whose published totals show which side the users took, because such votes do not help to conceal the others.
+func (facts *Reading) secretWinRateByQuarter(whoCountsAsUser string) map[time.Time]Share {
 	winsByQuarter := map[time.Time]Share{}
-	for i := range r.decisions {
-		d := &r.decisions[i]
-		influence := d.users.under(definition)
-		if influence.totalsHidePreference && influence.gotPreferredOutcome != "" {
+	for i := range facts.decisions {
+		d := &facts.decisions[i]
+		influence := d.userInfluence.get(whoCountsAsUser)
+		if influence.totalsHideUsersSide && influence.gotPreferredOutcome != "" {
 			quarter := quarterStart(d.closedAt)
 			wins := winsByQuarter[quarter]
 			wins.addCase(influence.gotPreferredOutcome == "yes")
@@ -112,26 +112,27 @@ func (u *userInfluence) setBallotFields(state *decision.State, poll *decision.Po
 		}
 	}
 
-	u.castOpenly = userBallots > 0
-	u.abstained = u.castOpenly && userAbstentions == userBallots
+	u.castNonSecretBallot = userBallots > 0
+	u.abstained = u.castNonSecretBallot && userAbstentions == userBallots
 
-	privacyThreshold := state.SmallCells.Current()
-	totalsAreVisible := vote.ForEvaluators(privacyThreshold).Total
+	privacyThreshold := state.SmallCells.Current()                 // counts of people below it are not published
+	totalsAreVisible := vote.ForEvaluators(privacyThreshold).Total // the flag Total: evaluators may see the totals
 
-	// The users' preference stays hidden if the totals fit either preference, or if the ballots have different weights.
-	u.totalsHidePreference = totalsAreVisible && vote.All.HidesPreference(userBallots)
-	hiddenByWeights := u.castOpenly && vote.Weighted
-	u.preferenceHidden = u.totalsHidePreference || hiddenByWeights
+	// The side that the users took stays secret if the totals allow for both sides, or if ballots have different
+	// weights.
+	u.totalsHideUsersSide = totalsAreVisible && vote.All.HidesPreference(userBallots)
+	weightsHideUsersSide := u.castNonSecretBallot && vote.Weighted
+	u.usersSideIsSecret = u.totalsHideUsersSide || weightsHideUsersSide
 
 	ballotCount := vote.All.For + vote.All.Against + vote.All.Abstain
 	switch {
 	case totalsAreVisible:
-		u.mayAllHaveAbstained = u.castOpenly && vote.All.Abstain >= userBallots
+		u.mayAllHaveAbstained = u.castNonSecretBallot && vote.All.Abstain >= userBallots
 	case vote.Weighted, ballotCount < privacyThreshold: // such totals are always hidden, so they rule nothing out
-		u.mayAllHaveAbstained = u.castOpenly
+		u.mayAllHaveAbstained = u.castNonSecretBallot
 	default:
-		// The totals are hidden because at most one voter dissented. Assuming that the others voted for or against, all
-		// users can have abstained only if there was a single user.
+		// The totals are hidden because at most one voter dissented. Assume that all other voters voted for or against.
+		// There is then at most one abstention, so all users can have abstained only if there was a single user.
 		u.mayAllHaveAbstained = userBallots == 1
 	}
 }

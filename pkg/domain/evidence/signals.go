@@ -15,63 +15,64 @@ import (
 // tutor (support person) whom they chose can see them. Signals do not judge the person, and are not part of any
 // statistic.
 
-// SignalCode identifies a kind of hint that a person has difficulty taking part. The codes must not change, because
-// clients translate them.
+// SignalCode identifies a kind of signal: a sign that a person has difficulty taking part. The codes must not change,
+// because clients translate them.
 type SignalCode string
 
 // The kinds of signals, in display order.
 const (
-	// LittleVoice means that the person spoke very little in several sessions in a row (LittleVoiceRunning), up to
-	// their latest. Only sessions with measured speaking time count.
+	// LittleVoice means that the person hardly spoke in each of their last three sessions. Only sessions with measured
+	// speaking time count.
 	LittleVoice SignalCode = "little_voice"
-	// OnlyExpert means that the person was the only service user, family member or peer worker at a session.
+	// OnlyExpert means that the person was a session's only "expert by experience": its only service user, family
+	// member or peer worker.
 	OnlyExpert SignalCode = "only_expert"
-	// OwnAdviceUnanswered means that the person's advice or proposal was not answered within AnswerWithin.
+	// OwnAdviceUnanswered means that the person gave advice or made a proposal, and got no answer within 30 days.
 	OwnAdviceUnanswered SignalCode = "advice_unanswered"
-	// InvitedLess means that the person was invited to clearly fewer sessions (InvitedLessBy) than the median member of
-	// their stakeholder group.
+	// InvitedLess means that the person was invited to at least two fewer sessions than the median member of their
+	// stakeholder group.
 	InvitedLess SignalCode = "invited_less"
-	// VotesMissed means that the person missed several votes in a row (VotesMissedRunning), up to the latest. Only
-	// non-secret votes in which they could vote count.
+	// VotesMissed means that the person missed at least their last three votes. Secret votes are ignored, and so are
+	// votes in which the person could not vote.
 	VotesMissed SignalCode = "votes_missed"
 )
 
-// SignalCodes lists all kinds of signals in display order.
+// SignalCodes lists all signs that a person has difficulty taking part, such as hardly speaking, in display order.
 var SignalCodes = []SignalCode{LittleVoice, OnlyExpert, OwnAdviceUnanswered, InvitedLess, VotesMissed}
 
 // The thresholds at which signals are raised.
 const (
-	// LittleVoiceRunning is how many sessions in a row a person must speak little to get the signal LittleVoice.
+	// LittleVoiceRunning is a streak length: a person is alerted after hardly speaking in this many sessions in a row.
 	LittleVoiceRunning = 3
-	// LittleVoiceBelow defines speaking little: less than this fraction of the average speaking time per attendee.
+	// LittleVoiceBelow is a threshold: a person hardly spoke if they had less than this fraction of the average time.
 	LittleVoiceBelow = 0.5
-	// InvitedLessBy is how many invitations a person must be below their peers' median to get the signal InvitedLess.
+	// InvitedLessBy is a threshold: a person is alerted if their peers' median is this many invitations higher.
 	InvitedLessBy = 2
-	// VotesMissedRunning is the number of votes in a row that a person must have missed to get the signal VotesMissed.
+	// VotesMissedRunning is a streak length: a person is alerted after missing this many votes in a row.
 	VotesMissedRunning = 3
 )
 
-// Signal is a private hint that something may be keeping a person from taking part.
+// Signal is a confidential alert that a person may have difficulty taking part, for example because they miss votes.
 type Signal struct {
-	Code SignalCode
-	// Sessions and Items list the full ids of the sessions and agenda items on which the signal is based.
+	Code SignalCode // the kind of difficulty, such as missed votes
+	// Sessions and Items list the full ids of the sessions and agenda items in which the person had the difficulty.
 	Sessions, Items []string
-	// Count is the number of the person's missed votes, unanswered contributions or invitations, depending on Code.
+	// Count is the number behind the alert, such as the person's missed votes. Code says what is counted.
 	Count int
-	// Against is the peers' median number of invitations, to compare with Count. It is set only for InvitedLess.
+	// Against is the benchmark for Count: the peers' median number of invitations. Only InvitedLess sets it.
 	Against int
 }
 
-// Signals returns the hints that something may be keeping the participant from taking part. The record must hold the
-// participant's initiative.
+// Signals returns alerts that the participant may have difficulty taking part, for example because they miss votes. The
+// snapshot r must include the aggregates of the participant's group.
 func (r *Record) Signals(participant string) []Signal {
 	attendedMeetings := r.attendedSessions(participant)
-	candidates := []Signal{
+	possibleAlerts := []Signal{
 		r.littleSpeakingSignal(participant, attendedMeetings), soleServiceUserSignal(participant, attendedMeetings),
 		r.unansweredAdviceSignal(participant), r.fewerInvitationsSignal(participant), r.missedVotesSignal(participant),
 	}
-	isRaised := func(s *Signal) bool { return s.Count > 0 || len(s.Sessions) > 0 }
-	return filter(candidates, isRaised)
+	hasEvidence := func(s *Signal) bool { return s.Count > 0 || len(s.Sessions) > 0 }
+	return filter(possibleAlerts, hasEvidence)
 }
 
 // attendedSessions returns the sessions that the participant attended, oldest first.
@@ -89,8 +90,8 @@ func (r *Record) attendedSessions(participant string) (attended []*aggregate.Agg
 	return attended
 }
 
-// littleSpeakingSignal returns the signal LittleVoice if the participant spoke very little in each of their latest
-// sessions with measured speaking time. Otherwise it returns the zero Signal. attended must be sorted oldest first.
+// littleSpeakingSignal returns an alert if the participant hardly spoke in each of their last three sessions with
+// measured speaking time. Otherwise it returns the zero value. attended must be sorted oldest first.
 func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.Aggregate) Signal {
 	ownSeconds, totalSeconds := map[string]int{}, map[string]int{}
 	for _, agendaItem := range r.Items {
@@ -102,9 +103,9 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 		}
 	}
 
-	signal := Signal{Code: LittleVoice}
+	alert := Signal{Code: LittleVoice} // the person hardly speaks
 	for _, meeting := range slices.Backward(attended) {
-		if len(signal.Sessions) == LittleVoiceRunning { // enough sessions in a row
+		if len(alert.Sessions) == LittleVoiceRunning { // enough sessions in a row
 			break
 		}
 		if totalSeconds[meeting.ID] == 0 { // speaking time was not measured
@@ -118,31 +119,31 @@ func (r *Record) littleSpeakingSignal(participant string, attended []*aggregate.
 			}
 		}
 
-		// Speaking little means less than the fraction LittleVoiceBelow of the average time per attendee.
+		// A person spoke enough if they had at least half (LittleVoiceBelow) of the average time per attendee.
 		spokeEnough := float64(ownSeconds[meeting.ID]*attendeeCount) >= LittleVoiceBelow*float64(totalSeconds[meeting.ID])
 		if spokeEnough {
 			return Signal{}
 		}
 
-		signal.Sessions = append(signal.Sessions, meeting.ID)
+		alert.Sessions = append(alert.Sessions, meeting.ID)
 	}
 
-	if len(signal.Sessions) < LittleVoiceRunning {
+	if len(alert.Sessions) < LittleVoiceRunning {
 		return Signal{}
 	}
 
-	slices.Reverse(signal.Sessions)
-	return signal
+	slices.Reverse(alert.Sessions)
+	return alert
 }
 
-// soleServiceUserSignal lists the sessions at which the participant was the only "expert by experience": the only
-// service user, family member or peer worker. The signal has the code OnlyExpert.
+// soleServiceUserSignal returns an alert that lists the sessions at which the participant was the only service user.
+// Family members and peer workers count as service users here.
 func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) Signal {
-	signal := Signal{Code: OnlyExpert}
+	alert := Signal{Code: OnlyExpert} // "expert by experience" is another term for service user
 	for _, meeting := range attended {
 		attendedAsUser, withOtherUsers := false, false
 		for _, attendee := range meeting.Session.Seats {
-			isPresentUser := !attendee.Absent && InView(Broad, attendee.Capacity)
+			isPresentUser := !attendee.Absent && InView(Broad, attendee.Capacity) // InView: counts as a service user
 			if isPresentUser && attendee.Participant == participant {
 				attendedAsUser = true
 			} else if isPresentUser {
@@ -150,18 +151,18 @@ func soleServiceUserSignal(participant string, attended []*aggregate.Aggregate) 
 			}
 		}
 
-		othersWereListed := len(meeting.Session.Seats) > 1
-		if attendedAsUser && !withOtherUsers && othersWereListed {
-			signal.Sessions = append(signal.Sessions, meeting.ID)
+		hasOtherInvitees := len(meeting.Session.Seats) > 1 // Seats is the attendance list
+		if attendedAsUser && !withOtherUsers && hasOtherInvitees {
+			alert.Sessions = append(alert.Sessions, meeting.ID)
 		}
 	}
 
-	return signal
+	return alert
 }
 
 // unansweredAdviceSignal lists the participant's advice and proposals that got no answer in time.
 func (r *Record) unansweredAdviceSignal(participant string) Signal {
-	signal := Signal{Code: OwnAdviceUnanswered}
+	alert := Signal{Code: OwnAdviceUnanswered}
 	for _, agendaItem := range r.Items {
 		for _, contribution := range agendaItem.Item.Contributions {
 			isOwnAdvice := contribution.By == participant && expectsAnswer(contribution)
@@ -169,33 +170,33 @@ func (r *Record) unansweredAdviceSignal(participant string) Signal {
 				continue
 			}
 			if _, _, answered := timelyAnswer(agendaItem.Item, contribution); !answered {
-				signal.Count++
-				signal.Sessions = appendNew(signal.Sessions, contribution.Session)
-				signal.Items = appendNew(signal.Items, agendaItem.ID)
+				alert.Count++
+				alert.Sessions = appendNew(alert.Sessions, contribution.Session)
+				alert.Items = appendNew(alert.Items, agendaItem.ID)
 			}
 		}
 	}
 
-	return signal
+	return alert
 }
 
-// missedVotesSignal returns the signal VotesMissed if the participant has missed several votes in a row
-// (VotesMissedRunning), up to the latest one. Otherwise it returns the zero Signal. It skips secret votes, and votes in
-// which the participant could not vote.
+// missedVotesSignal returns an alert if the participant missed at least their last three votes. Otherwise it returns
+// the zero value. It skips votes without individual ballots, and votes in which the participant could not vote.
 func (r *Record) missedVotesSignal(participant string) Signal {
-	signal := Signal{Code: VotesMissed}
-	votes := slices.Clone(r.Decisions)
-	slices.SortStableFunc(votes, func(a, b *aggregate.Aggregate) int { // newest first
+	alert := Signal{Code: VotesMissed}
+	closedDecisions := slices.Clone(r.Decisions)
+	slices.SortStableFunc(closedDecisions, func(a, b *aggregate.Aggregate) int { // newest first
 		return b.Decision.ClosedAt.Compare(a.Decision.ClosedAt)
 	})
 
-	for _, vote := range votes {
+	for _, vote := range closedDecisions {
 		couldVoteInPerson := slices.ContainsFunc(vote.Decision.Electors, func(e *eventv1.Elector) bool {
-			mayVote := decision.Binding(e.Standing) && !e.Recused
+			mayVote := decision.Binding(e.Standing) && !e.Recused // Binding: may vote, not only advise
 			return e.Participant == participant && mayVote && e.Proxy == nil
 		})
+		// Despite its name, Secret holds the totals of any vote without known ballots. Boxed ballots are encrypted.
 		hasOnlyTotals := vote.Decision.Secret != nil
-		isSecret := vote.Decision.Charter.GetSecret() || vote.Decision.Charter.GetBoxed() // Boxed: encrypted ballots
+		isSecret := vote.Decision.Charter.GetSecret() || vote.Decision.Charter.GetBoxed()
 		if !couldVoteInPerson || hasOnlyTotals || isSecret {
 			continue
 		}
@@ -203,17 +204,17 @@ func (r *Record) missedVotesSignal(participant string) Signal {
 			break
 		}
 
-		signal.Count++
+		alert.Count++
 		sessionID := vote.ID[:strings.LastIndexByte(vote.ID, ':')] // the id has the form "initiative:session:decision"
-		signal.Sessions = appendNew(signal.Sessions, sessionID)
+		alert.Sessions = appendNew(alert.Sessions, sessionID)
 	}
 
-	if signal.Count < VotesMissedRunning {
+	if alert.Count < VotesMissedRunning {
 		return Signal{}
 	}
 
-	slices.Reverse(signal.Sessions)
-	return signal
+	slices.Reverse(alert.Sessions)
+	return alert
 }
 
 // appendNew appends element to list unless the list already contains it.
@@ -224,11 +225,11 @@ func appendNew[T comparable](list []T, element T) []T {
 	return append(list, element)
 }
 
-// fewerInvitationsSignal returns the signal InvitedLess if the participant was invited to fewer sessions than their
-// peers in the same constituency. Otherwise it returns the zero Signal. A person counts as invited if they are on the
-// attendance list. Sessions before the participant's first one are ignored.
+// fewerInvitationsSignal returns an alert if the participant had at least two invitations fewer than the median peer in
+// their stakeholder group. Otherwise it returns the zero value. A person counts as invited to a session if they are on
+// its attendance list. Sessions before the participant's first one are ignored.
 func (r *Record) fewerInvitationsSignal(participant string) Signal {
-	firstSessionAt, constituency := r.firstInvitation(participant)
+	firstSessionAt, constituency := r.firstListedSession(participant)
 	if firstSessionAt.IsZero() || constituency == "" {
 		return Signal{}
 	}
@@ -256,18 +257,18 @@ func (r *Record) fewerInvitationsSignal(participant string) Signal {
 	if peerMedian-ownInvitations < InvitedLessBy {
 		return Signal{}
 	}
-	return Signal{Code: InvitedLess, Count: ownInvitations, Against: peerMedian}
+	return Signal{Code: InvitedLess, Count: ownInvitations, Against: peerMedian} // Against: the benchmark
 }
 
-// firstInvitation finds the earliest session that has begun and has the participant on its attendance list. It returns
-// the session's start, or zero, and the participant's constituency (stakeholder group) at that session.
-func (r *Record) firstInvitation(participant string) (firstSessionAt time.Time, constituency string) {
+// firstListedSession finds the earliest session that has begun and lists the participant, whether they came or not. It
+// returns the session's start, or zero, and the participant's constituency (stakeholder group) at that session.
+func (r *Record) firstListedSession(participant string) (firstSessionAt time.Time, constituency string) {
 	for _, meeting := range r.Sessions {
 		openedAt := meeting.Session.OpenedAt
 		if openedAt.IsZero() {
 			continue
 		}
-		for _, invitee := range meeting.Session.Seats {
+		for _, invitee := range meeting.Session.Seats { // the attendance list, including absent people
 			isEarliest := firstSessionAt.IsZero() || openedAt.Before(firstSessionAt)
 			if invitee.Participant == participant && isEarliest {
 				firstSessionAt, constituency = openedAt, invitee.Constituency

@@ -20,63 +20,64 @@ import (
 // could matter (missing.go). The extent of participation and the column Declared come from surveys of organisations
 // (declared.go). Without such a survey, these cells are empty rather than zero.
 
-// Department holds the facts from which one department's answers to the national survey's questions are derived.
+// Department holds facts about how one department involves service users. They answer the national survey's questions.
 type Department struct {
 	Workspace, Region string
-	// Met is true if the department held a meeting in the period. Without one, its answers on involving service users
-	// count as missing rather than "no".
+	// Met is true if the department held a meeting in the period. If it held none, the question whether it involves
+	// service users is left unanswered rather than answered with "no".
 	Met bool
-	// Unsaid is true if service users may have attended a session without being recorded as such, for example because
-	// an attendee declared no stakeholder group.
+	// Unsaid is true if it is unknown whether service users attended some session, for example because an attendee did
+	// not say which stakeholder group they belong to.
 	Unsaid bool
-	// Planning counts the decisions on strategic planning by the role that service users had.
+	// Planning says how often service users had each role in the decisions on strategic planning.
 	Planning []Tally
-	// Tools is true if the department involved service users through a focus group or a questionnaire.
+	// Tools is true if the department used a tool for involving service users: a focus group or a questionnaire.
 	Tools bool
 	// Engages is true if service users took part in any session.
 	Engages bool
 	// Areas lists the subject areas of the groups in whose sessions service users took part.
 	Areas []eventv1.Area
-	// Answers holds the ready-made answers of a department whose data are on another server. If it is nil, the answers
-	// are derived from the fields above.
+	// Answers holds the department's answers to the national survey if another server has already computed them. If it
+	// is nil, the answers are derived from the fields above.
 	Answers *Answers
 }
 
 // Answers holds one department's answers to the national survey's questions, as option codes. An empty code means that
 // the answer is missing. This struct is written to exported files of figures.
 type Answers struct {
-	// Role is the median role of service users in strategic planning.
+	// Role answers "what role do service users have in strategic planning?". It is their median over the decisions.
 	Role string `json:"role,omitempty"`
-	// Tools is "yes" if the department used a structured tool of participation, and "no" if it did not.
+	// Tools answers "do you use tools such as focus groups to involve service users?" with "yes" or "no".
 	Tools string `json:"tools,omitempty"`
-	// Engages is "yes" if service users took part in any session, and "no" if they did not.
+	// Engages answers "do you engage service users?". It is "yes" if they took part in any session, or else "no".
 	Engages string `json:"engages,omitempty"`
 	// Areas lists the subject areas in which service users took part.
 	Areas []string `json:"areas,omitempty"`
-	// TooFew is true if the role is Other only because there are too few decisions.
+	// TooFew is true if the question on the users' role is answered with "other" only for lack of enough decisions.
 	TooFew bool `json:"tooFew,omitempty"`
-	// Silent is true if the department had neither a session nor a decision on strategic planning in the period.
+	// Silent is true if the department was inactive in the period: it had no session and no planning decision.
 	Silent bool `json:"silent,omitempty"`
 }
 
 // answers derives the department's answers to the national survey's questions. planning summarizes the service users'
 // roles in its decisions on strategic planning.
 func (d Department) answers(planning Aggregate) *Answers {
-	heldMeetings, decisionCount := d.Met, planning.Total()
-	answers := &Answers{Silent: !heldMeetings && decisionCount == 0}
+	heldAnyMeeting, decisionCount := d.Met, planning.Total()
+	answers := &Answers{Silent: !heldAnyMeeting && decisionCount == 0} // Silent: the department was inactive
 
-	// A department that held meetings but took no planning decisions gets the role Other. Its answer is not missing.
-	hasKnownDecisions := decisionCount > planning.Missing()
-	metWithoutDeciding := heldMeetings && decisionCount == 0
-	if hasKnownDecisions || metWithoutDeciding {
+	// The question on the users' role is answered if at least one decision has known participants. It is also answered
+	// if the department met but took no planning decisions; planning.Role is then "other".
+	hasUsableDecision := decisionCount > planning.Missing() // Missing counts those with unknown participants
+	metWithoutDeciding := heldAnyMeeting && decisionCount == 0
+	if hasUsableDecision || metWithoutDeciding {
 		answers.Role, answers.TooFew = string(planning.Role), planning.TooFew
 	}
-	if heldMeetings || d.Tools { // Tools: it used focus groups or questionnaires
+	if heldAnyMeeting || d.Tools { // Tools: it used focus groups or questionnaires
 		answers.Tools = yesNo(d.Tools)
 	}
 
-	// The answer "no" to "do you engage service users?" requires a meeting, and certainty about who attended.
-	isAttendanceKnown := heldMeetings && !d.Unsaid
+	// Answer "do you engage service users?" with "no" only if there was a meeting and its attendance is known.
+	isAttendanceKnown := heldAnyMeeting && !d.Unsaid // Unsaid: it is unknown whether service users attended
 	if d.Engages || isAttendanceKnown {
 		answers.Engages = yesNo(d.Engages)
 	}
@@ -88,40 +89,42 @@ func (d Department) answers(planning Aggregate) *Answers {
 	return answers
 }
 
-// IsAnswer reports whether code is a valid answer option for the question item in Table 3 of the national survey.
-func IsAnswer(item, code string) bool {
+// IsAnswer reports whether an answer is valid for a question in Table 3 of the national survey of 2025.
+func IsAnswer(questionCode, answerCode string) bool {
 	return slices.ContainsFunc(table3Answers, func(p table3Answer) bool {
-		return p.questionCode == item && p.answerCode == code
+		return p.questionCode == questionCode && p.answerCode == answerCode
 	})
 }
 
 // Row is a row of Table 3: one answer option of one question, with the share of departments that gave this answer.
 type Row struct {
-	// Item is the stable code of the question, and Option that of the answer.
+	// Item identifies the survey question by its stable code, and Option identifies the answer.
 	Item, Option string
-	// Evidenced is the share of departments with this answer according to their event logs, among those with data for
-	// the question. It is nil if event logs cannot answer the question.
+	// Evidenced is the measured share: how many departments' event logs show this answer. Departments without data for
+	// the question are left out. It is nil if event logs cannot answer the question.
 	Evidenced *Share
-	// Sampled is the confidence interval of the share Evidenced, as a sample from an unlimited population.
+	// Sampled is the confidence interval of the measured share, if the departments are a sample of an infinite
+	// population.
 	Sampled Interval
-	// Finite is the confidence interval of the share Evidenced, corrected for a finite population of departments. It is
-	// nil if the population's size is unknown, as it always is for the question on subject areas.
+	// Finite is the confidence interval of the measured share, with the finite population correction. It is nil if the
+	// population's size is unknown, as it always is for the question on subject areas.
 	Finite *Interval
-	// Worst holds the lowest and the highest possible share among all departments: none or all of the unobserved
-	// departments may have this answer. It is nil if the number of all departments is unknown.
+	// Worst holds worst-case bounds for the share among all departments. Low assumes that no unobserved department has
+	// this answer, and High that all do. It is nil if the number of all departments is unknown.
 	Worst *Bounds
 	// Missing is the number of departments whose event log has no data for the question.
 	Missing int
-	// Possible holds the lowest and the highest possible share among the selected departments: none or all of those
-	// without data may have this answer. It is nil if Evidenced is nil.
+	// Possible holds worst-case bounds for the share among the selected departments. Low assumes that no department
+	// without data has this answer, and High that all do. It is nil if event logs cannot answer the question.
 	Possible *Bounds
-	// Declared is the share of departments that gave this answer in a survey held in Tavolo, or nil.
+	// Declared is the self-reported share: how many departments gave this answer in a survey held in Tavolo. It can be
+	// nil.
 	Declared *Share
 	// Published is the corresponding row of the national survey of 2025, or nil.
 	Published *PublishedRow
-	// FromSurvey is the share in the event logs minus the share in the published survey, or nil if either is missing.
-	// Its interval treats the two samples as independent, because the survey does not name its departments. Any overlap
-	// makes the interval too wide, not too narrow.
+	// FromSurvey is the distance from the published survey: the share in the event logs minus the survey's share. It is
+	// nil if either is missing. Its interval treats the two samples as independent, because the survey does not name
+	// its departments. Any overlap makes the interval too wide, not too narrow.
 	FromSurvey *Difference
 	// Departments lists the sorted workspace ids of the departments with this answer.
 	Departments []string
@@ -130,14 +133,15 @@ type Row struct {
 // Bounds are the lowest and the highest possible share.
 type Bounds struct{ Low, High Share }
 
-// Table is Table 3 of the national survey of 2025, recomputed from the departments' event logs.
+// Table shows how departments involve service users. It is Table 3 of the national survey of 2025, recomputed from the
+// departments' event logs.
 type Table struct {
 	Rows []Row
-	// Roles holds the median role of each department that is counted in the table, sorted by workspace.
+	// Roles holds a statistical summary of the service users' role for each counted department, sorted by workspace.
 	Roles []Aggregate
-	// Silent counts the departments with no session and no decision on strategic planning in the period.
+	// Silent counts the inactive departments, which had no session and no decision on strategic planning in the period.
 	Silent int
-	// TooFew counts the departments whose role is Other because they have too few decisions.
+	// TooFew counts the departments that have too few decisions for a median role. They are listed under "other".
 	TooFew int
 }
 
@@ -157,17 +161,17 @@ var table3Answers = []table3Answer{
 	{"extent", "moderately", "Moderately"}, {"extent", "a_lot", "A lot"}, {"extent", "very_much", "Very much"},
 }
 
-// areaCodes maps a group's subject area to its answer code in Table 3.
+// areaCodes maps a group's subject area to its answer code in the national survey of 2025.
 var areaCodes = map[eventv1.Area]string{
 	eventv1.Area_AREA_REHABILITATION: "rehabilitation", eventv1.Area_AREA_CARE_PATHWAYS: "care_pathways",
 	eventv1.Area_AREA_NEW_SERVICES: "new_services", eventv1.Area_AREA_STAFF_TRAINING: "staff_training",
 }
 
-// Table3 recomputes Table 3 of the national survey of 2025 from the given departments' data. population is the number
-// of departments in the whole territory; 0 omits the estimates for that territory. minIncluded is the minimum number of
-// decisions for a median role; 0 selects the default.
+// Table3 recomputes Table 3 of the national survey of 2025, on how departments involve service users. It compares the
+// given departments' data with the published numbers. population is the number of departments in the whole territory; 0
+// omits the estimates for it. minIncluded is the minimum number of decisions for a median role; 0 selects the default.
 func Table3(departments []Department, population, minIncluded int) (*Table, error) {
-	publishedRows, err := Published(3)
+	publishedRows, err := Published(3) // loads Table 3 of the survey's article
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +180,7 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 	workspacesByAnswer, answeredByQuestion := table.collectAnswers(departments, minIncluded)
 
 	for _, option := range table3Answers {
-		row := Row{Item: option.questionCode, Option: option.answerCode}
+		row := Row{Item: option.questionCode, Option: option.answerCode} // a survey item is a question
 		isSameRow := func(p PublishedRow) bool { return p.Item == option.questionCode && p.Option == option.printedText }
 		if i := slices.IndexFunc(publishedRows, isSameRow); i >= 0 {
 			row.Published = &publishedRows[i]
@@ -190,14 +194,14 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 		case "extent": // event logs cannot answer this question
 		case "areas": // asked only of departments that engage service users
 			const unknownPopulation = 0
-			missing := len(departments) - answeredByQuestion["engages"]
-			row.setEvidence(share, unknownPopulation, missing)
+			withoutDataCount := len(departments) - answeredByQuestion["engages"] // no answer to "do you engage users?"
+			row.setEvidence(share, unknownPopulation, withoutDataCount)
 		default:
-			missing := len(departments) - share.Whole
-			row.setEvidence(share, population, missing)
+			withoutDataCount := len(departments) - share.Whole
+			row.setEvidence(share, population, withoutDataCount)
 		}
 
-		if row.Evidenced != nil && row.Published != nil {
+		if row.Evidenced != nil && row.Published != nil { // Evidenced is the share measured from event logs
 			if difference, ok := row.Evidenced.Minus(row.Published.Share); ok {
 				row.FromSurvey = &difference
 			}
@@ -209,19 +213,20 @@ func Table3(departments []Department, population, minIncluded int) (*Table, erro
 	return table, nil
 }
 
-// answerKey identifies an answer in Table 3 by the codes of its question and its option.
+// answerKey identifies an answer in the national survey of 2025 by the codes of its question and its option.
 type answerKey struct{ question, option string }
 
-// collectAnswers determines each department's answers to the survey's questions, and fills in t.Roles, t.Silent and
-// t.TooFew. It returns the workspaces that gave each answer, and the number of departments that answered each question.
+// collectAnswers determines each department's answers to the national survey of 2025. It returns the workspaces that
+// gave each answer, and the number of departments that answered each question. It also stores in t each department's
+// role summary, and counts the departments that were inactive (Silent) or had too few decisions.
 func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[answerKey][]string, map[string]int) {
 	workspacesByAnswer, answeredByQuestion := map[answerKey][]string{}, map[string]int{}
 	for _, department := range departments {
-		answers := department.Answers // set only if the department's data are on another server
+		answers := department.Answers // the survey answers, if another server has already computed them
 		if answers == nil {
-			planning := OverTallies(department.Workspace, department.Planning, minIncluded)
-			t.Roles = append(t.Roles, planning)
-			answers = department.answers(planning)
+			roleSummary := OverTallies(department.Workspace, department.Planning, minIncluded) // has the median role
+			t.Roles = append(t.Roles, roleSummary)
+			answers = department.answers(roleSummary)
 		}
 
 		if answers.TooFew {
@@ -252,21 +257,21 @@ func (t *Table) collectAnswers(departments []Department, minIncluded int) (map[a
 	return workspacesByAnswer, answeredByQuestion
 }
 
-// setEvidence stores the share of departments whose event logs give this row's answer, together with its uncertainty.
-// missing is the number of departments without data. population is the number of all departments to which the question
-// applies, or 0 if that is unknown.
+// setEvidence stores in the row the share that was measured from the departments' event logs, with its confidence
+// intervals and worst-case bounds. missing is the number of departments without data. population is the number of all
+// departments to which the question applies, or 0 if that is unknown.
 func (r *Row) setEvidence(share Share, population, missing int) {
 	r.Evidenced, r.Missing = &share, missing
 	r.Sampled = share.Wilson() // the 95% confidence interval
 
-	// None or all of the departments without data may have this answer.
-	low, high := share.WorstCase(share.Whole + missing)
-	r.Possible = &Bounds{low, high}
+	// The minimum assumes that no department without data has this answer, and the maximum that all do.
+	minShare, maxShare := share.WorstCase(share.Whole + missing)
+	r.Possible = &Bounds{minShare, maxShare}
 
 	if population > 0 { // the same interval and bounds for the whole population
 		interval := share.WilsonOf(population)
-		low, high = share.WorstCase(population)
-		r.Finite, r.Worst = &interval, &Bounds{low, high}
+		minShare, maxShare = share.WorstCase(population)
+		r.Finite, r.Worst = &interval, &Bounds{minShare, maxShare}
 	}
 }
 
@@ -277,10 +282,10 @@ func yesNo(b bool) string {
 	return "no"
 }
 
-// Role returns the row that counts the departments with the given median role, or nil.
+// Role looks up the table row for the answer r, such as "decisive", to the question on the users' role. It can be nil.
 func (t *Table) Role(r role.Role) *Row {
 	for i := range t.Rows {
-		if t.Rows[i].Item == "role" && t.Rows[i].Option == string(r) {
+		if t.Rows[i].Item == "role" && t.Rows[i].Option == string(r) { // Item is the question, and Option the answer
 			return &t.Rows[i]
 		}
 	}

@@ -26,13 +26,13 @@ func Tallies(lines []Line) []Tally {
 
 // MergeTallies adds up the tallies that have the same role and reason. The result is sorted by role, then reason.
 func MergeTallies(tallies []Tally) []Tally {
-	counts := map[Tally]int{} // N is 0 in the keys
+	countByRoleAndReason := map[Tally]int{} // a key sets only Role and Reason
 	for _, t := range tallies {
-		counts[Tally{Role: t.Role, Reason: t.Reason}] += t.N
+		countByRoleAndReason[Tally{Role: t.Role, Reason: t.Reason}] += t.N
 	}
 
 	var merged []Tally
-	for key, count := range counts {
+	for key, count := range countByRoleAndReason {
 		merged = append(merged, Tally{Role: key.Role, Reason: key.Reason, N: count})
 	}
 
@@ -42,9 +42,9 @@ func MergeTallies(tallies []Tally) []Tally {
 	return merged
 }
 
-// OverTallies computes the median role from the numbers of decisions with each role. key only labels the result, which
-// lists no decision ids. With fewer than minIncluded usable decisions, the role is Other; 0 selects the default
-// minimum.
+// OverTallies computes the median of the roles (none < consultative < decisive), given how many decisions had each
+// role. key only labels the result, which lists no decision ids. With fewer than minIncluded usable decisions, the role
+// is Other; 0 selects the default minimum.
 func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
 	if minIncluded <= 0 {
 		minIncluded = role.LeastIncluded
@@ -67,7 +67,7 @@ func OverTallies(key string, tallies []Tally, minIncluded int) Aggregate {
 		}
 	}
 
-	// Median's own minimum counts entries, not decisions, so pass 1 and check minIncluded below.
+	// Each entry stands for many decisions, so role.Median cannot check their number. Pass 1, and check it below.
 	summary := role.Median(weighted, 1)
 	result.Role, result.Best, result.Worst = summary.Role, summary.Best, summary.Worst
 	result.TooFew = result.Included < minIncluded

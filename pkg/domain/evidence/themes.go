@@ -10,23 +10,24 @@ import (
 type ThemeComparison struct {
 	// Themes lists the names of all themes that either person used.
 	Themes []string
-	// Alike merges synonyms: Alike[i] is the index of the first theme that means the same as Themes[i]. It is i if
-	// there is no earlier synonym.
+	// Alike maps each theme's index to the index of its first synonym in Themes, or to itself if none comes earlier.
 	Alike []int
 	// Texts lists the texts to which at least one of the two people assigned a theme.
 	Texts []ThemedText
-	// Agreement is computed over the texts to which both people assigned a theme.
+	// Agreement measures how often the two people who assigned the themes chose the same theme. It covers only the
+	// texts to which both assigned one.
 	Agreement
 }
 
 // ThemedText is a text with the themes that two people assigned to it.
 type ThemedText struct {
 	ID string
-	// One and Other are the two people's themes, as indexes into ThemeComparison.Themes, or -1 for no theme.
+	// One is the theme that the first person assigned to the text, and Other the second person's theme. Each is an
+	// index into ThemeComparison.Themes, or -1 for no theme.
 	One, Other int
 }
 
-// Differs reports whether the two people assigned different themes to the text.
+// Differs reports whether the first person's theme for the text (One) differs from the second person's (Other).
 func (t ThemedText) Differs() bool { return t.One != t.Other }
 
 // CompareThemes compares the themes that two people assigned to the same texts. first and second map text ids to theme
@@ -51,7 +52,7 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 	}
 
 	for _, id := range textIDs {
-		text := ThemedText{ID: id, One: themeIndex(first[id]), Other: themeIndex(second[id])}
+		text := ThemedText{ID: id, One: themeIndex(first[id]), Other: themeIndex(second[id])} // both people's themes
 		if text.One >= 0 || text.Other >= 0 {
 			comparison.Texts = append(comparison.Texts, text)
 		}
@@ -70,10 +71,10 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 	for i := range comparison.Texts {
 		text := &comparison.Texts[i]
 		if text.One >= 0 {
-			text.One = comparison.Alike[text.One]
+			text.One = comparison.Alike[text.One] // replaces the first person's theme by its first synonym
 		}
 		if text.Other >= 0 {
-			text.Other = comparison.Alike[text.Other]
+			text.Other = comparison.Alike[text.Other] // the same for the second person
 		}
 		if text.One >= 0 && text.Other >= 0 {
 			table[text.One][text.Other]++
@@ -81,7 +82,7 @@ func CompareThemes(textIDs []string, first, second map[string]string, synonyms [
 	}
 
 	if len(table) > 0 {
-		comparison.Agreement = Agree(table)
+		comparison.Agreement = Agree(table) // Cohen's kappa
 	}
 
 	return comparison
@@ -94,11 +95,11 @@ func (c *ThemeComparison) mergeSynonyms(a, b int) {
 		return
 	}
 
-	// Alike maps each theme to the theme into which it has been merged so far.
-	kept, replaced := min(c.Alike[a], c.Alike[b]), max(c.Alike[a], c.Alike[b])
+	// The themes may have been merged before. Alike[i] is the index of the theme that now stands for theme i.
+	keptIndex, replacedIndex := min(c.Alike[a], c.Alike[b]), max(c.Alike[a], c.Alike[b])
 	for i := range c.Alike {
-		if c.Alike[i] == replaced {
-			c.Alike[i] = kept
+		if c.Alike[i] == replacedIndex {
+			c.Alike[i] = keptIndex
 		}
 	}
 }
@@ -109,17 +110,17 @@ type ThemeCount struct {
 	Texts int // number of texts that have the theme
 }
 
-// Count returns the number of texts for each theme, the most frequent first. If the two people gave a text different
-// themes, settledThemes must map its id to the index of the theme that they agreed on. Without an entry, or with -1,
-// that text is not counted.
+// Count returns the number of texts for each theme, the most frequent first. Two people assigned the themes
+// independently. If they disagreed on a text, settledThemes must map its id to the index of the theme that they agreed
+// on later. Without an entry, or with -1, that text is not counted.
 func (c ThemeComparison) Count(settledThemes map[string]int) (counts []ThemeCount) {
 	textsPerTheme := make([]int, len(c.Themes))
 	for _, t := range c.Texts {
-		themeIndex, isSettled := t.One, true
+		themeIndex, haveAgreed := t.One, true // start with the first person's theme
 		if t.Differs() {
-			themeIndex, isSettled = settledThemes[t.ID]
+			themeIndex, haveAgreed = settledThemes[t.ID]
 		}
-		if isSettled && themeIndex >= 0 && themeIndex < len(textsPerTheme) {
+		if haveAgreed && themeIndex >= 0 && themeIndex < len(textsPerTheme) {
 			textsPerTheme[themeIndex]++
 		}
 	}

@@ -16,10 +16,11 @@ import (
 
 // RecentChanges lists the changes to the voting rule and the membership in the 48 hours before a vote opened.
 type RecentChanges struct {
-	// Rule holds two log sequences for each change of the voting rule: those of the old and of the new rule.
+	// Rule lists when the voting rule changed, as log sequences in pairs: [old rule, new rule, old rule, new rule,
+	// ...].
 	Rule []uint64
-	// Came lists the newcomers: it maps a participant id to the log sequence at which the person joined or changed
-	// constituency. Founding members, who joined before the group's first vote, are not newcomers.
+	// Came maps the id of each newcomer to the log sequence at which they joined or changed constituency. Founding
+	// members, who joined before the group's first vote, are not newcomers.
 	Came map[string]uint64
 }
 
@@ -33,7 +34,8 @@ type charterVersion struct {
 	seq  uint64 // log sequence of the commit that wrote this version
 }
 
-// Note updates the history of the voting rule with one event of the decision. seq is the event's log sequence.
+// Note folds one event of a decision into the history of its voting rule. A charter is the document that sets the rule.
+// seq is the event's log sequence.
 func (c *Charters) Note(seq uint64, event *eventv1.Event) {
 	switch e := event.Fact.(type) {
 	case *eventv1.Event_CharterWritten:
@@ -46,19 +48,19 @@ func (c *Charters) Note(seq uint64, event *eventv1.Event) {
 	}
 }
 
-// Changed finds the changes to the voting rule in the 48 hours (Shortly) before openedAt. For each change, it returns
-// the log sequences at which the old and the new rule were written.
+// Changed finds the changes to the voting rule in the 48 hours before openedAt. It returns the log sequences at which
+// the rules were written, in pairs: [old rule, new rule, old rule, new rule, ...].
 func (c *Charters) Changed(openedAt time.Time) []uint64 {
-	var seqs []uint64
+	var oldAndNewRuleSeqs []uint64
 	for i := 1; i < len(c.versions); i++ {
 		before, after := c.versions[i-1], c.versions[i]
 		wasReplaced := before.rule != nil && !proto.Equal(before.rule, after.rule)
 		if wasReplaced && isShortlyBeforeVote(after.at, openedAt) {
-			seqs = append(seqs, before.seq, after.seq)
+			oldAndNewRuleSeqs = append(oldAndNewRuleSeqs, before.seq, after.seq)
 		}
 	}
 
-	return seqs
+	return oldAndNewRuleSeqs
 }
 
 // MembershipChange records that a person joined a group, or changed their constituency (stakeholder group).
@@ -66,8 +68,8 @@ type MembershipChange struct {
 	Participant string
 	At          time.Time
 	Seq         uint64 // log sequence of the commit
-	// For encodes the person's constituency and employment as one string, so that changes can be detected by
-	// comparison. It is empty if these are unknown.
+	// For is a fingerprint of whom the person speaks for: their constituency and employment, joined into one string.
+	// Comparing two fingerprints detects a change. It is empty if these are unknown.
 	For string
 }
 
@@ -80,6 +82,7 @@ type constituencyEvent interface {
 }
 
 // newMembershipChange builds a membership change from an event that states a participant's constituency and employment.
+// It joins these into a fingerprint (the field For), so that a later change can be detected by comparing strings.
 func newMembershipChange(seq uint64, event *eventv1.Event, e constituencyEvent) MembershipChange {
 	constituency := cmp.Or(e.GetConstituency(), "undeclared")
 	isEmployed := strconv.FormatBool(e.GetEmployedByDepartment())
@@ -88,17 +91,17 @@ func newMembershipChange(seq uint64, event *eventv1.Event, e constituencyEvent) 
 	return MembershipChange{Participant: e.GetParticipant(), At: event.OccurredAt.AsTime(), Seq: seq, For: fingerprint}
 }
 
-// MembershipChangeOfSeating treats a person's entry on a meeting's attendance list (a ParticipantSeated event) as a
-// membership change. It returns false for any other event.
+// MembershipChangeOfSeating converts a ParticipantSeated event, which puts a person on a meeting's attendance list,
+// into a membership change. It returns false for any other event.
 //
-// Attendance is needed because minutes can be imported out of order, so a person can attend before their recorded
-// enrolment.
+// Minutes can be imported out of order, so a person can attend before their recorded enrolment. Their attendance is
+// then the first sign that they joined.
 func MembershipChangeOfSeating(seq uint64, event *eventv1.Event) (MembershipChange, bool) {
-	seated := event.GetParticipantSeated()
-	if seated == nil {
+	attendanceEvent := event.GetParticipantSeated()
+	if attendanceEvent == nil {
 		return MembershipChange{}, false
 	}
-	return newMembershipChange(seq, event, seated), true
+	return newMembershipChange(seq, event, attendanceEvent), true
 }
 
 // MembershipChangeOf returns the enrolment or change of constituency in an event, or false for any other event.
@@ -114,35 +117,35 @@ func MembershipChangeOf(seq uint64, event *eventv1.Event) (MembershipChange, boo
 }
 
 // Newcomers returns the newcomers before a vote: the people who joined the group or changed constituency in the 48
-// hours (Shortly) before openedAt. It maps each of them to the log sequence of their last change. history lists the
-// group's membership changes in any order.
+// hours before openedAt. It maps each of them to the log sequence of their last change. history lists the group's
+// membership changes in any order.
 //
 // firstVote is the time of the group's first vote, or zero if it has not voted. People who joined by then are founding
 // members, not newcomers.
 func Newcomers(history []MembershipChange, openedAt, firstVote time.Time) map[string]uint64 {
-	newcomers, constituencyByPerson := map[string]uint64{}, map[string]string{}
+	joinSeqByNewcomer, fingerprintByPerson := map[string]uint64{}, map[string]string{}
 	history = slices.Clone(history)
 	slices.SortStableFunc(history, compareMembershipChanges)
 
 	for _, change := range history {
-		constituency := change.For // includes the person's employment
-		if constituency != "" && constituencyByPerson[change.Participant] == constituency {
+		fingerprint := change.For // the person's constituency and employment, as one string
+		if fingerprint != "" && fingerprintByPerson[change.Participant] == fingerprint {
 			continue // nothing changed
 		}
 
-		constituencyByPerson[change.Participant] = constituency
+		fingerprintByPerson[change.Participant] = fingerprint
 		if !isShortlyBeforeVote(change.At, openedAt) {
 			continue
 		}
 
 		if isFoundingMember := firstVote.IsZero() || !firstVote.Before(change.At); isFoundingMember {
-			delete(newcomers, change.Participant)
+			delete(joinSeqByNewcomer, change.Participant)
 		} else {
-			newcomers[change.Participant] = change.Seq
+			joinSeqByNewcomer[change.Participant] = change.Seq
 		}
 	}
 
-	return newcomers
+	return joinSeqByNewcomer
 }
 
 // compareMembershipChanges orders membership changes by the time at which they happened, and then by log sequence.
@@ -152,13 +155,14 @@ func compareMembershipChanges(a, b MembershipChange) int {
 
 // Timeline keeps the history of a workspace's voting rules and memberships. Aggregates hold only the current state.
 type Timeline struct {
-	ruleHistories       map[string]*Charters             // by decision id
+	ruleHistories       map[string]*Charters             // the versions of each voting rule, by decision id
 	changesByInitiative map[string][]MembershipChange    // membership changes, by initiative id
 	changesByPerson     map[[2]string][]MembershipChange // the same changes, by initiative id and participant id
 	firstVoteTimes      map[string]time.Time             // when the first vote opened, by initiative id
 }
 
-// Note updates the timeline with one event of the aggregate key. The events of each aggregate must be passed in order.
+// Note folds one event into the history of voting rules and memberships. key identifies the event's aggregate. The
+// events of each aggregate must be passed in order.
 func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 	if t.ruleHistories == nil {
 		t.ruleHistories, t.firstVoteTimes = map[string]*Charters{}, map[string]time.Time{}
@@ -166,7 +170,7 @@ func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 	}
 
 	initiativeKey, _ := key.InitiativeKey()
-	t.noteMembership(initiativeKey.ID, fact)
+	t.recordMembership(initiativeKey.ID, fact)
 	if key.Kind != aggregate.Decision {
 		return
 	}
@@ -183,14 +187,15 @@ func (t *Timeline) Note(key aggregate.Key, fact decider.Fact) {
 	}
 }
 
-// noteMembership records the event if it shows that a person joined the initiative or changed constituency.
-func (t *Timeline) noteMembership(initiativeID string, fact decider.Fact) {
+// recordMembership records the event if it shows that a person joined the initiative or changed constituency.
+func (t *Timeline) recordMembership(initiativeID string, fact decider.Fact) {
 	change, isChange := MembershipChangeOf(fact.Seq, fact.Event)
 	if !isChange {
-		// An entry on an attendance list counts only if it shows a new constituency (change.For).
-		var isAttendance bool
-		change, isAttendance = MembershipChangeOfSeating(fact.Seq, fact.Event)
-		if !isAttendance || t.knownConstituency(initiativeID, change) == change.For {
+		// The event may be an entry on an attendance list. That counts only if the person's fingerprint (change.For),
+		// which joins their constituency and employment, is new.
+		var isAttendanceEntry bool
+		change, isAttendanceEntry = MembershipChangeOfSeating(fact.Seq, fact.Event)
+		if !isAttendanceEntry || t.knownConstituency(initiativeID, change) == change.For {
 			return
 		}
 	}
@@ -200,8 +205,8 @@ func (t *Timeline) noteMembership(initiativeID string, fact decider.Fact) {
 	t.changesByPerson[person] = append(t.changesByPerson[person], change)
 }
 
-// knownConstituency returns the constituency that a participant already had when change happened, or "" if none is
-// known. The result is encoded like MembershipChange.For.
+// knownConstituency returns the constituency and employment that a participant already had when change happened. They
+// are joined into one string, which is stored in the field For. It returns "" if they are unknown.
 func (t *Timeline) knownConstituency(initiativeID string, change MembershipChange) string {
 	var latest MembershipChange
 	person := [2]string{initiativeID, change.Participant}
@@ -214,8 +219,8 @@ func (t *Timeline) knownConstituency(initiativeID string, change MembershipChang
 	return latest.For
 }
 
-// changesBefore returns the changes to the voting rule and to the group's membership that were made shortly before the
-// vote on d opened. It returns no changes if t is nil.
+// changesBefore returns the changes to the voting rule and to the group's membership in the 48 hours before the vote on
+// d opened. It returns no changes if t is nil.
 func (t *Timeline) changesBefore(d *aggregate.Aggregate) (changes RecentChanges) {
 	if t == nil {
 		return changes
@@ -227,15 +232,15 @@ func (t *Timeline) changesBefore(d *aggregate.Aggregate) (changes RecentChanges)
 	}
 
 	membershipHistory, firstVoteAt := t.changesByInitiative[initiativeKey.ID], t.firstVoteTimes[initiativeKey.ID]
-	changes.Came = Newcomers(membershipHistory, d.Decision.OpenedAt, firstVoteAt)
+	changes.Came = Newcomers(membershipHistory, d.Decision.OpenedAt, firstVoteAt) // the people who joined
 	return changes
 }
 
-// Shortly is the length of a time window before a vote opens. Changes to the voting rule or to the group's membership
-// within this window are reported to auditors.
+// Shortly defines "shortly before a vote" as the 48 hours before it opens. Changes to the voting rule or to the group's
+// membership in that time are reported to auditors.
 const Shortly = 48 * time.Hour
 
-// isShortlyBeforeVote reports whether at falls in the 48 hours (Shortly) up to openedAt, the opening of a vote.
+// isShortlyBeforeVote reports whether at falls in the 48 hours up to openedAt, the opening of a vote.
 func isShortlyBeforeVote(at, openedAt time.Time) bool {
-	return !at.After(openedAt) && openedAt.Sub(at) <= Shortly
+	return !at.After(openedAt) && openedAt.Sub(at) <= Shortly // Shortly is the length of that window
 }

@@ -20,7 +20,7 @@ const (
 	InWorkingGroup
 	// UsersCouldVote means that at least one service user was entitled to vote.
 	UsersCouldVote
-	// HasFewUsers means that only one voter, or at most tokenPercent percent of the voters, were service users.
+	// HasFewUsers means that only one voter, or at most 15% of the voters, were service users.
 	HasFewUsers
 	// HasLowWeightVotes means that a service user's ballot weighed, on average, less than 80% of another voter's.
 	HasLowWeightVotes
@@ -30,14 +30,14 @@ const (
 	WasReversed
 	// WasDecidedAlone means that a single person, who is not a service user, took the decision.
 	WasDecidedAlone
-	// HasTotalsOnly means that the vote was imported late (see maxImportDelay) and without individual ballots. It is
-	// not set for a secret vote that lists who voted.
-	HasTotalsOnly
-	// WasRelabelled means that the group later changed its scope (strategic planning or a single subject area).
-	WasRelabelled
+	// WasLateTotalsImport means that the vote was imported late (see maxImportDelay) and without individual ballots. It
+	// is not set for a secret vote that lists who voted.
+	WasLateTotalsImport
+	// ScopeChangedLater means that the group later changed its scope (strategic planning or a single subject area).
+	ScopeChangedLater
 )
 
-// TraitCodes are the stable codes of the traits, in the order of their bits.
+// TraitCodes holds the stable code for each notable property of a vote, in the order of the bits in Traits.
 var TraitCodes = []string{
 	"planning", "working_group", "users_voted", "few_users", "light_votes", "vetoed", "reversed", "decided_alone",
 	"totals_only", "relabelled",
@@ -63,8 +63,8 @@ func (t *Traits) setIf(condition bool, trait Traits) {
 }
 
 const (
-	// tokenPercent is the largest percentage of the voters that is a merely symbolic ("token") minority (Kanter 1977).
-	tokenPercent = 15
+	// symbolicMinorityPercent is the largest percentage of the voters that is a merely symbolic minority (Kanter 1977).
+	symbolicMinorityPercent = 15
 	// maxImportDelay is how long after a meeting its minutes can be imported without counting as late.
 	maxImportDelay = 30 * 24 * time.Hour
 )
@@ -85,8 +85,8 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 	if userTotals.voters > 0 {
 		traits |= UsersCouldVote
 
-		isTokenShare := 100*userTotals.voters <= tokenPercent*(userTotals.voters+otherTotals.voters)
-		isTinyMinority := userTotals.voters == 1 || isTokenShare
+		isSymbolicShare := 100*userTotals.voters <= symbolicMinorityPercent*(userTotals.voters+otherTotals.voters)
+		isTinyMinority := userTotals.voters == 1 || isSymbolicShare
 		traits.setIf(otherTotals.voters > 0 && isTinyMinority, HasFewUsers)
 
 		// The users' average weight is below 4/5 of the others', cross-multiplied to stay in integers.
@@ -94,20 +94,20 @@ func voteTraits(vote *decision.State, poll *decision.Poll, users role.Party) (tr
 		traits.setIf(weighsLess, HasLowWeightVotes)
 	}
 
-	soleDecider := vote.Charter.GetRule().GetHolder()
+	soleDecider := vote.Charter.GetRule().GetHolder() // set if the rule lets one person decide alone
 	onlyVoterIsNonUser := userTotals.voters == 0 && otherTotals.voters == 1
 	soleDeciderIsNonUser := soleDecider != "" && !slices.Contains(users.Members, soleDecider)
 	traits.setIf(onlyVoterIsNonUser || soleDeciderIsNonUser, WasDecidedAlone)
 
 	status := vote.Summary().Status
-	traits.setIf(status == decision.StatusRefused || vetoedByOthers(vote, users), WasVetoed)
+	traits.setIf(status == decision.StatusRefused || vetoedByOthers(vote, users), WasVetoed) // refused by management
 	traits.setIf(status == decision.StatusReversed || status == decision.StatusReplaced, WasReversed)
 
-	isImported := !vote.HeldHere()
+	isImported := !vote.HeldHere() // HeldHere: the vote was held live in Tavolo
 	wasImportedLate := isImported && vote.RuleRecordedAt.Sub(vote.ClosedAt) > maxImportDelay
 	listsSecretVoters := vote.Charter.GetSecret() && len(vote.Secret.GetTookPart()) > 0
 	hasVoterDetails := len(vote.Ballots) > 0 || listsSecretVoters
-	traits.setIf(wasImportedLate && !hasVoterDetails, HasTotalsOnly)
+	traits.setIf(wasImportedLate && !hasVoterDetails, WasLateTotalsImport)
 
 	return traits
 }

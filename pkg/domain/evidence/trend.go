@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Point is one calendar month or quarter (UTC) of a time series.
+// Point is the calendar month or quarter (UTC) that one point of a time series covers.
 type Point struct {
 	// Key is the label of the month or quarter, such as "2026-03" or "2026-Q1".
 	Key string
@@ -42,9 +42,10 @@ func Points(from, to time.Time, byQuarter bool) []Point {
 	return points
 }
 
-// Span returns the times of the earliest and the latest decision, session or agenda item, or zero times if none.
-func Span(readings []*Reading) (first, last time.Time) {
-	extend := func(at time.Time) {
+// Span returns the times of the earliest and the latest decision, session or agenda item in the given sets of facts. It
+// returns zero times if there is none.
+func Span(factSets []*Reading) (first, last time.Time) {
+	widenRangeTo := func(at time.Time) {
 		if at.IsZero() {
 			return
 		}
@@ -56,59 +57,59 @@ func Span(readings []*Reading) (first, last time.Time) {
 		}
 	}
 
-	for _, r := range readings {
-		for i := range r.decisions {
-			extend(r.decisions[i].closedAt)
+	for _, facts := range factSets {
+		for i := range facts.decisions {
+			widenRangeTo(facts.decisions[i].closedAt)
 		}
-		for i := range r.sessions {
-			extend(r.sessions[i].openedAt)
+		for i := range facts.sessions {
+			widenRangeTo(facts.sessions[i].openedAt)
 		}
-		for i := range r.items {
-			extend(r.items[i].proposedAt)
+		for i := range facts.items {
+			widenRangeTo(facts.items[i].proposedAt)
 		}
 	}
 
 	return first, last
 }
 
-// SplitByPeriod regroups the facts of the readings by time, into one reading for each month or quarter in points. The
-// statistics for one month then need not scan the whole year. Facts outside all points are dropped. The points must be
-// sorted and must not overlap.
-func SplitByPeriod(readings []*Reading, points []Point) []*Reading {
-	readingByPoint := make([]*Reading, len(points))
-	for i := range readingByPoint {
-		readingByPoint[i] = &Reading{}
+// SplitByPeriod regroups sets of facts by time. It returns one set for each of the periods (months or quarters), so
+// that the statistics for one month need not scan the whole year. Facts outside all periods are dropped. The periods
+// must be sorted and must not overlap.
+func SplitByPeriod(factSets []*Reading, periods []Point) []*Reading {
+	factsByPeriod := make([]*Reading, len(periods))
+	for i := range factsByPeriod {
+		factsByPeriod[i] = &Reading{}
 	}
 
-	readingAt := func(at time.Time) *Reading {
-		i := sort.Search(len(points), func(i int) bool { return at.Before(points[i].To) })
-		if at.IsZero() || i == len(points) || at.Before(points[i].From) {
-			return &Reading{} // outside all points: the fact goes to a throwaway reading
+	factsOfPeriodAt := func(at time.Time) *Reading {
+		i := sort.Search(len(periods), func(i int) bool { return at.Before(periods[i].To) })
+		if at.IsZero() || i == len(periods) || at.Before(periods[i].From) {
+			return &Reading{} // outside all periods: the fact goes to a throwaway set
 		}
-		return readingByPoint[i]
+		return factsByPeriod[i]
 	}
 
-	for _, r := range readings {
-		for i := range r.decisions {
-			target := readingAt(r.decisions[i].closedAt)
-			target.decisions = append(target.decisions, r.decisions[i])
+	for _, facts := range factSets {
+		for i := range facts.decisions {
+			periodFacts := factsOfPeriodAt(facts.decisions[i].closedAt)
+			periodFacts.decisions = append(periodFacts.decisions, facts.decisions[i])
 		}
 
-		for i := range r.sessions {
-			target := readingAt(r.sessions[i].openedAt)
-			target.sessions = append(target.sessions, r.sessions[i])
+		for i := range facts.sessions {
+			periodFacts := factsOfPeriodAt(facts.sessions[i].openedAt)
+			periodFacts.sessions = append(periodFacts.sessions, facts.sessions[i])
 		}
 
-		for i := range r.items {
-			target := readingAt(r.items[i].proposedAt)
-			target.items = append(target.items, r.items[i])
+		for i := range facts.items {
+			periodFacts := factsOfPeriodAt(facts.items[i].proposedAt)
+			periodFacts.items = append(periodFacts.items, facts.items[i])
 		}
 
-		for i := range r.advice {
-			target := readingAt(r.advice[i].At)
-			target.advice = append(target.advice, r.advice[i])
+		for i := range facts.advice {
+			periodFacts := factsOfPeriodAt(facts.advice[i].At)
+			periodFacts.advice = append(periodFacts.advice, facts.advice[i])
 		}
 	}
 
-	return readingByPoint
+	return factsByPeriod
 }
