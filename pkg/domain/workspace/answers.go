@@ -14,35 +14,35 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Answer is the department's comment on a caution: a warning in the evaluation of a period (docs/rules/figures.md).
+// Answer is a department's written response to a warning in its evaluation (docs/rules/figures.md).
 type Answer struct {
-	// Caution is the code of the warning that the comment is about. If the warning concerns one robustness check or
-	// finding, Subject is the code of that check or finding.
+	// Caution identifies the warning that the department responds to, by its code. If the warning concerns one
+	// robustness check or audit finding, Subject is the code of that check or finding.
 	Caution, Subject string
-	// From (inclusive) and To (exclusive) delimit the comment's period. From is zero if the period has no start.
+	// From (inclusive) and To (exclusive) delimit the period to which the answer applies. A zero From is unbounded.
 	From, To time.Time
-	// Text is the comment. It is empty if this entry withdraws an earlier comment.
+	// Text is what the department wrote, encrypted. It is empty if this entry withdraws an earlier answer.
 	Text decider.Words
 	At   time.Time
 }
 
-// CommentOn returns the department's latest comment on a caution (a warning in its evaluation). It considers only
-// comments whose period overlaps [start, end); a zero end is unbounded. found is false if there is no such comment, or
-// if it was withdrawn.
-func (s *State) CommentOn(caution, subject string, start, end time.Time) (comment Answer, found bool) {
+// CommentOn returns the department's latest answer to a warning (caution) in its evaluation. subject names the check or
+// finding that the warning is about, if any. Only answers whose period overlaps [start, end) count; a zero end is
+// unbounded. found is false if there is no such answer, or if it was withdrawn.
+func (s *State) CommentOn(caution, subject string, start, end time.Time) (answer Answer, found bool) {
 	for _, c := range slices.Backward(s.Answers) {
 		beginsBeforeEnd := end.IsZero() || c.From.Before(end)
 		overlaps := beginsBeforeEnd && c.To.After(start)
 		if c.Caution == caution && c.Subject == subject && overlaps {
-			isWithdrawal := c.Text.Sealed == nil // an entry without text withdraws the earlier comment
+			isWithdrawal := c.Text.Sealed == nil // an entry without (encrypted) text withdraws the earlier answer
 			return c, !isWithdrawal
 		}
 	}
 	return Answer{}, false
 }
 
-// CautionCodes lists the cautions (warnings in an evaluation) on which a department can comment. It copies
-// evidence.CautionCodes to avoid an import cycle. A test in package evidence checks that the two lists are equal.
+// CautionCodes lists the codes of all warnings in a department's evaluation. The department can respond to each. It
+// copies evidence.CautionCodes to avoid an import cycle. A test in package evidence checks that the lists are equal.
 var CautionCodes = []string{
 	"no_role", "not_invited", "proposals_failed", "vetoed", "outvoted", "not_carried_out", "reversed", "few_users",
 	"light_votes", "abstained", "same_meeting", "fragile", "decided_alone", "unrecorded", "left_out", "deferred",
@@ -50,11 +50,13 @@ var CautionCodes = []string{
 	"few_proposals", "few_turns",
 }
 
-// subjectPattern matches the code of a robustness check or a finding. It keeps free text out of an unencrypted field.
-var subjectPattern = regexp.MustCompile(`^[a-z_]{1,32}$`)
+// checkOrFindingCodePattern matches the code of a robustness check or a finding. It keeps free text out of an
+// unencrypted field.
+var checkOrFindingCodePattern = regexp.MustCompile(`^[a-z_]{1,32}$`)
 
-// answerCaution handles the AnswerCaution command: a department comments on a caution (a warning in its evaluation). If
-// the command gives no end for the comment's period, the period ends now, so that it excludes later years.
+// answerCaution handles the AnswerCaution command: a department responds to a warning (caution) in its evaluation. The
+// answer applies to the period from c.From to c.To. c.To defaults to now, so that the answer is not shown with the
+// warnings of later years.
 func (s *State) answerCaution(c *commandv1.AnswerCaution, now time.Time) (proto.Message, error) {
 	if err := s.requireFounded(c.Workspace); err != nil {
 		return nil, err
@@ -62,7 +64,7 @@ func (s *State) answerCaution(c *commandv1.AnswerCaution, now time.Time) (proto.
 
 	periodEnd := cmp.Or(c.To, timestamppb.New(now))
 	isKnownCaution := slices.Contains(CautionCodes, c.Caution)
-	isValidSubject := c.Subject == "" || subjectPattern.MatchString(c.Subject)
+	isValidSubject := c.Subject == "" || checkOrFindingCodePattern.MatchString(c.Subject)
 	isEmptyPeriod := c.From != nil && !c.From.AsTime().Before(periodEnd.AsTime())
 	if !isKnownCaution || !isValidSubject || isEmptyPeriod {
 		return nil, decider.Refuse("command/malformed")
@@ -73,14 +75,14 @@ func (s *State) answerCaution(c *commandv1.AnswerCaution, now time.Time) (proto.
 	}, nil
 }
 
-// evolveCautionComment records the department's comment on a caution (a warning in its evaluation).
-func (s *State) evolveCautionComment(e *eventv1.CautionAnswered, f decider.Fact) {
-	comment := Answer{
+// evolveCautionAnswer records the department's answer to a caution (a warning in its evaluation).
+func (s *State) evolveCautionAnswer(e *eventv1.CautionAnswered, f decider.Fact) {
+	answer := Answer{
 		Caution: e.Caution, Subject: e.Subject, To: e.To.AsTime(), Text: f.Words("text", e.Text),
 		At: f.Event.OccurredAt.AsTime(),
 	}
 	if e.From != nil {
-		comment.From = e.From.AsTime()
+		answer.From = e.From.AsTime()
 	}
-	s.Answers = append(slices.Clip(s.Answers), comment) // Clip forces a copy, because clones of the state share the slice
+	s.Answers = append(slices.Clip(s.Answers), answer) // Clip forces a copy, because cloned states share the slice
 }

@@ -12,19 +12,20 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// maxInfluenceYears is the maximum length, in years, of one period of the survey on perceived influence.
-const maxInfluenceYears = 1
+// maxSurveyPeriodYears is the maximum length, in years, of one period of the survey on perceived influence.
+const maxSurveyPeriodYears = 1
 
 // InfluencePeriod is a period in which participants rate the influence of service users after each meeting.
 type InfluencePeriod struct {
 	OpenedAt, ClosesAt time.Time
-	// Box is the id of the encrypted ballot box in which the ballots service keeps the answers.
+	// Box identifies the encrypted store (a "ballot box" in the ballots service) for this survey period's answers.
 	Box string
 	// Result holds the published results. It is nil while the period is open.
 	Result *eventv1.InfluencePeriodClosed
 }
 
-// Influence returns the open period of the survey on service users' influence, or nil. An open period has no Result.
+// Influence returns the survey period that is currently open, or nil. The survey asks participants how much influence
+// service users have. A period is open until it has a Result.
 func (s *State) Influence() *InfluencePeriod {
 	if n := len(s.InfluencePeriods); n > 0 && s.InfluencePeriods[n-1].Result == nil {
 		return &s.InfluencePeriods[n-1]
@@ -42,12 +43,12 @@ func (s *State) openInfluencePeriod(
 	}
 
 	closesAt := c.ClosesAt.AsTime()
-	latestEnd := now.AddDate(maxInfluenceYears, 0, 1) // with one day of tolerance
-	answerBox := cmd.Box.GetBox()                     // the ballots service's encrypted store for the answers
+	latestClosingTime := now.AddDate(maxSurveyPeriodYears, 0, 1) // with one day of tolerance
+	answerBox := cmd.Box.GetBox()                                // describes the encrypted ballot box for the answers
 	switch {
 	case s.Influence() != nil:
 		return nil, decider.Refuse("influence/already-open")
-	case c.ClosesAt == nil || !closesAt.After(now) || closesAt.After(latestEnd):
+	case c.ClosesAt == nil || !closesAt.After(now) || closesAt.After(latestClosingTime):
 		return nil, decider.Refuse("influence/closing-time")
 	case answerBox == nil:
 		return nil, decider.Refuse("decision/box-missing") // the command is then resent through the ballots service
@@ -56,25 +57,26 @@ func (s *State) openInfluencePeriod(
 	return &eventv1.InfluencePeriodOpened{Box: answerBox, ClosesAt: c.ClosesAt}, nil
 }
 
-// closeInfluencePeriod handles the CloseInfluencePeriod command. It ends the current period of the survey on service
-// users' influence, and records the result. It also opens the next period if the command asks for one.
+// closeInfluencePeriod ends the current period of the survey on service users' influence, and records the result. It
+// also opens the next period if c asks for one. cmd is the envelope of c.
 func (s *State) closeInfluencePeriod(
 	c *commandv1.CloseInfluencePeriod, cmd *commandv1.Command, now time.Time,
 ) ([]*eventv1.Event, error) {
 	if err := s.requireFounded(c.Workspace); err != nil {
 		return nil, err
 	}
-	period := s.Influence()
-	if period == nil { // no period is open
+	openSurveyPeriod := s.Influence()
+	if openSurveyPeriod == nil { // no period is open
 		return nil, nil
 	}
 
-	// The ballots service keeps each period's answers in an encrypted box. It counts them and fills in cmd.Box.
-	counted := cmd.Box.GetInfluence()
-	result := counted.GetResult()
+	// The ballots service keeps each period's answers in an encrypted ballot box. It attaches a report (cmd.Box) to the
+	// command, with the tally of the answers, the id of the counted box, and a new box for the next period.
+	tally := cmd.Box.GetInfluence()
+	result := tally.GetResult()
 	if cmd.Box.GetKeyLost() { // the answers cannot be decrypted, so the result is empty
 		result = &eventv1.InfluencePeriodClosed{}
-	} else if result == nil || counted.Box != period.Box { // this period's box has not been counted
+	} else if result == nil || tally.Box != openSurveyPeriod.Box { // this period's box has not been counted
 		return nil, decider.Refuse("decision/box-closed")
 	}
 
@@ -92,9 +94,9 @@ func (s *State) evolveInfluence(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_InfluencePeriodOpened:
-		opened := e.InfluencePeriodOpened
+		surveyOpenedEvent := e.InfluencePeriodOpened
 		s.InfluencePeriods = append(slices.Clone(s.InfluencePeriods), InfluencePeriod{
-			OpenedAt: at, ClosesAt: opened.ClosesAt.AsTime(), Box: opened.Box.GetId(),
+			OpenedAt: at, ClosesAt: surveyOpenedEvent.ClosesAt.AsTime(), Box: surveyOpenedEvent.Box.GetId(),
 		})
 	case *eventv1.Event_InfluencePeriodClosed:
 		if n := len(s.InfluencePeriods); n > 0 {

@@ -14,7 +14,7 @@ import (
 // Restore records that the event log was restored from a backup.
 type Restore struct {
 	Seq         uint64                     // log sequence of the commit that reports the restore
-	Kept        uint64                     // number of commits that the backup contained
+	Kept        uint64                     // how many commits were kept, because the backup contained them
 	Explanation eventv1.RestoreExplanation // the reason that was given for the restore
 }
 
@@ -46,8 +46,8 @@ func (s *State) explainRestore(c *commandv1.ExplainRestore) (proto.Message, erro
 	return &eventv1.RestoreReported{Kept: restore.Kept, Explains: restore.Seq, Explanation: c.Explanation}, nil
 }
 
-// evolveRestore folds a RestoreReported event. The event either reports a new restore from a backup, or explains an
-// earlier restore. e.Explains is the log sequence of that earlier restore, or 0.
+// evolveRestore folds a RestoreReported event. If e.Explains is 0, the event reports a new restore from a backup.
+// Otherwise it gives the reason for an earlier restore, and e.Explains is that restore's log sequence.
 func (s *State) evolveRestore(e *eventv1.RestoreReported, seq uint64) {
 	if e.Explains == 0 {
 		restore := Restore{Seq: seq, Kept: e.Kept}            // Kept is the number of commits in the backup

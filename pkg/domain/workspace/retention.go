@@ -31,9 +31,9 @@ type Retention struct {
 	Basis decider.Words
 	// BeginsAt is the earliest time at which anything may be deleted.
 	BeginsAt time.Time
-	// Gone is the number of deletions so far, and GoneAt is when data were last deleted.
+	// Gone counts the deletions of expired personal data so far.
 	Gone   uint32
-	GoneAt time.Time
+	GoneAt time.Time // when expired personal data were last deleted
 }
 
 // Cutoff returns the time before which data are old enough to be deleted. ok is false if nothing may be deleted,
@@ -43,7 +43,8 @@ func (r Retention) Cutoff(now time.Time) (cutoff time.Time, ok bool) {
 	return cutoff, r.Months > 0 && !now.Before(r.BeginsAt)
 }
 
-// Retained returns the kinds of personal data for which a retention period can be set.
+// Retained lists the kinds of personal data that can have a retention period: texts that people wrote (WORDS), pictures
+// and PDFs, and former participants.
 func Retained() []eventv1.PersonalData {
 	return []eventv1.PersonalData{
 		eventv1.PersonalData_PERSONAL_DATA_WORDS, eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS,
@@ -79,26 +80,26 @@ func (s *State) setRetention(c *commandv1.StateRetention, now time.Time) (proto.
 		return nil, err
 	}
 
-	setting := &eventv1.RetentionStated{Data: dataKind, Months: c.Months, Basis: legalBasis}
+	retentionEvent := &eventv1.RetentionStated{Data: dataKind, Months: c.Months, Basis: legalBasis}
 	if c.Months > 0 { // 0 means that the data are never deleted
-		setting.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
+		retentionEvent.BeginsAt = timestamppb.New(now.Add(RetentionWarning))
 	}
 
-	return setting, nil
+	return retentionEvent, nil
 }
 
 // evolveRetention folds the events that set a retention period or report deletions. It ignores other events.
 func (s *State) evolveRetention(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_RetentionStated:
-		setting := e.RetentionStated
-		if int(setting.Data) < len(s.Retention) { // Data is the kind of personal data
-			retention := &s.Retention[setting.Data]
-			retention.Months = setting.Months
-			retention.Basis = f.Words("basis", setting.Basis)
+		retentionEvent := e.RetentionStated
+		if int(retentionEvent.Data) < len(s.Retention) { // Data is the kind of personal data
+			retention := &s.Retention[retentionEvent.Data]
+			retention.Months = retentionEvent.Months
+			retention.Basis = f.Words("basis", retentionEvent.Basis)
 			retention.BeginsAt = time.Time{}
-			if setting.BeginsAt != nil {
-				retention.BeginsAt = setting.BeginsAt.AsTime()
+			if retentionEvent.BeginsAt != nil {
+				retention.BeginsAt = retentionEvent.BeginsAt.AsTime()
 			}
 		}
 	case *eventv1.Event_RetentionReported:

@@ -16,21 +16,21 @@ import (
 // (docs/rules/figures.md, "Small cells"). A vote keeps the thresholds that applied at its opening, so that a later
 // setting does not change what is published about it.
 
-// SmallCells records that an administrator set the privacy threshold, below which counts of people are not published.
+// SmallCells is one setting of the privacy threshold. Counts of people below it ("small cells") are not published.
 type SmallCells struct {
 	// Threshold is the smallest count of people that may be published.
 	Threshold int
 	// Since is when the threshold was set.
 	Since time.Time
-	// Seq is the log sequence of the commit that set the threshold.
+	// Seq is the log sequence of the commit that set this privacy threshold for small counts of people.
 	Seq uint64
 }
 
 // Threshold returns the department's current privacy threshold, below which counts of people are not published. It is
 // the latest setting, or the default if there is none.
 func (s *State) Threshold() int {
-	if len(s.SmallCells) == 0 {
-		return disclosure.People // the default threshold
+	if len(s.SmallCells) == 0 { // SmallCells is the history of the threshold's settings
+		return disclosure.People // the default threshold for counts of people
 	}
 	return s.SmallCells[len(s.SmallCells)-1].Threshold
 }
@@ -41,7 +41,7 @@ func (s *State) Threshold() int {
 //
 // createdSeq is the log sequence of the initiative's first commit, or 0 if it is being created now.
 func (s *State) ThresholdsSince(createdSeq uint64) disclosure.Thresholds {
-	thresholds := disclosure.Thresholds{disclosure.People} // the default threshold
+	thresholds := disclosure.Thresholds{disclosure.People} // People is the default threshold for counts of people
 	for _, setting := range s.SmallCells {                 // the department's settings, oldest first
 		predatesInitiative := createdSeq == 0 || setting.Seq < createdSeq
 		if predatesInitiative {
@@ -69,8 +69,8 @@ func (s *State) setSmallCells(c *commandv1.SetSmallCells) (proto.Message, error)
 	return &eventv1.SmallCellsSet{Threshold: c.Threshold}, nil
 }
 
-// evolveSmallCells appends a new privacy threshold to its history.
+// evolveSmallCells records a new privacy threshold. Counts of people below it ("small cells") are not published.
 func (s *State) evolveSmallCells(e *eventv1.SmallCellsSet, f decider.Fact) {
-	setting := SmallCells{Threshold: int(e.Threshold), Since: f.Event.OccurredAt.AsTime(), Seq: f.Seq}
-	s.SmallCells = append(slices.Clip(s.SmallCells), setting) // copies of the state share the slice
+	thresholdSetting := SmallCells{Threshold: int(e.Threshold), Since: f.Event.OccurredAt.AsTime(), Seq: f.Seq}
+	s.SmallCells = append(slices.Clip(s.SmallCells), thresholdSetting) // copies of the state share the slice
 }

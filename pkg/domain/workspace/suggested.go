@@ -18,14 +18,14 @@ var suggestedFile []byte
 type Suggestion struct {
 	// Basis is the legal basis of the retention periods.
 	Basis string
-	// Months holds the retention period for each kind of data, keyed by the name of its PersonalData value.
+	// Months is the recommended retention period in months, keyed by the kind of data, such as "PERSONAL_DATA_PEOPLE".
 	Months map[string]uint32
 }
 
 // For returns the suggested retention period for a kind of data, in months.
 func (s Suggestion) For(data eventv1.PersonalData) uint32 { return s.Months[data.String()] }
 
-// Suggested returns the recommended retention periods. It panics if the build embedded an invalid file.
+// Suggested returns the suggested retention periods for personal data. It panics if the embedded file is invalid.
 var Suggested = sync.OnceValue(func() (s Suggestion) {
 	if err := json.Unmarshal(suggestedFile, &s); err != nil {
 		panic("workspace: parse the embedded suggested retention periods: " + err.Error())

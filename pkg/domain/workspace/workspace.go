@@ -24,33 +24,33 @@ type State struct {
 	Founded bool
 	Name    decider.Words
 	Region  string
-	// Places records, oldest first, when the department was created, changed its region or closed.
+	// Places is the history of the department's region and of whether it is closed, oldest first.
 	Places []Place
 	// Retention holds the retention period for each kind of data, indexed by eventv1.PersonalData.
 	Retention [int(eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS) + 1]Retention
 	// InfluencePeriods lists the periods of the survey on perceived influence, oldest first.
 	InfluencePeriods []InfluencePeriod
-	// SmallCells is the history of the privacy threshold for small counts, oldest first.
+	// SmallCells lists each setting of the threshold below which counts ("small cells") are hidden, oldest first.
 	SmallCells []SmallCells
 	// Restores lists the times that the event log was restored from a backup, oldest first.
 	Restores []Restore
-	// Answers lists the department's comments on the cautions (warnings) in its evaluation, oldest first.
+	// Answers lists the department's written responses to the warnings in its evaluation, oldest first.
 	Answers []Answer
 }
 
-// Place is an entry in a department's history: its region, and whether it is closed, from a certain time onwards.
+// Place is an entry in a department's history. It says which region the department is in, and whether it has closed.
 type Place struct {
-	// From is when this region and status began to apply.
+	// From is the time from which this entry in the department's history applies.
 	From   time.Time
 	Region string
-	// Closed is true if the department no longer exists.
+	// Closed is true if, as of this history entry, the department no longer exists.
 	Closed bool
-	// MergedInto is the workspace id of the department that absorbed this one, if any.
+	// MergedInto is set if this history entry records a merger. It is the workspace id of the absorbing department.
 	MergedInto string
 }
 
-// At returns the department's region and status at the given time. Minutes can be imported for meetings that are older
-// than the workspace, so an earlier time gets the first entry of the history.
+// At returns the history entry (a Place) that gives the department's region and closure at the given time. Minutes can
+// be imported for meetings that are older than the workspace, so an earlier time gets the first entry.
 func (s *State) At(at time.Time) Place {
 	var place Place
 	for i, candidate := range s.Places {
@@ -66,11 +66,11 @@ func (s *State) FoundedAt() time.Time {
 	if len(s.Places) == 0 {
 		return time.Time{}
 	}
-	return s.Places[0].From
+	return s.Places[0].From // Places is the department's history, oldest first
 }
 
-// addToRegionHistory inserts an entry into the history of the department's region. It replaces any entry with the same
-// time. The current region comes from the latest entry, so importing old minutes does not bring back an old region.
+// addToRegionHistory inserts an entry into s.Places, the history of the department's region. It replaces any entry with
+// the same time. The current region comes from the latest entry, so old minutes do not bring back an old region.
 func (s *State) addToRegionHistory(entry Place) {
 	s.Places = slices.DeleteFunc(slices.Clone(s.Places), func(other Place) bool { return other.From.Equal(entry.From) })
 	s.Places = append(s.Places, entry)
@@ -83,30 +83,30 @@ func (s *State) Clone() *State { c := *s; return &c }
 
 // Decide returns the events that a command causes, or refuses the command.
 func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, error) {
-	// Both helpers turn a handler's (payload, error) into events. Only some commands may be backdated.
-	commandTime := cmp.Or(cmd.OccurredAt, timestamppb.New(now))
+	// Only some commands may be backdated. An emitter turns a handler's (payload, error) into events with its time.
+	commandTime := cmp.Or(cmd.OccurredAt, timestamppb.New(now)) // the command's own time, or else now
 	emitAtCommandTime := decider.Emitter(commandTime)
 	emitAtNow := decider.Emitter(timestamppb.New(now))
 
 	switch c := cmd.Of.(type) {
-	case *commandv1.Command_FoundWorkspace:
+	case *commandv1.Command_FoundWorkspace: // creates the workspace
 		return emitAtCommandTime(s.create(c.FoundWorkspace))
 	case *commandv1.Command_DescribeWorkspace:
 		return s.describe(c.DescribeWorkspace, commandTime, now)
-	case *commandv1.Command_ReportRestore:
+	case *commandv1.Command_ReportRestore: // Kept is the number of commits in the restored backup
 		report := &eventv1.RestoreReported{Kept: c.ReportRestore.Kept, Checkpoint: c.ReportRestore.Checkpoint}
 		return emitAtCommandTime(report, s.requireFounded(c.ReportRestore.Workspace))
 	case *commandv1.Command_ExplainRestore:
 		return emitAtNow(s.explainRestore(c.ExplainRestore))
-	case *commandv1.Command_OpenInfluencePeriod:
+	case *commandv1.Command_OpenInfluencePeriod: // starts a survey on the service users' influence
 		return emitAtNow(s.openInfluencePeriod(c.OpenInfluencePeriod, cmd, now))
 	case *commandv1.Command_CloseInfluencePeriod:
 		return s.closeInfluencePeriod(c.CloseInfluencePeriod, cmd, now)
-	case *commandv1.Command_AnswerCaution:
+	case *commandv1.Command_AnswerCaution: // responds to a warning in the department's evaluation
 		return emitAtNow(s.answerCaution(c.AnswerCaution, now))
 	case *commandv1.Command_StateRetention:
 		return emitAtNow(s.setRetention(c.StateRetention, now))
-	case *commandv1.Command_SetSmallCells:
+	case *commandv1.Command_SetSmallCells: // sets the privacy threshold for small counts
 		return emitAtNow(s.setSmallCells(c.SetSmallCells))
 	case *commandv1.Command_ReportRetention:
 		report := &eventv1.RetentionReported{Data: c.ReportRetention.Data, Count: c.ReportRetention.Count}
@@ -165,24 +165,24 @@ func isWorkspaceID(text string) bool {
 // Evolve folds one event into the state.
 func Evolve(s *State, f decider.Fact) {
 	s.evolveRetention(f)
-	s.evolveInfluence(f)
+	s.evolveInfluence(f) // the survey on the service users' influence
 
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_WorkspaceFounded:
-		s.Founded, s.Name = true, f.Words("name", e.WorkspaceFounded.Name)
+		s.Founded, s.Name = true, f.Words("name", e.WorkspaceFounded.Name) // Words: an encrypted text
 		s.addToRegionHistory(Place{From: f.Event.OccurredAt.AsTime(), Region: e.WorkspaceFounded.Region})
 	case *eventv1.Event_WorkspaceDescribed:
-		described := e.WorkspaceDescribed
-		s.Name = f.Words("name", described.Name)
+		updateEvent := e.WorkspaceDescribed
+		s.Name = f.Words("name", updateEvent.Name)
 		s.addToRegionHistory(Place{
-			From: f.Event.OccurredAt.AsTime(), Region: described.Region,
-			Closed: described.Closed, MergedInto: described.MergedInto,
+			From: f.Event.OccurredAt.AsTime(), Region: updateEvent.Region,
+			Closed: updateEvent.Closed, MergedInto: updateEvent.MergedInto,
 		})
 	case *eventv1.Event_RestoreReported:
 		s.evolveRestore(e.RestoreReported, f.Seq)
-	case *eventv1.Event_CautionAnswered:
-		s.evolveCautionComment(e.CautionAnswered, f)
-	case *eventv1.Event_SmallCellsSet:
+	case *eventv1.Event_CautionAnswered: // a response to a warning in the department's evaluation
+		s.evolveCautionAnswer(e.CautionAnswered, f)
+	case *eventv1.Event_SmallCellsSet: // a new privacy threshold for small counts
 		s.evolveSmallCells(e.SmallCellsSet, f)
 	}
 }
