@@ -22,7 +22,7 @@ type Question struct {
 	Code string `json:"id"`
 	// Kind is "one" (a single choice), "scale" (a single choice among ordered options) or "several".
 	Kind    string `json:"kind"`
-	It      string `json:"it"` // the Italian wording
+	It      string `json:"it"` // the wording in Italian (language code "it")
 	En      string `json:"en"` // the English wording
 	Options []Option
 	// AskedIf makes the question conditional: it is asked only if the earlier question AskedIf.Question was answered
@@ -36,7 +36,7 @@ type Question struct {
 // Option is a possible answer to a question, with its Italian and English wording.
 type Option struct {
 	Code string `json:"code"`
-	It   string `json:"it"` // the Italian wording
+	It   string `json:"it"` // the wording in Italian (language code "it")
 	En   string `json:"en"` // the English wording
 }
 
@@ -62,9 +62,9 @@ var figures = func() map[figureKey]Figure {
 	for _, line := range lines[1:] { // columns: source, question, option, n, base, percent, printed
 		n, err := strconv.Atoi(line[3])
 		must(err)
-		base, err := strconv.Atoi(line[4])
+		denominator, err := strconv.Atoi(line[4]) // the number of departments that answered
 		must(err)
-		parsed[figureKey{question: line[1], option: line[2]}] = Figure{n, base}
+		parsed[figureKey{question: line[1], option: line[2]}] = Figure{n, denominator}
 	}
 
 	return parsed
@@ -97,8 +97,8 @@ func Find(code string) (Question, bool) {
 
 // Published returns the survey's published result for an answer option, and whether there is one.
 func Published(question, option string) (Figure, bool) {
-	f, ok := figures[figureKey{question, option}]
-	return f, ok
+	result, ok := figures[figureKey{question, option}]
+	return result, ok
 }
 
 // Match returns the survey's question whose Italian or English wording equals text, ignoring case, spaces and

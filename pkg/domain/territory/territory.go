@@ -29,15 +29,15 @@ import (
 type Region struct {
 	// Code is the national statistical office's code: 01 to 20 for the regions, and 21 and 22 for the two provinces.
 	Code string `json:"code"`
-	It   string `json:"it"` // the Italian name
+	It   string `json:"it"` // the name in Italian (language code "it")
 	En   string `json:"en"` // the English name
-	// Also lists other spellings of the name.
+	// Also lists the spellings by which the region is also known.
 	Also []string `json:"also,omitempty"`
-	// Within is the code of the region that contains a province. It is empty for a region.
+	// Within is set only if this entry is an autonomous province. It is the code of the surrounding region.
 	Within string `json:"within,omitempty"`
 }
 
-// Area is a group of regions within a Partition.
+// Area is a macro area of Italy: a group of regions, such as the North.
 type Area struct {
 	Code string `json:"code"`
 	It   string `json:"it"` // the Italian name
@@ -48,7 +48,7 @@ type Area struct {
 
 // Partition is a division of all Italian regions into areas.
 type Partition struct {
-	// List is the name of the partition, such as Macro5.
+	// List is the name of this list of areas, such as "macro5" for the division of Italy into five macro areas.
 	List    string `json:"list"`
 	Version int    `json:"version"`
 	Note    string `json:"note,omitempty"`
@@ -57,8 +57,8 @@ type Partition struct {
 
 // The names of the built-in partitions.
 const (
-	Macro5 = "macro5" // divides Italy into five areas
-	Macro3 = "macro3" // divides Italy into three areas
+	Macro5 = "macro5" // the division of Italy into five macro areas
+	Macro3 = "macro3" // the division of Italy into three macro areas
 )
 
 //go:embed lists/*.json
@@ -73,14 +73,14 @@ var regions = func() []Region {
 	return list.Regions
 }()
 
-// builtIn holds the partitions that are embedded in the program.
-var builtIn = func() (partitions Partitions) {
+// builtInPartitions holds the two divisions of Italy into macro areas that are embedded in the program.
+var builtInPartitions = func() (divisions Partitions) {
 	for _, name := range []string{Macro5, Macro3} {
 		p, err := Parse(readEmbedded(name))
 		must(err)
-		partitions = append(partitions, p)
+		divisions = append(divisions, p)
 	}
-	return partitions
+	return divisions
 }()
 
 // readEmbedded returns the content of an embedded JSON file. It panics on an error, which would mean a broken build.
@@ -127,12 +127,13 @@ func normalise(name string) string {
 	}, name)
 }
 
-// Partitions lists all divisions of Italy into areas that a server offers.
+// Partitions lists the ways in which a server can divide Italy into macro areas.
 type Partitions []*Partition
 
-// PartitionsWith returns the built-in partitions followed by the extra ones. A duplicate name is an error.
+// PartitionsWith returns the built-in divisions of Italy into macro areas, followed by the extra divisions. It returns
+// an error if two divisions have the same name (the field List).
 func PartitionsWith(extra ...*Partition) (Partitions, error) {
-	partitions := slices.Clone(builtIn)
+	partitions := slices.Clone(builtInPartitions)
 	for _, p := range extra {
 		if _, isDuplicate := partitions.Named(p.List); isDuplicate {
 			return nil, decider.Refuse("territory/list-twice", "list", p.List)
@@ -143,7 +144,7 @@ func PartitionsWith(extra ...*Partition) (Partitions, error) {
 	return partitions, nil
 }
 
-// Named returns the partition with the given name, such as "macro5". ok is false if there is none.
+// Named looks up a division of Italy into macro areas by its name (the field List). ok is false if there is none.
 func (ps Partitions) Named(name string) (p *Partition, ok bool) {
 	if i := slices.IndexFunc(ps, func(p *Partition) bool { return p.List == name }); i >= 0 {
 		return ps[i], true
@@ -293,5 +294,6 @@ func (p *Partition) Of(name string) (Area, bool) {
 	return Area{}, false
 }
 
-// Label returns the partition's name and version, such as "macro5/1", which is shown with every figure by area.
+// Label returns the name (p.List) and version of this division of Italy into areas, such as "macro5/1". Statistics that
+// are grouped by area show this label.
 func (p *Partition) Label() string { return p.List + "/" + strconv.Itoa(p.Version) }
