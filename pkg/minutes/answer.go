@@ -16,10 +16,10 @@ import (
 // This file defines the published output format of `tavolo audit` and `tavolo roles` (see AnswerSchema). The command
 // line and the server write the same object.
 
-// Answer is the result of an audit. It lists the role (for example decisive or consultative) that each person and group
-// had in each requested decision.
+// Answer is an audit report. It lists how much say each person and group had in each requested decision, as a role such
+// as decisive or consultative.
 type Answer struct {
-	// Rules is the version of the rules that assigned the roles.
+	// Rules is a version string. It identifies the algorithm that computed each person's role in the report.
 	Rules string `json:"rules"`
 	// AsOf is the time for which the roles were computed. Events that occurred later are ignored.
 	AsOf time.Time `json:"as_of"`
@@ -29,26 +29,29 @@ type Answer struct {
 	Decisions []AnswerDecision `json:"decisions"`
 }
 
-// AnswerDecision is one decision in an audit result (Answer), with the role that each person and group had in it.
+// AnswerDecision is a report entry, not an action. It describes one decision in an audit report (Answer), with the role
+// that each person and group had in the decision.
 type AnswerDecision struct {
-	Department string  `json:"department"`
-	Initiative string  `json:"initiative"`
-	Session    string  `json:"session"`
+	Department string  `json:"department"` // id of the department that made the audited decision
+	Initiative string  `json:"initiative"` // id of the working group that made the audited decision
+	Session    string  `json:"session"`    // id of the meeting that made the audited decision
 	ID         string  `json:"id"`
 	Outcome    Outcome `json:"outcome"`
-	// StatedOutcome is the outcome that the minutes state, if any. It can differ from Outcome.
+	// StatedOutcome is the audited decision's outcome as written in the minutes. It may be empty or differ from
+	// Outcome.
 	StatedOutcome Outcome `json:"stated_outcome,omitempty"`
 	// Winners are the ids of the adopted options, in the order in which they won.
 	Winners []string `json:"winners,omitempty"`
 	// Tied are the ids of the options whose tie leaves the decision unresolved.
 	Tied     []string     `json:"tied,omitempty"`
-	ClosedAt time.Time    `json:"closed_at"`
-	Roles    []AnswerRole `json:"roles"`
+	ClosedAt time.Time    `json:"closed_at"` // when voting closed on the audited decision
+	Roles    []AnswerRole `json:"roles"`     // one audit report row for each person or group
 }
 
-// AnswerRole is the role of one person or group in a decision, as printed in an audit result. See docs/rules/roles.md.
+// AnswerRole is one row of an audit report: how much say a person or group had in a decision. See docs/rules/roles.md.
 type AnswerRole struct {
-	Who            string `json:"who"`               // a participant's short id, or a group such as "users:strict"
+	// Who is the subject of this audit report row: a participant id such as "u1", or a group id such as "users:strict".
+	Who            string `json:"who"`
 	Role           string `json:"role"`              // none, consultative, decisive or other
 	Rule           uint32 `json:"rule"`              // number of the rule that determined the role
 	Reason         string `json:"reason"`            // stable code of the reason for the role
@@ -58,11 +61,11 @@ type AnswerRole struct {
 	// Pivotal says whether voting differently would have changed the outcome: true, false or "suppressed".
 	Pivotal  any      `json:"pivotal,omitempty"`
 	Flags    []string `json:"flags"`              // codes of further observations, which do not affect the role
-	CanStop  bool     `json:"can_stop,omitempty"` // a single objection or veto can block the proposal
+	CanStop  bool     `json:"can_stop,omitempty"` // audit finding: one objection or veto can block the proposal
 	Evidence []uint64 `json:"evidence"`           // event log sequence numbers that the role is based on
 }
 
-// AnswerOf converts the API's ListRoles response to the audit result that the command line and the server publish.
+// AnswerOf builds an audit report (Answer) from a ListRoles response. The command line and the server publish it.
 func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 	answer := &Answer{
 		Rules: response.Rules, AsOf: response.AsOf.AsTime().UTC().Truncate(time.Second),
@@ -86,7 +89,8 @@ func AnswerOf(response *apiv1.ListRolesResponse) *Answer {
 	return answer
 }
 
-// RoleOf converts a judgement (the role of one person or group, with its reason) to the published output format.
+// RoleOf converts an API judgement to a row of the audit report (AnswerRole). A judgement says how much say one person
+// or group had in a decision, and why. See AnswerRole for the fields.
 func RoleOf(judgement *apiv1.Judgement) AnswerRole {
 	role := AnswerRole{
 		Who: judgement.Who, Role: judgement.Role, Rule: judgement.Rule, Reason: judgement.Reason,
@@ -114,8 +118,9 @@ func (a *Answer) WriteJSON(w io.Writer) error {
 	return encoder.Encode(a)
 }
 
-// WriteCSV writes the audit result as CSV, with one row for each person or group in each decision. The column names
-// follow the keys of the JSON format.
+// WriteCSV writes the audit report a as CSV, with one row for each person or group in each decision. The columns are
+// named like the JSON keys: "rule" is the number of the rule that gave the role, "rules" is the version of the rule
+// set, and "evidence" lists the sequence numbers of the supporting events.
 func (a *Answer) WriteCSV(w io.Writer) error {
 	header := []string{
 		"department", "initiative", "session", "decision", "outcome", "closed_at", "who", "role", "rule", "reason",
@@ -135,15 +140,15 @@ func (a *Answer) WriteCSV(w io.Writer) error {
 			string(decision.Outcome), decision.ClosedAt.Format(time.RFC3339),
 		}
 		for _, role := range decision.Roles {
-			pivotal := ""
+			pivotalCell := "" // CSV cell: whether voting differently would have changed the outcome
 			if role.Pivotal != nil {
-				pivotal = fmt.Sprint(role.Pivotal)
+				pivotalCell = fmt.Sprint(role.Pivotal)
 			}
 
 			evidence := mapSlice(role.Evidence, func(sequence uint64) string { return strconv.FormatUint(sequence, 10) })
 			roleColumns := []string{
 				role.Who, role.Role, strconv.Itoa(int(role.Rule)), role.Reason, role.RoleAtDecision,
-				role.Power, role.Shapley, pivotal, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
+				role.Power, role.Shapley, pivotalCell, strings.Join(role.Flags, " "), strings.Join(evidence, " "),
 			}
 			rows = append(rows, slices.Concat(decisionColumns, roleColumns, auditColumns))
 		}

@@ -47,13 +47,12 @@ func (c *checker) fillElectorates() {
 //
 //   - A voter who was absent from the session is also absent from the decision, unless the voter's entry has a vote or
 //     the key `present`.
-//   - If an open yes/no vote gives only totals or an outcome and lists no voters, everyone who attended the session
-//     becomes a voter.
+//   - If a non-secret yes/no vote has a result but lists no voters, everyone who attended the session becomes a voter.
 func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
 		participant := c.participants[elector.Participant]
-		voted := elector.Ballot != "" || elector.Cast || elector.hasChoice() // on yes/no, in secret, or among options
+		voted := elector.Ballot != "" || elector.Cast || elector.pickedOptions() // Cast: took part in a secret vote
 		absentFromSession := participant != nil && participant.Absent
 		hasPresentKey := electorateNode.entry(i).get("present") != nil
 		if absentFromSession && !hasPresentKey && !voted {
@@ -62,8 +61,8 @@ func (c *checker) fillElectorate(d *Decision, electorateNode *node) {
 	}
 
 	hasResultButNoVoters := electorateNode == nil && (d.Tally != nil || d.StatedOutcome != "")
-	isOpenYesNoVote := !d.isSecret() && len(d.Options) == 0 && !d.ClaimedConsensus
-	if !hasResultButNoVoters || !isOpenYesNoVote {
+	isPublicYesNoVote := !d.isSecret() && len(d.Options) == 0 && !d.ClaimedConsensus // a consensus is not a vote
+	if !hasResultButNoVoters || !isPublicYesNoVote {
 		return
 	}
 
@@ -92,29 +91,30 @@ func (d *Decision) rule() *Rule {
 	return d.Charter.Rule
 }
 
-// participantsValid reports whether the list of participants was decoded completely and has no duplicates.
+// participantsValid reports whether the list of participants was decoded completely and has no duplicates. The map
+// c.participants is nil if decoding failed, and is shorter than the list if an id occurs twice.
 func (c *checker) participantsValid() bool {
 	return c.participants != nil && len(c.participants) == len(c.file.Participants)
 }
 
-// isDecoded reports whether n exists and was decoded without errors, including its children.
-func isDecoded(n *node) bool { return n != nil && !n.hasError }
+// decodedOK reports whether n exists and was decoded without errors, including its children.
+func decodedOK(n *node) bool { return n != nil && !n.hasError }
 
-// checkInitiative checks that an area is given only with the scope "area", and validates the group's default voting
-// rule.
+// checkInitiative validates the file's working group (initiative), which is at node n. The key `area` is allowed only
+// together with `scope: area`. The working group's default voting rule must be valid too.
 func (c *checker) checkInitiative(n *node) {
 	initiative := c.file.Initiative
-	if isDecoded(n) && initiative.Area != "" && initiative.Scope != ScopeArea {
+	if decodedOK(n) && initiative.Area != "" && initiative.Scope != ScopeArea {
 		c.report(n.get("area"), "minutes/area-without-scope")
 	}
-	if defaultRuleNode := n.get("standing_rule"); isDecoded(defaultRuleNode) {
+	if defaultRuleNode := n.get("standing_rule"); decodedOK(defaultRuleNode) {
 		c.checkStandingRule(initiative.StandingRule.Rule, defaultRuleNode.get("rule"))
 	}
 }
 
 func (c *checker) checkSession(n *node) {
 	session := c.file.Session
-	if isDecoded(n) && !session.ClosedAt.IsZero() && session.ClosedAt.Before(session.OpenedAt) {
+	if decodedOK(n) && !session.ClosedAt.IsZero() && session.ClosedAt.Before(session.OpenedAt) {
 		c.report(n.get("closed_at"), "minutes/closed-before-opened")
 	}
 }
@@ -150,7 +150,7 @@ func (c *checker) checkParticipants(n *node) {
 		seenIDs.addUnique(c, participant.ID, n.entry(i).get("id"), "minutes/duplicate-participant")
 	}
 
-	if isDecoded(n) {
+	if decodedOK(n) {
 		c.participants = byID
 	}
 }
@@ -192,7 +192,7 @@ func (c *checker) checkItems(itemsNode, refusedItemsNode *node) {
 				break
 			}
 			decisionIDs.addUnique(c, item.Decisions[j].ID, decisionNode.get("id"), "minutes/duplicate-decision")
-			if isDecoded(decisionNode) {
+			if decodedOK(decisionNode) {
 				c.checkDecision(&item.Decisions[j], decisionNode)
 			}
 		}
@@ -235,14 +235,16 @@ func (c *checker) checkContributions(contributions []Contribution, n *node) {
 		contribution, entry := &contributions[i], n.entry(i)
 		c.checkParticipant(contribution.By, entry.get("by"))
 
-		ownNumber := int64(i) + 1
-		target := formatInt(contribution.Answers)
+		contributionNumber := int64(i) + 1
+		repliedToNumber := formatInt(contribution.Answers) // Answers: number of the contribution that this replies to
 		answersNode := entry.get("answers")
 		switch {
 		case contribution.Answers > int64(len(contributions)):
-			c.report(answersNode, "minutes/answers-unknown", "number", target, "last", strconv.Itoa(len(contributions)))
-		case contribution.Answers >= ownNumber:
-			c.report(answersNode, "minutes/answers-later", "number", target, "own", formatInt(ownNumber))
+			c.report(answersNode, "minutes/answers-unknown",
+				"number", repliedToNumber, "last", strconv.Itoa(len(contributions)))
+		case contribution.Answers >= contributionNumber:
+			c.report(answersNode, "minutes/answers-later",
+				"number", repliedToNumber, "own", formatInt(contributionNumber))
 		case answersNode == nil && contribution.Reply != "":
 			c.report(entry.get("reply"), "minutes/reply-without-answers")
 		}

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// actKeys lists the required and the optional keys for each kind of act (a step that follows a decision, such as an
-// objection), in addition to commonActKeys.
-var actKeys = map[ActKind]struct{ required, optional []string }{
+// allowedKeysByActKind lists the required and optional YAML keys for each kind of entry in a decision's `acts` list. An
+// entry is an event such as an objection or a ratification. Every entry may also have commonActKeys.
+var allowedKeysByActKind = map[ActKind]struct{ required, optional []string }{
 	ActFinalAct:                {required: []string{"by", "same_as_outcome"}},
 	ActDeferred:                {},
 	ActObjectionRaised:         {required: []string{"objector"}},
@@ -25,8 +25,8 @@ var actKeys = map[ActKind]struct{ required, optional []string }{
 // commonActKeys are the keys that every kind of act may have.
 var commonActKeys = []string{"kind", "by", "at", "reason"}
 
-// checkActs validates the steps that followed a decision (acts), such as an objection or the implementation. It checks
-// their keys, the people whom they name, and their times.
+// checkActs validates a decision's `acts` list, which holds events such as objections and the implementation. Each
+// entry must have the right YAML keys for its kind, must name known participants, and must not precede the session.
 func (c *checker) checkActs(acts []Act, n *node) {
 	for i := range acts {
 		act, actNode := &acts[i], n.entry(i)
@@ -34,7 +34,7 @@ func (c *checker) checkActs(acts []Act, n *node) {
 		c.checkParticipant(act.Objector, actNode.get("objector"))
 		c.checkParticipant(act.Owner, actNode.get("owner"))
 
-		// For two kinds of act, `by` may name all voters together (the reserved id Electorate) instead of a participant.
+		// All voters together can reverse a decision or dismiss an objection. `by` then has the reserved id Electorate.
 		allowsAllVoters := act.Kind == ActReversed || act.Kind == ActObjectionDismissed
 		isByAllVoters := allowsAllVoters && act.By == Electorate
 		if !isByAllVoters {
@@ -47,12 +47,12 @@ func (c *checker) checkActs(acts []Act, n *node) {
 // checkActKeys reports missing and unexpected keys in an act (a step that followed a decision). The required and
 // allowed keys depend on the kind of act.
 func (c *checker) checkActKeys(act *Act, n *node) {
-	keys := actKeys[act.Kind]
-	allowed := slices.Concat(commonActKeys, keys.required, keys.optional)
+	yamlKeysForKind := allowedKeysByActKind[act.Kind]
+	allowed := slices.Concat(commonActKeys, yamlKeysForKind.required, yamlKeysForKind.optional)
 	slices.Sort(allowed)
 	allowed = slices.Compact(allowed)
 
-	for _, key := range keys.required {
+	for _, key := range yamlKeysForKind.required {
 		if n.get(key) == nil {
 			c.reportMissingKey(n, key, "minutes/act-needs", "kind", string(act.Kind), "key", key)
 		}
@@ -65,10 +65,11 @@ func (c *checker) checkActKeys(act *Act, n *node) {
 	}
 }
 
-// checkActTimes reports an act (a step that followed a decision) whose time or deadline lies before the session opened.
+// checkActTimes adds a problem if an act is dated or due before the session opened. An act is an event in a decision's
+// history, such as an objection. The check is skipped if the session could not be decoded.
 func (c *checker) checkActTimes(act *Act, n *node) {
 	openedAt := c.file.Session.OpenedAt
-	if openedAt.IsZero() || !isDecoded(c.file.root.get("session")) {
+	if openedAt.IsZero() || !decodedOK(c.file.root.get("session")) {
 		return
 	}
 

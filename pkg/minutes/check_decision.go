@@ -114,8 +114,9 @@ func (c *checker) checkProxy(elector *Elector, n *node, electorsByID map[string]
 	}
 }
 
-// checkClaimedConsensus validates a decision that the minutes say was reached by consensus. The keys
-// `claimed_consensus` and `claimed_outcome` must appear together, and they exclude `stated_outcome`.
+// checkClaimedConsensus validates a decision that the minutes describe as a consensus. Such a decision needs both
+// `claimed_consensus` and its result, `claimed_outcome`. It must not have `stated_outcome`, which is the result of a
+// vote.
 func (c *checker) checkClaimedConsensus(d *Decision, n *node) {
 	switch {
 	case d.ClaimedConsensus && d.StatedOutcome != "":

@@ -137,7 +137,8 @@ func (c *checker) checkNamedVoters(rule *Rule, voters voterSet, n *node) {
 func (c *checker) checkRuleSatisfiable(rule *Rule, voters voterSet, n *node) {
 	c.checkThresholdReachable(rule.Threshold, voters.weight, n.get("threshold"))
 	if rule.MinMembersFor > voters.count {
-		c.reportUnreachable(n.get("min_members_for"), "minutes/min-members-unreachable", rule.MinMembersFor, voters.count)
+		c.reportAboveMaximum(n.get("min_members_for"), "minutes/min-members-unreachable",
+			rule.MinMembersFor, voters.count)
 	}
 
 	c.checkConstituencyRules(rule.Constituencies, voters, n.get("constituencies"))
@@ -153,8 +154,8 @@ func (c *checker) checkRuleSatisfiable(rule *Rule, voters voterSet, n *node) {
 
 	// A "second call" repeats a vote that missed its quorum. It has a quorum of its own.
 	secondCallNode := n.get("second_call")
-	hasSecondCall := c.checkSecondCall(rule, secondCallNode)
-	if hasSecondCall && rule.SecondCall.Quorum != nil {
+	allowsRepeatVote := c.checkSecondCall(rule, secondCallNode)
+	if allowsRepeatVote && rule.SecondCall.Quorum != nil {
 		c.checkQuorum(rule.SecondCall.Quorum, voters, secondCallNode.get("quorum"))
 	}
 }
@@ -164,8 +165,9 @@ func (d *Decision) hasBallots() bool {
 	return slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Ballot != "" })
 }
 
-// checkRuleFitsTotals reports a rule whose outcome cannot be computed from vote totals alone. Totals do not show how a
-// specific person voted. If votes have different weights, totals also do not show how many people voted.
+// checkRuleFitsTotals adds a problem if d's voting rule needs individual ballots, although the file has only totals.
+// Totals do not show how a specific person voted. If votes have different weights, totals also do not show how many
+// people voted. The code "minutes/secret-rule" covers any vote with only totals, even if it was not secret.
 func (c *checker) checkRuleFitsTotals(d *Decision, n *node) {
 	rule := d.Charter.Rule
 	hasWeightedVotes := slices.ContainsFunc(d.Electorate, func(e Elector) bool {
@@ -222,8 +224,9 @@ func (c *checker) checkRuleKeys(rule *Rule, n *node) (ok bool) {
 	return ok
 }
 
-// checkStandingRule validates a group's default voting rule. The rule applies to every meeting, so it must not name a
-// specific person. It may still let the chair break ties, because each meeting has its own chair.
+// checkStandingRule validates a standing rule, which is a group's default voting rule. The rule applies to every
+// meeting, so it must not name a specific person. It may still let the chair break ties, because each meeting has its
+// own chair.
 func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	for _, key := range []string{"chair", "holder", "veto", "requires_for"} {
 		if keyNode := n.get(key); keyNode != nil {
@@ -237,12 +240,12 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 		return
 	}
 
-	// checkRuleKeys would demand the chair's name, so check a copy with the default tie-break.
-	withoutChair := *rule
-	if withoutChair.Tie == TieChair {
-		withoutChair.Tie = DefaultTie
+	// If the chair breaks ties, checkRuleKeys demands the chair's name. Avoid that by checking a modified copy.
+	ruleCopy := *rule
+	if ruleCopy.Tie == TieChair {
+		ruleCopy.Tie = DefaultTie
 	}
-	if !c.checkRuleKeys(&withoutChair, n) {
+	if !c.checkRuleKeys(&ruleCopy, n) {
 		return
 	}
 
@@ -255,8 +258,8 @@ func (c *checker) checkStandingRule(rule *Rule, n *node) {
 	if rule.Quorum != nil {
 		c.checkQuorumKeys(rule.Quorum, n.get("quorum"))
 	}
-	if rule.Call != "" { // marks one vote as a repeat, so it makes no sense in a default rule
-		c.report(n.get("call"), "minutes/third-call")
+	if rule.Call != "" { // Call means "this vote repeats an earlier vote", which cannot be a default
+		c.report(n.get("call"), "minutes/third-call") // shares the error code for repeating a repeat vote
 	}
 
 	c.checkSecondCall(rule, n.get("second_call"))
@@ -294,12 +297,12 @@ func (c *checker) checkVoter(voters voterSet, id string, n *node, key string) {
 // checkThresholdReachable reports a threshold that requires more votes than all the voters hold together.
 func (c *checker) checkThresholdReachable(threshold Threshold, totalVotes int64, n *node) {
 	if n != nil && threshold.Kind == ThresholdVotes && threshold.Votes > totalVotes {
-		c.reportUnreachable(n, "minutes/threshold-unreachable", threshold.Votes, totalVotes)
+		c.reportAboveMaximum(n, "minutes/threshold-unreachable", threshold.Votes, totalVotes)
 	}
 }
 
-// reportUnreachable adds a problem that says that the number wanted exceeds the highest possible number.
-func (c *checker) reportUnreachable(n *node, code string, wanted, possible int64, args ...string) {
+// reportAboveMaximum adds a problem that says that the number wanted exceeds the highest possible number.
+func (c *checker) reportAboveMaximum(n *node, code string, wanted, possible int64, args ...string) {
 	args = append(args, "wanted", formatInt(wanted), "possible", formatInt(possible))
 	c.report(n, code, args...)
 }
@@ -318,16 +321,16 @@ func (c *checker) checkConstituencyRules(rules []ConstituencyRule, voters voterS
 			continue
 		}
 
-		ruleVoters := voters.totalOf(rule.Of...)
-		if ruleVoters.count == 0 {
+		coveredVoters := voters.totalOf(rule.Of...) // Of: the stakeholder groups that the condition covers
+		if coveredVoters.count == 0 {
 			c.report(ruleNode.get("of"), "minutes/constituency-without-voters")
 			continue
 		}
 
-		c.checkThresholdReachable(rule.Threshold, ruleVoters.weight, ruleNode.get("threshold"))
-		if rule.MinPresent > ruleVoters.count {
-			c.reportUnreachable(ruleNode.get("min_present"), "minutes/min-present-unreachable",
-				rule.MinPresent, ruleVoters.count)
+		c.checkThresholdReachable(rule.Threshold, coveredVoters.weight, ruleNode.get("threshold"))
+		if rule.MinPresent > coveredVoters.count {
+			c.reportAboveMaximum(ruleNode.get("min_present"), "minutes/min-present-unreachable",
+				rule.MinPresent, coveredVoters.count)
 		}
 	}
 }
@@ -357,7 +360,7 @@ func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
 	}
 	hasValidKeys := c.checkQuorumKeys(quorum, n)
 	if hasValidKeys && quorum.Count > maxCount {
-		c.reportUnreachable(n.get("count"), "minutes/quorum-unreachable", quorum.Count, maxCount)
+		c.reportAboveMaximum(n.get("count"), "minutes/quorum-unreachable", quorum.Count, maxCount)
 	}
 	if voters.byConstituency == nil { // unknown, because the list of participants is invalid
 		return
@@ -368,7 +371,7 @@ func (c *checker) checkQuorum(quorum *Quorum, voters voterSet, n *node) {
 		minPresent := quorum.Constituencies[code]
 		maxPresent := voters.totalOf(code).count
 		if minPresent > maxPresent {
-			c.reportUnreachable(entry, "minutes/quorum-constituency-unreachable", minPresent, maxPresent,
+			c.reportAboveMaximum(entry, "minutes/quorum-constituency-unreachable", minPresent, maxPresent,
 				"constituency", shorten(entry.key))
 		}
 	}

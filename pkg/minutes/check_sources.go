@@ -20,16 +20,16 @@ const (
 	minAnswersForCounts, minAnswersForExactCounts = 5, 10
 )
 
-// checkSources validates the questionnaires and focus groups that prepared an agenda item.
+// checkSources validates an agenda item's `sources`: the questionnaires and focus groups that collected opinions on it.
 func (c *checker) checkSources(item *Item, n *node) {
 	sourcesNode, sourceIDs := n.get("sources"), idSet{}
-	if sourcesNode != nil && !isDecoded(sourcesNode) {
+	if sourcesNode != nil && !decodedOK(sourcesNode) {
 		return
 	}
 
 	c.checkLength(sourcesNode, len(item.Sources), maxSources)
 
-	hasSessionDates := isDecoded(c.root().get("session"))
+	hasSessionDates := decodedOK(c.root().get("session"))
 	for i := range item.Sources {
 		source, sourceNode := &item.Sources[i], sourcesNode.entry(i)
 		sourceIDs.addUnique(c, source.ID, sourceNode.get("id"), "minutes/duplicate-source")
@@ -50,7 +50,7 @@ func (c *checker) checkSources(item *Item, n *node) {
 // and focus groups that informed the decision. Each listed id must be in sourceIDs, the ids of the item's sources.
 func (c *checker) checkDecisionSources(item *Item, n *node, sourceIDs idSet, hasSessionDates bool) {
 	for j, decisionNode := range decisionNodes(n) {
-		if j >= len(item.Decisions) || !isDecoded(decisionNode) {
+		if j >= len(item.Decisions) || !decodedOK(decisionNode) {
 			continue
 		}
 
@@ -81,11 +81,12 @@ func (c *checker) checkLength(list *node, length, limit int) {
 	}
 }
 
-// checkAtMost reports whether a number of people is within limit, and adds a problem at n if it is not. limitKey names
-// the key that the limit comes from, for the message.
+// checkAtMost reports whether people <= limit. If not, it adds a problem at n. limitKey is the YAML key that holds the
+// limit, such as "asked"; the error message quotes it.
 func (c *checker) checkAtMost(n *node, people, limit int64, limitKey string) bool {
 	if people > limit {
-		c.report(n, "minutes/more-than-all", "found", formatInt(people), "most", formatInt(limit), "whole", limitKey)
+		c.report(n, "minutes/more-than-all",
+			"found", formatInt(people), "most", formatInt(limit), "whole", limitKey) // placeholders of the message
 	}
 	return people <= limit
 }
@@ -94,31 +95,32 @@ func (c *checker) checkAtMost(n *node, people, limit int64, limitKey string) boo
 // overall and by constituency.
 func (c *checker) checkRespondents(source *Source, n *node) {
 	// The counts by constituency are either exact (`answered`) or lower bounds (`answered_at_least`), but not both.
-	answered, countsNode := source.Answered.By, n.get("answered")
+	answeredByGroup, countsNode := source.Answered.By, n.get("answered") // By: respondents per stakeholder group
 	if source.AnsweredAtLeast != nil {
-		if answered != nil {
+		if answeredByGroup != nil {
 			c.report(n.get("answered_at_least"), "minutes/at-least-without-total")
 			return
 		}
-		answered, countsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
-		c.checkAtMost(countsNode, answered.sum(), source.Answered.Total, "answered")
+		answeredByGroup, countsNode = *source.AnsweredAtLeast, n.get("answered_at_least")
+		c.checkAtMost(countsNode, answeredByGroup.sum(), source.Answered.Total, "answered")
 	}
 
-	// No more people can answer than were asked, overall or in any constituency.
-	askedUnknown := source.Asked.count(unknownConstituency)
+	// No more people can answer than were asked, overall or in any stakeholder group (constituency).
+	askedWithoutGroup := source.Asked.count(unknownConstituency) // invitees whose stakeholder group is unknown
 	if source.Asked != nil && c.checkAtMost(n.get("answered"), source.Answered.Total, source.Asked.sum(), "asked") {
-		for _, code := range slices.Sorted(maps.Keys(answered)) {
+		for _, code := range slices.Sorted(maps.Keys(answeredByGroup)) {
 			if code == unknownConstituency {
 				continue
 			}
-			// Invitees of unknown constituency may have declared this one when they answered.
-			limit := source.Asked.count(code) + askedUnknown
-			c.checkAtMost(countsNode.get(string(code)), answered[code], limit, "asked."+string(code))
+			// An invitee whose group was unknown may turn out to belong to this group.
+			maxRespondents := source.Asked.count(code) + askedWithoutGroup
+			c.checkAtMost(countsNode.get(string(code)), answeredByGroup[code], maxRespondents, "asked."+string(code))
 		}
 	}
 
-	hasNoConstituencies := source.Asked.sum() == askedUnknown && answered.sum() == answered[unknownConstituency]
-	if hasNoConstituencies && len(source.Respondents) == 0 {
+	allGroupsUnknown := source.Asked.sum() == askedWithoutGroup &&
+		answeredByGroup.sum() == answeredByGroup[unknownConstituency]
+	if allGroupsUnknown && len(source.Respondents) == 0 {
 		c.warn(n, "minutes/source-without-constituencies", "id", shorten(source.ID))
 	}
 
@@ -135,27 +137,27 @@ func (c *checker) checkRespondents(source *Source, n *node) {
 	}
 }
 
-// checkEmployedUsers validates how many of a questionnaire's service users are also employees of the department. The
-// numbers asked and answering must not exceed those of all service users.
+// checkEmployedUsers validates a questionnaire's counts of service users who are also employees of the department.
+// These people are a subset of all service users, so their counts cannot be higher.
 func (c *checker) checkEmployedUsers(source *Source, n *node) {
-	employed := source.EmployedUsers
+	employeeCounts := source.EmployedUsers // service users who also work for the department
 	askedUsers, answeredUsers := source.Asked.count(ConstituencyUser), source.Answered.By[ConstituencyUser]
-	if ok := c.checkAtMost(n.get("asked"), employed.Asked, askedUsers, "asked.user"); !ok {
+	if ok := c.checkAtMost(n.get("asked"), employeeCounts.Asked, askedUsers, "asked.user"); !ok {
 		return
 	}
 
 	switch {
-	case employed.Answered == nil:
-		employedMayHaveAnswered := employed.Asked > 0 && answeredUsers > 0
-		if employedMayHaveAnswered && source.hasFullBreakdown() {
+	case employeeCounts.Answered == nil: // the file may omit this count only if it must be 0 or cannot be known
+		employeeMayHaveAnswered := employeeCounts.Asked > 0 && answeredUsers > 0 // an employee was asked
+		if employeeMayHaveAnswered && source.hasFullBreakdown() {
 			c.report(n, "minutes/employed-answered-missing")
 		}
 	case source.Answered.By == nil: // the respondents are not broken down by constituency
 		c.report(n.get("answered"), "minutes/needs-constituencies", "key", "employed_users.answered")
 	default:
-		ok := c.checkAtMost(n.get("answered"), *employed.Answered, answeredUsers, "answered.user")
+		ok := c.checkAtMost(n.get("answered"), *employeeCounts.Answered, answeredUsers, "answered.user")
 		if ok && source.Asked != nil {
-			c.checkAtMost(n.get("answered"), *employed.Answered, employed.Asked, "employed_users.asked")
+			c.checkAtMost(n.get("answered"), *employeeCounts.Answered, employeeCounts.Asked, "employed_users.asked")
 		}
 	}
 }
@@ -175,10 +177,10 @@ func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *nod
 	respondents := question.respondentCount(source)
 	counts := question.counts()
 	countsSum, isExact := question.sumCounts()
-	isMultipleChoice := question.Several
-	sumFits := countsSum == respondents
-	if isMultipleChoice { // a respondent can be counted for several options
-		sumFits = countsSum >= respondents
+	isMultipleChoice := question.Several        // Several: a respondent may pick several options
+	sumIsConsistent := countsSum == respondents // with single choice, each respondent is counted exactly once
+	if isMultipleChoice {                       // a respondent can be counted for several options
+		sumIsConsistent = countsSum >= respondents
 	}
 
 	switch {
@@ -188,7 +190,7 @@ func (c *checker) checkQuestion(source *Source, question *SourceQuestion, n *nod
 		c.report(n, "minutes/words-among-counts")
 	case isMultipleChoice && int64(slices.Max(counts)) > respondents: // one option has more votes than there are people
 		c.checkAtMost(n.get("options"), int64(slices.Max(counts)), respondents, "answered")
-	case isExact && len(counts) > 0 && !sumFits:
+	case isExact && len(counts) > 0 && !sumIsConsistent:
 		c.report(n, "minutes/counts-differ", "found", formatInt(countsSum), "answered", formatInt(respondents))
 	case respondents > 0 && respondents < minAnswersForCounts: // the import drops such small counts for privacy
 		c.warn(n, "minutes/counts-not-recorded")
@@ -221,7 +223,7 @@ func (q *SourceQuestion) isValidlyMasked(respondents int64) bool {
 		return true
 	}
 
-	// With single choice, exactly one count must be AlmostAll, and all others must be FewOrNone or 0.
-	largeCounts := slices.DeleteFunc(q.counts(), func(c Count) bool { return c == FewOrNone || c == 0 })
-	return slices.Equal(largeCounts, []Count{AlmostAll})
+	// Drop the counts that are 0 or masked as "few or none". A single count masked as "almost all" must remain.
+	remainingCounts := slices.DeleteFunc(q.counts(), func(c Count) bool { return c == FewOrNone || c == 0 })
+	return slices.Equal(remainingCounts, []Count{AlmostAll})
 }

@@ -7,7 +7,7 @@ import "slices"
 func (c *checker) checkTallies(d *Decision, n *node) {
 	tallyNode := n.get("tally")
 	subtotalsNode := n.get("tally_by_constituency")
-	unnamedVotersNode := n.get("present_count")
+	unnamedVotersNode := n.get("present_count") // this key counts only the voters who are not listed by id
 	hasBallots := d.hasBallots()
 	listsWhoVoted := slices.ContainsFunc(d.Electorate, func(e Elector) bool { return e.Cast })
 	hasIndividualVotes := hasBallots || listsWhoVoted
@@ -32,17 +32,17 @@ func (c *checker) checkTallies(d *Decision, n *node) {
 }
 
 // checkTallyNumbers checks that the vote totals of d do not exceed the votes that could have been cast, and that the
-// subtotals by constituency fit them. listsWhoVoted is true if d marks the people who took part in a secret vote.
-func (c *checker) checkTallyNumbers(d *Decision, n *node, listsWhoVoted bool) {
-	maxVotes, maxByConstituency := c.possibleVotes(d, listsWhoVoted)
+// subtotals by constituency fit them. hasTurnoutList is true if the file lists who took part in a secret vote.
+func (c *checker) checkTallyNumbers(d *Decision, n *node, hasTurnoutList bool) {
+	maxVotes, maxByConstituency := c.possibleVotes(d, hasTurnoutList)
 	exceedsMax := d.Tally.Sum() > maxVotes
 	switch {
-	case exceedsMax && listsWhoVoted:
-		c.reportUnreachable(n.get("tally"), "minutes/tally-too-large", d.Tally.Sum(), maxVotes)
+	case exceedsMax && hasTurnoutList:
+		c.reportAboveMaximum(n.get("tally"), "minutes/tally-too-large", d.Tally.Sum(), maxVotes)
 	case exceedsMax && c.participantsValid():
-		c.reportUnreachable(n.get("tally"), "minutes/tally-beyond-voters", d.Tally.Sum(), maxVotes)
+		c.reportAboveMaximum(n.get("tally"), "minutes/tally-beyond-voters", d.Tally.Sum(), maxVotes)
 	case exceedsMax:
-		// The maximum is unreliable, because the list of participants has problems. Those are already reported.
+		// Report nothing: the list of participants already has errors, so maxVotes is unreliable.
 	case c.participants != nil:
 		if ok := c.checkConstituencyTallies(d, n.get("tally_by_constituency"), maxByConstituency); ok {
 			c.checkRequiredTallies(d, n, maxByConstituency)
@@ -57,12 +57,12 @@ func (c *checker) possibleVotes(d *Decision, listsWhoVoted bool) (total int64, b
 	byConstituency = map[Constituency]int64{}
 	for i := range d.Electorate {
 		elector := &d.Electorate[i]
-		mayHaveVoted := elector.Cast
+		countsTowardsMax := elector.Cast // Cast: listed as having taken part in a secret vote
 		if !listsWhoVoted {
 			isPresentOrRepresented := elector.Present || elector.Proxy != nil
-			mayHaveVoted = elector.Standing.HasVote() && !elector.Recused && isPresentOrRepresented
+			countsTowardsMax = elector.Standing.HasVote() && !elector.Recused && isPresentOrRepresented
 		}
-		if !mayHaveVoted {
+		if !countsTowardsMax {
 			continue
 		}
 
@@ -116,7 +116,7 @@ func (c *checker) checkConstituencyTallies(d *Decision, n *node, maxVotes map[Co
 		sum.Against += subtotal.Against
 		sum.Abstain += subtotal.Abstain
 		if subtotal.Sum() > maxVotes[code] {
-			c.reportUnreachable(subtotalNode, "minutes/tally-part-too-large", subtotal.Sum(), maxVotes[code],
+			c.reportAboveMaximum(subtotalNode, "minutes/tally-part-too-large", subtotal.Sum(), maxVotes[code],
 				"constituency", shorten(subtotalNode.key))
 			return false
 		}

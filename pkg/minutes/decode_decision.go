@@ -5,40 +5,42 @@ import (
 	"time"
 )
 
-// This file has the key tables (see keys.go) of a decision and its parts: charter, rule, quorum, electorate, tallies
-// and acts. Write emits the keys in the order of the tables.
+// This file has the object codecs (see keys.go) of a decision and its parts: charter, rule, quorum, electorate, tallies
+// and acts. Write emits the keys in the order of the codecs.
 
-var decisionKeyTable = object[Decision]{
+var decisionCodec = objectCodec[Decision]{
 	name: "decision",
-	fields: []field[Decision]{
+	fields: []fieldCodec[Decision]{
 		idField("id", func(d *Decision) *string { return &d.ID }).asRequired(),
 		textField("question", func(d *Decision) *string { return &d.Question }),
 		decisionSourcesField,
-		listField("options", &optionKeyTable, func(d *Decision) *[]Option { return &d.Options }),
-		listField("amendments", &amendmentKeyTable, func(d *Decision) *[]Amendment { return &d.Amendments }),
-		objectField("charter", &charterKeyTable, func(d *Decision) **Charter { return &d.Charter }),
-		listField("electorate", &electorKeyTable, func(d *Decision) *[]Elector { return &d.Electorate }),
+		listField("options", &optionCodec, func(d *Decision) *[]Option { return &d.Options }),
+		listField("amendments", &amendmentCodec, func(d *Decision) *[]Amendment { return &d.Amendments }),
+		objectField("charter", &charterCodec, func(d *Decision) **Charter { return &d.Charter }),
+		listField("electorate", &electorCodec, func(d *Decision) *[]Elector { return &d.Electorate }),
 		headCountField("present_count", func(d *Decision) **HeadCount { return &d.PresentCount }),
-		objectField("tally", &tallyKeyTable, func(d *Decision) **Tally { return &d.Tally }),
-		constituencyMapField("tally_by_constituency", &tallyKeyTable,
+		objectField("tally", &tallyCodec, func(d *Decision) **Tally { return &d.Tally }),
+		constituencyMapField("tally_by_constituency", &tallyCodec,
 			func(d *Decision) *map[Constituency]Tally { return &d.TallyByConstituency },
-			tallyKeyTable.read, func(t Tally) *node { return tallyKeyTable.write(&t) }),
+			tallyCodec.read, func(t Tally) *node { return tallyCodec.write(&t) }),
 		boolField("claimed_consensus", false, func(d *Decision) *bool { return &d.ClaimedConsensus }),
-		enumField("claimed_outcome", claimedOutcomes, "", func(d *Decision) *Outcome { return &d.ClaimedOutcome }),
+		enumField("claimed_outcome", consensusOutcomes, "", func(d *Decision) *Outcome { return &d.ClaimedOutcome }),
 		enumField("stated_outcome", statedOutcomes, "", func(d *Decision) *Outcome { return &d.StatedOutcome }),
-		objectField("lot", &lotKeyTable, func(d *Decision) **Lot { return &d.Lot }),
-		listField("acts", &actKeyTable, func(d *Decision) *[]Act { return &d.Acts }),
-		listField("disputes", &disputeKeyTable, func(d *Decision) *[]Dispute { return &d.Disputes }),
+		objectField("lot", &lotCodec, func(d *Decision) **Lot { return &d.Lot }),
+		listField("acts", &actCodec, func(d *Decision) *[]Act { return &d.Acts }),
+		listField("disputes", &disputeCodec, func(d *Decision) *[]Dispute { return &d.Disputes }),
 		textsField("corrected_because", func(d *Decision) *[]string { return &d.CorrectedBecause }),
 	},
 }
 
-// constituencyMapField returns the field (the reader and writer of one key) for a map that is keyed by constituency
-// (stakeholder group). child describes the keys of the map's values, and is nil if the values are not objects.
+// constituencyMapField returns the codec for a YAML key whose value is a map keyed by constituency (stakeholder group).
+// fieldAddr returns the address of the map within a T. read and write convert one map value. If the map's values are
+// objects, child is their codec; otherwise child is nil.
 func constituencyMapField[T, V any](
-	key string, child keyTable, locate func(*T) *map[Constituency]V, read func(*reader, *node) V, write func(V) *node,
-) field[T] {
-	return field[T]{
+	key string, child anyObjectCodec, fieldAddr func(*T) *map[Constituency]V,
+	read func(*reader, *node) V, write func(V) *node,
+) fieldCodec[T] {
+	return fieldCodec[T]{
 		key: key, child: child,
 		read: func(r *reader, n *node, into *T) {
 			if n.kind != objectNode {
@@ -59,23 +61,23 @@ func constituencyMapField[T, V any](
 			}
 
 			if len(values) > 0 {
-				*locate(into) = values
+				*fieldAddr(into) = values
 			}
 		},
 		write: func(from *T) *node {
-			if len(*locate(from)) == 0 {
+			if len(*fieldAddr(from)) == 0 {
 				return nil
 			}
-			return newMapNode(*locate(from), write)
+			return newMapNode(*fieldAddr(from), write)
 		},
 	}
 }
 
-var charterKeyTable = object[Charter]{
+var charterCodec = objectCodec[Charter]{
 	name:     "charter",
 	defaults: Charter{Ratification: DefaultRatification},
-	fields: []field[Charter]{
-		objectField("rule", &ruleKeyTable, func(c *Charter) **Rule { return &c.Rule }),
+	fields: []fieldCodec[Charter]{
+		objectField("rule", &ruleCodec, func(c *Charter) **Rule { return &c.Rule }),
 		enumField("ratification", ratifications, DefaultRatification,
 			func(c *Charter) *Ratification { return &c.Ratification }),
 		textField("ratifier", func(c *Charter) *string { return &c.Ratifier }),
@@ -87,9 +89,9 @@ var charterKeyTable = object[Charter]{
 	},
 }
 
-var ruleKeyTable = object[Rule]{
+var ruleCodec = objectCodec[Rule]{ // reads and writes a voting rule
 	name: "rule", beforeRead: flattenMethod,
-	fields: []field[Rule]{
+	fields: []fieldCodec[Rule]{
 		enumField("method", methods, "", func(r *Rule) *Method { return &r.Method }).asRequired(),
 		thresholdField("threshold", func(r *Rule) *Threshold { return &r.Threshold },
 			func(r *Rule) Threshold { return ruleDefaults(*r).Threshold }),
@@ -99,9 +101,9 @@ var ruleKeyTable = object[Rule]{
 			func(r *Rule) *Tie { return &r.Tie }, func(r *Rule) Tie { return ruleDefaults(*r).Tie }),
 		idField("chair", func(r *Rule) *string { return &r.Chair }),
 		idField("holder", func(r *Rule) *string { return &r.Holder }),
-		listField("constituencies", &constituencyRuleKeyTable,
+		listField("constituencies", &constituencyRuleCodec,
 			func(r *Rule) *[]ConstituencyRule { return &r.Constituencies }),
-		objectField("quorum", &quorumKeyTable, func(r *Rule) **Quorum { return &r.Quorum }),
+		objectField("quorum", &quorumCodec, func(r *Rule) **Quorum { return &r.Quorum }),
 		codesField("veto", nil, readID, func(r *Rule) *[]string { return &r.Veto }),
 		codesField("requires_for", nil, readID, func(r *Rule) *[]string { return &r.RequiresFor }),
 		numberField("min_members_for", 1, 0, func(r *Rule) *int64 { return &r.MinMembersFor }),
@@ -111,8 +113,8 @@ var ruleKeyTable = object[Rule]{
 		numberField("most", 1, 0, func(r *Rule) *int64 { return &r.Most }),
 		enumField("count", countingMethods, "", func(r *Rule) *Counting { return &r.Count }),
 		numberField("places", 1, 0, func(r *Rule) *int64 { return &r.Places }),
-		objectField("second_call", &secondCallKeyTable, func(r *Rule) **SecondCall { return &r.SecondCall }),
-		enumField("call", callValues, "", func(r *Rule) *Call { return &r.Call }),
+		objectField("second_call", &secondCallCodec, func(r *Rule) **SecondCall { return &r.SecondCall }),
+		enumField("call", repeatVoteMarkers, "", func(r *Rule) *Call { return &r.Call }),
 	},
 	afterRead: func(_ *reader, _ *node, r *Rule) {
 		defaults := ruleDefaults(*r)
@@ -148,9 +150,10 @@ func ruleDefaults(r Rule) Rule {
 	return Rule{}
 }
 
-// fractionField returns a field for a fraction such as "2/3".
-func fractionField[T any](key string, locate func(*T) *Fraction) field[T] {
-	return valueField(key, Fraction{}, locate, readFraction, func(f Fraction) *node { return newTextNode(f.String()) })
+// fractionField returns the field codec for a fraction such as "2/3".
+func fractionField[T any](key string, fieldAddr func(*T) *Fraction) fieldCodec[T] {
+	return valueField(key, Fraction{}, fieldAddr, readFraction,
+		func(f Fraction) *node { return newTextNode(f.String()) })
 }
 
 // readFraction reads a fraction such as "2/3". It reports any other value and returns the zero Fraction.
@@ -163,14 +166,14 @@ func readFraction(r *reader, n *node) Fraction {
 	return f
 }
 
-// thresholdField returns a field for a voting threshold. The field is not written if it equals the result of
+// thresholdField returns the field codec for a voting threshold. The field is not written if it equals the result of
 // defaultValue.
-func thresholdField[T any](key string, locate func(*T) *Threshold, defaultValue func(*T) Threshold) field[T] {
-	return field[T]{
+func thresholdField[T any](key string, fieldAddr func(*T) *Threshold, defaultValue func(*T) Threshold) fieldCodec[T] {
+	return fieldCodec[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = r.readThreshold(n) },
+		read: func(r *reader, n *node, into *T) { *fieldAddr(into) = r.readThreshold(n) },
 		write: func(from *T) *node {
-			threshold := *locate(from)
+			threshold := *fieldAddr(from)
 			switch {
 			case threshold == defaultValue(from) || threshold.Kind == ThresholdUnstated:
 				return nil
@@ -204,20 +207,23 @@ func (r *reader) readThreshold(n *node) Threshold {
 	return Threshold{}
 }
 
-// ruleEnumField is like enumField, but computes the default value from the other fields of the voting rule.
-func ruleEnumField[W ~string](key string, values []W, locate func(*Rule) *W, defaultValue func(*Rule) W) field[Rule] {
-	f := enumField(key, values, "", locate)
-	f.write = func(from *Rule) *node {
-		withDefault := enumField(key, values, defaultValue(from), locate)
+// ruleEnumField returns the codec for an enumeration in a voting rule. fieldAddr returns its address within the Rule.
+// Writing omits the key if its value equals defaultValue(rule). Reading leaves defaults to ruleCodec.afterRead.
+func ruleEnumField[W ~string](
+	key string, values []W, fieldAddr func(*Rule) *W, defaultValue func(*Rule) W,
+) fieldCodec[Rule] {
+	codec := enumField(key, values, "", fieldAddr)
+	codec.write = func(from *Rule) *node {
+		withDefault := enumField(key, values, defaultValue(from), fieldAddr)
 		return withDefault.write(from)
 	}
-	return f
+	return codec
 }
 
-var constituencyRuleKeyTable = object[ConstituencyRule]{
+var constituencyRuleCodec = objectCodec[ConstituencyRule]{ // a voting condition for certain stakeholder groups
 	name: "constituency_rule", inline: true,
 	defaults: ConstituencyRule{Threshold: Majority, Base: DefaultBase},
-	fields: []field[ConstituencyRule]{
+	fields: []fieldCodec[ConstituencyRule]{
 		codesField("of", nil, readConstituency, func(c *ConstituencyRule) *[]Constituency {
 			return &c.Of
 		}).asRequired().withEmptyList(),
@@ -228,9 +234,9 @@ var constituencyRuleKeyTable = object[ConstituencyRule]{
 	},
 }
 
-var quorumKeyTable = object[Quorum]{
+var quorumCodec = objectCodec[Quorum]{
 	name: "quorum", inline: true,
-	fields: []field[Quorum]{
+	fields: []fieldCodec[Quorum]{
 		fractionField("fraction", func(q *Quorum) *Fraction { return &q.Fraction }),
 		numberField("count", 1, 0, func(q *Quorum) *int64 { return &q.Count }),
 		constituencyMapField("constituencies", nil, func(q *Quorum) *map[Constituency]int64 { return &q.Constituencies },
@@ -239,23 +245,23 @@ var quorumKeyTable = object[Quorum]{
 	},
 }
 
-var secondCallKeyTable = object[SecondCall]{
+var secondCallCodec = objectCodec[SecondCall]{
 	name: "second_call", inline: true,
-	fields: []field[SecondCall]{
-		objectField("quorum", &quorumKeyTable, func(s *SecondCall) **Quorum { return &s.Quorum }),
+	fields: []fieldCodec[SecondCall]{
+		objectField("quorum", &quorumCodec, func(s *SecondCall) **Quorum { return &s.Quorum }),
 		numberField("after_minutes", 1, 0, func(s *SecondCall) *int64 { return &s.AfterMinutes }),
 	},
 }
 
-var electorKeyTable = object[Elector]{
+var electorCodec = objectCodec[Elector]{
 	name: "elector", inline: true,
 	defaults: Elector{Standing: DefaultStanding, Weight: DefaultWeight, Present: DefaultPresent},
-	fields: []field[Elector]{
+	fields: []fieldCodec[Elector]{
 		idField("participant", func(e *Elector) *string { return &e.Participant }).asRequired(),
-		enumField("standing", standings, DefaultStanding, func(e *Elector) *Standing { return &e.Standing }),
+		enumField("standing", votingRightLevels, DefaultStanding, func(e *Elector) *Standing { return &e.Standing }),
 		numberField("weight", 1, DefaultWeight, func(e *Elector) *int64 { return &e.Weight }),
 		idField("mandate", func(e *Elector) *string { return &e.Mandate }),
-		objectField("proxy", &proxyKeyTable, func(e *Elector) **Proxy { return &e.Proxy }),
+		objectField("proxy", &proxyCodec, func(e *Elector) **Proxy { return &e.Proxy }),
 		enumField("ballot", choiceValues, "", func(e *Elector) *Choice { return &e.Ballot }),
 		boolField("present", DefaultPresent, func(e *Elector) *bool { return &e.Present }),
 		boolField("recused", false, func(e *Elector) *bool { return &e.Recused }),
@@ -269,9 +275,9 @@ var electorKeyTable = object[Elector]{
 	},
 }
 
-var proxyKeyTable = object[Proxy]{
+var proxyCodec = objectCodec[Proxy]{ // reads and writes the delegation of a vote
 	name: "proxy", inline: true,
-	fields: []field[Proxy]{
+	fields: []fieldCodec[Proxy]{
 		idField("to", func(p *Proxy) *string { return &p.To }).asRequired(),
 		boolField("instructed", false, func(p *Proxy) *bool { return &p.Instructed }),
 	},
@@ -281,9 +287,9 @@ var proxyKeyTable = object[Proxy]{
 // equals its default, and no valid number equals -1.
 const noDefault = -1
 
-var tallyKeyTable = object[Tally]{
+var tallyCodec = objectCodec[Tally]{ // reads and writes vote totals
 	name: "tally", inline: true,
-	fields: []field[Tally]{
+	fields: []fieldCodec[Tally]{
 		numberField("for", 0, noDefault, func(t *Tally) *int64 { return &t.For }),
 		numberField("against", 0, noDefault, func(t *Tally) *int64 { return &t.Against }),
 		numberField("abstain", 0, 0, func(t *Tally) *int64 { return &t.Abstain }),
@@ -291,9 +297,9 @@ var tallyKeyTable = object[Tally]{
 	},
 }
 
-var actKeyTable = object[Act]{
+var actCodec = objectCodec[Act]{ // reads and writes a decision's event, such as an objection
 	name: "act", inline: true,
-	fields: []field[Act]{
+	fields: []fieldCodec[Act]{
 		enumField("kind", actKinds, "", func(a *Act) *ActKind { return &a.Kind }).asRequired(),
 		idField("by", func(a *Act) *string { return &a.By }),
 		idField("objector", func(a *Act) *string { return &a.Objector }),

@@ -5,48 +5,48 @@ import (
 	"time"
 )
 
-// This file has the key tables (see keys.go) of the file itself and of its department, initiative, session,
-// participants, items and contributions. Write emits the keys in the order of the tables.
+// This file has the object codecs (see keys.go) of the file itself and of its department, initiative, session,
+// participants, items and contributions. Write emits the keys in the order of the codecs.
 
-var fileKeyTable = object[File]{
+var fileCodec = objectCodec[File]{
 	name: "file",
-	fields: []field[File]{
+	fields: []fieldCodec[File]{
 		textField("format", func(f *File) *string { return &f.Format }).asRequired(),
-		requiredObjectField("department", &departmentKeyTable, func(f *File) *Department { return &f.Department }),
-		requiredObjectField("initiative", &initiativeKeyTable, func(f *File) *Initiative { return &f.Initiative }),
-		requiredObjectField("session", &sessionKeyTable, func(f *File) *Session { return &f.Session }),
-		listField("participants", &participantKeyTable, func(f *File) *[]Participant {
+		requiredObjectField("department", &departmentCodec, func(f *File) *Department { return &f.Department }),
+		requiredObjectField("initiative", &initiativeCodec, func(f *File) *Initiative { return &f.Initiative }),
+		requiredObjectField("session", &sessionCodec, func(f *File) *Session { return &f.Session }),
+		listField("participants", &participantCodec, func(f *File) *[]Participant {
 			return &f.Participants
 		}).asRequired().withEmptyList(),
-		listField("items", &itemKeyTable, func(f *File) *[]Item { return &f.Items }).asRequired().withEmptyList(),
-		listField("refused_items", &refusedItemKeyTable, func(f *File) *[]Item { return &f.Refused }),
+		listField("items", &itemCodec, func(f *File) *[]Item { return &f.Items }).asRequired().withEmptyList(),
+		listField("refused_items", &refusedItemCodec, func(f *File) *[]Item { return &f.Refused }),
 	},
 }
 
-var departmentKeyTable = object[Department]{
+var departmentCodec = objectCodec[Department]{
 	name: "department", inline: true,
-	fields: []field[Department]{
+	fields: []fieldCodec[Department]{
 		idField("id", func(d *Department) *string { return &d.ID }).asRequired(),
 		textField("name", func(d *Department) *string { return &d.Name }),
 		textField("region", func(d *Department) *string { return &d.Region }),
 	},
 }
 
-var initiativeKeyTable = object[Initiative]{
+var initiativeCodec = objectCodec[Initiative]{ // reads and writes the description of a working group
 	name: "initiative", inline: true,
-	fields: []field[Initiative]{
+	fields: []fieldCodec[Initiative]{
 		idField("id", func(i *Initiative) *string { return &i.ID }).asRequired(),
 		textField("title", func(i *Initiative) *string { return &i.Title }),
 		enumField("scope", scopes, "", func(i *Initiative) *Scope { return &i.Scope }),
 		enumField("area", areas, "", func(i *Initiative) *Area { return &i.Area }),
 		enumField("stage", stages, "", func(i *Initiative) *Stage { return &i.Stage }),
-		objectField("standing_rule", &standingRuleKeyTable, func(i *Initiative) **StandingRule { return &i.StandingRule }),
+		objectField("standing_rule", &standingRuleCodec, func(i *Initiative) **StandingRule { return &i.StandingRule }),
 	},
 }
 
-var sessionKeyTable = object[Session]{
+var sessionCodec = objectCodec[Session]{ // reads and writes the description of a meeting
 	name: "session", inline: true,
-	fields: []field[Session]{
+	fields: []fieldCodec[Session]{
 		idField("id", func(s *Session) *string { return &s.ID }).asRequired(),
 		textField("title", func(s *Session) *string { return &s.Title }),
 		enumField("kind", sessionKinds, "", func(s *Session) *SessionKind { return &s.Kind }),
@@ -58,28 +58,28 @@ var sessionKeyTable = object[Session]{
 	afterRead: func(r *reader, n *node, s *Session) {
 		// The opening and the closing must both have a time of day, or both lack it.
 		openedAt, closedAt := n.get("opened_at"), n.get("closed_at")
-		hasBothKeys := openedAt != nil && closedAt != nil
-		if !s.WholeDay || !hasBothKeys || isDay(openedAt) == isDay(closedAt) {
+		hasStartAndEnd := openedAt != nil && closedAt != nil
+		if !s.WholeDay || !hasStartAndEnd || isDay(openedAt) == isDay(closedAt) {
 			return
 		}
 
-		dayOnly := openedAt // the node that lacks a time of day
+		dateOnlyNode := openedAt
 		if isDay(closedAt) {
-			dayOnly = closedAt
+			dateOnlyNode = closedAt
 		}
-		r.reportInvalid(dayOnly, "minutes/time-of-day-missing", "key", dayOnly.key)
+		r.reportInvalid(dateOnlyNode, "minutes/time-of-day-missing", "key", dateOnlyNode.key)
 	},
 }
 
-var participantKeyTable = object[Participant]{
+var participantCodec = objectCodec[Participant]{
 	name: "participant", inline: true,
-	fields: []field[Participant]{
+	fields: []fieldCodec[Participant]{
 		idField("id", func(p *Participant) *string { return &p.ID }).asRequired(),
 		constituencyField("constituency", func(p *Participant) *Constituency { return &p.Constituency }),
 		textField("name", func(p *Participant) *string { return &p.Name }),
 		boolField("employed_by_department", false, func(p *Participant) *bool { return &p.EmployedByDepartment }),
 		codesField("appointed", offices, readOffice, func(p *Participant) *[]Office { return &p.Appointed }),
-		enumField("body", bodyKinds, "", func(p *Participant) *Body { return &p.Body }),
+		enumField("body", organisationTypes, "", func(p *Participant) *Body { return &p.Body }),
 		codesField("speaks_for", nil, readConstituency, func(p *Participant) *[]Constituency { return &p.SpeaksFor }),
 		{
 			key: "present",
@@ -124,14 +124,15 @@ var participantKeyTable = object[Participant]{
 	},
 }
 
-var officeCodes = toStrings(offices)
+var officeCodes = toStrings(offices) // duties in a meeting, such as "chair" or "secretary"
 
+// readOffice reads a participant's duty in a meeting, such as "chair". It returns "" if the value is invalid.
 func readOffice(r *reader, n *node) string { return r.readEnum(n, officeCodes) }
 
-// constituencyField returns a field for the code of a constituency (stakeholder group), such as "user".
-func constituencyField[T any](key string, locate func(*T) *Constituency) field[T] {
+// constituencyField returns the field codec for the code of a constituency (stakeholder group), such as "user".
+func constituencyField[T any](key string, fieldAddr func(*T) *Constituency) fieldCodec[T] {
 	read := func(r *reader, n *node) Constituency { return Constituency(readConstituency(r, n)) }
-	return valueField(key, "", locate, read, newTextNode)
+	return valueField(key, "", fieldAddr, read, newTextNode)
 }
 
 var standardConstituencies = toStrings(constituencies)
@@ -166,21 +167,21 @@ func (r *reader) checkConstituency(n *node, code string) string {
 }
 
 // commonItemFields are the keys shared by agenda items and by items that were rejected for the agenda.
-var commonItemFields = []field[Item]{
+var commonItemFields = []fieldCodec[Item]{
 	idField("id", func(i *Item) *string { return &i.ID }).asRequired(),
 	textField("title", func(i *Item) *string { return &i.Title }),
 	idField("proposed_by", func(i *Item) *string { return &i.ProposedBy }),
 	textsField("earlier_titles", func(i *Item) *[]string { return &i.EarlierTitles }),
 	textField("refused_because", func(i *Item) *string { return &i.RefusedBecause }),
 	textField("admitted_because", func(i *Item) *string { return &i.AdmittedBecause }),
-	listField("documents", &documentKeyTable, func(i *Item) *[]Document { return &i.Documents }),
+	listField("documents", &documentCodec, func(i *Item) *[]Document { return &i.Documents }),
 }
 
-var refusedItemKeyTable = object[Item]{name: "refused_item", fields: refusedItemFields()}
+var refusedItemCodec = objectCodec[Item]{name: "refused_item", fields: refusedItemFields()}
 
-// refusedItemFields returns the keys of an item that was rejected for the agenda: commonItemFields, with
-// `refused_because` required.
-func refusedItemFields() []field[Item] {
+// refusedItemFields returns the field codecs for an item that was rejected for the agenda. They are a copy of
+// commonItemFields in which `refused_because` is required.
+func refusedItemFields() []fieldCodec[Item] {
 	fields := slices.Clone(commonItemFields)
 	for i := range fields {
 		if fields[i].key == "refused_because" {
@@ -190,33 +191,33 @@ func refusedItemFields() []field[Item] {
 	return fields
 }
 
-var itemKeyTable = object[Item]{
+var itemCodec = objectCodec[Item]{
 	name: "item",
-	fields: append(slices.Clone(commonItemFields), []field[Item]{
-		listField("sources", &sourceKeyTable, func(i *Item) *[]Source { return &i.Sources }),
-		listField("contributions", &contributionKeyTable, func(i *Item) *[]Contribution { return &i.Contributions }),
+	fields: append(slices.Clone(commonItemFields), []fieldCodec[Item]{
+		listField("sources", &sourceCodec, func(i *Item) *[]Source { return &i.Sources }),
+		listField("contributions", &contributionCodec, func(i *Item) *[]Contribution { return &i.Contributions }),
 		{
-			key: "decision", child: &decisionKeyTable,
+			key: "decision", child: &decisionCodec,
 			read: func(r *reader, n *node, into *Item) {
-				into.Decisions = append(into.Decisions, decisionKeyTable.read(r, n))
+				into.Decisions = append(into.Decisions, decisionCodec.read(r, n))
 			},
 			write: func(from *Item) *node {
 				if len(from.Decisions) != 1 {
 					return nil
 				}
-				return decisionKeyTable.write(&from.Decisions[0])
+				return decisionCodec.write(&from.Decisions[0])
 			},
 		},
 		{
-			key: "decisions", child: &decisionKeyTable,
+			key: "decisions", child: &decisionCodec,
 			read: func(r *reader, n *node, into *Item) {
-				into.Decisions = append(into.Decisions, readList(r, n, decisionKeyTable.read)...)
+				into.Decisions = append(into.Decisions, readList(r, n, decisionCodec.read)...)
 			},
 			write: func(from *Item) *node {
 				if len(from.Decisions) < 2 {
 					return nil
 				}
-				return newListNode(from.Decisions, multiLine, decisionKeyTable.write)
+				return newListNode(from.Decisions, multiLine, decisionCodec.write)
 			},
 		},
 	}...),
@@ -227,9 +228,9 @@ var itemKeyTable = object[Item]{
 	},
 }
 
-var contributionKeyTable = object[Contribution]{
+var contributionCodec = objectCodec[Contribution]{
 	name: "contribution", inline: true,
-	fields: []field[Contribution]{
+	fields: []fieldCodec[Contribution]{
 		idField("by", func(c *Contribution) *string { return &c.By }).asRequired(),
 		enumField("kind", contributionKinds, "", func(c *Contribution) *ContributionKind { return &c.Kind }).asRequired(),
 		numberField("seconds", 0, 0, func(c *Contribution) *int64 { return &c.Seconds }),

@@ -2,11 +2,11 @@ package minutes
 
 import "strings"
 
-// This file has the key tables (see keys.go) of the questionnaires and focus groups that prepared an agenda item.
+// This file has the object codecs (see keys.go) of the questionnaires and focus groups that prepared an agenda item.
 
-var sourceKeyTable = object[Source]{
+var sourceCodec = objectCodec[Source]{
 	name: "source",
-	fields: []field[Source]{
+	fields: []fieldCodec[Source]{
 		idField("id", func(s *Source) *string { return &s.ID }).asRequired(),
 		enumField("kind", sourceKinds, "", func(s *Source) *SourceKind { return &s.Kind }).asRequired(),
 		textField("title", func(s *Source) *string { return &s.Title }),
@@ -29,29 +29,29 @@ var sourceKeyTable = object[Source]{
 			},
 		},
 		headCountField("answered_at_least", func(s *Source) **HeadCount { return &s.AnsweredAtLeast }),
-		objectField("employed_users", &employedUsersKeyTable, func(s *Source) **EmployedUsers { return &s.EmployedUsers }),
+		objectField("employed_users", &employedUsersCodec, func(s *Source) **EmployedUsers { return &s.EmployedUsers }),
 		codesField("respondents", nil, readID, func(s *Source) *[]string { return &s.Respondents }),
-		listField("questions", &sourceQuestionKeyTable, func(s *Source) *[]SourceQuestion { return &s.Questions }),
-		objectField("reply", &sourceReplyKeyTable, func(s *Source) **SourceReply { return &s.Reply }),
+		listField("questions", &sourceQuestionCodec, func(s *Source) *[]SourceQuestion { return &s.Questions }),
+		objectField("reply", &sourceReplyCodec, func(s *Source) **SourceReply { return &s.Reply }),
 	},
 }
 
-var employedUsersKeyTable = object[EmployedUsers]{
+var employedUsersCodec = objectCodec[EmployedUsers]{ // counts of service users who are also employees
 	name: "employed_users", inline: true,
-	fields: []field[EmployedUsers]{
+	fields: []fieldCodec[EmployedUsers]{
 		numberField("asked", 0, 0, func(e *EmployedUsers) *int64 { return &e.Asked }),
 		optionalField("answered", func(e *EmployedUsers) **int64 { return &e.Answered },
 			numberReader(0), func(people *int64) *node { return newNumberNode(*people) }),
 	},
 }
 
-var sourceQuestionKeyTable = object[SourceQuestion]{
+var sourceQuestionCodec = objectCodec[SourceQuestion]{
 	name: "source_question",
-	fields: []field[SourceQuestion]{
+	fields: []fieldCodec[SourceQuestion]{
 		requiredTextField("text", func(q *SourceQuestion) *string { return &q.Text }),
 		boolField("several", false, func(q *SourceQuestion) *bool { return &q.Several }),
 		numberField("answered", 0, 0, func(q *SourceQuestion) *int64 { return &q.Answered }),
-		listField("options", &sourceOptionKeyTable, func(q *SourceQuestion) *[]SourceOption { return &q.Options }),
+		listField("options", &sourceOptionCodec, func(q *SourceQuestion) *[]SourceOption { return &q.Options }),
 		countField("none_of_these", func(q *SourceQuestion) *Count { return &q.NoneOfThese }),
 		{
 			key:   "ratings",
@@ -61,17 +61,17 @@ var sourceQuestionKeyTable = object[SourceQuestion]{
 	},
 }
 
-var sourceOptionKeyTable = object[SourceOption]{
+var sourceOptionCodec = objectCodec[SourceOption]{ // reads and writes one answer option of a questionnaire
 	name: "source_option", inline: true,
-	fields: []field[SourceOption]{
+	fields: []fieldCodec[SourceOption]{
 		requiredTextField("title", func(o *SourceOption) *string { return &o.Title }),
 		countField("people", func(o *SourceOption) *Count { return &o.People }),
 	},
 }
 
-var sourceReplyKeyTable = object[SourceReply]{
+var sourceReplyCodec = objectCodec[SourceReply]{ // reads and writes a group's reply to a questionnaire
 	name: "source_reply", inline: true,
-	fields: []field[SourceReply]{
+	fields: []fieldCodec[SourceReply]{
 		enumField("outcome", replyValues, "", func(r *SourceReply) *Reply { return &r.Outcome }).asRequired(),
 		textField("text", func(r *SourceReply) *string { return &r.Text }),
 		dayField("due", func(r *SourceReply) *Day { return &r.Due }),
@@ -81,18 +81,18 @@ var sourceReplyKeyTable = object[SourceReply]{
 
 // decisionSourcesField reads and writes a decision's key `sources`, which lists the questionnaires and focus groups
 // that informed the decision. An empty list means none. If the key is omitted, all sources of the agenda item apply.
-var decisionSourcesField = func() field[Decision] {
-	idList := codesField("sources", nil, readID, func(ids *[]string) *[]string { return ids }).withEmptyList()
+var decisionSourcesField = func() fieldCodec[Decision] {
+	idsCodec := codesField("sources", nil, readID, func(ids *[]string) *[]string { return ids }).withEmptyList()
 	read := func(r *reader, n *node) (ids []string) {
-		idList.read(r, n, &ids)
+		idsCodec.read(r, n, &ids)
 		return append([]string{}, ids...) // never nil
 	}
-	return optionalField(idList.key, func(d *Decision) **[]string { return &d.Sources }, read, idList.write)
+	return optionalField(idsCodec.key, func(d *Decision) **[]string { return &d.Sources }, read, idsCodec.write)
 }()
 
-// requiredTextField returns a field for a text that must be present and must not be blank.
-func requiredTextField[T any](key string, locate func(*T) *string) field[T] {
-	f := textField(key, locate).asRequired()
+// requiredTextField returns the field codec for a text that must be present and must not be blank.
+func requiredTextField[T any](key string, fieldAddr func(*T) *string) fieldCodec[T] {
+	f := textField(key, fieldAddr).asRequired()
 	readText := f.read
 
 	f.read = func(r *reader, n *node, into *T) {
@@ -105,20 +105,21 @@ func requiredTextField[T any](key string, locate func(*T) *string) field[T] {
 	return f
 }
 
-// countField returns a field for a number of respondents, which may be masked (see Count).
-func countField[T any](key string, locate func(*T) *Count) field[T] {
-	return valueField(key, 0, locate, readCount, func(c Count) *node { return countNode(&c) })
+// countField returns the field codec for a number of respondents, which may be masked (see Count).
+func countField[T any](key string, fieldAddr func(*T) *Count) fieldCodec[T] {
+	return valueField(key, 0, fieldAddr, readCount, func(c Count) *node { return countNode(&c) })
 }
 
-// readCount reads a number of respondents, or a placeholder for a masked number such as "few_or_none".
+// readCount reads a number of respondents. A file may hide a number behind a word such as "few_or_none"; readCount then
+// returns the matching Count constant.
 func readCount(r *reader, n *node) Count {
 	if n.kind == numberNode {
 		return Count(r.readWholeNumber(n, 0))
 	}
 
-	for placeholder, word := range countWords {
+	for maskedCount, word := range keywordByMaskedCount {
 		if n.kind == textNode && n.value == word {
-			return placeholder
+			return maskedCount
 		}
 	}
 
@@ -130,7 +131,7 @@ func readCount(r *reader, n *node) Count {
 // such as "almost_all".
 func countNode(c *Count) *node {
 	if c.isMasked() {
-		return newTextNode(countWords[*c])
+		return newTextNode(keywordByMaskedCount[*c])
 	}
 	return newNumberNode(int64(*c))
 }

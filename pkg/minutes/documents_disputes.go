@@ -15,10 +15,10 @@ type Document struct {
 	By string `json:"by,omitempty"`
 }
 
-// Amendment is one version of the proposal's text.
+// Amendment holds the full text of a proposal after one revision.
 type Amendment struct {
 	Text string `json:"text"`
-	// TakesUp is the 1-based number of the contribution that the amendment incorporates, or 0 if there is none.
+	// TakesUp refers to the discussion contribution that the amendment is based on. It counts from 1; 0 means none.
 	TakesUp int64 `json:"takes_up,omitempty"`
 	// Objector is the id of the participant whose objection the amendment addresses.
 	Objector string `json:"objector,omitempty"`
@@ -41,23 +41,23 @@ type Dispute struct {
 	// Proposal is the text of the latest proposal to settle the dispute.
 	Proposal   string    `json:"proposal,omitempty"`
 	ProposedAt time.Time `json:"proposed_at,omitzero"`
-	// Ended says how the dispute ended. It is empty while the dispute is open.
+	// Ended is the dispute's outcome, for example DisputeAgreed. An open dispute has "" or DisputeDeclined.
 	Ended DisputeEnd `json:"ended,omitempty"`
-	// Answer is the disputing participant's reply to Proposal, or their comment on withdrawing the dispute.
+	// Answer is the complainant's last message. It either replies to Proposal or explains why they withdrew.
 	Answer  string    `json:"answer,omitempty"`
 	EndedAt time.Time `json:"ended_at,omitzero"`
 }
 
 func (d Dispute) hasProposal() bool { return d.Proposal != "" || d.ProposedBy != "" }
 
-// Settlement is an earlier proposal to settle a dispute.
+// Settlement is a failed proposal to settle a dispute about minutes. It was declined, or a newer proposal replaced it.
 type Settlement struct {
 	// By is the id of the participant who made the proposal. It is empty if the operator made it.
 	By       string    `json:"by,omitempty"`
-	Text     string    `json:"text,omitempty"`
+	Text     string    `json:"text,omitempty"` // the proposed way to resolve a dispute about minutes
 	At       time.Time `json:"at,omitzero"`
-	Declined bool      `json:"declined,omitempty"`
-	Answer   string    `json:"answer,omitempty"` // the reply of the participant who raised the dispute
+	Declined bool      `json:"declined,omitempty"` // the person who disputed the minutes rejected this proposal
+	Answer   string    `json:"answer,omitempty"`   // the reply of the participant who raised the dispute
 }
 
 // DisputeEnd is how a dispute about minutes ended.
@@ -72,11 +72,12 @@ const (
 	DisputeDeclined  DisputeEnd = "declined"
 )
 
-var disputeEnds = []DisputeEnd{DisputeAgreed, DisputeTakenBack, DisputeLapsed, DisputeDeclined}
+// disputeOutcomes are the allowed values of a dispute's key `ended`. "Lapsed" means that no answer came in time.
+var disputeOutcomes = []DisputeEnd{DisputeAgreed, DisputeTakenBack, DisputeLapsed, DisputeDeclined}
 
-var documentKeyTable = object[Document]{
+var documentCodec = objectCodec[Document]{
 	name: "document", inline: true,
-	fields: []field[Document]{
+	fields: []fieldCodec[Document]{
 		textField("title", func(d *Document) *string { return &d.Title }).asRequired(),
 		valueField("url", "", func(d *Document) *string { return &d.URL }, readURL, newTextNode).asRequired(),
 		idField("by", func(d *Document) *string { return &d.By }),
@@ -94,34 +95,34 @@ func readURL(r *reader, n *node) string {
 	return n.value
 }
 
-var amendmentKeyTable = object[Amendment]{
+var amendmentCodec = objectCodec[Amendment]{
 	name: "amendment", inline: true,
-	fields: []field[Amendment]{
+	fields: []fieldCodec[Amendment]{
 		textField("text", func(a *Amendment) *string { return &a.Text }).asRequired(),
 		numberField("takes_up", 1, 0, func(a *Amendment) *int64 { return &a.TakesUp }),
 		idField("objector", func(a *Amendment) *string { return &a.Objector }),
 	},
 }
 
-var disputeKeyTable = object[Dispute]{
+var disputeCodec = objectCodec[Dispute]{
 	name: "dispute", inline: true,
-	fields: []field[Dispute]{
+	fields: []fieldCodec[Dispute]{
 		idField("by", func(d *Dispute) *string { return &d.By }).asRequired(),
 		textField("text", func(d *Dispute) *string { return &d.Text }),
 		dateTimeField("at", func(d *Dispute) *time.Time { return &d.At }),
-		listField("earlier_proposals", &settlementKeyTable, func(d *Dispute) *[]Settlement { return &d.EarlierProposals }),
+		listField("earlier_proposals", &settlementCodec, func(d *Dispute) *[]Settlement { return &d.EarlierProposals }),
 		idField("proposed_by", func(d *Dispute) *string { return &d.ProposedBy }),
 		textField("proposal", func(d *Dispute) *string { return &d.Proposal }),
 		dateTimeField("proposed_at", func(d *Dispute) *time.Time { return &d.ProposedAt }),
-		enumField("ended", disputeEnds, "", func(d *Dispute) *DisputeEnd { return &d.Ended }),
+		enumField("ended", disputeOutcomes, "", func(d *Dispute) *DisputeEnd { return &d.Ended }),
 		textField("answer", func(d *Dispute) *string { return &d.Answer }),
 		dateTimeField("ended_at", func(d *Dispute) *time.Time { return &d.EndedAt }),
 	},
 }
 
-var settlementKeyTable = object[Settlement]{
+var settlementCodec = objectCodec[Settlement]{ // reads and writes a proposal to settle a dispute
 	name: "settlement", inline: true,
-	fields: []field[Settlement]{
+	fields: []fieldCodec[Settlement]{
 		idField("by", func(s *Settlement) *string { return &s.By }),
 		textField("text", func(s *Settlement) *string { return &s.Text }),
 		dateTimeField("at", func(s *Settlement) *time.Time { return &s.At }),
@@ -158,7 +159,7 @@ func (c *checker) checkRatifier(charter *Charter, n *node) {
 
 // checkDisputes validates the complaints (disputes) that participants raised about the minutes of a decision.
 func (c *checker) checkDisputes(d *Decision, n *node) {
-	openDisputants := idSet{}
+	authorsOfOpenDisputes := idSet{}
 	for i, dispute := range d.Disputes {
 		disputeNode := n.get("disputes").entry(i)
 		c.checkParticipant(dispute.By, disputeNode.get("by"))
@@ -171,12 +172,12 @@ func (c *checker) checkDisputes(d *Decision, n *node) {
 		isOpen := dispute.Ended == "" || dispute.Ended == DisputeDeclined // declining a proposal leaves the dispute open
 		if isOpen {
 			// A participant can have only one open dispute.
-			openDisputants.addUnique(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
+			authorsOfOpenDisputes.addUnique(c, dispute.By, disputeNode.get("by"), "minutes/duplicate-dispute")
 		}
 
-		// Every ending except withdrawal responds to a proposal to settle the dispute.
-		endNeedsProposal := dispute.Ended != "" && dispute.Ended != DisputeTakenBack
-		if endNeedsProposal && !dispute.hasProposal() {
+		// A dispute can be agreed, declined or left to lapse only if someone has proposed a settlement.
+		outcomeNeedsProposal := dispute.Ended != "" && dispute.Ended != DisputeTakenBack
+		if outcomeNeedsProposal && !dispute.hasProposal() {
 			c.report(disputeNode.get("ended"), "minutes/nothing-proposed", "ended", string(dispute.Ended))
 		}
 	}

@@ -30,8 +30,8 @@ func withoutFence(data []byte) []byte {
 		return data
 	}
 
-	fences := fencePattern.FindAllIndex(data, -1)
-	if len(fences) == 0 {
+	fenceLineSpans := fencePattern.FindAllIndex(data, -1) // byte ranges of the Markdown ``` lines
+	if len(fenceLineSpans) == 0 {
 		return data
 	}
 
@@ -40,9 +40,9 @@ func withoutFence(data []byte) []byte {
 		start, end := span[0], span[1]
 		copy(data[start:end], bytes.Repeat([]byte(" "), end-start))
 	}
-	fillWithSpaces(fences[0])
+	fillWithSpaces(fenceLineSpans[0])
 
-	lastFence := fences[len(fences)-1]
+	lastFence := fenceLineSpans[len(fenceLineSpans)-1]
 	textAfterFence := bytes.TrimSpace(data[lastFence[1]:])
 	if len(textAfterFence) == 0 {
 		fillWithSpaces(lastFence)
@@ -161,10 +161,10 @@ func straightenTypography(text []byte) []byte {
 // YAML string. It keeps the delimiters around the value.
 func straightenQuotes(quoted string) string {
 	match := curlyQuotedPattern.FindStringSubmatch(quoted)
-	before, after := match[1], match[4]
+	leadingDelimiter, trailingDelimiter := match[1], match[4]
 	value := match[2] + match[3] // in double or in single quotation marks; the other group is empty
 	escaped := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(value)
-	return before + `"` + escaped + `"` + after
+	return leadingDelimiter + `"` + escaped + `"` + trailingDelimiter
 }
 
 var (

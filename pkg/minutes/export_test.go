@@ -1,6 +1,6 @@
 package minutes
 
-// KeyInfo describes one key of a key table.
+// KeyInfo describes one key of a object codec.
 type KeyInfo struct {
 	Object, Key string
 	Required    bool
@@ -8,24 +8,24 @@ type KeyInfo struct {
 	Child       string // name of the nested object, or ""
 }
 
-// Keys lists the keys of all key tables once.
+// Keys lists the keys of all object codecs once.
 func Keys() []KeyInfo {
 	var keys []KeyInfo
-	seen := map[keyTable]bool{}
-	var walk func(keyTable)
+	seen := map[anyObjectCodec]bool{}
+	var walk func(anyObjectCodec)
 
-	walk = func(s keyTable) {
+	walk = func(s anyObjectCodec) {
 		if seen[s] {
 			return
 		}
 
 		seen[s] = true
-		var children []keyTable
+		var children []anyObjectCodec
 
-		s.describe(func(object, key string, required bool, words []string, child keyTable) {
+		s.forEachKey(func(object, key string, required bool, words []string, child anyObjectCodec) {
 			k := KeyInfo{Object: object, Key: key, Required: required, Words: words}
 			if child != nil {
-				child.describe(func(object, _ string, _ bool, _ []string, _ keyTable) { k.Child = object })
+				child.forEachKey(func(object, _ string, _ bool, _ []string, _ anyObjectCodec) { k.Child = object })
 				children = append(children, child)
 			}
 			keys = append(keys, k)
@@ -36,13 +36,13 @@ func Keys() []KeyInfo {
 		}
 	}
 
-	walk(&fileKeyTable)
+	walk(&fileCodec)
 	return keys
 }
 
 // ActKinds returns all kinds of acts, and those with a row in the table.
 func ActKinds() (kinds, rows []ActKind) {
-	for kind := range actKeys {
+	for kind := range allowedKeysByActKind {
 		rows = append(rows, kind)
 	}
 	return actKinds, rows

@@ -3,7 +3,7 @@
 //
 // Parse processes a file in these steps:
 //
-//	bytes -> node tree with positions (read*.go) -> File, by the key tables (keys.go, decode_*.go)
+//	bytes -> node tree with positions (read*.go) -> File, by the object codecs (keys.go, decode_*.go)
 //	      -> validation (check*.go) -> File
 //
 // Only the record*.go files depend on the event log, which this package calls "the record". record_commands.go converts
@@ -28,10 +28,10 @@ const Format = "tavolo-minutes/1"
 // Default values of omitted keys. [Write] omits keys with these values.
 const (
 	DefaultWeight       int64 = 1                // a voter has one vote
-	DefaultPresent            = true             // people in an electorate were present
+	DefaultPresent            = true             // a listed voter counts as present
 	DefaultStanding           = StandingNone     // a listed person has no voting rights unless the file gives them
 	DefaultRatification       = RatificationNone // a decision needs no approval from an outside authority
-	DefaultBase               = BaseCast         // a threshold is a share of the votes for and against
+	DefaultBase               = BaseCast         // a majority is measured against the votes for and against
 	DefaultTie                = TieStatusQuo     // a tie rejects the proposal; see ruleDefaults for exceptions
 )
 
@@ -64,9 +64,9 @@ type File struct {
 	warnings Problems
 }
 
-// Remarks returns warnings about values in a valid file that may not say what the author meant. Examples are a title
-// that is cut short by a "#", and a UTC offset that Italy did not have on that day. There are at most MaxProblems
-// warnings.
+// Remarks returns the file's warnings, at most MaxProblems. Warnings have the type Problem but do not make the file
+// invalid. They point at values that may not say what the author meant, such as a title that is cut short by a "#", or
+// a UTC offset that Italy did not have on that day.
 func (f *File) Remarks() Problems { return f.warnings }
 
 // MarshalJSON encodes f as a JSON minutes file. Unlike Write, it includes default values. The required lists are
@@ -193,7 +193,7 @@ type Session struct {
 	OpenedAt time.Time   `json:"opened_at"`
 	ClosedAt time.Time   `json:"closed_at,omitzero"` // zero = not stated; never before OpenedAt
 	Place    string      `json:"place,omitempty"`    // a room, an address or a link
-	// PresentCount is the number of attendees who are not listed among the participants.
+	// PresentCount counts only the anonymous attendees. They are in addition to the people in File.Participants.
 	PresentCount *HeadCount `json:"present_count,omitempty"`
 	// WholeDay is true if only the date of the meeting is known. OpenedAt and ClosedAt are then noon in Italy, and are
 	// written as dates.
@@ -217,7 +217,7 @@ type Participant struct {
 	EmployedByDepartment bool   `json:"employed_by_department,omitempty"`
 	// Appointed lists the offices that the participant held in the session, such as chair or secretary.
 	Appointed []Office `json:"appointed,omitempty"`
-	// Body is the kind of organisation, such as an association or a ward, if the participant is one. It is empty for a
+	// Body is the organisation type, such as "association", if the participant is an organisation. It is empty for a
 	// person.
 	Body Body `json:"body,omitempty"`
 	// SpeaksFor lists the constituencies that an organisation represents.
@@ -226,9 +226,9 @@ type Participant struct {
 	Absent bool `json:"-"`
 	// Excused is true if the participant announced the absence. It implies Absent.
 	Excused bool `json:"excused,omitempty"`
-	// From and Until are the times of a late arrival and of an early departure. They are zero if the participant
-	// attended from the start or until the end.
-	From  time.Time `json:"from,omitzero"`
+	// From is when the participant arrived late. It is zero if they attended from the start.
+	From time.Time `json:"from,omitzero"`
+	// Until is when the participant left early. It is zero if they stayed until the end.
 	Until time.Time `json:"until,omitzero"`
 }
 
@@ -246,7 +246,7 @@ type Item struct {
 	// AdmittedBecause is the reason why the item was admitted to the agenda.
 	AdmittedBecause string     `json:"admitted_because,omitempty"`
 	Documents       []Document `json:"documents,omitempty"`
-	// Sources are the questionnaires and focus groups that prepared the item.
+	// Sources are the questionnaires and focus groups that collected opinions on the item before it was decided.
 	Sources       []Source       `json:"sources,omitempty"`
 	Contributions []Contribution `json:"contributions,omitempty"`
 	// Decisions holds the value of the key `decision` (a single decision) or `decisions` (a list); see DecisionPath.
@@ -261,10 +261,10 @@ type Contribution struct {
 	// Seconds is the speaking time, or 0 if it was not measured.
 	Seconds int64  `json:"seconds,omitempty"`
 	Text    string `json:"text,omitempty"`
-	// Answers is the 1-based number of the earlier contribution to the same item that this one responds to, or 0 if
-	// there is none.
+	// Answers is a "reply to" reference: the 1-based number of an earlier contribution on the same agenda item. It is 0
+	// if this contribution is not a reply.
 	Answers int64 `json:"answers,omitempty"`
-	// Reply says whether this contribution accepts the earlier contribution that it responds to (see Answers).
+	// Reply is the verdict on the earlier contribution that is being replied to: accepted, partly accepted or refused.
 	Reply Reply `json:"reply,omitempty"`
 }
 
@@ -272,8 +272,8 @@ type Contribution struct {
 type Decision struct {
 	ID       string `json:"id"` // unique within the session
 	Question string `json:"question,omitempty"`
-	// Sources lists the ids of the questionnaires and focus groups that informed the decision, because they closed
-	// before voting opened. Nil means all those of the agenda item.
+	// Sources lists the ids of the questionnaires and focus groups that informed the decision. These are the ones that
+	// closed before voting opened. Nil means all sources of the agenda item.
 	Sources *[]string `json:"sources,omitempty"`
 	// Options are the alternatives that people could choose; empty for a yes/no question.
 	Options []Option `json:"options,omitempty"`
@@ -283,21 +283,22 @@ type Decision struct {
 	Charter    *Charter    `json:"charter,omitempty"` // nil = no rules were set before the vote
 	// Electorate lists the people who could vote or were consulted, with their ballots.
 	Electorate []Elector `json:"electorate,omitempty"`
-	// PresentCount is the number of voters who are not listed in Electorate. It is valid only with a Tally or a
-	// StatedOutcome, never with individual ballots.
+	// PresentCount counts only the anonymous voters, in addition to the people in Electorate. It is valid only with a
+	// Tally or a StatedOutcome, never with individual ballots.
 	PresentCount *HeadCount `json:"present_count,omitempty"`
 	// Tally has the totals of a secret vote, or of an open vote whose individual ballots are unknown.
 	Tally *Tally `json:"tally,omitempty"`
 	// TallyByConstituency has the subtotals of Tally. Some constituencies may be missing.
 	TallyByConstituency map[Constituency]Tally `json:"tally_by_constituency,omitempty"`
 	ClaimedConsensus    bool                   `json:"claimed_consensus,omitempty"` // the minutes say "by consensus"
-	ClaimedOutcome      Outcome                `json:"claimed_outcome,omitempty"`   // only with ClaimedConsensus
+	// ClaimedOutcome is the result that the minutes report for a decision by consensus. It is empty for a vote.
+	ClaimedOutcome Outcome `json:"claimed_outcome,omitempty"`
 	// StatedOutcome is the outcome as written in the minutes, which can differ from the outcome computed from the
 	// votes.
 	StatedOutcome Outcome `json:"stated_outcome,omitempty"`
 	// Lot describes how a tie was broken by a random draw. It is valid only if the voting rule has TieLot.
 	Lot *Lot `json:"lot,omitempty"`
-	// Acts are the steps that followed the vote, such as an objection or the implementation.
+	// Acts are the events in the decision's history other than ballots, such as objections and the implementation.
 	Acts []Act `json:"acts,omitempty"`
 	// Disputes are the complaints that the minutes of this decision are wrong, oldest first. An import records them
 	// only if the decision is new. It never changes recorded disputes.
@@ -311,7 +312,7 @@ type Decision struct {
 type Charter struct {
 	Rule         *Rule        `json:"rule,omitempty"`         // nil = no rule was recorded
 	Ratification Ratification `json:"ratification,omitempty"` // "" = none
-	Secret       bool         `json:"secret,omitempty"`       // the file has totals instead of ballots
+	Secret       bool         `json:"secret,omitempty"`       // a secret ballot: individual votes are not recorded
 	Ratifier     string       `json:"ratifier,omitempty"`     // who ratifies, as free text; only with a Ratification
 	// Confirmer is the id of the participant who confirms or rejects the result on behalf of the ratifier.
 	Confirmer string `json:"confirmer,omitempty"`
@@ -338,15 +339,15 @@ type Rule struct {
 	Tie Tie `json:"tie,omitempty"`
 	// Chair is the id of the voter who breaks ties. It is set only with TieChair.
 	Chair string `json:"chair,omitempty"`
-	// Holder is the id of the voter who decides alone. It is set only with MethodSole.
+	// Holder is the sole decider: the id of the voter who decides alone. It is set only with MethodSole.
 	Holder string `json:"holder,omitempty"`
-	// Constituencies are the conditions of MethodConstituencies, all of which must pass.
+	// Constituencies holds one condition per stakeholder group, such as "a majority of the service users". With
+	// MethodConstituencies, a proposal must meet all of them.
 	Constituencies []ConstituencyRule `json:"constituencies,omitempty"`
 	Quorum         *Quorum            `json:"quorum,omitempty"`
 	Veto           []string           `json:"veto,omitempty"`         // voters whose vote against rejects the proposal
-	RequiresFor    []string           `json:"requires_for,omitempty"` // voters whose vote for is required
-	// MinMembersFor is the minimum number of people who must vote in favour, regardless of their weights. Zero means no
-	// minimum.
+	RequiresFor    []string           `json:"requires_for,omitempty"` // ids of the voters who must vote yes
+	// MinMembersFor is the minimum number of yes-voters, regardless of their weights. Zero means no minimum.
 	MinMembersFor int64 `json:"min_members_for,omitempty"`
 	// Requires lists the constituencies (stakeholder groups) that must support an option in approval voting. At least
 	// half of each listed constituency must approve the option.
@@ -356,33 +357,33 @@ type Rule struct {
 	MinSupport Fraction `json:"min_support,omitzero"`
 	// Dots is the number of dots (points) that each voter distributes among the options with MethodDots.
 	Dots int64 `json:"dots,omitempty"`
-	// Most is the maximum number of dots that a voter may put on one option. It defaults to Dots.
+	// Most is the per-option limit in dot voting: how many points a voter may give one option. It defaults to Dots.
 	Most int64 `json:"most,omitempty"`
-	// Count is the counting method for MethodRanked. It defaults to Schulze for one winner and to STV for several.
+	// Count names the algorithm that tallies ranked ballots. It defaults to Schulze for one winner and STV for several.
 	Count Counting `json:"count,omitempty"`
 	// Places is the number of winners in a choice among options. Zero means one.
 	Places int64 `json:"places,omitempty"`
-	// SecondCall allows the vote to be repeated with a lower quorum if it misses its quorum. Nil means that it cannot
-	// be repeated.
+	// SecondCall holds the settings for a repeat vote with a lower quorum, in case too few voters attend. Nil means
+	// that the vote cannot be repeated.
 	SecondCall *SecondCall `json:"second_call,omitempty"`
-	// Call is CallSecond if this vote is the repeat ("second call") of a vote that missed its quorum. Otherwise it is
-	// empty.
+	// Call is the voting attempt. It is empty for a first vote, and CallSecond for a repeat after a missed quorum.
 	Call Call `json:"call,omitempty"`
 }
 
-// SecondCall describes the repeat of a vote that missed its quorum. The repeat has a lower quorum.
+// SecondCall holds the settings for a repeat vote. If a vote misses its quorum, bylaws often allow a "second call" with
+// a lower quorum.
 type SecondCall struct {
-	Quorum       *Quorum `json:"quorum,omitempty"`        // nil = no quorum
+	Quorum       *Quorum `json:"quorum,omitempty"`        // the lower quorum for the repeat vote; nil = no quorum
 	AfterMinutes int64   `json:"after_minutes,omitempty"` // minimum wait after the first vote
 }
 
 // ConstituencyRule is a condition that the voters of one or more constituencies have to meet together.
 type ConstituencyRule struct {
-	// Of lists the constituencies whose votes are counted together.
+	// Of lists the stakeholder groups that the condition covers, as in "a majority of users". Their votes are pooled.
 	Of        []Constituency `json:"of"`
 	Threshold Threshold      `json:"threshold,omitzero"`
 	Base      Base           `json:"base,omitempty"`
-	// MinPresent is the number of these voters who must be present, regardless of their weights. Zero means no minimum.
+	// MinPresent is how many voters from the covered groups must attend, regardless of weights. Zero means no minimum.
 	MinPresent int64 `json:"min_present,omitempty"`
 }
 
@@ -402,8 +403,7 @@ type Quorum struct {
 // Elector is one person in the electorate of a decision, with that person's voting rights and ballot.
 type Elector struct {
 	Participant string `json:"participant"`
-	// Standing is the person's voting rights, for example a binding vote or only being consulted. Empty means
-	// StandingNone.
+	// Standing is the level of voting rights, for example "binding_vote" or "consulted". Empty means no rights.
 	Standing Standing `json:"standing,omitempty"`
 	// Weight is the number of votes that the person holds, from 1 to MaxNumber.
 	Weight int64 `json:"weight"`
@@ -416,11 +416,11 @@ type Elector struct {
 	Recused bool `json:"recused,omitempty"`
 	// Advice is the non-binding opinion of a person with StandingConsulted.
 	Advice Choice `json:"advice,omitempty"`
-	// Cast is true if the person took part in a secret vote.
+	// Cast is true if the person cast a secret ballot. The ballot's content is not recorded.
 	Cast bool `json:"cast,omitempty"`
 	// BallotBy says who entered the ballot. It is empty if that is unknown.
 	BallotBy BallotBy `json:"ballot_by,omitempty"`
-	// Choices is the ballot in a choice among several options. For a person with StandingConsulted it is only advice.
+	// Choices holds the options that the person picked. If the person is only consulted, they count as advice.
 	Choices *Choices `json:"choices,omitempty"`
 	// Ranking replaces Choices with MethodRanked.
 	Ranking *Ranking `json:"ranking,omitempty"`
@@ -453,18 +453,18 @@ func (t Tally) Sum() int64 { return t.For + t.Against + t.Abstain }
 const Electorate = "electorate"
 
 // Act is a step that followed a decision, such as an objection, a ratification or the implementation. It may take place
-// in the session or later. actKeys in check_act.go lists the keys that each kind of act allows.
+// in the session or later. check_act.go lists the keys that each kind of act allows.
 type Act struct {
 	Kind     ActKind `json:"kind"`
 	By       string  `json:"by,omitempty"`       // id of the participant who acted, or Electorate for all voters
 	Objector string  `json:"objector,omitempty"` // id of the participant who raised the objection
 	// AllowedByRule is true if the person who dismissed an objection was entitled to do so by the voting rule.
 	AllowedByRule bool `json:"allowed_by_rule,omitempty"`
-	// SameAsOutcome says whether the ratifier's final decision followed the vote. It is set only for ActFinalAct.
+	// SameAsOutcome is true if the ratifying authority agreed with the vote. It is nil unless this is its ruling.
 	SameAsOutcome *bool `json:"same_as_outcome,omitempty"`
 	// Owner is the id of the participant who is responsible for the implementation.
 	Owner string `json:"owner,omitempty"`
-	// Due is the deadline for the implementation.
+	// Due is the deadline for carrying out the decision, if this event sets one.
 	Due      Deadline  `json:"due,omitzero"`
 	At       time.Time `json:"at,omitzero"` // zero = not stated; never before the session was opened
 	WholeDay bool      `json:"-"`           // only the day of At is known

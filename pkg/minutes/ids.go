@@ -11,8 +11,9 @@ import (
 // The event log accepts any text as a person's short id or as the name of a mandate, for example "Associazione Sole".
 // Minutes files accept only valid ids, because ids become parts of URLs. This file converts such texts for an export.
 
-// toIDs maps each text to a valid id. It keeps valid ids and transliterates other texts. Different texts get
-// different ids, and the same list always gives the same ids. The empty text stays empty.
+// toIDs maps each text to a valid id. A text that is already a valid id is kept. Any other text is converted by
+// slugify, and gets a suffix such as "-2" if that id is taken. The same list always gives the same ids. The empty text
+// stays empty.
 func toIDs(texts []string) map[string]string {
 	idByText, usedIDs := map[string]string{"": ""}, map[string]bool{}
 	for _, text := range texts { // valid ids first, so that no generated id takes their place
@@ -26,12 +27,12 @@ func toIDs(texts []string) map[string]string {
 			continue
 		}
 
-		stem := transliterate(text)
-		id := stem
+		slug := slugify(text) // never the reserved id
+		id := slug
 		for n := 2; usedIDs[id]; n++ {
 			suffix := "-" + strconv.Itoa(n)
-			stemLength := min(len(stem), MaxIDLength-len(suffix))
-			id = stem[:stemLength] + suffix
+			slugLength := min(len(slug), MaxIDLength-len(suffix))
+			id = slug[:slugLength] + suffix
 		}
 		idByText[text], usedIDs[id] = id, true
 	}
@@ -42,9 +43,9 @@ func toIDs(texts []string) map[string]string {
 // fallbackID is the id given to a text that has no ASCII letter or digit, or that would give a reserved id.
 const fallbackID = "x"
 
-// transliterate converts text to a valid id. It drops accents, replaces other invalid characters with hyphens, and
+// slugify converts text to a valid id. It drops accents, replaces other invalid characters with hyphens, and
 // truncates the result to MaxIDLength.
-func transliterate(text string) string {
+func slugify(text string) string {
 	var builder strings.Builder
 	for _, c := range norm.NFKD.String(text) {
 		switch {

@@ -9,51 +9,53 @@ import (
 	"tavolo/pkg/typed"
 )
 
-// This file defines key tables. A key table lists the fields of one kind of object in a minutes file, and each field
-// says how the value of its key is read and written. The reader, the writer, the suggestions for misspelt keys and the
-// test of the JSON schema all use these tables.
+// This file defines object codecs. An object codec lists the fields of one kind of object in a minutes file, and each
+// field codec says how the value of its key is read and written. The reader, the writer, the suggestions for misspelt
+// keys and the test of the JSON schema all use these codecs.
 
-// field describes how one key of a YAML or JSON object is read into, and written from, a Go value of type T.
-type field[T any] struct {
+// fieldCodec converts one key of a YAML or JSON object to and from a field of the Go type T.
+type fieldCodec[T any] struct {
 	key        string
 	required   bool
 	enumValues []string // allowed values of an enumeration
 	// child describes the keys of the nested object, if the field's value is an object or a list of objects. Otherwise
 	// it is nil.
-	child keyTable
+	child anyObjectCodec
 	read  func(r *reader, n *node, into *T)
-	write func(from *T) *node // returns nil if there is no value or only the default
+	write func(from *T) *node // encodes the field as a syntax tree node; nil if it is empty or the default
 }
 
-// object describes how one kind of YAML or JSON object maps to the Go type T. It is also called a key table, because it
-// has one field for each allowed key.
-type object[T any] struct {
+// objectCodec converts one kind of YAML or JSON object to and from the Go type T. It has one fieldCodec for each
+// allowed key.
+type objectCodec[T any] struct {
 	name       string // name in the schema
 	inline     bool   // written on one line in YAML
 	defaults   T      // defaults of omitted keys
-	fields     []field[T]
+	fields     []fieldCodec[T]
 	beforeRead func(n *node)                     // rewrites an alternative notation in n; may be nil
 	afterRead  func(r *reader, n *node, into *T) // runs after all keys were read; may be nil
 }
 
-// keyTable is the non-generic view of an object[T], for code that walks over all the keys of the format.
-type keyTable interface {
-	describe(visit func(object, key string, required bool, words []string, child keyTable))
+// anyObjectCodec is an objectCodec of any type. It lets code list all the keys that a minutes file can have.
+type anyObjectCodec interface {
+	forEachKey(visit func(object, key string, required bool, enumValues []string, child anyObjectCodec))
 }
 
-// describe calls visit for each key of the object. See keyTable.
-func (o *object[T]) describe(visit func(object, key string, required bool, words []string, child keyTable)) {
+// forEachKey calls visit for each allowed key of the object. child is the codec of the key's nested object, or nil.
+func (o *objectCodec[T]) forEachKey(
+	visit func(object, key string, required bool, enumValues []string, child anyObjectCodec),
+) {
 	for _, f := range o.fields {
 		visit(o.name, f.key, f.required, f.enumValues, f.child)
 	}
 }
 
-func (o *object[T]) keys() []string {
-	return mapSlice(o.fields, func(f field[T]) string { return f.key })
+func (o *objectCodec[T]) keys() []string {
+	return mapSlice(o.fields, func(f fieldCodec[T]) string { return f.key })
 }
 
 // read decodes the object node n into a T, starting from the defaults. It reports unknown, empty and missing keys to r.
-func (o *object[T]) read(r *reader, n *node) T {
+func (o *objectCodec[T]) read(r *reader, n *node) T {
 	value := o.defaults
 	if n.kind != objectNode {
 		r.reportBadType(n, "minutes/expects-object")
@@ -95,7 +97,7 @@ func (o *object[T]) read(r *reader, n *node) T {
 	return value
 }
 
-func (o *object[T]) findField(key string) *field[T] {
+func (o *objectCodec[T]) findField(key string) *fieldCodec[T] {
 	for i := range o.fields {
 		if o.fields[i].key == key {
 			return &o.fields[i]
@@ -105,7 +107,7 @@ func (o *object[T]) findField(key string) *field[T] {
 }
 
 // write encodes a T as an object node. It omits the keys that are empty or have their default value.
-func (o *object[T]) write(from *T) *node {
+func (o *objectCodec[T]) write(from *T) *node {
 	n := &node{kind: objectNode, inline: o.inline}
 	for _, f := range o.fields {
 		if child := f.write(from); child != nil {
@@ -131,13 +133,13 @@ func (r *reader) reportBadType(n *node, code string) {
 }
 
 // asRequired returns a copy of f whose key must be present in the file.
-func (f field[T]) asRequired() field[T] {
+func (f fieldCodec[T]) asRequired() fieldCodec[T] {
 	f.required = true
 	return f
 }
 
 // withEmptyList returns a copy of the list field f that is written as [] when it is empty, instead of being omitted.
-func (f field[T]) withEmptyList() field[T] {
+func (f fieldCodec[T]) withEmptyList() fieldCodec[T] {
 	write := f.write
 	f.write = func(from *T) *node {
 		if n := write(from); n != nil {
@@ -149,37 +151,37 @@ func (f field[T]) withEmptyList() field[T] {
 	return f
 }
 
-// The functions below construct fields, one for each type of value. Their argument locate returns the address of the
-// field's value within a T.
+// The functions below construct field codecs, one for each type of value. Their argument fieldAddr returns the address
+// of the value within a T.
 
-// valueField returns the field (the reader and writer of one key) for a single value. locate returns the address of the
+// valueField returns the codec for a YAML or JSON key that holds a single value. fieldAddr returns the address of that
 // value within a T. The key is not written if the value equals defaultValue.
 func valueField[T any, V comparable](
-	key string, defaultValue V, locate func(*T) *V, read func(*reader, *node) V, write func(V) *node,
-) field[T] {
-	return field[T]{
+	key string, defaultValue V, fieldAddr func(*T) *V, read func(*reader, *node) V, write func(V) *node,
+) fieldCodec[T] {
+	return fieldCodec[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = read(r, n) },
+		read: func(r *reader, n *node, into *T) { *fieldAddr(into) = read(r, n) },
 		write: func(from *T) *node {
-			if *locate(from) == defaultValue {
+			if *fieldAddr(from) == defaultValue {
 				return nil
 			}
-			return write(*locate(from))
+			return write(*fieldAddr(from))
 		},
 	}
 }
 
-// optionalField returns a field that is stored as a pointer, so that an omitted key (nil) differs from a zero value.
+// optionalField returns the codec for a pointer field, so that an omitted key (nil) differs from a zero value.
 func optionalField[T, V any](
-	key string, locate func(*T) **V, read func(*reader, *node) V, write func(*V) *node,
-) field[T] {
+	key string, fieldAddr func(*T) **V, read func(*reader, *node) V, write func(*V) *node,
+) fieldCodec[T] {
 	readPointer := func(r *reader, n *node) *V { return new(read(r, n)) }
-	return valueField(key, nil, locate, readPointer, write)
+	return valueField(key, nil, fieldAddr, readPointer, write)
 }
 
-// textField returns a field for a free text. locate returns the address of the value within a T.
-func textField[T any](key string, locate func(*T) *string) field[T] {
-	return valueField(key, "", locate, textReader(key), newTextNode)
+// textField returns the field codec for a free text. fieldAddr returns the address of the value within a T.
+func textField[T any](key string, fieldAddr func(*T) *string) fieldCodec[T] {
+	return valueField(key, "", fieldAddr, textReader(key), newTextNode)
 }
 
 // textReader returns a function that reads the free text under key. The function reports a text that is too long, and
@@ -201,13 +203,13 @@ func textReader(key string) func(*reader, *node) string {
 	}
 }
 
-// textsField returns a field for a list of free texts.
-func textsField[T any](key string, locate func(*T) *[]string) field[T] {
-	return field[T]{
+// textsField returns the field codec for a list of free texts.
+func textsField[T any](key string, fieldAddr func(*T) *[]string) fieldCodec[T] {
+	return fieldCodec[T]{
 		key:  key,
-		read: func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, textReader(key)) },
+		read: func(r *reader, n *node, into *T) { *fieldAddr(into) = readList(r, n, textReader(key)) },
 		write: func(from *T) *node {
-			return newListNode(*locate(from), oneLine, func(s *string) *node { return newTextNode(*s) })
+			return newListNode(*fieldAddr(from), oneLine, func(s *string) *node { return newTextNode(*s) })
 		},
 	}
 }
@@ -228,9 +230,9 @@ func newDateNode[W ~string](date W) *node {
 	return &node{kind: textNode, value: string(date), unquoted: true}
 }
 
-// idField returns a field for an id. locate returns the address of the value within a T.
-func idField[T any](key string, locate func(*T) *string) field[T] {
-	return valueField(key, "", locate, readID, newTextNode)
+// idField returns the field codec for an id. fieldAddr returns the address of the value within a T.
+func idField[T any](key string, fieldAddr func(*T) *string) fieldCodec[T] {
+	return valueField(key, "", fieldAddr, readID, newTextNode)
 }
 
 // readID reads an id, and returns "" if it is invalid. An unquoted number such as 007 is accepted as the text "007".
@@ -243,11 +245,11 @@ func readID(r *reader, n *node) string {
 	return n.value
 }
 
-// enumField returns a field for an enumeration with the given allowed values.
-func enumField[T any, W ~string](key string, values []W, defaultValue W, locate func(*T) *W) field[T] {
+// enumField returns the field codec for an enumeration with the given allowed values.
+func enumField[T any, W ~string](key string, values []W, defaultValue W, fieldAddr func(*T) *W) fieldCodec[T] {
 	allowed := toStrings(values)
 	read := func(r *reader, n *node) W { return W(r.readEnum(n, allowed)) }
-	f := valueField(key, defaultValue, locate, read, newTextNode)
+	f := valueField(key, defaultValue, fieldAddr, read, newTextNode)
 	f.enumValues = allowed
 	return f
 }
@@ -278,9 +280,9 @@ func (r *reader) readEnum(n *node, allowed []string) string {
 	return ""
 }
 
-// numberField returns a field for a whole number of at least minimum. The key is not written if it equals defaultValue.
-func numberField[T any](key string, minimum, defaultValue int64, locate func(*T) *int64) field[T] {
-	return valueField(key, defaultValue, locate, numberReader(minimum), newNumberNode)
+// numberField returns the codec for a whole number of at least minimum. The key is omitted if it equals defaultValue.
+func numberField[T any](key string, minimum, defaultValue int64, fieldAddr func(*T) *int64) fieldCodec[T] {
+	return valueField(key, defaultValue, fieldAddr, numberReader(minimum), newNumberNode)
 }
 
 // numberReader returns a function that reads a whole number of at least minimum.
@@ -321,9 +323,9 @@ func shortenNumber(s string) string {
 	return shortenTo(s, maxDigits)
 }
 
-// boolField returns a field for a boolean. locate returns the address of the value within a T.
-func boolField[T any](key string, defaultValue bool, locate func(*T) *bool) field[T] {
-	return valueField(key, defaultValue, locate, readBool, newBoolNode)
+// boolField returns the field codec for a boolean. fieldAddr returns the address of the value within a T.
+func boolField[T any](key string, defaultValue bool, fieldAddr func(*T) *bool) fieldCodec[T] {
+	return valueField(key, defaultValue, fieldAddr, readBool, newBoolNode)
 }
 
 func newBoolNode(v bool) *node { return &node{kind: boolNode, value: strconv.FormatBool(v)} }
@@ -337,29 +339,30 @@ func readBool(r *reader, n *node) bool {
 	return strings.EqualFold(n.value, "true")
 }
 
-// objectField returns a field for an optional nested object.
-func objectField[T, E any](key string, table *object[E], locate func(*T) **E) field[T] {
-	f := optionalField(key, locate, table.read, table.write)
-	f.child = table
+// objectField returns the codec for an optional nested object. T stores the object as a *E, which is nil if the key is
+// omitted. fieldAddr returns the address of that pointer.
+func objectField[T, E any](key string, nested *objectCodec[E], fieldAddr func(*T) **E) fieldCodec[T] {
+	f := optionalField(key, fieldAddr, nested.read, nested.write)
+	f.child = nested
 	return f
 }
 
-// requiredObjectField returns a field for a nested object that must be present.
-func requiredObjectField[T, E any](key string, table *object[E], locate func(*T) *E) field[T] {
-	return field[T]{
-		key: key, child: table, required: true,
-		read:  func(r *reader, n *node, into *T) { *locate(into) = table.read(r, n) },
-		write: func(from *T) *node { return table.write(locate(from)) },
+// requiredObjectField returns the field codec for a nested object that must be present.
+func requiredObjectField[T, E any](key string, nested *objectCodec[E], fieldAddr func(*T) *E) fieldCodec[T] {
+	return fieldCodec[T]{
+		key: key, child: nested, required: true,
+		read:  func(r *reader, n *node, into *T) { *fieldAddr(into) = nested.read(r, n) },
+		write: func(from *T) *node { return nested.write(fieldAddr(from)) },
 	}
 }
 
-// listField returns a field for a list of objects. An entry that cannot be decoded stays in the list, so that the
-// indexes of the slice match those of the file.
-func listField[T, E any](key string, table *object[E], locate func(*T) *[]E) field[T] {
-	return field[T]{
-		key: key, child: table,
-		read:  func(r *reader, n *node, into *T) { *locate(into) = readList(r, n, table.read) },
-		write: func(from *T) *node { return newListNode(*locate(from), multiLine, table.write) },
+// listField returns the field codec for a list of objects. An entry that cannot be decoded stays in the list, so that
+// the indexes of the slice match those of the file.
+func listField[T, E any](key string, nested *objectCodec[E], fieldAddr func(*T) *[]E) fieldCodec[T] {
+	return fieldCodec[T]{
+		key: key, child: nested,
+		read:  func(r *reader, n *node, into *T) { *fieldAddr(into) = readList(r, n, nested.read) },
+		write: func(from *T) *node { return newListNode(*fieldAddr(from), multiLine, nested.write) },
 	}
 }
 
@@ -406,12 +409,12 @@ func newMapNode[K ~string, V any](values map[K]V, write func(V) *node) *node {
 	return n
 }
 
-// codesField returns the field (the reader and writer of one key) for a list of ids or codes. Reading reports
-// duplicates. enumValues lists the allowed codes of an enumeration, and is nil otherwise.
+// codesField returns the codec for a YAML or JSON key that holds a list of ids or codes. A duplicate in the list is an
+// error. fieldAddr returns the list's address within a T. enumValues lists the allowed codes, or is nil.
 func codesField[T any, W ~string](
-	key string, enumValues []W, readCode func(*reader, *node) string, locate func(*T) *[]W,
-) field[T] {
-	return field[T]{
+	key string, enumValues []W, readCode func(*reader, *node) string, fieldAddr func(*T) *[]W,
+) fieldCodec[T] {
+	return fieldCodec[T]{
 		key: key, enumValues: toStrings(enumValues),
 		read: func(r *reader, n *node, into *T) {
 			codes := readList(r, n, func(r *reader, entry *node) W { return W(readCode(r, entry)) })
@@ -422,8 +425,8 @@ func codesField[T any, W ~string](
 				}
 				seen[code] = true
 			}
-			*locate(into) = codes
+			*fieldAddr(into) = codes
 		},
-		write: func(from *T) *node { return newListNode(*locate(from), oneLine, newCodeNode) },
+		write: func(from *T) *node { return newListNode(*fieldAddr(from), oneLine, newCodeNode) },
 	}
 }

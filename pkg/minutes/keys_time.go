@@ -34,9 +34,9 @@ func dateTimeNode(t time.Time) *node {
 	return newDateNode(formatDateTime(t))
 }
 
-// dateTimeField returns a field for a date with a time of day.
-func dateTimeField[T any](key string, locate func(*T) *time.Time) field[T] {
-	return valueField(key, time.Time{}, locate, readDateTime, dateTimeNode)
+// dateTimeField returns the field codec for a date with a time of day.
+func dateTimeField[T any](key string, fieldAddr func(*T) *time.Time) fieldCodec[T] {
+	return valueField(key, time.Time{}, fieldAddr, readDateTime, dateTimeNode)
 }
 
 // isDay reports whether a node has a date without a time.
@@ -48,13 +48,13 @@ func noon(day time.Time) time.Time {
 	return withFixedOffset(time.Date(day.Year(), day.Month(), day.Day(), 12, 0, 0, 0, italianTime()))
 }
 
-// dayOrTimeField returns a field for a date with an optional time of day. If the time of day is omitted, reading
-// stores noon and sets wholeDay.
-func dayOrTimeField[T any](key string, locate func(*T) (timestamp *time.Time, wholeDay *bool)) field[T] {
-	return field[T]{
+// dayOrTimeField returns the field codec for a date with an optional time of day. If the time of day is omitted,
+// reading stores noon and sets wholeDay.
+func dayOrTimeField[T any](key string, fieldAddr func(*T) (timestamp *time.Time, wholeDay *bool)) fieldCodec[T] {
+	return fieldCodec[T]{
 		key: key,
 		read: func(r *reader, n *node, into *T) {
-			timestamp, wholeDay := locate(into)
+			timestamp, wholeDay := fieldAddr(into) // pointers to the two struct fields to fill
 			if !isDay(n) {
 				*timestamp = readDateTime(r, n)
 				return
@@ -69,7 +69,7 @@ func dayOrTimeField[T any](key string, locate func(*T) (timestamp *time.Time, wh
 			*timestamp, *wholeDay = noon(day), true
 		},
 		write: func(from *T) *node {
-			timestamp, wholeDay := locate(from)
+			timestamp, wholeDay := fieldAddr(from) // pointers to the two struct fields to encode
 			if *wholeDay && !timestamp.IsZero() {
 				return newDateNode(formatDay(*timestamp))
 			}
@@ -81,9 +81,9 @@ func dayOrTimeField[T any](key string, locate func(*T) (timestamp *time.Time, wh
 // timeOfDayPattern matches a time such as 15:30 or 9.05.
 var timeOfDayPattern = regexp.MustCompile(`^([0-9]{1,2})[:.]([0-9]{2})$`)
 
-// timeOfDayField returns a field for a time that may be written without its date; see readTimeOfDay.
-func timeOfDayField[T any](key string, locate func(*T) *time.Time) field[T] {
-	return valueField(key, time.Time{}, locate, readTimeOfDay, dateTimeNode)
+// timeOfDayField returns the field codec for a time that may be written without its date; see readTimeOfDay.
+func timeOfDayField[T any](key string, fieldAddr func(*T) *time.Time) fieldCodec[T] {
+	return valueField(key, time.Time{}, fieldAddr, readTimeOfDay, dateTimeNode)
 }
 
 // readTimeOfDay reads either a full date and time, or a time such as "15:30" on the day when the session opened.
@@ -122,9 +122,9 @@ func sessionDay(n *node) string {
 	return "2000-01-01"
 }
 
-// deadlineField returns a field for a deadline, which is a date with an optional time of day.
-func deadlineField[T any](key string, locate func(*T) *Deadline) field[T] {
-	return valueField(key, Deadline{}, locate, readDeadline, func(d Deadline) *node {
+// deadlineField returns the field codec for a deadline, which is a date with an optional time of day.
+func deadlineField[T any](key string, fieldAddr func(*T) *Deadline) fieldCodec[T] {
+	return valueField(key, Deadline{}, fieldAddr, readDeadline, func(d Deadline) *node {
 		return newDateNode(d.String())
 	})
 }
@@ -142,9 +142,9 @@ func readDeadline(r *reader, n *node) Deadline {
 // undeclaredKey is the key in a head count for the people whose constituency is unknown.
 const undeclaredKey = "undeclared"
 
-// headCountField returns a field for a number of people, written as one total or as a number for each constituency.
-func headCountField[T any](key string, locate func(*T) **HeadCount) field[T] {
-	return valueField(key, nil, locate, (*reader).readHeadCount, func(count *HeadCount) *node {
+// headCountField returns the codec for a number of people, written as one total or as a number for each constituency.
+func headCountField[T any](key string, fieldAddr func(*T) **HeadCount) fieldCodec[T] {
+	return valueField(key, nil, fieldAddr, (*reader).readHeadCount, func(count *HeadCount) *node {
 		if len(*count) == 0 {
 			return nil
 		}

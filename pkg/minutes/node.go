@@ -115,21 +115,21 @@ func joinPath(path, key string) string {
 // file. `decision` and `decisions[0]` are equivalent. If the file omits the key, Place returns the position of the
 // nearest enclosing object or list. If f did not come from Parse, it returns 0, 0.
 func (f *File) Place(path string) (line, column int) {
-	n := f.root
-	if n == nil {
+	currentNode := f.root // start at the root of the file's syntax tree
+	if currentNode == nil {
 		return 0, 0
 	}
 
 	for path != "" {
 		var next *node
-		next, path = followPath(n, path)
+		next, path = followPath(currentNode, path)
 		if next == nil {
 			break
 		}
-		n = next
+		currentNode = next
 	}
 
-	return n.line, n.column
+	return currentNode.line, currentNode.column
 }
 
 // followPath returns the child of n that the first key or index of path selects, and the rest of the path. The child is
@@ -171,11 +171,12 @@ func followPath(n *node, path string) (child *node, rest string) {
 // single key `decision` instead of a list, the path is "items[0].decision".
 func (f *File) DecisionPath(itemIndex, decisionIndex int) string {
 	path := itemPath(itemIndex)
-	hasSingleKey := f.root.get("items").entry(itemIndex).get("decision") != nil
+	// An item has either the singular key "decision" or the list "decisions".
+	usesSingularKey := f.root.get("items").entry(itemIndex).get("decision") != nil
 	if f.root == nil { // f was not parsed, so use the form that Write would choose
-		hasSingleKey = itemIndex < len(f.Items) && len(f.Items[itemIndex].Decisions) == 1
+		usesSingularKey = itemIndex < len(f.Items) && len(f.Items[itemIndex].Decisions) == 1
 	}
-	if hasSingleKey {
+	if usesSingularKey {
 		return path + ".decision"
 	}
 

@@ -39,9 +39,9 @@ type Lot struct {
 	Drawn []string `json:"drawn,omitempty"`
 }
 
-var lotKeyTable = object[Lot]{
+var lotCodec = objectCodec[Lot]{
 	name: "lot", inline: true,
-	fields: []field[Lot]{
+	fields: []fieldCodec[Lot]{
 		textField("seed", func(l *Lot) *string { return &l.Seed }),
 		textsField("drawn", func(l *Lot) *[]string { return &l.Drawn }),
 	},
@@ -54,9 +54,9 @@ type Choices map[string]int64
 // Ranking lists option ids from the most to the least preferred. Options of equal rank share an inner list.
 type Ranking [][]string
 
-var optionKeyTable = object[Option]{
+var optionCodec = objectCodec[Option]{
 	name: "option", inline: true,
-	fields: []field[Option]{
+	fields: []fieldCodec[Option]{
 		idField("id", func(o *Option) *string { return &o.ID }).asRequired(),
 		textField("title", func(o *Option) *string { return &o.Title }),
 		numberField("votes", 0, 0, func(o *Option) *int64 { return &o.Votes }),
@@ -109,8 +109,8 @@ func readRanking(r *reader, n *node) Ranking {
 
 // rankingNode encodes a ranked ballot as a list of option ids, with a nested list for options of equal rank.
 func rankingNode(ranking *Ranking) *node {
-	return newListNode(*ranking, oneLine, func(rank *[]string) *node {
-		optionIDs := *rank
+	return newListNode(*ranking, oneLine, func(idsOfEqualRank *[]string) *node {
+		optionIDs := *idsOfEqualRank
 		if len(optionIDs) == 1 {
 			return newCodeNode(&optionIDs[0])
 		}
@@ -143,26 +143,26 @@ func flattenMethod(rule *node) {
 	}
 }
 
-// hasChoice reports whether the elector has a ballot for a decision among several options.
-func (e *Elector) hasChoice() bool { return e.Choices != nil || e.Ranking != nil }
+// pickedOptions reports whether the elector voted on a list of options, by selecting (Choices) or ordering (Ranking).
+func (e *Elector) pickedOptions() bool { return e.Choices != nil || e.Ranking != nil }
 
 // marksByOption returns the number that the elector's ballot gives to each option, by option id. The number is the
 // 1-based rank on a ranked ballot, and otherwise the dots (points) for the option.
 func (e *Elector) marksByOption() map[string]int64 {
-	marks := map[string]int64{}
+	rankOrPointsByOption := map[string]int64{}
 	if e.Choices != nil {
-		maps.Copy(marks, *e.Choices)
+		maps.Copy(rankOrPointsByOption, *e.Choices)
 	}
 
 	if e.Ranking != nil {
 		for rank, ids := range *e.Ranking {
 			for _, id := range ids {
-				marks[id] = int64(rank) + 1
+				rankOrPointsByOption[id] = int64(rank) + 1
 			}
 		}
 	}
 
-	return marks
+	return rankOrPointsByOption
 }
 
 // checkOptions validates the options of a decision and the ballots cast on them. In a yes/no decision, it reports the
@@ -250,9 +250,9 @@ func (c *checker) checkOptionIDs(options []Option, n *node) idSet {
 	return ids
 }
 
-// checkOptionResults checks how a decision among several options states its result. An open vote must not state any
-// totals, because they are computed from the ballots. A secret vote has no ballots, so it states the result of each
-// option.
+// checkOptionResults checks how a decision among several options states its result. If the vote is not secret, the file
+// lists the ballots and must not state totals. If the vote is secret, the file cannot list ballots, so it must state
+// the outcome and the winning options instead.
 func (c *checker) checkOptionResults(d *Decision, n *node) {
 	const problemCode = "minutes/options-need-ballots"
 	c.reportKeys(n, problemCode, "tally", "tally_by_constituency", "claimed_consensus", "present_count")
@@ -267,7 +267,7 @@ func (c *checker) checkOptionResults(d *Decision, n *node) {
 	hasWinner := slices.ContainsFunc(d.Options, func(o Option) bool { return o.Place > 0 })
 	isAdopted := d.StatedOutcome == OutcomeAdopted
 	if d.StatedOutcome == "" || isAdopted != hasWinner { // the outcome is required, and must agree with the options
-		c.report(n.get("charter").get("secret"), "minutes/options-in-secret")
+		c.report(n.get("charter").get("secret"), "minutes/options-in-secret") // says what a secret vote must state
 	}
 }
 
@@ -275,7 +275,7 @@ func (c *checker) checkOptionResults(d *Decision, n *node) {
 // is advice, so it may appear even in a secret vote.
 func (c *checker) checkChoices(d *Decision, rule *Rule, elector *Elector, n *node, optionIDs idSet) {
 	c.reportKeys(n, "minutes/ballot-among-options", "ballot", "advice")
-	if !elector.hasChoice() {
+	if !elector.pickedOptions() {
 		return
 	}
 

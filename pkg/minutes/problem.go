@@ -32,7 +32,7 @@ type Problems []Problem
 // Error returns one line for each problem in English: `FILE:LINE:COLUMN PATH: sentence`.
 func (ps Problems) Error() string { return ps.Text("en") }
 
-// Text returns one line for each problem in "it" or "en".
+// Text returns one line for each problem. lang is the language code: "it" for Italian or "en" for English.
 func (ps Problems) Text(lang string) string {
 	return strings.Join(mapSlice(ps, func(p Problem) string { return p.Text(lang) }), "\n")
 }
@@ -56,8 +56,8 @@ const variantSeparator = "~"
 // messageVariants are the names of the problem arguments that select a more specific message, in order of priority.
 var messageVariants = []string{"near", "belongs", "comment", "program"}
 
-// sentenceKeys returns the sorted catalogue keys of all problem messages, including their variants.
-var sentenceKeys = sync.OnceValue(func() []string {
+// problemMessageKeys returns the sorted translation keys of all problem messages, such as "minutes/unknown-key".
+var problemMessageKeys = sync.OnceValue(func() []string {
 	return slices.DeleteFunc(catalogue.Minutes.Codes(catalogue.English), func(key string) bool {
 		return !strings.HasPrefix(key, "minutes/")
 	})
@@ -68,12 +68,12 @@ func (p Problem) Sentence(lang string) string {
 	// Some arguments select a more specific message, such as "minutes/unknown-key~near", which suggests a similar key.
 	for _, arg := range messageVariants {
 		variantKey := p.Code + variantSeparator + arg
-		if _, hasArg := p.Args[arg]; hasArg && slices.Contains(sentenceKeys(), variantKey) {
+		if _, hasArg := p.Args[arg]; hasArg && slices.Contains(problemMessageKeys(), variantKey) {
 			return formatMessage(lang, variantKey, p.Args)
 		}
 	}
 
-	if !slices.Contains(sentenceKeys(), p.Code) {
+	if !slices.Contains(problemMessageKeys(), p.Code) {
 		return p.Code
 	}
 
@@ -101,7 +101,7 @@ func formatMessage(lang, key string, args map[string]string) string {
 
 // Codes lists every code that a Problem can carry, sorted.
 func Codes() []string {
-	return slices.DeleteFunc(slices.Clone(sentenceKeys()), func(key string) bool {
+	return slices.DeleteFunc(slices.Clone(problemMessageKeys()), func(key string) bool {
 		return strings.Contains(key, variantSeparator) // a variant of another code's message
 	})
 }
@@ -135,12 +135,12 @@ func shortenTo(s string, limit int) string {
 // maxCollectedProblems bounds the memory used for a file with very many mistakes. Further problems are dropped.
 const maxCollectedProblems = 1000
 
-// reader collects the problems of one file during reading and checking.
+// reader holds the state of parsing one minutes file, including the errors and warnings found so far.
 type reader struct {
 	// fileName is the file name that appears in problems.
 	fileName string
 	problems Problems
-	// warnings are warnings, which do not make the file invalid.
+	// warnings are the suspicious values found so far. They do not make the file invalid.
 	warnings Problems
 	// yamlLines are the lines of a YAML file that contains a "#", and nil for other files. They are used to detect
 	// values that are cut short by a comment.

@@ -16,39 +16,39 @@ import (
 // copy of their previous file, and so reuse ids for other people or meetings by mistake. This file detects that, so
 // that the import can ask the author before it records anything.
 
-// QuestionKind says what the author of a minutes file must confirm before the import.
+// QuestionKind is a type of import conflict. The importer asks the file's author about each conflict.
 type QuestionKind string
 
 const (
-	// OtherPerson asks whether a short id that is recorded with a different name still means the same person.
+	// OtherPerson is the conflict in which the file gives a known participant id a different name.
 	OtherPerson QuestionKind = "other-person"
-	// OtherMeeting asks whether the file should replace a recorded meeting that has the same id but a different date
-	// and title.
+	// OtherMeeting is the conflict in which the file gives a known meeting id a different date and title. Importing the
+	// file would replace the recorded meeting.
 	OtherMeeting QuestionKind = "other-meeting"
 )
 
-// Question is a conflict between a minutes file and the event log, which the file's author must resolve before the
-// import. It contains names or titles, so it must not be logged.
+// Question is a confirmation prompt for the author of a minutes file. It describes a conflict between the file and the
+// event log. It contains names or titles, so it must not be logged.
 type Question struct {
 	Kind QuestionKind
 	Path string // path in the file
-	ID   string // id of the participant or of the session
+	ID   string // the participant id or session id that causes the import conflict
 	// Was is the value in the event log, and Is is the conflicting value in the file. Each is a person's name, or the
 	// date and title of a meeting.
 	Was, Is string
 }
 
-// Answers holds the author's confirmations that resolve conflicts between a minutes file and the event log (see
-// Questions).
+// Answers holds the author's replies to the confirmation prompts of an import (see Questions). Each reply lets the
+// import proceed although the file conflicts with the event log.
 type Answers struct {
-	// SamePerson lists the short ids that still mean the same person although the name differs.
+	// SamePerson lists participant ids whose name has changed. The author confirms that each is still the same person.
 	SamePerson []string
 	Replace    bool // the file replaces the recorded meeting with the same id
 }
 
-// Questions returns the conflicts between a minutes file and the event log that the author must resolve before the
-// import. A conflict is a participant id that is recorded with another name, or a session id that is recorded for
-// another meeting. Conflicts that the author has already confirmed in answers are omitted.
+// Questions returns the confirmation prompts that the author must answer before f is imported. There is a prompt if a
+// participant id is recorded with another name, or if the session id is recorded for another meeting. Each prompt has
+// the old value (Was) and the new value (Is). Prompts that are already confirmed in answers are omitted.
 func Questions(f *File, recorded *Recorded, answers Answers) []Question {
 	var questions []Question
 	for i, participant := range f.Participants {
@@ -134,7 +134,8 @@ func normalizeName(s string) string {
 	return strings.Join(strings.FieldsFunc(plain, isSeparator), " ")
 }
 
-// Text returns the question in "it" or "en".
+// Text returns the prompt that asks the author to confirm an import conflict, in Italian (lang "it") or English. The
+// prompt quotes the recorded value (Was) and the file's value (Is).
 func (q Question) Text(lang string) string {
 	return formatMessage(lang, "question/"+string(q.Kind), map[string]string{"id": q.ID, "was": q.Was, "is": q.Is})
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // This file reads bytes into a syntax tree. It rejects data that is not text, not YAML or JSON, or not a minutes file.
-// The key tables (keys.go) then decode the tree.
+// The object codecs (keys.go) then decode the tree.
 
 var byteOrderMark = []byte("\xef\xbb\xbf")
 
@@ -28,24 +28,24 @@ func Parse(name string, data []byte) (*File, error) {
 	}
 
 	data = r.decodeText(data)
-	f, isMinutes := r.parse(data)
-	if f != nil || isJSON(data) {
-		return f, r.err()
+	minutesFile, wasRecognized := r.parse(data)
+	if minutesFile != nil || isJSON(data) {
+		return minutesFile, r.err()
 	}
 
 	// The YAML was rejected. A word processor may have inserted curly quotes or special spaces, so retry without them.
-	straightened := straightenTypography(data)
-	if bytes.Equal(straightened, data) {
+	withPlainQuotes := straightenTypography(data)
+	if bytes.Equal(withPlainQuotes, data) {
 		return nil, r.err()
 	}
 
-	retry := &reader{fileName: r.fileName, warnings: r.warnings}
-	f, retryIsMinutes := retry.parse(straightened)
-	if !isMinutes && !retryIsMinutes { // not a minutes file at all, so report the original problems
+	retryReader := &reader{fileName: r.fileName, warnings: r.warnings}
+	minutesFile, retryWasRecognized := retryReader.parse(withPlainQuotes)
+	if !wasRecognized && !retryWasRecognized { // not a minutes file at all, so report the original problems
 		return nil, r.err()
 	}
 
-	return f, retry.err()
+	return minutesFile, retryReader.err()
 }
 
 func isJSON(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) }
@@ -58,7 +58,7 @@ func (r *reader) parse(text []byte) (f *File, isMinutes bool) {
 		return nil, false
 	}
 
-	file := fileKeyTable.read(r, root)
+	file := fileCodec.read(r, root) // decodes the syntax tree into a File
 	file.root = root
 	checkFile(r, &file)
 
@@ -76,13 +76,14 @@ func (r *reader) readTree(data []byte) *node {
 		return nil
 	}
 
-	// Replace unusual line separators, such as U+2028. YAML gets a space, because a line break would end the value.
+	// Replace unusual line separators, such as U+2028. In JSON they become an escaped newline. In YAML they become a
+	// space, because a real line break would end the value.
 	replacement := " "
 	if isJSON(data) {
 		replacement = `\n`
 	}
-	text := typed.BreakLines(string(data), replacement)
-	data = []byte(typed.Text(text)) // removes control characters
+	text := typed.BreakLines(string(data), replacement) // only replaces those separators; it does not wrap lines
+	data = []byte(typed.Text(text))                     // removes control characters
 
 	switch {
 	case len(bytes.TrimLeft(data, " \t\r\n")) == 0:
@@ -167,10 +168,10 @@ func (p *position) advance(text string) {
 // not declare a different format. If not, checkIsMinutes adds a problem.
 func (r *reader) checkIsMinutes(root *node) bool {
 	format := root.get("format")
-	isInRoot := func(f field[File]) bool { return root.get(f.key) != nil }
+	isTopLevelKey := func(f fieldCodec[File]) bool { return root.get(f.key) != nil }
 	declaresOtherFormat := format != nil && (format.kind != textNode || format.value != Format)
 	switch {
-	case !slices.ContainsFunc(fileKeyTable.fields, isInRoot):
+	case !slices.ContainsFunc(fileCodec.fields, isTopLevelKey):
 		r.report(root, "minutes/not-minutes")
 		return false
 	case declaresOtherFormat:

@@ -108,7 +108,7 @@ func (p *jsonParser) readValue(n *node, depth int) {
 // reportOverLimit reports that the file exceeds MaxDepth or MaxValues. depth is the current nesting depth.
 func (p *jsonParser) reportOverLimit(depth int) {
 	totalValues, totalDepth := measureJSON([]byte(p.text))
-	// If the depth is within its limit, the number of values must be the cause.
+	// Report the nesting depth, unless the depth is within its limit. In that case, report the number of values.
 	code, limit, size := "minutes/too-deep", MaxDepth, totalDepth
 	if depth <= MaxDepth {
 		code, limit, size = "minutes/too-many-values", MaxValues, totalValues
@@ -161,7 +161,7 @@ func literalLength(text string) int {
 }
 
 // readString parses the next JSON string and removes escaped control characters. If the string has an unpaired
-// surrogate, it adds a problem at n.
+// surrogate, it adds a problem at n, with the same code as for other invalid characters.
 func (p *jsonParser) readString(n *node) string {
 	closingQuote := p.offset + 1
 	hasEscapes := false
@@ -208,11 +208,11 @@ func unescape(s string) (text string, isValid bool) {
 		char := parseHex4(s[i+1:])
 		i += len("XXXX")
 		if utf16.IsSurrogate(char) { // the next escape must be the second half of the pair
-			secondHalf := rune(0)
+			lowSurrogate := rune(0)
 			if hexDigits, found := strings.CutPrefix(s[i+1:], `\u`); found {
-				secondHalf = parseHex4(hexDigits)
+				lowSurrogate = parseHex4(hexDigits)
 			}
-			char = utf16.DecodeRune(char, secondHalf)
+			char = utf16.DecodeRune(char, lowSurrogate)
 			if char == utf8.RuneError {
 				isValid = false
 			} else {
@@ -238,14 +238,15 @@ const maxListedKeys = 16
 
 // keySet detects duplicate keys in an object. It keeps the first keys in a slice, so that small objects need no map.
 type keySet struct {
-	list  []*node          // the first maxListedKeys members
-	byKey map[string]*node // all further members
+	firstMembers  []*node          // the first maxListedKeys object members that were seen; searched linearly
+	overflowByKey map[string]*node // the object members that did not fit in firstMembers
 }
 
-// add adds the key of n to the set and reports whether it is new. For a duplicate it adds a problem to r.
+// add records the key of the object member n, and reports whether the key is new. An earlier member with that key can
+// be in the small slice or in the overflow map. For a duplicate, add reports a problem to r and flags n as invalid.
 func (k *keySet) add(r *reader, n *node) bool {
-	original := k.byKey[n.key]
-	for _, earlier := range k.list {
+	original := k.overflowByKey[n.key]
+	for _, earlier := range k.firstMembers {
 		if earlier.key == n.key {
 			original = earlier
 		}
@@ -257,15 +258,15 @@ func (k *keySet) add(r *reader, n *node) bool {
 		return false
 	}
 
-	if len(k.list) < maxListedKeys { // small objects need no map
-		k.list = append(k.list, n)
+	if len(k.firstMembers) < maxListedKeys { // small objects need no map
+		k.firstMembers = append(k.firstMembers, n)
 		return true
 	}
 
-	if k.byKey == nil {
-		k.byKey = map[string]*node{}
+	if k.overflowByKey == nil {
+		k.overflowByKey = map[string]*node{}
 	}
 
-	k.byKey[n.key] = n
+	k.overflowByKey[n.key] = n
 	return true
 }

@@ -129,9 +129,9 @@ func maxYAMLValues(data []byte) int {
 func (r *reader) convertYAML(source *yaml.Node, n *node, depth int) bool {
 	r.valueCount++
 	if r.valueCount > MaxValues {
-		totalValues, _ := measureYAML(r.yamlRoot)
+		valuesInFile, _ := measureYAML(r.yamlRoot)
 		r.reportAt(source.Line, source.Column, "", "minutes/too-many-values",
-			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(totalValues))
+			"limit", strconv.Itoa(MaxValues), "size", strconv.Itoa(valuesInFile))
 		return false
 	}
 
@@ -274,7 +274,8 @@ func unquotedKind(value string) nodeKind {
 }
 
 var (
-	errorLinePattern     = regexp.MustCompile(`line ([0-9]+): `)
+	errorLinePattern = regexp.MustCompile(`line ([0-9]+): `)
+	// unknownAnchorPattern matches the YAML decoder's error for an alias (*name) without a definition (&name).
 	unknownAnchorPattern = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
 	tabIndentPattern     = regexp.MustCompile(`^ *\t`)
 )
@@ -301,10 +302,10 @@ func yamlErrorLine(message string, linesRead int) int {
 	}
 	line++ // errors from its parser count lines from 0
 
-	// The parser may name the line where the enclosing list or object starts. The last line read is then more accurate.
-	decoderIsFarAhead := linesRead > line+1
+	// The error may point at the start of the enclosing list or object. The last line read is then more accurate.
+	readPastReportedLine := linesRead > line+1
 	isListError := strings.Contains(message, "'-' indicator")
-	if decoderIsFarAhead || isListError {
+	if readPastReportedLine || isListError {
 		return linesRead
 	}
 	return line

@@ -17,7 +17,7 @@ import (
 // This file converts the state folded from the event log to a minutes file, for an export or for a comparison with a
 // file that is being imported.
 
-// Record is the state of one session and its initiative, folded from the event log.
+// Record is a read model of one meeting (session) and its working group (initiative), folded from the event log.
 type Record struct {
 	WorkspaceID  string
 	Workspace    *workspace.State
@@ -35,14 +35,14 @@ type Record struct {
 	// Sources are the closed questionnaires and focus groups that were run in Tavolo, by the full id of their agenda
 	// item.
 	Sources map[string][]SourceRecord
-	// Decided lists the full ids of all decisions of the initiative, in any session.
+	// Decided lists the full ids of all the working group's decisions, from every meeting and in any state.
 	Decided []string
-	// KnownAs maps a person's pseudonym to the short id (such as "u1") that the imported file uses for that person. It
-	// is used if the short id in the event log was erased.
+	// KnownAs holds fallback participant ids such as "u1", by pseudonym. They come from the file being imported, and
+	// stand in for ids that were erased from the event log.
 	KnownAs map[string]string
 }
 
-// ItemRecord is an item with its full id.
+// ItemRecord pairs the folded state of an agenda item with its full id, which has the form "initiative:item".
 type ItemRecord struct {
 	ID string
 	*item.State
@@ -54,31 +54,36 @@ type DecisionRecord struct {
 	*decision.State
 }
 
-// Open is a function that decrypts a text from the event log. It returns "" if there is no text or if the text was
-// erased.
+// Open is the type of a decryption function for texts in the event log ("open" as in a sealed envelope). It returns ""
+// if there is no text or if the text was erased.
 type Open func(decider.Words) string
 
-// Recorded returns what the event log already has about the session, with its texts decrypted. An import compares the
-// result with a minutes file to find what is new or changed.
+// Recorded builds the baseline for an import: what the event log already has about the session, with its texts
+// decrypted. The import compares a minutes file with this baseline to find what is new or changed.
 func (r *Record) Recorded(decrypt Open) *Recorded {
-	recorded := &Recorded{Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{}}
+	// baseline is what the event log already has. Frozen will hold each decision's voters as of the start of its vote.
+	baseline := &Recorded{
+		Members: map[string]Member{}, Items: map[string]Item{}, Frozen: map[string]map[string]Member{},
+	}
 	if r.Workspace != nil && r.Workspace.Founded {
-		recorded.Department = &Department{ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region}
-		recorded.regionHistory = r.Workspace.Places
+		baseline.Department = &Department{
+			ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region,
+		}
+		baseline.regionHistory = r.Workspace.Places // the department's regions over time
 	}
 
 	if r.Initiative == nil || !r.Initiative.Opened { // the working group is not recorded yet
-		return recorded
+		return baseline
 	}
 
 	initiative := r.exportInitiative(decrypt)
-	recorded.Initiative = &initiative
-	recorded.StandingRules = r.standingRules(decrypt)
-	recorded.Decided = r.Decided
+	baseline.Initiative = &initiative
+	baseline.StandingRules = r.standingRules(decrypt)
+	baseline.Decided = r.Decided
 
 	shortIDs := r.shortIDs(decrypt)
 	for _, member := range r.Initiative.Members {
-		recorded.Members[shortIDs[member.Participant]] = Member{
+		baseline.Members[shortIDs[member.Participant]] = Member{
 			Participant: member.Participant, Name: decrypt(member.Name), Constituency: Constituency(member.Constituency),
 			EmployedByDepartment: member.EmployedByDepartment,
 			Body:                 Body(member.Body), SpeaksFor: splitConstituencies(member.SpeaksFor),
@@ -86,41 +91,41 @@ func (r *Record) Recorded(decrypt Open) *Recorded {
 	}
 
 	if r.Session != nil && r.Session.Phase != session.Unknown {
-		const forComparison = true
+		const forImportDiff = true
 		omitNothing := func(string, string) bool { return false } // a comparison needs all names and texts
-		recorded.Session = r.buildFile(decrypt, forComparison, omitNothing)
+		baseline.Session = r.buildFile(decrypt, forImportDiff, omitNothing)
 	}
 
 	for _, item := range r.Items {
-		recorded.Items[localIDOf(item.ID)] = Item{
+		baseline.Items[localIDOf(item.ID)] = Item{
 			ID: localIDOf(item.ID), Title: decrypt(item.Title), ProposedBy: shortIDs[item.ProposedBy],
 			Documents: exportDocuments(item.State, shortIDs, decrypt),
 		}
-		r.addProtectedParts(recorded, item)
+		r.markReadOnlyParts(baseline, item)
 	}
 
 	for _, d := range r.Decisions {
-		recorded.addDecision(d, shortIDs)
+		baseline.addDecision(d, shortIDs)
 	}
 
-	return recorded
+	return baseline
 }
 
-// addProtectedParts notes in recorded which parts of an agenda item an import must not overwrite. Protected are the
-// questionnaires that were not imported with this session, and the contribution texts that were removed or corrected in
-// Tavolo.
-func (r *Record) addProtectedParts(recorded *Recorded, item ItemRecord) {
+// markReadOnlyParts lists in baseline the parts of an agenda item that an import must not overwrite. FixedSources gets
+// the questionnaires that were not imported with this session. Unsaid gets the contribution texts that are unavailable,
+// and Mended gets the texts that were corrected in Tavolo.
+func (r *Record) markReadOnlyParts(baseline *Recorded, item ItemRecord) {
 	itemID := localIDOf(item.ID)
-	for _, sourceID := range r.protectedSourceIDs(item, recorded.Session) {
-		appendToMap(&recorded.FixedSources, itemID, sourceID)
+	for _, sourceID := range r.protectedSourceIDs(item, baseline.Session) {
+		appendToMap(&baseline.FixedSources, itemID, sourceID)
 	}
 
 	for i, contribution := range item.ContributionsIn(r.fullSessionID()) {
-		refusesQuoting := r.Initiative.Refuses(contribution.By, initiative.WordsInMinutes)
-		if contribution.Withdrawn || contribution.Hidden || refusesQuoting {
-			appendToMap(&recorded.Unsaid, itemID, i) // texts that are not available
+		authorForbidsQuoting := r.Initiative.Refuses(contribution.By, initiative.WordsInMinutes) // consent to be quoted
+		if contribution.Withdrawn || contribution.Hidden || authorForbidsQuoting {
+			appendToMap(&baseline.Unsaid, itemID, i) // texts that are not available
 		} else if contribution.Corrections > 0 {
-			appendToMap(&recorded.Mended, itemID, i) // texts that were corrected
+			appendToMap(&baseline.Mended, itemID, i) // texts that were corrected
 		}
 	}
 }
@@ -133,8 +138,8 @@ func appendToMap[V any](lists *map[string][]V, key string, value V) {
 	(*lists)[key] = append((*lists)[key], value)
 }
 
-// addDecision stores what an import needs to know about a recorded decision: each voter's constituency at the time of
-// the vote, whether the vote was live, and whether it is unfinished.
+// addDecision adds a decision from the event log to the import baseline r. It stores each voter's constituency at the
+// time of the vote in r.Frozen. It also notes whether the vote was live, and whether it is unfinished.
 func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 	id := localIDOf(d.ID)
 	votersByShortID := map[string]Member{}
@@ -149,7 +154,7 @@ func (r *Recorded) addDecision(d DecisionRecord, shortIDs map[string]string) {
 	if d.HeldHere() { // voted on live in Tavolo, not imported
 		r.HeldHere = append(r.HeldHere, id)
 	}
-	votingNotOpened := d.Phase == decision.Posed
+	votingNotOpened := d.Phase == decision.Posed // Posed: only the question exists so far
 	if votingNotOpened || d.Phase == decision.Open || d.Phase == decision.Cancelled {
 		r.Unfinished = append(r.Unfinished, id)
 	}
@@ -189,39 +194,40 @@ func (r *Record) shortIDs(decrypt Open) map[string]string {
 // File exports the session as a minutes file with times in UTC. It omits:
 //
 //   - the names and contribution texts of people who did not consent to have them in the minutes. Their short ids and
-//     speaking times stay, because roles depend on them.
+//     speaking times stay, because an audit needs them to compute how much say each person had.
 //   - decisions that were struck from the record.
 //   - decisions that are not closed, because their ballots are not public yet and readers would mistake them for final.
 func (r *Record) File(decrypt Open) *File {
-	const forComparison = false
-	return r.buildFile(decrypt, forComparison, func(participant, consent string) bool {
+	const forImportDiff = false // this is an export, not the baseline for an import
+	return r.buildFile(decrypt, forImportDiff, func(participant, consent string) bool {
+		// Report whether to omit this participant's name or text.
 		groupOmitsNames := consent == initiative.NameInMinutes && r.Initiative.MinutesWithoutNames
 		return groupOmitsNames || r.Initiative.Refuses(participant, consent)
 	})
 }
 
-// isIncluded reports whether the decision belongs in a generated minutes file. An export has only closed decisions. A
-// file that is built for comparison with an import has every decision that was not deleted (struck) from the minutes.
-func (d DecisionRecord) isIncluded(forComparison bool) bool {
-	if forComparison {
+// isIncluded reports whether the decision belongs in a generated minutes file. Closed decisions always do. With
+// includeUnclosed, so does every other decision that was not deleted (struck) from the minutes.
+func (d DecisionRecord) isIncluded(includeUnclosed bool) bool {
+	if includeUnclosed {
 		return d.Phase != decision.Struck
 	}
 	return d.Phase == decision.Closed
 }
 
-// seatsOfNonAttendees returns an attendance entry (seat) for each member whom the minutes mention but who is not on the
-// session's attendance list. Examples are absent voters, the proposer of an item, and the person who implements a
-// decision. The file must list them as participants.
-func (r *Record) seatsOfNonAttendees(forComparison bool) []session.Seat {
-	mentioned, disputants := r.mentionedPeople(forComparison)
+// extraAttendanceEntries returns an entry (seat) for each member who appears in the minutes but is missing from the
+// attendance list, such as an absent voter or the proposer of an item. The file must list them as participants. Only
+// those who did nothing but dispute the minutes are marked absent. includeUnclosed also searches unclosed decisions.
+func (r *Record) extraAttendanceEntries(includeUnclosed bool) []session.Seat {
+	namedInMinutes, disputants := r.peopleInMinutes(includeUnclosed)
 	for _, attendee := range r.attendeeSeats() {
-		delete(mentioned, attendee.Participant)
+		delete(namedInMinutes, attendee.Participant)
 		delete(disputants, attendee.Participant)
 	}
 
 	var seats []session.Seat
 	for _, member := range r.Initiative.Members {
-		isMentioned := mentioned[member.Participant]
+		isMentioned := namedInMinutes[member.Participant]
 		if isMentioned || disputants[member.Participant] {
 			seats = append(seats, session.Seat{
 				Participant: member.Participant, Capacity: member.Capacity(),
@@ -233,11 +239,11 @@ func (r *Record) seatsOfNonAttendees(forComparison bool) []session.Seat {
 	return seats
 }
 
-// mentionedPeople returns two sets of pseudonyms: the people who appear in the session's agenda items and decisions,
-// and the people who disputed the minutes of a decision.
-func (r *Record) mentionedPeople(forComparison bool) (mentioned, disputants map[string]bool) {
+// peopleInMinutes returns two sets of pseudonyms: the people who appear in the session's agenda items and decisions,
+// and the people who disputed the minutes of a decision. It skips unclosed decisions unless includeUnclosed is true.
+func (r *Record) peopleInMinutes(includeUnclosed bool) (mentioned, disputants map[string]bool) {
 	mentioned, disputants = map[string]bool{}, map[string]bool{}
-	mention := func(pseudonyms ...string) {
+	addToMentioned := func(pseudonyms ...string) {
 		for _, pseudonym := range pseudonyms {
 			mentioned[pseudonym] = true
 		}
@@ -247,23 +253,24 @@ func (r *Record) mentionedPeople(forComparison bool) (mentioned, disputants map[
 		if !slices.Contains(r.Session.Items, item.ID) {
 			continue
 		}
-		mention(item.ProposedBy)
+		addToMentioned(item.ProposedBy)
 		for _, contribution := range item.ContributionsIn(r.fullSessionID()) {
-			mention(contribution.By)
+			addToMentioned(contribution.By)
 		}
 	}
 
 	for _, d := range r.Decisions {
-		if !d.isIncluded(forComparison) {
+		if !d.isIncluded(includeUnclosed) {
 			continue
 		}
 
-		mention(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer())
+		// The people who promised to follow the result, to implement it, and to confirm it.
+		addToMentioned(d.Charter.GetPrecommittedBy(), d.Charter.GetImplementer(), d.Charter.GetConfirmer())
 		for _, elector := range slices.Concat(d.Electors, d.Planned) { // the actual and the planned voters
-			mention(elector.Participant, elector.Proxy.GetTo())
+			addToMentioned(elector.Participant, elector.Proxy.GetTo())
 		}
 		for _, act := range d.Acts {
-			mention(act.By, act.Owner, act.Objector)
+			addToMentioned(act.By, act.Owner, act.Objector)
 		}
 		for _, dispute := range slices.Concat(d.Settled, d.Disputes) { // ended and open
 			disputants[dispute.By] = true
@@ -281,12 +288,14 @@ func (r *Record) attendeeSeats() []session.Seat {
 // consentRefused reports whether a participant has denied a consent, such as initiative.NameInMinutes.
 type consentRefused func(participant, consent string) bool
 
-// buildFile converts the recorded session to a minutes file. It omits the names and contribution texts for which
-// refusesConsent returns true. forComparison is true if the file will be compared with an import rather than exported;
-// it then includes decisions that are not closed.
-func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent consentRefused) *File {
+// buildFile converts the recorded session to a minutes file, decrypting its texts with decrypt. It omits the names and
+// contribution texts for which refusesConsent returns true.
+//
+// forImportDiff is true if the result is the baseline for an import rather than an export. The file then includes
+// unclosed decisions, and leaves out the group's default voting rule.
+func (r *Record) buildFile(decrypt Open, forImportDiff bool, refusesConsent consentRefused) *File {
 	shortIDs := r.shortIDs(decrypt)
-	attendance := append(r.attendeeSeats(), r.seatsOfNonAttendees(forComparison)...)
+	allParticipants := append(r.attendeeSeats(), r.extraAttendanceEntries(forImportDiff)...)
 	f := &File{
 		Format:     Format,
 		Department: Department{ID: r.WorkspaceID, Name: decrypt(r.Workspace.Name), Region: r.Workspace.Region},
@@ -294,16 +303,16 @@ func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent cons
 		Session: Session{
 			ID: r.SessionID, Title: decrypt(r.Session.Title), Kind: fromProto[SessionKind](r.Session.Kind),
 			OpenedAt: r.Session.OpenedAt, ClosedAt: r.Session.ClosedAt, WholeDay: r.Session.WholeDay,
-			Place: decrypt(r.Session.Place), PresentCount: exportHeadCount(r.Session.Unnamed),
+			Place: decrypt(r.Session.Place), PresentCount: exportHeadCount(r.Session.Unnamed), // anonymous people
 		},
-		Participants: r.exportParticipants(attendance, shortIDs, decrypt, refusesConsent),
+		Participants: r.exportParticipants(allParticipants, shortIDs, decrypt, refusesConsent),
 	}
 	if f.Session.OpenedAt.IsZero() { // not opened yet, so use the planned start
 		f.Session.OpenedAt = r.Session.StartsAt
 	}
 
-	defaultRule := r.commonStandingRule(forComparison)
-	if defaultRule != nil && !forComparison {
+	defaultRule := r.sharedDefaultRule(forImportDiff) // nil unless the decisions share one default voting rule
+	if defaultRule != nil && !forImportDiff {
 		f.Initiative.StandingRule = new(exportStandingRule(defaultRule, decrypt))
 	}
 
@@ -318,10 +327,10 @@ func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent cons
 		item := exportItem(recordedItem, shortIDs, decrypt)
 		item.Contributions = exportContributions(contributions, shortIDs, decrypt, refusesConsent)
 
-		decisions := r.decisionsOnItem(itemID, forComparison)
+		decisions := r.decisionsOnItem(itemID, forImportDiff)
 		for _, d := range decisions {
 			exported := exportDecision(d, shortIDs, decrypt, f.sessionEnd())
-			if forComparison || defaultRule != nil {
+			if forImportDiff || defaultRule != nil {
 				// Use the voting procedure as its author wrote it (Stated), so that the group's default rule is not repeated.
 				exported.Charter = exportCharter(d.Stated, shortIDs)
 			}
@@ -345,8 +354,8 @@ func (r *Record) buildFile(decrypt Open, forComparison bool, refusesConsent cons
 	return f
 }
 
-// exportParticipants converts attendance entries to the participants of a minutes file. It omits the names of people
-// who did not consent to be named.
+// exportParticipants converts attendance entries to the participants of a minutes file. It decrypts each name with
+// decrypt, unless the person did not consent to be named. A participant can be an organisation; Body is then its type.
 func (r *Record) exportParticipants(
 	attendance []session.Seat, shortIDs map[string]string, decrypt Open, refusesConsent consentRefused,
 ) (participants []Participant) {
@@ -366,7 +375,7 @@ func (r *Record) exportParticipants(
 		if !refusesConsent(attendee.Participant, initiative.NameInMinutes) {
 			participant.Name = decrypt(encryptedNames[attendee.Participant])
 		}
-		for _, office := range attendee.Offices {
+		for _, office := range attendee.Offices { // duties such as chair or secretary
 			participant.Appointed = append(participant.Appointed, fromProto[Office](office))
 		}
 
@@ -376,10 +385,11 @@ func (r *Record) exportParticipants(
 	return participants
 }
 
-// decisionsOnItem returns the decisions on an agenda item that belong in the file (see isIncluded), oldest first.
-func (r *Record) decisionsOnItem(itemID string, forComparison bool) []DecisionRecord {
+// decisionsOnItem returns the closed decisions on an agenda item, oldest first. With includeUnclosed, it returns all of
+// the item's decisions that were not deleted.
+func (r *Record) decisionsOnItem(itemID string, includeUnclosed bool) []DecisionRecord {
 	decisions := slices.DeleteFunc(slices.Clone(r.Decisions), func(d DecisionRecord) bool {
-		return !d.isIncluded(forComparison) || d.Item != itemID
+		return !d.isIncluded(includeUnclosed) || d.Item != itemID
 	})
 	slices.SortFunc(decisions, func(a, b DecisionRecord) int {
 		return cmp.Or(cmp.Compare(a.FirstSeq, b.FirstSeq), cmp.Compare(a.ID, b.ID))
@@ -398,7 +408,7 @@ func exportContributions(
 		exported := Contribution{
 			By: shortIDs[contribution.By], Kind: fromProto[ContributionKind](contribution.Kind),
 			Seconds: int64(contribution.Seconds),
-			Answers: answeredNumber(earlier, contribution), Reply: fromProto[Reply](contribution.Reply),
+			Answers: repliedToNumber(earlier, contribution), Reply: fromProto[Reply](contribution.Reply),
 		}
 		if !refusesConsent(contribution.By, initiative.WordsInMinutes) {
 			exported.Text = decrypt(contribution.Words)
@@ -428,22 +438,22 @@ func (f *File) markVotersPresent() {
 	}
 }
 
-// answeredNumber returns the value of the key `answers` for contribution c: the 1-based number of the earlier
-// contribution that c responds to, or 0 if there is none.
-func answeredNumber(earlier []item.Contribution, c item.Contribution) int64 {
+// repliedToNumber returns the 1-based number of the earlier contribution that c replies to, or 0 if there is none. A
+// minutes file stores this number under the key `answers`.
+func repliedToNumber(earlier []item.Contribution, c item.Contribution) int64 {
 	if c.Answers != 0 {
 		return int64(c.Answers)
 	}
 
-	// A file has no keys for adopting (TakesUp) or amending a contribution, so these are exported as answers too. The
-	// exception is a target that was already accepted or refused, because an import would let c override that reply.
-	target := cmp.Or(c.TakesUp, c.Amends)
-	repliesToTarget := func(previous item.Contribution) bool {
-		return previous.Answers == target && previous.Reply != eventv1.Reply_REPLY_UNSPECIFIED
+	// c may adopt (TakesUp) or amend an earlier contribution. A file can express that only as a reply. If someone has
+	// already accepted or refused that contribution, return 0: on import, c's reply would replace their verdict.
+	adoptedOrAmended := cmp.Or(c.TakesUp, c.Amends)
+	acceptsOrRefusesIt := func(previous item.Contribution) bool {
+		return previous.Answers == adoptedOrAmended && previous.Reply != eventv1.Reply_REPLY_UNSPECIFIED
 	}
-	if slices.ContainsFunc(earlier, repliesToTarget) {
+	if slices.ContainsFunc(earlier, acceptsOrRefusesIt) {
 		return 0
 	}
 
-	return int64(target)
+	return int64(adoptedOrAmended)
 }

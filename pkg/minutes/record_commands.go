@@ -27,44 +27,44 @@ type Step struct {
 	Command *commandv1.Command
 }
 
-// Recorded is what the event log already has about an initiative and one of its sessions. An import compares a minutes
-// file with it.
+// Recorded is the baseline for an import: a snapshot of one meeting and its working group (initiative) as the event log
+// has them. The import compares a minutes file with this baseline.
 type Recorded struct {
-	// Department and Initiative are nil if they are not recorded yet.
+	// Department and Initiative are the versions in the event log. Each is nil if the log does not have it yet.
 	Department *Department
 	Initiative *Initiative
 	// Members are the initiative's members, by the short id that minutes files use.
 	Members map[string]Member
-	// Items are the initiative's items by their id in the file, without contributions and decisions.
+	// Items holds the agenda items that the event log already has, by short id, without contributions and decisions.
 	Items map[string]Item
-	// Session is the recorded session in the form of a minutes file, or nil if it is not recorded. Its participants
-	// have the constituency that they had at the session.
+	// Session holds the minutes that the event log already has for this meeting, or nil if there are none. The
+	// participants have the constituency that they had at the meeting.
 	Session *File
-	// Frozen is a snapshot of each voter's constituency and employment at the time voting opened. It is keyed by
-	// decision id and then by the voter's short id.
+	// Frozen holds the voters of each decision as they were when voting opened, with their constituency and employment.
+	// Its keys are Frozen[decision id][voter's short id].
 	Frozen map[string]map[string]Member
 	// StandingRules are the group's recorded default voting rules, each encoded as in a JSON minutes file.
 	StandingRules []json.RawMessage
-	// Decided lists the full ids of all decisions of the initiative. An import needs the list when it adds a default
-	// voting rule, because that rule may apply to existing decisions.
+	// Decided lists the full ids of all the working group's decisions in the event log, finished or not. An import
+	// needs the list when it adds a default voting rule, because that rule may apply to existing decisions.
 	Decided []string
-	// regionHistory lists the regions to which the department has belonged over time. It is nil if only the latest is
-	// known.
+	// regionHistory lists the department's regions over time; each Place is one period. It is nil if only the latest
+	// region is known.
 	regionHistory []workspace.Place
 	// Unfinished lists the local ids (such as "d1") of the decisions that are not closed. Exports omit these decisions,
 	// so an import must not delete them when they are missing from a file.
 	Unfinished []string
-	// Unsaid lists the contributions whose text is not available, because it was withdrawn, hidden or withheld by its
-	// author. It maps an item id to indexes of contributions. An import does not change these texts.
+	// Unsaid marks redacted texts: contributions that were withdrawn, hidden, or withheld by their author. It maps an
+	// item id to indexes of contributions. An import does not change these texts.
 	Unsaid map[string][]int
-	// Mended lists the contributions whose text was corrected in Tavolo. It maps an item id to indexes of
+	// Mended marks edited texts: contributions that were corrected in Tavolo. It maps an item id to indexes of
 	// contributions. An import does not change these texts, because an older file would undo the correction.
 	Mended map[string][]int
-	// FixedSources maps an item id to the ids of the questionnaires and focus groups that this import must not change,
-	// because they were run in Tavolo or imported with another session.
+	// FixedSources lists the read-only questionnaires and focus groups, by agenda item id. This import must not change
+	// them, because they were run in Tavolo or imported with another session.
 	FixedSources map[string][]string
-	// HeldHere lists the local ids (such as "d1") of the decisions that were voted on live in Tavolo rather than
-	// imported.
+	// HeldHere marks live votes. It lists the ids (such as "d1") of the decisions that were voted on in Tavolo itself,
+	// not imported from minutes.
 	HeldHere []string
 }
 
@@ -74,8 +74,8 @@ type Member struct {
 	Name                 string
 	Constituency         Constituency
 	EmployedByDepartment bool
-	Body                 Body           `json:",omitempty"`
-	SpeaksFor            []Constituency `json:",omitempty"`
+	Body                 Body           `json:",omitempty"` // organisation type, such as "association"; "" for a person
+	SpeaksFor            []Constituency `json:",omitempty"` // the stakeholder groups that an organisation represents
 }
 
 // matches reports whether the recorded member represents the same stakeholders as the file's participant; see
@@ -96,12 +96,12 @@ func (p Participant) sameAffiliation(other Participant) bool {
 // importPlan collects the commands that import one minutes file.
 type importPlan struct {
 	file *File
-	// recorded is what the event log already has about the session.
-	recorded *Recorded
+	// baseline is the baseline that the file is compared with: what the event log already has about the session.
+	baseline *Recorded
 	// pseudonyms maps the participant ids of the file to the pseudonyms that events use.
 	pseudonyms map[string]string
 	steps      []Step
-	// openedAt is the start of the session. Most commands use it as their time of occurrence.
+	// openedAt is when the meeting began. Most imported commands are backdated to this time.
 	openedAt *timestamppb.Timestamp
 	// closedAt is the end of the session, or its start if the file gives no end.
 	closedAt *timestamppb.Timestamp
@@ -113,7 +113,7 @@ type importPlan struct {
 func Steps(f *File, recorded *Recorded, pseudonyms map[string]string) []Step {
 	f = normalize(f)
 	p := &importPlan{
-		file: f, recorded: recorded, pseudonyms: pseudonyms, openedAt: timestamppb.New(f.Session.OpenedAt),
+		file: f, baseline: recorded, pseudonyms: pseudonyms, openedAt: timestamppb.New(f.Session.OpenedAt),
 		closedAt: timestamppb.New(f.sessionEnd()),
 	}
 
@@ -166,14 +166,14 @@ func normalize(f *File) *File {
 	return &clone
 }
 
-// normalizeActs returns a copy of a decision's follow-up steps (acts) with times in UTC. It moves the acts that must be
-// recorded before the vote closes to the front, and otherwise keeps their order.
+// normalizeActs returns a copy of a decision's events (acts), such as objections, with times in UTC. Events that must
+// be recorded before the vote closes move to the front. The order is otherwise kept.
 func normalizeActs(acts []Act, voteClosesAt time.Time) []Act {
 	var beforeClose, afterClose []Act
 	for _, act := range acts {
-		// An act happens at the close if it has no date, or only the date of the close without a time.
-		isOnLastDay := act.WholeDay && formatDay(act.At) == formatDay(voteClosesAt)
-		if act.At.IsZero() || isOnLastDay {
+		// Use the vote's closing time if the act is undated, or is dated on the closing day without a time of day.
+		hasOnlyClosingDate := act.WholeDay && formatDay(act.At) == formatDay(voteClosesAt)
+		if act.At.IsZero() || hasOnlyClosingDate {
 			act.At = voteClosesAt
 		}
 		act.At = act.At.UTC()
@@ -220,7 +220,7 @@ func (p *importPlan) itemID(localID string) string { return p.file.Initiative.ID
 // recordDepartment adds the command that creates the department's workspace, or that updates its name and region if the
 // file gives different values.
 func (p *importPlan) recordDepartment() {
-	inFile, recorded := p.file.Department, p.recorded.Department
+	inFile, recorded := p.file.Department, p.baseline.Department
 	if recorded == nil {
 		p.add("department", p.openedAt, &commandv1.FoundWorkspace{ // creates the workspace
 			Workspace: inFile.ID, Name: plaintext(inFile.Name), Region: inFile.Region,
@@ -229,9 +229,9 @@ func (p *importPlan) recordDepartment() {
 	}
 
 	region := recorded.Region
-	if len(p.recorded.regionHistory) > 0 { // compare with the region on the day of the session
-		history := workspace.State{Places: p.recorded.regionHistory}
-		region = history.At(p.openedAt.AsTime()).Region
+	if len(p.baseline.regionHistory) > 0 { // compare with the region on the day of the session
+		pastRegions := workspace.State{Places: p.baseline.regionHistory} // Places: the regions over time
+		region = pastRegions.At(p.openedAt.AsTime()).Region
 	}
 
 	nameChanged := inFile.Name != "" && inFile.Name != recorded.Name
@@ -252,14 +252,14 @@ func (p *importPlan) recordInitiative() {
 	area := toProto[eventv1.Area](inFile.Area)
 	stage := toProto[eventv1.Stage](inFile.Stage)
 
-	recorded := p.recorded.Initiative
+	initiativeInLog := p.baseline.Initiative
 	switch {
-	case recorded == nil:
+	case initiativeInLog == nil:
 		p.add("initiative", p.openedAt, &commandv1.OpenInitiative{
 			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
 			Scope: scope, Area: area, Stage: stage,
 		})
-	case *recorded != inFile:
+	case *initiativeInLog != inFile:
 		p.add("initiative", p.openedAt, &commandv1.DescribeInitiative{
 			Workspace: p.workspaceID(), Initiative: inFile.ID, Title: plaintext(inFile.Title),
 			Scope: scope, Area: area, Stage: stage,
@@ -271,19 +271,20 @@ func (p *importPlan) recordInitiative() {
 // members.
 func (p *importPlan) recordMembers() {
 	recordedAttendees := map[string]Participant{}
-	if p.recorded.Session != nil {
-		recordedAttendees = p.recorded.Session.participantsByID()
+	if p.baseline.Session != nil {
+		recordedAttendees = p.baseline.Session.participantsByID()
 	}
 
 	enrolCommand := &commandv1.EnrolParticipants{Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID}
 	var updates []Step
-	for i, inFile := range p.file.Participants {
-		member, isEnrolled := p.recorded.Members[inFile.ID]
+	for i, participant := range p.file.Participants {
+		member, isEnrolled := p.baseline.Members[participant.ID]
 		if !isEnrolled {
 			enrolCommand.Enrolments = append(enrolCommand.Enrolments, &commandv1.Enrolment{
-				Participant: p.pseudonyms[inFile.ID], Ref: plaintext(inFile.ID), Name: plaintext(inFile.Name),
-				Constituency: string(inFile.Constituency), EmployedByDepartment: inFile.EmployedByDepartment,
-				Body: string(inFile.Body), SpeaksFor: toStrings(inFile.SpeaksFor),
+				Participant: p.pseudonyms[participant.ID], Ref: plaintext(participant.ID),
+				Name:         plaintext(participant.Name),
+				Constituency: string(participant.Constituency), EmployedByDepartment: participant.EmployedByDepartment,
+				Body: string(participant.Body), SpeaksFor: toStrings(participant.SpeaksFor),
 			})
 			continue
 		}
@@ -291,21 +292,21 @@ func (p *importPlan) recordMembers() {
 		path := "participants[" + strconv.Itoa(i) + "]"
 		// Do not update a member if the file only repeats what is recorded for this session. Otherwise, importing an
 		// old file again would undo a later change.
-		attendee, attended := recordedAttendees[inFile.ID]
-		matchesSession := attended && attendee.sameAffiliation(inFile)
-		if !member.matches(inFile) && !matchesSession {
-			bodyKind := cmp.Or(string(inFile.Body), initiative.Person) // a kind of organisation, or else "person"
+		attendeeInLog, attended := recordedAttendees[participant.ID] // as recorded for this session
+		affiliationUnchanged := attended && attendeeInLog.sameAffiliation(participant)
+		if !member.matches(participant) && !affiliationUnchanged {
+			memberType := cmp.Or(string(participant.Body), initiative.Person) // Body: organisation type, if any
 			updates = append(updates, newStep(path, p.openedAt, &commandv1.DeclareCapacity{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
-				Constituency: string(inFile.Constituency), EmployedByDepartment: inFile.EmployedByDepartment,
-				Body: bodyKind, SpeaksFor: toStrings(inFile.SpeaksFor),
+				Constituency: string(participant.Constituency), EmployedByDepartment: participant.EmployedByDepartment,
+				Body: memberType, SpeaksFor: toStrings(participant.SpeaksFor),
 			}))
 		}
 
-		if inFile.Name != "" && inFile.Name != member.Name {
+		if participant.Name != "" && participant.Name != member.Name {
 			updates = append(updates, newStep(path, p.openedAt, &commandv1.NameParticipant{
 				Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Participant: member.Participant,
-				Name: plaintext(inFile.Name),
+				Name: plaintext(participant.Name),
 			}))
 		}
 	}
@@ -332,7 +333,7 @@ func (p *importPlan) recordNewSession() {
 		Workspace: workspaceID, Session: sessionID, Title: plaintext(session.Title),
 		Kind: toProto[eventv1.SessionKind](session.Kind), StartsAt: p.openedAt, Place: plaintext(session.Place),
 	})
-	p.add("session", p.openedAt, &commandv1.OpenSession{
+	p.add("session", p.openedAt, &commandv1.OpenSession{ // Unnamed: head count of the anonymous attendees
 		Workspace: workspaceID, Session: sessionID, WholeDay: session.WholeDay, Unnamed: headCountMap(session.PresentCount),
 	})
 
@@ -349,7 +350,7 @@ func (p *importPlan) recordNewSession() {
 	for i, item := range p.file.Items {
 		path := itemPath(i)
 		p.recordItem(item, path)
-		p.recordSources(item, Item{}, path+".sources") // the empty Item means that no questionnaires are recorded yet
+		p.syncSources(item, Item{}, path+".sources") // questionnaires and focus groups; none are in the log yet
 		if len(item.Contributions) > 0 {
 			p.add(path+".contributions", p.openedAt, &commandv1.RecordContributions{
 				Workspace: workspaceID, Item: p.itemID(item.ID), Session: sessionID,
@@ -360,7 +361,7 @@ func (p *importPlan) recordNewSession() {
 		for j := range item.Decisions {
 			p.recordNewDecision(i, j)
 		}
-		p.rejectIfNeverAdmitted(item, path)
+		p.addFinalAgendaRejection(item, path) // only if the file says that the item was rejected
 	}
 
 	if !session.ClosedAt.IsZero() {
@@ -378,7 +379,7 @@ func (p *importPlan) proposeOrUpdateItem(item Item, path string) {
 		})
 	}
 
-	if recorded, exists := p.recorded.Items[item.ID]; exists {
+	if recorded, exists := p.baseline.Items[item.ID]; exists {
 		if item.Title != recorded.Title || item.ProposedBy != recorded.ProposedBy {
 			addUpdate(item.Title)
 		}

@@ -35,7 +35,7 @@ func (p *importPlan) correctSession(recorded *File) {
 	for i, item := range p.file.Items {
 		path, recordedItem := itemPath(i), unmatchedItems[item.ID]
 		p.recordItem(item, path)
-		p.recordSources(item, recordedItem, path+".sources")
+		p.syncSources(item, recordedItem, path+".sources")
 		p.correctContributions(item, recordedItem, path+".contributions")
 		delete(unmatchedItems, item.ID)
 
@@ -48,7 +48,7 @@ func (p *importPlan) correctSession(recorded *File) {
 			}
 		}
 
-		p.rejectIfNeverAdmitted(item, path)
+		p.addFinalAgendaRejection(item, path)
 	}
 
 	p.deleteRemovedParts(recorded, unmatchedItems, unmatchedDecisions)
@@ -62,14 +62,14 @@ func (p *importPlan) deleteRemovedParts(
 	for _, item := range recorded.Items { // not over the maps, so that the order is deterministic
 		if _, isRemoved := removedItems[item.ID]; isRemoved {
 			emptyItem := Item{ID: item.ID}
-			p.recordSources(emptyItem, item, "items")
+			p.syncSources(emptyItem, item, "items") // syncing with an empty item deletes the questionnaires
 			p.correctContributions(emptyItem, item, "items")
 		}
 
 		for _, d := range item.Decisions {
 			// Exports omit unfinished decisions, so their absence from a file does not delete them.
-			if _, isRemoved := removedDecisions[d.ID]; isRemoved && !slices.Contains(p.recorded.Unfinished, d.ID) {
-				p.add("items", p.openedAt, &commandv1.StrikeDecision{
+			if _, isRemoved := removedDecisions[d.ID]; isRemoved && !slices.Contains(p.baseline.Unfinished, d.ID) {
+				p.add("items", p.openedAt, &commandv1.StrikeDecision{ // deletes the decision from the minutes
 					Workspace: p.workspaceID(), Decision: p.decisionID(d.ID), Reason: plaintext("not in the corrected minutes"),
 				})
 			}
@@ -102,8 +102,8 @@ func (p *importPlan) correctSessionDetails(recorded *File) {
 // correctContributions adds a CorrectContributions command if the item's contributions in the file differ from the
 // recorded contributions.
 func (p *importPlan) correctContributions(item, recorded Item, path string) {
-	// Texts that were corrected or removed in Tavolo keep their recorded value.
-	contributions, _ := p.recorded.withProtectedTexts(item, recorded.Contributions)
+	// Take the file's contributions, but do not overwrite a text that was corrected or removed in Tavolo.
+	contributions, _ := p.baseline.withProtectedTexts(item, recorded.Contributions)
 	if !equalJSON(contributions, recorded.Contributions) {
 		p.add(path, p.openedAt, &commandv1.CorrectContributions{
 			Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID(),
@@ -115,18 +115,18 @@ func (p *importPlan) correctContributions(item, recorded Item, path string) {
 // correctDecision adds the commands that replace a recorded decision, if its version in the file is different.
 func (p *importPlan) correctDecision(itemIndex, decisionIndex int, recorded recordedDecision) {
 	item := &p.file.Items[itemIndex]
-	inFile := item.Decisions[decisionIndex]
-	changedSources := p.correctedSources(item, &inFile, recorded.sources)
-	// The file lists the reasons for all corrections so far. Those beyond the recorded ones are new.
-	recordedReasonCount := min(len(recorded.CorrectedBecause), len(inFile.CorrectedBecause))
-	newReasons := inFile.CorrectedBecause[recordedReasonCount:]
+	fileDecision := item.Decisions[decisionIndex]
+	changedSources := p.correctedSources(item, &fileDecision, recorded.sources)
+	// CorrectedBecause has one reason per correction. The file repeats the recorded reasons first, but may have fewer.
+	oldReasonCount := min(len(recorded.CorrectedBecause), len(fileDecision.CorrectedBecause))
+	newReasons := fileDecision.CorrectedBecause[oldReasonCount:] // reasons for corrections that the log lacks
 
 	// Exclude some fields from the comparison by giving them their recorded values.
-	inFile = withRecordedBallotBy(inFile, recorded.Decision)
-	inFile.Sources = recorded.Sources   // already compared by correctedSources
-	inFile.Disputes = recorded.Disputes // importing a file never changes recorded disputes
-	inFile.CorrectedBecause = recorded.CorrectedBecause
-	if changedSources == nil && equalJSON(recorded.Decision, inFile) && p.sameVoterAffiliations(inFile) {
+	fileDecision = withRecordedBallotBy(fileDecision, recorded.Decision)
+	fileDecision.Sources = recorded.Sources   // already compared by correctedSources
+	fileDecision.Disputes = recorded.Disputes // importing a file never changes recorded disputes
+	fileDecision.CorrectedBecause = recorded.CorrectedBecause
+	if changedSources == nil && equalJSON(recorded.Decision, fileDecision) && p.sameVoterAffiliations(fileDecision) {
 		return
 	}
 
@@ -158,12 +158,11 @@ func sameBallot(a, b Elector) bool {
 	return a.Ballot == b.Ballot && equalJSON(a.Choices, b.Choices) && equalJSON(a.Ranking, b.Ranking)
 }
 
-// withProtectedTexts returns the contributions of the file's item, but keeps the recorded text of each contribution
-// that was removed (Unsaid) or corrected (Mended) in Tavolo. ignored is the number of texts in the file that this
-// overrides.
+// withProtectedTexts returns the contributions of the file's item. If a contribution's text was removed or corrected in
+// Tavolo, the recorded text replaces the file's text. ignored counts the texts of the file that were discarded.
 func (r *Recorded) withProtectedTexts(item Item, recorded []Contribution) (contributions []Contribution, ignored int) {
 	contributions = slices.Clone(item.Contributions)
-	protectedIndexes := slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID])
+	protectedIndexes := slices.Concat(r.Unsaid[item.ID], r.Mended[item.ID]) // removed texts and corrected texts
 	for _, i := range protectedIndexes {
 		if i >= len(contributions) || i >= len(recorded) || contributions[i].By != recorded[i].By {
 			continue // the file has no matching contribution at this position
@@ -216,11 +215,12 @@ func equalJSON(a, b any) bool {
 // represented groups that were recorded when voting opened.
 func (p *importPlan) sameVoterAffiliations(d Decision) bool {
 	participants := p.file.participantsByID()
-	votersAtOpening := p.recorded.Frozen[d.ID]
+	votersAtOpening := p.baseline.Frozen[d.ID] // Frozen: a snapshot of each decision's voters
 	for id, atOpening := range votersAtOpening {
-		inFile := participants[id]
-		if inFile.Constituency != atOpening.Constituency || inFile.EmployedByDepartment != atOpening.EmployedByDepartment ||
-			!slices.Equal(inFile.SpeaksFor, atOpening.SpeaksFor) {
+		fileParticipant := participants[id]
+		if fileParticipant.Constituency != atOpening.Constituency ||
+			fileParticipant.EmployedByDepartment != atOpening.EmployedByDepartment ||
+			!slices.Equal(fileParticipant.SpeaksFor, atOpening.SpeaksFor) {
 			return false
 		}
 	}

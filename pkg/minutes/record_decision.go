@@ -44,11 +44,12 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 	arrivedLate := func(e Elector) bool { return e.Late }
 	leftEarly := func(e Elector) bool { return e.Left }
 	plan.notePresence(p.openedAt, present, arrivedLate)
-	plan.castBallots()
+	plan.addBallotsAndAdvice()
 	plan.reportResult()
 	plan.notePresence(p.closedAt, absent, leftEarly)
 
-	// Some acts, such as objections, must be recorded before the vote closes. They come first in d.Acts.
+	// d.Acts lists events such as objections. Find where those before the close of the vote end and the later ones
+	// begin.
 	firstActAfterClose := slices.IndexFunc(d.Acts, func(act Act) bool { return !precedesClose(act, p.file.sessionEnd()) })
 	if firstActAfterClose < 0 {
 		firstActAfterClose = len(d.Acts)
@@ -60,8 +61,8 @@ func (p *importPlan) decisionSteps(itemIndex, decisionIndex int) []Step {
 	return plan.steps
 }
 
-// poseQuestion adds the commands that create the decision with its question, set its voting procedure (charter) and
-// amend the proposal.
+// poseQuestion adds the commands that create the decision with its question, set its voting procedure (the "charter"),
+// and amend the proposal. The first argument of p.add is a YAML path below the decision; "" is the decision itself.
 func (p *decisionImport) poseQuestion(itemID string) {
 	d := p.decision
 	p.add("", p.openedAt, &commandv1.PoseDecision{
@@ -73,17 +74,18 @@ func (p *decisionImport) poseQuestion(itemID string) {
 	}
 
 	for i, amendment := range d.Amendments {
-		p.add(".amendments["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.AmendProposal{
+		p.add(".amendments["+strconv.Itoa(i)+"]", p.openedAt, &commandv1.AmendProposal{ // TakesUp: its source
 			Workspace: p.workspaceID(), Decision: p.id, Text: plaintext(amendment.Text),
 			TakesUp: uint32(amendment.TakesUp), Objector: p.pseudonyms[amendment.Objector],
 		})
 	}
 }
 
-// charterCommand returns the command that sets the decision's options and voting procedure. The command also lists the
-// voters who arrive late, so that they get their voting rights on arrival.
+// charterCommand returns the WriteCharter command, which sets the decision's options and voting procedure. openVoting
+// lists most voters. Those who join after voting opens are listed here, so that they get their rights on arrival.
 func (p *decisionImport) charterCommand() *commandv1.WriteCharter {
 	d := p.decision
+	// A charter is the voting procedure of a decision.
 	command := &commandv1.WriteCharter{Workspace: p.workspaceID(), Decision: p.id, Options: optionCommands(d.Options)}
 	if d.Charter == nil {
 		return command
@@ -104,8 +106,8 @@ func (p *decisionImport) charterCommand() *commandv1.WriteCharter {
 	return command
 }
 
-// joinsLater reports whether e becomes a voter only after voting has opened. This is the case if e arrived late and
-// everyone who is present may vote (ElectorateHere).
+// joinsLater reports whether e becomes a voter only after voting has opened. That happens if e arrived late, and the
+// voting procedure (Charter) gives a vote to whoever is in the room (ElectorateHere).
 func (d *Decision) joinsLater(e Elector) bool {
 	return e.Late && d.Charter != nil && d.Charter.Electorate == ElectorateHere
 }
@@ -123,7 +125,8 @@ func (p *importPlan) electorMessage(e Elector) *eventv1.Elector {
 	return message
 }
 
-// openVoting adds the command that opens the vote and fixes the electorate. Voters who arrive late start as absent.
+// openVoting adds the command that opens the vote with its list of voters. A late arrival starts as absent, or is left
+// out if only arriving makes them a voter (joinsLater). Unnamed is the head count of anonymous voters.
 func (p *decisionImport) openVoting() {
 	command := &commandv1.OpenVoting{
 		Workspace: p.workspaceID(), Decision: p.id, Unnamed: headCountMap(p.decision.PresentCount),
@@ -150,21 +153,22 @@ func (p *decisionImport) notePresence(occurredAt *timestamppb.Timestamp, present
 	}
 }
 
-// castBallots adds the commands that record the voters' ballots and the advice of the people who were only consulted.
-func (p *decisionImport) castBallots() {
+// addBallotsAndAdvice adds the commands that record the voters' ballots and the advice of the people who were only
+// consulted. ".electorate" is the YAML path that errors will point at.
+func (p *decisionImport) addBallotsAndAdvice() {
 	var advice []*eventv1.AdviceGiven
 	var ballots []*eventv1.BallotCast
 	for _, elector := range p.decision.Electorate {
 		pseudonym := p.pseudonyms[elector.Participant]
-		origin := toProto[eventv1.BallotOrigin](elector.BallotBy)
+		origin := toProto[eventv1.BallotOrigin](elector.BallotBy) // who entered the ballot: the voter or another person
 
 		if elector.Ballot != "" {
 			choice := toProto[eventv1.Choice](elector.Ballot)
 			ballots = append(ballots, &eventv1.BallotCast{Participant: pseudonym, Choice: choice, Origin: origin})
 		}
 		if elector.Advice != "" {
-			choice := toProto[eventv1.Choice](elector.Advice)
-			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: choice})
+			recommendation := toProto[eventv1.Choice](elector.Advice) // non-binding: for, against or abstain
+			advice = append(advice, &eventv1.AdviceGiven{Participant: pseudonym, Advice: recommendation})
 		}
 
 		selection := elector.selection() // a choice among several options
@@ -191,7 +195,7 @@ func (p *decisionImport) castBallots() {
 func (p *decisionImport) reportResult() {
 	d := p.decision
 	report := &eventv1.TallyReported{Total: tallyMessage(d.Tally)}
-	report.Options, _ = secretResult(d.Options)
+	report.Options, _ = statedOptionResults(d.Options)
 	for _, elector := range d.Electorate {
 		if elector.Cast { // took part in the secret vote
 			report.TookPart = append(report.TookPart, p.pseudonyms[elector.Participant])
@@ -213,8 +217,8 @@ func (p *decisionImport) reportResult() {
 // closeVoting adds the command that closes the vote. If a tie was broken by drawing lots, it also adds the draw.
 func (p *decisionImport) closeVoting() {
 	d := p.decision
-	_, winners := secretResult(d.Options)
-	p.add("", p.closedAt, &commandv1.CloseVoting{
+	_, winners := statedOptionResults(d.Options)  // empty unless the vote was secret
+	p.add("", p.closedAt, &commandv1.CloseVoting{ // "": the decision's own YAML path; Stated: the minutes' outcome
 		Workspace: p.workspaceID(), Decision: p.id, Stated: toProto[eventv1.Outcome](d.StatedOutcome), Winners: winners,
 	})
 
@@ -252,47 +256,47 @@ func (p *importPlan) actMessage(act Act) *eventv1.ActRecorded {
 	return event
 }
 
-// CharterOf is the voting procedure (charter) of one decision in a minutes file: its voting rule and its voters.
+// CharterOf holds the voting setup of one decision in a minutes file: its voting rule and its voters.
 type CharterOf struct {
-	// Decision is the full id of the decision, and Path is its path in the file.
+	// Decision is the full id of the decision that has this voting setup. Path locates it in the minutes file.
 	Decision, Path string
-	// Rule is nil if none was recorded. It refers to participants by their ids in the file.
+	// Rule is the decision's voting rule, or nil. It names people by short ids such as "u1", not by pseudonyms.
 	Rule     *eventv1.Rule
-	Electors []*eventv1.Elector
+	Electors []*eventv1.Elector // the decision's voters
 }
 
-// Charters returns the voting rule and the electorate of every decision in f. Each elector has the participant's
+// Charters returns the voting setup (rule and voters) of every decision in f. Each voter has the participant's
 // constituency, and is identified by the id that the file uses.
 func Charters(f *File) []CharterOf {
-	p := &importPlan{file: f, recorded: &Recorded{}, pseudonyms: map[string]string{}}
+	p := &importPlan{file: f, baseline: &Recorded{}, pseudonyms: map[string]string{}}
 	participants := f.participantsByID()
 	for id := range participants { // keep the file's ids instead of replacing them with pseudonyms
 		p.pseudonyms[id] = id
 	}
 
-	var charters []CharterOf
+	var votingSetups []CharterOf // the rule and the voters of each decision
 	for i, item := range f.Items {
 		for j, d := range item.Decisions {
-			charter := CharterOf{Decision: p.decisionID(d.ID), Path: f.DecisionPath(i, j), Rule: p.defaultRule()}
+			setup := CharterOf{Decision: p.decisionID(d.ID), Path: f.DecisionPath(i, j), Rule: p.defaultRule()}
 			// Take the rule and the voters from the commands that an import would send.
 			for _, step := range p.decisionSteps(i, j) {
 				if writeCharter := step.Command.GetWriteCharter(); writeCharter.GetCharter().GetRule() != nil {
-					charter.Rule = writeCharter.Charter.Rule
-					charter.Rule.Options = uint32(len(writeCharter.Options))
+					setup.Rule = writeCharter.Charter.Rule
+					setup.Rule.Options = uint32(len(writeCharter.Options))
 				}
 				if openVoting := step.Command.GetOpenVoting(); openVoting != nil {
-					charter.Electors = openVoting.Electors
+					setup.Electors = openVoting.Electors
 				}
 			}
 
-			for _, elector := range charter.Electors {
+			for _, elector := range setup.Electors {
 				elector.Constituency = string(participants[elector.Participant].Constituency)
 				elector.EmployedByDepartment = participants[elector.Participant].EmployedByDepartment
 			}
 
-			charters = append(charters, charter)
+			votingSetups = append(votingSetups, setup)
 		}
 	}
 
-	return charters
+	return votingSetups
 }

@@ -9,8 +9,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// exportDecision converts a recorded decision to its form in a minutes file. That form is less detailed: ballots have
-// no time, everyone who voted counts as present, and the vote closes at sessionEnd.
+// exportDecision converts a recorded decision to its form in a minutes file, decrypting its texts with decrypt. That
+// form is less detailed: ballots have no time, everyone who voted counts as present, and the vote closes at sessionEnd.
 func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, sessionEnd time.Time) Decision {
 	exported := Decision{
 		ID: localIDOf(d.ID), Question: decrypt(d.Question), Options: exportOptions(d.State, decrypt),
@@ -19,24 +19,24 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 		Lot: exportLot(d.State), Disputes: exportDisputes(d, shortIDs, decrypt),
 	}
 
-	reported := d.Secret // the totals of any vote whose individual ballots are unknown
-	exported.TallyByConstituency = convertByConstituency[Constituency](reported.GetByConstituency(), exportTally)
-	if total := reported.GetTotal(); total != nil && len(d.Options) == 0 {
+	totalsOnly := d.Secret // despite its name, Secret holds the totals of any vote without individual ballots
+	exported.TallyByConstituency = convertByConstituency[Constituency](totalsOnly.GetByConstituency(), exportTally)
+	if total := totalsOnly.GetTotal(); total != nil && len(d.Options) == 0 {
 		exported.Tally = new(exportTally(total))
 	}
 
-	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED { // declared a consensus, without ballots
+	if d.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED { // Claimed: the outcome of a consensus without ballots
 		exported.ClaimedConsensus, exported.ClaimedOutcome = true, fromProto[Outcome](d.Claimed)
 	}
 	// The outcome of a secret vote cannot be recomputed from the file if the vote had options or its totals are withheld.
-	isCountedSecretVote := d.Opened != nil // the ballot box was opened
-	if isCountedSecretVote && (len(d.Options) > 0 || !d.TotalsPublished()) {
+	secretBallotsCounted := d.Opened != nil // Opened is set once the secret ballots have been decrypted and counted
+	if secretBallotsCounted && (len(d.Options) > 0 || !d.TotalsPublished()) {
 		exported.StatedOutcome = fromProto[Outcome](d.Outcome)
 	}
 
 	for _, amendment := range d.Amendments {
 		if text := decrypt(amendment.Text); text != "" {
-			exported.Amendments = append(exported.Amendments, Amendment{
+			exported.Amendments = append(exported.Amendments, Amendment{ // TakesUp: the contribution it is based on
 				Text: text, TakesUp: int64(amendment.TakesUp), Objector: shortIDs[amendment.Objector],
 			})
 		}
@@ -57,8 +57,8 @@ func exportDecision(d DecisionRecord, shortIDs map[string]string, decrypt Open, 
 	return exported
 }
 
-// exportElectorate converts the recorded voters of a decision, with their ballots and advice, to the entries of a
-// minutes file.
+// exportElectorate converts the recorded voters of a decision to the entries of a minutes file. Each entry has the
+// voter's rights (Standing), ballot and advice, and whether they took part in a secret vote (Cast).
 func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate []Elector) {
 	// A mandate (voting instruction) is recorded by its name, but the file needs a valid id.
 	mandateIDs := toIDs(mapSlice(d.Electors, (*eventv1.Elector).GetMandate))
@@ -74,24 +74,24 @@ func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate 
 		}
 		elector.Late, elector.Left = d.Moved(recorded.Participant) // arrived or left during the vote
 
-		elector.setChoice(ballot.Selection, method)
-		hasBallot := elector.Ballot != "" || elector.hasChoice()
+		elector.setPickedOptions(ballot.Selection, method)
+		hasBallot := elector.Ballot != "" || elector.pickedOptions()
 		if hasBallot {
 			elector.BallotBy = fromProto[BallotBy](ballot.Origin)
 		}
-		elector.setChoice(advice.Selection, method) // advice uses the same keys, but is not a ballot
+		elector.setPickedOptions(advice.Selection, method) // advice is stored in the same fields as a ballot
 
 		// Omit a proxy whose holder never attended. It had no effect, and Parse would reject it.
 		if proxy := recorded.Proxy; proxy != nil {
 			_, holderLeft := d.Moved(proxy.To)
-			if hasBallot || d.HolderThere(recorded) || holderLeft {
+			if hasBallot || d.HolderThere(recorded) || holderLeft { // HolderThere: the proxy holder is present
 				elector.Proxy = &Proxy{To: shortIDs[proxy.To], Instructed: proxy.Instructed}
 			}
 		}
 
-		// Anyone who voted, arrived late or left early was present for part of the vote.
-		votedInPerson := elector.Proxy == nil && (hasBallot || elector.Cast)
-		if votedInPerson || d.votedAsProxy(recorded.Participant) || elector.Late || elector.Left {
+		// Mark as present everyone who voted in person or as a proxy, arrived late, or left early.
+		votedInPerson := elector.Proxy == nil && (hasBallot || elector.Cast) // Cast: voted by secret ballot
+		if votedInPerson || d.holdsUsedProxy(recorded.Participant) || elector.Late || elector.Left {
 			elector.Present = true
 		}
 
@@ -103,42 +103,43 @@ func exportElectorate(d DecisionRecord, shortIDs map[string]string) (electorate 
 
 // exportAct converts a recorded act, such as an objection or a ratification, to its form in a minutes file.
 func exportAct(recorded decision.Act, shortIDs map[string]string, decrypt Open, sessionEnd time.Time) Act {
-	act := Act{
+	exported := Act{ // one event in a decision's history, such as an objection
 		Kind: fromProto[ActKind](recorded.Kind), By: shortIDs[recorded.By], Objector: shortIDs[recorded.Objector],
 		AllowedByRule: recorded.AllowedByRule, Owner: shortIDs[recorded.Owner], At: exportActTime(recorded, sessionEnd),
 		WholeDay: recorded.WholeDay, Reason: decrypt(recorded.Words),
 	}
 
 	if recorded.ByElectorate { // by all voters together
-		act.By = Electorate
+		exported.By = Electorate
 	}
 	if recorded.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT { // the ratifying authority's decision
-		act.SameAsOutcome = new(recorded.SameAsOutcome)
+		exported.SameAsOutcome = new(recorded.SameAsOutcome)
 	}
 	if recorded.Due != "" {
-		act.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
+		exported.Due, _ = parseDeadline(recorded.Due) // it was validated before it was recorded
 	}
 
-	return act
+	return exported
 }
 
-// votedAsProxy reports whether holder is the proxy of a voter who has a ballot.
-func (d DecisionRecord) votedAsProxy(holder string) bool {
+// holdsUsedProxy reports whether some voter gave their proxy to holder, and a ballot is recorded for that voter.
+func (d DecisionRecord) holdsUsedProxy(holder string) bool {
 	return slices.ContainsFunc(d.Electors, func(e *eventv1.Elector) bool {
 		_, hasBallot := d.Ballots[e.Participant]
 		return hasBallot && e.Proxy.GetTo() == holder
 	})
 }
 
-// exportActTime returns the time to export for an act (a step such as an objection or a ratification).
+// exportActTime returns the time to export for an act (an event such as an objection or a ratification).
 //
-// Whether an objection was resolved before or after the vote closed affects the result. An import closes every vote at
-// sessionEnd, so the time of a resolution is moved to the matching side of sessionEnd if necessary.
+// The result of a vote depends on whether an objection was resolved before or after the vote closed. An import closes
+// every vote at sessionEnd. So a resolution that came after the vote is exported with a time after sessionEnd, and an
+// earlier resolution with a time no later than sessionEnd.
 func exportActTime(act decision.Act, sessionEnd time.Time) time.Time {
 	switch act.Kind {
 	case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN,
 		eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		isAfterVote, isAfterSession := act.Late, act.At.After(sessionEnd)
+		isAfterVote, isAfterSession := act.Late, act.At.After(sessionEnd) // Late: recorded after voting closed
 		switch {
 		case isAfterVote && !isAfterSession:
 			return sessionEnd.Add(time.Second)

@@ -15,7 +15,7 @@ import (
 // selection converts the elector's choice among options to the Selection that events store. It returns nil if the
 // elector made no choice.
 func (e *Elector) selection() *eventv1.Selection {
-	if !e.hasChoice() {
+	if !e.pickedOptions() {
 		return nil
 	}
 
@@ -27,9 +27,9 @@ func (e *Elector) selection() *eventv1.Selection {
 	return selection
 }
 
-// setChoice copies a recorded ballot on several options into e. It sets e.Ranking for a ranked vote, and e.Choices
-// otherwise.
-func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method) {
+// setPickedOptions copies the options that a voter picked into e. For a ranked vote it sets e.Ranking, and each mark's
+// Number is a rank. Otherwise it sets e.Choices, and Number is the points given to the option.
+func (e *Elector) setPickedOptions(selection *eventv1.Selection, method eventv1.Method) {
 	switch {
 	case selection == nil: // the elector chose nothing
 	case method == eventv1.Method_METHOD_RANKED:
@@ -54,7 +54,7 @@ func (e *Elector) setChoice(selection *eventv1.Selection, method eventv1.Method)
 // exportLot returns how a tie in d was broken by drawing lots: the revealed random seed if there is one, and otherwise
 // the winners of the draw. It returns nil if no lots were drawn.
 func exportLot(d *decision.State) *Lot {
-	revealedSeed, isYesNo := d.Lot.Shown, len(d.Options) == 0
+	revealedSeed, isYesNo := d.Lot.Shown, len(d.Options) == 0 // Lot.Shown: the random seed published at the tie-break
 	switch {
 	case d.Lot.Seq == 0: // no draw is in the event log
 		return nil
@@ -94,9 +94,9 @@ func exportOptions(d *decision.State, decrypt Open) (options []Option) {
 	return options
 }
 
-// secretResult returns the result of a secret vote as the file gives it: the votes for each option, and the ids of the
-// winning options from first to last.
-func secretResult(options []Option) (votes []*eventv1.OptionFigure, winners []string) {
+// statedOptionResults returns the result of a secret vote as the file gives it: the votes for each option, and the ids
+// of the winning options from first to last.
+func statedOptionResults(options []Option) (votes []*eventv1.OptionFigure, winners []string) {
 	for _, o := range options {
 		if o.Votes > 0 {
 			votes = append(votes, &eventv1.OptionFigure{Option: o.ID, Votes: uint64(o.Votes)})

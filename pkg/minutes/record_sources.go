@@ -18,28 +18,29 @@ import (
 // This file converts the sources (questionnaires and focus groups) of a minutes file to commands.
 // record_sources_export.go converts them back.
 
-// storedReplies maps the group's reply to a questionnaire, as a minutes file spells it, to the value that events store.
-var storedReplies = map[Reply]eventv1.AnswerReply{
+// protoByReply converts a group's verdict on questionnaire results from its minutes form to its protobuf form.
+var protoByReply = map[Reply]eventv1.AnswerReply{
 	ReplyAccepted: eventv1.AnswerReply_ANSWER_REPLY_YES,
 	ReplyPartly:   eventv1.AnswerReply_ANSWER_REPLY_PARTLY,
 	ReplyRefused:  eventv1.AnswerReply_ANSWER_REPLY_NO,
 }
 
-// recordSources adds a StateSources command if the file lists other questionnaires and focus groups (sources) for an
-// item than the event log does. item is the file's version and recorded is the event log's.
-func (p *importPlan) recordSources(item, recorded Item, path string) {
-	buildCommand := func(sources []Source) *commandv1.StateSources {
+// syncSources compares an agenda item's questionnaires and focus groups (sources) in the file with those in the event
+// log. If they differ, it adds a StateSources command, which sets the item's imported sources. item is the file's
+// version and recorded is the log's version. Read-only sources (FixedSources) are ignored.
+func (p *importPlan) syncSources(item, recorded Item, path string) {
+	newSetSourcesCommand := func(sources []Source) *commandv1.StateSources { // "State" is a verb: declare
 		command := &commandv1.StateSources{Workspace: p.workspaceID(), Item: p.itemID(item.ID), Session: p.sessionID()}
 		for _, source := range sources {
 			// Skip the sources that were run in Tavolo or imported with another session.
-			if !slices.Contains(p.recorded.FixedSources[item.ID], source.ID) {
+			if !slices.Contains(p.baseline.FixedSources[item.ID], source.ID) {
 				command.Sources = append(command.Sources, p.sourceCommand(&source))
 			}
 		}
 		return command
 	}
 
-	fromFile, fromLog := buildCommand(item.Sources), buildCommand(recorded.Sources)
+	fromFile, fromLog := newSetSourcesCommand(item.Sources), newSetSourcesCommand(recorded.Sources)
 	if !proto.Equal(fromFile, fromLog) {
 		p.add(path, p.openedAt, fromFile)
 	}
@@ -54,12 +55,12 @@ func (p *importPlan) sourcesForDecision(item *Item, d *Decision) *eventv1.Source
 	}
 
 	slices.SortFunc(sources, func(a, b Source) int { return strings.Compare(a.ID, b.ID) })
-	consulted := &eventv1.SourcesConsulted{}
+	event := &eventv1.SourcesConsulted{} // lists the questionnaires and focus groups that informed a vote
 	for _, s := range sources {
-		consulted.Sources = append(consulted.Sources, p.sourceParticipation(&s))
+		event.Sources = append(event.Sources, p.responseCounts(&s))
 	}
 
-	return consulted
+	return event
 }
 
 // correctedSources returns the file's list of the questionnaires and focus groups that informed d, if it differs from
@@ -67,21 +68,21 @@ func (p *importPlan) sourcesForDecision(item *Item, d *Decision) *eventv1.Source
 func (p *importPlan) correctedSources(
 	item *Item, d *Decision, recorded *eventv1.SourcesConsulted,
 ) *eventv1.SourcesConsulted {
-	inFile := p.sourcesForDecision(item, d)
+	sourcesInFile := p.sourcesForDecision(item, d)
 	isNew := func(source *eventv1.ConsultedSource) bool { return !containsSource(recorded.GetSources(), source) }
-	addsSource := slices.ContainsFunc(inFile.GetSources(), isNew)
+	addsSource := slices.ContainsFunc(sourcesInFile.GetSources(), isNew)
 
-	// If the vote was held live in Tavolo, ignore sources that the file lacks, because older versions exported files
-	// without sources. An added source still counts as a change, which the ledger service then rejects.
-	wasLiveVote := slices.Contains(p.recorded.HeldHere, d.ID)
+	// Older versions exported files without sources, so for a live vote a missing source is not a change. An added
+	// source is a change. The ledger service will reject that change, because the vote was live.
+	wasLiveVote := slices.Contains(p.baseline.HeldHere, d.ID) // HeldHere: decisions voted on in Tavolo, not imported
 	switch {
-	case proto.Equal(inFile, recorded), !addsSource && wasLiveVote:
+	case proto.Equal(sourcesInFile, recorded), !addsSource && wasLiveVote:
 		return nil
-	case inFile == nil:
+	case sourcesInFile == nil:
 		return &eventv1.SourcesConsulted{} // the file removes all sources
 	}
 
-	return inFile
+	return sourcesInFile
 }
 
 // withSources sets the consulted questionnaires and focus groups on the OpenVoting command among steps, and returns
@@ -95,21 +96,21 @@ func withSources(steps []Step, sources *eventv1.SourcesConsulted) []Step {
 	return steps
 }
 
-// sourceCommand converts a questionnaire or focus group to its form in a command. It masks small counts in the same way
-// as the ledger service does, so that importing the same file again finds no difference.
+// sourceCommand converts a questionnaire or focus group (a "source" of opinions) to a NewSource message. It masks small
+// counts in the same way as the ledger service does, so that importing the same file again finds no difference.
 func (p *importPlan) sourceCommand(source *Source) *commandv1.NewSource {
-	command := &commandv1.NewSource{
-		People: p.sourceParticipation(source), Title: plaintext(source.Title), ClosedAt: source.ClosedOn.noonTimestamp(),
+	command := &commandv1.NewSource{ // People: who was asked and who answered
+		People: p.responseCounts(source), Title: plaintext(source.Title), ClosedAt: source.ClosedOn.noonTimestamp(),
 	}
-	for i, inFile := range source.Questions {
-		question := &commandv1.NewQuestion{Kind: inFile.kind(), Text: plaintext(inFile.Text)}
-		for _, option := range inFile.Options {
+	for i, fileQuestion := range source.Questions {
+		question := &commandv1.NewQuestion{Kind: fileQuestion.kind(), Text: plaintext(fileQuestion.Text)}
+		for _, option := range fileQuestion.Options {
 			question.Options = append(question.Options, &commandv1.NewOption{Title: plaintext(option.Title)})
 		}
 
-		result := inFile.maskedResult(i, inFile.respondentCount(source))
-		if result != nil {
-			command.Results = append(command.Results, result)
+		maskedCounts := fileQuestion.maskedResult(i, fileQuestion.respondentCount(source))
+		if maskedCounts != nil {
+			command.Results = append(command.Results, maskedCounts)
 		} else if question.Kind == eventv1.QuestionKind_QUESTION_KIND_SCALE {
 			// A file marks a rating scale only by its counts, so a scale without counts would be exported as free text.
 			// Record it as free text too, so that the import and the export agree.
@@ -121,7 +122,7 @@ func (p *importPlan) sourceCommand(source *Source) *commandv1.NewSource {
 
 	if reply := source.Reply; reply != nil {
 		command.Reply = &commandv1.NewReply{
-			Reply: storedReplies[reply.Outcome], Text: plaintext(reply.Text),
+			Reply: protoByReply[reply.Outcome], Text: plaintext(reply.Text),
 			Due: string(reply.Due), At: reply.GivenOn.noonTimestamp(),
 		}
 	}
@@ -129,24 +130,24 @@ func (p *importPlan) sourceCommand(source *Source) *commandv1.NewSource {
 	return command
 }
 
-// sourceParticipation returns how many people of each constituency were asked in a questionnaire or focus group, and
-// how many answered.
-func (p *importPlan) sourceParticipation(source *Source) *eventv1.ConsultedSource {
-	participation := &eventv1.ConsultedSource{
+// responseCounts returns a ConsultedSource message for a questionnaire or focus group. The message says how many people
+// of each constituency were asked (Asked) and answered (AnsweredBy). Complete means that these numbers are exact.
+func (p *importPlan) responseCounts(source *Source) *eventv1.ConsultedSource {
+	message := &eventv1.ConsultedSource{ // identifies a questionnaire or focus group, and counts its respondents
 		FromMinutes: true, Answered: uint32(source.Answered.Total), Complete: source.hasFullBreakdown(),
 	}
 	fullID := p.file.Initiative.ID + ":" + source.ID
 	if source.Kind == SourceFocusGroup { // the event log treats a focus group as a session
-		participation.Session = fullID
+		message.Session = fullID
 	} else {
-		participation.Questionnaire = fullID
+		message.Questionnaire = fullID
 	}
 
-	var employedAsked, employedAnswered int64 // service users who are also employees of the department
+	var employeesInvited, employeesResponding int64 // questionnaire counts of service users who are also employees
 	if employed := source.EmployedUsers; employed != nil {
-		employedAsked = employed.Asked
-		if employed.Answered != nil && participation.Complete {
-			employedAnswered = *employed.Answered
+		employeesInvited = employed.Asked
+		if employed.Answered != nil && message.Complete {
+			employeesResponding = *employed.Answered
 		}
 	}
 
@@ -155,11 +156,11 @@ func (p *importPlan) sourceParticipation(source *Source) *eventv1.ConsultedSourc
 		answeredCounts = &source.Answered.By
 	}
 
-	participation.Asked = constituencyCounts(source.Asked, employedAsked)
-	participation.AnsweredBy = constituencyCounts(answeredCounts, employedAnswered)
-	participation.Respondents = translateIDs(p.pseudonyms, source.Respondents)
+	message.Asked = constituencyCounts(source.Asked, employeesInvited)
+	message.AnsweredBy = constituencyCounts(answeredCounts, employeesResponding)
+	message.Respondents = translateIDs(p.pseudonyms, source.Respondents)
 
-	return participation
+	return message
 }
 
 // constituencyCounts converts a head count to a list sorted by constituency. employedUsers is the number of the service
@@ -194,18 +195,18 @@ func (q *SourceQuestion) kind() eventv1.QuestionKind {
 // maskedResult returns the question's answer counts, after masking those that could identify a respondent. It returns
 // nil if no counts may be published. index is the question's position in its questionnaire.
 func (q *SourceQuestion) maskedResult(index int, respondents int64) *eventv1.QuestionResult {
-	question := questionnaire.Outline(index, q.kind(), len(q.Options)) // has the option codes, but no texts
+	question := questionnaire.Outline(index, q.kind(), len(q.Options)) // a skeleton with option codes but no texts
 	result := &eventv1.QuestionResult{Answered: uint32(respondents)}
 	for i, count := range q.counts() {
-		people := max(count, 0) // a count that is already masked is negative
+		people := max(count, 0) // the constants for hidden counts, such as AlmostAll, are negative; use 0
 		optionCount := &eventv1.OptionCount{Option: question.Options[i].Code, People: uint32(people)}
-		if count == AlmostAll {
+		if count == AlmostAll { // the file hides the exact number, but says that nearly everyone chose this
 			optionCount.Bound = eventv1.CountBound_COUNT_BOUND_ALMOST_ALL
 		}
 		result.Counts = append(result.Counts, optionCount)
 	}
 
-	return question.ReleaseTotal(result) // applies the privacy rules
+	return question.ReleaseTotal(result) // hides the counts that could reveal a person's answer
 }
 
 // noonTimestamp returns 12:00 Italian time on the day, which events use when the time of day is unknown. It returns nil

@@ -8,14 +8,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// exportSource converts a recorded questionnaire or focus group to a Source of f. shortIDs maps pseudonyms to the
-// participant ids of f.
+// exportSource converts a recorded questionnaire or focus group to a Source of f, decrypting its texts with decrypt.
+// shortIDs maps pseudonyms to the participant ids of f.
 func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, decrypt Open) Source {
-	participation := record.People // the source's id, and who was asked and who answered
+	idAndRespondents := record.People // despite its name, People also identifies the questionnaire or focus group
 	source := Source{
-		ID: localIDOf(decision.SourceID(participation)), Kind: SourceQuestionnaire, Title: decrypt(record.Title),
+		ID: localIDOf(decision.SourceID(idAndRespondents)), Kind: SourceQuestionnaire, Title: decrypt(record.Title),
 	}
-	if participation.Session != "" { // the event log treats a focus group as a session
+	if idAndRespondents.Session != "" { // the event log treats a focus group as a session
 		source.Kind = SourceFocusGroup
 	}
 	// Omit a date after the session's last day, which Parse would reject. It can occur while the session is still open.
@@ -23,9 +23,10 @@ func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, dec
 		source.ClosedOn = closedOn
 	}
 
-	source.setParticipation(participation)
-	// List only respondents who are participants of the session. Adding the others to the file would give them a role.
-	for _, pseudonym := range participation.Respondents {
+	source.setParticipation(idAndRespondents)
+	// List only the respondents who took part in the meeting. Other respondents would have to be added as participants,
+	// and an audit would then count them as involved in its decisions.
+	for _, pseudonym := range idAndRespondents.Respondents {
 		if slices.ContainsFunc(f.Participants, func(p Participant) bool { return p.ID == shortIDs[pseudonym] }) {
 			source.Respondents = append(source.Respondents, shortIDs[pseudonym])
 		}
@@ -38,10 +39,11 @@ func (f *File) exportSource(record SourceRecord, shortIDs map[string]string, dec
 	return source
 }
 
-// exportQuestions converts the questions of a questionnaire, with their answer counts. respondents is the number of
-// people who had answered at the time of the vote. It skips informational notes and questions whose text was erased.
-func exportQuestions(result *questionnaire.State, respondents int64, decrypt Open) (questions []SourceQuestion) {
-	for _, recorded := range result.Questions {
+// exportQuestions converts the questions of a questionnaire, with their answer counts, decrypting texts with decrypt.
+// It skips informational notes and questions whose text was erased. respondents is the number of people who had
+// answered when the group voted on the related agenda item.
+func exportQuestions(state *questionnaire.State, respondents int64, decrypt Open) (questions []SourceQuestion) {
+	for _, recorded := range state.Questions {
 		isMultipleChoice := recorded.Kind == eventv1.QuestionKind_QUESTION_KIND_SEVERAL
 		question := SourceQuestion{Text: decrypt(recorded.Text), Several: isMultipleChoice}
 		for _, option := range recorded.Options {
@@ -58,7 +60,7 @@ func exportQuestions(result *questionnaire.State, respondents int64, decrypt Ope
 		}
 
 		// Omit counts that exceed the respondents, which happens if more people answered after the vote.
-		if total := result.Total(&recorded); total != nil && int64(total.Answered) <= respondents {
+		if total := state.Total(&recorded); total != nil && int64(total.Answered) <= respondents {
 			question.setCounts(&recorded, total)
 		}
 		questions = append(questions, question)
@@ -69,7 +71,7 @@ func exportQuestions(result *questionnaire.State, respondents int64, decrypt Ope
 
 // exportReply returns the group's reply to the respondents of a questionnaire, or nil if there is no reply.
 func exportReply(result *questionnaire.State, decrypt Open) *SourceReply {
-	for outcome, storedValue := range storedReplies { // reverse lookup
+	for outcome, storedValue := range protoByReply { // reverse lookup
 		if result.Reply.GetReply() == storedValue {
 			return &SourceReply{
 				Outcome: outcome, Text: decrypt(result.ReplyText), Due: Day(result.Reply.Due), GivenOn: toDay(result.RepliedAt),
@@ -79,19 +81,20 @@ func exportReply(result *questionnaire.State, decrypt Open) *SourceReply {
 	return nil
 }
 
-// setParticipation copies into s how many people were asked and how many answered. The number asked is raised to at
-// least the number who answered, because people can join or leave a group while a questionnaire is open.
+// setParticipation copies into s how many people were asked and how many answered, by constituency. People can join or
+// leave a group while a questionnaire is open, so more may have answered than were asked. A file forbids that, so the
+// number asked is raised. People who fit no constituency are counted under unknownConstituency.
 func (s *Source) setParticipation(recorded *eventv1.ConsultedSource) {
-	askedCounts := recorded.Asked
-	if !recorded.FromMinutes && len(askedCounts) > 0 {
-		askedCounts = decision.AskedIn(recorded) // for each constituency, the larger of "asked" and "answered"
+	invitedCounts := recorded.Asked // how many people of each stakeholder group got the questionnaire
+	if !recorded.FromMinutes && len(invitedCounts) > 0 {
+		invitedCounts = decision.AskedIn(recorded) // for each constituency, the larger of "asked" and "answered"
 	}
 
-	asked, employedAsked := exportConstituencyCounts(askedCounts)
+	invited, employeesInvited := exportConstituencyCounts(invitedCounts) // head counts of questionnaire recipients
 	answered, employedAnswered := exportConstituencyCounts(recorded.AnsweredBy)
 	s.Answered.Total = int64(recorded.Answered)
-	if employedAsked > 0 { // service users who are also employees of the department
-		s.EmployedUsers = &EmployedUsers{Asked: employedAsked}
+	if employeesInvited > 0 { // service users who are also employees of the department
+		s.EmployedUsers = &EmployedUsers{Asked: employeesInvited}
 	}
 
 	switch {
@@ -99,21 +102,21 @@ func (s *Source) setParticipation(recorded *eventv1.ConsultedSource) {
 		if uncounted := s.Answered.Total - answered.sum(); uncounted > 0 { // organisations have no constituency
 			answered[unknownConstituency] += uncounted
 		}
-		if len(asked) > 0 && answered[unknownConstituency] > asked[unknownConstituency] {
-			asked[unknownConstituency] = answered[unknownConstituency]
+		if len(invited) > 0 && answered[unknownConstituency] > invited[unknownConstituency] {
+			invited[unknownConstituency] = answered[unknownConstituency]
 		}
 		s.Answered.By = answered
-		if employedAsked+employedAnswered > 0 {
-			s.EmployedUsers = &EmployedUsers{Asked: employedAsked, Answered: &employedAnswered}
+		if employeesInvited+employedAnswered > 0 {
+			s.EmployedUsers = &EmployedUsers{Asked: employeesInvited, Answered: &employedAnswered}
 		}
 	case len(answered) > 0: // the counts by constituency are only lower bounds
 		s.AnsweredAtLeast = &answered
 	}
 
-	if len(asked) > 0 {
-		s.Asked = &asked
-		if shortfall := s.Answered.Total - asked.sum(); shortfall > 0 {
-			asked[unknownConstituency] += shortfall
+	if len(invited) > 0 {
+		s.Asked = &invited
+		if shortfall := s.Answered.Total - invited.sum(); shortfall > 0 {
+			invited[unknownConstituency] += shortfall
 		}
 	}
 }
@@ -131,20 +134,20 @@ func exportConstituencyCounts(counts []*eventv1.ConstituencyCount) (headCount He
 	return headCount, employedUsers
 }
 
-// setCounts copies the answer counts of a recorded question into q. q.Options must already list the options that have a
-// title.
+// setCounts copies the answer counts of a recorded question into q. q.Options must already list the options that the
+// question's author wrote. The remaining recorded options are built in: "none of these", or the points of a scale.
 func (q *SourceQuestion) setCounts(recorded *questionnaire.Question, total *eventv1.QuestionResult) {
 	q.Answered = int64(total.Answered)
 
 	for i, option := range recorded.Options {
 		count := publishedCount(total, i, option.Code)
-		hasTitle := i < len(q.Options)
+		isAuthorsOption := i < len(q.Options) // the author's options come before the built-in options
 		switch {
-		case hasTitle:
-			q.Options[i].People = count
-		case q.Several: // in multiple choice, the option without a title is "none of these"
+		case isAuthorsOption:
+			q.Options[i].People = count // the number of people who chose the option
+		case q.Several: // multiple choice, whose built-in option is "none of these"
 			q.NoneOfThese = count
-		default: // the points of a rating scale have no titles
+		default: // a point of a rating scale
 			q.Ratings = append(q.Ratings, count)
 		}
 	}

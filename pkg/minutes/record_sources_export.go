@@ -16,9 +16,10 @@ import (
 // This file selects the questionnaires and focus groups that an exported agenda item lists. record_sources_convert.go
 // converts each of them.
 
-// SourceRecord is a closed questionnaire or focus group.
+// SourceRecord is the recorded state of a closed questionnaire or focus group: a source of opinions on an agenda item.
 type SourceRecord struct {
-	// People holds the id of the questionnaire or focus group, and who was asked and who answered.
+	// People says who was asked and who answered. Despite its name, it also holds the questionnaire's or focus group's
+	// id.
 	People   *eventv1.ConsultedSource
 	Title    decider.Words
 	ClosedAt time.Time
@@ -26,21 +27,22 @@ type SourceRecord struct {
 	Result *questionnaire.State
 }
 
-// addSources adds the questionnaires and focus groups (sources) to the last agenda item in f, and lists in each of its
-// decisions the sources that informed that decision. record and decisions are the recorded state of that item.
+// addSources adds the questionnaires and focus groups (sources) to the last agenda item in f. It also lists in each
+// decision the sources that informed that decision. itemState and decisions are that item's state in the event log.
 func (r *Record) addSources(
-	f *File, record ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, decrypt Open,
+	f *File, itemState ItemRecord, decisions []DecisionRecord, shortIDs map[string]string, decrypt Open,
 ) {
 	list := sourceList{file: f, item: &f.Items[len(f.Items)-1], shortIDs: shortIDs, decrypt: decrypt}
-	runInTavolo := r.Sources[record.ID]
+	nativeSources := r.Sources[itemState.ID] // questionnaires and focus groups that were run in Tavolo, not imported
 
-	// Collect the sources from imported minutes too. List those that were imported with this session first.
-	allSources := slices.Clone(runInTavolo)
-	for _, imported := range record.StatedSources(r.fullSessionID()) {
+	// Add the sources from imported minutes (StatedSources). People identifies a source and its respondents. The
+	// sources that were imported with this session are listed first.
+	allSources := slices.Clone(nativeSources)
+	for _, imported := range itemState.StatedSources(r.fullSessionID()) {
 		result := imported.Result
 		source := SourceRecord{People: imported.People, Title: result.Title, ClosedAt: result.ClosesAt, Result: result}
 		allSources = append(allSources, source)
-		if imported.In == r.fullSessionID() {
+		if imported.In == r.fullSessionID() { // In: the session whose minutes brought it in
 			list.add(source)
 		}
 	}
@@ -50,9 +52,9 @@ func (r *Record) addSources(
 		list.item.Decisions[i].Sources = &sourceIDs
 	}
 
-	// Also list the sources that prepared the item without informing any of its decisions.
-	for _, source := range runInTavolo {
-		if !containsSource(list.participation, source.People) && f.closedBySessionEnd(source) {
+	// Also list the item's sources that informed none of its decisions.
+	for _, source := range nativeSources {
+		if !containsSource(list.listedSources, source.People) && f.closedBySessionEnd(source) {
 			list.add(source)
 		}
 	}
@@ -64,10 +66,10 @@ func (r *Record) addSources(
 type sourceList struct {
 	file *File
 	item *Item
-	// participation has the recorded respondents of each entry of item.Sources, in the same order.
-	participation []*eventv1.ConsultedSource
-	shortIDs      map[string]string
-	decrypt       Open
+	// listedSources has the event log's id and respondents for each entry of item.Sources, in the same order.
+	listedSources []*eventv1.ConsultedSource
+	shortIDs      map[string]string // maps a pseudonym to the file's participant id, such as "u1"
+	decrypt       Open              // a function that decrypts texts from the event log
 }
 
 // add appends a questionnaire or focus group (source) to the exported agenda item. If its id is already in use there,
@@ -83,7 +85,7 @@ func (l *sourceList) add(record SourceRecord) {
 	}
 
 	l.item.Sources = append(l.item.Sources, source)
-	l.participation = append(l.participation, record.People)
+	l.listedSources = append(l.listedSources, record.People)
 }
 
 // containsSource reports whether list has an entry for the same questionnaire or focus group as wanted.
@@ -91,21 +93,21 @@ func containsSource(list []*eventv1.ConsultedSource, wanted *eventv1.ConsultedSo
 	return slices.ContainsFunc(list, func(entry *eventv1.ConsultedSource) bool { return sameSource(entry, wanted) })
 }
 
-// addDecisionSources returns the file's ids for the questionnaires and focus groups (sources) that informed a decision.
-// It adds each source that the exported item does not list yet.
+// addDecisionSources returns the exported ids of the questionnaires and focus groups (sources) that informed a
+// decision. It adds each source that the exported item does not list yet, taking its title and results from allSources.
 //
-// atOpening has each source's respondents at the time voting opened; roles are computed from them. A source is listed
-// twice if its respondents differed between two votes, for example because someone withdrew their answers.
-func (l *sourceList) addDecisionSources(atOpening []*eventv1.ConsultedSource, allSources []SourceRecord) []string {
+// Each snapshot has one source's respondents at the time voting opened; roles are computed from them. A source is
+// listed twice if its snapshots differ between two votes, for example because someone withdrew their answers.
+func (l *sourceList) addDecisionSources(snapshots []*eventv1.ConsultedSource, allSources []SourceRecord) []string {
 	ids := []string{} // not nil, so that the file says "sources: []"
-	for _, participation := range atOpening {
-		isIdentical := func(listed *eventv1.ConsultedSource) bool { return proto.Equal(listed, participation) }
-		index := slices.IndexFunc(l.participation, isIdentical)
+	for _, snapshot := range snapshots {
+		isIdentical := func(listed *eventv1.ConsultedSource) bool { return proto.Equal(listed, snapshot) }
+		index := slices.IndexFunc(l.listedSources, isIdentical)
 		if index < 0 {
-			source := findSource(allSources, participation)
-			source.People = participation
-			l.add(source)
-			index = len(l.participation) - 1
+			fullRecord := findSource(allSources, snapshot) // the questionnaire's title and results
+			fullRecord.People = snapshot                   // use the respondents as of this vote
+			l.add(fullRecord)
+			index = len(l.listedSources) - 1
 		}
 		ids = append(ids, l.item.Sources[index].ID)
 	}
@@ -116,7 +118,7 @@ func (l *sourceList) addDecisionSources(atOpening []*eventv1.ConsultedSource, al
 // omitDefaults removes a decision's list of sources (questionnaires and focus groups) if the list names every source of
 // the agenda item. That is the default, so the exported file does not need it.
 func (l *sourceList) omitDefaults() {
-	// Keep the lists if the dates alone do not show that every source closed before the votes.
+	// A source that closed on the day of the session may have closed after a vote. Parse then requires explicit lists.
 	if slices.ContainsFunc(l.item.Sources, l.file.closedOnOrAfterSessionDay) {
 		return
 	}
@@ -130,9 +132,9 @@ func (l *sourceList) omitDefaults() {
 
 // closedBySessionEnd reports whether a questionnaire or focus group closed by the end of the session. If the session
 // has no end time, any time on the day of the session qualifies.
-func (f *File) closedBySessionEnd(source SourceRecord) bool {
-	onDayOfOpenSession := f.Session.ClosedAt.IsZero() && formatDay(source.ClosedAt) == formatDay(f.sessionEnd())
-	return onDayOfOpenSession || !source.ClosedAt.After(f.sessionEnd())
+func (f *File) closedBySessionEnd(survey SourceRecord) bool {
+	sameDayWithoutEndTime := f.Session.ClosedAt.IsZero() && formatDay(survey.ClosedAt) == formatDay(f.sessionEnd())
+	return sameDayWithoutEndTime || !survey.ClosedAt.After(f.sessionEnd())
 }
 
 // sameSource reports whether a and b refer to the same questionnaire or focus group.
@@ -144,7 +146,7 @@ func sameSource(a, b *eventv1.ConsultedSource) bool {
 // value.
 func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceRecord {
 	for _, source := range sources {
-		if sameSource(source.People, wanted) {
+		if sameSource(source.People, wanted) { // People also holds the id of the questionnaire or focus group
 			return source
 		}
 	}
@@ -152,21 +154,21 @@ func findSource(sources []SourceRecord, wanted *eventv1.ConsultedSource) SourceR
 }
 
 // protectedSourceIDs returns the ids of the item's questionnaires and focus groups that an import of this session must
-// not change. An import may change only those that were imported with the same session. session is the recorded session
-// as a file, or nil.
-func (r *Record) protectedSourceIDs(record ItemRecord, session *File) (ids []string) {
+// not change. An import may change only those that were imported with the same session. loggedMinutes holds the minutes
+// that the event log already has for the session, or is nil.
+func (r *Record) protectedSourceIDs(record ItemRecord, loggedMinutes *File) (ids []string) {
 	for _, link := range record.Sources {
 		ids = append(ids, localIDOf(link.Questionnaire+link.Session)) // only one of the two is set
 	}
 
-	if session != nil {
-		ids = append(ids, session.sourceIDs(localIDOf(record.ID))...)
+	if loggedMinutes != nil {
+		ids = append(ids, loggedMinutes.sourceIDs(localIDOf(record.ID))...)
 	}
 
 	importedWithSession := map[string]bool{}
-	for _, imported := range record.Stated { // the sources from imported minutes
-		if imported.In == r.fullSessionID() {
-			fullID := decision.SourceID(imported.People)
+	for _, imported := range record.Stated { // Stated: the sources that came from imported minutes
+		if imported.In == r.fullSessionID() { // In: the session whose minutes brought it in
+			fullID := decision.SourceID(imported.People) // People also holds the questionnaire's or focus group's id
 			importedWithSession[localIDOf(fullID)] = true
 		}
 	}

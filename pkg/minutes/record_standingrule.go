@@ -13,29 +13,29 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// LacksStandingRule reports whether f has a default voting rule (standing rule) that is not recorded yet. If so, the
-// caller must fill r.Decided before calling Steps; otherwise that list is not needed.
-func (r *Recorded) LacksStandingRule(f *File) bool {
-	inFile := f.Initiative.StandingRule
-	equalsFileRule := func(recorded json.RawMessage) bool { return equalJSON(recorded, *inFile) }
-	return inFile != nil && inFile.Rule != nil && !slices.ContainsFunc(r.StandingRules, equalsFileRule)
+// IsMissingDefaultRuleOf reports whether the event log lacks the default voting rule that f declares. If so, the caller
+// must put the ids of the group's decisions in r.Decided before it calls Steps to plan the import.
+func (r *Recorded) IsMissingDefaultRuleOf(f *File) bool {
+	fileRule := f.Initiative.StandingRule
+	equalsFileRule := func(recorded json.RawMessage) bool { return equalJSON(recorded, *fileRule) }
+	return fileRule != nil && fileRule.Rule != nil && !slices.ContainsFunc(r.StandingRules, equalsFileRule)
 }
 
 // recordStandingRule adds the command that sets the group's default voting rule, if the file has one that is not
 // recorded yet. A file without such a rule leaves the recorded rules unchanged.
 func (p *importPlan) recordStandingRule() {
-	if !p.recorded.LacksStandingRule(p.file) {
+	if !p.baseline.IsMissingDefaultRuleOf(p.file) {
 		return
 	}
 
-	inFile := p.file.Initiative.StandingRule
+	fileRule := p.file.Initiative.StandingRule
 	command := &commandv1.SetStandingRule{
-		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.ruleMessage(inFile.Rule),
-		Source: plaintext(inFile.Source), Decisions: p.recorded.Decided,
+		Workspace: p.workspaceID(), Initiative: p.file.Initiative.ID, Rule: p.ruleMessage(fileRule.Rule),
+		Source: plaintext(fileRule.Source), Decisions: p.baseline.Decided, // existing decisions that it may apply to
 	}
 
-	if inFile.Since != "" {
-		command.Since = timestamppb.New(inFile.Since.Begins())
+	if fileRule.Since != "" {
+		command.Since = timestamppb.New(fileRule.Since.Begins())
 	}
 
 	p.add("initiative.standing_rule", p.openedAt, command)
@@ -76,14 +76,14 @@ func exportStandingRule(s *initiative.StandingRule, decrypt Open) StandingRule {
 	return rule
 }
 
-// commonStandingRule returns the group's default voting rule (standing rule) to write into the file. It is the rule
-// that was applied to all of the session's decisions that have no rule of their own. If there is no such rule, it
-// returns nil, and the export writes each decision's rule separately.
-func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule {
-	var common *initiative.StandingRule
+// sharedDefaultRule returns the group's default voting rule (standing rule), if every decision of the session without
+// its own rule used that same rule. Otherwise it returns nil, and an export writes each decision's rule separately. It
+// ignores unclosed decisions unless includeUnclosed is true.
+func (r *Record) sharedDefaultRule(includeUnclosed bool) *initiative.StandingRule {
+	var ruleSoFar *initiative.StandingRule // the default voting rule of the decisions seen so far
 	for _, d := range r.Decisions {
-		hasOwnRule := d.Stated.GetRule() != nil
-		if !d.isIncluded(forComparison) || hasOwnRule {
+		hasOwnRule := d.Stated.GetRule() != nil // Stated: the voting procedure as written, before defaults were applied
+		if !d.isIncluded(includeUnclosed) || hasOwnRule {
 			continue
 		}
 		if usesDefaultRule := d.Charter.GetStandingRule(); !usesDefaultRule {
@@ -91,22 +91,22 @@ func (r *Record) commonStandingRule(forComparison bool) *initiative.StandingRule
 			return nil
 		}
 
-		var since time.Time // a default rule is identified by its start date
+		var ruleStartDate time.Time // when the applied rule took effect; the key for looking it up
 		if d.StandingSince != nil {
-			since = d.StandingSince.AsTime()
+			ruleStartDate = d.StandingSince.AsTime()
 		}
 
-		standingRule := r.Initiative.StandingRuleSince(since)
+		standingRule := r.Initiative.StandingRuleSince(ruleStartDate)
 		if standingRule == nil || !matchesDefaultRule(d.Charter.Rule, standingRule.Rule) {
 			return nil // the group has replaced the rule since the vote
 		}
-		if common != nil && common != standingRule {
+		if ruleSoFar != nil && ruleSoFar != standingRule {
 			return nil // the group changed its rule between two votes
 		}
-		common = standingRule
+		ruleSoFar = standingRule
 	}
 
-	return common
+	return ruleSoFar
 }
 
 // matchesDefaultRule reports whether the rule applied to a vote equals the group's default rule. It ignores what each

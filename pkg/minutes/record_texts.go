@@ -22,7 +22,7 @@ func (p *importPlan) recordItem(item Item, path string) {
 	p.proposeOrUpdateItem(item, path)
 
 	for i, document := range item.Documents {
-		isAttached := slices.ContainsFunc(p.recorded.Items[item.ID].Documents, func(attached Document) bool {
+		isAttached := slices.ContainsFunc(p.baseline.Items[item.ID].Documents, func(attached Document) bool {
 			return attached.URL == document.URL && attached.Title == document.Title
 		})
 		if !isAttached {
@@ -38,10 +38,10 @@ func (p *importPlan) recordItem(item Item, path string) {
 // already recorded, because a later meeting may have admitted them.
 func (p *importPlan) recordRejectedItems() {
 	for i, item := range p.file.Refused {
-		if _, exists := p.recorded.Items[item.ID]; !exists {
+		if _, exists := p.baseline.Items[item.ID]; !exists {
 			path := "refused_items[" + strconv.Itoa(i) + "]"
 			p.recordItem(item, path)
-			p.rejectIfNeverAdmitted(item, path)
+			p.addFinalAgendaRejection(item, path)
 		}
 	}
 }
@@ -55,10 +55,11 @@ func (p *importPlan) addRejectionIfAny(item Item, path string) {
 	}
 }
 
-// rejectIfNeverAdmitted adds the command that rejects a newly imported item for the agenda, if the file says that it
-// was rejected and not admitted later. Call it last, because a rejected item accepts no contributions or decisions.
-func (p *importPlan) rejectIfNeverAdmitted(item Item, path string) {
-	if _, isRecorded := p.recorded.Items[item.ID]; !isRecorded && item.AdmittedBecause == "" {
+// addFinalAgendaRejection adds a RefuseItem command for a new item that was kept off the agenda. It does nothing if the
+// file gives a reason for admitting the item later. Call it last, because a rejected item accepts no contributions or
+// decisions.
+func (p *importPlan) addFinalAgendaRejection(item Item, path string) {
+	if _, isRecorded := p.baseline.Items[item.ID]; !isRecorded && item.AdmittedBecause == "" {
 		p.addRejectionIfAny(item, path)
 	}
 }
@@ -70,10 +71,10 @@ func (p *importPlan) recordNewDecision(itemIndex, decisionIndex int) {
 
 	steps := withSources(p.decisionSteps(itemIndex, decisionIndex), p.sourcesForDecision(item, d))
 	if len(d.CorrectedBecause) > 0 {
-		// The file has only the corrected version. Record just the question as the original, and the full decision as
-		// its correction.
-		poseQuestionStep := steps[0]
-		p.steps = append(p.steps, poseQuestionStep)
+		// The file has only the corrected decision, but a correction needs an original. Use the first command, which
+		// creates the decision with its question, as the original.
+		createDecisionStep := steps[0]
+		p.steps = append(p.steps, createDecisionStep)
 		p.replaceDecision(itemIndex, decisionIndex, steps, d.CorrectedBecause)
 	} else {
 		p.steps = append(p.steps, steps...)
@@ -85,8 +86,8 @@ func (p *importPlan) recordNewDecision(itemIndex, decisionIndex int) {
 	}
 }
 
-// replaceDecision adds the commands that replace a recorded decision with steps. It adds one CorrectDecision command
-// per reason, so that the event log keeps every reason.
+// replaceDecision adds CorrectDecision commands for a recorded decision. steps are the commands that build the
+// corrected version. A CorrectDecision holds only one reason, so the same correction is repeated for each reason.
 func (p *importPlan) replaceDecision(itemIndex, decisionIndex int, steps []Step, reasons []string) {
 	id := p.decisionID(p.file.Items[itemIndex].Decisions[decisionIndex].ID)
 	for _, reason := range reasons {
@@ -98,14 +99,15 @@ func (p *importPlan) replaceDecision(itemIndex, decisionIndex int, steps []Step,
 	}
 }
 
-// exportItem converts a recorded agenda item, without its contributions, sources and decisions.
+// exportItem converts a recorded agenda item to an Item of a minutes file, decrypting its texts with decrypt. It leaves
+// out the item's contributions, sources and decisions.
 func exportItem(record ItemRecord, shortIDs map[string]string, decrypt Open) Item {
 	exported := Item{
 		ID: localIDOf(record.ID), Title: decrypt(record.Title), ProposedBy: shortIDs[record.ProposedBy],
 		Documents: exportDocuments(record.State, shortIDs, decrypt), RefusedBecause: decrypt(record.RefusedBecause),
 	}
 
-	for _, earlierVersion := range record.Wordings {
+	for _, earlierVersion := range record.Wordings { // Wordings: the item's earlier titles
 		if title := decrypt(earlierVersion.Title); title != "" { // erased titles are empty
 			exported.EarlierTitles = append(exported.EarlierTitles, title)
 		}
@@ -125,16 +127,16 @@ func (r *Record) refusedItems() (items []ItemRecord) {
 	for _, item := range r.Items {
 		wasRejected := !item.RefusedAt.IsZero()
 		isOnAgenda := slices.Contains(r.Session.Items, item.ID)
-		if wasRejected && !isOnAgenda && r.isDuringSession(item.RefusedAt) {
+		if wasRejected && !isOnAgenda && r.isFromAnnouncementToEnd(item.RefusedAt) {
 			items = append(items, item)
 		}
 	}
 	return items
 }
 
-// isDuringSession reports whether a time lies between the announcement of the session and its end. Without a recorded
-// end, the session lasts until the end of its day.
-func (r *Record) isDuringSession(t time.Time) bool {
+// isFromAnnouncementToEnd reports whether t lies between the announcement of the session (PreparedAt) and its end.
+// Without a recorded end, the session lasts until the end of its day.
+func (r *Record) isFromAnnouncementToEnd(t time.Time) bool {
 	session := r.Session
 	if announcedAt := session.PreparedAt; t.Before(announcedAt) {
 		return false
@@ -155,26 +157,26 @@ func (f *File) clearNonParticipants() {
 		isParticipant[p.ID] = true
 	}
 
-	clearIfUnlisted := func(id *string) {
+	clearIfNotParticipant := func(id *string) {
 		if !isParticipant[*id] {
 			*id = ""
 		}
 	}
 
 	for i := range f.Refused {
-		clearIfUnlisted(&f.Refused[i].ProposedBy)
+		clearIfNotParticipant(&f.Refused[i].ProposedBy)
 	}
 
 	for _, item := range slices.Concat(f.Items, f.Refused) {
 		for i := range item.Documents {
-			clearIfUnlisted(&item.Documents[i].By)
+			clearIfNotParticipant(&item.Documents[i].By)
 		}
 
 		for _, d := range item.Decisions {
 			for i := range d.Disputes {
-				clearIfUnlisted(&d.Disputes[i].ProposedBy)
+				clearIfNotParticipant(&d.Disputes[i].ProposedBy)
 				for j := range d.Disputes[i].EarlierProposals {
-					clearIfUnlisted(&d.Disputes[i].EarlierProposals[j].By)
+					clearIfNotParticipant(&d.Disputes[i].EarlierProposals[j].By)
 				}
 			}
 		}
@@ -209,7 +211,7 @@ func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 			ContestedBy: disputant,
 		})
 	}
-	reply := func(t time.Time, agreed bool, text string) {
+	replyToProposal := func(t time.Time, agreed bool, text string) {
 		add(t, &commandv1.AnswerSettlement{
 			Workspace: workspaceID, Decision: decisionID, By: disputant, Agreed: agreed, Text: plaintext(text),
 		})
@@ -219,12 +221,12 @@ func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 		Workspace: workspaceID, Decision: decisionID, By: disputant, Text: plaintext(dispute.Text),
 	})
 
-	for _, earlier := range dispute.EarlierProposals {
-		earlierAt := laterTime(earlier.At, raisedAt)
-		propose(earlierAt, earlier.By, earlier.Text)
-		if earlier.Declined {
+	for _, oldProposal := range dispute.EarlierProposals {
+		oldProposalAt := laterTime(oldProposal.At, raisedAt) // never before the dispute was raised
+		propose(oldProposalAt, oldProposal.By, oldProposal.Text)
+		if oldProposal.Declined {
 			const agreed = false
-			reply(earlierAt, agreed, earlier.Answer)
+			replyToProposal(oldProposalAt, agreed, oldProposal.Answer)
 		}
 	}
 	if dispute.hasProposal() {
@@ -233,7 +235,7 @@ func (p *importPlan) recordDispute(dispute Dispute, decisionID, path string) {
 
 	switch dispute.Ended {
 	case DisputeAgreed, DisputeDeclined:
-		reply(endedAt, dispute.Ended == DisputeAgreed, dispute.Answer)
+		replyToProposal(endedAt, dispute.Ended == DisputeAgreed, dispute.Answer)
 	case DisputeTakenBack:
 		add(endedAt, &commandv1.WithdrawDispute{
 			Workspace: workspaceID, Decision: decisionID, By: disputant, Text: plaintext(dispute.Answer),
@@ -253,7 +255,7 @@ func laterTime(a, b time.Time) time.Time {
 // exportDisputes returns the ended and the open complaints (disputes) about the minutes of a decision, oldest first.
 func exportDisputes(d DecisionRecord, shortIDs map[string]string, decrypt Open) (disputes []Dispute) {
 	for _, recorded := range slices.Concat(d.Settled, d.Disputes) {
-		raisedAt, endedAt := recorded.Since, recorded.At
+		raisedAt, endedAt := recorded.Since, recorded.At // a dispute lasts from Since until At (zero if still open)
 		dispute := Dispute{
 			By: shortIDs[recorded.By], Text: decrypt(recorded.Text), At: raisedAt,
 			ProposedBy: shortIDs[recorded.ProposedBy], Proposal: decrypt(recorded.Proposal), ProposedAt: recorded.ProposedAt,
@@ -270,9 +272,9 @@ func exportDisputes(d DecisionRecord, shortIDs map[string]string, decrypt Open) 
 		case !endedAt.IsZero():
 			dispute.Ended = disputeEnd(recorded)
 			if dispute.Ended == DisputeTakenBack {
-				dispute.Answer = decrypt(recorded.How) // the comment on the withdrawal
+				dispute.Answer = decrypt(recorded.How) // How: the complainant's comment on withdrawing
 			}
-		case recorded.Declined: // the latest proposal was declined, and the dispute is still open
+		case recorded.Declined: // the dispute is still open, but the file records a declined proposal in Ended too
 			dispute.Ended = DisputeDeclined
 		}
 

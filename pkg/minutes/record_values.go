@@ -171,8 +171,8 @@ func enumPrefix(values protoreflect.EnumValueDescriptors) string {
 // fromProto converts a protobuf enum value to the file's enumeration type W; see Word.
 func fromProto[W ~string](e protoreflect.Enum) W { return W(Word(e)) }
 
-// Word returns the spelling of a protobuf enum value in a minutes file, for example "binding_vote" for
-// STANDING_BINDING_VOTE. It returns "" for the unspecified value.
+// Word converts a protobuf enum value to the lowercase keyword that minutes files use, for example
+// STANDING_BINDING_VOTE to "binding_vote". It returns "" for the unspecified value.
 func Word(e protoreflect.Enum) string {
 	values := e.Descriptor().Values()
 	value := values.ByNumber(e.Number())

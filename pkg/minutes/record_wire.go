@@ -8,30 +8,31 @@ import (
 	"tavolo/pkg/domain/workspace"
 )
 
-// recordedWire is the JSON form in which the views service sends a Recorded to the importer. See Recorded for the
-// meaning of the fields.
-type recordedWire struct {
+// loggedStateJSON is the JSON form of the type Recorded, which holds what the event log already has about a meeting.
+// The views service sends it to the importer. See Recorded for details of the fields.
+type loggedStateJSON struct {
 	Department *Department
 	Initiative *Initiative
-	Members    map[string]Member
-	Items      map[string]Item
-	Session    json.RawMessage `json:",omitempty"` // encoded as a minutes file
-	Frozen     map[string]map[string]Member
-	Unfinished []string         `json:",omitempty"`
-	Unsaid     map[string][]int `json:",omitempty"` // contributions whose text was withdrawn, hidden or withheld
-	Mended     map[string][]int `json:",omitempty"` // contributions whose text was corrected
+	Members    map[string]Member            // the working group's members, by short id
+	Items      map[string]Item              // agenda items, by short id
+	Session    json.RawMessage              `json:",omitempty"` // encoded as a minutes file
+	Frozen     map[string]map[string]Member // voters when voting opened, by decision id and voter id
+	Unfinished []string                     `json:",omitempty"` // ids of the decisions that are not closed
+	Unsaid     map[string][]int             `json:",omitempty"` // item id -> indexes of redacted contributions
+	Mended     map[string][]int             `json:",omitempty"` // item id -> indexes of edited contributions
 
-	StandingRules []json.RawMessage `json:",omitempty"`
-	Decided       []string          `json:",omitempty"`
+	StandingRules []json.RawMessage `json:",omitempty"` // the group's default voting rules
+	Decided       []string          `json:",omitempty"` // ids of all the group's decisions
 
-	FixedSources map[string][]string `json:",omitempty"`
-	HeldHere     []string            `json:",omitempty"` // decisions that were voted on live in Tavolo
-	Places       []workspace.Place   `json:",omitempty"` // the department's regions over time
+	FixedSources map[string][]string `json:",omitempty"` // item id -> questionnaires that an import must not change
+	HeldHere     []string            `json:",omitempty"` // ids of the decisions voted on live, not imported
+	Places       []workspace.Place   `json:",omitempty"` // history of the regions that the department belonged to
 }
 
-// MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer.
+// MarshalJSON encodes r, including its unexported fields, so that it can be sent to the importer. It copies the fields
+// one to one; loggedStateJSON explains their names. Places is the published JSON name of regionHistory.
 func (r *Recorded) MarshalJSON() ([]byte, error) {
-	wire := recordedWire{
+	payload := loggedStateJSON{
 		Department: r.Department, Initiative: r.Initiative, Members: r.Members, Items: r.Items, Frozen: r.Frozen,
 		Unfinished: r.Unfinished, Unsaid: r.Unsaid, Mended: r.Mended, StandingRules: r.StandingRules, Decided: r.Decided,
 		FixedSources: r.FixedSources, HeldHere: r.HeldHere, Places: r.regionHistory,
@@ -42,38 +43,39 @@ func (r *Recorded) MarshalJSON() ([]byte, error) {
 		if err := Write(&sessionJSON, r.Session, "json"); err != nil {
 			return nil, err
 		}
-		wire.Session = sessionJSON.Bytes()
+		payload.Session = sessionJSON.Bytes()
 	}
 
-	return json.Marshal(wire)
+	return json.Marshal(payload)
 }
 
-// UnmarshalJSON decodes the output of MarshalJSON. It does not validate the session, which is already recorded.
+// UnmarshalJSON decodes the output of MarshalJSON. It copies the fields one to one; loggedStateJSON explains their
+// names. It does not validate the session, which is already in the event log.
 func (r *Recorded) UnmarshalJSON(data []byte) error {
-	var wire recordedWire
-	if err := json.Unmarshal(data, &wire); err != nil {
-		return fmt.Errorf("decode the JSON of a recorded session: %w", err)
+	var state loggedStateJSON
+	if err := json.Unmarshal(data, &state); err != nil {
+		return fmt.Errorf("decode the JSON snapshot of a meeting's state in the event log: %w", err)
 	}
 
 	*r = Recorded{
-		Department: wire.Department, Initiative: wire.Initiative, Members: wire.Members, Items: wire.Items,
-		Frozen: wire.Frozen, Unfinished: wire.Unfinished, Unsaid: wire.Unsaid, Mended: wire.Mended,
-		StandingRules: wire.StandingRules, Decided: wire.Decided, FixedSources: wire.FixedSources, HeldHere: wire.HeldHere,
-		regionHistory: wire.Places,
+		Department: state.Department, Initiative: state.Initiative, Members: state.Members, Items: state.Items,
+		Frozen: state.Frozen, Unfinished: state.Unfinished, Unsaid: state.Unsaid, Mended: state.Mended,
+		StandingRules: state.StandingRules, Decided: state.Decided, FixedSources: state.FixedSources,
+		HeldHere: state.HeldHere, regionHistory: state.Places,
 	}
 
-	if len(wire.Session) == 0 {
+	if len(state.Session) == 0 {
 		return nil
 	}
 
 	// The session is encoded as a minutes file.
 	parser := &reader{fileName: "recorded"}
-	root := parser.readTree(wire.Session)
+	root := parser.readTree(state.Session)
 	if root == nil {
 		return parser.err()
 	}
 
-	session := fileKeyTable.read(parser, root)
+	session := fileCodec.read(parser, root)
 	r.Session = &session
 	return parser.err()
 }

@@ -377,7 +377,7 @@ func TestEveryActKindHasKeys(t *testing.T) {
 	slices.Sort(rows)
 	kinds = slices.Sorted(slices.Values(kinds))
 	if !slices.Equal(kinds, rows) {
-		t.Errorf("actKeys has the kinds %v, want %v", rows, kinds)
+		t.Errorf("allowedKeysByActKind has the kinds %v, want %v", rows, kinds)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Source is a questionnaire or a focus group that was held to prepare an agenda item (docs/rules/asking.md).
+// Source is a source of opinions on an agenda item: a questionnaire or a focus group. See docs/rules/asking.md.
 type Source struct {
 	ID       string     `json:"id"` // unique within the item
 	Kind     SourceKind `json:"kind"`
@@ -15,14 +15,14 @@ type Source struct {
 	Asked *HeadCount `json:"asked,omitempty"`
 	// Answered counts the people who answered the questionnaire or spoke in the focus group.
 	Answered Answered `json:"answered"`
-	// AnsweredAtLeast gives a lower bound on the respondents of each constituency. It is used when Answered has only a
-	// total.
+	// AnsweredAtLeast is the minimum number of respondents in each stakeholder group. A file gives it if the exact
+	// numbers are unknown.
 	AnsweredAtLeast *HeadCount     `json:"answered_at_least,omitempty"`
 	EmployedUsers   *EmployedUsers `json:"employed_users,omitempty"`
 	// Respondents are the ids of the session's participants who answered under their own name.
 	Respondents []string         `json:"respondents,omitempty"`
 	Questions   []SourceQuestion `json:"questions,omitempty"`
-	Reply       *SourceReply     `json:"reply,omitempty"` // nil = not stated
+	Reply       *SourceReply     `json:"reply,omitempty"` // the group's reply to the respondents, if any
 }
 
 // SourceKind says whether a Source is a questionnaire or a focus group.
@@ -35,11 +35,11 @@ const (
 
 var sourceKinds = []SourceKind{SourceQuestionnaire, SourceFocusGroup}
 
-// Answered counts the respondents of a questionnaire, or the people who spoke in a focus group.
+// Answered holds respondent counts: how many people answered a questionnaire or spoke in a focus group.
 type Answered struct {
 	// Total is the number of people who answered.
 	Total int64
-	// By breaks Total down by constituency. It is nil if only the total is known.
+	// By is the number of respondents per stakeholder group (constituency). It is nil if only the total is known.
 	By HeadCount
 }
 
@@ -55,15 +55,16 @@ func (a Answered) MarshalJSON() ([]byte, error) {
 // Statistics under the strict definition of service users exclude them.
 type EmployedUsers struct {
 	// Asked is the number of employed service users who were asked.
-	Asked    int64  `json:"asked,omitempty"`
-	Answered *int64 `json:"answered,omitempty"` // only with Answered.By
+	Asked int64 `json:"asked,omitempty"`
+	// Answered is how many employed service users responded. It requires respondent counts per stakeholder group.
+	Answered *int64 `json:"answered,omitempty"`
 }
 
 // SourceQuestion is one question of a questionnaire, with its answer counts. A question with neither Options nor
 // Ratings asked for free text or a number.
 type SourceQuestion struct {
 	Text string `json:"text"`
-	// Several is true for a multiple-choice question.
+	// Several is true if a respondent may pick several options (multiple choice).
 	Several bool `json:"several,omitempty"`
 	// Answered is the number of people who answered this question, or 0 if the file omits that number.
 	Answered    int64          `json:"answered,omitempty"`
@@ -74,10 +75,11 @@ type SourceQuestion struct {
 	Ratings []Count `json:"ratings,omitempty"`
 }
 
-// SourceOption is an option with the number of people who chose it.
+// SourceOption is an answer option in a questionnaire or focus group (a Source), with the number of people who chose
+// it.
 type SourceOption struct {
 	Title string `json:"title"`
-	// People is the number of respondents who chose the option.
+	// People is a head count: how many respondents chose the option.
 	People Count `json:"people,omitempty"`
 }
 
@@ -88,38 +90,40 @@ type Count int64
 // The placeholders for masked counts.
 const (
 	FewOrNone Count = -1 // no respondent or one
-	AlmostAll Count = -2 // all respondents or all but one
+	AlmostAll Count = -2 // sentinel for a count hidden for privacy: all respondents or all but one
 )
 
-// countWords has the words that stand for masked counts in a minutes file.
-var countWords = map[Count]string{FewOrNone: "few_or_none", AlmostAll: "almost_all"}
+// keywordByMaskedCount has the words that stand for masked counts in a minutes file.
+var keywordByMaskedCount = map[Count]string{FewOrNone: "few_or_none", AlmostAll: "almost_all"}
 
 // MarshalJSON writes a number, or the word for a masked count, such as "almost_all".
 func (c Count) MarshalJSON() ([]byte, error) {
 	if c.isMasked() {
-		return json.Marshal(countWords[c])
+		return json.Marshal(keywordByMaskedCount[c])
 	}
 	return json.Marshal(int64(c))
 }
 
+// isMasked reports whether c is a sentinel that hides the real number for privacy. All sentinels are negative.
 func (c Count) isMasked() bool { return c < 0 }
 
-// SourceReply is the group's reply to the respondents of a questionnaire, saying what it will do with their answers.
+// SourceReply is a working group's reply to the respondents of a questionnaire or focus group (a Source). It says what
+// the group will do with their answers.
 type SourceReply struct {
-	// Outcome says whether the group accepts, partly accepts or refuses what the respondents said.
+	// Outcome is the group's verdict on the questionnaire results: accepted, partly accepted or refused.
 	Outcome Reply  `json:"outcome"`
 	Text    string `json:"text,omitempty"`
 	// Due is the day by which the group will act, if it named one.
 	Due     Day `json:"due,omitempty"`
-	GivenOn Day `json:"given_on,omitempty"` // "" = by the end of the session
+	GivenOn Day `json:"given_on,omitempty"` // date of the reply; if empty, no later than the end of the meeting
 }
 
 // counts returns the question's answer counts in order: one for each point of its scale or for each option, and then,
 // for multiple choice, the count of "none of these".
 func (q *SourceQuestion) counts() []Count {
-	counts := slices.Clone(q.Ratings)
+	counts := slices.Clone(q.Ratings) // the number of answers for each point of the scale
 	for _, option := range q.Options {
-		counts = append(counts, option.People)
+		counts = append(counts, option.People) // the number of people who chose the option
 	}
 
 	if q.Several { // multiple choice
@@ -149,7 +153,7 @@ func (q *SourceQuestion) respondentCount(source *Source) int64 {
 		return q.Answered
 	}
 
-	// The sum is not a number of people if some counts are masked for privacy, or if a person can choose several options.
+	// The sum of the answers equals the number of respondents, except with hidden counts or multiple choice.
 	sum, isExact := q.sumCounts()
 	hasMultipleChoiceCounts := q.Several && sum > 0
 	if !isExact || hasMultipleChoiceCounts {
@@ -161,10 +165,11 @@ func (q *SourceQuestion) respondentCount(source *Source) int64 {
 
 // hasFullBreakdown reports whether the number of respondents is known for every constituency (stakeholder group).
 func (s *Source) hasFullBreakdown() bool {
-	if s.Answered.By == nil { // only the total is known
+	if s.Answered.By == nil { // no counts per constituency, only a total
 		return false
 	}
-	// If more respondents than invitees lack a constituency, the extra respondents could belong to any constituency.
+	// Suppose that 2 invitees but 5 respondents have no known constituency. The other 3 could belong to any
+	// constituency.
 	return s.Asked == nil || s.Answered.By[unknownConstituency] <= s.Asked.count(unknownConstituency)
 }
 
@@ -176,14 +181,14 @@ func (item *Item) sourcesFor(d *Decision) []Source {
 	})
 }
 
-// closedOnOrAfterSessionDay reports whether a questionnaire or focus group closed on or after the session's first day.
-// If so, the dates alone cannot tell whether it closed before a vote of that session.
+// closedOnOrAfterSessionDay reports whether the questionnaire or focus group s closed on or after the session's first
+// day. Only its closing date is known, so it may then have closed before or after a vote.
 func (f *File) closedOnOrAfterSessionDay(s Source) bool {
 	return s.ClosedOn >= toDay(f.Session.OpenedAt)
 }
 
-// RemoveCapacities redacts who belongs to which stakeholder group (a person's "capacity"). It clears each participant's
-// constituency and employment status, and the respondent data from which they could be inferred.
+// RemoveCapacities redacts the capacity in which each person takes part, for example "as a service user". It clears
+// each participant's constituency and employment status, and the respondent data from which they could be inferred.
 func (f *File) RemoveCapacities() {
 	for i := range f.Participants {
 		f.Participants[i].Constituency, f.Participants[i].EmployedByDepartment = "", false
@@ -192,7 +197,7 @@ func (f *File) RemoveCapacities() {
 	for _, item := range f.Items {
 		for i := range item.Sources {
 			source := &item.Sources[i]
-			source.Answered.By, source.EmployedUsers, source.Respondents = nil, nil, nil
+			source.Answered.By, source.EmployedUsers, source.Respondents = nil, nil, nil // By: counts per constituency
 		}
 	}
 }

@@ -2,8 +2,8 @@ package minutes
 
 import "time"
 
-// StandingRule is a group's default voting rule. From the day Since, it applies to every decision that has no rule of
-// its own.
+// StandingRule is a group's default voting rule, like a standing order of an assembly. It takes effect on the date in
+// Since, and applies to every decision that has no rule of its own.
 type StandingRule struct {
 	// Source says where the rule comes from, for example the group's statute.
 	Source string `json:"source"`
@@ -32,18 +32,18 @@ func toDay(t time.Time) Day {
 	return Day(formatDay(t))
 }
 
-var standingRuleKeyTable = object[StandingRule]{
+var standingRuleCodec = objectCodec[StandingRule]{ // reads and writes a group's default voting rule
 	name: "standing_rule",
-	fields: []field[StandingRule]{
+	fields: []fieldCodec[StandingRule]{
 		textField("source", func(s *StandingRule) *string { return &s.Source }).asRequired(),
 		dayField("since", func(s *StandingRule) *Day { return &s.Since }),
-		objectField("rule", &ruleKeyTable, func(s *StandingRule) **Rule { return &s.Rule }).asRequired(),
+		objectField("rule", &ruleCodec, func(s *StandingRule) **Rule { return &s.Rule }).asRequired(),
 	},
 }
 
-// dayField returns a field for a date without a time.
-func dayField[T any](key string, locate func(*T) *Day) field[T] {
-	return valueField(key, "", locate, readDay, newDateNode)
+// dayField returns the field codec for a date without a time.
+func dayField[T any](key string, fieldAddr func(*T) *Day) fieldCodec[T] {
+	return valueField(key, "", fieldAddr, readDay, newDateNode)
 }
 
 // readDay reads a date without a time. It reports any other value, including a date before minYear, and returns "".

@@ -94,7 +94,7 @@ func (r *reader) reportUnknownKey(n *node, validKeys []string) {
 	args := []string{"key", shorten(n.key), "keys", strings.Join(validKeys, ", ")}
 	if suggestion := r.suggestWord(n.key, validKeys); suggestion != "" {
 		args = append(args, "near", suggestion)
-	} else if objects := objectsByKey[n.key]; len(objects) > 0 && len(objects) <= maxObjectsInHint {
+	} else if objects := objectNamesByKey[n.key]; len(objects) > 0 && len(objects) <= maxObjectsInHint {
 		args = append(args, "belongs", strings.Join(objects, ", "))
 	}
 	r.reportInvalid(n, "minutes/unknown-key", args...)
@@ -103,25 +103,25 @@ func (r *reader) reportUnknownKey(n *node, validKeys []string) {
 // maxObjectsInHint limits the hint "this key belongs in …" to keys that are valid in at most this many kinds of object.
 const maxObjectsInHint = 2
 
-// objectsByKey maps each key of the format to the names of the objects in which it is valid.
-var objectsByKey = map[string][]string{}
+// objectNamesByKey says where each YAML key of a minutes file is valid. For example, "opened_at" maps to ["session"].
+var objectNamesByKey = map[string][]string{}
 
-// init fills objectsByKey by walking all key tables, starting from that of the file.
+// init fills objectNamesByKey. It starts at the codec of the whole file and visits every nested object codec.
 func init() {
-	seen := map[keyTable]bool{}
-	var walk func(keyTable)
-	walk = func(table keyTable) {
-		if seen[table] {
+	visitedCodecs := map[anyObjectCodec]bool{}
+	var walk func(anyObjectCodec)
+	walk = func(codec anyObjectCodec) {
+		if visitedCodecs[codec] {
 			return
 		}
-		seen[table] = true
-		table.describe(func(object, key string, _ bool, _ []string, child keyTable) {
-			objectsByKey[key] = append(objectsByKey[key], object)
+		visitedCodecs[codec] = true
+		codec.forEachKey(func(objectName, key string, _ bool, _ []string, child anyObjectCodec) {
+			objectNamesByKey[key] = append(objectNamesByKey[key], objectName)
 			if child != nil {
 				walk(child)
 			}
 		})
 	}
 
-	walk(&fileKeyTable)
+	walk(&fileCodec)
 }

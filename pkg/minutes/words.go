@@ -22,7 +22,7 @@ type Area string
 const (
 	AreaRehabilitation Area = "rehabilitation"
 	AreaCarePathways   Area = "care_pathways"
-	AreaNewServices    Area = "new_services"
+	AreaNewServices    Area = "new_services" // the working group's subject is creating new services
 	AreaStaffTraining  Area = "staff_training"
 	AreaOther          Area = "other"
 )
@@ -33,7 +33,7 @@ var areas = []Area{AreaRehabilitation, AreaCarePathways, AreaNewServices, AreaSt
 type Stage string
 
 const (
-	StageCommission Stage = "commission" // deciding which services are wanted
+	StageCommission Stage = "commission" // commissioning: the phase in which a group decides which services are needed
 	StageDesign     Stage = "design"     // designing a service
 	StageDeliver    Stage = "deliver"    // providing a service
 	StageAssess     Stage = "assess"     // evaluating a service
@@ -49,7 +49,7 @@ const (
 	SessionPlenary           SessionKind = "plenary"
 	SessionWorkingGroup      SessionKind = "working_group"
 	SessionFocusGroup        SessionKind = "focus_group"
-	SessionReflectiveMeeting SessionKind = "reflective_meeting"
+	SessionReflectiveMeeting SessionKind = "reflective_meeting" // a meeting in which each statement is rated
 	SessionAssembly          SessionKind = "assembly"
 	SessionPublicEvent       SessionKind = "public_event"
 )
@@ -76,27 +76,27 @@ const (
 var constituencies = []Constituency{ConstituencyUser, ConstituencyFamily, ConstituencyPSW, ConstituencyProfessional,
 	ConstituencyDirector, ConstituencyResearcher, ConstituencyCitizen, ConstituencyAssociation, ConstituencyInstitution}
 
-// Body is the kind of organisation that a participant is, such as an association or a hospital ward.
+// Body is an organisation type, as in "public body". It applies to participants that are organisations, not people.
 type Body string
 
 const (
-	BodyAssociation Body = "association"
-	BodyWard        Body = "ward"
-	BodyService     Body = "service"
-	BodyCooperative Body = "cooperative"
-	BodyInstitution Body = "institution"
-	BodyCommittee   Body = "committee"
-	BodyOther       Body = "other"
+	BodyAssociation Body = "association" // organisation type: an association
+	BodyWard        Body = "ward"        // organisation type: a hospital ward
+	BodyService     Body = "service"     // organisation type: a care service
+	BodyCooperative Body = "cooperative" // organisation type: a cooperative
+	BodyInstitution Body = "institution" // organisation type: an institution
+	BodyCommittee   Body = "committee"   // organisation type: a committee
+	BodyOther       Body = "other"       // any other type of organisation
 )
 
-var bodyKinds = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, BodyInstitution,
+var organisationTypes = []Body{BodyAssociation, BodyWard, BodyService, BodyCooperative, BodyInstitution,
 	BodyCommittee, BodyOther}
 
 // Office is a function, such as chair or secretary, to which a person was appointed. It does not affect votes.
 type Office string
 
 const (
-	OfficeFacilitator Office = "facilitator"
+	OfficeFacilitator Office = "facilitator" // the duty of moderating a meeting
 	OfficeChair       Office = "chair"
 	OfficeSpeaker     Office = "speaker"
 	OfficeObserver    Office = "observer"
@@ -122,7 +122,7 @@ const (
 var contributionKinds = []ContributionKind{ContributionStatement, ContributionQuestion, ContributionProposal,
 	ContributionAdvice, ContributionObjection, ContributionReport}
 
-// Reply says whether a response accepts the contribution or the questionnaire results that it responds to.
+// Reply is a verdict on a contribution or on questionnaire results: accepted, partly accepted or refused.
 type Reply string
 
 const (
@@ -175,10 +175,10 @@ const (
 // "second call" with a lower quorum. The empty value means a first or only vote.
 type Call string
 
-// CallSecond marks a vote that is repeated with a lower quorum because the first vote missed its quorum.
+// CallSecond marks a repeat vote, known as the "second call". The first vote missed its quorum, so the quorum is lower.
 const CallSecond Call = "second"
 
-var callValues = []Call{CallSecond}
+var repeatVoteMarkers = []Call{CallSecond} // allowed values of a voting rule's key `call`
 
 var countingMethods = []Counting{CountSchulze, CountIRV, CountSTV}
 
@@ -186,7 +186,7 @@ var countingMethods = []Counting{CountSchulze, CountIRV, CountSTV}
 type Base string
 
 const (
-	BaseCast    Base = "cast"    // only the votes for and against count
+	BaseCast    Base = "cast"    // a majority is measured against the votes for and against only
 	BasePresent Base = "present" // votes of everyone present: abstaining has the effect of voting against
 	BaseMembers Base = "members" // all votes: staying away has the effect of voting against
 )
@@ -220,27 +220,27 @@ type Ratification string
 const (
 	RatificationNone     Ratification = "none"
 	RatificationLegality Ratification = "legality" // the authority checks only that the decision is lawful
-	RatificationMerit    Ratification = "merit"    // the authority may also reject the decision's content
+	RatificationMerit    Ratification = "merit"    // the authority may reject even a lawful decision on its merits
 )
 
 var ratifications = []Ratification{RatificationNone, RatificationLegality, RatificationMerit}
 
-// Standing is a person's voting rights in one decision, for example being consulted, having a vote or having a veto.
+// Standing is a level of voting rights. It says what a person may do in one decision, such as advise, vote or veto.
 type Standing string
 
 // The values of Standing. StandingBindingVote and those after it include a vote.
 const (
 	StandingNone        Standing = "none"         // has no part in the decision
 	StandingInformed    Standing = "informed"     // is only told about the decision
-	StandingConsulted   Standing = "consulted"    // is asked for non-binding advice
-	StandingBindingVote Standing = "binding_vote" // has an ordinary vote
-	StandingConsent     Standing = "consent"      // can raise an objection
+	StandingConsulted   Standing = "consulted"    // voting right: the person may only give non-binding advice
+	StandingBindingVote Standing = "binding_vote" // voting right: the person's vote counts towards the result
+	StandingConsent     Standing = "consent"      // voting right: the person's consent is needed, so they may object
 	StandingVeto        Standing = "veto"         // can reject the proposal by voting against it
-	StandingDelegated   Standing = "delegated"    // votes in a group of service users to whom the decision was delegated
+	StandingDelegated   Standing = "delegated"    // voting right: the decision is delegated to service users like them
 )
 
-var standings = []Standing{StandingNone, StandingInformed, StandingConsulted, StandingBindingVote, StandingConsent,
-	StandingVeto, StandingDelegated}
+var votingRightLevels = []Standing{StandingNone, StandingInformed, StandingConsulted, StandingBindingVote,
+	StandingConsent, StandingVeto, StandingDelegated}
 
 // HasVote reports whether a person with these voting rights may cast a ballot.
 func (s Standing) HasVote() bool {
@@ -251,18 +251,19 @@ func (s Standing) HasVote() bool {
 type ElectorateRule string
 
 const (
-	ElectorateHere   ElectorateRule = "here"   // everyone who is present at some time before voting closes
+	ElectorateHere   ElectorateRule = "here"   // "whoever is here": anyone who attends before voting closes may vote
 	ElectorateGroup  ElectorateRule = "group"  // every member of the group
 	ElectorateListed ElectorateRule = "listed" // the listed people
 )
 
+// electorateRules are the ways to say who may vote: whoever attends, the whole group, or a list of people.
 var electorateRules = []ElectorateRule{ElectorateHere, ElectorateGroup, ElectorateListed}
 
 // BallotBy says who entered a ballot: the voter, a proxy holder, or another person.
 type BallotBy string
 
 const (
-	BallotOwn       BallotBy = "own"       // cast by the person
+	BallotOwn       BallotBy = "own"       // the voter entered the ballot personally
 	BallotProxy     BallotBy = "proxy"     // cast by the holder of their proxy
 	BallotConfirmed BallotBy = "confirmed" // entered by another person and confirmed by the voter
 	BallotEntered   BallotBy = "entered"   // entered by another person
@@ -292,8 +293,8 @@ const (
 )
 
 var (
-	// claimedOutcomes are the allowed values of the key `claimed_outcome`, the result of a consensus.
-	claimedOutcomes = []Outcome{OutcomeAdopted, OutcomeRejected}
+	// consensusOutcomes are the possible results of a decision by consensus (the key `claimed_outcome`).
+	consensusOutcomes = []Outcome{OutcomeAdopted, OutcomeRejected}
 	// statedOutcomes are the allowed values of the key `stated_outcome`, the result as written in the minutes.
 	statedOutcomes = []Outcome{OutcomeAdopted, OutcomeRejected, OutcomeNoDecision}
 )
@@ -302,7 +303,7 @@ var (
 type ActKind string
 
 const (
-	ActFinalAct                ActKind = "final_act" // the final decision of the ratifying authority
+	ActFinalAct                ActKind = "final_act" // an authority's ruling that approves or overrules the vote
 	ActDeferred                ActKind = "deferred"  // the decision was postponed
 	ActObjectionRaised         ActKind = "objection_raised"
 	ActObjectionIntegrated     ActKind = "objection_integrated" // the proposal was changed to resolve an objection
@@ -315,6 +316,7 @@ const (
 	ActImplementationExplained ActKind = "implementation_explained" // a delay was explained
 )
 
+// actKinds lists the types of event in a decision's history. ActFinalAct is an authority's ruling on the vote.
 var actKinds = []ActKind{ActFinalAct, ActDeferred, ActObjectionRaised, ActObjectionIntegrated, ActObjectionWithdrawn,
 	ActObjectionDismissed, ActReversed, ActImplementationDue, ActImplemented,
 	ActImplementationRefused, ActImplementationExplained}

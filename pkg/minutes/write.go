@@ -12,12 +12,12 @@ import (
 	"tavolo/pkg/typed"
 )
 
-// This file writes a File as YAML or JSON, through a syntax tree that the key tables build. The output is
-// deterministic: keys have the order of the tables, maps are sorted by key, and default values are omitted.
+// This file writes a File as YAML or JSON, through a syntax tree that the object codecs build. The output is
+// deterministic: keys have the order of the codecs, maps are sorted by key, and default values are omitted.
 
 // Write writes a file so that Parse returns an equal File. format is "yaml" or "json". It does not validate f.
 func Write(w io.Writer, f *File, format string) error {
-	root := fileKeyTable.write(f)
+	root := fileCodec.write(f)
 	var text bytes.Buffer
 	switch format {
 	case "yaml":
@@ -154,8 +154,8 @@ var (
 	// unquotedTextPattern matches text that YAML reads without quotes: words that start with a letter or a digit, without
 	// special characters of YAML. Within a flow value, a question mark is special, too.
 	unquotedTextPattern = regexp.MustCompile(`^[\pL\p{Nd}](?:[\pL\p{Nd} _./'’;!?()-]*[\pL\p{Nd}_./'’;!?()-])?$`)
-	// nonTextInOtherReaders matches words and numbers that other YAML readers do not read as text.
-	nonTextInOtherReaders = regexp.MustCompile(`^(?i:y|yes|n|no|on|off|true|false|null|[0-9][0-9_.,:xob+-]*(e[0-9+-]*)?|` +
+	// nonStringPattern matches values that some YAML parsers read as a boolean, null, number or date if unquoted.
+	nonStringPattern = regexp.MustCompile(`^(?i:y|yes|n|no|on|off|true|false|null|[0-9][0-9_.,:xob+-]*(e[0-9+-]*)?|` +
 		`[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}.*|0x[0-9a-f_]*)$`)
 )
 
@@ -163,8 +163,9 @@ var (
 // string.
 func yamlText(n *node, inFlow bool) string {
 	hasFlowIndicator := inFlow && strings.Contains(n.value, "?") // "?" is special inside [...] and {...}
-	isPlain := unquotedTextPattern.MatchString(n.value) && !nonTextInOtherReaders.MatchString(n.value) && !hasFlowIndicator
-	if n.unquoted || isPlain {
+	isSafeUnquoted := unquotedTextPattern.MatchString(n.value) && !nonStringPattern.MatchString(n.value) &&
+		!hasFlowIndicator
+	if n.unquoted || isSafeUnquoted {
 		return n.value
 	}
 	return quote(n.value)

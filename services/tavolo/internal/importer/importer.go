@@ -147,7 +147,7 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 	}
 
 	// Query again, for more data, if the file mentions erased members or has a new default voting rule.
-	hasNewDefaultRule := recorded.LacksStandingRule(file.Minutes)
+	hasNewDefaultRule := recorded.IsMissingDefaultRuleOf(file.Minutes)
 	request.KnownAs, request.WithDecisions = people.erasedShortIDs, hasNewDefaultRule
 	if len(people.erasedShortIDs) > 0 || hasNewDefaultRule {
 		if recorded, sequence, err = im.queryRecorded(ctx, request); err != nil {
