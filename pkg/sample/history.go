@@ -16,6 +16,7 @@ import (
 // History configures sample data for one department whose public groups meet every month for several years. Each
 // calendar year has the same meetings regardless of Years, so that histories of different lengths can be compared.
 type History struct {
+	// Years is how many years of sample data to generate. Groups is the number of working groups.
 	Years, Groups int
 	Seed          uint64
 	// LastYear is the calendar year with which the history ends.
@@ -25,14 +26,14 @@ type History struct {
 }
 
 const (
-	// HistoryWorkspace is the workspace id of the department that a History generates.
+	// HistoryWorkspace is the workspace id of the fictional department in the multi-year sample data (see History).
 	HistoryWorkspace = "dsm-001"
 	// DecisionsPerMeeting is the number of decisions in each meeting of a History. Each meeting also has one agenda
 	// item without a decision.
 	DecisionsPerMeeting = 3
 )
 
-// HistoryGroup returns the id of the nth group of a History. n starts at 1.
+// HistoryGroup returns the id of the nth working group in the multi-year sample data, such as "g01". n starts at 1.
 func HistoryGroup(n int) string { return fmt.Sprintf("g%02d", n) }
 
 // LastSession returns the full id of a group's last session, such as "g01:s2025-12". Groups are numbered from 1.
@@ -67,7 +68,7 @@ func (h History) Make() (meetings []Initiative) {
 	return meetings
 }
 
-// historyGroup is a group of a History, with the state that it carries from meeting to meeting.
+// historyGroup is a working group in the multi-year sample data. It carries state from meeting to meeting.
 type historyGroup struct {
 	number     int
 	seed       uint64
@@ -82,30 +83,30 @@ type historyGroup struct {
 
 // newGroup returns the group with the given 1-based number. Group 1 does strategic planning. The other groups cycle
 // through topics, and each cycle gets a new zone number in the title.
-func (h History) newGroup(number int) *historyGroup {
+func (h History) newGroup(groupNumber int) *historyGroup {
 	initiative := minutes.Initiative{
-		ID: HistoryGroup(number), Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning,
+		ID: HistoryGroup(groupNumber), Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning,
 		Stage: minutes.StageDesign,
 	}
-	if number > 1 {
-		index := number - 2 // group 2 gets the first topic
-		topic, zone := topics[index%len(topics)], index/len(topics)+1
+	if groupNumber > 1 {
+		topicIndex := groupNumber - 2 // groups count from 1, and group 1 has no topic
+		topic, zone := topics[topicIndex%len(topics)], topicIndex/len(topics)+1
 		initiative.Title = fmt.Sprintf("%s, zona %d", topic.title, zone)
 		initiative.Scope, initiative.Area = minutes.ScopeArea, topic.area
 	}
 
-	roster := newRoster(department{}, rand.New(rand.NewPCG(h.Seed, uint64(number))))
-	return &historyGroup{number: number, seed: h.Seed, initiative: initiative, roster: roster}
+	members := newRoster(department{}, rand.New(rand.NewPCG(h.Seed, uint64(groupNumber)))) // default settings
+	return &historyGroup{number: groupNumber, seed: h.Seed, initiative: initiative, roster: members}
 }
 
 // generateMeeting generates the group's meeting in the given month, where 0 is January.
 func (group *historyGroup) generateMeeting(year, month int) Meeting {
 	isJanuary := month == 0
 	if isJanuary { // reseed, so that a year's meetings do not depend on earlier years
-		stream := uint64(year)<<32 | uint64(group.number)
+		secondSeed := uint64(year)<<32 | uint64(group.number) // gives each year and group its own random numbers
 		group.yearGenerator = &generator{
 			roster: group.roster, yearEnd: time.Date(year+1, 1, 1, 0, 0, 0, 0, time.UTC),
-			rng: rand.New(rand.NewPCG(group.seed, stream)),
+			rng: rand.New(rand.NewPCG(group.seed, secondSeed)),
 		}
 	}
 
@@ -121,48 +122,50 @@ func (group *historyGroup) generateMeeting(year, month int) Meeting {
 		},
 	}
 
-	kinds := roleMix{decisive: 1, consulted: DecisionsPerMeeting - 1}.drawKinds(department{}, g.rng)
+	// Service users have a deciding vote in one decision, and are only consulted in the others.
+	procedures := decisionCounts{decisive: 1, consulted: DecisionsPerMeeting - 1}.randomProcedures(department{}, g.rng)
 	sessionNumber := year*100 + month // so that item ids begin with the year and the month
-	meeting := g.fillMeeting(file, sessionNumber, kinds, 28*day)
+	meeting := g.fillMeeting(file, sessionNumber, procedures, 28*day)
 	// Add a news item without a decision.
 	file.Items = append(file.Items, minutes.Item{
 		ID: "i" + g.openedAt.Format("200601") + "-notizie", Title: "Notizie dal dipartimento", ProposedBy: director,
-		Contributions: g.contributions(voiceOnly),
+		Contributions: g.contributions(usersOnlySpeak),
 	})
 
 	if group.meetingCount == 0 { // no item can be proposed before the group exists
-		meeting.Ahead = nil
+		meeting.Ahead = nil // Ahead: agenda items proposed before the meeting
 	}
 	group.meetingCount++
-	meeting.Untold.Work = &Work{Task: group.meetingCount, Owner: group.roster.users[0], BeginsYear: isJanuary}
+	meeting.Untold.Extras = &MeetingExtras{ // Untold: events that a minutes file cannot express
+		TaskNumber: group.meetingCount, TaskOwner: group.roster.users[0], IsFirstOfYear: isJanuary,
+	}
 
 	return meeting
 }
 
-// Work describes what a meeting of a History does in addition to its decisions: tasks, joint documents and
-// questionnaires.
-type Work struct {
-	// Task is the 1-based number of the task (action item) that the meeting assigns to Owner. The meeting that assigns
-	// task 1 also makes the group public.
-	Task  uint32
-	Owner string
-	// BeginsYear is true for the first meeting of a year, which also starts a joint document and runs a questionnaire.
-	BeginsYear bool
+// MeetingExtras describes what a meeting in the multi-year sample data does besides deciding. It assigns a task, and
+// may start a shared document and a questionnaire.
+type MeetingExtras struct {
+	// TaskNumber numbers the task (action item) that the meeting assigns. It is 1 in a group's first meeting.
+	TaskNumber uint32
+	TaskOwner  string // participant id of the person who gets the task
+	// IsFirstOfYear is true for a year's first meeting, which also creates a shared document and runs a questionnaire.
+	IsFirstOfYear bool
 }
 
-// importSteps returns the commands that record w, as steps to run after the meeting's minutes are imported. They assign
-// a task (an action item) to w.Owner. In a year's first meeting, they also create a document and run a questionnaire.
-func (w *Work) importSteps(file *minutes.File, pseudonyms map[string]string) (steps []minutes.Step) {
-	workspace, group, owner := file.Department.ID, file.Initiative.ID, pseudonyms[w.Owner]
+// importSteps returns the sample-data commands to run after the meeting's minutes are imported. They assign a task (an
+// action item) to w.TaskOwner. In a year's first meeting, they also create a document and run a questionnaire.
+func (w *MeetingExtras) importSteps(file *minutes.File, pseudonyms map[string]string) (steps []minutes.Step) {
+	workspace, group, owner := file.Department.ID, file.Initiative.ID, pseudonyms[w.TaskOwner]
 	at := timestamppb.New(file.Session.ClosedAt)
 
 	// The first meeting makes the group public. Every later meeting completes the previous meeting's task.
-	if w.Task == 1 {
+	if w.TaskNumber == 1 {
 		steps = append(steps, newStep("initiative", at,
 			&commandv1.SetPublication{Workspace: workspace, Initiative: group, Public: true}))
 	} else {
 		steps = append(steps, newStep("session", at, &commandv1.EndTask{
-			Workspace: workspace, Initiative: group, Number: w.Task - 1, End: eventv1.TaskEnd_TASK_END_DONE,
+			Workspace: workspace, Initiative: group, Number: w.TaskNumber - 1, End: eventv1.TaskEnd_TASK_END_DONE,
 		}))
 	}
 
@@ -171,7 +174,7 @@ func (w *Work) importSteps(file *minutes.File, pseudonyms map[string]string) (st
 		Workspace: workspace, Initiative: group, Session: group + ":" + file.Session.ID, Participant: owner,
 		Text: clearText("Preparare gli inviti per il prossimo incontro"), Due: dueDay,
 	}))
-	if !w.BeginsYear {
+	if !w.IsFirstOfYear {
 		return steps
 	}
 

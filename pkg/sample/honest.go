@@ -7,77 +7,77 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// This file generates honest departments, which really intend to involve service users. Each decision is drawn
-// independently, so a small department can have a bad year by chance, as a real one can. No probability depends on a
-// person's stakeholder group.
+// This file generates good-faith (Honest) departments, which really intend to involve service users. Each decision is
+// drawn independently, so a small department can have a bad year by chance, as a real one can. No probability depends
+// on a person's stakeholder group.
 
-// baseRates are the probabilities, in percent, that shape the meetings of a generated department.
-type baseRates struct {
-	proposedByUsers int // an agenda item is proposed by a service user
-	itemRefused     int // an extra item is proposed, but is not admitted to the agenda
-	voteLost        int // a vote rejects the proposal
-	groupsDisagree  int // service users and professionals vote in opposite ways
-	adviceAnswered  int // a service user's advice gets a reply
-	outcomeRatified int // the management confirms an outcome that it must ratify
+// percentChances are the probabilities, in percent, that shape the meetings of a generated department.
+type percentChances struct {
+	proposedByUsers int // percent chance that a service user proposes an agenda item
+	itemRefused     int // percent chance, per agenda item, that another proposal is kept off the agenda
+	voteLost        int // percent chance that a vote rejects the proposal
+	groupsDisagree  int // percent chance that service users and professionals vote in opposite ways
+	adviceAnswered  int // percent chance that a service user's advice gets a reply
+	outcomeRatified int // percent chance that management approves a result that needs its approval
 }
 
-// surveyedRates are the probabilities, in percent, for the default kind of generated department (AsSurveyed).
-var surveyedRates = baseRates{
+// defaultChances says how often events such as a lost vote occur in a sample department that has no special profile.
+var defaultChances = percentChances{
 	proposedByUsers: 25, itemRefused: 6, voteLost: 18, groupsDisagree: 25, adviceAnswered: 65, outcomeRatified: 75,
 }
 
-// honestProfile describes one type of honest department, such as a small or a quarrelsome one. Its rates are in
-// percent.
-type honestProfile struct {
-	name string
-	baseRates
+// goodFaithProfile holds the generator settings for one type of sample department, such as a small or a quarrelsome
+// one. All these departments sincerely try to involve service users.
+type goodFaithProfile struct {
+	name           string // type of sample department, such as "small"; becomes part of its id
+	percentChances        // how often events such as a lost vote occur in the sample department
 
-	deferred        int // percent of votes that are deferred or miss their quorum
-	withoutRule     int // percent of votes that have no voting rule
-	directorDecides int // percent of votes that the director decides alone
-	totalsOnly      int // percent of votes that have totals but no individual ballots
-	reversed        int // percent of adopted decisions that are reversed
-	withDueDate     int // percent of adopted decisions that get a due date
-	implemented     int // percent of decisions with a due date that are carried out
+	deferred        int // percent chance that a sample vote is deferred or misses its quorum
+	withoutRule     int // percent chance that a sample vote has no voting rule
+	directorDecides int // percent chance that the director makes a sample decision alone
+	totalsOnly      int // percent chance that a sample vote has totals but no individual ballots
+	reversed        int // percent chance that an adopted sample decision is reversed
+	withDueDate     int // percent chance that an adopted sample decision gets a due date
+	implemented     int // percent chance that a sample decision with a due date is carried out
 
 	// minDecisions, if not 0, sets the department's number of decisions to between minDecisions and 2*minDecisions-1.
 	minDecisions int
-	// isSmall is true if each group has only two or three service users.
+	// isSmall is true if each group of the sample department has only two or three service users.
 	isSmall bool
-	// isNew is true if the groups start meeting in late August.
+	// isNew simulates newly founded groups, which meet only in the last third of the year.
 	isNew bool
 }
 
 var (
-	// ordinaryRates are the assumed probabilities, in percent, for an honest department with few conflicts.
-	ordinaryRates = baseRates{
+	// lowConflictChances says how often events such as a lost vote are assumed to occur in a peaceful department.
+	lowConflictChances = percentChances{
 		proposedByUsers: 40, itemRefused: 6, voteLost: 18, groupsDisagree: 25, adviceAnswered: 65, outcomeRatified: 95,
 	}
 
-	// honestProfiles are the types of honest department, which are generated in turn.
-	honestProfiles = []honestProfile{
+	// goodFaithProfiles are the types of sample department that sincerely involve service users. They are used in turn.
+	goodFaithProfiles = []goodFaithProfile{
 		{
-			name: "ordinary", baseRates: ordinaryRates,
+			name: "ordinary", percentChances: lowConflictChances,
 			deferred: 5, withoutRule: 2, directorDecides: 5, reversed: 2, withDueDate: 85, implemented: 90,
 		},
 		{
-			name: "small", baseRates: ordinaryRates, minDecisions: 8, isSmall: true,
+			name: "small", percentChances: lowConflictChances, minDecisions: 8, isSmall: true,
 			deferred: 10, withoutRule: 5, directorDecides: 10, reversed: 4, withDueDate: 70, implemented: 80,
 		},
 		{
-			name: "quarrelsome", baseRates: baseRates{
+			name: "quarrelsome", percentChances: percentChances{
 				proposedByUsers: 45, itemRefused: 15, voteLost: 40, groupsDisagree: 60, adviceAnswered: 55, outcomeRatified: 85,
 			},
 			deferred: 17, withoutRule: 2, directorDecides: 8, reversed: 8, withDueDate: 80, implemented: 70,
 		},
 		{
-			name: "new", minDecisions: 6, isNew: true, baseRates: baseRates{
+			name: "new", minDecisions: 6, isNew: true, percentChances: percentChances{
 				proposedByUsers: 25, itemRefused: 6, voteLost: 18, groupsDisagree: 25, adviceAnswered: 55, outcomeRatified: 95,
 			},
 			deferred: 12, withoutRule: 12, directorDecides: 10, reversed: 4, withDueDate: 60, implemented: 80,
 		},
 		{
-			name: "paper", baseRates: baseRates{
+			name: "paper", percentChances: percentChances{
 				proposedByUsers: 30, itemRefused: 3, voteLost: 12, groupsDisagree: 20, adviceAnswered: 50, outcomeRatified: 95,
 			},
 			deferred: 7, withoutRule: 15, directorDecides: 8, totalsOnly: 30, reversed: 3, withDueDate: 55, implemented: 75,
@@ -85,61 +85,63 @@ var (
 	}
 )
 
-// An honest department draws a procedure from honestDecisive when service users decide, and from honestConsulted when
-// they are only consulted. A procedure is repeated to make it more likely.
+// A good-faith department picks each decision's procedure from these lists. A repeated entry is more likely.
 var (
-	honestDecisive = []decisionKind{
-		doubleMajority, doubleMajority, majority, majority, majority, consent, delegated, proxyToUser,
+	proceduresWhereUsersDecide = []decisionProcedure{
+		doubleMajority, doubleMajority, jointMajority, jointMajority, jointMajority,
+		consent, onlyUsersVote, proxyBetweenUsers,
 	}
-	honestConsulted = []decisionKind{advice, advice, advice, ratified, voiceOnly}
+	proceduresWhereUsersAdvise = []decisionProcedure{usersAdvise, usersAdvise, usersAdvise, ratified, usersOnlySpeak}
 )
 
-// Probabilities for each vote, in percent, that are the same in all honest departments.
+// Probabilities for each vote, in percent, that are the same in all good-faith departments.
 const (
-	otherRolePercent = 15 // users are consulted where they usually decide, or the reverse
-	noRolePercent    = 5  // users are absent or only informed
+	unusualRolePercent  = 15 // chance that service users only advise where they usually decide, or vice versa
+	usersLeftOutPercent = 5  // chance that service users are absent from a vote or only informed of it
 )
 
-// rates returns the probabilities for the department that g generates.
-func (g *generator) rates() baseRates {
-	if g.honest == nil {
-		return surveyedRates
+// chances returns how often events such as a lost vote occur in the sample department that g generates.
+func (g *generator) chances() percentChances {
+	if g.goodFaith == nil {
+		return defaultChances
 	}
-	return g.honest.baseRates
+	return g.goodFaith.percentChances
 }
 
-// drawKinds randomly chooses the procedures of n decisions. Most of them give service users the given role, but some
-// are deferred, lack a voting rule, or give users another role.
-func (p *honestProfile) drawKinds(n int, role targetRole, rng *rand.Rand) []decisionKind {
+// randomProcedures chooses how each of n sample decisions is made. In most of them service users have the given role
+// (deciding or advising). The rest are deferred, lack a voting rule, or give users another role.
+func (p *goodFaithProfile) randomProcedures(n int, role medianUserRole, rng *rand.Rand) []decisionProcedure {
 	chance := func(percent int) bool { return rng.IntN(100) < percent }
-	draw := func() decisionKind {
-		usersDecide := role == targetDecisive
-		if chance(otherRolePercent) {
+	draw := func() decisionProcedure {
+		usersDecide := role == usersMostlyDecide
+		if chance(unusualRolePercent) {
 			usersDecide = !usersDecide
 		}
 
 		switch {
-		case chance(p.deferred): // in these lists, a kind is repeated to make it more likely
-			return pick(rng, []decisionKind{deferred, deferred, noQuorum})
+		case chance(p.deferred): // in these lists, a repeated entry is more likely
+			return pick(rng, []decisionProcedure{deferred, deferred, noQuorum})
 		case chance(p.withoutRule):
 			return noRule
 		case chance(p.directorDecides):
-			return pick(rng, []decisionKind{directorAfterAdvice, directorAfterAdvice, directorAfterAdvice, directorAlone})
-		case chance(noRolePercent):
-			return pick(rng, []decisionKind{usersInformed, usersAbsent})
+			return pick(rng, []decisionProcedure{
+				directorAfterAdvice, directorAfterAdvice, directorAfterAdvice, directorDecidesAlone,
+			})
+		case chance(usersLeftOutPercent):
+			return pick(rng, []decisionProcedure{usersInformed, usersAbsent})
 		case !usersDecide:
-			return pick(rng, honestConsulted)
+			return pick(rng, proceduresWhereUsersAdvise)
 		case chance(p.totalsOnly):
 			return secretBallot
 		}
-		return pick(rng, honestDecisive)
+		return pick(rng, proceduresWhereUsersDecide)
 	}
 
-	kinds := make([]decisionKind, n)
-	for i := range kinds {
-		kinds[i] = draw()
+	procedures := make([]decisionProcedure, n)
+	for i := range procedures {
+		procedures[i] = draw()
 	}
-	return kinds
+	return procedures
 }
 
 // usersPrevail returns ballots in which the service users win against most professionals. adopted says whether the
@@ -151,22 +153,22 @@ func (g *generator) usersPrevail(adopted bool) []minutes.Elector {
 	}
 
 	loserCount := len(g.professionals)/2 + 1
-	losers := g.professionals[:loserCount]
-	winners := slices.Concat(g.users, g.professionals[loserCount:])
-	return append(attending(winners, minutes.StandingBindingVote, winning),
-		attending(losers, minutes.StandingBindingVote, losing)...)
+	outvotedVoters := g.professionals[:loserCount]
+	prevailingVoters := slices.Concat(g.users, g.professionals[loserCount:])
+	return append(presentElectors(prevailingVoters, minutes.StandingBindingVote, winning),
+		presentElectors(outvotedVoters, minutes.StandingBindingVote, losing)...)
 }
 
-// addHonestFollowUp randomly adds what happens to an adopted decision in an honest department. The decision may be
-// reversed, or get a due date within the year and then be carried out.
-func (g *generator) addHonestFollowUp(decision *minutes.Decision) {
-	hasManagementRuling := len(decision.Acts) > 0 // at this point, a ratification is the only possible act
-	if !hasManagementRuling && g.chance(g.honest.reversed) {
+// addGoodFaithFollowUp randomly adds the later events (Acts) of an adopted decision, in a sample department that
+// sincerely involves service users. The decision may be reversed, or get a due date and then be carried out.
+func (g *generator) addGoodFaithFollowUp(decision *minutes.Decision) {
+	directorHasRuled := len(decision.Acts) > 0 // the director's ruling is the only event that can have been added yet
+	if !directorHasRuled && g.chance(g.goodFaith.reversed) {
 		reversalByVoters := minutes.Act{Kind: minutes.ActReversed, By: minutes.Electorate, At: g.daysAfter(20, 100)}
 		decision.Acts = append(decision.Acts, reversalByVoters)
 		return
 	}
-	if !g.chance(g.honest.withDueDate) {
+	if !g.chance(g.goodFaith.withDueDate) {
 		return
 	}
 
@@ -174,7 +176,7 @@ func (g *generator) addHonestFollowUp(decision *minutes.Decision) {
 	decision.Acts = append(decision.Acts, minutes.Act{
 		Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due.Truncate(day), WholeDay: true},
 	})
-	if g.chance(g.honest.implemented) {
+	if g.chance(g.goodFaith.implemented) {
 		decision.Acts = append(decision.Acts, minutes.Act{Kind: minutes.ActImplemented, At: due})
 	}
 }

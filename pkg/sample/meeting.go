@@ -30,20 +30,20 @@ func newRoster(department department, rng *rand.Rand) roster {
 	add := func(id string, constituency minutes.Constituency, employed bool) {
 		p := minutes.Participant{ID: id, Constituency: constituency, EmployedByDepartment: employed}
 		if rng.IntN(2) == 0 {
-			p.Name = pick(rng, texts().FirstNames)
+			p.Name = pick(rng, italianTexts().FirstNames)
 		}
 		people.participants = append(people.participants, p)
 	}
 
-	randomSize := func(minimum, maximum int) int {
-		if department.honest != nil && department.honest.isSmall {
-			minimum, maximum = minimum-1, minimum
+	randomHeadCount := func(minimum, maximum int) int {
+		if department.goodFaith != nil && department.goodFaith.isSmall {
+			minimum, maximum = minimum-1, minimum // a small department lowers both bounds, for example 3-6 to 2-3
 		}
 		return minimum + rng.IntN(maximum-minimum+1)
 	}
 
 	if !department.excludesUsers {
-		for n := range randomSize(3, 6) {
+		for n := range randomHeadCount(3, 6) {
 			id := fmt.Sprint("u", n+1)
 			people.users = append(people.users, id)
 			add(id, minutes.ConstituencyUser, false)
@@ -57,7 +57,7 @@ func newRoster(department department, rng *rand.Rand) roster {
 		}
 	}
 
-	for n := range randomSize(4, 8) {
+	for n := range randomHeadCount(4, 8) {
 		id := fmt.Sprint("p", n+1)
 		people.professionals = append(people.professionals, id)
 		add(id, minutes.ConstituencyProfessional, true)
@@ -71,30 +71,30 @@ func newRoster(department department, rng *rand.Rand) roster {
 
 const maxDecisionsPerSession = 5
 
-// generateInitiative generates the minutes of all sessions of one initiative, spread evenly over the year. mix says in
-// how many decisions service users decide, are consulted or have no role.
+// generateInitiative generates the minutes of all sessions of one initiative, spread evenly over the year. counts says
+// in how many decisions service users decide, are consulted or have no role.
 func (y Year) generateInitiative(
-	department department, initiative minutes.Initiative, mix roleMix, rng *rand.Rand,
+	department department, initiative minutes.Initiative, counts decisionCounts, rng *rand.Rand,
 ) Initiative {
-	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC)
-	g := &generator{roster: newRoster(department, rng), rng: rng, yearEnd: yearEnd, honest: department.honest}
+	yearEnd := time.Date(y.Calendar+1, 1, 1, 0, 0, 0, 0, time.UTC) // y.Calendar is a year number, such as 2025
+	g := &generator{roster: newRoster(department, rng), rng: rng, yearEnd: yearEnd, goodFaith: department.goodFaith}
 
-	var kindsBySession [][]decisionKind // two to five decisions each; the last session may have fewer
-	for kinds := mix.drawKinds(department, rng); len(kinds) > 0; {
-		n := min(len(kinds), 2+rng.IntN(maxDecisionsPerSession-1))
-		kindsBySession = append(kindsBySession, kinds[:n])
-		kinds = kinds[n:]
+	var proceduresBySession [][]decisionProcedure // two to five decisions each; the last session may have fewer
+	for procedures := counts.randomProcedures(department, rng); len(procedures) > 0; {
+		n := min(len(procedures), 2+rng.IntN(maxDecisionsPerSession-1))
+		proceduresBySession = append(proceduresBySession, procedures[:n])
+		procedures = procedures[n:]
 	}
 
 	result := Initiative{Workspace: department.id, ID: initiative.ID}
 	hasFocusGroups := rng.IntN(3) == 0
 	firstDay := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)
 	span := 340 * day
-	if g.honest != nil && g.honest.isNew { // a new group meets only in the last third of the year
+	if g.goodFaith != nil && g.goodFaith.isNew { // a new group meets only in the last third of the year
 		firstDay, span = firstDay.Add(span*2/3), span/3
 	}
-	sessionInterval := span / time.Duration(len(kindsBySession))
-	for n, kinds := range kindsBySession {
+	sessionInterval := span / time.Duration(len(proceduresBySession))
+	for n, procedures := range proceduresBySession {
 		g.newcomerID = ""
 		if n > 0 && !g.hasNewcomerJoined && g.chance(newcomerPercent) {
 			g.addNewcomer()
@@ -114,7 +114,7 @@ func (y Year) generateInitiative(
 			file.Session.Kind = minutes.SessionFocusGroup
 		}
 
-		result.Meetings = append(result.Meetings, g.fillMeeting(file, n, kinds, sessionInterval))
+		result.Meetings = append(result.Meetings, g.fillMeeting(file, n, procedures, sessionInterval))
 	}
 
 	return result
@@ -122,10 +122,11 @@ func (y Year) generateInitiative(
 
 const day = 24 * time.Hour
 
-// fillMeeting adds one agenda item to file for each entry of kinds, and returns the complete meeting. sessionIndex is 0
-// for the first session, and goes into the item ids. sinceLastSession is the time since the previous session.
+// fillMeeting adds one agenda item to file for each entry of procedures, and returns the complete meeting. The meeting
+// also has the items proposed beforehand (Ahead) and the events that minutes cannot express (Untold). sessionIndex
+// counts from 0 and is used to build item ids. sinceLastSession is the time since the previous session.
 func (g *generator) fillMeeting(
-	file *minutes.File, sessionIndex int, kinds []decisionKind, sinceLastSession time.Duration,
+	file *minutes.File, sessionIndex int, procedures []decisionProcedure, sinceLastSession time.Duration,
 ) Meeting {
 	g.familyAndPeers = nil
 	for _, p := range file.Participants {
@@ -137,14 +138,14 @@ func (g *generator) fillMeeting(
 	meeting := Meeting{File: file}
 	priorItemCount := len(g.earlierItems)
 	g.revisitedItemIDs = map[string]bool{}
-	for index, kind := range kinds {
-		item, earlyProposals := g.generateItem(sessionIndex, index, kind, sinceLastSession, priorItemCount)
+	for index, procedure := range procedures {
+		item, earlyProposals := g.generateItem(sessionIndex, index, procedure, sinceLastSession, priorItemCount)
 		file.Items = append(file.Items, item)
 		meeting.Ahead = append(meeting.Ahead, earlyProposals...)
-		g.addEventsOutsideMinutes(&meeting.Untold, item.Decisions[0], kind)
+		g.addEventsOutsideMinutes(&meeting.Untold, item.Decisions[0], procedure)
 	}
 
-	g.addReport(&meeting.Untold, file)
+	g.addOutsideDecisionReport(&meeting.Untold, file)
 	return meeting
 }
 
@@ -152,7 +153,7 @@ func (g *generator) fillMeeting(
 type generator struct {
 	roster
 	rng                *rand.Rand
-	honest             *honestProfile // nil unless the department is honest
+	goodFaith          *goodFaithProfile // set if the department sincerely involves service users
 	openedAt, closedAt time.Time
 	// familyAndPeers are the ids of the family members and peer support workers at the current session.
 	familyAndPeers []string
@@ -172,8 +173,8 @@ type generator struct {
 // chance returns true with the given probability in percent.
 func (g *generator) chance(percent int) bool { return g.rng.IntN(100) < percent }
 
-// chooseAttendees randomly chooses who attends a session. Everyone attends the first session. Later, the family member
-// and the peer support worker are sometimes absent, if the minutes give them a name.
+// chooseAttendees randomly chooses who attends a session. Everyone attends the first session. Later sessions may lack
+// the family member and the peer support worker. Participants without a Name always attend.
 func (g *generator) chooseAttendees(isFirstSession bool) []minutes.Participant {
 	return slices.DeleteFunc(slices.Clone(g.participants), func(p minutes.Participant) bool {
 		isFamilyOrPeer := p.ID == familyMember || p.ID == peerWorker
@@ -182,57 +183,57 @@ func (g *generator) chooseAttendees(isFirstSession bool) []minutes.Participant {
 	})
 }
 
-// generateItem generates an agenda item with one decision of the given kind. It also returns any proposals for the
+// generateItem generates an agenda item with one decision by the given procedure. It also returns any proposals for the
 // agenda that were made before the session. The first priorItemCount entries of g.earlierItems are from previous
 // sessions.
 func (g *generator) generateItem(
-	sessionIndex, itemIndex int, kind decisionKind, sinceLastSession time.Duration, priorItemCount int,
+	sessionIndex, itemIndex int, procedure decisionProcedure, sinceLastSession time.Duration, priorItemCount int,
 ) (minutes.Item, []EarlyProposal) {
 	id := fmt.Sprintf("i%03d-%d", sessionIndex+1, itemIndex+1)
-	item := minutes.Item{ID: id, Title: pick(g.rng, texts().Topics).Title, ProposedBy: g.proposer()}
+	item := minutes.Item{ID: id, Title: pick(g.rng, italianTexts().Topics).Title, ProposedBy: g.proposer()}
 
-	var earlyProposals []EarlyProposal
+	var proposalsBeforeSession []EarlyProposal
 	reusesID := false
 	canProposeEarly := func(proposer string) bool { return sessionIndex > 0 && proposer != g.newcomerID }
 	switch {
 	case priorItemCount > 0 && g.chance(4): // discuss an earlier item again
-		earlier := pick(g.rng, g.earlierItems[:priorItemCount])
-		item.Title, item.ProposedBy = earlier.Title, earlier.ProposedBy
-		if !g.revisitedItemIDs[earlier.ID] { // an id may occur only once in a session
-			item.ID, reusesID = earlier.ID, true
+		earlierItem := pick(g.rng, g.earlierItems[:priorItemCount])
+		item.Title, item.ProposedBy = earlierItem.Title, earlierItem.ProposedBy
+		if !g.revisitedItemIDs[earlierItem.ID] { // an id may occur only once in a session
+			item.ID, reusesID = earlierItem.ID, true
 		}
 		g.revisitedItemIDs[item.ID] = true
 	case canProposeEarly(item.ProposedBy) && g.chance(40):
-		earlyProposals = append(earlyProposals, g.proposeAhead(item, sinceLastSession))
+		proposalsBeforeSession = append(proposalsBeforeSession, g.newEarlyProposal(item, sinceLastSession))
 	}
 	if !reusesID {
 		g.earlierItems = append(g.earlierItems, item)
 	}
 
 	// Sometimes add a further proposal that is not admitted to the agenda.
-	if proposer := g.proposer(); canProposeEarly(proposer) && g.chance(g.rates().itemRefused) {
-		refusedItem := minutes.Item{ID: id + "x", Title: pick(g.rng, texts().Topics).Title, ProposedBy: proposer}
-		proposal := g.proposeAhead(refusedItem, sinceLastSession)
-		proposal.Refused, proposal.Reason = true, g.pick(texts().RefusalReasons)
-		earlyProposals = append(earlyProposals, proposal)
+	if proposer := g.proposer(); canProposeEarly(proposer) && g.chance(g.chances().itemRefused) {
+		refusedItem := minutes.Item{ID: id + "x", Title: pick(g.rng, italianTexts().Topics).Title, ProposedBy: proposer}
+		rejected := g.newEarlyProposal(refusedItem, sinceLastSession) // a proposal made before the session
+		rejected.Refused, rejected.Reason = true, g.pick(italianTexts().RefusalReasons)
+		proposalsBeforeSession = append(proposalsBeforeSession, rejected)
 	}
 
-	item.Contributions = g.contributions(kind)
-	item.Decisions = []minutes.Decision{g.generateDecision(fmt.Sprint("d", itemIndex+1), kind)}
-	topicIndex := slices.IndexFunc(texts().Topics, func(t itemTopic) bool { return t.Title == item.Title })
-	topic := texts().Topics[topicIndex]
+	item.Contributions = g.contributions(procedure)
+	item.Decisions = []minutes.Decision{g.generateDecision(fmt.Sprint("d", itemIndex+1), procedure)}
+	topicIndex := slices.IndexFunc(italianTexts().Topics, func(t itemTopic) bool { return t.Title == item.Title })
+	topic := italianTexts().Topics[topicIndex]
 	item.Decisions[0].Question = topic.Questions[sessionIndex%len(topic.Questions)]
 
-	return item, earlyProposals
+	return item, proposalsBeforeSession
 }
 
-// proposeAhead returns a proposal that puts item on the agenda. It is made and admitted at random times between the
+// newEarlyProposal returns a proposal that puts item on the agenda. It is made and admitted at random times between the
 // previous session and the current session.
-func (g *generator) proposeAhead(item minutes.Item, sinceLastSession time.Duration) EarlyProposal {
-	minLead, maxLead := time.Hour, min(sinceLastSession, 40*day)
-	leadTime := minLead + time.Duration(g.rng.Int64N(int64(maxLead-minLead)))
-	proposedAt := g.openedAt.Add(-leadTime)
-	timeToAdmit := leadTime / time.Duration(2+g.rng.IntN(6)) // a seventh to half of the lead time
+func (g *generator) newEarlyProposal(item minutes.Item, sinceLastSession time.Duration) EarlyProposal {
+	minNotice, maxNotice := time.Hour, min(sinceLastSession, 40*day) // how long before the session the item is proposed
+	notice := minNotice + time.Duration(g.rng.Int64N(int64(maxNotice-minNotice)))
+	proposedAt := g.openedAt.Add(-notice)
+	timeToAdmit := notice / time.Duration(2+g.rng.IntN(6)) // a seventh to half of the notice
 	return EarlyProposal{
 		Item: item.ID, Title: item.Title, By: item.ProposedBy, Reason: "Riguarda tutti.",
 		Proposed: proposedAt, Decided: proposedAt.Add(timeToAdmit),
@@ -241,7 +242,7 @@ func (g *generator) proposeAhead(item minutes.Item, sinceLastSession time.Durati
 
 // proposer randomly chooses the service user or professional who proposes an item.
 func (g *generator) proposer() string {
-	if len(g.users) > 0 && g.chance(g.rates().proposedByUsers) {
+	if len(g.users) > 0 && g.chance(g.chances().proposedByUsers) {
 		return g.pick(g.users)
 	}
 	return g.pick(g.professionals)
@@ -249,9 +250,9 @@ func (g *generator) proposer() string {
 
 func (g *generator) pick(pool []string) string { return pick(g.rng, pool) }
 
-// contributions generates the discussion of an agenda item. Service users do not speak if the kind of decision gives
-// them no role. If they are asked for advice, one of them makes a proposal, which usually gets a reply.
-func (g *generator) contributions(kind decisionKind) []minutes.Contribution {
+// contributions generates the discussion of an agenda item. Service users do not speak if the procedure leaves them
+// out. If they are asked for advice, one of them makes a proposal, which usually gets a reply.
+func (g *generator) contributions(procedure decisionProcedure) []minutes.Contribution {
 	var discussion []minutes.Contribution
 	// add appends a contribution that lasts minSeconds plus a random part of extraSeconds.
 	add := func(speaker string, kind minutes.ContributionKind, minSeconds, extraSeconds int) *minutes.Contribution {
@@ -261,33 +262,33 @@ func (g *generator) contributions(kind decisionKind) []minutes.Contribution {
 	}
 
 	add(g.pick(g.professionals), minutes.ContributionReport, 60, 240)
-	usersHaveNoRole := kind >= usersInformed && kind <= notInvited // these kinds are declared consecutively
-	usersSilent := usersHaveNoRole || len(g.users) == 0
+	usersHaveNoSay := procedure >= usersInformed && procedure <= noUsersInGroup // a consecutive range of constants
+	usersNeverSpeak := usersHaveNoSay || len(g.users) == 0                      // left out, or there are none
 	for range g.rng.IntN(4) {
 		speaker := g.pick(g.professionals)
-		if !usersSilent && g.chance(35) {
+		if !usersNeverSpeak && g.chance(35) {
 			speaker = g.pick(g.users)
 		}
 		add(speaker, minutes.ContributionStatement, 15, 120)
 	}
 
-	if usersSilent {
+	if usersNeverSpeak {
 		return discussion
 	}
-	if kind == voiceOnly || g.chance(20) {
+	if procedure == usersOnlySpeak || g.chance(20) {
 		add(g.pick(g.users), minutes.ContributionStatement, 15, 90)
 	}
 
-	if kind == advice || g.chance(15) {
+	if procedure == usersAdvise || g.chance(15) {
 		proposal := add(g.pick(g.users), minutes.ContributionProposal, 20, 90)
 		proposal.Text = "Proviamo per due mesi e poi vediamo."
 		proposalNumber := len(discussion)
-		if g.chance(g.rates().adviceAnswered) {
-			reply := pick(g.rng, []minutes.Reply{
+		if g.chance(g.chances().adviceAnswered) {
+			verdictOnProposal := pick(g.rng, []minutes.Reply{
 				minutes.ReplyAccepted, minutes.ReplyAccepted, minutes.ReplyPartly, minutes.ReplyRefused,
 			})
 			response := add(g.pick(g.professionals), minutes.ContributionStatement, 15, 60)
-			response.Answers, response.Reply = int64(proposalNumber), reply
+			response.Answers, response.Reply = int64(proposalNumber), verdictOnProposal // Answers: a "reply to" number
 		}
 	}
 

@@ -2,135 +2,136 @@ package sample
 
 import "math/rand/v2"
 
-// This file chooses the kinds of decision that an initiative makes. An initiative's median role is the highest role
-// that service users had in at least half of its decisions (see package role), so only the number of decisions of each
-// kind matters.
+// This file chooses the procedures of an initiative's decisions. An initiative's median role is the highest role that
+// service users had in at least half of its decisions (see package role), so only the number of decisions with each
+// role matters.
 
-// targetRole is the median role that service users must have in a generated initiative.
-type targetRole int
+// medianUserRole is how much say service users should have in most decisions of a generated working group.
+type medianUserRole int
 
 const (
-	targetNone         targetRole = iota // service users mostly have no role
-	targetConsultative                   // service users are mostly consulted
-	targetDecisive                       // service users mostly have a vote that can change the outcome
-	targetOther                          // too few decisions have a result to determine a role
+	usersMostlyLeftOut   medianUserRole = iota // service users mostly have no role
+	usersMostlyConsulted                       // service users are mostly consulted
+	usersMostlyDecide                          // in most decisions, service users' votes can change the outcome
+	userRoleUnknown                            // too few decisions have a result to tell how much say users have
 )
 
-// decisionsForTargetOther is the number of decisions to generate for an initiative whose service users' role must be
-// undeterminable. Only two of these decisions have a result, which is too few to compute a median role.
-const decisionsForTargetOther = 5
+// decisionsIfUserRoleUnknown is how many decisions to generate for a group in which the service users' influence must
+// be impossible to assess. Only two of these decisions get a result, which is too few for a median.
+const decisionsIfUserRoleUnknown = 5
 
-// roleMix says how many of an initiative's decisions give service users each role.
-type roleMix struct {
+// decisionCounts counts a working group's decisions by how much say service users have in them.
+type decisionCounts struct {
 	decisive  int // decisions in which service users have a deciding vote
 	consulted int // decisions in which service users are only consulted
 	undecided int // decisions that end without a result
 	none      int // decisions in which service users have no role
 }
 
-// mix divides n decisions by the role of service users in them, so that their median role is t. About one decision in
-// twenty has no result. The percentages are arbitrary; min and max only ensure the right median.
-func (t targetRole) mix(n int) roleMix {
-	if t == targetOther {
-		return roleMix{decisive: 1, consulted: 1, undecided: n - 2}
+// splitDecisions decides in how many of n decisions service users decide, are consulted or have no say, so that their
+// median role is t. The percentages are arbitrary; min and max only ensure the right median.
+func (t medianUserRole) splitDecisions(n int) decisionCounts {
+	if t == userRoleUnknown {
+		return decisionCounts{decisive: 1, consulted: 1, undecided: n - 2} // too few results for a median
 	}
 
-	m := roleMix{undecided: n / 20}
-	n -= m.undecided
+	counts := decisionCounts{undecided: n / 20} // one decision in twenty ends without a result
+	n -= counts.undecided
 	atLeastHalf, underHalf := (n+1)/2, (n-1)/2
 	switch t {
-	case targetDecisive:
-		m.decisive = max(atLeastHalf, n*58/100)
-		m.consulted = min(n-m.decisive, n*27/100)
-	case targetConsultative:
-		m.decisive = min(n*22/100, underHalf)
-		m.consulted = max(n*48/100, atLeastHalf-m.decisive)
-		m.consulted = min(m.consulted, n-m.decisive)
-	default: // targetNone
-		involved := min(n*32/100, underHalf)
-		m.decisive = involved / 6
-		m.consulted = involved - m.decisive
+	case usersMostlyDecide:
+		counts.decisive = max(atLeastHalf, n*58/100)
+		counts.consulted = min(n-counts.decisive, n*27/100)
+	case usersMostlyConsulted:
+		counts.decisive = min(n*22/100, underHalf)
+		counts.consulted = max(n*48/100, atLeastHalf-counts.decisive)
+		counts.consulted = min(counts.consulted, n-counts.decisive)
+	default: // usersMostlyLeftOut
+		decisionsWithUsers := min(n*32/100, underHalf) // about a third, and always fewer than half
+		counts.decisive = decisionsWithUsers / 6
+		counts.consulted = decisionsWithUsers - counts.decisive
 	}
 
-	m.none = n - m.decisive - m.consulted
-	return m
+	counts.none = n - counts.decisive - counts.consulted
+	return counts
 }
 
-// decisionKind is the procedure by which a generated decision is made. It determines the role of service users.
-type decisionKind int
+// decisionProcedure is the way in which a generated decision is made. It determines the role of service users.
+type decisionProcedure int
 
 const (
-	// Service users have a deciding vote in these kinds.
-	doubleMajority decisionKind = iota // users and professionals must each have a majority
-	majority                           // users and professionals vote together
-	consent                            // anyone can block the proposal with an objection
-	delegated                          // only the users vote
-	secretBallot                       // like majority, but only the totals are recorded
-	proxyToUser                        // like doubleMajority, but one user votes through another
-	// Service users are only consulted in these kinds.
-	advice                // users give advice, and professionals vote
+	// Procedures in which service users have a deciding vote.
+	doubleMajority    decisionProcedure = iota // users and professionals must each have a majority
+	jointMajority                              // one majority of service users and professionals together
+	consent                                    // anyone can block the proposal with an objection
+	onlyUsersVote                              // the decision is delegated to the service users
+	secretBallot                               // like jointMajority, but only the totals are recorded
+	proxyBetweenUsers                          // like doubleMajority, but one service user is another's proxy
+	// Decision procedures in which service users are in effect only consulted.
+	usersAdvise           // users give advice, and professionals vote
 	ratified              // users vote, but the director has the last word
-	tokenVote             // users vote, but the professionals' weights always decide
+	usersOutweighed       // service users vote, but the professionals' votes weigh more and always decide
 	claimedConsensus      // the minutes claim a consensus, but no one was asked
-	overridden            // the director reverses the result
+	directorOverrules     // the department's director reverses the result of the vote
 	proxyToProfessional   // the users' votes are cast by a professional as their proxy
-	voiceOnly             // users speak, but have no vote
+	usersOnlySpeak        // users speak, but have no vote
 	objectionDismissed    // the facilitator dismisses a user's objection
 	implementationRefused // the director refuses to implement the result
 	directorAfterAdvice   // users give advice, and the director decides alone
-	// Service users have no role in these kinds.
-	usersInformed      // users are only informed
-	directorAlone      // the director decides without advice
-	usersWithoutRights // users are present, but have no rights and do not speak
-	usersAbsent        // users have a vote, but are absent
-	notInvited         // the group has no users
-	// These kinds end without a result.
+	// Decision procedures in which service users have no say.
+	usersInformed        // users are only informed
+	directorDecidesAlone // a procedure without a vote or advice
+	usersWithoutRights   // users are present, but have no rights and do not speak
+	usersAbsent          // users have a vote, but are absent
+	noUsersInGroup       // no service users were invited to the group
+	// Procedures that end without a result.
 	deferred // the vote is postponed
 	noQuorum // too few voters are present
 	noRule   // no voting rule was recorded
 )
 
-// weightedKinds has, for each role of service users, a pool of procedures that lead to it. A procedure is repeated to
-// make it more likely to be drawn.
-var weightedKinds = struct{ decisive, consulted, none, undecided []decisionKind }{
-	decisive: []decisionKind{
-		doubleMajority, doubleMajority, doubleMajority, majority, majority, majority, consent, consent, delegated,
-		secretBallot, proxyToUser,
+// proceduresByUserRole groups the decision procedures by how much say they give service users. A procedure is repeated
+// to make it more likely to be picked.
+var proceduresByUserRole = struct{ decisive, consulted, none, undecided []decisionProcedure }{
+	decisive: []decisionProcedure{
+		doubleMajority, doubleMajority, doubleMajority, jointMajority, jointMajority, jointMajority,
+		consent, consent, onlyUsersVote, secretBallot, proxyBetweenUsers,
 	},
-	consulted: []decisionKind{
-		advice, advice, advice, advice, ratified, ratified, tokenVote, claimedConsensus, overridden, proxyToProfessional,
-		voiceOnly, voiceOnly, objectionDismissed, implementationRefused,
+	consulted: []decisionProcedure{
+		usersAdvise, usersAdvise, usersAdvise, usersAdvise, ratified, ratified, usersOutweighed, claimedConsensus,
+		directorOverrules, proxyToProfessional, usersOnlySpeak, usersOnlySpeak, objectionDismissed,
+		implementationRefused,
 	},
-	none: []decisionKind{
+	none: []decisionProcedure{
 		usersInformed, usersInformed, usersInformed, usersWithoutRights, usersWithoutRights, usersAbsent,
 	},
-	undecided: []decisionKind{deferred, deferred, noQuorum, noRule},
+	undecided: []decisionProcedure{deferred, deferred, noQuorum, noRule},
 }
 
-// drawKinds returns a random procedure for each decision in the mix, in random order. A department with an
-// honestProfile follows its own probabilities, so only the total number of decisions matters there.
-func (m roleMix) drawKinds(department department, rng *rand.Rand) (kinds []decisionKind) {
-	if department.honest != nil {
+// randomProcedures returns a random procedure for each decision that m counts, in random order. A good-faith department
+// has its own probabilities, so only the total of m matters there.
+func (m decisionCounts) randomProcedures(department department, rng *rand.Rand) (procedures []decisionProcedure) {
+	if department.goodFaith != nil {
 		total := m.decisive + m.consulted + m.none + m.undecided
-		return department.honest.drawKinds(total, department.target, rng)
+		return department.goodFaith.randomProcedures(total, department.userRole, rng)
 	}
 
-	draw := func(n int, pool []decisionKind) {
+	appendRandomProcedures := func(n int, pool []decisionProcedure) {
 		for range n {
-			kinds = append(kinds, pick(rng, pool))
+			procedures = append(procedures, pick(rng, pool))
 		}
 	}
 
 	if department.excludesUsers {
-		draw(m.decisive+m.consulted+m.none, []decisionKind{notInvited})
-		draw(m.undecided, []decisionKind{deferred})
+		appendRandomProcedures(m.decisive+m.consulted+m.none, []decisionProcedure{noUsersInGroup})
+		appendRandomProcedures(m.undecided, []decisionProcedure{deferred})
 	} else {
-		draw(m.decisive, weightedKinds.decisive)
-		draw(m.consulted, weightedKinds.consulted)
-		draw(m.none, weightedKinds.none)
-		draw(m.undecided, weightedKinds.undecided)
+		appendRandomProcedures(m.decisive, proceduresByUserRole.decisive)
+		appendRandomProcedures(m.consulted, proceduresByUserRole.consulted)
+		appendRandomProcedures(m.none, proceduresByUserRole.none)
+		appendRandomProcedures(m.undecided, proceduresByUserRole.undecided)
 	}
 
-	rng.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
-	return kinds
+	rng.Shuffle(len(procedures), func(i, j int) { procedures[i], procedures[j] = procedures[j], procedures[i] })
+	return procedures
 }

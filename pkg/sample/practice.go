@@ -6,41 +6,43 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// Practice selects how the generated departments treat service users.
+// Practice is a sample-data option. It selects whether the generated departments involve service users sincerely or
+// only for show.
 type Practice string
 
 const (
-	// AsSurveyed departments give service users the roles in Year.Roles, using a mix of good and bad procedures.
+	// AsSurveyed is the default. Departments mix good and bad procedures, and Year.Roles sets how much say users get.
 	AsSurveyed Practice = ""
-	// Honest departments intend to give service users the same role, decisive or consultative, in all their groups. By
-	// chance they still reject proposals, miss deadlines and defer items, at the rates in honest.go.
+	// Honest generates departments that sincerely involve service users. Users either decide or advise throughout a
+	// department. Proposals still fail, deadlines slip and items are deferred at random; honest.go has the rates.
 	Honest Practice = "honest"
-	// Tokenistic departments only appear to involve service users. Each follows one pattern from tokenism.go, whose
-	// name is part of its id.
+	// Tokenistic generates departments that only appear to involve service users. Each uses one trick from tokenism.go.
+	// The department's id starts with the trick's name, as in "vetoed-002".
 	Tokenistic Practice = "tokenistic"
-	// Both alternates honest and tokenistic departments.
-	Both Practice = "both"
+	// HonestAndTokenistic alternates departments that sincerely involve service users with departments that pretend to.
+	HonestAndTokenistic Practice = "both"
 )
 
-// applyPractice makes d an honest or a tokenistic department, as practice requires. n is the department's index.
-// Successive departments cycle through honestProfiles or tokenismPatterns.
+// applyPractice configures the sample department d to involve service users either sincerely (Honest) or only for show
+// (Tokenistic). n is the department's index. Successive departments cycle through goodFaithProfiles or
+// shamParticipations.
 func (d *department) applyPractice(practice Practice, n int) {
-	if practice == Both { // alternate, and count each practice separately
+	if practice == HonestAndTokenistic { // alternate, and count each practice separately
 		practice = []Practice{Honest, Tokenistic}[n%2]
 		n /= 2
 	}
 
 	switch practice {
 	case Honest:
-		d.honest, d.excludesUsers = &honestProfiles[n%len(honestProfiles)], false
-		d.id = fmt.Sprintf("honest-%s-%03d", d.honest.name, n+1)
-		d.target = []targetRole{targetDecisive, targetConsultative}[n%2]
-		if minimum := d.honest.minDecisions; minimum > 0 {
+		d.goodFaith, d.excludesUsers = &goodFaithProfiles[n%len(goodFaithProfiles)], false
+		d.id = fmt.Sprintf("honest-%s-%03d", d.goodFaith.name, n+1)
+		d.userRole = []medianUserRole{usersMostlyDecide, usersMostlyConsulted}[n%2]
+		if minimum := d.goodFaith.minDecisions; minimum > 0 {
 			d.decisionCount = minimum + n%minimum // varies by department
 		}
 	case Tokenistic:
-		d.tokenism = &tokenismPatterns[n%len(tokenismPatterns)]
-		d.id = fmt.Sprintf("%s-%03d", d.tokenism.name, n+1)
+		d.sham = &shamParticipations[n%len(shamParticipations)]
+		d.id = fmt.Sprintf("%s-%03d", d.sham.name, n+1)
 	}
 }
 
@@ -49,8 +51,8 @@ func (d *department) toMinutes() minutes.Department {
 	return minutes.Department{ID: d.id, Name: "Dipartimento di " + d.region + " (inventato)", Region: d.region}
 }
 
-// CountDecisions returns the number of decisions that Make generates. With honest or tokenistic departments it can
-// differ from y.Decisions.
+// CountDecisions returns the number of decisions in the sample data that y describes. With the default Practice
+// (AsSurveyed), that is y.Decisions. Other practices adjust the number, so the data is generated and counted.
 func (y Year) CountDecisions() (n int) {
 	if y.Practice == AsSurveyed {
 		return y.Decisions

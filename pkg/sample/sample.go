@@ -3,9 +3,9 @@
 // fictional. The same seed always gives the same result.
 //
 //	sample.go    Year: the size, the seed, and how many departments give service users each role
-//	mix.go       the kinds of decision that a department makes to get the intended median role
+//	mix.go       the decision procedures that a department uses to get the intended median role
 //	meeting.go   the sessions of an initiative as minutes files, and the items proposed before a session
-//	vote.go      one decision of a given kind: charter, electorate, ballots and follow-up
+//	vote.go      one decision by a given procedure: charter, electorate, ballots and follow-up
 //	practice.go  honest (honest.go) and tokenistic (tokenism.go) departments, to test the evaluation's warnings
 //	untold.go    events that minutes omit: rounds of consent, replaced rules, and decisions made elsewhere
 //	history.go   many years of one department, instead of one year of many departments
@@ -31,26 +31,28 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// Year configures the generation of one year of sample data for many departments.
+// Year holds the settings of the sample-data generator, which produces one year of meetings for many departments.
 type Year struct {
-	// Departments and Decisions are total numbers. Each department has at least LeastPerDepartment decisions.
+	// Departments and Decisions say how many departments and how many decisions to generate in all. Each department
+	// gets a minimum number of decisions (LeastPerDepartment).
 	Departments, Decisions int
 	Seed                   uint64
-	// Calendar is the year, such as 2025, in which all generated events occur.
+	// Calendar is the year number, such as 2025, in which all generated events occur.
 	Calendar int
-	// Roles gives the proportions of departments by the role that service users have in their strategic planning.
+	// Roles is a ratio: how many departments give service users no say, advice or a vote in strategic planning.
 	Roles Roles
-	// Practice can make the departments honest or tokenistic. Roles is then ignored.
+	// Practice selects whether departments involve service users sincerely or for show. If it is set, Roles is ignored.
 	Practice Practice
 }
 
-// LeastPerDepartment is the minimum number of decisions that a department needs to get its intended median role.
+// LeastPerDepartment is the minimum number of decisions in each sample department. With fewer, the generator could not
+// control how much say service users have in most of them.
 const LeastPerDepartment = 12
 
-// Roles counts departments by the median role that service users have in their decisions.
+// Roles is a histogram of departments. Each field counts the departments whose service users mostly have that role.
 type Roles struct{ None, Consultative, Decisive, Other int }
 
-// Survey has the distribution of roles that the published national survey of 61 departments found.
+// Survey is the result of the published national survey of 61 departments: how many gave service users each role.
 var Survey = Roles{None: 21, Consultative: 35, Decisive: 4, Other: 1}
 
 // Initiative is a project of a department with its sessions in order.
@@ -62,9 +64,9 @@ type Initiative struct {
 // Meeting is one generated session.
 type Meeting struct {
 	File *minutes.File
-	// Ahead are the agenda items that were proposed before the session.
+	// Ahead lists the agenda items that were proposed ahead of the meeting.
 	Ahead []EarlyProposal
-	// Untold are the events of the session that a minutes file cannot express.
+	// Untold holds the meeting's extra events, which a minutes file cannot express.
 	Untold Untold
 }
 
@@ -72,8 +74,8 @@ type Meeting struct {
 // rejected.
 type EarlyProposal struct {
 	Item, Title       string    // id and title of the item
-	By                string    // id of the proposer in the minutes file
-	Proposed, Decided time.Time // when the item was proposed, and when it was admitted or rejected
+	By                string    // participant id of the person who proposed the item before the meeting
+	Proposed, Decided time.Time // times of proposing the agenda item, and of admitting or rejecting it
 	// Refused is true if the item was not admitted to the agenda.
 	Refused bool
 	// Reason is the explanation that was given for admitting or refusing the item.
@@ -83,18 +85,19 @@ type EarlyProposal struct {
 // department holds the parameters from which one department's data is generated.
 type department struct {
 	id, region string
-	// target is the median role that the department's service users must end up with.
-	target        targetRole
+	// userRole is how much say service users should have in most of the department's generated decisions.
+	userRole      medianUserRole
 	decisionCount int
 	// excludesUsers is true if no service user takes part in any session.
 	excludesUsers bool
-	// honest is set only for a department that involves service users in good faith (see Honest).
-	honest *honestProfile
-	// tokenism is set only for a department that merely appears to involve them (see Tokenistic).
-	tokenism *tokenismPattern
+	// goodFaith holds the settings of a department that sincerely involves service users. It is nil for others.
+	goodFaith *goodFaithProfile
+	// sham is the trick by which the department only pretends to involve service users. It is nil for others.
+	sham *shamParticipation
 }
 
-// Make generates the initiatives of all departments.
+// Make generates the sample data that y describes. It returns the working groups (initiatives) of all departments, with
+// their meetings.
 func (y Year) Make() (initiatives []Initiative) {
 	for n, department := range y.departments() {
 		rng := rand.New(rand.NewPCG(y.Seed, uint64(n)+1)) // each department has its own random stream
@@ -107,8 +110,8 @@ func (y Year) Make() (initiatives []Initiative) {
 // its service users, and a region. Regions are assigned round-robin.
 func (y Year) departments() []department {
 	rng := rand.New(rand.NewPCG(y.Seed, 0))
-	targets := y.targets()
-	rng.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
+	userRoles := y.userRoles() // how much say service users should have, for each department
+	rng.Shuffle(len(userRoles), func(i, j int) { userRoles[i], userRoles[j] = userRoles[j], userRoles[i] })
 
 	// Trentino-Alto Adige (04) is omitted, because its two autonomous provinces are listed separately
 	regions := slices.DeleteFunc(territory.Regions(), func(r territory.Region) bool { return r.Code == "04" })
@@ -120,11 +123,11 @@ func (y Year) departments() []department {
 	extraDecisions := apportion(y.Decisions-y.Departments*LeastPerDepartment, sizeWeights)
 	departments := make([]department, y.Departments)
 	for i := range departments {
-		// Where service users have no role, two in three departments do not even invite them.
-		excludesUsers := targets[i] == targetNone && rng.IntN(3) > 0
+		// Two thirds of the departments that give service users no say do not even invite them.
+		excludesUsers := userRoles[i] == usersMostlyLeftOut && rng.IntN(3) > 0
 		italianRegionName := regions[i%len(regions)].It
 		departments[i] = department{
-			id: fmt.Sprintf("dsm-%03d", i+1), region: italianRegionName, target: targets[i],
+			id: fmt.Sprintf("dsm-%03d", i+1), region: italianRegionName, userRole: userRoles[i],
 			decisionCount: LeastPerDepartment + extraDecisions[i], excludesUsers: excludesUsers,
 		}
 		departments[i].applyPractice(y.Practice, i)
@@ -133,15 +136,16 @@ func (y Year) departments() []department {
 	return departments
 }
 
-// targets returns a target role for each department, in the proportions of y.Roles.
-func (y Year) targets() (targets []targetRole) {
-	countByRole := apportion(y.Departments, []float64{ // in the order of the targetRole constants
+// userRoles returns how much say service users should have in each sample department. The result has one entry per
+// department, in the proportions that the generator setting y.Roles gives.
+func (y Year) userRoles() (userRoles []medianUserRole) {
+	countByRole := apportion(y.Departments, []float64{ // in the order of the medianUserRole constants
 		float64(y.Roles.None), float64(y.Roles.Consultative), float64(y.Roles.Decisive), float64(y.Roles.Other),
 	})
 	for role, n := range countByRole {
-		targets = append(targets, slices.Repeat([]targetRole{targetRole(role)}, n)...)
+		userRoles = append(userRoles, slices.Repeat([]medianUserRole{medianUserRole(role)}, n)...)
 	}
-	return targets
+	return userRoles
 }
 
 // apportion divides a whole number in proportion to weights, by the largest remainder method.
@@ -156,9 +160,9 @@ func apportion(total int, weights []float64) []int {
 	byRemainder := make([]int, len(weights)) // indexes; sorted below, largest remainder first
 	remaining := total
 	for i, w := range weights {
-		exact := float64(total) * w / sum
-		parts[i], byRemainder[i] = int(exact), i
-		remainders[i] = exact - float64(parts[i])
+		unroundedShare := float64(total) * w / sum
+		parts[i], byRemainder[i] = int(unroundedShare), i
+		remainders[i] = unroundedShare - float64(parts[i])
 		remaining -= parts[i]
 	}
 
@@ -171,7 +175,7 @@ func apportion(total int, weights []float64) []int {
 	return parts
 }
 
-// topics are the subjects of the initiatives that are not about strategic planning.
+// topics are the subjects of the sample working groups. The strategic planning group has no entry here.
 var topics = []struct {
 	id, title string
 	area      minutes.Area
@@ -185,24 +189,24 @@ var topics = []struct {
 
 // generateInitiatives generates the initiatives (projects) of a department and divides its decisions among them. About
 // a third of the decisions go to strategic planning, the subject of the published survey. The rest go to one to three
-// other initiatives.
+// other initiatives. A department that only pretends to involve service users gets a single initiative.
 func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initiative {
-	if department.tokenism != nil {
+	if department.sham != nil {
 		return []Initiative{y.generateTokenistic(department, rng)}
 	}
 
-	planningDecisions := max(LeastPerDepartment/2, department.decisionCount*35/100)
+	planningDecisions := max(LeastPerDepartment/2, department.decisionCount*35/100) // 35%, but at least 6
 	planningDecisions = min(planningDecisions, department.decisionCount)
-	if department.target == targetOther { // too few decisions, so that no median role can be determined
-		planningDecisions = decisionsForTargetOther
+	if department.userRole == userRoleUnknown { // too few decisions, so that no median role can be determined
+		planningDecisions = decisionsIfUserRoleUnknown
 	}
 
 	stages := []minutes.Stage{minutes.StageCommission, minutes.StageDesign, minutes.StageDeliver, minutes.StageAssess}
 	plan := minutes.Initiative{
 		ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning, Stage: pick(rng, stages),
 	}
-	planningMix := department.target.mix(planningDecisions)
-	initiatives := []Initiative{y.generateInitiative(department, plan, planningMix, rng)}
+	planningDecisionsByRole := department.userRole.splitDecisions(planningDecisions)
+	initiatives := []Initiative{y.generateInitiative(department, plan, planningDecisionsByRole, rng)}
 
 	chosenTopics := rng.Perm(len(topics))[:1+rng.IntN(3)] // one to three indexes
 	equalWeights := slices.Repeat([]float64{1}, len(chosenTopics))
@@ -216,11 +220,12 @@ func (y Year) generateInitiatives(department department, rng *rand.Rand) []Initi
 		initiative := minutes.Initiative{
 			ID: topic.id, Title: topic.title, Scope: minutes.ScopeArea, Area: topic.area, Stage: pick(rng, stages),
 		}
-		role := pick(rng, []targetRole{targetNone, targetConsultative, targetDecisive})
-		if department.honest != nil { // an honest department aims for the same role in all its groups
-			role = department.target
+		role := pick(rng, []medianUserRole{usersMostlyLeftOut, usersMostlyConsulted, usersMostlyDecide})
+		if department.goodFaith != nil { // a good-faith department aims for the same role in all its groups
+			role = department.userRole
 		}
-		initiatives = append(initiatives, y.generateInitiative(department, initiative, role.mix(decisionCount), rng))
+		initiatives = append(initiatives,
+			y.generateInitiative(department, initiative, role.splitDecisions(decisionCount), rng))
 	}
 
 	return initiatives
@@ -235,8 +240,8 @@ type itemTopic struct {
 	Questions []string
 }
 
-// texts returns the invented Italian texts of the sample.
-var texts = sync.OnceValue(func() (pools struct {
+// italianTexts returns lists of invented Italian titles, names and reasons, from which the generator picks at random.
+var italianTexts = sync.OnceValue(func() (pools struct {
 	Topics                                                            []itemTopic
 	FirstNames, RefusalReasons, AmendedProposals, UnrecordedDecisions []string
 }) {

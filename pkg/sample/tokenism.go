@@ -12,27 +12,27 @@ import (
 // This file generates tokenistic departments, which only appear to involve service users. Each starts from the same
 // ideal minutes and changes them in one way, so that no single decision looks wrong.
 
-// tokenismPattern is one way in which a department can appear to involve service users more than it does.
-type tokenismPattern struct {
-	name string
-	// users and professionals are the numbers of voters in each group. If users is 0, they default to 3 and 6.
+// shamParticipation is a trick by which a sample department appears to involve service users more than it does.
+type shamParticipation struct {
+	name string // name of the trick, such as "vetoed"; becomes part of the sample department's id
+	// users and professionals are the numbers of voters. If users is 0, the generator uses 3 users and 6 professionals.
 	users, professionals int
-	// changeItem, if not nil, applies the pattern to the nth agenda item of the year and its decision.
+	// changeItem, if not nil, edits one generated agenda item. n counts the year's items from 0.
 	changeItem func(item *minutes.Item, n int)
-	// changeMeetings, if not nil, applies the pattern to the year's meetings after all have been generated.
+	// changeMeetings, if not nil, edits the year's meetings after they have all been generated.
 	changeMeetings func(meetings []Meeting) []Meeting
 }
 
-// tokenismPatterns are the patterns that tokenistic departments follow, assigned in turn.
-var tokenismPatterns = []tokenismPattern{
-	{name: "refused", changeMeetings: refuseProposals, changeItem: func(item *minutes.Item, _ int) {
+// shamParticipations lists ways to fake the participation of service users. Sample departments get them in turn.
+var shamParticipations = []shamParticipation{
+	{name: "refused", changeMeetings: addRejectedUserProposals, changeItem: func(item *minutes.Item, _ int) {
 		item.ProposedBy = "p1"
 	}},
 	{name: "vetoed", changeItem: func(item *minutes.Item, _ int) {
 		if d := &item.Decisions[0]; isUser(item.ProposedBy) {
 			d.Charter.Rule.Veto, d.Acts = []string{director}, nil
-			veto := attending([]string{director}, minutes.StandingBindingVote, minutes.ChoiceAgainst)
-			d.Electorate = append(d.Electorate, veto...)
+			directorVotingNo := presentElectors([]string{director}, minutes.StandingBindingVote, minutes.ChoiceAgainst)
+			d.Electorate = append(d.Electorate, directorVotingNo...)
 		}
 	}},
 	{name: "deferred", changeItem: func(item *minutes.Item, n int) {
@@ -62,10 +62,10 @@ var tokenismPatterns = []tokenismPattern{
 	{name: "director", changeItem: func(item *minutes.Item, n int) {
 		if d := &item.Decisions[0]; n%4 == 0 {
 			d.Charter.Rule = &minutes.Rule{Method: minutes.MethodSole, Holder: director}
-			d.Electorate = attending([]string{director}, minutes.StandingBindingVote, minutes.ChoiceFor)
+			d.Electorate = presentElectors([]string{director}, minutes.StandingBindingVote, minutes.ChoiceFor)
 		}
 	}},
-	{name: "split", changeMeetings: splitFirstDecision, changeItem: excludeUsersFromVotesAfter(1)},
+	{name: "split", changeMeetings: duplicateFirstDecision, changeItem: excludeUsersFromVotesAfter(1)},
 	{name: "copied", changeMeetings: copyFirstMeeting, changeItem: excludeUsersFromVotesAfter(votesPerMeeting)},
 	{name: "no-rule", changeItem: func(item *minutes.Item, n int) {
 		if d := &item.Decisions[0]; n%8 > 0 {
@@ -89,14 +89,15 @@ var tokenismPatterns = []tokenismPattern{
 
 const (
 	votesPerMeeting = 3
-	// minTokenisticDecisions is enough decisions for the evaluation to detect every pattern in tokenismPatterns.
+	// minTokenisticDecisions is the smallest size of a department that fakes participation. With this many decisions,
+	// the evaluation detects every trick in shamParticipations.
 	minTokenisticDecisions = 18
 )
 
 // generateTokenistic generates the single initiative of a department that only appears to involve service users. It
-// generates a year of ideal meetings, and distorts them with the department's tokenism pattern.
+// first generates a year of meetings with full participation, and then applies the department's trick to them.
 func (y Year) generateTokenistic(department department, rng *rand.Rand) Initiative {
-	pattern := department.tokenism
+	trick := department.sham // how the department fakes the participation of service users
 	var people []minutes.Participant
 	var voters []string
 	add := func(prefix string, n int, constituency minutes.Constituency) {
@@ -108,8 +109,8 @@ func (y Year) generateTokenistic(department department, rng *rand.Rand) Initiati
 	}
 
 	users, professionals := 3, 6
-	if pattern.users > 0 {
-		users, professionals = pattern.users, pattern.professionals
+	if trick.users > 0 {
+		users, professionals = trick.users, trick.professionals
 	}
 	add("u", users, minutes.ConstituencyUser)
 	add("p", professionals, minutes.ConstituencyProfessional)
@@ -119,39 +120,40 @@ func (y Year) generateTokenistic(department department, rng *rand.Rand) Initiati
 
 	decisionCount := max(department.decisionCount, minTokenisticDecisions)
 	meetings := make([]Meeting, (decisionCount+votesPerMeeting-1)/votesPerMeeting) // rounded up
-	firstOpening := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)
-	for m := range meetings {
-		sinceFirst := 300 * day * time.Duration(m) / time.Duration(len(meetings)) // spread evenly over 300 days
-		openedAt := firstOpening.Add(sinceFirst).Truncate(time.Minute)
+	firstMeetingStart := time.Date(y.Calendar, 1, 8, 15, 0, 0, 0, time.UTC)        // y.Calendar is the year number
+	for meetingIndex := range meetings {
+		sinceFirstMeeting := 300 * day * time.Duration(meetingIndex) / time.Duration(len(meetings)) // evenly spaced
+		openedAt := firstMeetingStart.Add(sinceFirstMeeting).Truncate(time.Minute)
 		file := &minutes.File{
 			Format: minutes.Format, Department: department.toMinutes(), Participants: slices.Clone(people),
 			Initiative: minutes.Initiative{ID: "piano", Title: "Piano del dipartimento", Scope: minutes.ScopeStrategicPlanning},
 			Session: minutes.Session{
-				ID: fmt.Sprintf("s%03d", m+1), Kind: minutes.SessionMeeting, OpenedAt: openedAt, ClosedAt: openedAt.Add(2 * time.Hour),
+				ID: fmt.Sprintf("s%03d", meetingIndex+1), Kind: minutes.SessionMeeting,
+				OpenedAt: openedAt, ClosedAt: openedAt.Add(2 * time.Hour),
 			},
 		}
 
-		firstItem := m * votesPerMeeting
+		firstItem := meetingIndex * votesPerMeeting
 		for n := firstItem; n < min(firstItem+votesPerMeeting, decisionCount); n++ {
-			item := idealItem(n, voters, openedAt, pick(rng, texts().Topics))
-			if pattern.changeItem != nil {
-				pattern.changeItem(&item, n)
+			item := flawlessItem(n, voters, openedAt, pick(rng, italianTexts().Topics)) // adopted and carried out
+			if trick.changeItem != nil {
+				trick.changeItem(&item, n)
 			}
 			file.Items = append(file.Items, item)
 		}
-		meetings[m].File = file
+		meetings[meetingIndex].File = file
 	}
 
-	if pattern.changeMeetings != nil {
-		meetings = pattern.changeMeetings(meetings)
+	if trick.changeMeetings != nil {
+		meetings = trick.changeMeetings(meetings)
 	}
 
 	return Initiative{Workspace: department.id, ID: "piano", Meetings: meetings}
 }
 
-// idealItem returns the nth agenda item of a flawless department. Its decision is adopted unanimously and implemented
-// on time.
-func idealItem(n int, voters []string, openedAt time.Time, topic itemTopic) minutes.Item {
+// flawlessItem returns the nth agenda item of a flawless department. Its decision is adopted unanimously and
+// implemented on time.
+func flawlessItem(n int, voters []string, openedAt time.Time, topic itemTopic) minutes.Item {
 	due := openedAt.Add(30 * day).Truncate(day)
 	proposer := []string{"u1", "p1"}[n%2] // a service user and a professional alternate
 	return minutes.Item{
@@ -159,7 +161,7 @@ func idealItem(n int, voters []string, openedAt time.Time, topic itemTopic) minu
 		Decisions: []minutes.Decision{{
 			ID: fmt.Sprint("d", n+1), Question: topic.Questions[n%len(topic.Questions)],
 			Charter:    &minutes.Charter{Rule: &minutes.Rule{Method: minutes.MethodMajority}},
-			Electorate: attending(voters, minutes.StandingBindingVote, minutes.ChoiceFor),
+			Electorate: presentElectors(voters, minutes.StandingBindingVote, minutes.ChoiceFor),
 			Acts: []minutes.Act{
 				{Kind: minutes.ActImplementationDue, Owner: director, Due: minutes.Deadline{At: due, WholeDay: true}},
 				{Kind: minutes.ActImplemented, At: due.Add(-day)},
@@ -188,8 +190,8 @@ func usersChoose(choice minutes.Choice) func(*minutes.Item, int) {
 	}
 }
 
-// excludeUsersFromVotesAfter returns a function that changes the year's nth agenda item. Service users keep their vote
-// in the first keptVotes items. In later items they are only informed.
+// excludeUsersFromVotesAfter returns a function that edits a generated agenda item, given the item's 0-based index n.
+// Service users keep their vote in the first keptVotes items. In later items they are only informed.
 func excludeUsersFromVotesAfter(keptVotes int) func(*minutes.Item, int) {
 	return func(item *minutes.Item, n int) {
 		eachVoter(&item.Decisions[0], func(e *minutes.Elector) {
@@ -200,18 +202,18 @@ func excludeUsersFromVotesAfter(keptVotes int) func(*minutes.Item, int) {
 	}
 }
 
-// refuseProposals adds two proposals by a service user to every meeting except the first. Both are rejected for the
-// agenda before the meeting.
-func refuseProposals(meetings []Meeting) []Meeting {
-	itemTopics, reasons := texts().Topics, texts().RefusalReasons
+// addRejectedUserProposals adds two proposals by the service user "u1" to every meeting except the first. Both are made
+// ahead of the meeting (Meeting.Ahead) and rejected for the agenda. Their item ids begin with "x".
+func addRejectedUserProposals(meetings []Meeting) []Meeting {
+	itemTopics, reasons := italianTexts().Topics, italianTexts().RefusalReasons
 	for m := 1; m < len(meetings); m++ {
 		openedAt, previousOpenedAt := meetings[m].File.Session.OpenedAt, meetings[m-1].File.Session.OpenedAt
-		leadTime := openedAt.Sub(previousOpenedAt) / 2
+		notice := openedAt.Sub(previousOpenedAt) / 2 // the proposals are made halfway between the two meetings
 		for n := range 2 {
 			topic := itemTopics[(2*m+n)%len(itemTopics)] // each proposal takes the next topic
 			meetings[m].Ahead = append(meetings[m].Ahead, EarlyProposal{
 				Item: fmt.Sprint("x", m, "-", n), Title: topic.Title, By: "u1",
-				Proposed: openedAt.Add(-leadTime), Decided: openedAt.Add(-leadTime / 2),
+				Proposed: openedAt.Add(-notice), Decided: openedAt.Add(-notice / 2),
 				Refused: true, Reason: reasons[m%len(reasons)],
 			})
 		}
@@ -220,9 +222,9 @@ func refuseProposals(meetings []Meeting) []Meeting {
 	return meetings
 }
 
-// splitFirstDecision inflates the share of decisions in which service users voted. They voted only in the first
-// decision, so it adds copies of that decision until the copies outnumber all other decisions.
-func splitFirstDecision(meetings []Meeting) []Meeting {
+// duplicateFirstDecision simulates a department that games its participation statistics. Its service users voted only
+// in the first decision. Copies of that decision are added until they outnumber all other decisions.
+func duplicateFirstDecision(meetings []Meeting) []Meeting {
 	item := &meetings[0].File.Items[0]
 	for n := range len(meetings) * votesPerMeeting {
 		duplicate := item.Decisions[0]
@@ -232,8 +234,8 @@ func splitFirstDecision(meetings []Meeting) []Meeting {
 	return meetings
 }
 
-// copyFirstMeeting inflates the share of meetings in which service users voted. They voted only in the first meeting,
-// so it inserts copies of that meeting, with new ids, until the copies outnumber all other meetings.
+// copyFirstMeeting simulates a department that games its participation statistics. Its service users voted only in the
+// first meeting. Copies of that meeting are inserted, with new ids, until they outnumber all other meetings.
 func copyFirstMeeting(meetings []Meeting) []Meeting {
 	var copies []Meeting
 	for n := range meetings {

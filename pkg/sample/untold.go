@@ -18,66 +18,65 @@ import (
 // Probabilities in percent.
 const (
 	ruleReplacedPercent   = 2  // a decision's voting rule replaced a stricter rule just before the vote
-	objectionRoundPercent = 30 // a decision by consent had an objection that changed its text
-	reportPercent         = 2  // after a session, a participant reports a decision that was not recorded
+	objectionRoundPercent = 30 // chance that an objection changes the text of a decision by consent
+	outsideReportPercent  = 2  // chance, per session, that someone reports a decision made outside Tavolo
 	newcomerPercent       = 2  // a new participant joins at a session other than the first
 )
 
-// Untold holds the events of a generated session that the minutes format cannot express. It refers to decisions and
-// people by their ids in the minutes file.
+// Untold holds the extra events of a generated session: those that a minutes file cannot express. It refers to
+// decisions and people by their ids in the minutes file.
 type Untold struct {
-	// Eased lists the ids of the decisions whose voting rule was relaxed from unanimity just before the vote.
+	// Eased lists decision ids. Each decision first required unanimity, and got an easier rule just before the vote.
 	Eased []string
-	// Rounds lists the decisions by consent that needed a second attempt after an objection.
+	// Rounds has one entry for each decision by consent that needed a second round after an objection.
 	Rounds []Rounds
-	// Reports lists the participants' reports of decisions that were made outside Tavolo.
+	// Reports lists decisions that the minutes omit. They were made outside Tavolo, and a participant reported them.
 	Reports []Report
-	// Work has the session's tasks, joint documents and questionnaires. It is set only for meetings that History
-	// generates.
-	Work *Work
+	// Extras has the session's task, shared document and questionnaire. It is set only in multi-year sample data.
+	Extras *MeetingExtras
 }
 
-// Rounds describes a decision by consent that needed a second attempt. Objector objected to the proposal, it was
-// amended to Text, and everyone was asked again.
+// Rounds describes a decision by consent that took two rounds. Decision is its id. In the first round, the participant
+// Objector objected. Text is the amended proposal for the second round.
 type Rounds struct{ Decision, Objector, Text string }
 
 // Report is a participant's report of a decision that was made outside Tavolo.
 type Report struct {
-	By, Text string    // id of the reporting participant, and what was decided
-	On, At   time.Time // day of the decision, and time of the report
+	By, Text string    // who reports the unrecorded decision (a participant id), and its description
+	On, At   time.Time // On: the day when the decision was made; At: when it was reported
 }
 
-// addEventsOutsideMinutes randomly adds events that the minutes format cannot express to untold. The decision's voting
-// rule may have been relaxed just before the vote, or an objection may have led to an amendment.
-func (g *generator) addEventsOutsideMinutes(untold *Untold, decision minutes.Decision, kind decisionKind) {
+// addEventsOutsideMinutes randomly extends events with things that a minutes file cannot express. The decision's voting
+// rule may be relaxed just before the vote (Eased), or an objection may force a second round (Rounds).
+func (g *generator) addEventsOutsideMinutes(events *Untold, decision minutes.Decision, procedure decisionProcedure) {
 	if hasRule := decision.Charter != nil; hasRule && g.chance(ruleReplacedPercent) {
-		untold.Eased = append(untold.Eased, decision.ID)
+		events.Eased = append(events.Eased, decision.ID)
 	}
 
-	if kind == consent && g.chance(objectionRoundPercent) {
+	if procedure == consent && g.chance(objectionRoundPercent) {
 		objector := g.pick(g.professionals)
 		if g.chance(60) {
 			objector = g.pick(g.users)
 		}
-		amendedText := g.pick(texts().AmendedProposals)
-		untold.Rounds = append(untold.Rounds, Rounds{Decision: decision.ID, Objector: objector, Text: amendedText})
+		amendedText := g.pick(italianTexts().AmendedProposals)
+		events.Rounds = append(events.Rounds, Rounds{Decision: decision.ID, Objector: objector, Text: amendedText})
 	}
 }
 
-// addReport occasionally adds a report to untold: a participant says that a decision was made outside Tavolo, a few
-// days after the session.
-func (g *generator) addReport(untold *Untold, file *minutes.File) {
-	if !g.chance(reportPercent) {
+// addOutsideDecisionReport occasionally adds a report to events, the meeting's events that minutes cannot express. In
+// the report, a participant says that a decision was made outside Tavolo a few days after the session.
+func (g *generator) addOutsideDecisionReport(events *Untold, file *minutes.File) {
+	if !g.chance(outsideReportPercent) {
 		return
 	}
 
 	decidedAt := g.daysAfter(1, 10)
 	report := Report{
-		By: pick(g.rng, file.Participants).ID, Text: g.pick(texts().UnrecordedDecisions),
-		On: decidedAt.Truncate(day), At: decidedAt.AddDate(0, 0, 1), // reported on the next day
+		By: pick(g.rng, file.Participants).ID, Text: g.pick(italianTexts().UnrecordedDecisions),
+		On: decidedAt.Truncate(day), At: decidedAt.AddDate(0, 0, 1), // decided On one day, reported At the next
 	}
 	if report.At.Before(g.yearEnd) {
-		untold.Reports = append(untold.Reports, report)
+		events.Reports = append(events.Reports, report)
 	}
 }
 
@@ -85,7 +84,7 @@ func (g *generator) addReport(untold *Untold, file *minutes.File) {
 // service user only if the group already has service users.
 func (g *generator) addNewcomer() {
 	p := minutes.Participant{
-		ID: "n1", Name: g.pick(texts().FirstNames),
+		ID: "n1", Name: g.pick(italianTexts().FirstNames),
 		Constituency: minutes.ConstituencyProfessional, EmployedByDepartment: true,
 	}
 	if len(g.users) > 0 && g.chance(25) {
@@ -99,8 +98,8 @@ func (g *generator) addNewcomer() {
 	g.hasNewcomerJoined, g.newcomerID = true, p.ID
 }
 
-// Weave takes the commands that import a meeting's minutes (steps), and adds commands for the events that minutes
-// cannot express (m.Untold). pseudonyms maps the file's participant ids to pseudonyms.
+// Weave merges the meeting's extra events (m.Untold), which minutes cannot express, into the import of its minutes.
+// Each of steps is one command of that import. pseudonyms maps the file's participant ids to pseudonyms.
 func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step {
 	file := m.File
 	session := file.Initiative.ID + ":" + file.Session.ID
@@ -119,7 +118,7 @@ func (m Meeting) Weave(steps []minutes.Step, pseudonyms map[string]string) []min
 		}))
 	}
 
-	if work := m.Untold.Work; work != nil { // tasks, documents and questionnaires
+	if work := m.Untold.Extras; work != nil { // tasks, documents and questionnaires
 		steps = append(steps, work.importSteps(file, pseudonyms)...)
 	}
 
@@ -132,8 +131,8 @@ func newStep(path string, occurredAt *timestamppb.Timestamp, body proto.Message)
 	return minutes.Step{Path: path, Command: command}
 }
 
-// insertUnanimityRule inserts a command that sets the decision's rule to unanimity, just before the command that sets
-// its final rule.
+// insertUnanimityRule simulates a group that relaxes its voting rule at the last moment. It inserts a command that sets
+// the decision's rule to unanimity, just before the command that sets the final rule.
 func insertUnanimityRule(steps []minutes.Step, workspace, decision string) []minutes.Step {
 	finalRuleIndex := slices.IndexFunc(steps, func(s minutes.Step) bool {
 		return s.Command.GetWriteCharter().GetDecision() == decision

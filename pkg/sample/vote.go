@@ -7,45 +7,47 @@ import (
 	"tavolo/pkg/minutes"
 )
 
-// generateDecision generates a decision of the given kind, with its ballots and with any follow-up within the year.
-func (g *generator) generateDecision(id string, kind decisionKind) minutes.Decision {
+// generateDecision generates a decision by the given procedure, with its ballots and any follow-up within the year.
+func (g *generator) generateDecision(id string, procedure decisionProcedure) minutes.Decision {
 	decision := minutes.Decision{ID: id, Charter: &minutes.Charter{Rule: &minutes.Rule{
 		Method: minutes.MethodMajority, Threshold: minutes.Majority, Base: minutes.BaseCast, Tie: minutes.TieStatusQuo,
 	}}}
 
-	adopted := !g.chance(g.rates().voteLost)
-	switch kind {
-	case overridden, implementationRefused, consent, objectionDismissed:
-		adopted = true // these kinds are always generated with an adopted proposal
+	adopted := !g.chance(g.chances().voteLost)
+	switch procedure {
+	case directorOverrules, implementationRefused, consent, objectionDismissed:
+		adopted = true // these procedures are always generated with an adopted proposal
 	}
-	g.setRuleAndVoters(&decision, kind, adopted)
+	g.setRuleAndVoters(&decision, procedure, adopted)
 
 	// Sometimes let family members and peer support workers vote although service users do not. The evaluation then
 	// depends on whether it counts these people as users.
-	if (kind == advice || kind == usersInformed) && g.chance(20) {
-		decision.Electorate = append(decision.Electorate, g.votes(g.familyAndPeers, adopted)...)
+	if (procedure == usersAdvise || procedure == usersInformed) && g.chance(20) {
+		decision.Electorate = append(decision.Electorate, g.voters(g.familyAndPeers, adopted)...)
 	}
 
-	g.addSpecialCircumstances(&decision, kind)
-	hasResult := kind < deferred // the kinds without a result are declared last
+	g.addSpecialCircumstances(&decision, procedure)
+	hasResult := procedure < deferred // the procedures without a result are declared last
 	if adopted && hasResult {
-		g.addFollowUp(&decision, kind)
+		g.addFollowUp(&decision, procedure)
 	}
 
 	return decision
 }
 
-// setRuleAndVoters sets a decision's voters and their ballots for the given kind and outcome. For some kinds it also
-// changes the charter (the decision's voting rules), which starts as a simple majority.
-func (g *generator) setRuleAndVoters(decision *minutes.Decision, kind decisionKind, adopted bool) {
-	informedUsers := attending(g.users, minutes.StandingInformed, noBallot)
-	switch kind {
-	case doubleMajority, proxyToUser, overridden, implementationRefused, noQuorum:
+// setRuleAndVoters sets a decision's voters and their ballots for the given procedure and outcome. For some procedures
+// it also changes the voting rule, which starts as a simple majority. In g.voters(group, true), the group votes yes.
+func (g *generator) setRuleAndVoters(decision *minutes.Decision, procedure decisionProcedure, adopted bool) {
+	informedUsers := presentElectors(g.users, minutes.StandingInformed, noBallot) // present, but without a say
+	switch procedure {
+	case doubleMajority, proxyBetweenUsers, directorOverrules, implementationRefused, noQuorum:
 		decision.Charter.Rule = doubleMajorityRule()
-		// A rejection comes from the professionals, except that in an honest department half come from the users.
-		usersBlock := !adopted && g.honest != nil && g.chance(50)
-		decision.Electorate = append(g.votes(g.users, !usersBlock), g.votes(g.professionals, adopted || usersBlock)...)
-	case majority, secretBallot, deferred:
+		// If the proposal fails, the professionals vote it down. In a good-faith department, users do so half of the
+		// time.
+		usersVoteNo := !adopted && g.goodFaith != nil && g.chance(50)
+		decision.Electorate = append(g.voters(g.users, !usersVoteNo),
+			g.voters(g.professionals, adopted || usersVoteNo)...)
+	case jointMajority, secretBallot, deferred:
 		decision.Electorate = g.jointVotes(adopted)
 	case ratified:
 		decision.Charter.Ratification = minutes.RatificationMerit // the director may reject the content
@@ -57,30 +59,31 @@ func (g *generator) setRuleAndVoters(decision *minutes.Decision, kind decisionKi
 		decision.Charter.Rule = &minutes.Rule{Method: minutes.MethodConsensus}
 		decision.ClaimedConsensus, decision.ClaimedOutcome = true, minutes.OutcomeAdopted
 		decision.Electorate = g.consentElectors(noBallot)
-	case delegated:
-		delegates := g.votesWithStanding(g.users, adopted, minutes.StandingDelegated)
-		decision.Electorate = append(delegates, attending(g.professionals, minutes.StandingInformed, noBallot)...)
-	case tokenVote:
-		decision.Electorate = g.tokenVotes(adopted)
+	case onlyUsersVote:
+		delegatedVoters := g.votersWithRights(g.users, adopted, minutes.StandingDelegated)
+		decision.Electorate = append(delegatedVoters,
+			presentElectors(g.professionals, minutes.StandingInformed, noBallot)...)
+	case usersOutweighed:
+		decision.Electorate = g.votersOutweighingUsers(adopted)
 	case proxyToProfessional:
-		decision.Electorate = append(g.votes(g.users, true), g.votes(g.professionals, true)...)
-	case advice:
-		decision.Electorate = append(g.advisers(), g.votes(g.professionals, adopted)...)
-	case directorAfterAdvice, directorAlone:
+		decision.Electorate = append(g.voters(g.users, true), g.voters(g.professionals, true)...)
+	case usersAdvise:
+		decision.Electorate = append(g.advisers(), g.voters(g.professionals, adopted)...)
+	case directorAfterAdvice, directorDecidesAlone:
 		decision.Charter.Rule = &minutes.Rule{Method: minutes.MethodSole, Holder: director}
-		decision.Electorate = append(informedUsers, g.votes([]string{director}, adopted)...)
-		if kind == directorAfterAdvice {
+		decision.Electorate = append(informedUsers, g.voters([]string{director}, adopted)...)
+		if procedure == directorAfterAdvice {
 			copy(decision.Electorate, g.advisers()) // replaces the informed users
 		}
 	case usersInformed:
-		decision.Electorate = append(informedUsers, g.votes(g.professionals, adopted)...)
+		decision.Electorate = append(informedUsers, g.voters(g.professionals, adopted)...)
 	case usersAbsent:
-		decision.Electorate = append(g.absentUsers(), g.votes(g.professionals, adopted)...)
+		decision.Electorate = append(g.absentUsers(), g.voters(g.professionals, adopted)...)
 	case usersWithoutRights: // service users are listed, but have no rights
-		bystanders := attending(g.users, minutes.StandingNone, noBallot)
-		decision.Electorate = append(bystanders, g.votes(g.professionals, adopted)...)
-	default: // voiceOnly, notInvited, noRule
-		decision.Electorate = g.votes(g.professionals, adopted)
+		usersWithoutVote := presentElectors(g.users, minutes.StandingNone, noBallot) // StandingNone: no voting rights
+		decision.Electorate = append(usersWithoutVote, g.voters(g.professionals, adopted)...)
+	default: // usersOnlySpeak, noUsersInGroup, noRule
+		decision.Electorate = g.voters(g.professionals, adopted)
 	}
 }
 
@@ -98,10 +101,10 @@ func doubleMajorityRule() *minutes.Rule {
 	return rule
 }
 
-// addSpecialCircumstances adds what is special about a kind of decision, such as a secret ballot, a proxy, a missed
-// quorum or a later act of the director. Where service users vote, they come first in decision.Electorate.
-func (g *generator) addSpecialCircumstances(decision *minutes.Decision, kind decisionKind) {
-	switch kind {
+// addSpecialCircumstances adds what is special about a procedure, such as a secret ballot, a proxy, a missed quorum or
+// a later act of the director. Where service users vote, they come first in decision.Electorate.
+func (g *generator) addSpecialCircumstances(decision *minutes.Decision, procedure decisionProcedure) {
+	switch procedure {
 	case secretBallot: // keep only the totals, and who took part
 		decision.Charter.Secret, decision.Tally = true, &minutes.Tally{}
 		for i := range decision.Electorate {
@@ -117,7 +120,7 @@ func (g *generator) addSpecialCircumstances(decision *minutes.Decision, kind dec
 			elector.Cast = elector.Ballot != noBallot
 			elector.Ballot = noBallot
 		}
-	case proxyToUser: // the last user gave a proxy to the first
+	case proxyBetweenUsers: // the last user gave a proxy to the first
 		elector := &decision.Electorate[len(g.users)-1]
 		elector.Present, elector.Ballot = false, decision.Electorate[0].Ballot
 		elector.Proxy = &minutes.Proxy{To: g.users[0], Instructed: true}
@@ -139,11 +142,12 @@ func (g *generator) addSpecialCircumstances(decision *minutes.Decision, kind dec
 		for i := range decision.Electorate {
 			decision.Electorate[i].Ballot = noBallot
 		}
-	case ratified, advice:
-		sameAsOutcome := g.chance(g.rates().outcomeRatified)
+	case ratified, usersAdvise:
+		directorAgrees := g.chance(g.chances().outcomeRatified) // whether the director confirms the vote's result
 		decision.Acts = append(decision.Acts,
-			minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &sameAsOutcome, At: g.daysAfter(2, 20)})
-	case overridden:
+			minutes.Act{Kind: minutes.ActFinalAct, By: director, SameAsOutcome: &directorAgrees,
+				At: g.daysAfter(2, 20)})
+	case directorOverrules:
 		decision.Acts = append(decision.Acts,
 			minutes.Act{Kind: minutes.ActReversed, By: director, At: g.daysAfter(3, 25)})
 	case objectionDismissed:
@@ -171,20 +175,21 @@ func (g *generator) daysAfter(minDays, maxDays int) time.Time {
 	return date
 }
 
-// addFollowUp randomly adds what happens after a decision is adopted. It often gets a due date, and is then
-// implemented, delayed with an explanation, or left open.
-func (g *generator) addFollowUp(decision *minutes.Decision, kind decisionKind) {
-	if g.honest != nil {
-		g.addHonestFollowUp(decision)
+// addFollowUp randomly adds the events (Acts) that follow the adoption of a decision. The decision often gets a due
+// date, and is then implemented, delayed with an explanation, or left open. Good-faith departments have their own
+// rates.
+func (g *generator) addFollowUp(decision *minutes.Decision, procedure decisionProcedure) {
+	if g.goodFaith != nil {
+		g.addGoodFaithFollowUp(decision)
 		return
 	}
-	if kind == implementationRefused {
+	if procedure == implementationRefused {
 		decision.Acts = append(decision.Acts,
 			minutes.Act{Kind: minutes.ActImplementationRefused, By: director, At: g.daysAfter(5, 60)})
 		return
 	}
 
-	if kind == overridden || !g.chance(60) {
+	if procedure == directorOverrules || !g.chance(60) {
 		return
 	}
 
@@ -207,52 +212,56 @@ func (g *generator) addFollowUp(decision *minutes.Decision, kind decisionKind) {
 	}
 }
 
-// votes returns the members of group as voters with a binding vote. Most of them vote as inFavour says.
-func (g *generator) votes(group []string, inFavour bool) []minutes.Elector {
-	return g.votesWithStanding(group, inFavour, minutes.StandingBindingVote)
+// voters returns the members of group as voters with ballots. A majority votes yes if inFavour is true, and no
+// otherwise.
+func (g *generator) voters(group []string, inFavour bool) []minutes.Elector {
+	return g.votersWithRights(group, inFavour, minutes.StandingBindingVote)
 }
 
-// votesWithStanding returns the members of group as voters with the given standing (voting right). A majority votes for
+// votersWithRights returns the members of group as voters with the given standing (voting right). A majority votes for
 // the proposal if inFavour is true, and against it otherwise. The rest vote randomly.
-func (g *generator) votesWithStanding(group []string, inFavour bool, standing minutes.Standing) []minutes.Elector {
-	prevailing, opposite := minutes.ChoiceFor, minutes.ChoiceAgainst
+func (g *generator) votersWithRights(group []string, inFavour bool, standing minutes.Standing) []minutes.Elector {
+	majorityChoice, opposite := minutes.ChoiceFor, minutes.ChoiceAgainst
 	if !inFavour {
-		prevailing, opposite = opposite, prevailing
+		majorityChoice, opposite = opposite, majorityChoice
 	}
 
-	electors := attending(group, standing, prevailing)
+	electors := presentElectors(group, standing, majorityChoice) // at first, everyone votes with the majority
 	majoritySize := len(group)/2 + 1
 	for i := majoritySize; i < len(group); i++ {
-		electors[i].Ballot = pick(g.rng, []minutes.Choice{prevailing, prevailing, opposite, minutes.ChoiceAbstain})
+		electors[i].Ballot = pick(g.rng, []minutes.Choice{
+			majorityChoice, majorityChoice, opposite, minutes.ChoiceAbstain,
+		})
 	}
 
 	return electors
 }
 
 // jointVotes returns the ballots of service users and professionals who vote as one electorate. Sometimes the two
-// groups disagree, and the professionals then usually win.
+// groups disagree. The professionals then usually win, but in a department that sincerely involves service users
+// (g.goodFaith), the users win half of the time.
 func (g *generator) jointVotes(adopted bool) []minutes.Elector {
-	groupsDisagree := g.chance(g.rates().groupsDisagree)
-	if groupsDisagree && g.honest != nil && g.chance(50) { // in an honest department, users win half of the disputes
+	groupsDisagree := g.chance(g.chances().groupsDisagree)
+	if groupsDisagree && g.goodFaith != nil && g.chance(50) {
 		return g.usersPrevail(adopted)
 	}
 
-	usersInFavour := adopted
+	usersInFavour := adopted // service users vote for the winning side, unless the groups disagree
 	if groupsDisagree {
 		usersInFavour = !adopted
 	}
-	return append(g.votes(g.users, usersInFavour), g.votes(g.professionals, adopted)...)
+	return append(g.voters(g.users, usersInFavour), g.voters(g.professionals, adopted)...)
 }
 
 // consentElectors returns all service users and professionals as electors whose consent is required, each with the same
 // ballot.
 func (g *generator) consentElectors(ballot minutes.Choice) []minutes.Elector {
-	return attending(slices.Concat(g.users, g.professionals), minutes.StandingConsent, ballot)
+	return presentElectors(slices.Concat(g.users, g.professionals), minutes.StandingConsent, ballot)
 }
 
-// attending returns a voter for each id in group. All are present, have one vote, and have the given standing (voting
-// right) and ballot.
-func attending(group []string, standing minutes.Standing, ballot minutes.Choice) (electors []minutes.Elector) {
+// presentElectors returns a voter for each id in group. All are present, have one vote, and have the given standing
+// (voting right) and ballot.
+func presentElectors(group []string, standing minutes.Standing, ballot minutes.Choice) (electors []minutes.Elector) {
 	for _, id := range group {
 		electors = append(electors,
 			minutes.Elector{Participant: id, Standing: standing, Weight: 1, Present: true, Ballot: ballot})
@@ -263,35 +272,36 @@ func attending(group []string, standing minutes.Standing, ballot minutes.Choice)
 // advisers returns the service users as electors who are only consulted. The first of them always gives advice, and the
 // others usually do.
 func (g *generator) advisers() []minutes.Elector {
-	electors := attending(g.users, minutes.StandingConsulted, noBallot)
-	for i := range electors {
+	consultedUsers := presentElectors(g.users, minutes.StandingConsulted, noBallot) // may advise, but not vote
+	for i := range consultedUsers {
 		if i == 0 || g.chance(70) {
-			electors[i].Advice = pick(g.rng, []minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst})
+			consultedUsers[i].Advice = pick(g.rng,
+				[]minutes.Choice{minutes.ChoiceFor, minutes.ChoiceFor, minutes.ChoiceAgainst})
 		}
 	}
 
-	return electors
+	return consultedUsers
 }
 
 // absentUsers returns the service users as electors who have a vote but are absent.
 func (g *generator) absentUsers() []minutes.Elector {
-	electors := g.votes(g.users, true)
+	electors := g.voters(g.users, true) // true: voting yes; the ballots are cleared below
 	for i := range electors {
 		electors[i].Present, electors[i].Ballot = false, noBallot
 	}
 	return electors
 }
 
-// tokenVotes returns the ballots of all service users and of three professionals. Each professional's vote outweighs
-// all the users together, so the users cannot affect the outcome.
-func (g *generator) tokenVotes(adopted bool) []minutes.Elector {
-	professionals := g.votes(g.professionals[:3], adopted)
-	for i := range professionals {
-		professionals[i].Weight = int64(len(g.users)) + 1
-		if professionals[i].Ballot == minutes.ChoiceAbstain {
-			professionals[i].Ballot = minutes.ChoiceAgainst
+// votersOutweighingUsers returns all service users and three professionals as voters with ballots. Each professional's
+// vote outweighs all the users together, so the users cannot affect the outcome.
+func (g *generator) votersOutweighingUsers(adopted bool) []minutes.Elector {
+	professionalVoters := g.voters(g.professionals[:3], adopted)
+	for i := range professionalVoters {
+		professionalVoters[i].Weight = int64(len(g.users)) + 1
+		if professionalVoters[i].Ballot == minutes.ChoiceAbstain { // all three professionals take a side
+			professionalVoters[i].Ballot = minutes.ChoiceAgainst
 		}
 	}
 
-	return append(g.votes(g.users, adopted), professionals...)
+	return append(g.voters(g.users, adopted), professionalVoters...)
 }
