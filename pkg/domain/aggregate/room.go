@@ -33,7 +33,7 @@ func RoomOf(group, meeting *Aggregate) decision.Room {
 
 	return decision.Room{
 		// The members, and the group's default voting rule.
-		Roll: group.Initiative.Roll, Members: group.cache.votingMembers, Former: group.cache.formerMembers,
+		Roll: group.Initiative.Roll, Members: group.cache.votingMembers, FormerMembers: group.cache.formerMembers,
 		StandingRule: group.Initiative.StandingRuleAt,
 		// The merges of duplicate participants, and the merges that were undone.
 		Merged: group.Initiative.Merged(), Split: group.Initiative.Split(),

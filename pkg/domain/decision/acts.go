@@ -24,20 +24,20 @@ const (
 	objectionDismissed  = eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED
 )
 
-// Act is a recorded step that follows from the decision, such as an objection or its implementation.
+// Act is an action that someone took on a decision, such as raising an objection or carrying the decision out.
 type Act struct {
 	*eventv1.ActRecorded
-	// At is when the act took place.
+	// At is when the action, such as an objection, took place.
 	At time.Time
-	// Words is the encrypted reason that was given for the act.
+	// Words is the reason given for the action (for example, why someone objects), as encrypted text.
 	Words decider.Words
 	// Seq is the log sequence of the commit that recorded the act.
 	Seq uint64
 	// Number is the act's index in State.Acts.
 	Number int
-	// Round is the consent round in which the act was recorded.
+	// Round is how many times the voters had been asked for their consent when this action was recorded.
 	Round int
-	// Late is true if the act was recorded after voting closed.
+	// Late is true if this action, such as an objection, was recorded after voting closed.
 	Late bool
 	// Actor is the person or program that recorded the act.
 	Actor *eventv1.Actor
@@ -91,25 +91,25 @@ func recordAct(s *State, c *commandv1.RecordAct, actor *eventv1.Actor, roster Ro
 	return act, nil
 }
 
-// foldAct appends a step, such as an objection or the implementation, to the decision's acts.
+// foldAct appends an action on the decision, such as an objection or the implementation, to s.Acts.
 func (s *State) foldAct(e *eventv1.ActRecorded, at time.Time, f decider.Fact) {
-	encryptedReason := f.Words("reason", e.Reason).By(reasonAuthor(e))
-	isAfterClose := s.Phase == Closed
+	encryptedReason := f.Words("reason", e.Reason).By(reasonOwner(e)) // Words: a ciphertext; By sets its author
+	recordedAfterClose := s.Phase == Closed
 	s.Acts = append(s.Acts, Act{
 		ActRecorded: e, At: at, Words: encryptedReason, Seq: f.Seq, Actor: f.Actor,
-		Number: len(s.Acts), Round: s.ConsentRound, Late: isAfterClose,
+		Number: len(s.Acts), Round: s.ConsentRound, Late: recordedAfterClose,
 	})
 }
 
-// overridesOthersObjection reports whether act a would cancel another person's objection during an open vote. It
-// protects only objections that were cast as a ballot while signed in. The group can still dismiss such an objection,
-// or amend the text and ask everyone again.
+// overridesOthersObjection reports whether action a would cancel another person's objection during an open vote. Only
+// objections that were cast as a ballot while signed in count here. The group can still dismiss such an objection, or
+// amend the text and ask everyone again.
 func (s *State) overridesOthersObjection(a *eventv1.ActRecorded, actorID string) bool {
 	cancelsObjection := a.Kind == objectionWithdrawn || a.Kind == objectionIntegrated // integrated: marked as addressed
 	if s.Phase != Open || !cancelsObjection {
 		return false
 	}
-	castWhileSignedIn := s.Ballots[a.Objector].Signed
+	castWhileSignedIn := s.Ballots[a.Objector].Signed // Signed means "signed in", not a signature
 	return castWhileSignedIn && !s.mayCastFor(actorID, a.Objector)
 }
 
@@ -202,8 +202,8 @@ func (s *State) Choice(participant string) eventv1.Choice {
 			continue
 		}
 		datedAfterClose := !s.ClosedAt.IsZero() && act.At.After(s.ClosedAt)
-		isAfterClose := act.Late || datedAfterClose
-		if !isAfterClose && !s.Superseded(act) { // superseded: the participant has voted again since
+		isAfterClose := act.Late || datedAfterClose // Late: written to the log after the close, whatever its date
+		if !isAfterClose && !s.Superseded(act) {    // superseded: the participant has voted again since
 			return eventv1.Choice_CHOICE_ABSTAIN
 		}
 	}
@@ -219,8 +219,8 @@ func ByObjection(r *eventv1.Rule) bool {
 // usesConsentRule reports whether the decision is taken by consent or consensus, so that one objection blocks it.
 func (s *State) usesConsentRule() bool { return ByObjection(s.Charter.GetRule()) }
 
-// Superseded reports whether an act that raised or settled an objection no longer applies, because the objector cast a
-// new ballot afterwards. It returns false for other kinds of acts.
+// Superseded reports whether the raising or settling of an objection (act) no longer applies, because the objector cast
+// a new ballot afterwards. It returns false if act is not about an objection.
 func (s *State) Superseded(act Act) bool {
 	ballot, hasBallot := s.Ballots[act.Objector]
 	if !IsObjection(act.Kind) || !hasBallot || ballot.precedes(act) {
@@ -233,15 +233,15 @@ func (s *State) Superseded(act Act) bool {
 	case act.Kind == objectionRaised: // an objection stays on record for the rest of its round
 		return false
 	case act.Kind == objectionDismissed:
-		// A dismissal is used to rate the objector's influence, so it stays unless the objector objects again.
+		// Rating the objector's influence needs the dismissal, so only a new vote against supersedes it.
 		return ballot.Choice == eventv1.Choice_CHOICE_AGAINST
 	default: // the objection was withdrawn or addressed
 		return true
 	}
 }
 
-// precedes reports whether the ballot was recorded before act a. b.Acts is the number of acts that existed when the
-// ballot was cast, and a.Number is the act's zero-based position.
+// precedes reports whether the ballot was recorded before action a, such as an objection. b.Acts counts the actions
+// that were recorded before the ballot, and a.Number counts those recorded before a.
 func (b Ballot) precedes(a Act) bool { return b.Acts <= a.Number }
 
 // Final returns the outcome recorded at the close of the vote. If the question was postponed, it returns
@@ -253,7 +253,7 @@ func (s *State) Final() eventv1.Outcome {
 	return s.Outcome
 }
 
-// isPostponed reports whether an act has postponed the question.
+// isPostponed reports whether the decision's recorded actions (Acts) include a postponement.
 func (s *State) isPostponed() bool {
 	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_DEFERRED })
 }
@@ -281,9 +281,9 @@ func DueEnd(due string) (time.Time, error) {
 	return time.Parse(time.RFC3339, due)
 }
 
-// reasonAuthor returns the participant who must consent before the reason for an act is published. For raising or
-// withdrawing an objection, this is the objector. Other acts are official and need no consent, so the result is "".
-func reasonAuthor(a *eventv1.ActRecorded) string {
+// reasonOwner returns who must agree before the reason given for action a is published. An objector owns the reason for
+// raising or withdrawing their objection. All other reasons belong to the group, so the result is "".
+func reasonOwner(a *eventv1.ActRecorded) string {
 	if a.Kind == objectionRaised || a.Kind == objectionWithdrawn {
 		return a.Objector
 	}

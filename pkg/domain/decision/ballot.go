@@ -37,9 +37,9 @@ type Ballot struct {
 	Acts int
 	// Origin says how the ballot was entered, for example by the voter or by another person.
 	Origin eventv1.BallotOrigin
-	// Signed is true if the voter or their proxy holder cast the ballot while signed in. Others cannot replace it.
+	// Signed means "signed in": the voter or proxy holder cast the ballot from their account. Others cannot replace it.
 	Signed bool
-	// As is the duplicate participant id under which the ballot was cast, if that id was later merged into another.
+	// As is the voter's former id. It is set if they voted under a duplicate id that was later merged into another.
 	As string
 	// Refuted is true if the voter personally contradicted a ballot that another person had entered for them.
 	Refuted bool
@@ -76,10 +76,10 @@ func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origi
 	case "":
 		return originEntered, false
 	case b.Participant:
-		// A voter who repeats the ballot that another person entered for them confirms that ballot.
+		// If someone else entered the previous ballot and the voter now makes the same choice, it is a confirmation.
 		previousBallot, hasPrevious := s.Ballots[actorID]
-		wasEnteredByOther := !previousBallot.Signed || previousBallot.Origin == originConfirmed
-		if hasPrevious && wasEnteredByOther && previousBallot.Same(ballotContent(b)) {
+		enteredForVoter := !previousBallot.Signed || previousBallot.Origin == originConfirmed // Signed: signed in
+		if hasPrevious && enteredForVoter && previousBallot.Same(ballotContent(b)) {
 			return originConfirmed, true
 		}
 		return originOwn, true
@@ -91,18 +91,19 @@ func (s *State) ballotOrigin(b *eventv1.BallotCast, actor *eventv1.Actor) (origi
 }
 
 // castBallots handles the CastBallots command, which casts one or more ballots in a running, non-secret vote. If any
-// ballot is invalid, the whole command is refused.
+// ballot is invalid, the whole command is refused. A ballot's origin says who cast it: the voter personally, their
+// proxy holder, or someone on their behalf. Only in the last case does EnteredBy name that person.
 func castBallots(
 	s *State, c *commandv1.CastBallots, actor *eventv1.Actor, roster Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
-	wrongRoundErr := s.checkRound(c.ConsentRound)
+	staleBallotErr := s.checkRound(c.ConsentRound) // voters can be asked repeatedly; only the latest round is valid
 	switch {
 	case s.Phase != Open:
 		return nil, decider.Refuse("decision/not-open")
 	case s.Reworded: // the text was amended, so a new round must begin first
 		return nil, decider.Refuse("decision/amended-since-asked")
-	case wrongRoundErr != nil:
-		return nil, wrongRoundErr
+	case staleBallotErr != nil:
+		return nil, staleBallotErr
 	case s.Charter.GetSecret():
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	case s.isPastDeadline(at.AsTime()):
@@ -151,9 +152,9 @@ func (s *State) checkMayCast(voter string, origin eventv1.BallotOrigin, actor *e
 	}
 
 	previousBallot := s.Ballots[voter]
-	// A ballot cast while signed in can be replaced only by the voter in person, or a proxy vote by another proxy vote.
+	// Only the voter can replace a ballot cast while signed in. But a proxy holder can replace a proxy ballot.
 	bothByProxy := origin == originProxy && previousBallot.Origin == originProxy
-	mayReplace := !previousBallot.Signed || isInPerson(origin) || bothByProxy
+	mayReplace := !previousBallot.Signed || isInPerson(origin) || bothByProxy // Signed: cast while signed in
 	switch {
 	case !mayReplace:
 		return decider.Refuse("decision/own-ballot", "participant", voter)
@@ -203,17 +204,18 @@ func (s *State) inPersonEvents(participant string, at *timestamppb.Timestamp) []
 // maxPreallocatedBallots caps the number of entries that are preallocated in State.Ballots.
 const maxPreallocatedBallots = 32
 
-// foldBallot stores a ballot in place of the voter's previous one.
+// foldBallot stores a ballot in place of the voter's previous one. Ballot.Signed records that the sender was signed in,
+// Acts how many actions (such as objections) came before, and Refuted that the voter contradicted an entered ballot.
 func (s *State) foldBallot(b *eventv1.BallotCast, f decider.Fact) {
 	origin, signedIn := s.ballotOrigin(b, f.Actor)
 
-	// A correction of the decision casts all ballots again. An unchanged ballot keeps its signed-in status and origin.
-	originalBallot, wasSignedIn := s.signedBeforeCorrection[b.Participant]
-	if wasSignedIn && !signedIn && originalBallot.Same(ballotContent(b)) {
+	// Correcting a decision re-enters all ballots. An unchanged ballot still counts as cast by a signed-in user.
+	originalBallot, senderWasSignedIn := s.ballotsBeforeCorrection[b.Participant]
+	if senderWasSignedIn && !signedIn && originalBallot.Same(ballotContent(b)) {
 		origin, signedIn = originalBallot.Origin, true
 	}
 
-	s.clearSetAsideBallot(b.Participant)
+	s.clearUncountedBallot(b.Participant)
 	replacedBallot := s.Ballots[b.Participant]
 	// The voter's own ballot contradicts the ballot that another person had entered for them.
 	contradictsEntered := replacedBallot.Origin == originEntered && origin == originOwn
@@ -233,26 +235,26 @@ func (s *State) setBallot(participant string, b Ballot) {
 
 // signedInBallots returns, by voter, the ballots that signed-in voters or proxy holders cast, or nil if there are none.
 func (s *State) signedInBallots() map[string]Ballot {
-	signedInBallots := maps.Clone(s.Ballots)
-	maps.DeleteFunc(signedInBallots, func(_ string, b Ballot) bool { return !b.Signed })
-	if len(signedInBallots) == 0 {
+	authenticatedBallots := maps.Clone(s.Ballots)
+	maps.DeleteFunc(authenticatedBallots, func(_ string, b Ballot) bool { return !b.Signed })
+	if len(authenticatedBallots) == 0 {
 		return nil
 	}
-	return signedInBallots
+	return authenticatedBallots
 }
 
 // checkProtectedBallots returns an error if a correction of the decision changes or removes a protected ballot.
 // corrected is the state after the correction.
 //
-// Ballots and advice that people gave while signed in are always protected. Once a live vote has closed, all of its
-// ballots are protected, and can change only at the voter's request (see claim.go).
+// Ballots and advice that people gave while signed in (Signed) are always protected. Once Tavolo itself has held and
+// closed a vote, all its ballots are protected. They can then change only at the voter's request (see claim.go).
 func (s *State) checkProtectedBallots(corrected *State) error {
 	wasCountedInTavolo := s.Phase == Closed && s.heldInTavolo
 	for _, elector := range s.Electors { // in the order of the electorate, so that the error does not depend on map order
 		ballot, hasBallot := s.Ballots[elector.Participant]
 		advice := s.Advice[elector.Participant]
 		isChanged := !ballot.Same(corrected.Ballots[elector.Participant])
-		isChangedOrReopened := isChanged || corrected.Phase != Closed
+		isChangedOrReopened := isChanged || corrected.Phase != Closed // reopening would let the ballot change later
 		switch {
 		case ballot.Signed && isChanged: // Signed: cast while signed in
 			return decider.Refuse("decision/own-ballot", "participant", elector.Participant)

@@ -22,29 +22,29 @@ import (
 //
 //	OpenVoting (blind) ──► TakeBallotPaper ──► UnlockBox ──► ballots with papers (no event) ──► CloseVoting
 
-// MostBallotPapers is the maximum number of ballot papers (anonymous voting tokens) in one blind vote. The commit that
-// closes the vote needs 420 bytes for each paper and must fit in 1 MiB.
+// MostBallotPapers is the upper limit on the anonymous voting tokens ("ballot papers") issued in one secret vote. The
+// commit that closes the vote needs 420 bytes for each token and must fit in 1 MiB.
 const MostBallotPapers = 1000
 
-// TakenPaper records that a voter obtained a ballot paper, the anonymous voting token of a blind vote.
+// TakenPaper is the record of one issued voting token. The token lets a voter cast a secret ballot anonymously.
 type TakenPaper struct {
-	// Participant is the voter. By is the person who requested the paper: the voter or their proxy holder.
+	// Participant is the voter. By is who requested the anonymous voting token: the voter or their proxy holder.
 	Participant, By string
-	// RequestHash is the SHA-256 hash of the blinded token that was submitted for signing.
+	// RequestHash identifies the voter's request for a voting token. It is the SHA-256 hash of the bytes to be signed.
 	RequestHash []byte
 }
 
-// Blind reports whether this is a blind vote: a secret vote whose ballots carry anonymous tokens instead of voter ids.
-// Only such a vote has a key for signing tokens (PaperKey).
+// Blind reports whether this secret vote uses blind signatures: its ballots carry anonymous tokens instead of voter
+// ids. Only such a vote has an RSA key for signing the tokens, which is stored in PaperKey.
 func (s *State) Blind() bool { return s.Box.GetPaperKey() != nil }
 
-// checkBlind returns an error if a vote cannot use anonymous tokens ("blind" voting). It must be a secret vote in
-// Tavolo. Its rule must not count constituencies separately, because a token does not show the voter's constituency.
+// checkBlind returns an error if a vote cannot use anonymous, blindly signed voting tokens. It must be a secret vote in
+// Tavolo. Its rule must not count stakeholder groups separately, because a token does not show the voter's group.
 func checkBlind(c *eventv1.Charter, r *eventv1.Rule) error {
 	switch {
 	case !requiresSecretBallotBox(c):
 		return decider.Refuse("decision/no-box")
-	case len(r.GetConstituencies()) > 0, len(r.GetRequires()) > 0: // both need a count per constituency
+	case len(r.GetConstituencies()) > 0, len(r.GetRequires()) > 0: // a majority per group, or a group's approval
 		return decider.Refuse("decision/blind-counts-sides")
 	}
 	return nil
@@ -66,33 +66,33 @@ func takeBallotPaper(
 	}
 
 	modulus := s.Box.PaperKey.Modulus
-	isKnownRequest, hasToken := s.MaySign(c.Blinded), s.HasPaper(c.Participant)
+	isRequestLogged, hasToken := s.MaySign(c.Blinded), s.HasPaper(c.Participant) // MaySign looks it up in the log
 	switch {
-	case isKnownRequest && hasToken: // a retry
+	case isRequestLogged && hasToken: // a retry
 		return nil, nil
-	case isKnownRequest: // a copy of another voter's request
+	case isRequestLogged: // a copy of another voter's request
 		return nil, decider.Refuse("decision/paper-malformed")
 	case hasToken:
 		return nil, decider.Refuse("decision/paper-taken")
-	case s.Unlocked, len(s.Papers) >= MostBallotPapers: // voting has begun, or no tokens are left
+	case s.Unlocked, len(s.Papers) >= MostBallotPapers: // ballots are being accepted, or no tokens are left
 		return nil, decider.Refuse("decision/papers-over")
 	case len(c.Blinded) != len(modulus) || bytes.Compare(c.Blinded, modulus) >= 0: // not a number that RSA can sign
 		return nil, decider.Refuse("decision/paper-malformed")
 	}
 
-	inPerson := actorID == c.Participant
-	if err := s.checkMayVote(c.Participant, inPerson); err != nil {
+	requestsOwnToken := actorID == c.Participant
+	if err := s.checkMayVote(c.Participant, requestsOwnToken); err != nil {
 		return nil, err
 	}
 
 	var events []*eventv1.Event
-	if inPerson {
+	if requestsOwnToken {
 		events = s.inPersonEvents(actorID, at)
 	}
 
-	hash := sha256.Sum256(c.Blinded)
-	paperTaken := &eventv1.BallotPaperTaken{Participant: c.Participant, RequestHash: hash[:]}
-	return append(events, eventv1.NewEvent(at, paperTaken)), nil
+	requestHash := sha256.Sum256(c.Blinded) // Blinded is the voting token, masked for a blind signature
+	tokenIssued := &eventv1.BallotPaperTaken{Participant: c.Participant, RequestHash: requestHash[:]}
+	return append(events, eventv1.NewEvent(at, tokenIssued)), nil
 }
 
 // checkBlindOpen returns an error unless a blind vote (a secret vote with anonymous tokens) is running. The vote must
@@ -119,15 +119,15 @@ func (s *State) MaySign(blinded []byte) bool {
 	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return bytes.Equal(p.RequestHash, hash[:]) })
 }
 
-// HasPaper reports whether an anonymous voting token (a "paper") was issued for the participant. A token issued under a
-// merged duplicate id of the same person counts too.
+// HasPaper reports whether the participant was issued a token for voting anonymously (the digital equivalent of a
+// ballot paper). A token issued under a merged duplicate id of the same person counts too.
 func (s *State) HasPaper(participant string) bool {
 	person := s.CanonicalID(participant)
 	return slices.ContainsFunc(s.Papers, func(p TakenPaper) bool { return s.CanonicalID(p.Participant) == person })
 }
 
-// WithoutPaper returns the voters who can still request their anonymous voting token ("paper") in a blind vote, in the
-// order of the electorate.
+// WithoutPaper returns the voters who have no anonymous voting token ("ballot paper") yet and are allowed to request
+// one for themselves. They are in the order of the electorate.
 func (s *State) WithoutPaper() (people []string) {
 	if !s.acceptsBallots() {
 		return nil
@@ -142,9 +142,9 @@ func (s *State) WithoutPaper() (people []string) {
 	return people
 }
 
-// unlockBox handles the UnlockBox command, which stops issuing anonymous voting tokens ("papers") and starts accepting
-// ballots. To keep the ballots anonymous, at least FewestInSecret different people must hold a token. A proxy holder
-// with several tokens counts as one person.
+// unlockBox handles the UnlockBox command, which moves a secret vote from issuing anonymous voting tokens (s.Papers) to
+// accepting ballots. To keep the ballots anonymous, enough different people must hold a token. A proxy holder with
+// several tokens counts as one person.
 func unlockBox(s *State, at time.Time) (proto.Message, error) {
 	if err := s.checkBlindOpen(at); err != nil {
 		return nil, err
@@ -161,7 +161,7 @@ func unlockBox(s *State, at time.Time) (proto.Message, error) {
 		tokenHolders[s.CanonicalID(token.By)] = true
 	}
 
-	if len(tokenHolders) < FewestInSecret {
+	if len(tokenHolders) < FewestInSecret { // the minimum number of voters in a secret vote
 		return nil, decider.Refuse("decision/papers-too-few",
 			"there_are", strconv.Itoa(len(tokenHolders)), "needs", strconv.Itoa(FewestInSecret))
 	}
@@ -184,15 +184,15 @@ func (s *State) checkOneTokenPerPerson() error {
 	return nil
 }
 
-// CheckPaperBallot validates an anonymous ballot in a blind vote. The caller must already have verified the signature
-// of the ballot's token. It returns the normalized selection.
+// CheckPaperBallot validates a secret ballot that carries an anonymous token (a digital "ballot paper") instead of a
+// voter id. The caller must already have verified the token's signature. It returns the normalized selection.
 func (s *State) CheckPaperBallot(
 	choice eventv1.Choice, selection *eventv1.Selection, now time.Time,
 ) (*eventv1.Selection, error) {
 	if err := s.checkBlindOpen(now); err != nil {
 		return nil, err
 	}
-	if !s.Unlocked { // tokens are still being issued
+	if !s.Unlocked { // the ballot box stays locked while tokens are being issued
 		return nil, decider.Refuse("decision/box-locked")
 	}
 
@@ -201,41 +201,41 @@ func (s *State) CheckPaperBallot(
 	return selection, err
 }
 
-// checkIdentifiedBallot returns an error if the participant may not cast a secret ballot under their own id. This is
-// the case while they hold an anonymous voting token ("paper") or can still obtain one.
+// checkIdentifiedBallot returns an error if the participant must vote with an anonymous token rather than with their
+// participant id. That is the case if they have a token, or if tokens are still being issued.
 func (s *State) checkIdentifiedBallot(participant string) error {
 	switch {
-	case s.HasPaper(participant):
+	case s.HasPaper(participant): // they have a token
 		return decider.Refuse("decision/paper-taken")
-	case s.Blind() && !s.Unlocked: // tokens are still being issued
+	case s.Blind() && !s.Unlocked: // the vote uses tokens and is still issuing them
 		return decider.Refuse("decision/box-locked")
 	}
 	return nil
 }
 
-// checkBlindClose returns an error if a blind vote (a secret vote with anonymous tokens) cannot be closed yet. Such a
-// vote first issues its tokens, and is then "unlocked" to accept ballots.
+// checkBlindClose returns an error if a secret vote with anonymous tokens (s.Blind) cannot be closed yet. Such a vote
+// first issues its tokens, and then accepts ballots. s.Unlocked is true only in that second stage.
 func (s *State) checkBlindClose(actor *eventv1.Actor) error {
 	if s.Unlocked {
 		return s.checkOneTokenPerPerson()
 	}
 
-	// No one could vote yet, so only the end of the meeting (Stopped) or the deadline may close the vote.
-	mayCloseEarly := s.Stopped || isTimerService(actor)
-	if s.Blind() && !mayCloseEarly {
+	// Closing before anyone could vote is allowed only if the meeting has ended (Stopped) or the deadline has passed.
+	isOutOfTime := s.Stopped || isTimerService(actor)
+	if s.Blind() && !isOutOfTime {
 		return decider.Refuse("decision/close-locked")
 	}
 	return nil
 }
 
-// separateBlindBallots splits the ballots of a secret vote. Ballots that were cast with an anonymous token ("paper")
-// are added to toCount. Ballots that carry a voter id are returned.
+// separateBlindBallots splits the ballots of a secret vote. Ballots with an anonymous token (Paper) are added to
+// toCount, the input of the count. Ballots with a voter id are returned, or dropped if that voter also has a token.
 func (s *State) separateBlindBallots(toCount *commandv1.Drawn, ballots []SecretBallot) (identified []SecretBallot) {
 	for _, ballot := range ballots {
 		switch {
 		case ballot.Paper != nil:
-			content := &commandv1.DrawnBallot{Choice: ballot.Choice, Selection: ballot.Selection}
-			toCount.Ballots = append(toCount.Ballots, content)
+			anonymousBallot := &commandv1.DrawnBallot{Choice: ballot.Choice, Selection: ballot.Selection}
+			toCount.Ballots = append(toCount.Ballots, anonymousBallot)
 			toCount.Receipts = append(toCount.Receipts, ballot.Receipt)
 			toCount.Papers = append(toCount.Papers, ballot.Paper)
 		case !s.HasPaper(ballot.Participant): // a person who also has a token under a merged id must not vote twice
@@ -254,8 +254,8 @@ func (s *State) separateBlindBallots(toCount *commandv1.Drawn, ballots []SecretB
 	return identified
 }
 
-// foldPaperTaken records that an anonymous voting token was issued for a voter in a blind vote.
-func (s *State) foldPaperTaken(e *eventv1.BallotPaperTaken, f decider.Fact) {
-	token := TakenPaper{Participant: e.Participant, By: f.Actor.GetParticipant(), RequestHash: e.RequestHash}
-	s.Papers = append(slices.Clip(s.Papers), token) // Clip forces a copy, because cloned states share the slice
+// foldTokenIssued records that a voter was issued an anonymous voting token, which the event calls a ballot paper.
+func (s *State) foldTokenIssued(e *eventv1.BallotPaperTaken, f decider.Fact) {
+	issueRecord := TakenPaper{Participant: e.Participant, By: f.Actor.GetParticipant(), RequestHash: e.RequestHash}
+	s.Papers = append(slices.Clip(s.Papers), issueRecord) // Clip forces a copy, because cloned states share the slice
 }

@@ -7,25 +7,26 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Calculation compares the voting weight of a set of voters with one threshold of the rule. It assumes that every voter
-// present votes for or against, and does not depend on the actual ballots.
+// Calculation shows whether a subset of the voters, such as the service users, has enough voting weight to reach one
+// threshold of the rule. It ignores the actual ballots, and assumes that nobody who is present abstains.
 type Calculation struct {
-	// Of lists the constituencies whose votes the threshold counts. It is empty if the threshold counts all voters.
+	// Of lists the stakeholder groups whose votes count toward the threshold. It is empty if all votes count.
 	Of []string
-	// Votes is the voting weight of the set of voters. Needed is the weight that reaches the threshold. All is the
-	// total weight of which the threshold is a share.
+	// Votes, Needed and All are voting weights. For example, if the voters under study hold 4 of 10 votes and a
+	// majority is required, Votes is 4, Needed is 6 and All is 10.
 	Votes, Needed, All uint64
-	// People is how many other voters from a single constituency are always enough to reach the threshold on their own.
-	// It is 0 if no constituency has enough voters.
+	// People is the size of the smallest rival bloc. For example, 3 means that any 3 of the other voters in
+	// Constituency can reach the threshold without help. It is 0 if no constituency has enough voters.
 	People int
-	// Constituency is the code of the constituency to which People refers.
+	// Constituency is the code of the stakeholder group that needs the fewest voters to reach the threshold alone.
 	Constituency string
-	// Have is the smallest voting weight that any People voters from Constituency have together.
+	// Have is a voting weight: the sum of the n smallest weights in Constituency, where n is the field People.
 	Have uint64
 }
 
-// Calculations compares the voting weight of a set of voters with each threshold of the rule. subset holds the voters'
-// indexes in p.Voters. It returns nil for a multi-option vote.
+// Calculations returns, for each threshold of the rule, the voting weight that a subset of the voters has (Votes), the
+// weight required (Needed) and the total weight (All). subset holds indexes into p.Voters. It returns nil for a
+// multi-option vote.
 func (p *Poll) Calculations(subset []int) (calculations []Calculation) {
 	method := p.rule.GetMethod()
 	if p.rule == nil || AmongOptions(method) {
@@ -44,41 +45,43 @@ func (p *Poll) Calculations(subset []int) (calculations []Calculation) {
 	}
 
 	for _, threshold := range p.thresholds {
-		calculations = append(calculations, p.calculate(threshold, subset))
+		calculations = append(calculations, p.compareWithThreshold(threshold, subset))
 	}
 
 	return calculations
 }
 
-// calculate compares the voting weight of some voters with one threshold. subset holds their indexes in p.Voters.
-func (p *Poll) calculate(threshold pollThreshold, subset []int) Calculation {
-	calculation := Calculation{Of: threshold.constituencies}
-	otherWeights := map[string][]uint64{} // weights of the voters present outside the subset, by constituency
+// compareWithThreshold compares the voting weight of a subset of p.Voters (Votes) with the total (All) and with the
+// weight that the threshold needs. It also finds the constituency that reaches the threshold with the fewest voters
+// outside the subset, and stores their number (People) and weight (Have).
+func (p *Poll) compareWithThreshold(threshold pollThreshold, subset []int) Calculation {
+	comparison := Calculation{Of: threshold.constituencies} // Of: the groups whose votes count
+	otherWeights := map[string][]uint64{} // by constituency, of others who are present
 	for i, voter := range p.Voters {
 		isCounted := voter.Here || threshold.base == eventv1.Base_BASE_MEMBERS
 		if !threshold.countsVoter[i] || !isCounted {
 			continue
 		}
-		calculation.All += voter.Weight
+		comparison.All += voter.Weight
 		if slices.Contains(subset, i) {
-			calculation.Votes += voter.Weight
+			comparison.Votes += voter.Weight
 		} else if voter.Here {
 			otherWeights[voter.Constituency] = append(otherWeights[voter.Constituency], voter.Weight)
 		}
 	}
 
-	calculation.Needed = threshold.neededWeight(calculation.All)
+	comparison.Needed = threshold.neededWeight(comparison.All)
 
 	// Find the constituency that reaches the threshold with the fewest other voters.
 	for _, code := range slices.Sorted(maps.Keys(otherWeights)) {
-		voterCount, weight := enoughVoters(otherWeights[code], calculation.Needed)
-		isFewestSoFar := calculation.People == 0 || voterCount < calculation.People
-		if voterCount > 0 && isFewestSoFar {
-			calculation.People, calculation.Constituency, calculation.Have = voterCount, code, weight
+		voterCount, weight := enoughVoters(otherWeights[code], comparison.Needed)
+		needsFewerVoters := comparison.People == 0 || voterCount < comparison.People // People: lowest count so far
+		if voterCount > 0 && needsFewerVoters {
+			comparison.People, comparison.Constituency, comparison.Have = voterCount, code, weight
 		}
 	}
 
-	return calculation
+	return comparison
 }
 
 // enoughVoters returns the smallest n such that any n of the weights add up to at least needed. total is the sum of the

@@ -64,15 +64,15 @@ func writeCharter(
 
 // normalizedCharter returns a copy of the submitted terms of a vote, with the fields reset that a client must not set.
 func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
-	charter := proto.CloneOf(submitted)
-	if charter != nil {
-		charter.StandingRule = false                     // set later, if the group's default rule is applied
-		charter.Secret = charter.Secret || charter.Boxed // a vote with a ballot box is always secret
+	voteTerms := proto.CloneOf(submitted)
+	if voteTerms != nil {
+		voteTerms.StandingRule = false                         // set later, if the group's default rule is applied
+		voteTerms.Secret = voteTerms.Secret || voteTerms.Boxed // a vote with a ballot box is always secret
 	}
-	if charter.GetRule() != nil {
-		charter.Rule.Options = 0 // checkOptions fills in the number of options
+	if voteTerms.GetRule() != nil {
+		voteTerms.Rule.Options = 0 // checkOptions fills in the number of options
 	}
-	return charter
+	return voteTerms
 }
 
 // planElectorate validates the electors that were submitted with the terms of a vote (charter). It returns them as the
@@ -80,25 +80,25 @@ func normalizedCharter(submitted *eventv1.Charter) *eventv1.Charter {
 func (s *State) planElectorate(
 	charter *eventv1.Charter, submitted []*eventv1.Elector, actor *eventv1.Actor, roster Roll, at time.Time,
 ) ([]*eventv1.Elector, error) {
-	candidates := s.keepSelfEnteredProxies(charter, submitted, actor)
-	unknownAttendance := &Room{}
-	candidates = withoutUnusableProxies(candidates, unknownAttendance)
+	proposedElectors := s.keepSelfEnteredProxies(charter, submitted, actor) // members' own proxies must stay
+	unknownAttendance := &Room{}                                            // nobody's presence is known
+	proposedElectors = withoutUnusableProxies(proposedElectors, unknownAttendance)
 
 	const beforeVote = true
-	electors, err := validatedElectors(charter, candidates, nil, roster, beforeVote) // nil: no unnamed voters yet
+	electors, err := validatedElectors(charter, proposedElectors, nil, roster, beforeVote) // nil: no unnamed voters yet
 	if err != nil {
 		return nil, err
 	}
 
-	return electors, s.recordProxyAuthors(electors, actor, at)
+	return electors, s.recordWhoEnteredProxies(electors, actor, at) // also notes who entered each proxy
 }
 
 // foldCharter replaces the terms of the vote (the charter), the planned electorate and the options with those of the
-// event. It keeps the event's texts encrypted, as decider.Words.
+// event. f.Words returns a reference to an encrypted text in the event.
 func (s *State) foldCharter(e *eventv1.CharterWritten, f decider.Fact) {
 	s.Charter, s.CharterSeq, s.RuleRecordedAt = e.Charter, f.Seq, f.RecordedAt
-	s.Stated, s.StandingSince = e.Charter, nil // the charter as written; no default rule has been applied to it
-	s.Planned = e.Electors
+	s.Stated, s.StandingSince = e.Charter, nil // the terms as written, and no start date of a default rule
+	s.Planned = e.Electors                     // the provisional electorate
 
 	s.Options = nil
 	for _, option := range e.Options {
@@ -140,8 +140,8 @@ func validatedElectors(
 		return nil, err
 	}
 
-	mayStillGrow := beforeVote && admitsLatecomers(c) // people who arrive later may still make the rule achievable
-	if !mayStillGrow {
+	electorateMayGrow := beforeVote && admitsLatecomers(c) // latecomers may still make the rule achievable
+	if !electorateMayGrow {
 		if err := checkRuleAchievable(c.GetRule(), slices.Concat(electors, unnamed)); err != nil {
 			return nil, err
 		}
@@ -157,7 +157,8 @@ func Binding(s eventv1.Standing) bool {
 		s == eventv1.Standing_STANDING_VETO || s == eventv1.Standing_STANDING_DELEGATED
 }
 
-// hasVotingRight reports whether elector e may vote, object or veto, rather than only advise or listen.
+// hasVotingRight reports whether elector e's entitlement (Standing) is to vote, object or veto, rather than only to
+// advise or listen.
 func hasVotingRight(e *eventv1.Elector) bool { return Binding(e.GetStanding()) }
 
 // isEligibleVoter reports whether e is not nil, has the right to vote, and has not recused themselves.
@@ -251,13 +252,13 @@ func checkSecretElectors(c *eventv1.Charter, electors []*eventv1.Elector) error 
 		return nil
 	}
 
-	needsOpenBallot := func(e *eventv1.Elector) bool {
+	preventsSecrecy := func(e *eventv1.Elector) bool {
 		hasVeto := e.Standing == eventv1.Standing_STANDING_VETO && !e.Recused
-		hidesHeadCount := c.Rule.MinMembersFor > 0 && e.Weight > 1
-		return hasVeto || hidesHeadCount
+		needsHeadCount := c.Rule.MinMembersFor > 0 && e.Weight > 1 // weighted totals do not show how many people agree
+		return hasVeto || needsHeadCount
 	}
 
-	if slices.ContainsFunc(electors, needsOpenBallot) {
+	if slices.ContainsFunc(electors, preventsSecrecy) {
 		return decider.Refuse("decision/secret-needs-no-names")
 	}
 
@@ -291,14 +292,14 @@ func checkRuleAchievable(rule *eventv1.Rule, electors []*eventv1.Elector) error 
 		case threshold.voterCount == 0:
 			codes := strings.Join(threshold.constituencies, "+")
 			return decider.Refuse("decision/constituency-without-voters", "constituency", codes)
-		case threshold.kind == atLeastVotes && threshold.minWeight > threshold.totalWeight:
+		case threshold.kind == atLeastWeight && threshold.minWeight > threshold.totalWeight:
 			return refuseOutOfReach(threshold.minWeight, threshold.totalWeight)
 		case threshold.minPresent > threshold.voterCount:
 			return refuseOutOfReach(uint64(threshold.minPresent), uint64(threshold.voterCount))
 		}
 	}
 
-	repeatVoteQuorum := rule.SecondCall.GetQuorum()
+	repeatVoteQuorum := rule.SecondCall.GetQuorum() // a "second call" repeats a vote that missed its quorum
 	if err := cmp.Or(poll.checkQuorum(rule.Quorum), poll.checkQuorum(repeatVoteQuorum)); err != nil {
 		return err
 	}
@@ -348,12 +349,12 @@ func checkElectors(electors []*eventv1.Elector, roster Roll) error {
 			return decider.Refuse("decision/elector-twice", "participant", elector.Participant)
 		}
 
-		capacity, enrolled := roster(elector.Participant)
+		affiliation, enrolled := roster(elector.Participant)
 		if !enrolled {
 			return decider.Refuse("decision/not-enrolled", "participant", elector.Participant)
 		}
 
-		capacity.copyTo(elector)
+		affiliation.copyTo(elector)
 		elector.Weight = max(elector.Weight, 1)
 		if elector.Weight > maxWeight {
 			return decider.Refuse("decision/weight-too-large", "participant", elector.Participant,
@@ -381,7 +382,7 @@ func checkElectors(electors []*eventv1.Elector, roster Roll) error {
 // holder's constituency in e.Proxy. holder is nil if the proxy holder is not in the electorate; such a holder is
 // assumed to be present.
 func checkProxy(e, holder *eventv1.Elector, roster Roll) error {
-	holderCapacity, holderEnrolled := roster(e.Proxy.To)
+	holderAffiliation, holderEnrolled := roster(e.Proxy.To)
 	switch {
 	case !hasVotingRight(e):
 		return decider.Refuse("decision/proxy-without-vote", "participant", e.Participant)
@@ -395,7 +396,7 @@ func checkProxy(e, holder *eventv1.Elector, roster Roll) error {
 		return decider.Refuse("decision/proxy-chain", "participant", e.Participant)
 	}
 
-	e.Proxy.Constituency = holderCapacity.Constituency
+	e.Proxy.Constituency = holderAffiliation.Constituency
 	return nil
 }
 

@@ -26,7 +26,7 @@ type Option struct {
 	Title decider.Words
 }
 
-// AmongOptions reports whether a voting method chooses among several options, rather than between yes and no.
+// AmongOptions reports whether m is a method for a multi-option vote, such as ranking, rather than for a yes/no vote.
 func AmongOptions(m eventv1.Method) bool { return optionMethods[m] != 0 }
 
 // optionMethods maps each voting method that chooses among options to its equivalent in package options.
@@ -56,8 +56,8 @@ func OptionsRule(r *eventv1.Rule, optionCount int) options.Rule {
 	return rule
 }
 
-// checkOptions returns an error if the offered options are invalid or do not suit the terms of the vote (c). It also
-// stores the number of options in c's rule.
+// checkOptions validates the options of a multi-option vote against the terms of the vote (c). As a side effect, it
+// stores the number of options in c.Rule.
 func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool) error {
 	rule := c.GetRule()
 	if len(offered) == 0 {
@@ -78,11 +78,11 @@ func checkOptions(c *eventv1.Charter, offered []*commandv1.Option, imported bool
 		usedIDs[option.Id] = true
 	}
 
-	isSecretOutsideTavolo := c.GetSecret() && !requiresSecretBallotBox(c)
+	isSecretWithoutBallotBox := c.GetSecret() && !requiresSecretBallotBox(c)
 	switch {
 	case rule != nil && !AmongOptions(rule.Method):
 		return decider.Refuse("decision/options-need-their-method")
-	case isSecretOutsideTavolo && !imported: // only Tavolo's ballot box can keep a live choice secret
+	case isSecretWithoutBallotBox && !imported: // a live vote needs Tavolo's ballot box to keep selections secret
 		return decider.Refuse("decision/options-in-the-open")
 	case rule != nil:
 		rule.Options = uint32(len(offered))
@@ -104,18 +104,18 @@ func checkOptionRule(r *eventv1.Rule) error {
 		return nil
 	}
 
-	hasThreshold := r.Threshold != nil || r.Base != eventv1.Base_BASE_UNSPECIFIED ||
+	hasThresholdSetting := r.Threshold != nil || r.Base != eventv1.Base_BASE_UNSPECIFIED ||
 		len(r.Constituencies) > 0 || r.MinMembersFor > 0
-	namesPeople := len(r.Veto) > 0 || len(r.RequiresFor) > 0 || r.Chair != "" || r.Holder != ""
+	givesIndividualsPowers := len(r.Veto) > 0 || len(r.RequiresFor) > 0 || r.Chair != "" || r.Holder != ""
 	hasYesNoTieBreak := r.Tie == eventv1.Tie_TIE_CHAIR || r.Tie == eventv1.Tie_TIE_STATUS_QUO
-	if hasThreshold || namesPeople || hasYesNoTieBreak {
+	if hasThresholdSetting || givesIndividualsPowers || hasYesNoTieBreak {
 		return decider.Refuse("decision/not-among-options")
 	}
 
 	// Only a ranked vote has a counting method, and only STV (single transferable vote) can elect several winners.
 	supportsWinnerCount := r.Counting == eventv1.Counting_COUNTING_STV || r.Places <= 1
-	isCountingValid := r.Method == eventv1.Method_METHOD_RANKED && supportsWinnerCount
-	if hasCountingMethod && !isCountingValid {
+	allowsCountingMethod := r.Method == eventv1.Method_METHOD_RANKED && supportsWinnerCount // such as instant runoff
+	if hasCountingMethod && !allowsCountingMethod {
 		return decider.Refuse("decision/counting")
 	}
 
@@ -149,39 +149,39 @@ func (s *State) checkSelection(selection *eventv1.Selection) (*eventv1.Selection
 		return nil, decider.Refuse("decision/nothing-to-select")
 	}
 
-	numberByOption := map[string]uint32{} // the rank, the number of dots, or 1 for a tick
+	markValueByOption := map[string]uint32{} // what the voter wrote: a rank, a number of points, or 1 for a tick
 	for _, mark := range selection.GetMarks() {
 		if mark.Option != NoneOfThese && s.optionIndex(mark.Option) < 0 {
 			return nil, decider.Refuse("decision/option-unknown", "option", mark.Option)
 		}
 		const maxRank = options.Most + 1 // the maximum number of options, plus NoneOfThese
 		isInRange := 1 <= mark.Number && mark.Number <= maxRank
-		if _, isRepeated := numberByOption[mark.Option]; isRepeated || !isInRange {
+		if _, isRepeated := markValueByOption[mark.Option]; isRepeated || !isInRange {
 			return nil, decider.Refuse("decision/mark", "option", mark.Option)
 		}
-		numberByOption[mark.Option] = mark.Number
+		markValueByOption[mark.Option] = mark.Number
 	}
 
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options)) // the rule in the form of package options
-	noneOfTheseNumber := numberByOption[NoneOfThese]
+	noneOfTheseNumber := markValueByOption[NoneOfThese]
 	switch {
-	case len(numberByOption) == 0:
+	case len(markValueByOption) == 0:
 		return nil, decider.Refuse("decision/nothing-selected")
 	case rule.Method == options.Ranked:
 		// Close the gaps between ranks: 1, 3, 3 becomes 1, 2, 2.
-		ranks := slices.Compact(slices.Sorted(maps.Values(numberByOption)))
-		for id, rank := range numberByOption {
-			numberByOption[id] = uint32(slices.Index(ranks, rank) + 1)
+		ranks := slices.Compact(slices.Sorted(maps.Values(markValueByOption)))
+		for id, rank := range markValueByOption {
+			markValueByOption[id] = uint32(slices.Index(ranks, rank) + 1)
 		}
 	// Outside a ranking, NoneOfThese must be a single tick and the only mark.
-	case noneOfTheseNumber > 1, noneOfTheseNumber == 1 && len(numberByOption) > 1:
+	case noneOfTheseNumber > 1, noneOfTheseNumber == 1 && len(markValueByOption) > 1:
 		return nil, decider.Refuse("decision/none-and-another")
 	}
 
 	normalized := &eventv1.Selection{}
 	for _, id := range append(s.OptionIDs(), NoneOfThese) {
-		if numberByOption[id] > 0 {
-			normalized.Marks = append(normalized.Marks, &eventv1.Mark{Option: id, Number: numberByOption[id]})
+		if markValueByOption[id] > 0 {
+			normalized.Marks = append(normalized.Marks, &eventv1.Mark{Option: id, Number: markValueByOption[id]})
 		}
 	}
 
@@ -245,7 +245,7 @@ func (s *State) OptionResult() *options.Result {
 // adviser. It includes only the advisers for whom isIncluded returns true.
 func (s *State) AdviceResult(isIncluded func(participant string) bool) *options.Result {
 	rule := OptionsRule(s.Charter.GetRule(), len(s.Options))
-	rule.Consent = nil // the rule's required approval by particular constituencies does not apply to advice
+	rule.Consent = nil // Consent lists the stakeholder groups that must approve a winner; advice needs no approval
 	var ballots []options.Ballot
 	for _, e := range s.Electors {
 		advice, gaveAdvice := s.Advice[e.Participant]
@@ -266,34 +266,34 @@ func (s *State) OptionIDsAt(indexes []int) []string {
 	return ids
 }
 
-// optionOutcome computes the outcome of a multi-option vote. If imported minutes give no rule, an option is adopted
-// only if it was chosen unanimously.
+// optionOutcome computes the outcome of a multi-option vote, and stores the winning and tied options in Result.Among.
+// If imported minutes give no rule, an option is adopted only if it was chosen unanimously.
 func (s *State) optionOutcome(p *Poll) Result {
-	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}} // Among: winning and tied options
-	count := s.OptionResult()
+	result := Result{Outcome: eventv1.Outcome_OUTCOME_NO_DECISION, Among: &Among{}} // no winners or tied options yet
+	scoring := s.OptionResult()
 	rule := s.Charter.GetRule()
 	switch {
 	case rule == nil:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_RULE
-		if hasUnanimousWinner(count) && s.isImported {
+		if hasUnanimousWinner(scoring) && s.isImported {
 			result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
-			result.Among.Winners = s.OptionIDsAt(count.Winners)
+			result.Among.Winners = s.OptionIDsAt(scoring.Winners)
 		}
 	case !p.quorate:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
-	case count.Cast == 0:
+	case scoring.Cast == 0:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
-	case len(count.Tied) > 0:
+	case len(scoring.Tied) > 0:
 		result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED
-		result.Among.Tied = s.OptionIDsAt(count.Tied)
-		// If a random draw will break the tie of a secret vote, record the options that won outright. The draw fills
-		// only the remaining places, and cannot recount secret ballots to find the others.
+		result.Among.Tied = s.OptionIDsAt(scoring.Tied)
+		// If a random draw will break the tie of a secret vote, record the options that won outright. The draw picks
+		// only the missing winners, and cannot recount secret ballots to find the others.
 		if s.hasSecretBallotBox() && rule.Tie == eventv1.Tie_TIE_LOT {
-			result.Among.Winners = s.OptionIDsAt(count.Winners)
+			result.Among.Winners = s.OptionIDsAt(scoring.Winners)
 		}
-	case count.Adopted():
+	case scoring.Adopted():
 		result.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
-		result.Among.Winners = s.OptionIDsAt(count.Elected())
+		result.Among.Winners = s.OptionIDsAt(scoring.Elected()) // the winners, in the order in which they won
 	default:
 		result.Outcome = eventv1.Outcome_OUTCOME_REJECTED
 	}

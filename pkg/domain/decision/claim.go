@@ -18,13 +18,14 @@ import (
 //
 //	ContestMinutes with a ballot ──► disputed ──AnswerBallotClaim──► enough agree: BallotCorrected, DisputeSettled
 
-// Claim is a voter's request to correct their ballot after the close. Choice and Selection hold the claimed vote.
+// Claim is a ballot correction request: a voter says after the close that their ballot was recorded wrongly. Choice and
+// Selection hold the vote that they say they cast.
 type Claim struct {
 	Choice    eventv1.Choice
 	Selection *eventv1.Selection
-	// WrittenBy is the participant who entered the claim on the voter's behalf. It is empty if the voter entered it.
+	// WrittenBy is who entered this ballot correction request for the voter. It is empty if the voter entered it.
 	WrittenBy string
-	// Agreed and Disagreed list the participants who confirmed and rejected the claim, in the order of their answers.
+	// Agreed and Disagreed list who confirmed and who rejected this request to correct a ballot, oldest answer first.
 	Agreed, Disagreed []string
 }
 
@@ -34,7 +35,7 @@ type CorrectedBallot struct {
 	Before, After Ballot
 	// CountedBefore and CountedAfter are the results of the vote before and after the correction.
 	CountedBefore, CountedAfter *eventv1.VotingClosed
-	// Agreed lists the participants who confirmed the voter's claim.
+	// Agreed lists the participants who confirmed that the ballot had been recorded wrongly.
 	Agreed []string
 	// At is when the ballot was corrected.
 	At time.Time
@@ -46,42 +47,42 @@ type CorrectedBallot struct {
 // says who must confirm the correction.
 type Recount struct {
 	Result Result
-	// Changes is true if the outcome or the winning options would differ from the recorded ones.
+	// Changes is a flag: correcting the ballot would change the outcome or the winning options.
 	Changes bool
-	// Asked lists the participants who may confirm or reject the claim.
+	// Asked lists the participants who may confirm or reject the voter's request to correct their ballot.
 	Asked []string
-	// Needed is the number of participants who must confirm the claim.
+	// Needed is how many participants must agree before the voter's ballot is corrected.
 	Needed int
 }
 
-// checkClaim validates a voter's claim that their ballot was recorded wrongly, and returns the claimed ballot in
-// normalized form. It returns nil if the dispute c contains no such claim.
+// checkClaim validates the ballot correction that a dispute about the minutes (c) asks for, and returns the requested
+// ballot in normalized form. It returns nil if c asks for no ballot correction.
 func (s *State) checkClaim(c *commandv1.ContestMinutes, actor *eventv1.Actor) (*eventv1.BallotClaim, error) {
 	if c.Ballot == nil {
 		return nil, nil
 	}
 
-	claim := proto.CloneOf(c.Ballot)
+	requested := proto.CloneOf(c.Ballot) // the ballot that the voter says they cast
 	countedBallot, voted := s.Ballots[c.By]
 	switch {
 	case s.Charter.GetSecret():
 		return nil, decider.Refuse("decision/ballots-are-secret")
 	case !voted:
 		return nil, decider.Refuse("decision/claim-without-ballot", "participant", c.By)
-	// Only the voter may dispute a ballot cast while signed in.
+	// Signed means that the ballot was cast while signed in. Only the voter may dispute such a ballot.
 	case countedBallot.Signed && actor.GetParticipant() != c.By:
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.By)
 	}
 
-	if err := s.checkChoice(c.By, claim.Choice, &claim.Selection); err != nil {
+	if err := s.checkChoice(c.By, requested.Choice, &requested.Selection); err != nil {
 		return nil, err
 	}
-	if countedBallot.Same(Ballot{Choice: claim.Choice, Selection: claim.Selection}) {
+	if countedBallot.Same(Ballot{Choice: requested.Choice, Selection: requested.Selection}) {
 		return nil, decider.Refuse("decision/claim-says-the-same", "participant", c.By)
 	}
 
-	recount := s.Recount(c.By, &Claim{Choice: claim.Choice, Selection: claim.Selection})
-	return claim, s.checkOutcomeMayChange(recount)
+	resultIfCorrected := s.Recount(c.By, &Claim{Choice: requested.Choice, Selection: requested.Selection})
+	return requested, s.checkOutcomeMayChange(resultIfCorrected)
 }
 
 // checkOutcomeMayChange returns an error if correcting a ballot would change an outcome that is final. An outcome is
@@ -104,28 +105,28 @@ func (s *State) checkOutcomeMayChange(recount Recount) error {
 	return nil
 }
 
-// reliesOnOutcome reports whether the act builds on the outcome of a closed vote, as an implementation does.
+// reliesOnOutcome reports whether action a builds on the outcome of a closed vote, as implementing the decision does.
 func reliesOnOutcome(a Act) bool {
 	switch a.Kind {
 	case eventv1.ActKind_ACT_KIND_DEFERRED, eventv1.ActKind_ACT_KIND_FINAL_ACT, eventv1.ActKind_ACT_KIND_REVERSED,
 		eventv1.ActKind_ACT_KIND_IMPLEMENTED, eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED:
-		return a.Late // recorded after the close
+		return a.Late // Late: recorded after the close; an earlier action cannot rely on the outcome
 	}
 	return false
 }
 
-// Recount counts a closed vote again, using the ballot that the voter claims to have cast. It also determines who must
-// confirm the claim. A claim that changes the outcome needs a majority of the other voters. Any other claim needs only
-// one person who voted or was present.
+// Recount counts a closed vote again, using the ballot that the voter claims to have cast. It also returns who may
+// confirm the claim (Asked) and how many must (Needed). If the outcome changes, a majority of the other voters must
+// confirm. Otherwise one confirmation is enough, from anyone who voted or was present.
 func (s *State) Recount(voter string, claim *Claim) Recount {
-	result := s.resultWith(voter, claim)
-	changesOutcome := result.Outcome != s.Outcome
-	if optionResult := result.Among; optionResult != nil {
+	correctedResult := s.resultWithCorrectedBallot(voter, claim)
+	changesOutcome := correctedResult.Outcome != s.Outcome
+	if optionResult := correctedResult.Among; optionResult != nil { // set only in a multi-option vote
 		sameOptions := slices.Equal(optionResult.Winners, s.Winners) && slices.Equal(optionResult.Tied, s.Tied)
 		changesOutcome = changesOutcome || !sameOptions
 	}
 
-	var otherVoters, witnesses []string
+	var otherVoters, votedOrPresent []string
 	for _, elector := range s.Electors {
 		if elector.Participant == voter || elector.Participant == claim.WrittenBy {
 			continue // whoever made or entered the claim cannot confirm it
@@ -135,40 +136,41 @@ func (s *State) Recount(voter string, claim *Claim) Recount {
 			otherVoters = append(otherVoters, elector.Participant)
 		}
 		if hasBallot || elector.Present {
-			witnesses = append(witnesses, elector.Participant)
+			votedOrPresent = append(votedOrPresent, elector.Participant)
 		}
 	}
 
 	if changesOutcome && len(otherVoters) > 0 {
-		return Recount{Result: result, Changes: true, Asked: otherVoters, Needed: len(otherVoters)/2 + 1}
+		return Recount{Result: correctedResult, Changes: true, Asked: otherVoters, Needed: len(otherVoters)/2 + 1}
 	}
-	return Recount{Result: result, Changes: changesOutcome, Asked: witnesses, Needed: 1}
+	return Recount{Result: correctedResult, Changes: changesOutcome, Asked: votedOrPresent, Needed: 1}
 }
 
-// resultWith returns the result that the closed vote would have had with the ballot that the voter claims to have cast.
-func (s *State) resultWith(voter string, claim *Claim) Result {
-	withClaim := s.Clone()
-	// Ignore the acts that were recorded after the close.
-	withClaim.Acts = slices.DeleteFunc(withClaim.Acts, func(a Act) bool { return a.Late })
-	ballot := withClaim.Ballots[voter]
+// resultWithCorrectedBallot returns the result that the closed vote would have had with the ballot that the voter
+// claims to have cast.
+func (s *State) resultWithCorrectedBallot(voter string, claim *Claim) Result {
+	hypothetical := s.Clone() // a copy of the vote in which to replace the ballot
+	// Ignore actions, such as a postponement, that were recorded after the close (Late).
+	hypothetical.Acts = slices.DeleteFunc(hypothetical.Acts, func(a Act) bool { return a.Late })
+	ballot := hypothetical.Ballots[voter]
 	ballot.Choice, ballot.Selection = claim.Choice, claim.Selection
-	withClaim.Ballots[voter] = ballot
+	hypothetical.Ballots[voter] = ballot
 
-	result := withClaim.outcome(s.StatedOutcome)
+	recounted := hypothetical.outcome(s.StatedOutcome) // StatedOutcome comes from imported minutes, if any
 	if !s.wasDecidedByDraw() {
-		return result
+		return recounted
 	}
 
+	isYesNoVote := recounted.Among == nil // Among holds the winning and tied options of a multi-option vote
 	// A random draw broke the original tie. Its result stands if the recount gives the same tie.
-	isYesNoVote := result.Among == nil
 	switch {
-	case isYesNoVote && result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
-		result.Outcome, result.Reason = s.Outcome, s.OutcomeReason
-	case !isYesNoVote && sameWinnersAndTies(s.OptionResult(), withClaim.OptionResult()):
-		result.Outcome, result.Reason, result.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
+	case isYesNoVote && recounted.Reason == eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
+		recounted.Outcome, recounted.Reason = s.Outcome, s.OutcomeReason
+	case !isYesNoVote && sameWinnersAndTies(s.OptionResult(), hypothetical.OptionResult()):
+		recounted.Outcome, recounted.Reason, recounted.Among = s.Outcome, s.OutcomeReason, &Among{Winners: s.Winners}
 	}
 
-	return result
+	return recounted
 }
 
 // sameWinnersAndTies reports whether two counts have the same winners and the same tied options.
@@ -176,14 +178,15 @@ func sameWinnersAndTies(a, b *options.Result) bool {
 	return slices.Equal(a.Winners, b.Winners) && slices.Equal(a.Tied, b.Tied)
 }
 
-// Answerable reports whether other participants can confirm or reject the ballot correction that dispute d asks for.
-// The vote must be closed and still contain that ballot, which a correction of the whole decision may have removed.
+// Answerable reports whether dispute d asks to correct a ballot (d.Claim), and others can still confirm or reject that.
+// The vote must be closed, and the ballot must still exist. Correcting the whole decision can remove the ballot.
 func (s *State) Answerable(d Dispute) bool {
 	_, hasBallot := s.Ballots[d.By]
 	return d.Claim != nil && hasBallot && s.Phase == Closed
 }
 
-// openClaimIndex returns the index in s.Disputes of the voter's open request to correct their ballot, or -1.
+// openClaimIndex returns the index in s.Disputes of the dispute in which the voter asks to correct their ballot. It
+// returns -1 if there is no such dispute, or if others can no longer confirm the correction.
 func (s *State) openClaimIndex(voter string) int {
 	if i := s.disputeIndex(voter); voter != "" && i >= 0 && s.Answerable(s.Disputes[i]) {
 		return i
@@ -202,14 +205,14 @@ func answerBallotClaim(
 		return nil, decider.Refuse("decision/no-claim")
 	}
 
-	claim := s.Disputes[i].Claim
+	claim := s.Disputes[i].Claim // the voter's request to correct their ballot
 	recount := s.Recount(c.ClaimedBy, claim)
 	isFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR
-	madeOrEnteredClaim := actorID == c.ClaimedBy || actorID == claim.WrittenBy
-	mayAnswerAsFacilitator := isFacilitator && !madeOrEnteredClaim && !recount.Changes // only if the outcome stays
-	mayAnswer := slices.Contains(recount.Asked, actorID) || mayAnswerAsFacilitator
+	isRequester := actorID == c.ClaimedBy || actorID == claim.WrittenBy           // the voter, or their helper
+	isNeutralFacilitator := isFacilitator && !isRequester && !recount.Changes     // Changes: the outcome would differ
+	mayConfirm := slices.Contains(recount.Asked, actorID) || isNeutralFacilitator // Asked: eligible witnesses
 	answersInOwnName := actorID != "" && actorID == c.By
-	if !answersInOwnName || !mayAnswer {
+	if !answersInOwnName || !mayConfirm {
 		return nil, decider.Refuse("decision/claim-not-yours-to-answer")
 	}
 	if err := s.checkOutcomeMayChange(recount); err != nil {
@@ -219,7 +222,7 @@ func answerBallotClaim(
 	answer := &eventv1.BallotClaimAnswered{By: actorID, ClaimedBy: c.ClaimedBy, Agreed: c.Agreed}
 	events := decider.Events(at, answer)
 
-	// An earlier confirmation counts only if its author is still entitled to answer.
+	// List everyone who has confirmed the correction, including now. Drop those who are no longer eligible witnesses.
 	confirmedBy := slices.DeleteFunc(claim.withAnswer(answer).Agreed, func(id string) bool {
 		return id != actorID && !slices.Contains(recount.Asked, id)
 	})
@@ -233,37 +236,38 @@ func answerBallotClaim(
 		return events, nil
 	}
 
-	newCount := recount.Result.closedEvent(s.StatedOutcome)
+	correctedResult := recount.Result.closedEvent(s.StatedOutcome)                             // a VotingClosed event
 	ballotCorrected := eventv1.NewEvent(timestamppb.New(s.ClosedAt), &eventv1.BallotCorrected{ // dated at the close
 		Participant: c.ClaimedBy, Choice: claim.Choice, Selection: claim.Selection,
-		Count: newCount, Agreed: confirmedBy, CorrectedAt: at,
+		Count: correctedResult, Agreed: confirmedBy, CorrectedAt: at,
 	})
 	disputeSettled := eventv1.NewEvent(at, &eventv1.DisputeSettled{
 		By: c.ClaimedBy, ContestedBy: c.ClaimedBy, End: eventv1.DisputeEnd_DISPUTE_END_AGREED,
 	})
 	events = append(events, ballotCorrected, disputeSettled)
 
-	if newCount.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && s.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
+	if correctedResult.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && s.Outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		events = append(events, s.implementationDueEvents(at)...)
 	}
 
 	return events, nil
 }
 
-// withAnswer returns a copy of the claim with e's confirmation or rejection in place of that person's earlier answer.
+// withAnswer returns a copy of the ballot correction request c in which participant e.By is listed as agreeing or as
+// disagreeing. An earlier answer by the same participant is replaced.
 func (c *Claim) withAnswer(e *eventv1.BallotClaimAnswered) *Claim {
-	isAnswerer := func(id string) bool { return id == e.By }
-	claim := *c
-	claim.Agreed = slices.DeleteFunc(slices.Clone(c.Agreed), isAnswerer)
-	claim.Disagreed = slices.DeleteFunc(slices.Clone(c.Disagreed), isAnswerer)
+	isSameParticipant := func(id string) bool { return id == e.By }
+	updatedRequest := *c
+	updatedRequest.Agreed = slices.DeleteFunc(slices.Clone(c.Agreed), isSameParticipant)
+	updatedRequest.Disagreed = slices.DeleteFunc(slices.Clone(c.Disagreed), isSameParticipant)
 
 	if e.Agreed {
-		claim.Agreed = append(claim.Agreed, e.By)
+		updatedRequest.Agreed = append(updatedRequest.Agreed, e.By)
 	} else {
-		claim.Disagreed = append(claim.Disagreed, e.By)
+		updatedRequest.Disagreed = append(updatedRequest.Disagreed, e.By)
 	}
 
-	return &claim
+	return &updatedRequest
 }
 
 // foldBallotCorrection replaces a voter's ballot and the result of the vote, and keeps the old values in
@@ -272,24 +276,24 @@ func (s *State) foldBallotCorrection(e *eventv1.BallotCorrected, f decider.Fact)
 	oldBallot := s.Ballots[e.Participant]
 	newBallot := oldBallot
 	newBallot.Choice, newBallot.Selection, newBallot.Seq = e.Choice, e.Selection, f.Seq
-	newBallot.Signed, newBallot.EnteredBy = true, "" // it now counts as cast by the signed-in voter
+	newBallot.Signed, newBallot.EnteredBy = true, "" // Signed: it now counts as cast by the voter while signed in
 	if oldBallot.Origin == originEntered {
 		newBallot.Origin = originConfirmed
 	}
 	s.setBallot(e.Participant, newBallot)
 
-	countBefore := &eventv1.VotingClosed{
+	resultBefore := &eventv1.VotingClosed{ // the event type serves as a container for the result
 		Outcome: s.Outcome, Reason: s.OutcomeReason, Tally: s.Tally, Winners: s.Winners, Tied: s.Tied,
 	}
 	s.CorrectedBallots = append(slices.Clone(s.CorrectedBallots), CorrectedBallot{
-		Participant: e.Participant, Before: oldBallot, After: newBallot, CountedBefore: countBefore, CountedAfter: e.Count,
+		Participant: e.Participant, Before: oldBallot, After: newBallot, CountedBefore: resultBefore, CountedAfter: e.Count,
 		Agreed: e.Agreed, At: e.CorrectedAt.AsTime(), Seq: f.Seq,
 	})
 
 	s.Outcome, s.OutcomeReason, s.Tally = e.Count.GetOutcome(), e.Count.GetReason(), e.Count.GetTally()
 	s.Winners, s.Tied = e.Count.GetWinners(), e.Count.GetTied()
 
-	// Record the first person who confirmed the claim as the proposer of the dispute's settlement.
+	// A settled dispute names who proposed its settlement. Use the first person who confirmed the correction.
 	if i := s.openClaimIndex(e.Participant); i >= 0 && len(e.Agreed) > 0 {
 		disputes := slices.Clone(s.Disputes)
 		disputes[i].propose(e.Agreed[0], decider.Words{}, e.CorrectedAt.AsTime(), f.Seq)

@@ -14,73 +14,74 @@ import (
 
 // The codes of the preset voting rules. They are part of the API and must not change.
 const (
-	CommonStanding = "standing" // the group's own default rule
-	CommonSimple   = "simple"   // a simple majority of the votes cast
-	CommonDouble   = "double"   // a majority of the service users and a majority of the others
-	CommonConsent  = "consent"  // adopted if no voter objects
-	CommonUsers    = "users"    // only service users vote
+	PresetGroupDefault   = "standing" // the group's own default rule
+	PresetSimpleMajority = "simple"   // a simple majority of the votes cast
+	PresetDoubleMajority = "double"   // a majority of the service users and a majority of the others
+	PresetConsent        = "consent"  // adopted if no voter objects
+	PresetUsersOnly      = "users"    // only service users vote
 )
 
-// CommonRule is a preset voting rule that a facilitator can choose, evaluated for the people now in the meeting.
-type CommonRule struct {
-	// Code identifies the preset, for example CommonSimple.
+// PresetRule is a ready-made voting rule that a facilitator can choose. It includes a preview of a vote under that rule
+// with the meeting's current attendance.
+type PresetRule struct {
+	// Code identifies the preset, for example PresetSimpleMajority.
 	Code string
 	// Charter holds the terms of the vote to send in the WriteCharter command. For the group's default rule it has no
 	// Rule, because the default is applied when voting opens.
 	Charter *eventv1.Charter
-	// Rule is the voting rule that would apply if the vote opened now.
+	// Rule is the preset's full voting rule, as it would apply if the vote opened now.
 	Rule *eventv1.Rule
-	// Electors is the electorate that the vote would have if it opened now.
+	// Electors lists who would take part if a vote under this preset opened now.
 	Electors []*eventv1.Elector
-	// Obstacle says why a vote under this rule could not open, and SecretObstacle says why it could not be secret. Each
-	// is nil if nothing prevents it.
-	Obstacle, SecretObstacle error
+	// OpenErr says why a vote under this rule could not open, and SecrecyErr says why it could not be secret. Each is
+	// nil if nothing prevents it.
+	OpenErr, SecrecyErr error
 }
 
-// CommonRules returns the voting rules that a facilitator can choose from. The group's default rule comes first, if
-// there is one, followed by the presets that differ from it. Each preset takes over the quorum of the default rule.
-func CommonRules(room Room, now time.Time) (rules []CommonRule) {
+// PresetRules returns the voting rules that a facilitator can choose from. The group's default rule comes first, if
+// there is one, followed by the presets that differ from it. Every preset uses the same quorum as the default rule.
+func PresetRules(room Room, now time.Time) (rules []PresetRule) {
 	defaultRule := room.defaultRuleAt(now)
 	groupRule := &eventv1.Rule{}
-	electorate := &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE}
+	electorate := &eventv1.Electorate{Rule: eventv1.ElectorateRule_ELECTORATE_RULE_HERE} // HERE: those present vote
 	if defaultRule != nil {
 		groupRule = defaultRule.Rule
 		if groupRule.Quorum != nil { // the quorum refers to all members, not only to those present
 			electorate.Rule = eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
 		}
 		charterWithoutRule := &eventv1.Charter{Electorate: electorate}
-		rules = append(rules, tryRule(CommonStanding, charterWithoutRule, groupRule, room))
+		rules = append(rules, previewPreset(PresetGroupDefault, charterWithoutRule, groupRule, room))
 	}
 
 	addPreset := func(code string, rule *eventv1.Rule, electorate *eventv1.Electorate) {
-		rule.Quorum, rule.SecondCall = groupRule.Quorum, groupRule.SecondCall // SecondCall: the quorum for a repeat vote
-		if code == CommonUsers || !proto.Equal(rule, groupRule) {             // CommonUsers differs by its electorate
+		rule.Quorum, rule.SecondCall = groupRule.Quorum, groupRule.SecondCall // SecondCall: a repeat vote's quorum
+		if code == PresetUsersOnly || !proto.Equal(rule, groupRule) { // that preset has other voters
 			charter := &eventv1.Charter{Rule: rule, Electorate: electorate}
-			rules = append(rules, tryRule(code, charter, rule, room))
+			rules = append(rules, previewPreset(code, charter, rule, room))
 		}
 	}
-	addPreset(CommonSimple, simpleMajority(), electorate)
-	addPreset(CommonDouble, doubleMajority(room), electorate)
-	addPreset(CommonConsent, &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, electorate)
-	addPreset(CommonUsers, simpleMajority(), &eventv1.Electorate{ // only service users vote
+	addPreset(PresetSimpleMajority, simpleMajority(), electorate)
+	addPreset(PresetDoubleMajority, doubleMajority(room), electorate)
+	addPreset(PresetConsent, &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, electorate)
+	addPreset(PresetUsersOnly, simpleMajority(), &eventv1.Electorate{ // only service users vote
 		Rule: electorate.Rule, Standing: eventv1.Standing_STANDING_DELEGATED, Constituencies: []string{"user"},
 	})
 
 	return rules
 }
 
-// tryRule simulates opening a vote under the rule with the people in the meeting (room). It runs the checks of a real
-// opening, and returns their errors in the Obstacle fields of the result.
-func tryRule(code string, charter *eventv1.Charter, rule *eventv1.Rule, room Room) CommonRule {
-	draft := &State{Charter: &eventv1.Charter{Rule: rule, Electorate: charter.Electorate}}
-	electors := draft.openingElectorate(nil, room)
+// previewPreset simulates opening a vote under a preset rule, with the meeting's current attendance (room). It runs the
+// checks of a real opening, and returns their errors in OpenErr and SecrecyErr.
+func previewPreset(code string, charter *eventv1.Charter, rule *eventv1.Rule, room Room) PresetRule {
+	simulatedVote := &State{Charter: &eventv1.Charter{Rule: rule, Electorate: charter.Electorate}}
+	electors := simulatedVote.openingElectorate(nil, room) // room: the attendance; nil: nobody is listed in advance
 	rule = withVotingChair(rule, room.Chair, electors)
 
-	preset := CommonRule{Code: code, Charter: charter, Rule: rule, Electors: electors}
-	preset.Obstacle = checkRuleAchievable(rule, electors)
+	preset := PresetRule{Code: code, Charter: charter, Rule: rule, Electors: electors}
+	preset.OpenErr = checkRuleAchievable(rule, electors)
 
-	secretCharter := &eventv1.Charter{Rule: rule, Secret: true, Boxed: true} // the same vote with a secret ballot box
-	preset.SecretObstacle = cmp.Or(checkSecret(secretCharter), checkBallotBoxElectors(secretCharter, rule, electors))
+	secretVoteTerms := &eventv1.Charter{Rule: rule, Secret: true, Boxed: true} // Boxed: Tavolo collects the ballots
+	preset.SecrecyErr = cmp.Or(checkSecret(secretVoteTerms), checkVotersStayAnonymous(secretVoteTerms, rule, electors))
 	return preset
 }
 
@@ -98,15 +99,16 @@ func simpleMajority() *eventv1.Rule {
 }
 
 // doubleMajority returns a rule that needs both a majority of the service users and a majority of all other voters.
+// room.Roll looks up each member's constituency (stakeholder group).
 func doubleMajority(room Room) *eventv1.Rule {
 	var otherConstituencies []string
 	for _, member := range room.Members { // also absent members, so that the votes of latecomers count
-		if capacity, _ := room.Roll(member); capacity.Constituency != "" && capacity.Constituency != "user" {
-			otherConstituencies = append(otherConstituencies, capacity.Constituency)
+		if profile, _ := room.Roll(member); profile.Constituency != "" && profile.Constituency != "user" {
+			otherConstituencies = append(otherConstituencies, profile.Constituency)
 		}
 	}
-	if len(otherConstituencies) == 0 {
-		otherConstituencies = []string{"professional"} // so that checkRuleAchievable reports a constituency without voters
+	if len(otherConstituencies) == 0 { // name an empty constituency, so that validation reports it as having no voters
+		otherConstituencies = []string{"professional"}
 	}
 	slices.Sort(otherConstituencies) // the order of the members would reveal who belongs to which constituency
 

@@ -19,17 +19,18 @@ import (
 // (docs/rules/decision-rules.md, "The management's last word"): who must answer, by when, and the answer itself.
 
 const (
-	// DefaultConfirmDays is how many days the management has to confirm a decision, if a new charter sets no limit.
+	// DefaultConfirmDays is how many days the department's managers have to confirm a decision that the group adopted.
+	// It applies if the terms of a new vote set no limit.
 	DefaultConfirmDays = 30
 	// maxConfirmDays is the largest number of days that a charter may give the management to confirm a decision.
 	maxConfirmDays = 365
 )
 
-// Request is the request to the management to confirm or refuse an adopted decision.
-type Request struct {
-	// Confirmer is the participant who answers for the management. It is empty if that person is not in the group.
+// ConfirmationRequest asks the department's managers to confirm or refuse a decision that the group adopted.
+type ConfirmationRequest struct {
+	// Confirmer is the participant who confirms or refuses on behalf of the managers. It is empty for an outsider.
 	Confirmer string
-	// Due is the last day for the answer (see DueEnd), or empty.
+	// Due is the last day on which the managers should confirm or refuse the decision (see DueEnd), or empty.
 	Due string
 	// LinkHash is the SHA-256 hash of the secret in the link that lets an outsider answer, or nil without a link.
 	LinkHash []byte
@@ -37,26 +38,26 @@ type Request struct {
 
 // Confirmation is the request that the management confirm an adopted decision, together with their answer.
 type Confirmation struct {
-	Request
-	// Answer is the management's answer: the first act of kind ACT_KIND_FINAL_ACT. It is nil until they answer.
+	ConfirmationRequest
+	// Answer is the recorded action in which the managers first confirmed or refused the decision. It is nil until
+	// then.
 	Answer *Act
 }
 
-// Confirmation returns the request for the management to confirm this decision, with the answer if there is one. It
+// Confirmation returns the request for the department's managers to confirm this decision, with their answer if any. It
 // returns nil unless the decision was adopted and its terms (the charter) require a confirmation.
 func (s *State) Confirmation() *Confirmation {
 	if s.Phase != Closed || s.Final() != eventv1.Outcome_OUTCOME_ADOPTED || !NeedsConfirmation(s.Charter) {
 		return nil
 	}
 
-	// Facilitators can edit the request after the vote. Their choice of who answers takes precedence over the charter,
-	// but the charter's time limit takes precedence over their due date.
-	confirmation := Confirmation{Request: s.requestOverrides}
-	confirmation.Confirmer = cmp.Or(confirmation.Confirmer, s.Charter.Confirmer)
-	if days := int(s.Charter.ConfirmWithinDays); days > 0 {
+	confirmation := Confirmation{ConfirmationRequest: s.confirmationEdits}       // start from the facilitators' edits
+	confirmation.Confirmer = cmp.Or(confirmation.Confirmer, s.Charter.Confirmer) // an edited name wins
+	if days := int(s.Charter.ConfirmWithinDays); days > 0 {                      // this limit beats an edited date
 		confirmation.Due = s.ClosedAt.UTC().AddDate(0, 0, days).Format(time.DateOnly)
 	}
 
+	// A "final act" is the managers' confirmation or refusal, because they have the final word.
 	isManagementAnswer := func(a Act) bool { return a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT }
 	if i := slices.IndexFunc(s.Acts, isManagementAnswer); i >= 0 {
 		confirmation.Answer = &s.Acts[i]
@@ -65,15 +66,15 @@ func (s *State) Confirmation() *Confirmation {
 	return &confirmation
 }
 
-// NeedsConfirmation reports whether the charter requires an authority outside the electorate, usually the management,
-// to confirm an adopted decision.
+// NeedsConfirmation reports whether the terms of a vote require an outside authority, usually the management, to
+// confirm ("ratify") an adopted decision. The authority reviews either only its legality, or its content (MERIT).
 func NeedsConfirmation(c *eventv1.Charter) bool {
 	return c.GetRatification() == eventv1.Ratification_RATIFICATION_LEGALITY ||
 		c.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT
 }
 
-// OpensLink reports whether the secret from a confirmation link is non-empty and matches the stored SHA-256 hash.
-func OpensLink(secret string, hash []byte) bool {
+// IsLinkSecret reports whether the secret from a confirmation link is non-empty and has the given SHA-256 hash.
+func IsLinkSecret(secret string, hash []byte) bool {
 	sum := sha256.Sum256([]byte(secret))
 	return secret != "" && bytes.Equal(sum[:], hash)
 }
@@ -139,9 +140,10 @@ func requestConfirmation(s *State, c *commandv1.RequestConfirmation, room Room, 
 	return &eventv1.ConfirmationRequested{Confirmer: c.Confirmer, Due: c.Due, LinkHash: c.LinkHash}, nil
 }
 
-// foldConfirmationRequest updates the request for the management's confirmation with the fields that the event sets.
+// foldConfirmationRequest stores a facilitator's edits to the request that managers confirm the decision: who answers,
+// by when, and the hash of the secret link for answering. Fields that are empty in the event keep their values.
 func (s *State) foldConfirmationRequest(e *eventv1.ConfirmationRequested) {
-	request := &s.requestOverrides
+	request := &s.confirmationEdits
 	request.Confirmer, request.Due = cmp.Or(e.Confirmer, request.Confirmer), cmp.Or(e.Due, request.Due)
 	if len(e.LinkHash) > 0 {
 		request.LinkHash = e.LinkHash
@@ -162,7 +164,7 @@ func answerConfirmation(
 	isConfirmer := confirmerID != "" && room.canonicalID(confirmerID) == actor.GetParticipant()
 	mayAnswer := isConfirmer || !isOrdinaryParticipant(actor) // for example, a facilitator may record the answer
 	if c.Link != "" {                                         // an outsider answers through the secret link
-		mayAnswer = OpensLink(c.Link, request.LinkHash)
+		mayAnswer = IsLinkSecret(c.Link, request.LinkHash)
 	}
 
 	switch {
@@ -181,18 +183,18 @@ func answerConfirmation(
 	}, nil
 }
 
-// ByLink reports whether an outsider recorded the act through a secret confirmation link. Such an actor appears as a
-// participant without an id.
+// ByLink reports whether this action, such as a confirmation, was sent through a secret link by someone without an
+// account. The log records such a sender as an ordinary participant with an empty id.
 func (a Act) ByLink() bool { return isOrdinaryParticipant(a.Actor) && a.Actor.Participant == "" }
 
-// InPerson reports whether the participant who performed the act also recorded it personally.
+// InPerson reports whether the person who took this action (By) also entered it, rather than someone on their behalf.
 func (a Act) InPerson() bool { return a.By != "" && a.By == a.Actor.GetParticipant() }
 
 // noteMissedDeadline returns a DeadlineMissed event if the implementation of the decision is overdue. It returns nil if
 // it is not overdue, or if this deadline is already recorded as missed.
 func noteMissedDeadline(s *State, at time.Time) proto.Message {
 	summary := s.Summary().At(at)
-	dueDate := summary.Until
+	dueDate := summary.Until // Until is the deadline of the decision's next step
 	if summary.Status != StatusOverdue || dueDate == s.missedDeadline {
 		return nil
 	}

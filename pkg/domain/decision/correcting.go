@@ -43,7 +43,8 @@ func correct(
 		Reason: c.Reason.GetSealed(), KeepsDisputes: len(s.Disputes) > 0,
 	})
 	corrected := &State{}
-	roomWithoutAttendance := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
+	// The steps may use the group's roster (Roll), default rule and chair, but not the meeting's current attendance.
+	groupContext := Room{Roll: room.Roll, StandingRule: room.StandingRule, Chair: room.Chair}
 	for _, step := range c.Steps {
 		if !isCorrectionStep(step) {
 			return nil, decider.Refuse("decision/not-its-command")
@@ -59,7 +60,7 @@ func correct(
 			step.Actor = actor
 		}
 
-		stepEvents, err := DecideIn(corrected, step, roomWithoutAttendance, now)
+		stepEvents, err := DecideIn(corrected, step, groupContext, now)
 		if err != nil {
 			return nil, err
 		}
@@ -70,7 +71,7 @@ func correct(
 		events = append(events, stepEvents...)
 	}
 
-	if err := cmp.Or(s.checkProtectedBallots(corrected), s.checkSecretResultKept(corrected)); err != nil {
+	if err := cmp.Or(s.checkProtectedBallots(corrected), s.checkSecretResultUnchanged(corrected)); err != nil {
 		return nil, err
 	}
 
@@ -98,15 +99,16 @@ func isCorrectionStep(step *commandv1.Command) bool {
 func (s *State) foldCorrection(e *eventv1.DecisionCorrected, f decider.Fact) {
 	old := *s
 	*s = State{
-		// This correction and the earlier ones.
+		// The corrections: their number (Corrections), reasons (CorrectedBecause), those of closed votes (Corrected),
+		// and the subset that changed the rule or the votes (Rewrites).
 		Corrections: old.Corrections + 1, pendingCorrection: old.beginCorrection(f), CorrectedBecause: old.CorrectedBecause,
 		Rewrites: old.Rewrites, Corrected: old.Corrected, CorrectedBallots: old.CorrectedBallots,
-		// What a correction must not change.
-		signedBeforeCorrection: old.signedInBallots(), secretClosingEvent: old.secretClosingEvent,
+		// What a correction must not change: ballots that signed-in users cast, and the result of a secret vote.
+		ballotsBeforeCorrection: old.signedInBallots(), secretClosingEvent: old.secretClosingEvent,
 		// History that the following events do not record again.
 		FirstSeq: old.FirstSeq, Removed: old.Removed, RemovedMembers: old.RemovedMembers, Settled: old.Settled,
 		PaperCodes: old.PaperCodes, Sources: old.Sources, Inquiries: old.Inquiries, heldInTavolo: old.heldInTavolo,
-		requestOverrides: old.requestOverrides, missedDeadline: old.missedDeadline,
+		confirmationEdits: old.confirmationEdits, missedDeadline: old.missedDeadline,
 	}
 
 	if e.Reason != nil {

@@ -11,22 +11,23 @@ import (
 // This file breaks the count of a vote down into its quorums and thresholds, so that people can check the outcome. The
 // counting rules themselves are in poll.go.
 
-// Count explains how a vote was counted.
+// Count is the breakdown of a vote's result: each quorum and threshold, with the numbers that were reached.
 type Count struct {
 	// Needed is the attendance that the overall quorum requires, or 0 if there is no quorum. Present is the actual
-	// attendance. Both count voters, or voting weight if the quorum is by weight. They come from the opening or from
-	// the close of the vote, whichever had the smaller surplus over the quorum.
+	// attendance. Both count voters, or voting weight if the quorum is by weight. Attendance is checked at the opening
+	// and at the close of the vote. These fields show the check in which Present minus Needed was lower.
 	Needed, Present int
 	// Quorums lists the minimum attendances of individual constituencies (stakeholder groups). Those from the rule's
 	// quorum come first, sorted by code. Those from the rule's thresholds follow.
 	Quorums []QuorumCount
 	// Quorate is true if every quorum was met.
 	Quorate bool
-	// Conditions lists the thresholds that had to be reached, in the order of the rule. A threshold over all voters
-	// follows those of the constituencies. Two optional head counts come last: the minimum number of voters in favour,
-	// and the named people whose approval is required.
+	// Conditions lists what the proposal needed in order to pass. The order is: each constituency's threshold, the
+	// overall threshold, the minimum number of voters in favour, and the approval of named people. Conditions that the
+	// rule does not have are left out.
 	Conditions []ConditionCount
-	// Tie is true if no threshold failed and at least one was tied. The outcome's reason says how the tie was resolved.
+	// Tie is true if the vote was tied: some threshold got exactly half of the votes, and the others passed or tied
+	// too. The outcome's reason says how the tie was resolved.
 	Tie bool
 }
 
@@ -37,12 +38,12 @@ type QuorumCount struct {
 	Needed, Present int
 }
 
-// ConditionCount compares the votes with one threshold of the voting rule.
+// ConditionCount shows whether the votes met one condition for passing, such as "two thirds in favour".
 //
-// Under consent or consensus, Needed is 0 and Base is the weight of everyone who had to answer. Passed then means that
-// all voters present answered and none objected. If one person decides alone, only their vote is counted.
+// A vote by consent or consensus passes if all voters present answered and none objected. Needed is then 0, and Base is
+// the total weight of those who had to answer. If one person decides alone, only their vote is counted.
 type ConditionCount struct {
-	// Of lists the constituencies whose votes the threshold counts. It is empty if the threshold counts all voters.
+	// Of lists the stakeholder groups whose votes count toward this condition. It is empty if all votes count.
 	Of []string
 	// For, Against and Abstain are the total weights of the ballots with each choice.
 	For, Against, Abstain uint64
@@ -52,8 +53,8 @@ type ConditionCount struct {
 	Passed bool
 }
 
-// Count returns the quorums and thresholds of a closed vote, with the numbers that were reached. It returns nil if the
-// vote is not closed or has no rule.
+// Count returns the breakdown of a closed vote: its quorums and thresholds, with the numbers that were reached. It
+// returns nil if the vote is not closed or has no rule.
 func (s *State) Count() *Count {
 	if s.Phase != Closed || s.Charter.GetRule() == nil {
 		return nil
@@ -68,12 +69,12 @@ func (s *State) Count() *Count {
 		count = poll.Count(choiceOf)
 	}
 
-	if secretResult := s.Opened; secretResult != nil { // omit the conditions that would reveal unpublished totals
-		totalsPublished := s.TotalsPublished()
+	if secretResult := s.Opened; secretResult != nil { // Opened: what was published about a secret vote
+		totalsPublished := s.TotalsPublished() // conditions must not reveal unpublished totals
 		count.Conditions = slices.DeleteFunc(count.Conditions, func(condition ConditionCount) bool {
-			isPerConstituency := len(condition.Of) > 0
-			revealsSubtotal := isPerConstituency && secretResult.ByConstituency == nil
-			return !totalsPublished || revealsSubtotal
+			isPerConstituency := len(condition.Of) > 0                                    // Of: the groups counted
+			isSubtotalWithheld := isPerConstituency && secretResult.ByConstituency == nil // nil: not published
+			return !totalsPublished || isSubtotalWithheld
 		})
 		count.Tie = count.Tie && totalsPublished
 	}
@@ -85,10 +86,10 @@ func (s *State) Count() *Count {
 // applyOpeningQuorum replaces c's attendance figures, which come from the close of the vote, wherever attendance was
 // worse at the opening. A quorum must be met at both moments.
 func (c *Count) applyOpeningQuorum(opening *Poll) {
-	// Compare surpluses, because the required number can change when voters join during the vote.
+	// Compare how far attendance exceeds the quorum, because the quorum can change when voters join during the vote.
 	present, needed := opening.attendance(), opening.quorumNeeded()
-	surplusAtOpening, surplusAtClose := present-needed, c.Present-c.Needed
-	if surplusAtOpening < surplusAtClose {
+	aboveQuorumAtOpening, aboveQuorumAtClose := present-needed, c.Present-c.Needed
+	if aboveQuorumAtOpening < aboveQuorumAtClose {
 		c.Present, c.Needed = present, needed
 	}
 
@@ -99,15 +100,15 @@ func (c *Count) applyOpeningQuorum(opening *Poll) {
 	}
 }
 
-// Count returns the quorums and thresholds of a non-secret vote, with the numbers that were reached. choiceOf(i) is the
-// ballot of Voters[i], or CHOICE_UNSPECIFIED if they cast none.
+// Count returns the breakdown of a non-secret vote: its quorums and thresholds, with the numbers that were reached.
+// choiceOf(i) is the ballot of Voters[i], or CHOICE_UNSPECIFIED if they cast none.
 func (p *Poll) Count(choiceOf func(i int) eventv1.Choice) *Count {
 	nonVoterWeight := uint64(0)
 	abstainByThreshold := make([]uint64, len(p.thresholds))
 	for i, v := range p.Voters {
 		switch choiceOf(i) {
 		case eventv1.Choice_CHOICE_UNSPECIFIED:
-			if v.Here {
+			if v.Here { // present or represented
 				nonVoterWeight += v.Weight
 			}
 		case eventv1.Choice_CHOICE_ABSTAIN:
@@ -115,7 +116,7 @@ func (p *Poll) Count(choiceOf func(i int) eventv1.Choice) *Count {
 		}
 	}
 
-	return p.explainCount(p.sumBallots(choiceOf), abstainByThreshold, nonVoterWeight)
+	return p.buildBreakdown(p.sumBallots(choiceOf), abstainByThreshold, nonVoterWeight)
 }
 
 // CountOfTotals returns the quorums and thresholds of a vote, with the numbers that were reached. It is for votes where
@@ -142,25 +143,26 @@ func (p *Poll) CountOfTotals(reported *eventv1.TallyReported) *Count {
 		}
 	}
 
-	return p.explainCount(totals, abstainByThreshold, nonVoterWeight)
+	return p.buildBreakdown(totals, abstainByThreshold, nonVoterWeight)
 }
 
-// explainCount compares the vote totals with each quorum and threshold of the rule. abstentions holds the abstaining
+// buildBreakdown compares the vote totals with each quorum and threshold of the rule. abstentions holds the abstaining
 // weight for each threshold. nonVoterWeight is the weight of the voters who were present but cast no ballot.
-func (p *Poll) explainCount(totals *voteTotals, abstentions []uint64, nonVoterWeight uint64) *Count {
+func (p *Poll) buildBreakdown(totals *voteTotals, abstentions []uint64, nonVoterWeight uint64) *Count {
 	count := &Count{Needed: p.quorumNeeded(), Present: p.attendance(), Quorate: p.quorate}
 	count.Quorums = p.constituencyQuorums()
 	anyTied, anyFailed := false, false
 	for k, threshold := range p.thresholds {
 		weightFor, weightAgainst := totals.weightFor[k], totals.weightAgainst[k]
+		// Of is the set of constituencies that the threshold counts. Base is the weight that it is measured against.
 		row := ConditionCount{Of: threshold.constituencies, For: weightFor, Against: weightAgainst, Abstain: abstentions[k]}
 		switch p.rule.GetMethod() {
 		case eventv1.Method_METHOD_SOLE:
 			row = soleDeciderCount(totals.soleDeciderChoice)
 		case eventv1.Method_METHOD_CONSENT, eventv1.Method_METHOD_CONSENSUS:
 			row.Base = totals.tally.For + totals.tally.Against + totals.tally.Abstain + nonVoterWeight
-			everyoneAnswered := totals.ballotCount > 0 && totals.presentNonVoters == 0
-			row.Passed = everyoneAnswered && weightAgainst == 0
+			allPresentVoted := totals.ballotCount > 0 && totals.presentNonVoters == 0
+			row.Passed = allPresentVoted && weightAgainst == 0
 		default:
 			row.Base = threshold.baseWeight(weightFor, weightAgainst)
 			row.Needed = threshold.neededWeight(row.Base)
@@ -174,7 +176,7 @@ func (p *Poll) explainCount(totals *voteTotals, abstentions []uint64, nonVoterWe
 	}
 	count.Tie = anyTied && !anyFailed
 
-	// These two requirements count people instead of weights.
+	// addHeadCount appends a condition that counts people instead of voting weights.
 	addHeadCount := func(inFavour, needed, outOf int) {
 		count.Conditions = append(count.Conditions, ConditionCount{
 			For: uint64(inFavour), Base: uint64(outOf), Needed: uint64(needed), Passed: inFavour >= needed,
@@ -204,7 +206,7 @@ func soleDeciderCount(deciderChoice eventv1.Choice) ConditionCount {
 // threshold is a share, such as that of all votes cast.
 func (t *pollThreshold) neededWeight(base uint64) uint64 {
 	switch t.kind {
-	case atLeastVotes:
+	case atLeastWeight:
 		return t.minWeight
 	case atLeastShare:
 		return uint64(shareOf(t.numerator, base, t.denominator))
@@ -215,7 +217,8 @@ func (t *pollThreshold) neededWeight(base uint64) uint64 {
 	}
 }
 
-// constituencyQuorums returns the quorums of individual constituencies, each with the number of voters present.
+// constituencyQuorums returns the minimum attendances of constituencies, each with the number of voters present. They
+// come from the rule's quorum and from its thresholds. A threshold can cover several constituencies, as in "a+b".
 func (p *Poll) constituencyQuorums() []QuorumCount {
 	var quorums []QuorumCount
 	neededByConstituency := p.rule.GetQuorum().GetConstituencies()
@@ -300,8 +303,8 @@ func (p *Poll) quorumNeeded() int {
 	if fraction := quorum.GetFraction(); fraction != nil {
 		everyVoter := func(int) bool { return true }
 		if total := p.countOrWeight(everyVoter); total > 0 {
-			neededByShare := shareOf(uint64(fraction.Numerator), uint64(total), uint64(fraction.Denominator))
-			needed = max(needed, int(neededByShare))
+			quorumFromFraction := shareOf(uint64(fraction.Numerator), uint64(total), uint64(fraction.Denominator))
+			needed = max(needed, int(quorumFromFraction))
 		}
 	}
 

@@ -45,8 +45,8 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // never posed
-	Posed                  // the question is posed; the charter can still change
+	Unknown   Phase = iota // the decision does not exist: its question was never put to the meeting
+	Posed                  // the question is on the table, and the terms of the vote can still change
 	Open                   // voters can cast ballots
 	Closed                 // there is an outcome
 	Struck                 // withdrawn from the minutes
@@ -67,19 +67,19 @@ type State struct {
 	FirstSeq uint64
 	// Charter holds the terms of the vote that are in force, including the group's default rule if that was applied.
 	Charter *eventv1.Charter
-	// CharterSeq is the log sequence of the commit that wrote the terms of the vote (Charter).
+	// CharterSeq is the log sequence of the commit that last set the terms of the vote, which are called its charter.
 	CharterSeq uint64
-	// Stated is the charter (the terms of the vote) as its author wrote it. It differs from the field Charter only
-	// after the group's default rule was filled in there.
+	// Stated holds the terms of the vote as their author wrote them. If they name no voting rule, the group's default
+	// rule is added to the field Charter, but not to Stated.
 	Stated *eventv1.Charter
-	// StandingSince is the start date of the group's default voting rule, if this decision uses that rule. It is nil
-	// otherwise, and if the rule has no start date.
+	// StandingSince is when the group's default ("standing") voting rule took effect. It is nil if this decision does
+	// not use that rule, or if the rule has no start date.
 	StandingSince *timestamppb.Timestamp
 	// RuleRecordedAt is when the rule was written to the event log. For imported minutes, that is after the meeting.
 	RuleRecordedAt time.Time
 	// Rewrites lists the corrections after the close that changed the voting rule or the votes, oldest first.
 	Rewrites []Rewrite
-	// Corrected lists all corrections of the decision after its vote closed, oldest first.
+	// Corrected is the history of corrections that were made after the vote closed, one entry each, oldest first.
 	Corrected []Rewrite
 	// Inquiries lists the questions that evaluators asked about this decision, oldest first.
 	Inquiries []Inquiry
@@ -89,7 +89,7 @@ type State struct {
 	Options []Option
 	// Winners holds the ids of the adopted options, and Tied the ids of the options in an unresolved tie.
 	Winners, Tied []string
-	// Lot is the random draw that breaks a tie, if the charter provides for one.
+	// Lot is the random tie-breaking draw (as in "drawing lots"), if the terms of the vote provide for one.
 	Lot Lot
 	// Ratifier is the name of the authority that must confirm the decision, if any.
 	Ratifier decider.Words
@@ -107,19 +107,20 @@ type State struct {
 	Reworded bool
 	// Electors is the current electorate. It is empty before voting opens.
 	Electors []*eventv1.Elector
-	// AtOpening is the electorate as it was when voting opened, including who was present then.
+	// AtOpening is a snapshot of the electorate from the moment when voting opened, including who was present.
 	AtOpening []*eventv1.Elector
-	// Joined lists the changes to the electorate during the vote, oldest first: people who joined, and people who
-	// declared their constituency (stakeholder group).
+	// Joined is the log of changes to the electorate during the vote, oldest first. Despite its name, it lists not only
+	// newcomers but also electors who declared their constituency (stakeholder group).
 	Joined []Joined
 	// Merged lists the duplicate participant ids that were merged into another id during the vote. See merged.go.
 	Merged   []Merged
 	OpenedAt time.Time
-	// SmallCells holds the privacy thresholds that applied at the opening. Smaller counts of people are not published.
+	// SmallCells holds the privacy thresholds from when voting opened. A count of fewer people (a "small cell" in
+	// statistics) is not published.
 	SmallCells disclosure.Thresholds
 	// OpenedSeq is the log sequence of the commit that opened the vote.
 	OpenedSeq uint64
-	// ShortAtOpening is true if the quorum was missed when voting opened. It must be met then and at the close.
+	// ShortAtOpening is true if attendance was short of the quorum when voting opened. The close is checked too.
 	ShortAtOpening bool
 	// ClosesAt is the deadline for ballots. It is zero if the vote has none.
 	ClosesAt time.Time
@@ -127,30 +128,31 @@ type State struct {
 	Ballots map[string]Ballot
 	// Advice holds the non-binding advice of the electors who were only consulted, by participant id.
 	Advice map[string]Ballot
-	// Secret holds the vote totals if the individual ballots are unknown. Despite its name, it is set not only for
-	// secret votes but also for imported minutes that give only totals.
+	// Secret holds the vote totals when the individual ballots are unknown. This happens in a secret vote, and when
+	// imported minutes give only totals.
 	Secret *eventv1.TallyReported
-	// SecretSeq is the log sequence of the commit that reported the totals in Secret.
+	// SecretSeq is the log sequence of the commit that reported the totals of a vote without individual ballots.
 	SecretSeq uint64
 	// Box identifies the ballot box of a secret vote that is held in Tavolo. It is nil for other votes. See secret.go.
 	Box *eventv1.Box
-	// Opened holds what was published about a secret vote after its ballot box was opened and counted. It is nil before
-	// that, and for other votes.
+	// Opened is the published result of a secret vote, named after the opening of its ballot box. It is nil until the
+	// ballots are counted, and for other votes.
 	Opened *eventv1.BoxOpened
 	// PaperCodes lists the printed one-time codes that were issued so that people without a device can vote in secret,
 	// oldest first. See paper.go.
 	PaperCodes []PaperCode
-	// Papers lists the anonymous voting tokens that were issued in a blind vote, oldest first. See blind.go.
+	// Papers has one record for each anonymous voting token (digital "ballot paper") issued, oldest first. See
+	// blind.go.
 	Papers []TakenPaper
-	// Unlocked is true once a secret vote with anonymous tokens has stopped issuing tokens and accepts ballots.
+	// Unlocked is true once the ballot box accepts ballots with anonymous tokens. No more tokens are issued then.
 	Unlocked bool
 	// Sources lists the questionnaires and focus groups on this agenda item that had closed when voting opened.
 	Sources []*eventv1.ConsultedSource
 	// StatedOutcome is the outcome according to imported minutes, if they give one.
 	StatedOutcome eventv1.Outcome
-	// Claimed is the outcome that was declared to be the group's consensus without any ballots, if any.
+	// Claimed is the outcome of a declared consensus: someone stated that all agree, without a vote. It is 0 otherwise.
 	Claimed eventv1.Outcome
-	// ClaimedSeq is the log sequence of the commit that declared a consensus without ballots.
+	// ClaimedSeq is the log sequence of the commit in which someone claimed that the group agrees, without a vote.
 	ClaimedSeq uint64
 	// Outcome, OutcomeReason and Tally are the result at the close. A later deferral does not change them; see
 	// State.Final.
@@ -160,7 +162,7 @@ type State struct {
 	ClosedAt      time.Time
 	// ClosedSeq is the log sequence of the commit that closed the vote.
 	ClosedSeq uint64
-	// Acts lists the objections and the steps that followed the vote, such as its implementation, oldest first.
+	// Acts lists the actions taken on the decision, oldest first: objections, confirmation, implementation and so on.
 	Acts []Act
 	// Disputed is true while any dispute about the minutes of this decision is open.
 	Disputed bool
@@ -178,7 +180,7 @@ type State struct {
 	Corrections int
 	// CorrectedBallots lists the ballots that were corrected after the close, oldest first. See claim.go.
 	CorrectedBallots []CorrectedBallot
-	// CorrectedBecause lists the reasons that were given for corrections of the decision, oldest first.
+	// CorrectedBecause is the list of reasons given for correcting the decision, as encrypted texts, oldest first.
 	CorrectedBecause []decider.Words
 	// Repeats is the full id of an earlier decision whose question is asked again here, or empty for a new question.
 	Repeats string
@@ -192,11 +194,11 @@ type State struct {
 	CancelledBecause decider.Words
 	// KeyLost is true if a secret vote was cancelled because the key that decrypts its ballots was lost.
 	KeyLost bool
-	// Removed lists the earlier votes under this decision id that were withdrawn from the minutes, oldest first.
+	// Removed lists the times when a vote on this decision was opened and then deleted from the minutes, oldest first.
 	Removed []Removal
 	// RemovedMembers lists the people who were expelled from the group shortly before voting opened.
 	RemovedMembers []string
-	// MinutesSeq is the log sequence of the last commit that changed what the minutes say about the decision.
+	// MinutesSeq is the log sequence of the last commit that changed this decision's entry in the meeting minutes.
 	MinutesSeq uint64
 
 	// sessionSeqAtOpening is the log sequence of the session's last commit when voting opened. It is 0 if the
@@ -208,40 +210,42 @@ type State struct {
 	departed map[string]bool
 	// tracksPresence is true once the session or imported minutes have recorded any arrival or departure.
 	tracksPresence bool
-	// electorIndex maps participant ids to indexes in Electors. It may lack up to maxUnindexed new electors.
+	// electorIndex maps participant ids to indexes in Electors. The newest electors may be missing from it.
 	electorIndex Places
-	// room holds the meeting's attendance and the group's membership. It is set only on copies made by withEvents.
+	// room is the meeting's attendance and the group's membership. It is nil in stored states; withEvents sets it.
 	room *Room
-	// questionReplaced is true if a decision by consent was amended, so that Proposal is shown instead of Question.
+	// questionReplaced is true if pages must show the amended text (Proposal) instead of the original Question. This
+	// happens only in decisions by consent.
 	questionReplaced bool
-	// requestOverrides holds the changes that facilitators made to the request for the management's confirmation: who
+	// confirmationEdits holds the changes that facilitators made to the request for the management's confirmation: who
 	// answers, the due date and the link.
-	requestOverrides Request
+	confirmationEdits ConfirmationRequest
 	// missedDeadline is the due date in the last DeadlineMissed event, so that each deadline is reported only once.
 	missedDeadline string
-	// isImported is true if the vote was opened by imported minutes.
+	// isImported is true if the vote comes from an import of meeting minutes.
 	isImported bool
 	// unnamedElectors has a placeholder elector for each voter whom imported minutes count but do not name.
 	unnamedElectors []*eventv1.Elector
-	// hasRevokedProxy marks members who revoked their proxy without voting. Facilitators cannot enter another.
+	// hasRevokedProxy marks members who revoked their proxy without voting. Facilitators cannot give them a new proxy.
 	hasRevokedProxy map[string]bool
 	// heldInTavolo is true if the vote was held live in Tavolo rather than imported. It survives corrections.
 	heldInTavolo bool
-	// signedBeforeCorrection holds, by voter, the ballots that were cast while signed in before the last correction.
-	signedBeforeCorrection map[string]Ballot
+	// ballotsBeforeCorrection holds, by voter, the ballots as they were before the decision was last corrected. It
+	// includes only the ballots that signed-in users cast.
+	ballotsBeforeCorrection map[string]Ballot
 	// secretOptionResult is the result of a secret choice among options, which cannot be recounted from Ballots.
 	secretOptionResult *options.Result
 	// secretClosingEvent is the event that closed a secret vote. Corrections keep it, and must not change its result.
 	secretClosingEvent *eventv1.VotingClosed
 }
 
-// Removal records that a vote was opened and later withdrawn from the minutes. It is kept only for reporting.
+// Removal records that someone deleted a vote from the meeting minutes after voting had opened. It is only reported.
 type Removal struct {
-	// At is when the vote was withdrawn.
+	// At is when the vote was removed from the minutes.
 	At time.Time
-	// Item is the id of the vote's agenda item.
+	// Item is the id of the agenda item from whose minutes the vote was removed.
 	Item string
-	// OpenedSeq and Seq are the log sequences of the commits that opened and withdrew the vote.
+	// OpenedSeq is the log sequence of the vote's opening. Seq is the log sequence of its removal from the minutes.
 	OpenedSeq, Seq uint64
 }
 
@@ -258,15 +262,16 @@ func (s *State) Clone() *State {
 // isBeforeVoting reports whether the question has been posed but voting has not opened yet.
 func (s *State) isBeforeVoting() bool { return s.Phase == Posed }
 
-// exists reports whether the question has been posed and was not withdrawn from the minutes afterwards.
+// exists reports whether the decision has been created and has not been removed ("struck") from the minutes since.
 func (s *State) exists() bool { return s.Phase != Unknown && s.Phase != Struck }
 
 // hasText reports whether a command's free-text field was filled in. Such texts arrive encrypted ("sealed").
 func hasText(t *commandv1.Text) bool { return t.GetSealed() != nil }
 
-// Capacity describes a participant's position in a group: their constituency (stakeholder group), and whether the
-// department employs them.
+// Capacity is a participant's affiliation, as in "attends in the capacity of a nurse". It says which stakeholder group
+// they belong to, and whether the department employs them.
 type Capacity struct {
+	// Constituency is the code of the participant's stakeholder group, such as "user" or "professional".
 	Constituency         string
 	EmployedByDepartment bool
 	// SpeaksFor is set if the participant is an organisation. It lists the codes of the constituencies (stakeholder
@@ -274,21 +279,23 @@ type Capacity struct {
 	SpeaksFor string
 }
 
-// Sides returns the codes of the constituencies (stakeholder groups) that an organisation represents.
+// Sides returns the stakeholder groups that the participant speaks for, if the participant is an organisation.
 func (c Capacity) Sides() []string { return strings.Fields(c.SpeaksFor) }
 
-// copyTo copies the participant's constituency, employment and represented groups into an elector.
+// copyTo copies a participant's affiliation c into an elector: their own stakeholder group, their employment, and the
+// groups that they speak for (Sides).
 func (c Capacity) copyTo(e *eventv1.Elector) {
 	e.Constituency, e.EmployedByDepartment, e.SpeaksFor = c.Constituency, c.EmployedByDepartment, c.Sides()
 }
 
-// Roll looks up a participant's constituency and employment in the group's roster. It returns false if not enrolled.
+// Roll is a lookup function for a group's membership roll. It returns a participant's stakeholder group and employment
+// (their Capacity), or false if they are not enrolled.
 type Roll func(participant string) (Capacity, bool)
 
 // Decide returns the events that a command produces, or refuses the command. It does not modify s. The events are dated
-// now, unless the command has its own occurred_at.
+// now, unless the command has its own occurred_at. roster looks up the group's members.
 //
-// Deprecated: use DecideIn.
+// Deprecated: use DecideIn, which also takes the meeting's attendance (a Room).
 func Decide(s *State, cmd *commandv1.Command, roster Roll, now time.Time) ([]*eventv1.Event, error) {
 	return DecideIn(s, cmd, Room{Roll: roster}, now)
 }
@@ -351,11 +358,12 @@ func decide(
 		return nil, decider.Refuse("decision/cancelled")
 	}
 
-	return decideVote(s, cmd, room, at)
+	return dispatchCommand(s, cmd, room, at)
 }
 
-// decideVote dispatches a command to its handler. The decision must exist and must not be cancelled.
-func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
+// dispatchCommand passes a command to its handler. The decision must exist and must not be cancelled. room.Roll
+// looks up the group's members, and cmd.Box carries the ballot box data of a secret vote.
+func dispatchCommand(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	emit := decider.Emitter(at)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WriteCharter:
@@ -373,7 +381,7 @@ func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Tim
 	case *commandv1.Command_DrawLot:
 		return drawLot(s, c.DrawLot, at)
 	case *commandv1.Command_CastSecretBallot:
-		return nil, castSecretBallot(s, c.CastSecretBallot, cmd.Actor, at)
+		return nil, castSecretBallot(s, c.CastSecretBallot, cmd.Actor, at) // no event: the ballot is stored elsewhere
 	case *commandv1.Command_TakeBallotPaper:
 		return takeBallotPaper(s, c.TakeBallotPaper, cmd.Actor, at)
 	case *commandv1.Command_UnlockBox:
@@ -393,7 +401,7 @@ func decideVote(s *State, cmd *commandv1.Command, room Room, at *timestamppb.Tim
 	case *commandv1.Command_ClaimConsensus:
 		return emit(claimConsensus(s, c.ClaimConsensus))
 	case *commandv1.Command_CloseVoting:
-		return closeVoting(s, c.CloseVoting, cmd.Box.GetDrawn(), cmd.Actor, at)
+		return closeVoting(s, c.CloseVoting, cmd.Box.GetDrawn(), cmd.Actor, at) // Drawn: the decrypted secret ballots
 	case *commandv1.Command_RecordAct:
 		return emit(recordAct(s, c.RecordAct, cmd.Actor, room.Roll))
 	case *commandv1.Command_RequestConfirmation:
@@ -438,27 +446,27 @@ func pose(s *State, c *commandv1.PoseDecision) (proto.Message, error) {
 	return &eventv1.DecisionPosed{Item: s.Item, Question: encryptedQuestion, Repeats: s.Repeats}, nil
 }
 
-// foldWithdrawal resets a decision that was withdrawn ("struck") from the minutes. If voting had opened, the vote is
+// foldRemoval resets a decision that was removed ("struck") from the minutes. If voting had opened, the removal is
 // added to s.Removed for reporting.
-func (s *State) foldWithdrawal(at time.Time, f decider.Fact) {
-	removedVotes := s.Removed
-	// Importing the minutes again also withdraws the decision. That is reported only if people voted while signed in.
-	isPlainReimport := isImport(f.Actor) && s.signedInBallots() == nil
-	if votingHadOpened := s.OpenedSeq != 0; votingHadOpened && !isPlainReimport {
+func (s *State) foldRemoval(at time.Time, f decider.Fact) {
+	removalHistory := s.Removed
+	// A repeated import first removes the old decision. That is harmless unless signed-in users had voted on it.
+	isHarmlessReimport := isImport(f.Actor) && s.signedInBallots() == nil
+	if votingHadOpened := s.OpenedSeq != 0; votingHadOpened && !isHarmlessReimport {
 		removal := Removal{At: at, Item: s.Item, OpenedSeq: s.OpenedSeq, Seq: f.Seq}
-		removedVotes = append(slices.Clone(removedVotes), removal)
+		removalHistory = append(slices.Clone(removalHistory), removal)
 	}
 
-	*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removedVotes}
+	*s = State{Phase: Struck, Corrections: s.Corrections, FirstSeq: s.FirstSeq, Removed: removalHistory}
 }
 
 // checkEnrolled returns an error for the first participant who is not enrolled in the group. It skips empty ids.
-func checkEnrolled(roster Roll, participants ...string) error {
+func checkEnrolled(lookUpMember Roll, participants ...string) error {
 	for _, participant := range participants {
 		if participant == "" {
 			continue
 		}
-		if _, enrolled := roster(participant); !enrolled {
+		if _, enrolled := lookUpMember(participant); !enrolled {
 			return decider.Refuse("decision/not-enrolled", "participant", participant)
 		}
 	}
@@ -479,9 +487,9 @@ func evolve(s *State, f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DecisionPosed:
-		posed := e.DecisionPosed
+		newQuestion := e.DecisionPosed
 		s.Phase, s.PosedAt, s.PosedSeq, s.FirstSeq = Posed, at, f.Seq, cmp.Or(s.FirstSeq, f.Seq)
-		s.Item, s.Question, s.Repeats = posed.Item, f.Words("question", posed.Question), posed.Repeats
+		s.Item, s.Question, s.Repeats = newQuestion.Item, f.Words("question", newQuestion.Question), newQuestion.Repeats
 	case *eventv1.Event_CharterWritten:
 		s.foldCharter(e.CharterWritten, f)
 	case *eventv1.Event_StandingRuleApplied:
@@ -499,9 +507,9 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ElectorMerged:
 		s.foldMerge(e.ElectorMerged)
 	case *eventv1.Event_ElectorSplit:
-		s.foldSplit(e.ElectorSplit.Participant)
+		s.foldUnmerge(e.ElectorSplit.Participant)
 	case *eventv1.Event_CapacityNoted:
-		s.foldCapacity(e.CapacityNoted, f)
+		s.foldAffiliation(e.CapacityNoted, f) // an elector declared their stakeholder group
 	case *eventv1.Event_ProxyGiven:
 		s.foldProxy(e.ProxyGiven.Elector)
 	case *eventv1.Event_ProxyTakenBack:
@@ -511,9 +519,9 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_AdviceGiven:
 		s.foldAdvice(e.AdviceGiven, f)
 	case *eventv1.Event_TallyReported:
-		s.Secret, s.SecretSeq = e.TallyReported, f.Seq // Secret holds any reported totals
+		s.Secret, s.SecretSeq = e.TallyReported, f.Seq // the totals, also of a non-secret vote
 	case *eventv1.Event_ConsensusClaimed:
-		s.Claimed, s.ClaimedSeq = e.ConsensusClaimed.Outcome, f.Seq
+		s.Claimed, s.ClaimedSeq = e.ConsensusClaimed.Outcome, f.Seq // a consensus declared without ballots
 	case *eventv1.Event_VotingClosed:
 		s.foldClose(e.VotingClosed, f)
 	case *eventv1.Event_SourcesConsulted:
@@ -523,7 +531,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_PaperCodeTakenBack:
 		s.revokePaperCodes(e.PaperCodeTakenBack.Participant)
 	case *eventv1.Event_BallotPaperTaken:
-		s.foldPaperTaken(e.BallotPaperTaken, f)
+		s.foldTokenIssued(e.BallotPaperTaken, f) // "ballot paper": an anonymous voting token
 	case *eventv1.Event_BoxUnlocked:
 		s.Unlocked = true
 	case *eventv1.Event_LotDrawn:
@@ -543,7 +551,7 @@ func evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_DecisionCorrected:
 		s.foldCorrection(e.DecisionCorrected, f)
 	case *eventv1.Event_DecisionStruck:
-		s.foldWithdrawal(at, f)
+		s.foldRemoval(at, f)
 	case *eventv1.Event_MinutesContested, *eventv1.Event_SettlementProposed, *eventv1.Event_SettlementDeclined,
 		*eventv1.Event_DisputeSettled, *eventv1.Event_BallotClaimAnswered:
 		s.foldDispute(f)
@@ -570,10 +578,11 @@ func (s *State) updateOpeningQuorum() {
 	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.pollAtOpening().hasEnoughPresent()
 }
 
-// Poll returns the Poll that counts this vote, built from its rule and its current electorate.
+// Poll returns the calculator for this vote's outcome, built from its rule and its current electorate. The electorate
+// includes placeholders for voters whom imported minutes count but do not name.
 func (s *State) Poll() *Poll {
 	poll := NewPoll(s.Charter.GetRule(), s.withUnnamedVoters(s.Electors))
-	if s.ShortAtOpening { // the quorum must also have been met when voting opened
+	if s.ShortAtOpening { // attendance was short of the quorum when voting opened
 		poll.quorate = false
 	}
 

@@ -21,16 +21,16 @@ import (
 // Several people may contest one decision, each for themselves. No role is derived while a dispute is open.
 // Corrections do not end disputes, and a contested decision cannot be struck.
 
-// LapsesAfter is how long the author of a dispute has to answer a proposed settlement. After that, the dispute ends.
+// LapsesAfter is the time after which a dispute expires if its author does not answer a proposed settlement.
 const LapsesAfter = 30 * 24 * time.Hour
 
 // Dispute is a participant's objection to the minutes of a decision, with its settlement.
 type Dispute struct {
 	// By is the participant who raised the dispute. SettledBy is the author of the settlement that ended it.
 	By, SettledBy string
-	// Text is the complaint. How is the text of the settlement that ended the dispute.
+	// Text is the complaint about the minutes. How describes how the dispute was settled. Both are encrypted.
 	Text, How decider.Words
-	// At is when the dispute ended. It is zero while the dispute is open.
+	// At is the end time of the dispute, or zero while it is open. The start time is Since.
 	At time.Time
 	// Since is when the dispute was raised.
 	Since time.Time
@@ -46,24 +46,24 @@ type Dispute struct {
 	ProposedSeq uint64
 	// Declined is true if the participant who raised the dispute rejected the proposed settlement.
 	Declined bool
-	// Answer is the reply to the proposed settlement from the participant who raised the dispute.
+	// Answer is the encrypted text with which the dispute's author replied to the proposed settlement.
 	Answer decider.Words
 	// End says how the dispute ended: agreed, withdrawn or lapsed.
 	End eventv1.DisputeEnd
 	// Earlier lists the proposed settlements that were replaced or declined, oldest first.
 	Earlier []Settlement
-	// Claim is set if the dispute asks to correct its author's ballot, and nil otherwise. See claim.go.
+	// Claim is the author's request to correct their own ballot. It is nil if the dispute is about something else.
 	Claim *Claim
 	// isImported is true if the dispute comes from imported minutes. An import may end only such disputes.
 	isImported bool
 }
 
-// Settlement is a superseded proposal for settling a dispute.
+// Settlement is a history entry: an earlier offer to settle a dispute, which was declined or replaced by a newer one.
 type Settlement struct {
 	// By is the participant who made the proposal.
 	By string
-	At time.Time
-	// Text is the proposal, and Answer is the reply if the proposal was declined.
+	At time.Time // when the settlement was proposed
+	// Text is the offer to settle the dispute. Answer is the complainant's reply if they declined. Both are encrypted.
 	Text, Answer decider.Words
 	Declined     bool
 }
@@ -113,30 +113,30 @@ func contestMinutes(s *State, c *commandv1.ContestMinutes, actor *eventv1.Actor,
 		return nil, decider.Refuse("decision/already-contested")
 	}
 
-	claim, err := s.checkClaim(c, actor)
+	ballotCorrection, err := s.checkClaim(c, actor)
 	if err != nil {
 		return nil, err
 	}
 
-	return &eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: claim}, nil
+	return &eventv1.MinutesContested{By: c.By, Text: c.Text.GetSealed(), Ballot: ballotCorrection}, nil
 }
 
 // settleDispute handles the SettleDispute command for a dispute about the minutes. If the dispute's author sends the
 // command, the dispute ends. If anyone else sends it, it only proposes a settlement.
 func settleDispute(s *State, c *commandv1.SettleDispute, actor *eventv1.Actor, roster Roll) (proto.Message, error) {
 	actorID := actor.GetParticipant()
-	i := s.disputeIndex(c.ContestedBy) // ContestedBy is the dispute's author
+	targetIndex := s.disputeIndex(c.ContestedBy) // the command selects a dispute by who raised it
 	if ownIndex := s.disputeIndex(actorID); c.ContestedBy == "" && ownIndex >= 0 {
-		i = ownIndex // if the command names no dispute, prefer the actor's own
+		targetIndex = ownIndex // if the command names no dispute, prefer the actor's own
 	}
-	if i < 0 {
+	if targetIndex < 0 {
 		return nil, decider.Refuse("decision/not-contested")
 	}
 	if err := checkEnrolled(roster, c.By); err != nil {
 		return nil, err
 	}
 
-	dispute := s.Disputes[i]
+	dispute := s.Disputes[targetIndex]
 	isAuthor := actorID != "" && actorID == dispute.By
 	switch {
 	case !isAuthor:
@@ -206,8 +206,8 @@ func (s *State) importMayEndDispute(authorID string, actor *eventv1.Actor) bool 
 	return hasDispute && s.Disputes[i].isImported && isImport(actor)
 }
 
-// ownDispute returns the open dispute that authorID raised. It returns an error unless the actor is that participant,
-// or an import that may end the dispute.
+// ownDispute returns the open dispute that authorID raised. It returns an error unless the actor is that participant.
+// As an exception, the program that imports minutes may act on disputes that were imported.
 func (s *State) ownDispute(authorID string, actor *eventv1.Actor) (Dispute, error) {
 	i := s.disputeIndex(authorID)
 	isAuthor := authorID != "" && authorID == actor.GetParticipant()
@@ -228,8 +228,8 @@ func (s *State) foldDispute(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_MinutesContested:
 		authorID := e.MinutesContested.By
-		text := f.Words("text", e.MinutesContested.Text).By(authorID)
-		dispute := Dispute{By: authorID, Text: text, Since: at, Seq: f.Seq, isImported: isImport(f.Actor)}
+		encryptedComplaint := f.Words("text", e.MinutesContested.Text).By(authorID) // By sets the text's author
+		dispute := Dispute{By: authorID, Text: encryptedComplaint, Since: at, Seq: f.Seq, isImported: isImport(f.Actor)}
 		if claimedBallot := e.MinutesContested.Ballot; claimedBallot != nil { // the author disputes their own ballot
 			dispute.Claim = &Claim{Choice: claimedBallot.Choice, Selection: claimedBallot.Selection}
 			if actorID := f.Actor.GetParticipant(); actorID != authorID { // entered on the author's behalf
@@ -260,14 +260,15 @@ func (s *State) foldDispute(f decider.Fact) {
 	s.setDisputes(openDisputes)
 }
 
-// withSettlement returns a copy of the dispute, marked as ended by the event e.
+// withSettlement returns a copy of the dispute, marked as ended by the event e. In the copy, End says why it ended, How
+// is the text of the settlement, and Answer is the author's reply to that settlement.
 func (d Dispute) withSettlement(e *eventv1.DisputeSettled, f decider.Fact) Dispute {
 	d.At, d.End = f.Event.OccurredAt.AsTime(), e.End
 	text := f.Words("text", e.Text)
 
 	if d.Declined { // the dispute's author had declined the last proposed settlement
 		d.archiveProposal()
-		if e.End != eventv1.DisputeEnd_DISPUTE_END_AGREED { // and did not accept it after all, so clear it
+		if e.End != eventv1.DisputeEnd_DISPUTE_END_AGREED { // clear the proposal unless it was accepted after all
 			d.ProposedBy, d.Proposal, d.ProposedAt, d.ProposedSeq = "", decider.Words{}, time.Time{}, 0
 		}
 	}

@@ -23,33 +23,34 @@ import (
 // events of the session. With its next command, the decision copies them into events of its own (attendanceEvents), so
 // that its electorate can be rebuilt from the decision's events alone.
 
-// Room holds what a decision needs to know about its group and its meeting, mainly the membership and the attendance.
+// Room is a snapshot of a decision's surroundings: who belongs to the group, who is in the meeting room, and the
+// group's settings.
 type Room struct {
-	// Roll looks up a participant's constituency and employment in the group.
+	// Roll is the group's membership lookup. It returns a participant's stakeholder group and employment.
 	Roll Roll
-	// Members lists the group's current members, in order of enrolment. Former lists those whose membership ended.
-	Members []string
-	Former  []FormerMember
-	// Seats lists the people who came to the session, in order of arrival. It omits expected people who never came.
+	// Members lists the group's current members, in order of enrolment.
+	Members       []string
+	FormerMembers []FormerMember // the people whose membership of the group has ended
+	// Seats is the meeting's attendance list, in order of arrival. It omits expected people who never came.
 	Seats []Attendance
-	// Merged maps each duplicate participant id of a person to that person's first participant id.
+	// Merged is for people who enrolled twice. It maps the duplicate participant id to the original id.
 	Merged map[string]string
-	// Split holds the participants whose mistaken merge with another participant was undone. It maps each participant
-	// id to the log sequence of the commit that undid the merge.
+	// Split records undone merges: two ids were taken for one person by mistake, and then separated again. It maps the
+	// participant id to the log sequence of the separation.
 	Split map[string]uint64
-	// Places maps participant ids to indexes in Seats. If it is nil, Seats is searched linearly.
+	// Places is an optional index of the attendance list (Seats): it maps participant ids to positions. It may be nil.
 	Places Places
-	// AsOf is the log sequence of the session's last commit. If it is 0, the attendance is unknown and the electorate
-	// is used as listed.
+	// AsOf is the log sequence at which the attendance was read: the session's last commit. If it is 0, the attendance
+	// is unknown and does not affect who may vote.
 	AsOf uint64
-	// Over is true if the session has ended. No more people can arrive, and voters need not be present to take part in
-	// a vote that is still open.
+	// Over is true if the meeting has ended, so that nobody can arrive any more. A vote with its own deadline can
+	// outlast the meeting, and people may then vote remotely.
 	Over bool
-	// StandingRule returns the group's default voting rule at a given time, or nil. The function itself may be nil.
+	// StandingRule looks up the group's default voting rule at a given time. The function and its result may be nil.
 	StandingRule func(at time.Time) *StandingRule
 	// Chair is the participant who chairs the session, or empty.
 	Chair string
-	// SmallCells holds the group's privacy thresholds. Smaller counts of people are not published.
+	// SmallCells holds the privacy thresholds. A count of fewer people (a "small cell" in statistics) is not published.
 	SmallCells disclosure.Thresholds
 }
 
@@ -64,23 +65,26 @@ type Attendance struct {
 	At time.Time
 }
 
-// Joined records that an elector joined the electorate, or declared their constituency, while voting was open.
+// Joined is one change to the electorate during a vote: a newcomer, or an elector declaring their stakeholder group.
 type Joined struct {
 	Participant string
 	// Seq is the log sequence of the commit that added or changed the elector.
 	Seq uint64
-	// Was is the elector's entry from before they declared their constituency. It is nil if the elector newly joined.
+	// Was is the elector's previous record, from before they declared their stakeholder group. It is nil for a
+	// newcomer.
 	Was *eventv1.Elector
 }
 
-// isAttendanceKnown reports whether r includes the attendance of a meeting.
+// isAttendanceKnown reports whether r includes a meeting's attendance. AsOf, the log sequence at which the attendance
+// was read, is 0 otherwise.
 func (r *Room) isAttendanceKnown() bool { return r.AsOf != 0 }
 
-// isPresent reports whether the participant is at the meeting now, under their own id or a merged duplicate id.
+// isPresent reports whether the participant is at the meeting now, under their own id or a duplicate id. r.Merged maps
+// duplicate ids to original ids. Without an index, the attendance list is searched linearly.
 func (r *Room) isPresent(participant string) bool {
-	attendees, attendeeIndexByID := r.Seats, r.Places
-	isPresentDuplicate := func(a Attendance) bool { return a.Here && r.Merged[a.Participant] == participant }
-	if len(r.Merged) > 0 && slices.ContainsFunc(attendees, isPresentDuplicate) {
+	attendees, attendeeIndexByID := r.Seats, r.Places // the attendance list, and its optional index
+	attendsUnderOtherID := func(a Attendance) bool { return a.Here && r.Merged[a.Participant] == participant }
+	if len(r.Merged) > 0 && slices.ContainsFunc(attendees, attendsUnderOtherID) {
 		return true
 	}
 
@@ -110,27 +114,28 @@ func admitsLatecomers(c *eventv1.Charter) bool {
 	return rule == eventv1.ElectorateRule_ELECTORATE_RULE_HERE || rule == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
 }
 
-// newElector builds the electorate entry for a participant. It copies their entry in the planned electorate or, if they
-// have none, uses the charter's defaults. It returns nil if the participant is not enrolled or the plan excludes them.
-func (s *State) newElector(participant string, present bool, roster Roll) *eventv1.Elector {
-	capacity, enrolled := roster(participant)
+// newElector builds the elector record for a participant. It copies their record from the planned electorate or, if
+// they have none, uses the vote's defaults. It returns nil if the participant is not enrolled or the plan excludes
+// them.
+func (s *State) newElector(participant string, present bool, lookUpMember Roll) *eventv1.Elector {
+	affiliation, enrolled := lookUpMember(participant)
 	if !enrolled {
 		return nil
 	}
 
 	elector := &eventv1.Elector{
-		Participant: participant, Standing: defaultVotingRight(s.Charter, capacity.Constituency), Weight: 1,
+		Participant: participant, Standing: defaultVotingRight(s.Charter, affiliation.Constituency), Weight: 1,
 	}
 	if plannedEntry := findElector(s.Planned, participant); plannedEntry != nil {
 		elector = proto.CloneOf(plannedEntry)
-		elector.Proxy = nil // a planned proxy applied only while they were absent
+		elector.Proxy = nil // the plan gave them a proxy only because it expected them to be absent
 	}
 
 	if isExcluded(elector) {
 		return nil
 	}
 
-	capacity.copyTo(elector) // constituency and employment
+	affiliation.copyTo(elector) // constituency and employment
 	elector.Present = present
 	return elector
 }
@@ -158,18 +163,18 @@ func defaultVotingRight(c *eventv1.Charter, constituency string) eventv1.Standin
 	return eventv1.Standing_STANDING_BINDING_VOTE
 }
 
-// expectedElectorate returns the electorate that follows from the meeting's current attendance (room). The listed
-// electors come first, with their presence updated. Everyone else whom the vote admits is appended. Former members and
-// duplicate ids are left out.
-func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
-	listed = room.withoutFormer(mergeElectors(listed, room))
+// expectedElectorate updates a preliminary list of electors with the meeting's current attendance (room). It refreshes
+// their presence, and leaves out former members and duplicate ids. If the vote is open to everyone present or to the
+// whole group, it appends the attendees or members who are missing from the list.
+func (s *State) expectedElectorate(preliminary []*eventv1.Elector, room Room) []*eventv1.Elector {
+	preliminary = room.withoutFormer(mergeElectors(preliminary, room))
 	if !room.isAttendanceKnown() || !admitsLatecomers(s.Charter) {
-		return listed
+		return preliminary
 	}
 
 	var electorate []*eventv1.Elector
 	seen := map[string]bool{}
-	for _, e := range listed {
+	for _, e := range preliminary {
 		elector := proto.CloneOf(e)
 		elector.Present = room.isPresent(e.Participant)
 		if elector.Present {
@@ -180,7 +185,7 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 	}
 
 	addElector := func(participant string) {
-		if seen[participant] || room.isFormer(participant) {
+		if seen[participant] || room.isExMember(participant) {
 			return
 		}
 		seen[participant] = true
@@ -204,11 +209,11 @@ func (s *State) expectedElectorate(listed []*eventv1.Elector, room Room) []*even
 	return electorate
 }
 
-// openingElectorate returns the electorate with which the vote would open now, given the meeting's attendance (room).
-// It omits people who are excluded from the vote. If only those present may vote, it also omits absent people who gave
-// no proxy.
-func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*eventv1.Elector {
-	electorate := s.expectedElectorate(listed, room)
+// openingElectorate returns the electorate with which the vote would open now, given a preliminary list of electors and
+// the meeting's attendance (room). If the electorate follows the attendance, it omits people who are excluded from the
+// vote. If only those present may vote, it also omits absent people who gave no proxy.
+func (s *State) openingElectorate(preliminary []*eventv1.Elector, room Room) []*eventv1.Elector {
+	electorate := s.expectedElectorate(preliminary, room)
 	electorate = withoutUnusableProxies(electorate, &room)
 	if !room.isAttendanceKnown() || !admitsLatecomers(s.Charter) {
 		return electorate
@@ -221,8 +226,9 @@ func (s *State) openingElectorate(listed []*eventv1.Elector, room Room) []*event
 	})
 }
 
-// attendanceEvents returns the events that bring the electorate up to date with the meeting (room): merges of duplicate
-// participants, departures, returns, and new arrivals.
+// attendanceEvents returns the events that bring the electorate up to date with the meeting's attendance list
+// (room.Seats): merges of duplicate participants, departures, returns, and new arrivals. It compares log sequences to
+// find the arrivals and departures that this vote has not recorded yet.
 func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
 	if events = s.mergeEvents(room, at); len(events) > 0 {
 		s = s.withEvents(events, room)
@@ -236,8 +242,8 @@ func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events [
 			continue
 		}
 
-		participant := room.canonicalID(attendee.Participant)
-		if hasEvent[participant] || attendee.Seq <= s.attendanceSeq(participant) { // already recorded
+		participant := room.canonicalID(attendee.Participant)                        // if enrolled twice, the first id
+		if hasEvent[participant] || attendee.Seq <= s.lastPresenceSeq(participant) { // already recorded
 			continue
 		}
 		if change := s.attendanceChange(participant, attendee, &room); change != nil {
@@ -246,22 +252,23 @@ func (s *State) attendanceEvents(room Room, at *timestamppb.Timestamp) (events [
 		}
 	}
 
-	return append(events, s.splitEvents(room, hasEvent, at)...)
+	return append(events, s.rejoinEvents(room, hasEvent, at)...)
 }
 
 // attendanceChange returns the event that records a participant's arrival or departure in this vote: PresenceNoted for
-// an existing elector, or ElectorJoined for an admitted newcomer. It returns nil if nothing needs to change.
-func (s *State) attendanceChange(participant string, attendance *Attendance, room *Room) proto.Message {
+// an existing elector, or ElectorJoined for an admitted newcomer. It returns nil if nothing needs to change. The
+// event's RoomAsOf is the log sequence of the arrival or departure.
+func (s *State) attendanceChange(participant string, attendance *Attendance, meeting *Room) proto.Message {
 	isPresent := attendance.Here
-	if len(room.Merged) > 0 { // the person may still be present under a merged duplicate id
-		isPresent = room.isPresent(participant)
+	if len(meeting.Merged) > 0 { // the person may still be present under a merged duplicate id
+		isPresent = meeting.isPresent(participant)
 	}
 
 	switch elector := s.electorByID(participant); {
 	case elector != nil && elector.Present != isPresent:
 		return &eventv1.PresenceNoted{Participant: participant, Present: isPresent, RoomAsOf: attendance.Seq}
 	case elector == nil && admitsLatecomers(s.Charter):
-		if newcomer := s.newElector(participant, isPresent, room.Roll); newcomer != nil {
+		if newcomer := s.newElector(participant, isPresent, meeting.Roll); newcomer != nil {
 			return &eventv1.ElectorJoined{Elector: newcomer, RoomAsOf: attendance.Seq}
 		}
 	}
@@ -269,18 +276,18 @@ func (s *State) attendanceChange(participant string, attendance *Attendance, roo
 	return nil
 }
 
-// splitEvents returns an ElectorJoined event for each member who was mistakenly merged with another participant and was
-// separated ("split") again during the vote. It applies only to votes of the whole group. It skips the participants in
-// hasEvent, whose attendance already produced an event.
-func (s *State) splitEvents(room Room, hasEvent map[string]bool, at *timestamppb.Timestamp) (events []*eventv1.Event) {
-	wholeGroupVotes := s.Charter.GetElectorate().GetRule() == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
-	if len(room.Split) == 0 || !wholeGroupVotes {
+// rejoinEvents returns an ElectorJoined event for each member who was mistaken for a duplicate of another,
+// if that merge was undone during the vote (room.Split). It applies only to votes of the whole group. It skips the
+// participants in hasEvent, whose attendance already produced an event.
+func (s *State) rejoinEvents(room Room, hasEvent map[string]bool, at *timestamppb.Timestamp) (events []*eventv1.Event) {
+	allMembersMayVote := s.Charter.GetElectorate().GetRule() == eventv1.ElectorateRule_ELECTORATE_RULE_GROUP
+	if len(room.Split) == 0 || !allMembersMayVote {
 		return nil
 	}
 
 	for _, participant := range room.Members {
-		splitSinceOpening := room.Split[participant] > s.OpenedSeq
-		if !splitSinceOpening || hasEvent[participant] || s.electorByID(participant) != nil {
+		unmergedDuringVote := room.Split[participant] > s.OpenedSeq // Split: log sequence of undoing the merge
+		if !unmergedDuringVote || hasEvent[participant] || s.electorByID(participant) != nil {
 			continue
 		}
 		if elector := s.newElector(participant, room.isPresent(participant), room.Roll); elector != nil {
@@ -291,25 +298,26 @@ func (s *State) splitEvents(room Room, hasEvent map[string]bool, at *timestamppb
 	return events
 }
 
-// attendanceSeq returns the log sequence up to which this vote has recorded the participant's arrivals and departures.
-func (s *State) attendanceSeq(participant string) uint64 {
+// lastPresenceSeq returns the log sequence of the participant's last arrival or departure that this vote has recorded.
+// If there is none, it returns the sequence from when voting opened.
+func (s *State) lastPresenceSeq(participant string) uint64 {
 	if seq, noted := s.presenceSeq[participant]; noted {
 		return seq
 	}
 	return s.attendanceSeqAtOpening()
 }
 
-// attendanceSeqAtOpening returns the log sequence at which the attendance was read to open the vote. The opening
+// attendanceSeqAtOpening returns the log sequence of the attendance snapshot with which the vote opened. The opening
 // electorate already reflects all earlier arrivals and departures.
 func (s *State) attendanceSeqAtOpening() uint64 { return cmp.Or(s.sessionSeqAtOpening, s.OpenedSeq) }
 
-// WithRoom returns the decision updated with the current attendance and membership, which room holds. It does not
-// modify s. Before voting opens, it recomputes the planned electorate. During the vote, it applies new arrivals and
-// departures.
+// WithRoom returns the decision updated with a snapshot of the meeting's attendance and the group's membership (room).
+// It does not modify s. Before voting opens, it recomputes the planned electorate. During the vote, it applies new
+// arrivals and departures.
 func (s *State) WithRoom(room Room) *State {
-	planDependsOnRoom := admitsLatecomers(s.Charter) || len(room.Merged) > 0 || len(room.Former) > 0
+	electorsMayChange := admitsLatecomers(s.Charter) || len(room.Merged) > 0 || len(room.FormerMembers) > 0
 	switch {
-	case s.isBeforeVoting() && planDependsOnRoom:
+	case s.isBeforeVoting() && electorsMayChange:
 		updated := s.Clone()
 		updated.Planned = s.expectedElectorate(s.Planned, room)
 		return updated
@@ -321,19 +329,20 @@ func (s *State) WithRoom(room Room) *State {
 	return s
 }
 
-// withEvents returns a copy of the state with the events folded in. The copy keeps room, the meeting's attendance.
+// withEvents returns a copy of the state with the events folded in. It also stores the meeting's attendance in the
+// copy.
 func (s *State) withEvents(events []*eventv1.Event, room Room) *State {
-	updated := new(*s) // a shallow copy is enough as long as nothing is folded
+	stateCopy := new(*s) // a shallow copy is enough if there are no events to apply
 	if len(events) > 0 {
-		updated = s.Clone()
+		stateCopy = s.Clone()
 	}
 
-	updated.room = &room
+	stateCopy.room = &room
 	for _, e := range events {
-		Evolve(updated, decider.Fact{Event: e})
+		Evolve(stateCopy, decider.Fact{Event: e})
 	}
 
-	return updated
+	return stateCopy
 }
 
 // Arrived returns the voters who are present now but were not when voting opened, in the order of the electorate. It
@@ -358,11 +367,12 @@ func (s *State) Arrived() []string {
 	return arrived
 }
 
-// Moved reports whether an elector arrived after voting opened, and whether they left before it closed. Both results
-// are false if the elector gave a proxy, and for old votes whose attendance was entered by hand.
+// Moved reports an elector's comings and goings: whether they arrived after voting opened, and whether they left before
+// it closed. Both results are false if the elector gave a proxy, and for old votes whose attendance was entered by
+// hand.
 func (s *State) Moved(participant string) (arrivedLate, leftEarly bool) {
 	elector := s.electorByID(participant)
-	presenceKnown := s.Charter.GetElectorate() != nil || s.tracksPresence
+	presenceKnown := s.Charter.GetElectorate() != nil || s.tracksPresence // old votes have no electorate rule
 	if elector == nil || elector.Proxy != nil || !presenceKnown {
 		return false, false
 	}
@@ -372,7 +382,7 @@ func (s *State) Moved(participant string) (arrivedLate, leftEarly bool) {
 	})
 	_, voted := s.Ballots[participant]
 	joinedLater := slices.ContainsFunc(s.Joined, func(j Joined) bool {
-		return j.Participant == participant && j.Was == nil // a newcomer has no previous entry (Was)
+		return j.Participant == participant && j.Was == nil // Was, the previous record, is nil for a newcomer
 	})
 	attended := elector.Present || voted || joinedLater
 
@@ -381,26 +391,27 @@ func (s *State) Moved(participant string) (arrivedLate, leftEarly bool) {
 	return arrivedLate, leftEarly
 }
 
-// NoteCapacity returns the event that records the constituency (stakeholder group) that a participant declares during
-// an open vote. It returns nil if the participant has already voted, or already had a constituency when they joined the
-// vote.
+// NoteCapacity returns the event that records a participant's declaration, during an open vote, of the capacity in
+// which they attend: their stakeholder group and employment. It returns nil if the participant has already voted, or
+// had already declared this when they joined the vote.
 func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.CapacityNoted {
 	elector := s.electorByID(participant)
 	// A participant who first declared a constituency during the vote can correct it until they vote.
-	if s.Phase != Open || elector == nil || !s.joinedWithoutCapacity(elector) {
+	if s.Phase != Open || elector == nil || !s.joinedWithoutAffiliation(elector) {
 		return nil
 	}
 
 	isUnchanged := elector.Constituency == capacity.Constituency &&
 		elector.EmployedByDepartment == capacity.EmployedByDepartment
 	_, votedOpenly := s.Ballots[participant]
-	hasToken := s.HasPaper(participant) // obtaining an anonymous voting token counts as having voted
-	voted := votedOpenly || hasToken || slices.Contains(s.Secret.GetTookPart(), participant)
-	if isUnchanged || voted {
+	hasToken := s.HasPaper(participant) // an anonymous voting token may have been used, so it counts as a vote
+	// Secret holds the reported totals, and its TookPart lists the people who cast those ballots.
+	mayHaveVoted := votedOpenly || hasToken || slices.Contains(s.Secret.GetTookPart(), participant)
+	if isUnchanged || mayHaveVoted {
 		return nil
 	}
 
-	votingRight := elector.Standing
+	votingRight := elector.Standing // Standing: for example to vote, to advise, or only to be informed
 	// A default voting right follows the new constituency. A right that was set for this person individually stays.
 	if admitsLatecomers(s.Charter) && votingRight == defaultVotingRight(s.Charter, elector.Constituency) {
 		votingRight = defaultVotingRight(s.Charter, capacity.Constituency)
@@ -412,17 +423,17 @@ func (s *State) NoteCapacity(participant string, capacity Capacity) *eventv1.Cap
 	}
 }
 
-// joinedWithoutCapacity reports whether the elector had declared nothing about themselves when they joined the vote: no
-// constituency, no employment and no represented groups.
-func (s *State) joinedWithoutCapacity(e *eventv1.Elector) bool {
-	originalEntry := cmp.Or(s.entryBeforeDeclaring(e.Participant), e)
-	return originalEntry.Constituency == "" && !originalEntry.EmployedByDepartment && len(originalEntry.SpeaksFor) == 0
+// joinedWithoutAffiliation reports whether the elector had declared nothing about themselves when they joined the vote:
+// no constituency, no employment and no represented groups.
+func (s *State) joinedWithoutAffiliation(e *eventv1.Elector) bool {
+	atJoining := cmp.Or(s.electorBeforeDeclaration(e.Participant), e)
+	return atJoining.Constituency == "" && !atJoining.EmployedByDepartment && len(atJoining.SpeaksFor) == 0
 }
 
-// entryBeforeDeclaring returns an elector's entry from before they declared their constituency during the vote. It
-// returns nil if they made no such declaration.
-func (s *State) entryBeforeDeclaring(participant string) *eventv1.Elector {
-	for _, joined := range s.Joined {
+// electorBeforeDeclaration returns an elector's record from before they declared their stakeholder group during the
+// vote. It returns nil if they made no such declaration.
+func (s *State) electorBeforeDeclaration(participant string) *eventv1.Elector {
+	for _, joined := range s.Joined { // Joined lists the changes to the electorate; Was is the record before a change
 		if joined.Participant == participant && joined.Was != nil {
 			return joined.Was
 		}
@@ -430,8 +441,9 @@ func (s *State) entryBeforeDeclaring(participant string) *eventv1.Elector {
 	return nil
 }
 
-// foldCapacity updates an elector who declared their constituency during the vote. s.Joined keeps their old entry.
-func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
+// foldAffiliation updates an elector who declared their stakeholder group and employment ("capacity") during the vote.
+// It saves their previous record in s.Joined, the list of changes to the electorate.
+func (s *State) foldAffiliation(e *eventv1.CapacityNoted, f decider.Fact) {
 	i := s.indexOfElector(e.Participant)
 	if i < 0 {
 		return
@@ -443,23 +455,23 @@ func (s *State) foldCapacity(e *eventv1.CapacityNoted, f decider.Fact) {
 	elector.Standing = e.Standing // the right to vote, which can depend on the constituency
 	s.Electors[i] = elector
 
-	if s.entryBeforeDeclaring(e.Participant) == nil { // their first declaration
+	if s.electorBeforeDeclaration(e.Participant) == nil { // their first declaration
 		s.Joined = append(s.Joined, Joined{Participant: e.Participant, Seq: f.Seq, Was: originalEntry})
 	}
 }
 
-// foldPresence records that an elector arrived or left. sessionSeq is the log sequence of the session commit that
-// reported the change, or 0 if none did.
+// foldPresence records that an elector arrived or left. If the change comes from the meeting's attendance list,
+// sessionSeq is its log sequence there. Otherwise sessionSeq is 0.
 func (s *State) foldPresence(participant string, present bool, sessionSeq uint64, f decider.Fact) {
 	if s.presenceSeq == nil {
 		s.presenceSeq, s.departed = map[string]uint64{}, map[string]bool{}
 	}
 
 	s.presenceSeq[participant] = cmp.Or(sessionSeq, f.Seq)
-	// Earlier versions of Tavolo had presence entered by hand. Only the session or imported minutes prove a departure.
-	isReliable := sessionSeq != 0 || isImport(f.Actor)
-	s.departed[participant] = !present && isReliable
-	s.tracksPresence = s.tracksPresence || isReliable
+	// Only the attendance list or imported minutes prove a departure. Manual entries from old Tavolo versions do not.
+	hasTrustedSource := sessionSeq != 0 || isImport(f.Actor)
+	s.departed[participant] = !present && hasTrustedSource
+	s.tracksPresence = s.tracksPresence || hasTrustedSource
 
 	if i := s.indexOfElector(participant); i >= 0 {
 		elector := proto.CloneOf(s.Electors[i])

@@ -24,12 +24,12 @@ var allChoices = []eventv1.Choice{
 func (p *Poll) Pivotal(choiceOf func(i int) eventv1.Choice, voters []int) bool {
 	totals := p.sumBallots(choiceOf)
 	actualOutcome := p.applyRule(totals).Outcome
-	return p.pivotalFrom(totals, actualOutcome, choiceOf, voters)
+	return p.isPivotalGivenTotals(totals, actualOutcome, choiceOf, voters)
 }
 
-// pivotalFrom reports whether the given voters could have changed the actual outcome by all voting the same way. totals
-// must include all actual ballots. The function modifies totals temporarily, and restores it before returning.
-func (p *Poll) pivotalFrom(
+// isPivotalGivenTotals reports whether the given voters could have changed the outcome by all voting the same way.
+// totals must include all actual ballots. The function modifies totals temporarily, and restores it before returning.
+func (p *Poll) isPivotalGivenTotals(
 	totals *voteTotals, actualOutcome eventv1.Outcome, choiceOf func(i int) eventv1.Choice, voters []int,
 ) (pivotal bool) {
 	for _, alternative := range allChoices {
@@ -55,7 +55,7 @@ func (p *Poll) replaceBallot(totals *voteTotals, voter int, oldChoice, newChoice
 type voterClass struct {
 	constituency string
 	weight       uint64
-	// isRequired is true if no proposal can pass without this voter's vote in favour.
+	// hasVeto means that the voter can block a proposal. isRequired means that it needs their vote in favour.
 	hasVeto, isRequired, isChair, isSoleDecider, isPresent bool
 	ballot                                                 eventv1.Choice
 }
@@ -82,7 +82,7 @@ func (p *Poll) PivotalEach(choiceOf func(i int) eventv1.Choice) []bool {
 		class := p.classify(i, choiceOf(i))
 		isPivotal, cached := pivotalByClass[class]
 		if !cached {
-			isPivotal = p.pivotalFrom(totals, actualOutcome, choiceOf, []int{i})
+			isPivotal = p.isPivotalGivenTotals(totals, actualOutcome, choiceOf, []int{i})
 			pivotalByClass[class] = isPivotal
 		}
 		pivotal[i] = isPivotal
@@ -95,24 +95,24 @@ func (p *Poll) PivotalEach(choiceOf func(i int) eventv1.Choice) []bool {
 // the counterpart of Pivotal for a vote where only the totals are known.
 func (p *Poll) PivotalOfTotals(reported *eventv1.TallyReported, constituencies []string) bool {
 	actualOutcome := p.OutcomeOfTotals(reported).Outcome
-	for _, alternative := range allChoices {
-		hypothetical := &eventv1.TallyReported{
+	for _, sharedChoice := range allChoices {
+		whatIfTotals := &eventv1.TallyReported{
 			Total: proto.CloneOf(reported.Total), ByConstituency: map[string]*eventv1.Tally{}, TookPart: reported.TookPart,
 		}
 		for code, subtotal := range reported.ByConstituency {
 			if !slices.Contains(constituencies, code) {
-				hypothetical.ByConstituency[code] = subtotal
+				whatIfTotals.ByConstituency[code] = subtotal
 				continue
 			}
 
-			unanimous := unanimousTally(alternative, tallyWeight(subtotal))
-			hypothetical.ByConstituency[code] = unanimous
-			hypothetical.Total.For += unanimous.For - subtotal.For
-			hypothetical.Total.Against += unanimous.Against - subtotal.Against
-			hypothetical.Total.Abstain += unanimous.Abstain - subtotal.Abstain
+			unanimousSubtotal := unanimousTally(sharedChoice, tallyWeight(subtotal))
+			whatIfTotals.ByConstituency[code] = unanimousSubtotal
+			whatIfTotals.Total.For += unanimousSubtotal.For - subtotal.For
+			whatIfTotals.Total.Against += unanimousSubtotal.Against - subtotal.Against
+			whatIfTotals.Total.Abstain += unanimousSubtotal.Abstain - subtotal.Abstain
 		}
 
-		if p.OutcomeOfTotals(hypothetical).Outcome != actualOutcome {
+		if p.OutcomeOfTotals(whatIfTotals).Outcome != actualOutcome {
 			return true
 		}
 	}
@@ -131,12 +131,12 @@ func unanimousTally(choice eventv1.Choice, weight uint64) *eventv1.Tally {
 	return &eventv1.Tally{Abstain: weight}
 }
 
-// maxMarginTries limits the number of steps in one search by Poll.Margin. It is enough for two constituencies of 250
-// people, or three of 40.
-const maxMarginTries = 1 << 16
+// maxMarginSearchSteps limits the search for the fewest ballots that would change an outcome (Poll.Margin). It is
+// enough for two constituencies of 250 people, or three of 40.
+const maxMarginSearchSteps = 1 << 16
 
 // Margin returns how many of the given voters would have had to vote differently to change the outcome, with all other
-// ballots unchanged. It returns 0 if these voters could not have changed it, or if the search exceeds maxMarginTries.
+// ballots unchanged. It returns 0 if they could not have changed it, or if the search exceeds maxMarginSearchSteps.
 //
 // The changed ballots all switch to the same choice: for, against or abstain. choiceOf(i) is the actual ballot of
 // Voters[i].
@@ -145,9 +145,9 @@ func (p *Poll) Margin(choiceOf func(i int) eventv1.Choice, voters []int) int {
 	search.outcomeBefore = p.applyRule(search.totals).Outcome
 	margin := 0
 	for _, newChoice := range allChoices {
-		search.newChoice, search.tries = newChoice, 0
+		search.newChoice, search.steps = newChoice, 0
 		search.groupVoters(voters)
-		for ballotsToChange := 1; ballotsToChange <= search.changeable; ballotsToChange++ {
+		for ballotsToChange := 1; ballotsToChange <= search.switchableCount; ballotsToChange++ {
 			if margin > 0 && ballotsToChange >= margin {
 				break // no better than the margin found so far
 			}
@@ -155,7 +155,7 @@ func (p *Poll) Margin(choiceOf func(i int) eventv1.Choice, voters []int) int {
 			if search.canChangeOutcome(firstGroup, ballotsToChange) {
 				margin = ballotsToChange
 			}
-			if search.tries > maxMarginTries {
+			if search.steps > maxMarginSearchSteps {
 				return 0
 			}
 		}
@@ -171,19 +171,20 @@ type marginSearch struct {
 	outcomeBefore eventv1.Outcome
 	choiceOf      func(i int) eventv1.Choice
 	newChoice     eventv1.Choice
-	// groups holds the voters whose ballot differs from newChoice. The voters in one group are interchangeable, so the
-	// search varies only how many of them change. Abstaining voters come last in each group.
+	// groups partitions the voters who did not choose newChoice. Each group lists the indexes of interchangeable
+	// voters, abstainers last. The search only needs to try how many voters of a group switch, not which ones.
 	groups [][]int
-	// changeable is the total number of voters in groups.
-	changeable int
-	// tries counts the steps of the search, which stops after maxMarginTries.
-	tries int
+	// switchableCount is the number of voters whose ballot could be switched to newChoice.
+	switchableCount int
+	// steps counts the steps of the search, which stops after maxMarginSearchSteps.
+	steps int
 }
 
 // groupVoters sorts the given voters into groups of interchangeable voters, and stores the groups in m.groups. It skips
-// voters who cast no ballot or already chose m.newChoice.
+// voters who cast no ballot or already chose m.newChoice, the choice to which the search switches ballots. Abstainers
+// come last in each group, because switching them moves the result least.
 func (m *marginSearch) groupVoters(voters []int) {
-	m.groups, m.changeable = nil, 0
+	m.groups, m.switchableCount = nil, 0
 	groupIndexByClass := map[voterClass]int{}
 	for _, i := range voters {
 		actualChoice := m.choiceOf(i)
@@ -191,22 +192,22 @@ func (m *marginSearch) groupVoters(voters []int) {
 			continue
 		}
 
-		// A voter's actual ballot normally does not affect the grouping. Under a non-monotone rule, it does.
-		groupingChoice := eventv1.Choice_CHOICE_UNSPECIFIED
+		// Normally, voters are interchangeable however they voted. Under a few rules, they must also have voted alike.
+		ballotInGroupKey := eventv1.Choice_CHOICE_UNSPECIFIED
 		if m.poll.isNonMonotone() {
-			groupingChoice = actualChoice
+			ballotInGroupKey = actualChoice
 		}
 
-		class := m.poll.classify(i, groupingChoice)
-		index, hasGroup := groupIndexByClass[class]
+		groupKey := m.poll.classify(i, ballotInGroupKey)
+		index, hasGroup := groupIndexByClass[groupKey]
 		if !hasGroup {
 			index = len(m.groups)
-			groupIndexByClass[class] = index
+			groupIndexByClass[groupKey] = index
 			m.groups = append(m.groups, nil)
 		}
 
 		m.groups[index] = append(m.groups[index], i)
-		m.changeable++
+		m.switchableCount++
 	}
 
 	abstentionsLast := func(i, j int) int { return abstentionRank(m.choiceOf(i)) - abstentionRank(m.choiceOf(j)) }
@@ -215,41 +216,43 @@ func (m *marginSearch) groupVoters(voters []int) {
 	}
 }
 
-// isNonMonotone reports whether switching a ballot to an abstention can give an outcome that switching it to the
-// opposite choice cannot. The poll's rule allows this in three cases:
-//   - A tie defers the decision. That is an outcome of its own, and a larger change can jump over it.
+// isNonMonotone reports whether a voter could reach some outcome by abstaining, but not by voting the opposite way. The
+// poll's rule allows this in three cases:
+//   - A tie defers the decision. Abstaining can produce the tie, while the opposite vote turns a win straight into a
+//     loss.
 //   - The chair breaks ties, and the threshold refers to those present or to all members. An abstention can then
 //     prevent adoption, while a ballot against causes a tie that the chair breaks.
 //   - One person decides alone and has not decided. Lifting a veto then changes the outcome, but withdrawing a vote in
 //     favour does not.
 func (p *Poll) isNonMonotone() bool {
-	countsNonVoters := func(c pollThreshold) bool {
+	baseIncludesAbstainers := func(c pollThreshold) bool {
 		return c.base == eventv1.Base_BASE_PRESENT || c.base == eventv1.Base_BASE_MEMBERS
 	}
 	tie := p.rule.GetTie()
 	defersTie := tie == eventv1.Tie_TIE_DEFER || tie == eventv1.Tie_TIE_LOT
-	chairBreaksTie := tie == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.thresholds, countsNonVoters)
+	// The chair's casting vote matters here only if abstainers count toward the total that a threshold refers to.
+	chairTieMatters := tie == eventv1.Tie_TIE_CHAIR && slices.ContainsFunc(p.thresholds, baseIncludesAbstainers)
 	hasSoleDecider := p.rule.GetMethod() == eventv1.Method_METHOD_SOLE
-	return defersTie || chairBreaksTie || hasSoleDecider
+	return defersTie || chairTieMatters || hasSoleDecider
 }
 
-// abstentionRank returns 1 for an abstention and 0 otherwise. It is used to sort abstentions last, because changing an
-// abstention moves the count less than changing an opposite ballot.
+// abstentionRank is a sort key that puts abstentions last: 1 for an abstention, and 0 otherwise. Turning a "no" into a
+// "yes" shifts the lead by two votes, but turning an abstention into a "yes" shifts it by only one.
 func abstentionRank(c eventv1.Choice) int { return int(oneIf(c == eventv1.Choice_CHOICE_ABSTAIN)) }
 
 // canChangeOutcome reports whether switching exactly n ballots to m.newChoice can change the outcome. It takes the
 // ballots from the voters in m.groups[groupIndex:].
 func (m *marginSearch) canChangeOutcome(groupIndex, n int) bool {
-	m.tries++
+	m.steps++
 	if n == 0 {
 		return m.poll.applyRule(m.totals).Outcome != m.outcomeBefore
 	}
-	if groupIndex == len(m.groups) || m.tries > maxMarginTries {
+	if groupIndex == len(m.groups) || m.steps > maxMarginSearchSteps {
 		return false
 	}
 
-	// Change none of this group's ballots, then one, two and so on; the later groups supply the rest.
 	group, changedCount := m.groups[groupIndex], 0
+	// Try switching 0, 1, 2, ... ballots of this group. The recursion takes the rest of the n from the later groups.
 	changesOutcome := m.canChangeOutcome(groupIndex+1, n)
 	for !changesOutcome && changedCount < min(n, len(group)) {
 		voter := group[changedCount]

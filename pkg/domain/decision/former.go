@@ -10,7 +10,7 @@ import (
 
 // This file keeps former members out of new votes (docs/rules/ownership.md, section 9).
 
-// recentRemovalPeriod is for how long after a member's expulsion each newly opened vote records that expulsion.
+// recentRemovalPeriod is how long an expulsion counts as recent. A new vote records all recently expelled members.
 const recentRemovalPeriod = 7 * 24 * time.Hour
 
 // FormerMember is a participant whose membership has ended.
@@ -21,15 +21,15 @@ type FormerMember struct {
 	LeftVoluntarily bool
 }
 
-// isFormer reports whether the participant's membership of the group has ended.
-func (r *Room) isFormer(participant string) bool {
+// isExMember reports whether the participant has left the group or was expelled. r.FormerMembers lists such people.
+func (r *Room) isExMember(participant string) bool {
 	person := r.canonicalID(participant)
-	return slices.ContainsFunc(r.Former, func(m FormerMember) bool { return m.Participant == person })
+	return slices.ContainsFunc(r.FormerMembers, func(m FormerMember) bool { return m.Participant == person })
 }
 
 // checkMember returns an error if the participant's membership of the group has ended.
 func (r *Room) checkMember(participant string) error {
-	if r.isFormer(participant) {
+	if r.isExMember(participant) {
 		return decider.Refuse("initiative/former-member")
 	}
 	return nil
@@ -38,15 +38,15 @@ func (r *Room) checkMember(participant string) error {
 // withoutFormer returns the electors who are still members of the group. A planned electorate can include people who
 // left after it was written.
 func (r *Room) withoutFormer(electors []*eventv1.Elector) []*eventv1.Elector {
-	if len(r.Former) == 0 {
+	if len(r.FormerMembers) == 0 {
 		return electors
 	}
-	return slices.DeleteFunc(slices.Clone(electors), func(e *eventv1.Elector) bool { return r.isFormer(e.Participant) })
+	return slices.DeleteFunc(slices.Clone(electors), func(e *eventv1.Elector) bool { return r.isExMember(e.Participant) })
 }
 
 // recentlyRemoved returns the members who were expelled at most recentRemovalPeriod before the given time.
 func (r *Room) recentlyRemoved(at time.Time) (participants []string) {
-	for _, member := range r.Former {
+	for _, member := range r.FormerMembers {
 		if !member.LeftVoluntarily && at.Sub(member.EndedAt) <= recentRemovalPeriod {
 			participants = append(participants, member.Participant)
 		}

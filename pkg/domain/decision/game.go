@@ -9,14 +9,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Game converts the rule to a weighted voting game, from which package power computes voting power. Each bloc lists
-// voters who vote together, and becomes a single player. Overlapping blocs are joined. playerByVoter maps each voter's
-// index to their player.
+// Game converts the rule to a weighted voting game, the input for computing voting power. Each bloc lists voters who
+// vote together, and becomes a single player. Overlapping blocs are joined. playerByVoter maps each voter's index to
+// their player.
 //
 // The game assumes that every player votes for or against, so it ignores the quorum. Each threshold becomes a quota
 // that the weights in favour must reach.
 func (p *Poll) Game(blocs ...[]int) (game power.Game, playerByVoter []int) {
-	playerCount, playerByVoter := p.Contract(blocs...)
+	playerCount, playerByVoter := p.Contract(blocs...) // merges the voters of each bloc into one player
 	game.Players = make([]power.Player, playerCount)
 
 	// addQuota adds a quota to the game, and gives each player the total weight of its voters for that quota.
@@ -58,16 +58,16 @@ func (p *Poll) Game(blocs ...[]int) (game power.Game, playerByVoter []int) {
 	return game, playerByVoter
 }
 
-// quota converts a threshold to the terms of a weighted voting game in which everyone votes. It returns the weight in
-// favour that passes, and a function that gives the weight of voter i.
+// quota converts a threshold to the terms of a weighted voting game in which everyone votes. It returns the minimum
+// weight in favour that adopts a proposal, and a function that gives the weight of voter i.
 func (p *Poll) quota(threshold *pollThreshold) (int64, func(i int) int64) {
 	weightOf := func(i int) int64 { return oneIf(threshold.countsVoter[i]) * int64(p.Voters[i].Weight) }
 
-	canTie := threshold.kind == moreThanHalf && !threshold.hasOmittedVoters
+	canTie := threshold.kind == moreThanHalf && !threshold.hasOmittedVoters // a tie needs all of totalWeight to be cast
 	chairBreaksTie := p.rule.GetTie() == eventv1.Tie_TIE_CHAIR && p.chairIndex >= 0
 	if canTie && chairBreaksTie {
-		// Double all weights and give the chair 1 more, which matters only in a tie. More than half of the doubled
-		// weight is then the original total plus 1.
+		// Double all weights and give the chair 1 more, which matters only in a tie. For example, 10 votes become 20
+		// plus the chair's 1, and a majority is 11.
 		doubledWeightOf := func(i int) int64 { return 2*weightOf(i) + oneIf(i == p.chairIndex) }
 		return int64(threshold.totalWeight) + 1, doubledWeightOf
 	}
@@ -83,8 +83,8 @@ func shareOf(num, whole, den uint64) int64 {
 	return max(int64(quotient)+oneIf(remainder > 0), 1)
 }
 
-// Contract assigns the voters to the players of a voting game. The voters in a bloc share one player, and every other
-// voter is a player alone. It returns the number of players and, for each voter, the index of their player.
+// Contract merges voters into the players of a voting game, like contracting nodes in a graph. The voters in a bloc
+// share one player, and every other voter is a player alone. It returns the number of players and each voter's player.
 func (p *Poll) Contract(blocs ...[]int) (playerCount int, playerByVoter []int) {
 	// Union-find: following parent from a voter leads to the representative of the voter's bloc.
 	parent := make([]int, len(p.Voters))
@@ -105,21 +105,21 @@ func (p *Poll) Contract(blocs ...[]int) (playerCount int, playerByVoter []int) {
 		}
 	}
 
-	playerByRoot := map[int]int{}
+	playerByBloc := map[int]int{} // keyed by the index of the voter who represents the bloc
 	playerByVoter = make([]int, len(p.Voters))
 	for i := range p.Voters {
 		root := findRoot(i)
-		if _, ok := playerByRoot[root]; !ok {
-			playerByRoot[root] = len(playerByRoot)
+		if _, ok := playerByBloc[root]; !ok {
+			playerByBloc[root] = len(playerByBloc)
 		}
-		playerByVoter[i] = playerByRoot[root]
+		playerByVoter[i] = playerByBloc[root]
 	}
 
-	return len(playerByRoot), playerByVoter
+	return len(playerByBloc), playerByVoter
 }
 
-// Power returns the voting power of the given voters when they vote together. Each of the blocs also votes as one
-// player, and all other voters are independent. It returns the errors of power.Of; see OutOfReach.
+// Power returns the voting power of the given voters when they vote together. The voters in each of the blocs also vote
+// together, and all others vote independently. Use OutOfReach to test for the error that no proposal can pass.
 func (p *Poll) Power(voters []int, blocs [][]int) (power.Index, error) {
 	allBlocs := append(slices.Clone(blocs), voters)
 	game, playerByVoter := p.Game(allBlocs...)
@@ -141,56 +141,56 @@ func OutOfReach(err error) bool {
 func (p *Poll) RestrictedTo(voted func(i int) bool) *Poll {
 	isShareOfPresent := func(c pollThreshold) bool { return c.base == eventv1.Base_BASE_PRESENT }
 	needsShareOfPresent := slices.ContainsFunc(p.thresholds, isShareOfPresent)
-	restricted := &Poll{rule: p.rule, requiredVoterCount: p.requiredVoterCount, quorate: p.quorate}
-	restricted.indexByID = map[string]int{}
-	var originalIndexes []int // the index in p of each voter in restricted
+	subPoll := &Poll{rule: p.rule, requiredVoterCount: p.requiredVoterCount, quorate: p.quorate}
+	subPoll.indexByID = map[string]int{}
+	var originalIndexes []int // the index in p of each voter in subPoll
 	for i, v := range p.Voters {
 		leftAfterVoting := p.votedAndLeft != nil && p.votedAndLeft[i]
 		countsAsPresent := needsShareOfPresent && (v.Here || leftAfterVoting)
 		if !voted(i) && !countsAsPresent {
 			continue
 		}
-		restricted.indexByID[v.Participant] = len(originalIndexes)
+		subPoll.indexByID[v.Participant] = len(originalIndexes)
 		originalIndexes = append(originalIndexes, i)
-		restricted.Voters = append(restricted.Voters, v)
-		restricted.hasVeto = append(restricted.hasVeto, p.hasVeto[i] && voted(i)) // a person who did not vote used no veto
-		restricted.isRequired = append(restricted.isRequired, p.isRequired[i])
+		subPoll.Voters = append(subPoll.Voters, v)
+		subPoll.hasVeto = append(subPoll.hasVeto, p.hasVeto[i] && voted(i)) // a person who did not vote used no veto
+		subPoll.isRequired = append(subPoll.isRequired, p.isRequired[i])
 	}
 
-	restricted.chairIndex = restricted.Index(p.rule.GetChair())
-	restricted.soleDeciderIndex = restricted.Index(p.rule.GetHolder())
+	subPoll.chairIndex = subPoll.Index(p.rule.GetChair())
+	subPoll.soleDeciderIndex = subPoll.Index(p.rule.GetHolder())
 	for _, threshold := range p.thresholds {
-		restricted.thresholds = append(restricted.thresholds, p.restrictThreshold(threshold, originalIndexes, voted))
+		subPoll.thresholds = append(subPoll.thresholds, p.restrictThreshold(threshold, originalIndexes, voted))
 	}
 
-	return restricted
+	return subPoll
 }
 
 // restrictThreshold returns a copy of the threshold for a poll that keeps only some voters. keptVoters holds their
 // indexes in p.Voters, and voted(i) reports whether p.Voters[i] cast a ballot.
 func (p *Poll) restrictThreshold(original pollThreshold, keptVoters []int, voted func(i int) bool) pollThreshold {
-	restricted := original
-	restricted.countsVoter = make([]bool, len(keptVoters))
-	restricted.voterCount, restricted.totalWeight = 0, 0
+	newThreshold := original
+	newThreshold.countsVoter = make([]bool, len(keptVoters))
+	newThreshold.voterCount, newThreshold.totalWeight = 0, 0
 	countsNonVoters := original.base != eventv1.Base_BASE_CAST
 	for newIndex, i := range keptVoters {
 		if original.countsVoter[i] && (voted(i) || countsNonVoters) {
-			restricted.countsVoter[newIndex] = true
-			restricted.voterCount++
-			restricted.totalWeight += p.Voters[i].Weight
+			newThreshold.countsVoter[newIndex] = true
+			newThreshold.voterCount++
+			newThreshold.totalWeight += p.Voters[i].Weight
 		}
 	}
 
 	// A share of all members still refers to the weight of all members.
-	if original.base == eventv1.Base_BASE_MEMBERS && restricted.totalWeight < original.totalWeight {
-		restricted.totalWeight, restricted.hasOmittedVoters = original.totalWeight, true
+	if original.base == eventv1.Base_BASE_MEMBERS && newThreshold.totalWeight < original.totalWeight {
+		newThreshold.totalWeight, newThreshold.hasOmittedVoters = original.totalWeight, true
 	}
 
-	return restricted
+	return newThreshold
 }
 
-// Sways reports whether a bloc of voters can adopt a proposal against all other voters, and whether it can block one.
-// isInBloc selects the bloc. Sways assumes that the quorum is met and that everyone votes.
+// Sways reports how far a bloc of voters controls the outcome: whether it can adopt a proposal against everyone else,
+// and whether it can block one. isInBloc selects the bloc. Sways assumes that the quorum is met and everyone votes.
 func (p *Poll) Sways(isInBloc func(v Voter) bool) (canAdopt, canBlock bool) {
 	pollWithQuorum := *p
 	pollWithQuorum.quorate = true

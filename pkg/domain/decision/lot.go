@@ -25,11 +25,12 @@ import (
 type Lot struct {
 	// Seed is the random seed. It stays encrypted until the draw.
 	Seed decider.Words
-	// Hash is the hash of the seed. It is published before the vote, so that the seed cannot be changed later.
+	// Hash is the hash of the random seed for the tie-breaking draw. Publishing it before the vote fixes the seed.
 	Hash []byte
-	// Shown is the seed as revealed by the draw. It is empty if the lot was drawn by hand.
+	// Shown is the random seed in plain text, revealed when the tie is broken. It is empty if the draw was done by
+	// hand.
 	Shown string
-	// Among lists the ids of the tied options that took part in the draw.
+	// Among lists the candidates of the tie-breaking draw: the ids of the tied options, or "for" and "against".
 	Among []string
 	// Seq is the log sequence of the draw, or 0 before it.
 	Seq uint64
@@ -106,11 +107,11 @@ func (s *State) closeByDraw(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []
 	votingClosed := &eventv1.VotingClosed{
 		Outcome: eventv1.Outcome_OUTCOME_REJECTED, Reason: eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT,
 		Lot:   lot,
-		Tally: s.Tally, Stated: s.StatedOutcome, Box: s.Opened, // unchanged from the first close
+		Tally: s.Tally, Stated: s.StatedOutcome, Box: s.Opened, // copy totals, imported outcome and secret result
 	}
 
 	var dueDateEvents []*eventv1.Event
-	if lot.Winners[0] == yesAndNo[0] { // "for" was drawn
+	if lot.Winners[0] == yesAndNo[0] { // yesAndNo[0] is "for"
 		votingClosed.Outcome = eventv1.Outcome_OUTCOME_ADOPTED
 		dueDateEvents = s.implementationDueEvents(at)
 	}
@@ -119,12 +120,12 @@ func (s *State) closeByDraw(lot *eventv1.LotDrawn, at *timestamppb.Timestamp) []
 	return append(decider.Events(originalCloseTime, votingClosed), dueDateEvents...)
 }
 
-// foldClosedByLot stores the outcome of the random draw that broke a tie in a yes/no vote. The draw is recorded as a
-// second VotingClosed event. ClosedAt and ClosedSeq keep the values of the first one.
-func (s *State) foldClosedByLot(e *eventv1.VotingClosed, seq uint64) {
-	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Lot.Seed, yesAndNo, seq // reveal the seed and the candidates
+// foldYesNoTieBreak stores the outcome of the random draw (Lot) that broke a tie in a yes/no vote. The draw is recorded
+// as a second VotingClosed event. ClosedAt and ClosedSeq keep the values of the first one.
+func (s *State) foldYesNoTieBreak(e *eventv1.VotingClosed, seq uint64) {
+	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Lot.Seed, yesAndNo, seq // Shown: the plain seed; Among: the candidates
 	s.Outcome, s.OutcomeReason = e.Outcome, e.Reason
-	if s.secretClosingEvent != nil { // corrections must also preserve the result of the lot
+	if s.secretClosingEvent != nil { // update the saved result of a secret vote, which later corrections must match
 		s.secretClosingEvent = e
 	}
 }
@@ -142,10 +143,10 @@ func (s *State) implementationDueEvents(at *timestamppb.Timestamp) []*eventv1.Ev
 
 // foldLot records the random draw ("lot") that broke a tie among options, and adopts the winning options.
 func (s *State) foldLot(e *eventv1.LotDrawn, seq uint64) {
-	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Seed, s.Tied, seq // reveal the seed and the candidates
+	s.Lot.Shown, s.Lot.Among, s.Lot.Seq = e.Seed, s.Tied, seq // Shown: the plain seed; Among: the candidates
 	s.Outcome, s.OutcomeReason = eventv1.Outcome_OUTCOME_ADOPTED, eventv1.OutcomeReason_OUTCOME_REASON_TIE_LOT
 	s.Winners, s.Tied = e.Winners, nil
-	if s.secretClosingEvent != nil { // corrections must also preserve the result of the lot
+	if s.secretClosingEvent != nil { // update the saved result of a secret vote, which later corrections must match
 		s.secretClosingEvent = proto.CloneOf(s.secretClosingEvent)
 		s.secretClosingEvent.Outcome, s.secretClosingEvent.Winners = s.Outcome, s.Winners
 	}

@@ -13,15 +13,15 @@ import (
 //	open ──meeting ends──► stopped, unless it has its own closing time ──CloseVoting, CancelVoting──► closed, cancelled
 //	open ──CancelVoting, while the result is not known──► cancelled
 
-// Meeting tells a decision whether its session is over, because some commands are refused after that.
+// Meeting is the status of the meeting in which a decision is taken. Some commands are refused once it is over.
 type Meeting struct {
 	// Over is true once the session was closed or called off.
 	Over bool
 }
 
-// CheckMeetingNotEnded returns an error if a command comes too late because the meeting has ended. Questions can then
-// no longer be posed or put to a vote, and ballots are accepted only in a vote with its own deadline. Imports and
-// corrections are always accepted, because they describe the past.
+// CheckMeetingNotEnded returns an error if a command comes too late because the meeting has ended. No question can then
+// be posed or put to a vote. An open vote still accepts ballots if it has its own deadline. Imports are always
+// accepted, because they describe the past. So are corrections, for which affectsOutcome is false.
 func CheckMeetingNotEnded(s *State, meeting Meeting, cmd *commandv1.Command) error {
 	if !meeting.Over || isImport(cmd.Actor) {
 		return nil
@@ -60,11 +60,12 @@ func affectsOutcome(cmd *commandv1.Command) bool {
 	return false
 }
 
-// Stop returns the event that suspends this vote because its meeting ends. It returns nil if the vote is not open, is
-// already suspended, or continues until its own deadline.
+// Stop returns the event that suspends this vote because its meeting ends. It does not change s. It returns nil if the
+// vote is not open, is already suspended, or continues until its own deadline. A vote whose text was just amended
+// (Reworded) cannot continue, because asking everyone again requires the meeting.
 func (s *State) Stop() proto.Message {
-	runsUntilDeadline := !s.ClosesAt.IsZero() && !s.Reworded // an amended text needs a new round in the meeting
-	if s.Phase != Open || s.Stopped || runsUntilDeadline {
+	outlastsMeeting := !s.ClosesAt.IsZero() && !s.Reworded // it has a deadline, and no amendment awaits a new vote
+	if s.Phase != Open || s.Stopped || outlastsMeeting {
 		return nil
 	}
 	return &eventv1.VotingStopped{}
@@ -81,7 +82,7 @@ func (s *State) Resume() proto.Message {
 // cancelVoting handles the CancelVoting command, which cancels an open vote. A vote whose result is known cannot be
 // cancelled, only corrected. A reason is required, unless the decryption key of a secret vote was lost.
 func cancelVoting(s *State, c *commandv1.CancelVoting, keyLost bool) (proto.Message, error) {
-	hasReportedTotals := s.Secret != nil
+	hasReportedTotals := s.Secret != nil // Secret holds the totals of a vote without individual ballots
 	switch {
 	case s.Phase == Cancelled:
 		return nil, nil // cancelling twice is valid

@@ -19,19 +19,20 @@ import (
 //	ElectorMerged  removes the second participant; one of two ballots counts, and the person can choose the other
 //	ElectorSplit   restores electors and ballots, except for ballots cast since the merge
 
-// Merged records that two participant ids in a vote are one person, with the state that is needed to undo the merge.
+// Merged is the record of one merge: a voter had two participant ids, and the duplicate was merged into the original.
+// It keeps what is needed to undo the merge.
 type Merged struct {
-	// Participant is the duplicate id, and Into is the id that remains.
+	// Participant is the duplicate id that the merge removed. Into is the person's original id, which they keep.
 	Participant, Into string
-	// Other is the ballot that was set aside because the person had voted differently under the two ids. It is nil if
-	// there was no such conflict, or if the person has voted again since.
+	// Other is the uncounted ballot of a person who voted differently under their duplicate id and their original id.
+	// It is nil if there was no such conflict, or if the person has voted again since.
 	Other *Ballot
 
-	// duplicate and remaining are the states of the two participants before the merge.
-	duplicate, remaining voterState
+	// duplicate and original are the states of the two participants before the merge.
+	duplicate, original voterState
 	// proxyGivers lists the members whose proxy the duplicate participant held.
 	proxyGivers []string
-	// electorsAtOpening is the value of State.AtOpening before the merge.
+	// electorsAtOpening is a backup of the electorate with which voting opened, taken before the two ids were merged.
 	electorsAtOpening []*eventv1.Elector
 }
 
@@ -45,12 +46,12 @@ type voterState struct {
 	voted, advised bool
 	// presenceSeq is the log sequence of the participant's last arrival or departure, if hasPresenceSeq is true.
 	presenceSeq    uint64
-	hasPresenceSeq bool
-	// joined holds the participant's entries in State.Joined, which lists changes to the electorate during the vote.
-	joined []Joined
-	// objectorActs and authoredActs hold indexes into State.Acts: the acts about this participant's objections, and the
-	// acts that this participant performed.
-	objectorActs, authoredActs []int
+	hasPresenceSeq bool // whether any arrival or departure of the participant was recorded
+	// electorateChanges holds the participant's entries in State.Joined: joining the vote, or declaring a constituency.
+	electorateChanges []Joined
+	// objectionIndexes and authoredIndexes point into the decision's list of recorded actions (State.Acts). They mark
+	// the actions about this participant's objections, and the actions that this participant took.
+	objectionIndexes, authoredIndexes []int
 }
 
 // mergeTarget returns the id into which a duplicate participant id was merged during this vote, or "" if there is none.
@@ -69,11 +70,11 @@ func (s *State) CanonicalID(participant string) string {
 	return cmp.Or(s.mergeTarget(participant), participant)
 }
 
-// mergeEvents returns the events that bring this vote up to date with the group's merges of duplicate participants.
-// room.Merged maps each duplicate id to the id that remains.
+// mergeEvents returns the events that copy the group's merges of duplicate participants into this vote: ElectorMerged
+// for a new merge, and ElectorSplit for an undone one. room.Merged maps each duplicate id to the original id.
 func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eventv1.Event) {
 	hasMerges := len(room.Merged) > 0 || len(s.Merged) > 0
-	if !room.isAttendanceKnown() || !hasMerges { // without attendance data, the group's merges are unknown too
+	if !room.isAttendanceKnown() || !hasMerges { // a Room without attendance does not list the merges either
 		return nil
 	}
 
@@ -83,9 +84,8 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 		for _, m := range slices.Backward(s.Merged[i:]) {
 			events = append(events, eventv1.NewEvent(at, &eventv1.ElectorSplit{Participant: m.Participant}))
 		}
-		// Then apply the merges that are still valid again.
 		afterUndo := s.withEvents(events, room)
-		return append(events, afterUndo.mergeEvents(room, at)...)
+		return append(events, afterUndo.mergeEvents(room, at)...) // redo the merges that the group has kept
 	}
 
 	var participantIDs []string
@@ -104,8 +104,8 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 			continue // not a duplicate, or already merged in this vote
 		}
 		seen[participant] = true
-		entry := updated.mergedElector(participant, mergedInto, room)
-		event := eventv1.NewEvent(at, &eventv1.ElectorMerged{Participant: participant, Into: mergedInto, Elector: entry})
+		voter := updated.mergedElector(participant, mergedInto, room) // one elector record for both ids
+		event := eventv1.NewEvent(at, &eventv1.ElectorMerged{Participant: participant, Into: mergedInto, Elector: voter})
 		events = append(events, event)
 		updated = updated.withEvents([]*eventv1.Event{event}, room)
 	}
@@ -113,35 +113,35 @@ func (s *State) mergeEvents(room Room, at *timestamppb.Timestamp) (events []*eve
 	return events
 }
 
-// mergedElector returns the single electorate entry for a person who had two participant ids, after the duplicate id is
-// merged into the remaining id. The person is present if either id was present.
-func (s *State) mergedElector(duplicate, remaining string, room Room) *eventv1.Elector {
-	duplicateEntry, remainingEntry := s.electorByID(duplicate), s.electorByID(remaining)
-	if duplicateEntry == nil {
-		return remainingEntry
+// mergedElector returns the single elector record for a person whose duplicate participant id is merged into their
+// original id. The person is present if either id was present. room.Roll looks up their stakeholder group.
+func (s *State) mergedElector(duplicateID, originalID string, room Room) *eventv1.Elector {
+	duplicateElector, originalElector := s.electorByID(duplicateID), s.electorByID(originalID)
+	if duplicateElector == nil {
+		return originalElector
 	}
 
-	combinedEntry := proto.CloneOf(cmp.Or(remainingEntry, duplicateEntry))
-	if remainingEntry == nil { // only the duplicate was an elector, so its entry passes to the remaining id
-		combinedEntry.Participant = remaining
-		if capacity, enrolled := room.Roll(remaining); enrolled && capacity.Constituency != "" {
-			capacity.copyTo(combinedEntry)
+	combinedElector := proto.CloneOf(cmp.Or(originalElector, duplicateElector))
+	if originalElector == nil { // only the duplicate was an elector, so its record passes to the original id
+		combinedElector.Participant = originalID
+		if affiliation, enrolled := room.Roll(originalID); enrolled && affiliation.Constituency != "" {
+			affiliation.copyTo(combinedElector)
 		}
 	}
 
-	combinedEntry.Present = combinedEntry.Present || duplicateEntry.Present
-	proxyHolder := combinedEntry.Proxy.GetTo()
-	holdsOwnProxy := proxyHolder == duplicate || proxyHolder == remaining
-	if duplicateEntry.Present || holdsOwnProxy {
-		combinedEntry.Proxy = nil
+	combinedElector.Present = combinedElector.Present || duplicateElector.Present
+	proxyHolder := combinedElector.Proxy.GetTo()
+	isProxyToSelf := proxyHolder == duplicateID || proxyHolder == originalID // both ids are the same person
+	if duplicateElector.Present || isProxyToSelf {
+		combinedElector.Proxy = nil
 	}
 
-	return combinedEntry
+	return combinedElector
 }
 
-// mergeElectors returns the electors with each duplicate participant id replaced by the person's remaining id.
-// room.Merged maps duplicate ids to remaining ids. A person who is listed under both ids keeps only the entry of the
-// remaining id.
+// mergeElectors returns the electors with each duplicate participant id replaced by the person's original id.
+// room.Merged maps duplicate ids to original ids. A person who is listed under both ids keeps only the entry of the
+// original id.
 func mergeElectors(electors []*eventv1.Elector, room Room) []*eventv1.Elector {
 	if len(room.Merged) == 0 {
 		return electors
@@ -154,15 +154,15 @@ func mergeElectors(electors []*eventv1.Elector, room Room) []*eventv1.Elector {
 
 	var mergedElectors []*eventv1.Elector
 	for _, elector := range electors {
-		remainingID := room.Merged[elector.Participant]
-		if remainingID != "" && isListed[remainingID] {
+		originalID := room.Merged[elector.Participant] // empty unless this elector is a duplicate of someone
+		if originalID != "" && isListed[originalID] {
 			continue
 		}
 
-		if remainingID != "" {
+		if originalID != "" {
 			elector = proto.CloneOf(elector)
-			elector.Participant = remainingID
-			isListed[remainingID] = true
+			elector.Participant = originalID
+			isListed[originalID] = true
 		}
 		if newHolderID := room.Merged[elector.Proxy.GetTo()]; newHolderID != "" { // a duplicate holds the proxy
 			elector = proto.CloneOf(elector)
@@ -184,98 +184,98 @@ func (s *State) collectVoterState(participant string) (voter voterState) {
 
 	for _, entry := range s.Joined {
 		if entry.Participant == participant {
-			voter.joined = append(voter.joined, entry)
+			voter.electorateChanges = append(voter.electorateChanges, entry)
 		}
 	}
 
 	for i, act := range s.Acts {
 		if act.Objector == participant {
-			voter.objectorActs = append(voter.objectorActs, i)
+			voter.objectionIndexes = append(voter.objectionIndexes, i)
 		}
 		if act.By == participant {
-			voter.authoredActs = append(voter.authoredActs, i)
+			voter.authoredIndexes = append(voter.authoredIndexes, i)
 		}
 	}
 
 	return voter
 }
 
-// foldMerge merges a duplicate participant id into the person's remaining id. It combines the electorate entries,
-// proxies, acts, ballots and advice of the two ids. It saves their previous state, so that the merge can be undone.
+// foldMerge merges a duplicate participant id into the person's original id. It combines the elector records, proxies,
+// objections, ballots and advice of the two ids. It saves their previous state, so that the merge can be undone.
 func (s *State) foldMerge(e *eventv1.ElectorMerged) {
-	duplicateID, remainingID := e.Participant, e.Into
-	merge := Merged{
-		Participant: duplicateID, Into: remainingID, electorsAtOpening: s.AtOpening,
-		duplicate: s.collectVoterState(duplicateID), remaining: s.collectVoterState(remainingID),
+	duplicateID, originalID := e.Participant, e.Into
+	mergeRecord := Merged{
+		Participant: duplicateID, Into: originalID, electorsAtOpening: s.AtOpening,
+		duplicate: s.collectVoterState(duplicateID), original: s.collectVoterState(originalID),
 	}
 
-	// The merged elector takes the position of the remaining id, or of the duplicate if only the duplicate is listed.
-	replacedID := remainingID
-	if merge.remaining.elector == nil {
-		replacedID = duplicateID
+	// The merged elector takes the list position of the original id, or of the duplicate if only that is listed.
+	idAtTargetPosition := originalID
+	if mergeRecord.original.elector == nil {
+		idAtTargetPosition = duplicateID
 	}
 
 	var electors []*eventv1.Elector
 	for _, elector := range s.Electors {
 		switch {
-		case elector.Participant == replacedID && e.Elector != nil && !slices.Contains(electors, e.Elector):
+		case elector.Participant == idAtTargetPosition && e.Elector != nil && !slices.Contains(electors, e.Elector):
 			electors = append(electors, e.Elector)
-		case elector.Participant == remainingID, elector.Participant == duplicateID: // drop the old entry
+		case elector.Participant == originalID, elector.Participant == duplicateID: // drop the old entry
 		case elector.Proxy.GetTo() == duplicateID:
-			merge.proxyGivers = append(merge.proxyGivers, elector.Participant)
+			mergeRecord.proxyGivers = append(mergeRecord.proxyGivers, elector.Participant)
 			elector = proto.CloneOf(elector)
-			elector.Proxy.To = remainingID
+			elector.Proxy.To = originalID
 			electors = append(electors, elector)
 		default:
 			electors = append(electors, elector)
 		}
 	}
 
-	onlyThisMerge := Room{Merged: map[string]string{duplicateID: remainingID}}
-	s.setElectors(electors, mergeElectors(s.AtOpening, onlyThisMerge))
+	idMapping := Room{Merged: map[string]string{duplicateID: originalID}} // mergeElectors reads only Merged
+	s.setElectors(electors, mergeElectors(s.AtOpening, idMapping))
 	s.Joined = slices.DeleteFunc(slices.Clone(s.Joined), func(j Joined) bool { return j.Participant == duplicateID })
-	s.renameInActs(merge.duplicate, remainingID)
+	s.renameInActs(mergeRecord.duplicate, originalID)
 
-	countedBallot, setAsideBallot := s.ballotAfterMerge(merge.remaining, merge.duplicate)
-	merge.Other = setAsideBallot
-	s.setOrDeleteBallot(remainingID, countedBallot, merge.remaining.voted || merge.duplicate.voted)
+	countedBallot, setAsideBallot := s.ballotAfterMerge(mergeRecord.original, mergeRecord.duplicate)
+	mergeRecord.Other = setAsideBallot // Other: the uncounted ballot
+	s.setOrDeleteBallot(originalID, countedBallot, mergeRecord.original.voted || mergeRecord.duplicate.voted)
 	delete(s.Ballots, duplicateID)
 
-	if merge.duplicate.advised {
-		if !merge.remaining.advised {
-			s.Advice[remainingID] = merge.duplicate.advice
+	if mergeRecord.duplicate.advised {
+		if !mergeRecord.original.advised {
+			s.Advice[originalID] = mergeRecord.duplicate.advice
 		}
 		delete(s.Advice, duplicateID)
 	}
 
-	s.Merged = append(slices.Clone(s.Merged), merge)
+	s.Merged = append(slices.Clone(s.Merged), mergeRecord)
 }
 
-// ballotAfterMerge selects the ballot that counts after a duplicate participant is merged into the remaining one. If
+// ballotAfterMerge selects the ballot that counts after a duplicate participant is merged into the original one. If
 // both voted and their ballots differ, it also returns the ballot that loses.
 //
 // A ballot cast while signed in wins over one entered by another person. Next, under consent or consensus, an objection
-// wins. Otherwise the remaining participant's ballot wins. The order is fixed so that the facilitator who merges the
+// wins. Otherwise the original participant's ballot wins. The order is fixed so that the facilitator who merges the
 // participants cannot choose the ballot.
-func (s *State) ballotAfterMerge(remaining, duplicate voterState) (counted Ballot, setAside *Ballot) {
-	remainingBallot, duplicateBallot := remaining.ballot, duplicate.ballot
+func (s *State) ballotAfterMerge(original, duplicate voterState) (counted Ballot, setAside *Ballot) {
+	originalIDBallot, duplicateBallot := original.ballot, duplicate.ballot
 	duplicateBallot.As = cmp.Or(duplicateBallot.As, duplicate.participant) // remember the id under which it was cast
-	duplicateObjects := s.usesConsentRule() && duplicateBallot.Choice == eventv1.Choice_CHOICE_AGAINST
+	duplicateIsObjection := s.usesConsentRule() && duplicateBallot.Choice == eventv1.Choice_CHOICE_AGAINST
 
 	switch {
 	case !duplicate.voted:
-		return remainingBallot, nil
-	case !remaining.voted:
+		return originalIDBallot, nil
+	case !original.voted:
 		return duplicateBallot, nil
-	case remainingBallot.Same(duplicateBallot):
-		return remainingBallot, nil
-	case duplicateBallot.Signed && !remainingBallot.Signed:
-		return duplicateBallot, &remainingBallot
-	case duplicateBallot.Signed == remainingBallot.Signed && duplicateObjects:
-		return duplicateBallot, &remainingBallot
+	case originalIDBallot.Same(duplicateBallot):
+		return originalIDBallot, nil
+	case duplicateBallot.Signed && !originalIDBallot.Signed:
+		return duplicateBallot, &originalIDBallot
+	case duplicateBallot.Signed == originalIDBallot.Signed && duplicateIsObjection:
+		return duplicateBallot, &originalIDBallot
 	}
 
-	return remainingBallot, &duplicateBallot
+	return originalIDBallot, &duplicateBallot
 }
 
 // setOrDeleteBallot sets the participant's ballot to b if voted is true, and removes their ballot otherwise.
@@ -297,13 +297,13 @@ func (s *State) setElectors(current, atOpening []*eventv1.Elector) {
 // renameInActs replaces the voter's participant id with newID in the decision's recorded acts (such as objections),
 // wherever the voter is the objector or the author.
 func (s *State) renameInActs(voter voterState, newID string) {
-	if len(voter.objectorActs)+len(voter.authoredActs) == 0 {
+	if len(voter.objectionIndexes)+len(voter.authoredIndexes) == 0 {
 		return
 	}
 
 	s.Acts = slices.Clone(s.Acts)
 	for i := range s.Acts {
-		isObjector, isAuthor := slices.Contains(voter.objectorActs, i), slices.Contains(voter.authoredActs, i)
+		isObjector, isAuthor := slices.Contains(voter.objectionIndexes, i), slices.Contains(voter.authoredIndexes, i)
 		if !isObjector && !isAuthor {
 			continue
 		}
@@ -318,9 +318,9 @@ func (s *State) renameInActs(voter voterState, newID string) {
 	}
 }
 
-// foldSplit undoes the merge of a duplicate participant id into another id (merge.Into). Both ids get back their
-// electorate entries, ballots and advice. A ballot that was cast since the merge stays.
-func (s *State) foldSplit(duplicateID string) {
+// foldUnmerge undoes the merge of a duplicate participant id into the original id (merge.Into). Both ids get back their
+// elector records, objections, ballots and advice. A ballot that was cast since the merge stays.
+func (s *State) foldUnmerge(duplicateID string) {
 	i := slices.IndexFunc(s.Merged, func(m Merged) bool { return m.Participant == duplicateID })
 	if i < 0 {
 		return
@@ -330,46 +330,47 @@ func (s *State) foldSplit(duplicateID string) {
 	s.Merged = slices.Delete(slices.Clone(s.Merged), i, i+1)
 
 	s.setElectors(merge.splitElectors(s.Electors), merge.electorsAtOpening)
-	s.Joined = append(slices.Clone(s.Joined), merge.duplicate.joined...)
+	s.Joined = append(slices.Clone(s.Joined), merge.duplicate.electorateChanges...) // the electorate's change log
 	s.renameInActs(merge.duplicate, duplicateID)
 
-	ballotAtMerge, _ := s.ballotAfterMerge(merge.remaining, merge.duplicate)
+	ballotAtMerge, _ := s.ballotAfterMerge(merge.original, merge.duplicate)
 	if s.Ballots[merge.Into].Seq == ballotAtMerge.Seq { // no ballot was cast since the merge
-		s.setOrDeleteBallot(merge.Into, merge.remaining.ballot, merge.remaining.voted)
+		s.setOrDeleteBallot(merge.Into, merge.original.ballot, merge.original.voted)
 	}
 
 	s.setOrDeleteBallot(duplicateID, merge.duplicate.ballot, merge.duplicate.voted)
 	if merge.duplicate.advised {
-		hasInheritedAdvice := !merge.remaining.advised && s.Advice[merge.Into].Seq == merge.duplicate.advice.Seq
-		if hasInheritedAdvice {
+		// If the original id had given no advice, the merge copied the duplicate's advice to it.
+		hasCopiedAdvice := !merge.original.advised && s.Advice[merge.Into].Seq == merge.duplicate.advice.Seq
+		if hasCopiedAdvice {
 			delete(s.Advice, merge.Into)
 		}
 		s.Advice[duplicateID] = merge.duplicate.advice
 	}
 
-	if merge.duplicate.hasPresenceSeq {
+	if merge.duplicate.hasPresenceSeq { // restore the log sequence of their last arrival or departure
 		s.presenceSeq = maps.Clone(s.presenceSeq)
 		s.presenceSeq[duplicateID] = merge.duplicate.presenceSeq
 	}
 }
 
-// splitElectors returns the electorate with the merge of two participants undone. The participant who remained after
-// the merge keeps their current presence. The duplicate is added again and gets back the proxies that they held.
+// splitElectors returns the electorate with the merge of two participants undone. The original participant keeps their
+// current presence. The duplicate is added again and gets back the proxies that they held.
 func (m Merged) splitElectors(current []*eventv1.Elector) (electors []*eventv1.Elector) {
-	duplicateID, remainingID := m.Participant, m.Into
+	duplicateID, originalID := m.Participant, m.Into
 	for _, elector := range current {
 		switch {
-		case elector.Participant == remainingID && m.remaining.elector == nil:
+		case elector.Participant == originalID && m.original.elector == nil:
 			continue // only the merge had put them in the electorate
-		case elector.Participant == remainingID:
-			restored := proto.CloneOf(m.remaining.elector)
-			restored.Present = elector.Present
-			restored.Proxy = cmp.Or(elector.Proxy, restored.Proxy)
-			if restored.Present {
-				restored.Proxy = nil
+		case elector.Participant == originalID:
+			preMergeElector := proto.CloneOf(m.original.elector)
+			preMergeElector.Present = elector.Present
+			preMergeElector.Proxy = cmp.Or(elector.Proxy, preMergeElector.Proxy)
+			if preMergeElector.Present {
+				preMergeElector.Proxy = nil
 			}
-			elector = restored
-		case slices.Contains(m.proxyGivers, elector.Participant) && elector.Proxy.GetTo() == remainingID:
+			elector = preMergeElector
+		case slices.Contains(m.proxyGivers, elector.Participant) && elector.Proxy.GetTo() == originalID:
 			elector = proto.CloneOf(elector)
 			elector.Proxy.To = duplicateID
 		}
@@ -388,16 +389,16 @@ func (m Merged) splitElectors(current []*eventv1.Elector) (electors []*eventv1.E
 func (s *State) clearMergedBallots() {
 	s.Merged = slices.Clone(s.Merged)
 	for i := range s.Merged {
-		m := &s.Merged[i]
-		m.Other = nil // the ballot that the merge set aside
-		m.remaining.ballot, m.remaining.voted = Ballot{}, false
-		m.duplicate.ballot, m.duplicate.voted = Ballot{}, false
+		mergeRecord := &s.Merged[i]
+		mergeRecord.Other = nil // the ballot that the merge set aside
+		mergeRecord.original.ballot, mergeRecord.original.voted = Ballot{}, false
+		mergeRecord.duplicate.ballot, mergeRecord.duplicate.voted = Ballot{}, false
 	}
 }
 
 // oneBallotPerPerson removes the extra secret ballot of a person who voted under two ids that were later merged. The
-// ballot of the remaining id is kept, regardless of its content. If only the duplicate id voted, its ballot passes to
-// the remaining id.
+// ballot of the original id is kept, regardless of its content. If only the duplicate id voted, its ballot passes to
+// the original id.
 func (s *State) oneBallotPerPerson(ballots []SecretBallot) []SecretBallot {
 	if len(s.Merged) == 0 {
 		return ballots
@@ -410,12 +411,12 @@ func (s *State) oneBallotPerPerson(ballots []SecretBallot) []SecretBallot {
 
 	var countedBallots []SecretBallot
 	for _, ballot := range ballots {
-		if remainingID := s.mergeTarget(ballot.Participant); remainingID != "" {
-			if hasVoted[remainingID] {
+		if originalID := s.mergeTarget(ballot.Participant); originalID != "" {
+			if hasVoted[originalID] {
 				continue
 			}
-			ballot.Participant = remainingID
-			hasVoted[remainingID] = true
+			ballot.Participant = originalID
+			hasVoted[originalID] = true
 		}
 		countedBallots = append(countedBallots, ballot)
 	}
@@ -423,22 +424,22 @@ func (s *State) oneBallotPerPerson(ballots []SecretBallot) []SecretBallot {
 	return countedBallots
 }
 
-// OtherBallot returns the participant's uncounted ballot. A ballot goes uncounted when a person voted differently under
-// two ids and the ids were then merged. ok is false if there is no such ballot.
+// OtherBallot returns the participant's second ballot, which is not counted. It exists if the person voted differently
+// under two ids and the ids were then merged. ok is false if there is no such ballot.
 func (s *State) OtherBallot(participant string) (b Ballot, ok bool) {
 	for _, m := range s.Merged {
-		if m.Into == participant && m.Other != nil {
+		if m.Into == participant && m.Other != nil { // Into is the id that was kept, and Other is the uncounted ballot
 			return *m.Other, true
 		}
 	}
 	return Ballot{}, false
 }
 
-// clearSetAsideBallot discards the participant's uncounted second ballot, which is left over from merging their two
-// ids. It is called when the participant casts a new ballot.
-func (s *State) clearSetAsideBallot(participant string) {
+// clearUncountedBallot discards the uncounted second ballot of a person who enrolled twice and voted under both ids. It
+// is called when the person casts a new ballot.
+func (s *State) clearUncountedBallot(participant string) {
 	for i := range s.Merged {
-		if s.Merged[i].Into == participant && s.Merged[i].Other != nil { // Other is the set-aside ballot
+		if s.Merged[i].Into == participant && s.Merged[i].Other != nil { // Into: the id kept; Other: that ballot
 			s.Merged = slices.Clone(s.Merged) // cloned states share the slice
 			s.Merged[i].Other = nil
 		}

@@ -17,6 +17,7 @@ import (
 
 // PaperCode records that a participant was given a printed one-time code for a secret vote. It omits the code itself.
 type PaperCode struct {
+	// Participant received the printed one-time voting code. GivenBy is the person who handed it out.
 	Participant, GivenBy string
 	At                   time.Time
 	// Seq is the log sequence of the commit that issued the code. It distinguishes the codes of one participant.
@@ -77,8 +78,8 @@ func takeBackPaperCodes(s *State, c *commandv1.TakeBackPaperCodes, at *timestamp
 	return events
 }
 
-// PaperCodeOf identifies the participant's valid printed voting code by the log sequence of the commit that issued it.
-// It returns 0 if the participant has no valid code.
+// PaperCodeOf returns the log sequence of the commit that issued the participant's valid printed voting code. That
+// number identifies the code, which is not stored here. It returns 0 if the participant has no valid code.
 func (s *State) PaperCodeOf(participant string) uint64 {
 	if !s.isBeforeVoting() && s.Phase != Open {
 		return 0

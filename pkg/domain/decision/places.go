@@ -2,18 +2,18 @@ package decision
 
 import eventv1 "tavolo/proto/tavolo/event/v1"
 
-// Places is an index from participant id to position in a list of electors or attendees. It avoids linear searches in
-// large meetings. It must not be modified after it is built, because copies of a state share it.
+// Places maps a participant id to that person's place (index) in a list of electors or attendees. It avoids linear
+// searches in large meetings. It must not be modified after it is built, because copies of a state share it.
 type Places map[string]int
 
 // maxUnindexed is the number of electors that can be appended to an electorate before its index is rebuilt. Until then
 // they are found by linear search.
 const maxUnindexed = 64
 
-// indexElectors maps each elector's participant id to their index. It returns nil if a participant is listed twice, as
-// in some old events; lookups then fall back to linear search.
+// indexElectors maps each elector's participant id to their place (index) in electors. It returns nil if a participant
+// is listed twice, as in some old events; lookups then fall back to linear search.
 func indexElectors(electors []*eventv1.Elector) Places {
-	indexByID := make(Places, len(electors))
+	indexByID := make(Places, len(electors)) // Places is a map[string]int
 	for i, e := range electors {
 		indexByID[e.Participant] = i
 	}
@@ -33,16 +33,16 @@ func (s *State) indexOfElector(participant string) int {
 		return i
 	}
 
-	// If the map is up to date, only the electors appended since it was built need to be searched. The map counts as
-	// up to date if it had no wrong entry for the participant and its last elector is still in place.
-	start := 0
+	// Skip the electors that s.electorIndex covers, unless it is stale. It is stale if it gave a wrong position above,
+	// or if the last elector that it covers has moved.
+	searchFrom := 0
 	if last := len(s.electorIndex) - 1; !indexed && 0 <= last && last < len(s.Electors) {
 		if s.electorIndex[s.Electors[last].Participant] == last {
-			start = last + 1
+			searchFrom = last + 1
 		}
 	}
 
-	for i := start; i < len(s.Electors); i++ {
+	for i := searchFrom; i < len(s.Electors); i++ {
 		if s.Electors[i].Participant == participant {
 			return i
 		}

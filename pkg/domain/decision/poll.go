@@ -8,8 +8,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Poll is a voting rule applied to an electorate. It computes the outcome of any set of ballots, and how much power
-// each voter had over it. All arithmetic uses whole numbers; see docs/rules/decision-rules.md.
+// Poll is the calculator for one vote. It holds the voting rule and the voters, and computes the outcome of any set of
+// ballots and each voter's power. All arithmetic uses whole numbers; see docs/rules/decision-rules.md.
 type Poll struct {
 	// Voters lists the electors who may vote and have not recused themselves, in the order of the electorate.
 	Voters []Voter
@@ -47,10 +47,10 @@ type Voter struct {
 type thresholdKind int
 
 const (
-	moreThanHalf thresholdKind = iota // more than half of the counted weight must be in favour
-	atLeastVotes                      // a fixed voting weight must be in favour
-	atLeastShare                      // a fraction of the counted weight, such as 2/3, must be in favour
-	allInFavour                       // all of the counted weight must be in favour, as under unanimity or consent
+	moreThanHalf  thresholdKind = iota // more than half of the counted weight must be in favour
+	atLeastWeight                      // a fixed voting weight must be in favour
+	atLeastShare                       // a fraction of the counted weight, such as 2/3, must be in favour
+	allInFavour                        // all of the counted weight must be in favour, as under unanimity or consent
 )
 
 // pollThreshold is one threshold of a voting rule, applied to all voters or to the voters of some constituencies.
@@ -60,7 +60,7 @@ type pollThreshold struct {
 	// countsVoter is indexed like Poll.Voters, and marks the voters whose votes are counted.
 	countsVoter []bool
 	kind        thresholdKind
-	// minWeight is the voting weight that must be in favour, if kind is atLeastVotes.
+	// minWeight is the voting weight that must be in favour, if kind is atLeastWeight.
 	minWeight uint64
 	// numerator/denominator is the share that must be in favour, if kind is atLeastShare.
 	numerator, denominator uint64
@@ -71,15 +71,15 @@ type pollThreshold struct {
 	totalWeight uint64
 	// presentWeight is the total weight of the voters whom this threshold counts and who are present.
 	presentWeight uint64
-	// hasOmittedVoters is true if Poll.RestrictedTo removed voters from the poll but kept their weight in totalWeight.
-	// The remaining voters then cannot tie, because they cannot cast half of that weight on each side.
+	// hasOmittedVoters is true if totalWeight includes voters whom Poll.RestrictedTo removed from the poll. A tie is
+	// then impossible, because a tie needs all of totalWeight to be cast, half for and half against.
 	hasOmittedVoters bool
 	// minPresent is how many of the threshold's voters must be present, or 0 for no minimum.
 	minPresent int
 }
 
-// NewPoll returns the poll for a voting rule and an electorate. It omits the electors who are not entitled to vote or
-// have recused themselves.
+// NewPoll returns the calculator for a vote with the given rule and electorate. It omits the electors who are not
+// entitled to vote or have recused themselves.
 func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	p := &Poll{rule: r, indexByID: make(map[string]int, len(electors)), Voters: make([]Voter, 0, len(electors))}
 	for _, elector := range electors {
@@ -89,7 +89,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.indexByID[elector.Participant] = len(p.Voters)
 		p.Voters = append(p.Voters, Voter{
 			Participant: elector.Participant, Constituency: elector.Constituency, Weight: max(elector.Weight, 1),
-			Here: isRepresented(electors, elector),
+			Here: isRepresented(electors, elector), // present in person or through a proxy holder
 		})
 
 		hasVeto := elector.Standing == eventv1.Standing_STANDING_VETO || slices.Contains(r.GetVeto(), elector.Participant)
@@ -97,14 +97,14 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 		p.isRequired = append(p.isRequired, slices.Contains(r.GetRequiresFor(), elector.Participant))
 	}
 
-	p.chairIndex, p.soleDeciderIndex = p.Index(r.GetChair()), p.Index(r.GetHolder()) // the holder decides alone
+	p.chairIndex, p.soleDeciderIndex = p.Index(r.GetChair()), p.Index(r.GetHolder()) // Holder: who decides alone
 	p.requiredVoterCount = len(distinct(r.GetRequiresFor()))
 
 	const noMinAttendance = 0
 	switch r.GetMethod() {
 	case eventv1.Method_METHOD_CONSTITUENCIES:
 		for _, c := range r.Constituencies {
-			p.addThreshold(c.Threshold, c.Base, int(c.MinPresent), c.Of...)
+			p.addThreshold(c.Threshold, c.Base, int(c.MinPresent), c.Of...) // Base: for example, the votes cast
 		}
 		if r.Threshold != nil { // a threshold over everyone, in addition to those of the constituencies
 			p.addThreshold(r.Threshold, r.Base, noMinAttendance)
@@ -112,7 +112,7 @@ func NewPoll(r *eventv1.Rule, electors []*eventv1.Elector) *Poll {
 	case eventv1.Method_METHOD_MAJORITY:
 		p.addThreshold(r.Threshold, r.Base, noMinAttendance)
 	case eventv1.Method_METHOD_ONE, eventv1.Method_METHOD_APPROVAL, eventv1.Method_METHOD_DOTS,
-		eventv1.Method_METHOD_RANKED: // a choice among options has no thresholds; see choosing.go
+		eventv1.Method_METHOD_RANKED: // multi-option votes (ONE: pick one option) have no thresholds; see choosing.go
 	default: // unanimity, consent, consensus, a sole decider, or no rule
 		p.addThreshold(nil, r.GetBase(), noMinAttendance)
 		p.thresholds[0].kind = allInFavour
@@ -132,8 +132,8 @@ func isRepresented(electors []*eventv1.Elector, e *eventv1.Elector) bool {
 	return proxyHolder == nil || proxyHolder.Present
 }
 
-// HolderThere reports whether elector e gave a proxy and the proxy holder is present. A holder who is not in the
-// electorate is assumed to be present.
+// HolderThere reports whether the person who holds elector e's proxy is at the meeting. It returns false if e gave no
+// proxy. A proxy holder who is not in the electorate is assumed to be present.
 func (s *State) HolderThere(e *eventv1.Elector) bool {
 	if e.Proxy == nil {
 		return false
@@ -152,7 +152,7 @@ func (p *Poll) addThreshold(setting *eventv1.Threshold, base eventv1.Base, minPr
 
 	switch required := setting.GetOf().(type) {
 	case *eventv1.Threshold_Votes:
-		threshold.kind, threshold.minWeight = atLeastVotes, required.Votes
+		threshold.kind, threshold.minWeight = atLeastWeight, required.Votes
 	case *eventv1.Threshold_Fraction:
 		threshold.kind = atLeastShare
 		threshold.numerator = uint64(required.Fraction.Numerator)
@@ -210,9 +210,9 @@ func (p *Poll) countVoters(constituency string) int {
 	return n
 }
 
-// DependsOnTurnout reports whether the number of votes needed depends on who takes part. This is true if a threshold is
-// a share of the votes cast or of the voters present. It is also true if a voter has a veto, because a veto takes
-// effect only if its holder votes.
+// DependsOnTurnout reports whether the number of votes needed depends on who takes part. This is true if the votes cast
+// must be unanimous, or if a threshold is a share of the votes cast or of the voters present. It is also true if a
+// voter has a veto, because a veto takes effect only if its holder votes.
 func (p *Poll) DependsOnTurnout() bool {
 	isUnanimity := p.rule.GetMethod() == eventv1.Method_METHOD_UNANIMITY
 	for _, threshold := range p.thresholds {
@@ -233,14 +233,15 @@ type Result struct {
 	Outcome eventv1.Outcome
 	Reason  eventv1.OutcomeReason
 	Tally   Tally
-	// Among lists the adopted or tied options; nil for a yes/no question.
+	// Among is the result of a choice among several options: the winning and the tied options. It is nil for yes/no.
 	Among *Among
 }
 
-// closedEvent returns the VotingClosed event for this result. importedOutcome comes from imported minutes, if any.
+// closedEvent returns the VotingClosed event for this result. importedOutcome is the outcome that imported minutes
+// state, if any.
 func (r Result) closedEvent(importedOutcome eventv1.Outcome) *eventv1.VotingClosed {
 	event := &eventv1.VotingClosed{Outcome: r.Outcome, Reason: r.Reason, Stated: importedOutcome}
-	if r.Among != nil { // a choice among options
+	if r.Among != nil { // Among holds the winning and tied options of a multi-option vote
 		event.Winners, event.Tied = r.Among.Winners, r.Among.Tied
 	} else {
 		event.Tally = r.Tally.message()
@@ -248,8 +249,8 @@ func (r Result) closedEvent(importedOutcome eventv1.Outcome) *eventv1.VotingClos
 	return event
 }
 
-// Among is the result of a vote among several options. Winners lists the ids of the adopted options in the order in
-// which they won. Tied lists the ids of the options in an unresolved tie.
+// Among holds the winners of a choice among several options. Winners lists the ids of the adopted options in the order
+// in which they won. Tied lists the ids of the options in an unresolved tie.
 type Among struct{ Winners, Tied []string }
 
 // Tally is the weight of the votes for, against and abstaining.
@@ -280,7 +281,7 @@ func (p *Poll) emptyVoteTotals() *voteTotals {
 	buffer := make([]uint64, 2*thresholdCount) // one allocation for both slices
 	totals := &voteTotals{weightFor: buffer[:thresholdCount], weightAgainst: buffer[thresholdCount:]}
 	for _, v := range p.Voters {
-		if v.Here {
+		if v.Here { // nobody has voted yet, so everyone who is present is a non-voter
 			totals.presentNonVoters++
 		}
 	}
@@ -383,7 +384,7 @@ func (p *Poll) convertReportedTotals(reported *eventv1.TallyReported) *voteTotal
 		}
 	}
 
-	// This assumes ballots of weight 1. A secret vote that needs a minimum number of people in favour allows no others.
+	// This assumes that each ballot has weight 1. If a secret vote needs this head count, larger weights are refused.
 	totals.votersInFavour = int(totals.tally.For)
 	totals.ballotCount = len(reported.GetTookPart())
 	if totals.ballotCount == 0 { // imported minutes may give the totals without listing who voted
@@ -485,22 +486,22 @@ const (
 // half", when each side has exactly half of the counted weight.
 func (t *pollThreshold) evaluate(weightFor, weightAgainst uint64) verdict {
 	countedWeight := t.baseWeight(weightFor, weightAgainst)
-	isReached := false
+	meetsThreshold := false
 	switch t.kind {
-	case atLeastVotes:
-		isReached = weightFor >= t.minWeight
+	case atLeastWeight:
+		meetsThreshold = weightFor >= t.minWeight
 	case atLeastShare: // weightFor/countedWeight >= numerator/denominator
-		isReached = weightFor > 0 && productAtLeast(t.denominator, weightFor, t.numerator, countedWeight)
+		meetsThreshold = weightFor > 0 && productAtLeast(t.denominator, weightFor, t.numerator, countedWeight)
 	case allInFavour:
-		isReached = weightFor > 0 && weightFor == countedWeight
+		meetsThreshold = weightFor > 0 && weightFor == countedWeight
 	default: // moreThanHalf
 		if weightFor == weightAgainst && 2*weightFor == countedWeight {
 			return tied
 		}
-		isReached = 2*weightFor > countedWeight
+		meetsThreshold = 2*weightFor > countedWeight
 	}
 
-	if isReached {
+	if meetsThreshold {
 		return passed
 	}
 	return failed
@@ -526,7 +527,7 @@ func productAtLeast(a, b, c, d uint64) bool {
 	return leftHigh > rightHigh || (leftHigh == rightHigh && leftLow >= rightLow)
 }
 
-// hasEnoughPresent reports whether enough voters are present for every quorum of the rule.
+// hasEnoughPresent reports whether enough voters are present for every quorum. Passing nil excludes no voter.
 func (p *Poll) hasEnoughPresent() bool { return p.Quorate(nil) }
 
 // Quorate reports whether enough voters are present for every quorum of the rule. If isExcluded is not nil, voter i is

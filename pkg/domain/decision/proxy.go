@@ -26,10 +26,10 @@ func hasSelfEnteredProxy(e *eventv1.Elector) bool {
 // proxyHolderOf returns the participant who holds the voter's proxy, or "".
 func (s *State) proxyHolderOf(voter string) string { return s.electorByID(voter).GetProxy().GetTo() }
 
-// recordProxyAuthors sets EnteredBy and EnteredAt on each elector's proxy. It returns an error if a member has revoked
-// their proxy, or if the holder of a proxy entered it themselves.
-func (s *State) recordProxyAuthors(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
-	if !isLive(actor) { // imported minutes describe the past
+// recordWhoEnteredProxies sets EnteredBy and EnteredAt on each elector's proxy. It returns an error if a member has
+// revoked their proxy, or if the holder of a proxy entered it themselves.
+func (s *State) recordWhoEnteredProxies(electors []*eventv1.Elector, actor *eventv1.Actor, at time.Time) error {
+	if !isLive(actor) { // for example an import of minutes, which describes the past
 		return nil
 	}
 
@@ -66,7 +66,7 @@ func (s *State) recordProxyAuthors(electors []*eventv1.Elector, actor *eventv1.A
 func (s *State) keepSelfEnteredProxies(
 	charter *eventv1.Charter, electors []*eventv1.Elector, actor *eventv1.Actor,
 ) []*eventv1.Elector {
-	if !isLive(actor) {
+	if !isLive(actor) { // for example an import of minutes
 		return electors
 	}
 
@@ -77,12 +77,12 @@ func (s *State) keepSelfEnteredProxies(
 
 		submittedEntry := findElector(electors, plannedEntry.Participant)
 		if submittedEntry == nil && !admitsLatecomers(charter) {
-			continue // the member is no longer in the electorate
+			continue // only listed people may vote, and the member is no longer listed
 		}
 
 		elector := proto.CloneOf(cmp.Or(submittedEntry, plannedEntry))
 		elector.Proxy = proto.CloneOf(plannedEntry.Proxy)
-		if submittedEntry == nil {
+		if submittedEntry == nil { // unlisted people may join this vote, so add the member with default rights
 			elector.Standing = defaultVotingRight(charter, plannedEntry.Constituency)
 		}
 		if !elector.Present && hasVotingRight(elector) { // only an absent voter can have a proxy
@@ -93,21 +93,22 @@ func (s *State) keepSelfEnteredProxies(
 	return electors
 }
 
-// withoutUnusableProxies removes a proxy from the electors if its holder is absent or has given a proxy too. It removes
-// only proxies that members entered personally: a facilitator cannot edit those, so they would block the vote.
+// withoutUnusableProxies removes each proxy whose holder is absent or has given a proxy too. room is the meeting's
+// attendance. Only proxies that members entered themselves are removed. A facilitator cannot fix such a proxy, so it
+// would prevent the vote from opening.
 func withoutUnusableProxies(electors []*eventv1.Elector, room *Room) []*eventv1.Elector {
 	for _, elector := range electors {
 		if !hasSelfEnteredProxy(elector) {
 			continue
 		}
 
-		var isHolderUnavailable bool
+		var proxyHolderCannotVote bool
 		if holder := findElector(electors, elector.Proxy.To); holder != nil {
-			isHolderUnavailable = !holder.Present || holder.Proxy != nil
+			proxyHolderCannotVote = !holder.Present || holder.Proxy != nil
 		} else { // the holder is not an elector, so consult the meeting's attendance
-			isHolderUnavailable = room.isAttendanceKnown() && !room.isPresent(elector.Proxy.To)
+			proxyHolderCannotVote = room.isAttendanceKnown() && !room.isPresent(elector.Proxy.To)
 		}
-		if isHolderUnavailable {
+		if proxyHolderCannotVote {
 			electors = withoutProxy(electors, elector.Participant)
 		}
 	}
@@ -141,7 +142,7 @@ func giveProxy(
 	}
 
 	ballot := s.Ballots[c.Participant]
-	holderCapacity, isHolderEnrolled := room.Roll(c.To)
+	holderAffiliation, isHolderEnrolled := room.Roll(c.To) // looks up the proxy holder in the membership list
 	hadProxy := elector.GetProxy() != nil || s.hasRevokedProxy[c.Participant]
 	switch {
 	case elector == nil:
@@ -152,9 +153,9 @@ func giveProxy(
 		return nil, decider.Refuse("decision/recused", "participant", c.Participant)
 	case elector.Present || room.isPresentOrMeetingOver(c.Participant):
 		return nil, decider.Refuse("decision/proxy-while-here")
-	case ballot.Signed && ballot.Origin != originProxy: // the member has already voted in person
+	case ballot.Signed && ballot.Origin != originProxy: // the member has already voted while signed in
 		return nil, decider.Refuse("decision/own-ballot", "participant", c.Participant)
-	case s.HasPaper(c.Participant): // an anonymous voting token was already issued for the member
+	case s.HasPaper(c.Participant): // an anonymous voting token ("paper") was already issued for the member
 		return nil, decider.Refuse("decision/paper-taken")
 	case s.hasSecretBallotBox() && hadProxy: // the earlier proxy holder may already have cast a secret ballot
 		return nil, decider.Refuse("decision/proxy-ended", "participant", c.Participant)
@@ -169,11 +170,11 @@ func giveProxy(
 	}
 
 	if hasSelfEnteredProxy(elector) && elector.Proxy.To == c.To && elector.Proxy.Instructed == c.Instructed {
-		return nil, nil // the same proxy is already in place
+		return nil, nil // the same proxy exists already (Instructed: the member told the holder how to vote)
 	}
 
 	elector.Proxy = &eventv1.Proxy{
-		To: c.To, Instructed: c.Instructed, Constituency: holderCapacity.Constituency,
+		To: c.To, Instructed: c.Instructed, Constituency: holderAffiliation.Constituency,
 		EnteredBy: c.Participant, EnteredAt: at,
 	}
 
@@ -221,7 +222,7 @@ func (s *State) electorsForProxy(participant string, actor *eventv1.Actor, at ti
 }
 
 // takeBackProxy handles the TakeBackProxy command: a member revokes their proxy, before the vote or while it is open.
-// It returns no event if the member has no proxy.
+// It returns no event if the member has no proxy. WithoutVote distinguishes this from revoking a proxy by voting.
 func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, at time.Time) (proto.Message, error) {
 	electors, err := s.electorsForProxy(c.Participant, actor, at)
 	if err != nil {
@@ -232,7 +233,7 @@ func takeBackProxy(s *State, c *commandv1.TakeBackProxy, actor *eventv1.Actor, a
 	if !slices.ContainsFunc(electors, hasProxy) {
 		return nil, nil
 	}
-	if s.HasPaper(c.Participant) { // the proxy holder has an anonymous token, whose ballot cannot be removed
+	if s.HasPaper(c.Participant) { // the holder has an anonymous voting token ("paper"), which cannot be revoked
 		return nil, decider.Refuse("decision/paper-taken")
 	}
 
@@ -248,8 +249,8 @@ func (s *State) foldProxyRevocation(e *eventv1.ProxyTakenBack, f decider.Fact) {
 		s.Electors = withoutProxy(s.Electors, e.Participant)
 	}
 
-	if !e.WithoutVote { // revoked by voting in person
-		const present, noSessionSeq = true, 0
+	if !e.WithoutVote { // the member voted in person, which revoked the proxy
+		const present, noSessionSeq = true, 0 // 0: the change does not come from the meeting's attendance list
 		s.foldPresence(e.Participant, present, noSessionSeq, f)
 		return
 	}

@@ -15,26 +15,26 @@ import (
 // This file keeps the earlier states of a closed decision whose rule or votes were later replaced. docs/rules/roles.md
 // says which of the rules then determines people's roles.
 
-// SettledAfter is how long the voting rule of an imported decision can be corrected freely after it was first recorded.
-// A later correction can only lower the influence that is attributed to participants.
+// SettledAfter is the grace period for correcting the voting rule of an imported decision. It starts when the rule is
+// first recorded. After it, a correction can no longer make participants appear more influential.
 const SettledAfter = 48 * time.Hour
 
-// Rewrite is one correction of a closed decision, such as a replacement of its rule or its votes.
+// Rewrite is the record of one correction that rewrote a closed decision, for example by replacing its rule or votes.
 type Rewrite struct {
-	// Was is the state of the decision before the correction.
+	// Was is a snapshot of the decision from before it was rewritten by this correction.
 	Was *State
-	// At is when the correction was written to the event log, regardless of the date on its events.
+	// At is when this rewrite of the decision was appended to the event log, regardless of the date on its events.
 	At time.Time
 	// Seq is the log sequence of the commit that made the correction.
 	Seq uint64
 	// Actor is the person or program that made the correction.
 	Actor *eventv1.Actor
-	// Because is the reason that was given for the correction.
+	// Because is the reason given for rewriting the decision, as encrypted text.
 	Because decider.Words
 }
 
-// beginCorrection starts the correction of a closed decision by the event f. It returns a Rewrite with a snapshot of
-// the current state. If the decision is not closed, it returns the correction that is already pending, or nil.
+// beginCorrection returns the record (a Rewrite) of a correction that starts with event f. Its field Was is a snapshot
+// of the current state. If the decision is not closed, it returns the correction that is already pending, or nil.
 func (s *State) beginCorrection(f decider.Fact) *Rewrite {
 	if s.Phase != Closed {
 		return s.pendingCorrection
@@ -44,8 +44,8 @@ func (s *State) beginCorrection(f decider.Fact) *Rewrite {
 	return &Rewrite{Was: &snapshot, At: f.RecordedAt, Seq: f.Seq, Actor: f.Actor}
 }
 
-// finishCorrection records the pending correction of the decision, if any. It is called when the corrected vote is
-// closed again. s.Corrected lists every correction, and s.Rewrites only those that changed the rule or the votes.
+// finishCorrection adds the pending correction of the decision, if any, to the history. It is called when the corrected
+// vote is closed again.
 func (s *State) finishCorrection() {
 	correction := s.pendingCorrection
 	s.pendingCorrection = nil
@@ -53,40 +53,41 @@ func (s *State) finishCorrection() {
 		return
 	}
 
-	s.Corrected = append(slices.Clip(s.Corrected), *correction)
+	s.Corrected = append(slices.Clip(s.Corrected), *correction) // all corrections
 	if ruleChanged, votesChanged := correction.Changed(s); ruleChanged || votesChanged {
-		s.Rewrites = append(slices.Clip(s.Rewrites), *correction)
+		s.Rewrites = append(slices.Clip(s.Rewrites), *correction) // only those that changed the rule or the votes
 	}
 }
 
-// Changed reports which parts of a decision this correction replaced: the voting rule, the votes, or both. next is the
-// state after the correction, and r.Was the state before it.
+// Changed reports whether the correction r changed the decision's voting rule, and whether it changed the votes. It
+// compares the state before the correction (r.Was) with the state after it (next). The rule is part of the Charter.
 func (r *Rewrite) Changed(next *State) (ruleChanged, votesChanged bool) {
-	return !sameTerms(r.Was.Charter, next.Charter), !r.Was.sameVotes(next)
+	return !givesSameInfluence(r.Was.Charter, next.Charter), !r.Was.sameVotes(next)
 }
 
-// sameTerms reports whether two charters give the voters the same influence. It compares three things: the voting rule,
-// whether an authority may overrule the vote on its merits, and whether an authority promised to accept the result.
-func sameTerms(a, b *eventv1.Charter) bool {
-	const onMerits = eventv1.Ratification_RATIFICATION_MERIT
-	canOverrule := func(c *eventv1.Charter) bool { return c.GetRatification() == onMerits }
-	hasPromise := func(c *eventv1.Charter) bool { return c.GetPrecommittedBy() != "" }
-	return canOverrule(a) == canOverrule(b) && hasPromise(a) == hasPromise(b) && proto.Equal(a.GetRule(), b.GetRule())
+// givesSameInfluence reports whether the terms of two votes give the voters the same influence. It compares only the
+// voting rule, whether managers may overrule the decision's content, and whether they promised to accept the result.
+func givesSameInfluence(a, b *eventv1.Charter) bool {
+	const reviewsContent = eventv1.Ratification_RATIFICATION_MERIT
+	managersCanOverrule := func(c *eventv1.Charter) bool { return c.GetRatification() == reviewsContent }
+	resultIsPreaccepted := func(c *eventv1.Charter) bool { return c.GetPrecommittedBy() != "" } // a manager promised it
+	return managersCanOverrule(a) == managersCanOverrule(b) && resultIsPreaccepted(a) == resultIsPreaccepted(b) &&
+		proto.Equal(a.GetRule(), b.GetRule())
 }
 
 // sameVotes reports whether two states of a decision have the same ballots, declared consensus and reported totals.
 func (s *State) sameVotes(other *State) bool {
 	sameBallots := maps.EqualFunc(s.Ballots, other.Ballots, Ballot.Same)
-	sameConsensus := s.Claimed == other.Claimed
-	sameTotals := proto.Equal(s.Secret, other.Secret)
+	sameConsensus := s.Claimed == other.Claimed // Claimed: the outcome declared as a consensus, without ballots
+	sameTotals := proto.Equal(s.Secret, other.Secret) // Secret: the totals reported in place of individual ballots
 	return sameBallots && sameConsensus && sameTotals
 }
 
-// SettledCharter reports whether a correction replaced the voting rule too late. If so, it returns the terms of the
-// vote (the charter) from before that correction.
+// SettledCharter returns the terms of the vote (the charter) from before a correction that replaced the voting rule too
+// late. If there was no such correction, it returns nil and false. s.Rewrites is the history of corrections.
 //
 // For a live vote, any correction after the close is too late, even if the vote had no rule. An imported vote can get
-// its first rule at any time, and that rule can then be corrected for the duration SettledAfter.
+// its first rule at any time, and that rule can then be corrected during a grace period (SettledAfter).
 func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 	var firstRuleAt time.Time
 	for _, correction := range s.Rewrites {
@@ -96,9 +97,9 @@ func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 			firstRuleAt = correction.Was.RuleRecordedAt
 		}
 
-		isAfterGracePeriod := hadRule && correction.At.Sub(firstRuleAt) > SettledAfter
-		isTooLate := s.heldInTavolo || isAfterGracePeriod
-		if isTooLate && !sameTerms(oldCharter, s.Charter) {
+		ruleWasFinal := hadRule && correction.At.Sub(firstRuleAt) > SettledAfter // the period for edits had ended
+		tooLateToChangeRule := s.heldInTavolo || ruleWasFinal // a live vote allows no such period
+		if tooLateToChangeRule && !givesSameInfluence(oldCharter, s.Charter) {
 			return oldCharter, true
 		}
 	}

@@ -24,7 +24,7 @@ import (
 // Amendment is one change of the proposal.
 type Amendment struct {
 	Text decider.Words
-	// TakesUp is the number of the discussion contribution on which the amendment is based, or 0.
+	// TakesUp identifies the discussion comment that this amendment incorporates, by its number. It is 0 for none.
 	TakesUp uint32
 	// Objector is the participant whose objection the amendment addresses, if any.
 	Objector string
@@ -66,7 +66,7 @@ func beginRound(s *State, c *commandv1.BeginRound, at time.Time) (proto.Message,
 }
 
 // checkNewRound returns an error if the voters cannot be asked for consent again, because an objection is still open or
-// the deadline has passed.
+// the deadline has passed. After an amendment (Reworded), a new round is always allowed.
 func (s *State) checkNewRound(at time.Time) error {
 	if s.Reworded { // the text was amended, and the vote cannot close without a new round
 		return nil
@@ -82,7 +82,7 @@ func (s *State) checkNewRound(at time.Time) error {
 }
 
 // amendProposal handles the AmendProposal command, which changes the text of the proposal. During a vote, this is
-// allowed only under consent or consensus, and only after an objection.
+// allowed only if the rule lets any objection block the proposal, and only after someone has objected.
 func amendProposal(
 	s *State, c *commandv1.AmendProposal, roster Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -99,10 +99,11 @@ func amendProposal(
 		return nil, err
 	}
 
+	// GetSealed returns the encrypted text. TakesUp is the number of the discussion comment that it incorporates.
 	amended := &eventv1.ProposalAmended{Text: c.Text.GetSealed(), TakesUp: c.TakesUp, Objector: c.Objector}
-	if slices.Contains(s.Objectors(), c.Objector) { // the amendment addresses an open objection, and so settles it
-		objectionSettled := &eventv1.ActRecorded{Kind: objectionIntegrated, Objector: c.Objector}
-		return decider.Events(at, amended, objectionSettled), nil
+	if slices.Contains(s.Objectors(), c.Objector) { // the new text addresses ("integrates") an open objection
+		objectionAddressed := &eventv1.ActRecorded{Kind: objectionIntegrated, Objector: c.Objector}
+		return decider.Events(at, amended, objectionAddressed), nil
 	}
 
 	return decider.Events(at, amended), nil
@@ -151,7 +152,8 @@ func (s *State) hasObjectionInRound() bool {
 	return s.hasReportedVotesAgainst() || slices.ContainsFunc(s.Acts, isObjectionInThisRound)
 }
 
-// hasReportedVotesAgainst reports whether the vote has reported totals (s.Secret) that include votes against.
+// hasReportedVotesAgainst reports whether totals were reported in place of ballots, and include votes against. The
+// field Secret holds such totals, even if the vote is not secret.
 func (s *State) hasReportedVotesAgainst() bool { return s.Secret.GetTotal().GetAgainst() > 0 }
 
 // checkRound returns an error if a response was meant for another consent round than the current one. This happens when
@@ -163,8 +165,8 @@ func (s *State) checkRound(round uint32) error {
 	return nil
 }
 
-// foldRound records the new step of a decision by consent. If everyone is asked again, it discards the earlier ballots,
-// and removes the deadline if it has already passed.
+// foldRound records that a decision by consent has moved to another stage, such as amending or asking for consent. If
+// everyone is asked again, it discards the earlier ballots, and removes the deadline if it has already passed.
 func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	s.Round = r
 	if s.Phase != Open || r != eventv1.Round_ROUND_CONSENT {
@@ -174,8 +176,8 @@ func (s *State) foldRound(r eventv1.Round, at time.Time) {
 	s.ConsentRound++
 	s.Reworded = false // the new round is about the amended text
 	s.Ballots = nil
-	s.Secret, s.SecretSeq = nil, 0                                   // the reported totals
-	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0 // the declared consensus
+	s.Secret, s.SecretSeq = nil, 0                                   // totals reported in place of ballots
+	s.Claimed, s.ClaimedSeq = eventv1.Outcome_OUTCOME_UNSPECIFIED, 0 // a consensus declared without ballots
 	s.clearMergedBallots()
 
 	if s.isPastDeadline(at) {
@@ -197,25 +199,25 @@ func (s *State) foldAmendment(e *eventv1.ProposalAmended, f decider.Fact) {
 	}
 }
 
-// Again describes the previous round of a decision by consent, to explain why everyone is being asked again.
+// Again is a recap for voters who are asked again for their consent: the text and objections of the previous round.
 type Again struct {
-	// Before is the text to which people were asked to consent in the previous round.
+	// Before is the proposal's text in the previous round of voting.
 	Before decider.Words
-	// Changed is true if the text was amended during the previous round.
+	// Changed is true if the proposal was amended since voters were last asked, which is why they are asked again.
 	Changed bool
-	// Objections holds each objector's last objection in the previous round. Withdrawn objections are left out.
+	// Objections holds each objector's last objection from the previous round of voting, unless it was withdrawn.
 	Objections []Act
 }
 
-// AskedAgain explains why a decision by consent needed its latest round: it returns the previous round's text and
-// objections. It returns nil before the second round.
+// AskedAgain returns a recap of why voters were asked for their consent again: the proposal's previous text (Before)
+// and the objections to it, taken from the recorded actions (s.Acts). It returns nil before the second round.
 func (s *State) AskedAgain() *Again {
 	previousRound := s.ConsentRound - 1
 	if previousRound < 1 {
 		return nil
 	}
 
-	recap := &Again{Before: s.Question}
+	recap := &Again{Before: s.Question} // Before: the text that voters saw in the previous round
 	for _, amendment := range s.Amendments {
 		if amendment.Round < previousRound {
 			recap.Before = amendment.Text

@@ -22,17 +22,18 @@ import (
 // The lower quorum is written into the second decision's own charter, so the code that counts votes and computes roles
 // needs no special case.
 
-// SecondCall is the value of Rule.Call that marks a vote as the repeat of a vote that missed its quorum.
+// SecondCall marks a vote as a second attempt, held because the first missed its quorum. It is a value of Rule.Call,
+// the attempt number.
 const SecondCall = 2
 
-// OnSecondCall reports whether this vote repeats an earlier vote that missed its quorum.
+// OnSecondCall reports whether this vote is a second attempt ("second call") after a vote that missed its quorum.
 func (s *State) OnSecondCall() bool { return s.Charter.GetRule().GetCall() == SecondCall }
 
 // SecondCharter returns the terms (charter) for repeating this vote after it missed its quorum. They are the same terms
 // with the lower quorum that the rule sets for such a "second call". The implementer and the due date come from
 // requested, because they may have changed. It returns an error if no repeat is allowed, or if it is too early.
 func (s *State) SecondCharter(requested *eventv1.Charter, now time.Time) (*eventv1.Charter, error) {
-	repeatSettings := s.Charter.GetRule().GetSecondCall()
+	repeatSettings := s.Charter.GetRule().GetSecondCall() // quorum and waiting time for a second attempt at the vote
 	missedQuorum := s.Phase == Closed && s.OutcomeReason == eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM
 	if repeatSettings == nil || !missedQuorum || s.isPostponed() {
 		return nil, decider.Refuse("decision/no-second-call")
@@ -83,7 +84,7 @@ func (s *State) SameOptions(offered []*commandv1.Option) bool {
 // checkSecondCall validates the rule's settings for repeating a vote that missed its quorum (a "second call"). The
 // repeat must have a lower quorum, and cannot itself be repeated.
 func checkSecondCall(r *eventv1.Rule) error {
-	isRepeat, allowsRepeat := r.Call != 0, r.SecondCall != nil
+	isRepeat, allowsRepeat := r.Call != 0, r.SecondCall != nil // Call: attempt number; SecondCall: retry settings
 	if isRepeat && (r.Call != SecondCall || allowsRepeat) {
 		return decider.Refuse("decision/no-third-call")
 	}

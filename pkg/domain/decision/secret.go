@@ -23,7 +23,8 @@ import (
 // For totals counted elsewhere (ReportTally) see voting.go.
 
 const (
-	// FewestInSecret is the minimum number of voters in a secret vote. With fewer, the outcome could reveal votes.
+	// FewestInSecret is the fewest voters that a secret vote may have. With fewer, the outcome could reveal their
+	// votes.
 	FewestInSecret = 5
 	// minBallotsForExactTotals is the number of ballots that a secret vote needs for its totals to be always published.
 	// With fewer ballots, a nearly unanimous result is published only as "a large majority".
@@ -34,7 +35,8 @@ const (
 // that Tavolo counts itself.
 func (s *State) hasSecretBallotBox() bool { return s.Box != nil }
 
-// requiresSecretBallotBox reports whether the terms of a vote (c) ask for a secret vote that Tavolo counts itself.
+// requiresSecretBallotBox reports whether the terms of a vote (its charter) ask for a secret vote that Tavolo counts
+// itself. Such a vote is "boxed": it has an encrypted ballot box.
 func requiresSecretBallotBox(c *eventv1.Charter) bool { return c.GetBoxed() }
 
 // checkBallotBoxRule returns an error if the rule of a secret vote would reveal how individuals voted. Unanimity,
@@ -57,10 +59,10 @@ func checkBallotBoxRule(c *eventv1.Charter) error {
 	return nil
 }
 
-// checkBallotBoxElectors returns an error if a secret vote in Tavolo could reveal individual votes with this rule and
+// checkVotersStayAnonymous returns an error if a secret vote in Tavolo could reveal individual votes with this rule and
 // electorate. All weights must be 1, and no threshold may require every vote. The electorate, and each constituency
-// that is counted separately, must have at least FewestInSecret voters.
-func checkBallotBoxElectors(charter *eventv1.Charter, rule *eventv1.Rule, electors []*eventv1.Elector) error {
+// that is counted separately, must have a minimum number of voters (FewestInSecret).
+func checkVotersStayAnonymous(charter *eventv1.Charter, rule *eventv1.Rule, electors []*eventv1.Elector) error {
 	if !requiresSecretBallotBox(charter) {
 		return nil
 	}
@@ -68,7 +70,7 @@ func checkBallotBoxElectors(charter *eventv1.Charter, rule *eventv1.Rule, electo
 		return decider.Refuse("decision/secret-without-rule")
 	}
 
-	// The rule may be the group's default rule, which was not checked when the charter was written.
+	// The rule may be the group's default, which has not been checked yet. Boxed: Tavolo collects the secret ballots.
 	if err := checkBallotBoxRule(&eventv1.Charter{Rule: rule, Secret: true, Boxed: true}); err != nil {
 		return err
 	}
@@ -133,25 +135,26 @@ func castSecretBallot(s *State, c *commandv1.CastSecretBallot, actor *eventv1.Ac
 		return err
 	}
 
-	inPerson := actor.Participant == c.Participant
-	return s.checkMayVote(c.Participant, inPerson)
+	castsOwnBallot := actor.Participant == c.Participant
+	return s.checkMayVote(c.Participant, castsOwnBallot)
 }
 
 // SecretBallot is a decrypted ballot of a secret vote, as read from the ballot box.
 type SecretBallot struct {
-	Participant string
+	Participant string // the voter; AnonymizeBallots separates this id from the choice before the count
 	Choice      eventv1.Choice
 	Selection   *eventv1.Selection
 	// InPerson is true if the voter cast the ballot, and false if their proxy holder did.
 	InPerson bool
 	// Receipt is published at the close, so that the voter can check that the ballot was counted.
 	Receipt []byte
-	// Paper is the ballot's anonymous voting token, if any. If it is set, Participant does not identify a person.
+	// Paper is the anonymous voting token that was sent in place of a voter id, or nil. If it is set, ignore
+	// Participant.
 	Paper *eventv1.BallotPaper
 }
 
-// SelectionKept validates the options marked on a ballot and returns them in the normalized form in which they are
-// stored. It returns nil for a nil selection.
+// SelectionKept returns the form in which a ballot's marked options are kept (stored). It validates and normalizes
+// them. It returns nil for a nil selection.
 func (s *State) SelectionKept(selection *eventv1.Selection) (*eventv1.Selection, error) {
 	if selection == nil {
 		return nil, nil
@@ -159,26 +162,26 @@ func (s *State) SelectionKept(selection *eventv1.Selection) (*eventv1.Selection,
 	return s.checkSelection(selection)
 }
 
-// AnonymizeBallots anonymizes the ballots of a secret vote for counting. It returns the ballots, the voters and the
-// receipts as separately sorted lists, so that their entries cannot be matched up. It omits the ballots of people
-// without a vote, and those cast under a proxy that was later revoked.
+// AnonymizeBallots prepares the ballots of a secret vote for counting, as if they were drawn from a box. It returns the
+// ballots, the voters and the receipts as separately sorted lists, so that their entries cannot be matched up. It omits
+// the ballots of people who are not entitled to vote, and those cast under a proxy that was later revoked.
 func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
-	anonymized := &commandv1.Drawn{Box: s.Box.GetId()}
-	identifiedBallots := s.separateBlindBallots(anonymized, ballots) // adds ballots without a voter id to anonymized
+	toCount := &commandv1.Drawn{Box: s.Box.GetId()} // the anonymous ballots, and their ballot box's id
+	identifiedBallots := s.separateBlindBallots(toCount, ballots) // adds the ballots without a voter id to toCount
 	for _, b := range s.oneBallotPerPerson(identifiedBallots) {
 		elector := s.electorByID(b.Participant)
 		isByRevokedProxy := !b.InPerson && s.hasRevokedProxy[b.Participant]
 		if !isEligibleVoter(elector) || isByRevokedProxy {
 			continue
 		}
-		anonymized.Ballots = append(anonymized.Ballots, &commandv1.DrawnBallot{
+		toCount.Ballots = append(toCount.Ballots, &commandv1.DrawnBallot{
 			Constituency: elector.Constituency, Choice: b.Choice, Selection: b.Selection,
 		})
-		anonymized.TookPart = append(anonymized.TookPart, b.Participant)
-		anonymized.Receipts = append(anonymized.Receipts, b.Receipt)
+		toCount.TookPart = append(toCount.TookPart, b.Participant)
+		toCount.Receipts = append(toCount.Receipts, b.Receipt)
 		// CameForward lists those who voted in person although they were marked absent or had given a proxy.
 		if b.InPerson && (elector.Proxy != nil || !elector.Present) {
-			anonymized.CameForward = append(anonymized.CameForward, b.Participant)
+			toCount.CameForward = append(toCount.CameForward, b.Participant)
 		}
 	}
 
@@ -186,14 +189,14 @@ func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 		data, _ := proto.MarshalOptions{Deterministic: true}.Marshal(b) // cannot fail: no field is required
 		return data
 	}
-	slices.SortFunc(anonymized.Ballots, func(a, b *commandv1.DrawnBallot) int {
+	slices.SortFunc(toCount.Ballots, func(a, b *commandv1.DrawnBallot) int {
 		return bytes.Compare(encode(a), encode(b))
 	})
-	slices.SortFunc(anonymized.Receipts, bytes.Compare)
-	slices.Sort(anonymized.TookPart)
-	slices.Sort(anonymized.CameForward)
+	slices.SortFunc(toCount.Receipts, bytes.Compare)
+	slices.Sort(toCount.TookPart)
+	slices.Sort(toCount.CameForward)
 
-	return anonymized
+	return toCount
 }
 
 // countSecretBallots counts the anonymized ballots of a secret vote. published holds what can be made public without
@@ -204,41 +207,41 @@ func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
 func (s *State) countSecretBallots(
 	anonymized *commandv1.Drawn, at *timestamppb.Timestamp,
 ) (presenceEvents []*eventv1.Event, result Result, published *eventv1.BoxOpened) {
-	withBallots := s.Clone()
-	published = &eventv1.BoxOpened{
+	countedVote := s.Clone()
+	published = &eventv1.BoxOpened{ // Papers: the anonymous tokens used; Telling: disclose only the outcome for now
 		Receipts: anonymized.Receipts, Papers: anonymized.Papers, Telling: eventv1.Telling_TELLING_OUTCOME,
 	}
-	hasEnoughBallots := len(anonymized.Ballots) >= FewestInSecret
-	if hasEnoughBallots { // publish who voted
+	enoughForAnonymity := len(anonymized.Ballots) >= FewestInSecret // the minimum size of a secret vote
+	if enoughForAnonymity {                                         // publish who voted
 		published.TookPart = anonymized.TookPart
 		for _, participant := range anonymized.CameForward { // voted in person although marked absent or represented
 			presenceEvents = append(presenceEvents, s.inPersonEvents(participant, at)...)
 		}
 		for _, e := range presenceEvents {
-			Evolve(withBallots, decider.Fact{Event: e})
+			Evolve(countedVote, decider.Fact{Event: e})
 		}
 	}
 
 	totals := tallyBallots(anonymized.Ballots)
 	totals.TookPart = published.TookPart
-	withBallots.Secret = totals
+	countedVote.Secret = totals
 	if len(s.Options) > 0 {
-		withBallots.secretOptionResult = s.countOptions(anonymized.Ballots)
+		countedVote.secretOptionResult = s.countOptions(anonymized.Ballots)
 	}
 
-	result = withBallots.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
-	if !hasEnoughBallots {
+	result = countedVote.outcome(eventv1.Outcome_OUTCOME_UNSPECIFIED)
+	if !enoughForAnonymity {
 		if result.Outcome != eventv1.Outcome_OUTCOME_NO_DECISION {
 			result.Reason = eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED // the reason "tie" would reveal the totals
 		}
 		return presenceEvents, result, published
 	}
 
-	maxSupport, matchesResult := withBallots.largestAgreement(anonymized.Ballots, result)
+	maxSupport, matchesResult := countedVote.leadingSupport(anonymized.Ballots, result)
 	switch {
 	case !nearlyUnanimous(maxSupport, len(anonymized.Ballots)):
 		published.Telling = eventv1.Telling_TELLING_TOTALS
-		published.Options = s.optionTotals(withBallots.secretOptionResult)
+		published.Options = s.optionTotals(countedVote.secretOptionResult)
 		// Totals per constituency are published only if the rule counts constituencies separately. Otherwise their
 		// presence or absence would itself reveal how a constituency voted.
 		countsConstituencies := s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_CONSTITUENCIES
@@ -259,12 +262,13 @@ func nearlyUnanimous(agreeing, total int) bool {
 	return total < minBallotsForExactTotals && agreeing >= total-1
 }
 
-// largestAgreement returns how many ballots of a secret vote support the most popular choice or option. matchesResult
-// is true if the outcome r agrees with those ballots. In a ranked vote, only first preferences count.
-func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot, r Result) (maxSupport int, matchesResult bool) {
+// leadingSupport returns how many ballots of a secret vote support the most popular choice or option. In a ranked vote,
+// only first preferences count. matchesResult is true if that choice also won. Only then can the result be published as
+// "a large majority".
+func (s *State) leadingSupport(ballots []*commandv1.DrawnBallot, r Result) (maxSupport int, matchesResult bool) {
 	adopted, rejected := r.Outcome == eventv1.Outcome_OUTCOME_ADOPTED, r.Outcome == eventv1.Outcome_OUTCOME_REJECTED
 	if len(s.Options) == 0 {
-		totals := s.Secret.Total
+		totals := s.Secret.Total // the numbers for, against and abstaining in the secret vote
 		adoptedByMajority := adopted && totals.For > totals.Against+totals.Abstain
 		rejectedByMajority := rejected && totals.Against > totals.For+totals.Abstain
 		matchesResult = adoptedByMajority || rejectedByMajority
@@ -291,7 +295,7 @@ func (s *State) largestAgreement(ballots []*commandv1.DrawnBallot, r Result) (ma
 	if leadingOption == NoneOfThese {
 		return maxSupport, rejected
 	}
-	return maxSupport, adopted && slices.Contains(r.Among.Winners, leadingOption)
+	return maxSupport, adopted && slices.Contains(r.Among.Winners, leadingOption) // Among: the multi-option result
 }
 
 // tallyBallots tallies yes/no ballots, in total and by constituency.
@@ -331,20 +335,21 @@ func canPublishSubtotals(tallyByConstituency map[string]*eventv1.Tally) bool {
 	return len(tallyByConstituency) > 1
 }
 
-// countOptions counts the anonymized ballots of a secret choice among options.
+// countOptions returns the scores and winners of a secret multi-option vote, given its anonymized ballots.
 func (s *State) countOptions(ballots []*commandv1.DrawnBallot) *options.Result {
-	rule := OptionsRule(s.Charter.GetRule(), len(s.Options)) // the rule in the form of package options
+	rule := OptionsRule(s.Charter.GetRule(), len(s.Options))
 	var optionBallots []options.Ballot
 	for _, b := range ballots {
 		ballot := s.countableBallot(b.Selection, rule.Method)
-		ballot.Side = b.Constituency
+		ballot.Side = b.Constituency // Side: the voter's stakeholder group
 		optionBallots = append(optionBallots, ballot)
 	}
 
 	return options.Count(rule, optionBallots)
 }
 
-// optionTotals returns the number of votes to publish for each option, including NoneOfThese, or nil for a nil result.
+// optionTotals returns each option's score ("figure") for publication, usually its number of votes. It includes the
+// option "none of these". If result is nil, it returns nil.
 func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.OptionFigure) {
 	if result == nil {
 		return nil
@@ -358,16 +363,16 @@ func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.
 // foldSecretResult stores what was published about a secret vote at its close. Totals that were withheld to protect the
 // voters are in neither the event nor the state.
 func (s *State) foldSecretResult(e *eventv1.VotingClosed, f decider.Fact) {
-	published := e.Box
-	s.Opened, s.secretClosingEvent = published, e
-	if len(published.TookPart) > 0 { // empty if there were too few ballots to publish who voted
-		totals := &eventv1.TallyReported{Total: e.Tally, ByConstituency: published.ByConstituency}
-		totals.TookPart = published.TookPart
-		s.Secret, s.SecretSeq = totals, f.Seq
+	publicResult := e.Box // what may be made public about the ballot box's content
+	s.Opened, s.secretClosingEvent = publicResult, e // Opened: the result of opening the ballot box
+	if len(publicResult.TookPart) > 0 {              // empty if there were too few ballots to publish who voted
+		totals := &eventv1.TallyReported{Total: e.Tally, ByConstituency: publicResult.ByConstituency}
+		totals.TookPart = publicResult.TookPart
+		s.Secret, s.SecretSeq = totals, f.Seq // Secret: totals that stand in for the individual ballots
 	}
 	if len(s.Options) > 0 {
-		ballotCount := len(published.Receipts)
-		s.secretOptionResult = s.resultFromOptionTotals(published.Options, e, ballotCount)
+		ballotCount := len(publicResult.Receipts)
+		s.secretOptionResult = s.resultFromOptionTotals(publicResult.Options, e, ballotCount)
 	}
 }
 
@@ -422,16 +427,16 @@ func (s *State) importedOptionResult(c *commandv1.CloseVoting) (Result, error) {
 }
 
 // TotalsPublished reports whether the totals of the vote are published. It is false only for a secret vote whose totals
-// would reveal individual votes.
+// would reveal individual votes. Telling is the level of detail that a secret vote discloses.
 func (s *State) TotalsPublished() bool {
-	secretResult := s.Opened // nil unless Tavolo has counted a secret vote
+	secretResult := s.Opened // the result of opening a secret vote's ballot box; nil for other votes
 	return secretResult == nil || secretResult.Telling == eventv1.Telling_TELLING_TOTALS
 }
 
-// checkSecretResultKept returns an error if a correction would change the result of a secret vote, because no ballots
-// remain to verify a new result. corrected is the state after the correction. While a secret vote is open, every
-// correction is refused.
-func (s *State) checkSecretResultKept(corrected *State) error {
+// checkSecretResultUnchanged returns an error if a correction would change the result of a secret vote. The ballots no
+// longer exist, so nobody could check a different result. corrected is the state after the correction. It also returns
+// an error for any correction of a secret vote that is still open.
+func (s *State) checkSecretResultUnchanged(corrected *State) error {
 	originalResult := s.secretClosingEvent
 	if s.Phase == Open && s.hasSecretBallotBox() {
 		return decider.Refuse("decision/secret-open")
@@ -451,11 +456,12 @@ func (s *State) checkSecretResultKept(corrected *State) error {
 	return nil
 }
 
-// Comparable reports whether individual votes could be deduced by comparing this secret vote with an earlier one on the
-// same agenda item. That risk exists if the two electorates differ by only a few voters (fewer than FewestInSecret).
+// Comparable reports a privacy risk: comparing this secret vote with an earlier one on the same agenda item could
+// reveal individual votes. The risk exists if the two electorates differ by only a few voters (fewer than
+// FewestInSecret).
 func (s *State) Comparable(earlier *State) bool {
-	closedAfterThisOpened := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq
-	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.Opened != nil // Opened is the result of a secret vote
+	closedAfterThisOpened := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq // compares log sequences
+	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.Opened != nil // Opened: its ballot box was counted
 	if !bothSecret || earlier.Item != s.Item || closedAfterThisOpened {
 		return false
 	}
@@ -466,7 +472,7 @@ func (s *State) Comparable(earlier *State) bool {
 	}
 
 	voters, earlierVoters := voterSet(electors), voterSet(earlier.Electors)
-	differingVoters := len(voters) + len(earlierVoters)
+	differingVoters := len(voters) + len(earlierVoters) // the loop subtracts the voters who are in both votes
 	for participant := range voters {
 		if earlierVoters[participant] {
 			differingVoters -= 2 // counted in both sets

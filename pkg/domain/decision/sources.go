@@ -14,35 +14,35 @@ func SourceID(source *eventv1.ConsultedSource) string {
 	return cmp.Or(source.GetQuestionnaire(), source.GetSession())
 }
 
-// AskedIn returns, for each constituency, how many people a questionnaire or focus group asked at least. It takes the
-// larger of two recorded numbers: people asked and people who answered. The second can be larger, because members may
-// join later and minutes may omit who was asked.
+// AskedIn returns, for each constituency, a lower bound on how many people a questionnaire or focus group reached. It
+// takes the larger of two recorded numbers: people asked and people who answered. The second can be larger, because
+// members may join later and minutes may omit who was asked.
 func AskedIn(source *eventv1.ConsultedSource) (counts []*eventv1.ConstituencyCount) {
-	for _, recorded := range slices.Concat(source.Asked, source.AnsweredBy) {
-		sameConstituency := func(c *eventv1.ConstituencyCount) bool { return c.Constituency == recorded.Constituency }
+	for _, headCount := range slices.Concat(source.Asked, source.AnsweredBy) {
+		sameConstituency := func(c *eventv1.ConstituencyCount) bool { return c.Constituency == headCount.Constituency }
 		i := slices.IndexFunc(counts, sameConstituency)
 		if i < 0 {
-			counts = append(counts, proto.CloneOf(recorded))
+			counts = append(counts, proto.CloneOf(headCount))
 			continue
 		}
 
-		largest := counts[i]
-		if IsComplete(source) { // everyone's employment is known, so compare employees and the others separately
-			nonEmployees := max(largest.People-largest.Employed, recorded.People-recorded.Employed)
-			largest.Employed = max(largest.Employed, recorded.Employed)
-			largest.People = nonEmployees + largest.Employed
+		maxCount := counts[i]
+		if IsComplete(source) { // every respondent's employment is known, so compare employees and others separately
+			nonEmployees := max(maxCount.People-maxCount.Employed, headCount.People-headCount.Employed)
+			maxCount.Employed = max(maxCount.Employed, headCount.Employed)
+			maxCount.People = nonEmployees + maxCount.Employed
 		} else {
-			largest.People = max(largest.People, recorded.People)
+			maxCount.People = max(maxCount.People, headCount.People)
 		}
 	}
 
 	return counts
 }
 
-// IsComplete reports whether the constituency and the employment status are known for every respondent of a
-// questionnaire or focus group.
+// IsComplete reports whether a questionnaire or focus group (source) has complete data on its respondents: the
+// constituency and employment status of each.
 func IsComplete(source *eventv1.ConsultedSource) bool {
-	// Respondents who are listed by id have a known constituency and employment.
+	// A source may name respondents only if its counts by constituency and employment are complete.
 	return source.Complete || len(source.Respondents) > 0
 }
 

@@ -26,8 +26,8 @@ type StandingRule struct {
 	Since time.Time
 }
 
-// CheckStandingRule returns an error if a rule cannot be a group's default voting rule, because it is inconsistent or
-// has settings that belong to a single vote. The rule may leave ties to the chair without naming one.
+// CheckStandingRule returns an error if a rule cannot be a group's default ("standing") voting rule, because it is
+// inconsistent or has settings that belong to a single vote. The rule may leave ties to the chair without naming one.
 func CheckStandingRule(r *eventv1.Rule) error {
 	if r == nil {
 		return nil
@@ -36,14 +36,14 @@ func CheckStandingRule(r *eventv1.Rule) error {
 		return decider.Refuse("decision/options-missing") // options belong to a single decision
 	}
 	if r.Call != 0 {
-		return decider.Refuse("decision/no-second-call") // Call marks one particular vote as a repeat
+		return decider.Refuse("decision/no-second-call") // Call is set only on a vote repeated for lack of a quorum
 	}
 	if r.Tie == eventv1.Tie_TIE_LOT {
-		return decider.Refuse("decision/lot-in-usual-rule") // a random draw needs a new seed for each vote
+		return decider.Refuse("decision/lot-in-usual-rule") // drawing lots in a tie needs a new seed for each vote
 	}
 
-	ruleWithoutChair := withVotingChair(r, "", nil) // no chair and no electors, because each meeting has its own
-	return checkRule(ruleWithoutChair)
+	checkableRule := withVotingChair(r, "", nil) // no chair is known yet, so a chair's tie-break becomes a deferral
+	return checkRule(checkableRule)
 }
 
 // withVotingChair returns a copy of the rule that names the meeting's chair as the tie-breaker, if the rule lets the
@@ -63,17 +63,17 @@ func withVotingChair(r *eventv1.Rule, chair string, electors []*eventv1.Elector)
 }
 
 // newDefaultRuleEvent returns the event that applies the group's default ("standing") voting rule to the decision. It
-// returns nil if the decision has its own rule or the group has no default. It returns an error if the default rule
-// does not work with this vote's terms and electorate.
+// returns nil if the decision has its own rule or is a multi-option vote, or if the group has no default. It returns an
+// error if the default rule does not suit this vote, for example because there are too few voters.
 func (s *State) newDefaultRuleEvent(
 	defaultRule *StandingRule, electors []*eventv1.Elector, chair string,
 ) (*eventv1.StandingRuleApplied, error) {
-	writtenCharter := s.Stated
-	if writtenCharter.GetRule() != nil || defaultRule == nil || len(s.Options) > 0 { // only for yes/no questions
+	originalTerms := s.Stated // the settings as written
+	if originalTerms.GetRule() != nil || defaultRule == nil || len(s.Options) > 0 { // only for yes/no questions
 		return nil, nil
 	}
 
-	charter := cmp.Or(proto.CloneOf(writtenCharter), &eventv1.Charter{})
+	charter := cmp.Or(proto.CloneOf(originalTerms), &eventv1.Charter{})
 	charter.Rule = withVotingChair(defaultRule.Rule, chair, electors)
 	err := cmp.Or(checkSecret(charter), checkRuleAchievable(charter.Rule, electors),
 		checkSecretElectors(charter, electors))
@@ -93,12 +93,12 @@ func (s *State) newDefaultRuleEvent(
 // decision. It uses the default rule that was in force on the day of the vote. It returns nil if the decision has its
 // own rule or nothing would change.
 func (s *State) DefaultRuleEvent(room Room) *eventv1.StandingRuleApplied {
-	hasOwnRule := s.Stated.GetRule() != nil
+	hasOwnRule := s.Stated.GetRule() != nil // Stated: the vote's settings as their author wrote them
 	if !s.isImported || s.Phase != Closed || hasOwnRule {
 		return nil
 	}
 
-	defaultRule := room.defaultRuleAt(s.OpenedAt)
+	defaultRule := room.defaultRuleAt(s.OpenedAt) // a group setting
 	event, _ := s.newDefaultRuleEvent(defaultRule, s.withUnnamedVoters(s.Electors), room.Chair) // nil if unusable
 	switch {
 	case event == nil && s.Charter.GetRule() == nil:
@@ -112,7 +112,8 @@ func (s *State) DefaultRuleEvent(room Room) *eventv1.StandingRuleApplied {
 	return event
 }
 
-// defaultRuleAt returns the group's default voting rule at the given time, or nil.
+// defaultRuleAt returns the group's default voting rule at the given time, or nil. "Standing rule" is another name for
+// it, and r.StandingRule is the optional function that looks it up.
 func (r *Room) defaultRuleAt(at time.Time) *StandingRule {
 	if r.StandingRule == nil {
 		return nil
@@ -130,17 +131,17 @@ func (s *State) foldStandingRule(e *eventv1.StandingRuleApplied, f decider.Fact)
 
 	s.RuleRecordedAt = f.RecordedAt
 	if e.Rule == nil {
-		s.Charter, s.StandingSince = s.Stated, nil // Stated is the charter as originally written
+		s.Charter, s.StandingSince = s.Stated, nil // go back to the terms as their author wrote them (Stated)
 	} else {
 		s.Charter = &eventv1.Charter{}
 		proto.Merge(s.Charter, s.Stated)
 		s.Charter.Rule, s.Charter.StandingRule = e.Rule, true
-		s.StandingSince = e.Since
+		s.StandingSince = e.Since // when the default rule took effect
 	}
 
 	s.CharterSeq = f.Seq
 	if s.Phase == Closed {
-		s.ShortAtOpening = !s.pollAtOpening().hasEnoughPresent() // whether the quorum was missed at the opening
+		s.ShortAtOpening = !s.pollAtOpening().hasEnoughPresent() // short of the quorum when voting opened
 		s.setResult(s.outcome(s.StatedOutcome))
 	}
 }

@@ -27,7 +27,7 @@ const (
 	StatusOverdue            Status = "overdue"     // the deadline for the implementation has passed
 	StatusDone               Status = "done"        // the decision was implemented
 	StatusNotDone            Status = "not_done"    // the implementation was refused
-	StatusStruck             Status = "struck"      // withdrawn from the minutes
+	StatusStruck             Status = "struck"      // the decision was struck (deleted) from the minutes
 )
 
 // Statuses returns all values of Status.
@@ -41,7 +41,7 @@ func Statuses() []Status {
 
 // The values of Summary.WaitsFor: the next step that a decision is waiting for.
 const (
-	// NextStepVoting means that the decision is waiting for ballots.
+	// NextStepVoting means that voting is open, so the decision is waiting for "votes".
 	NextStepVoting = "votes"
 	// NextStepCounting means that the decision is waiting for its ballots to be counted.
 	NextStepCounting = "count"
@@ -53,7 +53,8 @@ const (
 
 // Summary is the short description of a decision's state that all lists, pages and feeds show.
 type Summary struct {
-	// Amendment is the amended text to show instead of the question. It is empty if the original question applies.
+	// Amendment is the decision's amended text (encrypted), to show instead of its question. It is empty if there is
+	// none.
 	Amendment decider.Words
 	Status    Status
 	// DecidedAt is when the vote closed.
@@ -96,7 +97,7 @@ func (s *State) Summary() Summary {
 // At returns the summary as of the time now. It sets Late if the deadline s.Until has passed, unless that is the
 // deadline for voting. If the implementation is late, it also sets the status to StatusOverdue.
 func (s Summary) At(now time.Time) Summary {
-	deadline, err := DueEnd(s.Until) // fails if there is no deadline
+	deadline, err := DueEnd(s.Until) // parses the next step's deadline; fails if there is none
 	isPastDeadline := err == nil && !now.Before(deadline)
 	s.Late = isPastDeadline && s.WaitsFor != NextStepVoting
 	if s.Late && s.WaitsFor == NextStepImplementation {
@@ -126,48 +127,48 @@ func (s *State) status() Status {
 // adoptedStatus returns the status of a decision that the group adopted, based on the acts that followed the vote, such
 // as a confirmation, a reversal or the implementation.
 func (s *State) adoptedStatus() Status {
-	var reversedByVoters, everConfirmed, lastAnswerOverrules bool
-	hasAct := map[eventv1.ActKind]bool{}
+	var reversedByVoters, managersConfirmed, managersOverruled bool
+	hasActionOfKind := map[eventv1.ActKind]bool{}
 	for _, act := range s.Acts {
-		hasAct[act.Kind] = true
+		hasActionOfKind[act.Kind] = true
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_REVERSED:
 			reversedByVoters = reversedByVoters || act.ByElectorate
 		case eventv1.ActKind_ACT_KIND_FINAL_ACT: // the management confirmed or overruled the outcome
-			everConfirmed = everConfirmed || act.SameAsOutcome
-			lastAnswerOverrules = !act.SameAsOutcome
+			managersConfirmed = managersConfirmed || act.SameAsOutcome
+			managersOverruled = !act.SameAsOutcome // only their last answer counts here
 		}
 	}
 
 	switch {
 	case reversedByVoters:
 		return StatusReplaced
-	case lastAnswerOverrules && !everConfirmed && NeedsConfirmation(s.Charter):
+	case managersOverruled && !managersConfirmed && NeedsConfirmation(s.Charter):
 		return StatusRefused
-	case lastAnswerOverrules, hasAct[eventv1.ActKind_ACT_KIND_REVERSED]:
+	case managersOverruled, hasActionOfKind[eventv1.ActKind_ACT_KIND_REVERSED]:
 		return StatusReversed
-	case hasAct[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED]:
 		return StatusNotDone
-	case NeedsConfirmation(s.Charter) && !everConfirmed:
+	case NeedsConfirmation(s.Charter) && !managersConfirmed:
 		return StatusAwaitingManagement
-	case hasAct[eventv1.ActKind_ACT_KIND_IMPLEMENTED]:
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTED]:
 		return StatusDone
-	case hasAct[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED]:
+	case hasActionOfKind[eventv1.ActKind_ACT_KIND_IMPLEMENTATION_EXPLAINED]:
 		return StatusInProgress
 	}
 
 	return StatusAdopted
 }
 
-// maxHeadlineLength is the maximum length of the result of ShortenAmendment, in characters.
-const maxHeadlineLength = 160
+// maxShortAmendmentLength is the maximum length of the result of ShortenAmendment, in characters.
+const maxShortAmendmentLength = 160
 
-// ShortenAmendment shortens the text of an amendment to a single line of at most maxHeadlineLength characters, so that
-// it can be shown in place of the question.
+// ShortenAmendment shortens the text of an amendment to a single line of at most maxShortAmendmentLength characters, so
+// that it can be shown in place of the question.
 func ShortenAmendment(text string) string {
 	line := []rune(strings.Join(strings.Fields(text), " "))
-	if len(line) <= maxHeadlineLength {
+	if len(line) <= maxShortAmendmentLength {
 		return string(line)
 	}
-	return string(line[:maxHeadlineLength-1]) + "…"
+	return string(line[:maxShortAmendmentLength-1]) + "…"
 }

@@ -21,8 +21,8 @@ const MaxUnnamed = 10_000
 // with it, and the placeholder ids are never stored.
 const unnamedPrefix = "~"
 
-// Unnamed returns a placeholder elector for each voter whom imported minutes count but do not name.
-// peopleByConstituency must have passed CheckUnnamed.
+// Unnamed returns placeholder electors for anonymous voters. Imported minutes may say "5 service users voted" without
+// giving names. peopleByConstituency holds such numbers, and must have passed CheckUnnamed.
 func Unnamed(peopleByConstituency map[string]uint32) []*eventv1.Elector {
 	var electors []*eventv1.Elector
 	for _, code := range slices.Sorted(maps.Keys(peopleByConstituency)) {
@@ -80,12 +80,12 @@ func (s *State) withUnnamedVoters(named []*eventv1.Elector) []*eventv1.Elector {
 
 // OnlyTotals reports whether only the totals or the outcome of the vote are known, and not who took part.
 func (s *State) OnlyTotals() bool {
-	if secretResult := s.Opened; secretResult != nil { // a secret vote that Tavolo has counted
+	if secretResult := s.Opened; secretResult != nil { // Opened: the result of opening a secret vote's ballot box
 		hasBallots := len(secretResult.Receipts) > 0
 		return hasBallots && len(secretResult.TookPart) == 0
 	}
 
-	reportedTotals := s.Secret
+	reportedTotals := s.Secret // Secret holds the totals of any vote whose individual ballots are unknown
 	switch {
 	case len(s.Ballots) > 0, len(reportedTotals.GetTookPart()) > 0, s.hasDeclaredConsensus():
 		return false
@@ -96,11 +96,11 @@ func (s *State) OnlyTotals() bool {
 	return s.StatedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED // imported minutes give only the outcome
 }
 
-// MustHaveVoted returns the least voting weight that a subset of the voters must have cast, in a vote where only the
+// MustHaveVoted returns a lower bound on the voting weight that a subset of the voters cast, in a vote where only the
 // totals are known. For example, if 8 of the 10 people present voted, a subset of 5 cast at least 3 votes. voters holds
 // the subset's indexes in p.Voters.
 func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
-	reportedTotals := s.Secret
+	reportedTotals := s.Secret // Secret holds the totals of any vote whose individual ballots are unknown
 	if reportedTotals == nil {
 		return 0
 	}
@@ -108,20 +108,20 @@ func (s *State) MustHaveVoted(p *Poll, voters []int) uint64 {
 	var subsetWeight uint64
 	subsetByConstituency := map[string]uint64{}
 	for _, i := range voters {
-		if v := p.Voters[i]; v.Here {
+		if v := p.Voters[i]; v.Here { // present or represented
 			subsetWeight += v.Weight
 			subsetByConstituency[v.Constituency] += v.Weight
 		}
 	}
 
 	totalPresent, presentByConstituency := p.presentWeight()
-	minFromTotal := minVotedWeight(subsetWeight, totalPresent, tallyWeight(reportedTotals.Total))
-	var minFromSubtotals uint64
+	minCastOverall := minVotedWeight(subsetWeight, totalPresent, tallyWeight(reportedTotals.Total))
+	var minCastPerGroup uint64
 	for code, tally := range reportedTotals.ByConstituency {
-		minFromSubtotals += minVotedWeight(subsetByConstituency[code], presentByConstituency[code], tallyWeight(tally))
+		minCastPerGroup += minVotedWeight(subsetByConstituency[code], presentByConstituency[code], tallyWeight(tally))
 	}
 
-	return max(minFromTotal, minFromSubtotals)
+	return max(minCastOverall, minCastPerGroup)
 }
 
 // presentWeight returns the weight of the voters present, in total and by constituency.
@@ -136,18 +136,18 @@ func (p *Poll) presentWeight() (total uint64, byConstituency map[string]uint64) 
 	return total, byConstituency
 }
 
-// minVotedWeight returns the least weight that a subset of the voters must have cast. subset is their weight, total is
-// the weight of all voters, and voted is the weight that all voters cast.
-func minVotedWeight(subset, total, voted uint64) uint64 {
-	uncastWeight := total - min(voted, total)
-	return subset - min(subset, uncastWeight)
+// minVotedWeight returns a lower bound on the voting weight that a subset of the voters cast. It assumes the worst
+// case, in which the non-voters all belong to the subset. totalWeight and castWeight refer to all voters.
+func minVotedWeight(subsetWeight, totalWeight, castWeight uint64) uint64 {
+	uncastWeight := totalWeight - min(castWeight, totalWeight)
+	return subsetWeight - min(subsetWeight, uncastWeight)
 }
 
 // tallyWeight returns the total weight of the votes for, against and abstaining.
 func tallyWeight(t *eventv1.Tally) uint64 { return t.GetFor() + t.GetAgainst() + t.GetAbstain() }
 
-// withUnknownAbstentions marks the abstentions of a tally as unknown if the reported totals (s.Secret) omitted them.
-// Otherwise it returns the tally unchanged.
+// withUnknownAbstentions marks the abstentions of a tally as unknown if the vote's reported totals omitted them.
+// Otherwise it returns the tally unchanged. s.Secret holds the reported totals, even if the vote is not secret.
 func (s *State) withUnknownAbstentions(tally *eventv1.Tally) *eventv1.Tally {
 	if tally == nil || !s.Secret.GetTotal().GetAbstainUnknown() {
 		return tally

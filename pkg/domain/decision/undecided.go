@@ -16,15 +16,15 @@ func (s *State) NoDecisionReason() string {
 		return ""
 	}
 	if s.isPostponed() {
-		return "put_off"
+		return "put_off" // the question was postponed
 	}
 
 	switch s.OutcomeReason {
 	case eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED:
-		return "unsaid" // no reason was recorded
+		return "unsaid" // the closing event gives no reason
 	case eventv1.OutcomeReason_OUTCOME_REASON_NO_QUORUM:
 		if count := s.Count(); count != nil && count.Present >= count.Needed {
-			return "no_quorum_of" // the overall quorum was met, but a constituency missed its own
+			return "no_quorum_of" // "no quorum of a constituency": the overall quorum was met, but not a group's own
 		}
 	case eventv1.OutcomeReason_OUTCOME_REASON_TIE_DEFERRED:
 		if s.AwaitsLot() {
@@ -33,7 +33,7 @@ func (s *State) NoDecisionReason() string {
 	case eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED:
 		switch {
 		case s.Charter.GetRule().GetMethod() == eventv1.Method_METHOD_SOLE:
-			return "holder_silent" // the person who decides alone voted neither for nor against
+			return "holder_silent" // the sole decider (the rule's Holder) voted neither for nor against
 		case s.ballotCount() == 0:
 			return "nobody_voted"
 		}
@@ -44,11 +44,11 @@ func (s *State) NoDecisionReason() string {
 
 // ballotCount returns how many ballots are known to have been cast.
 func (s *State) ballotCount() int {
-	if secretResult := s.Opened; secretResult != nil {
+	if secretResult := s.Opened; secretResult != nil { // Opened: the result of opening a secret vote's ballot box
 		return len(secretResult.Receipts) // one receipt per ballot
 	}
-	if reportedTotals := s.Secret; reportedTotals != nil {
-		return max(len(reportedTotals.TookPart), int(tallyWeight(reportedTotals.Total)))
+	if reportedTotals := s.Secret; reportedTotals != nil { // Secret: totals reported in place of ballots
+		return max(len(reportedTotals.TookPart), int(tallyWeight(reportedTotals.Total))) // either may be missing
 	}
 	return len(s.Ballots)
 }

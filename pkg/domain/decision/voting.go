@@ -16,8 +16,9 @@ import (
 
 // This file handles a vote from its opening to its close: the electorate, advice, reported totals and the outcome.
 
-// openVoting handles the OpenVoting command, which starts the vote and freezes its terms (the charter) and its
-// electorate. box is the ballot box that was prepared for a secret vote, or nil.
+// openVoting handles the OpenVoting command, which starts the vote. Its terms (the charter) and its electorate are
+// fixed from then on. box is the ballot box that was prepared for a secret vote, or nil. room holds the meeting's
+// attendance and the group's settings.
 func openVoting(
 	s *State, c *commandv1.OpenVoting, box *eventv1.Box, actor *eventv1.Actor, room Room, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
@@ -33,7 +34,7 @@ func openVoting(
 	votingOpened := &eventv1.VotingOpened{
 		ClosesAt:   c.ClosesAt,
 		LotHash:    s.Lot.Hash,                // commits to the seed of a tie-breaking draw
-		SmallCells: room.SmallCells.Numbers(), // the group's privacy thresholds
+		SmallCells: room.SmallCells.Numbers(), // privacy thresholds: smaller counts of people are not published
 	}
 	if isImport(actor) { // only imported minutes can have unnamed voters
 		if err := CheckUnnamed(c.Unnamed); err != nil {
@@ -48,8 +49,8 @@ func openVoting(
 		}
 	}
 
-	unnamedElectors := Unnamed(votingOpened.Unnamed)
-	electors, defaultRuleEvent, err := s.prepareOpening(c.Electors, unnamedElectors, actor, room, at.AsTime())
+	anonymousVoters := Unnamed(votingOpened.Unnamed) // placeholders for people whom minutes count without names
+	electors, defaultRuleEvent, err := s.prepareOpening(c.Electors, anonymousVoters, actor, room, at.AsTime())
 	if err != nil {
 		return nil, err
 	}
@@ -66,10 +67,10 @@ func openVoting(
 		}
 	}
 	if requiresSecretBallotBox(s.Charter) {
-		if err := checkBallotBoxElectors(s.Charter, rule, votingOpened.Electors); err != nil {
+		if err := checkVotersStayAnonymous(s.Charter, rule, votingOpened.Electors); err != nil {
 			return nil, err
 		}
-		hasTokenKey := box.GetPaperKey() != nil
+		hasTokenKey := box.GetPaperKey() != nil   // PaperKey signs the anonymous voting tokens ("ballot papers")
 		if box == nil || hasTokenKey != c.Blind { // only a blind vote has a key for signing tokens
 			return nil, decider.Refuse("decision/box-missing")
 		}
@@ -85,25 +86,26 @@ func openVoting(
 }
 
 // prepareOpening returns the validated electorate with which the vote opens. If the decision has no voting rule of its
-// own and the group's default rule is usable, it also returns the event that applies the default rule.
+// own and the group's default ("standing") rule is usable, it also returns the event that applies the default rule.
+// unnamed holds the anonymous voters of imported minutes, and room holds the meeting's attendance.
 func (s *State) prepareOpening(
-	listed, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
+	requested, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
 ) ([]*eventv1.Elector, *eventv1.StandingRuleApplied, error) {
-	electors, err := s.electorsToFreeze(listed, unnamed, actor, room, at)
+	electors, err := s.buildElectorate(requested, unnamed, actor, room, at)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	followsAttendance := isLive(actor) && admitsLatecomers(s.Charter)
+	followsAttendance := isLive(actor) && admitsLatecomers(s.Charter) // not an import, and whoever arrives may vote
 	defaultRule := room.defaultRuleAt(at)
 	defaultRuleEvent, err := s.newDefaultRuleEvent(defaultRule, slices.Concat(electors, unnamed), room.Chair)
-	if err != nil && followsAttendance { // any other vote ignores the error and opens without a rule
+	if err != nil && followsAttendance { // imported votes and fixed electorates open without a rule instead
 		return nil, nil, err
 	}
 
-	// The electors' default voting rights depend on the rule, which was not yet known when the electorate was built.
-	hasElectorList := len(listed) > 0 || len(s.Planned) > 0
+	hasElectorList := len(requested) > 0 || len(s.Planned) > 0
 	if defaultRuleEvent != nil && followsAttendance && !hasElectorList {
+		// Default voting rights (Standing) depend on the rule, which was not known when the electorate was built.
 		charter := &eventv1.Charter{Rule: defaultRuleEvent.Rule, Electorate: s.Charter.Electorate}
 		for _, elector := range electors {
 			elector.Standing = defaultVotingRight(charter, elector.Constituency)
@@ -113,61 +115,61 @@ func (s *State) prepareOpening(
 	return electors, defaultRuleEvent, nil
 }
 
-// Prospective previews a vote: it returns the rule and the electorate that would apply if voting opened now under the
-// given terms (charter). The charter's electorate must be "everyone present" or "the whole group". The rule is nil if
-// the charter has none and the group has no default rule.
-func Prospective(charter *eventv1.Charter, room Room, at time.Time) (*eventv1.Rule, []*eventv1.Elector, error) {
+// PreviewVote returns the rule and the electorate that would apply if voting opened now under the given terms
+// (charter), with the meeting's attendance (room). The terms must admit latecomers, that is, let everyone present or
+// the whole group vote. The rule is nil if the charter has none and the group has no default rule.
+func PreviewVote(charter *eventv1.Charter, room Room, at time.Time) (*eventv1.Rule, []*eventv1.Elector, error) {
 	if !admitsLatecomers(charter) {
 		return nil, nil, decider.Refuse("command/malformed")
 	}
 
-	draft := &State{Phase: Posed, Charter: charter, Stated: charter}
+	preview := &State{Phase: Posed, Charter: charter, Stated: charter} // not opened yet; Stated: the terms as written
 	facilitator := &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
-	var listed, unnamed []*eventv1.Elector // none: the electorate comes from the meeting's attendance and membership
-	electors, defaultRuleEvent, err := draft.prepareOpening(listed, unnamed, facilitator, room, at)
+	var noListedVoters, noAnonymousVoters []*eventv1.Elector // the voters come from the attendance and membership
+	electors, defaultRuleEvent, err := preview.prepareOpening(noListedVoters, noAnonymousVoters, facilitator, room, at)
 
 	return cmp.Or(defaultRuleEvent.GetRule(), charter.Rule), electors, err
 }
 
-// electorsToFreeze returns the validated electorate with which the vote opens. It starts from the requested electors,
-// or from the planned ones if none are requested. For a live vote, it adjusts the list to the meeting's current
-// attendance and membership (room).
-func (s *State) electorsToFreeze(
+// buildElectorate returns the validated electorate with which the vote opens. It starts from the requested electors, or
+// from the planned ones if none are requested. If the vote takes place now (isLive), rather than being imported, it
+// adjusts the list to the meeting's current attendance and membership (room).
+func (s *State) buildElectorate(
 	requested, unnamed []*eventv1.Elector, actor *eventv1.Actor, room Room, at time.Time,
 ) ([]*eventv1.Elector, error) {
 	if len(requested) == 0 {
 		requested = s.Planned
 	}
 
-	candidates := s.keepSelfEnteredProxies(s.Charter, requested, actor)
-	candidates = mergeElectors(candidates, room)
+	proposedElectors := s.keepSelfEnteredProxies(s.Charter, requested, actor) // members' own proxies must stay
+	proposedElectors = mergeElectors(proposedElectors, room)
 	if isLive(actor) && admitsLatecomers(s.Charter) {
-		candidates = s.openingElectorate(candidates, room)
+		proposedElectors = s.openingElectorate(proposedElectors, room)
 	} else if isLive(actor) {
-		candidates = withoutUnusableProxies(room.withoutFormer(candidates), &room)
+		proposedElectors = withoutUnusableProxies(room.withoutFormer(proposedElectors), &room)
 	}
-	if len(candidates) == 0 { // imported minutes may have only unnamed voters
+	if len(proposedElectors) == 0 { // imported minutes may have only unnamed voters
 		return nil, checkRuleAchievable(s.Charter.GetRule(), unnamed)
 	}
 
-	const beforeVote = false
-	electors, err := validatedElectors(s.Charter, candidates, unnamed, room.Roll, beforeVote)
+	const beforeVote = false // this is the final check at the opening, not the early check of a planned vote
+	electors, err := validatedElectors(s.Charter, proposedElectors, unnamed, room.Roll, beforeVote)
 	if err != nil {
 		return nil, err
 	}
 
-	return electors, s.recordProxyAuthors(electors, actor, at)
+	return electors, s.recordWhoEnteredProxies(electors, actor, at)
 }
 
 // foldOpening marks the vote as open, stores its electorate, and notes whether the quorum is met at this moment.
 func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	s.Phase, s.OpenedAt, s.OpenedSeq = Open, f.Event.OccurredAt.AsTime(), f.Seq
-	s.sessionSeqAtOpening = e.RoomAsOf
+	s.sessionSeqAtOpening = e.RoomAsOf                   // the log sequence at which the attendance was read
 	s.Box = e.Box                                        // the ballot box of a secret vote, or nil
-	s.SmallCells = disclosure.ThresholdsOf(e.SmallCells) // the privacy thresholds
+	s.SmallCells = disclosure.ThresholdsOf(e.SmallCells) // privacy thresholds for small counts of people
 	s.isImported = isImport(f.Actor)
 	s.heldInTavolo = s.heldInTavolo || isLive(f.Actor)
-	if len(e.Removed) > 0 { // a correction reopens the vote without this list, so keep the old one
+	if len(e.Removed) > 0 { // recently expelled members; a correction omits this list, so keep the old one
 		s.RemovedMembers = e.Removed
 	}
 	if e.ClosesAt != nil {
@@ -180,7 +182,7 @@ func (s *State) foldOpening(e *eventv1.VotingOpened, f decider.Fact) {
 	// Clone the slice: presence changes replace its elements, and the logged event must not change.
 	s.Electors, s.AtOpening, s.unnamedElectors = slices.Clone(e.Electors), e.Electors, Unnamed(e.Unnamed)
 	s.electorIndex = indexElectors(s.Electors)
-	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.Poll().hasEnoughPresent() // quorum missed
+	s.ShortAtOpening = requiresAttendance(s.Charter.GetRule()) && !s.Poll().hasEnoughPresent() // short of the quorum
 }
 
 // isPastDeadline reports whether the vote has a deadline and t is after it.
@@ -238,8 +240,8 @@ func (s *State) checkMayVote(participant string, inPerson bool) error {
 }
 
 // checkElector returns an error if no ballot can be cast for elector e now. Normally the elector or their proxy holder
-// must be present. inPerson is true if the elector casts the ballot personally.
-func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
+// must be present. castsOwnBallot is true if the ballot comes from the elector, whether at the meeting or remotely.
+func (s *State) checkElector(e *eventv1.Elector, castsOwnBallot bool) error {
 	participant := e.Participant
 	hasProxy := e.Proxy != nil
 	switch {
@@ -249,13 +251,13 @@ func (s *State) checkElector(e *eventv1.Elector, inPerson bool) error {
 		return decider.Refuse("decision/recused", "participant", participant)
 	case e.Present:
 		return nil
-	case inPerson && hasProxy: // voting in person revokes the proxy
+	case castsOwnBallot && hasProxy: // voting in person revokes the proxy
 		return nil
-	case inPerson && s.room.isPresentOrMeetingOver(participant): // just arrived, or votes remotely after the meeting
+	case castsOwnBallot && s.room.isPresentOrMeetingOver(participant): // just arrived, or the meeting is over
 		return nil
 	case !hasProxy:
 		return decider.Refuse("decision/absent", "participant", participant)
-	case !s.HolderThere(e):
+	case !s.HolderThere(e): // the proxy holder is absent
 		return decider.Refuse("decision/proxy-holder-left", "participant", participant)
 	}
 
@@ -284,9 +286,9 @@ func (s *State) MayVote(participant string, now time.Time) bool {
 
 // acceptsBallots reports whether the vote currently accepts ballots, ignoring its deadline.
 func (s *State) acceptsBallots() bool {
-	countedElsewhere := s.Charter.GetSecret() && !s.hasSecretBallotBox() // a secret vote outside Tavolo
-	isSuspended := s.Stopped || s.Reworded                               // meeting ended, or text was amended
-	return s.Phase == Open && !isSuspended && !countedElsewhere
+	countedElsewhere := s.Charter.GetSecret() && !s.hasSecretBallotBox() // secret, but held outside Tavolo
+	isPaused := s.Stopped || s.Reworded // meeting ended, or text amended since asking
+	return s.Phase == Open && !isPaused && !countedElsewhere
 }
 
 // Awaited returns the voters who can cast a ballot but have not yet done so, in the order of the electorate. It ignores
@@ -296,14 +298,14 @@ func (s *State) Awaited() []string {
 		return nil
 	}
 
-	var awaited []string
+	var pendingVoters []string
 	for _, e := range s.Electors {
 		if _, hasBallot := s.Ballots[e.Participant]; !hasBallot && s.canVoteInPerson(e) {
-			awaited = append(awaited, e.Participant)
+			pendingVoters = append(pendingVoters, e.Participant)
 		}
 	}
 
-	return awaited
+	return pendingVoters
 }
 
 // giveAdvice handles the GiveAdvice command, which records the opinions of electors who are consulted but cannot vote.
@@ -342,16 +344,17 @@ func giveAdvice(
 	return events, nil
 }
 
-// foldAdvice stores a consulted elector's non-binding advice in place of their previous advice.
+// foldAdvice stores a consulted elector's non-binding advice in place of their previous advice. Signed records that the
+// adviser sent it from their own account.
 func (s *State) foldAdvice(e *eventv1.AdviceGiven, f decider.Fact) {
 	if s.Advice == nil {
 		s.Advice = map[string]Ballot{}
 	}
-	givenInPerson := isParticipantOrFacilitator(f.Actor) && f.Actor.GetParticipant() == e.Participant
-	s.Advice[e.Participant] = Ballot{Choice: e.Advice, Selection: e.Selection, Seq: f.Seq, Signed: givenInPerson}
+	adviserSignedIn := isParticipantOrFacilitator(f.Actor) && f.Actor.GetParticipant() == e.Participant
+	s.Advice[e.Participant] = Ballot{Choice: e.Advice, Selection: e.Selection, Seq: f.Seq, Signed: adviserSignedIn}
 }
 
-// hasDeclaredConsensus reports whether an outcome was declared to be the group's consensus, without ballots.
+// hasDeclaredConsensus reports whether someone claimed, without a vote, that the group agrees on an outcome (Claimed).
 func (s *State) hasDeclaredConsensus() bool { return s.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED }
 
 // claimConsensus handles the ClaimConsensus command, which declares the outcome of a yes/no question to be the group's
@@ -493,10 +496,10 @@ func closeVoting(
 		return nil, decider.Refuse("decision/amended-since-asked")
 	}
 
-	// A secret vote cannot be counted without its ballots. On the error decision/box-closed, package bus resends the
-	// command through the ballots service, which attaches them.
+	// The command lacks the ballots of this secret vote. The error decision/box-closed tells the command bus to send
+	// the command again through the ballots service, which attaches them.
 	if s.hasSecretBallotBox() && secretBallots.GetBox() != s.Box.Id {
-		if err := s.checkBlindClose(actor); err != nil {
+		if err := s.checkBlindClose(actor); err != nil { // anonymous voting tokens may still be being issued
 			return nil, err
 		}
 		return nil, decider.Refuse("decision/box-closed")
@@ -504,15 +507,15 @@ func closeVoting(
 
 	importedOutcome := eventv1.Outcome_OUTCOME_UNSPECIFIED
 	if s.isImported { // only imported minutes may supply the outcome themselves
-		importedOutcome = c.GetStated()
+		importedOutcome = c.GetStated() // the outcome stated in the minutes
 	}
 
 	var result Result
 	var presenceEvents []*eventv1.Event
-	var secretDisclosure *eventv1.BoxOpened
+	var publicResult *eventv1.BoxOpened // what may be published after a secret vote's ballot box is opened
 	switch {
 	case s.hasSecretBallotBox():
-		presenceEvents, result, secretDisclosure = s.countSecretBallots(secretBallots, at)
+		presenceEvents, result, publicResult = s.countSecretBallots(secretBallots, at)
 	case len(s.Options) > 0 && s.isImportedSecretVote():
 		var err error
 		if result, err = s.importedOptionResult(c); err != nil {
@@ -524,10 +527,10 @@ func closeVoting(
 
 	votingClosed := result.closedEvent(importedOutcome)
 	votingClosed.ByDeadline = isTimerService(actor)
-	votingClosed.Box = secretDisclosure
+	votingClosed.Box = publicResult
 
-	// Telling says how much of a secret result may be published. Omit totals that would reveal individual votes.
-	if secretDisclosure != nil && secretDisclosure.Telling != eventv1.Telling_TELLING_TOTALS {
+	// Telling is the level of detail that a secret vote discloses. Omit totals that would reveal individual votes.
+	if publicResult != nil && publicResult.Telling != eventv1.Telling_TELLING_TOTALS {
 		votingClosed.Tally = nil
 	}
 
@@ -541,18 +544,18 @@ func closeVoting(
 
 // foldClose stores the result of the vote.
 func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
-	if e.Lot != nil { // a second VotingClosed event, which records the random draw after a tie
-		s.foldClosedByLot(e, f.Seq)
+	if e.Lot != nil { // after a tie, VotingClosed is emitted again with the result of the random draw (Lot)
+		s.foldYesNoTieBreak(e, f.Seq)
 		return
 	}
 
 	s.Phase, s.ClosedAt, s.ClosedSeq, s.Stopped = Closed, f.Event.OccurredAt.AsTime(), f.Seq, false
 	s.Outcome, s.OutcomeReason, s.Tally = e.Outcome, e.Reason, s.withUnknownAbstentions(e.Tally)
-	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied
-	if e.Box != nil { // a secret vote in Tavolo
+	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied // Stated: the outcome in imported minutes
+	if e.Box != nil { // Box: result of a secret vote counted by Tavolo
 		s.foldSecretResult(e, f)
 	} else if len(s.Options) > 0 && s.Charter.GetSecret() { // a secret vote that was counted elsewhere
-		reportedTotals := s.Secret
+		reportedTotals := s.Secret // Secret holds the totals that were reported in place of the ballots
 		ballotCount := len(reportedTotals.GetTookPart())
 		s.secretOptionResult = s.resultFromOptionTotals(reportedTotals.GetOptions(), e, ballotCount)
 	}
@@ -561,20 +564,22 @@ func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
 }
 
 // outcome returns the result of the vote. Normally this is the result of counting the ballots. Imported minutes may
-// lack the rule or the ballots; then importedOutcome, the outcome written in the minutes, is used.
+// lack the rule or the ballots. The outcome stated in the minutes (importedOutcome) is then used, or else a consensus
+// that was declared without ballots (s.Claimed).
 func (s *State) outcome(importedOutcome eventv1.Outcome) Result {
 	result := s.count()
 	if s.isPostponed() {
 		return result
 	}
 
-	totals := s.Secret // set if only the totals of the vote are known
+	totals := s.Secret // Secret holds the totals of any vote whose individual ballots are unknown
 	noRule := s.Charter.GetRule() == nil
 	isUnanswered := result.Reason == eventv1.OutcomeReason_OUTCOME_REASON_NOT_ANSWERED
 	noBallots := isUnanswered && len(s.Ballots) == 0 && totals == nil
-	onlyVotersKnown := s.isImported && len(totals.GetTookPart()) > 0 && tallyWeight(totals.Total) == 0
-	isUncountable := noRule || noBallots || onlyVotersKnown
-	if isUncountable && importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
+	// Imported minutes may list who voted (TookPart) without giving any numbers.
+	hasVotersButNoTally := s.isImported && len(totals.GetTookPart()) > 0 && tallyWeight(totals.Total) == 0
+	cannotComputeOutcome := noRule || noBallots || hasVotersButNoTally
+	if cannotComputeOutcome && importedOutcome != eventv1.Outcome_OUTCOME_UNSPECIFIED {
 		result.Outcome, result.Reason = importedOutcome, eventv1.OutcomeReason_OUTCOME_REASON_STATED
 		return result
 	}
@@ -600,12 +605,12 @@ func (s *State) count() Result {
 	switch {
 	case len(s.Options) > 0:
 		result = s.optionOutcome(poll)
-	case s.Secret != nil: // only the totals are known
+	case s.Secret != nil: // Secret holds totals that were reported in place of ballots
 		result = poll.OutcomeOfTotals(s.Secret)
 	default:
 		choiceOf := func(i int) eventv1.Choice { return s.Choice(poll.Voters[i].Participant) }
 		result = poll.Outcome(choiceOf)
-		// A declared consensus decides if the ballots do not, provided that there is a rule and its quorum is met.
+		// If the ballots give no decision, fall back on a declared consensus (Claimed). This needs a rule and a quorum.
 		useDeclaredConsensus := s.hasDeclaredConsensus() && s.Charter.GetRule() != nil && poll.quorate
 		if useDeclaredConsensus && result.Outcome == eventv1.Outcome_OUTCOME_NO_DECISION {
 			result.Outcome, result.Reason = s.Claimed, eventv1.OutcomeReason_OUTCOME_REASON_CLAIMED
@@ -614,7 +619,7 @@ func (s *State) count() Result {
 
 	if s.isPostponed() {
 		result.Outcome, result.Reason = eventv1.Outcome_OUTCOME_NO_DECISION, eventv1.OutcomeReason_OUTCOME_REASON_UNSPECIFIED
-		if result.Among != nil { // clear the winning and tied options
+		if result.Among != nil { // Among holds the winning and tied options; clear them
 			result.Among = &Among{}
 		}
 	}

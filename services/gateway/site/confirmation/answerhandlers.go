@@ -60,7 +60,7 @@ func loadByLink(r *site.Request) (request confirmationRequest, err error) {
 	if err != nil && r.IsTemporary(err) {
 		return request, err
 	}
-	secretMatches := err == nil && decision.OpensLink(r.PathValue("link"), request.decision.Confirmation.GetLinkHash())
+	secretMatches := err == nil && decision.IsLinkSecret(r.PathValue("link"), request.decision.Confirmation.GetLinkHash())
 	if !secretMatches {
 		return request, decider.Refuse("gateway/confirm-link")
 	}

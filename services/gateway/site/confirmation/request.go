@@ -62,7 +62,7 @@ func (l linkSecrets) secret(number int) string {
 // and the following one, which a new link will use. If no secret matches, it returns "" and the first secret.
 func (l linkSecrets) currentAndNext(hash []byte) (current, next string) {
 	for number := 0; len(hash) > 0 && number < maxLinks; number++ {
-		if secret := l.secret(number); decision.OpensLink(secret, hash) { // the hash matches
+		if secret := l.secret(number); decision.IsLinkSecret(secret, hash) { // the hash matches
 			return secret, l.secret((number + 1) % maxLinks)
 		}
 	}

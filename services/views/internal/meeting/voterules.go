@@ -25,11 +25,11 @@ func listVoteRules(
 
 	resp := &apiv1.ListVoteRulesResponse{}
 	attendance := aggregate.RoomOf(group, meeting) // who is a member, and who is present
-	for _, preset := range decision.CommonRules(attendance, ws.Now()) {
+	for _, preset := range decision.PresetRules(attendance, ws.Now()) {
 		voters := decision.NewPoll(preset.Rule, preset.Electors).Voters
 		view := &apiv1.VoteRule{
 			Code: preset.Code, Charter: preset.Charter, Rule: preset.Rule, Voters: uint32(len(voters)),
-			Obstacle: refusalCode(preset.Obstacle), SecretObstacle: refusalCode(preset.SecretObstacle),
+			Obstacle: refusalCode(preset.OpenErr), SecretObstacle: refusalCode(preset.SecrecyErr),
 		}
 		resp.Rules = append(resp.Rules, view)
 

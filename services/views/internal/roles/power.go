@@ -96,7 +96,7 @@ func plannedPower(ctx context.Context, reader *store.Reader, req *apiv1.PlannedV
 	}
 
 	voteTerms, attendance := req.Charter, aggregate.RoomOf(initiative, meeting)        // RoomOf: members and attendees
-	votingRule, electors, err := decision.Prospective(voteTerms, attendance, ws.Now()) // as if voting opened now
+	votingRule, electors, err := decision.PreviewVote(voteTerms, attendance, ws.Now()) // as if voting opened now
 	if err != nil {
 		return nil, err
 	}
