@@ -24,11 +24,11 @@ import (
 
 // Privacy thresholds. A count below its threshold is hidden.
 const (
-	// People is the default privacy threshold for counts of people.
+	// People is a privacy threshold: by default, a count of fewer than 5 people is not published.
 	People = 5
-	// ThresholdLeast is the lowest privacy threshold that a department can choose.
+	// ThresholdLeast is the minimum: a department cannot set its privacy threshold below this value.
 	ThresholdLeast = 3
-	// ThresholdMost is the highest privacy threshold that a department can choose.
+	// ThresholdMost is the maximum: a department cannot set its privacy threshold above this value.
 	ThresholdMost = 10
 	// RegionalDepartments is the privacy threshold for counts of departments in regional tables. The national table has
 	// no threshold, because it repeats a survey that published counts as small as 4 and 1.
@@ -44,10 +44,10 @@ func CheckThreshold(threshold int) error {
 	return nil
 }
 
-// Thresholds lists all privacy thresholds that a group has had, in ascending order. Counts of people below a threshold
-// are hidden. The last threshold is current. An empty list stands for the default threshold, the constant People.
+// Thresholds is the history of a group's privacy threshold, in ascending order. Counts of people below a threshold are
+// hidden. The last threshold is current. An empty list means the default threshold of 5 people.
 //
-// The thresholds are applied one after another, so that raising the threshold can only hide more cells. Otherwise a new
+// A table is protected with each threshold in turn, so whatever an earlier threshold hid stays hidden. Otherwise a new
 // table could show a cell that the old one hid, and comparing the two could reveal small counts.
 type Thresholds []int
 
@@ -59,9 +59,10 @@ func ThresholdsOf(numbers []uint32) (thresholds Thresholds) {
 	return thresholds
 }
 
-// Numbers converts the thresholds for use in a protobuf message. It returns nil if only the default threshold applies.
+// Numbers returns the privacy thresholds as the plain numbers that a protobuf message stores. It returns nil if only
+// the default threshold applies.
 func (t Thresholds) Numbers() (numbers []uint32) {
-	if len(t) == 1 && t[0] == People { // People is the default threshold
+	if len(t) == 1 && t[0] == People { // People is the default: hide counts of fewer than 5 people
 		return nil
 	}
 	for _, n := range t {
@@ -70,15 +71,16 @@ func (t Thresholds) Numbers() (numbers []uint32) {
 	return numbers
 }
 
-// Current returns the threshold that applies now.
+// Current returns the privacy threshold that applies now. Counts of fewer people are hidden.
 func (t Thresholds) Current() int {
 	if len(t) == 0 {
-		return People // the default threshold
+		return People // the default threshold, 5 people
 	}
 	return t[len(t)-1]
 }
 
-// AtLeast appends threshold to the list if it is higher than the current threshold. Otherwise it returns t unchanged.
+// AtLeast raises the current privacy threshold to threshold, by appending it to the history t. If the current threshold
+// is already that high, it returns t unchanged.
 func (t Thresholds) AtLeast(threshold int) Thresholds {
 	if threshold <= t.Current() {
 		return t
@@ -86,7 +88,7 @@ func (t Thresholds) AtLeast(threshold int) Thresholds {
 	return append(slices.Clip(t.orDefault()), threshold)
 }
 
-// orDefault returns t, or a list with only the default threshold (the constant People) if t is empty.
+// orDefault returns the privacy thresholds t. If t is empty, it returns the default: hide counts below 5 (People).
 func (t Thresholds) orDefault() Thresholds {
 	if len(t) == 0 {
 		return Thresholds{People}
@@ -124,8 +126,8 @@ type sumLine struct {
 	total int
 	// parts holds the indexes of the cells that add up to the total.
 	parts []int
-	// partsArePositive gives the sign of the line's equation: parts - total = 0 if true, and total - parts = 0 if
-	// false. The signs make every cell positive in one of its two lines and negative in the other.
+	// partsArePositive says how the equation is written: parts - total = 0 if true, and total - parts = 0 if false. It
+	// is set so that a cell has opposite signs in the equations of its row and of its column.
 	partsArePositive bool
 }
 
@@ -137,16 +139,16 @@ const Total = "total"
 func OneWay(names []string, counts []int, structuralZeros ...string) *Table {
 	table := &Table{}
 	sum := 0
-	row := sumLine{total: len(names)} // the index of the total, which follows the counts
+	rowEquation := sumLine{total: len(names)} // the equation "the counts add up to the cell after them"
 	for i, name := range names {
 		isStructuralZero := counts[i] == 0 && slices.Contains(structuralZeros, name)
 		table.add(name, Cell{Count: counts[i], Structural: isStructuralZero})
-		row.parts = append(row.parts, i)
+		rowEquation.parts = append(rowEquation.parts, i)
 		sum += counts[i]
 	}
 
 	table.add(Total, Cell{Count: sum})
-	table.lines = []sumLine{row}
+	table.lines = []sumLine{rowEquation}
 	table.markStructuralTotals()
 
 	return table
@@ -182,26 +184,27 @@ func TwoWay(rows, columns []string, counts [][]int, structuralZeros ...string) *
 // twoWayLines returns the sum equations of a two-way table: one for each row and each column, including the last row
 // and the last column, which hold the totals.
 //
-// partsArePositive is the sign of an equation. The signs are chosen so that every cell is positive in one of its two
-// equations and negative in the other.
+// partsArePositive selects "parts - total = 0" rather than "total - parts = 0". It gives each cell opposite signs in
+// its row and its column, so that isDetermined can treat the cell as a directed edge between the two.
 func twoWayLines(rowCount, columnCount int) (lines []sumLine) {
 	totalsRow, totalsColumn := rowCount, columnCount
 	cellIndex := func(row, column int) int { return row*(columnCount+1) + column }
 
 	for row := range rowCount + 1 {
-		line := sumLine{total: cellIndex(row, totalsColumn), partsArePositive: row != totalsRow}
+		// The row's equation is "cells - total = 0". For the totals row, the signs are reversed.
+		equation := sumLine{total: cellIndex(row, totalsColumn), partsArePositive: row != totalsRow}
 		for column := range columnCount {
-			line.parts = append(line.parts, cellIndex(row, column))
+			equation.parts = append(equation.parts, cellIndex(row, column))
 		}
-		lines = append(lines, line)
+		lines = append(lines, equation)
 	}
 
 	for column := range columnCount + 1 {
-		line := sumLine{total: cellIndex(totalsRow, column), partsArePositive: column == totalsColumn}
+		equation := sumLine{total: cellIndex(totalsRow, column), partsArePositive: column == totalsColumn}
 		for row := range rowCount {
-			line.parts = append(line.parts, cellIndex(row, column))
+			equation.parts = append(equation.parts, cellIndex(row, column))
 		}
-		lines = append(lines, line)
+		lines = append(lines, equation)
 	}
 
 	return lines
@@ -210,7 +213,7 @@ func twoWayLines(rowCount, columnCount int) (lines []sumLine) {
 // markStructuralTotals marks the total of a row or column as a structural zero (a count that can only be zero) if all
 // of its cells are structural zeros.
 func (t *Table) markStructuralTotals() {
-	canBeNonZero := func(i int) bool { return !t.Cells[i].Structural }
+	canBeNonZero := func(i int) bool { return !t.Cells[i].Structural } // Structural: the cell is always zero
 	for _, line := range t.lines {
 		if !slices.ContainsFunc(line.parts, canBeNonZero) {
 			t.Cells[line.total].Structural = true
@@ -282,20 +285,20 @@ func (t *Table) hideOneMore(threshold int) bool {
 	return false
 }
 
-// lineIsSafe reports whether a row or column keeps its hidden counts secret from a reader who sees its other cells.
+// lineIsSafe reports whether the hidden counts in a line (a row or a column) cannot be computed from its visible cells.
 func (t *Table) lineIsSafe(line *sumLine, threshold int) bool {
 	hiddenCells, hiddenSum := t.hiddenParts(line)
 	if t.Cells[line.total].Hidden {
-		return hiddenCells > 0 // otherwise the visible cells add up to the hidden total
+		return hiddenCells > 0 // with every part visible, a reader could add them up to get the hidden total
 	}
 	if hiddenCells == 0 {
 		return true
 	}
 
-	// The reader gets hiddenSum by subtraction. That sum must not be small itself, and must not pin down the cells. For
-	// example, two counts below 5 with the sum 8 must both be 4.
-	largestSmallCount := threshold - 1
-	sumRevealsCells := hiddenCells == 1 || hiddenSum == hiddenCells*largestSmallCount
+	// A reader gets hiddenSum by subtracting the visible cells from the total. That sum must not be small itself, and
+	// must not reveal the cells. For example, two counts below 5 with the sum 8 must both be 4.
+	maxBelowThreshold := threshold - 1 // the highest count that is hidden for being too small
+	sumRevealsCells := hiddenCells == 1 || hiddenSum == hiddenCells*maxBelowThreshold
 	return hiddenSum >= threshold && !sumRevealsCells
 }
 
@@ -313,11 +316,11 @@ func (t *Table) hiddenParts(line *sumLine) (cellCount, sum int) {
 // hideNextCell hides one more cell of a row or column. It returns false if no cell is left to hide. It chooses the cell
 // by position, because choosing by size would tell readers something about the hidden counts.
 func (t *Table) hideNextCell(line *sumLine) bool {
-	// Start at the first hidden cell, if any, and wrap around. Try the total last.
 	isHidden := func(i int) bool { return t.Cells[i].Hidden }
+	// Try the line's cells (parts) from the first hidden one onward, wrapping around. Try the line's total last.
 	start := max(slices.IndexFunc(line.parts, isHidden), 0)
-	candidates := slices.Concat(line.parts[start:], line.parts[:start], []int{line.total})
-	for _, i := range candidates {
+	cellsInHidingOrder := slices.Concat(line.parts[start:], line.parts[:start], []int{line.total})
+	for _, i := range cellsInHidingOrder {
 		if cell := &t.Cells[i]; !cell.Hidden && !cell.Structural { // readers know that a structural cell is zero
 			cell.Hidden = true
 			return true
@@ -330,52 +333,53 @@ func (t *Table) hideNextCell(line *sumLine) bool {
 // isDetermined reports whether a reader can compute a hidden cell from the visible ones. The reader can do so if the
 // cell could be neither one higher nor one lower.
 //
-// Changing the cell by one breaks the sums of its row and its column: one gets a surplus, and the other a deficit. The
-// changed value is possible if other hidden cells can be adjusted to pass the surplus on to the deficit.
+// Changing the cell by one breaks the equations of its row and its column: one is then off by +1, and the other by -1.
+// The changed value is possible if adjusting other hidden cells can repair both equations.
 func (t *Table) isDetermined(cell int) bool {
-	surplusLine, deficitLine := t.linesAround(cell) // if the cell is raised; lowering it swaps them
-	if couldBeHigher := t.canPassSurplus(surplusLine, deficitLine, cell); couldBeHigher {
+	plusLine, minusLine := t.rowAndColumnBySign(cell) // the cell is added in one equation and subtracted in the other
+	if couldBeHigher := t.canRebalance(plusLine, minusLine, cell); couldBeHigher {
 		return false
 	}
 
-	couldBeLower := t.canLower(cell) && t.canPassSurplus(deficitLine, surplusLine, cell)
+	couldBeLower := t.canLower(cell) && t.canRebalance(minusLine, plusLine, cell) // other cells can offset it
 	return !couldBeLower
 }
 
-// canLower reports whether the cell's count could be one lower: it is positive, or the table allows negative counts.
+// canLower reports whether a reader must consider that a hidden count is one lower. A count of people cannot drop below
+// zero, but a difference between two tables can (allowsNegative).
 func (t *Table) canLower(cell int) bool { return t.allowsNegative || t.Cells[cell].Count > 0 }
 
 // noLine is the index that stands for a missing row or column. For example, a cell of a one-way table has no column. A
 // missing line puts no constraint on its cells.
 const noLine = -1
 
-// linesAround returns the indexes in t.lines of a cell's row and column. Each line is an equation whose signed terms
-// add up to zero. The cell is a positive term in one line, and a negative term in the other. So raising the cell gives
-// the first line a surplus and the second a deficit. A line that does not exist is noLine.
-func (t *Table) linesAround(cell int) (surplusLine, deficitLine int) {
-	surplusLine, deficitLine = noLine, noLine
+// rowAndColumnBySign returns the indexes in t.lines of a cell's row and column, for tracing the effect of changing the
+// cell. Each line is an equation such as "a + b - total = 0". The cell is added in plusLine and subtracted in
+// minusLine. A line that does not exist is noLine.
+func (t *Table) rowAndColumnBySign(cell int) (plusLine, minusLine int) {
+	plusLine, minusLine = noLine, noLine
 	for i, line := range t.lines {
 		if !line.contains(cell) {
 			continue
 		}
-		isPositiveTerm := line.partsArePositive
-		if cell == line.total { // a total has the opposite sign of its parts
-			isPositiveTerm = !isPositiveTerm
+		isCellAdded := line.partsArePositive // the equation adds its ordinary cells and subtracts its total
+		if cell == line.total {              // a total has the opposite sign of its parts
+			isCellAdded = !isCellAdded
 		}
-		if isPositiveTerm {
-			surplusLine = i
+		if isCellAdded {
+			plusLine = i
 		} else {
-			deficitLine = i
+			minusLine = i
 		}
 	}
 
-	return surplusLine, deficitLine
+	return plusLine, minusLine
 }
 
-// canPassSurplus reports whether adjusting hidden cells can move a surplus of one from the sum of fromLine to the sum
-// of toLine. A line is a row or a column. This is a breadth-first search in a graph whose nodes are the lines. Each
-// hidden cell except fixedCell is an edge between its row and its column.
-func (t *Table) canPassSurplus(fromLine, toLine, fixedCell int) bool {
+// canRebalance reports whether adjusting hidden cells can repair two sum equations (rows or columns): fromLine is 1 too
+// high, and toLine is 1 too low. If so, a reader cannot rule out the change of fixedCell that broke them. This is a
+// breadth-first search. The nodes are the lines, and every other hidden cell is an edge between its row and column.
+func (t *Table) canRebalance(fromLine, toLine, fixedCell int) bool {
 	visited, queue := map[int]bool{fromLine: true}, []int{fromLine}
 	visit := func(line int) {
 		if !visited[line] {
@@ -395,13 +399,13 @@ func (t *Table) canPassSurplus(fromLine, toLine, fixedCell int) bool {
 			if !cell.Hidden || i == fixedCell {
 				continue
 			}
-			// Raising the cell moves one unit from losingLine to gainingLine. Lowering it moves the unit back.
-			gainingLine, losingLine := t.linesAround(i)
-			if currentLine == losingLine {
-				visit(gainingLine)
+			// Raising cell i adds 1 to plusLine and subtracts 1 from minusLine, so the excess moves on to plusLine.
+			plusLine, minusLine := t.rowAndColumnBySign(i)
+			if currentLine == minusLine {
+				visit(plusLine)
 			}
-			if currentLine == gainingLine && t.canLower(i) {
-				visit(losingLine)
+			if currentLine == plusLine && t.canLower(i) { // lowering the cell does the reverse
+				visit(minusLine)
 			}
 		}
 	}

@@ -4,38 +4,38 @@ package disclosure
 // Evaluators know who took part, so even the fact that a count is withheld must not reveal how anyone voted. The public
 // figures in vote.go build on these rules.
 
-// Counts says which counts of a vote an evaluator may see.
+// Counts is a set of permissions: it says which numbers of a vote an evaluator may see.
 type Counts struct {
-	// Total is true if the numbers of votes for, against and abstaining may be shown.
+	// Total permits showing the vote's overall result: the numbers for, against and abstaining.
 	Total bool
-	// Sides is true if the tally of each constituency (stakeholder group) may also be shown.
+	// Sides permits also showing the result of each side, that is, of each stakeholder group.
 	Sides bool
 }
 
-// ForEvaluators returns which counts of the vote an evaluator may see. It withholds all counts if the ballots have
-// weights, if fewer people than the threshold voted, or if the vote was unanimous or had a single dissenter. A single
-// dissenter is included so that withheld counts do not prove unanimity.
+// ForEvaluators returns flags that say which numbers of the vote an evaluator may see. It withholds all numbers if the
+// ballots have weights, if fewer people than the threshold voted, or if the vote was unanimous. It also withholds them
+// if only one voter dissented. Otherwise, withheld numbers would prove that the vote was unanimous.
 func (v Vote) ForEvaluators(threshold int) Counts {
-	overall, byConstituency := v.All, v.Parts
-	if v.Weighted || overall.voters() < threshold || overall.almostUnanimous() {
+	overallTally, groupTallies := v.All, v.Parts
+	if v.Weighted || overallTally.voters() < threshold || overallTally.almostUnanimous() {
 		return Counts{}
 	}
-	return Counts{Total: true, Sides: CanShowTallies(byConstituency, threshold)} // Sides: the tally of each constituency
+	return Counts{Total: true, Sides: CanShowTallies(groupTallies, threshold)} // Sides: each stakeholder group's tally
 }
 
 // almostUnanimous reports whether all voters, or all but one, chose the same.
 func (t Tally) almostUnanimous() bool { return max(t.For, t.Against, t.Abstain) >= t.voters()-1 }
 
-// HidesPreference reports whether a reader of the overall tally cannot tell how a subgroup of the voters leaned. That
+// HidesPreference reports whether the overall tally leaves open which choice a subgroup of the voters preferred. That
 // is the case if the subgroup could have had more votes for than against, and also more against than for.
 func (t Tally) HidesPreference(subgroupSize int) bool {
-	// couldPrefer tests the best case for one side. The subgroup casts as many votes for that side as the tally allows,
-	// then as many abstentions, and only the rest for the other side.
-	couldPrefer := func(sideTotal, otherSideTotal int) bool {
-		votesForSide := min(sideTotal, subgroupSize)
-		remainingVoters := subgroupSize - votesForSide - t.Abstain
-		votesForOtherSide := max(0, min(remainingVoters, otherSideTotal))
-		return votesForSide > votesForOtherSide
+	// couldFavour reports whether the subgroup could have favoured one choice (for or against) over the opposite. It
+	// assumes the best case: the subgroup's ballots go to that choice first, then to abstentions, then to the opposite.
+	couldFavour := func(choiceTotal, oppositeTotal int) bool {
+		subgroupVotesForChoice := min(choiceTotal, subgroupSize) // as many as the overall tally allows
+		remainingVoters := subgroupSize - subgroupVotesForChoice - t.Abstain
+		subgroupVotesForOpposite := max(0, min(remainingVoters, oppositeTotal))
+		return subgroupVotesForChoice > subgroupVotesForOpposite
 	}
-	return couldPrefer(t.For, t.Against) && couldPrefer(t.Against, t.For)
+	return couldFavour(t.For, t.Against) && couldFavour(t.Against, t.For)
 }

@@ -9,21 +9,21 @@ import (
 // This file protects a table that is published repeatedly. Two releases that are each safe can, when compared, reveal
 // the few people who were added in between.
 
-// Next returns the next version of a table to publish, with its small counts hidden. earlier must hold all versions
-// that were published before, for any period.
+// Next prepares the next release of a table that is published repeatedly: it returns t with its small counts hidden.
+// earlier must hold all versions that were published before, for any period.
 //
 // It returns an error if a reader could learn a small or hidden count by comparing the versions. The caller should then
 // keep publishing the last version.
 func Next(t *Table, earlier []*Table, threshold int) (*Table, error) {
-	protected := t.Protect(threshold)
+	redacted := t.Protect(threshold) // hides the counts that could identify people
 	if threshold <= 0 {
-		return protected, nil
+		return redacted, nil
 	}
-	if err := Compare(protected, earlier, threshold); err != nil {
+	if err := Compare(redacted, earlier, threshold); err != nil { // fails if the differences reveal a count
 		return nil, err
 	}
 
-	return protected, nil
+	return redacted, nil
 }
 
 // Compare checks that the table t is safe to publish after its earlier versions. It returns an error if a version has
@@ -44,7 +44,7 @@ func Compare(t *Table, earlier []*Table, threshold int) error {
 
 // differenceRevealsCount reports whether subtracting an older published version from t reveals a small or hidden count.
 func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
-	difference := t.minus(old)
+	difference := t.minus(old) // a table of the change in each cell since the old version
 	isSmall := func(n int) bool { return n != 0 && -threshold < n && n < threshold }
 
 	// A visible total gives away the sum of the hidden cells in its row or column.
@@ -60,7 +60,8 @@ func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
 		if cell.Hidden && !difference.isDetermined(i) { // the reader can neither see nor compute this difference
 			continue
 		}
-		// If only one table hides the cell, the other table and the difference give the hidden count.
+		// If one version shows the cell, a reader can add or subtract its change to get the other version's hidden
+		// count.
 		isHiddenInOneTable := t.Cells[i].Hidden != old.Cells[i].Hidden
 		if isSmall(cell.Count) || isHiddenInOneTable {
 			return true
@@ -70,13 +71,14 @@ func (t *Table) differenceRevealsCount(old *Table, threshold int) bool {
 	return false
 }
 
-// minus returns the table t - old, cell by cell. A cell of the result is hidden if either table hides it.
+// minus returns the table t - old, cell by cell, with the same rows and columns (lines). A cell of the result is hidden
+// if either table hides it. Unlike counts, differences can be negative.
 func (t *Table) minus(old *Table) *Table {
-	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)}
+	difference := &Table{Names: t.Names, lines: t.lines, Cells: slices.Clone(t.Cells)} // starts as a copy of t
 	for i := range difference.Cells {
 		cell, oldCell := &difference.Cells[i], old.Cells[i]
 		cell.Count -= oldCell.Count
-		cell.Structural = cell.Structural && oldCell.Structural // true for a count that can only be zero
+		cell.Structural = cell.Structural && oldCell.Structural // Structural: the count can only be zero
 		cell.Hidden = cell.Hidden || oldCell.Hidden
 		difference.allowsNegative = difference.allowsNegative || cell.Count < 0
 	}

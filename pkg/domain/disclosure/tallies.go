@@ -27,11 +27,11 @@ func CanShowTallies(byConstituency map[string]Tally, threshold int) bool {
 // constituency. Members see open ballots by name. So if Ada voted against and no service user did, they learn that Ada
 // is not a service user.
 func revealsNonMembership(total Tally, byConstituency map[string]Tally) bool {
-	for _, t := range byConstituency {
-		lacksFor := t.For == 0 && total.For > 0
-		lacksAgainst := t.Against == 0 && total.Against > 0
-		lacksAbstention := t.Abstain == 0 && total.Abstain > 0
-		if lacksFor || lacksAgainst || lacksAbstention {
+	for _, group := range byConstituency {
+		onlyOthersVotedFor := group.For == 0 && total.For > 0
+		onlyOthersVotedAgainst := group.Against == 0 && total.Against > 0
+		onlyOthersAbstained := group.Abstain == 0 && total.Abstain > 0
+		if onlyOthersVotedFor || onlyOthersVotedAgainst || onlyOthersAbstained {
 			return true
 		}
 	}

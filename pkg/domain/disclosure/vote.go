@@ -10,7 +10,7 @@ import (
 // This file decides which counts of a vote may be published outside its workspace. Feeds, pages and files must all use
 // it, because outputs that hide different counts could be combined to reveal them.
 
-// Vote holds the counts of one vote, as numbers of people.
+// Vote summarizes one group vote in numbers of people: how many could vote, and how many chose each answer.
 type Vote struct {
 	// Voters is the number of people entitled to vote, by constituency code.
 	Voters map[string]int
@@ -21,18 +21,18 @@ type Vote struct {
 	SimpleMajority bool
 	// All is the tally of all ballots.
 	All Tally
-	// Parts holds the tally of each constituency (stakeholder group) that has a voter. It is nil if unknown.
+	// Parts breaks the tally down by stakeholder group, omitting groups without a voter. It is nil if unknown.
 	Parts map[string]Tally
 }
 
-// Figures holds the counts of a vote that may be published. A withheld count is nil.
+// Figures is the publishable part of a vote's statistics. A number that is withheld for privacy is nil.
 type Figures struct {
 	// Voters is the total number of people entitled to vote.
 	Voters *int
-	// Sizes is the number of voters by constituency code. Withheld constituencies have no entry.
+	// Sizes maps each stakeholder group's code to its number of voters. A group whose size is hidden has no entry.
 	Sizes map[string]int
 	Tally *Tally
-	// Parts holds the tallies by constituency code.
+	// Parts is the breakdown of Tally by stakeholder group, keyed by the group's code.
 	Parts map[string]Tally
 }
 
@@ -42,8 +42,8 @@ type Figures struct {
 // Deprecated: use FiguresUnder.
 func (v Vote) Figures(threshold int) Figures { return v.FiguresUnder(Thresholds{threshold}) }
 
-// FiguresUnder returns the counts of the vote that may be published under all of the given privacy thresholds. It omits
-// every count that, alone or combined with the others, reveals something about fewer people than a threshold.
+// FiguresUnder returns the vote's publishable statistics, applying all of the given privacy thresholds. It omits every
+// number that, alone or combined with the others, reveals something about fewer people than a threshold.
 func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 	electorateSize := 0
 	for _, n := range v.Voters {
@@ -60,11 +60,11 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 		sizes[i] = v.Voters[code]
 	}
 
-	sizeTable := OneWay(cellNames, sizes)
-	allowed := permissions{tally: true, constituencyTallies: true, voterCounts: true}
+	sizeTable := OneWay(cellNames, sizes) // a table with a single row and its total
+	allowed := publishable{tally: true, constituencyTallies: true, voterCounts: true}
 	for _, threshold := range thresholds.orDefault() {
 		sizeTable = sizeTable.Protect(threshold) // hides the sizes of small constituencies
-		allowed = allowed.intersect(v.permissionsUnder(threshold, electorateSize))
+		allowed = allowed.intersect(v.publishableUnder(threshold, electorateSize))
 	}
 
 	if allowed.tally {
@@ -90,47 +90,47 @@ func (v Vote) FiguresUnder(thresholds Thresholds) (figures Figures) {
 	return figures
 }
 
-// permissions says which counts of a vote may be published.
-type permissions struct {
-	tally               bool // the overall numbers for, against and abstaining
-	constituencyTallies bool // the numbers for, against and abstaining in each constituency
-	voterCounts         bool // the numbers of people entitled to vote
+// publishable says which counts of a vote may be published.
+type publishable struct {
+	tally               bool // whether the overall numbers for, against and abstaining may be published
+	constituencyTallies bool // whether those numbers may be published for each constituency
+	voterCounts         bool // whether the numbers of people entitled to vote may be published
 }
 
-// intersect returns the permissions that both p and other grant.
-func (p permissions) intersect(other permissions) permissions {
-	return permissions{
+// intersect allows only the counts that both p and other allow.
+func (p publishable) intersect(other publishable) publishable {
+	return publishable{
 		tally:               p.tally && other.tally,
 		constituencyTallies: p.constituencyTallies && other.constituencyTallies,
 		voterCounts:         p.voterCounts && other.voterCounts,
 	}
 }
 
-// permissionsUnder returns which counts of the vote may be published under one privacy threshold.
-func (v Vote) permissionsUnder(threshold, electorateSize int) (allowed permissions) {
-	overall, byConstituency := v.All, v.Parts
+// publishableUnder returns which counts of the vote may be published under one privacy threshold.
+func (v Vote) publishableUnder(threshold, electorateSize int) (allowed publishable) {
+	overallTally, tallyByConstituency := v.All, v.Parts
 	isSmall := func(n int) bool { return n > 0 && n < threshold }
 
-	// Evaluators also read public data, so start from what they may see.
-	forEvaluators := v.ForEvaluators(threshold)
-	allowed.tally, allowed.constituencyTallies = forEvaluators.Total, forEvaluators.Sides
+	// Anything public is visible to evaluators too, so start from the limits that apply to them.
+	evaluatorsMaySee := v.ForEvaluators(threshold)
+	allowed.tally, allowed.constituencyTallies = evaluatorsMaySee.Total, evaluatorsMaySee.Sides // overall, per group
 
-	// That hides nearly unanimous tallies. As an exception, show a tally whose only deviation is one abstention.
-	if !v.Weighted && overall.voters() >= threshold && v.onlyOneAbstained() {
+	// Those limits hide nearly unanimous tallies. As an exception, show a tally whose only deviation is one abstention.
+	if !v.Weighted && overallTally.voters() >= threshold && v.onlyOneAbstained() {
 		allowed.tally = true
 	}
-	if revealsNonMembership(overall, byConstituency) {
+	if revealsNonMembership(overallTally, tallyByConstituency) { // it would show that a voter is not in a group
 		allowed.constituencyTallies = false
 	}
 
 	// Readers can subtract the ballots from the number of eligible voters. That must not single out a few non-voters.
 	for code, eligible := range v.Voters {
-		if isSmall(eligible - byConstituency[code].voters()) {
+		if isSmall(eligible - tallyByConstituency[code].voters()) {
 			allowed.constituencyTallies = false
 		}
 	}
-	revealsFewNonVoters := allowed.tally && isSmall(electorateSize-overall.voters())
-	allowed.voterCounts = !revealsFewNonVoters
+	wouldExposeNonVoters := allowed.tally && isSmall(electorateSize-overallTally.voters()) // if the tally is public
+	allowed.voterCounts = !wouldExposeNonVoters
 
 	return allowed
 }
@@ -138,13 +138,13 @@ func (v Vote) permissionsUnder(threshold, electorateSize int) (allowed permissio
 // onlyOneAbstained reports whether a vote by simple majority was unanimous except for one abstention. Such a tally may
 // be published, although other nearly unanimous tallies are hidden.
 //
-// The exception is safe because a hidden tally could still be either 7 to 0 or 6 to 1. Under a stricter rule than a
-// simple majority, the outcome of the vote could tell those two apart.
+// The exception is safe because tallies with one vote against stay hidden. So a reader who sees a hidden tally still
+// cannot tell 7 to 0 from 6 to 1. Under a stricter rule, the outcome of the vote could tell those two apart.
 func (v Vote) onlyOneAbstained() bool {
 	const minVoters = 4 // with fewer voters, a single ballot against could change the outcome
 	tally := v.All
-	othersAgree := min(tally.For, tally.Against) == 0
-	isUnanimousButForOneAbstention := tally.Abstain == 1 && othersAgree
+	nonAbstainersAgree := min(tally.For, tally.Against) == 0 // either nobody voted for, or nobody voted against
+	isUnanimousButForOneAbstention := tally.Abstain == 1 && nonAbstainersAgree
 	return v.SimpleMajority && tally.voters() >= minVoters && isUnanimousButForOneAbstention
 }
 
@@ -156,6 +156,6 @@ func IsSimpleMajority(rule *eventv1.Rule) bool {
 	isMajorityOfCast := rule.GetMethod() == eventv1.Method_METHOD_MAJORITY && needsMoreThanHalf && countsCastBallots
 
 	someoneCanBlock := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0
-	hasExtraMinimums := len(rule.GetConstituencies()) > 0 || rule.GetMinMembersFor() > 0
-	return isMajorityOfCast && !someoneCanBlock && !hasExtraMinimums
+	hasOtherConditions := len(rule.GetConstituencies()) > 0 || rule.GetMinMembersFor() > 0 // per group, or a head count
+	return isMajorityOfCast && !someoneCanBlock && !hasOtherConditions
 }
