@@ -18,15 +18,17 @@ import (
 )
 
 const (
-	// AnswerFor is how long after a meeting its participants can answer the questions on perceived influence.
+	// AnswerFor is the length of the survey window: for this long after a meeting, its participants can say how much
+	// influence they think service users had.
 	AnswerFor = 7 * 24 * time.Hour
 	// minRespondents is how many respondents a constituency needs for published results. A department can require more.
 	minRespondents = 5
-	// extentScalePoints is the number of points on the scale of the question "how much did service users count?".
-	extentScalePoints = 5
+	// maxInfluenceRating is the top of the scale, from 1, on which respondents rate the influence of service users.
+	maxInfluenceRating = 5
 )
 
-// roleRanks orders the roles from None to Decisive. Roles that cannot be compared, such as Other, have rank 0.
+// roleRanks ranks the roles that service users can have in a decision by their influence: none, advising, or deciding.
+// Roles that cannot be compared, such as Other, have rank 0.
 var roleRanks = map[role.Role]int{role.None: 1, role.Consultative: 2, role.Decisive: 3}
 
 // perceivedRanks ranks the roles that a respondent can attribute to service users, from lowest to highest. It uses the
@@ -44,37 +46,38 @@ func MeetingRole(decisionRoles []role.Role) role.Role {
 	if len(decisionRoles) == 0 {
 		return ""
 	}
-	isOffScale := func(r role.Role) bool { return roleRanks[r] == 0 }
-	rankedRoles := slices.DeleteFunc(slices.Clone(decisionRoles), isOffScale)
-	if len(rankedRoles) == 0 {
+	hasNoRank := func(r role.Role) bool { return roleRanks[r] == 0 } // not None, Consultative or Decisive
+	comparableRoles := slices.DeleteFunc(slices.Clone(decisionRoles), hasNoRank)
+	if len(comparableRoles) == 0 {
 		return role.Other
 	}
 
-	slices.SortFunc(rankedRoles, func(a, b role.Role) int { return cmp.Compare(roleRanks[a], roleRanks[b]) })
-	return rankedRoles[(len(rankedRoles)-1)/2]
+	slices.SortFunc(comparableRoles, func(a, b role.Role) int { return cmp.Compare(roleRanks[a], roleRanks[b]) })
+	return comparableRoles[(len(comparableRoles)-1)/2]
 }
 
-// AsksUntil returns the deadline by which a meeting's participants can answer the questions on perceived influence. It
-// returns the zero time if the meeting is not closed, took no decision, or its deadline has passed.
+// AsksUntil returns the deadline of the survey that asks a meeting's participants how much influence service users had.
+// It returns the zero time if the meeting is not closed, took no decision, or its deadline has passed.
 func AsksUntil(meeting *session.State, hasDecision bool, now time.Time) time.Time {
-	until := meeting.ClosedAt.Add(AnswerFor)
-	if meeting.Phase != session.Closed || !hasDecision || !now.Before(until) {
+	surveyDeadline := meeting.ClosedAt.Add(AnswerFor) // AnswerFor is how long the survey stays open
+	if meeting.Phase != session.Closed || !hasDecision || !now.Before(surveyDeadline) {
 		return time.Time{}
 	}
-	return until
+	return surveyDeadline
 }
 
-// Check validates a participant's answers to the three questions on how much influence service users had in a meeting.
+// Check validates a participant's answers to three questions about a meeting: which role service users had (Role), how
+// much influence they had (Extent), and whether the outcome would have been the same without them (Same).
 func Check(c *commandv1.SubmitInfluence, meeting *session.State, hasDecision bool, now time.Time) error {
-	acceptsAnswers := !AsksUntil(meeting, hasDecision, now).IsZero()
+	isSurveyOpen := !AsksUntil(meeting, hasDecision, now).IsZero() // the deadline is zero unless the survey is open
 	attended := slices.ContainsFunc(meeting.Seats, func(s session.Seat) bool {
 		return s.Participant == c.Participant && !s.Absent
 	})
-	skippedAllQuestions := c.Role == 0 && c.Extent == 0 && c.Same == 0
-	ratingIsOffScale := c.Extent > extentScalePoints
+	skippedAllQuestions := c.Role == 0 && c.Extent == 0 && c.Same == 0 // one field for each question; 0 is no answer
+	ratingIsOffScale := c.Extent > maxInfluenceRating // Extent: rating of service users' influence
 
 	switch {
-	case !acceptsAnswers:
+	case !isSurveyOpen:
 		return decider.Refuse("influence/not-asked-now")
 	case !attended:
 		return decider.Refuse("influence/not-at-the-meeting")
@@ -88,21 +91,21 @@ func Check(c *commandv1.SubmitInfluence, meeting *session.State, hasDecision boo
 // Answer holds one person's answers about the influence of service users in one meeting.
 type Answer struct {
 	Person, Constituency string
-	// Evidenced is the role that service users had in the meeting according to the event log.
+	// Evidenced is the influence that the event log shows service users really had: none, consultative or decisive.
 	Evidenced role.Role
 	// Role is the role that the person believes service users had.
 	Role eventv1.PerceivedRole
-	// Extent is how much the person believes service users counted, from 1 to 5, or 0 if they did not answer.
+	// Extent is the person's rating of how much influence service users had, from 1 to 5, or 0 if they did not answer.
 	Extent uint32
-	// Same says whether the person believes that the outcome would have been the same without service users.
+	// Same is the answer to the question "would the outcome have been the same without service users?".
 	Same eventv1.SameWithout
 }
 
-// Count returns the publishable results of one period of the survey on service users' influence. Results are given per
-// constituency (stakeholder group). There is no overall result, because it would reveal the omitted constituencies.
+// Count evaluates one period of the survey on service users' influence, and returns the event that publishes the
+// results. They are given per constituency (stakeholder group). An overall result would reveal omitted groups.
 //
-// A constituency is omitted if it has fewer respondents than the privacy threshold, or fewer than five. A question is
-// omitted if all respondents of the constituency, or all but one, gave the same answer.
+// A constituency is omitted if it has fewer than max(threshold, 5) respondents. A question is omitted if all
+// respondents of the constituency, or all but one, gave the same answer.
 func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 	minPeople := max(minRespondents, threshold)
 	people, byConstituency := map[string]bool{}, map[string][]Answer{}
@@ -111,25 +114,27 @@ func Count(answers []Answer, threshold int) *eventv1.InfluencePeriodClosed {
 		byConstituency[a.Constituency] = append(byConstituency[a.Constituency], a)
 	}
 
-	periodResult := &eventv1.InfluencePeriodClosed{People: uint32(len(people))}
+	surveyResults := &eventv1.InfluencePeriodClosed{People: uint32(len(people))} // the event that ends a survey period
 	for _, code := range slices.Sorted(maps.Keys(byConstituency)) {
 		if result := countConstituency(code, byConstituency[code], minPeople); result != nil {
-			periodResult.Results = append(periodResult.Results, result)
+			surveyResults.Results = append(surveyResults.Results, result)
 		}
 	}
 
-	return periodResult
+	return surveyResults
 }
 
-// countConstituency returns one constituency's publishable results, or nil if fewer than minPeople people answered.
+// countConstituency returns one constituency's publishable results in the survey on service users' influence. It
+// returns nil if fewer than minPeople people answered.
 func countConstituency(code string, answers []Answer, minPeople int) *eventv1.InfluenceResult {
 	people := map[string]bool{}
-	roleComparisons, sameOutcomeCounts, extentCounts := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
-	var extentRatings []uint32
+	roleComparisons, sameOutcomeCounts, ratingCounts := newChoiceCounts(), newChoiceCounts(), newChoiceCounts()
+	var influenceRatings []uint32
 	for _, answer := range answers {
 		people[answer.Person] = true
 
-		// Compare the role that the person believes service users had with the role that the event log shows.
+		// Compare the role that the person believes service users had (Role) with the role in the event log
+		// (Evidenced).
 		perceivedRank, evidencedRank := perceivedRanks[answer.Role], roleRanks[answer.Evidenced]
 		if perceivedRank > 0 && evidencedRank > 0 {
 			roleComparisons.add(cmp.Compare(perceivedRank, evidencedRank), answer.Person)
@@ -137,9 +142,9 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 		if answer.Same != 0 { // "would the outcome have been the same without service users?"
 			sameOutcomeCounts.add(int(answer.Same), answer.Person)
 		}
-		if answer.Extent > 0 { // "how much did service users count?"
-			extentCounts.add(int(answer.Extent), answer.Person)
-			extentRatings = append(extentRatings, answer.Extent)
+		if answer.Extent > 0 { // "how much influence did service users have?"
+			ratingCounts.add(int(answer.Extent), answer.Person)
+			influenceRatings = append(influenceRatings, answer.Extent)
 		}
 	}
 
@@ -155,8 +160,8 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 			Lower: roleComparisons.answersByChoice[lower],
 		}
 	}
-	if extentCounts.isPublishable(minPeople) {
-		result.Extent = questionnaire.Quantile(extentRatings, 1, 2) // the 1/2 quantile is the median
+	if ratingCounts.isPublishable(minPeople) {
+		result.Extent = questionnaire.Quantile(influenceRatings, 1, 2) // the 1/2 quantile is the median
 	}
 	if sameOutcomeCounts.isPublishable(minPeople) {
 		result.Same = &eventv1.SameCounts{
@@ -169,7 +174,8 @@ func countConstituency(code string, answers []Answer, minPeople int) *eventv1.In
 	return result
 }
 
-// choiceCounts counts both the answers to a question and the distinct people, who each answer once per meeting.
+// choiceCounts tallies one survey question. It counts answers and people separately, because a person can answer after
+// every meeting.
 type choiceCounts struct {
 	answersByChoice map[int]uint32          // number of answers, by choice
 	peopleByChoice  map[int]map[string]bool // set of people who ever made the choice, by choice
@@ -206,7 +212,7 @@ func (c *choiceCounts) isPublishable(minPeople int) bool {
 // name a higher role than the event log shows, minus the share that name a lower role. ok is false if there are no
 // answers to compare.
 func Gap(c *eventv1.PerceivedCounts) (gap float64, ok bool) {
-	answerCount := int(c.GetHigher() + c.GetEqual() + c.GetLower())
+	answerCount := int(c.GetHigher() + c.GetEqual() + c.GetLower()) // perceived role compared with the real one
 	if answerCount == 0 {
 		return 0, false
 	}
