@@ -56,7 +56,7 @@ func (p *Poll) Calculations(subset []int) (calculations []Calculation) {
 // outside the subset, and stores their number (People) and weight (Have).
 func (p *Poll) compareWithThreshold(threshold pollThreshold, subset []int) Calculation {
 	comparison := Calculation{Of: threshold.constituencies} // Of: the groups whose votes count
-	otherWeights := map[string][]uint64{} // by constituency, of others who are present
+	otherWeights := map[string][]uint64{}                   // by constituency, of others who are present
 	for i, voter := range p.Voters {
 		isCounted := voter.Here || threshold.base == eventv1.Base_BASE_MEMBERS
 		if !threshold.countsVoter[i] || !isCounted {

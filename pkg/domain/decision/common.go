@@ -55,7 +55,7 @@ func PresetRules(room Room, now time.Time) (rules []PresetRule) {
 
 	addPreset := func(code string, rule *eventv1.Rule, electorate *eventv1.Electorate) {
 		rule.Quorum, rule.SecondCall = groupRule.Quorum, groupRule.SecondCall // SecondCall: a repeat vote's quorum
-		if code == PresetUsersOnly || !proto.Equal(rule, groupRule) { // that preset has other voters
+		if code == PresetUsersOnly || !proto.Equal(rule, groupRule) {         // that preset has other voters
 			charter := &eventv1.Charter{Rule: rule, Electorate: electorate}
 			rules = append(rules, previewPreset(code, charter, rule, room))
 		}

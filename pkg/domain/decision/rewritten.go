@@ -78,7 +78,7 @@ func givesSameInfluence(a, b *eventv1.Charter) bool {
 // sameVotes reports whether two states of a decision have the same ballots, declared consensus and reported totals.
 func (s *State) sameVotes(other *State) bool {
 	sameBallots := maps.EqualFunc(s.Ballots, other.Ballots, Ballot.Same)
-	sameConsensus := s.Claimed == other.Claimed // Claimed: the outcome declared as a consensus, without ballots
+	sameConsensus := s.Claimed == other.Claimed       // Claimed: the outcome declared as a consensus, without ballots
 	sameTotals := proto.Equal(s.Secret, other.Secret) // Secret: the totals reported in place of individual ballots
 	return sameBallots && sameConsensus && sameTotals
 }
@@ -98,7 +98,7 @@ func (s *State) SettledCharter() (charter *eventv1.Charter, late bool) {
 		}
 
 		ruleWasFinal := hadRule && correction.At.Sub(firstRuleAt) > SettledAfter // the period for edits had ended
-		tooLateToChangeRule := s.heldInTavolo || ruleWasFinal // a live vote allows no such period
+		tooLateToChangeRule := s.heldInTavolo || ruleWasFinal                    // a live vote allows no such period
 		if tooLateToChangeRule && !givesSameInfluence(oldCharter, s.Charter) {
 			return oldCharter, true
 		}

@@ -166,7 +166,7 @@ func (s *State) SelectionKept(selection *eventv1.Selection) (*eventv1.Selection,
 // ballots, the voters and the receipts as separately sorted lists, so that their entries cannot be matched up. It omits
 // the ballots of people who are not entitled to vote, and those cast under a proxy that was later revoked.
 func (s *State) AnonymizeBallots(ballots []SecretBallot) *commandv1.Drawn {
-	toCount := &commandv1.Drawn{Box: s.Box.GetId()} // the anonymous ballots, and their ballot box's id
+	toCount := &commandv1.Drawn{Box: s.Box.GetId()}               // the anonymous ballots, and their ballot box's id
 	identifiedBallots := s.separateBlindBallots(toCount, ballots) // adds the ballots without a voter id to toCount
 	for _, b := range s.oneBallotPerPerson(identifiedBallots) {
 		elector := s.electorByID(b.Participant)
@@ -363,7 +363,7 @@ func (s *State) optionTotals(result *options.Result) (votesPerOption []*eventv1.
 // foldSecretResult stores what was published about a secret vote at its close. Totals that were withheld to protect the
 // voters are in neither the event nor the state.
 func (s *State) foldSecretResult(e *eventv1.VotingClosed, f decider.Fact) {
-	publicResult := e.Box // what may be made public about the ballot box's content
+	publicResult := e.Box                            // what may be made public about the ballot box's content
 	s.Opened, s.secretClosingEvent = publicResult, e // Opened: the result of opening the ballot box
 	if len(publicResult.TookPart) > 0 {              // empty if there were too few ballots to publish who voted
 		totals := &eventv1.TallyReported{Total: e.Tally, ByConstituency: publicResult.ByConstituency}
@@ -461,7 +461,7 @@ func (s *State) checkSecretResultUnchanged(corrected *State) error {
 // FewestInSecret).
 func (s *State) Comparable(earlier *State) bool {
 	closedAfterThisOpened := s.OpenedSeq > 0 && earlier.ClosedSeq > s.OpenedSeq // compares log sequences
-	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.Opened != nil // Opened: its ballot box was counted
+	bothSecret := requiresSecretBallotBox(s.Charter) && earlier.Opened != nil   // Opened: its ballot box was counted
 	if !bothSecret || earlier.Item != s.Item || closedAfterThisOpened {
 		return false
 	}

@@ -68,7 +68,7 @@ func withVotingChair(r *eventv1.Rule, chair string, electors []*eventv1.Elector)
 func (s *State) newDefaultRuleEvent(
 	defaultRule *StandingRule, electors []*eventv1.Elector, chair string,
 ) (*eventv1.StandingRuleApplied, error) {
-	originalTerms := s.Stated // the settings as written
+	originalTerms := s.Stated                                                       // the settings as written
 	if originalTerms.GetRule() != nil || defaultRule == nil || len(s.Options) > 0 { // only for yes/no questions
 		return nil, nil
 	}
@@ -98,7 +98,7 @@ func (s *State) DefaultRuleEvent(room Room) *eventv1.StandingRuleApplied {
 		return nil
 	}
 
-	defaultRule := room.defaultRuleAt(s.OpenedAt) // a group setting
+	defaultRule := room.defaultRuleAt(s.OpenedAt)                                               // a group setting
 	event, _ := s.newDefaultRuleEvent(defaultRule, s.withUnnamedVoters(s.Electors), room.Chair) // nil if unusable
 	switch {
 	case event == nil && s.Charter.GetRule() == nil:

@@ -287,7 +287,7 @@ func (s *State) MayVote(participant string, now time.Time) bool {
 // acceptsBallots reports whether the vote currently accepts ballots, ignoring its deadline.
 func (s *State) acceptsBallots() bool {
 	countedElsewhere := s.Charter.GetSecret() && !s.hasSecretBallotBox() // secret, but held outside Tavolo
-	isPaused := s.Stopped || s.Reworded // meeting ended, or text amended since asking
+	isPaused := s.Stopped || s.Reworded                                  // meeting ended, or text amended since asking
 	return s.Phase == Open && !isPaused && !countedElsewhere
 }
 
@@ -552,7 +552,7 @@ func (s *State) foldClose(e *eventv1.VotingClosed, f decider.Fact) {
 	s.Phase, s.ClosedAt, s.ClosedSeq, s.Stopped = Closed, f.Event.OccurredAt.AsTime(), f.Seq, false
 	s.Outcome, s.OutcomeReason, s.Tally = e.Outcome, e.Reason, s.withUnknownAbstentions(e.Tally)
 	s.StatedOutcome, s.Winners, s.Tied = e.Stated, e.Winners, e.Tied // Stated: the outcome in imported minutes
-	if e.Box != nil { // Box: result of a secret vote counted by Tavolo
+	if e.Box != nil {                                                // Box: result of a secret vote counted by Tavolo
 		s.foldSecretResult(e, f)
 	} else if len(s.Options) > 0 && s.Charter.GetSecret() { // a secret vote that was counted elsewhere
 		reportedTotals := s.Secret // Secret holds the totals that were reported in place of the ballots

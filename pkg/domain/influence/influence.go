@@ -74,7 +74,7 @@ func Check(c *commandv1.SubmitInfluence, meeting *session.State, hasDecision boo
 		return s.Participant == c.Participant && !s.Absent
 	})
 	skippedAllQuestions := c.Role == 0 && c.Extent == 0 && c.Same == 0 // one field for each question; 0 is no answer
-	ratingIsOffScale := c.Extent > maxInfluenceRating // Extent: rating of service users' influence
+	ratingIsOffScale := c.Extent > maxInfluenceRating                  // Extent: rating of service users' influence
 
 	switch {
 	case !isSurveyOpen:
