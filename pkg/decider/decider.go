@@ -29,18 +29,20 @@ type Refusal struct {
 	Code string
 	// Args fill the message's placeholders. They are logged, so they may hold only ids, codes and numbers.
 	Args map[string]string
-	// Told holds the private message arguments, such as texts that users wrote. They are shown only to the sender of
-	// the command, and are never logged. A key such as "problems@it" applies only in the language after the "@".
+	// Told holds the message arguments that must never be logged, such as texts that users wrote. They are told only to
+	// the sender of the command. A key such as "problems@it" applies only in the language after the "@".
 	Told map[string]string
 }
 
-// Telling sets message arguments that the sender sees but that are never logged. pairs alternates names and values.
+// Telling sets the refusal's private message arguments (r.Told) and returns r. They are told to the sender of the
+// command, but never logged. pairs alternates names and values.
 func (r *Refusal) Telling(pairs ...string) *Refusal {
 	r.Told = pairsToMap(pairs)
 	return r
 }
 
-// ArgsIn returns all arguments for the refusal's message in the given language: the loggable Args and the private ones.
+// ArgsIn returns all arguments for the refusal's message in the given language. It combines the loggable arguments
+// (r.Args) with the private ones, which are told only to the sender (r.Told).
 func (r *Refusal) ArgsIn(lang string) map[string]string {
 	args := maps.Clone(r.Args)
 	if args == nil {
@@ -48,7 +50,7 @@ func (r *Refusal) ArgsIn(lang string) map[string]string {
 	}
 
 	baseLang, _, _ := strings.Cut(lang, "-") // "it" for "it-CH"
-	for key, value := range r.Told {         // the private arguments
+	for key, value := range r.Told {
 		name, onlyInLang, _ := strings.Cut(key, "@") // a key such as "problems@it" applies to one language
 		if onlyInLang == "" || onlyInLang == baseLang {
 			args[name] = value
@@ -120,7 +122,8 @@ func Emitter(at *timestamppb.Timestamp) func(payload proto.Message, err error) (
 	}
 }
 
-// Fact is an event with the metadata of its commit. Seq and Commit are empty until the event is stored.
+// Fact is an event together with the metadata of the commit that stores it. An event that is not stored yet has no
+// commit, so its Seq and Commit are zero.
 type Fact struct {
 	// Seq is the sequence of the commit in the workspace's log.
 	Seq uint64
@@ -148,25 +151,26 @@ func FactsOf(seq uint64, c *eventv1.Commit) []Fact {
 	return facts
 }
 
-// Words is a reference to an encrypted text in the event log, such as a name or a comment. It has what is needed to
-// decrypt the text, and to decide whether it may be shown.
+// Words points to one encrypted text that a user wrote, such as a name or a comment in the event log. It holds no
+// plaintext, only the data for decrypting the text and for deciding whether it may be shown.
 type Words struct {
-	// Commit is the id of the commit that contains the text.
+	// Commit is the id of the event log commit in which the encrypted text is stored.
 	Commit string
-	// Field is the name of the event's field that contains the text. The encryption authenticates Field and Commit, so
-	// both are needed to decrypt the text.
+	// Field is the name of the event's protobuf field that holds the encrypted text, such as "title". The encryption
+	// authenticates Field and Commit, so both are needed for decryption.
 	Field string
-	// Sealed is the ciphertext with the id of its key.
+	// Sealed is the encrypted text itself: the ciphertext and the id of its key.
 	Sealed *eventv1.Sealed
-	// Of is the pseudonym of the author, who can object to the text being shown. It is empty for a group's own text.
+	// Of is the author of the encrypted text, as a participant id. The author can object to the text being shown. Of is
+	// empty for a text that belongs to the whole group.
 	Of string
 	// Hidden is true if the facilitator has hidden the text from everyone.
 	Hidden bool
 }
 
-// By returns a copy of w whose author (the field Of) is participant.
-func (w Words) By(participant string) Words {
-	w.Of = participant
+// By returns a copy of the encrypted text w that is attributed to the given author.
+func (w Words) By(authorID string) Words {
+	w.Of = authorID
 	return w
 }
 
@@ -180,7 +184,7 @@ func Keys(texts ...*eventv1.Sealed) (keys [][]byte) {
 	return keys
 }
 
-// Words returns a reference to the encrypted text in the named field of this event.
-func (f Fact) Words(field string, sealed *eventv1.Sealed) Words {
-	return Words{Commit: f.Commit, Field: field, Sealed: sealed}
+// Words wraps an encrypted text of this event together with the commit id and field name, which decryption needs.
+func (f Fact) Words(fieldName string, ciphertext *eventv1.Sealed) Words {
+	return Words{Commit: f.Commit, Field: fieldName, Sealed: ciphertext}
 }

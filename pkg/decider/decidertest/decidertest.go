@@ -29,7 +29,7 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Now is the default time of the events and commands in a scenario.
+// Now is the fixed time that tests use as the current time. Events and commands in a scenario occur then by default.
 var Now = time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC)
 
 // Rules holds the two functions of a decider with state S. The zero S is the initial state.
@@ -45,7 +45,7 @@ type Scenario[S any] struct {
 	history []*eventv1.Commit
 }
 
-// For returns a scenario with an empty history.
+// For starts a given-when-then test scenario for the decider defined by rules. The scenario has no events yet.
 func For[S any](t testing.TB, rules Rules[S]) Scenario[S] { return Scenario[S]{t: t, rules: rules} }
 
 // At wraps an event payload in an Event that occurred at the given time instead of Now.
@@ -134,7 +134,8 @@ func (s Scenario[S]) When(command proto.Message) Outcome {
 	return outcome
 }
 
-// Then fails the test unless the command produced exactly the expected events. Only times set with At are compared.
+// Then fails the test unless the command produced exactly the expected events. It ignores an event's timestamp, unless
+// the expected event is a full *eventv1.Event, as built by the helper At.
 func (outcome Outcome) Then(expected ...proto.Message) {
 	outcome.t.Helper()
 
@@ -172,10 +173,11 @@ func (outcome Outcome) Refused(code string) {
 	}
 }
 
-// Answer wraps an error so that a test can assert its code with Refused. Use it for functions other than Decide.
+// Answer holds the error that a function under test returned, so that the test can check the error's code with Refused.
+// Use it for functions other than Decide.
 type Answer struct {
-	T   testing.TB
-	Err error
+	T   testing.TB // the running test, to which a failed check is reported
+	Err error      // the error that the function under test returned
 }
 
 // Refused fails the test unless a.Err is a *decider.Refusal with the given code.
@@ -187,14 +189,15 @@ func (a Answer) Refused(code string) {
 	}
 }
 
-// Asked returns a Command with the given body and with actor as its sender.
+// Asked builds a test command that is sent by actor. body is the specific request, such as a WithdrawItem.
 func Asked(actor *eventv1.Actor, body proto.Message) *commandv1.Command {
 	cmd := Command(body)
 	cmd.Actor = actor
 	return cmd
 }
 
-// Command wraps the body of a command. It returns a whole command unchanged.
+// Command wraps a specific request, such as a WithdrawItem, in the generic Command envelope. If body is already such an
+// envelope, it is returned unchanged.
 func Command(body proto.Message) *commandv1.Command {
 	if cmd, ok := body.(*commandv1.Command); ok {
 		return cmd

@@ -9,19 +9,19 @@ import (
 )
 
 const (
-	drawsPerRound = 100 // rapid's default, unless -rapid.checks is set
+	casesPerRound = 100 // random cases per call of rapid.Check: the library's default, unless -rapid.checks is set
 	maxRounds     = 300
 )
 
-// Draws runs a property test for at least minRounds rounds of 100 random cases. The environment variable TAVOLO_DRAWS
-// can raise the minimum number of cases.
+// Draws runs a property-based test on randomly drawn cases, for at least minRounds rounds of 100 cases. The environment
+// variable TAVOLO_DRAWS can raise the minimum number of cases.
 //
 // The optional function missingCoverage describes the situations that no case has hit yet, or returns "" if there are
 // none. Draws adds rounds until nothing is missing, and fails the test if maxRounds are not enough.
 func Draws(t *testing.T, minRounds int, property func(*rapid.T), missingCoverage func() string) {
 	t.Helper()
 	if minCases, err := strconv.Atoi(os.Getenv("TAVOLO_DRAWS")); err == nil {
-		minRounds = max(minRounds, minCases/drawsPerRound)
+		minRounds = max(minRounds, minCases/casesPerRound)
 	}
 	if missingCoverage == nil {
 		missingCoverage = func() string { return "" }

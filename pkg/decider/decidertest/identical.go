@@ -28,9 +28,9 @@ func identical(a, b reflect.Value, depth int) bool {
 		// A protobuf message has two internal caches: its first field, a MessageState, and the field sizeCache.
 		isMessage := a.NumField() > 0 && a.Field(0).Type() == reflect.TypeFor[protoimpl.MessageState]()
 		for i := range a.NumField() {
-			isMessageState := isMessage && i == 0
+			isProtoInternalField := isMessage && i == 0 // protobuf's bookkeeping is the first field
 			isSizeCache := isMessage && a.Field(i).Kind() == reflect.Int32 && a.Type().Field(i).Name == "sizeCache"
-			if isMessageState || isSizeCache {
+			if isProtoInternalField || isSizeCache {
 				continue
 			}
 			if !identical(a.Field(i), b.Field(i), depth+1) {
