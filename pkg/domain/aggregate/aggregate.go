@@ -41,16 +41,16 @@ type Aggregate struct {
 	Decision      *decision.State
 	Questionnaire *questionnaire.State
 	JointDocument *jointdocument.State
-	// seqByCommitID holds the log sequence of every folded commit, so that the ledger can recognize a repeated command.
-	// It is nil in aggregates created by ToRead.
+	// seqByCommitID maps the id of every folded commit to its log sequence, so that a command that is sent twice can be
+	// recognized. It is nil in an aggregate that is loaded only for reading.
 	seqByCommitID map[string]uint64
 	// cache holds the member or attendance lists that RoomOf derives from the state. It is never nil.
-	cache *roomCache
+	cache *voterListCache
 }
 
 // New returns an aggregate without commits.
 func New(key Key) *Aggregate {
-	a := &Aggregate{Key: key, seqByCommitID: map[string]uint64{}, cache: &roomCache{}}
+	a := &Aggregate{Key: key, seqByCommitID: map[string]uint64{}, cache: &voterListCache{}}
 	switch key.Kind {
 	case Workspace:
 		a.Workspace = &workspace.State{}
@@ -71,7 +71,8 @@ func New(key Key) *Aggregate {
 	return a
 }
 
-// ToRead returns an empty aggregate for callers that only read its state. Unlike New, it does not remember commit ids.
+// ToRead creates an empty aggregate for read-only use, such as a query. Unlike an aggregate from New, it does not
+// remember commit ids, so it cannot recognize a command that is sent twice.
 func ToRead(key Key) *Aggregate {
 	a := New(key)
 	a.seqByCommitID = nil
@@ -81,7 +82,7 @@ func ToRead(key Key) *Aggregate {
 // Clone returns a copy into which events can be folded without modifying the original.
 func (a *Aggregate) Clone() *Aggregate {
 	clone := *a
-	clone.seqByCommitID, clone.cache = maps.Clone(a.seqByCommitID), &roomCache{}
+	clone.seqByCommitID, clone.cache = maps.Clone(a.seqByCommitID), &voterListCache{}
 	switch a.Kind {
 	case Workspace:
 		clone.Workspace = a.Workspace.Clone()
@@ -142,10 +143,10 @@ func (a *Aggregate) Evolve(f decider.Fact) {
 		workspace.Evolve(a.Workspace, f)
 	case Initiative:
 		initiative.Evolve(a.Initiative, f)
-		a.cache = &roomCache{}
+		a.cache = &voterListCache{}
 	case Session:
 		session.Evolve(a.Session, f)
-		a.cache = &roomCache{}
+		a.cache = &voterListCache{}
 	case Item:
 		item.Evolve(a.Item, f)
 	case Decision:

@@ -10,12 +10,12 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// questionnaireGroup returns the people whom the questionnaire a can ask. If the questionnaire is for the people
-// present at a meeting, the function loads that meeting's attendance.
-func questionnaireGroup(
-	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load, now time.Time,
+// questionnaireAudience returns the people who can be asked to answer a questionnaire. If the questionnaire is for the
+// people present at a meeting, the function loads that meeting's attendance.
+func questionnaireAudience(
+	target *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load, now time.Time,
 ) (questionnaire.Group, error) {
-	sessionID, openedAt := a.Questionnaire.Session, a.Questionnaire.OpenedAt
+	sessionID, openedAt := target.Questionnaire.Session, target.Questionnaire.OpenedAt
 	if opening := cmd.GetOpenQuestionnaire(); opening.GetRespondents() == eventv1.Respondents_RESPONDENTS_PRESENT {
 		sessionID, openedAt = opening.Session, now // the questionnaire is new, so its state is still empty
 	}
@@ -35,21 +35,22 @@ func questionnaireGroup(
 // a meeting. People who left the meeting before openedAt do not count as present.
 func GroupOf(members *initiative.State, meeting *session.State, openedAt time.Time) questionnaire.Group {
 	isActiveMember := activeMemberCheck(members)
-	group := questionnaire.Group{
-		Members: members.ActiveMembers(), Person: members.CanonicalID, Roll: members.Roll, Takes: isActiveMember,
+	audience := questionnaire.Group{
+		Members: members.ActiveMembers(), Person: members.CanonicalID, // Person resolves merged duplicate ids
+		Roll: members.Roll, Takes: isActiveMember, // Roll looks up a member; Takes says whose answers are accepted
 	}
 	if meeting == nil {
-		return group
+		return audience
 	}
 
 	for _, seat := range meeting.Seats {
-		leftEarlier := seat.Left && !seat.MovedAt.After(openedAt) // MovedAt is the time of the departure
-		if seat.Attended() && !leftEarlier && isActiveMember(seat.Participant) {
-			group.Present = append(group.Present, seat.Participant)
+		leftBeforeOpening := seat.Left && !seat.MovedAt.After(openedAt) // MovedAt: when they last came or went
+		if seat.Attended() && !leftBeforeOpening && isActiveMember(seat.Participant) {
+			audience.Present = append(audience.Present, seat.Participant)
 		}
 	}
 
-	return group
+	return audience
 }
 
 // activeMemberCheck returns a predicate that is true for the group's current members whose data were not erased.

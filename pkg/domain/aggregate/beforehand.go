@@ -37,18 +37,18 @@ func (r referenceChecker) checkAdvanceContributions(c *commandv1.RecordContribut
 	return nil
 }
 
-// absentAuthorEvents finds the people who wrote about the vote's agenda item in advance (for any meeting) but are not
-// on the attendance list of the vote's meeting. It returns events that list them as absent.
+// addAbsentAuthors returns events that add people to the attendance list of a vote's meeting, marked as absent. It adds
+// everyone who is not yet listed but wrote an advance contribution on the vote's agenda item, even for another meeting.
 //
 // These authors must be listed, so that their influence on the vote is computed and their stakeholder group is
 // recorded.
-func absentAuthorEvents(vote *Aggregate, load Load) (events []proto.Message, err error) {
+func addAbsentAuthors(vote *Aggregate, load Load) (events []proto.Message, err error) {
 	if vote.Decision.Item == "" {
 		return nil, nil
 	}
 
 	groupKey, _ := vote.InitiativeKey()
-	groupAggregate, err := load(groupKey)
+	group, err := load(groupKey)
 	if err != nil {
 		return nil, err
 	}
@@ -61,18 +61,18 @@ func absentAuthorEvents(vote *Aggregate, load Load) (events []proto.Message, err
 		return nil, err
 	}
 
-	group := groupAggregate.Initiative
+	members := group.Initiative // the group's state, which holds its member list
 	isListed := map[string]bool{}
 	for _, seat := range meeting.Session.Seats {
-		isListed[group.CanonicalID(seat.Participant)] = true
+		isListed[members.CanonicalID(seat.Participant)] = true
 	}
 
 	for _, contribution := range agendaItem.Item.Contributions {
-		author := group.CanonicalID(contribution.By)
-		profile, enrolled := group.Roll(author)
+		author := members.CanonicalID(contribution.By)
+		profile, enrolled := members.Roll(author) // Roll looks up a member's stakeholder group and employment
 		if enrolled && contribution.Beforehand && !isListed[author] {
 			isListed[author] = true
-			events = append(events, &eventv1.ParticipantSeated{
+			events = append(events, &eventv1.ParticipantSeated{ // adds an entry to the attendance list
 				Participant: author, Absent: true,
 				Constituency: profile.Constituency, EmployedByDepartment: profile.EmployedByDepartment,
 				SpeaksFor: profile.Sides(), // the stakeholder groups that an organisation represents

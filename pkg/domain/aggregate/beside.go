@@ -35,39 +35,39 @@ type SideEffect struct {
 	Events []*eventv1.Event
 }
 
-// SideEffects returns the events that a command causes in other aggregates. events are the events that it caused in its
-// own aggregate a. load must return the states from before the command. SideEffects modifies nothing.
+// SideEffects returns the events that a command causes in aggregates other than its target. ownEvents are the events
+// that it caused in target. load must return the states from before the command. SideEffects modifies nothing.
 //
 // Imported commands that open votes or close sessions have no side effects, because a minutes file has its own command
 // for each change.
 func SideEffects(
-	a *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, now time.Time,
+	target *Aggregate, cmd *commandv1.Command, ownEvents []*eventv1.Event, load Load, now time.Time,
 ) ([]SideEffect, error) {
-	if !InvolvesOtherAggregates(cmd) || len(events) == 0 {
+	if !InvolvesOtherAggregates(cmd) || len(ownEvents) == 0 {
 		return nil, nil
 	}
 
 	at := timestamppb.New(now)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SetStandingRule:
-		return applyStandingRule(a, c.SetStandingRule, events, load)
+		return applyDefaultVotingRule(target, c.SetStandingRule, ownEvents, load)
 	case *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats:
-		return mergeInSessions(a, cmd, events, load, at)
+		return mergeOrSplitSideEffects(target, cmd, ownEvents, load, at) // for duplicate participants
 	case *commandv1.Command_EndMembership:
-		ended := events[0].GetMembershipEnded() // the command's only event
-		return leaveSessions(a.Key, c.EndMembership, ended, load, at)
+		ended := ownEvents[0].GetMembershipEnded() // the command's only event
+		return leaveSessions(target.Key, c.EndMembership, ended, load, at)
 	case *commandv1.Command_DeclareCapacity:
-		return capacitySideEffects(a.Key, c.DeclareCapacity, load, at)
+		return profileSideEffects(target.Key, c.DeclareCapacity, load, at) // a member states their stakeholder group
 	case *commandv1.Command_OpenQuestionnaire:
-		return linkSource(Key{Item, c.OpenQuestionnaire.Item}, a.ID, load, at)
+		return linkToItem(Key{Item, c.OpenQuestionnaire.Item}, target.ID, load, at)
 	case *commandv1.Command_OpenVoting:
-		sessionFacts, err := absentAuthorEvents(a, load)
-		sessionFacts = append(sessionFacts, &eventv1.VoteBegun{Decision: a.ID})
-		return []SideEffect{{Key: a.sessionKey(), Events: decider.Events(at, sessionFacts...)}}, err
+		meetingEvents, err := addAbsentAuthors(target, load) // lists absent people who wrote in advance
+		meetingEvents = append(meetingEvents, &eventv1.VoteBegun{Decision: target.ID})
+		return []SideEffect{{Key: target.sessionKey(), Events: decider.Events(at, meetingEvents...)}}, err
 	case *commandv1.Command_CloseSession, *commandv1.Command_CallOffSession:
-		return changeVotes(a, (*decision.State).Stop, load, at)
+		return changeVotes(target, (*decision.State).Stop, load, at)
 	case *commandv1.Command_ReopenSession:
-		return changeVotes(a, (*decision.State).Resume, load, at)
+		return changeVotes(target, (*decision.State).Resume, load, at)
 	}
 
 	return nil, nil
@@ -99,9 +99,9 @@ func voteKeys(meeting *Aggregate) (keys []Key) {
 	return keys
 }
 
-// capacitySideEffects returns the events that record a participant's stakeholder group and employment ("capacity") in a
+// profileSideEffects returns the events that record a participant's stakeholder group and employment ("capacity") in a
 // meeting and its open votes, when the participant declares them during that meeting.
-func capacitySideEffects(
+func profileSideEffects(
 	groupKey Key, c *commandv1.DeclareCapacity, load Load, at *timestamppb.Timestamp,
 ) ([]SideEffect, error) {
 	meeting, err := loadWithin(groupKey, Key{Session, c.Session}, load)
@@ -109,19 +109,19 @@ func capacitySideEffects(
 		return nil, err
 	}
 
-	capacity := decision.Capacity{Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment}
-	recordInVote := func(vote *decision.State) proto.Message {
-		if fact := vote.NoteCapacity(c.Participant, capacity); fact != nil {
+	profile := decision.Capacity{Constituency: c.Constituency, EmployedByDepartment: c.EmployedByDepartment}
+	profileEventForVote := func(vote *decision.State) proto.Message {
+		if fact := vote.NoteCapacity(c.Participant, profile); fact != nil {
 			return fact
 		}
 		return nil // an untyped nil, because a nil pointer would make the interface non-nil
 	}
-	changes, err := changeVotes(meeting, recordInVote, load, at)
+	changes, err := changeVotes(meeting, profileEventForVote, load, at)
 	if err != nil {
 		return nil, err
 	}
 
-	if fact := meeting.Session.NoteCapacity(c.Participant, capacity); fact != nil {
+	if fact := meeting.Session.NoteCapacity(c.Participant, profile); fact != nil {
 		meetingChange := SideEffect{Key: meeting.Key, Events: decider.Events(at, fact)}
 		changes = slices.Insert(changes, 0, meetingChange)
 	}
@@ -129,13 +129,13 @@ func capacitySideEffects(
 	return changes, nil
 }
 
-// applyStandingRule returns the side effects that apply a group's new default voting rule ("standing rule") to past
-// decisions from imported minutes. events are the events that set the rule.
-func applyStandingRule(
-	group *Aggregate, c *commandv1.SetStandingRule, events []*eventv1.Event, load Load,
+// applyDefaultVotingRule returns the side effects that apply a group's new default voting rule to past decisions from
+// imported minutes. ruleEvents are the events that set the rule.
+func applyDefaultVotingRule(
+	group *Aggregate, c *commandv1.SetStandingRule, ruleEvents []*eventv1.Event, load Load,
 ) (changes []SideEffect, err error) {
 	groupWithRule := group.Clone()
-	for _, e := range events {
+	for _, e := range ruleEvents {
 		groupWithRule.Evolve(decider.Fact{Event: e})
 	}
 
@@ -153,9 +153,10 @@ func applyStandingRule(
 			return nil, err
 		}
 		if fact := vote.Decision.DefaultRuleEvent(RoomOf(groupWithRule, meeting)); fact != nil {
-			// Backdate the event, because the group already used the rule then. The commit keeps today's date.
-			openedAt := timestamppb.New(vote.Decision.OpenedAt)
-			changes = append(changes, SideEffect{Key: key, Events: decider.Events(openedAt, fact)})
+			// Date the event at the start of the vote, because the group already followed its default rule in that
+			// vote. The commit keeps today's date.
+			voteOpenedAt := timestamppb.New(vote.Decision.OpenedAt)
+			changes = append(changes, SideEffect{Key: key, Events: decider.Events(voteOpenedAt, fact)})
 		}
 	}
 
@@ -166,11 +167,12 @@ func applyStandingRule(
 // unchanged while it is handled.
 func InvolvesOtherAggregates(cmd *commandv1.Command) bool {
 	switch cmd.Of.(type) {
-	case *commandv1.Command_SetStandingRule, *commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats,
-		*commandv1.Command_EndMembership:
+	case *commandv1.Command_SetStandingRule, // a new default voting rule also applies to imported votes
+		*commandv1.Command_MergeSeats, *commandv1.Command_SplitSeats, // merging duplicate people changes attendance
+		*commandv1.Command_EndMembership: // the former member leaves the open meetings
 		return true
 	case *commandv1.Command_DeclareCapacity:
-		return cmd.GetDeclareCapacity().Session != "" // declared during a meeting
+		return cmd.GetDeclareCapacity().Session != "" // a stakeholder group that is declared during a meeting
 	case *commandv1.Command_OpenQuestionnaire:
 		return cmd.GetOpenQuestionnaire().Item != "" // linked to an agenda item
 	case *commandv1.Command_PoseDecision, *commandv1.Command_OpenVoting,

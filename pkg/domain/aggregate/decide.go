@@ -53,22 +53,22 @@ func Decide(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) ([]*
 	case Session:
 		return decideSession(a, cmd, workspaceState, group.Initiative, load, now)
 	case Questionnaire:
-		respondents, err := questionnaireGroup(a, cmd, group.Initiative, load, now)
+		audience, err := questionnaireAudience(a, cmd, group.Initiative, load, now) // who may answer
 		if err != nil {
 			return nil, err
 		}
-		return questionnaire.Decide(a.Questionnaire, cmd, respondents, now)
+		return questionnaire.Decide(a.Questionnaire, cmd, audience, now)
 	case JointDocument:
-		writers, err := loadDocumentGroup(a, cmd, group.Initiative, load)
+		documentContext, err := loadDocumentContext(a, cmd, group.Initiative, load)
 		if err != nil {
 			return nil, err
 		}
-		return jointdocument.Decide(a.JointDocument, cmd, writers, now)
+		return jointdocument.Decide(a.JointDocument, cmd, documentContext, now)
 	case Item:
 		cmd = withPreMergeID(a.Item, cmd, group.Initiative) // in case the participant was merged with a duplicate
 		return item.Decide(a.Item, cmd, group.Initiative.Roll, now)
 	default:
-		return decideDecision(a, cmd, workspaceState, group, load, now)
+		return decideVoteCommand(a, cmd, workspaceState, group, load, now)
 	}
 }
 
@@ -101,7 +101,7 @@ func checkInInitiative(a *Aggregate, cmd *commandv1.Command, group *Aggregate, l
 	if err := references.check(cmd); err != nil {
 		return err
 	}
-	if err := cmp.Or(checkImportedSources(group, cmd), checkNoFormerAttendee(cmd, group.Initiative)); err != nil {
+	if err := cmp.Or(checkImportedConsultations(group, cmd), checkNoFormerAttendee(cmd, group.Initiative)); err != nil {
 		return err
 	}
 
@@ -134,44 +134,46 @@ func decideSession(
 	return session.Decide(a.Session, cmd, group.Roll, now)
 }
 
-// decideDecision returns the events that a command causes in a vote, given the current attendance of its meeting.
-func decideDecision(
-	a *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *Aggregate, load Load, now time.Time,
+// decideVoteCommand returns the events that a command causes in a vote, which is an aggregate of kind Decision. It
+// takes the current attendance of the vote's meeting into account.
+func decideVoteCommand(
+	vote *Aggregate, cmd *commandv1.Command, workspaceState *workspace.State, group *Aggregate, load Load,
+	now time.Time,
 ) ([]*eventv1.Event, error) {
-	meeting, err := load(a.sessionKey())
+	meeting, err := load(vote.sessionKey())
 	if err != nil {
 		return nil, err
 	}
-	if err := decision.CheckMeetingNotEnded(a.Decision, meeting.Session.Meeting(), cmd); err != nil {
+	if err := decision.CheckMeetingNotEnded(vote.Decision, meeting.Session.Meeting(), cmd); err != nil {
 		return nil, err
 	}
-	// A second call repeats a vote that missed its quorum, and must keep the terms and voters of that vote.
-	if cmd, err = applySecondCall(a, cmd, load, now); err != nil {
+	// If this vote repeats an earlier vote that missed its quorum, it must keep the same terms and voters.
+	if cmd, err = applyRepeatVoteRules(vote, cmd, load, now); err != nil {
 		return nil, err
 	}
 
-	room := RoomOf(group, meeting) // the membership and the attendance
-	// Counts below these privacy thresholds are not published.
-	room.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
-	events, err := decision.DecideIn(a.Decision, cmd, room, now)
+	membersAndAttendance := RoomOf(group, meeting)
+	// Small counts are not published, for privacy. The thresholds are those since the group was created (BegunSeq).
+	membersAndAttendance.SmallCells = workspaceState.ThresholdsSince(group.Initiative.BegunSeq)
+	events, err := decision.DecideIn(vote.Decision, cmd, membersAndAttendance, now)
 	if err != nil || len(events) == 0 {
 		return events, err
 	}
 
-	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && a.Decision.Item != "" && !isImport(cmd)
+	opensLiveVoteOnItem := cmd.GetOpenVoting() != nil && vote.Decision.Item != "" && !isImport(cmd)
 	if !opensLiveVoteOnItem {
 		return events, nil
 	}
 
 	// Also record who was consulted before the vote, in the agenda item's questionnaires and focus groups.
-	agendaItem, err := load(Key{Item, a.Decision.Item})
+	agendaItem, err := load(Key{Item, vote.Decision.Item})
 	if err != nil {
 		return nil, err
 	}
 
-	consulted, err := consultedSources(agendaItem.Item, group.Initiative, load, now)
-	if consulted != nil {
-		events = append(events, eventv1.NewEvent(timestamppb.New(now), consulted))
+	turnoutEvent, err := consultationTurnoutEvent(agendaItem.Item, group.Initiative, load, now)
+	if turnoutEvent != nil {
+		events = append(events, eventv1.NewEvent(timestamppb.New(now), turnoutEvent))
 	}
 
 	return events, err

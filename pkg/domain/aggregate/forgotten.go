@@ -13,56 +13,62 @@ import (
 
 // This file determines who owns each encrypted text in the event log, so that erasing a person erases their texts.
 
-// textOwnership says how to find the person who owns the text in an encrypted field of an event.
+// textOwnership says who owns an encrypted text in an event, for example its speaker. Erasing the owner erases the
+// text.
 type textOwnership string
 
 const (
-	// byGroup marks texts that belong to the group, such as questions and titles. Erasing a person keeps them.
-	byGroup textOwnership = "group"
-	// byActor marks texts that belong to the person who sent the command, such as the reason for a cancellation.
-	byActor textOwnership = "actor"
-	// bySpeaker marks texts that belong to the speaker of a contribution. The speaker is named by the earlier event
-	// that recorded the contribution.
-	bySpeaker textOwnership = "speaker"
-	// byProposer marks the title of an agenda item, which belongs to its proposer until the group admits the item.
-	byProposer textOwnership = "proposer"
-	// byObjector marks the reason for an objection, which belongs to the objector even if another person recorded it.
-	byObjector textOwnership = "objector"
-	// fieldBy and fieldParticipant mark texts whose owner is named in the same protobuf message. The value of each
-	// constant is the name of the field that holds the owner's id.
-	fieldBy, fieldParticipant textOwnership = "by", "participant"
+	// ownedByGroup marks texts that belong to the group, such as questions and titles. Erasing a person keeps them.
+	ownedByGroup textOwnership = "group"
+	// ownedByActor marks texts that belong to the person who sent the command, such as the reason for a cancellation.
+	ownedByActor textOwnership = "actor"
+	// ownedBySpeaker marks texts that belong to the speaker of a contribution. The speaker is named by the earlier
+	// event that recorded the contribution.
+	ownedBySpeaker textOwnership = "speaker"
+	// ownedByProposer marks the title of an agenda item. Erasing the person who proposed the item also erases the
+	// title, unless the group has accepted the item for an agenda.
+	ownedByProposer textOwnership = "proposer"
+	// ownedByObjector marks the reason for an objection. It belongs to the objector, even if someone else recorded it.
+	ownedByObjector textOwnership = "objector"
+	// These two constants mark a text that has its owner's id in a sibling protobuf field, "by" or "participant".
+	ownerInFieldBy, ownerInFieldParticipant textOwnership = "by", "participant"
 )
 
 // ownerByField gives the ownership of every encrypted text field in the events, keyed by "Message.field". A test checks
 // that no field is missing.
 var ownerByField = map[protoreflect.FullName]textOwnership{
-	"WorkspaceFounded.name": byGroup, "WorkspaceDescribed.name": byGroup, "RetentionStated.basis": byGroup,
-	"CautionAnswered.text":   byGroup,
-	"InitiativeOpened.title": byGroup, "InitiativeDescribed.title": byGroup, "StandingRuleSet.source": byGroup,
-	"ParticipantEnrolled.ref": fieldParticipant, "ParticipantEnrolled.name": fieldParticipant,
-	"ParticipantNamed.name": fieldParticipant, "ParticipantForgotten.reason": byGroup,
-	"UnloggedDecisionReported.text": fieldBy, "TaskTaken.text": fieldParticipant, "MembershipEnded.reason": fieldParticipant,
-	"SessionPrepared.title": byGroup, "SessionPrepared.place": byGroup, "SessionDescribed.title": byGroup,
-	"SessionDescribed.place": byGroup, "SessionCorrected.title": byGroup, "SessionCorrected.place": byGroup,
-	"SessionCalledOff.reason": byActor, "DatesAsked.link": byGroup, "DatesAnswered.name": byActor,
-	"DocumentAdded.title": fieldBy, "DocumentAdded.key": fieldBy, "DocumentHidden.reason": byActor,
-	"DocumentForgotten.reason": byActor, "ItemProposed.title": byProposer, "ItemDescribed.title": byProposer,
-	"ItemAdmitted.reason": byActor, "ItemRefused.reason": byActor, "ContributionRecorded.text": fieldBy,
-	"ContributionWorded.text": bySpeaker, "ContributionHidden.reason": byActor, "ContributionForgotten.reason": byActor,
-	"AttachmentLinked.title": fieldBy, "AttachmentLinked.url": fieldBy,
-	"DecisionPosed.question": byGroup, "CharterWritten.ratifier": byGroup, "CharterWritten.lot": byGroup,
-	"Option.title": byGroup, "ProposalAmended.text": byGroup, "ActRecorded.reason": byObjector,
-	"DecisionCorrected.reason": byActor, "DecisionStruck.reason": byActor, "VotingCancelled.reason": byActor,
-	"QuestionnaireCreated.title": byGroup, "Question.text": byGroup, "AnswerOption.title": byGroup,
-	"QuestionnaireCreated.sender": byActor, "QuestionnaireCreated.purpose": byGroup,
-	"QuestionnaireCreated.reply_to": byActor, "WordingCorrected.text": byGroup,
-	"QuestionnaireOpened.link": byGroup, "NamedAnswer.text": fieldBy, "ReleasedText.text": byGroup,
-	"QuestionnaireCancelled.reason": byActor, "Organisation.name": byGroup, "QuestionnaireClosed.rows": byGroup,
-	"ReplyPublished.text": byGroup, "Theme.text": byGroup, "StatedSource.title": byGroup,
-	"JointDocumentCreated.title": byGroup, "JointDocumentCreated.source": byGroup, "PassageWritten.text": fieldBy,
-	"PassageWritten.stated_in": byGroup, "PassageTabled.objection": fieldBy,
-	"InquiryMade.text": byActor, "InquiryAnswered.text": byActor, "MinutesContested.text": fieldBy,
-	"DisputeSettled.text": fieldBy, "SettlementProposed.text": fieldBy, "SettlementDeclined.text": fieldBy,
+	"WorkspaceFounded.name": ownedByGroup, "WorkspaceDescribed.name": ownedByGroup,
+	"RetentionStated.basis": ownedByGroup, "CautionAnswered.text": ownedByGroup, "InitiativeOpened.title": ownedByGroup,
+	"InitiativeDescribed.title": ownedByGroup, "StandingRuleSet.source": ownedByGroup,
+	"ParticipantEnrolled.ref": ownerInFieldParticipant, "ParticipantEnrolled.name": ownerInFieldParticipant,
+	"ParticipantNamed.name": ownerInFieldParticipant, "ParticipantForgotten.reason": ownedByGroup,
+	"UnloggedDecisionReported.text": ownerInFieldBy, "TaskTaken.text": ownerInFieldParticipant,
+	"MembershipEnded.reason": ownerInFieldParticipant, "SessionPrepared.title": ownedByGroup,
+	"SessionPrepared.place": ownedByGroup, "SessionDescribed.title": ownedByGroup,
+	"SessionDescribed.place": ownedByGroup, "SessionCorrected.title": ownedByGroup,
+	"SessionCorrected.place": ownedByGroup, "SessionCalledOff.reason": ownedByActor, "DatesAsked.link": ownedByGroup,
+	"DatesAnswered.name": ownedByActor, "DocumentAdded.title": ownerInFieldBy, "DocumentAdded.key": ownerInFieldBy,
+	"DocumentHidden.reason": ownedByActor, "DocumentForgotten.reason": ownedByActor,
+	"ItemProposed.title": ownedByProposer, "ItemDescribed.title": ownedByProposer, "ItemAdmitted.reason": ownedByActor,
+	"ItemRefused.reason": ownedByActor, "ContributionRecorded.text": ownerInFieldBy,
+	"ContributionWorded.text": ownedBySpeaker, "ContributionHidden.reason": ownedByActor,
+	"ContributionForgotten.reason": ownedByActor, "AttachmentLinked.title": ownerInFieldBy,
+	"AttachmentLinked.url": ownerInFieldBy, "DecisionPosed.question": ownedByGroup,
+	"CharterWritten.ratifier": ownedByGroup, "CharterWritten.lot": ownedByGroup, "Option.title": ownedByGroup,
+	"ProposalAmended.text": ownedByGroup, "ActRecorded.reason": ownedByObjector,
+	"DecisionCorrected.reason": ownedByActor, "DecisionStruck.reason": ownedByActor,
+	"VotingCancelled.reason": ownedByActor, "QuestionnaireCreated.title": ownedByGroup, "Question.text": ownedByGroup,
+	"AnswerOption.title": ownedByGroup, "QuestionnaireCreated.sender": ownedByActor,
+	"QuestionnaireCreated.purpose": ownedByGroup, "QuestionnaireCreated.reply_to": ownedByActor,
+	"WordingCorrected.text": ownedByGroup, "QuestionnaireOpened.link": ownedByGroup, "NamedAnswer.text": ownerInFieldBy,
+	"ReleasedText.text": ownedByGroup, "QuestionnaireCancelled.reason": ownedByActor, "Organisation.name": ownedByGroup,
+	"QuestionnaireClosed.rows": ownedByGroup, "ReplyPublished.text": ownedByGroup, "Theme.text": ownedByGroup,
+	"StatedSource.title": ownedByGroup, "JointDocumentCreated.title": ownedByGroup,
+	"JointDocumentCreated.source": ownedByGroup, "PassageWritten.text": ownerInFieldBy,
+	"PassageWritten.stated_in": ownedByGroup, "PassageTabled.objection": ownerInFieldBy,
+	"InquiryMade.text": ownedByActor, "InquiryAnswered.text": ownedByActor, "MinutesContested.text": ownerInFieldBy,
+	"DisputeSettled.text": ownerInFieldBy, "SettlementProposed.text": ownerInFieldBy,
+	"SettlementDeclined.text": ownerInFieldBy,
 }
 
 // TextKeyIDs returns the ids of the keys that encrypt a participant's own texts in one aggregate. commits must be all
@@ -91,7 +97,7 @@ func TextKeyIDs(participant string, commits []*eventv1.Commit) (keyIDs [][]byte)
 			}
 
 			eachSealedText(event.ProtoReflect(), func(ownership textOwnership, parent protoreflect.Message, keyID []byte) {
-				if ownership == byProposer && proposer == participant {
+				if ownership == ownedByProposer && proposer == participant {
 					proposedTitleKeyIDs = append(proposedTitleKeyIDs, keyID)
 				}
 				owner := ownership.ownerID(event, parent, commit.Actor, speakerByContribution)
@@ -118,19 +124,20 @@ type contributionKey struct {
 }
 
 // ownerID returns the id of the participant who owns an encrypted text in event. parent is the nested message that
-// contains the text. It returns "" for the group's texts and for titles of agenda items.
-func (o textOwnership) ownerID(
+// contains the text. It returns "" for the group's texts. It also returns "" for the title of an agenda item, because
+// that owner depends on other events.
+func (ownership textOwnership) ownerID(
 	event *eventv1.Event, parent protoreflect.Message, actor *eventv1.Actor, speakers map[contributionKey]string,
 ) string {
-	switch o {
-	case byGroup, byProposer:
+	switch ownership {
+	case ownedByGroup, ownedByProposer:
 		return ""
-	case byActor:
+	case ownedByActor:
 		return actor.GetParticipant()
-	case bySpeaker:
-		edit := event.GetContributionWorded()
-		return speakers[contributionKey{edit.GetSession(), edit.GetNumber()}]
-	case byObjector:
+	case ownedBySpeaker:
+		contributionEdit := event.GetContributionWorded() // the event that changes a contribution's wording
+		return speakers[contributionKey{contributionEdit.GetSession(), contributionEdit.GetNumber()}]
+	case ownedByObjector:
 		act := event.GetActRecorded()
 		if act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
 			return cmp.Or(act.GetObjector(), act.GetBy(), actor.GetParticipant())
@@ -138,8 +145,8 @@ func (o textOwnership) ownerID(
 		return cmp.Or(act.GetBy(), actor.GetParticipant())
 	}
 
-	ownerField := string(o) // the remaining values, "by" and "participant", are field names
-	return cmp.Or(stringField(parent, ownerField), actor.GetParticipant())
+	ownerFieldName := string(ownership) // here ownership is "by" or "participant", a protobuf field name
+	return cmp.Or(stringField(parent, ownerFieldName), actor.GetParticipant())
 }
 
 // stringField returns the value of the string field of m with the given name. The field must exist.

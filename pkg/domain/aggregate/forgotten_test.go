@@ -37,7 +37,8 @@ func TestEverySealedFieldHasAnOwner(t *testing.T) {
 				if !listed {
 					t.Errorf("owners lacks the sealed field %s", name)
 				}
-				if (textOwner == fieldBy || textOwner == fieldParticipant) && d.Fields().ByName(protoreflect.Name(textOwner)) == nil {
+				if (textOwner == ownerInFieldBy || textOwner == ownerInFieldParticipant) &&
+					d.Fields().ByName(protoreflect.Name(textOwner)) == nil {
 					t.Errorf("owners names the field %s, which %s lacks", textOwner, d.Name())
 				}
 			}

@@ -61,15 +61,16 @@ func (r referenceChecker) checkWorkingGroups(ids ...string) error {
 	return nil
 }
 
-// checkContributions validates a command that records contributions to a discussion. The session must exist. A
-// contribution that reports on a working group must come from that group's spokesperson.
+// checkContributions validates a command that records contributions to a discussion. The session must exist, and
+// contributions written before the meeting must not come too late. Only the spokesperson of a working group may report
+// on that group.
 func (r referenceChecker) checkContributions(c *commandv1.RecordContributions) error {
 	if err := cmp.Or(r.requireExists(Session, c.Session), r.checkAdvanceContributions(c)); err != nil {
 		return err
 	}
 
 	for _, contribution := range c.Contributions {
-		if contribution.ReportsOn == "" { // not about a working group
+		if contribution.ReportsOn == "" { // ReportsOn is the id of the working group that is reported on
 			continue
 		}
 
@@ -78,7 +79,7 @@ func (r referenceChecker) checkContributions(c *commandv1.RecordContributions) e
 			return err
 		}
 		isReport := contribution.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_REPORT
-		if !isReport || contribution.By != workingGroup.Speaker() {
+		if !isReport || contribution.By != workingGroup.Speaker() { // Speaker is the spokesperson
 			return decider.Refuse("session/not-speaker")
 		}
 	}

@@ -22,8 +22,8 @@ func checkInfluenceSurvey(
 		return err
 	}
 
-	surveyPeriod := workspaceState.Influence()
-	isSurveyOpen := surveyPeriod != nil && now.Before(surveyPeriod.ClosesAt)
+	influenceSurveyPeriod := workspaceState.Influence() // the open period of the survey on influence, or nil
+	isSurveyOpen := influenceSurveyPeriod != nil && now.Before(influenceSurveyPeriod.ClosesAt)
 	if !isSurveyOpen {
 		return decider.Refuse("influence/not-asked-now")
 	}
@@ -47,8 +47,8 @@ func ClosedDecisions(meeting *Aggregate, load Load) (closed []*Aggregate, err er
 	return closed, nil
 }
 
-// EvidencedRole returns how much say service users had in a meeting according to the event log: no role, a consultative
-// one or a decisive one. It judges each closed decision and combines the results.
+// EvidencedRole returns how much say service users had in a meeting: no role, a consultative role or a decisive role.
+// The only evidence is the event log. The function rates each closed decision and combines the ratings.
 func EvidencedRole(meeting *Aggregate, load Load, now time.Time) (role.Role, error) {
 	decisions, err := ClosedDecisions(meeting, load)
 	if err != nil {
@@ -66,9 +66,9 @@ func EvidencedRole(meeting *Aggregate, load Load, now time.Time) (role.Role, err
 			itemState = agendaItem.Item
 		}
 
-		evidence := role.NewCase(vote.Decision, itemState, meeting.Session, now)
-		// StrictUsers selects the service users whom the department does not employ.
-		if judgement, ok := role.JudgeOf(evidence, role.StrictUsers); ok {
+		factsToJudge := role.NewCase(vote.Decision, itemState, meeting.Session, now) // who did what in the vote
+		// Rate the role of service users in the strict sense: users whom the department does not employ.
+		if judgement, ok := role.JudgeOf(factsToJudge, role.StrictUsers); ok {
 			roles = append(roles, judgement.Role)
 		}
 	}

@@ -8,14 +8,14 @@ import (
 	commandv1 "tavolo/proto/tavolo/command/v1"
 )
 
-// loadDocumentGroup collects the data from other aggregates that a command for a jointly written document needs. Every
+// loadDocumentContext loads the data from other aggregates that a command for a jointly written document needs. Every
 // command needs the group's membership. PublishVersion also needs the related agenda items and decisions.
-func loadDocumentGroup(
-	a *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load,
+func loadDocumentContext(
+	document *Aggregate, cmd *commandv1.Command, members *initiative.State, load Load,
 ) (jointdocument.Group, error) {
 	isItemWithdrawn := map[string]bool{}
-	group := jointdocument.Group{
-		Takes:        activeMemberCheck(members), // whose commands are accepted
+	related := jointdocument.Group{
+		Takes:        activeMemberCheck(members), // reports whether a participant may send commands
 		Organisation: members.IsOrganisation,
 		Represents:   members.Represents,
 		Withdrawn:    func(item string) bool { return isItemWithdrawn[item] },
@@ -24,26 +24,26 @@ func loadDocumentGroup(
 
 	publish := cmd.GetPublishVersion()
 	if publish == nil {
-		return group, nil
+		return related, nil
 	}
 
-	for _, passage := range a.JointDocument.Passages {
-		for _, discussion := range passage.Tabled { // the agenda items that discuss the passage
-			agendaItem, err := load(Key{Item, discussion.Item})
+	for _, passage := range document.JointDocument.Passages {
+		for _, itemLink := range passage.Tabled { // the agenda items on which the passage was put up for discussion
+			agendaItem, err := load(Key{Item, itemLink.Item})
 			if err != nil {
-				return group, err
+				return related, err
 			}
-			isItemWithdrawn[discussion.Item] = agendaItem.Item.Phase == item.Withdrawn
+			isItemWithdrawn[itemLink.Item] = agendaItem.Item.Phase == item.Withdrawn
 		}
 	}
 
 	for _, id := range publish.Decisions {
-		vote, err := loadWithin(a.Key, Key{Decision, id}, load)
+		vote, err := loadWithin(document.Key, Key{Decision, id}, load)
 		if err != nil {
-			return group, err
+			return related, err
 		}
-		group.Decisions[id] = vote.Decision
+		related.Decisions[id] = vote.Decision
 	}
 
-	return group, nil
+	return related, nil
 }

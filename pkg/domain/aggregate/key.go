@@ -66,8 +66,8 @@ func (k Key) check() error {
 	return nil
 }
 
-// checkWithin returns an error if k is malformed, or if k and other belong to different initiatives.
-func (k Key) checkWithin(other Key) error {
+// checkSameInitiative returns an error if k is malformed, or if k and other belong to different initiatives.
+func (k Key) checkSameInitiative(other Key) error {
 	if err := k.check(); err != nil {
 		return err
 	}

@@ -17,9 +17,9 @@ import (
 // (docs/rules/ownership.md, section 8). Open votes need no update here, because they read the merges from the
 // initiative (see merged.go in package decision).
 
-// sessionsOfMerge returns the keys of the sessions that a command to merge or split duplicate participants lists. It
-// skips sessions of other groups.
-func sessionsOfMerge(group Key, cmd *commandv1.Command) []Key {
+// sessionsAffectedByMerge returns the keys of the sessions listed in cmd, except sessions of other groups. cmd merges
+// two duplicate participants, or undoes such a merge.
+func sessionsAffectedByMerge(group Key, cmd *commandv1.Command) []Key {
 	sessionIDs := slices.Concat(cmd.GetMergeSeats().GetSessions(), cmd.GetSplitSeats().GetSessions()) // one is empty
 	return keysWithin(group, Session, sessionIDs)
 }
@@ -27,7 +27,7 @@ func sessionsOfMerge(group Key, cmd *commandv1.Command) []Key {
 // keysOfMerge returns the keys of the aggregates that merging or splitting participants can change: the listed sessions
 // and the current agenda item of each.
 func keysOfMerge(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error) {
-	sessionKeys := sessionsOfMerge(groupKey, cmd)
+	sessionKeys := sessionsAffectedByMerge(groupKey, cmd)
 	var itemKeys []Key
 	for _, key := range sessionKeys {
 		meeting, err := load(key)
@@ -43,43 +43,45 @@ func keysOfMerge(groupKey Key, cmd *commandv1.Command, load Load) ([]Key, error)
 	return append(sessionKeys, itemKeys...), nil
 }
 
-// mergeInSessions returns the side effects on the command's sessions when two participant ids are merged into one
-// person, or split again. After a merge, the person is listed once and has at most one raised hand.
-func mergeInSessions(
+// mergeOrSplitSideEffects returns the events that update meetings when two participant ids are merged into one person,
+// or split again. cmd lists the meetings. After a merge, the person is on each attendance list once and has at most one
+// raised hand.
+func mergeOrSplitSideEffects(
 	group *Aggregate, cmd *commandv1.Command, events []*eventv1.Event, load Load, at *timestamppb.Timestamp,
 ) (changes []SideEffect, err error) {
-	for _, key := range sessionsOfMerge(group.Key, cmd) {
+	for _, key := range sessionsAffectedByMerge(group.Key, cmd) {
 		meeting, err := load(key)
 		if err != nil {
 			return nil, err
 		}
 
-		var attendanceFacts []proto.Message
+		var attendanceEvents []proto.Message
 		for _, e := range events {
-			if merged := e.GetSeatsMerged(); merged != nil {
-				handChanges, err := lowerDuplicateHand(meeting, merged, load, at)
+			if merged := e.GetSeatsMerged(); merged != nil { // a "seat" is a participant id
+				speakerQueueChanges, err := lowerDuplicateHand(meeting, merged, load, at)
 				if err != nil {
 					return nil, err
 				}
-				changes = append(changes, handChanges...)
+				changes = append(changes, speakerQueueChanges...)
 
-				mergeFacts := meeting.Session.Merge(merged.Participant, merged.Into, group.Initiative.Roll)
-				attendanceFacts = append(attendanceFacts, mergeFacts...)
+				replacementEvents := meeting.Session.Merge(merged.Participant, merged.Into, group.Initiative.Roll)
+				attendanceEvents = append(attendanceEvents, replacementEvents...)
 			} else if split := e.GetSeatsSplit(); split != nil {
-				attendanceFacts = append(attendanceFacts, meeting.Session.Split(split.Participant)...)
+				attendanceEvents = append(attendanceEvents, meeting.Session.Split(split.Participant)...)
 			}
 		}
 
-		if len(attendanceFacts) > 0 {
-			changes = append(changes, SideEffect{key, decider.Events(at, attendanceFacts...)})
+		if len(attendanceEvents) > 0 {
+			changes = append(changes, SideEffect{key, decider.Events(at, attendanceEvents...)})
 		}
 	}
 
 	return changes, nil
 }
 
-// lowerDuplicateHand keeps a person from queueing to speak twice after their two ids were merged. If the remaining id
-// is speaking or waiting to speak, it returns the event that lowers the duplicate id's raised hand.
+// lowerDuplicateHand keeps a person from queueing to speak twice after their two ids were merged. The person keeps one
+// id, and the other id is the duplicate. If the kept id is speaking or waiting to speak, the function returns the event
+// that removes the duplicate id from the queue.
 func lowerDuplicateHand(
 	meeting *Aggregate, merged *eventv1.SeatsMerged, load Load, at *timestamppb.Timestamp,
 ) ([]SideEffect, error) {
@@ -93,15 +95,15 @@ func lowerDuplicateHand(
 		return nil, err
 	}
 
-	speakerQueue := currentItem.Item.Floor(meeting.ID)
-	duplicateID, remainingID := merged.Participant, merged.Into
-	isQueuedTwice := speakerQueue.Has(remainingID) && slices.Contains(speakerQueue.Hands, duplicateID)
+	speakerQueue := currentItem.Item.Floor(meeting.ID) // who has the floor, and who waits with a raised hand
+	duplicateID, keptID := merged.Participant, merged.Into
+	isQueuedTwice := speakerQueue.Has(keptID) && slices.Contains(speakerQueue.Hands, duplicateID)
 	if !isQueuedTwice {
 		return nil, nil
 	}
 
-	fact := &eventv1.HandLowered{Session: meeting.ID, Participant: duplicateID}
-	return []SideEffect{{itemKey, decider.Events(at, fact)}}, nil
+	handLowered := &eventv1.HandLowered{Session: meeting.ID, Participant: duplicateID}
+	return []SideEffect{{itemKey, decider.Events(at, handLowered)}}, nil
 }
 
 // withPreMergeID lets a person act on a contribution or raised hand that was recorded under their old, duplicate id. It
@@ -111,7 +113,7 @@ func withPreMergeID(agendaItem *item.State, cmd *commandv1.Command, group *initi
 		return cmd
 	}
 
-	idOnContribution := func(session string, number uint32, currentID string) string {
+	recordedAuthorID := func(session string, number uint32, currentID string) string {
 		for _, c := range agendaItem.ContributionsIn(session) {
 			if c.Number == number && group.CanonicalID(c.By) == currentID {
 				return c.By
@@ -120,10 +122,10 @@ func withPreMergeID(agendaItem *item.State, cmd *commandv1.Command, group *initi
 		return currentID
 	}
 	idInSpeakerQueue := func(session, currentID string) string {
-		queue := agendaItem.Floor(session)
-		speakerAndWaiting := append([]string{queue.Speaking}, queue.Hands...)
-		for _, recordedID := range speakerAndWaiting {
-			if group.CanonicalID(recordedID) == currentID && !queue.Has(currentID) {
+		speakerQueue := agendaItem.Floor(session) // who has the floor (Speaking), and who waits to speak (Hands)
+		speakerAndWaitingIDs := append([]string{speakerQueue.Speaking}, speakerQueue.Hands...)
+		for _, recordedID := range speakerAndWaitingIDs {
+			if group.CanonicalID(recordedID) == currentID && !speakerQueue.Has(currentID) {
 				return recordedID
 			}
 		}
@@ -133,11 +135,11 @@ func withPreMergeID(agendaItem *item.State, cmd *commandv1.Command, group *initi
 	cmd = proto.CloneOf(cmd)
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WordContribution:
-		edit := c.WordContribution
-		edit.By = idOnContribution(edit.Session, edit.Number, edit.By)
+		editCommand := c.WordContribution // changes the wording of a contribution
+		editCommand.By = recordedAuthorID(editCommand.Session, editCommand.Number, editCommand.By)
 	case *commandv1.Command_WithdrawContribution:
 		withdraw := c.WithdrawContribution
-		withdraw.By = idOnContribution(withdraw.Session, withdraw.Number, withdraw.By)
+		withdraw.By = recordedAuthorID(withdraw.Session, withdraw.Number, withdraw.By)
 	case *commandv1.Command_RaiseHand:
 		c.RaiseHand.Participant = idInSpeakerQueue(c.RaiseHand.Session, c.RaiseHand.Participant)
 	case *commandv1.Command_LowerHand:

@@ -15,8 +15,8 @@ import (
 // This file decides the approval of a session's minutes, which depends on the session's agenda items and votes
 // (docs/rules/ownership.md, section 10).
 
-// adoptMinutes handles the AdoptMinutes command: a later meeting approves the minutes of meeting. It refuses the
-// command while one of the decisions in those minutes is disputed.
+// adoptMinutes handles the AdoptMinutes command: a later meeting formally accepts (adopts) the minutes of the given
+// meeting. It refuses the command while a decision in those minutes is disputed.
 func adoptMinutes(meeting *Aggregate, c *commandv1.AdoptMinutes, load Load, now time.Time) ([]*eventv1.Event, error) {
 	laterMeeting, err := loadWithin(meeting.Key, Key{Session, c.InSession}, load)
 	if err != nil {
@@ -41,8 +41,8 @@ func approveMinutes(
 	meeting *Aggregate, cmd *commandv1.Command, group *initiative.State, load Load, now time.Time,
 ) ([]*eventv1.Event, error) {
 	events, err := session.Decide(meeting.Session, cmd, group.Roll, now)
-	alreadyAdopted := meeting.Session.MinutesApproved()
-	if err != nil || alreadyAdopted {
+	alreadyApprovedByGroup := meeting.Session.MinutesApproved()
+	if err != nil || alreadyApprovedByGroup {
 		return events, err
 	}
 
@@ -69,7 +69,7 @@ func minutesStatus(meeting *Aggregate, load Load) (lastChangeSeq uint64, hasDisp
 		if err != nil {
 			return 0, false, err
 		}
-		contributionsChangedSeq := agendaItem.Item.SaidSeq[meeting.ID]
+		contributionsChangedSeq := agendaItem.Item.SaidSeq[meeting.ID] // the last change to what was said
 		lastChangeSeq = max(lastChangeSeq, contributionsChangedSeq)
 	}
 

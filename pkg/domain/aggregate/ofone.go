@@ -31,14 +31,14 @@ func (a *Aggregate) Title() decider.Words {
 	}
 }
 
-// OfOne extracts the part of an event that concerns one participant, for the export of their personal data. ownKeys
-// holds the ids of the keys that encrypt the participant's texts, and others the ids of the other members.
+// OfOne reduces an event to the data of one participant, for the export of their personal data. ownKeys holds the ids
+// of the keys that encrypt the participant's texts. otherMemberIDs holds the ids of all other members.
 //
 // fact is a copy of the event's payload, without encrypted texts and without data about other people. texts lists the
 // encrypted texts that belong to the group or to the participant. involved is false if the participant neither caused
 // the event nor appears in it.
 func OfOne(
-	participant string, commit *eventv1.Commit, e *eventv1.Event, ownKeys [][]byte, others map[string]bool,
+	participant string, commit *eventv1.Commit, e *eventv1.Event, ownKeys [][]byte, otherMemberIDs map[string]bool,
 ) (fact proto.Message, texts []decider.Words, involved bool) {
 	event := proto.Clone(e).ProtoReflect()
 	payloadOneof := event.Descriptor().Oneofs().ByName("fact")
@@ -51,11 +51,11 @@ func OfOne(
 	}
 
 	payload := event.Mutable(payloadField).Message()
-	removeOtherPeople(payload, participant, others)
+	removeOtherPeople(payload, participant, otherMemberIDs)
 
 	eachSealedText(payload, func(ownership textOwnership, parent protoreflect.Message, keyID []byte) {
 		isOwn := slices.ContainsFunc(ownKeys, func(k []byte) bool { return bytes.Equal(k, keyID) })
-		if ownership != byGroup && !isOwn {
+		if ownership != ownedByGroup && !isOwn {
 			return // another person's text
 		}
 
@@ -112,41 +112,41 @@ func containsValue(m protoreflect.Message, matches func(string) bool) (found boo
 	return found
 }
 
-// removeOtherPeople removes the data about the people in others from m, at any depth. It clears the fields that hold
-// their ids, and drops the list entries that mention them but not participant.
-func removeOtherPeople(m protoreflect.Message, participant string, others map[string]bool) {
+// removeOtherPeople removes the data about other group members from m, at any depth. It clears the fields that hold one
+// of otherMemberIDs. It also drops each list entry that mentions such an id, unless the entry mentions participant too.
+func removeOtherPeople(m protoreflect.Message, participant string, otherMemberIDs map[string]bool) {
 	m.Range(func(field protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
 		case field.IsMap():
 		case field.IsList():
-			removeOtherEntries(field, m.Mutable(field).List(), participant, others)
+			removeOtherEntries(field, m.Mutable(field).List(), participant, otherMemberIDs)
 		case field.Message() != nil:
-			removeOtherPeople(m.Mutable(field).Message(), participant, others)
-		case field.Kind() == protoreflect.StringKind && others[v.String()]:
+			removeOtherPeople(m.Mutable(field).Message(), participant, otherMemberIDs)
+		case field.Kind() == protoreflect.StringKind && otherMemberIDs[v.String()]:
 			m.Clear(field)
 		}
 		return true
 	})
 }
 
-// removeOtherEntries removes other people's data from a list of ids or messages, in place. field describes the list,
-// and others holds the ids of everyone except participant.
+// removeOtherEntries removes other people's data from a list of ids or messages, in place. field describes the list.
+// otherMemberIDs holds the ids of everyone except participant.
 func removeOtherEntries(
-	field protoreflect.FieldDescriptor, list protoreflect.List, participant string, others map[string]bool,
+	field protoreflect.FieldDescriptor, list protoreflect.List, participant string, otherMemberIDs map[string]bool,
 ) {
-	isOther := func(value string) bool { return others[value] }
+	isOtherMember := func(value string) bool { return otherMemberIDs[value] }
 	keptCount := 0
 	for i := range list.Len() {
 		entry := list.Get(i)
-		if field.Kind() == protoreflect.StringKind && isOther(entry.String()) {
+		if field.Kind() == protoreflect.StringKind && isOtherMember(entry.String()) {
 			continue
 		}
 		if field.Message() != nil {
-			isOnlyAboutOthers := containsValue(entry.Message(), isOther) && !mentions(entry.Message(), participant)
-			if isOnlyAboutOthers {
+			onlyAboutOthers := containsValue(entry.Message(), isOtherMember) && !mentions(entry.Message(), participant)
+			if onlyAboutOthers {
 				continue
 			}
-			removeOtherPeople(entry.Message(), participant, others)
+			removeOtherPeople(entry.Message(), participant, otherMemberIDs)
 		}
 
 		list.Set(keptCount, entry)

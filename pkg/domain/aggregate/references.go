@@ -15,7 +15,7 @@ import (
 // loadWithin loads the aggregate with the given key. It returns an error if key is malformed, or if key and relatedKey
 // belong to different initiatives.
 func loadWithin(relatedKey, key Key, load Load) (*Aggregate, error) {
-	if err := key.checkWithin(relatedKey); err != nil {
+	if err := key.checkSameInitiative(relatedKey); err != nil {
 		return nil, err
 	}
 	return load(key)
@@ -27,7 +27,7 @@ func keysWithin(relatedKey Key, kind Kind, ids []string) (keys []Key) {
 	seen := map[string]bool{}
 	for _, id := range ids {
 		key := Key{kind, id}
-		if !seen[id] && key.checkWithin(relatedKey) == nil {
+		if !seen[id] && key.checkSameInitiative(relatedKey) == nil {
 			keys = append(keys, key)
 		}
 		seen[id] = true
@@ -76,9 +76,9 @@ func (r referenceChecker) checkSessionCommand(cmd *commandv1.Command) error {
 			return r.checkAgenda(c.SetCurrentItem.Item)
 		}
 	case *commandv1.Command_CallTutor:
-		// A participant can ask for their tutor (support person) only if they have chosen one.
+		// CallTutor asks the participant's personal support person (tutor) for help, so they must have chosen one.
 		if r.group.Tutor(c.CallTutor.Participant) == "" {
-			return decider.Refuse("initiative/nobody-beside")
+			return decider.Refuse("initiative/nobody-beside") // the participant has no support person
 		}
 	}
 
@@ -139,7 +139,7 @@ func (r referenceChecker) checkDecisionCommand(cmd *commandv1.Command) error {
 	case *commandv1.Command_PoseDecision:
 		return r.checkNewDecision(c.PoseDecision)
 	case *commandv1.Command_AmendProposal: // TakesUp is the number of the contribution that the amendment adopts
-		return r.checkAdoptedContribution(c.AmendProposal.TakesUp)
+		return r.checkCitedContribution(c.AmendProposal.TakesUp)
 	case *commandv1.Command_CorrectDecision: // its steps are the commands that rebuild the decision
 		for _, step := range c.CorrectDecision.Steps {
 			if pose := step.GetPoseDecision(); pose != nil {
@@ -193,7 +193,7 @@ func (r referenceChecker) requireOpenSession(id string) error {
 func (r referenceChecker) checkAgenda(items ...string) error {
 	for _, id := range items {
 		itemKey := Key{Item, id}
-		if err := itemKey.checkWithin(r.target.Key); err != nil {
+		if err := itemKey.checkSameInitiative(r.target.Key); err != nil {
 			return err
 		}
 	}
@@ -234,12 +234,12 @@ func (r referenceChecker) checkNewDecision(c *commandv1.PoseDecision) error {
 		return nil
 	}
 
-	earlierKey := Key{Decision, c.Repeats}
-	if earlierKey.checkWithin(r.target.Key) != nil {
+	repeatedDecisionKey := Key{Decision, c.Repeats} // Repeats is the id of the earlier decision that is voted on again
+	if repeatedDecisionKey.checkSameInitiative(r.target.Key) != nil {
 		return decider.Refuse("decision/repeats-nothing")
 	}
 
-	earlier, err := r.load(earlierKey)
+	earlier, err := r.load(repeatedDecisionKey)
 	if err != nil {
 		return err
 	}
@@ -252,18 +252,19 @@ func (r referenceChecker) checkNewDecision(c *commandv1.PoseDecision) error {
 	return nil
 }
 
-// checkContributionEdit validates a command that edits a contribution to a discussion. Once anyone has approved the
-// meeting's minutes, only the speaker (c.By) may replace an existing text. A typist (c.EnteredBy) may not.
+// checkContributionEdit validates the WordContribution command, which edits a contribution to a discussion. It refuses
+// to let a typist (c.EnteredBy) replace the speaker's existing text once anyone has approved the meeting's minutes. The
+// speaker (c.By) may still edit the text.
 func (r referenceChecker) checkContributionEdit(c *commandv1.WordContribution) error {
 	meeting, err := r.loadExisting(Session, c.Session)
 	if err != nil {
 		return err
 	}
 
-	byTypist := c.EnteredBy != "" && c.EnteredBy != c.By
+	typedBySomeoneElse := c.EnteredBy != "" && c.EnteredBy != c.By // By is the speaker, EnteredBy the typist
 	setsText := c.Text.GetSealed() != nil
 	hasApproval := len(meeting.Session.Approvals) > 0 || meeting.Session.MinutesApproved()
-	if !byTypist || !setsText || !hasApproval {
+	if !typedBySomeoneElse || !setsText || !hasApproval {
 		return nil
 	}
 
@@ -276,9 +277,9 @@ func (r referenceChecker) checkContributionEdit(c *commandv1.WordContribution) e
 	return nil
 }
 
-// checkAdoptedContribution validates an amendment that adopts the idea of a contribution to the discussion. That
-// contribution must belong to the decision's agenda item and session. The number 0 means no contribution.
-func (r referenceChecker) checkAdoptedContribution(number uint32) error {
+// checkCitedContribution validates the number with which an amendment cites the discussion contribution that inspired
+// it. That contribution must exist in the decision's agenda item and session. The number 0 cites nothing.
+func (r referenceChecker) checkCitedContribution(number uint32) error {
 	if number == 0 || r.target.Decision.Item == "" {
 		return nil
 	}

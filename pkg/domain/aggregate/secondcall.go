@@ -12,14 +12,14 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// applySecondCall validates the commands for a "second call": a vote that repeats a vote that missed its quorum. For
-// WriteCharter, it returns a copy of the command with the voting terms (charter) derived from the first vote. For
-// OpenVoting, it checks that the voters are the same. It returns other commands unchanged.
-func applySecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (*commandv1.Command, error) {
-	writeCharter, openVoting := cmd.GetWriteCharter(), cmd.GetOpenVoting()
-	writesSecondCall := writeCharter.GetCharter().GetRule().GetCall() != 0 // 0 is an ordinary vote
-	opensSecondCall := openVoting != nil && a.Decision.OnSecondCall()
-	if !writesSecondCall && !opensSecondCall {
+// applyRepeatVoteRules enforces the rules for repeating a vote that missed its quorum. Such a repeat is called a
+// "second call". A WriteCharter command sets the voting terms, so it is returned as a copy with terms derived from the
+// original vote. An OpenVoting command is refused if the voters differ. Other commands are returned unchanged.
+func applyRepeatVoteRules(a *Aggregate, cmd *commandv1.Command, load Load, now time.Time) (*commandv1.Command, error) {
+	setTerms, openVoting := cmd.GetWriteCharter(), cmd.GetOpenVoting()
+	setsRepeatVoteTerms := setTerms.GetCharter().GetRule().GetCall() != 0 // Call is 0 for a first vote
+	opensRepeatVote := openVoting != nil && a.Decision.OnSecondCall()     // second call: a repeat for lack of quorum
+	if !setsRepeatVoteTerms && !opensRepeatVote {
 		return cmd, nil
 	}
 
@@ -28,60 +28,60 @@ func applySecondCall(a *Aggregate, cmd *commandv1.Command, load Load, now time.T
 		return cmd, nil
 	}
 
-	firstVote, err := loadFirstCall(a, load)
+	originalVote, err := loadOriginalVote(a, load)
 	if err != nil {
 		return nil, err
 	}
-	if opensSecondCall {
-		return cmd, checkSameVoters(firstVote, a.Decision, openVoting.Electors)
+	if opensRepeatVote {
+		return cmd, checkSameVoters(originalVote, a.Decision, openVoting.Electors)
 	}
 
-	charter, err := firstVote.SecondCharter(writeCharter.Charter, now)
+	repeatVoteTerms, err := originalVote.SecondCharter(setTerms.Charter, now) // a charter is the voting terms
 	if err != nil {
 		return nil, err
 	}
-	if !firstVote.SameOptions(writeCharter.Options) {
+	if !originalVote.SameOptions(setTerms.Options) {
 		return nil, decider.Refuse("decision/second-call-differs")
 	}
 
 	cmd = proto.CloneOf(cmd)
-	cmd.GetWriteCharter().Charter = charter
+	cmd.GetWriteCharter().Charter = repeatVoteTerms
 	return cmd, nil
 }
 
-// checkSameVoters returns an error if a repeated vote (secondCall) lists other voters than the original (firstCall).
-func checkSameVoters(firstCall, secondCall *decision.State, electors []*eventv1.Elector) error {
-	switch secondCall.Charter.GetElectorate().GetRule() {
+// checkSameVoters returns an error if a repeated vote has different voters than the original vote. electors are the
+// voters listed in the command that opens the repeated vote, if any.
+func checkSameVoters(original, repeat *decision.State, electors []*eventv1.Elector) error {
+	switch repeat.Charter.GetElectorate().GetRule() {
 	case eventv1.ElectorateRule_ELECTORATE_RULE_HERE, eventv1.ElectorateRule_ELECTORATE_RULE_GROUP:
 		return nil // everyone present or the whole group votes, so the facilitator does not choose the voters
 	}
 
 	if len(electors) == 0 {
-		electors = secondCall.Planned // the voters who were listed before voting opened
+		electors = repeat.Planned // the voters who were listed before voting opened
 	}
-	if !firstCall.SameVoters(electors) {
+	if !original.SameVoters(electors) {
 		return decider.Refuse("decision/second-call-differs")
 	}
 
 	return nil
 }
 
-// loadFirstCall loads the original vote that missed its quorum, given the vote that repeats it (its "second call"). It
-// returns an error if the original has already been repeated, because a facilitator could otherwise repeat it until the
-// result suits them.
-func loadFirstCall(secondCall *Aggregate, load Load) (*decision.State, error) {
-	firstKey := Key{Decision, secondCall.Decision.Repeats}
-	if firstKey.ID == "" {
+// loadOriginalVote loads the vote that missed its quorum, given the vote that repeats it. It returns an error if the
+// original has already been repeated, because a facilitator could otherwise repeat it until the result suits them.
+func loadOriginalVote(repeatVote *Aggregate, load Load) (*decision.State, error) {
+	originalKey := Key{Decision, repeatVote.Decision.Repeats} // Repeats is the id of the original vote
+	if originalKey.ID == "" {
 		return nil, decider.Refuse("decision/no-second-call")
 	}
 
-	firstCall, err := load(firstKey)
+	originalVote, err := load(originalKey)
 	if err != nil {
 		return nil, err
 	}
 
-	// Look for another repeat in the meetings of both votes, which may be the same meeting.
-	sessionKeys := slices.Compact([]Key{firstCall.sessionKey(), secondCall.sessionKey()})
+	// A vote may be repeated only once. Look for an existing repeat in the one or two meetings of these votes.
+	sessionKeys := slices.Compact([]Key{originalVote.sessionKey(), repeatVote.sessionKey()})
 	for _, key := range sessionKeys {
 		meeting, err := load(key)
 		if err != nil {
@@ -94,12 +94,13 @@ func loadFirstCall(secondCall *Aggregate, load Load) (*decision.State, error) {
 				return nil, err
 			}
 			wasOpened := vote.Decision.Phase == decision.Open || vote.Decision.Phase == decision.Closed
-			isAnotherRepeat := id != secondCall.ID && vote.Decision.Repeats == firstKey.ID && vote.Decision.OnSecondCall()
+			isAnotherRepeat := id != repeatVote.ID && vote.Decision.Repeats == originalKey.ID &&
+				vote.Decision.OnSecondCall() // a repeat after a missed quorum
 			if wasOpened && isAnotherRepeat {
 				return nil, decider.Refuse("decision/no-third-call")
 			}
 		}
 	}
 
-	return firstCall.Decision, nil
+	return originalVote.Decision, nil
 }

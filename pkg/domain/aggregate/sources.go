@@ -22,13 +22,14 @@ import (
 // ClosedSource is a finished questionnaire or focus group that was held in Tavolo to prepare an agenda item.
 type ClosedSource struct {
 	*Aggregate
-	// People says who was asked and who answered. For a questionnaire that is open to anyone with its link, only the
-	// number of respondents is set.
+	// People holds the turnout of the questionnaire or focus group: who was asked and who answered. If anyone with the
+	// link could answer, only the number of respondents is set.
 	People   *eventv1.ConsultedSource
-	ClosedAt time.Time
+	ClosedAt time.Time // when the questionnaire or focus group ended
 }
 
-// ClosedSources returns the questionnaires and focus groups that are linked to an agenda item and have closed by now.
+// ClosedSources returns the finished consultations ("sources") of an agenda item, each with its turnout. These are the
+// questionnaires and focus groups that are linked to the item and have closed by now.
 func ClosedSources(
 	agendaItem *item.State, group *initiative.State, load Load, now time.Time,
 ) (sources []ClosedSource, err error) {
@@ -47,8 +48,8 @@ func ClosedSources(
 		case key.Kind == Questionnaire && source.Questionnaire.HasEnded(now):
 			source.Aggregate = source.OncePerPerson(group) // merged duplicates count as one respondent
 			source.ClosedAt = source.Questionnaire.ClosesAt
-			members := GroupOf(group, nil, now) // nil: not limited to one meeting's attendees
-			source.People = source.Questionnaire.Consulted(members)
+			audience := GroupOf(group, nil, now) // the people who could be asked; nil means no particular meeting
+			source.People = source.Questionnaire.Consulted(audience)
 			if source.People == nil { // anyone with the link could answer, so only the total is known
 				source.People = &eventv1.ConsultedSource{Answered: source.Questionnaire.Closing.GetAnswered()}
 			}
@@ -68,32 +69,32 @@ func ClosedSources(
 	return sources, nil
 }
 
-// consultedSources returns who was asked and who answered in each questionnaire or focus group that prepared an agenda
-// item. It covers those held in Tavolo that have closed by now, and those imported from minutes. It returns nil if
-// there are none.
-func consultedSources(
+// consultationTurnoutEvent returns the event that records who was asked and who answered in each consultation
+// ("source") on an agenda item. A consultation is a questionnaire or focus group that has closed in Tavolo by now, or
+// was imported from minutes. It returns nil if there are none.
+func consultationTurnoutEvent(
 	agendaItem *item.State, group *initiative.State, load Load, now time.Time,
 ) (*eventv1.SourcesConsulted, error) {
-	closedSources, err := ClosedSources(agendaItem, group, load, now)
+	finishedConsultations, err := ClosedSources(agendaItem, group, load, now)
 	if err != nil {
 		return nil, err
 	}
 
-	consulted := &eventv1.SourcesConsulted{}
-	for _, source := range closedSources {
-		consulted.Sources = append(consulted.Sources, source.People)
+	turnoutEvent := &eventv1.SourcesConsulted{} // lists who was asked and who answered in each consultation
+	for _, source := range finishedConsultations {
+		turnoutEvent.Sources = append(turnoutEvent.Sources, source.People)
 	}
 
-	importedSources := agendaItem.StatedSources("") // "": prefer no session's version
-	for _, source := range importedSources {
-		consulted.Sources = append(consulted.Sources, source.People)
+	importedConsultations := agendaItem.StatedSources("") // imported from minutes; "" selects the latest versions
+	for _, source := range importedConsultations {
+		turnoutEvent.Sources = append(turnoutEvent.Sources, source.People)
 	}
 
-	if len(consulted.Sources) == 0 {
+	if len(turnoutEvent.Sources) == 0 {
 		return nil, nil
 	}
 
-	return consulted, nil
+	return turnoutEvent, nil
 }
 
 // focusGroupSource summarizes a focus group as a consultation. Everyone who attended counts as asked, but only those
@@ -110,20 +111,20 @@ func focusGroupSource(meeting *Aggregate, load Load) (*eventv1.ConsultedSource, 
 		}
 	}
 
-	summary := &eventv1.ConsultedSource{}
+	turnout := &eventv1.ConsultedSource{} // who was asked and who answered
 	for _, attendee := range meeting.Session.Seats {
 		if !attendee.Attended() {
 			continue
 		}
-		summary.Asked = questionnaire.AddPerson(summary.Asked, attendee.Capacity) // counts by stakeholder group
+		turnout.Asked = questionnaire.AddPerson(turnout.Asked, attendee.Capacity) // counts by stakeholder group
 		if hasSpoken[attendee.Participant] {
-			summary.Answered++
-			summary.Respondents = append(summary.Respondents, attendee.Participant)
-			summary.AnsweredBy = questionnaire.AddPerson(summary.AnsweredBy, attendee.Capacity)
+			turnout.Answered++
+			turnout.Respondents = append(turnout.Respondents, attendee.Participant)
+			turnout.AnsweredBy = questionnaire.AddPerson(turnout.AnsweredBy, attendee.Capacity)
 		}
 	}
 
-	return summary, nil
+	return turnout, nil
 }
 
 // checkSource validates a command that links a questionnaire or a focus group to an agenda item. The linked aggregate
@@ -147,8 +148,8 @@ func (r referenceChecker) checkSource(c *commandv1.LinkSource) error {
 	return nil
 }
 
-// linkSource returns the side effect that links a questionnaire to an agenda item, or nil if the link already exists.
-func linkSource(itemKey Key, questionnaireID string, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
+// linkToItem returns the side effect that links a questionnaire to an agenda item, or nil if the link already exists.
+func linkToItem(itemKey Key, questionnaireID string, load Load, at *timestamppb.Timestamp) ([]SideEffect, error) {
 	agendaItem, err := load(itemKey)
 	if err != nil {
 		return nil, err
@@ -163,30 +164,30 @@ func linkSource(itemKey Key, questionnaireID string, load Load, at *timestamppb.
 	return []SideEffect{{Key: itemKey, Events: decider.Events(at, link)}}, nil
 }
 
-// checkImportedSources validates the questionnaires and focus groups ("sources") that a command from imported minutes
-// describes. Their ids and codes are stored unencrypted in the event log, so they must not contain free text.
-func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
-	// Two commands carry sources: OpenVoting and StateSources. A correction can contain them as steps.
-	sources := cmd.GetOpenVoting().GetSources().GetSources()
+// checkImportedConsultations validates the questionnaires and focus groups ("sources") that a command from imported
+// minutes describes. Their ids and codes are stored unencrypted in the event log, so they must not contain free text.
+func checkImportedConsultations(group *Aggregate, cmd *commandv1.Command) error {
+	// Only the commands OpenVoting and StateSources describe consultations. CorrectDecision can nest other commands.
+	consultations := cmd.GetOpenVoting().GetSources().GetSources()
 	for _, source := range cmd.GetStateSources().GetSources() {
-		sources = append(sources, source.People)
+		consultations = append(consultations, source.People) // People holds the id and the turnout
 	}
 
-	for _, step := range cmd.GetCorrectDecision().GetSteps() {
-		if err := checkImportedSources(group, step); err != nil {
+	for _, nestedCommand := range cmd.GetCorrectDecision().GetSteps() {
+		if err := checkImportedConsultations(group, nestedCommand); err != nil {
 			return err
 		}
 	}
 
-	if len(sources) > questionnaire.MostSources { // the maximum for one agenda item
+	if len(consultations) > questionnaire.MostSources { // the maximum for one agenda item
 		return decider.Refuse("command/malformed")
 	}
 
-	for i, source := range sources {
-		isDuplicate := slices.ContainsFunc(sources[:i], func(earlier *eventv1.ConsultedSource) bool {
+	for i, source := range consultations {
+		isDuplicate := slices.ContainsFunc(consultations[:i], func(earlier *eventv1.ConsultedSource) bool {
 			return decision.SourceID(earlier) == decision.SourceID(source)
 		})
-		if isDuplicate || !isValidImportedSource(group, source) {
+		if isDuplicate || !isValidImportedConsultation(group, source) {
 			return decider.Refuse("command/malformed")
 		}
 	}
@@ -194,13 +195,13 @@ func checkImportedSources(group *Aggregate, cmd *commandv1.Command) error {
 	return nil
 }
 
-// isValidImportedSource reports whether the description of an imported questionnaire or focus group is valid. It must
-// be marked as imported and have exactly one well-formed id in the group. Its counts must be plausible and its
-// respondents enrolled.
-func isValidImportedSource(group *Aggregate, source *eventv1.ConsultedSource) bool {
+// isValidImportedConsultation reports whether a questionnaire or focus group that was imported from minutes is valid.
+// It must have the flag FromMinutes and exactly one id. That id must be well-formed and belong to the given group. The
+// head counts must be plausible, and the respondents must be enrolled.
+func isValidImportedConsultation(group *Aggregate, source *eventv1.ConsultedSource) bool {
 	sourceKey := Key{Questionnaire, decision.SourceID(source)} // a focus group's id has the same form
 	hasBothIDs := source.GetQuestionnaire() != "" && source.GetSession() != ""
-	if sourceKey.checkWithin(group.Key) != nil || hasBothIDs || !source.GetFromMinutes() {
+	if sourceKey.checkSameInitiative(group.Key) != nil || hasBothIDs || !source.GetFromMinutes() {
 		return false
 	}
 
