@@ -23,27 +23,28 @@ import (
 type Contribution struct {
 	*eventv1.ContributionRecorded
 	At time.Time
-	// Words is the encrypted text.
+	// Words is what the participant said or wrote, as an encrypted text.
 	Words decider.Words
 	// Seq is the log sequence of the commit that recorded the contribution.
 	Seq uint64
-	// SortedAt is the latest time at which the contribution's kind was changed, or zero. Changes can be recorded out of
-	// order, so this time may come from an earlier commit than SortedSeq.
+	// SortedAt is when the contribution was last sorted into another kind, for example from statement to advice, or
+	// zero. Changes can be recorded out of order, so this time may come from an earlier commit than SortedSeq.
 	SortedAt time.Time
-	// SortedSeq is the log sequence of the last commit that reclassified the contribution, for example from statement
-	// to advice. It is 0 if the kind never changed.
+	// SortedSeq is the log sequence of the last commit that sorted the contribution into another kind, for example from
+	// statement to advice. It is 0 if the kind never changed.
 	SortedSeq uint64
 	// Corrections is the number of times that the text was replaced; the earlier texts are destroyed. CorrectedAt is
 	// the time of the last replacement.
 	Corrections uint32
 	CorrectedAt time.Time
-	// OwnHand is true if the speaker typed the text while signed in, and false if another person typed it for them.
+	// OwnHand is true if the speaker typed the text personally ("by their own hand") while signed in. It is false if
+	// another person typed the text for them.
 	OwnHand bool
 	// Withdrawn is true if the text was withdrawn and destroyed. Hidden is true if the facilitator hid the text.
 	Withdrawn, Hidden bool
 	// Reason is why the text was hidden, or destroyed at another person's request.
 	Reason decider.Words
-	// Forgotten is true if the text was destroyed at the request of another person whom it mentions.
+	// Forgotten is true if the text was erased because it mentions another person, and that person asked for erasure.
 	Forgotten bool
 }
 
@@ -133,34 +134,34 @@ func (s *State) contributionEventsIn(session string) []*eventv1.ContributionReco
 }
 
 // nextContribution validates a new contribution to a discussion and returns its event. earlier lists the session's
-// existing contributions on the agenda item. Contributions are numbered from 1, and refer to earlier ones by number; 0
-// means no reference.
+// existing contributions on the agenda item, which are numbered from 1. By these numbers, the new contribution can
+// reply to an earlier one (c.Answers), adopt its idea (c.TakesUp) or amend it (c.Amends). 0 means no reference.
 func nextContribution(
-	c *commandv1.Contribution, session string, earlier []*eventv1.ContributionRecorded, roll decision.Roll,
+	c *commandv1.Contribution, session string, earlier []*eventv1.ContributionRecorded, lookUpMember decision.Roll,
 ) (*eventv1.ContributionRecorded, error) {
-	if err := cmp.Or(checkEnrolled(roll, c.By), checkEnrolled(roll, c.EnteredBy)); err != nil {
+	if err := cmp.Or(checkEnrolled(lookUpMember, c.By), checkEnrolled(lookUpMember, c.EnteredBy)); err != nil {
 		return nil, err
 	}
 
 	number := len(earlier) + 1
-	repliesTo, adopts, amends := int(c.Answers), int(c.TakesUp), int(c.Amends)
+	answeredNumber, takenUpNumber, amendedNumber := int(c.Answers), int(c.TakesUp), int(c.Amends)
 	switch {
 	case c.By == "":
-		return nil, decider.Refuse("item/nobody-said-it")
+		return nil, decider.Refuse("item/nobody-said-it") // the speaker is missing
 	case c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED:
 		return nil, decider.Refuse("item/contribution-without-kind")
 	case c.Beforehand && c.Text == nil: // a contribution made in advance must be written
 		return nil, decider.Refuse("item/nothing-said")
-	case repliesTo >= number:
-		return nil, decider.Refuse("item/answers-nothing", "answers", strconv.Itoa(repliesTo))
-	case c.Reply != eventv1.Reply_REPLY_UNSPECIFIED && repliesTo == 0:
-		return nil, decider.Refuse("item/reply-without-answer")
-	case adopts >= number:
-		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(adopts))
-	case amends != 0 && c.Kind != kindProposal: // an amendment must itself be a proposal
+	case answeredNumber >= number:
+		return nil, decider.Refuse("item/answers-nothing", "answers", strconv.Itoa(answeredNumber))
+	case c.Reply != eventv1.Reply_REPLY_UNSPECIFIED && answeredNumber == 0:
+		return nil, decider.Refuse("item/reply-without-answer") // marked as a reply, but to no contribution
+	case takenUpNumber >= number:
+		return nil, decider.Refuse("item/takes-up-nothing", "number", strconv.Itoa(takenUpNumber))
+	case amendedNumber != 0 && c.Kind != kindProposal: // an amendment must itself be a proposal
 		return nil, decider.Refuse("item/amends-without-proposal")
-	case amends != 0 && (amends >= number || earlier[amends-1].Kind != kindProposal): // no such earlier proposal
-		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(amends))
+	case amendedNumber != 0 && (amendedNumber >= number || earlier[amendedNumber-1].Kind != kindProposal):
+		return nil, decider.Refuse("item/amends-nothing", "number", strconv.Itoa(amendedNumber))
 	}
 
 	return &eventv1.ContributionRecorded{
@@ -231,18 +232,22 @@ func (s *State) evolveContributions(f decider.Fact) {
 }
 
 // newContribution builds the state of a contribution from the event that recorded it.
-func newContribution(c *eventv1.ContributionRecorded, at time.Time, f decider.Fact) Contribution {
-	text := f.Words("text", c.Text).By(c.By) // the encrypted text, with the speaker as its author
-	typedBySpeaker := c.Text != nil && recordedBySpeaker(f, c.By)
-	return Contribution{ContributionRecorded: c, At: at, Words: text, Seq: f.Seq, OwnHand: typedBySpeaker}
+func newContribution(recorded *eventv1.ContributionRecorded, at time.Time, f decider.Fact) Contribution {
+	encryptedText := f.Words("text", recorded.Text).By(recorded.By) // By attributes the text to its author
+	typedBySpeaker := recorded.Text != nil && recordedBySpeaker(f, recorded.By)
+	return Contribution{
+		ContributionRecorded: recorded, At: at, Words: encryptedText, Seq: f.Seq,
+		OwnHand: typedBySpeaker, // OwnHand: the speaker typed the text personally
+	}
 }
 
-// applyEdit returns the contribution c after an edit of its text or its kind.
+// applyEdit returns the contribution c after an edit. The edit replaces the text, changes the kind (for example from
+// statement to advice), or does both.
 func applyEdit(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f decider.Fact) Contribution {
 	recorded := proto.CloneOf(c.ContributionRecorded) // clones of the state share the embedded event
 	if edit.Kind != recorded.Kind {
 		recorded.Kind = edit.Kind
-		c.SortedSeq = f.Seq // SortedSeq and SortedAt say when the kind last changed
+		c.SortedSeq = f.Seq // "sorted" means sorted into another kind
 		if at.After(c.SortedAt) {
 			c.SortedAt = at
 		}
@@ -255,8 +260,8 @@ func applyEdit(c Contribution, edit *eventv1.ContributionWorded, at time.Time, f
 			c.CorrectedAt = at
 		}
 		recorded.Text, recorded.EnteredBy = edit.Text, edit.EnteredBy
-		c.Words = f.Words("text", edit.Text).By(recorded.By)
-		c.OwnHand = recordedBySpeaker(f, recorded.By)            // the speaker typed the text
+		c.Words = f.Words("text", edit.Text).By(recorded.By)     // the encrypted text, attributed to the speaker
+		c.OwnHand = recordedBySpeaker(f, recorded.By)            // true if the speaker typed the text personally
 		c.Withdrawn, c.Hidden, c.Forgotten = false, false, false // these applied only to the old text
 		c.Reason = decider.Words{}
 	}

@@ -27,7 +27,7 @@ type Floor struct {
 	Session string
 	// Speaking is the participant who is speaking, or empty.
 	Speaking string
-	// Since is when the current speaker's turn began.
+	// Since is when the current speaker was given the floor, that is, when their turn to speak began.
 	Since time.Time
 	// Hands lists the participants who are waiting to speak, in the order in which they raised their hands.
 	Hands []string
@@ -41,14 +41,15 @@ func (f Floor) Has(participant string) bool {
 // Floor returns the current speaker and the waiting list for this item in the given session. The caller must not modify
 // the result.
 func (s *State) Floor(session string) Floor {
-	if i := s.floorIndex(session); i >= 0 {
-		return s.floors[i]
+	if i := s.speakerQueueIndex(session); i >= 0 {
+		return s.speakerQueues[i]
 	}
 	return Floor{Session: session}
 }
 
-func (s *State) floorIndex(session string) int {
-	return slices.IndexFunc(s.floors, func(f Floor) bool { return f.Session == session })
+// speakerQueueIndex returns the index of the entry that holds the session's current speaker and waiting list, or -1.
+func (s *State) speakerQueueIndex(session string) int {
+	return slices.IndexFunc(s.speakerQueues, func(f Floor) bool { return f.Session == session })
 }
 
 // raiseHand handles the RaiseHand command, which adds a participant to the waiting list of speakers. It returns no
@@ -102,19 +103,19 @@ func (s *State) checkSpeaker(participant string, roll decision.Roll) error {
 // maxTurn is the maximum duration of a speaking turn. A longer turn means that the facilitator forgot to end it.
 const maxTurn = 4 * time.Hour
 
-// returnFloor handles the ReturnFloor command, which ends a speaking turn. It also emits the contribution that records
-// the turn, so that no turn is lost or counted twice.
+// returnFloor handles the ReturnFloor command, which ends a participant's turn to speak. It also emits the contribution
+// that records the turn, so that no turn is lost or counted twice.
 func (s *State) returnFloor(
-	c *commandv1.ReturnFloor, roll decision.Roll, at *timestamppb.Timestamp,
+	c *commandv1.ReturnFloor, lookUpMember decision.Roll, at *timestamppb.Timestamp,
 ) ([]*eventv1.Event, error) {
-	floor := s.Floor(c.Session)
+	speakerQueue := s.Floor(c.Session) // who has the floor (is speaking), and who is waiting
 	if c.Participant == "" {
 		return nil, decider.Refuse("item/not-speaking", "participant", "")
 	}
-	if floor.Speaking != c.Participant {
-		// The turn has already ended, for example because both the speaker and the facilitator sent the command.
-		emit := decider.Emitter(at)
-		return emit(s.textAfterTurn(c, roll))
+	// The turn may already have ended, for example if both the speaker and the facilitator sent the command.
+	if speakerQueue.Speaking != c.Participant {
+		emit := decider.Emitter(at) // converts a payload or an error to this function's results
+		return emit(s.recordLateText(c, lookUpMember))
 	}
 
 	turnEnded := &eventv1.FloorReturned{Session: c.Session, Participant: c.Participant}
@@ -122,14 +123,14 @@ func (s *State) returnFloor(
 		return decider.Events(at, turnEnded), nil
 	}
 	if c.Seconds > uint32(maxTurn/time.Second) {
-		foundMinutes := strconv.Itoa(int((c.Seconds + 59) / 60)) // rounded up
+		turnLengthMinutes := strconv.Itoa(int((c.Seconds + 59) / 60)) // rounded up
 		limitMinutes := strconv.Itoa(int(maxTurn / time.Minute))
-		return nil, decider.Refuse("item/turn-too-long", "found", foundMinutes, "most", limitMinutes)
+		return nil, decider.Refuse("item/turn-too-long", "found", turnLengthMinutes, "most", limitMinutes)
 	}
 
-	measuredSeconds := turnSeconds(at.AsTime().Sub(floor.Since))
+	measuredSeconds := turnSeconds(at.AsTime().Sub(speakerQueue.Since))
 	seconds := cmp.Or(c.Seconds, measuredSeconds)
-	contribution, err := s.turnContribution(c, seconds, roll)
+	contribution, err := s.contributionFromTurn(c, seconds, lookUpMember)
 	if err != nil {
 		return nil, err
 	}
@@ -138,9 +139,9 @@ func (s *State) returnFloor(
 	return decider.Events(at, turnEnded, contribution), nil
 }
 
-// textAfterTurn handles a speaker's text that arrives after their turn has ended. It records the text as a contribution
-// with no speaking time. It returns nil if there is no text, or if the turn was given by mistake.
-func (s *State) textAfterTurn(c *commandv1.ReturnFloor, roll decision.Roll) (proto.Message, error) {
+// recordLateText handles a speaker's text that arrives after their turn has ended. It records the text as a
+// contribution with no speaking time. It returns nil if there is no text, or if the turn was given by mistake.
+func (s *State) recordLateText(c *commandv1.ReturnFloor, lookUpMember decision.Roll) (proto.Message, error) {
 	if c.Text == nil || c.Mistaken {
 		return nil, nil
 	}
@@ -148,17 +149,17 @@ func (s *State) textAfterTurn(c *commandv1.ReturnFloor, roll decision.Roll) (pro
 		return nil, err
 	}
 	const speakingSeconds = 0
-	return s.turnContribution(c, speakingSeconds, roll)
+	return s.contributionFromTurn(c, speakingSeconds, lookUpMember)
 }
 
-// turnContribution returns the contribution that records a speaking turn of the given length.
-func (s *State) turnContribution(
-	c *commandv1.ReturnFloor, seconds uint32, roll decision.Roll,
+// contributionFromTurn returns the contribution that records a speaking turn of the given length.
+func (s *State) contributionFromTurn(
+	c *commandv1.ReturnFloor, seconds uint32, lookUpMember decision.Roll,
 ) (*eventv1.ContributionRecorded, error) {
 	kind := cmp.Or(c.Kind, eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT)
 	turn := &commandv1.Contribution{By: c.Participant, Kind: kind, Seconds: seconds, Text: c.Text, EnteredBy: c.EnteredBy}
-	earlier := s.contributionEventsIn(c.Session)
-	return nextContribution(turn, c.Session, earlier, roll)
+	earlierContributions := s.contributionEventsIn(c.Session)
+	return nextContribution(turn, c.Session, earlierContributions, lookUpMember)
 }
 
 // turnSeconds returns the duration of a speaking turn in whole seconds, capped at maxTurn. The result is at least 1,
@@ -172,18 +173,18 @@ func turnSeconds(turn time.Duration) uint32 {
 func (s *State) evolveFloor(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_HandRaised:
-		s.changeFloor(e.HandRaised.Session, func(floor *Floor) {
+		s.changeQueue(e.HandRaised.Session, func(floor *Floor) {
 			floor.Hands = append(floor.Hands, e.HandRaised.Participant)
 		})
 	case *eventv1.Event_HandLowered:
-		s.changeFloor(e.HandLowered.Session, func(floor *Floor) { floor.removeHand(e.HandLowered.Participant) })
+		s.changeQueue(e.HandLowered.Session, func(floor *Floor) { floor.removeHand(e.HandLowered.Participant) })
 	case *eventv1.Event_FloorGiven:
-		s.changeFloor(e.FloorGiven.Session, func(floor *Floor) {
+		s.changeQueue(e.FloorGiven.Session, func(floor *Floor) {
 			floor.removeHand(e.FloorGiven.Participant)
 			floor.Speaking, floor.Since = e.FloorGiven.Participant, f.Event.OccurredAt.AsTime()
 		})
 	case *eventv1.Event_FloorReturned:
-		s.changeFloor(e.FloorReturned.Session, func(floor *Floor) { floor.Speaking, floor.Since = "", time.Time{} })
+		s.changeQueue(e.FloorReturned.Session, func(floor *Floor) { floor.Speaking, floor.Since = "", time.Time{} })
 	}
 }
 
@@ -191,17 +192,17 @@ func (f *Floor) removeHand(participant string) {
 	f.Hands = slices.DeleteFunc(f.Hands, func(p string) bool { return p == participant })
 }
 
-// changeFloor applies change to the speaker and the waiting list of one session. It deletes the entry once both are
-// empty, so that an item that is discussed for years does not accumulate entries.
-func (s *State) changeFloor(session string, change func(*Floor)) {
-	i := s.floorIndex(session)
+// changeQueue applies change to one session's queue: its current speaker and its raised hands. It deletes a
+// queue that becomes empty, so that an item that is discussed for years does not accumulate queues.
+func (s *State) changeQueue(session string, change func(*Floor)) {
+	i := s.speakerQueueIndex(session)
 	if i < 0 {
-		i = len(s.floors)
-		s.floors = append(s.floors, Floor{Session: session})
+		i = len(s.speakerQueues)
+		s.speakerQueues = append(s.speakerQueues, Floor{Session: session})
 	}
 
-	change(&s.floors[i])
-	if floor := s.floors[i]; floor.Speaking == "" && len(floor.Hands) == 0 {
-		s.floors = slices.Delete(s.floors, i, i+1)
+	change(&s.speakerQueues[i])
+	if queue := s.speakerQueues[i]; queue.Speaking == "" && len(queue.Hands) == 0 {
+		s.speakerQueues = slices.Delete(s.speakerQueues, i, i+1)
 	}
 }

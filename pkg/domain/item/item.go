@@ -33,10 +33,10 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // never proposed
+	Unknown   Phase = iota // the agenda item does not exist, because no one has proposed it
 	Proposed               // waiting to be admitted or refused
 	Admitted               // accepted for the agenda
-	Refused                // rejected for the agenda
+	Refused                // the item was refused a place on the agenda
 	Withdrawn              // taken back after it was proposed
 )
 
@@ -54,35 +54,35 @@ type State struct {
 	Minutes uint32
 	// Purpose is the announced purpose of the discussion, for example to inform or to decide.
 	Purpose eventv1.ItemPurpose
-	// Wordings lists the item's earlier titles, oldest first.
+	// Wordings lists the earlier wordings of the item's title, oldest first. It does not include the current title.
 	Wordings []Wording
 	// Reason is the reason that was given when the item was last admitted or refused.
 	Reason decider.Words
-	// RefusedAt and RefusedBecause are the time and reason of the last refusal. Both stay after a later admission.
+	// RefusedAt is when the item was last rejected for the agenda. The time and reason stay if it is accepted later.
 	RefusedAt      time.Time
-	RefusedBecause decider.Words
+	RefusedBecause decider.Words // the encrypted reason why the item was last rejected for the agenda
 	Attachments    []Attachment
 	// Sources lists the questionnaires and focus groups that were held in Tavolo to prepare the item, in the order in
 	// which they were linked.
 	Sources []*eventv1.SourceLinked
-	// Stated lists the questionnaires and focus groups that were held outside Tavolo and imported from minutes.
+	// Stated lists the questionnaires and focus groups held outside Tavolo, whose results imported minutes state.
 	Stated []questionnaire.Stated
 	// lastAttachmentNumber is the highest number that was ever given to an attachment. Numbers are not reused after a
 	// removal.
 	lastAttachmentNumber uint32
 	Contributions        []Contribution
-	// Marks lists the periods in which participants marked the item as "important to me", oldest first.
+	// Marks holds the participants' "important to me" marks on this item, oldest first. Removed marks stay in the list.
 	Marks []Mark
-	// SaidSeq says when the item's contributions last changed. It maps each session id to the log sequence of that
-	// commit.
+	// SaidSeq tracks changes to what was said about the item. It maps each session id to the log sequence of the last
+	// commit that changed the item's contributions in that session.
 	SaidSeq map[string]uint64
-	// floors holds the item's current speaker and waiting list, by session. A session with neither has no entry.
-	floors []Floor
+	// speakerQueues has one entry for each session in which someone is speaking or waiting to speak about the item.
+	speakerQueues []Floor
 }
 
-// Wording is an earlier title of an agenda item.
+// Wording is an earlier wording of an agenda item's title, which has since been replaced.
 type Wording struct {
-	Title decider.Words
+	Title decider.Words // the agenda item's earlier title, as an encrypted text
 	// Until is when this title was replaced.
 	Until time.Time
 }
@@ -103,9 +103,9 @@ func (s *State) Clone() *State {
 	clone.Contributions, clone.Sources = slices.Clone(s.Contributions), slices.Clone(s.Sources)
 	clone.SaidSeq = maps.Clone(s.SaidSeq)
 
-	clone.floors = slices.Clone(s.floors)
-	for i := range clone.floors {
-		clone.floors[i].Hands = slices.Clone(clone.floors[i].Hands)
+	clone.speakerQueues = slices.Clone(s.speakerQueues)
+	for i := range clone.speakerQueues {
+		clone.speakerQueues[i].Hands = slices.Clone(clone.speakerQueues[i].Hands)
 	}
 
 	return &clone
@@ -285,15 +285,15 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_ItemRefused:
 		s.Phase, s.Reason = Refused, f.Words("reason", e.ItemRefused.Reason)
 		s.RefusedAt, s.RefusedBecause = at, s.Reason
-		s.floors = nil // no one speaks or waits to speak any more
+		s.speakerQueues = nil // no one speaks or waits to speak any more
 	case *eventv1.Event_ItemWithdrawn:
 		s.Phase = Withdrawn
-		s.floors = nil
+		s.speakerQueues = nil
 	case *eventv1.Event_ItemDescribed:
-		described := e.ItemDescribed
+		edit := e.ItemDescribed                                             // the new title, proposer and so on
 		s.Wordings = append(s.Wordings, Wording{Title: s.Title, Until: at}) // keep the previous title
-		s.ProposedSeq, s.ProposedBy = f.Seq, described.ProposedBy
-		s.Title, s.Minutes, s.Purpose = f.Words("title", described.Title), described.Minutes, described.Purpose
+		s.ProposedSeq, s.ProposedBy = f.Seq, edit.ProposedBy
+		s.Title, s.Minutes, s.Purpose = f.Words("title", edit.Title), edit.Minutes, edit.Purpose
 	case *eventv1.Event_AttachmentLinked:
 		link := e.AttachmentLinked
 		s.lastAttachmentNumber = link.Number

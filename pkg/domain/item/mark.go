@@ -23,16 +23,17 @@ type Mark struct {
 
 // Covers reports whether the "important to me" mark was in place at the given time.
 func (m Mark) Covers(instant time.Time) bool {
-	wasSet := !m.From.After(instant)
+	hadStarted := !m.From.After(instant) // From is the start of the marked period
 	notYetRemoved := m.Until.IsZero() || m.Until.After(instant)
-	return wasSet && notYetRemoved
+	return hadStarted && notYetRemoved
 }
 
 // MarkedBy reports whether the participant currently has the item marked as "important to me".
-func (s *State) MarkedBy(participant string) bool { return s.markIndex(participant) >= 0 }
+func (s *State) MarkedBy(participant string) bool { return s.importanceMarkIndex(participant) >= 0 }
 
-// markIndex returns the index in s.Marks of the participant's current "important to me" mark, or -1.
-func (s *State) markIndex(participant string) int {
+// importanceMarkIndex returns the index of the "important to me" mark that the participant currently has on this agenda
+// item. It returns -1 if there is no such mark.
+func (s *State) importanceMarkIndex(participant string) int {
 	return slices.IndexFunc(s.Marks, func(m Mark) bool { return m.By == participant && m.Until.IsZero() })
 }
 
@@ -54,7 +55,7 @@ func (s *State) evolveMark(e *eventv1.ItemMarked, at time.Time) {
 	s.Marks = slices.Clone(s.Marks) // clones of the state share the slice
 	if e.Important {
 		s.Marks = append(s.Marks, Mark{By: e.Participant, From: at})
-	} else if i := s.markIndex(e.Participant); i >= 0 {
+	} else if i := s.importanceMarkIndex(e.Participant); i >= 0 {
 		s.Marks[i].Until = at
 	}
 }

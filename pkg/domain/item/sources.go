@@ -15,53 +15,54 @@ import (
 // linkSource handles the LinkSource command, which links a questionnaire or a focus group to the agenda item. It
 // returns no event if the link already exists.
 func (s *State) linkSource(c *commandv1.LinkSource) (proto.Message, error) {
-	link := &eventv1.SourceLinked{Questionnaire: c.Questionnaire, Session: c.Session}
-	if slices.ContainsFunc(s.Sources, func(other *eventv1.SourceLinked) bool { return proto.Equal(other, link) }) {
+	linkEvent := &eventv1.SourceLinked{Questionnaire: c.Questionnaire, Session: c.Session}
+	if slices.ContainsFunc(s.Sources, func(old *eventv1.SourceLinked) bool { return proto.Equal(old, linkEvent) }) {
 		return nil, nil
 	}
-	return link, nil
+	return linkEvent, nil
 }
 
-// importSources handles the StateSources command. The command lists the questionnaires and focus groups ("sources")
-// that prepared the agenda item outside Tavolo, according to a meeting's imported minutes.
+// importSources returns the event that records the consultations ("sources") that a meeting's imported minutes report
+// for the agenda item. A consultation is a questionnaire or focus group that was held outside Tavolo.
 func importSources(c *commandv1.StateSources) (*eventv1.SourcesStated, error) {
-	fact := &eventv1.SourcesStated{Session: c.Session}
+	event := &eventv1.SourcesStated{Session: c.Session}
 	for _, source := range c.Sources {
-		imported, err := questionnaire.NewStated(source) // validates and converts the source
+		validatedSource, err := questionnaire.NewStated(source) // validates a consultation reported in minutes
 		if err != nil {
 			return nil, err
 		}
-		fact.Sources = append(fact.Sources, imported)
+		event.Sources = append(event.Sources, validatedSource)
 	}
 
-	return fact, nil
+	return event, nil
 }
 
-// evolveImportedSources replaces the questionnaires and focus groups that were imported from one session's minutes.
-// Those from other sessions stay in s.Stated.
+// evolveImportedSources replaces the questionnaires and focus groups that were imported from one session's minutes. The
+// code calls them "stated" sources, because the minutes state their results. Imports from other sessions are kept.
 func (s *State) evolveImportedSources(f decider.Fact) {
 	sessionID := f.Event.GetSourcesStated().Session
-	isFromSession := func(source questionnaire.Stated) bool { return source.In == sessionID }
-	fromOtherSessions := slices.DeleteFunc(slices.Clone(s.Stated), isFromSession)
-	newSources := questionnaire.FoldStated(f)
-	s.Stated = append(fromOtherSessions, newSources...)
+	// A Stated is a questionnaire or focus group imported from minutes. In is the session of those minutes.
+	isReplaced := func(source questionnaire.Stated) bool { return source.In == sessionID }
+	keptImports := slices.DeleteFunc(slices.Clone(s.Stated), isReplaced) // from other sessions' minutes
+	newImports := questionnaire.FoldStated(f)                            // the event's imported consultations
+	s.Stated = append(keptImports, newImports...)
 }
 
-// StatedSources returns the item's questionnaires and focus groups that were imported from minutes, without duplicates.
-// If the minutes of several sessions describe the same source, the version from preferredSession wins, or else the
-// latest version.
+// StatedSources returns the item's questionnaires and focus groups whose results are stated in imported minutes. Each
+// appears once. If the minutes of several sessions describe the same one, the version from preferredSession wins, or
+// else the latest version.
 func (s *State) StatedSources(preferredSession string) (sources []questionnaire.Stated) {
 	for _, candidate := range s.Stated {
-		i := slices.IndexFunc(sources, func(other questionnaire.Stated) bool {
-			return decision.SourceID(other.People) == decision.SourceID(candidate.People)
+		seenIndex := slices.IndexFunc(sources, func(other questionnaire.Stated) bool { // Stated: imported from minutes
+			return decision.SourceID(other.People) == decision.SourceID(candidate.People) // People holds the id
 		})
 		switch {
-		case i < 0:
+		case seenIndex < 0:
 			sources = append(sources, candidate)
 		case candidate.In == preferredSession: // In is the session whose minutes describe the source
-			sources[i] = candidate
-		case sources[i].In != preferredSession && !candidate.At.Before(sources[i].At):
-			sources[i] = candidate
+			sources[seenIndex] = candidate
+		case sources[seenIndex].In != preferredSession && !candidate.At.Before(sources[seenIndex].At):
+			sources[seenIndex] = candidate
 		}
 	}
 

@@ -9,73 +9,76 @@ import "slices"
 //	2. of these, those who have spoken least themselves;
 //	3. of these, the person who raised a hand first.
 
-// Heard holds the total speaking time and the head count of one constituency (stakeholder group) in a meeting.
+// Heard says how much one stakeholder group has been heard in a meeting: its total speaking time and its head count.
 type Heard struct {
 	// Seconds is the total speaking time of the constituency's members.
 	Seconds uint64
-	// People is the number of the constituency's members who are present.
+	// People is the head count by which the group's speaking time is divided: the number of its members present.
 	People int
 }
 
-// Spoken holds the speaking times in a session so far.
+// Spoken says how long each participant and each stakeholder group has spoken in a session so far.
 type Spoken struct {
-	// Perspective maps each participant to their constituency (stakeholder group), or to "" if they declared none.
+	// Perspective maps each participant id to the stakeholder group whose perspective they bring, such as service
+	// users. The value is "" if they declared no group.
 	Perspective map[string]string
 	// Seconds is the speaking time of each participant.
 	Seconds map[string]uint64
-	// Heard is the speaking time of each constituency, by constituency code.
+	// Heard says how much each stakeholder group has been heard (speaking time and head count), by the group's code.
 	Heard map[string]Heard
 }
 
-// Because is a code for the reason why a person is suggested as the next speaker. The API fixes its values.
+// Because is a reason code that explains why a person is suggested as the next speaker, for example "only_hand" if no
+// one else is waiting. The API fixes its values.
 type Because string
 
 const (
-	OnlyHand             Because = "only_hand"              // no one else is waiting to speak
-	PerspectiveHeardLess Because = "perspective_heard_less" // the person's constituency has spoken least
-	PersonHeardLess      Because = "person_heard_less"      // the person has spoken least
-	FirstToAsk           Because = "first_to_ask"           // the person raised a hand first
+	OnlyHand             Because = "only_hand"              // reason: no one else has raised a hand to speak
+	PerspectiveHeardLess Because = "perspective_heard_less" // reason: their stakeholder group spoke less than others
+	PersonHeardLess      Because = "person_heard_less"      // reason: the person spoke less than others who wait
+	FirstToAsk           Because = "first_to_ask"           // reason: the person was the first to ask to speak
 )
 
-// SuggestSpeaker returns the participant who should speak next, and the reason. hands lists the people who are waiting,
-// in the order in which they raised their hands. It returns empty values if hands is empty.
-func SuggestSpeaker(hands []string, spoken Spoken) (participant string, reason Because) {
-	switch len(hands) {
+// SuggestSpeaker returns the participant who should speak next, and the reason. It prefers the stakeholder group with
+// the least speaking time, then the person with the least. waiting lists the people who want to speak, in the order in
+// which they raised their hands. It returns empty values if no one is waiting.
+func SuggestSpeaker(waiting []string, spoken Spoken) (participant string, reason Because) {
+	switch len(waiting) {
 	case 0:
 		return "", ""
 	case 1:
-		return hands[0], OnlyHand
+		return waiting[0], OnlyHand
 	}
 
-	// Prefer the stakeholder group ("perspective") with the least speaking time, then the person with the least.
-	groupTime := func(person string) Heard { return spoken.Heard[spoken.Perspective[person]] }
-	groupSpokeLess := func(a, b string) bool { return groupTime(a).less(groupTime(b)) }
-	personSpokeLess := func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] }
-	fromQuietestGroups := minimalElements(hands, groupSpokeLess)
-	quietestPeople := minimalElements(fromQuietestGroups, personSpokeLess)
+	// Heard is a stakeholder group's speaking time. Perspective maps a person to their stakeholder group.
+	groupTimeOf := func(person string) Heard { return spoken.Heard[spoken.Perspective[person]] }
+	byGroupSpeakingTime := func(a, b string) bool { return groupTimeOf(a).less(groupTimeOf(b)) }
+	byOwnSpeakingTime := func(a, b string) bool { return spoken.Seconds[a] < spoken.Seconds[b] }
+	quietestGroupMembers := keepSmallest(waiting, byGroupSpeakingTime)      // the people whose group has spoken least
+	quietestPeople := keepSmallest(quietestGroupMembers, byOwnSpeakingTime) // of these, who has spoken least
 
 	switch { // the reason is the first step that narrowed the choice
-	case len(fromQuietestGroups) < len(hands):
+	case len(quietestGroupMembers) < len(waiting):
 		return quietestPeople[0], PerspectiveHeardLess
-	case len(quietestPeople) < len(fromQuietestGroups):
+	case len(quietestPeople) < len(quietestGroupMembers):
 		return quietestPeople[0], PersonHeardLess
 	}
 	return quietestPeople[0], FirstToAsk
 }
 
-// less reports whether h has less speaking time per person than other. It cross-multiplies to avoid fractions. A
-// constituency with no one present counts as one person.
+// less reports whether the stakeholder group h has been heard less than other, measured in speaking time per person. It
+// cross-multiplies to avoid fractions. A group with no one present counts as one person.
 func (h Heard) less(other Heard) bool {
 	return h.Seconds*uint64(max(other.People, 1)) < other.Seconds*uint64(max(h.People, 1))
 }
 
-// minimalElements returns the smallest elements according to less, including all ties, in their original order.
-func minimalElements(elements []string, less func(a, b string) bool) []string {
-	var minimal []string
+// keepSmallest returns the smallest elements according to less, including all ties, in their original order.
+func keepSmallest(elements []string, less func(a, b string) bool) []string {
+	var smallestElements []string
 	for _, element := range elements {
 		if !slices.ContainsFunc(elements, func(other string) bool { return less(other, element) }) {
-			minimal = append(minimal, element)
+			smallestElements = append(smallestElements, element)
 		}
 	}
-	return minimal
+	return smallestElements
 }

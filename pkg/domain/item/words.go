@@ -21,14 +21,14 @@ import (
 // An event that replaces or withdraws a text lists the text's encryption keys, which are then destroyed. The event log
 // still shows that there was an earlier text, but not its content.
 
-// editContribution handles the WordContribution command, which sets the text of a contribution or changes its kind.
-// c.By is the speaker, and c.EnteredBy the person who typed the text.
-func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Roll) (proto.Message, error) {
+// editContribution changes the text (wording) or the kind of a contribution to a discussion. c.By is the speaker, and
+// c.EnteredBy is the person who typed the text.
+func (s *State) editContribution(c *commandv1.WordContribution, lookUpMember decision.Roll) (proto.Message, error) {
 	contribution, err := s.contributionBy(c.Session, c.Number, c.By)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkEnrolled(roll, c.EnteredBy); err != nil {
+	if err := checkEnrolled(lookUpMember, c.EnteredBy); err != nil {
 		return nil, err
 	}
 
@@ -37,32 +37,34 @@ func (s *State) editContribution(c *commandv1.WordContribution, roll decision.Ro
 	isAmended := slices.ContainsFunc(s.ContributionsIn(c.Session), func(other Contribution) bool {
 		return other.Amends == c.Number
 	})
-	mustStayProposal := isAmended || contribution.Amends != 0 // only proposals can amend or be amended
+	// The contribution is amended by another one, or amends another one. Only proposals can do either.
+	isPartOfAmendment := isAmended || contribution.Amends != 0
 
-	// A person typing for the speaker may not restore a withdrawn text, or replace a text that someone else typed.
-	byTypist := c.EnteredBy != "" && c.EnteredBy != contribution.By
+	// Is the editor a typist rather than the speaker? A typist may not restore a withdrawn text, or replace a text that
+	// someone else typed.
+	typedForSpeaker := c.EnteredBy != "" && c.EnteredBy != contribution.By
 	wasTypedByOther := contribution.Text != nil && contribution.EnteredBy != c.EnteredBy
 	onlySpeakerMayEdit := contribution.Withdrawn || wasTypedByOther
 
 	switch {
-	case kind != kindProposal && mustStayProposal:
+	case kind != kindProposal && isPartOfAmendment:
 		return nil, decider.Refuse("item/amends-without-proposal")
 	case text == nil && c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_UNSPECIFIED:
-		return nil, decider.Refuse("item/nothing-said")
+		return nil, decider.Refuse("item/nothing-said") // the command sets neither a text nor a kind
 	case text == nil && kind == contribution.Kind:
 		return nil, nil // the contribution has this kind already
-	case text != nil && byTypist && onlySpeakerMayEdit:
+	case text != nil && typedForSpeaker && onlySpeakerMayEdit:
 		return nil, decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(c.Number)))
 	}
 
-	fact := &eventv1.ContributionWorded{
+	editEvent := &eventv1.ContributionWorded{ // records the contribution's new wording or kind
 		Session: c.Session, Number: c.Number, Kind: kind, Text: text, EnteredBy: c.EnteredBy,
 	}
 	if text != nil {
-		fact.DestroyedKeys = decider.Keys(contribution.Text)
+		editEvent.DestroyedKeys = decider.Keys(contribution.Text)
 	}
 
-	return fact, nil
+	return editEvent, nil
 }
 
 // withdrawContribution handles the WithdrawContribution command: a speaker has the text of their own contribution
@@ -136,19 +138,19 @@ func (s *State) contributionBy(session string, number uint32, speakerID string) 
 // may replace only texts that they spoke or typed.
 func (s *State) checkReplaceable(session string, actor *eventv1.Actor) error {
 	for _, contribution := range s.ContributionsIn(session) {
-		var replaceable bool
+		var actorMayReplace bool
 		switch actor.GetCapacity() {
 		case eventv1.Capacity_CAPACITY_OPERATOR:
-			replaceable = true
+			actorMayReplace = true
 		case eventv1.Capacity_CAPACITY_PARTICIPANT, eventv1.Capacity_CAPACITY_FACILITATOR:
-			spokeOrTyped := contribution.By == actor.Participant || contribution.EnteredBy == actor.Participant
-			isOwn := actor.Participant != "" && spokeOrTyped
-			replaceable = contribution.Text == nil || isOwn
+			actorIsAuthor := contribution.By == actor.Participant || contribution.EnteredBy == actor.Participant
+			isActorsText := actor.Participant != "" && actorIsAuthor
+			actorMayReplace = contribution.Text == nil || isActorsText
 		default: // for example an import
-			typedBySpeaker := contribution.OwnHand
-			replaceable = !typedBySpeaker
+			typedBySpeaker := contribution.OwnHand // OwnHand: written personally, not by a typist
+			actorMayReplace = !typedBySpeaker
 		}
-		if !replaceable {
+		if !actorMayReplace {
 			return decider.Refuse("item/words-of-speaker", "number", strconv.Itoa(int(contribution.Number)))
 		}
 	}
@@ -173,8 +175,8 @@ func (s *State) findExisting(c *eventv1.ContributionRecorded) *Contribution {
 	return nil
 }
 
-// withHistoryOf returns c with the history of the contribution that it replaces: its number of corrections, and whether
-// it was withdrawn or hidden. previous may be nil.
+// withHistoryOf returns c with the status of the contribution that c replaces. It copies the number of corrections, and
+// whether the text was withdrawn, erased (Forgotten) or hidden. previous may be nil.
 func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 	if previous == nil {
 		return c
@@ -182,14 +184,15 @@ func (c Contribution) withHistoryOf(previous *Contribution) Contribution {
 	c.Corrections, c.CorrectedAt = previous.Corrections, previous.CorrectedAt
 
 	hasText := c.Text != nil
-	c.Withdrawn = previous.Withdrawn && !hasText // a new text ends a withdrawal
-	c.Forgotten = previous.Forgotten && !hasText // a new text ends an erasure
-	c.Hidden = previous.Hidden && hasText        // only a text can be hidden
-	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason
+	c.Withdrawn = previous.Withdrawn && !hasText                // a new text ends a withdrawal
+	c.Forgotten = previous.Forgotten && !hasText                // a new text ends an erasure
+	c.Hidden = previous.Hidden && hasText                       // only a text can be hidden
+	c.Words.Hidden, c.Reason = previous.Hidden, previous.Reason // the encrypted text has its own Hidden flag
 	return c
 }
 
-// removeText clears the contribution's text and marks it as withdrawn. The speaker and the duration are kept.
+// removeText clears the contribution's text and the id of its typist, and marks it as withdrawn. The speaker, the
+// duration, the count of corrections and the time of the last change of kind (SortedAt, SortedSeq) are kept.
 func (c *Contribution) removeText() {
 	recorded := proto.CloneOf(c.ContributionRecorded) // clones of the state share the embedded event
 	recorded.Text, recorded.EnteredBy = nil, ""
