@@ -52,10 +52,10 @@ func (s *State) evolveProgress(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_CurrentItemSet:
 		s.CurrentItem = e.CurrentItemSet.Item
-		s.Unclear, s.Circle = 0, nil // clear the "unclear" signals and the round of turns
+		s.Unclear, s.Circle = 0, nil // reset the count of "this is unclear" signals, and end the round of speakers
 		_, wasDiscussedBefore := s.ReachedAt(s.CurrentItem)
 		if s.CurrentItem != "" && !wasDiscussedBefore {
-			s.Reached = append(s.Reached, Reached{Item: s.CurrentItem, At: at})
+			s.Reached = append(s.Reached, Reached{Item: s.CurrentItem, At: at}) // the items discussed so far
 		}
 		s.endActivities(at, ActivityUnclear, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut)
 	case *eventv1.Event_SessionPaused:
@@ -64,9 +64,9 @@ func (s *State) evolveProgress(f decider.Fact) {
 	case *eventv1.Event_SessionResumed:
 		s.Paused, s.ResumedAt = false, at
 		s.endActivities(at, ActivityBreak)
-	case *eventv1.Event_MinutesApproved:
+	case *eventv1.Event_MinutesApproved: // by one attendee
 		s.storeApproval(e.MinutesApproved.Participant, f.Seq)
-	case *eventv1.Event_MinutesAdopted:
+	case *eventv1.Event_MinutesAdopted: // by the group as a whole
 		s.Adoption = Adoption{At: e.MinutesAdopted.ApprovedAt.AsTime(), BySession: e.MinutesAdopted.InSession}
 	case *eventv1.Event_VoteBegun:
 		s.Votes = append(s.Votes, e.VoteBegun.Decision)
@@ -93,17 +93,17 @@ func (s *State) setItemAndPauseIfValid(item string, paused bool) {
 	}
 }
 
-// Reached records when a meeting first began to discuss an agenda item.
+// Reached records the moment at which a meeting reached an agenda item, that is, first began to discuss it.
 type Reached struct {
-	Item string
-	At   time.Time
+	Item string    // the id of the agenda item that the meeting began to discuss
+	At   time.Time // when the discussion of the agenda item began
 }
 
 // ReachedAt returns when the meeting first began to discuss an agenda item. ok is false if it has not reached the item.
 func (s *State) ReachedAt(item string) (at time.Time, ok bool) {
-	i := slices.IndexFunc(s.Reached, func(r Reached) bool { return r.Item == item })
-	if i < 0 {
+	discussedIndex := slices.IndexFunc(s.Reached, func(r Reached) bool { return r.Item == item })
+	if discussedIndex < 0 {
 		return time.Time{}, false
 	}
-	return s.Reached[i].At, true
+	return s.Reached[discussedIndex].At, true
 }

@@ -82,10 +82,11 @@ func (s *State) requireNotOver() error {
 // HasEnded reports whether the session was closed or called off.
 func (s *State) HasEnded() bool { return s.Phase == Closed || s.Phase == CalledOff }
 
-// Meeting returns what a vote needs to know about this session to accept a command: whether the session is over.
+// Meeting returns this session (meeting) in the form that package decision uses. It only says whether it has ended.
 func (s *State) Meeting() decision.Meeting { return decision.Meeting{Over: s.HasEnded()} }
 
-// Forgotten reports whether a meeting is overdue: its planned end is long past, but no one opened or closed it.
+// Forgotten reports whether the facilitators seem to have forgotten the meeting. That is the case if its planned end is
+// long past, but the meeting was never opened or is still open.
 func (s *State) Forgotten(now time.Time) bool {
 	var start time.Time
 	switch s.Phase {

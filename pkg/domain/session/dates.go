@@ -24,8 +24,8 @@ import (
 // The gateway links each answer to the device on which it was given; see services/gateway/site/meeting.
 
 const (
-	// maxDates and minDates limit the number of dates in a date poll. They equal the limits for the options of a
-	// decision.
+	// maxDates and minDates are the most and the fewest dates that a date poll may propose. They reuse the limits on
+	// the number of options in a vote.
 	maxDates, minDates = options.Most, options.Fewest
 	// maxDatesAnswers is the maximum number of answers in a date poll, so that misuse of its link cannot flood the
 	// event log.
@@ -38,7 +38,7 @@ const (
 type Dates struct {
 	// Days lists the proposed dates in chronological order.
 	Days []Day
-	// Link is the encrypted secret in the link through which people answer.
+	// Link is the secret token in the URL at which people answer the date poll. It is stored as an encrypted text.
 	Link decider.Words
 	// Answers lists the answers in the order in which people first gave them.
 	Answers []DatesAnswer
@@ -58,50 +58,51 @@ type Day struct {
 
 // DatesAnswer is a person's latest answer in a date poll.
 type DatesAnswer struct {
-	// Answer is the id of the answer. It stays the same when the person changes their answer.
+	// Answer is not the content but the id of this answer to the poll. The id stays when the person changes the answer.
 	Answer string
 	Name   decider.Words
-	// Can lists the proposed dates on which the person can come.
+	// Can lists the proposed dates to which the person answered "I can come".
 	Can []time.Time
 	Seq uint64
 	// MergedInto is the id of another answer by the same person, or empty. Merged answers count as one.
 	MergedInto string
 }
 
-// LatestAnswers returns each person's latest answer to the date poll. Answers that were merged count as one person's.
-// canonicalID maps a duplicate participant id to the id that the person keeps.
+// LatestAnswers returns each person's latest answer to the date poll. One person can have several answers for two
+// reasons. Their answers may have been merged as duplicates, or they may have two participant ids. canonicalID maps a
+// duplicate participant id to the id that the person keeps.
 func (d *Dates) LatestAnswers(canonicalID func(participant string) string) []DatesAnswer {
-	var latest []DatesAnswer
+	var latestPerPerson []DatesAnswer
 	indexByPerson := map[string]int{}
 	for _, answer := range d.Answers {
-		chain := d.mergeChain(answer)
-		personID := canonicalID(chain[len(chain)-1]) // the end of the chain of merged answers identifies the person
+		mergedIDs := d.mergedAnswerIDs(answer)
+		personID := canonicalID(mergedIDs[len(mergedIDs)-1]) // the last merged answer identifies the person
 		i, isSeen := indexByPerson[personID]
 		switch {
 		case !isSeen:
-			indexByPerson[personID] = len(latest)
-			latest = append(latest, answer)
-		case answer.Seq > latest[i].Seq:
-			latest[i] = answer
+			indexByPerson[personID] = len(latestPerPerson)
+			latestPerPerson = append(latestPerPerson, answer)
+		case answer.Seq > latestPerPerson[i].Seq:
+			latestPerPerson[i] = answer
 		}
 	}
 
-	return latest
+	return latestPerPerson
 }
 
-// mergeChain follows the merges of duplicate answers in the date poll. If answer A was merged into B, and B into C, it
-// returns the ids A, B, C. It stops at a cycle, and before an answer that was withdrawn.
-func (d *Dates) mergeChain(answer DatesAnswer) []string {
-	chain := []string{answer.Answer}
-	for answer.MergedInto != "" && !slices.Contains(chain, answer.MergedInto) {
-		i := d.answerIndex(answer.MergedInto)
-		if i < 0 {
+// mergedAnswerIDs follows the merges of duplicate answers in the date poll. If answer A was merged into B, and B into
+// C, it returns the ids A, B, C. It stops at a cycle, and before an answer that was withdrawn.
+func (d *Dates) mergedAnswerIDs(answer DatesAnswer) []string {
+	answerIDs := []string{answer.Answer} // the field Answer is the answer's id
+	for answer.MergedInto != "" && !slices.Contains(answerIDs, answer.MergedInto) {
+		mergeTargetIndex := d.answerIndex(answer.MergedInto)
+		if mergeTargetIndex < 0 {
 			break
 		}
-		answer = d.Answers[i]
-		chain = append(chain, answer.Answer)
+		answer = d.Answers[mergeTargetIndex]
+		answerIDs = append(answerIDs, answer.Answer)
 	}
-	return chain
+	return answerIDs
 }
 
 // DatesOpen reports whether the meeting has a date poll that accepts answers.
@@ -135,9 +136,9 @@ func (s *State) requireDatePoll() error {
 	return nil
 }
 
-// takeBackDatesAnswer handles the TakeBackDatesAnswer command, which withdraws an answer from the date poll and
-// destroys its author's name.
-func (s *State) takeBackDatesAnswer(c *commandv1.TakeBackDatesAnswer) (proto.Message, error) {
+// withdrawPollAnswer removes a person's answer from the poll for a meeting's date. The event lists the encryption key
+// of the person's name, so that the key is destroyed and the name becomes unreadable.
+func (s *State) withdrawPollAnswer(c *commandv1.TakeBackDatesAnswer) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
 	}
@@ -175,12 +176,12 @@ func (s *State) endDates() (proto.Message, error) {
 		return nil, err
 	}
 
-	fact := &eventv1.DatesEnded{}
+	pollEndedEvent := &eventv1.DatesEnded{} // ends the poll for the meeting's date
 	for _, answer := range s.Dates.Answers {
-		fact.DestroyedKeys = append(fact.DestroyedKeys, decider.Keys(answer.Name.Sealed)...)
+		pollEndedEvent.DestroyedKeys = append(pollEndedEvent.DestroyedKeys, decider.Keys(answer.Name.Sealed)...)
 	}
 
-	return fact, nil
+	return pollEndedEvent, nil
 }
 
 // mergeDatesAnswers handles the MergeDatesAnswers command, which marks two answers in the date poll (c.Answer and
@@ -197,7 +198,7 @@ func (s *State) mergeDatesAnswers(c *commandv1.MergeDatesAnswers) (proto.Message
 		return nil, decider.Refuse("session/dates-changed")
 	case c.Into == s.Dates.Answers[answerIndex].MergedInto:
 		return nil, nil
-	case intoIndex >= 0 && slices.Contains(s.Dates.mergeChain(s.Dates.Answers[intoIndex]), c.Answer):
+	case intoIndex >= 0 && slices.Contains(s.Dates.mergedAnswerIDs(s.Dates.Answers[intoIndex]), c.Answer):
 		return nil, nil // already merged in the other direction; this would close a cycle
 	}
 
@@ -251,8 +252,8 @@ func (s *State) askDates(c *commandv1.AskDates, now time.Time) (proto.Message, e
 	return fact, nil
 }
 
-// answerDates handles the AnswerDates command: a person lists the proposed dates on which they can come. The list
-// replaces their earlier answer, if any.
+// answerDates records a person's answer to the poll for a meeting's date. c.Can lists the proposed dates on which the
+// person can come. c.Answer is the id of the answer; an earlier answer with that id is replaced.
 func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 	if err := s.requireDatePoll(); err != nil {
 		return nil, err
@@ -261,32 +262,32 @@ func (s *State) answerDates(c *commandv1.AnswerDates) (proto.Message, error) {
 		return nil, decider.Refuse("session/dates-over")
 	}
 
-	fact := &eventv1.DatesAnswered{Answer: c.Answer}
+	event := &eventv1.DatesAnswered{Answer: c.Answer}
 	for _, start := range distinctTimes(c.Can) { // the dates on which the person can come
 		if s.Dates.dayIndex(start) < 0 {
 			return nil, decider.Refuse("session/dates-changed")
 		}
-		fact.Can = append(fact.Can, timestamppb.New(start))
+		event.Can = append(event.Can, timestamppb.New(start))
 	}
 
 	switch {
 	case c.Answer == "" || len(c.Answer) > maxAnswerIDBytes:
 		return nil, decider.Refuse("command/malformed") // the gateway generates the id
 	case s.Dates.answerIndex(c.Answer) >= 0:
-		return fact, nil // a changed answer needs no name, because the first answer had it
+		return event, nil // a changed answer needs no name, because the first answer had it
 	case c.Name.GetSealed() == nil:
 		return nil, decider.Refuse("session/dates-without-name")
 	case len(s.Dates.Answers) >= maxDatesAnswers:
 		return nil, decider.Refuse("session/dates-too-many", "most", strconv.Itoa(maxDatesAnswers))
 	}
 
-	fact.Name = c.Name.GetSealed()
-	return fact, nil
+	event.Name = c.Name.GetSealed()
+	return event, nil
 }
 
-// editDates returns the date poll for modification. It first replaces s.Dates with a copy, because other goroutines may
-// be reading the previous state.
-func (s *State) editDates() *Dates {
+// datePollForUpdate returns the date poll for modification. It first replaces s.Dates with a copy, because other
+// goroutines may be reading the previous state.
+func (s *State) datePollForUpdate() *Dates {
 	var dates Dates
 	if s.Dates != nil {
 		dates = *s.Dates
@@ -300,28 +301,28 @@ func (s *State) editDates() *Dates {
 func (s *State) evolveDates(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_DatesAsked:
-		s.editDates().evolveAsked(e.DatesAsked, f)
+		s.datePollForUpdate().applyProposedDates(e.DatesAsked, f)
 	case *eventv1.Event_DatesAnswered:
-		s.editDates().evolveAnswered(e.DatesAnswered, f)
+		s.datePollForUpdate().applyAnswer(e.DatesAnswered, f)
 	case *eventv1.Event_DatesAnswerTakenBack:
-		dates := s.editDates()
+		poll := s.datePollForUpdate()
 		id := e.DatesAnswerTakenBack.Answer
-		dates.Answers = slices.DeleteFunc(dates.Answers, func(a DatesAnswer) bool { return a.Answer == id })
+		poll.Answers = slices.DeleteFunc(poll.Answers, func(a DatesAnswer) bool { return a.Answer == id })
 	case *eventv1.Event_DatesAnswerMerged:
-		dates := s.editDates()
-		if i := dates.answerIndex(e.DatesAnswerMerged.Answer); i >= 0 {
-			dates.Answers[i].MergedInto = e.DatesAnswerMerged.Into
+		poll := s.datePollForUpdate()
+		if i := poll.answerIndex(e.DatesAnswerMerged.Answer); i >= 0 {
+			poll.Answers[i].MergedInto = e.DatesAnswerMerged.Into
 		}
 	case *eventv1.Event_DateChosen:
 		s.reschedule(timeOrZero(e.DateChosen.StartsAt))
-		s.editDates().Chosen = s.StartsAt
+		s.datePollForUpdate().Chosen = s.StartsAt
 	case *eventv1.Event_DatesEnded:
-		s.Dates = &Dates{Link: s.editDates().Link, Ended: true} // discard the dates and answers
+		s.Dates = &Dates{Link: s.datePollForUpdate().Link, Ended: true} // discard the dates and answers
 	}
 }
 
-// evolveAsked replaces the proposed dates and reopens the date poll.
-func (d *Dates) evolveAsked(e *eventv1.DatesAsked, f decider.Fact) {
+// applyProposedDates replaces the dates that the poll proposes for a meeting, and reopens the poll.
+func (d *Dates) applyProposedDates(e *eventv1.DatesAsked, f decider.Fact) {
 	var days []Day
 	for _, start := range e.StartsAt {
 		day := Day{StartsAt: timeOrZero(start), Seq: f.Seq}
@@ -334,12 +335,13 @@ func (d *Dates) evolveAsked(e *eventv1.DatesAsked, f decider.Fact) {
 	d.Days = days
 	d.Chosen, d.Ended = time.Time{}, false
 	if e.Link != nil {
-		d.Link = f.Words("link", e.Link)
+		d.Link = f.Words("link", e.Link) // the encrypted secret in the poll's URL
 	}
 }
 
-// evolveAnswered stores a person's answer to the date poll. A changed answer replaces the dates but keeps the name.
-func (d *Dates) evolveAnswered(e *eventv1.DatesAnswered, f decider.Fact) {
+// applyAnswer stores a person's answer to the date poll. e.Answer is the answer's id. A changed answer replaces the
+// dates but keeps the person's encrypted name.
+func (d *Dates) applyAnswer(e *eventv1.DatesAnswered, f decider.Fact) {
 	answer := DatesAnswer{Answer: e.Answer, Name: f.Words("name", e.Name), Seq: f.Seq}
 	for _, start := range e.Can { // the dates on which the person can come
 		answer.Can = append(answer.Can, timeOrZero(start))

@@ -21,7 +21,7 @@ import (
 // that were already approved then need a new approval.
 
 const (
-	// DocumentBytesMost is the maximum size of an uploaded document, in bytes. 8 MiB holds a scanned report of about
+	// DocumentBytesMost is the most bytes that an uploaded document may have. 8 MiB holds a scanned report of about
 	// thirty pages. Clients scale pictures down before they upload them.
 	DocumentBytesMost = 8 << 20
 	// maxDocuments is the maximum number of documents in a meeting, not counting withdrawn ones.
@@ -75,8 +75,8 @@ func (s *State) hideDocument(c *commandv1.HideDocument) (proto.Message, error) {
 	return &eventv1.DocumentHidden{Number: c.Number, Reason: c.Reason.GetSealed(), Shown: c.Show}, nil
 }
 
-// forgetDocument handles the ForgetDocument command, which destroys a document that shows or names a person. The
-// command must give a reason. It returns no event if the document is already destroyed (withdrawn).
+// forgetDocument erases an uploaded document for privacy, for example a photo on which a person can be recognized. The
+// command must give a reason. It returns no event if the content is already erased, which Withdrawn indicates.
 func (s *State) forgetDocument(c *commandv1.ForgetDocument) (proto.Message, error) {
 	document, err := s.document(c.Number)
 	if err != nil || document.Withdrawn {
@@ -108,8 +108,8 @@ func (s *State) withdrawDocument(c *commandv1.WithdrawDocument, actor *eventv1.A
 func (d Document) keys() [][]byte { return decider.Keys(d.Title.Sealed, d.Key.Sealed) }
 
 // addDocument handles the AddDocument command, which attaches an uploaded file to the meeting.
-func (s *State) addDocument(c *commandv1.AddDocument, roll decision.Roll) (proto.Message, error) {
-	if _, enrolled := roll(c.By); c.By != "" && !enrolled {
+func (s *State) addDocument(c *commandv1.AddDocument, lookUpMember decision.Roll) (proto.Message, error) {
+	if _, enrolled := lookUpMember(c.By); c.By != "" && !enrolled {
 		return nil, decider.Refuse("session/not-enrolled", "participant", c.By)
 	}
 
@@ -121,7 +121,7 @@ func (s *State) addDocument(c *commandv1.AddDocument, roll decision.Roll) (proto
 	}
 
 	isIncomplete := c.File == "" || c.Key.GetSealed() == nil || c.Kind == eventv1.DocumentKind_DOCUMENT_KIND_UNSPECIFIED
-	hasInvalidSize := c.Bytes == 0 || c.Bytes > DocumentBytesMost
+	hasInvalidSize := c.Bytes == 0 || c.Bytes > DocumentBytesMost // DocumentBytesMost is the maximum size
 	switch {
 	case c.Title.GetSealed() == nil:
 		return nil, decider.Refuse("session/document-without-title")

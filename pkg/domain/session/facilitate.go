@@ -16,9 +16,9 @@ import (
 // unclear, silent writing, rounds in which each person speaks once, a show of thumbs, breaks, and asking one's tutor
 // (support person) for help. None of them is a vote, and none gives anyone a role by itself.
 
-// Circle is a round in progress, in which each person present gets one turn to speak.
+// Circle is a round of speaking turns in progress: the meeting goes around the circle, and each person speaks once.
 type Circle struct {
-	// Form is the kind of round, such as an opening or a closing round.
+	// Form is the type of this round of speaking turns, such as the check-in that opens a meeting.
 	Form eventv1.CircleForm
 	// Item is the id of the agenda item under discussion, if any.
 	Item string
@@ -26,7 +26,7 @@ type Circle struct {
 	Next []string
 	// Heard lists the people who have had their turn.
 	Heard []string
-	// Spoke and Passed count the people who used their turn and who declined it.
+	// Spoke and Passed count the people who spoke and who declined to speak in this round of turns.
 	Spoke, Passed uint32
 }
 
@@ -38,8 +38,9 @@ type Activity struct {
 	Kind, Item string
 	// At is when the activity began. Until is when it ended, or zero while it lasts.
 	At, Until time.Time
-	// Spoke and Passed count the people who spoke and who passed in a round. Notes counts the notes of a silent
-	// writing. Up, Between and Down count the thumbs up, sideways and down in a show of thumbs.
+	// Spoke and Passed count the people who spoke and who declined to speak in a round of turns. Notes counts the notes
+	// from an exercise in which everyone writes silently. Up, Between and Down are the result of an informal poll by
+	// thumbs, where Between is a thumb held sideways.
 	Spoke, Passed, Notes, Up, Between, Down uint32
 }
 
@@ -69,9 +70,9 @@ func (s *State) signalUnclear() (proto.Message, error) {
 	return &eventv1.ClarityAsked{Item: s.CurrentItem}, nil
 }
 
-// markExplained handles the GiveClarity command: the facilitator has explained the current agenda item, which clears
-// the participants' "I do not understand" signals. It returns no event if there are no signals.
-func (s *State) markExplained() (proto.Message, error) {
+// clearUnclearSignals returns the event that clears the participants' "this is unclear" signals, after the facilitator
+// has clarified the current agenda item. It returns no event if there are no signals (s.Unclear counts them).
+func (s *State) clearUnclearSignals() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil || s.Unclear == 0 {
 		return nil, err
 	}
@@ -84,19 +85,21 @@ func (s *State) beginCircle(c *commandv1.BeginCircle) (proto.Message, error) {
 		return nil, err
 	}
 
-	speakers := s.presentPeople()
-	if len(speakers) == 0 {
+	speakingOrder := s.presentPeople() // everyone present gets a turn
+	if len(speakingOrder) == 0 {
 		return nil, decider.Refuse("session/nobody-here")
 	}
 
 	// Every second round starts with the remote participants and runs in reverse order of arrival, so that the same
 	// people are not always last.
 	if earlierRounds := s.Circles; earlierRounds%2 == 1 {
-		slices.Reverse(speakers)
-		slices.SortStableFunc(speakers, func(a, b string) int { return s.remoteFirstRank(a) - s.remoteFirstRank(b) })
+		slices.Reverse(speakingOrder)
+		slices.SortStableFunc(speakingOrder, func(a, b string) int {
+			return s.remoteFirstRank(a) - s.remoteFirstRank(b)
+		})
 	}
 
-	return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.Form, Participants: speakers}, nil
+	return &eventv1.CircleBegun{Item: s.CurrentItem, Form: c.Form, Participants: speakingOrder}, nil
 }
 
 // answerCircle handles the AnswerCircle command: a person spoke or passed in the current round of speaking turns (the
@@ -122,9 +125,10 @@ func (s *State) beginWriting() (proto.Message, error) {
 	return &eventv1.WritingBegun{Item: s.CurrentItem}, nil
 }
 
-// writeNote handles the WriteNote command, which counts one note in a phase of silent writing. It returns no event if
-// no such phase is running, or if there are already as many notes as people present.
-func (s *State) writeNote() (proto.Message, error) {
+// countSilentNote returns the event that counts one note, during an exercise in which each person silently writes a
+// note. Authors and texts are not recorded, so the count is simply capped at the number of people present. It returns
+// no event at that cap, or if no such exercise is running.
+func (s *State) countSilentNote() (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
 	}
@@ -149,9 +153,9 @@ func (s *State) setHelpRequest(c *commandv1.CallTutor) (proto.Message, error) {
 		return nil, err
 	}
 
-	wantsHelp := !c.Over // Over is true to end the request
-	hasOpenRequest := slices.Contains(s.Calls, c.Participant)
-	if wantsHelp == hasOpenRequest {
+	wantsHelp := !c.Over                                       // c.Over means "my call for help is over"
+	hasAskedForHelp := slices.Contains(s.Calls, c.Participant) // Calls lists who is calling for help
+	if wantsHelp == hasAskedForHelp {
 		return nil, nil
 	}
 	if wantsHelp && !s.isPresent(c.Participant) {
@@ -160,13 +164,13 @@ func (s *State) setHelpRequest(c *commandv1.CallTutor) (proto.Message, error) {
 	return &eventv1.TutorCalled{Participant: c.Participant, Over: c.Over}, nil
 }
 
-// recordThumbs handles the TakeTemperature command, which records an informal show of thumbs: how many people pointed
-// up, sideways (Between) and down.
+// recordThumbs records an informal poll by thumbs, which "takes the temperature" of a meeting. The command counts the
+// thumbs that point up, sideways (c.Between) and down.
 func (s *State) recordThumbs(c *commandv1.TakeTemperature) (proto.Message, error) {
 	if err := s.RequireOpen(); err != nil {
 		return nil, err
 	}
-	totalThumbs := uint64(c.Up) + uint64(c.Between) + uint64(c.Down)
+	totalThumbs := uint64(c.Up) + uint64(c.Between) + uint64(c.Down) // Between: thumbs held sideways
 	if totalThumbs == 0 || totalThumbs > maxThumbs {
 		return nil, decider.Refuse("session/thumbs")
 	}
@@ -176,7 +180,7 @@ func (s *State) recordThumbs(c *commandv1.TakeTemperature) (proto.Message, error
 // remoteFirstRank returns 0 for a participant who takes part remotely and 1 for everyone else, so that sorting by it
 // puts remote participants first.
 func (s *State) remoteFirstRank(participant string) int {
-	if i := s.seatIndex(participant); i >= 0 && s.Seats[i].Elsewhere {
+	if i := s.attendeeIndex(participant); i >= 0 && s.Seats[i].Elsewhere {
 		return 0
 	}
 	return 1
@@ -195,12 +199,12 @@ func (s *State) currentActivity(kind string) *Activity {
 	return nil
 }
 
-// beginActivity records the start of a facilitated activity, such as a round of turns or a break.
+// beginActivity records the start of an activity, such as a round of turns or a break. s.Forms is the activity list.
 func (s *State) beginActivity(kind, item string, at time.Time) {
 	s.Forms = append(s.Forms, Activity{Kind: kind, Item: item, At: at})
 }
 
-// endActivities marks all running facilitated activities of the given kinds, such as breaks, as ended.
+// endActivities ends all running activities of the given kinds, such as breaks. s.Forms is the activity list.
 func (s *State) endActivities(at time.Time, kinds ...string) {
 	for i, activity := range s.Forms {
 		if activity.Until.IsZero() && slices.Contains(kinds, activity.Kind) {
@@ -220,7 +224,8 @@ func (s *State) presentPeople() []string {
 	return people
 }
 
-// evolveFacilitation folds the events of group activities, such as rounds and silent writing, and ignores the rest.
+// evolveFacilitation folds the events of a meeting's group activities, and ignores other events. s.Forms lists the
+// activities, s.Circle is the current round of speaking turns, and s.Calls lists the people who ask for help.
 func (s *State) evolveFacilitation(f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
@@ -243,27 +248,27 @@ func (s *State) evolveFacilitation(f decider.Fact) {
 		if !e.TutorCalled.Over {
 			s.Calls = append(s.Calls, e.TutorCalled.Participant)
 		}
-	case *eventv1.Event_CircleBegun: // a round of speaking turns
-		begun := e.CircleBegun
+	case *eventv1.Event_CircleBegun:
+		newRound := e.CircleBegun // a "circle" is a round in which each person speaks once
 		s.endActivities(at, ActivityWriting, ActivityRound, ActivityCheckIn, ActivityCheckOut)
-		kind := cmp.Or(activityKindByRound[begun.Form], ActivityRound)
-		s.beginActivity(kind, begun.Item, at)
-		s.Circle = &Circle{Form: begun.Form, Item: begun.Item, Next: slices.Clone(begun.Participants)}
+		kind := cmp.Or(activityKindByRoundType[newRound.Form], ActivityRound)
+		s.beginActivity(kind, newRound.Item, at)
+		s.Circle = &Circle{Form: newRound.Form, Item: newRound.Item, Next: slices.Clone(newRound.Participants)}
 		s.Circles++
 	case *eventv1.Event_CircleAnswered:
 		s.evolveCircleAnswered(e.CircleAnswered, at)
 	case *eventv1.Event_TemperatureTaken:
-		thumbs := e.TemperatureTaken
+		thumbsPoll := e.TemperatureTaken // an informal poll by thumbs, to "take the temperature" of the meeting
 		s.Forms = append(s.Forms, Activity{
-			Kind: ActivityThumbs, Item: thumbs.Item, At: at, Until: at, Up: thumbs.Up, Between: thumbs.Between,
-			Down: thumbs.Down,
+			Kind: ActivityThumbs, Item: thumbsPoll.Item, At: at, Until: at,
+			Up: thumbsPoll.Up, Between: thumbsPoll.Between, Down: thumbsPoll.Down,
 		})
 	}
 }
 
-// activityKindByRound gives the Activity.Kind of a meeting's opening and closing rounds of speaking turns. All other
-// rounds have the kind ActivityRound.
-var activityKindByRound = map[eventv1.CircleForm]string{
+// activityKindByRoundType maps the type of a speaking round (its CircleForm) to an Activity.Kind. It lists only the
+// check-in and the check-out of a meeting. All other rounds have the kind ActivityRound.
+var activityKindByRoundType = map[eventv1.CircleForm]string{
 	eventv1.CircleForm_CIRCLE_FORM_CHECK_IN:  ActivityCheckIn,
 	eventv1.CircleForm_CIRCLE_FORM_CHECK_OUT: ActivityCheckOut,
 }
@@ -296,7 +301,7 @@ func (s *State) mustJoinRound(seat *eventv1.ParticipantSeated) bool {
 		return false
 	}
 
-	hadTurn := slices.Contains(s.Circle.Heard, seat.Participant)
+	hadTurn := slices.Contains(s.Circle.Heard, seat.Participant) // Heard lists who has had their turn in this round
 	return !hadTurn && !s.Circle.awaits(seat.Participant)
 }
 
@@ -307,14 +312,14 @@ func (s *State) removeFromCircle(participant string) *Circle {
 		return nil
 	}
 
-	circle := *s.Circle // copy: clones of the state share the round
-	circle.Next = withoutParticipant(circle.Next, participant)
-	s.Circle = &circle
-	if len(circle.Next) == 0 {
+	round := *s.Circle // copy the round of speaking turns, because clones of the state share it
+	round.Next = withoutParticipant(round.Next, participant)
+	s.Circle = &round
+	if len(round.Next) == 0 {
 		s.Circle = nil // the round is over, but the caller still gets its final state
 	}
 
-	return &circle
+	return &round
 }
 
 func withoutParticipant(people []string, participant string) []string {

@@ -24,11 +24,11 @@ import (
 // support one candidate, and a candidate needs at least one other supporter. The gateway checks that the facilitators
 // are really absent, because only it sees their devices. A facilitator can take the lead back at any time.
 
-// Ask is a participant's open request to lead the meeting.
+// Ask records that a participant has asked to lead the meeting. The people present have not yet elected them.
 type Ask struct {
-	Participant string
-	// Among lists the people who may vote on the request, and Agreed those who support it. The candidate is in both
-	// lists.
+	Participant string // the candidate, who asked to lead the meeting
+	// Among lists the people among whom the election of a meeting leader is held: the eligible voters. Agreed lists the
+	// voters who support this candidate. The candidate is in both lists.
 	Among, Agreed []string
 }
 
@@ -37,7 +37,8 @@ type LeadChange struct {
 	// Participant is the new leader, or empty if the lead returned to the facilitators.
 	Participant string
 	At          time.Time
-	// Agreed is the number of supporters, out of Present voters. Both are 0 if the lead was handed over without a vote.
+	// Agreed is how many voters agreed to the new meeting leader, and Present is how many voters were present. Both are
+	// 0 if the leader was appointed without a vote.
 	Agreed, Present uint32
 	// Seq is the log sequence of the commit that changed the leader.
 	Seq uint64
@@ -46,46 +47,48 @@ type LeadChange struct {
 // minSupporters is the minimum number of supporters that a candidate needs to lead a meeting, including the candidate.
 const minSupporters = 2
 
-// CountLeadSupport tallies the support for a participant's request to lead the meeting. It returns the eligible voters
-// who are still present, those of them who support the request, and the number of supporters needed.
+// CountLeadSupport tallies the support for a participant's request to lead the meeting. request.Among lists the
+// eligible voters, and request.Agreed the supporters. The function returns both lists without the people who have left,
+// and the number of supporters needed.
 func (s *State) CountLeadSupport(request Ask) (present, agreed []string, needed int) {
-	eligibleVoters := slices.Clone(request.Among)
+	eligibleVoters := slices.Clone(request.Among) // Among lists the people who may vote on the request
 	present = slices.DeleteFunc(eligibleVoters, func(p string) bool { return !s.isPresent(p) })
 	agreed = slices.DeleteFunc(slices.Clone(request.Agreed), func(p string) bool { return !slices.Contains(present, p) })
 	majority := len(present)/2 + 1
 	return present, agreed, max(majority, minSupporters)
 }
 
-// withLeadIfElected returns fact as an event. If fact gives a majority to a candidate for leading the meeting, it adds
-// a LeadGiven event. A majority can arise because someone adds their support, or because a voter leaves.
-func (s *State) withLeadIfElected(fact proto.Message, at *timestamppb.Timestamp) []*eventv1.Event {
-	afterFact := s.Clone()
-	Evolve(afterFact, decider.Fact{Event: eventv1.NewEvent(at, fact)})
+// eventsWithElectionResult returns payload as an event, and checks whether that event elects a leader for the meeting.
+// If a candidate then has a majority, it adds the event that makes them the leader (LeadGiven). A majority can arise
+// because someone adds their support, or because a voter leaves.
+func (s *State) eventsWithElectionResult(payload proto.Message, at *timestamppb.Timestamp) []*eventv1.Event {
+	nextState := s.Clone() // a copy of the session, to try out the event
+	Evolve(nextState, decider.Fact{Event: eventv1.NewEvent(at, payload)})
 
-	for _, request := range afterFact.Asks { // the open requests to lead
-		voters, supporters, needed := afterFact.CountLeadSupport(request)
+	for _, request := range nextState.Asks { // the open requests to lead the meeting
+		voters, supporters, needed := nextState.CountLeadSupport(request)
 		if len(supporters) >= needed {
-			return decider.Events(at, fact, &eventv1.LeadGiven{
+			return decider.Events(at, payload, &eventv1.LeadGiven{
 				Participant: request.Participant, Agreed: uint32(len(supporters)), Present: uint32(len(voters)),
 			})
 		}
 	}
 
-	return decider.Events(at, fact)
+	return decider.Events(at, payload)
 }
 
 // handOverLead handles the HandOverLead command, which makes a participant the leader of the meeting. An empty
 // newLeader returns the lead to the facilitators.
-func (s *State) handOverLead(newLeader string, roll decision.Roll) (proto.Message, error) {
+func (s *State) handOverLead(newLeader string, lookUpMember decision.Roll) (proto.Message, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
 	}
 	if newLeader == s.Lead && len(s.Asks) == 0 {
-		return nil, nil // the leader stays, and there are no open requests to lead that the event would clear
+		return nil, nil // nothing to do: same leader, and no pending requests to lead (Asks) to cancel
 	}
 
 	if newLeader != "" {
-		if err := checkEnrolled(roll, newLeader); err != nil {
+		if err := checkEnrolled(lookUpMember, newLeader); err != nil {
 			return nil, err
 		}
 		if s.Phase == Open && !s.isPresent(newLeader) {
@@ -101,8 +104,8 @@ func (s *State) leadRequestIndex(candidate string) int {
 	return slices.IndexFunc(s.Asks, func(a Ask) bool { return a.Participant == candidate })
 }
 
-// askToLead handles the AskToLead command: a participant asks to lead a meeting whose facilitators are absent. The
-// people present vote on the request, except those who already have the right to lead (c.CanLead).
+// askToLead makes a participant a candidate for leading a meeting whose facilitators are absent. c.CanLead lists the
+// people who already have the right to lead. Everyone else who is present may vote, including the candidate.
 func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
@@ -120,26 +123,28 @@ func (s *State) askToLead(c *commandv1.AskToLead, now time.Time) (proto.Message,
 		return nil, nil // already the leader, or already a candidate
 	}
 
+	// CanLead lists the people who have the right to lead anyway, such as facilitators. They do not vote.
 	voters := slices.DeleteFunc(s.presentPeople(), func(p string) bool { return slices.Contains(c.CanLead, p) })
 	if len(voters) < minSupporters {
-		return nil, decider.Refuse("session/lead-nobody-else")
+		return nil, decider.Refuse("session/lead-nobody-else") // no one else is there to support the candidate
 	}
 
 	return &eventv1.LeadAsked{Participant: c.Participant, Among: voters}, nil
 }
 
-// agreeToLead handles the AgreeToLead command, which gives or withdraws support for a candidate to lead the meeting.
+// agreeToLead gives or withdraws a voter's support for a candidate to lead the meeting. s.Asks holds the candidacies,
+// each with its eligible voters (Among) and its supporters (Agreed).
 func (s *State) agreeToLead(c *commandv1.AgreeToLead, at *timestamppb.Timestamp) ([]*eventv1.Event, error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
 	}
 
-	voter, candidate := c.Participant, c.With
-	fact := &eventv1.LeadAgreed{Participant: voter, With: candidate}
-	if candidate == "" { // the voter withdraws their support
-		hasVotersSupport := func(request Ask) bool { return slices.Contains(request.Agreed, voter) }
-		if slices.ContainsFunc(s.Asks, hasVotersSupport) {
-			return decider.Events(at, fact), nil
+	voter, candidate := c.Participant, c.With                                // With: whom the voter supports
+	supportEvent := &eventv1.LeadAgreed{Participant: voter, With: candidate} // the voter backs this leader
+	if candidate == "" {                                                     // the voter withdraws their support
+		isBackedByVoter := func(candidacy Ask) bool { return slices.Contains(candidacy.Agreed, voter) }
+		if slices.ContainsFunc(s.Asks, isBackedByVoter) {
+			return decider.Events(at, supportEvent), nil
 		}
 		return nil, nil
 	}
@@ -158,28 +163,29 @@ func (s *State) agreeToLead(c *commandv1.AgreeToLead, at *timestamppb.Timestamp)
 		return nil, nil // already a supporter
 	}
 
-	return s.withLeadIfElected(fact, at), nil
+	return s.eventsWithElectionResult(supportEvent, at), nil
 }
 
-// evolveLead folds the events about who leads the meeting. It ignores other events.
+// evolveLead folds the events about who leads the meeting, and ignores other events. s.Lead is the current leader, and
+// s.Leads the history of leaders. s.Asks holds the candidacies, with eligible voters (Among) and supporters (Agreed).
 func (s *State) evolveLead(f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_LeadAsked:
-		candidate := e.LeadAsked.Participant
-		s.withdrawSupport(candidate) // a candidate supports only their own request
+		candidate := e.LeadAsked.Participant // the participant who asked to lead the meeting
+		s.withdrawSupport(candidate)         // a candidate supports only their own request
 		s.Asks = append(s.Asks, Ask{Participant: candidate, Among: e.LeadAsked.Among, Agreed: []string{candidate}})
 	case *eventv1.Event_LeadAgreed:
-		voter, candidate := e.LeadAgreed.Participant, e.LeadAgreed.With
-		s.withdrawSupport(voter) // a voter supports at most one candidate
+		voter, candidate := e.LeadAgreed.Participant, e.LeadAgreed.With // With: whom the voter backs as leader
+		s.withdrawSupport(voter)                                        // a voter supports at most one candidate
 		if i := s.leadRequestIndex(candidate); i >= 0 {
 			s.Asks[i].Agreed = append(s.Asks[i].Agreed, voter)
 		}
 	case *eventv1.Event_LeadGiven:
-		leadGiven := e.LeadGiven
-		s.Lead, s.Asks = leadGiven.Participant, nil
+		leaderChange := e.LeadGiven // makes a participant the leader of the meeting
+		s.Lead, s.Asks = leaderChange.Participant, nil
 		s.Leads = append(s.Leads, LeadChange{
-			Participant: leadGiven.Participant, At: f.Event.OccurredAt.AsTime(),
-			Agreed: leadGiven.Agreed, Present: leadGiven.Present, Seq: f.Seq,
+			Participant: leaderChange.Participant, At: f.Event.OccurredAt.AsTime(),
+			Agreed: leaderChange.Agreed, Present: leaderChange.Present, Seq: f.Seq,
 		})
 	}
 }
@@ -192,11 +198,11 @@ func (s *State) withdrawSupport(participant string) {
 	}
 }
 
-// cloneLeadRequests copies the requests to lead a meeting, including their lists of supporters.
-func cloneLeadRequests(asks []Ask) []Ask {
-	clones := slices.Clone(asks)
-	for i := range clones {
-		clones[i].Agreed = slices.Clone(clones[i].Agreed)
+// cloneLeadRequests copies the participants' requests to lead a meeting. An Ask is one such request.
+func cloneLeadRequests(requests []Ask) []Ask {
+	clonedRequests := slices.Clone(requests)
+	for i := range clonedRequests {
+		clonedRequests[i].Agreed = slices.Clone(clonedRequests[i].Agreed) // the supporters
 	}
-	return clones
+	return clonedRequests
 }

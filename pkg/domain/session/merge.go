@@ -13,38 +13,38 @@ import (
 // undone (docs/rules/ownership.md, section 8).
 
 // Merge returns the events that update an open meeting after two participant ids turn out to be the same person. The
-// duplicate id leaves the meeting. If only the duplicate was present, the remaining id arrives in its place. If the
-// duplicate led the meeting, the remaining id takes over.
-func (s *State) Merge(duplicate, remaining string, roll decision.Roll) (facts []proto.Message) {
-	i := s.seatIndex(duplicate)
-	if s.Phase != Open || i < 0 || s.Seats[i].MergedInto != "" {
+// person keeps keptID, and the duplicate id leaves the meeting. If only the duplicate was present, keptID arrives in
+// its place. If the duplicate led the meeting, keptID takes over.
+func (s *State) Merge(duplicate, keptID string, lookUpMember decision.Roll) (events []proto.Message) {
+	duplicateIndex := s.attendeeIndex(duplicate)
+	if s.Phase != Open || duplicateIndex < 0 || s.Seats[duplicateIndex].MergedInto != "" {
 		return nil
 	}
 
-	duplicateSeat := s.Seats[i]
-	if !duplicateSeat.Left && !s.isPresent(remaining) { // only the duplicate is present
-		officesOfBoth := s.addOfficesOf(remaining, duplicateSeat.Offices) // such as chair or secretary
-		arrival := &eventv1.ParticipantSeated{
-			Participant: remaining, Offices: officesOfBoth, Elsewhere: duplicateSeat.Elsewhere,
+	duplicateSeat := s.Seats[duplicateIndex]
+	if !duplicateSeat.Left && !s.isPresent(keptID) { // only the duplicate is present
+		combinedOffices := s.addOfficesOf(keptID, duplicateSeat.Offices) // functions such as chair
+		arrivalEvent := &eventv1.ParticipantSeated{                      // puts the kept id on the attendance list
+			Participant: keptID, Offices: combinedOffices, Elsewhere: duplicateSeat.Elsewhere,
 		}
-		if capacity, enrolled := roll(remaining); enrolled {
-			setCapacity(arrival, capacity)
+		if profile, enrolled := lookUpMember(keptID); enrolled {
+			copyProfile(arrivalEvent, profile)
 		}
 
-		facts = append(facts, arrival)
+		events = append(events, arrivalEvent)
 	}
 
 	if s.Lead == duplicate {
-		facts = append(facts, &eventv1.LeadGiven{Participant: remaining})
+		events = append(events, &eventv1.LeadGiven{Participant: keptID})
 	}
 
-	return append(facts, &eventv1.ParticipantLeft{Participant: duplicate, MergedInto: remaining})
+	return append(events, &eventv1.ParticipantLeft{Participant: duplicate, MergedInto: keptID})
 }
 
 // addOfficesOf returns the union of offices and the offices (such as chair or secretary) that the participant holds in
 // this session. It does not modify the argument.
 func (s *State) addOfficesOf(participant string, offices []eventv1.Office) []eventv1.Office {
-	if i := s.seatIndex(participant); i >= 0 {
+	if i := s.attendeeIndex(participant); i >= 0 {
 		for _, office := range s.Seats[i].Offices {
 			if !slices.Contains(offices, office) {
 				offices = append(slices.Clip(offices), office)
@@ -54,32 +54,35 @@ func (s *State) addOfficesOf(participant string, offices []eventv1.Office) []eve
 	return offices
 }
 
-// Split returns the events that undo the merge of two participant ids in an open meeting. The id that was merged away
-// (duplicate) becomes present again. The other id leaves if it was present only because of the merge.
-func (s *State) Split(duplicate string) (facts []proto.Message) {
-	i := s.seatIndex(duplicate)
-	if s.Phase != Open || i < 0 {
+// Split returns the events that undo the merge of two participant ids in an open meeting. The duplicate id becomes
+// present again. The id that was kept in the merge leaves, if only the merge had made it present.
+func (s *State) Split(duplicate string) (events []proto.Message) {
+	duplicateIndex := s.attendeeIndex(duplicate)
+	if s.Phase != Open || duplicateIndex < 0 {
 		return nil
 	}
 
-	seat := s.Seats[i]
-	otherID, wasPresentAtMerge := seat.MergedInto, seat.MergedHere
-	if otherID == "" || !wasPresentAtMerge {
+	duplicateEntry := s.Seats[duplicateIndex]
+	keptID, wasPresentAtMerge := duplicateEntry.MergedInto, duplicateEntry.MergedHere // "here" means present
+	if keptID == "" || !wasPresentAtMerge {
 		return nil
 	}
 
-	arrival := &eventv1.ParticipantSeated{Participant: duplicate, Offices: seat.Offices, Elsewhere: seat.Elsewhere}
-	setCapacity(arrival, seat.Capacity)
-	facts = []proto.Message{arrival}
-
-	// MovedSeq is the commit of the last arrival or departure. For the duplicate, that commit is the merge.
-	otherArrivedByMerge := s.isPresent(otherID) && s.Seats[s.seatIndex(otherID)].MovedSeq == seat.MovedSeq
-	if !otherArrivedByMerge {
-		return facts
+	arrivalEvent := &eventv1.ParticipantSeated{ // keeps their functions (such as chair) and remote attendance
+		Participant: duplicate, Offices: duplicateEntry.Offices, Elsewhere: duplicateEntry.Elsewhere,
 	}
-	if s.Lead == otherID {
-		facts = append(facts, &eventv1.LeadGiven{Participant: duplicate})
+	copyProfile(arrivalEvent, duplicateEntry.Capacity)
+	events = []proto.Message{arrivalEvent}
+
+	// Did the kept id arrive in the same commit in which the duplicate id left? MovedSeq identifies the commit of an
+	// id's last arrival or departure.
+	keptArrivedInMerge := s.isPresent(keptID) && s.Seats[s.attendeeIndex(keptID)].MovedSeq == duplicateEntry.MovedSeq
+	if !keptArrivedInMerge {
+		return events
+	}
+	if s.Lead == keptID {
+		events = append(events, &eventv1.LeadGiven{Participant: duplicate})
 	}
 
-	return append(facts, &eventv1.ParticipantLeft{Participant: otherID})
+	return append(events, &eventv1.ParticipantLeft{Participant: keptID})
 }

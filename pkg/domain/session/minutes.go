@@ -17,7 +17,7 @@ import (
 
 // Adoption is the group's approval of a session's minutes. The zero value means that the minutes are still a draft.
 type Adoption struct {
-	At time.Time
+	At time.Time // when the group approved the minutes
 	// BySession is the id of the later session that approved the minutes. It is empty if a majority of the attendees
 	// approved them individually.
 	BySession string
@@ -26,9 +26,9 @@ type Adoption struct {
 // MinutesApproved reports whether the group has approved the minutes.
 func (s *State) MinutesApproved() bool { return !s.Adoption.At.IsZero() }
 
-// approveMinutes handles the ApproveMinutes command: an attendee approves the minutes of a closed session. A repeated
-// approval is recorded again, because the minutes also include agenda items and decisions, whose changes this state
-// does not show.
+// approveMinutes handles the ApproveMinutes command: an attendee approves the minutes of a closed session. It emits an
+// event even if the attendee has approved before. The minutes may have changed since then through an agenda item or a
+// decision, and the session's state cannot see such changes.
 func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, error) {
 	if s.Phase != Closed {
 		return nil, decider.Refuse("session/not-closed")
@@ -42,7 +42,7 @@ func (s *State) approveMinutes(c *commandv1.ApproveMinutes) (proto.Message, erro
 // hasAttended reports whether the participant came to the session. It is false for a duplicate that was merged into
 // another participant.
 func (s *State) hasAttended(participant string) bool {
-	i := s.seatIndex(participant)
+	i := s.attendeeIndex(participant)
 	return i >= 0 && s.Seats[i].Attended()
 }
 
@@ -101,6 +101,6 @@ func (s *State) AdoptMinutes(laterID string, later *State, now time.Time) (proto
 	return &eventv1.MinutesAdopted{InSession: laterID, ApprovedAt: timestamppb.New(approvedAt)}, nil
 }
 
-// OffersApproval reports whether this session should begin by approving the minutes of the previous session. It is
-// false for a working group (a session that is PartOf another) and for a cancelled session.
-func (s *State) OffersApproval() bool { return s.PartOf == "" && s.Phase != CalledOff }
+// ReviewsPreviousMinutes reports whether this session should begin by approving the minutes of the previous session. It
+// is false for a cancelled session, and for a breakout session within a larger meeting.
+func (s *State) ReviewsPreviousMinutes() bool { return s.PartOf == "" && s.Phase != CalledOff }

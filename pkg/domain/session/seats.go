@@ -22,13 +22,12 @@ type Seat struct {
 	// Capacity is the person's constituency and employment when they were added to the list. Later changes in the
 	// group do not affect this session.
 	decision.Capacity
-	// Late is true if the person declared their stakeholder group or employment only after arriving. Despite its name,
-	// it does not mean that they arrived late.
+	// Late marks a late declaration: the attendee stated their stakeholder group or employment only after arriving.
 	Late bool
-	// Left is true if the person is not present now. Absent is true if they were expected but never came, and Excused
-	// is true if they sent their apologies.
+	// Left is true whenever the attendee is not in the meeting, whether they went away or never came. Absent is true if
+	// they were expected but never came. Excused is true if they sent their apologies.
 	Left, Absent, Excused bool
-	// Elsewhere is true if the person takes part remotely, by telephone or video.
+	// Elsewhere is true if the person attends from another place, by telephone or video.
 	Elsewhere bool
 	// CameAt and LeftAt are the times of a late arrival and an early departure according to imported minutes, or zero.
 	CameAt, LeftAt time.Time
@@ -36,13 +35,13 @@ type Seat struct {
 	Seq uint64
 	// MergedInto is the id that replaced this participant after they turned out to be a duplicate, or empty.
 	MergedInto string
-	// MergedHere is true if this entry is a duplicate of another participant, and was marked as present when the two
-	// were merged.
+	// MergedHere is true if this attendee was here (present in the meeting) at the moment when their id was merged into
+	// another id as a duplicate.
 	MergedHere bool
-	// MovedSeq and MovedAt are the log sequence and the time of the person's last arrival or departure. They are zero
-	// if the person never came.
+	// MovedSeq is the log sequence of the commit in which the person last moved into or out of the meeting, that is,
+	// arrived or left. It is 0 if the person never came.
 	MovedSeq uint64
-	MovedAt  time.Time
+	MovedAt  time.Time // when the person last arrived at or left the meeting, or zero if they never came
 }
 
 // Attended reports whether the person came to the session at any time. It is false for a duplicate that was merged into
@@ -61,45 +60,45 @@ func (s *State) Attendance() (attendance []decision.Attendance) {
 	return attendance
 }
 
-// seatIndex returns the participant's index in the attendance list s.Seats, or -1.
-func (s *State) seatIndex(participant string) int {
+// attendeeIndex returns the participant's index in the attendance list s.Seats, or -1.
+func (s *State) attendeeIndex(participant string) int {
 	return slices.IndexFunc(s.Seats, func(seat Seat) bool { return seat.Participant == participant })
 }
 
 // isPresent reports whether the participant is currently present, in person or remotely.
 func (s *State) isPresent(participant string) bool {
-	i := s.seatIndex(participant)
+	i := s.attendeeIndex(participant)
 	return i >= 0 && !s.Seats[i].Left
 }
 
-// seatParticipants handles the SeatParticipants command, which adds people to the attendance list, as present or as
-// expected but absent. It also handles the return of people who had left.
-func (s *State) seatParticipants(
-	c *commandv1.SeatParticipants, actor *eventv1.Actor, roll decision.Roll, at *timestamppb.Timestamp,
+// addAttendees adds people to the attendance list, as present or as expected but absent. It also handles the return of
+// people who had left. A "seat" is an entry on that list.
+func (s *State) addAttendees(
+	c *commandv1.SeatParticipants, actor *eventv1.Actor, lookUpMember decision.Roll, at *timestamppb.Timestamp,
 ) (events []*eventv1.Event, err error) {
 	if err := s.requireNotOver(); err != nil {
 		return nil, err
 	}
 
-	seats, err := checkSeats(c.Seats, roll)
+	entries, err := checkAttendanceEntries(c.Seats, lookUpMember)
 	if err != nil {
 		return nil, err
 	}
-	if len(seats) == 0 {
+	if len(entries) == 0 {
 		return nil, decider.Refuse("session/nobody-named")
 	}
 
-	for _, seat := range seats {
-		i := s.seatIndex(seat.Participant)
+	for _, entry := range entries {
+		i := s.attendeeIndex(entry.Participant)
 		isListed := i >= 0
-		if isListed && seat.Absent {
+		if isListed && entry.Absent {
 			continue // never mark a person as absent who is already on the list
 		}
-		if isListed && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT {
-			seat.Offices = s.Seats[i].Offices // a participant cannot change their own offices, such as chair
+		if isListed && actor.GetCapacity() == eventv1.Capacity_CAPACITY_PARTICIPANT { // the sender's role
+			entry.Offices = s.Seats[i].Offices // participants cannot change their own functions, such as chair
 		}
-		seat.CalledLast = s.mustJoinRound(seat) // a latecomer speaks last in a round of turns that is in progress
-		events = append(events, eventv1.NewEvent(at, seat))
+		entry.CalledLast = s.mustJoinRound(entry) // a latecomer is called last in a running round of speakers
+		events = append(events, eventv1.NewEvent(at, entry))
 	}
 
 	return events, nil
@@ -114,7 +113,7 @@ func (s *State) unseatParticipant(c *commandv1.UnseatParticipant, at *timestampp
 	if !s.isPresent(c.Participant) {
 		return nil, decider.Refuse("session/not-in-the-room", "participant", c.Participant)
 	}
-	return s.withLeadIfElected(&eventv1.ParticipantLeft{Participant: c.Participant}, at), nil
+	return s.eventsWithElectionResult(&eventv1.ParticipantLeft{Participant: c.Participant}, at), nil
 }
 
 // Leave returns the events that record the departure of a participant whose membership has ended, including any
@@ -123,7 +122,7 @@ func (s *State) Leave(participant string, at *timestamppb.Timestamp) []*eventv1.
 	if s.HasEnded() || !s.isPresent(participant) {
 		return nil
 	}
-	return s.withLeadIfElected(&eventv1.ParticipantLeft{Participant: participant}, at)
+	return s.eventsWithElectionResult(&eventv1.ParticipantLeft{Participant: participant}, at)
 }
 
 // checkEnrolled returns an error if the participant is not on the group's roll (its list of enrolled participants).
@@ -134,111 +133,118 @@ func checkEnrolled(roll decision.Roll, participant string) error {
 	return nil
 }
 
-// checkSeats validates entries for the attendance list: each person must be enrolled and listed only once. It returns
-// copies in which each person's constituency and employment are filled in from the group's roll.
-func checkSeats(requested []*eventv1.ParticipantSeated, roll decision.Roll) ([]*eventv1.ParticipantSeated, error) {
-	seats := make([]*eventv1.ParticipantSeated, len(requested))
+// checkAttendanceEntries validates entries for the attendance list: each person must be enrolled and listed only once.
+// It returns copies with each member's stakeholder group and employment filled in.
+func checkAttendanceEntries(
+	requested []*eventv1.ParticipantSeated, lookUpMember decision.Roll,
+) ([]*eventv1.ParticipantSeated, error) {
+	attendanceEntries := make([]*eventv1.ParticipantSeated, len(requested))
 	seen := map[string]bool{}
-	for i, seat := range requested {
-		capacity, enrolled := roll(seat.Participant)
+	for i, entry := range requested {
+		profile, enrolled := lookUpMember(entry.Participant)
 		if !enrolled {
-			return nil, decider.Refuse("session/not-enrolled", "participant", seat.Participant)
+			return nil, decider.Refuse("session/not-enrolled", "participant", entry.Participant)
 		}
-		if seen[seat.Participant] {
-			return nil, decider.Refuse("session/seated-twice", "participant", seat.Participant)
+		if seen[entry.Participant] {
+			return nil, decider.Refuse("session/seated-twice", "participant", entry.Participant)
 		}
 
-		seen[seat.Participant] = true
-		seats[i] = proto.CloneOf(seat)
-		setCapacity(seats[i], capacity)
+		seen[entry.Participant] = true
+		attendanceEntries[i] = proto.CloneOf(entry)
+		copyProfile(attendanceEntries[i], profile)
 	}
 
-	return seats, nil
+	return attendanceEntries, nil
 }
 
-// setCapacity copies a person's constituency (stakeholder group) and employment into their attendance event.
-func setCapacity(seat *eventv1.ParticipantSeated, c decision.Capacity) {
-	seat.Constituency, seat.EmployedByDepartment = c.Constituency, c.EmployedByDepartment
-	seat.SpeaksFor = c.Sides() // the constituencies that an organisation represents
+// copyProfile copies a person's stakeholder group and employment into the event that records their attendance.
+func copyProfile(event *eventv1.ParticipantSeated, profile decision.Capacity) {
+	event.Constituency, event.EmployedByDepartment = profile.Constituency, profile.EmployedByDepartment
+	event.SpeaksFor = profile.Sides() // the constituencies that an organisation represents
 }
 
-// NoteCapacity returns the event that records the constituency and employment ("capacity") that an attendee declares
-// during an open session. It returns nil if nothing changes, or if the attendee had declared them before arriving.
-func (s *State) NoteCapacity(participant string, capacity decision.Capacity) *eventv1.CapacityNoted {
-	i := s.seatIndex(participant)
+// NoteCapacity returns the event that records in what capacity an attendee takes part: their stakeholder group and
+// employment (profile). It applies to a profile that is declared during an open session. It returns nil if nothing
+// changes, or if the attendee had declared a profile before arriving.
+func (s *State) NoteCapacity(participant string, profile decision.Capacity) *eventv1.CapacityNoted {
+	i := s.attendeeIndex(participant)
 	if s.Phase != Open || i < 0 {
 		return nil
 	}
 
-	seat := s.Seats[i]
-	hasDeclared, declaredAfterArrival := seat.Capacity != decision.Capacity{}, seat.Late
-	declaredBeforeArrival := hasDeclared && !declaredAfterArrival
-	if seat.Absent || declaredBeforeArrival || seat.Capacity == capacity {
+	attendee := s.Seats[i]
+	// Capacity is the attendee's stakeholder group and employment. Late means that they declared it after arriving.
+	hasProfile, profileSetAfterArrival := attendee.Capacity != decision.Capacity{}, attendee.Late
+	profileSetBeforeArrival := hasProfile && !profileSetAfterArrival
+	if attendee.Absent || profileSetBeforeArrival || attendee.Capacity == profile {
 		return nil
 	}
 
 	return &eventv1.CapacityNoted{
-		Participant: participant, Constituency: capacity.Constituency, EmployedByDepartment: capacity.EmployedByDepartment,
+		Participant: participant, Constituency: profile.Constituency,
+		EmployedByDepartment: profile.EmployedByDepartment,
 	}
 }
 
-// evolveCapacityNoted stores the constituency and employment that an attendee declared during the session.
-func (s *State) evolveCapacityNoted(e *eventv1.CapacityNoted) {
-	if i := s.seatIndex(e.Participant); i >= 0 {
+// applyDeclaredProfile stores the stakeholder group and employment ("capacity") that an attendee declared in a session.
+func (s *State) applyDeclaredProfile(e *eventv1.CapacityNoted) {
+	if i := s.attendeeIndex(e.Participant); i >= 0 {
 		s.Seats[i].Capacity = decision.Capacity{Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment}
-		s.Seats[i].Late = true // means "declared after arriving"
+		s.Seats[i].Late = true // marks the declaration as late: it was made after arriving
 	}
 }
 
-// evolveSeated adds a person to the attendance list, or updates their entry if they are already on it. It records an
-// arrival unless the event marks them as absent.
-func (s *State) evolveSeated(e *eventv1.ParticipantSeated, seq uint64, at time.Time) {
-	i := s.seatIndex(e.Participant)
+// applyAttendance adds a person to the attendance list (s.Seats), or updates their entry if they are already on it. It
+// records an arrival unless the event marks them as absent.
+func (s *State) applyAttendance(e *eventv1.ParticipantSeated, seq uint64, at time.Time) {
+	i := s.attendeeIndex(e.Participant)
 	if i < 0 {
 		i = len(s.Seats)
-		capacity := decision.Capacity{
+		profile := decision.Capacity{
 			Constituency: e.Constituency, EmployedByDepartment: e.EmployedByDepartment,
 			SpeaksFor: strings.Join(e.SpeaksFor, " "),
 		}
-		// Start with Left set, so that setLeft below sees a change and records the arrival.
-		s.Seats = append(s.Seats, Seat{Participant: e.Participant, Left: true, Seq: seq, Capacity: capacity})
+		// A new entry starts as away (Left). setAway below then records the change to present as an arrival.
+		s.Seats = append(s.Seats, Seat{Participant: e.Participant, Left: true, Seq: seq, Capacity: profile})
 	}
 
-	seat := &s.Seats[i]
-	seat.Offices, seat.Absent, seat.Excused, seat.Elsewhere = e.Offices, e.Absent, e.Excused, e.Elsewhere
-	seat.MergedInto, seat.MergedHere = "", false // the person no longer counts as a merged duplicate
-	seat.CameAt, seat.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
-	seat.setLeft(e.Absent, seq, at)
+	entry := &s.Seats[i]
+	// Offices are functions such as chair. Elsewhere means that the person attends remotely.
+	entry.Offices, entry.Absent, entry.Excused, entry.Elsewhere = e.Offices, e.Absent, e.Excused, e.Elsewhere
+	entry.MergedInto, entry.MergedHere = "", false // the person no longer counts as a merged duplicate
+	entry.CameAt, entry.LeftAt = timeOrZero(e.CameAt), timeOrZero(e.LeftAt)
+	entry.setAway(e.Absent, seq, at)
 
 	if e.CalledLast && s.Circle != nil { // a latecomer gets the last turn in the current round
-		circle := *s.Circle
-		circle.Next = append(slices.Clone(circle.Next), e.Participant)
-		s.Circle = &circle
+		speakingRound := *s.Circle // a copy of the round in which each person speaks once
+		speakingRound.Next = append(slices.Clone(speakingRound.Next), e.Participant)
+		s.Circle = &speakingRound
 	}
 }
 
-// evolveLeft records a participant's departure from the meeting, and ends whatever depended on their presence.
-func (s *State) evolveLeft(e *eventv1.ParticipantLeft, seq uint64, at time.Time) {
-	if i := s.seatIndex(e.Participant); i >= 0 {
-		seat := &s.Seats[i]
-		seat.MergedInto = e.MergedInto                     // set if the id is a duplicate of another participant
-		seat.MergedHere = e.MergedInto != "" && !seat.Left // present when merged
-		seat.setLeft(true, seq, at)
+// applyDeparture records a participant's departure from the meeting, and ends whatever depended on their presence.
+func (s *State) applyDeparture(e *eventv1.ParticipantLeft, seq uint64, at time.Time) {
+	if i := s.attendeeIndex(e.Participant); i >= 0 {
+		entry := &s.Seats[i]
+		entry.MergedInto = e.MergedInto                      // set if the id is a duplicate of another participant
+		entry.MergedHere = e.MergedInto != "" && !entry.Left // the duplicate was here (present) when merged
+		entry.setAway(true, seq, at)
 	}
 
 	if s.Lead == e.Participant {
 		s.Lead = ""
 	}
 
-	// Drop their request to lead the meeting, their pending turn to speak, and their request for help.
+	// Drop their request to lead (Asks), their turn in the round of speakers (Circle) and their call for help (Calls).
 	s.Asks = slices.DeleteFunc(s.Asks, func(a Ask) bool { return a.Participant == e.Participant })
 	s.removeFromCircle(e.Participant)
 	s.Calls = withoutParticipant(s.Calls, e.Participant)
 }
 
-// setLeft marks the person as away or present. A change is recorded as their last departure or arrival.
-func (s *Seat) setLeft(left bool, seq uint64, at time.Time) {
-	if s.Left != left {
-		s.Left, s.MovedSeq, s.MovedAt = left, seq, at
+// setAway marks an attendee as away or present. If that is a change, it stores the log sequence and time of this
+// departure or arrival in MovedSeq and MovedAt.
+func (s *Seat) setAway(away bool, seq uint64, at time.Time) {
+	if s.Left != away {
+		s.Left, s.MovedSeq, s.MovedAt = away, seq, at
 	}
 }

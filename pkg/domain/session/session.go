@@ -30,7 +30,7 @@ import (
 type Phase int
 
 const (
-	Unknown   Phase = iota // never announced
+	Unknown   Phase = iota // the meeting does not exist, because no one has announced it
 	Prepared               // announced, but not begun
 	Open                   // in progress
 	Closed                 // ended
@@ -42,7 +42,7 @@ type State struct {
 	Phase Phase
 	Title decider.Words
 	Kind  eventv1.SessionKind
-	// PreparedAt is when the meeting was first announced.
+	// PreparedAt is when the meeting was created and announced, which puts it in the phase Prepared.
 	PreparedAt time.Time
 	StartsAt   time.Time
 	OpenedAt   time.Time
@@ -72,40 +72,39 @@ type State struct {
 	OpenedSeq uint64
 	// Corrections is the number of times that the whole record of the session was replaced by a correction.
 	Corrections int
-	// CurrentItem is the agenda item under discussion, or empty. Paused is true during a break. Both are set only while
-	// the session is open.
+	// CurrentItem is the agenda item under discussion, or empty. It is set only while the session is open.
 	CurrentItem string
-	Paused      bool
-	// Reached lists the agenda items that were discussed so far, each with the time when its discussion began.
+	Paused      bool // true while an open meeting is taking a break
+	// Reached lists the agenda items that the meeting has reached so far, each with the time when its discussion began.
 	Reached []Reached
-	// MinutesSeq is the log sequence of the session's last commit that changed the minutes. Commits of its agenda items
-	// and decisions can change the minutes too.
+	// MinutesSeq is the log sequence of the last commit of the session itself that changed the minutes. It does not
+	// reflect commits of agenda items and decisions, although they can change the minutes too.
 	MinutesSeq uint64
 	// Approvals holds each participant's latest approval of the minutes, in the order in which they first approved.
 	Approvals []Approval
 	// Adoption is the group's approval of the minutes. Reopening or correcting the session voids it.
 	Adoption Adoption
-	// Lead is the participant who leads this meeting. It is empty if the group's facilitators lead it.
+	// Lead is the id of the participant who is the meeting's leader. It is empty if the group's facilitators lead it.
 	Lead string
-	// Asks lists the open requests to lead the meeting, oldest first.
+	// Asks has one entry for each participant who has asked to lead the meeting and awaits election, oldest first.
 	Asks []Ask
-	// Leads is the history of changes in who leads the meeting.
+	// Leads lists the meeting's leaders over time, with one entry for each change of leader.
 	Leads []LeadChange
 	// Documents lists the uploaded files in the order in which they were added. Withdrawn ones stay, without content.
 	Documents []Document
 	// Themes holds the themes that were identified in a focus group's contributions, or nil.
 	Themes *questionnaire.Themes
-	// Unclear counts how often participants have signalled "I do not understand" since the current agenda item was last
-	// explained.
+	// Unclear is the number of "this is unclear" signals that participants have sent since the current agenda item was
+	// last explained.
 	Unclear uint32
 	// Circle is the round of speaking turns that is in progress, or nil. In a round, each person gets one turn.
 	Circle *Circle
-	// Circles is the number of rounds of speaking turns that have begun in this session.
+	// Circles counts how often this session has begun to go around the circle, giving each person one turn to speak.
 	Circles int
-	// Forms lists the facilitated activities that took place, such as rounds of turns, silent writing and breaks, in
-	// order.
+	// Forms is the list of activities (forms of group work) that took place, in order. Examples are rounds of speaking
+	// turns, silent writing and breaks.
 	Forms []Activity
-	// Calls lists the participants who are currently asking their tutor (support person) for help.
+	// Calls holds the open calls for help, as the ids of the participants who are calling their tutor (support person).
 	Calls []string
 	// ResumedAt is when the last break ended, or zero.
 	ResumedAt time.Time
@@ -125,7 +124,8 @@ type Approval struct {
 	Seq uint64
 }
 
-// Clone returns a copy into which events can be folded without modifying the original.
+// Clone returns a copy into which events can be folded without modifying the original. It copies the lists that events
+// modify, such as the activities (Forms), the candidates for leader (Asks) and the discussed items (Reached).
 func (s *State) Clone() *State {
 	clone := *s
 	clone.Seats, clone.Items, clone.Approvals = slices.Clone(s.Seats), slices.Clone(s.Items), slices.Clone(s.Approvals)
@@ -155,7 +155,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_CloseSession:
 		return s.close(c.CloseSession, at, now)
 	case *commandv1.Command_CorrectSession:
-		return emit(correct(c.CorrectSession, roll))
+		return emit(correctSession(c.CorrectSession, roll))
 
 	case *commandv1.Command_CallOffSession:
 		return emit(s.callOff(c.CallOffSession))
@@ -165,7 +165,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 		return emit(s.takeBackOpening(now))
 
 	case *commandv1.Command_SeatParticipants:
-		return s.seatParticipants(c.SeatParticipants, cmd.Actor, roll, at)
+		return s.addAttendees(c.SeatParticipants, cmd.Actor, roll, at)
 	case *commandv1.Command_UnseatParticipant:
 		return s.unseatParticipant(c.UnseatParticipant, at)
 	case *commandv1.Command_AssignWorkingGroups:
@@ -194,7 +194,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_AskClarity:
 		return emit(s.signalUnclear())
 	case *commandv1.Command_GiveClarity:
-		return emit(s.markExplained())
+		return emit(s.clearUnclearSignals())
 	case *commandv1.Command_BeginCircle:
 		return emit(s.beginCircle(c.BeginCircle))
 	case *commandv1.Command_AnswerCircle:
@@ -202,7 +202,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_BeginWriting:
 		return emit(s.beginWriting())
 	case *commandv1.Command_WriteNote:
-		return emit(s.writeNote())
+		return emit(s.countSilentNote())
 	case *commandv1.Command_EndWriting:
 		return emit(s.endWriting())
 	case *commandv1.Command_CallTutor:
@@ -224,7 +224,7 @@ func Decide(s *State, cmd *commandv1.Command, roll decision.Roll, now time.Time)
 	case *commandv1.Command_AnswerDates:
 		return emit(s.answerDates(c.AnswerDates))
 	case *commandv1.Command_TakeBackDatesAnswer:
-		return emit(s.takeBackDatesAnswer(c.TakeBackDatesAnswer))
+		return emit(s.withdrawPollAnswer(c.TakeBackDatesAnswer))
 	case *commandv1.Command_MergeDatesAnswers:
 		return emit(s.mergeDatesAnswers(c.MergeDatesAnswers))
 	case *commandv1.Command_ChooseDate:
@@ -300,10 +300,10 @@ func (s *State) close(
 	return decider.Events(endedAt, &eventv1.SessionClosed{}), nil
 }
 
-// correct handles the CorrectSession command, which replaces a wrongly recorded session as a whole: its title, times,
-// attendance list and agenda.
-func correct(c *commandv1.CorrectSession, roll decision.Roll) (proto.Message, error) {
-	seats, err := checkSeats(c.Seats, roll)
+// correctSession handles the CorrectSession command, which replaces a wrongly recorded session as a whole: its title,
+// times, attendance list (c.Seats), counts of unnamed attendees (c.Unnamed) and agenda.
+func correctSession(c *commandv1.CorrectSession, lookUpMember decision.Roll) (proto.Message, error) {
+	attendance, err := checkAttendanceEntries(c.Seats, lookUpMember)
 	if err != nil {
 		return nil, err
 	}
@@ -319,7 +319,7 @@ func correct(c *commandv1.CorrectSession, roll decision.Roll) (proto.Message, er
 	}
 
 	return &eventv1.SessionCorrected{
-		Title: c.Title.GetSealed(), Kind: c.Kind, OpenedAt: c.OpenedAt, ClosedAt: c.ClosedAt, Seats: seats,
+		Title: c.Title.GetSealed(), Kind: c.Kind, OpenedAt: c.OpenedAt, ClosedAt: c.ClosedAt, Seats: attendance,
 		Items: c.Items, WholeDay: c.WholeDay, Unnamed: c.Unnamed, Place: c.Place.GetSealed(),
 	}, nil
 }
@@ -364,14 +364,15 @@ func Evolve(s *State, f decider.Fact) {
 	s.evolveDates(f)
 	s.evolveProgress(f)
 
-	changedMinutes := s.evolveMinutesEvent(f) || s.evolveDocuments(f)
+	changedMinutes := s.evolveSessionRecord(f) || s.evolveDocuments(f)
 	if changedMinutes {
 		s.MinutesSeq = f.Seq
 	}
 }
 
-// evolveMinutesEvent folds the events that change the minutes, and reports whether the event was one of them.
-func (s *State) evolveMinutesEvent(f decider.Fact) bool {
+// evolveSessionRecord folds the events about the session's description, lifecycle, attendance and agenda. The minutes
+// show all of these. It reports whether f was such an event.
+func (s *State) evolveSessionRecord(f decider.Fact) bool {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_SessionPrepared:
@@ -392,11 +393,11 @@ func (s *State) evolveMinutesEvent(f decider.Fact) bool {
 		s.Phase, s.OpenedAt, s.OpenedSeq = Open, at, f.Seq
 		s.WholeDay, s.Unnamed = e.SessionOpened.WholeDay, e.SessionOpened.Unnamed
 	case *eventv1.Event_ParticipantSeated:
-		s.evolveSeated(e.ParticipantSeated, f.Seq, at)
+		s.applyAttendance(e.ParticipantSeated, f.Seq, at)
 	case *eventv1.Event_CapacityNoted:
-		s.evolveCapacityNoted(e.CapacityNoted)
+		s.applyDeclaredProfile(e.CapacityNoted)
 	case *eventv1.Event_ParticipantLeft:
-		s.evolveLeft(e.ParticipantLeft, f.Seq, at)
+		s.applyDeparture(e.ParticipantLeft, f.Seq, at)
 	case *eventv1.Event_AgendaSet:
 		s.Items = e.AgendaSet.Items
 		s.setItemAndPauseIfValid(s.CurrentItem, s.Paused) // the current item may have left the agenda
@@ -405,11 +406,11 @@ func (s *State) evolveMinutesEvent(f decider.Fact) bool {
 	case *eventv1.Event_OpeningTakenBack:
 		s.Phase = Prepared
 		s.OpenedAt, s.ClosedAt, s.OpenedSeq = time.Time{}, time.Time{}, 0
-		s.Reached, s.Adoption = nil, Adoption{} // clear the discussed items and the approval of the minutes
+		s.Reached, s.Adoption = nil, Adoption{} // clear the discussed items (Reached) and the minutes' approval
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionClosed:
 		s.Phase, s.ClosedAt = Closed, at
-		s.Lead, s.Asks = "", nil // clear the leader and the requests to lead
+		s.Lead, s.Asks = "", nil // clear the leader (Lead) and the requests to lead (Asks)
 		s.stopProceedings(at)
 	case *eventv1.Event_SessionCorrected:
 		s.evolveCorrected(e.SessionCorrected, f)
@@ -427,7 +428,8 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 	*s = State{
 		Phase: Prepared, Corrections: old.Corrections + 1,
 		Title: f.Words("title", e.Title), Kind: e.Kind, Items: e.Items, WholeDay: e.WholeDay, Unnamed: e.Unnamed,
-		// Kept from the old state:
+		// Kept from the old state, including the activities (Forms), discussed items (Reached) and past leaders
+		// (Leads):
 		PreparedAt: old.PreparedAt, StartsAt: old.StartsAt, MovedFrom: old.MovedFrom, Dates: old.Dates,
 		Minutes: old.Minutes, Place: old.Place, Votes: old.Votes, Documents: old.Documents, Themes: old.Themes,
 		Forms: old.Forms, Reached: old.Reached, Leads: old.Leads, PartOf: old.PartOf, Groups: old.Groups,
@@ -445,14 +447,14 @@ func (s *State) evolveCorrected(e *eventv1.SessionCorrected, f decider.Fact) {
 		s.Lead, s.Asks = old.Lead, old.Asks // keep the leader and the requests to lead
 	}
 
-	for _, seated := range e.Seats {
-		s.evolveSeated(seated, f.Seq, f.Event.OccurredAt.AsTime())
-		// If the correction leaves a person's presence unchanged, it must not count as a new arrival or departure.
-		i := old.seatIndex(seated.Participant)
-		samePresence := i >= 0 && old.Seats[i].Left == seated.Absent
-		if samePresence {
-			seat := &s.Seats[len(s.Seats)-1] // the entry that evolveSeated has just added
-			seat.MovedSeq, seat.MovedAt = old.Seats[i].MovedSeq, old.Seats[i].MovedAt
+	for _, entry := range e.Seats {
+		s.applyAttendance(entry, f.Seq, f.Event.OccurredAt.AsTime())
+		oldIndex := old.attendeeIndex(entry.Participant)
+		// Left and Absent both mean "not present". Unchanged presence must not count as a new arrival or departure.
+		isPresenceUnchanged := oldIndex >= 0 && old.Seats[oldIndex].Left == entry.Absent
+		if isPresenceUnchanged {
+			newEntry := &s.Seats[len(s.Seats)-1] // the entry that was just added keeps its last arrival or departure
+			newEntry.MovedSeq, newEntry.MovedAt = old.Seats[oldIndex].MovedSeq, old.Seats[oldIndex].MovedAt
 		}
 	}
 

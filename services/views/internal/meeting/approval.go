@@ -52,7 +52,7 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 	// If this meeting has already approved an earlier meeting's minutes, use that meeting. Otherwise use the last
 	// meeting that closed before this one.
 	earlierMeetings, err := ws.Linked(ctx, tables.ApprovedIn, r.meeting.ID)
-	if err == nil && len(earlierMeetings) == 0 && r.meeting.Session.OffersApproval() {
+	if err == nil && len(earlierMeetings) == 0 && r.meeting.Session.ReviewsPreviousMinutes() {
 		start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
 		earlierMeetings, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, start)
 	}
