@@ -19,7 +19,7 @@ type ScopeChange struct{ Before, After eventv1.Scope }
 // ApplyLabels takes labels, the history of a group's declared scope and subject area, and updates the facts with it. It
 // records for each decision whether it was about strategic planning, and when the scope changed afterwards. It also
 // adds audit findings. It modifies the facts in place, so call it before they are shared.
-func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.Labels) {
+func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.ClassificationHistory) {
 	var firstDecisionSeq uint64
 	for i := range facts.decisions {
 		d := &facts.decisions[i]
@@ -32,7 +32,9 @@ func (facts *Reading) ApplyLabels(initiativeID string, labels initiative.Labels)
 
 		groupAtDecision := labels.At(d.firstSeq) // the group's scope and subject area at that time
 		d.isStrategicPlanning = groupAtDecision.Scope == eventv1.Scope_SCOPE_STRATEGIC_PLANNING
-		hasNewScope := func(l initiative.Label) bool { return l.Seq > d.firstSeq && l.Scope != groupAtDecision.Scope }
+		hasNewScope := func(l initiative.Classification) bool {
+			return l.Seq > d.firstSeq && l.Scope != groupAtDecision.Scope
+		}
 		if n := slices.IndexFunc(labels, hasNewScope); n >= 0 {
 			d.scopeChangedAt = labels[n].At
 		}

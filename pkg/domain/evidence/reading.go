@@ -96,7 +96,7 @@ func (r *Record) Reading(timeline *Timeline) *Reading {
 
 	facts := Assemble(extracts) // merges the facts about single aggregates
 	for _, a := range r.Initiatives {
-		facts.ApplyLabels(a.ID, a.Initiative.Labels) // the history of the group's scope and subject area
+		facts.ApplyLabels(a.ID, a.Initiative.Classifications) // the history of the group's scope and subject area
 	}
 
 	return facts

@@ -106,7 +106,7 @@ func (r *Record) decisionRow(d *aggregate.Aggregate) Line {
 	}
 	if group := r.byKey[aggregate.Key{Kind: aggregate.Initiative, ID: initiativeID}]; group != nil {
 		// Use the scope, subject area and stage that the group had when the decision was first recorded.
-		classification := group.Initiative.Labels.At(d.Decision.FirstSeq)
+		classification := group.Initiative.Classifications.At(d.Decision.FirstSeq)
 		line.Scope, line.Area, line.Stage = classification.Scope, classification.Area, classification.Stage
 	}
 	if s := r.Session(sessionID); s != nil {
@@ -160,8 +160,8 @@ func (r *Record) addMeetingTo(department *Department, meeting *aggregate.Aggrega
 
 	initiativeKey, _ := meeting.InitiativeKey()
 	if group := r.byKey[initiativeKey]; group != nil && usersAttended == "yes" {
-		department.Engages = true                                               // it involves service users
-		groupAtMeeting := group.Initiative.Labels.At(meeting.Session.OpenedSeq) // its scope and subject area then
+		department.Engages = true                                                        // it involves service users
+		groupAtMeeting := group.Initiative.Classifications.At(meeting.Session.OpenedSeq) // its scope and subject area then
 		if groupAtMeeting.Area != eventv1.Area_AREA_UNSPECIFIED {
 			department.Areas = appendNew(department.Areas, groupAtMeeting.Area)
 		}

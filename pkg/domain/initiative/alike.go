@@ -27,20 +27,20 @@ func Alike(a, b string) bool { return len(AlikeAmong([]string{a, b})[0]) > 0 }
 // equal names would give a million pairs.
 const maxSimilarNames = 50
 
-// spelling groups the personal names that have the same normalized words in the same order.
-type spelling struct {
-	words          []string
-	nameIndexes    []int // the input names with this spelling, at most maxSimilarNames+1
-	similarIndexes []int // the input names that are similar but have another spelling
+// equalNames is a set of personal names that are equal once normalized, such as "Anna Rossi" and "anna rossi".
+type equalNames struct {
+	words          []string // the words of the name, in lower case and without accents
+	nameIndexes    []int    // the indexes of these names in the input, at most maxSimilarNames+1
+	similarIndexes []int    // the indexes of other input names that are similar but not equal
 }
 
 // AlikeAmong finds personal names that may belong to the same person, such as "Anna R." and "Anna Rossi". Element i of
 // the result holds the indexes of the names that are similar to names[i], at most maxSimilarNames of them.
 func AlikeAmong(names []string) [][]int {
-	// Group equal names, so that each spelling is compared only once.
-	var distinctSpellings []*spelling
-	spellingOfName := make([]*spelling, len(names)) // nil for a name without words
-	spellingsByText := map[string]*spelling{}
+	// Group equal names into sets, so that each distinct name is compared only once.
+	var nameSets []*equalNames
+	setByNameIndex := make([]*equalNames, len(names)) // nil for a name that has no letters or digits
+	setByText := map[string]*equalNames{}
 	for i, name := range names {
 		words := nameWords(name)
 		if len(words) == 0 {
@@ -48,56 +48,56 @@ func AlikeAmong(names []string) [][]int {
 		}
 
 		text := strings.Join(words, " ")
-		s := spellingsByText[text]
-		if s == nil {
-			s = &spelling{words: words}
-			spellingsByText[text] = s
-			distinctSpellings = append(distinctSpellings, s)
+		set := setByText[text]
+		if set == nil {
+			set = &equalNames{words: words}
+			setByText[text] = set
+			nameSets = append(nameSets, set)
 		}
 
-		spellingOfName[i] = s
-		if len(s.nameIndexes) <= maxSimilarNames { // one extra, because a name is not listed as similar to itself
-			s.nameIndexes = append(s.nameIndexes, i)
+		setByNameIndex[i] = set
+		if len(set.nameIndexes) <= maxSimilarNames { // one extra, because a name is not listed as similar to itself
+			set.nameIndexes = append(set.nameIndexes, i)
 		}
 	}
 
-	linkSimilarSpellings(distinctSpellings)
+	linkSimilarNames(nameSets)
 
-	alike := make([][]int, len(names))
-	for i, s := range spellingOfName {
-		if s == nil || len(s.nameIndexes)+len(s.similarIndexes) == 1 { // only the name itself
+	similarIndexesByName := make([][]int, len(names)) // for each name, the indexes of the names similar to it
+	for i, set := range setByNameIndex {
+		if set == nil || len(set.nameIndexes)+len(set.similarIndexes) == 1 { // only the name itself
 			continue
 		}
 
-		similarNames := slices.Concat(s.nameIndexes, s.similarIndexes)
-		similarNames = slices.DeleteFunc(similarNames, func(j int) bool { return j == i })
-		slices.Sort(similarNames)
-		alike[i] = similarNames[:min(len(similarNames), maxSimilarNames)]
+		similarIndexes := slices.Concat(set.nameIndexes, set.similarIndexes)
+		similarIndexes = slices.DeleteFunc(similarIndexes, func(j int) bool { return j == i })
+		slices.Sort(similarIndexes)
+		similarIndexesByName[i] = similarIndexes[:min(len(similarIndexes), maxSimilarNames)]
 	}
 
-	return alike
+	return similarIndexesByName
 }
 
-// linkSimilarSpellings finds the spellings of names that may belong to one person, and adds them to each other's
-// similarIndexes. To avoid comparing all pairs, it compares a spelling only with earlier spellings that can match.
-func linkSimilarSpellings(spellings []*spelling) {
-	byInitials, abbreviatedByInitials := map[string][]*spelling{}, map[string][]*spelling{}
-	unabbreviatedByWords := map[string][]*spelling{}
-	for _, s := range spellings {
+// linkSimilarNames finds the sets of names that may belong to one person, and adds them to each other's similarIndexes.
+// To avoid comparing all pairs, it compares a set only with earlier sets that can match.
+func linkSimilarNames(nameSets []*equalNames) {
+	byInitials, abbreviatedByInitials := map[string][]*equalNames{}, map[string][]*equalNames{}
+	fullNamesByWords := map[string][]*equalNames{} // names without initials, keyed by their sorted words
+	for _, s := range nameSets {
 		initials, isAbbreviated := sortedInitials(s.words)
 		sortedWords := strings.Join(slices.Sorted(slices.Values(s.words)), " ")
 
-		var candidates []*spelling
-		if isAbbreviated { // "anna r" can match any name with the same initials
-			candidates = byInitials[initials]
+		var possibleMatches []*equalNames // the earlier names that are worth comparing with s
+		if isAbbreviated {                // "anna r" can match any name with the same initials
+			possibleMatches = byInitials[initials]
 			abbreviatedByInitials[initials] = append(abbreviatedByInitials[initials], s)
 		} else { // "anna rossi" can match only an abbreviation, or the same words in another order
-			candidates = slices.Concat(abbreviatedByInitials[initials], unabbreviatedByWords[sortedWords])
-			unabbreviatedByWords[sortedWords] = append(unabbreviatedByWords[sortedWords], s)
+			possibleMatches = slices.Concat(abbreviatedByInitials[initials], fullNamesByWords[sortedWords])
+			fullNamesByWords[sortedWords] = append(fullNamesByWords[sortedWords], s)
 		}
 		byInitials[initials] = append(byInitials[initials], s)
 
-		for _, other := range candidates {
+		for _, other := range possibleMatches {
 			if areAlike(s.words, other.words) {
 				s.similarIndexes = append(s.similarIndexes, other.nameIndexes...)
 				other.similarIndexes = append(other.similarIndexes, s.nameIndexes...)

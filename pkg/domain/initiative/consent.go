@@ -27,16 +27,17 @@ const (
 	NameInMinutes = "name_in_minutes"
 	// WordsInMinutes lets the minutes quote what this person said.
 	WordsInMinutes = "words_in_minutes"
-	// CapacityBesideName lets others see which constituency this person represents. Without it, they see only the
-	// number of people per constituency.
+	// CapacityBesideName is the consent to show a person's stakeholder group ("capacity") beside their name. Without
+	// this consent, others see only the number of people in each stakeholder group.
 	CapacityBesideName = "capacity_beside_name"
-	// Research lets evaluators and researchers see what this person did. What the group did as a whole is always
-	// visible to them.
+	// Research is the consent that lets evaluators and researchers see what this person did. What the group did as a
+	// whole is always visible to them.
 	Research = "research"
 )
 
-// Refuses reports whether the member withholds the privacy consent with this code: they refused it, are marked as not
-// yet asked, or were erased. It is false if no answer is recorded, as for people from imported minutes.
+// Refuses reports whether the privacy consent with this code counts as withheld. It is true if the member declined, has
+// an explicit "not yet asked" entry, or was erased. It is false if the member has no entry for the consent at all, as
+// is the case for people from imported minutes.
 func (m *Member) Refuses(code string) bool {
 	i := m.consentIndex(code)
 	isWithheld := i >= 0 && !m.Consents[i].Given
@@ -65,7 +66,7 @@ func (s *State) Refuses(participant, code string) bool {
 	return ok && s.Members[i].Refuses(code)
 }
 
-// SaysNo reports whether a member refused a consent explicitly; see Member.SaysNo.
+// SaysNo reports whether the participant explicitly declined the privacy consent with this code, or was erased.
 func (s *State) SaysNo(participant, code string) bool {
 	i, ok := s.indexByID[participant]
 	return ok && s.Members[i].SaysNo(code)
@@ -99,13 +100,13 @@ func (s *State) recordConsents(
 			continue // "not yet asked" never replaces an existing answer
 		}
 
-		// A facilitator may enter answers for a person without a device. But only the person may reverse a refusal, or
-		// allow their constituency to be shown next to their name.
+		// A facilitator may enter answers for a member without a device. But only the member may reverse an earlier
+		// "no" (SaysNo), or agree that their stakeholder group is shown beside their name (CapacityBesideName).
 		enteredByFacilitator := actor.GetCapacity() == eventv1.Capacity_CAPACITY_FACILITATOR &&
 			actor.Participant != c.Participant
-		needsOwnAnswer := updated.SaysNo(answer.Consent) || answer.Consent == CapacityBesideName
+		onlyMemberMayGive := updated.SaysNo(answer.Consent) || answer.Consent == CapacityBesideName
 		isNewlyGiven := answer.Given && !updated.Gives(answer.Consent)
-		if enteredByFacilitator && isNewlyGiven && needsOwnAnswer {
+		if enteredByFacilitator && isNewlyGiven && onlyMemberMayGive {
 			return nil, decider.Refuse("initiative/consent-of-another")
 		}
 

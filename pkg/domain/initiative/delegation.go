@@ -17,13 +17,14 @@ type Delegation struct {
 	Delegates []string
 }
 
-// IsOrganisation reports whether a participant is an organisation whose data were not erased.
+// IsOrganisation reports whether a participant is an organisation, such as an association, rather than a person. It
+// returns false once the organisation's data have been erased.
 func (s *State) IsOrganisation(participant string) bool {
 	i, ok := s.indexByID[participant]
 	if !ok {
 		return false
 	}
-	organisationKind, isErased := s.Members[i].Body, s.Members[i].Forgotten
+	organisationKind, isErased := s.Members[i].Body, s.Members[i].Forgotten // Body is "" for a person
 	return organisationKind != "" && !isErased
 }
 
@@ -69,8 +70,8 @@ func (s *State) setDelegation(c *commandv1.SetDelegation) (proto.Message, error)
 	return &eventv1.DelegationSet{Organisation: c.Organisation, Seats: c.Seats, Delegates: c.Delegates}, nil
 }
 
-// evolveDelegation stores an organisation's delegates in place of the previous ones.
-func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
+// applyDelegationSet replaces an organisation's delegates and its planned number of delegates (Seats).
+func (s *State) applyDelegationSet(e *eventv1.DelegationSet) {
 	if s.Delegations == nil {
 		s.Delegations = map[string]Delegation{}
 	}
@@ -82,8 +83,9 @@ func (s *State) evolveDelegation(e *eventv1.DelegationSet) {
 // professionals with experts.
 func MissingExperts(experts, professionals, expertsPerProfessional int) (missing, replacements int) {
 	missing = max(0, expertsPerProfessional*professionals-experts)
-	gainPerReplacement := expertsPerProfessional + 1 // one more expert, and one professional fewer to match
+	// Swapping a professional for an expert adds 1 expert, and also lowers the target by expertsPerProfessional.
+	gapClosedPerSwap := expertsPerProfessional + 1
 
-	replacements = (missing + gainPerReplacement - 1) / gainPerReplacement // rounded up
+	replacements = (missing + gapClosedPerSwap - 1) / gapClosedPerSwap // rounded up
 	return missing, replacements
 }

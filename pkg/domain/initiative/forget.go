@@ -32,7 +32,7 @@ func (s *State) forget(c *commandv1.ForgetParticipant) (proto.Message, error) {
 	identityKeyIDs := decider.Keys(member.Ref.Sealed, member.Name.Sealed) // Ref is the member's external reference
 	for _, keyID := range slices.Concat(identityKeyIDs, c.Keys) {
 		isDuplicate := slices.ContainsFunc(keyIDs, func(k []byte) bool { return bytes.Equal(k, keyID) })
-		if !isDuplicate && !member.destroyedKeys[string(keyID)] {
+		if !isDuplicate && !member.keysMarkedForDestruction[string(keyID)] {
 			keyIDs = append(keyIDs, keyID)
 		}
 	}
@@ -59,14 +59,14 @@ func (s *State) evolveForgotten(e *eventv1.ParticipantForgotten, f decider.Fact)
 	}
 
 	destroyedKeys := map[string]bool{} // copy: other goroutines may be reading the previous state
-	maps.Copy(destroyedKeys, member.destroyedKeys)
+	maps.Copy(destroyedKeys, member.keysMarkedForDestruction)
 	for _, key := range e.DestroyedKeys {
 		destroyedKeys[string(key)] = true
 	}
 
 	member.Forgotten = true
 	member.Ref, member.Name = decider.Words{}, decider.Words{}
-	member.destroyedKeys = destroyedKeys
+	member.keysMarkedForDestruction = destroyedKeys
 	s.anyForgotten = true
 	s.endTutoring(e.Participant)
 

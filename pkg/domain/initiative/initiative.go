@@ -33,19 +33,19 @@ import (
 
 // State is the result of folding an initiative's events. It must be changed only through Evolve.
 type State struct {
-	// Opened is true once the initiative has been created.
+	// Opened is true if the initiative exists, that is, once its InitiativeOpened event has been folded.
 	Opened bool
 	// BegunSeq is the log sequence of the commit that created the initiative. It is 0 until that commit is stored.
 	BegunSeq uint64
 	Title    decider.Words
-	Scope    eventv1.Scope
-	Area     eventv1.Area
+	Scope    eventv1.Scope // what the group works on: the department's strategic planning, or one area
+	Area     eventv1.Area  // the subject area, such as staff training
 	Stage    eventv1.Stage
-	// DescribedSeq is the log sequence of the last commit that changed the title, scope, area or stage. It is 0 if they
-	// never changed.
-	DescribedSeq uint64
-	// Labels is the history of the group's classification: its Scope, Area and Stage.
-	Labels Labels
+	// DescriptionChangedSeq is the log sequence of the last commit that changed the title, scope, area or stage. It is
+	// 0 if they never changed.
+	DescriptionChangedSeq uint64
+	// Classifications is the history of the group's Scope, Area and Stage.
+	Classifications ClassificationHistory
 	// PublicPlaces is true if the locations of the group's meetings may be published. It applies only to a public
 	// group.
 	PublicPlaces bool
@@ -57,7 +57,7 @@ type State struct {
 	Members []Member
 	// indexByID maps participant ids to indexes in Members.
 	indexByID map[string]int
-	// Unlogged lists the members' reports of decisions that were taken outside Tavolo, oldest first.
+	// Unlogged lists decisions that were taken outside Tavolo, as members reported them afterwards, oldest first.
 	Unlogged []Unlogged
 	// StandingRules is the history of the group's default voting rule, sorted by the date from which each rule applies.
 	StandingRules []StandingRule
@@ -73,9 +73,9 @@ type State struct {
 	canonicalIDs map[string]string
 	// differentPeople holds the pairs of participants who were confirmed to be two different people.
 	differentPeople map[participantPair]bool
-	// splitSeqs records the merges of duplicate participants that were undone. It maps the participant id to the log
-	// sequence of the commit that undid the merge.
-	splitSeqs map[string]uint64
+	// unmergeSeqByID holds the participants who were merged as duplicates and later separated again. The value is the
+	// log sequence of the commit that separated them.
+	unmergeSeqByID map[string]uint64
 	// Delegations holds the delegates of each organisation, by the organisation's participant id.
 	Delegations map[string]Delegation
 	// anyForgotten is true if at least one member was erased. It is cached because every command checks it.
@@ -111,10 +111,10 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	case *commandv1.Command_OpenInitiative:
 		return emit(s.open(c.OpenInitiative))
 	case *commandv1.Command_DescribeInitiative:
-		return emit(describe(c.DescribeInitiative), nil)
+		return emit(descriptionChangedEvent(c.DescribeInitiative), nil)
 	case *commandv1.Command_SetPublication:
 		return emit(s.setPublication(c.SetPublication), nil)
-	case *commandv1.Command_PublishPlaces:
+	case *commandv1.Command_PublishPlaces: // places are the locations of meetings
 		return emit(s.setLocationsPublic(c.PublishPlaces), nil)
 	case *commandv1.Command_SetStandingRule:
 		return emit(setStandingRule(c.SetStandingRule))
@@ -123,7 +123,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 
 	case *commandv1.Command_EnrolParticipants:
 		return s.enrol(c.EnrolParticipants, at)
-	case *commandv1.Command_DeclareCapacity:
+	case *commandv1.Command_DeclareCapacity: // sets a member's stakeholder group and employment
 		return emit(s.declareCapacity(c.DeclareCapacity))
 	case *commandv1.Command_NameParticipant:
 		return emit(s.renameParticipant(c.NameParticipant))
@@ -136,7 +136,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	case *commandv1.Command_ConfirmPerson: // confirms who uses a new device, so a repetition is recorded too
 		participant := c.ConfirmPerson.Participant
 		return emit(&eventv1.PersonConfirmed{Participant: participant}, s.checkMember(participant))
-	case *commandv1.Command_MergeSeats:
+	case *commandv1.Command_MergeSeats: // a "seat" is a participant id; merges two ids of one person
 		return emit(s.mergeParticipants(c.MergeSeats))
 	case *commandv1.Command_SplitSeats:
 		return emit(s.splitParticipants(c.SplitSeats))
@@ -147,7 +147,7 @@ func Decide(s *State, cmd *commandv1.Command, now time.Time) ([]*eventv1.Event, 
 	case *commandv1.Command_ForgetParticipant:
 		return emit(s.forget(c.ForgetParticipant))
 
-	case *commandv1.Command_TakeTask:
+	case *commandv1.Command_TakeTask: // creates or changes a task
 		return emit(s.saveTask(c.TakeTask, cmd.Actor))
 	case *commandv1.Command_EndTask:
 		return emit(s.endTask(c.EndTask, cmd.Actor))
@@ -164,8 +164,8 @@ func (s *State) open(c *commandv1.OpenInitiative) (proto.Message, error) {
 	return &eventv1.InitiativeOpened{Title: c.Title.GetSealed(), Scope: c.Scope, Area: c.Area, Stage: c.Stage}, nil
 }
 
-// describe returns the event that sets the group's title and classification.
-func describe(c *commandv1.DescribeInitiative) proto.Message {
+// descriptionChangedEvent returns the event that sets the initiative's title, scope, area and stage.
+func descriptionChangedEvent(c *commandv1.DescribeInitiative) proto.Message {
 	return &eventv1.InitiativeDescribed{Title: c.Title.GetSealed(), Scope: c.Scope, Area: c.Area, Stage: c.Stage}
 }
 
@@ -174,54 +174,56 @@ func Evolve(s *State, f decider.Fact) {
 	switch e := f.Event.Fact.(type) {
 	case *eventv1.Event_InitiativeOpened:
 		opened := e.InitiativeOpened
-		s.Opened, s.BegunSeq = true, f.Seq
+		s.Opened, s.BegunSeq = true, f.Seq // the group exists from this commit on
 		s.Title, s.Scope, s.Area, s.Stage = f.Words("title", opened.Title), opened.Scope, opened.Area, opened.Stage
-		s.appendLabelIfChanged(f)
+		s.recordClassification(f)
 	case *eventv1.Event_InitiativeDescribed:
 		described := e.InitiativeDescribed
-		s.Title, s.DescribedSeq = f.Words("title", described.Title), f.Seq
+		s.Title, s.DescriptionChangedSeq = f.Words("title", described.Title), f.Seq
 		s.Scope, s.Area, s.Stage = described.Scope, described.Area, described.Stage
-		s.appendLabelIfChanged(f)
+		s.recordClassification(f)
 	case *eventv1.Event_PlacesPublished:
 		s.PublicPlaces = e.PlacesPublished.Public
 	case *eventv1.Event_ParticipantEnrolled:
 		s.evolveEnrolled(e.ParticipantEnrolled, f)
-	case *eventv1.Event_CapacityDeclared:
+	case *eventv1.Event_CapacityDeclared: // a member's stakeholder group and employment
 		declared := e.CapacityDeclared
 		if i, ok := s.indexByID[declared.Participant]; ok {
 			member := &s.Members[i]
 			member.Constituency, member.EmployedByDepartment = declared.Constituency, declared.EmployedByDepartment
-			member.Body, member.SpeaksFor = declared.Body, strings.Join(declared.SpeaksFor, " ")
+			member.Body, member.SpeaksFor = declared.Body, strings.Join(declared.SpeaksFor, " ") // for organisations
 		}
 	case *eventv1.Event_ParticipantNamed:
 		if i, ok := s.indexByID[e.ParticipantNamed.Participant]; ok {
 			s.Members[i].Name = f.Words("name", e.ParticipantNamed.Name)
 		}
 	case *eventv1.Event_ConsentStated:
-		answer := e.ConsentStated
+		answer := e.ConsentStated // a member's yes or no to a privacy consent
 		if i, ok := s.indexByID[answer.Participant]; ok {
 			consent := Consent{Code: answer.Consent, Version: answer.Version, Given: answer.Given, Unasked: answer.Unasked}
 			s.Members[i].setConsent(consent)
 		}
 	case *eventv1.Event_UnloggedDecisionReported:
-		report := e.UnloggedDecisionReported
+		outsideDecision := e.UnloggedDecisionReported // a decision that was taken outside Tavolo
 		at := f.Event.OccurredAt.AsTime()
-		text := f.Words("text", report.Text).By(report.By)
-		s.Unlogged = append(s.Unlogged, Unlogged{By: report.By, Text: text, TakenOn: report.TakenOn, At: at, Seq: f.Seq})
+		text := f.Words("text", outsideDecision.Text).By(outsideDecision.By)
+		s.Unlogged = append(s.Unlogged, Unlogged{
+			By: outsideDecision.By, Text: text, TakenOn: outsideDecision.TakenOn, At: at, Seq: f.Seq,
+		})
 	case *eventv1.Event_TutorChosen:
 		if s.tutors == nil {
 			s.tutors = map[string]string{}
 		}
 		s.tutors[e.TutorChosen.Participant] = e.TutorChosen.Tutor
 	case *eventv1.Event_DelegationSet:
-		s.evolveDelegation(e.DelegationSet)
+		s.applyDelegationSet(e.DelegationSet)
 	case *eventv1.Event_StandingRuleSet:
 		s.evolveStandingRule(e.StandingRuleSet, f)
 	case *eventv1.Event_TaskTaken:
 		s.evolveTaskTaken(e.TaskTaken, f)
 	case *eventv1.Event_TaskEnded:
 		s.evolveTaskEnded(e.TaskEnded, f.Event.OccurredAt.AsTime())
-	case *eventv1.Event_SeatsMerged:
+	case *eventv1.Event_SeatsMerged: // two participant ids ("seats") are one person
 		s.evolveMerged(e.SeatsMerged)
 	case *eventv1.Event_SeatsSplit:
 		s.evolveSplit(e.SeatsSplit, f)

@@ -8,40 +8,41 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Label is a group's classification (its scope, area and stage) from the commit with log sequence Seq onwards.
-type Label struct {
-	Scope eventv1.Scope
-	Area  eventv1.Area
-	Stage eventv1.Stage
+// Classification describes what a group works on: its scope, area and stage. It applies until the group changes it.
+type Classification struct {
+	Scope eventv1.Scope // the department's strategic planning, or one area
+	Area  eventv1.Area  // the subject area, such as staff training
+	Stage eventv1.Stage // the stage of co-production, such as designing or assessing a service
 	// Seq is the log sequence of the commit from which the classification applies.
 	Seq uint64
 	// At is when the group was given this classification.
 	At time.Time
 }
 
-// Labels is the history of a group's scope, area and stage, in the order of the event log. Lookups use that order and
-// not the events' times, because imported minutes can be dated far in the past.
-type Labels []Label
+// ClassificationHistory lists a group's scope, area and stage over time, in the order of the event log. Lookups use
+// that order and not the events' times, because imported minutes can be dated far in the past.
+type ClassificationHistory []Classification
 
-// At returns the group's classification (label) that applied at the log sequence seq. For a sequence before the first
-// label, it returns the first label.
-func (l Labels) At(seq uint64) (label Label) {
-	for i, candidate := range l {
+// At returns the group's classification that applied at the log sequence seq. For a sequence before the first
+// classification, it returns the first classification.
+func (history ClassificationHistory) At(seq uint64) (current Classification) {
+	for i, candidate := range history {
 		if i == 0 || candidate.Seq <= seq {
-			label = candidate
+			current = candidate
 		}
 	}
-	return label
+	return current
 }
 
-// appendLabelIfChanged appends the current scope, area and stage to s.Labels if they have changed.
-func (s *State) appendLabelIfChanged(f decider.Fact) {
-	last := s.Labels.At(f.Seq)
-	isUnchanged := last.Scope == s.Scope && last.Area == s.Area && last.Stage == s.Stage
-	if len(s.Labels) > 0 && isUnchanged {
+// recordClassification appends the group's current scope, area and stage to their history, if they have changed.
+func (s *State) recordClassification(f decider.Fact) {
+	previous := s.Classifications.At(f.Seq) // the scope, area and stage before this event
+	isUnchanged := previous.Scope == s.Scope && previous.Area == s.Area && previous.Stage == s.Stage
+	if len(s.Classifications) > 0 && isUnchanged {
 		return
 	}
 
-	label := Label{Scope: s.Scope, Area: s.Area, Stage: s.Stage, Seq: f.Seq, At: f.Event.OccurredAt.AsTime()}
-	s.Labels = append(slices.Clip(s.Labels), label) // Clip forces a copy, because clones of the state share the slice
+	current := Classification{Scope: s.Scope, Area: s.Area, Stage: s.Stage, Seq: f.Seq, At: f.Event.OccurredAt.AsTime()}
+	// Clip forces a copy, because clones of the state share the slice.
+	s.Classifications = append(slices.Clip(s.Classifications), current)
 }

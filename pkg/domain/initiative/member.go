@@ -24,8 +24,8 @@ type Member struct {
 	Name                 decider.Words
 	Constituency         string
 	EmployedByDepartment bool
-	// Body is the kind of organisation, such as "association", and is empty for a person. SpeaksFor holds the
-	// space-separated codes of the constituencies that the organisation represents.
+	// Body is the kind of organisation (as in "public body"), such as "association". It is empty for a person.
+	// SpeaksFor holds the space-separated codes of the stakeholder groups that the organisation represents.
 	Body, SpeaksFor string
 	// Consents holds the member's latest answer to each privacy consent, in the order in which they were first
 	// recorded.
@@ -36,14 +36,15 @@ type Member struct {
 	Ending Ending
 	// Forgotten is true if the member's personal data were erased.
 	Forgotten bool
-	// ForgottenBecause is the reason for erasing the member's data, if another person requested the erasure.
+	// ForgottenBecause is the encrypted reason why the member's data were erased ("forgotten"). It is set only if
+	// another person requested the erasure.
 	ForgottenBecause decider.Words
-	// destroyedKeys holds the ids of the member's encryption keys that an event has already marked for destruction.
-	destroyedKeys map[string]bool
+	// keysMarkedForDestruction holds the ids of the member's encryption keys that an event has ordered destroyed.
+	keysMarkedForDestruction map[string]bool
 }
 
-// Roll looks up a participant in the member list and returns their constituency (stakeholder group) and employment. It
-// returns false if they were never enrolled. It has the signature of decision.Roll.
+// Roll looks up a participant on the group's roll, which is its list of members. It returns their profile: stakeholder
+// group and employment. It returns false if they were never enrolled. It has the signature of decision.Roll.
 func (s *State) Roll(participant string) (decision.Capacity, bool) {
 	i, ok := s.indexByID[participant]
 	if !ok {
@@ -52,8 +53,8 @@ func (s *State) Roll(participant string) (decision.Capacity, bool) {
 	return s.Members[i].Capacity(), true
 }
 
-// Capacity returns the member's constituency (stakeholder group) and employment. For an organisation, the result also
-// has the constituencies that it represents.
+// Capacity returns the capacity in which the member takes part, for example as a family member or as an employed
+// professional. For an organisation, the result also has the stakeholder groups that it represents.
 func (m *Member) Capacity() decision.Capacity {
 	return decision.Capacity{
 		Constituency: m.Constituency, EmployedByDepartment: m.EmployedByDepartment, SpeaksFor: m.SpeaksFor,
@@ -95,6 +96,7 @@ func (s *State) enrol(c *commandv1.EnrolParticipants, at *timestamppb.Timestamp)
 		if err := checkConstituency(enrolment.Constituency); err != nil {
 			return nil, err
 		}
+		// Body is the kind of organisation, and SpeaksFor lists the stakeholder groups that it represents.
 		organisationKind, represented, err := normalizeOrganisation(enrolment.Body, enrolment.SpeaksFor)
 		if err != nil {
 			return nil, err
@@ -135,8 +137,9 @@ func (s *State) renameParticipant(c *commandv1.NameParticipant) (proto.Message, 
 	return &eventv1.ParticipantNamed{Participant: c.Participant, Name: c.Name.GetSealed(), DestroyedKeys: keys}, nil
 }
 
-// declareCapacity handles the DeclareCapacity command, which sets a member's constituency (stakeholder group) and
-// employment. For an organisation, it can also set the kind of organisation and the constituencies that it represents.
+// declareCapacity handles the DeclareCapacity command, which states in what capacity a member takes part: their
+// stakeholder group and employment. For an organisation, it can also set the kind of organisation (c.Body) and the
+// stakeholder groups that the organisation represents (c.SpeaksFor).
 func (s *State) declareCapacity(c *commandv1.DeclareCapacity) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), checkConstituency(c.Constituency)); err != nil {
 		return nil, err
@@ -178,8 +181,8 @@ func checkConstituency(code string) error {
 // Bodies lists the kinds of organisations that can be members of a group. These values are stored in the event log.
 var Bodies = []string{"association", "ward", "service", "cooperative", "institution", "committee", "other"}
 
-// Person is the value that a command gives as the kind of organisation to turn a member who was recorded as an
-// organisation into a person.
+// Person is a special kind of organisation that means "not an organisation". A command uses it to correct a member who
+// was wrongly recorded as an organisation.
 const Person = "person"
 
 // normalizeOrganisation validates an organisation's kind and the codes of the stakeholder groups that it speaks for. It

@@ -18,8 +18,8 @@ import (
 type Ending struct {
 	// How says whether the member left, lost access or was removed.
 	How    eventv1.MembershipEnd
-	At     time.Time
-	Reason decider.Words
+	At     time.Time     // when the membership ended
+	Reason decider.Words // the encrypted reason why the member was removed from the group
 }
 
 // Ended reports whether the membership has ended.
@@ -94,8 +94,8 @@ func (s *State) evolveMembershipEnded(e *eventv1.MembershipEnded, f decider.Fact
 	s.endTutoring(e.Participant)
 	for _, task := range s.Tasks {
 		if s.CanonicalID(task.Participant) == e.Participant && task.Open() {
-			givenBack := &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
-			s.evolveTaskEnded(givenBack, at)
+			unassignEvent := &eventv1.TaskEnded{Number: task.Number, End: eventv1.TaskEnd_TASK_END_GIVEN_BACK}
+			s.evolveTaskEnded(unassignEvent, at)
 		}
 	}
 }

@@ -40,15 +40,15 @@ func (s *State) CanonicalID(participant string) string {
 // Merged maps each duplicate participant id to the id that the person keeps. The caller must not modify the map.
 func (s *State) Merged() map[string]string { return s.canonicalIDs }
 
-// Split returns the merges of duplicate participants that were undone. The map goes from the participant id to the log
-// sequence of the commit that undid the merge. The caller must not modify it.
-func (s *State) Split() map[string]uint64 { return s.splitSeqs }
+// Split returns the participants who were split off again after being merged as duplicates. The map goes from the
+// participant id to the log sequence of the commit that undid the merge. The caller must not modify it.
+func (s *State) Split() map[string]uint64 { return s.unmergeSeqByID }
 
-// TwoPeople reports whether the participants a and b were confirmed to be two different people.
+// TwoPeople reports whether the participants a and b are confirmed to be two people, and not duplicates of one person.
 func (s *State) TwoPeople(a, b string) bool { return s.differentPeople[s.orderedPair(a, b)] }
 
-// mergeParticipants handles the MergeSeats command, which declares two participants to be the same person. The one who
-// was enrolled later is merged into the other. Organisations cannot be merged.
+// mergeParticipants declares two participants ("seats" in the command's name) to be the same person. The participant
+// who was enrolled later is merged into the other. Organisations cannot be merged.
 func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error) {
 	if err := cmp.Or(s.checkMember(c.Participant), s.checkMember(c.With)); err != nil {
 		return nil, err
@@ -57,16 +57,16 @@ func (s *State) mergeParticipants(c *commandv1.MergeSeats) (proto.Message, error
 		return nil, decider.Refuse("initiative/merge-oneself")
 	}
 
-	pair := s.orderedPair(s.CanonicalID(c.Participant), s.CanonicalID(c.With))
-	earlier, later := s.Members[s.indexByID[pair.first]], s.Members[s.indexByID[pair.second]]
+	orderedIDs := s.orderedPair(s.CanonicalID(c.Participant), s.CanonicalID(c.With)) // the two ids to merge
+	earlier, later := s.Members[s.indexByID[orderedIDs.first]], s.Members[s.indexByID[orderedIDs.second]]
 	switch {
-	case pair.first == pair.second:
+	case orderedIDs.first == orderedIDs.second:
 		return nil, nil // already merged
-	case earlier.Body != "" || later.Body != "": // only an organisation has a Body
+	case earlier.Body != "" || later.Body != "": // Body is the kind of organisation, and empty for a person
 		return nil, decider.Refuse("initiative/merge-body")
 	}
 
-	return &eventv1.SeatsMerged{Participant: pair.second, Into: pair.first}, nil
+	return &eventv1.SeatsMerged{Participant: orderedIDs.second, Into: orderedIDs.first}, nil
 }
 
 // splitParticipants handles the SplitSeats command, which declares two participants to be different people. If they
@@ -88,7 +88,8 @@ func (s *State) splitParticipants(c *commandv1.SplitSeats) (proto.Message, error
 	return &eventv1.SeatsSplit{Participant: pair.second, From: pair.first}, nil
 }
 
-// evolveMerged records that two participants are the same person.
+// evolveMerged records that two participants ("seats" in the event's name) are the same person. It also drops any
+// earlier confirmation that they are different people.
 func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
 	s.editMerges(func() {
 		s.mergedInto[e.Participant] = e.Into
@@ -96,16 +97,16 @@ func (s *State) evolveMerged(e *eventv1.SeatsMerged) {
 	})
 }
 
-// evolveSplit undoes the merge of two participants who were mistaken for the same person.
+// evolveSplit records that two participants ("seats" in the event's name) are different people, and undoes any merge.
 func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 	s.editMerges(func() {
 		if s.mergedInto[e.Participant] != "" {
-			s.splitSeqs[e.Participant] = f.Seq
+			s.unmergeSeqByID[e.Participant] = f.Seq
 		}
 		delete(s.mergedInto, e.Participant)
 
-		// Facilitators are warned about similar names, unless the pair is in differentPeople. An ordinary participant
-		// must not be able to silence that warning.
+		// Adding the pair to differentPeople turns off the facilitators' warning about their similar names. So the pair
+		// is not added if an ordinary participant sent the command.
 		if f.Actor.GetCapacity() != eventv1.Capacity_CAPACITY_PARTICIPANT {
 			s.differentPeople[s.orderedPair(e.Participant, e.From)] = true
 		}
@@ -115,10 +116,10 @@ func (s *State) evolveSplit(e *eventv1.SeatsSplit, f decider.Fact) {
 // editMerges runs edit, which changes the maps that record merged participants, and then rebuilds s.canonicalIDs. It
 // first replaces the maps with copies, because other goroutines may be reading the previous state.
 func (s *State) editMerges(edit func()) {
-	s.mergedInto, s.splitSeqs = maps.Clone(s.mergedInto), maps.Clone(s.splitSeqs)
+	s.mergedInto, s.unmergeSeqByID = maps.Clone(s.mergedInto), maps.Clone(s.unmergeSeqByID)
 	s.differentPeople = maps.Clone(s.differentPeople)
 	if s.mergedInto == nil {
-		s.mergedInto, s.splitSeqs = map[string]string{}, map[string]uint64{}
+		s.mergedInto, s.unmergeSeqByID = map[string]string{}, map[string]uint64{}
 		s.differentPeople = map[participantPair]bool{}
 	}
 

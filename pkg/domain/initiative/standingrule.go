@@ -18,7 +18,7 @@ import (
 
 // StandingRule is a group's default voting rule. It applies from Since until the start of the next one.
 type StandingRule struct {
-	// Rule is nil if the group has no default rule from Since on.
+	// Rule is the group's default voting rule. A nil Rule means that the group abolished its default rule.
 	Rule *eventv1.Rule
 	// Source says where the rule is laid down, for example in a statute.
 	Source decider.Words
@@ -60,8 +60,8 @@ func setStandingRule(c *commandv1.SetStandingRule) (proto.Message, error) {
 
 	// The rule must not name individual people, because it also applies to meetings that they do not attend.
 	hasSoleDecider := rule.GetMethod() == eventv1.Method_METHOD_SOLE || rule.GetHolder() != ""
-	namesBlockingVoters := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0
-	if hasSoleDecider || namesBlockingVoters || rule.GetChair() != "" {
+	hasVetoHolders := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0 // RequiresFor: who must vote yes
+	if hasSoleDecider || hasVetoHolders || rule.GetChair() != "" {
 		return nil, decider.Refuse("initiative/standing-rule-names-people")
 	}
 	if err := decision.CheckStandingRule(rule); err != nil {

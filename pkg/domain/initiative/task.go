@@ -27,7 +27,7 @@ type Task struct {
 	Due string
 	// Session and Item are the ids of the meeting and the agenda item from which the task arose. Either may be empty.
 	Session, Item string
-	TakenAt       time.Time
+	TakenAt       time.Time // when the task was created
 	// End says whether the task was done or dropped. It is unspecified while the task is open.
 	End     eventv1.TaskEnd
 	EndedAt time.Time
@@ -56,8 +56,8 @@ func (s *State) editableTask(number uint32, actor *eventv1.Actor) (*Task, error)
 	return task, nil
 }
 
-// saveTask handles the TakeTask command, which creates a task (if c.Number is 0) or changes an existing one. Changing
-// an ended task reopens it.
+// saveTask creates a task (if c.Number is 0) or changes an existing task, and returns the resulting event. The TakeTask
+// command is used for both. Changing an ended task reopens it.
 func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Message, error) {
 	if c.Participant != "" {
 		if err := s.checkMember(c.Participant); err != nil {
@@ -70,11 +70,11 @@ func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Mes
 		}
 	}
 
-	fact := &eventv1.TaskTaken{
+	event := &eventv1.TaskTaken{
 		Number: c.Number, Text: c.Text.GetSealed(), Participant: c.Participant, Due: c.Due, Session: c.Session, Item: c.Item,
 	}
 	if c.Number == 0 {
-		return s.addTask(fact)
+		return s.addTask(event)
 	}
 
 	task, err := s.editableTask(c.Number, actor)
@@ -82,22 +82,22 @@ func (s *State) saveTask(c *commandv1.TakeTask, actor *eventv1.Actor) (proto.Mes
 		return nil, err
 	}
 
-	if fact.Session == "" && fact.Item == "" { // keep the original meeting and item
-		fact.Session, fact.Item = task.Session, task.Item
+	if event.Session == "" && event.Item == "" { // keep the original meeting and item
+		event.Session, event.Item = task.Session, task.Item
 	}
-	sameAssignment := task.Participant == fact.Participant && task.Due == fact.Due
-	sameOrigin := task.Session == fact.Session && task.Item == fact.Item
-	isUnchanged := fact.Text == nil && sameAssignment && sameOrigin // a nil Text keeps the old text
+	sameAssignment := task.Participant == event.Participant && task.Due == event.Due
+	sameOrigin := task.Session == event.Session && task.Item == event.Item
+	isUnchanged := event.Text == nil && sameAssignment && sameOrigin // a nil Text keeps the old text
 	if task.Open() && isUnchanged {
 		return nil, nil
 	}
 
-	return fact, nil
+	return event, nil
 }
 
 // addTask validates the event for a new task and assigns it the next number.
-func (s *State) addTask(fact *eventv1.TaskTaken) (proto.Message, error) {
-	if fact.Text == nil {
+func (s *State) addTask(event *eventv1.TaskTaken) (proto.Message, error) {
+	if event.Text == nil {
 		return nil, decider.Refuse("initiative/task-without-words")
 	}
 
@@ -111,8 +111,8 @@ func (s *State) addTask(fact *eventv1.TaskTaken) (proto.Message, error) {
 		return nil, decider.Refuse("initiative/task-too-many", "most", strconv.Itoa(maxOpenTasks))
 	}
 
-	fact.Number = uint32(len(s.Tasks)) + 1
-	return fact, nil
+	event.Number = uint32(len(s.Tasks)) + 1
+	return event, nil
 }
 
 // endTask handles the EndTask command, which marks a task as done, drops it, or gives it back to the group.

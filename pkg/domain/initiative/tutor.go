@@ -28,7 +28,7 @@ func (s *State) chooseTutor(c *commandv1.ChooseTutor) (proto.Message, error) {
 		return nil, err
 	}
 
-	tutorIsCurrentMember := s.checkMember(c.Tutor) == nil && !s.IsFormer(c.Tutor)
+	tutorIsCurrentMember := s.checkMember(c.Tutor) == nil && !s.IsFormer(c.Tutor) // tutor: a support person
 	switch {
 	case c.Tutor == c.Participant:
 		return nil, decider.Refuse("initiative/tutor-oneself")

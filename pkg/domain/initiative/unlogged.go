@@ -10,15 +10,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Unlogged is a member's report that a decision was taken outside Tavolo.
+// Unlogged describes a decision that was taken outside Tavolo, so that no vote on it is in the event log. A member
+// reported the decision afterwards.
 type Unlogged struct {
-	// By is the participant who made the report.
+	// By is the participant who reported that a decision was taken outside Tavolo.
 	By      string
-	Text    decider.Words
-	TakenOn string // yyyy-mm-dd, or empty if unknown
-	// At is when the report was made.
+	Text    decider.Words // the encrypted description of the decision that was taken outside Tavolo
+	TakenOn string        // the date on which the outside decision was taken, as yyyy-mm-dd, or empty if unknown
+	// At is when the member reported the decision that was taken outside Tavolo.
 	At time.Time
-	// Seq is the log sequence of the commit that recorded the report.
+	// Seq is the log sequence of the commit in which a member reported the decision that was taken outside Tavolo.
 	Seq uint64
 }
 

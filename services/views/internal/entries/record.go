@@ -87,7 +87,9 @@ func lastCommit(agg *aggregate.Aggregate) uint64 { return agg.Seq }
 
 // lastDescriptionChange returns the log sequence of the last commit that changed an initiative's title, scope, area or
 // stage.
-func lastDescriptionChange(agg *aggregate.Aggregate) uint64 { return agg.Initiative.DescribedSeq }
+func lastDescriptionChange(agg *aggregate.Aggregate) uint64 {
+	return agg.Initiative.DescriptionChangedSeq
+}
 
 // readAll returns a snapshot of the decision for each feed entry in rows, in the same order.
 func (rr *snapshotReader) readAll(ctx context.Context, rows []entryRow) ([]*decisionSnapshot, error) {

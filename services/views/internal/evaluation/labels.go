@@ -15,7 +15,7 @@ import (
 // subject area and stage.
 type labelledInitiative struct {
 	id           string
-	labelHistory initiative.Labels // its scope, subject area and stage over time
+	labelHistory initiative.ClassificationHistory // its scope, subject area and stage over time
 }
 
 // usesLatestClassification reports whether old decisions are filed under their initiative's latest scope, subject area
@@ -45,7 +45,7 @@ func selectInitiatives(ctx context.Context, ws *store.Workspace) (initiatives []
 	query := tables.SQL("read labels", `SELECT initiative, since, at, scope, area, stage FROM label ORDER BY 1, 2`)
 	var initiativeID string
 	var labelledAtMilli int64
-	var label initiative.Label
+	var label initiative.Classification
 	columns := []any{&initiativeID, &label.Seq, &labelledAtMilli, &label.Scope, &label.Area, &label.Stage}
 	err = query.Each(ctx, ws.DB, columns, func() error {
 		if len(initiatives) == 0 || initiatives[len(initiatives)-1].id != initiativeID {
@@ -67,7 +67,7 @@ func findInitiative(initiatives []labelledInitiative, id string) labelledInitiat
 	compareID := func(entry labelledInitiative, id string) int { return strings.Compare(entry.id, id) }
 	i, found := slices.BinarySearchFunc(initiatives, id, compareID)
 	if !found {
-		return labelledInitiative{id: id, labelHistory: initiative.Labels{{}}}
+		return labelledInitiative{id: id, labelHistory: initiative.ClassificationHistory{{}}}
 	}
 	return initiatives[i]
 }
@@ -76,7 +76,7 @@ func findInitiative(initiatives []labelledInitiative, id string) labelledInitiat
 func (s *selection) filtersByLabel() bool { return s.Scope != 0 || s.Area != 0 || s.Stage != 0 }
 
 // matchesScopeAreaStage reports whether an initiative's scope, subject area and stage pass the request's filters.
-func (s *selection) matchesScopeAreaStage(class initiative.Label) bool {
+func (s *selection) matchesScopeAreaStage(class initiative.Classification) bool {
 	return passesFilter(s.Scope, class.Scope) && passesFilter(s.Area, class.Area) && passesFilter(s.Stage, class.Stage)
 }
 

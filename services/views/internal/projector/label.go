@@ -15,7 +15,7 @@ func (b *batch) writeLabel(ctx context.Context, agg *aggregate.Aggregate) error 
 		return nil
 	}
 
-	label := agg.Initiative.Labels.At(agg.Seq)
+	label := agg.Initiative.Classifications.At(agg.Seq)
 	if label.Seq != agg.Seq { // the classification comes from an earlier commit
 		return nil
 	}

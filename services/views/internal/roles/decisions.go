@@ -41,8 +41,8 @@ type decisionRow struct {
 	closedAt, lastEventAt, overdueAt int64
 	listEntry                        present.StoredListing
 	encodedRoles                     []byte
-	heldLive                         bool             // the vote was held in Tavolo, not imported from minutes
-	classification                   initiative.Label // the scope, subject area and stage of the group's work
+	heldLive                         bool                      // the vote was held in Tavolo, not imported from minutes
+	classification                   initiative.Classification // the scope, subject area and stage of the group's work
 }
 
 // readDecisions returns the decisions that match a request, in the order in which they closed. Their roles are those
