@@ -7,7 +7,7 @@ import (
 )
 
 // This file counts the settled profiles (see settled.go) of an approval vote: the combinations of the other voters'
-// ballots in which the examined side cannot change the result.
+// ballots in which the tested voters, whose power is computed, cannot change the result.
 //
 // Each voter marks each option or not, independently and with equal probability. So the scores of different options are
 // independent, and their numbers of ways can be multiplied. The exception is "none of these", which gets the ballots
@@ -15,15 +15,15 @@ import (
 // voters whose ballots are forced to be empty, and lets all other ("free") voters mark freely.
 
 // weightCounts is a distribution of total weights: element w is the number of ways in which some voters can contribute
-// the total weight w. Elements can be negative in a term of inclusion and exclusion.
+// the total weight w. An element can be negative, because the inclusion-exclusion formula subtracts some cases.
 type weightCounts []big.Int
 
-// withVoter returns the distribution s extended by one voter, who adds either weight or nothing to the total. If sign
-// is -1, the cases in which the voter adds nothing are subtracted instead of added, as inclusion-exclusion requires.
-func (s weightCounts) withVoter(weight int64, sign int) weightCounts {
+// withVoter returns the distribution s extended by one voter, who adds either weight or nothing to the total. The cases
+// in which the voter adds nothing are multiplied by noWeightSign: normally 1, or -1 to subtract these cases.
+func (s weightCounts) withVoter(weight int64, noWeightSign int) weightCounts {
 	next := make(weightCounts, len(s)+int(weight))
 	for i := range s {
-		if sign < 0 {
+		if noWeightSign < 0 {
 			next[i].Neg(&s[i])
 		} else {
 			next[i].Set(&s[i])
@@ -37,24 +37,24 @@ func (s weightCounts) withVoter(weight int64, sign int) weightCounts {
 	return next
 }
 
-// withVoters returns n+1 distributions. Element i is s with i more voters of the given weight; see withVoter.
-func (s weightCounts) withVoters(weight int64, sign, n int) []weightCounts {
-	series := []weightCounts{s}
+// withVoters returns n+1 versions of s. Element i is the result of calling withVoter(weight, noWeightSign) i times.
+func (s weightCounts) withVoters(weight int64, noWeightSign, n int) []weightCounts {
+	distributions := []weightCounts{s}
 	for range n {
-		series = append(series, series[len(series)-1].withVoter(weight, sign))
+		distributions = append(distributions, distributions[len(distributions)-1].withVoter(weight, noWeightSign))
 	}
-	return series
+	return distributions
 }
 
 // combine returns the distribution of the total weight of two independent sets of voters (the convolution of s and
 // other).
 func (s weightCounts) combine(other weightCounts) weightCounts {
 	next := make(weightCounts, max(0, len(s)+len(other)-1))
-	var term big.Int
+	var product big.Int
 	for i := range s {
 		for k := range other {
 			if s[i].Sign() != 0 && other[k].Sign() != 0 {
-				next[i+k].Add(&next[i+k], term.Mul(&s[i], &other[k]))
+				next[i+k].Add(&next[i+k], product.Mul(&s[i], &other[k]))
 			}
 		}
 	}
@@ -62,77 +62,82 @@ func (s weightCounts) combine(other weightCounts) weightCounts {
 	return next
 }
 
-// onlyConsenting takes the distribution s of the weight that approves an option within one constituency. It returns a
-// copy that keeps only the cases in which the constituency consents: the approving weight plus extraWeight is at least
-// half of constituencyWeight.
-func (s weightCounts) onlyConsenting(extraWeight, constituencyWeight int64) weightCounts {
-	waysByWeight := make(weightCounts, len(s))
+// onlyConsenting returns a copy of s with only the cases in which a stakeholder group consents to an option. s[w] is
+// the number of ways in which members with the total weight w approve. assumedApproval is approving weight that s
+// omits. The group consents if w plus assumedApproval is at least half of constituencyWeight, the group's total weight.
+func (s weightCounts) onlyConsenting(assumedApproval, constituencyWeight int64) weightCounts {
+	consentingCounts := make(weightCounts, len(s))
 	for i := range s {
-		if 2*(int64(i)+extraWeight) >= constituencyWeight {
-			waysByWeight[i].Set(&s[i])
+		if 2*(int64(i)+assumedApproval) >= constituencyWeight {
+			consentingCounts[i].Set(&s[i])
 		}
 	}
-	return waysByWeight
+	return consentingCounts
 }
 
-// approvalCount holds the state of the exact computation of voting power in an approval vote.
-type approvalCount struct {
+// approvalCounter holds the state of the exact computation of voting power in an approval vote.
+type approvalCounter struct {
 	*electorate
-	choose [][]*big.Int // binomial coefficients
-	sum    big.Int      // ballot combinations found so far whose result the examined voters cannot change
+	choose           [][]*big.Int // binomial coefficients
+	fixedResultCount big.Int      // ballot combinations so far whose result the tested voters cannot change
 
-	passes, fails, losersBelowCache weightCounts // buffers of addSplit
-	scratch                         [3]big.Int   // temporaries of addSplit
-	spare                           big.Int      // temporary of multiply
+	waysToPass, waysToFail, losersFailCache weightCounts // by score; addSplit refills these buffers on each call
+	scratch                                 [3]big.Int   // temporaries of addSplit
+	productBuffer                           big.Int      // reused by multiply, to avoid allocations
 }
 
-// approvalWeights describes the approvals that any one option can get from the voters processed so far. Each
-// weightCounts says in how many ways each total weight can arise.
+// approvalWeights counts the ways in which the voters processed so far can give a single option each possible score. A
+// score is the total weight of the approving voters. The "tested" voters are the voters whose power is computed.
 type approvalWeights struct {
-	freeVoters            int          // number of voters whose ballots are not forced to be empty
-	currentConstituency   weightCounts // approvals within the current constituency, if its consent is required
-	withoutSide, withSide weightCounts // approvals, given consent without or with the examined voters' support
-	emptyBallots          weightCounts // weight of the ballots forced to be empty, signed for inclusion-exclusion
+	unrestrictedVoters int          // voters who may mark anything; the rest are assumed to mark nothing
+	inConstituency     weightCounts // ways by score within the current stakeholder group, if it must consent
+	// Ways by score. They count only cases in which all required groups consent, given how the tested voters vote.
+	ifTestedOppose, ifTestedApprove weightCounts
+	// emptyBallots has the ways by score for "none of these", which gets the unmarked ballots. Entries can be negative.
+	emptyBallots weightCounts
 }
 
-// countUnchangeableApproval counts the combinations of the other voters' approval ballots whose result the examined
-// voters cannot change. It returns nil if that would take more than maxExactSteps steps.
-func (e *electorate) countUnchangeableApproval() *big.Int {
-	// Estimate the cost first: the total weight, times the number of ways to split each class of equal voters in two.
-	steps := e.weight + e.sideWeight
-	largestBinomial := e.rule.Options
+// countFixedResultsApproval helps to compute the power of some voters in an approval vote. It counts the combinations
+// of everyone else's ballots that leave these voters no way to change the result. It returns nil if that would take
+// more than maxExactSteps steps.
+func (e *electorate) countFixedResultsApproval() *big.Int {
+	// The cost is the total weight of all voters, which the loop multiplies by size+1 for each class of equal voters.
+	estimatedSteps := e.weight + e.testedWeight
+	binomialTableSize := e.rule.Options
 	for _, class := range e.classes {
-		largestBinomial = max(largestBinomial, class.players)
-		steps *= int64(class.players) + 1
-		if steps > maxExactSteps {
+		binomialTableSize = max(binomialTableSize, class.size)
+		estimatedSteps *= int64(class.size) + 1
+		if estimatedSteps > maxExactSteps {
 			return nil
 		}
 	}
 
-	e.steps = int(steps) * approvalStepCost
+	e.steps = int(estimatedSteps) * approvalStepCost
 
-	counter := &approvalCount{electorate: e, choose: binomials(largestBinomial)}
-	noVoters := func() weightCounts { return weightCounts{*big.NewInt(1)} }
+	counter := &approvalCounter{electorate: e, choose: binomials(binomialTableSize)}
+	zeroScore := func() weightCounts { return weightCounts{*big.NewInt(1)} } // one way to score 0: no voters yet
 	approvals := approvalWeights{
-		currentConstituency: noVoters(), withoutSide: noVoters(), withSide: noVoters(), emptyBallots: noVoters(),
+		inConstituency: zeroScore(), ifTestedOppose: zeroScore(), ifTestedApprove: zeroScore(),
+		emptyBallots: zeroScore(),
 	}
 	const firstClass, firstConstituency = 0, 0
 	counter.countFrom(firstClass, firstConstituency, approvals, big.NewInt(1))
 
-	return &counter.sum
+	return &counter.fixedResultCount
 }
 
-// countFrom enumerates the terms of an inclusion-exclusion sum. It recursively splits each class of equal voters, from
-// index i on, into voters who mark freely and voters whose ballots are forced to be empty. It passes every complete
-// split to addSplit. approvals describes the classes before i, and ways is the number of ways to split them.
-func (a *approvalCount) countFrom(i, constituency int, approvals approvalWeights, ways *big.Int) {
+// countFrom enumerates the terms of an inclusion-exclusion sum, which is needed because unmarked ballots count for
+// "none of these". It recursively splits each class of equal voters, from index i on, into voters who may mark anything
+// and voters who are assumed to mark nothing. It passes every complete split to addSplit. approvals describes the
+// classes before i, and ways is the number of ways to split those classes.
+func (a *approvalCounter) countFrom(i, constituency int, approvals approvalWeights, ways *big.Int) {
 	// If a constituency that must consent has no more classes, apply its condition and move on to the next one.
-	for ; constituency < len(a.sideConsentWeights); constituency++ {
-		hasMoreClasses := i < len(a.classes) && a.classes[i].constituency <= constituency
-		if hasMoreClasses {
+	for ; constituency < len(a.testedByConstituency); constituency++ {
+		constituencyHasMoreVoters := i < len(a.classes) && a.classes[i].constituency <= constituency
+		if constituencyHasMoreVoters {
 			break
 		}
-		approvals.requireConsent(a.sideConsentWeights[constituency], a.consentWeights[constituency])
+		approvals.mergeIfConsenting(a.testedByConstituency[constituency], a.totalByConstituency[constituency])
 	}
 
 	if i == len(a.classes) {
@@ -140,65 +145,66 @@ func (a *approvalCount) countFrom(i, constituency int, approvals approvalWeights
 		return
 	}
 
-	// Element n of each list below is the distribution after adding n voters of the class.
-	class := a.classes[i]
-	emptyBallots := approvals.emptyBallots.withVoters(class.weight, -1, class.players)
-	mustConsent := constituency < len(a.sideConsentWeights)
+	// Element n of each list below is the distribution after adding n of equalVoters, who share a weight and a group.
+	// The sign -1 makes the terms of the inclusion-exclusion sum alternate.
+	equalVoters := a.classes[i]
+	emptyBallots := approvals.emptyBallots.withVoters(equalVoters.weight, -1, equalVoters.size)
+	mustConsent := constituency < len(a.testedByConstituency) // the list has only the groups that must consent
 
-	var inConstituency, withoutSide, withSide []weightCounts
+	var inConstituency, ifTestedOppose, ifTestedApprove []weightCounts
 	if mustConsent {
-		inConstituency = approvals.currentConstituency.withVoters(class.weight, 1, class.players)
+		inConstituency = approvals.inConstituency.withVoters(equalVoters.weight, 1, equalVoters.size)
 	} else {
-		withoutSide = approvals.withoutSide.withVoters(class.weight, 1, class.players)
-		withSide = withoutSide // the two differ only if some constituency must consent
-		if len(a.sideConsentWeights) > 0 {
-			withSide = approvals.withSide.withVoters(class.weight, 1, class.players)
+		ifTestedOppose = approvals.ifTestedOppose.withVoters(equalVoters.weight, 1, equalVoters.size)
+		ifTestedApprove = ifTestedOppose // the two differ only if some constituency must consent
+		if len(a.testedByConstituency) > 0 {
+			ifTestedApprove = approvals.ifTestedApprove.withVoters(equalVoters.weight, 1, equalVoters.size)
 		}
 	}
 
-	for free := 0; free <= class.players; free++ {
+	for free := 0; free <= equalVoters.size; free++ {
 		next := approvals
-		next.freeVoters += free
-		next.emptyBallots = emptyBallots[class.players-free]
+		next.unrestrictedVoters += free
+		next.emptyBallots = emptyBallots[equalVoters.size-free]
 		if mustConsent {
-			next.currentConstituency = inConstituency[free]
+			next.inConstituency = inConstituency[free]
 		} else {
-			next.withoutSide, next.withSide = withoutSide[free], withSide[free]
+			next.ifTestedOppose, next.ifTestedApprove = ifTestedOppose[free], ifTestedApprove[free]
 		}
-		a.countFrom(i+1, constituency, next, new(big.Int).Mul(ways, a.choose[class.players][free]))
+		a.countFrom(i+1, constituency, next, new(big.Int).Mul(ways, a.choose[equalVoters.size][free]))
 	}
 }
 
-// requireConsent merges the approvals of the current constituency into the totals, and resets them for the next
-// constituency. It keeps only the cases in which at least half of constituencyWeight approves. sideWeight is the part
-// of that weight that belongs to the examined voters (the side).
-func (w *approvalWeights) requireConsent(sideWeight, constituencyWeight int64) {
-	w.withoutSide = w.withoutSide.combine(w.currentConstituency.onlyConsenting(0, constituencyWeight))
-	w.withSide = w.withSide.combine(w.currentConstituency.onlyConsenting(sideWeight, constituencyWeight))
-	w.currentConstituency = weightCounts{*big.NewInt(1)}
+// mergeIfConsenting adds the approvals of the current stakeholder group to the totals, and resets them for the next
+// group. It keeps only the cases in which at least half of constituencyWeight approves. testedWeight is the weight of
+// the group's members whose power is being computed.
+func (w *approvalWeights) mergeIfConsenting(testedWeight, constituencyWeight int64) {
+	w.ifTestedOppose = w.ifTestedOppose.combine(w.inConstituency.onlyConsenting(0, constituencyWeight))
+	w.ifTestedApprove = w.ifTestedApprove.combine(w.inConstituency.onlyConsenting(testedWeight, constituencyWeight))
+	w.inConstituency = weightCounts{*big.NewInt(1)}
 }
 
-// addSplit adds one inclusion-exclusion term to a.sum, the number of ballot combinations whose result the examined
-// voters (the side) cannot change. approvals describes one split of the other voters into those who mark freely and
-// those whose ballots are forced to be empty. ways is the number of such splits.
-func (a *approvalCount) addSplit(approvals approvalWeights, ways *big.Int) {
-	options, places := a.rule.Options, a.rule.places()
-	sideWeight, required := int(a.sideWeight), int(a.requiredSupport)
-	waysPerOption := new(big.Int).Lsh(big.NewInt(1), uint(approvals.freeVoters))
-	weightLimit := len(approvals.withSide) + sideWeight // more than any option can get
+// addSplit adds one inclusion-exclusion term to a.fixedResultCount, the number of ballot combinations whose result the
+// tested voters cannot change. The tested voters are the voters whose power is computed. approvals describes one split
+// of the other voters: some may mark anything, and the rest mark nothing. ways is the number of such splits.
+func (a *approvalCounter) addSplit(approvals approvalWeights, ways *big.Int) {
+	optionCount, maxWinners := a.rule.Options, a.rule.places()
+	testedWeight, required := int(a.testedWeight), int(a.requiredSupport) // required: the lowest score that can win
+	markingsPerOption := new(big.Int).Lsh(big.NewInt(1), uint(approvals.unrestrictedVoters))
+	weightLimit := len(approvals.ifTestedApprove) + testedWeight // more than any option can get
 
-	// passes[t] counts the ways in which an option has consent and at least the weight t, without the examined side's
-	// votes. fails[t] counts the ways in which it lacks consent or stays below t, even with these votes.
-	a.passes = approvals.withoutSide.tailCounts(a.passes, 0, weightLimit)
-	a.fails = approvals.withSide.tailCounts(a.fails, sideWeight, weightLimit)
-	for t := range a.fails {
-		a.fails[t].Sub(waysPerOption, &a.fails[t])
+	// waysToPass[t] counts the ways in which an option has consent and a score of at least t without the tested voters.
+	// waysToFail[t] counts the ways in which the option lacks consent or stays below t, even with the tested voters.
+	a.waysToPass = approvals.ifTestedOppose.tailCounts(a.waysToPass, 0, weightLimit)
+	a.waysToFail = approvals.ifTestedApprove.tailCounts(a.waysToFail, testedWeight, weightLimit)
+	for cutoff := range a.waysToFail {
+		a.waysToFail[cutoff].Sub(markingsPerOption, &a.waysToFail[cutoff])
 	}
 
-	a.losersBelowCache = a.losersBelowCache[:0]
-	var noneAtMost, noneAbove big.Int // ways in which "none of these" has at most emptyBallotPoints, and more
+	a.losersFailCache = a.losersFailCache[:0]
+	var waysNoneAtMost, waysNoneAbove big.Int // ways for "none of these" to score up to noneWeight, or higher
 	for i := range approvals.emptyBallots {
-		noneAbove.Add(&noneAbove, &approvals.emptyBallots[i])
+		waysNoneAbove.Add(&waysNoneAbove, &approvals.emptyBallots[i])
 	}
 
 	sum, term, factor := &a.scratch[0], &a.scratch[1], &a.scratch[2]
@@ -206,73 +212,74 @@ func (a *approvalCount) addSplit(approvals approvalWeights, ways *big.Int) {
 
 	for noneWeight := 0; max(noneWeight+1, required) < weightLimit; noneWeight++ {
 		if noneWeight < len(approvals.emptyBallots) {
-			noneAtMost.Add(&noneAtMost, &approvals.emptyBallots[noneWeight])
-			noneAbove.Sub(&noneAbove, &approvals.emptyBallots[noneWeight])
+			waysNoneAtMost.Add(&waysNoneAtMost, &approvals.emptyBallots[noneWeight])
+			waysNoneAbove.Sub(&waysNoneAbove, &approvals.emptyBallots[noneWeight])
 		}
 
-		// Case 1: every place is taken by a leading option, and the weakest of these has exactly t. All other options
-		// and "none of these" are too far behind to catch up.
-		t := noneWeight + sideWeight + 1
-		if t < weightLimit && t >= required && a.passes[t].Cmp(&a.passes[t+1]) != 0 {
-			term.Sub(a.exp(term, &a.passes[t], places), a.exp(factor, &a.passes[t+1], places))
-			a.multiply(term, a.losersBelow(t), a.choose[options][places], &noneAtMost)
+		// Case 1: maxWinners options win, and the weakest winner scores exactly cutoff. All other options and "none of
+		// these" are too far behind to catch up.
+		cutoff := noneWeight + testedWeight + 1 // beats "none of these" even if the tested voters choose it
+		if cutoff < weightLimit && cutoff >= required && a.waysToPass[cutoff].Cmp(&a.waysToPass[cutoff+1]) != 0 {
+			term.Sub(a.exp(term, &a.waysToPass[cutoff], maxWinners), a.exp(factor, &a.waysToPass[cutoff+1], maxWinners))
+			a.multiply(term, a.waysAllLosersFail(cutoff), a.choose[optionCount][maxWinners], &waysNoneAtMost)
 			sum.Add(sum, term)
 		}
 
-		// Case 2: some places stay empty. Fewer options are safely ahead of "none of these", and the remaining options
-		// would not pass even with the examined side's support.
+		// Case 2: fewer than maxWinners options are safely ahead of "none of these". The remaining options would not
+		// pass even with the tested voters' support.
 		if noneWeight >= len(approvals.emptyBallots) || approvals.emptyBallots[noneWeight].Sign() == 0 {
 			continue
 		}
 
-		minLeaderWeight := min(weightLimit, max(noneWeight+sideWeight+1, required))
+		minSafeWinWeight := min(weightLimit, max(noneWeight+testedWeight+1, required))
 		passingWeight := max(noneWeight+1, required)
 		term.SetInt64(0)
 
-		for leaders := places - 1; leaders >= 0; leaders-- { // by Horner's rule
-			a.multiply(term, &a.passes[minLeaderWeight])
-			a.exp(factor, &a.fails[passingWeight], places-1-leaders)
-			a.multiply(factor, a.choose[options][leaders])
+		for leaders := maxWinners - 1; leaders >= 0; leaders-- { // by Horner's rule
+			a.multiply(term, &a.waysToPass[minSafeWinWeight])
+			a.exp(factor, &a.waysToFail[passingWeight], maxWinners-1-leaders)
+			a.multiply(factor, a.choose[optionCount][leaders])
 			term.Add(term, factor)
 		}
 
-		a.multiply(term, &a.fails[passingWeight], a.losersBelow(passingWeight), &approvals.emptyBallots[noneWeight])
+		a.multiply(term, &a.waysToFail[passingWeight], a.waysAllLosersFail(passingWeight),
+			&approvals.emptyBallots[noneWeight])
 		sum.Add(sum, term)
 	}
 
 	// Case 3: "none of these" has more than any option can get, so nothing passes.
-	sum.Add(sum, noneAbove.Lsh(&noneAbove, uint(approvals.freeVoters*options)))
+	sum.Add(sum, waysNoneAbove.Lsh(&waysNoneAbove, uint(approvals.unrestrictedVoters*optionCount)))
 	a.multiply(sum, ways)
-	a.sum.Add(&a.sum, sum)
+	a.fixedResultCount.Add(&a.fixedResultCount, sum)
 }
 
-// losersBelow returns the number of ways in which all losing options fail to reach the weight t. A single option fails
-// in a.fails[t] ways, and the options are independent. The results are cached.
-func (a *approvalCount) losersBelow(t int) *big.Int {
-	for len(a.losersBelowCache) <= t {
-		last := len(a.losersBelowCache)
-		a.losersBelowCache = slices.Grow(a.losersBelowCache, 1)[:last+1] // reuses the memory of earlier big.Ints
-		a.losersBelowCache[last].SetInt64(-1)                            // not computed yet
+// waysAllLosersFail counts the ballot combinations in which every losing option scores below threshold or lacks
+// consent. The options are independent, so this is a power of a.waysToFail[threshold]. The results are cached.
+func (a *approvalCounter) waysAllLosersFail(threshold int) *big.Int {
+	for len(a.losersFailCache) <= threshold {
+		newIndex := len(a.losersFailCache)
+		a.losersFailCache = slices.Grow(a.losersFailCache, 1)[:newIndex+1] // reuses the memory of earlier big.Ints
+		a.losersFailCache[newIndex].SetInt64(-1)                           // not computed yet
 	}
 
-	if a.losersBelowCache[t].Sign() < 0 {
-		losers := a.rule.Options - a.rule.places()
-		a.exp(&a.losersBelowCache[t], &a.fails[t], losers)
+	if a.losersFailCache[threshold].Sign() < 0 {
+		loserCount := a.rule.Options - a.rule.places() // places() is the number of winners
+		a.exp(&a.losersFailCache[threshold], &a.waysToFail[threshold], loserCount)
 	}
 
-	return &a.losersBelowCache[t]
+	return &a.losersFailCache[threshold]
 }
 
 // multiply multiplies x by all factors. It works in place, because a large electorate needs millions of such products.
-func (a *approvalCount) multiply(x *big.Int, factors ...*big.Int) {
+func (a *approvalCounter) multiply(x *big.Int, factors ...*big.Int) {
 	for _, factor := range factors {
-		a.spare.Mul(x, factor)
-		x.Set(&a.spare)
+		a.productBuffer.Mul(x, factor)
+		x.Set(&a.productBuffer)
 	}
 }
 
 // exp sets dst to x^n by repeated squaring, and returns dst. dst and x must be different variables.
-func (a *approvalCount) exp(dst, x *big.Int, n int) *big.Int {
+func (a *approvalCounter) exp(dst, x *big.Int, n int) *big.Int {
 	dst.SetInt64(1)
 	for bit := bits.Len(uint(n)) - 1; bit >= 0; bit-- {
 		a.multiply(dst, dst)
@@ -283,8 +290,8 @@ func (a *approvalCount) exp(dst, x *big.Int, n int) *big.Int {
 	return dst
 }
 
-// tailCounts returns the suffix sums of s, after adding extraWeight to every total. Element t of the result is the
-// number of ways to reach a total weight of at least t, for t up to weightLimit. It reuses the memory of dst.
+// tailCounts returns a table whose element t is the number of ways to reach a total weight of at least t, for t up to
+// weightLimit. extraWeight counts toward every total. It reuses the memory of dst.
 func (s weightCounts) tailCounts(dst weightCounts, extraWeight, weightLimit int) weightCounts {
 	if cap(dst) <= weightLimit {
 		dst = make(weightCounts, weightLimit+1)

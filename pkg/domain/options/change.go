@@ -29,9 +29,9 @@ func (r Rule) extremeBallots(winners []int) (ballots [][]int) {
 		ballots = append(ballots, marks)
 		for _, winner := range winners {
 			if winner != favourite {
-				winnerLast := slices.Clone(marks)
-				winnerLast[winner] = lastRank
-				ballots = append(ballots, winnerLast)
+				marksWithWinnerLast := slices.Clone(marks)
+				marksWithWinnerLast[winner] = lastRank
+				ballots = append(ballots, marksWithWinnerLast)
 			}
 		}
 	}
@@ -39,8 +39,9 @@ func (r Rule) extremeBallots(winners []int) (ballots [][]int) {
 	return append(ballots, make([]int, r.Options))
 }
 
-// Pivotal reports whether the examined voters could have changed the winners or the ties by all switching to the same
-// other ballot. isExamined(i) reports whether ballots[i] belongs to one of these voters.
+// Pivotal reports whether some voters could have changed the winners or the ties by voting differently, as a bloc.
+// isExamined(i) reports whether ballots[i] belongs to these voters. It tries only the most promising alternative
+// ballots.
 func Pivotal(r Rule, ballots []Ballot, isExamined func(i int) bool) bool {
 	actual := r.outcome(ballots)
 	trialBallots := slices.Clone(ballots)
@@ -64,39 +65,39 @@ func Pivotal(r Rule, ballots []Ballot, isExamined func(i int) bool) bool {
 //
 // Deprecated: Tavolo does not call it.
 func CountOneSide(r Rule, ballots []Ballot, side string) *Result {
-	var sideBallots []Ballot
+	var constituencyBallots []Ballot
 	for _, b := range ballots {
 		if b.Side == side {
-			sideBallots = append(sideBallots, b)
+			constituencyBallots = append(constituencyBallots, b)
 		}
 	}
 
 	r.Consent = nil // within one side no consent is required
-	return Count(r, sideBallots)
+	return Count(r, constituencyBallots)
 }
 
-// maxSplits limits how many partial distributions of the votes splitSearch examines.
+// maxSplits limits how many partial distributions of the votes closeResultSearch examines.
 const maxSplits = 200_000
 
-// Powerless reports whether voters with a total weight of sideWeight can never change the result, whatever the others
+// Powerless reports whether voters with a total weight of testedWeight can never change the result, whatever the others
 // choose. others has the weight of each other voter. The answer is exact; if it would take too long, Powerless returns
 // options/too-large.
 //
 // Deprecated: Tavolo does not call it.
-func Powerless(r Rule, sideWeight int64, others []int64) (bool, error) {
+func Powerless(r Rule, testedWeight int64, others []int64) (bool, error) {
 	r.Consent = nil
 	groups := make([][]Voter, len(others))
 	for i, weight := range others {
 		groups[i] = []Voter{{Weight: weight}}
 	}
-	return PowerlessAmong(r, []Voter{{Weight: sideWeight}}, groups)
+	return PowerlessAmong(r, []Voter{{Weight: testedWeight}}, groups)
 }
 
-// PowerlessAmong reports whether the voters of side can never change the result, whatever the others choose. Each
-// element of others is a group of voters who vote alike. The answer is exact; if it would take too long, PowerlessAmong
-// returns options/too-large.
-func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
-	sideWeight := totalWeight(side)
+// PowerlessAmong reports whether testedVoters can never change the result, whatever the others choose. Each element of
+// others is a group of voters who vote alike. The answer is exact; if it would take too long, PowerlessAmong returns
+// the error options/too-large.
+func PowerlessAmong(r Rule, testedVoters []Voter, others [][]Voter) (bool, error) {
+	testedWeight := totalWeight(testedVoters)
 	var otherWeights []int64
 	for _, group := range others {
 		if weight := totalWeight(group); weight > 0 {
@@ -106,39 +107,39 @@ func PowerlessAmong(r Rule, side []Voter, others [][]Voter) (bool, error) {
 
 	allowsSeveralMarks := r.Method == Approval || r.Method == Ranked || (r.Method == Dots && r.Dots > 1)
 	canBackSeveralOptions := r.Options > 1 && allowsSeveralMarks
-	onlyRequirementsDecide := r.places() == r.Options && r.hasRequirements()
+	onlyThresholdsDecide := r.places() == r.Options && r.hasRequirements() // all options may win together
 	switch {
-	case sideWeight <= 0:
+	case testedWeight <= 0:
 		return true, nil
 	case len(otherWeights) == 0:
 		return false, nil
-	// If every option can win, there is no tie for the side to break, so only an exact count can tell.
-	case onlyRequirementsDecide && (canBackSeveralOptions || r.Method == Approval):
-		share, _ := r.exactShare(side, others)
-		if share == nil {
+	// The options do not compete here, so there is never a tie to break. The exact voting power must be computed.
+	case onlyThresholdsDecide && (canBackSeveralOptions || r.Method == Approval):
+		votingPower, _ := r.computeExactPower(testedVoters, others)
+		if votingPower == nil {
 			return false, decider.Refuse("options/too-large")
 		}
-		return share.Sign() == 0, nil
+		return votingPower.Sign() == 0, nil
 	case canBackSeveralOptions: // the others can produce a tie, which any vote breaks
 		return false, nil
 	}
 
-	return r.isPowerlessInSingleChoice(sideWeight, otherWeights)
+	return r.isPowerlessInSingleChoice(testedWeight, otherWeights)
 }
 
-// isPowerlessInSingleChoice reports whether voters with a total weight of sideWeight can never change the result, if
+// isPowerlessInSingleChoice reports whether voters with a total weight of testedWeight can never change the result, if
 // each ballot supports at most one option. weights has the other voters' weights, and is sorted in place. It returns
 // options/too-large if the search takes too long.
-func (r Rule) isPowerlessInSingleChoice(sideWeight int64, weights []int64) (bool, error) {
+func (r Rule) isPowerlessInSingleChoice(testedWeight int64, weights []int64) (bool, error) {
 	slices.SortFunc(weights, func(a, b int64) int { return cmp.Compare(b, a) })
-	// The others can always split their votes so that the lead is at most their heaviest weight. A side with at least
-	// that weight therefore has power.
-	if r.Options > 1 && sideWeight >= weights[0] {
+	// The others can always spread their votes so that the top option leads by no more than weights[0], the largest
+	// weight. Tested voters with at least that weight can then close the gap, so they have power.
+	if r.Options > 1 && testedWeight >= weights[0] {
 		return false, nil
 	}
 
-	search := &splitSearch{
-		rule: r, sideWeight: sideWeight, weights: weights,
+	search := &closeResultSearch{
+		rule: r, testedWeight: testedWeight, weights: weights,
 		visited: map[string]bool{}, remaining: make([]int64, len(weights)+1),
 	}
 	for i := len(weights) - 1; i >= 0; i-- {
@@ -146,14 +147,14 @@ func (r Rule) isPowerlessInSingleChoice(sideWeight int64, weights []int64) (bool
 	}
 
 	othersWeight := search.remaining[0]
-	search.requiredSupport = r.requiredSupport(othersWeight + sideWeight)
+	search.requiredSupport = r.requiredSupport(othersWeight + testedWeight)
 	zeroScores := make([]int64, r.Options)
-	decides := search.canDecide(0, zeroScores, 0)
-	if !decides && len(search.visited) > maxSplits {
+	hasPower := search.canReachCloseResult(0, zeroScores, 0) // start at the first voter, with no votes cast
+	if !hasPower && len(search.visited) > maxSplits {
 		return false, decider.Refuse("options/too-large")
 	}
 
-	return !decides, nil
+	return !hasPower, nil
 }
 
 // hasRequirements reports whether the rule requires a minimum support or the consent of a constituency, in addition to
@@ -167,42 +168,42 @@ func totalWeight(group []Voter) (sum int64) {
 	return sum
 }
 
-// splitSearch looks for a close result: a way to split the other voters' votes among the options and "none of these",
-// such that the examined voters (the side) decide the outcome.
-type splitSearch struct {
+// closeResultSearch tests whether some voters have any power. It tries the ways in which everyone else can vote, and
+// looks for a result so close that the tested voters could change it.
+type closeResultSearch struct {
 	rule            Rule
-	sideWeight      int64
-	requiredSupport int64   // the weight that an option needs to win
-	weights         []int64 // of the other voters, in descending order
-	remaining       []int64 // remaining[i] is the sum of weights[i:]
-	visited         map[string]bool
+	testedWeight    int64           // total weight of the voters whose power is tested
+	requiredSupport int64           // the weight that an option needs to win
+	weights         []int64         // of the other voters, in descending order
+	remaining       []int64         // remaining[i] is the sum of weights[i:]
+	visited         map[string]bool // partial results already tried, by encoded voter index and scores
 }
 
-// canDecide reports whether the other voters from index i on can vote so that the examined voters (the side) decide the
-// result. scores has the options' scores so far in descending order, and noneScore the score of "none of these". After
-// maxSplits states it gives up and returns false.
-func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
+// canReachCloseResult reports whether the remaining voters, from index i on, can produce a result that additional votes
+// of s.testedWeight would change. scores has the options' scores so far in descending order, and noneScore is the score
+// of "none of these". It gives up and returns false after maxSplits partial results.
+func (s *closeResultSearch) canReachCloseResult(i int, scores []int64, noneScore int64) bool {
 	firstScore, secondScore := scores[0], int64(0)
 	if len(scores) > 1 {
 		secondScore = scores[1]
 	}
 
-	// With one place and no minimum support, only the lead of the best option over its closest rival matters.
+	// With a single winner and no minimum support (denominator Of is 0), only the top option's lead matters.
 	onlyLeadMatters := s.rule.places() == 1 && s.rule.MinSupport.Of == 0
 	if i == len(s.weights) && !onlyLeadMatters {
-		return !resultIsFixed(scores, noneScore, s.sideWeight, s.requiredSupport, s.rule.places())
+		return !resultIsFixed(scores, noneScore, s.testedWeight, s.requiredSupport, s.rule.places())
 	}
 
 	if i == len(s.weights) {
-		canElectLeader := firstScore+s.sideWeight > noneScore
-		canEraseLead := firstScore-max(secondScore, noneScore) <= s.sideWeight
-		return canElectLeader && canEraseLead
+		topOptionCanWin := firstScore+s.testedWeight > noneScore
+		testedVotesCloseGap := firstScore-max(secondScore, noneScore) <= s.testedWeight
+		return topOptionCanWin && testedVotesCloseGap
 	}
 
 	// Prune the search if the remaining votes cannot make the result close enough.
-	leadTooLarge := firstScore-max(secondScore, noneScore)-s.remaining[i] > s.sideWeight
-	noneTooFarAhead := noneScore-firstScore-s.remaining[i] >= s.sideWeight
-	if onlyLeadMatters && (leadTooLarge || noneTooFarAhead) {
+	gapTooLargeToClose := firstScore-max(secondScore, noneScore)-s.remaining[i] > s.testedWeight
+	noneOfTheseIsUnbeatable := noneScore-firstScore-s.remaining[i] >= s.testedWeight
+	if onlyLeadMatters && (gapTooLargeToClose || noneOfTheseIsUnbeatable) {
 		return false
 	}
 
@@ -225,10 +226,10 @@ func (s *splitSearch) canDecide(i int, scores []int64, noneScore int64) bool {
 		next := slices.Clone(scores)
 		next[k] += s.weights[i]
 		slices.SortFunc(next, func(a, b int64) int { return cmp.Compare(b, a) })
-		if s.canDecide(i+1, next, noneScore) {
+		if s.canReachCloseResult(i+1, next, noneScore) {
 			return true
 		}
 	}
 
-	return s.canDecide(i+1, scores, noneScore+s.weights[i]) // voter i chooses "none of these"
+	return s.canReachCloseResult(i+1, scores, noneScore+s.weights[i]) // voter i chooses "none of these"
 }

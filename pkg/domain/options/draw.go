@@ -44,13 +44,13 @@ func (r Rule) ballotGenerator(random func() uint64) func(*Ballot) {
 // All valid ballots are equally likely. To achieve that, it weights each possible number of dots on an option by the
 // number of ways to complete the ballot.
 func (r Rule) dotsGenerator(random func() uint64) func(*Ballot) {
-	ways := make([][]float64, r.Options+1) // ways[i][d]: the ways to put up to d dots on i options
-	ways[0] = slices.Repeat([]float64{1}, r.Dots+1)
-	for i := 1; i < len(ways); i++ {
-		ways[i] = make([]float64, r.Dots+1)
-		for dots := range ways[i] {
+	ballotCounts := make([][]float64, r.Options+1) // [i][d]: the ways to put up to d dots on i options
+	ballotCounts[0] = slices.Repeat([]float64{1}, r.Dots+1)
+	for i := 1; i < len(ballotCounts); i++ {
+		ballotCounts[i] = make([]float64, r.Dots+1)
+		for dots := range ballotCounts[i] {
 			for mark := 0; mark <= min(r.DotsOnOne, dots); mark++ {
-				ways[i][dots] += ways[i-1][dots-mark]
+				ballotCounts[i][dots] += ballotCounts[i-1][dots-mark]
 			}
 		}
 	}
@@ -59,11 +59,11 @@ func (r Rule) dotsGenerator(random func() uint64) func(*Ballot) {
 		dotsLeft := r.Dots
 		for i := range b.Marks {
 			optionsLeft := len(b.Marks) - i
-			target := randomFraction(random) * ways[optionsLeft][dotsLeft]
+			randomBallotNumber := randomFraction(random) * ballotCounts[optionsLeft][dotsLeft]
 			for mark := 0; mark <= min(r.DotsOnOne, dotsLeft); mark++ {
 				b.Marks[i] = mark
-				target -= ways[optionsLeft-1][dotsLeft-mark]
-				if target < 0 {
+				randomBallotNumber -= ballotCounts[optionsLeft-1][dotsLeft-mark]
+				if randomBallotNumber < 0 {
 					break
 				}
 			}
@@ -75,44 +75,44 @@ func (r Rule) dotsGenerator(random func() uint64) func(*Ballot) {
 // rankingGenerator returns a function that fills a ballot with a random ranking of all options and "none of these".
 // Several options may share a rank. All such rankings are equally likely.
 func (r Rule) rankingGenerator(random func() uint64) func(*Ballot) {
-	n := r.Options + 1               // including "none of these"
-	rankings := make([]float64, n+1) // rankings[i] is the number of rankings of i options, with ties
-	choose := make([][]float64, n+1) // binomial coefficients
+	n := r.Options + 1                 // including "none of these"
+	rankings := make([]float64, n+1)   // rankings[i] is the number of rankings of i options, with ties
+	binomial := make([][]float64, n+1) // binomial coefficients
 	rankings[0] = 1
 	for i := 1; i <= n; i++ {
-		choose[i] = slices.Repeat([]float64{1}, i+1)
+		binomial[i] = slices.Repeat([]float64{1}, i+1)
 		for tieSize := 1; tieSize <= i; tieSize++ {
-			choose[i][tieSize] = choose[i][tieSize-1] * float64(i-tieSize+1) / float64(tieSize)
-			rankings[i] += choose[i][tieSize] * rankings[i-tieSize]
+			binomial[i][tieSize] = binomial[i][tieSize-1] * float64(i-tieSize+1) / float64(tieSize)
+			rankings[i] += binomial[i][tieSize] * rankings[i-tieSize]
 		}
 	}
 
-	buffer := make([]int, n)
+	allOptions := make([]int, n)
 	return func(b *Ballot) {
-		unranked := buffer
-		for i := range unranked {
-			unranked[i] = i
+		unrankedOptions := allOptions // reuses the memory; filled with the option indexes below
+		for i := range unrankedOptions {
+			unrankedOptions[i] = i
 		}
 
-		for rank := 1; len(unranked) > 0; rank++ {
+		for rank := 1; len(unrankedOptions) > 0; rank++ {
 			// Draw how many options share this rank, weighted by the number of ways to complete the ranking.
-			target := randomFraction(random) * rankings[len(unranked)]
+			target := randomFraction(random) * rankings[len(unrankedOptions)]
 			tieSize := 1
-			for ; tieSize < len(unranked); tieSize++ {
-				target -= choose[len(unranked)][tieSize] * rankings[len(unranked)-tieSize]
+			for ; tieSize < len(unrankedOptions); tieSize++ {
+				target -= binomial[len(unrankedOptions)][tieSize] * rankings[len(unrankedOptions)-tieSize]
 				if target < 0 {
 					break
 				}
 			}
 
 			for range tieSize { // draw which options get the rank
-				k := randomBelow(uint64(len(unranked)), random)
-				if i := unranked[k]; i < r.Options {
+				k := randomBelow(uint64(len(unrankedOptions)), random)
+				if i := unrankedOptions[k]; i < r.Options {
 					b.Marks[i] = rank
 				} else {
 					b.None = rank
 				}
-				unranked = append(unranked[:k], unranked[k+1:]...)
+				unrankedOptions = append(unrankedOptions[:k], unrankedOptions[k+1:]...)
 			}
 		}
 	}

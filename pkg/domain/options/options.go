@@ -23,21 +23,21 @@ type Method int
 
 // The voting methods, by what a voter marks on the ballot.
 const (
-	One      Method = iota + 1 // one option
+	One      Method = iota + 1 // single choice: the voter picks one option
 	Approval                   // all options that are acceptable
 	Dots                       // a number of dots, distributed over the options
-	Ranked                     // the options in order
+	Ranked                     // the voter ranks the options in order of preference
 )
 
 // The limits on the number of options. Twenty options already fill three screens of a phone.
 const (
-	// Most is the maximum number of options in a decision.
+	// Most is the maximum number of options that a decision may offer to its voters.
 	Most = 20
-	// Fewest is the minimum number of options in a decision.
+	// Fewest is the minimum number of options that a decision must offer to its voters.
 	Fewest = 2
 )
 
-// Fraction is a required share with the numerator Num and the denominator Of. If Of is 0, there is no requirement.
+// Fraction is a required share, read as "Num out of Of", such as 2 out of 3. If Of is 0, there is no requirement.
 type Fraction struct{ Num, Of int64 }
 
 // Rule says how ballots are counted.
@@ -50,8 +50,8 @@ type Rule struct {
 	// Dots is the number of dots (points) that a voter can distribute. DotsOnOne is the most that one option may get
 	// from a voter.
 	Dots, DotsOnOne int
-	// RunOff counts a ranked vote for one place by removing the weakest option, round by round, instead of comparing
-	// the options in pairs (Schulze).
+	// RunOff selects instant run-off for a ranked vote with a single winner: each round removes the weakest option. If
+	// RunOff is false, the options are compared in pairs (the Schulze method).
 	RunOff bool
 	// MinSupport is the share of the ballots cast that must support a winner.
 	MinSupport Fraction
@@ -60,17 +60,17 @@ type Rule struct {
 	Consent []string
 }
 
-// Ballot is the choice of one voter, or of several who chose the same.
+// Ballot is a filled-in ballot. Identical ballots may be combined into a single Ballot by adding their weights.
 type Ballot struct {
 	// Marks has one number for each option. For One and Approval, 1 means that the option is chosen. For Dots, it is
 	// the number of dots on the option. For Ranked, it is the option's rank, 1 being the best; options may share a
 	// rank, and ranks may be skipped. 0 means not chosen, or ranked below all others. If all marks are 0, the ballot is
 	// a vote for "none of these".
 	Marks []int
-	// None is the rank of "none of these" on a ranked ballot. 0 means below all ranked options.
+	// None is the rank that a ranked ballot gives to "none of these". 1 is best; 0 means below all ranked options.
 	None   int
 	Weight int64
-	// Side is the voter's constituency.
+	// Side is the code of the stakeholder group (constituency) that the voter represents, such as "family".
 	Side string
 }
 
@@ -80,12 +80,12 @@ type Result struct {
 	Winners []int
 	// Order has the winners in the order in which they won their places. It is nil if the count gives no such order.
 	Order []int
-	// Tied are the options that are tied for the remaining places. If there are any, the vote has not reached a
-	// decision.
+	// Tied has the indexes of the options that may or may not win, because of a tie. If there are any, the vote has not
+	// reached a decision.
 	Tied []int
-	// Scores has the weighted votes, approvals or dots of each option, and NoneScore those of "none of these". A ranked
-	// vote has no scores.
-	Scores    []int64
+	// Scores has the weighted votes, approvals or dots of each option. A ranked vote has no scores.
+	Scores []int64
+	// NoneScore is the score of the choice "none of these".
 	NoneScore int64
 	// Cast is the weight of all ballots.
 	Cast int64
@@ -149,14 +149,14 @@ func itoa(n int) string { return strconv.Itoa(n) }
 // places returns the number of options that can win, at least 1.
 func (r Rule) places() int { return max(1, r.Places) }
 
-// Validate returns a refusal with a code options/… if the rule is inconsistent or out of range.
+// Validate returns an error if the rule is inconsistent or out of range. The error's code starts with "options/".
 func (r Rule) Validate() error {
-	invalidDots := r.Dots < 1 || r.DotsOnOne < 1 || r.DotsOnOne > r.Dots
+	invalidDots := r.Dots < 1 || r.DotsOnOne < 1 || r.DotsOnOne > r.Dots // DotsOnOne: the limit per option
 	invalidSupport := r.MinSupport.Num < 0 || r.MinSupport.Of < 0 || r.MinSupport.Num > r.MinSupport.Of
 	switch {
-	case r.Options < Fewest || r.Options > Most:
+	case r.Options < Fewest || r.Options > Most: // too few or too many options
 		return decider.Refuse("options/how-many", "fewest", itoa(Fewest), "most", itoa(Most), "found", itoa(r.Options))
-	case r.Method < One || r.Method > Ranked:
+	case r.Method < One || r.Method > Ranked: // One and Ranked are the first and last voting methods
 		return decider.Refuse("options/no-method")
 	case r.places() > r.Options || r.Places < 0: // places is the number of winners
 		return decider.Refuse("options/places", "options", itoa(r.Options), "places", itoa(r.Places))
@@ -164,7 +164,7 @@ func (r Rule) Validate() error {
 		return decider.Refuse("options/dots", "dots", itoa(r.Dots), "on_one", itoa(r.DotsOnOne))
 	case r.MinSupport.Of != 0 && invalidSupport: // a denominator of 0 means no minimum
 		return decider.Refuse("options/support")
-	case len(r.Consent) > 0 && r.Method != Approval:
+	case len(r.Consent) > 0 && r.Method != Approval: // only approval votes can require a group's consent
 		return decider.Refuse("options/consent-by-approval")
 	}
 

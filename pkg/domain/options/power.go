@@ -15,35 +15,35 @@ import (
 //	byapproval.go  counts these profiles for Approval, including rules that require consent
 //	draw.go        generates random ballots, to estimate the power in all other cases
 
-// Power is the share of the other voters' possible ballot combinations (profiles) in which some voters can change the
-// result.
+// Power is the voting power of some voters: the probability that they can change the result if everyone else votes at
+// random.
 type Power struct {
-	// Exact is the share as a fraction, or nil if it is estimated.
+	// Exact is the voting power as an exact fraction, or nil if the power is estimated.
 	Exact *big.Rat
-	// Share is the power as a floating-point number. Error is its standard error if it is an estimate, and 0 otherwise.
+	// Share is the voting power, from 0 to 1. Error is the standard error of an estimate, and 0 for an exact value.
 	Share, Error float64
 	// Steps is the effort that the computation took. One step is about 20 ns. The number depends only on the rule and
 	// the voters, so callers can use it for deterministic limits.
 	Steps int
 }
 
-// VotersMax is the largest electorate for which voting power is computed exactly instead of being estimated. Only the
-// methods One and Approval have an exact computation.
+// VotersMax is the maximum number of voters for an exact computation of voting power. With more voters, power is
+// estimated. Only single-choice votes and approval votes have an exact computation.
 const VotersMax = 120
 
 // Voter is one voter, with a weight and a constituency.
 type Voter struct {
 	Weight int64
-	Side   string // the voter's constituency
+	Side   string // code of the stakeholder group (constituency) that the voter represents
 }
 
-// Tries is the number of random samples from which PowerAmong estimates voting power. The standard error is then at
-// most 1.6 %.
+// Tries is the sample size for an estimate of voting power: the function PowerAmong simulates this many random votes.
+// The standard error is then at most 1.6 %.
 const Tries = 1024
 
-// powerOfSamples is the number of random samples from which the function PowerOf estimates voting power. The standard
-// error is then below 0.8 %. No user waits for PowerOf, so it can afford more samples than PowerAmong.
-const powerOfSamples = 4096
+// preciseSampleCount is the number of random samples from which the function PowerOf estimates voting power. The
+// standard error is then below 0.8 %. No user waits for PowerOf, so it can afford more samples than PowerAmong.
+const preciseSampleCount = 4096
 
 // maxEstimateSteps limits the steps of one estimate of voting power, because a user may be waiting for it. For example,
 // a hundred people who rank twenty options exceed it.
@@ -57,45 +57,45 @@ func PowerOf(r Rule, voterCount, blocSize int, random func() uint64) Power {
 	bloc := slices.Repeat(oneVoter, blocSize)
 	others := slices.Repeat([][]Voter{oneVoter}, voterCount-blocSize) // each votes independently
 
-	if share, _ := r.exactShare(bloc, others); share != nil {
+	if share, _ := r.computeExactPower(bloc, others); share != nil {
 		return exactPower(share)
 	}
 
-	return r.estimate(powerOfSamples, bloc, others, random)
+	return r.estimate(preciseSampleCount, bloc, others, random)
 }
 
-// PowerAmong returns the power of the voters in side if they vote as one. Each element of others is a group of voters
-// who vote alike. Unlike PowerOf, it supports different weights and r.Consent. ok is false if even an estimate would
-// take too long.
-func PowerAmong(r Rule, side []Voter, others [][]Voter, random func() uint64) (p Power, ok bool) {
-	share, exactSteps := r.exactShare(side, others)
-	if share != nil {
-		p = exactPower(share)
-		p.Steps = exactSteps
+// PowerAmong returns the voting power of testedVoters if they vote as one. Each element of others is a group of voters
+// who vote alike. Unlike PowerOf, it supports different weights and rules that need a stakeholder group's consent. If
+// an exact computation is not feasible, it simulates random votes. ok is false if even that would take too long.
+func PowerAmong(r Rule, testedVoters []Voter, others [][]Voter, random func() uint64) (p Power, ok bool) {
+	exactFraction, exactAttemptSteps := r.computeExactPower(testedVoters, others)
+	if exactFraction != nil {
+		p = exactPower(exactFraction)
+		p.Steps = exactAttemptSteps
 		return p, true
 	}
 
-	voterCount := len(side)
+	voterCount := len(testedVoters)
 	for _, group := range others {
 		voterCount += len(group)
 	}
 
-	// Each of the Tries samples recounts all ballots once for each choice that side could make.
-	choices := r.Options + 1 // the options and "none of these"
-	estimateSteps := Tries * choices * choices * voterCount
+	// The estimate simulates Tries votes. In each vote, it recounts all ballots for every choice of testedVoters.
+	choiceCount := r.Options + 1 // the options and "none of these"
+	samplingSteps := Tries * choiceCount * choiceCount * voterCount
 	if r.Method == Ranked {
-		estimateSteps *= choices // options are compared in pairs
+		samplingSteps *= choiceCount // options are compared in pairs
 	}
-	if estimateSteps > maxEstimateSteps {
-		return Power{Steps: exactSteps}, false
+	if samplingSteps > maxEstimateSteps {
+		return Power{Steps: exactAttemptSteps}, false
 	}
 
-	p = r.estimate(Tries, side, others, random)
-	p.Steps = exactSteps + estimateSteps
+	p = r.estimate(Tries, testedVoters, others, random)
+	p.Steps = exactAttemptSteps + samplingSteps
 	return p, true
 }
 
-// Fraction returns the power as a fraction: Exact if it is set, and otherwise the estimate with the denominator Tries.
+// Fraction returns the voting power as a fraction. An estimate is rounded to a multiple of 1/Tries, the sample size.
 func (p Power) Fraction() *big.Rat {
 	if p.Exact != nil {
 		return p.Exact
@@ -108,48 +108,49 @@ func exactPower(share *big.Rat) Power {
 	return Power{Exact: share, Share: f}
 }
 
-// estimate estimates the voting power of the voters in side. It draws random ballots for the other voters, and returns
-// the share of these samples in which side can change the result.
-func (r Rule) estimate(samples int, side []Voter, others [][]Voter, random func() uint64) Power {
-	randomize := r.ballotGenerator(random)
-	sideChoices := r.extremeBallots(nil)         // the ballots that are most likely to change a result
+// estimate estimates the voting power of testedVoters. It draws random ballots for the other voters, and returns the
+// share of these samples in which testedVoters can change the result.
+func (r Rule) estimate(samples int, testedVoters []Voter, others [][]Voter, random func() uint64) Power {
+	fillRandomly := r.ballotGenerator(random)
+	ballotsToTry := r.extremeBallots(nil)        // the ballots that are most likely to change a result
 	ballotByGroup := make([]Ballot, len(others)) // drawn again for each sample
 	for i := range ballotByGroup {
 		ballotByGroup[i].Marks = make([]int, r.Options)
 	}
 
-	changeableSamples := 0
+	samplesWithPower := 0 // samples in which testedVoters can change the result
 	var ballots []Ballot
 	for range samples {
 		ballots = ballots[:0]
 		for i, group := range others {
-			drawn := &ballotByGroup[i]
-			randomize(drawn)
+			groupBallot := &ballotByGroup[i]
+			fillRandomly(groupBallot)
 			for _, v := range group {
-				ballots = append(ballots, Ballot{Marks: drawn.Marks, None: drawn.None, Weight: v.Weight, Side: v.Side})
+				ballots = append(ballots,
+					Ballot{Marks: groupBallot.Marks, None: groupBallot.None, Weight: v.Weight, Side: v.Side})
 			}
 		}
 
-		ballots = slices.Grow(ballots, len(side)) // so that canChange can append without allocating
-		if r.canChange(ballots, side, sideChoices) {
-			changeableSamples++
+		ballots = slices.Grow(ballots, len(testedVoters)) // so that canChange can append without allocating
+		if r.canChange(ballots, testedVoters, ballotsToTry) {
+			samplesWithPower++
 		}
 	}
 
-	share := float64(changeableSamples) / float64(samples)
+	share := float64(samplesWithPower) / float64(samples)
 	return Power{Share: share, Error: math.Sqrt(share * (1 - share) / float64(samples))}
 }
 
 // canChange reports whether the voters in bloc can change the result, given the ballots of the others. It lets the
 // whole bloc cast each of the choices in turn, and checks whether any two results differ.
-func (r Rule) canChange(others []Ballot, bloc []Voter, choices [][]int) bool {
+func (r Rule) canChange(othersBallots []Ballot, bloc []Voter, choices [][]int) bool {
 	var firstResult *Result
 	for _, marks := range choices {
-		ballots := others
+		allBallots := othersBallots
 		for _, v := range bloc {
-			ballots = append(ballots, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
+			allBallots = append(allBallots, Ballot{Marks: marks, Weight: v.Weight, Side: v.Side})
 		}
-		result := r.outcome(ballots)
+		result := r.outcome(allBallots)
 		if firstResult == nil {
 			firstResult = result
 		} else if !result.sameOutcome(firstResult) {

@@ -31,7 +31,7 @@ func (b Ballot) isEmpty() bool {
 // addPreferences adds the ballot's weight to beats[i][j] for every pair in which the ballot ranks option i above option
 // j.
 func addPreferences(beats [][]int64, b Ballot) {
-	var ranks [Most + 1]int // room for the maximum number of options, and "none of these"
+	var ranks [Most + 1]int // Most is the maximum number of options; the extra entry is for "none of these"
 	for i := range beats {
 		ranks[i] = b.rank(i)
 	}
@@ -95,23 +95,23 @@ func (r Rule) rankedSupport(ballots []Ballot, option int) (weight int64) {
 
 // unbeaten returns the Schulze winners: the options that no other option beats through a stronger chain of majorities.
 // It finds the strongest chains with the Floyd-Warshall algorithm.
-func unbeaten(beats [][]int64) (winners []int) {
-	n := len(beats)
-	strength := newMatrix(n) // strength[i][j] is the weakest majority in the strongest chain from option i to option j
-	for i := range n {
-		for j := range n {
-			if beats[i][j] > beats[j][i] {
-				strength[i][j] = beats[i][j]
+func unbeaten(pairwiseVotes [][]int64) (winners []int) {
+	optionCount := len(pairwiseVotes)
+	strength := newMatrix(optionCount) // [i][j]: the weakest majority in the strongest chain from option i to j
+	for i := range optionCount {
+		for j := range optionCount {
+			if pairwiseVotes[i][j] > pairwiseVotes[j][i] {
+				strength[i][j] = pairwiseVotes[i][j]
 			}
 		}
 	}
 
-	for via := range n {
-		for i := range n {
+	for via := range optionCount {
+		for i := range optionCount {
 			if i == via {
 				continue
 			}
-			for j := range n {
+			for j := range optionCount {
 				if j != via && j != i {
 					strength[i][j] = max(strength[i][j], min(strength[i][via], strength[via][j]))
 				}
@@ -119,9 +119,9 @@ func unbeaten(beats [][]int64) (winners []int) {
 		}
 	}
 
-	for i := range n {
+	for i := range optionCount {
 		isUnbeaten := true
-		for j := range n {
+		for j := range optionCount {
 			isUnbeaten = isUnbeaten && strength[i][j] >= strength[j][i]
 		}
 		if isUnbeaten {

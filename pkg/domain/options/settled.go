@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// This file counts exactly how often the examined voters (the side) cannot change the result, for the methods One and
+// This file counts exactly how often the tested voters (the side) cannot change the result, for the methods One and
 // Approval. A combination of the other voters' ballots in which they cannot is called a settled profile.
 //
 // The side affects an option in only two ways: by marking it, or by choosing "none of these". So if neither a single
@@ -19,135 +19,137 @@ import (
 // settled.
 
 // maxExactSteps limits one exact computation of voting power to about half a second, because a live meeting waits for a
-// dozen such computations when a vote opens. The steps grow quickly if constituencies must consent: each multiplies
-// them by its number of people.
+// dozen such computations when a vote opens. Rules that need the consent of stakeholder groups reach the limit quickly,
+// because the number of steps is multiplied by the size of every such group.
 const maxExactSteps = 2_000_000
 
-// The cost of one step of an exact count, in the unit of Power.Steps, for an approval vote and a single-choice vote.
+// These factors convert the loop iterations of an exact power computation to Power.Steps (about 20 ns each).
 const (
-	approvalStepCost     = 15
-	singleChoiceStepCost = 150
+	approvalStepCost     = 15  // Power.Steps per iteration in an approval vote
+	singleChoiceStepCost = 150 // Power.Steps per iteration in a single-choice vote
 )
 
-// player is one voter, or a bloc that votes alike, other than the voters whose power is being computed.
-type player struct {
+// otherVoter is a voter whose power is not being computed. A bloc that votes alike counts as a single otherVoter.
+type otherVoter struct {
 	weight       int64
-	constituency int // index of its constituency in Rule.Consent, or len(Rule.Consent) if not listed
+	constituency int // position of the voter's group in Rule.Consent, or len(Rule.Consent) if it is not listed
 }
 
-// playerClass stands for several players with the same weight and constituency.
-type playerClass struct {
-	player
-	players int // how many there are
+// voterClass stands for several other voters with the same weight and constituency (stakeholder group).
+type voterClass struct {
+	otherVoter
+	size int // number of voters in the class
 }
 
-// electorate is the input of an exact computation of voting power. The "side" is the set of voters whose power is
-// computed, and the "players" are all other voters.
+// electorate is the input of an exact computation of voting power. It separates the "tested" voters, whose joint power
+// is computed, from the other voters.
 type electorate struct {
-	rule               Rule
-	classes            []playerClass // the players, grouped by weight and constituency
-	players            int           // number of players
-	weight             int64         // total weight of the players
-	sideWeight         int64         // total weight of the voters whose power is computed
-	requiredSupport    int64         // weight that an option needs to win
-	sideConsentWeights []int64       // sideWeight, split by the constituencies in Rule.Consent
-	consentWeights     []int64       // total weight of each constituency of Rule.Consent
-	steps              int           // effort of the count so far, in the unit of Power.Steps
+	rule                 Rule
+	classes              []voterClass // the other voters, grouped by weight and constituency
+	otherCount           int          // number of other voters; a bloc counts once
+	weight               int64        // total weight of the other voters
+	testedWeight         int64        // total weight of the voters whose power is computed
+	requiredSupport      int64        // weight that an option needs to win
+	testedByConstituency []int64      // testedWeight within each group that must consent (Rule.Consent)
+	totalByConstituency  []int64      // weight of all voters in each group that must consent (Rule.Consent)
+	steps                int          // computing time spent so far, in steps of about 20 ns
 }
 
-// exactShare returns the exact power of the voters in side: the share of the others' ballot combinations in which side
-// can change the result. It also returns the steps spent. share is nil if the method has no exact computation, or the
-// electorate is too large or too complex for one.
-func (r Rule) exactShare(side []Voter, others [][]Voter) (share *big.Rat, steps int) {
+// computeExactPower returns the joint voting power of testedVoters: the share of the others' ballot combinations in
+// which testedVoters can change the result. It also returns the steps spent. share is nil if the voting method has no
+// exact computation, or the electorate is too large or too complex.
+func (r Rule) computeExactPower(testedVoters []Voter, others [][]Voter) (share *big.Rat, steps int) {
 	if r.Method != One && r.Method != Approval {
 		return nil, 0
 	}
 
-	e, ok := r.newElectorate(side, others)
-	if !ok || e.players+len(side) > VotersMax {
+	e, ok := r.newElectorate(testedVoters, others)
+	if !ok || e.otherCount+len(testedVoters) > VotersMax {
 		return nil, 0
 	}
-	if e.sideWeight == 0 {
+	if e.testedWeight == 0 {
 		return new(big.Rat), 0
 	}
 
 	possibleBallots := big.NewInt(int64(r.Options) + 1) // one of the options, or none
-	var unchangeable *big.Int
+	var fixedResultCount *big.Int                       // ballot combinations whose result testedVoters cannot change
 	switch {
 	case r.Method == Approval:
 		possibleBallots.Lsh(big.NewInt(1), uint(r.Options)) // any subset of the options
-		unchangeable = e.countUnchangeableApproval()
+		fixedResultCount = e.countFixedResultsApproval()
 	case len(e.classes) <= 1:
-		unchangeable = e.countUnchangeableEqualWeights()
+		fixedResultCount = e.countFixedResultsEqualWeights()
 	default:
-		unchangeable = e.countUnchangeableWeighted()
+		fixedResultCount = e.countFixedResultsWeighted()
 	}
 
-	if unchangeable == nil { // the count gave up
+	if fixedResultCount == nil { // the count gave up
 		return nil, e.steps
 	}
 
-	combinations := possibleBallots.Exp(possibleBallots, big.NewInt(int64(e.players)), nil)
-	changeable := new(big.Int).Sub(combinations, unchangeable)
-	return new(big.Rat).SetFrac(changeable, combinations), e.steps
+	combinations := possibleBallots.Exp(possibleBallots, big.NewInt(int64(e.otherCount)), nil)
+	changeableResultCount := new(big.Int).Sub(combinations, fixedResultCount)
+	return new(big.Rat).SetFrac(changeableResultCount, combinations), e.steps
 }
 
-// newElectorate prepares the exact computation of the power of the voters in side. Each element of others is a group
-// that votes alike, and becomes one player. Players with the same weight and constituency form a class.
-func (r Rule) newElectorate(side []Voter, others [][]Voter) (e *electorate, ok bool) {
+// newElectorate prepares the exact computation of the power of testedVoters. Each element of others is a bloc that
+// votes alike, and is merged into a single voter. ok is false if a bloc spans constituencies (stakeholder groups) that
+// the rule treats differently. Rule.Consent lists the constituencies that must consent to a winner.
+func (r Rule) newElectorate(testedVoters []Voter, others [][]Voter) (e *electorate, ok bool) {
 	e = &electorate{
-		rule: r, sideConsentWeights: make([]int64, len(r.Consent)), consentWeights: make([]int64, len(r.Consent)),
+		rule: r, testedByConstituency: make([]int64, len(r.Consent)),
+		totalByConstituency: make([]int64, len(r.Consent)),
 	}
 
 	constituencyIndex := func(v Voter) int {
-		if i := slices.Index(r.Consent, v.Side); i >= 0 {
+		if i := slices.Index(r.Consent, v.Side); i >= 0 { // Side is the voter's constituency
 			return i
 		}
 		return len(r.Consent) // shared by all constituencies whose consent is not required
 	}
 
-	for _, v := range side {
-		e.sideWeight += v.Weight
-		if i := constituencyIndex(v); i < len(e.sideConsentWeights) {
-			e.sideConsentWeights[i] += v.Weight
-			e.consentWeights[i] += v.Weight
+	for _, v := range testedVoters {
+		e.testedWeight += v.Weight
+		if i := constituencyIndex(v); i < len(e.testedByConstituency) {
+			e.testedByConstituency[i] += v.Weight
+			e.totalByConstituency[i] += v.Weight
 		}
 	}
 
-	countByPlayer := map[player]int{}
+	sizeByClass := map[otherVoter]int{} // number of other voters with each weight and constituency
 	for _, group := range others {
-		p := player{constituency: -1} // -1 until the first voter with a weight
+		merged := otherVoter{constituency: -1} // the whole group as a single voter; -1: constituency not known yet
 		for _, v := range group {
 			if v.Weight == 0 {
 				continue
 			}
-			if i := constituencyIndex(v); p.constituency >= 0 && i != p.constituency {
+			if i := constituencyIndex(v); merged.constituency >= 0 && i != merged.constituency {
 				return e, false // the exact counts cannot handle a group that spans constituencies
 			}
-			p.constituency = constituencyIndex(v)
-			p.weight += v.Weight
+			merged.constituency = constituencyIndex(v)
+			merged.weight += v.Weight
 		}
 
-		if p.weight == 0 { // a player without weight cannot affect the result
+		if merged.weight == 0 { // a voter without weight cannot affect the result
 			continue
 		}
 
-		countByPlayer[p]++
-		e.players++
-		e.weight += p.weight
-		if p.constituency < len(e.consentWeights) {
-			e.consentWeights[p.constituency] += p.weight
+		sizeByClass[merged]++
+		e.otherCount++
+		e.weight += merged.weight
+		if merged.constituency < len(e.totalByConstituency) {
+			e.totalByConstituency[merged.constituency] += merged.weight
 		}
 	}
 
-	for p, n := range countByPlayer {
-		e.classes = append(e.classes, playerClass{player: p, players: n})
+	for merged, n := range sizeByClass {
+		e.classes = append(e.classes, voterClass{otherVoter: merged, size: n})
 	}
 
-	slices.SortFunc(e.classes, func(a, b playerClass) int {
+	slices.SortFunc(e.classes, func(a, b voterClass) int {
 		return cmp.Or(cmp.Compare(a.constituency, b.constituency), cmp.Compare(a.weight, b.weight))
 	})
-	e.requiredSupport = r.requiredSupport(e.weight + e.sideWeight)
+	e.requiredSupport = r.requiredSupport(e.weight + e.testedWeight)
 	return e, true
 }
 
@@ -166,38 +168,38 @@ func (r Rule) requiredSupport(cast int64) int64 {
 // winners. It assumes that no constituency's consent is required.
 func resultIsFixed(scores []int64, noneScore, extraWeight, requiredSupport int64, places int) bool {
 	passesAnyway := func(score int64) bool { return score > noneScore+extraWeight && score >= requiredSupport }
-	certainWinners := 0
-	for certainWinners < min(places, len(scores)) && passesAnyway(scores[certainWinners]) {
-		certainWinners++
+	safeWinnerCount := 0
+	for safeWinnerCount < min(places, len(scores)) && passesAnyway(scores[safeWinnerCount]) {
+		safeWinnerCount++
 	}
 
-	if certainWinners == len(scores) {
+	if safeWinnerCount == len(scores) {
 		return true
 	}
 
-	runnerUpScore := scores[certainWinners]
-	if certainWinners == places { // all places are taken, so the last winner's lead must be safe
-		return scores[certainWinners-1]-runnerUpScore > extraWeight
+	runnerUpScore := scores[safeWinnerCount]
+	if safeWinnerCount == places { // all places are taken, so the last winner's lead must be safe
+		return scores[safeWinnerCount-1]-runnerUpScore > extraWeight
 	}
 
-	// A place is free, so the runner-up must fail even with the additional votes.
-	highestFailingScore := max(noneScore, requiredSupport-1)
+	// Another option could still win. The result is fixed only if the runner-up fails even with the additional votes.
+	highestFailingScore := max(noneScore, requiredSupport-1) // a winner needs requiredSupport and must beat "none"
 	return runnerUpScore+extraWeight <= highestFailingScore
 }
 
-// binomials returns a table of the binomial coefficients choose[n][k] for n and k up to largest. Entries with k > n are
+// binomials returns a table of the binomial coefficients "n choose k" for n and k up to largest. Entries with k > n are
 // 0.
 func binomials(largest int) [][]*big.Int {
-	choose := make([][]*big.Int, largest+1)
-	for n := range choose {
-		choose[n] = make([]*big.Int, largest+1)
-		for k := range choose[n] {
-			choose[n][k] = new(big.Int)
+	binomial := make([][]*big.Int, largest+1)
+	for n := range binomial {
+		binomial[n] = make([]*big.Int, largest+1)
+		for k := range binomial[n] {
+			binomial[n][k] = new(big.Int)
 			if k <= n {
-				choose[n][k].Binomial(int64(n), int64(k))
+				binomial[n][k].Binomial(int64(n), int64(k))
 			}
 		}
 	}
 
-	return choose
+	return binomial
 }

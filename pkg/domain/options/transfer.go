@@ -27,7 +27,7 @@ import (
 // still in the count are reported as tied.
 const maxBranches = 20_000
 
-// Round has the votes of each option in one round of a count, followed by those of "none of these". The entry of an
+// Round has the votes of each option in one round of a count. The last entry is for "none of these". The entry of an
 // option that was already eliminated or elected is nil.
 type Round []*big.Rat
 
@@ -47,7 +47,7 @@ func (s optionSet) size() uint64 { return uint64(bits.OnesCount32(uint32(s))) }
 
 // ranking is a ballot's ranking in a form that can be a map key: the rank of each option and of "none of these", or 0
 // if it is unranked.
-type ranking [Most + 1]uint8
+type ranking [Most + 1]uint8 // Most is the maximum number of options
 
 // ranking returns the ballot's ranks as an array that can be a map key. An unranked option has 0.
 func (b Ballot) ranking() (ranks ranking) {
@@ -78,12 +78,12 @@ func (r *ranking) bestRanked(candidates optionSet) (best optionSet) {
 	return best
 }
 
-// transferCount is the state of one branch of a count in rounds. Ballots with the same ranking may be combined into one
-// "pile"; piles has the ranking of each.
-type transferCount struct {
-	rule  Rule
-	piles []ranking // one ranking for each pile of identical ballots
-	// votes has the votes that each pile currently gives to each option, at index pile*(Options+1) + option.
+// runOffState is the state of a ranked vote that is counted in rounds. When options tie for elimination, the state is
+// copied once for each tied option. Ballots with the same ranking may be counted together as a group.
+type runOffState struct {
+	rule         Rule
+	ballotGroups []ranking // the ranking that each group of identical ballots shares
+	// votes has the current votes of each ballot group for each option, at index group*(Options+1) + option.
 	votes []amount
 	// oneVote is the integer that represents one whole vote; it grows when votes must be divided. quota is the number
 	// of votes that elects an option, on the same scale.
@@ -93,7 +93,7 @@ type transferCount struct {
 	rounds         []roundTotals // the totals of each round so far
 }
 
-// roundTotals has the votes of each option in one round, as scaled integers. Dividing them by oneVote gives the Round.
+// roundTotals has the votes of each option in one round, as scaled integers: option i has votes[i]/oneVote votes.
 type roundTotals struct {
 	votes      []amount
 	continuing optionSet // the options that were neither elected nor eliminated yet
@@ -102,13 +102,13 @@ type roundTotals struct {
 
 // fractions converts the totals from their scaled integer unit to exact fractions of votes.
 func (t roundTotals) fractions() Round {
-	round := make(Round, len(t.votes))
+	votesByOption := make(Round, len(t.votes))
 	for i, votes := range t.votes {
 		if t.continuing.has(i) {
-			round[i] = new(big.Rat).SetFrac(votes.big(), t.oneVote.big())
+			votesByOption[i] = new(big.Rat).SetFrac(votes.big(), t.oneVote.big())
 		}
 	}
-	return round
+	return votesByOption
 }
 
 // branchResults collects the results of a count in rounds. The count splits into branches when several options tie for
@@ -118,55 +118,56 @@ type branchResults struct {
 	visited        map[optionSet]bool  // sets of continuing options already explored; single winner only
 	electionOrders map[optionSet][]int // for each distinct set of elected options, their order of election
 	rounds         []roundTotals       // of the first branch
-	undecided      optionSet           // the continuing options of branches cut off by maxBranches
+	undecided      optionSet           // options still in the running when maxBranches stopped the count
 }
 
-// minBallotsToPile is the minimum number of ballots for which combining equal rankings into piles is faster than
-// counting each ballot separately.
-const minBallotsToPile = 64
+// minBallotsForGrouping is the number of ballots from which it is faster to group identical ballots than to count each
+// ballot separately.
+const minBallotsForGrouping = 64
 
-// newTransferCount returns the state before the first round, with each ballot's vote given to its first preference.
+// newRunOffState returns the s before the first round, with each ballot's vote given to its first preference.
 // cast is the total weight of the ballots.
-func newTransferCount(r Rule, ballots []Ballot, cast int64) *transferCount {
+func newRunOffState(r Rule, ballots []Ballot, cast int64) *runOffState {
 	allOptions := optionSet(1<<(r.Options+1) - 1) // including "none of these"
 	droopQuota := cast/int64(r.places()+1) + 1
-	tc := &transferCount{
-		rule: r, piles: make([]ranking, 0, len(ballots)), continuing: allOptions,
+	s := &runOffState{
+		rule: r, ballotGroups: make([]ranking, 0, len(ballots)), continuing: allOptions,
 		oneVote: amount{small: 1}, quota: amount{small: uint64(droopQuota)},
 	}
 
-	// Combine ballots with the same ranking into one pile, if there are enough ballots for that to save time.
-	pileWeights := make([]amount, 0, len(ballots))
-	pileByRanking := map[ranking]int{} // index in tc.piles
+	// Combine ballots with the same ranking into one group, if there are enough ballots for that to save time.
+	groupWeights := make([]amount, 0, len(ballots))
+	groupByRanking := map[ranking]int{} // index in s.groups
 	for _, b := range ballots {
 		ranks := b.ranking()
-		if i, ok := pileByRanking[ranks]; ok {
-			pileWeights[i].small += uint64(b.Weight)
+		if i, ok := groupByRanking[ranks]; ok {
+			groupWeights[i].small += uint64(b.Weight)
 			continue
 		}
-		if len(ballots) >= minBallotsToPile {
-			pileByRanking[ranks] = len(tc.piles)
+		if len(ballots) >= minBallotsForGrouping {
+			groupByRanking[ranks] = len(s.ballotGroups)
 		}
-		tc.piles = append(tc.piles, ranks)
-		pileWeights = append(pileWeights, amount{small: uint64(b.Weight)})
+		s.ballotGroups = append(s.ballotGroups, ranks)
+		groupWeights = append(groupWeights, amount{small: uint64(b.Weight)})
 	}
 
-	tc.votes = make([]amount, len(tc.piles)*(r.Options+1))
-	tc.distribute(pileWeights, allVotes)
-	return tc
+	s.votes = make([]amount, len(s.ballotGroups)*(r.Options+1))
+	s.distribute(groupWeights, allVotes)
+	return s
 }
 
 // countInRounds counts a ranked vote in rounds (run-off or single transferable vote), and sets the winners and ties in
 // result. If ties split the count into several branches, it returns the rounds of the first branch.
 func (r Rule) countInRounds(ballots []Ballot, result *Result) []roundTotals {
 	branches := &branchResults{visited: map[optionSet]bool{}, electionOrders: map[optionSet][]int{}}
-	newTransferCount(r, ballots, result.Cast).run(branches)
+	newRunOffState(r, ballots, result.Cast).run(branches)
 	r.combineBranches(branches, ballots, result)
 	return branches.rounds
 }
 
-// combineBranches sets the winners and ties in result from the branches of a count. Each branch is one way to break the
-// ties for elimination. An option wins if every branch elected it, and is tied if only some did.
+// combineBranches sets the winners and ties in result. When options tie for elimination, the count is repeated for each
+// way to break the tie; each repetition is a branch. An option wins if every branch elected it. It is tied if only some
+// branches did, or if the count gave up early.
 func (r Rule) combineBranches(branches *branchResults, ballots []Ballot, result *Result) {
 	winsByOption := make([]int, r.Options) // number of outcomes that choose each option
 
@@ -193,7 +194,7 @@ func (r Rule) combineBranches(branches *branchResults, ballots []Ballot, result 
 	}
 
 	for _, elected := range branches.electionOrders {
-		if len(branches.electionOrders) == 1 { // the order of election is known only if all branches agree
+		if len(branches.electionOrders) == 1 { // all branches agree, so this only entry gives the order
 			result.Order = elected
 		}
 	}
@@ -205,67 +206,69 @@ type fraction struct{ num, den amount }
 // allVotes is the fraction 1/1, with which all votes of an option are transferred.
 var allVotes = fraction{num: amount{small: 1}, den: amount{small: 1}}
 
-// distribute transfers votes to the next preferences. A pile is a set of ballots with the same ranking. The given part
-// of votesByPile[pile] goes to the pile's best-ranked continuing options, which share it equally.
-func (tc *transferCount) distribute(votesByPile []amount, part fraction) {
-	// First scale all amounts, so that every division below is exact.
-	scale := amount{small: 1} // least common multiple of the numbers of recipients
-	for pile, pileVotes := range votesByPile {
-		if pileVotes.isZero() {
+// distribute transfers votes to the voters' next preferences. votesByGroup has the available votes of each group of
+// identical ballots, and transferred is the fraction to pass on. A group's votes go to its best-ranked option that is
+// still in the count. Equally ranked options share the votes equally.
+func (s *runOffState) distribute(votesByGroup []amount, transferred fraction) {
+	// Votes are integers. Multiply them all by scale first, so that they can be split among options without a
+	// remainder.
+	scale := amount{small: 1} // least common multiple of the numbers of options that share a group's votes
+	for group, groupVotes := range votesByGroup {
+		if groupVotes.isZero() {
 			continue
 		}
-		recipients := tc.piles[pile].bestRanked(tc.continuing)
-		if recipients.size() > 1 {
-			n := amount{small: recipients.size()}
-			scale = scale.times(n.dividedBy(scale.gcd(n)))
+		nextOptions := s.ballotGroups[group].bestRanked(s.continuing)
+		if nextOptions.size() > 1 {
+			optionCount := amount{small: nextOptions.size()} // converted to the big-integer type
+			scale = scale.times(optionCount.dividedBy(scale.gcd(optionCount)))
 		}
 	}
-	tc.scaleVotes(scale.times(part.den))
+	s.scaleVotes(scale.times(transferred.den))
 
-	for pile, pileVotes := range votesByPile {
-		if pileVotes.isZero() {
+	for group, groupVotes := range votesByGroup {
+		if groupVotes.isZero() {
 			continue
 		}
 
-		recipients := tc.piles[pile].bestRanked(tc.continuing)
-		if recipients == 0 {
+		nextOptions := s.ballotGroups[group].bestRanked(s.continuing)
+		if nextOptions == 0 {
 			continue // the ballot names no other option that is still open
 		}
 
-		scalePerRecipient := scale.dividedBy(amount{small: recipients.size()})
-		share := pileVotes.times(part.num).times(scalePerRecipient)
-		for ; recipients != 0; recipients &= recipients - 1 { // visit each set bit
-			votes := tc.votesOf(pile, bits.TrailingZeros32(uint32(recipients)))
-			*votes = votes.plus(share)
+		scalePerOption := scale.dividedBy(amount{small: nextOptions.size()})
+		votesPerOption := groupVotes.times(transferred.num).times(scalePerOption)
+		for ; nextOptions != 0; nextOptions &= nextOptions - 1 { // visit each set bit
+			optionVotes := s.votesOf(group, bits.TrailingZeros32(uint32(nextOptions))) // option = lowest set bit
+			*optionVotes = optionVotes.plus(votesPerOption)
 		}
 	}
 }
 
-// votesOf returns a pointer to the votes that a pile of identical ballots currently gives to an option.
-func (tc *transferCount) votesOf(pile, option int) *amount {
-	return &tc.votes[pile*(tc.rule.Options+1)+option]
+// votesOf returns a pointer to the votes that a group of identical ballots currently gives to an option.
+func (s *runOffState) votesOf(group, option int) *amount {
+	return &s.votes[group*(s.rule.Options+1)+option] // each group has an extra entry for "none of these"
 }
 
 // scaleVotes multiplies all stored amounts, including the value of one vote, by factor. This lets a later division by
 // factor stay exact in integers.
-func (tc *transferCount) scaleVotes(factor amount) {
+func (s *runOffState) scaleVotes(factor amount) {
 	if factor == (amount{small: 1}) {
 		return
 	}
 
-	tc.oneVote, tc.quota = tc.oneVote.times(factor), tc.quota.times(factor)
-	for i, votes := range tc.votes {
+	s.oneVote, s.quota = s.oneVote.times(factor), s.quota.times(factor)
+	for i, votes := range s.votes {
 		if !votes.isZero() {
-			tc.votes[i] = votes.times(factor)
+			s.votes[i] = votes.times(factor)
 		}
 	}
 }
 
-// totals returns the current votes of each option and of "none of these", summed over all piles of ballots.
-func (tc *transferCount) totals() []amount {
-	totals := make([]amount, tc.rule.Options+1)
-	for pileVotes := range slices.Chunk(tc.votes, len(totals)) {
-		for i, votes := range pileVotes {
+// totals returns the current votes of each option and of "none of these", summed over all groups of ballots.
+func (s *runOffState) totals() []amount {
+	totals := make([]amount, s.rule.Options+1)
+	for groupVotes := range slices.Chunk(s.votes, len(totals)) {
+		for i, votes := range groupVotes {
 			if !votes.isZero() {
 				totals[i] = totals[i].plus(votes)
 			}
@@ -277,49 +280,49 @@ func (tc *transferCount) totals() []amount {
 
 // remove takes an elected or eliminated option out of the count. It transfers the given share of the option's votes to
 // the voters' next preferences.
-func (tc *transferCount) remove(option int, share fraction) {
-	tc.continuing &^= setOf(option)
+func (s *runOffState) remove(option int, share fraction) {
+	s.continuing &^= setOf(option)
 
-	votesByPile := make([]amount, len(tc.piles))
-	for pile := range votesByPile {
-		votes := tc.votesOf(pile, option)
-		votesByPile[pile], *votes = *votes, amount{}
+	votesByGroup := make([]amount, len(s.ballotGroups))
+	for group := range votesByGroup {
+		votes := s.votesOf(group, option)
+		votesByGroup[group], *votes = *votes, amount{}
 	}
 
 	if !share.num.isZero() {
-		tc.distribute(votesByPile, share)
+		s.distribute(votesByGroup, share)
 	}
 }
 
-func (tc *transferCount) clone() *transferCount {
-	clone := *tc
-	clone.votes, clone.elected, clone.rounds = slices.Clone(tc.votes), slices.Clone(tc.elected), slices.Clone(tc.rounds)
+func (s *runOffState) clone() *runOffState {
+	clone := *s
+	clone.votes, clone.elected, clone.rounds = slices.Clone(s.votes), slices.Clone(s.elected), slices.Clone(s.rounds)
 	return &clone
 }
 
 // run counts round after round until all places are filled or no option is left, and adds the outcome to results. If
 // several options tie for elimination, it continues once for each of them.
-func (tc *transferCount) run(results *branchResults) {
+func (s *runOffState) run(results *branchResults) {
 	for {
-		votes := tc.totals()
-		tc.rounds = append(tc.rounds, roundTotals{votes: votes, continuing: tc.continuing, oneVote: tc.oneVote})
+		votes := s.totals()
+		s.rounds = append(s.rounds, roundTotals{votes: votes, continuing: s.continuing, oneVote: s.oneVote})
 		remaining := make([]int, 0, len(votes)) // most votes first; in a tie, "none of these" comes first
 		for i := range votes {
-			if tc.continuing.has(i) {
+			if s.continuing.has(i) {
 				remaining = append(remaining, i)
 			}
 		}
 
 		slices.SortFunc(remaining, func(a, b int) int { return cmp.Or(votes[b].compare(votes[a]), cmp.Compare(b, a)) })
-		freePlaces := tc.rule.places() - len(tc.elected)
-		allFit := len(remaining) <= freePlaces
+		freePlaces := s.rule.places() - len(s.elected)
+		allRemainingCanWin := len(remaining) <= freePlaces
 		switch {
 		case freePlaces == 0 || len(remaining) == 0:
-			tc.recordOutcome(results)
+			s.recordOutcome(results)
 			return
-		case allFit || votes[remaining[0]].compare(tc.quota) >= 0:
-			if ended := tc.elect(votes, remaining, allFit); ended {
-				tc.recordOutcome(results)
+		case allRemainingCanWin || votes[remaining[0]].compare(s.quota) >= 0:
+			if ended := s.elect(votes, remaining, allRemainingCanWin); ended {
+				s.recordOutcome(results)
 				return
 			}
 			continue
@@ -330,54 +333,54 @@ func (tc *transferCount) run(results *branchResults) {
 		firstWeakest := slices.IndexFunc(remaining, func(i int) bool { return votes[i].compare(fewestVotes) == 0 })
 		weakest := slices.Clone(remaining[firstWeakest:])
 		if fewestVotes.isZero() { // nothing to transfer, so eliminate them all without recording a round
-			tc.continuing &^= setOf(weakest...)
-			tc.rounds = tc.rounds[:len(tc.rounds)-1]
+			s.continuing &^= setOf(weakest...)
+			s.rounds = s.rounds[:len(s.rounds)-1]
 			continue
 		}
 
 		if len(weakest) > 1 { // "none of these" is removed last
-			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == tc.rule.Options })
+			weakest = slices.DeleteFunc(weakest, func(i int) bool { return i == s.rule.Options })
 		}
 
 		if len(weakest) == 1 {
-			tc.remove(weakest[0], allVotes)
+			s.remove(weakest[0], allVotes)
 			continue
 		}
 
-		tc.fork(results, weakest)
+		s.fork(results, weakest)
 		return
 	}
 }
 
-// elect elects every option that has reached the quota, and transfers its surplus votes. If allFit is true, there are
-// enough places for all remaining options, so the quota does not apply. remaining must be sorted by votes, the most
-// first. elect reports whether the count is over.
-func (tc *transferCount) elect(votes []amount, remaining []int, allFit bool) (ended bool) {
+// elect elects every option that has reached the quota, and transfers its surplus votes. If allRemainingCanWin is true,
+// there are enough places for all remaining options, so the quota does not apply. remaining must be sorted by votes,
+// the most first. elect reports whether the count is over.
+func (s *runOffState) elect(votes []amount, remaining []int, allRemainingCanWin bool) (ended bool) {
 	var elected []int
 	for _, i := range remaining {
-		qualifies := allFit || votes[i].compare(tc.quota) >= 0
-		if !qualifies || votes[i].isZero() { // an option without votes gets no place, even if one stays free
+		isElectable := allRemainingCanWin || votes[i].compare(s.quota) >= 0
+		if !isElectable || votes[i].isZero() { // an option without votes gets no place, even if one stays free
 			break
 		}
-		if i == tc.rule.Options { // once "none of these" wins a place, no further option is elected
+		if i == s.rule.Options { // once "none of these" wins a place, no further option is elected
 			ended = true
 			break
 		}
 		elected = append(elected, i)
 	}
 
-	tc.elected = append(tc.elected, elected...)
-	if allFit || ended {
+	s.elected = append(s.elected, elected...)
+	if allRemainingCanWin || ended {
 		return true
 	}
 
-	tc.continuing &^= setOf(elected...) // their surplus goes only to options without a place
-	quota := tc.quota                   // copied, because each transfer rescales tc.quota but not votes
+	s.continuing &^= setOf(elected...) // their surplus goes only to options without a place
+	quota := s.quota                   // copied, because each transfer rescales s.quota but not votes
 	for _, i := range elected {
 		surplus := votes[i].minus(quota)
 		gcd := surplus.gcd(votes[i])
 		surplusShare := fraction{num: surplus.dividedBy(gcd), den: votes[i].dividedBy(gcd)}
-		tc.remove(i, surplusShare)
+		s.remove(i, surplusShare)
 	}
 
 	return false
@@ -385,35 +388,35 @@ func (tc *transferCount) elect(votes []amount, remaining []int, allFit bool) (en
 
 // fork handles a tie for elimination: for each of the weakest options, it finishes a copy of the count in which that
 // option is eliminated.
-func (tc *transferCount) fork(results *branchResults, weakest []int) {
+func (s *runOffState) fork(results *branchResults, weakest []int) {
 	// With a single winner, the rest of the count depends only on the continuing options, so explore each set once.
-	if tc.rule.places() == 1 {
-		if results.visited[tc.continuing] {
+	if s.rule.places() == 1 {
+		if results.visited[s.continuing] {
 			return
 		}
-		results.visited[tc.continuing] = true
+		results.visited[s.continuing] = true
 	}
 
 	for _, i := range weakest {
 		results.branches++
 		if results.branches > maxBranches {
-			results.undecided |= tc.continuing
+			results.undecided |= s.continuing
 			return
 		}
 
-		branch := tc.clone()
+		branch := s.clone()
 		branch.remove(i, allVotes)
 		branch.run(results)
 	}
 }
 
 // recordOutcome adds the elected options of a finished branch to results.
-func (tc *transferCount) recordOutcome(results *branchResults) {
-	key := setOf(tc.elected...)
+func (s *runOffState) recordOutcome(results *branchResults) {
+	key := setOf(s.elected...)
 	if _, ok := results.electionOrders[key]; !ok { // branches that differ only in the order count once
-		results.electionOrders[key] = tc.elected
+		results.electionOrders[key] = s.elected
 	}
 	if results.rounds == nil {
-		results.rounds = tc.rounds
+		results.rounds = s.rounds
 	}
 }
