@@ -1,10 +1,10 @@
 package power
 
-// This file converts a game to a counting problem (see setCounter), and computes the indices from it. As in the
+// This file converts a game to a counting problem (see coalitionCounter), and computes the indices from it. As in the
 // formulas, p is a polynomial and k is the index of a condition.
 //
 // A condition is "open" in a polynomial while the keys still contain that condition's sum of weights. "Summing out" a
-// condition drops that sum from the keys, and adds up the cells whose keys become equal.
+// condition drops that sum from the keys, and adds up the terms whose keys become equal.
 //
 // Players are sorted into classes (equal weights), and classes into groups (weight in the same conditions). To compute
 // the power of one group's classes, all other groups are combined first, and each condition is summed out as soon as no
@@ -18,8 +18,8 @@ import (
 	"slices"
 )
 
-// maxConditions limits the number of conditions of a game, so that a set of conditions fits into a uint64. All
-// conditions of the form "this player must agree" count as one.
+// maxConditions limits how many quotas (conditions) a voting rule may have, so that a set of conditions fits into a
+// uint64. All conditions of the form "this voter must agree" count as one.
 const maxConditions = 64
 
 // maxPlayers limits the number of players of a game. With more, computing n! for the Shapley-Shubik index alone takes
@@ -29,48 +29,49 @@ const maxPlayers = 10_000
 // playerClass is a set of players who have the same weight in every condition, and therefore the same power.
 type playerClass struct {
 	players       []int
-	packedWeights []uint64 // what one player adds to a polynomial's key: the weights and, for Shapley, 1 person
-	conditionMask uint64   // bit k is set if the players have weight in condition k
+	playerKey     []uint64 // one player's weights, packed as a polynomial exponent; may also hold a headcount of 1
+	conditionMask uint64   // bit k is set if these players' votes count toward quota k
 }
 
-// playerGroup is a set of player classes that have a positive weight in exactly the same conditions, for example the
-// members of one constituency.
+// playerGroup is a set of voters whose votes count toward exactly the same quotas (conditions) of the voting rule. An
+// example is the members of one stakeholder group.
 type playerGroup struct {
 	classes       []playerClass
 	conditionMask uint64      // bit k is set if the group's players have a positive weight in condition k
-	polynomial    *polynomial // cached result of setCounter.polynomialOf; never changed afterwards
+	polynomial    *polynomial // cached result of coalitionCounter.polynomialOf; never changed afterwards
 }
 
-// setCounter counts the sets of players whose total weight is at most bounds[k] in every condition k. Normally such a
-// set stands for players who can all vote no while the proposal still passes.
-type setCounter struct {
-	ring        ring
-	mode        countMode
+// coalitionCounter counts sets of voters in order to compute voting power. A set is counted if its total weight toward
+// each quota k is at most bounds[k]. Normally this means that the proposal passes even if the whole set votes no.
+type coalitionCounter struct {
+	polyMath    polynomialMath // arithmetic on the polynomials that hold the counts
+	mode        shapleyMode
 	playerCount int // the number of players
-	// countsLosing is true if the counted sets are losing coalitions of yes voters. Otherwise they are the no voters
-	// that a winning coalition leaves out.
+	// countsLosing says which sets are counted. If true, they are sets of yes-voters that are too small to win. If
+	// false, they are sets of no-voters that are too small to block the proposal.
 	countsLosing bool
-	bounds       []uint64   // the largest total weight that a counted set may have, by condition
-	fields       []bitField // where a key stores each condition's weight sum
-	groups       []*playerGroup
+	bounds       []uint64       // the largest total weight that a counted set may have, by condition
+	fields       []bitField     // where a key stores each condition's weight sum
+	groups       []*playerGroup // the voters, grouped by the quotas that their votes count toward
 }
 
 // bitField locates the bits that hold one condition's weight sum in the key of a polynomial's term.
 type bitField struct {
-	word  int // index of the key's word that contains the bits
+	word  int // index of the uint64 that holds the field; a key is a []uint64
 	shift int // position of the field's lowest bit in its word
 	mask  uint64
 }
 
-// countMode says whether the Shapley-Shubik index is computed. That index needs the number of people in each coalition,
-// and tracking this number can multiply the work by up to the number of players.
-type countMode bool
+// shapleyMode says whether the Shapley-Shubik index is computed. That index needs the number of people in each
+// coalition, and tracking this number can multiply the work by up to the number of players.
+type shapleyMode bool
 
-// The values of countMode: compute the Shapley-Shubik index, or skip it to save work.
-const withShapley, withoutShapley countMode = true, false
+// The values of shapleyMode: compute the Shapley-Shubik index, or skip it to save work.
+const withShapley, withoutShapley shapleyMode = true, false
 
-// newSetCounter validates a game and returns a counter for its coalitions. The counter gives up after maxWork.
-func newSetCounter(g Game, maxWork int, mode countMode) (*setCounter, error) {
+// newCoalitionCounter validates g and returns a counter for its coalitions (sets of voters). It returns an error if g
+// has too many voters or quotas. The counter gives up after computing maxWork machine words.
+func newCoalitionCounter(g Game, maxWork int, mode shapleyMode) (*coalitionCounter, error) {
 	if err := g.Validate(); err != nil {
 		return nil, err
 	}
@@ -80,11 +81,12 @@ func newSetCounter(g Game, maxWork int, mode countMode) (*setCounter, error) {
 			len(g.Players), maxPlayers)
 	}
 
-	counter := &setCounter{mode: mode, playerCount: len(g.Players), countsLosing: g.Any}
+	// If reaching any one quota wins (g.Any), only the losing coalitions are below a bound for every quota.
+	counter := &coalitionCounter{mode: mode, playerCount: len(g.Players), countsLosing: g.Any}
 	if len(g.Quotas) == 1 {
-		// With one condition, either losing or winning coalitions can be counted. The smaller bound is cheaper.
-		maxYesInLoss, maxNoInWin := g.Quotas[0]-1, g.total(0)-g.Quotas[0]
-		if maxYesInLoss < maxNoInWin {
+		// With a single quota, either the yes-voters or the no-voters can be counted. The smaller bound is cheaper.
+		maxLosingYesWeight, maxHarmlessNoWeight := g.Quotas[0]-1, g.totalWeight(0)-g.Quotas[0]
+		if maxLosingYesWeight < maxHarmlessNoWeight {
 			counter.countsLosing = true
 		}
 	}
@@ -97,25 +99,27 @@ func newSetCounter(g Game, maxWork int, mode countMode) (*setCounter, error) {
 	}
 
 	counter.layoutKeys()
-	counter.ring.maxWork = maxWork
+	counter.polyMath.maxWork = maxWork
 	counter.groupPlayers(weights)
 	return counter, nil
 }
 
-// reduceWeights sets sc.bounds, the largest weight that a counted set of players may have in each condition. It returns
-// the weights by player and condition, reduced to the smallest numbers that give the same game.
-func (sc *setCounter) reduceWeights(g Game) [][]uint64 {
+// reduceWeights returns the voters' weights, reduced to the smallest numbers that give the same results. The table has
+// a row for each voter and a column for each quota. It also sets cc.bounds, the maximum weight of a counted set of
+// voters in each column.
+func (cc *coalitionCounter) reduceWeights(g Game) [][]uint64 {
 	weights := make([][]uint64, len(g.Players))
 	for i := range weights {
 		weights[i] = make([]uint64, 0, len(g.Quotas))
 	}
 
-	// A bound of 0 means "the set contains none of these players". All such conditions share one column of weights.
-	zeroBoundColumn := -1
+	// Quotas with a bound of 0, such as vetoes, allow no weight at all in a counted set. They all share a single
+	// column.
+	vetoColumn := -1
 	for k, quota := range g.Quotas {
-		bound := g.total(k) - quota
-		if sc.countsLosing {
-			bound = quota - 1
+		maxSetWeight := g.totalWeight(k) - quota // the most weight that can vote no while the quota is still reached
+		if cc.countsLosing {
+			maxSetWeight = quota - 1
 		}
 
 		commonFactor := int64(0)
@@ -123,24 +127,24 @@ func (sc *setCounter) reduceWeights(g Game) [][]uint64 {
 			commonFactor = gcd(commonFactor, p.Weights[k])
 		}
 
-		bound /= commonFactor
-		column := len(sc.bounds)
-		if bound == 0 && zeroBoundColumn >= 0 {
-			column = zeroBoundColumn
+		maxSetWeight /= commonFactor
+		outputColumn := len(cc.bounds)
+		if maxSetWeight == 0 && vetoColumn >= 0 {
+			outputColumn = vetoColumn
 		} else {
-			sc.bounds = append(sc.bounds, uint64(bound))
+			cc.bounds = append(cc.bounds, uint64(maxSetWeight))
 			for i := range weights {
 				weights[i] = append(weights[i], 0)
 			}
 		}
 
-		if bound == 0 {
-			zeroBoundColumn = column
+		if maxSetWeight == 0 {
+			vetoColumn = outputColumn
 		}
 
 		for i, p := range g.Players {
-			reduced := min(p.Weights[k]/commonFactor, bound+1) // all weights above the bound have the same effect
-			weights[i][column] = max(weights[i][column], uint64(reduced))
+			reducedWeight := min(p.Weights[k]/commonFactor, maxSetWeight+1) // larger weights have the same effect
+			weights[i][outputColumn] = max(weights[i][outputColumn], uint64(reducedWeight))
 		}
 	}
 
@@ -155,51 +159,55 @@ func gcd(a, b int64) int64 {
 	return a
 }
 
-// layoutKeys decides how a set of players is packed into a key, and initializes sc.ring for that layout. The lowest
-// bits of a key hold the number of players. One bit field for each condition follows, with the players' total weight.
-func (sc *setCounter) layoutKeys() {
-	usedBits, word := bits.Len(uint(sc.playerCount)), 0
-	sc.fields = make([]bitField, len(sc.bounds))
-	for k, bound := range sc.bounds {
-		// One extra bit is needed, because the sum of two keys can reach 2*bound+1.
-		width := bits.Len64(bound) + 1
-		if usedBits+width > 64 {
+// layoutKeys defines the bit layout of a key, the polynomial exponent that describes a set of voters. The lowest bits
+// hold the number of voters. A bit field for each quota follows, with the voters' total weight toward that quota.
+// layoutKeys stores the layout in cc.fields and cc.polyMath.
+func (cc *coalitionCounter) layoutKeys() {
+	usedBits, word := bits.Len(uint(cc.playerCount)), 0
+	cc.fields = make([]bitField, len(cc.bounds))
+	for k, bound := range cc.bounds {
+		// The field has an extra bit, because adding two weights can give up to 2*bound+1 before the result is checked.
+		fieldBits := bits.Len64(bound) + 1
+		if usedBits+fieldBits > 64 {
 			usedBits = 0
 			word++
 		}
-		ones := ^uint64(0) >> (64 - width)
-		sc.fields[k] = bitField{word: word, shift: usedBits, mask: ones << usedBits}
-		usedBits += width
+		ones := ^uint64(0) >> (64 - fieldBits)
+		cc.fields[k] = bitField{word: word, shift: usedBits, mask: ones << usedBits}
+		usedBits += fieldBits
 	}
 
-	r := &sc.ring
-	r.keyWords = word + 1
-	r.countWords = sc.playerCount/bits.UintSize + 1 // a count can reach 2^playerCount
-	r.sizeMask = 1<<bits.Len(uint(sc.playerCount)) - 1
-	r.overflowBits, r.overflowBias = make([]uint64, r.keyWords), make([]uint64, r.keyWords)
-	r.shiftedKey = make([]uint64, r.keyWords)
+	polyMath := &cc.polyMath
+	polyMath.wordsPerKey = word + 1
+	polyMath.wordsPerCount = cc.playerCount/bits.UintSize + 1 // a count can reach 2^playerCount
+	polyMath.headcountMask = 1<<bits.Len(uint(cc.playerCount)) - 1
+	polyMath.overflowBits, polyMath.overflowBias = make([]uint64, polyMath.wordsPerKey),
+		make([]uint64, polyMath.wordsPerKey)
+	polyMath.shiftedKey = make([]uint64, polyMath.wordsPerKey)
 
-	for k, field := range sc.fields {
-		// Adding the bias to a sum sets the field's top bit exactly if the sum exceeds its bound.
-		overflowBit := uint64(1) << bits.Len64(sc.bounds[k])
-		r.overflowBits[field.word] |= overflowBit << field.shift
-		r.overflowBias[field.word] |= (overflowBit - 1 - sc.bounds[k]) << field.shift
+	for k, field := range cc.fields {
+		// overflowBit is the field's top bit. Adding overflowBias sets it exactly if the field's value is above
+		// bounds[k].
+		overflowBit := uint64(1) << bits.Len64(cc.bounds[k])
+		polyMath.overflowBits[field.word] |= overflowBit << field.shift
+		polyMath.overflowBias[field.word] |= (overflowBit - 1 - cc.bounds[k]) << field.shift
 	}
 }
 
-// groupPlayers fills sc.groups. Players with equal weights form a class, and classes that have weight in the same
-// conditions form a group. weights is indexed by player and then by condition.
-func (sc *setCounter) groupPlayers(weights [][]uint64) {
+// groupPlayers sorts the voters into cc.groups, on two levels. Voters with identical weights form a class. Classes
+// whose votes count toward the same quotas form a group. weights[i][k] is the weight of voter i toward quota k.
+func (cc *coalitionCounter) groupPlayers(weights [][]uint64) {
 	classes := make([]playerClass, len(weights))
 	for i, playerWeights := range weights {
-		// Start with one class for each player.
-		class := playerClass{players: []int{i}, packedWeights: make([]uint64, sc.ring.keyWords)}
-		if sc.mode == withShapley {
-			class.packedWeights[0] = 1 // the lowest bits count the people in a set
+		// A class is a set of voters with identical weights. Each voter starts alone, and equal classes are merged
+		// below.
+		class := playerClass{players: []int{i}, playerKey: make([]uint64, cc.polyMath.wordsPerKey)}
+		if cc.mode == withShapley {
+			class.playerKey[0] = 1 // the lowest bits count the people in a set
 		}
 		for condition, weight := range playerWeights {
-			field := sc.fields[condition]
-			class.packedWeights[field.word] |= weight << field.shift
+			field := cc.fields[condition]
+			class.playerKey[field.word] |= weight << field.shift
 			if weight > 0 {
 				class.conditionMask |= 1 << condition
 			}
@@ -208,17 +216,17 @@ func (sc *setCounter) groupPlayers(weights [][]uint64) {
 	}
 
 	slices.SortFunc(classes, func(x, y playerClass) int {
-		return cmp.Or(cmp.Compare(x.conditionMask, y.conditionMask), slices.Compare(x.packedWeights, y.packedWeights),
+		return cmp.Or(cmp.Compare(x.conditionMask, y.conditionMask), slices.Compare(x.playerKey, y.playerKey),
 			cmp.Compare(x.players[0], y.players[0]))
 	})
 
 	for _, class := range classes { // equal classes are adjacent now
-		if len(sc.groups) == 0 || sc.groups[len(sc.groups)-1].conditionMask != class.conditionMask {
-			sc.groups = append(sc.groups, &playerGroup{conditionMask: class.conditionMask})
+		if len(cc.groups) == 0 || cc.groups[len(cc.groups)-1].conditionMask != class.conditionMask {
+			cc.groups = append(cc.groups, &playerGroup{conditionMask: class.conditionMask})
 		}
-		group := sc.groups[len(sc.groups)-1]
+		group := cc.groups[len(cc.groups)-1]
 		last := len(group.classes) - 1
-		if last >= 0 && slices.Equal(group.classes[last].packedWeights, class.packedWeights) {
+		if last >= 0 && slices.Equal(group.classes[last].playerKey, class.playerKey) {
 			group.classes[last].players = append(group.classes[last].players, class.players...)
 		} else {
 			group.classes = append(group.classes, class)
@@ -226,9 +234,10 @@ func (sc *setCounter) groupPlayers(weights [][]uint64) {
 	}
 }
 
-// findPlayer returns the group and the class of a player, who must be in the game.
-func (sc *setCounter) findPlayer(player int) (*playerGroup, playerClass) {
-	for _, group := range sc.groups {
+// findPlayer returns the entries of cc.groups that contain the voter with this index, which must be valid. The group
+// has the voters who count toward the same quotas, and the class has the voters with identical weights.
+func (cc *coalitionCounter) findPlayer(player int) (*playerGroup, playerClass) {
+	for _, group := range cc.groups {
 		for _, class := range group.classes {
 			if slices.Contains(class.players, player) {
 				return group, class
@@ -238,32 +247,32 @@ func (sc *setCounter) findPlayer(player int) (*playerGroup, playerClass) {
 	return nil, playerClass{}
 }
 
-// polynomialOf returns the polynomial that counts the subsets of g's players by their weight in each condition. It
-// caches the result in g.
-func (sc *setCounter) polynomialOf(g *playerGroup) polynomial {
-	if g.polynomial == nil {
-		firstClass := g.classes[0]
-		p := sc.ring.equalPlayers(firstClass.packedWeights, len(firstClass.players))
-		p = sc.addPlayers(p, g.classes[1:])
-		g.polynomial = &p
+// polynomialOf returns a polynomial that counts the subsets of the group's voters. The coefficient of x^w is the number
+// of subsets with the total weights w. It caches the result in group.
+func (cc *coalitionCounter) polynomialOf(group *playerGroup) polynomial {
+	if group.polynomial == nil {
+		equalPlayers := group.classes[0] // voters with identical weights
+		subsetCounts := cc.polyMath.subsetsOfEqualPlayers(equalPlayers.playerKey, len(equalPlayers.players))
+		subsetCounts = cc.addPlayers(subsetCounts, group.classes[1:])
+		group.polynomial = &subsetCounts
 	}
-	return *g.polynomial
+	return *group.polynomial
 }
 
-// addPlayers takes a polynomial p that counts sets of players, and extends it by all players of classes, one by one. It
-// reuses the memory of p.
-func (sc *setCounter) addPlayers(p polynomial, classes []playerClass) polynomial {
+// addPlayers adds the voters in classes to p, one by one. The coefficients of p count sets of voters by total weight.
+// It reuses the memory of p.
+func (cc *coalitionCounter) addPlayers(p polynomial, classes []playerClass) polynomial {
 	playersLeft := countPlayers(classes)
 	for _, class := range classes {
 		for range class.players {
-			// Give up early if the work limit is out of reach: each player costs a pass over p, and p never shrinks.
-			sc.ring.expectWork(playersLeft * p.words())
-			p = sc.ring.addPlayer(p, class.packedWeights)
+			// Give up early if the work limit will be exceeded: each player costs a pass over p, and p never shrinks.
+			cc.polyMath.checkWorkLimit(playersLeft * p.words())
+			p = cc.polyMath.addPlayer(p, class.playerKey)
 			playersLeft--
 		}
 	}
 
-	sc.ring.spare = polynomial{} // release the scratch buffer
+	cc.polyMath.scratch = polynomial{} // release the scratch buffer
 	return p
 }
 
@@ -275,53 +284,54 @@ func countPlayers(classes []playerClass) (players int) {
 	return players
 }
 
-// sumOut removes the weight sums of some conditions from the keys of p, and adds up the terms whose keys become equal.
-// Bit k of conditions selects condition k.
-func (sc *setCounter) sumOut(p polynomial, conditions uint64) polynomial {
+// dropConditions makes p smaller by forgetting some quotas (conditions). Each exponent of p holds a weight sum for each
+// quota. If bit k of conditions is set, sum k is cleared. Terms whose exponents become equal are added up.
+func (cc *coalitionCounter) dropConditions(p polynomial, conditions uint64) polynomial {
 	if conditions == 0 {
 		return p
 	}
 
-	keptBits := sc.ring.allBits()
-	for k, f := range sc.fields {
+	keptKeyBits := cc.polyMath.fullKeyMask()
+	for k, f := range cc.fields {
 		if conditions>>k&1 == 1 {
-			keptBits[f.word] &^= f.mask
+			keptKeyBits[f.word] &^= f.mask
 		}
 	}
 
-	return sc.ring.project(p, keptBits)
+	return cc.polyMath.maskKeys(p, keptKeyBits)
 }
 
-// countOthers returns the polynomial that counts the sets of players outside the target group, or of all players if
-// target is nil. The result tracks weight sums only for the conditions in which target has weight.
-func (sc *setCounter) countOthers(target *playerGroup) polynomial {
-	remaining := slices.DeleteFunc(slices.Clone(sc.groups), func(group *playerGroup) bool { return group == target })
-	targetConditions := uint64(0)
+// polynomialExcluding counts the sets of voters outside the target group, or of all voters if target is nil. The result
+// distinguishes the sets by weight only for the quotas (conditions) that target's votes count toward.
+func (cc *coalitionCounter) polynomialExcluding(target *playerGroup) polynomial {
+	remaining := slices.DeleteFunc(slices.Clone(cc.groups), func(group *playerGroup) bool { return group == target })
+	targetMask := uint64(0) // bit k is set if target's votes count toward quota k
 	if target != nil {
-		targetConditions = target.conditionMask
+		targetMask = target.conditionMask
 	}
 
-	// Add one group at a time. To keep p small, stop tracking a condition once no remaining group has weight in it.
-	p := sc.ring.emptySet()
-	var tracked uint64 // bit k is set while p tracks condition k
-	for len(remaining) > 0 && !sc.ring.exceeded {
-		next := sc.cheapestGroup(remaining, tracked, targetConditions)
-		group := remaining[next]
-		remaining = slices.Delete(remaining, next, next+1)
+	// Add one group at a time. To keep setCounts small, forget a quota once no remaining group counts toward it.
+	setCounts := cc.polyMath.emptySetPolynomial()
+	var trackedMask uint64 // bit k is set while setCounts distinguishes sets by their weight toward quota k
+	for len(remaining) > 0 && !cc.polyMath.exceeded {
+		nextGroupIndex := cc.cheapestGroup(remaining, trackedMask, targetMask)
+		group := remaining[nextGroupIndex]
+		remaining = slices.Delete(remaining, nextGroupIndex, nextGroupIndex+1)
 
-		neededLater := targetConditions | conditionsOfOthers(remaining, group)
-		exclusiveToGroup := group.conditionMask &^ (tracked | neededLater)
-		p = sc.addGroup(p, group, exclusiveToGroup)
-		tracked |= group.conditionMask
-		p = sc.sumOut(p, tracked&^neededLater)
-		tracked &= neededLater
+		stillNeededMask := targetMask | conditionMaskExcept(remaining, group)   // quotas that later groups count toward
+		groupOnlyMask := group.conditionMask &^ (trackedMask | stillNeededMask) // quotas of this group alone
+		setCounts = cc.addGroup(setCounts, group, groupOnlyMask)
+		trackedMask |= group.conditionMask
+		setCounts = cc.dropConditions(setCounts, trackedMask&^stillNeededMask)
+		trackedMask &= stillNeededMask
 	}
 
-	return p
+	return setCounts
 }
 
-// conditionsOfOthers returns the union of the condition masks of all groups but one.
-func conditionsOfOthers(groups []*playerGroup, excluded *playerGroup) (conditions uint64) {
+// conditionMaskExcept returns a bit mask of the quotas (conditions) that the groups' votes count toward. It ignores the
+// excluded group.
+func conditionMaskExcept(groups []*playerGroup, excluded *playerGroup) (conditions uint64) {
 	for _, g := range groups {
 		if g != excluded {
 			conditions |= g.conditionMask
@@ -330,104 +340,106 @@ func conditionsOfOthers(groups []*playerGroup, excluded *playerGroup) (condition
 	return conditions
 }
 
-// addGroup returns the polynomial p extended by the players of g. It reuses the memory of p. exclusiveConditions is a
-// bit mask of the conditions in which only g has weight; the result need not track their sums.
-func (sc *setCounter) addGroup(p polynomial, g *playerGroup, exclusiveConditions uint64) polynomial {
-	// There are two equivalent methods. Multiplying by g's polynomial costs one pass for each term of the shorter
-	// polynomial. Adding g's players one by one costs one pass for each player. Multiply if the shorter polynomial has
+// addGroup adds the group's voters to p, which counts sets of voters. It reuses the memory of p. groupOnlyMask has a
+// bit for each quota that no other group counts toward. The result may omit the weight sums of these quotas.
+func (cc *coalitionCounter) addGroup(p polynomial, group *playerGroup, groupOnlyMask uint64) polynomial {
+	// There are two ways to get the same result. Multiplying by groupPolynomial costs a pass for each term of the
+	// shorter polynomial. Adding the voters one by one costs a pass for each voter. Multiplying is faster if there are
 	// few terms, as when all weights are equal.
-	groupPolynomial := sc.sumOut(sc.polynomialOf(g), exclusiveConditions)
-	if min(sc.ring.len(p), sc.ring.len(groupPolynomial)) <= 2*countPlayers(g.classes) {
-		return sc.ring.multiply(p, groupPolynomial)
+	groupPolynomial := cc.dropConditions(cc.polynomialOf(group), groupOnlyMask)
+	if min(cc.polyMath.termCount(p), cc.polyMath.termCount(groupPolynomial)) <= 2*countPlayers(group.classes) {
+		return cc.polyMath.multiply(p, groupPolynomial)
 	}
 
-	return sc.addPlayers(p, g.classes)
+	return cc.addPlayers(p, group.classes)
 }
 
-// cheapestGroup returns the index of the group in remaining that keeps the polynomial smallest if it is added next.
-// trackedNow is the bit mask of the conditions whose weight sums the polynomial tracks. trackedToEnd marks the
-// conditions that it must never drop.
-func (sc *setCounter) cheapestGroup(remaining []*playerGroup, trackedNow, trackedToEnd uint64) int {
-	best, fewestTerms := 0, 0.0
+// cheapestGroup returns the index of the group in remaining that is best added next, because it gives the polynomial
+// with the fewest terms. Both masks have a bit for each quota. trackedMask has the quotas whose weight sums the
+// polynomial stores now, and alwaysNeededMask has the quotas that it must keep to the end.
+func (cc *coalitionCounter) cheapestGroup(remaining []*playerGroup, trackedMask, alwaysNeededMask uint64) int {
+	cheapestIndex, fewestTerms := 0, 0.0
 	for i, g := range remaining {
-		neededLater := trackedToEnd | conditionsOfOthers(remaining, g)
-		trackedAfter := (trackedNow | g.conditionMask) & neededLater
-		maxTerms := 1.0 // one term for each combination of the tracked sums
-		for k, bound := range sc.bounds {
-			if trackedAfter>>k&1 == 1 {
+		stillNeededMask := alwaysNeededMask | conditionMaskExcept(remaining, g) // quotas needed after adding g
+		nextTrackedMask := (trackedMask | g.conditionMask) & stillNeededMask    // quotas stored after adding g
+		maxTerms := 1.0                                                         // one for each combination of sums
+		for k, bound := range cc.bounds {
+			if nextTrackedMask>>k&1 == 1 {
 				maxTerms *= float64(bound) + 1
 			}
 		}
 
 		if i == 0 || maxTerms < fewestTerms {
-			best, fewestTerms = i, maxTerms
+			cheapestIndex, fewestTerms = i, maxTerms
 		}
 	}
 
-	return best
+	return cheapestIndex
 }
 
-// countFactors is the polynomial of all players, written as the product base*rest. The split makes it cheap to take out
-// one player of a given group.
-type countFactors struct {
-	base polynomial // includes the given group; its keys have the weight sums of that group's conditions
-	rest polynomial // players who share no condition with the group; its keys have only the number of people
+// factoredPolynomial counts the sets of all voters as the product of two polynomials, related*unrelated. The split
+// makes it cheap to take out one voter of a chosen group.
+type factoredPolynomial struct {
+	related   polynomial // counts sets by their weight toward the chosen group's quotas; includes that group
+	unrelated polynomial // counts sets of voters who share no quota with the chosen group, by headcount only
 }
 
-// factorsFor returns the polynomial that counts the sets of all players, split into two factors. The factor base
-// includes the players of g. The factor rest has only players who share no condition (a quota of the voting rule) with
-// g.
-func (sc *setCounter) factorsFor(g *playerGroup) countFactors {
-	others := sc.countOthers(g)
-	// If g shares no condition with another group, its polynomial can stay a separate factor.
-	if g.conditionMask&conditionsOfOthers(sc.groups, g) == 0 {
-		return countFactors{base: sc.polynomialOf(g), rest: others}
+// factorsFor returns the counts of all sets of voters, prepared for taking out one voter of group. If no other voters
+// count toward the group's quotas, the counts for these other voters are kept as a separate factor.
+func (cc *coalitionCounter) factorsFor(group *playerGroup) factoredPolynomial {
+	others := cc.polynomialExcluding(group)
+	// If the group shares no condition with another group, its polynomial can stay a separate factor.
+	if group.conditionMask&conditionMaskExcept(cc.groups, group) == 0 {
+		return factoredPolynomial{related: cc.polynomialOf(group), unrelated: others}
 	}
 
 	const dropNoConditions = 0
-	return countFactors{base: sc.addGroup(others, g, dropNoConditions), rest: sc.ring.emptySet()}
+	return factoredPolynomial{
+		related: cc.addGroup(others, group, dropNoConditions), unrelated: cc.polyMath.emptySetPolynomial(),
+	}
 }
 
-// computeIndex returns the power of one player of class. It counts the player's swings: the sets that stay within the
-// weight bounds without the player, and exceed them with the player. It returns power/too-large if the count needs too
-// much work or memory.
-func (sc *setCounter) computeIndex(factors countFactors, class playerClass) (Index, error) {
-	r := &sc.ring
-	if r.exceeded {
-		return Index{}, sc.tooLarge()
+// computePowerIndex returns the voting power of one voter of class. It counts the sets of other voters in which this
+// voter decides the result: sets that are within the weight bounds alone, but exceed a bound with the voter added. It
+// returns power/too-large if the count needs too much work or memory.
+func (cc *coalitionCounter) computePowerIndex(factors factoredPolynomial, class playerClass) (Index, error) {
+	polyMath := &cc.polyMath
+	if polyMath.exceeded {
+		return Index{}, cc.tooLarge()
 	}
 
-	withoutPlayer := r.removePlayer(factors.base, class.packedWeights)
-	swings := r.overflowingCells(withoutPlayer, class.packedWeights)
+	setsWithoutPlayer := polyMath.removePlayer(factors.related, class.playerKey)
+	decidingSets := polyMath.termsPushedOverBound(setsWithoutPlayer, class.playerKey)
 
-	// Total the swings by their number of people, and combine them with the sets of the unrelated players.
-	sizeOnlyMask := make([]uint64, r.keyWords)
-	sizeOnlyMask[0] = r.sizeMask
-	swings = r.project(swings, sizeOnlyMask)
-	swings = r.multiply(swings, factors.rest)
-	setsWithinBounds := new(big.Int).Mul(r.sum(factors.base), r.sum(factors.rest))
+	// Only the size of each set matters from here on, so mask out the weights. Then multiply in the other factor.
+	headcountOnlyMask := make([]uint64, polyMath.wordsPerKey)
+	headcountOnlyMask[0] = polyMath.headcountMask
+	decidingSets = polyMath.maskKeys(decidingSets, headcountOnlyMask)
+	decidingSets = polyMath.multiply(decidingSets, factors.unrelated)
+	boundedSetCount := new(big.Int).Mul(polyMath.sum(factors.related), polyMath.sum(factors.unrelated))
 
-	if r.exceeded {
-		return Index{}, sc.tooLarge()
+	if polyMath.exceeded {
+		return Index{}, cc.tooLarge()
 	}
 
-	index := Index{Swings: r.sum(swings), Voters: sc.playerCount, Winning: sc.winningCoalitions(setsWithinBounds)}
-	index.Banzhaf = new(big.Rat).SetFrac(index.Swings, powerOfTwo(sc.playerCount-1))
-	if sc.mode == withShapley {
-		index.Shapley = sc.shapley(swings)
+	powerIndex := Index{Swings: polyMath.sum(decidingSets), Voters: cc.playerCount,
+		Winning: cc.winningCoalitions(boundedSetCount)}
+	powerIndex.Banzhaf = new(big.Rat).SetFrac(powerIndex.Swings, powerOfTwo(cc.playerCount-1))
+	if cc.mode == withShapley {
+		powerIndex.Shapley = cc.shapley(decidingSets)
 	}
 
-	return index, nil
+	return powerIndex, nil
 }
 
-// winningCoalitions returns the number of winning coalitions, given the number of sets that are within the weight
-// bounds.
-func (sc *setCounter) winningCoalitions(setsWithinBounds *big.Int) *big.Int {
-	if !sc.countsLosing {
-		return setsWithinBounds
+// winningCoalitions returns the number of winning coalitions. boundedSetCount is the number of sets that cc counted.
+// Each such set matches one losing coalition if cc.countsLosing is true, and one winning coalition otherwise.
+func (cc *coalitionCounter) winningCoalitions(boundedSetCount *big.Int) *big.Int {
+	if !cc.countsLosing {
+		return boundedSetCount
 	}
-	coalitions := powerOfTwo(sc.playerCount)
-	return coalitions.Sub(coalitions, setsWithinBounds)
+	coalitions := powerOfTwo(cc.playerCount)
+	return coalitions.Sub(coalitions, boundedSetCount)
 }
 
 // shapley returns a player's Shapley-Shubik index: the share of the n! orders of all players in which this player's
@@ -435,32 +447,33 @@ func (sc *setCounter) winningCoalitions(setsWithinBounds *big.Int) *big.Int {
 // other players. Each such coalition stands for s!(n-1-s)! orders.
 //
 // That number is the same for s and n-1-s, so swings may count either the yes voters or the no voters.
-func (sc *setCounter) shapley(swings polynomial) *big.Rat {
-	n := int64(sc.playerCount)
-	currentSize := int64(-1) // the s for which ordersPerSwing is valid; -1 before the first term
-	decidingOrders, ordersPerSwing, scratch := new(big.Int), new(big.Int), new(big.Int)
-	for i := range sc.ring.len(swings) {
-		s := int64(sc.ring.key(swings, i)[0])
+func (cc *coalitionCounter) shapley(swings polynomial) *big.Rat {
+	n := int64(cc.playerCount)
+	currentSize := int64(-1) // the coalition size for which ordersPerCoalition is valid; -1 before the first term
+	decidingOrderCount, ordersPerCoalition, scratch := new(big.Int), new(big.Int), new(big.Int)
+	for i := range cc.polyMath.termCount(swings) {
+		coalitionSize := int64(cc.polyMath.key(swings, i)[0]) // the term's exponent
 		if currentSize < 0 {
-			currentSize = s
-			ordersPerSwing.MulRange(1, s)
-			ordersPerSwing.Mul(ordersPerSwing, scratch.MulRange(1, n-1-s))
+			currentSize = coalitionSize
+			ordersPerCoalition.MulRange(1, coalitionSize)
+			ordersPerCoalition.Mul(ordersPerCoalition, scratch.MulRange(1, n-1-coalitionSize))
 		}
 
-		for ; currentSize < s; currentSize++ { // s ascends, so update the factorials step by step
-			ordersPerSwing.Mul(ordersPerSwing, scratch.SetInt64(currentSize+1))
-			ordersPerSwing.Quo(ordersPerSwing, scratch.SetInt64(n-1-currentSize))
+		for ; currentSize < coalitionSize; currentSize++ { // the sizes ascend, so update the factorials step by step
+			ordersPerCoalition.Mul(ordersPerCoalition, scratch.SetInt64(currentSize+1))
+			ordersPerCoalition.Quo(ordersPerCoalition, scratch.SetInt64(n-1-currentSize))
 		}
 
-		swingCount := new(big.Int).SetBits(sc.ring.count(swings, i))
-		decidingOrders.Add(decidingOrders, scratch.Mul(swingCount, ordersPerSwing))
+		swingCount := new(big.Int).SetBits(cc.polyMath.count(swings, i))
+		decidingOrderCount.Add(decidingOrderCount, scratch.Mul(swingCount, ordersPerCoalition))
 	}
 
-	return new(big.Rat).SetFrac(decidingOrders, scratch.MulRange(1, n))
+	return new(big.Rat).SetFrac(decidingOrderCount, scratch.MulRange(1, n))
 }
 
 // tooLarge returns the error for a count that exceeded its limit of memory or work.
-func (sc *setCounter) tooLarge() error {
+func (cc *coalitionCounter) tooLarge() error {
 	return refuse(CodeTooLarge, "an exact count over %d players and %d conditions needs more memory or time than is "+
-		"set aside; use smaller weights (a common unit) or fewer overlapping conditions", sc.playerCount, len(sc.bounds))
+		"set aside; use smaller weights (a common unit) or fewer overlapping conditions",
+		cc.playerCount, len(cc.bounds))
 }

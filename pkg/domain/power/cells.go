@@ -1,13 +1,12 @@
 package power
 
-// This file implements sparse polynomials that count sets of people. A term is called a cell. Its exponent, the key,
-// holds the set's sum of weights in each open condition and its number of people. Its coefficient, the count, is the
-// number of such sets.
+// This file implements sparse polynomials that count sets of people. A term's exponent, the key, holds the set's sum
+// of weights in each open condition and its number of people. Its coefficient, the count, is the number of such sets.
 //
 // A key is packed into a few 64-bit words (one, for nearly every rule). Each condition has its own bit field with a
 // spare top bit. So adding two keys takes one addition per word, and checking that no sum exceeds its bound (that the
 // key is "inside the box") takes one more addition and a mask. A count has a fixed number of machine words, enough for
-// 2^n, so that cells need no allocations of their own.
+// 2^n, so that terms need no allocations of their own.
 
 import (
 	"cmp"
@@ -23,194 +22,200 @@ const maxWords = 1 << 23
 // seconds. A call that needs more returns power/too-large.
 const MaxWork = 1 << 31
 
-// polynomial is a sparse polynomial that counts sets of players. Each term (a "cell") has a key, which packs the set's
-// weights and size, and a count, which is the number of such sets.
+// polynomial is a sparse polynomial that counts sets of voters. Each term has a key (its exponent) and a count (its
+// coefficient). The key encodes a total weight and a number of people. The count says how many sets have these totals.
 type polynomial struct {
-	// keys has ring.keyWords words for each cell. The keys are distinct and in ascending order.
+	// keys has the exponents of all terms, distinct and ascending. Each takes polynomialMath.wordsPerKey elements.
 	keys []uint64
-	// counts has ring.countWords words for each cell.
+	// counts has the coefficients of all terms. Each is a big integer of polynomialMath.wordsPerCount elements.
 	counts []big.Word
 }
 
-// ring adds and multiplies the polynomials that count the coalitions of one game. It holds their memory layout, scratch
-// buffers, and the work done so far.
-type ring struct {
-	keyWords, countWords       int        // machine words in the key and in the count of one cell
-	sizeMask                   uint64     // the bits in a key's first word that hold the number of people
-	overflowBits, overflowBias []uint64   // (key+overflowBias)&overflowBits is nonzero if a sum exceeds its bound
-	spare                      polynomial // scratch buffer for the next result of addPlayer
+// polynomialMath does arithmetic on polynomials whose coefficients count sets of voters. It holds the memory layout of
+// the terms, scratch buffers, and the work done so far. A term's exponent is called its key, and packs several sums.
+type polynomialMath struct {
+	wordsPerKey, wordsPerCount int        // machine words in a term's exponent (key) and coefficient (count)
+	headcountMask              uint64     // selects the number of people from key[0], where key is an exponent
+	overflowBits, overflowBias []uint64   // adding overflowBias to a key sets an overflow bit if a sum is too large
+	scratch                    polynomial // memory that addPlayer reuses for its result
 	shiftedKey                 []uint64   // output of the latest call to shiftKey
-	work, maxWork              int        // words computed so far, and their limit
-	exceeded                   bool       // maxWords or maxWork was exceeded, so all results are invalid
+	wordsComputed, maxWork     int        // machine words computed so far, a measure of time, and their limit
+	exceeded                   bool       // the memory limit or the work limit was hit, so all results are invalid
 }
 
-// len returns the number of terms (cells) of the polynomial c.
-func (r *ring) len(c polynomial) int { return len(c.keys) / r.keyWords }
+// termCount returns the number of terms of p.
+func (pm *polynomialMath) termCount(p polynomial) int { return len(p.keys) / pm.wordsPerKey }
 
-// key returns the exponent of term i of the polynomial c. Each exponent is packed into keyWords machine words.
-func (r *ring) key(c polynomial, i int) []uint64 { return c.keys[i*r.keyWords : (i+1)*r.keyWords] }
+// key returns the key of term i of p. The key is the term's exponent, packed into wordsPerKey machine words.
+func (pm *polynomialMath) key(p polynomial, i int) []uint64 {
+	return p.keys[i*pm.wordsPerKey : (i+1)*pm.wordsPerKey]
+}
 
-// count returns the coefficient of term i of the polynomial c. Each coefficient takes countWords machine words.
-func (r *ring) count(c polynomial, i int) []big.Word {
-	return c.counts[i*r.countWords : (i+1)*r.countWords]
+// count returns the number of voter sets that term i of p stands for. This is the term's coefficient.
+func (pm *polynomialMath) count(p polynomial, i int) []big.Word {
+	return p.counts[i*pm.wordsPerCount : (i+1)*pm.wordsPerCount]
 }
 
 // words returns the size of the polynomial in machine words.
 func (c polynomial) words() int { return len(c.keys) + len(c.counts) }
 
-// expectWork sets r.exceeded if computing this many more words would pass r.maxWork. Callers pass a lower bound of the
-// work ahead, so that a count that cannot finish is given up early.
-func (r *ring) expectWork(words int) {
-	r.exceeded = r.exceeded || r.work+words > r.maxWork
+// checkWorkLimit sets pm.exceeded if the work ahead would pass pm.maxWork. Work is measured in machine words computed.
+// Callers pass a lower bound, so that a computation that cannot finish is given up early.
+func (pm *polynomialMath) checkWorkLimit(wordsToCompute int) {
+	pm.exceeded = pm.exceeded || pm.wordsComputed+wordsToCompute > pm.maxWork
 }
 
-// addWork adds words to r.work, or sets r.exceeded if the sum would pass r.maxWork.
-func (r *ring) addWork(words int) {
-	r.expectWork(words)
-	if !r.exceeded {
-		r.work += words
+// addWork records that newWords more machine words were computed. If that passes pm.maxWork, it sets pm.exceeded
+// instead.
+func (pm *polynomialMath) addWork(newWords int) {
+	pm.checkWorkLimit(newWords)
+	if !pm.exceeded {
+		pm.wordsComputed += newWords
 	}
 }
 
-// emptySet returns the polynomial 1: without players, there is only the empty set.
-func (r *ring) emptySet() polynomial {
-	c := polynomial{keys: make([]uint64, r.keyWords), counts: make([]big.Word, r.countWords)}
-	c.counts[0] = 1
-	return c
+// emptySetPolynomial returns the constant polynomial 1. It counts a single set of voters, the empty set.
+func (pm *polynomialMath) emptySetPolynomial() polynomial {
+	one := polynomial{keys: make([]uint64, pm.wordsPerKey), counts: make([]big.Word, pm.wordsPerCount)}
+	one.counts[0] = 1
+	return one
 }
 
-// shiftKey adds a player's packed weights (shift) to key, and stores the result in r.shiftedKey. It reports whether
-// every weight sum in the result is within its bound.
-func (r *ring) shiftKey(key, shift []uint64) bool {
+// shiftKey stores key + addedWeights in pm.shiftedKey. Both arguments pack several weight sums into bit fields. It
+// reports whether every resulting sum is within its upper bound.
+func (pm *polynomialMath) shiftKey(key, addedWeights []uint64) bool {
 	overflow := uint64(0)
-	for w := range r.shiftedKey {
-		sum := key[w] + shift[w]
-		r.shiftedKey[w] = sum
-		overflow |= (sum + r.overflowBias[w]) & r.overflowBits[w]
+	for w := range pm.shiftedKey {
+		sum := key[w] + addedWeights[w]
+		pm.shiftedKey[w] = sum
+		overflow |= (sum + pm.overflowBias[w]) & pm.overflowBits[w]
 	}
 	return overflow == 0
 }
 
-// merge returns the polynomial a + x^shift * b. It merges the sorted cells (terms) of both, like a merge sort, and
-// drops the cells whose weight sums exceed their bounds. It reuses the memory of dst.
-func (r *ring) merge(dst, a, b polynomial, shift []uint64) polynomial {
+// merge returns the polynomial a + x^shift * b. It merges the sorted terms of both, like a merge sort. An exponent
+// packs several weight sums, and a term is dropped if a sum exceeds its upper bound. merge reuses the memory of dst.
+func (pm *polynomialMath) merge(dst, a, b polynomial, shift []uint64) polynomial {
 	dst.keys, dst.counts = dst.keys[:0], dst.counts[:0]
-	i, j := 0, 0 // the next cells of a and b
-	lenA, lenB := r.len(a), r.len(b)
-	hasCellB := false // true while r.shiftedKey holds the shifted key of b's cell j
-	for !r.exceeded {
-		// Advance to the next cell of b that stays within the bounds.
-		for !hasCellB && j < lenB {
-			hasCellB = r.shiftKey(r.key(b, j), shift)
-			if !hasCellB {
+	i, j := 0, 0 // the next terms of a and b
+	lenA, lenB := pm.termCount(a), pm.termCount(b)
+	hasShiftedB := false // true while pm.shiftedKey holds the exponent of b's term j, plus shift
+	for !pm.exceeded {
+		// Advance to the next term of b that stays within the bounds.
+		for !hasShiftedB && j < lenB {
+			hasShiftedB = pm.shiftKey(pm.key(b, j), shift)
+			if !hasShiftedB {
 				j++
 			}
 		}
 
-		order := -1 // below 0: a's cell comes next; above 0: b's; 0: both have the same key
+		order := -1 // below 0: a's term comes next; above 0: b's; 0: both have the same key
 		switch {
-		case i == lenA && !hasCellB: // both inputs are used up
-			r.addWork(dst.words())
+		case i == lenA && !hasShiftedB: // both inputs are used up
+			pm.addWork(dst.words())
 			return dst
 		case i == lenA:
 			order = 1
-		case hasCellB:
-			order = slices.Compare(r.key(a, i), r.shiftedKey)
+		case hasShiftedB:
+			order = slices.Compare(pm.key(a, i), pm.shiftedKey)
 		}
 
 		if order <= 0 {
-			dst.keys = append(dst.keys, r.key(a, i)...)
-			dst.counts = append(dst.counts, r.count(a, i)...)
+			dst.keys = append(dst.keys, pm.key(a, i)...)
+			dst.counts = append(dst.counts, pm.count(a, i)...)
 			i++
 		} else {
-			dst.keys = append(dst.keys, r.shiftedKey...)
-			dst.counts = append(dst.counts, r.count(b, j)...)
+			dst.keys = append(dst.keys, pm.shiftedKey...)
+			dst.counts = append(dst.counts, pm.count(b, j)...)
 		}
 
 		if order == 0 {
-			lastCount := dst.counts[len(dst.counts)-r.countWords:]
-			add(lastCount, r.count(b, j))
+			lastCountWords := dst.counts[len(dst.counts)-pm.wordsPerCount:]
+			add(lastCountWords, pm.count(b, j))
 		}
 		if order >= 0 {
 			j++
-			hasCellB = false
+			hasShiftedB = false
 		}
-		r.exceeded = dst.words() > maxWords
+		pm.exceeded = dst.words() > maxWords
 	}
 
 	return dst
 }
 
-// addPlayer extends p, which counts sets of players, by one more player whose packed weights are shift. Each set either
-// lacks or includes that player, so the result is p * (1 + x^shift). It reuses the memory of p.
-func (r *ring) addPlayer(p polynomial, shift []uint64) polynomial {
-	next := r.merge(r.spare, p, p, shift)
-	r.spare = p
-	return next
+// addPlayer adds one more voter to p, which counts sets of voters. playerKey holds the voter's weights as an exponent.
+// Each set either lacks or includes that voter, so the result is p + x^playerKey * p. It reuses the memory of p.
+func (pm *polynomialMath) addPlayer(p polynomial, playerKey []uint64) polynomial {
+	withPlayer := pm.merge(pm.scratch, p, p, playerKey) // p + x^playerKey * p, written into scratch
+	pm.scratch = p
+	return withPlayer
 }
 
-// equalPlayers returns the polynomial (1 + x^shift)^players. It counts the subsets of players who all have the same
-// packed weights, shift. The number of subsets of each size is a binomial coefficient.
-func (r *ring) equalPlayers(shift []uint64, players int) polynomial {
-	p := r.emptySet()
-	if slices.Equal(shift, p.keys) { // the shift is zero, so all 2^players sets have the key of the empty set
-		copy(p.counts, powerOfTwo(players).Bits())
-		return p
+// subsetsOfEqualPlayers counts the subsets of voters who all have the same weights. playerKey holds these weights as an
+// exponent. The result is the polynomial (1 + x^playerKey)^players, whose coefficients are binomial coefficients.
+func (pm *polynomialMath) subsetsOfEqualPlayers(playerKey []uint64, players int) polynomial {
+	subsetCounts := pm.emptySetPolynomial()
+	if slices.Equal(playerKey, subsetCounts.keys) { // no weight, so all 2^players sets have the key 0
+		copy(subsetCounts.counts, powerOfTwo(players).Bits())
+		return subsetCounts
 	}
 
 	binomial, factor := big.NewInt(1), new(big.Int)
-	for size := 1; size <= players && !r.exceeded; size++ {
-		lastKey := p.keys[len(p.keys)-r.keyWords:]
-		if withinBounds := r.shiftKey(lastKey, shift); !withinBounds {
+	for size := 1; size <= players && !pm.exceeded; size++ {
+		previousKey := subsetCounts.keys[len(subsetCounts.keys)-pm.wordsPerKey:] // the last term's exponent
+		if withinBounds := pm.shiftKey(previousKey, playerKey); !withinBounds {
 			break
 		}
 		binomial.Mul(binomial, factor.SetInt64(int64(players-size+1)))
 		binomial.Quo(binomial, factor.SetInt64(int64(size)))
-		p.keys = append(p.keys, r.shiftedKey...)
-		p.counts = append(p.counts, make([]big.Word, r.countWords)...)
-		copy(p.counts[len(p.counts)-r.countWords:], binomial.Bits())
-		r.exceeded = p.words() > maxWords
+		subsetCounts.keys = append(subsetCounts.keys, pm.shiftedKey...)
+		subsetCounts.counts = append(subsetCounts.counts, make([]big.Word, pm.wordsPerCount)...)
+		copy(subsetCounts.counts[len(subsetCounts.counts)-pm.wordsPerCount:], binomial.Bits())
+		pm.exceeded = subsetCounts.words() > maxWords
 	}
 
-	return p
+	return subsetCounts
 }
 
-// multiply returns the product of two polynomials, without the cells (terms) whose weight sums exceed their bounds.
-func (r *ring) multiply(a, b polynomial) polynomial {
+// multiply returns the product of two polynomials. An exponent (key) packs several weight sums, and a term is dropped
+// if a sum exceeds its upper bound.
+func (pm *polynomialMath) multiply(a, b polynomial) polynomial {
 	const initialSlots = 64
 	var result polynomial
-	index := cellIndex{ring: r, slots: make([]int32, initialSlots)}
-	products := r.len(a) * r.len(b)
-	r.addWork(products * r.countWords * (1 + r.countWords/8)) // multiplying long numbers is slower
+	termsByKey := termTable{polyMath: pm, slots: make([]int32, initialSlots)}
+	multiplicationCount := pm.termCount(a) * pm.termCount(b)
+	pm.addWork(multiplicationCount * pm.wordsPerCount * (1 + pm.wordsPerCount/8)) // long numbers are slower
 
-	for i := range r.len(a) {
-		for j := range r.len(b) {
-			if r.exceeded {
+	for i := range pm.termCount(a) {
+		for j := range pm.termCount(b) {
+			if pm.exceeded {
 				return polynomial{}
 			}
-			if withinBounds := r.shiftKey(r.key(a, i), r.key(b, j)); withinBounds {
-				cell := index.cellFor(&result) // the cell whose key is the sum of the two keys
-				addProduct(r.count(result, cell), r.count(a, i), r.count(b, j))
+			if withinBounds := pm.shiftKey(pm.key(a, i), pm.key(b, j)); withinBounds {
+				term := termsByKey.findOrAddTerm(&result) // the term whose key is the sum of the two keys
+				addProduct(pm.count(result, term), pm.count(a, i), pm.count(b, j))
 			}
 		}
 	}
 
-	return r.project(result, r.allBits()) // with a full mask, this only sorts the cells
+	return pm.maskKeys(result, pm.fullKeyMask()) // with a full mask, this only sorts the terms
 }
 
-// allBits returns a mask for project with every bit of a key set.
-func (r *ring) allBits() []uint64 { return slices.Repeat([]uint64{^uint64(0)}, r.keyWords) }
-
-// cellIndex is a hash table from a key to the position of its cell (term) in a polynomial. It uses open addressing, and
-// is at most half full.
-type cellIndex struct {
-	ring  *ring
-	slots []int32 // the position of a cell plus 1, or 0 for a free slot
+// fullKeyMask returns a bit mask that selects every bit of a key (the packed exponent of a term).
+func (pm *polynomialMath) fullKeyMask() []uint64 {
+	return slices.Repeat([]uint64{^uint64(0)}, pm.wordsPerKey)
 }
 
-// slot returns the hash table slot that refers to the cell of p with this key. If p has no such cell, it returns the
-// free slot where the key belongs.
-func (t *cellIndex) slot(p polynomial, key []uint64) int {
+// termTable is a hash table from an exponent (key) to the position of its term in a polynomial. It uses open
+// addressing, and is at most half full.
+type termTable struct {
+	polyMath *polynomialMath // knows the memory layout of the terms
+	slots    []int32         // the position of a term plus 1, or 0 for a free slot
+}
+
+// slot returns the hash table slot for the term of p whose exponent is key. If p has no such term, it returns the free
+// slot where the key belongs.
+func (t *termTable) slot(p polynomial, key []uint64) int {
 	hash := uint64(0)
 	for _, w := range key {
 		hash = (hash ^ w) * 0x9E3779B97F4A7C15 // 2^64 over the golden ratio: neighbouring keys spread over the top bits
@@ -219,8 +224,8 @@ func (t *cellIndex) slot(p polynomial, key []uint64) int {
 	slotBits := bits.Len(uint(len(t.slots))) - 1 // the number of slots is a power of two
 	slot := int(hash >> (64 - slotBits))
 	for t.slots[slot] != 0 {
-		cell := int(t.slots[slot] - 1)
-		if slices.Equal(t.ring.key(p, cell), key) {
+		term := int(t.slots[slot] - 1)
+		if slices.Equal(t.polyMath.key(p, term), key) {
 			break
 		}
 		slot = (slot + 1) & (len(t.slots) - 1) // linear probing
@@ -229,120 +234,120 @@ func (t *cellIndex) slot(p polynomial, key []uint64) int {
 	return slot
 }
 
-// cellFor returns the position in p of the cell whose key is ring.shiftedKey. If p has no such cell, cellFor appends
-// one with count 0.
-func (t *cellIndex) cellFor(p *polynomial) int {
-	r := t.ring
-	slot := t.slot(*p, r.shiftedKey)
+// findOrAddTerm returns the position in p of the term whose exponent is polyMath.shiftedKey, which the caller sets by
+// calling shiftKey. If p has no such term, it appends a term with the coefficient 0.
+func (t *termTable) findOrAddTerm(p *polynomial) int {
+	pm := t.polyMath
+	slot := t.slot(*p, pm.shiftedKey)
 	if t.slots[slot] != 0 {
 		return int(t.slots[slot] - 1)
 	}
 
-	newCell := r.len(*p)
-	p.keys = append(p.keys, r.shiftedKey...)
-	p.counts = append(p.counts, make([]big.Word, r.countWords)...)
-	t.slots[slot] = int32(newCell + 1) // 0 marks a free slot
-	r.exceeded = r.exceeded || p.words() > maxWords
+	newPosition := pm.termCount(*p)
+	p.keys = append(p.keys, pm.shiftedKey...)
+	p.counts = append(p.counts, make([]big.Word, pm.wordsPerCount)...)
+	t.slots[slot] = int32(newPosition + 1) // 0 marks a free slot
+	pm.exceeded = pm.exceeded || p.words() > maxWords
 
-	if 2*(newCell+1) > len(t.slots) { // more than half full: double the table and rehash
+	if 2*(newPosition+1) > len(t.slots) { // more than half full: double the table and rehash
 		t.slots = make([]int32, 2*len(t.slots))
-		for i := range newCell + 1 {
-			t.slots[t.slot(*p, r.key(*p, i))] = int32(i + 1)
+		for i := range newPosition + 1 {
+			t.slots[t.slot(*p, pm.key(*p, i))] = int32(i + 1)
 		}
 	}
 
-	return newCell
+	return newPosition
 }
 
-// removePlayer is the inverse of addPlayer. It returns p / (1 + x^shift), which counts the sets without one player
-// whose packed weights are shift. Some cells (terms) of the result may have count 0.
-func (r *ring) removePlayer(p polynomial, shift []uint64) polynomial {
-	r.addWork(p.words())
-	rest := polynomial{keys: p.keys, counts: slices.Clone(p.counts)}
-	// Each set in p lacks or includes the player, so rest[key] = p[key] - rest[key-shift]. The keys ascend, so j can
-	// trail i to find the cell at key-shift.
-	j := 0
-	for i := range r.len(p) {
-		for j < i {
-			r.shiftKey(r.key(rest, j), shift)
-			order := slices.Compare(r.shiftedKey, r.key(rest, i))
+// removePlayer is the inverse of addPlayer: it takes one voter out of p, which counts sets of voters. playerKey holds
+// the voter's weights as an exponent. The result is p / (1 + x^playerKey). Some of its coefficients may be 0.
+func (pm *polynomialMath) removePlayer(p polynomial, playerKey []uint64) polynomial {
+	pm.addWork(p.words())
+	withoutPlayer := polynomial{keys: p.keys, counts: slices.Clone(p.counts)}
+	// From each count, subtract the sets that include the voter. There are as many of these as there are sets without
+	// the voter at the exponent key-playerKey. The exponents ascend, so the search for that term never has to go back.
+	lower := 0 // index of the next term that may have the exponent key-playerKey
+	for i := range pm.termCount(p) {
+		for lower < i {
+			pm.shiftKey(pm.key(withoutPlayer, lower), playerKey)
+			order := slices.Compare(pm.shiftedKey, pm.key(withoutPlayer, i))
 			if order > 0 {
 				break
 			}
 			if order == 0 {
-				subtract(r.count(rest, i), r.count(rest, j))
+				subtract(pm.count(withoutPlayer, i), pm.count(withoutPlayer, lower))
 			}
-			j++
+			lower++
 		}
 	}
 
-	return rest
+	return withoutPlayer
 }
 
-// overflowingCells returns the cells (terms) of p that would exceed a weight bound if shift, the packed weights of one
-// player, were added to their keys.
-func (r *ring) overflowingCells(p polynomial, shift []uint64) polynomial {
+// termsPushedOverBound selects the sets of voters that would become too heavy if one more voter joined. p counts the
+// sets, and playerKey holds the voter's weights as an exponent. It returns the matching terms of p.
+func (pm *polynomialMath) termsPushedOverBound(p polynomial, playerKey []uint64) polynomial {
 	var result polynomial
-	for i := range r.len(p) {
-		if !r.shiftKey(r.key(p, i), shift) {
-			result.keys = append(result.keys, r.key(p, i)...)
-			result.counts = append(result.counts, r.count(p, i)...)
+	for i := range pm.termCount(p) {
+		if !pm.shiftKey(pm.key(p, i), playerKey) {
+			result.keys = append(result.keys, pm.key(p, i)...)
+			result.counts = append(result.counts, pm.count(p, i)...)
 		}
 	}
 
 	return result
 }
 
-// project returns the polynomial p with every key masked by keep. It sorts the cells (terms) by their new keys, and
-// adds up the cells whose keys have become equal.
-func (r *ring) project(p polynomial, keep []uint64) polynomial {
-	if r.exceeded {
+// maskKeys drops sums that are no longer needed from the exponents (keys) of p: it clears all bits that are not in
+// keep. It then sorts the terms, and adds up the terms whose exponents have become equal.
+func (pm *polynomialMath) maskKeys(p polynomial, keep []uint64) polynomial {
+	if pm.exceeded {
 		return polynomial{}
 	}
 
-	n := r.len(p)
-	masked := polynomial{keys: make([]uint64, len(p.keys)), counts: p.counts}
-	order := make([]int, n)
+	termCount := pm.termCount(p)
+	maskedTerms := polynomial{keys: make([]uint64, len(p.keys)), counts: p.counts}
+	order := make([]int, termCount)
 	isSorted := true
-	for i := range n {
+	for i := range termCount {
 		order[i] = i
 		for w := range keep {
-			masked.keys[i*r.keyWords+w] = p.keys[i*r.keyWords+w] & keep[w]
+			maskedTerms.keys[i*pm.wordsPerKey+w] = p.keys[i*pm.wordsPerKey+w] & keep[w]
 		}
 		if isSorted && i > 0 {
-			isSorted = slices.Compare(r.key(masked, i-1), r.key(masked, i)) <= 0
+			isSorted = slices.Compare(pm.key(maskedTerms, i-1), pm.key(maskedTerms, i)) <= 0
 		}
 	}
 
 	if !isSorted {
 		slices.SortFunc(order, func(i, j int) int {
-			return cmp.Or(slices.Compare(r.key(masked, i), r.key(masked, j)), cmp.Compare(i, j))
+			return cmp.Or(slices.Compare(pm.key(maskedTerms, i), pm.key(maskedTerms, j)), cmp.Compare(i, j))
 		})
 	}
 
 	var result polynomial
 	for _, i := range order {
-		if last := r.len(result) - 1; last >= 0 && slices.Equal(r.key(result, last), r.key(masked, i)) {
-			add(r.count(result, last), r.count(masked, i))
+		if last := pm.termCount(result) - 1; last >= 0 && slices.Equal(pm.key(result, last), pm.key(maskedTerms, i)) {
+			add(pm.count(result, last), pm.count(maskedTerms, i))
 			continue
 		}
-		result.keys = append(result.keys, r.key(masked, i)...)
-		result.counts = append(result.counts, r.count(masked, i)...)
+		result.keys = append(result.keys, pm.key(maskedTerms, i)...)
+		result.counts = append(result.counts, pm.count(maskedTerms, i)...)
 	}
 
 	return result
 }
 
 // sum returns the sum of all counts in p.
-func (r *ring) sum(p polynomial) *big.Int {
-	total := make([]big.Word, r.countWords)
-	for i := range r.len(p) {
-		add(total, r.count(p, i))
+func (pm *polynomialMath) sum(p polynomial) *big.Int {
+	total := make([]big.Word, pm.wordsPerCount)
+	for i := range pm.termCount(p) {
+		add(total, pm.count(p, i))
 	}
 	return new(big.Int).SetBits(total)
 }
 
-// add sets a += b. It cannot overflow, because counts never exceed 2^n and have enough words for that.
+// add sets a += b. It cannot overflow, because a and b count subsets of n voters and have enough words to hold 2^n.
 func add(a, b []big.Word) {
 	carry := uint(0)
 	for w := range a {

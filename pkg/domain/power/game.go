@@ -19,9 +19,9 @@ type Game struct {
 	Players []Player
 }
 
-// Player is one voter, or a bloc of voters who vote as one (through proxies or a shared mandate). Weights has one entry
-// for each condition of the game. A weight is never negative, and is 0 if the player has no part in that condition. A
-// bloc's weights are the sums of its members' weights.
+// Player is one voter, or a bloc of voters who vote as one, for example through proxies. Weights[k] is the player's
+// weight toward Game.Quotas[k]. A weight is never negative, and is 0 if the player's vote does not count toward that
+// quota. A bloc's weights are the sums of its members' weights.
 type Player struct {
 	Weights []int64
 }
@@ -83,8 +83,8 @@ func (g Game) checkPlayer(player int) error {
 	return nil
 }
 
-// total returns the sum of all players' weights in condition k.
-func (g Game) total(k int) int64 {
+// totalWeight returns the total weight of all voters toward g.Quotas[k].
+func (g Game) totalWeight(k int) int64 {
 	sum := int64(0)
 	for _, p := range g.Players {
 		sum += p.Weights[k]
@@ -134,15 +134,15 @@ func Merge(g Game, members []int) (Game, int, error) {
 	return merged, position, nil
 }
 
-// maxSplits limits the work of Game.Improper, which tries ways to split the players into two camps. The limit is enough
-// for any 16 players, and for any number of players whose total weight is below it.
+// maxSplits limits how many ways to divide the voters in two the method Game.Improper tries. The limit is never reached
+// with up to 16 voters, or if the voters' total weight is less than maxSplits.
 const maxSplits = 1 << 16
 
-// Improper reports whether two disjoint coalitions can both win, so that a proposal and its opposite could both pass.
-// It returns false for an invalid game.
+// Improper reports whether a proposal and its opposite could both pass, because two disjoint sets of voters can both
+// win. Game theory calls such a rule improper. It returns false for an invalid game.
 //
-// The answer false is always certain. The answer true means only "possibly" in two cases: if several conditions must
-// all hold and have players in common, or if a condition's weight can be divided in more than maxSplits ways.
+// The answer false is always certain. The answer true means only "possibly" in two cases: if several quotas must all be
+// reached and have voters in common, or if the weight toward a quota can be divided in more than maxSplits ways.
 func (g Game) Improper() bool {
 	if g.Validate() != nil {
 		return false
@@ -172,32 +172,32 @@ func (g Game) Improper() bool {
 // canSplit reports whether the players can be divided into two camps so that the first camp reaches the quota of
 // condition k and the second camp that of condition l. It also returns true if it gives up after maxSplits divisions.
 func (g Game) canSplit(k, l int) bool {
-	quotaK, quotaL := g.Quotas[k], g.Quotas[l]
-	if k == l && quotaK > g.total(k)-quotaK { // the quota is more than half of the total
+	firstCampQuota, secondCampQuota := g.Quotas[k], g.Quotas[l]
+	if k == l && firstCampQuota > g.totalWeight(k)-firstCampQuota { // the quota is more than half of the total
 		return false
 	}
 
-	// The key is a weight that the first camp can have in condition k. The value is the largest weight that the second
-	// camp can then have in condition l. Both are capped at their quotas.
-	bestSecondByFirst := map[int64]int64{0: 0}
+	// bestSplits maps a weight of the first set of voters (toward quota k) to the largest weight that the second set
+	// can then have (toward quota l). Both weights are capped at their quotas.
+	bestSplits := map[int64]int64{0: 0}
 	for _, p := range g.Players {
-		next := make(map[int64]int64, 2*len(bestSecondByFirst))
-		record := func(first, second int64) {
-			if old, ok := next[first]; !ok || second > old {
-				next[first] = second
+		bestWithPlayer := make(map[int64]int64, 2*len(bestSplits)) // bestSplits after adding p
+		keepBestSplit := func(weightK, weightL int64) {
+			if old, ok := bestWithPlayer[weightK]; !ok || weightL > old {
+				bestWithPlayer[weightK] = weightL
 			}
 		}
 
-		for first, second := range bestSecondByFirst {
-			record(first+min(p.Weights[k], quotaK-first), second)  // p joins the first camp
-			record(first, second+min(p.Weights[l], quotaL-second)) // p joins the second camp
+		for weightK, weightL := range bestSplits {
+			keepBestSplit(weightK+min(p.Weights[k], firstCampQuota-weightK), weightL)  // p joins the first camp
+			keepBestSplit(weightK, weightL+min(p.Weights[l], secondCampQuota-weightL)) // p joins the second camp
 		}
 
-		if next[quotaK] == quotaL || len(next) > maxSplits {
+		if bestWithPlayer[firstCampQuota] == secondCampQuota || len(bestWithPlayer) > maxSplits {
 			return true
 		}
 
-		bestSecondByFirst = next
+		bestSplits = bestWithPlayer
 	}
 
 	return false

@@ -5,15 +5,16 @@ import "slices"
 // This file removes redundant conditions from a game. A player who is too light for the real conditions may seem to
 // matter in a redundant one, and only an expensive count would show that they do not.
 
-// withoutImpliedConditions returns an equivalent game without the conditions that obviously follow from other ones.
+// withoutImpliedConditions returns an equivalent voting rule without the quotas (conditions) that obviously follow from
+// the other quotas.
 func (g Game) withoutImpliedConditions() Game {
-	// The checks below assume that all conditions must hold, and take quadratic time in the number of conditions.
+	// The checks assume that all quotas must be reached, which g.Any contradicts. They also take quadratic time.
 	if g.Any || len(g.Quotas) > maxConditions {
 		return g
 	}
 
 	for k := len(g.Quotas) - 1; k >= 0 && len(g.Quotas) > 1; k-- {
-		if g.isImpliedByParts(k) || g.isImpliedByHeadcount(k) {
+		if g.isImpliedBySubgroups(k) || g.isImpliedByHeadcount(k) {
 			g = g.withoutCondition(k)
 		}
 	}
@@ -21,55 +22,54 @@ func (g Game) withoutImpliedConditions() Game {
 	return g
 }
 
-// isImpliedByParts reports whether condition k is redundant because other conditions cover separate parts of its
-// weights, and together require at least its quota. For example, a majority in each constituency implies a majority of
-// all voters.
-func (g Game) isImpliedByParts(k int) bool {
-	uncoveredWeights := g.conditionWeights(k)
-	uncoveredQuota := g.Quotas[k]
-	for part, quota := range g.Quotas {
-		partWeights := g.conditionWeights(part)
-		if part == k || !fitsInto(partWeights, uncoveredWeights) {
+// isImpliedBySubgroups reports whether quota k is redundant because the quotas of separate subgroups add up to at least
+// as much. For example, a majority in each stakeholder group implies a majority of all voters.
+func (g Game) isImpliedBySubgroups(k int) bool {
+	weightsLeft := g.weightsTowardQuota(k) // by voter: weight that no subgroup has used yet
+	quotaLeft := g.Quotas[k]               // the part of quota k that the subgroups' quotas do not guarantee yet
+	for subgroup, quota := range g.Quotas {
+		subgroupWeights := g.weightsTowardQuota(subgroup)
+		if subgroup == k || !fitsInto(subgroupWeights, weightsLeft) {
 			continue
 		}
 
-		uncoveredQuota -= quota
-		for i, weight := range partWeights {
-			uncoveredWeights[i] -= weight
+		quotaLeft -= quota
+		for i, weight := range subgroupWeights {
+			weightsLeft[i] -= weight
 		}
 	}
 
-	return uncoveredQuota <= 0
+	return quotaLeft <= 0
 }
 
-// isImpliedByHeadcount reports whether condition k is redundant because the other conditions require so many players
-// that any such coalition meets k. For example, "at least two people" adds nothing to a majority that needs five
-// people.
+// isImpliedByHeadcount reports whether quota k is redundant because the other quotas require so many voters that any
+// such set of voters also reaches quota k. For example, "at least two people" adds nothing to a majority that needs
+// five people.
 func (g Game) isImpliedByHeadcount(k int) bool {
-	// Two lower bounds on the size of a winning coalition: the most players that one condition needs, and the sum over
-	// conditions that have no player in common.
-	var maxHeadcount, summedHeadcount int
-	summedWeights := make([]int64, len(g.Players))
-	for other, quota := range g.Quotas {
-		if other == k {
+	// Two lower bounds on the number of voters needed to win: the most voters that any single quota needs, and the sum
+	// over quotas that have no voter in common.
+	var neededBySingleQuota, neededByDisjointQuotas int
+	alreadyCounted := make([]int64, len(g.Players)) // by voter: positive if part of neededByDisjointQuotas
+	for otherQuotaIndex, quota := range g.Quotas {
+		if otherQuotaIndex == k {
 			continue
 		}
 
-		heaviestFirst := g.sortedWeights(other)
-		slices.Reverse(heaviestFirst)
-		headcount := playersNeeded(heaviestFirst, quota)
-		maxHeadcount = max(maxHeadcount, headcount)
+		descendingWeights := g.ascendingWeights(otherQuotaIndex)
+		slices.Reverse(descendingWeights)
+		headcount := playersNeeded(descendingWeights, quota)
+		neededBySingleQuota = max(neededBySingleQuota, headcount)
 
-		if weights := g.conditionWeights(other); areDisjoint(weights, summedWeights) {
-			summedHeadcount += headcount
+		if weights := g.weightsTowardQuota(otherQuotaIndex); areDisjoint(weights, alreadyCounted) {
+			neededByDisjointQuotas += headcount
 			for i, weight := range weights {
-				summedWeights[i] += weight
+				alreadyCounted[i] += weight
 			}
 		}
 	}
 
-	lightestFirst := g.sortedWeights(k)
-	return max(maxHeadcount, summedHeadcount) >= playersNeeded(lightestFirst, g.Quotas[k])
+	lightestFirst := g.ascendingWeights(k)
+	return max(neededBySingleQuota, neededByDisjointQuotas) >= playersNeeded(lightestFirst, g.Quotas[k])
 }
 
 // areDisjoint reports whether no player has a positive weight in both lists.
@@ -100,8 +100,8 @@ func (g Game) withoutCondition(k int) Game {
 	return reduced
 }
 
-// conditionWeights returns the weight of each player in condition k.
-func (g Game) conditionWeights(k int) []int64 {
+// weightsTowardQuota returns the weight that each voter contributes toward g.Quotas[k].
+func (g Game) weightsTowardQuota(k int) []int64 {
 	weights := make([]int64, len(g.Players))
 	for i, p := range g.Players {
 		weights[i] = p.Weights[k]
@@ -109,9 +109,9 @@ func (g Game) conditionWeights(k int) []int64 {
 	return weights
 }
 
-// sortedWeights returns the weights of all players in condition k, in ascending order.
-func (g Game) sortedWeights(k int) []int64 {
-	weights := g.conditionWeights(k)
+// ascendingWeights returns the weights that the voters contribute toward g.Quotas[k], in ascending order.
+func (g Game) ascendingWeights(k int) []int64 {
+	weights := g.weightsTowardQuota(k)
 	slices.Sort(weights)
 	return weights
 }

@@ -6,91 +6,91 @@ import (
 )
 
 const (
-	// maxMemoBytes limits the estimated size of a Memo. It is enough for about 1,600 games of fifteen players. A Memo
-	// that grows beyond it is emptied.
+	// maxMemoBytes limits the estimated size of a cache of voting power (a Memo). It is enough for about 1,600 voting
+	// rules with fifteen voters each. A cache that grows beyond the limit is emptied.
 	maxMemoBytes = 1 << 20
-	// indexBytes is the estimated size of one player's cached Index.
-	indexBytes = 40
+	// powerIndexBytes is the estimated memory that the cached voting power of one voter takes.
+	powerIndexBytes = 40
 )
 
-// Memo caches computed voting power. A body that keeps its voting rule and its members has the same Game in every
-// decision. Callers must not change the results. A Memo is safe for concurrent use; a nil Memo caches nothing.
+// Memo is a cache of computed voting power. It pays off because a committee usually decides many times with the same
+// rule and members. Callers must not change the results. A Memo is safe for concurrent use; a nil Memo caches nothing.
 type Memo struct {
-	mu      sync.Mutex // guards the fields below
-	results map[memoKey]memoResult
-	bytes   int // estimated size of results
-	work    int // total cost of all computations so far, in the unit of MaxWork
+	mu            sync.Mutex // guards the fields below
+	results       map[memoKey]memoResult
+	bytes         int // estimated size of results
+	wordsComputed int // total cost of all computations so far, in machine words computed
 }
 
 // memoKey identifies a cached result. It includes the limit of work, so that a call with a low limit never gets the
 // result of an earlier call with a high limit.
 type memoKey struct {
-	game    string // see cacheKey
-	method  memoMethod
-	player  int // 0 if the method is about all players
-	maxWork int
+	encodedGame string // the quotas and weights, as encoded by cacheKey
+	computation computationKind
+	player      int // index of the voter whose power is cached; 0 if the result covers all voters
+	maxWork     int
 }
 
-// memoMethod identifies the method of Memo that computed a result.
-type memoMethod int
+// computationKind says which computation a cached result comes from.
+type computationKind int
 
 const (
-	// The cached computations: Memo.AllWithin, Memo.Of, Memo.BanzhafWithin and Memo.Verdicts.
-	methodAll memoMethod = iota
-	methodOf
-	methodBanzhaf
-	methodVerdicts
+	kindPowerOfAll   computationKind = iota // the voting power of every voter
+	kindPowerOfOne                          // the voting power of one voter
+	kindBanzhafOfOne                        // the voting power of one voter, without the Shapley-Shubik index
+	kindHasAnyPower                         // for every voter, whether they can ever change the result
 )
 
-// memoResult is the result of any method of Memo.
+// memoResult is a cache entry. Depending on the computation, it holds power indices, verdicts or an error.
 type memoResult struct {
-	indices  []Index
-	verdicts []Verdict
-	err      error
-	work     int // cost of the computation, in the unit of MaxWork
+	indices       []Index
+	verdicts      []Verdict
+	err           error
+	wordsComputed int // cost of the computation, in machine words computed
 }
 
-// All is the package function All, with cached results.
+// All returns the voting power of all voters of g. It caches the result.
 func (m *Memo) All(g Game) ([]Index, error) { return m.AllWithin(g, MaxWork) }
 
-// AllWithin is like All, but returns power/too-large if the computation would need more than maxWork.
+// AllWithin returns the voting power of all voters of g, within a work limit. It returns power/too-large if it would
+// have to compute more than maxWork machine words.
 func (m *Memo) AllWithin(g Game, maxWork int) ([]Index, error) {
-	result := m.lookup(g, memoKey{method: methodAll, maxWork: maxWork}, func() (r memoResult) {
-		r.indices, r.work, r.err = countAll(g, maxWork)
+	result := m.lookup(g, memoKey{computation: kindPowerOfAll, maxWork: maxWork}, func() (r memoResult) {
+		r.indices, r.wordsComputed, r.err = computePowerOfAll(g, maxWork)
 		return r
 	})
 
 	return result.indices, result.err
 }
 
-// Of is the package function Of, with cached results.
+// Of returns the voting power of g.Players[player]. It caches the result.
 func (m *Memo) Of(g Game, player int) (Index, error) {
-	return m.lookupPlayer(g, memoKey{method: methodOf, player: player, maxWork: MaxWork}, withShapley)
+	return m.lookupPlayer(g, memoKey{computation: kindPowerOfOne, player: player, maxWork: MaxWork}, withShapley)
 }
 
-// BanzhafWithin is like Of, but leaves Index.Shapley nil, which makes a large weighted game many times cheaper. It
-// returns power/too-large if the computation would need more than maxWork.
+// BanzhafWithin returns the voting power of one voter. It leaves Index.Shapley nil, which makes a large weighted game
+// many times cheaper. It returns power/too-large if it would have to compute more than maxWork machine words.
 func (m *Memo) BanzhafWithin(g Game, player, maxWork int) (Index, error) {
-	return m.lookupPlayer(g, memoKey{method: methodBanzhaf, player: player, maxWork: maxWork}, withoutShapley)
+	return m.lookupPlayer(g, memoKey{computation: kindBanzhafOfOne, player: player, maxWork: maxWork}, withoutShapley)
 }
 
-// lookupPlayer returns the index of key.player from the cache, or computes it.
-func (m *Memo) lookupPlayer(g Game, key memoKey, mode countMode) (Index, error) {
+// lookupPlayer returns the voting power of the voter key.player from the cache, or computes it.
+func (m *Memo) lookupPlayer(g Game, key memoKey, mode shapleyMode) (Index, error) {
 	result := m.lookup(g, key, func() memoResult {
-		index, work, err := countOne(g, key.player, key.maxWork, mode)
-		return memoResult{indices: []Index{index}, work: work, err: err}
+		powerIndex, wordsComputed, err := computePowerOfOne(g, key.player, key.maxWork, mode)
+		return memoResult{indices: []Index{powerIndex}, wordsComputed: wordsComputed, err: err}
 	})
 
 	return result.indices[0], result.err
 }
 
-// Verdicts returns for each player whether they can ever change the result. After about maxWork it gives up, and
-// returns Unknown for the remaining players. That is rare, even in games that are too large for All. Errors: those of
-// [Game.Validate].
+// Verdicts returns for each voter of g whether they can ever change the result. It gives up after computing about
+// maxWork machine words, and returns Unknown for the remaining voters. That is rare, even if g is too large to compute
+// the voters' exact power. It returns the errors of [Game.Validate].
 func (m *Memo) Verdicts(g Game, maxWork int) ([]Verdict, error) {
-	result := m.lookup(g, memoKey{method: methodVerdicts, maxWork: maxWork}, func() (r memoResult) {
+	result := m.lookup(g, memoKey{computation: kindHasAnyPower, maxWork: maxWork}, func() (r memoResult) {
 		if r.err = g.Validate(); r.err == nil {
-			r.verdicts, r.work = findVerdicts(g, maxWork)
+			r.verdicts, r.wordsComputed = findVerdicts(g, maxWork)
 		}
 		return r
 	})
@@ -106,7 +106,7 @@ func (m *Memo) Work() int {
 
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.work
+	return m.wordsComputed
 }
 
 // lookup returns the cached result for g and key, or calls compute and caches its result. Errors are cached too,
@@ -116,7 +116,7 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 		return compute()
 	}
 
-	key.game = cacheKey(g)
+	key.encodedGame = cacheKey(g)
 	m.mu.Lock()
 	result, isCached := m.results[key]
 	m.mu.Unlock()
@@ -130,14 +130,14 @@ func (m *Memo) lookup(g Game, key memoKey, compute func() memoResult) memoResult
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	size := len(key.game) + indexBytes*(1+len(result.indices)) + len(result.verdicts)
+	size := len(key.encodedGame) + powerIndexBytes*(1+len(result.indices)) + len(result.verdicts)
 	m.bytes += size
 	if m.results == nil || m.bytes > maxMemoBytes { // first use, or full: start with an empty cache
 		m.results, m.bytes = map[memoKey]memoResult{}, size
 	}
 
 	m.results[key] = result
-	m.work += result.work
+	m.wordsComputed += result.wordsComputed
 	return result
 }
 

@@ -9,11 +9,11 @@ import (
 // This file finds the players who have no power (null players) or all of it (dictators), with far less work than the
 // indices take. Roles depend on these two facts, and cannot wait for the indices of a large game.
 
-// Verdict says whether a player can ever change the result. Powerless and HasPower are proven, never estimated.
+// Verdict says whether a voter can ever change the result of a vote. Powerless and HasPower are proven, not estimated.
 type Verdict int8
 
 const (
-	// Unknown means that the limit of work was reached before either answer was proven.
+	// Unknown means that the search hit its work limit before it could prove whether the voter has any power.
 	Unknown Verdict = iota
 	// Powerless means that the player's vote changes the result in no coalition.
 	Powerless
@@ -26,12 +26,11 @@ const (
 const swingAttempts = 8
 
 const (
-	// maxListedSums limits how many distinct coalition weights maxPowerlessWeightByList keeps. It is enough for all
+	// maxListedSums limits how many distinct coalition weights maxPowerlessWeightSparse keeps. It is enough for all
 	// coalitions of sixteen players.
 	maxListedSums = 1 << 16
-	// workPerListedSum is the estimated cost per element of sorting a list of coalition weights, in the unit of
-	// MaxWork.
-	workPerListedSum = 16
+	// sortCostPerElement is the estimated cost of sorting one element of a list, in machine words computed.
+	sortCostPerElement = 16
 )
 
 // IsDictator reports whether a player alone decides: they win without the others, and the others lose without them.
@@ -44,7 +43,7 @@ func (g Game) IsDictator(player int) bool {
 	playerWeights := g.Players[player].Weights
 	othersWeights := make([]int64, len(playerWeights))
 	for k := range othersWeights {
-		othersWeights[k] = g.total(k) - playerWeights[k]
+		othersWeights[k] = g.totalWeight(k) - playerWeights[k]
 	}
 
 	return g.wins(playerWeights) && !g.wins(othersWeights)
@@ -62,43 +61,44 @@ func (g Game) wins(sums []int64) bool {
 	return quotasReached == len(g.Quotas) || (g.Any && quotasReached > 0) // with Any, one quota is enough
 }
 
-// verdictSearch holds the state of findVerdicts.
-type verdictSearch struct {
-	game     Game
-	verdicts []Verdict // by player
-	work     int       // done so far, in the unit of MaxWork
+// powerlessSearch holds the state of a search for the voters who can never change the result of a vote.
+type powerlessSearch struct {
+	game          Game      // the voting rule and the voters' weights
+	verdicts      []Verdict // for each voter, whether they have any power
+	wordsComputed int       // the work done so far, in machine words
 }
 
-// findVerdicts returns for each player of a valid game whether they can ever change the result. It also returns the
-// work done, which is at most about maxWork. It tries three methods, the cheapest first, on the players who are still
-// Unknown.
+// findVerdicts returns for each voter whether they can ever change the result. g must be valid. It also returns the
+// work done, in machine words computed, which is at most about maxWork. It tries three methods, the cheapest first, on
+// the voters who are still Unknown.
 func findVerdicts(g Game, maxWork int) (verdicts []Verdict, work int) {
-	s := &verdictSearch{game: g.withoutImpliedConditions(), verdicts: make([]Verdict, len(g.Players))}
+	search := &powerlessSearch{game: g.withoutImpliedConditions(), verdicts: make([]Verdict, len(g.Players))}
 	// The first two methods get only a part of the work, so that some is left for the full count.
-	s.markLightPlayers(maxWork / 2)
-	s.searchSwings(s.work + maxWork/8)
-	s.countSwings(maxWork)
+	search.markLightPlayers(maxWork / 2)                  // proves that voters with very little weight are powerless
+	search.searchSwings(search.wordsComputed + maxWork/8) // looks for a case in which a vote decides
+	search.countSwings(maxWork)                           // counts all such cases
 
-	return s.verdicts, s.work
+	return search.verdicts, search.wordsComputed
 }
 
-// markLightPlayers marks as Powerless the players who are too light to matter in any condition. If the game has only
-// one condition, it marks all other players as HasPower. It skips conditions that would take s.work past maxWork.
-func (s *verdictSearch) markLightPlayers(maxWork int) {
+// markLightPlayers marks a voter as Powerless if their weight is too small ever to decide whether any quota is reached.
+// If the rule has a single quota, it marks all other voters as HasPower. It skips a quota if testing it would take
+// s.wordsComputed past maxWork.
+func (s *powerlessSearch) markLightPlayers(maxWork int) {
 	g := s.game
-	maxPowerlessWeights := make([]int64, len(g.Quotas)) // by condition; 0 for a skipped one
+	maxPowerlessWeights := make([]int64, len(g.Quotas)) // by quota: the largest weight without effect; 0 if skipped
 	noneSkipped := true
 	for k, quota := range g.Quotas {
 		wordsPerPlayer := quota/64 + 1 // one bit for each sum below the quota
-		workLeftPerPlayer := int64((maxWork - s.work) / len(g.Players))
-		if wordsPerPlayer > workLeftPerPlayer { // a bit set is too expensive, so try a list
-			weight, isFound := s.maxPowerlessWeightByList(k, maxWork)
+		workLeftPerPlayer := int64((maxWork - s.wordsComputed) / len(g.Players))
+		if wordsPerPlayer > workLeftPerPlayer { // a bit set is too expensive, so use the sparse variant
+			weight, completed := s.maxPowerlessWeightSparse(k, maxWork)
 			maxPowerlessWeights[k] = weight
-			noneSkipped = noneSkipped && isFound
+			noneSkipped = noneSkipped && completed
 			continue
 		}
 
-		s.work += int(wordsPerPlayer) * len(g.Players)
+		s.wordsComputed += int(wordsPerPlayer) * len(g.Players)
 		maxPowerlessWeights[k] = g.maxPowerlessWeight(k)
 	}
 
@@ -112,11 +112,11 @@ func (s *verdictSearch) markLightPlayers(maxWork int) {
 	}
 }
 
-// maxPowerlessWeight returns the largest weight of a player who can never change whether condition k is met, or 0 if
-// there is no such player.
+// maxPowerlessWeight returns the largest weight of a voter who can never affect whether g.Quotas[k] is reached. It
+// returns 0 if there is no such voter.
 //
-// It goes through the players, the heaviest first. The remaining players are powerless as soon as all of them together
-// cannot lift any losing coalition of the heavier players to the quota.
+// It goes through the voters, the heaviest first, and tracks the sums below the quota that they can form. Once the
+// remaining voters together cannot lift even the highest such sum to the quota, they are all powerless.
 func (g Game) maxPowerlessWeight(k int) int64 {
 	quota := g.Quotas[k]
 
@@ -125,8 +125,8 @@ func (g Game) maxPowerlessWeight(k int) int64 {
 	belowQuotaMask := new(big.Int).Lsh(big.NewInt(1), uint(quota))
 	belowQuotaMask.Sub(belowQuotaMask, big.NewInt(1))
 
-	remainingWeight := g.total(k)
-	for _, weight := range slices.Backward(g.sortedWeights(k)) {
+	remainingWeight := g.totalWeight(k)
+	for _, weight := range slices.Backward(g.ascendingWeights(k)) {
 		if highestLosingSum := int64(losingSums.BitLen() - 1); remainingWeight < quota-highestLosingSum {
 			return weight
 		}
@@ -142,23 +142,23 @@ func (g Game) maxPowerlessWeight(k int) int64 {
 	return 0
 }
 
-// maxPowerlessWeightByList returns the largest weight of a player who can never change whether condition k is met, or 0
-// if there is none. Unlike Game.maxPowerlessWeight, it uses a list instead of a bit set, which suits a few very heavy
-// players. It gives up if the list gets too long or s.work would pass maxWork.
-func (s *verdictSearch) maxPowerlessWeightByList(k, maxWork int) (weight int64, isFound bool) {
-	quota, remainingWeight := s.game.Quotas[k], s.game.total(k)
+// maxPowerlessWeightSparse returns the largest weight of a voter who can never affect whether quota k is reached, or 0
+// if there is no such voter. Unlike Game.maxPowerlessWeight, it keeps sums in a list instead of a bit set, which suits
+// a few very large weights. completed is false if the list got too long or the work would exceed maxWork.
+func (s *powerlessSearch) maxPowerlessWeightSparse(k, maxWork int) (weight int64, completed bool) {
+	quota, remainingWeight := s.game.Quotas[k], s.game.totalWeight(k)
 	losingSums := []int64{0} // ascending weights of the losing coalitions among the heavier players
-	for _, weight := range slices.Backward(s.game.sortedWeights(k)) {
+	for _, weight := range slices.Backward(s.game.ascendingWeights(k)) {
 		smallestShortfall := quota - losingSums[len(losingSums)-1]
 		if remainingWeight < smallestShortfall { // all remaining players together cannot turn a loss into a win
 			return weight, true
 		}
 
-		work := workPerListedSum * len(losingSums)
-		if len(losingSums) > maxListedSums || s.work+work > maxWork {
+		sortCost := sortCostPerElement * len(losingSums)
+		if len(losingSums) > maxListedSums || s.wordsComputed+sortCost > maxWork {
 			return 0, false
 		}
-		s.work += work
+		s.wordsComputed += sortCost
 
 		for _, sum := range losingSums { // does not visit the appended sums
 			if sum+weight < quota {
@@ -173,16 +173,15 @@ func (s *verdictSearch) maxPowerlessWeightByList(k, maxWork int) (weight int64, 
 	return 0, true
 }
 
-// searchSwings marks a player as HasPower if it finds a swing: a coalition that wins with the player and loses without.
-// It starts no new search after s.work has passed maxWork.
-func (s *verdictSearch) searchSwings(maxWork int) {
+// searchSwings marks a voter as HasPower if it finds a swing: a set of voters that wins with this voter and loses
+// without. It starts no new search after s.wordsComputed has passed maxWork.
+func (s *powerlessSearch) searchSwings(maxWork int) {
 	g := s.game
-	if g.Any || !slices.Contains(s.verdicts, Unknown) {
+	if g.Any || !slices.Contains(s.verdicts, Unknown) { // the search assumes that all quotas must be reached
 		return
 	}
 
-	// A swing also proves the power of every player who is at least as heavy in all conditions, so begin with the
-	// lightest players.
+	// If a voter has power, so does everyone with equal or larger weights. So begin with the smallest weights.
 	lightestFirst := make([]int, len(g.Players))
 	for i := range lightestFirst {
 		lightestFirst[i] = i
@@ -193,48 +192,48 @@ func (s *verdictSearch) searchSwings(maxWork int) {
 	heaviestFirst := slices.Clone(lightestFirst)
 	slices.Reverse(heaviestFirst)
 
-	var provenWeights [][]int64 // of the players for whom a swing was found
+	var weightsWithPower [][]int64 // the weights of the voters who are proven to have power
 	var lastFailedWeights []int64
 	for _, player := range lightestFirst {
 		weights := g.Players[player].Weights
 		switch {
 		case s.verdicts[player] != Unknown: // already decided
-		case slices.ContainsFunc(provenWeights, func(proven []int64) bool { return fitsInto(proven, weights) }):
+		case slices.ContainsFunc(weightsWithPower, func(proven []int64) bool { return fitsInto(proven, weights) }):
 			s.verdicts[player] = HasPower
-		case s.work > maxWork, slices.Equal(weights, lastFailedWeights): // out of work, or an equal player just failed
+		case s.wordsComputed > maxWork, slices.Equal(weights, lastFailedWeights): // over the limit, or bound to fail
 		case s.findsSwing(player, heaviestFirst) || s.findsSwing(player, lightestFirst):
 			s.verdicts[player] = HasPower
-			provenWeights = append(provenWeights, weights)
+			weightsWithPower = append(weightsWithPower, weights)
 		default:
 			lastFailedWeights = weights
 		}
 	}
 }
 
-// findsSwing reports whether a greedy search finds a winning coalition that would lose without player. The game must
-// require all of its conditions. The search starts with all players, and removes each other player who is not needed to
-// win. It goes through order, from a different starting position in each attempt.
-func (s *verdictSearch) findsSwing(player int, order []int) bool {
+// findsSwing reports whether a greedy search finds a set of voters that wins with player and loses without. It works
+// only if all quotas must be reached. The search starts with all voters, and removes each other voter who is not needed
+// to win. It goes through order, from a different starting position in each attempt.
+func (s *powerlessSearch) findsSwing(player int, order []int) bool {
 	g := s.game
-	surplus := make([]int64, len(g.Quotas)) // by condition: the weight of the coalition above the quota
+	excessByQuota := make([]int64, len(g.Quotas)) // by how much the remaining voters exceed each quota
 	for attempt := range swingAttempts {
-		s.work += 2 * len(g.Players) * len(g.Quotas)
+		s.wordsComputed += 2 * len(g.Players) * len(g.Quotas)
 		for k, quota := range g.Quotas {
-			surplus[k] = g.total(k) - quota
+			excessByQuota[k] = g.totalWeight(k) - quota
 		}
 
-		start := attempt * len(order) / swingAttempts
+		startPosition := attempt * len(order) / swingAttempts // spreads the attempts evenly over the list
 		for n := range order {
-			candidate := order[(start+n)%len(order)]
-			weights := g.Players[candidate].Weights
-			if candidate != player && fitsInto(weights, surplus) { // the coalition still wins without candidate
+			playerToRemove := order[(startPosition+n)%len(order)]
+			weights := g.Players[playerToRemove].Weights
+			if playerToRemove != player && fitsInto(weights, excessByQuota) { // the others still win
 				for k, weight := range weights {
-					surplus[k] -= weight
+					excessByQuota[k] -= weight
 				}
 			}
 		}
 
-		if !fitsInto(g.Players[player].Weights, surplus) {
+		if !fitsInto(g.Players[player].Weights, excessByQuota) {
 			return true
 		}
 	}
@@ -242,18 +241,18 @@ func (s *verdictSearch) findsSwing(player int, order []int) bool {
 	return false
 }
 
-// countSwings decides the remaining Unknown players by counting all their swings (coalitions in which their vote
-// decides). It gives up if the count would take s.work past maxWork.
-func (s *verdictSearch) countSwings(maxWork int) {
+// countSwings computes the exact power of each voter whose verdict is still Unknown, and sets the verdict from it.
+// Voters with equal weights (a class) share one computation. It gives up if s.wordsComputed would pass maxWork.
+func (s *powerlessSearch) countSwings(maxWork int) {
 	if !slices.Contains(s.verdicts, Unknown) {
 		return
 	}
 
-	counter, err := newSetCounter(s.game, maxWork-s.work, withoutShapley)
+	counter, err := newCoalitionCounter(s.game, maxWork-s.wordsComputed, withoutShapley)
 	if err != nil { // too many players or conditions
 		return
 	}
-	defer func() { s.work += counter.ring.work }()
+	defer func() { s.wordsComputed += counter.polyMath.wordsComputed }()
 
 	isUnknown := func(player int) bool { return s.verdicts[player] == Unknown }
 	hasUnknown := func(class playerClass) bool { return slices.ContainsFunc(class.players, isUnknown) }
@@ -268,18 +267,18 @@ func (s *verdictSearch) countSwings(maxWork int) {
 				continue
 			}
 
-			index, err := counter.computeIndex(factors, class)
+			powerIndex, err := counter.computePowerIndex(factors, class)
 			if err != nil {
 				return
 			}
 			for _, player := range class.players {
-				s.verdicts[player] = index.Verdict()
+				s.verdicts[player] = powerIndex.Verdict()
 			}
 		}
 	}
 }
 
-// Verdict returns Powerless if the player can never change the result, and HasPower otherwise.
+// Verdict returns Powerless if this voting power is exactly zero, and HasPower otherwise.
 func (index Index) Verdict() Verdict {
 	if index.Null() {
 		return Powerless

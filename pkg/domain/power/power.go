@@ -26,7 +26,7 @@
 // Algorithm: instead of the coalitions that reach every quota, the package counts their complements, whose no votes
 // weigh at most total - quota in each condition. These limits form a box. DESIGN.md has the method and its reasons.
 //
-// Cost, with n voters and c = the number of distinct (open sums, size) cells, each of n bits: time about n*c to build
+// Cost, with n voters and c = the number of distinct (open sums, size) terms, each of n bits: time about n*c to build
 // and c for every distinct weight vector, memory c*(8 + n/8) bytes. Unweighted constituencies have c about n; one
 // weighted condition has c about box*n at worst. A game whose count would pass 64 MiB, or take much longer than ten
 // seconds, is refused (power/too-large) instead of being approximated.
@@ -40,14 +40,14 @@ package power
 
 import "math/big"
 
-// Index is the power of one player of a [Game].
+// Index holds the voting power indices of one player, that is, of one voter or one bloc of voters in a [Game].
 type Index struct {
 	// Swings is the number of coalitions of the other players that lose without this player and win with this player.
 	// There are 2^(Voters-1) such coalitions in all.
 	Swings *big.Int
-	// Voters is the number of players in the game, including the examined player. A bloc counts as one player.
+	// Voters is the size of the electorate, including the voter whose power this is. A bloc counts as one voter.
 	Voters int
-	// Winning is the number of winning coalitions in the game, out of 2^Voters. It is the same for every player.
+	// Winning is the number of sets of yes-voters that pass a proposal, out of 2^Voters. It depends only on the Game.
 	Winning *big.Int
 	// Banzhaf is the absolute Penrose-Banzhaf index, Swings / 2^(Voters-1), in [0,1]: the probability that the vote
 	// decides when all others toss fair coins (Penrose 1946, Banzhaf 1965).
@@ -57,12 +57,12 @@ type Index struct {
 	Shapley *big.Rat
 }
 
-// Null reports whether the player can never change the result. The answer is exact, because it is based on a count and
-// not on a rounded probability.
+// Null reports whether the voter has no power at all (a "null player" in game theory). The answer is exact, because it
+// is based on Swings, the number of cases in which the vote decides, and not on a rounded probability.
 func (index Index) Null() bool { return index.Swings.Sign() == 0 }
 
-// Prevent returns Coleman's power to prevent action, Swings / winning coalitions: the share of the winning coalitions
-// that would lose without this player's yes. It is in [0,1], and 1 means that the player has a veto (Coleman 1971).
+// Prevent returns the voter's power to block a proposal: the share of the winning coalitions that would lose without
+// this voter's yes. It is in [0,1], and 1 means a veto. Coleman (1971) calls it the power to prevent action.
 func (index Index) Prevent() *big.Rat { return new(big.Rat).SetFrac(index.Swings, index.Winning) }
 
 // Initiate returns Coleman's power to initiate action, Swings / losing coalitions: the share of the losing coalitions
@@ -75,15 +75,16 @@ func (index Index) Initiate() *big.Rat {
 // powerOfTwo returns 2^n, the number of coalitions that n players can form.
 func powerOfTwo(n int) *big.Int { return new(big.Int).Lsh(big.NewInt(1), uint(n)) }
 
-// Of returns the power of one player, numbered as in g.Players. Errors: those of [Game.Validate],
-// power/no-such-player, power/too-large, power/too-many-conditions.
+// Of returns the voting power of g.Players[player], including the Shapley-Shubik index. It returns the errors of
+// [Game.Validate], power/no-such-player, power/too-large or power/too-many-conditions.
 func Of(g Game, player int) (Index, error) {
-	index, _, err := countOne(g, player, MaxWork, withShapley)
-	return index, err
+	powerIndex, _, err := computePowerOfOne(g, player, MaxWork, withShapley)
+	return powerIndex, err
 }
 
-// countOne computes the voting power of one player, and gives up after maxWork. It also returns the work that was done.
-func countOne(g Game, player, maxWork int, mode countMode) (index Index, work int, err error) {
+// computePowerOfOne computes the voting power of one voter. It also returns the work done, in machine words computed,
+// and gives up if that exceeds maxWork.
+func computePowerOfOne(g Game, player, maxWork int, mode shapleyMode) (powerIndex Index, work int, err error) {
 	if err := g.Validate(); err != nil {
 		return Index{}, 0, err
 	}
@@ -91,50 +92,50 @@ func countOne(g Game, player, maxWork int, mode countMode) (index Index, work in
 		return Index{}, 0, err
 	}
 
-	counter, err := newSetCounter(g, maxWork, mode)
+	counter, err := newCoalitionCounter(g, maxWork, mode)
 	if err != nil {
 		return Index{}, 0, err
 	}
 
-	group, class := counter.findPlayer(player)
-	factors := counter.factorsFor(group)
-	index, err = counter.computeIndex(factors, class)
-	return index, counter.ring.work, err
+	sameQuotaGroup, equalWeightClass := counter.findPlayer(player)
+	factors := counter.factorsFor(sameQuotaGroup)
+	powerIndex, err = counter.computePowerIndex(factors, equalWeightClass)
+	return powerIndex, counter.polyMath.wordsComputed, err
 }
 
-// All returns the power of every player, in the order of g.Players. Players with the same weights are computed once
-// and share the same big numbers. Errors: those of [Of].
+// All returns the voting power of all voters, in the order of g.Players. Voters with the same weights are computed once
+// and share the same big numbers. It can fail in the same ways as the function [Of].
 func All(g Game) ([]Index, error) {
-	indices, _, err := countAll(g, MaxWork)
-	return indices, err
+	powerIndices, _, err := computePowerOfAll(g, MaxWork)
+	return powerIndices, err
 }
 
-// countAll computes the voting power of every player, and gives up after maxWork. It also returns the work that was
-// done. Players with equal weights form a class, and their power is computed only once.
-func countAll(g Game, maxWork int) (indices []Index, work int, err error) {
-	counter, err := newSetCounter(g, maxWork, withShapley)
+// computePowerOfAll computes the voting power of every voter. It also returns the work done, in machine words computed,
+// and gives up if that exceeds maxWork. Voters with equal weights form a class, whose power is computed only once.
+func computePowerOfAll(g Game, maxWork int) (powerIndices []Index, work int, err error) {
+	counter, err := newCoalitionCounter(g, maxWork, withShapley)
 	if err != nil {
 		return nil, 0, err
 	}
 
-	indices = make([]Index, len(g.Players))
-	for _, group := range counter.groups {
+	powerIndices = make([]Index, len(g.Players))
+	for _, group := range counter.groups { // a group has the classes that count toward the same quotas
 		factors := counter.factorsFor(group)
-		// Give up early if the loop below would exceed maxWork: it reads factors.base once for each class.
-		counter.ring.expectWork(len(group.classes) * factors.base.words())
+		// Give up early if the loop below would exceed maxWork: it reads factors.related once for each class.
+		counter.polyMath.checkWorkLimit(len(group.classes) * factors.related.words())
 
 		for _, class := range group.classes {
-			index, err := counter.computeIndex(factors, class)
+			powerIndex, err := counter.computePowerIndex(factors, class)
 			if err != nil {
-				return nil, counter.ring.work, err
+				return nil, counter.polyMath.wordsComputed, err
 			}
 			for _, player := range class.players {
-				indices[player] = index
+				powerIndices[player] = powerIndex
 			}
 		}
 	}
 
-	return indices, counter.ring.work, nil
+	return powerIndices, counter.polyMath.wordsComputed, nil
 }
 
 // Winning counts the winning coalitions of g, out of 2^n; divided by 2^n it is Coleman's power of the body to act
@@ -142,25 +143,25 @@ func countAll(g Game, maxWork int) (indices []Index, work int, err error) {
 //
 // Deprecated: Tavolo does not call it.
 func Winning(g Game) (*big.Int, error) {
-	counter, err := newSetCounter(g, MaxWork, withoutShapley)
+	counter, err := newCoalitionCounter(g, MaxWork, withoutShapley)
 	if err != nil {
 		return nil, err
 	}
 
-	allPlayers := counter.countOthers(nil) // nil excludes no group
-	setsWithinBounds := counter.ring.sum(allPlayers)
-	if counter.ring.exceeded {
+	setCounts := counter.polynomialExcluding(nil)      // nil excludes no group
+	boundedSetCount := counter.polyMath.sum(setCounts) // sets too light to block, or too light to win
+	if counter.polyMath.exceeded {
 		return nil, counter.tooLarge()
 	}
 
-	return counter.winningCoalitions(setsWithinBounds), nil
+	return counter.winningCoalitions(boundedSetCount), nil
 }
 
 // Normalised returns the normalised Banzhaf index of each player: the player's share of all swings (coalitions in which
 // one player's vote decides). For the result of [All], the shares sum to 1. Use them to compare players under one rule.
 // They cannot compare rules, because a stricter rule does not lower them.
 func Normalised(indices []Index) []*big.Rat {
-	totalSwings := new(big.Int)
+	totalSwings := new(big.Int) // a swing is a case in which one voter's vote decides
 	for _, index := range indices {
 		totalSwings.Add(totalSwings, index.Swings)
 	}

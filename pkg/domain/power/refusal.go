@@ -5,11 +5,11 @@ import "fmt"
 // Codes of the refusals of this package. They are stable: clients translate them, tests compare them.
 const (
 	CodeNoPlayers         = "power/no-players"          // a game without players
-	CodeNoConditions      = "power/no-conditions"       // a game without quotas
+	CodeNoConditions      = "power/no-conditions"       // Game.Quotas, the conditions for winning, is empty
 	CodeWeightsMismatch   = "power/weights-mismatch"    // a player with more or fewer weights than there are conditions
 	CodeNegativeWeight    = "power/negative-weight"     // a weight below 0
 	CodeWeightsTooHeavy   = "power/weights-too-heavy"   // the weights of a condition sum beyond a 64-bit integer
-	CodeQuotaNotPositive  = "power/quota-not-positive"  // a quota of 0 or less, which holds even if all vote no
+	CodeQuotaNotPositive  = "power/quota-not-positive"  // a quota of 0 or less, so that no yes vote is needed
 	CodeQuotaOutOfReach   = "power/quota-out-of-reach"  // a quota above the sum of all weights
 	CodeTooManyConditions = "power/too-many-conditions" // more than maxConditions conditions
 	CodeTooLarge          = "power/too-large"           // the exact count would take too much memory or time

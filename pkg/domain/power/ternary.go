@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// maxProfiles limits how many combinations of yes, no and abstain counts Ternary examines, so that it takes two or
-// three seconds at most.
-const maxProfiles = 1 << 24
+// maxTallies limits how many combinations of yes, no and abstain counts the function Ternary examines, so that it takes
+// two or three seconds at most.
+const maxTallies = 1 << 24
 
 // Ternary computes voting power when abstaining is a third way to vote (Felsenthal & Machover 1997). A profile is one
 // way in which all other voters can vote yes, no or abstain. A voter is critical in a profile if their yes and their no
@@ -34,74 +34,76 @@ func Ternary(
 	others[voterType]--
 
 	otherVoters := 0
-	distinctProfiles := 1.0
+	tallyCount := 1.0 // number of different yes/no/abstain tallies; a float, because the product can be huge
 	for t, count := range counts {
 		if count < 0 {
 			return nil, nil, refuse(CodeNegativeCount, "type %d has %d voters; counts are 0 or more", t, count)
 		}
 		otherVoters += others[t]
-		distinctProfiles *= (float64(others[t]) + 1) * (float64(others[t]) + 2) / 2
+		tallyCount *= (float64(others[t]) + 1) * (float64(others[t]) + 2) / 2
 	}
 
-	if distinctProfiles > maxProfiles {
+	if tallyCount > maxTallies {
 		return nil, nil, refuse(CodeTooLarge, "%.0f different profiles of yes, no and abstain, at most %d are "+
-			"counted; join the types the rule does not tell apart", distinctProfiles, maxProfiles)
+			"counted; join the types the rule does not tell apart", tallyCount, maxTallies)
 	}
 
-	counter := ternaryCount{others: others, outcome: outcome, voterType: voterType, critical: new(big.Int),
-		yes: make([]int, len(counts)), no: make([]int, len(counts)), abstain: make([]int, len(counts))}
+	counter := yesNoAbstainCounter{otherVotersByType: others, passes: outcome, voterType: voterType,
+		decidingCases: new(big.Int),
+		yes:           make([]int, len(counts)), no: make([]int, len(counts)), abstain: make([]int, len(counts))}
 	counter.count(0, big.NewInt(1))
 
 	profiles = new(big.Int).Exp(big.NewInt(3), big.NewInt(int64(otherVoters)), nil)
-	return counter.critical, profiles, nil
+	return counter.decidingCases, profiles, nil
 }
 
-// ternaryCount holds the state of the enumeration in Ternary. All slices are indexed by voter type.
-type ternaryCount struct {
-	// others has the numbers of voters, not counting the voter whose power is measured.
-	others []int
-	// outcome reports whether a proposal passes with the given numbers of ballots.
-	outcome          func(yes, no, abstain []int) bool
-	voterType        int // the type of the voter whose power is measured
+// yesNoAbstainCounter counts the cases in which one voter decides a vote that allows abstention. Interchangeable voters
+// have the same type, and all slices are indexed by that type.
+type yesNoAbstainCounter struct {
+	// otherVotersByType has the number of voters of each type, without the voter whose power is measured.
+	otherVotersByType []int
+	// passes reports whether a proposal passes, given the yes, no and abstain counts for each type of voter.
+	passes           func(yes, no, abstain []int) bool
+	voterType        int // index in the slices for the voter whose power is measured
 	yes, no, abstain []int
-	// critical counts the combinations of the others' ballots in which the voter decides the outcome.
-	critical *big.Int
+	// decidingCases counts the combinations of the others' ballots in which the voter decides the outcome.
+	decidingCases *big.Int
 }
 
-// count recursively tries every split of the voters of type t, and of all later types, into yes, no and abstain. ways
-// is the number of ballot combinations that give the splits already chosen for the earlier types. If the examined voter
-// decides the outcome of a complete split, count adds ways to c.critical.
-func (c *ternaryCount) count(t int, ways *big.Int) {
-	if t == len(c.others) {
-		if c.decides() {
-			c.critical.Add(c.critical, ways)
+// count recursively tries every way to split the other voters into yes, no and abstain, starting at voter type t. ways
+// is the number of ballot combinations behind the splits of the earlier types. If one more vote would decide the
+// outcome of a complete split, count adds ways to c.decidingCases.
+func (c *yesNoAbstainCounter) count(t int, ways *big.Int) {
+	if t == len(c.otherVotersByType) {
+		if c.voteChangesOutcome() {
+			c.decidingCases.Add(c.decidingCases, ways)
 		}
 		return
 	}
 
-	n := int64(c.others[t])
-	// withYes is ways * C(n, yes), and withNo is withYes * C(n-yes, no). Each loop updates its binomial coefficient
-	// with C(m, k+1) = C(m, k) * (m-k) / (k+1).
+	votersOfType := int64(c.otherVotersByType[t])
+	// withYes is ways * C(votersOfType, yes), and withNo is withYes * C(votersOfType-yes, no). Each loop updates its
+	// binomial coefficient with C(m, k+1) = C(m, k) * (m-k) / (k+1).
 	withYes, withNo, factor := new(big.Int).Set(ways), new(big.Int), new(big.Int)
-	for yes := int64(0); yes <= n; yes++ {
+	for yes := int64(0); yes <= votersOfType; yes++ {
 		withNo.Set(withYes)
-		for no := int64(0); no <= n-yes; no++ {
-			c.yes[t], c.no[t], c.abstain[t] = int(yes), int(no), int(n-yes-no)
+		for no := int64(0); no <= votersOfType-yes; no++ {
+			c.yes[t], c.no[t], c.abstain[t] = int(yes), int(no), int(votersOfType-yes-no)
 			c.count(t+1, withNo)
-			withNo.Quo(withNo.Mul(withNo, factor.SetInt64(n-yes-no)), factor.SetInt64(no+1))
+			withNo.Quo(withNo.Mul(withNo, factor.SetInt64(votersOfType-yes-no)), factor.SetInt64(no+1))
 		}
-		withYes.Quo(withYes.Mul(withYes, factor.SetInt64(n-yes)), factor.SetInt64(yes+1))
+		withYes.Quo(withYes.Mul(withYes, factor.SetInt64(votersOfType-yes)), factor.SetInt64(yes+1))
 	}
 }
 
-// decides reports whether the outcome with the examined voter's yes differs from the outcome with their no, given the
-// current counts of all other voters.
-func (c *ternaryCount) decides() bool {
+// voteChangesOutcome reports whether one more yes and one more no give different outcomes. The extra vote comes from
+// the voter whose power is measured, and is added to the current counts of all other voters.
+func (c *yesNoAbstainCounter) voteChangesOutcome() bool {
 	c.yes[c.voterType]++
-	ifYes := c.outcome(c.yes, c.no, c.abstain)
+	passesWithExtraYes := c.passes(c.yes, c.no, c.abstain)
 	c.yes[c.voterType]--
 	c.no[c.voterType]++
-	ifNo := c.outcome(c.yes, c.no, c.abstain)
+	passesWithExtraNo := c.passes(c.yes, c.no, c.abstain)
 	c.no[c.voterType]--
-	return ifYes != ifNo
+	return passesWithExtraYes != passesWithExtraNo
 }
