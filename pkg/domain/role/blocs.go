@@ -13,23 +13,25 @@ import (
 // blocs returns the sets of voters who voted as one, as indexes into the poll's voters. There are two kinds of bloc:
 //   - a proxy holder, together with the voters who gave that holder a proxy without instructions;
 //   - voters who share a mandate (a voting instruction from their organisation).
+//
+// If the voters under a mandate cast different ballots, blocs records the mandate in c.splitMandates instead.
 func (c *Case) blocs() [][]int {
-	if c.brokenMandates != nil { // already computed
+	if c.splitMandates != nil { // already computed; blocCache itself can be nil
 		return c.blocCache
 	}
 
-	c.brokenMandates = map[string]bool{}
-	uninstructedProxyHolder := func(e *eventv1.Elector) string {
+	c.splitMandates = map[string]bool{}
+	proxyHolderID := func(e *eventv1.Elector) string { // "" without a proxy, or if the holder has instructions
 		if e.Proxy.GetInstructed() {
 			return ""
 		}
 		return e.Proxy.GetTo()
 	}
 
-	for _, bloc := range c.groupVoters(uninstructedProxyHolder) {
-		holder := c.poll().Index(bloc.name) // negative if the holder has no vote
-		if holder >= 0 && !slices.Contains(bloc.members, holder) {
-			bloc.members = append(bloc.members, holder)
+	for _, bloc := range c.groupVoters(proxyHolderID) {
+		holderIndex := c.poll().Index(bloc.name) // name is the proxy holder's id; negative if they have no vote
+		if holderIndex >= 0 && !slices.Contains(bloc.members, holderIndex) {
+			bloc.members = append(bloc.members, holderIndex)
 		}
 		bloc.members = c.membersWithBallots(bloc.members)
 		if c.votedAlike(bloc.members) {
@@ -42,7 +44,7 @@ func (c *Case) blocs() [][]int {
 		if c.votedAlike(bloc.members) {
 			c.blocCache = append(c.blocCache, bloc.members)
 		} else {
-			c.brokenMandates[bloc.name] = true
+			c.splitMandates[bloc.name] = true
 		}
 	}
 
@@ -75,14 +77,14 @@ func (c *Case) groupVoters(nameOf func(e *eventv1.Elector) string) (blocs []voti
 	return blocs
 }
 
-// ballot returns the open ballot of the poll's voter i, and whether that voter cast one.
+// ballot returns the ballot of voter i, and whether there is one. Secret ballots are never returned.
 func (c *Case) ballot(i int) (b decision.Ballot, cast bool) {
 	b, cast = c.Decision.Ballots[c.poll().Voters[i].Participant]
 	return b, cast
 }
 
-// membersWithBallots returns the members who cast an open ballot. If none of them did, as in a secret vote, it returns
-// all members.
+// membersWithBallots removes the members without a recorded ballot from a bloc of voters. If no member has a recorded
+// ballot, as in a secret vote, the bloc is assumed to have voted together and all members are returned.
 func (c *Case) membersWithBallots(members []int) []int {
 	voted := slices.DeleteFunc(slices.Clone(members), func(i int) bool {
 		_, cast := c.ballot(i)
@@ -103,11 +105,10 @@ func (c *Case) votedAlike(members []int) bool {
 	})
 }
 
-// mandateBroken reports whether the voters under the named mandate (a shared instruction on how to vote) cast different
-// ballots.
-func (c *Case) mandateBroken(name string) bool {
-	c.blocs() // fills brokenMandates
-	return c.brokenMandates[name]
+// isMandateSplit reports whether the voters who share the named voting instruction (mandate) cast different ballots.
+func (c *Case) isMandateSplit(name string) bool {
+	c.blocs() // computing the blocs also fills c.splitMandates
+	return c.splitMandates[name]
 }
 
 // voterKind has the properties that the power of an ordinary voter depends on. Voters of the same kind are
@@ -126,18 +127,18 @@ func (c *Case) voterKinds() []voterKind {
 		return c.voterKindCache
 	}
 
-	// Contract merges each bloc of voters into one "player". Every other voter is a player alone.
-	playerCount, playerOf := c.poll().Contract(c.blocs()...)
-	voterCountByPlayer := make([]int, playerCount)
-	for _, player := range playerOf {
-		voterCountByPlayer[player]++
+	// Poll.Contract gives each voter a bloc number. A voter who votes independently is a bloc of size 1.
+	blocCount, blocByVoter := c.poll().Contract(c.blocs()...)
+	blocSizes := make([]int, blocCount)
+	for _, bloc := range blocByVoter {
+		blocSizes[bloc]++
 	}
 
 	chair := c.Decision.Charter.GetRule().GetChair()
 	for i, v := range c.poll().Voters {
 		kind := voterKind{constituency: v.Constituency, weight: v.Weight, isHere: v.Here, isChair: v.Participant == chair}
-		if voterCountByPlayer[playerOf[i]] > 1 {
-			kind.bloc = playerOf[i] + 1 // 0 is reserved for "no bloc"
+		if blocSizes[blocByVoter[i]] > 1 {
+			kind.bloc = blocByVoter[i] + 1 // 0 is reserved for "no bloc"
 		}
 		c.voterKindCache = append(c.voterKindCache, kind)
 	}

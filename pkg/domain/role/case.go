@@ -13,13 +13,13 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// NewCase builds the input of Judge from a closed decision, its agenda item and its session. The item and the session
-// may be nil. All three states must contain only events up to asOf.
+// NewCase collects everything that is needed to determine who had which role in a closed decision; see Judge. The
+// agenda item and the session may be nil. All three states must contain only events up to asOf.
 func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.State, asOf time.Time) *Case {
 	c := &Case{Decision: vote, AsOf: asOf}
 	if agendaItem != nil {
 		c.ProposedBy, c.ProposedSeq = agendaItem.ProposedBy, agendaItem.ProposedSeq
-		c.Replies = agendaItem.Contributions
+		c.Replies = agendaItem.Contributions // unfiltered, because replies may come after the close
 		for _, contribution := range agendaItem.Contributions {
 			if !contribution.At.After(vote.ClosedAt) {
 				c.Contributions = append(c.Contributions, contribution)
@@ -39,44 +39,44 @@ func NewCase(vote *decision.State, agendaItem *item.State, meeting *session.Stat
 	}
 
 	for _, elector := range vote.Electors {
-		if _, isAttendee := index.participants[elector.Participant]; !isAttendee {
+		if _, isAttendee := index.participantsByID[elector.Participant]; !isAttendee {
 			c.Participants = append(c.Participants, electorAsParticipant(elector))
 		}
 	}
 	for _, placeholder := range decision.Unnamed(unnamedCounts) {
-		p := Participant{ID: placeholder.Participant, Constituency: placeholder.Constituency, Unnamed: true}
-		c.Participants = append(c.Participants, p)
+		unnamedPerson := Participant{ID: placeholder.Participant, Constituency: placeholder.Constituency, Unnamed: true}
+		c.Participants = append(c.Participants, unnamedPerson)
 	}
 
 	index.indexParticipants(c.Participants)
 	return c
 }
 
-// addAttendees adds a participant for each entry (seat) of the session's attendance list.
-func (c *Case) addAttendees(seats []session.Seat) {
-	c.Participants = make([]Participant, 0, max(len(seats), len(c.Decision.Electors)))
-	for _, seat := range seats {
+// addAttendees adds everyone on the session's attendance list to c.Participants.
+func (c *Case) addAttendees(attendanceList []session.Seat) {
+	c.Participants = make([]Participant, 0, max(len(attendanceList), len(c.Decision.Electors)))
+	for _, attendee := range attendanceList {
 		// A person who joined twice has two ids, and is added only under the main id.
-		mainID := c.Decision.CanonicalID(seat.Participant)
+		mainID := c.Decision.CanonicalID(attendee.Participant)
 		elector := c.findElector(mainID)
-		if seat.Participant != mainID {
+		if attendee.Participant != mainID {
 			hasMainID := func(other session.Seat) bool { return other.Participant == mainID }
-			if elector != nil || slices.ContainsFunc(seats, hasMainID) {
+			if elector != nil || slices.ContainsFunc(attendanceList, hasMainID) {
 				continue
 			}
 		}
 
 		p := Participant{
-			ID: mainID, Constituency: seat.Constituency, EmployedByDepartment: seat.EmployedByDepartment,
-			SpeaksFor: seat.Sides(), // the constituencies that an organisation represents
+			ID: mainID, Constituency: attendee.Constituency, EmployedByDepartment: attendee.EmployedByDepartment,
+			SpeaksFor: attendee.Sides(), // the stakeholder groups that an organisation represents
 		}
 		if elector != nil {
 			p = electorAsParticipant(elector)
 		}
-		p.Away = seat.Absent
+		p.Away = attendee.Absent
 
-		// The nil entry tells NewCase that this person is already added.
-		c.index().participants[mainID] = nil
+		// Register the id, so that NewCase does not add this person again. NewCase later replaces the nil.
+		c.index().participantsByID[mainID] = nil
 		c.Participants = append(c.Participants, p)
 	}
 }

@@ -20,12 +20,12 @@ const (
 	// PowerEstimated means that power was estimated from 1,024 random combinations of the other voters' ballots. The
 	// standard error is at most 1.6 %.
 	PowerEstimated = "power_estimated"
-	// PivotalUniform means that Judgement.Pivotal is approximate. In a ranked vote, the test tries only some
-	// alternative rankings, and gives all members of the party the same ranking.
+	// PivotalUniform warns that Judgement.Pivotal (could different ballots have changed the result?) is approximate. In
+	// a ranked vote, only some alternative rankings are tried, and all members of a group get the same ranking.
 	PivotalUniform = "pivotal_uniform"
-	// PowerLater means that the party's voting power was not computed, because that would have taken too long. In a
-	// large vote among options, a person's pivotality is missing too. To get the figures, judge again with
-	// Case.AllPower set and Case.Hurried unset.
+	// PowerLater means that the voting power of a person or a group was skipped, because computing it would have taken
+	// too long. In a large vote among options, a person's Judgement.Pivotal is missing too. To get these figures, call
+	// Judge again without time limits: set Case.AllPower and clear Case.Hurried.
 	PowerLater = "power_later"
 )
 
@@ -40,16 +40,16 @@ func (c *Case) optionsRule() options.Rule {
 	return decision.OptionsRule(c.Decision.Charter.GetRule(), len(c.Decision.Options))
 }
 
-// splitVoters divides the poll's voters in two, as input for package options. examined has the given voters and
-// everyone who votes in a bloc with them. others has one list for each remaining bloc or independent voter. If includes
-// is not nil, it selects the voters to consider.
+// splitVoters prepares the voters for a computation of voting power. selected has the given voters and everyone who
+// votes together with them (their blocs). others has one list for each remaining bloc or independent voter. If includes
+// is not nil, voters for whom it returns false are left out.
 func (c *Case) splitVoters(
 	voters []int, includes func(i int) bool,
-) (examined []options.Voter, others [][]options.Voter) {
-	_, playerOf := c.poll().Contract(c.blocs()...) // the voters of a bloc share one player number
-	isExaminedPlayer, groupByPlayer := map[int]bool{}, map[int]int{}
+) (selected []options.Voter, others [][]options.Voter) {
+	_, blocByVoter := c.poll().Contract(c.blocs()...) // Contract gives each voter a bloc number
+	isSelectedBloc, positionByBloc := map[int]bool{}, map[int]int{}
 	for _, i := range voters {
-		isExaminedPlayer[playerOf[i]] = true
+		isSelectedBloc[blocByVoter[i]] = true
 	}
 
 	for i, v := range c.poll().Voters {
@@ -57,15 +57,15 @@ func (c *Case) splitVoters(
 			continue
 		}
 
-		voter := options.Voter{Weight: int64(v.Weight), Side: v.Constituency}
-		if isExaminedPlayer[playerOf[i]] {
-			examined = append(examined, voter)
+		voter := options.Voter{Weight: int64(v.Weight), Side: v.Constituency} // Side is the stakeholder group
+		if isSelectedBloc[blocByVoter[i]] {
+			selected = append(selected, voter)
 		} else {
-			others = addToGroup(others, groupByPlayer, playerOf[i], voter)
+			others = addToGroup(others, positionByBloc, blocByVoter[i], voter)
 		}
 	}
 
-	return examined, others
+	return selected, others
 }
 
 // addToGroup appends the voters v to the group with the given key, or starts a new group at the end of groups. index
@@ -79,33 +79,34 @@ func addToGroup[K comparable](groups [][]options.Voter, index map[K]int, key K, 
 	return append(groups, slices.Clone(v))
 }
 
-// powerAmongOptions returns the power of the given voters as a bloc, in a vote among several options. The result's
-// share is nil if the computation was postponed or is too expensive even to estimate.
+// powerAmongOptions returns the joint voting power of the given voters in a vote among several options. The result's
+// share is nil if the computation was skipped to save time, or is too expensive even to estimate.
 func (c *Case) powerAmongOptions(voters []int) optionPower {
-	examined, others := c.splitVoters(voters, nil)
-	return c.powerAgainst(examined, others)
+	selectedVoters, others := c.splitVoters(voters, nil)
+	return c.computeJointPower(selectedVoters, others)
 }
 
 // powerAmongConstituencies returns the joint power of the given voters in a vote among several options. It assumes that
 // all other voters of the same constituency (stakeholder group) vote alike.
 func (c *Case) powerAmongConstituencies(voters []int) optionPower {
-	examined, others := c.splitVoters(voters, nil)
+	selectedVoters, otherBlocs := c.splitVoters(voters, nil)
 	var constituencies [][]options.Voter
-	indexByCode := map[string]int{}
-	for _, bloc := range others {
-		code := bloc[0].Side // a bloc belongs to the constituency of its first voter
-		constituencies = addToGroup(constituencies, indexByCode, code, bloc...)
+	indexByConstituency := map[string]int{}
+	for _, bloc := range otherBlocs {
+		constituency := bloc[0].Side // voters who vote together count for their first member's constituency (Side)
+		constituencies = addToGroup(constituencies, indexByConstituency, constituency, bloc...)
 	}
 
-	return c.powerAgainst(examined, constituencies)
+	return c.computeJointPower(selectedVoters, constituencies)
 }
 
-// powerAgainst returns the joint power of the examined voters in a vote among several options. Each element of others
-// is a bloc that votes alike. The result is marked as postponed if the case has used up maxPowerSteps or was stopped.
-func (c *Case) powerAgainst(examined []options.Voter, others [][]options.Voter) optionPower {
+// computeJointPower returns the joint voting power of voters in a vote among several options. Each element of others is
+// a bloc that votes alike. If c.Stop is closed or c has used up its time budget (maxPowerSteps), it skips the
+// computation and marks the result as postponed.
+func (c *Case) computeJointPower(voters []options.Voter, others [][]options.Voter) optionPower {
 	rule := c.optionsRule()
-	examined, others = normalizeVoters(rule, examined, others)
-	key := fmt.Sprint(rule, examined, others)
+	voters, others = normalizeVoters(rule, voters, others)
+	key := fmt.Sprint(rule, voters, others)
 	if result, cached := c.powerCache[key]; cached {
 		return result
 	}
@@ -116,20 +117,20 @@ func (c *Case) powerAgainst(examined []options.Voter, others [][]options.Voter) 
 	default:
 	}
 
-	if c.powerSteps > maxPowerSteps && !c.AllPower { // AllPower lifts the limit
+	if c.powerSteps > maxPowerSteps && !c.AllPower { // AllPower: the caller accepts any computing time
 		return optionPower{postponed: true}
 	}
 
-	result := sharedPowers.getOrCompute(key, func() optionPower {
-		computed, ok := options.PowerAmong(rule, examined, others, options.Seeded(estimateSeed))
+	result := processVotingPowerCache.getOrCompute(key, func() optionPower {
+		votingPower, ok := options.PowerAmong(rule, voters, others, options.Seeded(estimateSeed))
 		if !ok { // even an estimate would take too long
-			return optionPower{steps: computed.Steps}
+			return optionPower{steps: votingPower.Steps}
 		}
-		return optionPower{share: computed.Fraction(), estimated: computed.Exact == nil, steps: computed.Steps}
+		return optionPower{share: votingPower.Fraction(), estimated: votingPower.Exact == nil, steps: votingPower.Steps}
 	})
 
 	putLazily(&c.powerCache, key, result)
-	// Count the steps even after a hit in sharedPowers, so that reaching the limit does not depend on that cache.
+	// Count the steps even after a hit in the process-wide cache, so that reaching the limit does not depend on it.
 	c.powerSteps += result.steps
 	return result
 }
@@ -138,17 +139,19 @@ const (
 	// maxPowerSteps limits the computation of voting power for one vote among several options to about a second,
 	// because responses wait for it. The unit is that of options.Power.Steps.
 	maxPowerSteps = 60_000_000
-	// maxHurriedSteps limits the work for individual voters if the caller cannot wait (Case.Hurried). Their power and
-	// their pivotality each get this many steps, which is enough for a vote with only a few different weights.
-	maxHurriedSteps = 10_000_000
-	// preparationStepsPerVoter is the cost of sorting and encoding the electorate before one computation of power.
+	// maxQuickSteps is the time budget for individual voters' figures if the caller cannot wait, in steps of about 20
+	// ns. It applies separately to computing their power and to testing whether their ballots decided the result. It is
+	// enough for a vote with only a few different weights.
+	maxQuickSteps = 10_000_000
+	// preparationStepsPerVoter is the time, in steps of about 20 ns, to sort and encode one voter before voting power
+	// is computed.
 	preparationStepsPerVoter = 50
 )
 
 // partyPower returns the power of a party in a vote among several options.
 func (c *Case) partyPower(partyID string) optionPower {
-	if c.partyPowers == nil {
-		c.partyPowers = map[string]optionPower{}
+	if c.powerByPartyID == nil {
+		c.powerByPartyID = map[string]optionPower{}
 		c.pendingParties = slices.Clone(c.Parties())
 		slices.SortStableFunc(c.pendingParties, groupsFirst)
 	}
@@ -156,20 +159,20 @@ func (c *Case) partyPower(partyID string) optionPower {
 	// Always compute the parties in the same order, groups first. The same parties then fit into the work limit,
 	// whichever party the caller asks for first.
 	for {
-		if result, computed := c.partyPowers[partyID]; computed || len(c.pendingParties) == 0 {
+		if result, computed := c.powerByPartyID[partyID]; computed || len(c.pendingParties) == 0 {
 			return result
 		}
 		next := c.pendingParties[0]
 		c.pendingParties = c.pendingParties[1:]
-		c.partyPowers[next.Who] = c.computePartyPower(next)
+		c.powerByPartyID[next.Who] = c.computePartyPower(next)
 	}
 }
 
-// computePartyPower returns the power of a party in a vote among several options, or the zero value if the party has no
-// vote.
+// computePartyPower returns the voting power of a person or a group in a vote among several options. It returns the
+// zero value if no member has a vote.
 func (c *Case) computePartyPower(party Party) optionPower {
-	facts := c.fillFacts(&partyFacts{}, party) // c.facts would reuse a buffer that the caller still reads
-	voters := facts.powerVoters()
+	facts := c.fillFacts(&roleFacts{}, party) // factsAbout would reuse a buffer that the caller still reads
+	voters := facts.actualOrEligibleVoters()
 	switch {
 	case len(voters) == 0:
 		return optionPower{}
@@ -177,42 +180,42 @@ func (c *Case) computePartyPower(party Party) optionPower {
 		return c.powerAmongOptions(voters)
 	}
 
-	// The party is one person. Interchangeable voters share a cached result.
-	kind := c.voterKinds()[voters[0]]
-	kind.isHere, kind.isChair = false, false // power among options depends on neither
-	if len(c.optionsRule().Consent) == 0 {   // no constituency has to consent, so membership does not matter
-		kind.constituency = ""
+	// Only a single person is left. Voters with the same properties have the same power, so these form the cache key.
+	cacheKey := c.voterKinds()[voters[0]]
+	cacheKey.isHere, cacheKey.isChair = false, false // power among options depends on neither
+	if len(c.optionsRule().Consent) == 0 {           // no constituency has to consent, so membership does not matter
+		cacheKey.constituency = ""
 	}
-	if cached, ok := c.powerByKind[kind]; ok {
+	if cached, ok := c.powerByKind[cacheKey]; ok {
 		return cached
 	}
-	// A caller that cannot wait gets no figure once the work limit for individuals is reached.
-	if c.Hurried && (c.personSteps > maxHurriedSteps || c.pivotalityTakesLong()) {
+	// If the caller cannot wait (Hurried), skip individuals once their time budget is spent or the vote is too large.
+	if c.Hurried && (c.individualPowerSteps > maxQuickSteps || c.pivotalityTakesLong()) {
 		return optionPower{postponed: true}
 	}
 
-	stepsBefore := c.powerSteps
+	spentStepsBefore := c.powerSteps // computing time so far, in steps of about 20 ns
 	result := c.powerAmongOptions(voters)
-	preparationSteps := preparationStepsPerVoter * len(c.poll().Voters)
-	c.personSteps += c.powerSteps - stepsBefore + preparationSteps
-	putLazily(&c.powerByKind, kind, result)
+	sortingSteps := preparationStepsPerVoter * len(c.poll().Voters)
+	c.individualPowerSteps += c.powerSteps - spentStepsBefore + sortingSteps
+	putLazily(&c.powerByKind, cacheKey, result)
 
 	return result
 }
 
-// pivotalityTakesLong reports whether it would take more than maxHurriedSteps to find out which voters could have
+// pivotalityTakesLong reports whether it would exceed the time budget maxQuickSteps to find out which voters could have
 // changed the result. That test recounts all ballots once for each alternative ballot of each voter.
 func (c *Case) pivotalityTakesLong() bool {
 	rule, ballots := c.optionsRule(), len(c.Decision.Ballots)
-	choices := rule.Options + 1 // the options and "none of these"
-	alternatives, stepsPerBallot := choices, choices
+	choiceCount := rule.Options + 1                               // the options and "none of these"
+	alternativeBallots, costPerBallot := choiceCount, choiceCount // both grow with the number of choices
 	if rule.Method == options.Ranked {
-		alternatives *= 1 + max(1, rule.Places) // each also has variants that rank a winner last
-		stepsPerBallot *= choices               // options are compared in pairs
+		alternativeBallots *= 1 + max(1, rule.Places) // the test also tries ranking each winner last
+		costPerBallot *= choiceCount                  // options are compared in pairs
 	}
 
-	recounts, stepsPerRecount := ballots*alternatives, ballots*stepsPerBallot
-	return recounts*stepsPerRecount > maxHurriedSteps
+	recounts, stepsPerRecount := ballots*alternativeBallots, ballots*costPerBallot
+	return recounts*stepsPerRecount > maxQuickSteps
 }
 
 // normalizeVoters returns copies of the voters in a canonical form that has the same voting power. Interchangeable
@@ -241,7 +244,7 @@ func normalizeVoters(
 	return normalize(examined), others
 }
 
-// byWeight orders voters by weight, and then by constituency (Side).
+// byWeight orders voters by weight, and then by the field Side, which holds their stakeholder group.
 func byWeight(a, b options.Voter) int {
 	return cmp.Or(cmp.Compare(a.Weight, b.Weight), cmp.Compare(a.Side, b.Side))
 }
@@ -257,16 +260,17 @@ func groupsFirst(a, b Party) int {
 	return 1
 }
 
-// optionPower is the power of a party in a choice among options.
+// optionPower is the voting power of a person or a group in a choice among options.
 type optionPower struct {
-	share     *big.Rat // share of ballot combinations in which the party can change the result; nil if unknown
+	share     *big.Rat // share of ballot combinations in which these voters can change the result; nil if unknown
 	estimated bool     // share is an estimate
-	postponed bool     // share is nil because the case reached its limit of steps
-	steps     int      // cost of the computation, in the unit of options.Power.Steps
+	postponed bool     // the computation was skipped to save time, so share is nil
+	steps     int      // computing time, in steps of about 20 ns
 }
 
-// powerCache caches power among options across cases, keyed by the rule and the voters. An estimate takes about 30 ms,
-// an exact figure for a large group up to half a second, and the same decisions are read repeatedly.
+// powerCache caches the voting power in votes among several options. The key encodes the rule and the voters, so
+// different decisions can share an entry. An estimate takes about 30 ms, an exact figure for a large group up to half a
+// second, and the same decisions are read repeatedly.
 type powerCache struct {
 	mu    sync.Mutex
 	byKey map[string]optionPower
@@ -276,8 +280,8 @@ type powerCache struct {
 // full.
 const maxCachedPowers = 4096
 
-// sharedPowers is the powerCache of the whole process.
-var sharedPowers powerCache
+// processVotingPowerCache caches voting power for all decisions that this process evaluates.
+var processVotingPowerCache powerCache
 
 // getOrCompute returns the cached power for key, or calls compute and caches its result.
 func (m *powerCache) getOrCompute(key string, compute func() optionPower) optionPower {
@@ -299,10 +303,11 @@ func (m *powerCache) getOrCompute(key string, compute func() optionPower) option
 	return p
 }
 
-// addStrengthAmongOptions sets in j the party's voting power in a vote among several options, and whether its ballots
-// were pivotal (could have changed the result). It adds flags if the power is postponed, estimated or weak.
-func (f *partyFacts) addStrengthAmongOptions(j *Judgement) {
-	power := f.roleCase.partyPower(f.party.Who)
+// addMultiOptionPower sets j.Power and j.Pivotal for a person or a group in a vote among several options. Pivotal says
+// whether their ballots could have changed the result. It adds flags if a figure was skipped to save time (PowerLater)
+// or is approximate (PowerEstimated, PivotalUniform), and if the power is low (Weak).
+func (f *roleFacts) addMultiOptionPower(j *Judgement) {
+	power := f.input.partyPower(f.personOrGroup.Who)
 	j.Power = power.share
 	if power.postponed {
 		f.addFlag(PowerLater)
@@ -310,7 +315,7 @@ func (f *partyFacts) addStrengthAmongOptions(j *Judgement) {
 	if power.estimated {
 		f.addFlag(PowerEstimated)
 	}
-	if power.share != nil && power.share.Cmp(weakPower) < 0 {
+	if power.share != nil && power.share.Cmp(weakPowerThreshold) < 0 {
 		f.addFlag(Weak)
 	}
 	if f.decision.Charter.GetSecret() && len(f.actualVoters) > 0 {
@@ -321,86 +326,86 @@ func (f *partyFacts) addStrengthAmongOptions(j *Judgement) {
 		return
 	}
 
-	if f.roleCase.optionsRule().Method == options.Ranked {
+	if f.input.optionsRule().Method == options.Ranked {
 		f.addFlag(PivotalUniform) // the test below does not try every ranking
 	}
-	if f.roleCase.Hurried && !f.party.Group && f.roleCase.pivotalityTakesLong() {
+	if f.input.Hurried && !f.personOrGroup.Group && f.input.pivotalityTakesLong() {
 		return // the caller cannot wait; this person's power was postponed too, so PowerLater is already set
 	}
 	j.Pivotal = pivotalIf(f.isPivotalAmongOptions())
 }
 
-// isPivotalAmongOptions reports whether different ballots from the party would have changed the result of a vote among
-// several options.
-func (f *partyFacts) isPivotalAmongOptions() bool {
-	rule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
-	// The quorum must have been met both at the opening and at the close.
-	quorate := f.poll.Quorate(nil) && !f.decision.ShortAtOpening
-	isPartyVoter := make([]bool, len(f.poll.Voters))
+// isPivotalAmongOptions reports whether the person or group could have changed the result of a vote among several
+// options by voting differently.
+func (f *roleFacts) isPivotalAmongOptions() bool {
+	countingRule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
+	// The quorum must be met at the close (nil excludes nobody) and must not have been missed when voting opened.
+	hadQuorum := f.poll.Quorate(nil) && !f.decision.ShortAtOpening
+	isMember := make([]bool, len(f.poll.Voters))
 	for _, i := range f.actualVoters {
-		isPartyVoter[i] = true
+		isMember[i] = true
 	}
-	isPartyBallot := func(ballot int) bool { return isPartyVoter[voterByBallot[ballot]] }
-	return quorate && options.Pivotal(rule, ballots, isPartyBallot)
+	isMemberBallot := func(ballot int) bool { return isMember[voterByBallot[ballot]] }
+	return hadQuorum && options.Pivotal(countingRule, ballots, isMemberBallot)
 }
 
-// successAmongOptions returns "yes" if the party's ballots alone would have chosen the options that actually won, and
-// "no" if not. It returns "" if there was no decision, or if the party's own ballots are missing or tied.
-func (f *partyFacts) successAmongOptions() string {
-	partyWinners, known := f.winnersByPartyBallots()
+// successAmongOptions returns Strength.Success for a vote among options: "yes" if the person or group preferred the
+// options that won, and "no" if not. It returns "" if there was no decision, or their ballots are missing or tied.
+func (f *roleFacts) successAmongOptions() string {
+	preferredOptions, known := f.winnersByOwnBallots()
 	switch {
 	case !known || f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
 		return ""
-	case slices.Equal(partyWinners, sorted(f.decision.Winners)):
+	case slices.Equal(preferredOptions, sorted(f.decision.Winners)):
 		return "yes"
 	}
 
 	return "no"
 }
 
-// winnersByPartyBallots returns the sorted ids of the options that would have won if only the party's ballots were
-// counted. known is false if the party cast no open ballots, or if its ballots are tied.
-func (f *partyFacts) winnersByPartyBallots() (ids []string, known bool) {
+// winnersByOwnBallots returns the sorted ids of the options that would have won if only the ballots of this person or
+// group were counted. known is false if their ballots are missing, secret or tied.
+func (f *roleFacts) winnersByOwnBallots() (ids []string, known bool) {
 	if len(f.actualVoters) == 0 {
 		return nil, false
 	}
 
-	rule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
-	rule.Consent = nil // require no consent from other groups, because their ballots are left out
-	var partyBallots []options.Ballot
+	countingRule, ballots, voterByBallot := f.decision.OptionBallots(f.poll)
+	countingRule.Consent = nil // require no consent from other groups, because their ballots are left out
+	var memberBallots []options.Ballot
 	for i, b := range ballots {
 		if slices.Contains(f.actualVoters, voterByBallot[i]) {
-			partyBallots = append(partyBallots, b)
+			memberBallots = append(memberBallots, b)
 		}
 	}
 
-	partyResult := options.Count(rule, partyBallots)
-	known = len(partyBallots) > 0 && len(partyResult.Tied) == 0
-	return sorted(f.decision.OptionIDsAt(partyResult.Winners)), known
+	memberResult := options.Count(countingRule, memberBallots)
+	known = len(memberBallots) > 0 && len(memberResult.Tied) == 0
+	return sorted(f.decision.OptionIDsAt(memberResult.Winners)), known
 }
 
-// LostApart reports whether the ballots of two parties favoured different options. It is false for a yes/no vote.
-// Despite its name, it does not check that the parties lost; the caller does that.
+// LostApart reports whether two people or groups voted for different options. It is meant for two losers of a vote, and
+// does not check that they lost. It is false for a yes/no vote.
 func (c *Case) LostApart(first, second Party) bool {
 	if !c.isMultiOption() {
 		return false
 	}
-	firstWinners, firstKnown := c.facts(first).winnersByPartyBallots()
-	secondWinners, secondKnown := c.facts(second).winnersByPartyBallots()
-	return firstKnown && secondKnown && !slices.Equal(firstWinners, secondWinners)
+	firstFavourites, firstKnown := c.factsAbout(first).winnersByOwnBallots()
+	secondFavourites, secondKnown := c.factsAbout(second).winnersByOwnBallots()
+	return firstKnown && secondKnown && !slices.Equal(firstFavourites, secondFavourites)
 }
 
-// adviceAmongOptionsAdopted reports whether the options that the party advised have won. It is false if the responsible
-// authority later decided otherwise.
-func (f *partyFacts) adviceAmongOptionsAdopted() bool {
-	isMember := func(id string) bool { return slices.Contains(f.party.Members, id) }
-	adviceTally := f.decision.AdviceResult(isMember)
-	hasClearAdvice := adviceTally.Cast > 0 && len(adviceTally.Tied) == 0
+// advisedOptionsWon reports whether the vote chose the options that the person or group recommended on their advisory
+// ballots. It is false if an outside authority later decided against the result of the vote.
+func (f *roleFacts) advisedOptionsWon() bool {
+	isMember := func(id string) bool { return slices.Contains(f.personOrGroup.Members, id) }
+	advisoryResult := f.decision.AdviceResult(isMember)
+	hasClearAdvice := advisoryResult.Cast > 0 && len(advisoryResult.Tied) == 0
 	if !f.authorityAgrees() || !hasClearAdvice {
 		return false
 	}
-	advisedIDs := f.decision.OptionIDsAt(adviceTally.Winners)
-	return slices.Equal(sorted(advisedIDs), sorted(f.decision.Winners))
+	recommendedOptionIDs := f.decision.OptionIDsAt(advisoryResult.Winners)
+	return slices.Equal(sorted(recommendedOptionIDs), sorted(f.decision.Winners))
 }
 
 func sorted(ids []string) []string { return slices.Sorted(slices.Values(ids)) }

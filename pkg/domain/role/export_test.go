@@ -12,8 +12,8 @@ func (c *Case) Effort() Effort {
 	return Effort{YesNoWork: c.Games.Work(), OptionSteps: c.powerSteps, PowerlessSearches: c.powerlessSearches}
 }
 
-// LimitSearch replaces verdictWork for the electorate and for the people who voted yes or no.
+// LimitSearch replaces powerlessSearchLimit for the electorate and for the people who voted yes or no.
 func (c *Case) LimitSearch(maxWork int) {
 	c.electorateGame().maxWork = maxWork
-	c.turnoutGameCache = c.newTurnoutGame(nil, maxWork)
+	c.actualVotersGame = c.gameOfActualVoters(nil, maxWork)
 }

@@ -9,49 +9,49 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// partyFacts holds what the record says about one party (a person or a group) in one decision. The role rules read it,
-// and add flags and evidence to it.
-type partyFacts struct {
-	roleCase             *Case
-	decision             *decision.State
-	party                Party
+// roleFacts holds the facts that determine the role of a person or a group in one decision, such as who voted. The
+// rules in Rules read these facts, and add remarks (flags) and references to the event log (evidence).
+type roleFacts struct {
+	input                *Case           // everything recorded about the decision
+	decision             *decision.State // the vote in which the role is determined
+	personOrGroup        Party           // whose role is determined
 	poll                 *decision.Poll
-	outcome              eventv1.Outcome
-	voters               []int // the party's members with a binding vote, as indexes of poll.Voters
-	actualVoters         []int // the subset of voters who cast a ballot or objected
-	participationUnknown bool  // a voter of the party was present, but only totals were recorded
-	flags                []string
-	evidenceSeqs         []uint64 // log sequences of the commits that prove the facts; may contain duplicates
+	outcome              eventv1.Outcome // the final outcome of the vote
+	eligibleVoters       []int           // the members with a binding vote, as indexes of poll.Voters
+	actualVoters         []int           // the eligible voters who cast a ballot or objected
+	participationUnknown bool            // an eligible voter was present, but only totals were recorded
+	flags                []string        // codes of remarks on the role, such as "abstained"
+	evidenceSeqs         []uint64        // log sequences of the commits that prove the facts; may contain duplicates
 }
 
-// facts returns the facts about a party. The result is valid only until the next call, because the case reuses the same
-// memory for all its parties.
-func (c *Case) facts(party Party) *partyFacts { return c.fillFacts(&c.reusedFacts, party) }
+// factsAbout returns how a person or a group took part in the decision, for example which members voted. The result is
+// valid only until the next call, because every call reuses the same memory.
+func (c *Case) factsAbout(party Party) *roleFacts { return c.fillFacts(&c.reusedFacts, party) }
 
-// fillFacts overwrites f with the facts about a party: which members could vote, which took part, and the commits that
-// prove it. It reuses the slices of f.
-func (c *Case) fillFacts(f *partyFacts, party Party) *partyFacts {
-	*f = partyFacts{
-		roleCase: c, decision: c.Decision, party: party, poll: c.poll(), outcome: c.Decision.Final(),
-		voters: f.voters[:0], actualVoters: f.actualVoters[:0], evidenceSeqs: f.evidenceSeqs[:0],
+// fillFacts overwrites f with the facts about a person or a group: which members were eligible to vote, which actually
+// voted, and the event log commits that prove it. It reuses the slices of f.
+func (c *Case) fillFacts(f *roleFacts, party Party) *roleFacts {
+	*f = roleFacts{
+		input: c, decision: c.Decision, personOrGroup: party, poll: c.poll(), outcome: c.Decision.Final(),
+		eligibleVoters: f.eligibleVoters[:0], actualVoters: f.actualVoters[:0], evidenceSeqs: f.evidenceSeqs[:0],
 	}
 
-	// A consensus that the minutes merely claim has no ballots, so everyone present counts as having taken part.
-	presenceSuffices := f.isUnverifiedConsensus()
+	// If the minutes report a consensus without any ballots, everyone who was present counts as having voted.
+	presenceCountsAsVote := f.isUnverifiedConsensus()
 	for _, id := range party.Members {
 		if c.findElector(id).GetRecused() {
 			f.addFlag("recused")
 		}
 
-		voter := f.poll.Index(id)
-		if voter < 0 { // no binding vote
+		voterIndex := f.poll.Index(id)
+		if voterIndex < 0 { // no binding vote
 			continue
 		}
 
-		f.voters = append(f.voters, voter)
-		countsByPresence := presenceSuffices && f.poll.Voters[voter].Here
-		if f.tookPart(id) || countsByPresence {
-			f.actualVoters = append(f.actualVoters, voter)
+		f.eligibleVoters = append(f.eligibleVoters, voterIndex)
+		isCountedAsVoting := presenceCountsAsVote && f.poll.Voters[voterIndex].Here
+		if f.tookPart(id) || isCountedAsVoting {
+			f.actualVoters = append(f.actualVoters, voterIndex)
 		}
 	}
 
@@ -65,35 +65,36 @@ func (c *Case) fillFacts(f *partyFacts, party Party) *partyFacts {
 }
 
 // inferActualVoters fills f.actualVoters if only the totals of the vote were recorded. The totals may prove that the
-// party cast at least a certain weight. The party's present voters are then added until they reach that weight.
-func (f *partyFacts) inferActualVoters() {
+// members cast at least a certain weight. Present members are then added until they reach that weight. If any eligible
+// member was present, it sets f.participationUnknown, because the totals do not name the voters.
+func (f *roleFacts) inferActualVoters() {
 	f.addEvidence(f.decision.SecretSeq) // the commit that recorded the totals
-	// For a group it does not matter which voters are picked. For a single person, certainWeight is 0 unless the totals
-	// prove that the person voted.
-	certainWeight := f.decision.MustHaveVoted(f.poll, f.voters)
+	// minCastWeight is the voting weight that the members must have cast, given the totals. For a single person, it is
+	// 0 unless the person provably voted. For a group, any present members can stand in for the unknown voters.
+	minCastWeight := f.decision.MustHaveVoted(f.poll, f.eligibleVoters)
 	var countedWeight uint64
-	for _, i := range f.voters {
+	for _, i := range f.eligibleVoters {
 		v := f.poll.Voters[i]
 		if !v.Here {
 			continue
 		}
 		f.participationUnknown = true
-		if countedWeight < certainWeight {
+		if countedWeight < minCastWeight {
 			f.actualVoters = append(f.actualVoters, i)
 			countedWeight += v.Weight
 		}
 	}
 }
 
-// tookPart reports whether a participant cast a ballot or raised an objection, and adds the proving commit to the
-// evidence. Open, secret and proxy ballots all count, and so do abstentions.
-func (f *partyFacts) tookPart(participant string) bool {
+// tookPart reports whether a participant cast a ballot or raised an objection. Open, secret and proxy ballots all
+// count, and so do abstentions. As a side effect, it adds the event log position of the proof to f.evidenceSeqs.
+func (f *roleFacts) tookPart(participant string) bool {
 	if b, ok := f.decision.Ballots[participant]; ok {
 		f.addEvidence(b.Seq)
 		return true
 	}
 
-	if f.roleCase.tookPartInSecret(participant) {
+	if f.input.tookPartInSecret(participant) {
 		f.addEvidence(f.decision.SecretSeq)
 		return true
 	}
@@ -109,63 +110,63 @@ func (f *partyFacts) tookPart(participant string) bool {
 }
 
 // isUnverifiedConsensus reports whether the minutes merely claim a consensus, without any recorded ballot or objection.
-func (f *partyFacts) isUnverifiedConsensus() bool {
+func (f *roleFacts) isUnverifiedConsensus() bool {
 	hasVotes := len(f.decision.Ballots) > 0 || f.decision.Secret != nil
-	isClaimed := f.decision.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED
+	minutesClaimConsensus := f.decision.Claimed != eventv1.Outcome_OUTCOME_UNSPECIFIED
 	isObjection := func(a decision.Act) bool { return decision.IsObjection(a.Kind) }
-	return isClaimed && !hasVotes && !slices.ContainsFunc(f.decision.Acts, isObjection)
+	return minutesClaimConsensus && !hasVotes && !slices.ContainsFunc(f.decision.Acts, isObjection)
 }
 
 // allErased reports whether the party has members, and the personal data of all of them was erased.
-func (f *partyFacts) allErased() bool {
-	isNotErased := func(id string) bool { return !f.roleCase.Erased[id] }
-	return len(f.party.Members) > 0 && !slices.ContainsFunc(f.party.Members, isNotErased)
+func (f *roleFacts) allErased() bool {
+	isNotErased := func(id string) bool { return !f.input.Erased[id] }
+	return len(f.personOrGroup.Members) > 0 && !slices.ContainsFunc(f.personOrGroup.Members, isNotErased)
 }
 
-// onlyOrganisationsVoted reports whether every voter is an organisation, and at least one of them may represent the
-// party. An organisation that does not say whom it represents may represent anyone.
-func (f *partyFacts) onlyOrganisationsVoted() bool {
-	mayRepresentParty := false
+// onlyOrganisationsVoted reports whether all voters are organisations, and at least one of them might speak for the
+// group in f.personOrGroup. An organisation that does not say whom it speaks for might speak for any group.
+func (f *roleFacts) onlyOrganisationsVoted() bool {
+	mayRepresentGroup := false
 	for _, v := range f.poll.Voters {
-		representedGroups := f.roleCase.findElector(v.Participant).GetSpeaksFor()
+		representedGroups := f.input.findElector(v.Participant).GetSpeaksFor()
 		isOrganisation := v.Constituency == Association || len(representedGroups) > 0
 		if !isOrganisation {
 			return false
 		}
-		if len(representedGroups) == 0 || slices.ContainsFunc(representedGroups, f.party.represents) {
-			mayRepresentParty = true
+		if len(representedGroups) == 0 || slices.ContainsFunc(representedGroups, f.personOrGroup.represents) {
+			mayRepresentGroup = true
 		}
 	}
 
-	return mayRepresentParty
+	return mayRepresentGroup
 }
 
-// reasonWithoutVote implements rule 4. For a party in which no member has a binding vote, it returns the strongest way
-// in which the party was involved. For any other party it returns "".
-func (f *partyFacts) reasonWithoutVote() Reason {
-	if len(f.voters) > 0 {
+// reasonWithoutVote returns how a person or a group without a binding vote was involved, for example by giving advice.
+// The strongest involvement counts. It returns "" if any member has a binding vote. This is entry R4 of Rules.
+func (f *roleFacts) reasonWithoutVote() Reason {
+	if len(f.eligibleVoters) > 0 {
 		return ""
 	}
 
-	var gaveAdvice, informed, present bool
-	for _, id := range f.party.Members {
-		elector := f.roleCase.findElector(id)
+	var anyMemberAdvised, informed, present bool
+	for _, id := range f.personOrGroup.Members {
+		elector := f.input.findElector(id)
 		if f.gaveAdvice(id, elector) {
-			gaveAdvice = true
+			anyMemberAdvised = true
 		}
 		informed = informed || elector.GetStanding() == eventv1.Standing_STANDING_INFORMED
 		present = present || elector.GetPresent()
 	}
 
-	surveyAnswer := f.answeredSources() // in questionnaires and focus groups before the vote
+	surveyParticipation := f.answeredAnySurvey() // did members answer a questionnaire or focus group?
 	switch {
-	case gaveAdvice && f.adviceAdopted():
+	case anyMemberAdvised && f.adviceAdopted():
 		return AdviceAdopted
-	case gaveAdvice, surveyAnswer == answeredYes:
+	case anyMemberAdvised, surveyParticipation == answeredYes:
 		return AdviceGiven
 	case f.contributed():
 		return VoiceOnly
-	case surveyAnswer == answeredUnknown:
+	case surveyParticipation == mayHaveAnswered:
 		return ParticipationUnknown
 	case informed:
 		return InformedOnly
@@ -177,10 +178,10 @@ func (f *partyFacts) reasonWithoutVote() Reason {
 }
 
 // gaveAdvice reports whether a participant was formally consulted and gave advice, on an advisory ballot or in the
-// discussion. elector may be nil. As a side effect, it adds the participant's contributions to the evidence, even if it
-// returns false.
-func (f *partyFacts) gaveAdvice(participant string, elector *eventv1.Elector) bool {
-	contributions := f.citeContributionsBy(participant)
+// discussion. elector may be nil. As a side effect, it adds the event log positions of the participant's contributions
+// to f.evidenceSeqs, even if it returns false.
+func (f *roleFacts) gaveAdvice(participant string, elector *eventv1.Elector) bool {
+	contributions := f.contributionsAsEvidence(participant)
 	if !isAdviser(elector) {
 		return false
 	}
@@ -194,12 +195,12 @@ func isAdvice(c Contribution) bool {
 	return c.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE
 }
 
-// adviceAdopted reports whether the final decision followed the party's advice. The majority of the party's advisory
-// ballots decides. Without ballots for or against, more than half of the party's written advice must have received the
-// reply "accepted".
-func (f *partyFacts) adviceAdopted() bool {
-	if f.roleCase.isMultiOption() {
-		return f.adviceAmongOptionsAdopted()
+// adviceAdopted reports whether the final decision followed the advice of the person or group. If members cast advisory
+// ballots for or against, their majority must match the decision. Otherwise, more than half of their written advice
+// must have received the reply "accepted".
+func (f *roleFacts) adviceAdopted() bool {
+	if f.input.isMultiOption() {
+		return f.advisedOptionsWon()
 	}
 
 	adopted := f.outcome == eventv1.Outcome_OUTCOME_ADOPTED
@@ -207,55 +208,57 @@ func (f *partyFacts) adviceAdopted() bool {
 		adopted = !adopted
 	}
 
-	var yes, no, acceptedAdvice, writtenAdvice int
-	for _, id := range f.party.Members {
+	var ballotsFor, ballotsAgainst, acceptedAdvice, writtenAdvice int
+	for _, id := range f.personOrGroup.Members {
 		switch f.decision.Advice[id].Choice {
 		case eventv1.Choice_CHOICE_FOR:
-			yes++
+			ballotsFor++
 		case eventv1.Choice_CHOICE_AGAINST:
-			no++
+			ballotsAgainst++
 		}
 
-		for _, contribution := range f.citeContributionsBy(id) {
+		for _, contribution := range f.contributionsAsEvidence(id) {
 			if !isAdvice(contribution) {
 				continue
 			}
 			writtenAdvice++
-			if f.roleCase.lastReply(contribution) == eventv1.Reply_REPLY_ACCEPTED {
+			if f.input.lastReply(contribution) == eventv1.Reply_REPLY_ACCEPTED {
 				acceptedAdvice++
 			}
 		}
 	}
 
-	if yes == 0 && no == 0 {
+	if ballotsFor == 0 && ballotsAgainst == 0 {
 		return 2*acceptedAdvice > writtenAdvice
 	}
-	return (yes > no && adopted) || (no > yes && !adopted)
+	return (ballotsFor > ballotsAgainst && adopted) || (ballotsAgainst > ballotsFor && !adopted)
 }
 
-// authorityAgrees reports whether the responsible authority's latest formal decision (a "final act") matches the
-// outcome of the vote. It is true if there is no final act. It adds all final acts to the evidence.
-func (f *partyFacts) authorityAgrees() bool {
-	agrees := true
+// authorityAgrees reports whether the responsible authority's latest formal decision matches the outcome of the vote.
+// It is true if the authority has not decided. As a side effect, it adds the authority's decisions to f.evidenceSeqs.
+func (f *roleFacts) authorityAgrees() bool {
+	matchesOutcome := true
 	for _, a := range f.decision.Acts {
-		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT {
+		if a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT { // a formal decision by the authority
 			f.addEvidence(a.Seq)
-			agrees = a.SameAsOutcome
+			matchesOutcome = a.SameAsOutcome
 		}
 	}
-	return agrees
+	return matchesOutcome
 }
 
 // contributed reports whether any member of the party contributed to the discussion of the item.
-func (f *partyFacts) contributed() bool {
-	return slices.ContainsFunc(f.party.Members, func(id string) bool { return len(f.citeContributionsBy(id)) > 0 })
+func (f *roleFacts) contributed() bool {
+	return slices.ContainsFunc(f.personOrGroup.Members, func(id string) bool {
+		return len(f.contributionsAsEvidence(id)) > 0
+	})
 }
 
-// citeContributionsBy returns a participant's contributions to the agenda item up to the close of the vote, and adds
-// them to the evidence for the role.
-func (f *partyFacts) citeContributionsBy(participant string) []Contribution {
+// contributionsAsEvidence returns what a participant said or wrote about the agenda item, and adds the event log
+// positions to f.evidenceSeqs. It reads Case.Contributions, which ends at the close of the vote.
+func (f *roleFacts) contributionsAsEvidence(participant string) []Contribution {
 	var contributions []Contribution
-	for _, c := range f.roleCase.Contributions {
+	for _, c := range f.input.Contributions {
 		if c.By == participant {
 			f.addEvidence(c.Seq, c.SortedSeq) // SortedSeq is the commit that reclassified the contribution, if any
 			contributions = append(contributions, c)
@@ -265,8 +268,8 @@ func (f *partyFacts) citeContributionsBy(participant string) []Contribution {
 	return contributions
 }
 
-// allActualVoters reports whether at least one of the party's voters took part, and matches is true for all who did.
-func (f *partyFacts) allActualVoters(matches func(i int) bool) bool {
+// everyActualVoter reports whether matches is true for every member who voted. It returns false if no member voted.
+func (f *roleFacts) everyActualVoter(matches func(i int) bool) bool {
 	for _, i := range f.actualVoters {
 		if !matches(i) {
 			return false
@@ -276,54 +279,56 @@ func (f *partyFacts) allActualVoters(matches func(i int) bool) bool {
 }
 
 // voterID returns the participant id of the poll's voter i.
-func (f *partyFacts) voterID(i int) string { return f.poll.Voters[i].Participant }
+func (f *roleFacts) voterID(i int) string { return f.poll.Voters[i].Participant }
 
-// elector returns the entry in the electorate of the poll's voter i.
-func (f *partyFacts) elector(i int) *eventv1.Elector { return f.roleCase.findElector(f.voterID(i)) }
+// elector returns the voting rights and other details of f.poll.Voters[i].
+func (f *roleFacts) elector(i int) *eventv1.Elector { return f.input.findElector(f.voterID(i)) }
 
 // hasVeto reports whether the poll's voter i has a veto, either in their entry in the electorate or in the voting rule.
-func (f *partyFacts) hasVeto(i int) bool {
+func (f *roleFacts) hasVeto(i int) bool {
 	return f.elector(i).GetStanding() == eventv1.Standing_STANDING_VETO ||
 		slices.Contains(f.decision.Charter.GetRule().GetVeto(), f.voterID(i))
 }
 
-// hasOutsideProxy reports whether voter i let a proxy vote without instructions, and that proxy is from a constituency
-// (stakeholder group) outside the party.
-func (f *partyFacts) hasOutsideProxy(i int) bool {
+// hasOutsideProxy reports whether voter i let an outsider vote for them without instructions. For a group, an outsider
+// belongs to none of its constituencies (stakeholder groups). For a person, an outsider has a different constituency.
+func (f *roleFacts) hasOutsideProxy(i int) bool {
 	proxy := f.elector(i).GetProxy()
 	if proxy == nil || proxy.Instructed {
 		return false
 	}
 
 	holderConstituency := proxy.Constituency // fallback for a holder who is not a participant
-	if f.roleCase.participant(proxy.To) != nil {
-		holderConstituency = f.roleCase.constituency(proxy.To)
+	if f.input.participant(proxy.To) != nil {
+		holderConstituency = f.input.constituency(proxy.To)
 	}
 
-	return !f.party.includesConstituency(holderConstituency, f.poll.Voters[i].Constituency)
+	return !f.personOrGroup.includesConstituency(holderConstituency, f.poll.Voters[i].Constituency)
 }
 
-// isPowerless implements rule 8. It reports whether the party's members who voted can never change the result.
-func (f *partyFacts) isPowerless() bool {
-	if f.roleCase.isMultiOption() {
+// isPowerless reports whether the members who voted could never have changed the result, however the others had voted.
+// This is entry R8 of Rules.
+func (f *roleFacts) isPowerless() bool {
+	if f.input.isMultiOption() {
 		return f.powerlessAmongOptions()
 	}
 
-	if f.roleCase.electorateVerdict(f.actualVoters) != power.Powerless {
+	if f.input.powerAtFullTurnout(f.actualVoters) != power.Powerless {
 		return false
 	}
-	// The party is powerless if everyone votes. But if the votes needed depend on turnout, absences may give it power.
-	if !f.poll.DependsOnTurnout() || f.roleCase.isPowerlessAtActualTurnout(f.actualVoters) {
+	// The members have no power if everyone votes. But if the votes needed depend on turnout, absences may give them
+	// some.
+	if !f.poll.DependsOnTurnout() || f.input.isPowerlessAtActualTurnout(f.actualVoters) {
 		return true
 	}
 
-	f.addFlag("power_by_participation")
+	f.addFlag("power_by_participation") // they had power only because others did not vote
 	return false
 }
 
-// citeMatchingActs adds the matching acts (recorded actions on the decision, such as an objection or a reversal) to the
-// evidence for the role. It reports whether any act matched.
-func (f *partyFacts) citeMatchingActs(matches func(a decision.Act) bool) bool {
+// addActsAsEvidence adds the event log positions of all matching acts to f.evidenceSeqs. An act is a recorded action on
+// the decision, such as an objection or a reversal. It reports whether any act matched.
+func (f *roleFacts) addActsAsEvidence(matches func(a decision.Act) bool) bool {
 	found := false
 	for _, a := range f.decision.Acts {
 		if matches(a) {
@@ -335,19 +340,19 @@ func (f *partyFacts) citeMatchingActs(matches func(a decision.Act) bool) bool {
 	return found
 }
 
-// dismissesObjection reports whether act a dismissed a party member's objection without the authority to do so. The
-// dismissal is ignored (superseded) if the objector voted again afterwards.
-func (f *partyFacts) dismissesObjection(a decision.Act) bool {
-	isAuthorized := a.AllowedByRule || a.ByElectorate
-	if a.Kind != eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED || isAuthorized {
+// dismissesObjection reports whether act is an unauthorized dismissal of an objection that the person or group raised.
+// The dismissal is ignored (superseded) if the objector voted again afterwards.
+func (f *roleFacts) dismissesObjection(act decision.Act) bool {
+	dismissalWasAllowed := act.AllowedByRule || act.ByElectorate // ByElectorate: the voters themselves dismissed it
+	if act.Kind != eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED || dismissalWasAllowed {
 		return false
 	}
-	return !f.decision.Superseded(a) && slices.Contains(f.party.Members, a.Objector)
+	return !f.decision.Superseded(act) && slices.Contains(f.personOrGroup.Members, act.Objector)
 }
 
 // isActOfElectorate reports whether an act, such as a reversal of the decision, was made by the electorate itself or by
 // a voter who has enough power to decide alone.
-func (f *partyFacts) isActOfElectorate(act decision.Act) bool {
+func (f *roleFacts) isActOfElectorate(act decision.Act) bool {
 	if act.ByElectorate {
 		return true
 	}
@@ -356,75 +361,76 @@ func (f *partyFacts) isActOfElectorate(act decision.Act) bool {
 	if voter < 0 {
 		return false
 	}
-	if f.roleCase.isMultiOption() {
-		return f.roleCase.decidesAlone(voter)
+	if f.input.isMultiOption() {
+		return f.input.decidesAlone(voter)
 	}
 
-	return f.roleCase.isDictator(voter)
+	return f.input.isDictator(voter)
 }
 
-// replacesDecision reports whether an act reverses the decision or replaces it with another one.
-func replacesDecision(a decision.Act) bool {
-	isDifferentFinalAct := a.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !a.SameAsOutcome
-	return a.Kind == eventv1.ActKind_ACT_KIND_REVERSED || isDifferentFinalAct
+// replacesDecision reports whether act, a recorded action after the vote, reverses or replaces the voters' decision. A
+// "final act" is the formal decision of the responsible authority, which may differ from the outcome of the vote.
+func replacesDecision(act decision.Act) bool {
+	authorityDecidedOtherwise := act.Kind == eventv1.ActKind_ACT_KIND_FINAL_ACT && !act.SameAsOutcome
+	return act.Kind == eventv1.ActKind_ACT_KIND_REVERSED || authorityDecidedOtherwise
 }
 
-// isActOfJudgedPerson reports whether the party is a single person, and that person made act a (for example a
-// reversal). People cannot override themselves, so their own act does not lower their role.
-func (f *partyFacts) isActOfJudgedPerson(a decision.Act) bool {
-	return len(f.party.Members) == 1 && a.By == f.party.Members[0]
+// isOwnAct reports whether f is about a single person, and that person performed the action. For example, a person who
+// reverses their own decision has not been overruled.
+func (f *roleFacts) isOwnAct(act decision.Act) bool {
+	return len(f.personOrGroup.Members) == 1 && act.By == f.personOrGroup.Members[0]
 }
 
-// overrides reports whether an outside authority reversed or replaced the decision with act a. Acts by the electorate,
-// or by the judged person, do not count.
-func (f *partyFacts) overrides(a decision.Act) bool {
-	return replacesDecision(a) && !f.isActOfElectorate(a) && !f.isActOfJudgedPerson(a)
+// overrides reports whether the action is a reversal or replacement of the decision by an outside authority. Actions by
+// the voters themselves do not count, nor do actions by the person whose role is being determined.
+func (f *roleFacts) overrides(act decision.Act) bool {
+	return replacesDecision(act) && !f.isActOfElectorate(act) && !f.isOwnAct(act)
 }
 
-// flagSuperseded reports whether the electorate replaced its own decision with act a. If so, it adds the flag
-// superseded_by_electorate.
-func (f *partyFacts) flagSuperseded(a decision.Act) bool {
-	if !replacesDecision(a) || !f.isActOfElectorate(a) {
+// flagSuperseded reports whether the action is a reversal or replacement of the decision by the voters themselves. If
+// so, it adds the flag superseded_by_electorate.
+func (f *roleFacts) flagSuperseded(act decision.Act) bool {
+	if !replacesDecision(act) || !f.isActOfElectorate(act) {
 		return false
 	}
 	f.addFlag("superseded_by_electorate")
 	return true
 }
 
-// refusesImplementation reports whether act a is a refusal, by someone other than the party, to implement an adopted
-// decision.
-func (f *partyFacts) refusesImplementation(a decision.Act) bool {
-	return a.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED && f.outcome == eventv1.Outcome_OUTCOME_ADOPTED &&
-		!f.isActOfJudgedPerson(a)
+// refusesImplementation reports whether the action is a refusal to implement an adopted decision. A refusal by the
+// person whose role is being determined does not count.
+func (f *roleFacts) refusesImplementation(act decision.Act) bool {
+	return act.Kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED &&
+		f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && !f.isOwnAct(act)
 }
 
-// decisiveReason implements rule 13. It returns the reason for a decisive role: the strongest kind of voting right
-// (standing) that the party used.
-func (f *partyFacts) decisiveReason() Reason {
-	usedRight := func(s eventv1.Standing) bool {
-		return slices.ContainsFunc(f.actualVoters, func(i int) bool { return f.elector(i).GetStanding() == s })
+// decisiveReason returns why a person or a group shared in deciding: the strongest voting right that they used, such as
+// a veto. The API calls a voting right a "standing". This is entry R13 of Rules.
+func (f *roleFacts) decisiveReason() Reason {
+	votedWithRight := func(right eventv1.Standing) bool {
+		return slices.ContainsFunc(f.actualVoters, func(i int) bool { return f.elector(i).GetStanding() == right })
 	}
 
 	switch {
-	case usedRight(eventv1.Standing_STANDING_DELEGATED):
+	case votedWithRight(eventv1.Standing_STANDING_DELEGATED):
 		return DelegatedPower
-	case usedRight(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
+	case votedWithRight(eventv1.Standing_STANDING_CONSENT), decision.ByObjection(f.decision.Charter.GetRule()):
 		return ByConsent
 	case slices.ContainsFunc(f.actualVoters, f.hasVeto):
 		return ByVeto
 	// An authority committed itself to the result before the vote.
 	case f.decision.Charter.GetPrecommittedBy() != "":
 		return Precommitted
-	case f.allActualVoters(func(i int) bool { return f.elector(i).GetProxy() != nil }):
+	case f.everyActualVoter(func(i int) bool { return f.elector(i).GetProxy() != nil }):
 		return ThroughDelegate
 	default:
 		return BindingVote
 	}
 }
 
-// addEvidence adds the log sequences of commits to the evidence for the role. It ignores 0, which means "no such
-// commit".
-func (f *partyFacts) addEvidence(seqs ...uint64) {
+// addEvidence records event log positions as proof of how the person or group took part in the decision. It ignores 0,
+// which means "no such commit".
+func (f *roleFacts) addEvidence(seqs ...uint64) {
 	for _, s := range seqs {
 		if s != 0 {
 			f.evidenceSeqs = append(f.evidenceSeqs, s)
@@ -432,23 +438,24 @@ func (f *partyFacts) addEvidence(seqs ...uint64) {
 	}
 }
 
-// citing returns an effect that adds the commit with this sequence to the evidence.
-func (f *partyFacts) citing(seq uint64) ruleEffect { return func() { f.addEvidence(seq) } }
+// withEvidence returns a callback for reasonIf. The callback adds the event log position seq to f.evidenceSeqs.
+func (f *roleFacts) withEvidence(seq uint64) onRuleMatch { return func() { f.addEvidence(seq) } }
 
-// citingActs returns an effect that adds all of the decision's acts of one kind to the evidence for the role.
-func (f *partyFacts) citingActs(kind eventv1.ActKind) ruleEffect {
-	return func() { f.citeMatchingActs(hasKind(kind)) }
+// withActsAsEvidence returns a callback for reasonIf. The callback adds the event log positions of all recorded actions
+// of this kind, such as deferrals, to f.evidenceSeqs.
+func (f *roleFacts) withActsAsEvidence(kind eventv1.ActKind) onRuleMatch {
+	return func() { f.addActsAsEvidence(hasKind(kind)) }
 }
 
-// withFlag returns an effect that adds a flag to the judgement.
-func (f *partyFacts) withFlag(name string) ruleEffect { return func() { f.addFlag(name) } }
+// withFlag returns a callback for reasonIf. The callback adds a remark code, such as "overridden", to f.flags.
+func (f *roleFacts) withFlag(name string) onRuleMatch { return func() { f.addFlag(name) } }
 
 // addFlag adds a flag to the judgement, unless it is already there.
-func (f *partyFacts) addFlag(name string) {
+func (f *roleFacts) addFlag(name string) {
 	if !slices.Contains(f.flags, name) {
 		f.flags = append(f.flags, name)
 	}
 }
 
-// weakPower is the absolute Banzhaf power below which a vote is flagged as weak.
-var weakPower = big.NewRat(1, 20)
+// weakPowerThreshold is the voting power (absolute Banzhaf index) below which a person or a group gets the flag Weak.
+var weakPowerThreshold = big.NewRat(1, 20)

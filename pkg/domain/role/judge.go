@@ -26,117 +26,120 @@ const (
 // that recorded it.
 type Contribution = item.Contribution
 
-// Case is the input of Judge: everything that was recorded about one decision up to the time AsOf. The caller must fold
-// only the events up to that time. A Case caches intermediate results, and is not safe for concurrent use.
+// Case holds everything that was recorded about one decision up to the time AsOf. The function Judge derives from it
+// the role that each person and group had in the decision. The caller must fold only the events up to AsOf. A Case
+// caches intermediate results, and is not safe for concurrent use.
 type Case struct {
 	Decision *decision.State
-	// Contributions to the decision's item, made up to the close of the vote.
+	// Contributions are what people said or wrote about the agenda item before voting closed.
 	Contributions []Contribution
-	// Replies are all contributions to the item up to AsOf. They are searched for answers to advice, which often come
-	// after the close of the vote.
+	// Replies is where to look for replies to advice. It holds every contribution to the agenda item up to AsOf,
+	// because replies often come after voting has closed.
 	Replies []Contribution
-	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded. ProposedSeq
-	// is the log sequence of the commit that recorded the proposal.
-	ProposedBy  string
+	// ProposedBy is the id of the participant who proposed the agenda item, or "" if that was not recorded.
+	ProposedBy string
+	// ProposedSeq is the event log position at which the agenda item was proposed.
 	ProposedSeq uint64
 	// Participants are the people on the session's attendance list, followed by the members of the electorate who are
 	// not on it.
 	Participants []Participant
-	// AsOf is the time at which the record is read. It determines whether an implementation is overdue.
+	// AsOf is the time that counts as "now", for example to tell whether carrying out the decision is overdue.
 	AsOf time.Time
 	// Erased has the ids of the participants whose personal data was erased. It may be nil.
 	Erased map[string]bool
-	// DrawnByLot is true if a lot decided the outcome.
+	// DrawnByLot is true if a random draw determined the outcome.
 	DrawnByLot bool
-	// Games caches the voting power computed for yes/no votes, and can be shared between cases. It may be nil.
+	// Games is an optional cache of voting power for yes/no votes. Several decisions can share it.
 	Games *power.Memo
-	// AllPower removes the work limit on computing voting power in a vote among several options.
+	// AllPower means "compute everyone's voting power, however long that takes". It applies to votes among options.
 	AllPower bool
-	// Hurried makes Judge skip voting power that takes long to compute, and set the flag PowerLater instead. Callers
-	// that must not block, such as projections, set it. It does not affect the roles.
+	// Hurried means that the caller, such as a projection, cannot wait. Slow computations of voting power are then
+	// skipped, and the result gets the flag PowerLater. The roles stay the same.
 	Hurried bool
-	// OnlyRoles makes Judge omit power and pivotality, and the flags that depend on them.
+	// OnlyRoles limits the result to each participant's role. It omits voting power, whether a ballot could have
+	// changed the outcome, and the flags that depend on these figures.
 	OnlyRoles bool
-	// Stop ends the computation of power when it is closed; the result is then incomplete. It may be nil.
+	// Stop is an optional channel. Closing it cancels the computation of voting power and leaves results incomplete.
 	Stop <-chan struct{}
 
 	// Everything below is a cache that is filled on first use.
-	indexCache           *caseIndex
-	parties              []Party
-	pollCache            *decision.Poll
-	choices              []eventv1.Choice // by index of the voter in the poll
-	blocCache            [][]int          // for each bloc of voters who vote together, their indexes in the poll
-	voterKindCache       []voterKind
-	playerWeightCache    []int64
-	brokenMandates       map[string]bool         // names of shared voting instructions whose voters disagreed
-	quorateWithoutVoter  map[decision.Voter]bool // whether the quorum is still met without the voter in the key
-	reusedFacts          partyFacts              // overwritten for each party, to save allocations
-	originalCase         *Case                   // this case under its original voting rule; see UnderOriginalRule
-	isOriginalCaseCached bool
+	peopleIndexCache    *peopleIndex     // finds voters and participants by id
+	partiesCache        []Party          // the people and groups whose roles are determined
+	pollCache           *decision.Poll   // the voters and the voting rule
+	choices             []eventv1.Choice // by index of the voter in the poll
+	blocCache           [][]int          // for each bloc of voters who vote together, their indexes in the poll
+	voterKindCache      []voterKind
+	blocWeightByVoter   []int64                 // total weight of each voter and of those who vote with them
+	splitMandates       map[string]bool         // names of shared voting instructions whose voters disagreed
+	quorateWithoutVoter map[decision.Voter]bool // by kind of voter: is the quorum met with one of them absent?
+	reusedFacts         roleFacts               // buffer that factsAbout overwrites for each person or group
+	underOriginalRule   *Case                   // the decision recounted under the voting rule it first had
+	originalRuleChecked bool                    // underOriginalRule is computed, even if it is nil
 
-	// Power in a yes/no vote.
-	gameCache, turnoutGameCache *yesNoGame                          // see electorateGame and newTurnoutGame
-	playerIndices               *powerResult[[]power.Index]         // the voting power of each player of gameCache
-	jointIndices                map[string]powerResult[power.Index] // the voting power of groups, by encoded voter list
-	powerlessAbstainers         map[voterKind]bool                  // results of isPowerlessAtActualTurnout
-	// pivotCache says for each voter whether a different ballot would have changed the outcome.
-	pivotCache []bool
+	// Caches for computing voting power in a yes/no vote.
+	allVotersGame, actualVotersGame *yesNoGame                          // the rule, with all or only the actual voters
+	powerByPlayer                   *powerResult[[]power.Index]         // the voting power of each voter or bloc
+	powerByGroup                    map[string]powerResult[power.Index] // joint voting power, by encoded list of voters
+	isAbstainerPowerless            map[voterKind]bool                  // cached for each kind of abstaining voter
+	// isPivotalByVoter says for each voter whether a different ballot would have changed the outcome.
+	isPivotalByVoter []bool
 
-	// Power in a choice among options.
-	powerSteps          int // work spent so far on computing voting power
-	personSteps         int // work spent so far on the power of individual voters, including preparation
-	powerlessSearches   int // number of calls of searchPowerless so far
-	maxPowerlessWeights map[powerlessKey]int64
-	soleDeciders        map[int]bool           // results of decidesAlone, by voter index
-	powerCache          map[string]optionPower // by the rule and the normalized voters
-	powerByKind         map[voterKind]optionPower
-	partyPowers         map[string]optionPower // by Party.Who
-	pendingParties      []Party                // queue of parties whose power is not computed yet
+	// Time budgets and caches for computing voting power in a choice among options.
+	powerSteps           int                     // computing time spent on voting power, in steps of about 20 ns
+	individualPowerSteps int                     // the same for single voters only, plus the time to prepare the input
+	powerlessSearches    int                     // how often a search for voters without power has run
+	maxPowerlessWeights  map[voterCategory]int64 // the largest voting weight that can never change the result
+	soleDeciders         map[int]bool            // results of decidesAlone, by voter index
+	powerCache           map[string]optionPower  // by the rule and the normalized voters
+	powerByKind          map[voterKind]optionPower
+	powerByPartyID       map[string]optionPower // voting power by the id of a person or a group
+	pendingParties       []Party                // queue of parties whose power is not computed yet
 }
 
-// caseIndex finds the people of a case by participant id. Without it, judging every party would take quadratic time.
-type caseIndex struct {
-	electors     map[string]*eventv1.Elector
-	participants map[string]*Participant
-	secretVoters map[string]bool // who cast a secret ballot
+// peopleIndex finds the people involved in a decision by participant id. Without it, determining everyone's role would
+// take quadratic time.
+type peopleIndex struct {
+	electors         map[string]*eventv1.Elector
+	participantsByID map[string]*Participant
+	castSecretBallot map[string]bool // by participant id
 }
 
 // index returns the maps that find electors and participants by id. It builds them on first use.
-func (c *Case) index() *caseIndex {
-	if c.indexCache != nil {
-		return c.indexCache
+func (c *Case) index() *peopleIndex {
+	if c.peopleIndexCache != nil {
+		return c.peopleIndexCache
 	}
 
-	index := &caseIndex{
-		electors:     make(map[string]*eventv1.Elector, len(c.Decision.Electors)),
-		participants: make(map[string]*Participant, max(len(c.Participants), len(c.Decision.Electors))),
+	people := &peopleIndex{
+		electors:         make(map[string]*eventv1.Elector, len(c.Decision.Electors)),
+		participantsByID: make(map[string]*Participant, max(len(c.Participants), len(c.Decision.Electors))),
 	}
 
 	// Add placeholders for the voters whom imported minutes count but do not name.
 	unnamedCounts := c.Decision.Unnamed()
 	for _, e := range decision.Unnamed(unnamedCounts) {
-		index.electors[e.Participant] = e
+		people.electors[e.Participant] = e
 	}
 	for _, e := range slices.Backward(c.Decision.Electors) { // backwards, so that the first duplicate wins
-		index.electors[e.Participant] = e
+		people.electors[e.Participant] = e
 	}
 
-	index.indexParticipants(c.Participants)
+	people.indexParticipants(c.Participants)
 	if secretVoterIDs := c.Decision.Secret.GetTookPart(); len(secretVoterIDs) > 0 {
-		index.secretVoters = make(map[string]bool, len(secretVoterIDs))
+		people.castSecretBallot = make(map[string]bool, len(secretVoterIDs))
 		for _, id := range secretVoterIDs {
-			index.secretVoters[id] = true
+			people.castSecretBallot[id] = true
 		}
 	}
 
-	c.indexCache = index
-	return index
+	c.peopleIndexCache = people
+	return people
 }
 
 // indexParticipants adds participants to the index. If an id occurs more than once, the first entry wins.
-func (index *caseIndex) indexParticipants(participants []Participant) {
+func (index *peopleIndex) indexParticipants(participants []Participant) {
 	for i := range slices.Backward(participants) {
-		index.participants[participants[i].ID] = &participants[i]
+		index.participantsByID[participants[i].ID] = &participants[i]
 	}
 }
 
@@ -144,7 +147,7 @@ func (index *caseIndex) indexParticipants(participants []Participant) {
 func (c *Case) findElector(id string) *eventv1.Elector { return c.index().electors[id] }
 
 // tookPartInSecret reports whether the participant cast a secret ballot in this vote.
-func (c *Case) tookPartInSecret(id string) bool { return c.index().secretVoters[id] }
+func (c *Case) tookPartInSecret(id string) bool { return c.index().castSecretBallot[id] }
 
 // Participant is a person or an organisation that is involved in the session, with the constituency (stakeholder group)
 // that they represent.
@@ -156,7 +159,7 @@ type Participant struct {
 	SpeaksFor []string
 	// Away is true if the participant was expected at the session and did not come.
 	Away bool
-	// Unnamed is true for people whom the minutes count but do not name. They are judged only as part of groups.
+	// Unnamed is true for people whom the minutes count but do not name. They count in their groups, but get no role.
 	Unnamed bool
 }
 
@@ -170,27 +173,27 @@ func (p *Participant) representsOnly(constituencies []string) bool {
 	return !slices.ContainsFunc(p.SpeaksFor, isUnlisted)
 }
 
-// Party is the subject of a Judgement: one person, or a group of participants.
+// Party is a person, or a group of participants, whose role in a decision is determined.
 type Party struct {
 	// Who identifies the party. It is a participant's id, "users:strict", "users:broad" or "constituency:<code>".
 	Who     string
 	Members []string
-	// Sits lists the constituencies (stakeholder groups) that make up a group, such as "user" and "family". It is empty
-	// if the party is one person.
+	// Sits is the list of stakeholder groups (constituencies) whose members belong to this group, such as "user" and
+	// "family". It is empty for a single person.
 	Sits []string
-	// Users is true for the two groups of service users, users:strict and users:broad.
+	// Users is true if this is a group of service users, with or without their families and peer support workers.
 	Users bool
-	// Undeclared is true for the group of people who declared no constituency.
+	// Undeclared is true if this is the group of people who did not say which stakeholder group they represent.
 	Undeclared bool
-	// Group is true for every party that is not a single person.
+	// Group is true for a group of people, and false for a single person.
 	Group bool
 }
 
-// represents reports whether the party is a group whose constituencies (p.Sits) include the given one.
+// represents reports whether p is a group that covers the given constituency (stakeholder group).
 func (p *Party) represents(constituency string) bool { return slices.Contains(p.Sits, constituency) }
 
-// includesConstituency reports whether the party represents constituency. A group represents the constituencies in
-// p.Sits. A party of one person represents only personConstituency, which the caller supplies.
+// includesConstituency reports whether constituency (a stakeholder group) is p's own. If p is a group, p.Sits lists its
+// constituencies. If p is a person, p does not store one, so the caller passes it as personConstituency.
 func (p *Party) includesConstituency(constituency, personConstituency string) bool {
 	if len(p.Sits) == 0 { // one person
 		return constituency == personConstituency
@@ -198,19 +201,19 @@ func (p *Party) includesConstituency(constituency, personConstituency string) bo
 	return p.represents(constituency)
 }
 
-// Judgement is the role of one party, with its reason and figures.
+// Judgement is the role that a person or a group had in one decision, with the reason and their voting power.
 type Judgement struct {
-	Who            string // see Party.Who
-	Role           Role
-	Rule           int // ID of the role rule that applied
-	Reason         Reason
-	RoleAtDecision Role // the role at the close, before later events such as a reversal
+	Who            string // id of the person or group, such as "constituency:family"
+	Role           Role   // how far they shared in the decision, such as Consultative
+	Rule           int    // ID of the entry of Rules that determined Role
+	Reason         Reason // why they had this role, such as AdviceGiven
+	RoleAtDecision Role   // the role at the close, before later events such as a reversal
 	// Power is the absolute Banzhaf index, nil if undefined. Shapley is the Shapley-Shubik index, for persons only.
 	Power, Shapley *big.Rat
-	// Prevent and Initiate are Coleman's powers to prevent and to initiate action, for groups only; nil if undefined.
+	// Prevent is a group's power to block a proposal, and Initiate its power to pass one (Coleman). Nil if undefined.
 	Prevent, Initiate *big.Rat
-	Pivotal           Pivotal
-	Flags             []string
+	Pivotal           Pivotal  // whether voting differently could have changed the outcome
+	Flags             []string // codes of remarks on the role, such as "abstained" or "outvoted"
 	// CanStop is true if a single objection or veto from the party is enough to stop the proposal. It is false if that
 	// right existed only on paper, for example because nobody was asked for objections.
 	CanStop bool
@@ -218,23 +221,25 @@ type Judgement struct {
 	Evidence []uint64
 }
 
-// Parties returns the parties to judge, in this order: every named participant, service users in the strict and in the
-// broad definition, and each constituency that has a participant.
+// Parties returns the people and groups whose roles are determined, in this order: every named participant; service
+// users who are not employees; service users together with families and peer support workers; and each constituency
+// (stakeholder group) that has a participant.
 func (c *Case) Parties() []Party {
-	if c.parties == nil {
-		c.parties = c.listParties()
+	if c.partiesCache == nil {
+		c.partiesCache = c.listParties()
 	}
-	return c.parties
+	return c.partiesCache
 }
 
-// listParties builds the result of Parties: each named participant, the two groups of service users, and one group for
-// each constituency.
+// listParties lists the people and groups whose roles are determined: each named participant, service users in a narrow
+// and in a broad sense, and each constituency (stakeholder group). In a Party, Who is the id, and Sits lists the
+// constituencies of a group.
 func (c *Case) listParties() []Party {
 	parties := make([]Party, 0, len(c.Participants)+8) // the extra capacity is for the groups
 	ids := make([]string, len(c.Participants))         // each one-person party slices its Members from this array
-	// Party.Sits lists a group's constituencies. The broad group adds families and peer support workers (PSW).
-	strictUsers := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
-	broadUsers := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
+	// Sits lists a group's constituencies. Only the second group has families and peer support workers (PSW).
+	serviceUsers := Party{Who: StrictUsers, Sits: []string{User}, Users: true, Group: true}
+	usersAndAllies := Party{Who: "users:broad", Sits: []string{User, Family, PSW}, Users: true, Group: true}
 	groupsByConstituency := map[string]*Party{}
 
 	for i := range c.Participants {
@@ -243,11 +248,11 @@ func (c *Case) listParties() []Party {
 		if !p.Unnamed {
 			parties = append(parties, Party{Who: p.ID, Members: ids[i : i+1 : i+1]})
 		}
-		if p.representsOnly(strictUsers.Sits) && !p.EmployedByDepartment {
-			strictUsers.Members = append(strictUsers.Members, p.ID)
+		if p.representsOnly(serviceUsers.Sits) && !p.EmployedByDepartment {
+			serviceUsers.Members = append(serviceUsers.Members, p.ID)
 		}
-		if p.representsOnly(broadUsers.Sits) {
-			broadUsers.Members = append(broadUsers.Members, p.ID)
+		if p.representsOnly(usersAndAllies.Sits) {
+			usersAndAllies.Members = append(usersAndAllies.Members, p.ID)
 		}
 
 		code := cmp.Or(p.Constituency, "undeclared")
@@ -259,7 +264,7 @@ func (c *Case) listParties() []Party {
 		groupsByConstituency[code].Members = append(groupsByConstituency[code].Members, p.ID)
 	}
 
-	parties = append(parties, strictUsers, broadUsers)
+	parties = append(parties, serviceUsers, usersAndAllies)
 	for _, code := range slices.Sorted(maps.Keys(groupsByConstituency)) {
 		parties = append(parties, *groupsByConstituency[code])
 	}
@@ -267,80 +272,86 @@ func (c *Case) listParties() []Party {
 	return parties
 }
 
-// Judge returns the role of each party, in the order of c.Parties. The decision must be closed.
+// Judge returns the role that each person and group had in the decision c, in the order of c.Parties. The decision must
+// be closed.
 func Judge(c *Case) []Judgement {
 	parties := c.Parties()
 	judgements := make([]Judgement, len(parties))
 	for i, p := range parties {
-		judgements[i] = c.judge(p)
+		judgements[i] = c.deriveRole(p)
 	}
 	return judgements
 }
 
-// JudgeOf is like Judge, but only for the party whose Who equals who. known is false if the case has no such party.
+// JudgeOf returns the role that one person or group had in the decision c. who is a participant id or a group id such
+// as "constituency:family". known is false if there is no such person or group.
 func JudgeOf(c *Case, who string) (j Judgement, known bool) {
 	for _, p := range c.Parties() {
 		if p.Who == who {
-			return c.judge(p), true
+			return c.deriveRole(p), true
 		}
 	}
 	return Judgement{}, false
 }
 
-// judge returns the final judgement of a party.
-func (c *Case) judge(p Party) Judgement { return c.capByOriginalRule(p, c.judgeAsRecorded(p)) }
+// deriveRole returns the role of a person or a group. If the voting rule was changed late, the role is at most the one
+// that the original rule gives.
+func (c *Case) deriveRole(p Party) Judgement {
+	return c.capByOriginalRule(p, c.deriveRoleUnderCurrentRule(p))
+}
 
-// judgeAsRecorded judges a party by the first role rule that matches. It uses the voting rule as it is recorded now,
-// even if that rule replaced an earlier one.
-func (c *Case) judgeAsRecorded(party Party) Judgement {
-	facts := c.facts(party)
-	judgement := Judgement{Who: party.Who} // Who is the party's id
+// deriveRoleUnderCurrentRule returns the role of a person or a group, from the first entry of Rules that matches. It
+// uses the decision's current voting rule, even if that replaced an earlier voting rule.
+func (c *Case) deriveRoleUnderCurrentRule(party Party) Judgement {
+	facts := c.factsAbout(party)
+	roleResult := Judgement{Who: party.Who} // the field Who holds the id of the person or group
 	for i := range Rules {
 		rule := &Rules[i]
-		if rule.ID >= firstPostVoteRule && judgement.RoleAtDecision == "" {
-			judgement.RoleAtDecision = Decisive // no earlier rule matched, so the role was decisive at the close
+		if rule.ID >= firstPostVoteRule && roleResult.RoleAtDecision == "" {
+			roleResult.RoleAtDecision = Decisive // no earlier rule matched, so the role was decisive at the close
 		}
 		if reason := rule.match(facts); reason != "" {
-			judgement.Rule, judgement.Reason, judgement.Role = rule.ID, reason, rule.roleFor(reason)
+			roleResult.Rule, roleResult.Reason, roleResult.Role = rule.ID, reason, rule.roleFor(reason)
 			break
 		}
 	}
 
-	judgement.RoleAtDecision = cmp.Or(judgement.RoleAtDecision, judgement.Role)
+	roleResult.RoleAtDecision = cmp.Or(roleResult.RoleAtDecision, roleResult.Role)
 	if !c.OnlyRoles { // the caller wants voting power too
-		facts.addStrength(&judgement)
+		facts.addPowerFigures(&roleResult)
 	}
 
 	facts.addGeneralFlags()
-	judgement.Flags = facts.flags
+	roleResult.Flags = facts.flags
 	if len(facts.evidenceSeqs) > 0 {
 		slices.Sort(facts.evidenceSeqs)
-		judgement.Evidence = slices.Clone(slices.Compact(facts.evidenceSeqs))
+		roleResult.Evidence = slices.Clone(slices.Compact(facts.evidenceSeqs))
 	}
 
-	return judgement
+	return roleResult
 }
 
-// addGeneralFlags adds the flags that can accompany any role, such as "abstained" and "outvoted".
-func (f *partyFacts) addGeneralFlags() {
+// addGeneralFlags adds the remarks that can apply to a person or a group whatever their role in the decision, such as
+// "abstained" and "outvoted".
+func (f *roleFacts) addGeneralFlags() {
 	abstained := func(i int) bool { return f.decision.Ballots[f.voterID(i)].Choice == eventv1.Choice_CHOICE_ABSTAIN }
-	if f.allActualVoters(abstained) {
+	if f.everyActualVoter(abstained) {
 		f.addFlag("abstained")
 	}
 
-	for _, id := range f.party.Members {
-		if !f.party.Group && f.roleCase.participant(id).isEmployedRepresentative() {
-			f.addFlag("dual_capacity") // both a representative and an employee
+	for _, id := range f.personOrGroup.Members {
+		if !f.personOrGroup.Group && f.input.participant(id).isEmployedRepresentative() {
+			f.addFlag("dual_capacity") // the person represents a stakeholder group and is also an employee
 		}
-		if e := f.roleCase.findElector(id); e.GetMandate() != "" && f.roleCase.mandateBroken(e.Mandate) {
+		if e := f.input.findElector(id); e.GetMandate() != "" && f.input.isMandateSplit(e.Mandate) {
 			f.addFlag("mandate_broken") // voters with the same voting instruction cast different ballots
 		}
 	}
 
-	if f.party.Group && f.isOutvoted() {
+	if f.personOrGroup.Group && f.isOutvoted() {
 		f.addFlag("outvoted")
 	}
-	if f.roleCase.ProposedBy != "" && !slices.Contains(f.party.Members, f.roleCase.ProposedBy) {
+	if f.input.ProposedBy != "" && !slices.Contains(f.personOrGroup.Members, f.input.ProposedBy) {
 		f.addFlag("agenda_others") // someone outside the party proposed the item
 	}
 	if f.isQuorumCritical() {
@@ -349,9 +360,9 @@ func (f *partyFacts) addGeneralFlags() {
 	if f.isOverdue() {
 		f.addFlag("not_implemented")
 	}
-	// The group may have more members than are known, because someone declared no constituency.
-	isGroupWithKnownMembers := f.party.Group && !f.party.Undeclared && len(f.party.Members) > 0
-	if isGroupWithKnownMembers && f.roleCase.hasUndeclaredPerson() {
+	// A person who declared no stakeholder group might be an additional member of this group.
+	isGroupWithKnownMembers := f.personOrGroup.Group && !f.personOrGroup.Undeclared && len(f.personOrGroup.Members) > 0
+	if isGroupWithKnownMembers && f.input.hasUndeclaredPerson() {
 		f.addFlag("capacity_incomplete")
 	}
 }
@@ -364,17 +375,17 @@ func (p *Participant) isEmployedRepresentative() bool {
 
 // isQuorumCritical reports whether a decision was reached, and the quorum would not have been met without the party's
 // voters.
-func (f *partyFacts) isQuorumCritical() bool {
-	if f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION || len(f.voters) == 0 {
+func (f *roleFacts) isQuorumCritical() bool {
+	if f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION || len(f.eligibleVoters) == 0 {
 		return false
 	}
-	return !f.roleCase.quorateWithout(f.voters) && f.poll.Quorate(nil) // nil excludes nobody
+	return !f.input.quorateWithout(f.eligibleVoters) && f.poll.Quorate(nil) // nil excludes nobody
 }
 
-// isOutvoted reports whether the party lost: the weighted majority of its own ballots differs from the outcome.
-func (f *partyFacts) isOutvoted() bool {
-	if f.roleCase.isMultiOption() {
-		return f.successAmongOptions() == "no"
+// isOutvoted reports whether a group lost the vote: most of its voting weight favoured a different outcome.
+func (f *roleFacts) isOutvoted() bool {
+	if f.input.isMultiOption() {
+		return f.successAmongOptions() == "no" // "no": the group preferred other options
 	}
 	yes, no := f.ballotWeights()
 	return (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED && no > yes) ||
@@ -382,7 +393,7 @@ func (f *partyFacts) isOutvoted() bool {
 }
 
 // ballotWeights returns the total weight of the party's open ballots for and against the proposal.
-func (f *partyFacts) ballotWeights() (yes, no uint64) {
+func (f *roleFacts) ballotWeights() (yes, no uint64) {
 	for _, i := range f.actualVoters {
 		switch f.decision.Choice(f.voterID(i)) {
 		case eventv1.Choice_CHOICE_FOR:
@@ -395,8 +406,9 @@ func (f *partyFacts) ballotWeights() (yes, no uint64) {
 	return yes, no
 }
 
-// isOverdue reports whether an adopted decision is past its due date without being implemented, explained or refused.
-func (f *partyFacts) isOverdue() bool {
+// isOverdue reports whether an adopted decision is past its due date, and nobody has implemented it, refused to, or
+// explained the delay. As a side effect, it adds the commit that set the due date to f.evidenceSeqs.
+func (f *roleFacts) isOverdue() bool {
 	if f.outcome != eventv1.Outcome_OUTCOME_ADOPTED {
 		return false
 	}
@@ -414,7 +426,7 @@ func (f *partyFacts) isOverdue() bool {
 	}
 
 	deadline, err := decision.DueEnd(dueDate) // fails if there is no due date
-	return err == nil && !f.roleCase.AsOf.Before(deadline)
+	return err == nil && !f.input.AsOf.Before(deadline)
 }
 
 // poll returns the voters and the voting rule of the decision, and builds them on first use.
@@ -425,7 +437,7 @@ func (c *Case) poll() *decision.Poll {
 	return c.pollCache
 }
 
-// choice returns how the poll's voter i voted, or CHOICE_UNSPECIFIED without an open ballot.
+// choice returns how voter i voted. It returns CHOICE_UNSPECIFIED if the voter cast no ballot or voted in secret.
 func (c *Case) choice(i int) eventv1.Choice {
 	if c.choices == nil {
 		c.choices = make([]eventv1.Choice, len(c.poll().Voters))
@@ -450,12 +462,12 @@ func (c *Case) votedYesOrNo(i int) bool {
 }
 
 // participant returns the participant with this id, or nil.
-func (c *Case) participant(id string) *Participant { return c.index().participants[id] }
+func (c *Case) participant(id string) *Participant { return c.index().participantsByID[id] }
 
 // quorateWithout reports whether the quorum would have been met if the given voters had been absent. For a single voter
 // the result is cached by constituency, weight and presence, because nothing else about a voter affects the quorum.
 func (c *Case) quorateWithout(voters []int) bool {
-	compute := func() bool {
+	checkQuorum := func() bool {
 		isExcluded := make(map[int]bool, len(voters))
 		for _, i := range voters {
 			isExcluded[i] = true
@@ -464,16 +476,16 @@ func (c *Case) quorateWithout(voters []int) bool {
 	}
 
 	if len(voters) != 1 {
-		return compute()
+		return checkQuorum()
 	}
 
 	v := c.poll().Voters[voters[0]]
-	key := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight}
-	if _, cached := c.quorateWithoutVoter[key]; !cached {
-		putLazily(&c.quorateWithoutVoter, key, compute())
+	cacheKey := decision.Voter{Constituency: v.Constituency, Here: v.Here, Weight: v.Weight} // Here means present
+	if _, cached := c.quorateWithoutVoter[cacheKey]; !cached {
+		putLazily(&c.quorateWithoutVoter, cacheKey, checkQuorum())
 	}
 
-	return c.quorateWithoutVoter[key]
+	return c.quorateWithoutVoter[cacheKey]
 }
 
 // putLazily stores a value in *m, and first creates the map if it is nil.
@@ -492,19 +504,19 @@ func (c *Case) constituency(id string) string {
 	return ""
 }
 
-// hasUndeclaredPerson reports whether a person of unknown constituency (stakeholder group) was present or had a vote.
-// Such a person might belong to any group. Department employees are ignored, and so are organisations that list whom
-// they represent.
+// hasUndeclaredPerson reports whether someone was present or had a vote without saying which stakeholder group
+// (constituency) they represent. Such a person might belong to any group. Department employees and organisations that
+// list whom they represent are ignored.
 func (c *Case) hasUndeclaredPerson() bool {
 	return slices.ContainsFunc(c.Participants, func(p Participant) bool {
 		if p.Constituency != "" || p.EmployedByDepartment || len(p.SpeaksFor) > 0 {
 			return false
 		}
 		if elector := c.findElector(p.ID); elector != nil {
-			hasVote := decision.Binding(elector.Standing)
+			hasVote := decision.Binding(elector.Standing) // Standing is the right to vote, advise or only listen
 			return elector.Present || hasVote
 		}
-		return !p.Away
+		return !p.Away // Away means absent
 	})
 }
 
@@ -524,9 +536,9 @@ func (c *Case) lastReply(contribution Contribution) eventv1.Reply {
 // service users and are not employed by the department. Reports show this group first.
 const StrictUsers = "users:strict"
 
-// IsStrictUsers reports whether who identifies service users in the strict definition (StrictUsers). Their role is the
-// headline result of a report.
+// IsStrictUsers reports whether who is the id of the group of service users who are not employed by the department. The
+// role of this group is the main result of a report.
 func IsStrictUsers(who string) bool { return who == StrictUsers }
 
-// IsGroup reports whether who, a value of Party.Who, identifies a group and not a person.
+// IsGroup reports whether who is the id of a group, such as "users:strict". Unlike these, a person's id has no colon.
 func IsGroup(who string) bool { return strings.Contains(who, ":") }

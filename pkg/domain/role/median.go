@@ -11,31 +11,30 @@ import (
 // of the decisions, by weight. So a single exceptional decision can neither raise nor lower it, and the threshold of
 // one half is its only parameter.
 
-// LeastIncluded is the default minimum number of decisions that Median needs to compute a role.
+// LeastIncluded is the default minimum sample size: with fewer decisions, Median reports no median role.
 const LeastIncluded = 3
 
-// Weighted is a party's role in one decision, as input for Median.
+// Weighted is an input value for Median: someone's role in one decision, together with that decision's weight.
 type Weighted struct {
-	Role   Role
-	Reason Reason
-	// Weight is the importance of the decision. It is 1 unless the decision's charter states another value. 0 counts as
-	// 1.
+	Role   Role   // how far the person or group shared in the decision
+	Reason Reason // why the person or group had this role
+	// Weight is the importance of the decision. It is 1 unless the terms of the vote set a weight. 0 is read as 1.
 	Weight uint64
 }
 
 // Summary is the result of Median: the median role over many decisions, and the counts behind it.
 type Summary struct {
-	// Role is the median. It is Other (undetermined) if too few decisions are included, or if decisions with the role
-	// Other have at least half of the total weight.
+	// Role is the median of the roles that a person or a group had. It is Other (undetermined) if there are too few
+	// decisions, or if decisions with an undetermined role have at least half of the total weight.
 	Role Role
-	// Best and Worst are the highest and the lowest role in any included decision. They are empty if every role is
-	// Other.
+	// Best and Worst are the most and the least influential role in any counted decision, on the scale None <
+	// Consultative < Decisive. They are empty if no role could be determined.
 	Best, Worst Role
-	// Included is the number of decisions in the median.
+	// Included is the number of decisions from which the median role was computed.
 	Included int
-	// Distribution counts the decisions in the median by role.
+	// Distribution says how often each role occurs among the decisions from which the median was computed.
 	Distribution map[Role]int
-	// Excluded counts the decisions that are left out of the median, by the reason for their role.
+	// Excluded counts the decisions that were left out of the median, by the cause, such as NoDecision.
 	Excluded map[Reason]int
 }
 
@@ -56,12 +55,12 @@ func (s *Summary) MostFrequent() (roles []Role) {
 	return roles
 }
 
-// Unknown reports whether this reason means that the record does not say who took part: the people's data was erased,
-// or they did not declare their stakeholder group.
+// Unknown reports whether r means that the participants are unknown. Either their data was erased (Erased), or they did
+// not say which stakeholder group they represent (CapacityUndeclared).
 func (r Reason) Unknown() bool { return r == Erased || r == CapacityUndeclared }
 
-// Excludes reports whether decisions with this reason are left out of all statistics. That is the case if there was no
-// outcome or no voting rule, or if the record does not say who took part.
+// Excludes reports whether a decision is left out of all statistics if its role has the reason r. The cases are erased
+// personal data, no voting rule, no outcome, and participants who did not declare their stakeholder group.
 func (r Reason) Excludes() bool {
 	return r == Erased || r == NoRule || r == NoDecision || r == CapacityUndeclared
 }
@@ -69,8 +68,9 @@ func (r Reason) Excludes() bool {
 // rolesAscending lists the roles from lowest to highest.
 var rolesAscending = []Role{None, Consultative, Decisive}
 
-// Median returns the weighted median of a party's roles: the highest role that the party reached in at least half of
-// the decisions. The role is Other if there are fewer than minDecisions usable decisions; 0 means LeastIncluded.
+// Median returns the weighted median of the roles that a person or a group had: the highest role reached in at least
+// half of the decisions. With fewer than minDecisions usable decisions, the role is Other (undetermined). If
+// minDecisions is 0, the default LeastIncluded applies.
 func Median(decisions []Weighted, minDecisions int) Summary {
 	minDecisions = cmp.Or(minDecisions, LeastIncluded)
 	summary := Summary{Role: Other, Distribution: map[Role]int{}, Excluded: map[Reason]int{}}

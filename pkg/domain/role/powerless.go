@@ -11,14 +11,14 @@ import (
 // This file implements rule 8 for decisions among several options: can a party change the result at all? One search
 // for the answer can take a tenth of a second or more, so the people of a case share a few searches.
 
-// powerlessAmongOptions reports whether the party cannot change the result of a vote among several options. The party
-// must be powerless both in the whole electorate and among the people who actually voted. If only other people's
-// absence gave it power, it gets the flag power_by_participation.
-func (f *partyFacts) powerlessAmongOptions() bool {
-	if !f.roleCase.isPowerlessAmongOptions(f.actualVoters, wholeElectorate) {
+// powerlessAmongOptions reports whether a person or a group cannot change the result of a vote among several options.
+// It tests this twice: with everyone who may vote, and with only the people who voted. If only the second test finds
+// power, it returns false and adds the flag power_by_participation.
+func (f *roleFacts) powerlessAmongOptions() bool {
+	if !f.input.isPowerlessAmongOptions(f.actualVoters, wholeElectorate) {
 		return false
 	}
-	if f.roleCase.isPowerlessAmongOptions(f.actualVoters, actualTurnout) {
+	if f.input.isPowerlessAmongOptions(f.actualVoters, onlyActualVoters) {
 		return true
 	}
 
@@ -26,110 +26,110 @@ func (f *partyFacts) powerlessAmongOptions() bool {
 	return false
 }
 
-// voterScope says which voters are included when a party's power is tested: everyone who may vote, or only those who
-// did.
+// voterScope selects which other voters are considered when testing whether someone can change the result.
 type voterScope int
 
 const (
-	wholeElectorate voterScope = iota // everyone who may vote
-	actualTurnout                     // only those who cast a ballot
+	wholeElectorate  voterScope = iota // everyone who may vote
+	onlyActualVoters                   // only the people who cast a ballot
 )
 
-// powerlessKey is the key of Case.maxPowerlessWeights. Among voters with the same key, power depends only on weight.
-type powerlessKey struct {
-	scope        voterScope
-	constituency string // "" unless the rule requires the consent of a constituency
+// voterCategory is a cache key for voters who differ only in weight, as far as their voting power is concerned.
+type voterCategory struct {
+	scope        voterScope // whether people who did not vote are considered
+	constituency string     // the voters' stakeholder group; "" if the rule needs no group's consent
 }
 
 // isPowerlessAmongOptions reports whether the given voters together certainly cannot change the result of a vote among
-// several options, however the others vote.
+// several options, however the others vote. scope says whether the others include people who did not vote.
 func (c *Case) isPowerlessAmongOptions(voters []int, scope voterScope) bool {
-	if len(voters) != 1 || !c.isJudgedByWeight(voters[0], scope) {
-		return c.searchPowerless(voters, scope)
+	if len(voters) != 1 || !c.weightDeterminesPower(voters[0], scope) {
+		return c.provePowerless(voters, scope)
 	}
 
-	// For a single voter, it is enough to compare their weight with the largest powerless weight, which is cached.
-	key := c.powerlessKey(voters[0], scope)
-	if _, cached := c.maxPowerlessWeights[key]; !cached {
-		putLazily(&c.maxPowerlessWeights, key, c.maxPowerlessWeight(key))
+	// Similar voters have no power up to a certain weight. Compute that weight once for each category of voter.
+	category := c.categoryOf(voters[0], scope)
+	if _, cached := c.maxPowerlessWeights[category]; !cached {
+		putLazily(&c.maxPowerlessWeights, category, c.maxPowerlessWeight(category))
 	}
-	return c.playerWeights()[voters[0]] <= c.maxPowerlessWeights[key]
+	return c.blocWeights()[voters[0]] <= c.maxPowerlessWeights[category]
 }
 
-// isJudgedByWeight reports whether the voter's weight is enough to tell if they are powerless (see maxPowerlessWeight).
-// Other voters need a search of their own.
-func (c *Case) isJudgedByWeight(voter int, scope voterScope) bool {
-	if scope == actualTurnout && !c.hasCastBallot(voter) {
+// weightDeterminesPower reports whether comparing the voter's weight with a threshold is enough to tell if they can
+// change the result. If not, the caller must run the slow search provePowerless for this voter.
+func (c *Case) weightDeterminesPower(voter int, scope voterScope) bool {
+	if scope == onlyActualVoters && !c.hasCastBallot(voter) {
 		return false
 	}
-	// A bloc may span several constituencies, which matters if the rule requires the consent of one.
-	votesAlone := c.voterKinds()[voter].bloc == 0
+	votesAlone := c.voterKinds()[voter].bloc == 0 // bloc is 0 for a voter who does not vote jointly with others
+	// Joint voters may belong to different stakeholder groups, which matters if the rule needs a group's consent.
 	return votesAlone || len(c.optionsRule().Consent) == 0
 }
 
-// powerlessKey returns the cache key for testing whether a voter is powerless. The voter's constituency matters only if
-// the rule requires the consent of a constituency.
-func (c *Case) powerlessKey(voter int, scope voterScope) powerlessKey {
+// categoryOf returns the cache key that the voter shares with all voters whose power differs only by weight. The
+// voter's constituency (stakeholder group) is part of the key only if the rule requires some constituency's consent.
+func (c *Case) categoryOf(voter int, scope voterScope) voterCategory {
 	if len(c.optionsRule().Consent) == 0 {
-		return powerlessKey{scope: scope}
+		return voterCategory{scope: scope}
 	}
-	return powerlessKey{scope: scope, constituency: c.poll().Voters[voter].Constituency}
+	return voterCategory{scope: scope, constituency: c.poll().Voters[voter].Constituency}
 }
 
-// maxPowerlessWeight returns the largest weight of a powerless voter among the voters who match key, or -1 if none is
-// powerless. A lighter voter never has more power than a heavier one, so it uses a binary search.
-func (c *Case) maxPowerlessWeight(key powerlessKey) int64 {
-	var voters []int // one for each weight, the lightest first
+// maxPowerlessWeight returns the largest weight at which a voter of this category can never change the result, or -1 if
+// all of them may have power. A lighter voter never has more power than a heavier voter, so it uses a binary search.
+func (c *Case) maxPowerlessWeight(category voterCategory) int64 {
+	var sampleVoters []int // becomes a list with one voter index per distinct weight, the lightest first
 	for i := range c.poll().Voters {
-		if c.isJudgedByWeight(i, key.scope) && c.powerlessKey(i, key.scope) == key {
-			voters = append(voters, i)
+		if c.weightDeterminesPower(i, category.scope) && c.categoryOf(i, category.scope) == category {
+			sampleVoters = append(sampleVoters, i)
 		}
 	}
 
-	weights := c.playerWeights()
-	slices.SortStableFunc(voters, func(a, b int) int { return cmp.Compare(weights[a], weights[b]) })
-	voters = slices.CompactFunc(voters, func(a, b int) bool { return weights[a] == weights[b] })
+	weights := c.blocWeights()
+	slices.SortStableFunc(sampleVoters, func(a, b int) int { return cmp.Compare(weights[a], weights[b]) })
+	sampleVoters = slices.CompactFunc(sampleVoters, func(a, b int) bool { return weights[a] == weights[b] })
 
-	mayHavePower := func(n int) bool { return !c.searchPowerless([]int{voters[n]}, key.scope) }
+	mayHavePower := func(n int) bool { return !c.provePowerless([]int{sampleVoters[n]}, category.scope) }
 	if mayHavePower(0) { // usually even the lightest voter has power
 		return -1
 	}
 
-	// Find the voter just before the first one who may have power.
-	heaviestPowerless := sort.Search(len(voters)-1, func(n int) bool { return mayHavePower(n + 1) })
-	return weights[voters[heaviestPowerless]]
+	// The voters without power are at the start of the list. Find the last of them.
+	lastPowerlessIndex := sort.Search(len(sampleVoters)-1, func(n int) bool { return mayHavePower(n + 1) })
+	return weights[sampleVoters[lastPowerlessIndex]]
 }
 
-// playerWeights returns for each voter of the poll the total weight of their bloc, or their own weight if they are in
-// no bloc.
-func (c *Case) playerWeights() []int64 {
-	if c.playerWeightCache != nil {
-		return c.playerWeightCache
+// blocWeights returns for each voter the total weight of their bloc, the people who vote jointly with them. A voter who
+// votes independently is a bloc of size 1.
+func (c *Case) blocWeights() []int64 {
+	if c.blocWeightByVoter != nil {
+		return c.blocWeightByVoter
 	}
 
-	playerCount, playerOf := c.poll().Contract(c.blocs()...) // the voters of a bloc share one player number
-	weightByPlayer := make([]int64, playerCount)
+	blocCount, blocByVoter := c.poll().Contract(c.blocs()...) // Poll.Contract gives each voter a bloc number
+	weightByBloc := make([]int64, blocCount)
 	for i, v := range c.poll().Voters {
-		weightByPlayer[playerOf[i]] += int64(v.Weight)
+		weightByBloc[blocByVoter[i]] += int64(v.Weight)
 	}
-	for _, player := range playerOf {
-		c.playerWeightCache = append(c.playerWeightCache, weightByPlayer[player])
+	for _, bloc := range blocByVoter {
+		c.blocWeightByVoter = append(c.blocWeightByVoter, weightByBloc[bloc])
 	}
 
-	return c.playerWeightCache
+	return c.blocWeightByVoter
 }
 
-// searchPowerless reports whether the given voters together can never change the result of a vote among several
-// options. It uses no cache, and returns false if the search exceeds its work limit.
-func (c *Case) searchPowerless(voters []int, scope voterScope) bool {
+// provePowerless reports whether the given voters together can never change the result of a vote among several options.
+// scope says whether people who did not vote are considered. It uses no cache, and returns false if the search exceeds
+// its work limit.
+func (c *Case) provePowerless(voters []int, scope voterScope) bool {
 	var isIncluded func(i int) bool
-	if scope == actualTurnout {
+	if scope == onlyActualVoters {
 		isIncluded = func(i int) bool { return c.hasCastBallot(i) || slices.Contains(voters, i) }
 	}
 
 	c.powerlessSearches++
-	examined, others := c.splitVoters(voters, isIncluded)
-	isPowerless, err := options.PowerlessAmong(c.optionsRule(), examined, others)
+	selectedVoters, others := c.splitVoters(voters, isIncluded)
+	isPowerless, err := options.PowerlessAmong(c.optionsRule(), selectedVoters, others)
 	return err == nil && isPowerless
 }
 
@@ -139,13 +139,14 @@ func (c *Case) hasCastBallot(voter int) bool {
 	return castOpenly || c.tookPartInSecret(c.poll().Voters[voter].Participant)
 }
 
-// decidesAlone reports whether voter i decides a choice among options alone: all others together can change nothing.
+// decidesAlone reports whether voter i alone determines the result of a vote among several options. That is the case if
+// all other voters together cannot change the result.
 func (c *Case) decidesAlone(i int) bool {
 	if _, cached := c.soleDeciders[i]; !cached {
 		voterBloc, otherBlocs := c.splitVoters([]int{i}, nil)
 		everyoneElse := slices.Concat(otherBlocs...)
-		arePowerless, err := options.PowerlessAmong(c.optionsRule(), everyoneElse, [][]options.Voter{voterBloc})
-		putLazily(&c.soleDeciders, i, err == nil && arePowerless)
+		othersHaveNoPower, err := options.PowerlessAmong(c.optionsRule(), everyoneElse, [][]options.Voter{voterBloc})
+		putLazily(&c.soleDeciders, i, err == nil && othersHaveNoPower)
 	}
 	return c.soleDeciders[i]
 }

@@ -18,84 +18,85 @@ import (
 // This file previews voting power before a vote, so that a group can see what a rule would give each voter and each
 // constituency while it can still choose another rule.
 
-// Seat is the voting power that one voter, or a group that votes as one, would have under a rule. A party that only
-// advises has no power.
+// Seat is one row of a preview of voting power: the power that a voter, or a group that votes as one, would have under
+// a voting rule. People who only advise have no power.
 type Seat struct {
-	Who    string // see Party.Who
-	Voters int    // number of members with a vote
-	// Index is the power if all others vote independently.
+	Who    string // id of the person or group, such as "constituency:family"
+	Voters int    // number of group members with a vote; at most 1 for a person
+	// Index holds the voting power indices, assuming that all other people vote independently.
 	Index power.Index
-	// AmongBlocs is the party's power if each other constituency (stakeholder group) votes as a single bloc. It is nil
-	// if the party is one person.
+	// AmongBlocs is a group's voting power if the members of every other stakeholder group also vote together. It is
+	// nil for a single person.
 	AmongBlocs *power.Index
-	// AmongOptions is true for a choice among several options. Only Index.Banzhaf is then meaningful, because the other
-	// indices are about passing or stopping a proposal.
+	// AmongOptions is true if the vote is a choice among several options, not yes or no. Only Index.Banzhaf is then
+	// meaningful, because the other fields of Index are about passing or stopping a proposal.
 	AmongOptions bool
-	// Estimated is true if Index or AmongBlocs is an estimate; see PowerEstimated.
+	// Estimated is true if any voting power in this struct was estimated from random samples; see PowerEstimated.
 	Estimated bool
 }
 
 // Alternative is a different voting rule, with the power that it would give service users.
 type Alternative struct {
-	// Kind is a stable code for the rule, such as "users_veto".
+	// Kind is a stable identifier of the suggested voting rule, such as "users_veto" or "two_thirds".
 	Kind string
-	Rule *eventv1.Rule
-	// Users is the voting power that service users (StrictUsers) would have under the rule.
+	Rule *eventv1.Rule // the voting rule that is suggested instead of the current rule
+	// Users is a preview of the voting power that the group of service users would have under the suggested rule.
 	Users Seat
 }
 
-// Prospect is a preview of the voting power that a rule would give to each individual and each group. LookAhead
-// computes it before a vote.
+// Prospect is the result of LookAhead: a preview, before a vote, of the voting power that a rule would give to each
+// person and each group.
 type Prospect struct {
-	// Seats holds the voting power of each individual.
+	// Seats has one entry for each person, with the voting power that the person would have.
 	Seats []Seat
-	// Groups holds the voting power of each group of voters.
+	// Groups has one entry for each group of voters, with the voting power that the group would have.
 	Groups []Seat
-	// Alternatives are rules that would give users more power, the best first. If users only advise, the
-	// alternatives give them a vote.
+	// Alternatives are voting rules that would give service users more voting power, the best first. If service users
+	// only advise, the alternatives give them a vote.
 	Alternatives []Alternative
 }
 
-// LookAhead previews the voting power that a rule would give to each person and group of an electorate. It returns an
-// error if this electorate could never fulfil the rule. An electorate without voters is valid if it has advisers.
+// LookAhead previews the voting power that a rule would give to each person (Prospect.Seats) and each group
+// (Prospect.Groups). It returns an error if these electors could never fulfil the rule. An electorate without voters is
+// valid if it has advisers.
 func LookAhead(rule *eventv1.Rule, electors []*eventv1.Elector) (*Prospect, error) {
 	err := decision.CheckRule(rule, electors)
-	onlyAdvisers := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, isAdviser)
-	if err != nil && !onlyAdvisers {
+	hasAdvisersButNoVoters := decider.CodeOf(err) == "decision/nobody-votes" && slices.ContainsFunc(electors, isAdviser)
+	if err != nil && !hasAdvisersButNoVoters {
 		return nil, err
 	}
 
-	c := caseBeforeVote(rule, electors)
-	prospect := &Prospect{}
-	parties := c.Parties()
-	if c.isMultiOption() { // compute the groups first, because the work limit may not be enough for all parties
-		parties = slices.Clone(parties)
-		slices.SortStableFunc(parties, groupsFirst)
+	plannedVote := caseBeforeVote(rule, electors)
+	preview := &Prospect{}
+	peopleAndGroups := plannedVote.Parties()
+	if plannedVote.isMultiOption() { // groups come first, because the work limit may not be enough for everyone
+		peopleAndGroups = slices.Clone(peopleAndGroups)
+		slices.SortStableFunc(peopleAndGroups, groupsFirst)
 	}
 
-	for _, party := range parties {
-		partyPower, ok, err := c.prospectivePower(party)
+	for _, personOrGroup := range peopleAndGroups {
+		votingPower, ok, err := plannedVote.previewPower(personOrGroup)
 		if err != nil {
 			return nil, err
 		}
-		if !ok { // the party neither votes nor advises, or its power is too expensive to compute
+		if !ok { // no member votes or advises, or the power is too expensive to compute
 			continue
 		}
 
-		if party.Group {
-			prospect.Groups = append(prospect.Groups, partyPower)
+		if personOrGroup.Group {
+			preview.Groups = append(preview.Groups, votingPower)
 		} else {
-			prospect.Seats = append(prospect.Seats, partyPower)
+			preview.Seats = append(preview.Seats, votingPower)
 		}
-		if party.Who == StrictUsers && !c.isMultiOption() { // suggest yes/no rules that favour service users
-			prospect.Alternatives = betterRulesForUsers(rule, electors, party)
+		if personOrGroup.Who == StrictUsers && !plannedVote.isMultiOption() { // suggest rules for service users
+			preview.Alternatives = betterRulesForUsers(rule, electors, personOrGroup)
 		}
 	}
 
-	return prospect, nil
+	return preview, nil
 }
 
-// caseBeforeVote returns a case that has only a rule and an electorate, and no ballots.
+// caseBeforeVote returns the data of a vote that has not been held yet: a rule and an electorate, but no ballots.
 func caseBeforeVote(rule *eventv1.Rule, electors []*eventv1.Elector) *Case {
 	d := &decision.State{Charter: &eventv1.Charter{Rule: rule}, Electors: electors}
 	if decision.AmongOptions(rule.GetMethod()) {
@@ -115,20 +116,20 @@ func banzhafOnlyIndex(banzhaf *big.Rat) power.Index {
 	return power.Index{Swings: new(big.Int), Voters: 1, Winning: big.NewInt(1), Banzhaf: banzhaf}
 }
 
-// adviserPower returns the voting power of a party that only advises, which is zero.
+// adviserPower returns the preview row (a Seat) for a person or a group that only advises. All voting power in it is 0.
 func adviserPower(party Party) Seat {
 	zeroPower := banzhafOnlyIndex(new(big.Rat))
 	zeroPower.Shapley = new(big.Rat)
-	result := Seat{Who: party.Who, Index: zeroPower}
+	previewRow := Seat{Who: party.Who, Index: zeroPower}
 	if party.Group {
-		result.AmongBlocs = &zeroPower
+		previewRow.AmongBlocs = &zeroPower // a group has a second figure, for when other groups vote together too
 	}
-	return result
+	return previewRow
 }
 
-// prospectivePower returns the voting power that a party (a person or a group) would have in the vote. ok is false if
-// no member votes or advises, or if the power is too expensive to compute.
-func (c *Case) prospectivePower(party Party) (result Seat, ok bool, err error) {
+// previewPower returns a preview row (a Seat) with the voting power that a person or a group would have. ok is false if
+// no member votes or advises, or if the power is too expensive to compute. A bloc is a set of people who vote together.
+func (c *Case) previewPower(party Party) (previewRow Seat, ok bool, err error) {
 	poll := c.poll()
 	var voters []int
 	for _, id := range party.Members {
@@ -146,19 +147,19 @@ func (c *Case) prospectivePower(party Party) (result Seat, ok bool, err error) {
 	}
 
 	if c.isMultiOption() {
-		result = c.prospectiveOptionPower(party, voters)
-		return result, result.Index.Banzhaf != nil, nil // omit the party if an estimate would take too long
+		previewRow = c.previewMultiOptionPower(party, voters)
+		return previewRow, previewRow.Index.Banzhaf != nil, nil // nil if even an estimate would take too long
 	}
 
-	result = Seat{Who: party.Who, Voters: len(voters)}
+	previewRow = Seat{Who: party.Who, Voters: len(voters)}
 	if !party.Group {
-		result.Index, err = c.personPower(voters[0])
-		return result, true, err
+		previewRow.Index, err = c.personPower(voters[0])
+		return previewRow, true, err
 	}
 
-	result.Index, err = poll.Power(voters, c.blocs())
+	previewRow.Index, err = poll.Power(voters, c.blocs())
 	if err != nil {
-		return result, true, err
+		return previewRow, true, err
 	}
 
 	// Compute the group's power again, assuming that each other constituency votes as a bloc.
@@ -169,67 +170,69 @@ func (c *Case) prospectivePower(party Party) (result Seat, ok bool, err error) {
 		}
 	}
 
-	// The order of the blocs does not matter, because players are numbered in the order of the electorate.
+	// Add each other constituency to the sets of voters who vote together. The map's random order has no effect.
 	blocs := slices.AppendSeq(slices.Clone(c.blocs()), maps.Values(othersByConstituency))
-	amongBlocs, err := poll.Power(voters, blocs)
-	result.AmongBlocs = &amongBlocs
-	return result, true, err
+	powerAmongBlocs, err := poll.Power(voters, blocs)
+	previewRow.AmongBlocs = &powerAmongBlocs
+	return previewRow, true, err
 }
 
-// prospectiveOptionPower returns the power that a party would have in a vote among several options. voters are the
-// party's members with a vote. For a group, it also computes the power if each other constituency votes as a bloc.
-func (c *Case) prospectiveOptionPower(party Party, voters []int) Seat {
-	amongIndividuals := c.powerAmongOptions(voters)
-	result := Seat{
+// previewMultiOptionPower returns a preview row (a Seat) with the voting power of a person or a group in a vote among
+// several options. voters are the members with a vote. For a group, it also computes the power if the members of each
+// other stakeholder group vote together.
+func (c *Case) previewMultiOptionPower(party Party, voters []int) Seat {
+	powerAmongIndividuals := c.powerAmongOptions(voters)
+	previewRow := Seat{
 		Who: party.Who, Voters: len(voters), AmongOptions: true,
-		Index: banzhafOnlyIndex(amongIndividuals.share), Estimated: amongIndividuals.estimated,
+		Index: banzhafOnlyIndex(powerAmongIndividuals.share), Estimated: powerAmongIndividuals.estimated,
 	}
 	if !party.Group {
-		return result
+		return previewRow
 	}
 
-	if amongBlocs := c.powerAmongConstituencies(voters); amongBlocs.share != nil {
-		index := banzhafOnlyIndex(amongBlocs.share)
-		result.AmongBlocs = &index
-		result.Estimated = result.Estimated || amongBlocs.estimated
+	if powerAmongBlocs := c.powerAmongConstituencies(voters); powerAmongBlocs.share != nil {
+		powerIndex := banzhafOnlyIndex(powerAmongBlocs.share) // converts the fraction to a power.Index
+		previewRow.AmongBlocs = &powerIndex
+		previewRow.Estimated = previewRow.Estimated || powerAmongBlocs.estimated
 	}
 
-	return result
+	return previewRow
 }
 
-// betterRulesForUsers returns the common voting rules that would give service users more power than the current rule,
-// the best first. The comparison assumes that each other constituency votes as a bloc (Seat.AmongBlocs).
+// betterRulesForUsers returns the common voting rules that would give service users more voting power than the current
+// rule, the best first. It compares their power when every other stakeholder group votes together (AmongBlocs). Their
+// power among independent voters (Index) breaks ties in the order.
 func betterRulesForUsers(rule *eventv1.Rule, electors []*eventv1.Elector, users Party) []Alternative {
-	currentPower, ok, err := caseBeforeVote(rule, electors).prospectivePower(users)
+	usersPowerNow, ok, err := caseBeforeVote(rule, electors).previewPower(users)
 	if !ok || err != nil {
 		return nil
 	}
 
-	if currentPower.Voters == 0 { // service users only advise, so any better rule must give them a vote
+	if usersPowerNow.Voters == 0 { // service users only advise, so any better rule must give them a vote
 		electors = withVotesForAdvisers(rule, electors)
 	}
 
-	var better []Alternative
+	var rulesWithMorePower []Alternative
 	for _, candidate := range commonRules(electors) {
 		if proto.Equal(candidate.Rule, rule) || decision.CheckRule(candidate.Rule, electors) != nil {
 			continue
 		}
-		newPower, ok, err := caseBeforeVote(candidate.Rule, electors).prospectivePower(users)
+		newPower, ok, err := caseBeforeVote(candidate.Rule, electors).previewPower(users)
 		if !ok || err != nil {
 			continue
 		}
-		if newPower.AmongBlocs.Banzhaf.Cmp(currentPower.AmongBlocs.Banzhaf) > 0 {
+		if newPower.AmongBlocs.Banzhaf.Cmp(usersPowerNow.AmongBlocs.Banzhaf) > 0 {
 			candidate.Users = newPower
-			better = append(better, candidate)
+			rulesWithMorePower = append(rulesWithMorePower, candidate)
 		}
 	}
 
-	slices.SortStableFunc(better, func(a, b Alternative) int {
+	slices.SortStableFunc(rulesWithMorePower, func(a, b Alternative) int {
 		return cmp.Or(b.Users.AmongBlocs.Banzhaf.Cmp(a.Users.AmongBlocs.Banzhaf),
 			b.Users.Index.Banzhaf.Cmp(a.Users.Index.Banzhaf))
 	})
 
-	return better
+	return rulesWithMorePower
 }
 
 // commonRules returns the usual voting rules that can be suggested as alternatives for this electorate. It leaves
@@ -243,34 +246,35 @@ func commonRules(electors []*eventv1.Elector) []Alternative {
 	usersMajority := &eventv1.ConstituencyRule{Of: []string{User}, Threshold: majority, Base: ofVotesCast}
 	othersMajority := &eventv1.ConstituencyRule{Threshold: majority, Base: ofVotesCast}
 	for _, e := range electors {
-		hasVote := decision.Binding(e.Standing)
+		hasVote := decision.Binding(e.Standing) // Standing is the right to vote, advise or only listen
 		if hasVote && e.Constituency != User && !slices.Contains(othersMajority.Of, e.Constituency) {
 			othersMajority.Of = append(othersMajority.Of, e.Constituency)
 		}
 	}
 
-	byConstituency := func(requirements ...*eventv1.ConstituencyRule) *eventv1.Rule {
+	ruleRequiring := func(requirements ...*eventv1.ConstituencyRule) *eventv1.Rule {
 		return &eventv1.Rule{Method: eventv1.Method_METHOD_CONSTITUENCIES, Constituencies: requirements}
 	}
-	usersVeto := byConstituency(usersMajority) // needs a majority of service users and a majority of all voters
-	usersVeto.Threshold, usersVeto.Base = majority, ofVotesCast
+	usersVetoRule := ruleRequiring(usersMajority) // needs a majority of service users and a majority of all voters
+	usersVetoRule.Threshold, usersVetoRule.Base = majority, ofVotesCast
 
-	rules := []Alternative{
-		{Kind: "users_decide", Rule: byConstituency(usersMajority)},
-		{Kind: "users_veto", Rule: usersVeto},
+	suggestions := []Alternative{
+		{Kind: "users_decide", Rule: ruleRequiring(usersMajority)},
+		{Kind: "users_veto", Rule: usersVetoRule},
 		{Kind: "consent", Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}},
 		{Kind: "two_thirds", Rule: &eventv1.Rule{Method: byMajority, Threshold: twoThirds, Base: ofVotesCast}},
 		{Kind: "simple_majority", Rule: &eventv1.Rule{Method: byMajority, Threshold: majority, Base: ofVotesCast}},
 	}
 	if len(othersMajority.Of) > 0 {
-		rules = append(rules, Alternative{Kind: "double_majority", Rule: byConstituency(usersMajority, othersMajority)})
+		suggestions = append(suggestions,
+			Alternative{Kind: "double_majority", Rule: ruleRequiring(usersMajority, othersMajority)})
 	}
 
-	return rules
+	return suggestions
 }
 
 // withVotesForAdvisers returns a copy of electors in which advising service users have a binding vote. If the current
-// rule lets one person decide alone, all advisers get a vote, because every other rule would let them vote.
+// rule lets one person decide alone, all advisers get a vote, because they only advise as a result of that rule.
 func withVotesForAdvisers(rule *eventv1.Rule, electors []*eventv1.Elector) []*eventv1.Elector {
 	onePersonDecides := rule.GetMethod() == eventv1.Method_METHOD_SOLE
 	updated := slices.Clone(electors)

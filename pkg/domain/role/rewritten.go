@@ -10,32 +10,32 @@ import (
 // allowed for corrections.
 const RuleRewritten = "rule_rewritten"
 
-// roleRank orders the roles from worst to best for capByOriginalRule. Other (undetermined) ranks above None, so that a
-// late change of the voting rule cannot hide the bad result None from the statistics by turning it into Other.
+// roleRank orders the roles from worst to best. If a voting rule is changed late, the worse of the old and the new role
+// counts. Other (undetermined) ranks above None, so that such a change cannot remove a None from the statistics.
 var roleRank = map[Role]int{None: 0, Other: 1, Consultative: 2, Decisive: 3}
 
-// UnderOriginalRule returns this case under its original voting rule, if that rule was replaced after the time allowed
-// for corrections. Otherwise it returns nil.
+// UnderOriginalRule returns a copy of c in which the vote is recounted under its original voting rule. It returns nil
+// unless that rule was replaced after the time allowed for corrections.
 func (c *Case) UnderOriginalRule() *Case {
-	if c.isOriginalCaseCached {
-		return c.originalCase
+	if c.originalRuleChecked {
+		return c.underOriginalRule
 	}
 
-	c.isOriginalCaseCached = true
-	originalCharter, replacedLate := c.Decision.SettledCharter()
-	if !replacedLate {
+	c.originalRuleChecked = true
+	originalTerms, ruleWasReplacedLate := c.Decision.SettledCharter() // the terms of the vote before a late correction
+	if !ruleWasReplacedLate {
 		return nil
 	}
 
-	if recounted := c.Decision.RecountedUnder(originalCharter); recounted != nil {
-		original := c.withDecision(recounted)
-		// Compute voting power with the same cache and the same work limits as c.
-		original.Games, original.AllPower, original.Hurried = c.Games, c.AllPower, c.Hurried
-		original.isOriginalCaseCached = true // the copy has no earlier rule of its own
-		c.originalCase = original
+	if recounted := c.Decision.RecountedUnder(originalTerms); recounted != nil {
+		recountedCopy := c.withDecision(recounted)
+		// Copy the cache (Games) and the settings that limit the time for computing voting power.
+		recountedCopy.Games, recountedCopy.AllPower, recountedCopy.Hurried = c.Games, c.AllPower, c.Hurried
+		recountedCopy.originalRuleChecked = true // the copy has no earlier rule of its own
+		c.underOriginalRule = recountedCopy
 	}
 
-	return c.originalCase
+	return c.underOriginalRule
 }
 
 // withDecision returns a copy of c with a different state of the decision, and with empty caches.
@@ -46,32 +46,32 @@ func (c *Case) withDecision(d *decision.State) *Case {
 	}
 }
 
-// capByOriginalRule prevents a late change of the voting rule from raising a role. If the rule was replaced after the
-// time allowed for corrections, it also judges the party under the original rule. It then returns the lower judgement,
-// with the flag RuleRewritten.
-func (c *Case) capByOriginalRule(party Party, judgement Judgement) Judgement {
-	originalCase := c.UnderOriginalRule()
-	if originalCase == nil {
-		return judgement
+// capByOriginalRule prevents a late change of the voting rule from improving the role of a person or a group. If the
+// rule was replaced after the time allowed for corrections, it also derives their role under the original rule. It then
+// returns the result with the less influential role, and adds the flag RuleRewritten.
+func (c *Case) capByOriginalRule(party Party, currentResult Judgement) Judgement {
+	recountedVote := c.UnderOriginalRule()
+	if recountedVote == nil {
+		return currentResult
 	}
 
-	original := originalCase.judgeAsRecorded(party)
-	if roleRank[original.Role] < roleRank[judgement.Role] {
-		evidence := slices.Concat(original.Evidence, judgement.Evidence)
-		original.Evidence = slices.Compact(slices.Sorted(slices.Values(evidence)))
-		judgement = original
+	originalResult := recountedVote.deriveRoleUnderCurrentRule(party)
+	if roleRank[originalResult.Role] < roleRank[currentResult.Role] {
+		evidence := slices.Concat(originalResult.Evidence, currentResult.Evidence)
+		originalResult.Evidence = slices.Compact(slices.Sorted(slices.Values(evidence)))
+		currentResult = originalResult
 	}
 
-	judgement.Flags = append(slices.Clone(judgement.Flags), RuleRewritten)
-	return judgement
+	currentResult.Flags = append(slices.Clone(currentResult.Flags), RuleRewritten)
+	return currentResult
 }
 
-// Calculations returns, for each threshold of the rule, how many votes the party had and how many were needed. It is
-// empty if the rule does not depend on a number of votes, or if the party had votes and used none of them.
+// Calculations compares the votes of a person or a group with each threshold of the voting rule: votes held and votes
+// needed. It is empty if the rule does not depend on a number of votes, or if members could vote but none did.
 func (c *Case) Calculations(p Party) []decision.Calculation {
-	f := c.facts(p)
-	if len(f.actualVoters) == 0 && len(f.voters) > 0 {
+	participation := c.factsAbout(p)
+	if len(participation.actualVoters) == 0 && len(participation.eligibleVoters) > 0 {
 		return nil
 	}
-	return f.poll.Calculations(f.actualVoters)
+	return participation.poll.Calculations(participation.actualVoters)
 }

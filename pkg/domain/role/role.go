@@ -46,15 +46,16 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Version identifies the current role rules. Any change of a rule requires a new version.
+// Version identifies the current edition of Rules, the table that derives each person's role in a decision. Any change
+// to that table requires a new version.
 const Version = "roles/2"
 
-// FirstVersion identifies the earlier role rules. They differ only in ignoring whether a voting rule was replaced after
-// the vote (see RuleRewritten).
+// FirstVersion identifies the first edition of Rules, the table that derives each person's role in a decision. That
+// edition did not check whether the voting rule was replaced after the vote (see RuleRewritten).
 const FirstVersion = "roles/1"
 
-// Version returns the oldest version of the role rules that gives the current roles for this decision. That is
-// FirstVersion, unless the voting rule was replaced after the time allowed for corrections.
+// Version returns which edition of Rules is needed to reproduce the roles in this decision. The editions differ only if
+// the voting rule was replaced after the time allowed for corrections. Otherwise the first edition is enough.
 func (c *Case) Version() string {
 	if c.UnderOriginalRule() != nil {
 		return Version
@@ -69,11 +70,11 @@ type Role string
 const (
 	None         Role = "none"         // took no part in the decision
 	Consultative Role = "consultative" // was heard, but did not share in deciding
-	Decisive     Role = "decisive"     // shared in deciding
-	Other        Role = "other"        // the role cannot be determined
+	Decisive     Role = "decisive"     // had a real say in the result, for example a binding vote
+	Other        Role = "other"        // undetermined: none of the other three roles can be assigned
 )
 
-// Reason is a stable code for the reason of a role.
+// Reason is a stable code that explains why a person or a group had their role in a decision, such as "advice_given".
 type Reason string
 
 // The reasons for the role of a party (the person or group that is being judged). The four blocks belong to the roles
@@ -83,13 +84,14 @@ const (
 	MinutesDisputed Reason = "minutes_disputed"
 	// DrawnByLot means that a random draw broke a tie, so that no person decided.
 	DrawnByLot Reason = "drawn_by_lot"
-	// CapacityUndeclared means that the party's members are unknown, because people did not declare which stakeholder
-	// group they represent (their capacity).
+	// CapacityUndeclared means that a group's members are unknown, because people did not say which group they
+	// represent.
 	CapacityUndeclared Reason = "capacity_undeclared"
 	// Unattributable means that no service user attended, and all voters were organisations that may also represent
 	// other people. The votes therefore cannot be attributed to service users.
 	Unattributable Reason = "unattributable"
-	// Erased means that the data of all the party's members were erased.
+	// Erased means that the role is unknown, because the personal data of the person or of all group members was
+	// erased.
 	Erased Reason = "erased"
 	// NoRule means that no voting rule was recorded before voting opened.
 	NoRule Reason = "no_rule"
@@ -101,20 +103,23 @@ const (
 
 	// AdviceAdopted means that the party could only advise, and the final decision followed its advice.
 	AdviceAdopted Reason = "advice_adopted"
-	// AdviceGiven means that the party could only advise, and did so.
+	// AdviceGiven means that the person or group could only advise, and did so.
 	AdviceGiven Reason = "advice_given"
 	// VoiceOnly means that the party spoke in the discussion, but did not vote.
 	VoiceOnly Reason = "voice_only"
 	// UnverifiedConsensus means that consensus was claimed, but no assent or call for objections was recorded.
 	UnverifiedConsensus Reason = "unverified_consensus"
-	// ProxyOutOfConstituency means that outsiders cast all votes of the party, as proxies without instructions.
+	// ProxyOutOfConstituency means that the person or group voted only through proxies who belonged to a different
+	// stakeholder group and had no instructions.
 	ProxyOutOfConstituency Reason = "proxy_out_of_constituency"
-	// TokenVote means that the party voted, but could never change the outcome under the voting rule.
+	// TokenVote means a merely symbolic vote: under the voting rule, the person or group could never change the
+	// outcome.
 	TokenVote Reason = "token_vote"
 	// NeedsRatification means that the vote was not final: an outside authority could still reject the result on its
 	// merits.
 	NeedsRatification Reason = "needs_ratification"
-	// ObjectionDismissed means that the party's objection was set aside by a person who was not entitled to do so.
+	// ObjectionDismissed means that the person or group objected, and someone set the objection aside without
+	// authority.
 	ObjectionDismissed Reason = "objection_dismissed"
 	// Overridden means that an outside authority later reversed or replaced the decision.
 	Overridden Reason = "overridden"
@@ -125,162 +130,167 @@ const (
 	InformedOnly Reason = "informed_only"
 	// Silent means that the party was present, had no vote and made no recorded contribution.
 	Silent Reason = "silent"
-	// NotInvited means that the party had no vote, and was neither present nor informed.
+	// NotInvited means that the person or group had no vote, and was neither present nor informed.
 	NotInvited Reason = "not_invited"
 	// Absent means that the party was entitled to vote, but took no part.
 	Absent Reason = "absent"
 
-	// DelegatedPower means that the power to decide was delegated to the party.
+	// DelegatedPower means that the power to decide was delegated to the person or group.
 	DelegatedPower Reason = "delegated_power"
 	// ByConsent means that the decision needed the party's consent.
 	ByConsent Reason = "consent"
 	// ByVeto means that the party had a veto.
 	ByVeto Reason = "veto"
-	// Precommitted means that the authority had promised beforehand to follow the vote.
+	// Precommitted means that whoever has the final say, such as the management, had promised to follow the vote.
 	Precommitted Reason = "precommitted"
-	// ThroughDelegate means that the party voted through a proxy who had instructions or was of the same group.
+	// ThroughDelegate means that the person or group voted through a proxy who truly represented them: the proxy had
+	// instructions, or belonged to the same stakeholder group.
 	ThroughDelegate Reason = "through_delegate"
 	// BindingVote means that the party took part in a binding vote.
 	BindingVote Reason = "binding_vote"
 )
 
-// Rule is one row of the table of role rules in the package comment.
+// Rule is a condition that determines someone's role in a decision, such as "they could only advise".
 type Rule struct {
-	// ID is the rule's number, such as 8 for R8. Several rows can share a number. The special cases that are checked
-	// before R1 have 0.
+	// ID is the rule's number in the package comment, where 8 is written R8. Several rules can share a number. The
+	// special cases that are checked first have 0.
 	ID int
-	// Says is a one-line description of the rule's condition, such as "the outcome was drawn by lot".
+	// Says is the description of the rule's condition, in one line, such as "the outcome was drawn by lot".
 	Says string
-	// Gives lists the rule's possible results (a reason and its role), in the order in which the rule tries them.
+	// Gives is the list of results that the rule can produce, in the order in which the rule tries them.
 	Gives []Given
-	// match returns the reason for the party's role if the rule applies, and "" otherwise.
-	match func(f *partyFacts) Reason
+	// match tests the rule for a person or a group. It returns the reason for their role, or "" if it does not apply.
+	match func(f *roleFacts) Reason
 }
 
-// Given is one result that a role rule can give: a reason, and the role that goes with it.
+// Given is a possible result of a Rule: a role in a decision, and the reason for that role.
 type Given struct {
-	Role   Role
-	Reason Reason
+	Role   Role   // the role that a Rule assigns, such as Consultative
+	Reason Reason // why the Rule assigns that role, such as AdviceGiven
 }
 
-// Rules are the role rules, in the order in which they are tried.
+// Rules is the table that determines the role of a person or a group in a decision. The first matching entry applies.
 var Rules = []Rule{
 	// In the descriptions, S is the person or group being judged, B its members with a binding vote, and X the members
 	// of B who took part.
-	{0, "the minutes are contested and not settled", gives(Other, MinutesDisputed), func(f *partyFacts) Reason {
-		return reasonIf(f.decision.Disputed, MinutesDisputed, f.citing(f.decision.DisputedSeq))
+	{0, "the minutes are contested and not settled", asRole(Other, MinutesDisputed), func(f *roleFacts) Reason {
+		return reasonIf(f.decision.Disputed, MinutesDisputed, f.withEvidence(f.decision.DisputedSeq))
 	}},
-	{0, "the outcome was drawn by lot", gives(Other, DrawnByLot), func(f *partyFacts) Reason {
-		return reasonIf(f.roleCase.DrawnByLot || f.decision.Lot.Seq > 0, DrawnByLot, f.citing(f.decision.Lot.Seq))
+	{0, "the outcome was drawn by lot", asRole(Other, DrawnByLot), func(f *roleFacts) Reason {
+		return reasonIf(f.input.DrawnByLot || f.decision.Lot.Seq > 0, DrawnByLot, f.withEvidence(f.decision.Lot.Seq))
 	}},
-	{0, "nobody is known to be of S, somebody said nothing", gives(Other, CapacityUndeclared),
-		func(f *partyFacts) Reason {
-			isEmptyGroup := f.party.Group && len(f.party.Members) == 0
-			mayHaveUnknownMembers := isEmptyGroup && f.roleCase.hasUndeclaredPerson()
-			return reasonIf(f.party.Undeclared || mayHaveUnknownMembers, CapacityUndeclared)
+	{0, "nobody is known to be of S, somebody said nothing", asRole(Other, CapacityUndeclared),
+		func(f *roleFacts) Reason {
+			hasNoKnownMembers := f.personOrGroup.Group && len(f.personOrGroup.Members) == 0
+			mayHaveUnknownMembers := hasNoKnownMembers && f.input.hasUndeclaredPerson()
+			return reasonIf(f.personOrGroup.Undeclared || mayHaveUnknownMembers, CapacityUndeclared)
 		}},
-	{0, "only mixed organisations voted, S was not there", gives(Other, Unattributable), func(f *partyFacts) Reason {
-		return reasonIf(f.party.Users && len(f.party.Members) == 0 && f.onlyOrganisationsVoted(), Unattributable)
+	{0, "only mixed organisations voted, S was not there", asRole(Other, Unattributable), func(f *roleFacts) Reason {
+		return reasonIf(
+			f.personOrGroup.Users && len(f.personOrGroup.Members) == 0 && f.onlyOrganisationsVoted(), Unattributable,
+		)
 	}},
-	{1, "S is erased and no snapshot was kept", gives(Other, Erased), func(f *partyFacts) Reason {
+	{1, "S is erased and no snapshot was kept", asRole(Other, Erased), func(f *roleFacts) Reason {
 		return reasonIf(f.allErased(), Erased)
 	}},
-	{2, "no rule was recorded before voting opened", gives(Other, NoRule), func(f *partyFacts) Reason {
+	{2, "no rule was recorded before voting opened", asRole(Other, NoRule), func(f *roleFacts) Reason {
 		return reasonIf(f.decision.Charter.GetRule() == nil, NoRule)
 	}},
-	{3, "no quorum, tie deferred, item withdrawn or deferred", gives(Other, NoDecision), func(f *partyFacts) Reason {
+	{3, "no quorum, tie deferred, item withdrawn or deferred", asRole(Other, NoDecision), func(f *roleFacts) Reason {
 		return reasonIf(
-			f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION, NoDecision, f.citingActs(eventv1.ActKind_ACT_KIND_DEFERRED),
+			f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION, NoDecision,
+			f.withActsAsEvidence(eventv1.ActKind_ACT_KIND_DEFERRED),
 		)
 	}},
 	{4, "B is empty: what S was asked, gave, said, was told", slices.Concat(
-		gives(Consultative, AdviceAdopted, AdviceGiven, VoiceOnly), gives(Other, ParticipationUnknown),
-		gives(None, InformedOnly, Silent, NotInvited),
-	), (*partyFacts).reasonWithoutVote},
-	{5, "only totals are known, X may be empty or not", gives(Other, ParticipationUnknown), func(f *partyFacts) Reason {
+		asRole(Consultative, AdviceAdopted, AdviceGiven, VoiceOnly), asRole(Other, ParticipationUnknown),
+		asRole(None, InformedOnly, Silent, NotInvited),
+	), (*roleFacts).reasonWithoutVote},
+	{5, "only totals are known, X may be empty or not", asRole(Other, ParticipationUnknown), func(f *roleFacts) Reason {
 		return reasonIf(
-			len(f.actualVoters) == 0 && f.participationUnknown, ParticipationUnknown, f.citing(f.decision.SecretSeq),
+			len(f.actualVoters) == 0 && f.participationUnknown, ParticipationUnknown,
+			f.withEvidence(f.decision.SecretSeq),
 		)
 	}},
-	{5, "X is empty: entitled, took no part", slices.Concat(gives(Consultative, VoiceOnly), gives(None, Absent)),
-		func(f *partyFacts) Reason {
+	{5, "X is empty: entitled, took no part", slices.Concat(asRole(Consultative, VoiceOnly), asRole(None, Absent)),
+		func(f *roleFacts) Reason {
 			if len(f.actualVoters) > 0 {
 				return ""
 			}
 			f.addFlag("entitled_absent")
 			return cmp.Or(reasonIf(f.contributed(), VoiceOnly), Absent)
 		}},
-	{6, "consensus claimed, no assent or call recorded", gives(Consultative, UnverifiedConsensus),
-		func(f *partyFacts) Reason {
+	{6, "consensus claimed, no assent or call recorded", asRole(Consultative, UnverifiedConsensus),
+		func(f *roleFacts) Reason {
 			return reasonIf(
-				f.isUnverifiedConsensus(), UnverifiedConsensus, f.citing(f.decision.ClaimedSeq),
+				f.isUnverifiedConsensus(), UnverifiedConsensus, f.withEvidence(f.decision.ClaimedSeq),
 				f.withFlag("consensus_unverified"),
 			)
 		}},
-	{7, "every vote of X was an uninstructed proxy outside", gives(Consultative, ProxyOutOfConstituency),
-		func(f *partyFacts) Reason {
-			return reasonIf(f.allActualVoters(f.hasOutsideProxy), ProxyOutOfConstituency)
+	{7, "every vote of X was an uninstructed proxy outside", asRole(Consultative, ProxyOutOfConstituency),
+		func(f *roleFacts) Reason {
+			return reasonIf(f.everyActualVoter(f.hasOutsideProxy), ProxyOutOfConstituency)
 		}},
-	{8, "under this rule X can never change the outcome", gives(Consultative, TokenVote), func(f *partyFacts) Reason {
+	{8, "under this rule X can never change the outcome", asRole(Consultative, TokenVote), func(f *roleFacts) Reason {
 		return reasonIf(f.isPowerless(), TokenVote, f.withFlag("zero_power"))
 	}},
-	{9, "an authority outside decides on the merits", gives(Consultative, NeedsRatification), func(f *partyFacts) Reason {
-		return reasonIf(
-			f.decision.Charter.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT, NeedsRatification,
-			f.citingActs(eventv1.ActKind_ACT_KIND_FINAL_ACT),
-		)
-	}},
-	{10, "S's objection was set aside by nobody empowered", gives(Consultative, ObjectionDismissed),
-		func(f *partyFacts) Reason {
-			return reasonIf(f.citeMatchingActs(f.dismissesObjection), ObjectionDismissed)
+	{9, "an authority outside decides on the merits", asRole(Consultative, NeedsRatification),
+		func(f *roleFacts) Reason {
+			return reasonIf(
+				f.decision.Charter.GetRatification() == eventv1.Ratification_RATIFICATION_MERIT, NeedsRatification,
+				f.withActsAsEvidence(eventv1.ActKind_ACT_KIND_FINAL_ACT),
+			)
 		}},
-	{11, "reversed or replaced by an authority outside", gives(Consultative, Overridden), func(f *partyFacts) Reason {
-		f.citeMatchingActs(f.flagSuperseded)
-		return reasonIf(f.citeMatchingActs(f.overrides), Overridden, f.withFlag("overridden"))
+	{10, "S's objection was set aside by nobody empowered", asRole(Consultative, ObjectionDismissed),
+		func(f *roleFacts) Reason {
+			return reasonIf(f.addActsAsEvidence(f.dismissesObjection), ObjectionDismissed)
+		}},
+	{11, "reversed or replaced by an authority outside", asRole(Consultative, Overridden), func(f *roleFacts) Reason {
+		f.addActsAsEvidence(f.flagSuperseded)
+		return reasonIf(f.addActsAsEvidence(f.overrides), Overridden, f.withFlag("overridden"))
 	}},
-	{12, "implementation formally refused", gives(Consultative, ImplementationRefused), func(f *partyFacts) Reason {
-		wasRefused := f.citeMatchingActs(f.refusesImplementation)
-		return reasonIf(wasRefused, ImplementationRefused, f.withFlag("implementation_refused"))
+	{12, "implementation formally refused", asRole(Consultative, ImplementationRefused), func(f *roleFacts) Reason {
+		foundRefusal := f.addActsAsEvidence(f.refusesImplementation)
+		return reasonIf(foundRefusal, ImplementationRefused, f.withFlag("implementation_refused"))
 	}},
-	{13, "else", gives(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
-		(*partyFacts).decisiveReason},
+	{13, "else", asRole(Decisive, DelegatedPower, ByConsent, ByVeto, Precommitted, ThroughDelegate, BindingVote),
+		(*roleFacts).decisiveReason},
 }
 
-// firstPostVoteRule is the ID of the first role rule that depends on events after the vote, such as a reversal.
-// Judgement.RoleAtDecision ignores this rule and the following ones.
+// firstPostVoteRule is the ID of the first entry of Rules that depends on events after the vote, such as a reversal.
+// Judgement.RoleAtDecision ignores this entry and the following entries.
 const firstPostVoteRule = 11
 
-// gives pairs each of the reasons with the role, to build the list of a role rule's possible results (Rule.Gives).
-func gives(role Role, reasons ...Reason) []Given {
-	results := make([]Given, len(reasons))
+// asRole returns one pair of role and reason for each of the reasons. All pairs have the same role.
+func asRole(role Role, reasons ...Reason) []Given {
+	roleReasonPairs := make([]Given, len(reasons))
 	for i, reason := range reasons {
-		results[i] = Given{role, reason}
+		roleReasonPairs[i] = Given{role, reason}
 	}
-	return results
+	return roleReasonPairs
 }
 
-// ruleEffect records a flag or evidence when a rule applies.
-type ruleEffect func()
+// onRuleMatch is a callback that runs when an entry of Rules matches. It records a remark or an event log position.
+type onRuleMatch func()
 
-// reasonIf returns "" if a role rule does not apply. Otherwise it runs the effects, which record flags and evidence,
-// and returns reason.
-func reasonIf(applies bool, reason Reason, effects ...ruleEffect) Reason {
+// reasonIf runs the callbacks and returns reason if applies is true. Otherwise it returns "".
+func reasonIf(applies bool, reason Reason, callbacks ...onRuleMatch) Reason {
 	if !applies {
 		return ""
 	}
-	for _, effect := range effects {
-		effect()
+	for _, callback := range callbacks {
+		callback()
 	}
 	return reason
 }
 
-// roleFor returns the role that goes with a reason. It panics if the reason is not among the rule's possible results
-// (Gives).
+// roleFor returns the role that r assigns when it matches for this reason. It panics if r.Gives, the list of the rule's
+// possible results, lacks the reason.
 func (r *Rule) roleFor(reason Reason) Role {
 	for _, result := range r.Gives {
 		if result.Reason == reason {
 			return result.Role
 		}
 	}
-	panic("role: cannot find the role for reason " + string(reason) + ": the rule does not list it in Rule.Gives")
+	panic("role: a rule returned the reason " + string(reason) + ", but the table Rules defines no role for it")
 }

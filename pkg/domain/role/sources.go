@@ -13,58 +13,58 @@ type answerStatus int
 
 const (
 	answeredNo answerStatus = iota
-	// answeredUnknown means that the party was asked, and the totals do not show whether it answered.
-	answeredUnknown
+	// mayHaveAnswered means that a group was asked, and the anonymous totals do not show whether a member answered.
+	mayHaveAnswered
 	answeredYes
 )
 
-// answeredSources returns whether the party answered at least one questionnaire or focus group that was closed before
-// voting opened.
-func (f *partyFacts) answeredSources() answerStatus {
-	strongest := answeredNo
-	for _, source := range f.decision.Sources {
-		strongest = max(strongest, f.answeredSource(source))
+// answeredAnySurvey returns yes, no or maybe: did the person or group answer any questionnaire or focus group that was
+// closed before voting opened?
+func (f *roleFacts) answeredAnySurvey() answerStatus {
+	bestStatus := answeredNo // the statuses are ordered: no < maybe < yes
+	for _, survey := range f.decision.Sources {
+		bestStatus = max(bestStatus, f.answeredSurvey(survey))
 	}
-	return strongest
+	return bestStatus
 }
 
-// answeredSource returns whether the party answered source, which is a questionnaire or a focus group. For anonymous
-// respondents, it infers a group's status from the numbers of people who were asked and who answered.
-func (f *partyFacts) answeredSource(source *eventv1.ConsultedSource) answerStatus {
-	isRespondent := func(id string) bool { return slices.Contains(source.Respondents, id) }
-	if slices.ContainsFunc(f.party.Members, isRespondent) {
+// answeredSurvey returns yes, no or maybe: did the person or group answer this questionnaire or focus group? For
+// anonymous respondents, it infers a group's status from the numbers of people who were asked and who answered.
+func (f *roleFacts) answeredSurvey(survey *eventv1.ConsultedSource) answerStatus {
+	isRespondent := func(id string) bool { return slices.Contains(survey.Respondents, id) }
+	if slices.ContainsFunc(f.personOrGroup.Members, isRespondent) {
 		return answeredYes
 	}
-	if !f.party.Group || f.party.Undeclared { // the anonymous numbers only describe declared groups
+	if !f.personOrGroup.Group || f.personOrGroup.Undeclared { // totals exist only for named stakeholder groups
 		return answeredNo
 	}
 
-	askedInParty := f.countInParty(source.Asked)
+	membersAsked := f.countGroupMembers(survey.Asked)
 	var askedTotal uint32
-	for _, c := range source.Asked {
+	for _, c := range survey.Asked {
 		askedTotal += c.People
 	}
 
 	switch {
-	case f.certainlyAnswered(source):
+	case f.certainlyAnswered(survey):
 		return answeredYes
-	// No member was asked, nobody answered, or every respondent is known to be outside the party.
-	case askedInParty == 0, source.Answered == 0, decision.IsComplete(source):
+	// No member was asked, nobody answered, or every respondent is known to be outside the group.
+	case membersAsked == 0, survey.Answered == 0, decision.IsComplete(survey):
 		return answeredNo
-	case source.Answered > askedTotal-askedInParty: // more answers than people outside the party
+	case survey.Answered > askedTotal-membersAsked: // more answers than people outside the group
 		return answeredYes
 	}
 
-	return answeredUnknown
+	return mayHaveAnswered
 }
 
-// countInParty returns how many of the counted people belong to the party, given head counts by constituency. The party
-// StrictUsers (service users) excludes department employees, so they are subtracted.
-func (f *partyFacts) countInParty(counts []*eventv1.ConstituencyCount) (people uint32) {
+// countGroupMembers adds up the head counts of the constituencies (stakeholder groups) that belong to the group in f.
+// The group with the id StrictUsers consists of service users who are not employees, so employees are subtracted.
+func (f *roleFacts) countGroupMembers(counts []*eventv1.ConstituencyCount) (people uint32) {
 	for _, c := range counts {
-		if f.party.represents(c.Constituency) {
+		if f.personOrGroup.represents(c.Constituency) {
 			people += c.People
-			if f.party.Who == StrictUsers {
+			if f.personOrGroup.Who == StrictUsers {
 				people -= min(c.Employed, people)
 			}
 		}
@@ -73,26 +73,26 @@ func (f *partyFacts) countInParty(counts []*eventv1.ConstituencyCount) (people u
 	return people
 }
 
-// certainlyAnswered reports whether the numbers of respondents per constituency prove that a member of the party
-// answered a questionnaire or focus group.
-func (f *partyFacts) certainlyAnswered(source *eventv1.ConsultedSource) bool {
-	return slices.ContainsFunc(source.AnsweredBy, func(respondents *eventv1.ConstituencyCount) bool {
-		if !f.party.represents(respondents.Constituency) {
+// certainlyAnswered reports whether the numbers of respondents per stakeholder group prove that a member of the group
+// in f answered a questionnaire or focus group.
+func (f *roleFacts) certainlyAnswered(survey *eventv1.ConsultedSource) bool {
+	return slices.ContainsFunc(survey.AnsweredBy, func(respondents *eventv1.ConstituencyCount) bool {
+		if !f.personOrGroup.represents(respondents.Constituency) {
 			return false
 		}
-		if f.party.Who != StrictUsers {
+		if f.personOrGroup.Who != StrictUsers {
 			return respondents.People > 0
 		}
 
-		// The party StrictUsers excludes department employees, so there must be more respondents than employees.
-		employees := respondents.Employed
-		if !decision.IsComplete(source) { // employment is not fully known: assume that all employees asked answered
-			for _, asked := range source.Asked {
+		// This group has only service users who are not employees, so at least one respondent must be a non-employee.
+		employeeCount := respondents.Employed
+		if !decision.IsComplete(survey) { // some respondents' status is unknown, so count every invited employee
+			for _, asked := range survey.Asked {
 				if asked.Constituency == respondents.Constituency {
-					employees = asked.Employed
+					employeeCount = asked.Employed
 				}
 			}
 		}
-		return respondents.People > employees
+		return respondents.People > employeeCount
 	})
 }

@@ -12,116 +12,118 @@ import (
 // This file computes the figures that accompany a role and show how strong it was, such as voting power and speaking
 // time. They never change the role itself (docs/rules/figures.md).
 
-// AnsweredWithin is the time within which advice must be answered. A later answer does not count in
-// Strength.AdviceAnswered.
+// AnsweredWithin is the deadline for replying to a participant's advice. The statistic Strength.AdviceAnswered counts
+// only replies that come within this time.
 const AnsweredWithin = 30 * 24 * time.Hour
 
-// Strength has the figures that show how much influence one party had in one decision.
+// Strength holds measures of the influence that a person or a group had in one decision, such as speaking time.
 type Strength struct {
 	// Margin is the smallest number of the party's ballots that would have had to be different to change the outcome.
 	// It is 0 if the party could not have changed the outcome, if the ballots are secret, or if the outcome does not
 	// follow from the ballots.
 	Margin int
-	// Ballots is the number of ballots that the party cast, open or secret.
+	// Ballots is the number of ballots that the person or group cast, including secret ballots.
 	Ballots int
-	// Prevent and Initiate are Coleman's powers to prevent and to initiate action (Coleman 1971), in [0,1]; nil if
-	// power is undefined.
+	// Prevent is the power to block a proposal, and Initiate is the power to pass a proposal (Coleman 1971). Both are
+	// in [0,1], or nil if voting power is undefined.
 	Prevent, Initiate *big.Rat
-	// Seconds is the party's speaking time on the agenda item before the vote closed. SecondsAll is the speaking time
-	// of all participants. Both are 0 if no time was measured.
+	// Seconds is how long the person or group spoke on the agenda item before the vote closed. SecondsAll is how long
+	// all participants together spoke. Both are 0 if no time was measured.
 	Seconds, SecondsAll int
-	// Voice is the party's share of speaking time divided by its share of the people present. For example, it is 2 if a
-	// quarter of the people spoke for half of the time. It is 0 if the party was silent or no time was measured.
+	// Voice is a speaking ratio: the share of speaking time divided by the share of the people present. For example, it
+	// is 2 if a quarter of the people spoke for half of the time. It is 0 for silence or if no time was measured.
 	Voice float64
-	// AdviceGiven counts the party's advice and proposals on the item up to the close. AdviceAnswered counts those
-	// that another person answered within AnsweredWithin.
+	// AdviceGiven counts the pieces of advice and proposals that the person or group made before voting closed.
+	// AdviceAnswered counts how many of them someone else answered in time (see AnsweredWithin).
 	AdviceGiven, AdviceAnswered int
-	// Success is "yes" if the party's ballot (for a group, its weighted majority) agrees with the outcome, and "no" if
-	// not. It is "" if the ballot or the outcome is missing or secret. Success can be mere luck, so it is not a measure
-	// of power (Barry 1980).
+	// Success says whether the person or group got the outcome they voted for: "yes" or "no". A group's weighted
+	// majority counts. It is "" if the ballot or the outcome is missing or secret. Success can be mere luck, so it is
+	// not a measure of power (Barry 1980).
 	Success string
 }
 
-// Strength returns the figures that show how much influence a party had in the decision, such as its ballots, speaking
-// time and voting power.
+// Strength measures how much influence a person or a group had in the decision: their ballots, their speaking time
+// (Seconds, Voice), their advice, whether they got the outcome they voted for (Success), and their voting power.
 func (c *Case) Strength(party Party) Strength {
-	f := c.facts(party)
-	var s Strength
-	for _, i := range f.actualVoters {
-		id := f.voterID(i)
-		votedOpenly := c.choice(i) != eventv1.Choice_CHOICE_UNSPECIFIED || f.decision.Ballots[id].Selection != nil
+	facts := c.factsAbout(party)
+	var strength Strength
+	for _, i := range facts.actualVoters {
+		id := facts.voterID(i)
+		votedOpenly := c.choice(i) != eventv1.Choice_CHOICE_UNSPECIFIED || facts.decision.Ballots[id].Selection != nil
 		if votedOpenly || c.tookPartInSecret(id) {
-			s.Ballots++
+			strength.Ballots++
 		}
 	}
 
-	s.Seconds, s.SecondsAll, s.Voice = f.speakingTime()
-	s.AdviceGiven, s.AdviceAnswered = f.countAdvice()
-	s.Margin, s.Success = f.margin(), f.success()
+	strength.Seconds, strength.SecondsAll, strength.Voice = facts.speakingTime()
+	strength.AdviceGiven, strength.AdviceAnswered = facts.countAdvice()
+	strength.Margin, strength.Success = facts.margin(), facts.success()
 
-	hasYesNoRule := f.decision.Charter.GetRule() != nil && !c.isMultiOption()
-	if voters := f.powerVoters(); len(voters) > 0 && hasYesNoRule {
+	hasYesNoRule := facts.decision.Charter.GetRule() != nil && !c.isMultiOption()
+	if voters := facts.actualOrEligibleVoters(); len(voters) > 0 && hasYesNoRule {
 		if index, err := c.jointPower(voters); err == nil {
-			s.Prevent, s.Initiate = index.Prevent(), index.Initiate() // the power to block, and to pass, a proposal
+			strength.Prevent, strength.Initiate = index.Prevent(), index.Initiate() // power to block, and to pass
 		}
 	}
 
-	return s
+	return strength
 }
 
-// Success returns Strength.Success of a party without computing the other figures.
-func (c *Case) Success(party Party) string { return c.facts(party).success() }
+// Success returns "yes" if a person or a group got the outcome they voted for, "no" if not, and "" if that is unknown.
+func (c *Case) Success(party Party) string { return c.factsAbout(party).success() }
 
-// Margin returns Strength.Margin of a party without computing the other figures.
-func (c *Case) Margin(party Party) int { return c.facts(party).margin() }
+// Margin returns how many ballots a person or a group would have had to change to get another outcome, or 0 if none
+// would do. See Strength.Margin.
+func (c *Case) Margin(party Party) int { return c.factsAbout(party).margin() }
 
-// margin returns the fewest of the party's ballots that would have had to differ to change the outcome. It returns 0 if
-// the party could not change the outcome.
-func (f *partyFacts) margin() int {
-	if f.roleCase.isMultiOption() || f.decision.Secret != nil {
+// margin returns the smallest number of ballots that the person or group must change to get another outcome. It returns
+// 0 if they cannot change the outcome, or if the outcome does not come from individually recorded yes/no ballots.
+func (f *roleFacts) margin() int {
+	if f.input.isMultiOption() || f.decision.Secret != nil {
 		return 0 // there are no open yes/no ballots
 	}
-	if recount := f.poll.Outcome(f.roleCase.choice); recount.Outcome != f.outcome {
+	if recount := f.poll.Outcome(f.input.choice); recount.Outcome != f.outcome {
 		return 0 // the recorded outcome does not follow from the ballots
 	}
-	return f.poll.Margin(f.roleCase.choice, f.actualVoters)
+	return f.poll.Margin(f.input.choice, f.actualVoters)
 }
 
-// powerVoters returns the voters whose joint power is reported for the party. These are the members who actually voted.
-// If no member voted, they are all members with a vote.
-func (f *partyFacts) powerVoters() []int {
+// actualOrEligibleVoters returns the members who voted. If no member voted, it returns all members who were eligible to
+// vote. The voting power of a group is computed for these members.
+func (f *roleFacts) actualOrEligibleVoters() []int {
 	if len(f.actualVoters) > 0 {
 		return f.actualVoters
 	}
-	return f.voters
+	return f.eligibleVoters
 }
 
-// success returns "yes" if the weighted majority of the party's ballots agrees with the outcome, and "no" if it does
-// not. It returns "" if the party has no such majority or nothing was decided.
-func (f *partyFacts) success() string {
-	if f.roleCase.isMultiOption() {
+// success returns the value of Strength.Success: "yes" if the person or group got the outcome that most of their voting
+// weight favoured, and "no" if not. It returns "" if their weight is evenly split or nothing was decided.
+func (f *roleFacts) success() string {
+	if f.input.isMultiOption() {
 		return f.successAmongOptions()
 	}
 
-	yes, no := f.weightsBeforeDismissals()
+	yesWeight, noWeight := f.weightsWithDismissedObjections()
 	switch {
-	case yes == no, f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
+	case yesWeight == noWeight, f.outcome == eventv1.Outcome_OUTCOME_NO_DECISION:
 		return ""
-	case (yes > no) == (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED):
+	case (yesWeight > noWeight) == (f.outcome == eventv1.Outcome_OUTCOME_ADOPTED):
 		return "yes"
 	default:
 		return "no"
 	}
 }
 
-// weightsBeforeDismissals returns the weight of the party's ballots for and against the proposal. Unlike ballotWeights,
-// it counts a dismissed objection as "against". Otherwise, dismissing an objection would hide that the objector lost.
-func (f *partyFacts) weightsBeforeDismissals() (yes, no uint64) {
+// weightsWithDismissedObjections returns the weight that the person or group cast for and against the proposal. Unlike
+// ballotWeights, it counts a dismissed objection as "against". Otherwise, a dismissal would hide that the objector
+// lost.
+func (f *roleFacts) weightsWithDismissedObjections() (yes, no uint64) {
 	yes, no = f.ballotWeights()
 	for _, i := range f.actualVoters {
 		id := f.voterID(i)
 		objected := f.decision.Ballots[id].Choice == eventv1.Choice_CHOICE_AGAINST
-		// Choice turns every settled objection into an abstention. A withdrawn or integrated objection stays one.
+		// State.Choice reports an abstention if the objection was dismissed, withdrawn or worked into the proposal.
 		countedAsAbstention := f.decision.Choice(id) == eventv1.Choice_CHOICE_ABSTAIN
 		if objected && countedAsAbstention && f.objectionDismissed(id) {
 			no += f.poll.Voters[i].Weight
@@ -133,7 +135,7 @@ func (f *partyFacts) weightsBeforeDismissals() (yes, no uint64) {
 
 // objectionDismissed reports whether the participant's objection was dismissed, and was not later withdrawn or
 // integrated into the proposal. If the objector voted again, earlier acts are superseded and do not count.
-func (f *partyFacts) objectionDismissed(objector string) bool {
+func (f *roleFacts) objectionDismissed(objector string) bool {
 	dismissed := false
 	for _, a := range f.decision.Acts {
 		if a.Objector != objector || f.decision.Superseded(a) {
@@ -152,22 +154,22 @@ func (f *partyFacts) objectionDismissed(objector string) bool {
 
 // speakingTime returns the party's speaking time and the total speaking time, in seconds. ratio is the party's share of
 // the time divided by its share of the people present.
-func (f *partyFacts) speakingTime() (seconds, totalSeconds int, ratio float64) {
-	for _, contribution := range f.roleCase.Contributions {
+func (f *roleFacts) speakingTime() (seconds, totalSeconds int, ratio float64) {
+	for _, contribution := range f.input.Contributions {
 		totalSeconds += int(contribution.Seconds)
-		if slices.Contains(f.party.Members, contribution.By) {
+		if slices.Contains(f.personOrGroup.Members, contribution.By) {
 			seconds += int(contribution.Seconds)
 		}
 	}
 
 	// A participant counts as present unless their entry in the electorate says otherwise.
-	membersPresent, peoplePresent := 0, 0
-	for _, p := range f.roleCase.Participants {
-		if e := f.roleCase.findElector(p.ID); e != nil && !e.Present {
+	membersPresent, peoplePresent := 0, 0 // people present from this group, and in total
+	for _, p := range f.input.Participants {
+		if e := f.input.findElector(p.ID); e != nil && !e.Present {
 			continue
 		}
 		peoplePresent++
-		if slices.Contains(f.party.Members, p.ID) {
+		if slices.Contains(f.personOrGroup.Members, p.ID) {
 			membersPresent++
 		}
 	}
@@ -179,21 +181,22 @@ func (f *partyFacts) speakingTime() (seconds, totalSeconds int, ratio float64) {
 	return seconds, totalSeconds, ratio
 }
 
-// countAdvice returns how many pieces of advice and proposals the party contributed, and how many of these another
-// person answered within AnsweredWithin.
-func (f *partyFacts) countAdvice() (given, answered int) {
-	for _, advice := range f.roleCase.Contributions {
+// countAdvice returns how many pieces of advice and proposals the person or group contributed, and how many of these
+// someone else answered in time. The constant AnsweredWithin is the deadline.
+func (f *roleFacts) countAdvice() (given, answered int) {
+	for _, advice := range f.input.Contributions {
 		expectsAnswer := isAdvice(advice) || advice.Kind == eventv1.ContributionKind_CONTRIBUTION_KIND_PROPOSAL
-		if !expectsAnswer || !slices.Contains(f.party.Members, advice.By) {
+		if !expectsAnswer || !slices.Contains(f.personOrGroup.Members, advice.By) {
 			continue
 		}
 
 		given++
 		isTimelyAnswer := func(reply Contribution) bool {
-			refersToAdvice := reply.Session == advice.Session && reply.Answers == advice.Number
-			return refersToAdvice && reply.By != advice.By && reply.At.Sub(advice.At) <= AnsweredWithin
+			// The field Answers holds the number of the contribution that is replied to.
+			isReplyToAdvice := reply.Session == advice.Session && reply.Answers == advice.Number
+			return isReplyToAdvice && reply.By != advice.By && reply.At.Sub(advice.At) <= AnsweredWithin
 		}
-		if slices.ContainsFunc(f.roleCase.Replies, isTimelyAnswer) {
+		if slices.ContainsFunc(f.input.Replies, isTimelyAnswer) {
 			answered++
 		}
 	}
@@ -201,87 +204,90 @@ func (f *partyFacts) countAdvice() (given, answered int) {
 	return given, answered
 }
 
-// Pivotal says whether the party's ballots could have changed the outcome.
+// Pivotal is the answer to the question: could a person or a group have changed the outcome by voting differently?
 type Pivotal string
 
 // The values of Pivotal. It is empty if no ballots are recorded.
 const (
 	IsPivotal  Pivotal = "true"       // voting differently could have changed the outcome
 	NotPivotal Pivotal = "false"      // voting differently could not have changed the outcome
-	Suppressed Pivotal = "suppressed" // for a secret ballot, the value would reveal choices
+	Suppressed Pivotal = "suppressed" // not disclosed, because the answer could reveal secret ballots
 )
 
-// addStrength sets in j the party's voting power, whether its ballots were pivotal, and whether it can block the
-// proposal alone. It does nothing if the decision has no voting rule or the party has no vote.
-func (f *partyFacts) addStrength(j *Judgement) {
-	if f.decision.Charter.GetRule() == nil || len(f.voters) == 0 {
+// addPowerFigures fills in three figures for a person or a group: their voting power, whether their ballots could have
+// changed the outcome (Pivotal), and whether they can block the proposal alone (CanStop). It does nothing if the
+// decision has no voting rule or no member has a vote.
+func (f *roleFacts) addPowerFigures(result *Judgement) {
+	if f.decision.Charter.GetRule() == nil || len(f.eligibleVoters) == 0 {
 		return
 	}
-	if f.roleCase.isMultiOption() {
-		f.addStrengthAmongOptions(j)
+	if f.input.isMultiOption() {
+		f.addMultiOptionPower(result)
 		return
 	}
 
 	index, err := f.powerIndex()
 	switch {
 	case err == nil:
-		f.addPower(j, index)
-	case f.roleCase.Hurried && isTooLarge(err): // the caller cannot wait, so leave the power for a later run
+		f.addPower(result, index)
+	case f.input.Hurried && isTooLarge(err): // Hurried: the caller cannot wait, so flag the power as skipped
 		f.addFlag(PowerLater)
 	}
 
-	j.CanStop = f.canBlockAlone() && f.hadEffectiveVote(j)
+	result.CanStop = f.canBlockAlone() && f.hadEffectiveVote(result)
 	if len(f.actualVoters) > 0 {
-		j.Pivotal = f.pivotal()
+		result.Pivotal = f.pivotal()
 	}
 }
 
-// hadEffectiveVote reports whether the party's right to vote was real, and did not exist only on paper.
-func (f *partyFacts) hadEffectiveVote(j *Judgement) bool {
+// hadEffectiveVote reports whether the person or group could really have affected the outcome. It is false if no record
+// shows that they were asked, or if their votes are not proven to matter under the voting rule.
+func (f *roleFacts) hadEffectiveVote(j *Judgement) bool {
 	switch {
 	case j.RoleAtDecision == Decisive:
 		return true
-	case j.Reason == UnverifiedConsensus: // no record shows that the party was asked
+	case j.Reason == UnverifiedConsensus: // no record shows that they were asked
 		return false
 	}
-	return f.roleCase.electorateVerdict(f.powerVoters()) == power.HasPower
+	return f.input.powerAtFullTurnout(f.actualOrEligibleVoters()) == power.HasPower
 }
 
-// powerIndex returns the party's power in a yes/no vote. The party must have a vote.
-func (f *partyFacts) powerIndex() (power.Index, error) {
-	if f.party.Group {
-		return f.roleCase.jointPower(f.powerVoters())
+// powerIndex returns the voting power of the person or group in a yes/no vote. At least one member must have a vote.
+func (f *roleFacts) powerIndex() (power.Index, error) {
+	if f.personOrGroup.Group {
+		return f.input.jointPower(f.actualOrEligibleVoters())
 	}
-	return f.roleCase.personPower(f.voters[0])
+	return f.input.personPower(f.eligibleVoters[0])
 }
 
 // addPower copies the voting power from index into j, and adds the flag Weak if it is low. A group gets Coleman's
 // indices (Prevent, Initiate), and a person gets the Shapley-Shubik index.
-func (f *partyFacts) addPower(j *Judgement, index power.Index) {
+func (f *roleFacts) addPower(j *Judgement, index power.Index) {
 	j.Power = index.Banzhaf
-	if f.party.Group {
+	if f.personOrGroup.Group {
 		j.Prevent, j.Initiate = index.Prevent(), index.Initiate()
 	} else {
 		j.Shapley = index.Shapley
 	}
 
-	if index.Banzhaf.Cmp(weakPower) < 0 {
+	if index.Banzhaf.Cmp(weakPowerThreshold) < 0 {
 		f.addFlag(Weak)
 	}
 }
 
-// pivotal returns whether different ballots from the party would have changed the outcome of a yes/no vote.
-func (f *partyFacts) pivotal() Pivotal {
+// pivotal returns whether the person or group could have changed the outcome of a yes/no vote by voting differently. It
+// returns "" if the vote was not secret and no individual ballots are recorded.
+func (f *roleFacts) pivotal() Pivotal {
 	switch {
-	case f.decision.Secret != nil && f.decision.Charter.GetSecret():
+	case f.decision.Secret != nil && f.decision.Charter.GetSecret(): // there are only totals, and the vote was secret
 		return f.pivotalInSecretVote()
 	case len(f.decision.Ballots) == 0:
 		return ""
 	case len(f.actualVoters) == 1: // the results for single voters are cached
-		isPivotalByVoter := f.roleCase.pivotalEach()
+		isPivotalByVoter := f.input.pivotalVoters()
 		return pivotalIf(isPivotalByVoter[f.actualVoters[0]])
 	}
-	return pivotalIf(f.poll.Pivotal(f.roleCase.choice, f.actualVoters))
+	return pivotalIf(f.poll.Pivotal(f.input.choice, f.actualVoters))
 }
 
 func pivotalIf(pivotal bool) Pivotal {
@@ -291,26 +297,26 @@ func pivotalIf(pivotal bool) Pivotal {
 	return NotPivotal
 }
 
-// pivotalInSecretVote returns whether different ballots from the party would have changed the outcome of a secret vote.
-// It uses the totals by constituency (stakeholder group). It returns Suppressed if the answer could reveal individual
-// choices.
-func (f *partyFacts) pivotalInSecretVote() Pivotal {
-	if !f.party.Group || !f.roleCase.Publishable() {
+// pivotalInSecretVote returns whether a group could have changed the outcome of a secret vote by voting differently. It
+// uses the totals by constituency (stakeholder group), which are in f.decision.Secret. It returns Suppressed if the
+// answer could reveal individual choices, as it would for a single person.
+func (f *roleFacts) pivotalInSecretVote() Pivotal {
+	if !f.personOrGroup.Group || !f.input.Publishable() {
 		return Suppressed
 	}
 
 	var constituencies []string
-	inParty := map[int]bool{}
-	for _, i := range f.voters {
-		inParty[i] = true
+	isMemberByVoterIndex := map[int]bool{}
+	for _, i := range f.eligibleVoters {
+		isMemberByVoterIndex[i] = true
 		if code := f.poll.Voters[i].Constituency; !slices.Contains(constituencies, code) {
 			constituencies = append(constituencies, code)
 		}
 	}
 
-	// The party must consist of whole constituencies, because only their totals are public.
+	// The group must consist of whole constituencies, because only their totals are public.
 	for i, v := range f.poll.Voters {
-		if slices.Contains(constituencies, v.Constituency) && !inParty[i] {
+		if slices.Contains(constituencies, v.Constituency) && !isMemberByVoterIndex[i] {
 			return Suppressed
 		}
 	}
@@ -325,7 +331,7 @@ const minVotersToPublish = 5
 // Publishable reports whether the totals by constituency of a secret vote may be shown without revealing individual
 // choices. Every constituency must have totals, at least minVotersToPublish voters, and a vote that was not unanimous.
 func (c *Case) Publishable() bool {
-	totals := c.Decision.Secret
+	totals := c.Decision.Secret // Secret holds the vote totals when individual ballots are unknown
 	if totals == nil || len(totals.ByConstituency) == 0 {
 		return false
 	}
@@ -349,11 +355,11 @@ func (c *Case) Publishable() bool {
 	return true
 }
 
-// pivotalEach returns, for each voter of the poll, whether a different ballot from that voter alone would have changed
-// the outcome.
-func (c *Case) pivotalEach() []bool {
-	if c.pivotCache == nil {
-		c.pivotCache = c.poll().PivotalEach(c.choice)
+// pivotalVoters returns for each voter whether that voter alone could have changed the outcome by voting differently.
+// The result is cached.
+func (c *Case) pivotalVoters() []bool {
+	if c.isPivotalByVoter == nil {
+		c.isPivotalByVoter = c.poll().PivotalEach(c.choice) // c.choice returns how each voter voted
 	}
-	return c.pivotCache
+	return c.isPivotalByVoter
 }

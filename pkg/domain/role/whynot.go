@@ -13,64 +13,65 @@ import (
 // This file explains why a role is not decisive. It removes one obstacle after another from a copy of the case and
 // judges the copy again, until the role is decisive or the next obstacle cannot be removed.
 
-// Obstacle is a reason that prevented a decisive role.
+// Obstacle is something that kept a person or a group from sharing in a decision, such as having no vote.
 type Obstacle struct {
-	// Rule is the ID of the role rule that applied; see Rules.
+	// Rule is the ID of the entry in the table Rules that gave the person or group a weaker role than Decisive.
 	Rule   int
 	Reason Reason
 	// Remedy is a stable code for the change that would have removed the obstacle.
 	Remedy string
 }
 
-// maxObstacles limits the iterations in Obstacles. It is the number of role rules, R0 to R13, each of which can apply
-// once.
+// maxObstacles limits the loop in Case.Obstacles. It is the number of distinct IDs in the table Rules (0 to 13),
+// because each can apply once.
 const maxObstacles = 14
 
-// Obstacles explains why the party's role was not decisive. It removes one obstacle after another from a copy of the
-// case, and returns them in that order. decisiveWithout says whether the role became decisive in the end. For a role
-// that is already decisive, it returns nil and false.
-func (c *Case) Obstacles(party Party) (obstacles []Obstacle, decisiveWithout bool) {
-	trial := c.trialCopy()
+// Obstacles explains why a person or a group did not share in the decision (the role Decisive). In a copy of the data,
+// it fixes one cause after another, for example by giving them a vote. It returns the causes in that order, and whether
+// the role became Decisive in the end. If the role is already Decisive, it returns nil and false.
+func (c *Case) Obstacles(party Party) (obstacles []Obstacle, becameDecisive bool) {
+	whatIf := c.whatIfCopy()
 	for range maxObstacles {
-		j := trial.judge(party)
-		if j.Role == Decisive {
+		roleResult := whatIf.deriveRole(party)
+		if roleResult.Role == Decisive {
 			return obstacles, len(obstacles) > 0
 		}
 
-		remedy := trial.removeObstacle(&j, &party)
-		alreadyTried := slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Remedy == remedy })
-		if remedy == "" || alreadyTried {
+		appliedChange := whatIf.removeObstacle(&roleResult, &party)
+		isRepeatedChange := slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.Remedy == appliedChange })
+		if appliedChange == "" || isRepeatedChange {
 			return obstacles, false
 		}
 
-		obstacles = append(obstacles, Obstacle{Rule: j.Rule, Reason: j.Reason, Remedy: remedy})
-		trial = trial.trialCopy() // a new copy has no stale caches
+		obstacles = append(obstacles, Obstacle{Rule: roleResult.Rule, Reason: roleResult.Reason, Remedy: appliedChange})
+		whatIf = whatIf.whatIfCopy() // a new copy has no stale caches
 	}
 
 	return obstacles, false
 }
 
-// trialCopy returns a copy of the case that the caller may change, to see which role would result. Judging the copy
-// skips the computation of voting power.
-func (c *Case) trialCopy() *Case {
+// whatIfCopy returns a copy of the decision's data that the caller may change, to see which roles would result.
+// Deriving roles from the copy skips the computation of voting power.
+func (c *Case) whatIfCopy() *Case {
 	d := c.Decision.Clone()
 	d.Charter = proto.CloneOf(d.Charter)
 	for i, e := range d.Electors {
 		d.Electors[i] = proto.CloneOf(e)
 	}
 
-	trial := c.withDecision(d)
-	trial.Participants = slices.Clone(c.Participants)
-	trial.Games = c.Games // share the cache
-	trial.OnlyRoles = true
-	return trial
+	whatIf := c.withDecision(d)
+	whatIf.Participants = slices.Clone(c.Participants)
+	whatIf.Games = c.Games // Games is the cache of voting power, which is safe to share
+	whatIf.OnlyRoles = true
+	return whatIf
 }
 
-// removeObstacle changes the case so that j.Reason no longer keeps the party from a decisive role. It returns a code
-// that names the change, or "" if the meeting could not have avoided the obstacle. c must come from trialCopy.
-func (c *Case) removeObstacle(j *Judgement, party *Party) string {
+// removeObstacle edits a what-if copy of the decision, so that roleResult.Reason no longer keeps a person or a group
+// from sharing in the decision. It returns a code for the change, or "" if the meeting could not have avoided the
+// obstacle. c must come from whatIfCopy.
+func (c *Case) removeObstacle(roleResult *Judgement, party *Party) string {
 	vote := c.Decision
-	switch j.Reason {
+	switch roleResult.Reason {
 	case MinutesDisputed:
 		vote.Disputed = false
 		return "minutes_settled"
@@ -100,14 +101,14 @@ func (c *Case) removeObstacle(j *Judgement, party *Party) string {
 			}
 		}
 		return "proxy_instructed"
-	case TokenVote: // the party's vote could never change the outcome
+	case TokenVote: // their vote could never change the outcome
 		return c.setInclusiveRule()
 	case NeedsRatification:
 		vote.Charter.Ratification = eventv1.Ratification_RATIFICATION_NONE
 		return "no_ratification_on_merits"
 	case ObjectionDismissed:
 		for i, a := range vote.Acts {
-			// Keep the objection, because it shows that the party took part.
+			// Keep the objection, because it shows that the objector took part.
 			if a.Kind == eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED {
 				vote.Acts[i].ActRecorded = proto.CloneOf(a.ActRecorded)
 				vote.Acts[i].ByElectorate = true
@@ -122,9 +123,9 @@ func (c *Case) removeObstacle(j *Judgement, party *Party) string {
 		return "not_refused"
 	}
 
-	// These two role rules share a reason (VoiceOnly), so only their IDs tell them apart.
+	// These are the IDs of two entries of Rules. Both can give the reason VoiceOnly, so only the ID tells them apart.
 	const ruleWithoutVote, ruleTookNoPart = 4, 5
-	switch j.Rule {
+	switch roleResult.Rule {
 	case ruleWithoutVote:
 		return c.giveVotes(party)
 	case ruleTookNoPart:
@@ -135,15 +136,15 @@ func (c *Case) removeObstacle(j *Judgement, party *Party) string {
 	return ""
 }
 
-// hasKind returns a predicate that matches acts of one kind.
+// hasKind returns a predicate that matches one kind of recorded action on a decision, such as a deferral.
 func hasKind(kind eventv1.ActKind) func(decision.Act) bool {
 	return func(a decision.Act) bool { return a.Kind == kind }
 }
 
-// giveVotes changes a what-if copy of the case, so that every member of the party has a binding vote and a ballot. It
-// returns the code of that remedy.
+// giveVotes edits a what-if copy of the decision, so that the person or every member of the group has a binding vote
+// and a ballot. It returns the code for this change, for Obstacle.Remedy.
 func (c *Case) giveVotes(party *Party) string {
-	// A group without members gets an invented member from the first of its constituencies (Sits).
+	// An empty group gets an invented member. Sits lists the stakeholder groups to which members can belong.
 	if len(party.Members) == 0 && len(party.Sits) > 0 {
 		c.Participants = append(c.Participants, Participant{ID: party.Who, Constituency: party.Sits[0]})
 		party.Members = []string{party.Who}
@@ -183,8 +184,8 @@ func (c *Case) addBallots(party *Party) {
 	}
 }
 
-// plausibleBallot invents a ballot for an elector who cast none. It copies the ballot of another elector with the same
-// mandate (a shared voting instruction). Without such an elector, it returns an abstention.
+// plausibleBallot invents a ballot, to simulate that an elector who did not vote had taken part. It copies the ballot
+// of another elector with the same mandate (a shared voting instruction). Otherwise it returns an abstention.
 func (c *Case) plausibleBallot(e *eventv1.Elector) decision.Ballot {
 	for _, other := range c.Decision.Electors {
 		sharesMandate := e.Mandate != "" && other.Mandate == e.Mandate
@@ -200,11 +201,11 @@ func (c *Case) plausibleBallot(e *eventv1.Elector) decision.Ballot {
 	return decision.Ballot{Choice: eventv1.Choice_CHOICE_ABSTAIN}
 }
 
-// setInclusiveRule replaces the voting rule with one under which every group has some power, and returns the code of
-// that remedy.
+// setInclusiveRule edits a what-if copy of the decision: it sets a voting rule under which every group has some power.
+// It returns the code for this change, for Obstacle.Remedy.
 func (c *Case) setInclusiveRule() string {
 	if c.isMultiOption() {
-		// In approval voting, the other voters can always produce a tie that a single vote decides.
+		// Approval voting gives every voter power, because two options can always be tied without that voter.
 		c.Decision.Charter.Rule = &eventv1.Rule{
 			Method: eventv1.Method_METHOD_APPROVAL, Options: uint32(len(c.Decision.Options)),
 		}

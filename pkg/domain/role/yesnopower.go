@@ -15,102 +15,104 @@ import (
 
 // Limits of work for one case, in the unit of power.MaxWork. 1<<24 takes about a tenth of a second.
 const (
-	// hurriedPeopleWork is the total work allowed for computing the voting power of individuals, if the caller cannot
-	// wait (Case.Hurried).
-	hurriedPeopleWork = 1 << 24
-	// hurriedGroupsWork is the total work allowed for computing the voting power of groups, if the caller cannot wait
-	// (Case.Hurried). Each group gets an equal share.
-	hurriedGroupsWork = 1 << 26
-	// verdictWork is the work allowed for one search for powerless voters. Most searches need far less. The limit is
-	// the same for a Hurried case, so that the roles never depend on that setting.
+	// quickIndividualWorkLimit is the budget for the voting power of all individuals if the caller cannot wait. It is
+	// in machine words computed, and takes about 0.1 s.
+	quickIndividualWorkLimit = 1 << 24
+	// quickGroupWorkLimit is the budget for the voting power of all groups if the caller cannot wait. It is in machine
+	// words computed. Each group gets an equal share.
+	quickGroupWorkLimit = 1 << 26
+	// powerlessSearchLimit is the budget, in machine words computed, for one search for voters who can never change the
+	// result. Most searches need far less. Roles depend on the search, so the limit is not lowered for callers in a
+	// hurry.
 	//
-	// A case can spend this work three times: on the whole electorate, on the people who voted yes or no, and on all
-	// abstainers together.
-	verdictWork = 1 << 26
+	// A decision can spend this budget three times: on the whole electorate, on the people who voted yes or no, and on
+	// all abstainers together.
+	powerlessSearchLimit = 1 << 26
 )
 
 // yesNoGame is a yes/no vote in the form that package power analyses. Each voter is a player, except that a bloc of
 // voters who vote alike is a single player.
 type yesNoGame struct {
 	power.Game
-	playerOf []int // maps a voter's index in the poll to the index of their player
-	maxWork  int   // limits the computation of verdicts
+	playerOf []int // by voter index: the voter's entry in Game.Players, which voters in a bloc share
+	maxWork  int   // budget for finding the voters without power, in machine words computed
 
-	verdicts *powerResult[[]power.Verdict] // by player; nil until first use
+	hasPowerByPlayer *powerResult[[]power.Verdict] // can each player ever change the result? nil until first use
 }
 
-// powerResult is the cached result of a call to package power.
+// powerResult is a cached result of computing voting power, or the error of that computation.
 type powerResult[T any] struct {
 	value T
 	err   error
 }
 
-// memo returns the cache of voting power (c.Games). It creates the cache if the caller has set none.
-func (c *Case) memo() *power.Memo {
+// votingPowerCache returns the cache in the field c.Games. It creates the cache if the caller has set none.
+func (c *Case) votingPowerCache() *power.Memo {
 	if c.Games == nil {
 		c.Games = &power.Memo{}
 	}
 	return c.Games
 }
 
-// electorateGame returns the vote as a game of package power in which the whole electorate takes part. The result is
-// cached.
+// electorateGame returns the voting rule and the weights of all eligible voters, as input for computing voting power.
+// People who vote together (blocs) count as a single voter. The result is cached.
 func (c *Case) electorateGame() *yesNoGame {
-	if c.gameCache == nil {
-		c.gameCache = &yesNoGame{maxWork: verdictWork}
-		c.gameCache.Game, c.gameCache.playerOf = c.poll().Game(c.blocs()...)
+	if c.allVotersGame == nil {
+		c.allVotersGame = &yesNoGame{maxWork: powerlessSearchLimit}
+		c.allVotersGame.Game, c.allVotersGame.playerOf = c.poll().Game(c.blocs()...)
 	}
-	return c.gameCache
+	return c.allVotersGame
 }
 
 // personPower returns the voting power of one voter, or of the bloc that the voter belongs to. The first call computes
-// and caches the power of all voters. It returns power/too-large if that exceeds the work limit, which is lower if
-// c.Hurried is set.
+// and caches the power of all voters. It returns power/too-large if that exceeds the work limit. The limit is lower if
+// the caller cannot wait (c.Hurried).
 func (c *Case) personPower(voter int) (power.Index, error) {
-	game := c.electorateGame()
-	if c.playerIndices == nil {
-		maxWork := power.MaxWork
+	ruleAndVoters := c.electorateGame()
+	if c.powerByPlayer == nil {
+		maxWordsComputed := power.MaxWork
 		if c.Hurried {
-			maxWork = hurriedPeopleWork
+			maxWordsComputed = quickIndividualWorkLimit
 		}
 
-		indices, err := c.memo().AllWithin(game.Game, maxWork)
-		c.playerIndices = &powerResult[[]power.Index]{indices, err}
+		powerIndices, err := c.votingPowerCache().AllWithin(ruleAndVoters.Game, maxWordsComputed)
+		c.powerByPlayer = &powerResult[[]power.Index]{powerIndices, err}
 	}
 
-	if c.playerIndices.err != nil {
-		return power.Index{}, c.playerIndices.err
+	if c.powerByPlayer.err != nil {
+		return power.Index{}, c.powerByPlayer.err
 	}
-	return c.playerIndices.value[game.playerOf[voter]], nil
+	return c.powerByPlayer.value[ruleAndVoters.playerOf[voter]], nil
 }
 
 // jointPower returns the voting power of the given voters if they all vote alike. It omits the Shapley-Shubik index. It
-// returns power/too-large if the computation exceeds the work limit, which is lower if c.Hurried is set.
+// returns power/too-large if the computation exceeds the work limit. If the caller cannot wait (c.Hurried), all groups
+// share a lower limit equally.
 func (c *Case) jointPower(voters []int) (power.Index, error) {
 	var key []byte
 	for _, i := range voters {
 		key = binary.AppendUvarint(key, uint64(i))
 	}
-	if cached, ok := c.jointIndices[string(key)]; ok {
+	if cached, ok := c.powerByGroup[string(key)]; ok {
 		return cached.value, cached.err
 	}
 
-	maxWork := power.MaxWork
+	maxWordsComputed := power.MaxWork
 	if c.Hurried {
-		maxWork = hurriedGroupsWork / c.groupCount()
+		maxWordsComputed = quickGroupWorkLimit / c.groupCount()
 	}
 
-	// As an additional bloc, the voters become a single player of the game.
+	// A bloc is a set of people who vote together. Add the given voters as one more bloc.
 	blocs := append(slices.Clone(c.blocs()), voters)
 	game, playerOf := c.poll().Game(blocs...)
-	index, err := c.memo().BanzhafWithin(game, playerOf[voters[0]], maxWork)
-	putLazily(&c.jointIndices, string(key), powerResult[power.Index]{index, err})
+	powerIndex, err := c.votingPowerCache().BanzhafWithin(game, playerOf[voters[0]], maxWordsComputed)
+	putLazily(&c.powerByGroup, string(key), powerResult[power.Index]{powerIndex, err})
 
-	return index, err
+	return powerIndex, err
 }
 
-// groupCount returns the number of parties that are groups. It is at least 2, because service users always form a
-// strict and a broad group.
+// groupCount returns the number of groups whose role is determined. It is at least 2, because there are always two
+// groups for service users: with and without their families and peer support workers.
 func (c *Case) groupCount() (groups int) {
 	for _, party := range c.Parties() {
 		if party.Group {
@@ -120,21 +122,22 @@ func (c *Case) groupCount() (groups int) {
 	return groups
 }
 
-// verdict returns whether the given voters together can ever change the result of g. They can if and only if at least
-// one of them can. If no coalition can win g, it returns Unknown and an error that matches decision.OutOfReach.
-func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
-	if g.verdicts == nil {
-		verdicts, err := c.memo().Verdicts(g.Game, g.maxWork)
-		g.verdicts = &powerResult[[]power.Verdict]{verdicts, err}
+// canChangeResult returns HasPower, Powerless or Unknown: can the given voters together ever change the result of g?
+// They can if and only if at least one of them can. It tries a quick search first, and then an exact computation. If
+// the proposal cannot pass even when everyone votes yes, it returns Unknown and an error; see decision.OutOfReach.
+func (c *Case) canChangeResult(g *yesNoGame, voters []int) (power.Verdict, error) {
+	if g.hasPowerByPlayer == nil {
+		hasPowerByPlayer, err := c.votingPowerCache().Verdicts(g.Game, g.maxWork)
+		g.hasPowerByPlayer = &powerResult[[]power.Verdict]{hasPowerByPlayer, err}
 	}
-	if g.verdicts.err != nil {
-		return power.Unknown, g.verdicts.err
+	if g.hasPowerByPlayer.err != nil {
+		return power.Unknown, g.hasPowerByPlayer.err
 	}
 
-	var undecidedPlayers []int // players for whom the quick search above found no answer
+	var undecidedPlayers []int // players for whom the quick search (Verdicts) found no answer
 	for _, i := range voters {
 		player := g.playerOf[i]
-		switch g.verdicts.value[player] {
+		switch g.hasPowerByPlayer.value[player] {
 		case power.HasPower:
 			return power.HasPower, nil
 		case power.Unknown:
@@ -143,7 +146,7 @@ func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
 	}
 
 	for _, player := range undecidedPlayers {
-		if verdict := c.verdictByFullCount(g, player); verdict != power.Powerless {
+		if verdict := c.canChangeResultExact(g, player); verdict != power.Powerless {
 			return verdict, nil
 		}
 	}
@@ -151,71 +154,72 @@ func (c *Case) verdict(g *yesNoGame, voters []int) (power.Verdict, error) {
 	return power.Powerless, nil
 }
 
-// verdictByFullCount returns whether a player of g can ever change the result, by computing the player's exact power.
-// It is the slow fallback for the quick search, and ensures that a role never contradicts a displayed power of 0.
-func (c *Case) verdictByFullCount(g *yesNoGame, player int) power.Verdict {
-	electorate := c.electorateGame()
-	indices, err := c.memo().All(electorate.Game)
+// canChangeResultExact returns whether a voter or bloc can ever change the result of g, by computing its exact power.
+// It is the slow fallback for the quick search. Without it, someone could be shown as decisive with a voting power of
+// 0.
+func (c *Case) canChangeResultExact(g *yesNoGame, player int) power.Verdict {
+	allVoters := c.electorateGame()
+	powerIndices, err := c.votingPowerCache().All(allVoters.Game)
 	if err != nil { // the electorate is too large for any power to be displayed; finding that out takes about a second
 		return power.Unknown
 	}
-	if g == electorate {
-		return indices[player].Verdict()
+	if g == allVoters {
+		return powerIndices[player].Verdict()
 	}
 
-	index, err := c.memo().BanzhafWithin(g.Game, player, power.MaxWork)
+	powerIndex, err := c.votingPowerCache().BanzhafWithin(g.Game, player, power.MaxWork)
 	if err != nil {
 		return power.Unknown
 	}
-	return index.Verdict()
+	return powerIndex.Verdict()
 }
 
-// electorateVerdict returns whether some voters together can ever change the result if the whole electorate votes. It
-// returns Unknown if the rule cannot be fulfilled at all.
-func (c *Case) electorateVerdict(voters []int) power.Verdict {
-	verdict, _ := c.verdict(c.electorateGame(), voters) // the verdict is Unknown after an error
-	return verdict
+// powerAtFullTurnout returns whether some voters together can ever change the result if every eligible voter votes. It
+// returns Unknown if the proposal cannot pass even when everyone votes yes.
+func (c *Case) powerAtFullTurnout(voters []int) power.Verdict {
+	hasPower, _ := c.canChangeResult(c.electorateGame(), voters) // Unknown after an error
+	return hasPower
 }
 
 // isPowerlessAtActualTurnout reports whether the given voters certainly cannot change the result at the actual turnout.
-// It ignores all other voters who abstained or did not vote.
+// It ignores all other voters who abstained or did not vote. A "game" is the voting rule with a set of voters.
 func (c *Case) isPowerlessAtActualTurnout(voters []int) bool {
 	abstainers := slices.DeleteFunc(slices.Clone(voters), c.votedYesOrNo)
 
 	if len(abstainers) == 0 { // one cached game serves everyone who voted yes or no
-		if c.turnoutGameCache == nil {
-			c.turnoutGameCache = c.newTurnoutGame(nil, verdictWork)
+		if c.actualVotersGame == nil {
+			c.actualVotersGame = c.gameOfActualVoters(nil, powerlessSearchLimit)
 		}
-		return c.isProvenPowerless(c.turnoutGameCache, voters)
+		return c.isProvenPowerless(c.actualVotersGame, voters)
 	}
 
-	compute := func() bool {
-		gameWithAbstainers := c.newTurnoutGame(abstainers, c.abstainerWork())
-		return c.isProvenPowerless(gameWithAbstainers, voters)
+	testIfAbstainersVoted := func() bool {
+		withAbstainers := c.gameOfActualVoters(abstainers, c.abstainerWorkLimit()) // as if they had voted too
+		return c.isProvenPowerless(withAbstainers, voters)
 	}
 	if len(voters) > 1 {
-		return compute()
+		return testIfAbstainersVoted()
 	}
 
-	// Single abstainers of the same kind (weight, constituency, …) have the same answer.
-	kind := c.voterKinds()[voters[0]]
-	if _, cached := c.powerlessAbstainers[kind]; !cached {
-		putLazily(&c.powerlessAbstainers, kind, compute())
+	// Abstainers with the same weight, stakeholder group and so on have the same power, so they share a cache entry.
+	cacheKey := c.voterKinds()[voters[0]]
+	if _, cached := c.isAbstainerPowerless[cacheKey]; !cached {
+		putLazily(&c.isAbstainerPowerless, cacheKey, testIfAbstainersVoted())
 	}
-	return c.powerlessAbstainers[kind]
+	return c.isAbstainerPowerless[cacheKey]
 }
 
-// isProvenPowerless reports whether the given voters together certainly cannot change the result of g. It is also true
-// if the proposal cannot pass even when everyone votes yes (decision.OutOfReach).
+// isProvenPowerless reports whether the given voters together certainly cannot change the result of g. One error also
+// proves this: decision.OutOfReach means that the proposal fails even if everyone votes yes, so nobody has power.
 func (c *Case) isProvenPowerless(g *yesNoGame, voters []int) bool {
-	verdict, err := c.verdict(g, voters)
-	return verdict == power.Powerless || decision.OutOfReach(err)
+	hasPower, err := c.canChangeResult(g, voters)
+	return hasPower == power.Powerless || decision.OutOfReach(err)
 }
 
-// abstainerWork returns the work limit for testing whether one party that abstained is powerless. It divides
-// verdictWork equally among all possible tests: one for each kind of abstainer, and one for each group. The order in
-// which parties are judged then does not matter.
-func (c *Case) abstainerWork() int {
+// abstainerWorkLimit returns the budget for testing whether a person or a group that abstained could have changed the
+// result. It divides the total budget equally among all possible tests: one per group, and one per set of
+// interchangeable abstainers. So the order of the tests does not matter.
+func (c *Case) abstainerWorkLimit() int {
 	abstainerKinds := map[voterKind]bool{}
 	for i, kind := range c.voterKinds() {
 		if !c.votedYesOrNo(i) {
@@ -223,11 +227,12 @@ func (c *Case) abstainerWork() int {
 		}
 	}
 
-	return verdictWork / (len(abstainerKinds) + c.groupCount())
+	return powerlessSearchLimit / (len(abstainerKinds) + c.groupCount())
 }
 
-// newTurnoutGame returns the voting game restricted to the people who voted yes or no, plus the given abstainers.
-func (c *Case) newTurnoutGame(abstainers []int, maxWork int) *yesNoGame {
+// gameOfActualVoters returns the input for computing voting power among the people who voted yes or no, plus the given
+// abstainers. maxWork limits later searches in the result. The result's playerOf takes voter indexes of the full poll.
+func (c *Case) gameOfActualVoters(abstainers []int, maxWork int) *yesNoGame {
 	isIncluded := make([]bool, len(c.poll().Voters))
 	for i := range isIncluded {
 		isIncluded[i] = c.votedYesOrNo(i)
@@ -236,33 +241,34 @@ func (c *Case) newTurnoutGame(abstainers []int, maxWork int) *yesNoGame {
 		isIncluded[i] = true
 	}
 
-	turnoutPoll := c.poll().RestrictedTo(func(i int) bool { return isIncluded[i] })
-	turnoutIndex := func(i int) int { return turnoutPoll.Index(c.poll().Voters[i].Participant) }
+	restrictedPoll := c.poll().RestrictedTo(func(i int) bool { return isIncluded[i] })
+	toRestrictedIndex := func(i int) int { return restrictedPoll.Index(c.poll().Voters[i].Participant) }
 
-	turnoutBlocs := make([][]int, len(c.blocs()))
+	restrictedBlocs := make([][]int, len(c.blocs())) // sets of people who vote together, as indexes of restrictedPoll
 	for n, bloc := range c.blocs() {
 		for _, i := range bloc {
 			if isIncluded[i] {
-				turnoutBlocs[n] = append(turnoutBlocs[n], turnoutIndex(i))
+				restrictedBlocs[n] = append(restrictedBlocs[n], toRestrictedIndex(i))
 			}
 		}
 	}
 
-	game, playerByTurnoutIndex := turnoutPoll.Game(turnoutBlocs...)
+	game, playerByRestrictedIndex := restrictedPoll.Game(restrictedBlocs...)
 	playerOf := make([]int, len(isIncluded)) // indexed like the full poll; valid only for included voters
 	for i, included := range isIncluded {
 		if included {
-			playerOf[i] = playerByTurnoutIndex[turnoutIndex(i)]
+			playerOf[i] = playerByRestrictedIndex[toRestrictedIndex(i)]
 		}
 	}
 
 	return &yesNoGame{Game: game, playerOf: playerOf, maxWork: maxWork}
 }
 
-// isDictator reports whether a voter, together with their bloc, decides the result alone.
+// isDictator reports whether a voter decides the result whatever the others do. People who vote together with that
+// voter, such as those who gave them a proxy, count as part of the voter.
 func (c *Case) isDictator(voter int) bool {
-	g := c.electorateGame()
-	return g.IsDictator(g.playerOf[voter])
+	ruleAndVoters := c.electorateGame()
+	return ruleAndVoters.IsDictator(ruleAndVoters.playerOf[voter])
 }
 
 // isTooLarge reports whether err says that a computation of power exceeded its limit of work or memory.
