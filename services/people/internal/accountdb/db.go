@@ -56,12 +56,12 @@ type Env struct {
 
 // DB is the accounts database, accounts.db. It is safe for concurrent use.
 type DB struct {
-	Env
-	// Uses buffers the times at which personal devices were last used, until they are written.
-	Uses *DeviceUses
+	Env // the key store, NATS connection, logger and clock
+	// LastUses buffers the times at which personal devices were last used, until they are written.
+	LastUses *DeviceUses
 
 	file          *sqlite.DB
-	announcements announcements
+	announcements announcementCounter
 }
 
 // Open opens or creates the database in dir, and deletes expired devices.
@@ -74,9 +74,9 @@ func Open(dir string, mirror sqlite.Mirror, env Env) (*DB, error) {
 	}
 
 	db := &DB{Env: env, file: sqliteDB}
-	db.Uses = &DeviceUses{db: db}
+	db.LastUses = &DeviceUses{db: db}
 	// The gateways watch this counter of access changes. A random initial value lets them detect a restart.
-	db.announcements.count = rand.Uint64()
+	db.announcements.sentMessages = rand.Uint64()
 	if err := db.prepare(context.Background()); err != nil {
 		return nil, errors.Join(err, sqliteDB.Close())
 	}
@@ -118,7 +118,9 @@ func (db *DB) prepare(ctx context.Context) error {
 }
 
 // Close writes the buffered last-use times of devices and closes the database.
-func (db *DB) Close() error { return errors.Join(db.Uses.Flush(context.Background()), db.file.Close()) }
+func (db *DB) Close() error {
+	return errors.Join(db.LastUses.Flush(context.Background()), db.file.Close())
+}
 
 // Rewrite rebuilds the database file, so that it contains no leftover copies of deleted rows.
 func (db *DB) Rewrite(ctx context.Context) error { return db.file.Rewrite(ctx) }
@@ -138,12 +140,14 @@ type Conn struct {
 // Read returns a Conn for read-only queries.
 func (db *DB) Read(ctx context.Context) Conn { return Conn{sqlq.Read(ctx, db.file), db} }
 
-// Write runs a transaction that changes neither sign-ins nor permissions.
+// Write runs fn in a transaction. It does not clear the gateways' caches of sign-ins and permissions, so use
+// ChangeAccess to change either.
 func (db *DB) Write(ctx context.Context, fn func(tx Conn) error) error {
 	return sqlq.Write(ctx, db.file, func(tx sqlq.Conn) error { return fn(Conn{tx, db}) })
 }
 
-// Exec runs one statement in its own transaction. Like Write, it must not change sign-ins or permissions.
+// Exec runs one statement in its own transaction. To change sign-ins or permissions, use ChangeAccess instead, because
+// Exec does not clear the gateways' caches.
 func (db *DB) Exec(ctx context.Context, statement string, args ...any) error {
 	return db.Write(ctx, func(tx Conn) error { return tx.Exec(statement, args...) })
 }
@@ -154,9 +158,9 @@ type Tx struct {
 	changedDevices []string
 }
 
-// ChangeAccess runs fn in a transaction that may change sign-ins or permissions. Afterwards it tells the gateways to
-// drop their cached sign-ins. If the transaction commits, the gateways also restart the WebSockets of the devices that
-// fn passed to Tx.Announce.
+// ChangeAccess runs fn in a transaction that may change sign-ins or permissions. Whether or not the transaction
+// commits, it then tells the gateways to drop their cached sign-ins. After a commit, the gateways also restart the
+// WebSockets of the devices that fn passed to Tx.Announce.
 func (db *DB) ChangeAccess(ctx context.Context, fn func(tx *Tx) error) error {
 	tx := &Tx{}
 	err := db.Write(ctx, func(conn Conn) error {
@@ -164,13 +168,13 @@ func (db *DB) ChangeAccess(ctx context.Context, fn func(tx *Tx) error) error {
 		return fn(tx)
 	})
 
-	db.announce(noDevice) // only clears the gateways' caches
+	db.announceAccessChange(noDevice) // matches no device, so the gateways only clear their caches
 	if err != nil {
 		return err
 	}
 
 	for _, device := range slices.Compact(tx.changedDevices) {
-		db.announce(device)
+		db.announceAccessChange(device)
 	}
 
 	return nil

@@ -21,7 +21,7 @@ const (
 	LimitedRightsFor = 24 * time.Hour
 )
 
-// Device is a row of the device table. Its ID is empty if there is none.
+// Device is a browser or app on which people sign in. A lookup that finds no device returns the zero Device.
 type Device struct {
 	ID      string
 	Account string // the signed-in account, or "" if there is none
@@ -87,17 +87,18 @@ func (c Conn) SignIn(device Device, client Client, account string) (id string, i
 	return id, isNew, err
 }
 
-// LimitedRights is an SQL condition that matches devices with limited rights. A device has limited rights after a
-// facilitator recovered an account on it (table "returned"). The limit ends when the person approves the device (column
-// "known"), or after LimitedRightsFor.
+// LimitedRights is an SQL condition that matches devices on probation. When a facilitator recovers a person's account
+// on a new device, that device has limited rights for a day, or until the person approves it.
 //
-// Pass two parameters: RETURNED_CONFIRMED, and the current Unix time minus LimitedRightsFor.
+// The table "returned" lists sign-ins on new devices, with the method ("how") and the approval ("known"). Bind two
+// parameters: the method RETURNED_CONFIRMED, and the Unix time LimitedRightsFor ago.
 const LimitedRights = `EXISTS (SELECT 1 FROM returned
 	WHERE returned.device = device.id AND returned.account = device.account AND how = ? AND NOT known AND created > ?)`
 
 // HasLimitedRights reports whether the account has limited rights on a device. That is the case if a facilitator
 // recently recovered the account on this device, and the person has not approved the device yet.
 func (c Conn) HasLimitedRights(device, account string) (bool, error) {
+	// The last two arguments are for LimitedRights: the method "confirmed by a facilitator", and the earliest time.
 	return c.Query(`SELECT 1 FROM device WHERE id = ? AND account = ? AND `+LimitedRights,
 		device, account, apiv1.Returned_RETURNED_CONFIRMED, c.db.Ago(LimitedRightsFor)).Exists()
 }
@@ -125,7 +126,7 @@ func DeviceExpired(shared bool, created, lastUse int64, now time.Time) bool {
 // DeleteExpiredDevices deletes the devices that were created (column "since") or last used ("seen") too long ago.
 // People must then sign in on them again.
 func (db *DB) DeleteExpiredDevices(ctx context.Context) error {
-	if err := db.Uses.Flush(ctx); err != nil {
+	if err := db.LastUses.Flush(ctx); err != nil {
 		return err
 	}
 

@@ -20,23 +20,23 @@ import (
 // never change.
 const (
 	FieldName = "name"
-	// FieldPendingEnrolment is an enrolment or name change that is not in the event log yet.
+	// FieldPendingEnrolment is the fixed encryption label for an enrolment or name change not yet in the event log.
 	FieldPendingEnrolment = "owed"
-	FieldErasureReason    = "why"
-	// FieldCodingReason is the reason that an evaluator gave for a classification.
-	FieldCodingReason = "coding"
-	// FieldClaimedName is the name that a person gave in an account recovery request.
+	FieldErasureReason    = "why" // fixed encryption label for the reason why a person is erased
+	// FieldClassificationReason is the fixed encryption label for an evaluator's reason for a classification.
+	FieldClassificationReason = "coding"
+	// FieldClaimedName is the fixed encryption label for the name that a person gave when asking for account recovery.
 	FieldClaimedName = "asked"
-	// FieldChannel is the address of a notification channel.
+	// FieldChannel is the fixed encryption label for a notification address. The value is the name of its table.
 	FieldChannel    = "way"
-	FieldPushKey    = "push"
+	FieldPushKey    = "push" // fixed encryption label for the key that signs browser notifications
 	FieldTokenName  = "token"
 	FieldDraftTitle = "draft title"
-	FieldDraftForm  = "draft form"
-	// FieldOrganisationAddress and FieldOrganisationCode are the e-mail address and the access code of an organisation
-	// that is invited to a questionnaire. Callers append the organisation's respondent id.
+	FieldDraftForm  = "draft form" // fixed encryption label for the content of a draft questionnaire
+	// FieldOrganisationAddress and FieldOrganisationCode are prefixes of encryption labels, for the e-mail address and
+	// the access code of an organisation invited to a questionnaire. Callers append the organisation's respondent id.
 	FieldOrganisationAddress = "address "
-	FieldOrganisationCode    = "code "
+	FieldOrganisationCode    = "code " // prefix of an encryption label; the respondent id follows the space
 )
 
 // EncryptedColumn describes a database column whose values were produced by DB.Encrypt.
@@ -52,7 +52,7 @@ var EncryptedColumns = []EncryptedColumn{
 	{"account", "name", "id", quote(FieldName)},
 	{"membership", "owed", "account", quote(FieldPendingEnrolment)},
 	{"leaving", "why", "id", quote(FieldErasureReason)},
-	{"coded", "reason", "account", quote(FieldCodingReason)},
+	{"coded", "reason", "account", quote(FieldClassificationReason)},
 	{"asked_back", "name", "device", quote(FieldClaimedName)},
 	{"way", "address", "account", quote(FieldChannel)},
 	{"push_key", "private", "''", quote(FieldPushKey)},
@@ -69,29 +69,34 @@ func quote(field string) string { return "'" + field + "'" }
 // An encrypted value consists of a header and the ciphertext. The header holds the version (epoch) of the
 // key-encryption key, in big-endian order, followed by the wrapped data key.
 const (
-	epochBytes      = 4
+	kekVersionBytes = 4
 	wrappedKeyBytes = 12 + 32 + 16 // nonce, key and authentication tag
-	headerBytes     = epochBytes + wrappedKeyBytes
+	headerBytes     = kekVersionBytes + wrappedKeyBytes
 )
 
 // Encrypt encrypts text with a new key. The result contains that key, wrapped with the key-encryption key (KEK). owner
-// is the id of the account or row that the text belongs to.
+// is the id of the account or row that the text belongs to, and field labels the kind of text.
+//
+// Both are authenticated as associated data. vault.Place and vault.Owner merely carry them; the field names of these
+// types come from the event log.
 func (db *DB) Encrypt(owner, field, text string) ([]byte, error) {
 	key := vault.NewKey()
-	associatedData := vault.Place{Commit: owner, Field: field} // binds the ciphertext to its row and column
-	ciphertext, err := vault.Seal(key, associatedData, text)
+	ownerAndField := vault.Place{Commit: owner, Field: field} // associated data; Commit is reused for the owner's id
+	ciphertext, err := vault.Seal(key, ownerAndField, text)
 	if err != nil {
 		return nil, err
 	}
 
-	header := db.encodedEpoch()
+	header := db.encodedEpoch() // the KEK's version
+	// Encrypt the new key with the KEK. owner and field are the associated data here too.
 	wrappedKey := db.Keys.KEK.Wrap(vault.Owner{Subject: owner, Record: field}, key.ID(), key)
 	header = append(header, wrappedKey...)
 
 	return proto.MarshalOptions{}.MarshalAppend(header, ciphertext)
 }
 
-// Decrypt decrypts a value that Encrypt produced for the same owner and field. It fails with vault/does-not-open.
+// Decrypt decrypts a value that Encrypt produced. It fails with vault/does-not-open if owner or field differs, because
+// both are associated data. vault.Owner and vault.Place merely carry them; their field names come from the event log.
 func (db *DB) Decrypt(owner, field string, value []byte) (string, error) {
 	wrappedKey, ciphertext, err := splitValue(value)
 	if err != nil {
@@ -125,7 +130,7 @@ func splitValue(value []byte) (wrappedKey []byte, ciphertext *eventv1.Sealed, er
 	if !isParsed || len(ciphertext.KeyId) != len(vault.KeyID{}) {
 		return nil, nil, decider.Refuse("vault/does-not-open")
 	}
-	return value[epochBytes:headerBytes], ciphertext, nil
+	return value[kekVersionBytes:headerBytes], ciphertext, nil
 }
 
 // Rewrap re-encrypts all wrapped keys in the database with the current key-encryption key (KEK), in one transaction.
@@ -133,11 +138,11 @@ func splitValue(value []byte) (wrappedKey []byte, ciphertext *eventv1.Sealed, er
 func (db *DB) Rewrap(ctx context.Context) (lost int, err error) {
 	err = db.Write(ctx, func(tx Conn) error {
 		for _, column := range EncryptedColumns {
-			lostInColumn, err := db.rewrapColumn(tx, column)
+			undecryptableKeyCount, err := db.rewrapColumn(tx, column)
 			if err != nil {
 				return fmt.Errorf("re-encrypt the keys in column %s.%s: %w", column.Table, column.Name, err)
 			}
-			lost += lostInColumn
+			lost += undecryptableKeyCount
 		}
 		return nil
 	})
@@ -208,7 +213,7 @@ func (db *DB) checkEpochs(ctx context.Context) error {
 	// Each encrypted name starts with its four-byte epoch.
 	return db.Read(ctx).Query(`SELECT DISTINCT substr(name, 1, 4) FROM account`).Each(func(row *sql.Rows) error {
 		var encodedEpoch []byte
-		if err := row.Scan(&encodedEpoch); err != nil || len(encodedEpoch) != epochBytes {
+		if err := row.Scan(&encodedEpoch); err != nil || len(encodedEpoch) != kekVersionBytes {
 			return err
 		}
 

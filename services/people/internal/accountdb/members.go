@@ -62,7 +62,8 @@ type Membership struct {
 func (m Membership) Blocked() bool { return m.Exists && m.Grant == apiv1.Grant_GRANT_UNSPECIFIED }
 
 // Membership returns an account's membership in an initiative, or in the whole workspace if initiative is empty. If
-// there is none, the result's Exists field is false. The columns "may" and "owed" hold Grant and Pending.
+// there is no such membership, the result's Exists field is false. The column "may" is the permission level, and "owed"
+// is a change that is waiting to be written to the event log.
 func (c Conn) Membership(account, workspace, initiative string) (m Membership, err error) {
 	m = Membership{Account: account, Workspace: workspace, Initiative: initiative}
 	m.Exists, err = c.Query(`SELECT participant, may, owed FROM membership
@@ -71,7 +72,8 @@ func (c Conn) Membership(account, workspace, initiative string) (m Membership, e
 	return m, err
 }
 
-// SaveMembership inserts or updates a membership. The columns "may" and "owed" store m.Grant and m.Pending.
+// SaveMembership inserts or updates a membership. The column "may" is the permission level, and "owed" is a change that
+// is waiting to be written to the event log.
 func (c Conn) SaveMembership(m Membership) error {
 	return c.Exec(`INSERT INTO membership (account, workspace, initiative, participant, may, owed, created)
 		VALUES (?, ?, ?, ?, ?, ?, ?)
@@ -88,15 +90,15 @@ func (c Conn) SetGrantExpiry(m Membership, expiresAt int64) error {
 
 // ActiveMemberships returns the memberships of an account, except those in which it is blocked.
 //
-// A person who joined twice has two participant ids, which can be merged. For the account that joined later,
-// Participant is then the original id (column "first"), and Second is the account's own id.
+// A person who joined twice has an original and a duplicate participant id, which can be merged. If the account has the
+// duplicate id, the result has the original id in Participant and the duplicate id in Second.
 func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 	if account == "" {
 		return nil, nil
 	}
 
-	// "may" is the permission level, where 0 means blocked. A merge counts as unconfirmed until the person confirms it
-	// ("known") or LimitedRightsFor has passed.
+	// Columns: "may" is the permission level (0 means blocked), "first" is the original id of a merged participant, and
+	// "known" is set when the person confirms the merge. After a day (LimitedRightsFor), a merge counts as confirmed.
 	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant), may,
 			CASE WHEN first IS NULL THEN '' ELSE participant END AS second_participant,
 			coalesce(NOT known AND merged.created > ?, 0) AS is_unconfirmed, ends
@@ -110,8 +112,8 @@ func (c Conn) ActiveMemberships(account string) ([]*apiv1.Membership, error) {
 	})
 }
 
-// FormerMemberships returns the memberships in which the account was a participant and is now blocked (its permission
-// level, "may", is 0). If the person joined twice and was merged, Participant is the original id (column "first").
+// FormerMemberships returns the memberships that the account lost by being blocked as a participant. A block is stored
+// as permission level ("may") 0. For a person who joined twice, the column "first" has the original participant id.
 func (c Conn) FormerMemberships(account string) ([]*apiv1.Membership, error) {
 	query := c.Query(`SELECT workspace, initiative, coalesce(first, participant)
 		FROM membership LEFT JOIN merged USING (workspace, initiative, participant)

@@ -18,8 +18,8 @@ type DeviceUses struct {
 	unwritten map[string]int64 // last-use time by device id
 }
 
-// Unwritten returns the buffered last-use time of a device, or 0 if there is none.
-func (u *DeviceUses) Unwritten(device string) int64 {
+// BufferedLastUse returns when a device was last used, in Unix seconds. It returns 0 if no time is buffered.
+func (u *DeviceUses) BufferedLastUse(device string) int64 {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.unwritten[device]
