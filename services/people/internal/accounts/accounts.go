@@ -9,17 +9,17 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// ViewPart is a callback that lets another package fill in some fields of me, a person's view of their own account.
-// me.Account is empty if no one is signed in on the device.
-type ViewPart func(db accountdb.Conn, device string, me *apiv1.MeView) error
+// ViewFiller is a callback with which another package adds data to a person's view of their own account. view.Account
+// is empty if no one is signed in on the device.
+type ViewFiller func(db accountdb.Conn, device string, view *apiv1.MeView) error
 
 // Endpoints returns the request handlers of this package. loginLabel is the display name of the department's single
 // sign-on, or "" if none is configured.
-func Endpoints(db *accountdb.DB, loginLabel string, parts ...ViewPart) []bus.Endpoint {
+func Endpoints(db *accountdb.DB, loginLabel string, viewFillers ...ViewFiller) []bus.Endpoint {
 	devices, enrolments, invitations, merges := devices{db}, enrolments{db}, invitations{db}, merges{db}
 
 	return []bus.Endpoint{
-		bus.Handle(peoplecall.Me, accountView{db, loginLabel, parts}.get),
+		bus.Handle(peoplecall.Me, accountView{db, loginLabel, viewFillers}.get),
 		bus.Handle(peoplecall.SetLanguage, accountView{db: db}.setLanguage),
 
 		bus.Handle(peoplecall.Identify, devices.identify),
@@ -27,18 +27,18 @@ func Endpoints(db *accountdb.DB, loginLabel string, parts ...ViewPart) []bus.End
 		bus.Handle(peoplecall.SignOut, devices.signOut),
 		bus.Handle(peoplecall.ListDevices, devices.list),
 
-		bus.Handle(peoplecall.Enter, enrolments.enter),
+		bus.Handle(peoplecall.Enter, enrolments.acceptInvitation),
 		bus.Handle(peoplecall.JoinAsParticipant, enrolments.join),
 		bus.Handle(peoplecall.Rename, enrolments.rename),
-		bus.Handle(peoplecall.ConfirmRecorded, enrolments.confirmRecorded),
+		bus.Handle(peoplecall.ConfirmRecorded, enrolments.confirmRecorded), // a change has reached the event log
 
-		bus.Handle(peoplecall.InviteFirst, invitations.createFirst),
+		bus.Handle(peoplecall.InviteFirst, invitations.createFirst), // invites the installation's first account
 		bus.Handle(peoplecall.Invite, invitations.create),
 		bus.Handle(peoplecall.ViewInvitation, invitations.view),
 		bus.Handle(peoplecall.ListInvitations, invitations.list),
 		bus.Handle(peoplecall.RevokeInvitation, invitations.revoke),
 
 		bus.Handle(peoplecall.SetMerged, merges.replace),
-		bus.Handle(peoplecall.ConfirmSeat, merges.confirm),
+		bus.Handle(peoplecall.ConfirmSeat, merges.confirm), // a person who joined twice confirms the duplicate
 	}
 }

@@ -24,11 +24,12 @@ type devices struct{ db *accountdb.DB }
 // device.
 func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*peoplev1.IdentifyResponse, error) {
 	resp := &peoplev1.IdentifyResponse{}
-	if !valid.Hash(req.Token) {
+	if !valid.IsSHA256(req.Token) {
 		return resp, nil
 	}
 
-	// resp.LetIn means that the device has limited rights.
+	// created and lastUse are the device's times, in Unix seconds. The query also sets resp.LetIn if the device has
+	// limited rights, because a facilitator recently recovered the account on it (RETURNED_CONFIRMED).
 	var created, lastUse int64
 	found, err := d.db.Read(ctx).Query(
 		`SELECT device.id, coalesce(account, ''), NOT shared, since, seen, coalesce(administers, 0), `+
@@ -41,7 +42,7 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 
 	now := d.db.Now()
 	isShared := !resp.Personal
-	lastUse = max(lastUse, d.db.Uses.Unwritten(resp.Device)) // a later use may still be buffered
+	lastUse = max(lastUse, d.db.LastUses.BufferedLastUse(resp.Device)) // a later use may still be buffered
 	if accountdb.DeviceExpired(isShared, created, lastUse, now) {
 		return &peoplev1.IdentifyResponse{}, d.db.DeleteExpiredDevices(ctx)
 	}
@@ -53,14 +54,14 @@ func (d devices) identify(ctx context.Context, req *peoplev1.IdentifyRequest) (*
 		resp.Account, resp.Administers, resp.LetIn = "", false, false
 	}
 
-	// Record the use, if it is later than the stored one.
+	// The last use is stored to the hour for a personal device, and to the minute for a shared device.
 	thisHour, thisMinute := now.Truncate(time.Hour).Unix(), now.Truncate(time.Minute).Unix()
-	isUserAction := req.Acts // false for a page that refreshes itself
+	isUserAction := req.Acts // Acts: the person did something, as opposed to a page refreshing itself
 	switch {
 	case !isShared && thisHour > lastUse:
-		d.db.Uses.Record(resp.Device, thisHour)
+		d.db.LastUses.Record(resp.Device, thisHour)
 	case isShared && isUserAction && thisMinute > lastUse: // the idle timeout needs minutes
-		if err := d.db.Uses.Write(ctx, map[string]int64{resp.Device: thisMinute}); err != nil {
+		if err := d.db.LastUses.Write(ctx, map[string]int64{resp.Device: thisMinute}); err != nil {
 			return nil, err
 		}
 	}
@@ -104,7 +105,7 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 		if err != nil {
 			return err
 		}
-		requestingDevice := req.Here
+		requestingDevice := req.Here        // Here is the id of the device that sent the request
 		if req.Device != requestingDevice { // a device with limited rights may sign out only itself
 			if err := tx.RequireFullRights(requestingDevice, req.Account); err != nil {
 				return err
@@ -133,10 +134,10 @@ func (d devices) signOut(ctx context.Context, req *peoplev1.SignOutRequest) (*pe
 	})
 }
 
-// list returns the devices on which a person is registered, most recently used first. Each device says whether it is
-// the requesting device (Here), and how the person signed in on it (Returned).
+// list returns the devices on which a person is registered, most recently used first. The field Here marks the
+// requesting device. The field Returned is the sign-in method, such as a passkey; it comes from the column "how".
 func (d devices) list(ctx context.Context, req *peoplev1.DevicesRequest) (*apiv1.ListDevicesResponse, error) {
-	if err := d.db.Uses.Flush(ctx); err != nil {
+	if err := d.db.LastUses.Flush(ctx); err != nil {
 		return nil, err
 	}
 

@@ -28,14 +28,14 @@ func identifyActive(s *Server, token string) Person {
 func TestPeopleTakeTurnsOnASharedDevice(t *testing.T) {
 	t.Parallel()
 	s := StartWithLink(t)
-	tablet := s.Enter(Entry{Secret: "link", Name: "Anna", NewToken: "tablet", Shared: true}).Device
+	tablet := s.Enter(EnterForm{Secret: "link", Name: "Anna", NewToken: "tablet", Shared: true}).Device
 	anna := s.Identify("tablet")
 
-	resp := s.Enter(Entry{Secret: "link", Name: "Bruno", Token: "tablet"})
+	resp := s.Enter(EnterForm{Secret: "link", Name: "Bruno", Token: "tablet"})
 	WantEqual(t, "entry of the second person", resp, &peoplev1.EnterResponse{Device: tablet})
 	bruno := s.Identify("tablet")
 	WantDifferent(t, "his account", bruno.Account, anna.Account)
-	WantDifferent(t, "his pseudonym", Seat(bruno), Seat(anna))
+	WantDifferent(t, "his pseudonym", Pseudonym(bruno), Pseudonym(anna))
 	people := []*apiv1.DevicePerson{{Account: anna.Account, Name: "Anna"}, {Account: bruno.Account, Name: "Bruno"}}
 	WantEqual(t, "his view", s.Me(tablet), &apiv1.MeView{
 		Account: bruno.Account, Name: "Bruno", Shared: true, People: people, Memberships: bruno.Memberships,
@@ -99,7 +99,7 @@ func TestUnusedDeviceIsSignedOut(t *testing.T) {
 		"shared, away for longer": {true, 37 * Day, 1, false},
 	} {
 		s := StartWithLink(t)
-		s.Enter(Entry{Secret: "link", Name: "Anna", Shared: c.shared})
+		s.Enter(EnterForm{Secret: "link", Name: "Anna", Shared: c.shared})
 
 		var anna Person
 		for range c.uses {
@@ -116,7 +116,7 @@ func TestSharedDeviceSignsOutAfterInactivity(t *testing.T) {
 	t.Parallel()
 	s := StartWithLink(t)
 	anna := s.Join("link", "Anna")
-	s.Enter(Entry{Secret: "link", Name: "Bruno", NewToken: "tablet", Shared: true})
+	s.Enter(EnterForm{Secret: "link", Name: "Bruno", NewToken: "tablet", Shared: true})
 	bruno := s.Identify("tablet")
 
 	s.AdvanceClock(29 * time.Minute)
@@ -152,14 +152,14 @@ func TestTokenNeverIdentifiesAnotherPerson(t *testing.T) {
 			name := NewID()
 			step := rapid.SampledFrom([]string{"enter", "add", "switch", "sign out"}).Draw(rt, "step")
 			if step == "enter" || len(devices) == 0 {
-				id := s.Enter(Entry{Secret: "link", Name: name, Shared: true}).Device
+				id := s.Enter(EnterForm{Secret: "link", Name: name, Shared: true}).Device
 				account := s.Identify(name).Account
 				devices, step = append(devices, &device{name, id, account, []string{account}}), "enter"
 			}
 
 			switch d := rapid.SampledFrom(devices).Draw(rt, "device"); {
 			case step == "add" && len(d.accounts) > 0:
-				s.Enter(Entry{Secret: "link", Name: name, Token: d.token})
+				s.Enter(EnterForm{Secret: "link", Name: name, Token: d.token})
 				d.signedIn = s.Identify(d.token).Account
 				if slices.Contains(d.accounts, d.signedIn) {
 					rt.Fatalf("a further person got account %s, want none of %v", d.signedIn, d.accounts)
@@ -194,7 +194,7 @@ func BenchmarkWhoIsAtADevice(b *testing.B) {
 	for i := range 20 {
 		group := fmt.Sprint("i", i)
 		s.Invite(group, TakePart, group, 0)
-		s.Enter(Entry{Secret: group, Name: "Anna", Token: "Anna"})
+		s.Enter(EnterForm{Secret: group, Name: "Anna", Token: "Anna"})
 	}
 
 	for b.Loop() {

@@ -18,57 +18,57 @@ import (
 // retryWindow is how long a client may retry a request to accept an invitation, for example after a lost response.
 const retryWindow = time.Hour
 
-// acceptance holds the state of one request to accept an invitation, while its transaction runs.
-type acceptance struct {
+// acceptInvitationRequest holds the state of one request to accept an invitation, while its transaction runs.
+type acceptInvitationRequest struct {
 	ctx        context.Context
 	enrolments enrolments
 	tx         *accountdb.Tx
-	form       *apiv1.EnterRequest
+	signUpForm *apiv1.EnterRequest // what the invited person filled in, such as their name
 	client     accountdb.Client
 	device     accountdb.Device // the client's existing device, if any
 	invitation Invitation
 	resp       *peoplev1.EnterResponse
 }
 
-// enter accepts an invitation and signs the device in. A person who is already signed in joins with their existing
-// account. On a shared device, a request that contains a name creates a new account for that name.
+// acceptInvitation accepts an invitation and signs the device in. A person who is already signed in joins with their
+// existing account. On a shared device, a request that contains a name creates a new account for that name.
 //
-// It fails with account/invitation-unknown, account/invitation-ended, account/name-missing, account/name-too-long,
-// account/name-known or account/shut-out.
-func (s enrolments) enter(ctx context.Context, req *peoplev1.EnterRequest) (*peoplev1.EnterResponse, error) {
-	if !valid.UUID(req.GetEntry().GetId()) || !valid.Hash(req.NewToken) {
+// It fails with account/shut-out if the person is blocked. The other errors are account/invitation-unknown,
+// account/invitation-ended, account/name-missing, account/name-too-long and account/name-known.
+func (s enrolments) acceptInvitation(ctx context.Context, req *peoplev1.EnterRequest) (*peoplev1.EnterResponse, error) {
+	if !valid.UUID(req.GetEntry().GetId()) || !valid.IsSHA256(req.NewToken) {
 		return nil, valid.ErrMalformed
 	}
 
-	attempt := &acceptance{
-		ctx: ctx, enrolments: s, form: req.Entry, resp: &peoplev1.EnterResponse{},
+	request := &acceptInvitationRequest{
+		ctx: ctx, enrolments: s, signUpForm: req.Entry, resp: &peoplev1.EnterResponse{},
 		client: accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Entry.Shared},
 	}
 
-	return attempt.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
-		attempt.tx = tx
-		if attempt.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
+	return request.resp, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
+		request.tx = tx
+		if request.invitation, err = FindInvitation(s.db, tx.Conn, req.Invitation); err != nil {
 			return err
 		}
-		if attempt.device, err = tx.DeviceByToken(req.Token); err != nil {
+		if request.device, err = tx.DeviceByToken(req.Token); err != nil {
 			return err
 		}
 
-		err = attempt.run(s.db.Now())
-		tx.Announce(attempt.resp.Device)
+		err = request.run(s.db.Now())
+		tx.Announce(request.resp.Device) // the gateways refresh the device after the commit
 		return err
 	})
 }
 
-// run accepts the invitation, or handles the request as a retry if its id has been seen before. It rejects a retry that
-// names a different or revoked invitation, or that comes after retryWindow.
-func (e *acceptance) run(now time.Time) error {
+// run accepts the invitation. If a request with the same id has already succeeded, run handles this request as a retry.
+// It rejects a retry that names a different or revoked invitation, or that comes after retryWindow.
+func (e *acceptInvitationRequest) run(now time.Time) error {
 	// Store only a hash of the request id, because anyone who knows the id could sign in by retrying the request.
-	idHash := sha256.Sum256([]byte(e.form.Id))
+	idHash := sha256.Sum256([]byte(e.signUpForm.Id))
 
 	var invitationID, account, deviceID string
 	var firstAttemptAt int64
-	// The table "entry" has a row for each request that succeeded.
+	// The table "entry" stores the ids of successful requests. If this request's id is there, the client is retrying.
 	isRetry, err := e.tx.Query(`SELECT invitation, account, device, created FROM entry WHERE id = ?`, idHash[:]).
 		Find(&invitationID, &account, &deviceID, &firstAttemptAt)
 
@@ -86,7 +86,7 @@ func (e *acceptance) run(now time.Time) error {
 
 // acceptFirstTime accepts the invitation: it creates the account if needed, grants the membership and signs the device
 // in. It stores requestIDHash in the table "entry", so that a retry can be recognized.
-func (e *acceptance) acceptFirstTime(requestIDHash []byte, now time.Time) error {
+func (e *acceptInvitationRequest) acceptFirstTime(requestIDHash []byte, now time.Time) error {
 	if err := e.invitation.CheckValid(now); err != nil {
 		return err
 	}
@@ -119,10 +119,10 @@ func (e *acceptance) acceptFirstTime(requestIDHash []byte, now time.Time) error 
 		requestIDHash, e.invitation.id, account, e.resp.Device, now.Unix())
 }
 
-// handleRetry handles a retry of a request that already succeeded, for example after a lost response. account and
-// firstDeviceID are the results of the first attempt. The client is signed in to that account again, and may correct
-// enrolment data that is not in the event log yet.
-func (e *acceptance) handleRetry(account, firstDeviceID string) error {
+// handleRetry handles a repeated request to accept an invitation, for example after a lost response. The first attempt
+// signed account in on the device firstDeviceID. handleRetry signs the client in to the same account again. The retry
+// may correct the person's sign-up answers, if they are not in the event log yet.
+func (e *acceptInvitationRequest) handleRetry(account, firstDeviceID string) error {
 	if !e.invitation.isForFirstAccount() {
 		if _, err := e.addMembership(account); err != nil { // applies the corrections
 			return err
@@ -138,7 +138,7 @@ func (e *acceptance) handleRetry(account, firstDeviceID string) error {
 	if err != nil {
 		return err
 	}
-	if firstDevice.Account != account { // the person has since left that device, so create a new device
+	if firstDevice.Account != account { // the person was signed out of the first device, so create a new device
 		e.resp.Device, e.resp.TokenIsNew, err = e.tx.SignIn(accountdb.Device{}, e.client, account)
 		return err
 	}
@@ -151,17 +151,17 @@ func (e *acceptance) handleRetry(account, firstDeviceID string) error {
 // findOrCreateAccount returns the account that accepts the invitation. Normally this is the account that is signed in
 // on the device. It creates a new account if no one is signed in, or if another person typed their name on a shared
 // device.
-func (e *acceptance) findOrCreateAccount() (string, error) {
-	isAnotherPerson := e.form.Name != "" && (e.device.Shared || e.form.Shared)
-	if e.device.Account != "" && !isAnotherPerson {
+func (e *acceptInvitationRequest) findOrCreateAccount() (string, error) {
+	typedNameOnSharedDevice := e.signUpForm.Name != "" && (e.device.Shared || e.signUpForm.Shared)
+	if e.device.Account != "" && !typedNameOnSharedDevice {
 		return e.device.Account, nil
 	}
 
-	name, err := valid.Name(e.form.Name)
+	name, err := valid.Name(e.signUpForm.Name)
 	if err != nil {
 		return "", err
 	}
-	if e.form.AskIfKnown { // the gateway found a participant with the same name in the group
+	if e.signUpForm.AskIfKnown { // the gateway leaves this flag set only if the group already has this name
 		return "", decider.Refuse("account/name-known")
 	}
 
@@ -170,7 +170,7 @@ func (e *acceptance) findOrCreateAccount() (string, error) {
 
 // addMembership creates or upgrades the membership that the invitation grants. A member who may take part in an
 // initiative is also enrolled as a participant.
-func (e *acceptance) addMembership(account string) (isNew bool, err error) {
+func (e *acceptInvitationRequest) addMembership(account string) (isNew bool, err error) {
 	member, err := e.tx.Membership(account, e.invitation.Workspace, e.invitation.Initiative)
 	if err != nil {
 		return false, err
@@ -181,7 +181,7 @@ func (e *acceptance) addMembership(account string) (isNew bool, err error) {
 
 	mayTakePart := max(member.Grant, e.invitation.grant) >= apiv1.Grant_GRANT_TAKE_PART
 	if member.Initiative != "" && mayTakePart {
-		if err := e.enrolments.makeParticipant(e.ctx, e.tx, &member, e.form); err != nil {
+		if err := e.enrolments.makeParticipant(e.ctx, e.tx, &member, e.signUpForm); err != nil {
 			return false, err
 		}
 	}
@@ -194,7 +194,7 @@ func (e *acceptance) addMembership(account string) (isNew bool, err error) {
 
 // addExtraWorkspaces makes the account a member of each additional workspace that the invitation covers. It skips the
 // workspaces in which the person is blocked.
-func (e *acceptance) addExtraWorkspaces(account string) error {
+func (e *acceptInvitationRequest) addExtraWorkspaces(account string) error {
 	workspaces, err := e.invitation.extraWorkspaces(e.tx.Conn)
 	if err != nil {
 		return err
@@ -218,7 +218,7 @@ func (e *acceptance) addExtraWorkspaces(account string) error {
 
 // raiseGrant saves a membership with the higher of its current permission and the invitation's. For a workspace-wide
 // membership it also updates when the permission expires.
-func (e *acceptance) raiseGrant(member accountdb.Membership) error {
+func (e *acceptInvitationRequest) raiseGrant(member accountdb.Membership) error {
 	current := expiringGrant{grant: member.Grant}
 	member.Grant = max(member.Grant, e.invitation.grant)
 	if err := e.tx.SaveMembership(member); err != nil {
@@ -234,8 +234,8 @@ func (e *acceptance) raiseGrant(member accountdb.Membership) error {
 		return err
 	}
 
-	offered := expiringGrant{grant: e.invitation.grant, expiresAt: e.invitation.grantExpires}
-	if expiresAt := expiryAfterInvitation(current, offered); expiresAt != current.expiresAt {
+	grantFromInvitation := expiringGrant{grant: e.invitation.grant, expiresAt: e.invitation.grantExpires}
+	if expiresAt := expiryAfterInvitation(current, grantFromInvitation); expiresAt != current.expiresAt {
 		return e.tx.SetGrantExpiry(member, expiresAt)
 	}
 

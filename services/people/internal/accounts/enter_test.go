@@ -31,7 +31,7 @@ func TestEnteringCreatesAccountDeviceAndSeat(t *testing.T) {
 		{"user", "t1"}, {"professional", "t2"}, {"", "t3"}, {"local-police", "t5"},
 	} {
 		name := "Anna " + c.constituency
-		resp := s.Enter(Entry{Secret: "link", Name: name, Constituency: c.constituency})
+		resp := s.Enter(EnterForm{Secret: "link", Name: name, Constituency: c.constituency})
 		anna, seat := s.Identify(name), s.Enrol("orari", c.ref)[0]
 
 		WantEqual(t, name+": response", resp, &peoplev1.EnterResponse{Device: anna.Device, TokenIsNew: true})
@@ -59,7 +59,7 @@ func TestRepeatedEntryCreatesOneAccount(t *testing.T) {
 	s := Start(t)
 	s.JoinFirst()
 	s.Invite("link", TakePart, "orari", 1)
-	entry := Entry{Secret: "link", Name: "Anna", ID: NewID(), NewToken: "a", Constituency: "user"}
+	entry := EnterForm{Secret: "link", Name: "Anna", ID: NewID(), NewToken: "a", Constituency: "user"}
 	device := s.Enter(entry).Device
 	account := s.Identify("a").Account
 
@@ -98,19 +98,19 @@ func TestSignedInPersonJoinsAnotherInitiative(t *testing.T) {
 	before := s.Join("link", "Anna")
 
 	for _, secret := range []string{"other group", "lead", "link"} {
-		resp := s.Enter(Entry{Secret: secret, Token: "Anna"})
+		resp := s.Enter(EnterForm{Secret: secret, Token: "Anna"})
 		WantEqual(t, "entry with "+secret, resp, &peoplev1.EnterResponse{Device: before.Device})
 	}
 
 	after := s.Identify("Anna")
 	WantEqual(t, "account", after.Account, before.Account)
 	WantEqual(t, "memberships", after.Memberships, []*apiv1.Membership{
-		{Workspace: "dsm", Initiative: "altro", Grant: Facilitate, Participant: Seat(after)},
-		{Workspace: "dsm", Initiative: "orari", Grant: Facilitate, Participant: Seat(before)},
+		{Workspace: "dsm", Initiative: "altro", Grant: Facilitate, Participant: Pseudonym(after)},
+		{Workspace: "dsm", Initiative: "orari", Grant: Facilitate, Participant: Pseudonym(before)},
 	})
-	WantDifferent(t, "pseudonym in the other initiative", Seat(after), Seat(before))
+	WantDifferent(t, "pseudonym in the other initiative", Pseudonym(after), Pseudonym(before))
 
-	wantEntryRefused(s, Entry{Secret: "link"}, "account/name-missing")
+	wantEntryRefused(s, EnterForm{Secret: "link"}, "account/name-missing")
 }
 
 func TestNewNameIsPendingForEverySeat(t *testing.T) {
@@ -156,7 +156,7 @@ func TestNewNameIsPendingForEverySeat(t *testing.T) {
 func TestSignInsSurviveARestart(t *testing.T) {
 	t.Parallel()
 	s := StartWithLink(t)
-	s.Enter(Entry{Secret: "link", Name: "Anna", Constituency: "user"})
+	s.Enter(EnterForm{Secret: "link", Name: "Anna", Constituency: "user"})
 	anna := s.Identify("Anna")
 	view, owed := s.Me(anna.Device), pending(s, anna.Device)
 
@@ -164,7 +164,7 @@ func TestSignInsSurviveARestart(t *testing.T) {
 	WantEqual(t, "sign-in", s.Identify("Anna"), anna)
 	WantEqual(t, "view", s.Me(anna.Device), view)
 	WantEqual(t, "pending data", pending(s, anna.Device), owed)
-	s.Enter(Entry{Secret: "code link", IsCode: true, Name: "Bruno"})
+	s.Enter(EnterForm{Secret: "code link", IsCode: true, Name: "Bruno"})
 }
 
 // No file, log line or error may contain a name, secret, code, token or short id.
@@ -175,14 +175,16 @@ func TestAccountsAreStoredEncrypted(t *testing.T) {
 	s.JoinFirst()
 	s.Invite(secret, TakePart, "orari", 0)
 
-	s.Enter(Entry{Secret: secret, Name: name, NewToken: token, Constituency: "user"})
+	s.Enter(EnterForm{Secret: secret, Name: name, NewToken: token, Constituency: "user"})
 	person := s.Identify(token)
 	Must(s, peoplecall.Rename, &peoplev1.RenameRequest{Account: person.Account, Name: newName})
 	WantEqual(t, "name", s.Me(person.Device).Name, newName)
 	WantEqual(t, "pending name", pending(s, person.Device)[0].Name, newName)
 
-	s.Enter(Entry{Secret: secret, Name: name + "\n"})
-	for _, bad := range []Entry{{Secret: secret, Name: strings.Repeat(name, 16)}, {Secret: code, IsCode: true, Name: name}} {
+	s.Enter(EnterForm{Secret: secret, Name: name + "\n"})
+	for _, bad := range []EnterForm{
+		{Secret: secret, Name: strings.Repeat(name, 16)}, {Secret: code, IsCode: true, Name: name},
+	} {
 		_, err := s.TryEnter(bad)
 		WantDifferent(t, "error of an invalid entry", err, nil)
 		WantLacks(t, "error", fmt.Sprint(err), name, newName, secret, token, code)

@@ -48,14 +48,16 @@ type Invitation struct {
 	revoked              bool
 }
 
-// FindInvitation looks an invitation up by its link secret or its short code. It does not check that the invitation is
-// still valid, except that an expired short code is not found. It fails with account/invitation-unknown.
+// FindInvitation looks an invitation up by the secret in its link or by its short code. req.Secret holds the hash of
+// either; req.Code says which. It fails with account/invitation-unknown if there is no match or the short code has
+// expired. It does not otherwise check that the invitation is still valid.
 func FindInvitation(db *accountdb.DB, conn accountdb.Conn, req *peoplev1.LookRequest) (Invitation, error) {
 	where, args := `secret = ?`, []any{req.GetSecret()}
 	if req.GetCode() { // req.Secret holds a short code
 		where, args = `code = ? AND code_expires > ?`, []any{hashCode(db, req.Secret), db.Now().Unix()}
 	}
 
+	// "may" is the granted permission, and "used" is how often the invitation was accepted.
 	query := conn.Query(`SELECT id, workspace, initiative, session, may,
 			expires, uses AS max_uses, used, revoked, coalesce(ends, 0) AS grant_expires
 		FROM invitation LEFT JOIN invitation_term ON invitation = id WHERE `+where, args...)
@@ -90,8 +92,8 @@ func (i Invitation) extraWorkspaces(conn accountdb.Conn) ([]string, error) {
 	return conn.Query(`SELECT workspace FROM invitation_place WHERE invitation = ? ORDER BY workspace`, i.id).Strings()
 }
 
-// insert stores the invitation with the hashes of its link secret and its short code. extraWorkspaces are the
-// workspaces that it covers in addition to i.Workspace. The column "may" holds the granted permission.
+// insert stores the invitation with the hashes of its link secret and its short code. The column "may" is the granted
+// permission. The table invitation_place holds the additional workspaces, and invitation_term the permission's expiry.
 func (i Invitation) insert(tx *accountdb.Tx, secretHash, codeHash []byte, extraWorkspaces []string) error {
 	err := tx.Exec(`INSERT INTO invitation
 		(id, secret, code, code_expires, workspace, initiative, session, may, expires, uses, used, revoked)
@@ -113,13 +115,13 @@ func (i Invitation) insert(tx *accountdb.Tx, secretHash, codeHash []byte, extraW
 		return nil
 	}
 
-	// Store when the granted permission expires.
 	return tx.Exec(`INSERT INTO invitation_term (invitation, ends) VALUES (?, ?)`, i.id, i.grantExpires)
 }
 
-// RevokeUsedInvitations prevents a demoted member from regaining a permission through an old invitation. It revokes the
-// invitations that the member has accepted (table "entry") and that grant ("may") more than newGrant.
+// RevokeUsedInvitations revokes the invitations that a demoted member once accepted and that grant more than newGrant.
+// Otherwise the member could regain the lost permission by accepting such an invitation again.
 func RevokeUsedInvitations(tx *accountdb.Tx, member accountdb.Membership, newGrant apiv1.Grant) error {
+	// "may" is the granted permission. The table "entry" records who accepted which invitation.
 	return tx.Exec(`UPDATE invitation SET revoked = 1, code = NULL
 		WHERE may > ?4 AND `+whereInvitedTo+` AND id IN (SELECT invitation FROM entry WHERE account = ?3)`,
 		member.Workspace, member.Initiative, member.Account, newGrant)
@@ -131,11 +133,11 @@ type invitations struct{ db *accountdb.DB }
 // createFirst stores the invitation for the first account of a new installation, and deletes earlier invitations of
 // this kind. It does nothing if an account already exists.
 func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest) (*peoplev1.FirstResponse, error) {
-	if !valid.Hash(req.Secret) {
+	if !valid.IsSHA256(req.Secret) {
 		return nil, valid.ErrMalformed
 	}
 
-	resp := &peoplev1.FirstResponse{}
+	resp := &peoplev1.FirstResponse{} // says whether the installation still needs its first account
 	return resp, h.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		err := tx.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&resp.Needed)
 		if err != nil || !resp.Needed {
@@ -152,10 +154,12 @@ func (h invitations) createFirst(ctx context.Context, req *peoplev1.FirstRequest
 	})
 }
 
-// create stores a new invitation. It fails with account/hours-out-of-range, account/last-day, or account/code-taken if
-// another valid invitation has the same short code.
+// create stores a new invitation. It fails with:
+//   - account/hours-out-of-range if the invitation's lifetime is invalid;
+//   - account/last-day if the expiry of the granted permission is invalid;
+//   - account/code-taken if another valid invitation has the same short code.
 func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*peoplev1.InviteResponse, error) {
-	if !valid.Hash(req.Secret) || !valid.Hash(req.Code) {
+	if !valid.IsSHA256(req.Secret) || !valid.IsSHA256(req.Code) {
 		return nil, valid.ErrMalformed
 	}
 
@@ -180,15 +184,15 @@ func (h invitations) create(ctx context.Context, req *peoplev1.InviteRequest) (*
 			return err
 		}
 
-		extraWorkspaces := req.Invitation.Also
+		extraWorkspaces := req.Invitation.Also // Also lists the workspaces that the invitation also covers
 		return invitation.insert(tx, req.Secret, codeHash, extraWorkspaces)
 	})
 }
 
 // newInvitation validates the form and builds an invitation from it. The invitation expires no later than the
-// permission that it grants.
+// permission that it grants (form.RightEndsAt). The additional workspaces are only validated; the caller stores them.
 func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error) {
-	extraWorkspaces := form.GetAlso()
+	extraWorkspaces := form.GetAlso() // Also lists the workspaces that the invitation also covers
 	isInvalidID := func(id string) bool { return !valid.ID(id) }
 	switch {
 	case form.GetGrant() == apiv1.Grant_GRANT_UNSPECIFIED:
@@ -204,7 +208,7 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 		return Invitation{}, valid.ErrMalformed
 	}
 
-	grantExpires, err := valid.GrantExpiry(form.RightEndsAt, now)
+	grantExpires, err := valid.CheckGrantExpiry(form.RightEndsAt, now)
 	if err != nil {
 		return Invitation{}, err
 	}
@@ -221,7 +225,8 @@ func newInvitation(form *apiv1.InviteRequest, now time.Time) (Invitation, error)
 	}, nil
 }
 
-// view returns the scope, the grant and the expiry of a valid invitation.
+// view describes a valid invitation to the person who received it. In the response, Also is the number of additional
+// workspaces that the invitation covers, and RightEndsAt is when the granted permission expires.
 func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peoplev1.LookResponse, error) {
 	invitation, err := FindInvitation(h.db, h.db.Read(ctx), req)
 	if err != nil {
@@ -243,7 +248,7 @@ func (h invitations) view(ctx context.Context, req *peoplev1.LookRequest) (*peop
 func (h invitations) list(
 	ctx context.Context, req *apiv1.ListInvitationsRequest,
 ) (*apiv1.ListInvitationsResponse, error) {
-	// "may" is the granted permission. "used" counts the acceptances, and "uses" is their limit (0 means unlimited).
+	// Select the valid invitations, with their permission ("may"), use count ("used") and use limit ("uses"; 0: none).
 	query := h.db.Read(ctx).Query(`SELECT id, session, may, expires, used, uses FROM invitation
 		WHERE `+whereInvitedTo+` AND NOT revoked AND expires > ?3 AND (uses = 0 OR used < uses) ORDER BY id DESC`,
 		req.Workspace, req.Initiative, h.db.Now().Unix())

@@ -10,7 +10,7 @@ import (
 	. "tavolo/services/people/internal/peopletest"
 )
 
-func wantEntryRefused(s *Server, entry Entry, code string) {
+func wantEntryRefused(s *Server, entry EnterForm, code string) {
 	s.T.Helper()
 	WantCode(s.T, ErrorOf(s.TryEnter(entry)), code)
 }
@@ -32,13 +32,13 @@ func TestFirstLinkWorksOnceAndForADay(t *testing.T) {
 
 	offer("one", true)
 	offer("two", true)
-	wantEntryRefused(s, Entry{Secret: "one", Name: "Giulia"}, "account/invitation-unknown")
+	wantEntryRefused(s, EnterForm{Secret: "one", Name: "Giulia"}, "account/invitation-unknown")
 	s.AdvanceClock(Day)
-	wantEntryRefused(s, Entry{Secret: "two", Name: "Giulia"}, "account/invitation-ended")
+	wantEntryRefused(s, EnterForm{Secret: "two", Name: "Giulia"}, "account/invitation-ended")
 
 	offer("three", true)
 	giulia := s.Join("three", " Giulia ")
-	wantEntryRefused(s, Entry{Secret: "three", Name: "Another"}, "account/invitation-ended")
+	wantEntryRefused(s, EnterForm{Secret: "three", Name: "Another"}, "account/invitation-ended")
 	offer("four", false)
 
 	WantEqual(t, "the first person administers", giulia.Administers, true)
@@ -80,9 +80,9 @@ func TestInvitationsExpireAndAreRevoked(t *testing.T) {
 	NoError(t, viewInvitation(s, "a", false))
 	NoError(t, viewInvitation(s, "code a", true))
 
-	s.Enter(Entry{Secret: "code a", IsCode: true, Name: "Anna"})
+	s.Enter(EnterForm{Secret: "code a", IsCode: true, Name: "Anna"})
 	s.Join("a", "Bruno")
-	wantEntryRefused(s, Entry{Secret: "a", Name: "Carla"}, "account/invitation-ended")
+	wantEntryRefused(s, EnterForm{Secret: "a", Name: "Carla"}, "account/invitation-ended")
 	WantEqual(t, "invitations after two people entered", list(), want[:1])
 
 	s.AdvanceClock(Day) // a code is valid for a day, a link for its week

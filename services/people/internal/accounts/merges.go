@@ -53,8 +53,8 @@ func (m merges) replace(ctx context.Context, req *peoplev1.SetMergedRequest) (*p
 	})
 }
 
-// store makes the table "merged" match req.Merged, which maps each duplicate participant to the original participant
-// (column "first") of the same person. It returns the set of participants whose merge changed.
+// store makes the table "merged" match req.Merged. That map links the duplicate participant of a person who joined
+// twice to the original participant (column "first"). store returns the set of participants whose merge changed.
 func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affected map[string]bool, err error) {
 	storedOriginalByDuplicate := map[string]string{}
 	err = tx.Query(`SELECT participant, first FROM merged WHERE workspace = ? AND initiative = ?`,
@@ -83,22 +83,22 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 		}
 	}
 
-	// Add the new merges, and confirm the verified ones.
+	// Add the new merges. A merge needs no confirmation if the person proved ownership with their recovery words.
 	for duplicate, original := range req.Merged {
-		isVerified := slices.Contains(req.Proved, duplicate) // the person entered the recovery words
-		if storedOriginalByDuplicate[duplicate] == original && !isVerified {
+		isProved := slices.Contains(req.Proved, duplicate) // the person proved that they own both accounts
+		if storedOriginalByDuplicate[duplicate] == original && !isProved {
 			continue
 		}
 
 		affected[duplicate], affected[original] = true, true
 
-		// The column "known" says that the merge is confirmed. It is set at once if the merge was verified, or if the
-		// original participant has no account that could confirm it.
+		// The column "known" means confirmed. It is set at once if the merge is proved, or if the original participant
+		// has no account that could confirm it.
 		err := tx.Exec(`INSERT INTO merged (workspace, initiative, participant, first, created, known)
 			VALUES (?1, ?2, ?3, ?4, ?5,
 				?6 OR NOT EXISTS (SELECT 1 FROM membership WHERE workspace = ?1 AND initiative = ?2 AND participant = ?4))
 			ON CONFLICT DO UPDATE SET known = max(known, excluded.known)`,
-			req.Workspace, req.Initiative, duplicate, original, m.db.Now().Unix(), isVerified)
+			req.Workspace, req.Initiative, duplicate, original, m.db.Now().Unix(), isProved)
 		if err != nil {
 			return nil, err
 		}
@@ -107,18 +107,18 @@ func (m merges) store(tx *accountdb.Tx, req *peoplev1.SetMergedRequest) (affecte
 	return affected, nil
 }
 
-// confirm confirms a merge: a person who joined twice states that the duplicate participant (req.Seat) is indeed them.
-// The request must come from the account of the original participant.
+// confirm records that a person who joined a group twice recognizes the duplicate participant as themselves. req.Seat
+// identifies the duplicate. req.Account must be the account of the original participant.
 //
-// It fails with account/person-unknown if the participants are not merged, and with account/device-new if the
-// requesting device (req.Here) has limited rights.
+// It fails with account/person-unknown if the two are not merged, and with account/device-new if the requesting device
+// has limited rights.
 func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*peoplev1.KnowSeatResponse, error) {
 	return &peoplev1.KnowSeatResponse{}, m.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
+		if err := tx.RequireFullRights(req.Here, req.Account); err != nil { // Here: the requesting device
 			return err
 		}
 
-		// "first" is the original participant, and "known" marks the merge as confirmed.
+		// Mark the merge as confirmed (known = 1), if its original participant ("first") belongs to the account.
 		err := tx.Query(`UPDATE merged SET known = 1 WHERE workspace = ?1 AND initiative = ?2 AND participant = ?3
 			AND first IN (SELECT participant FROM membership WHERE account = ?4 AND workspace = ?1 AND initiative = ?2)
 			RETURNING 1`, req.Seat.GetWorkspace(), req.Seat.GetInitiative(), req.Seat.GetParticipant(), req.Account).
@@ -131,11 +131,11 @@ func (m merges) confirm(ctx context.Context, req *peoplev1.KnowSeatRequest) (*pe
 	})
 }
 
-// listUnconfirmed returns the account's unconfirmed merges. A merge states that two participants are the same person.
-// One of the two belongs to the account, and each result describes the other participant.
+// listUnconfirmed returns the participants that were merged with the account's participants, as being the same person,
+// and that the person has not confirmed yet. Each MergedSeat describes such a participant.
 func (m merges) listUnconfirmed(conn accountdb.Conn, account string) ([]*apiv1.MergedSeat, error) {
-	// In the table "merged", "participant" is the duplicate, "first" is the original, and "known" means confirmed. The
-	// two halves of the UNION cover the account being the original and being the duplicate.
+	// Select the other participant of each unconfirmed merge (NOT known). A row of "merged" links a duplicate (column
+	// "participant") to its original (column "first"). The UNION covers both, because the account may own either.
 	query := conn.Query(`
 		SELECT pair.workspace, pair.initiative, pair.other, pair.is_first, coalesce(account.id, ''), account.name FROM (
 			SELECT merged.workspace, merged.initiative, merged.participant AS other, 0 AS is_first

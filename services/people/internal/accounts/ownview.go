@@ -14,18 +14,18 @@ type accountView struct {
 	db *accountdb.DB
 	// loginLabel is the display name of the single sign-on provider, or "" if there is none.
 	loginLabel string
-	// parts add the fields that other packages contribute to the view.
-	parts []ViewPart
+	// viewFillers are callbacks from other packages. Each adds its own data to the view.
+	viewFillers []ViewFiller
 }
 
-// get returns the account view for the person who is signed in on a device. The response's Owed field lists the
-// person's enrolments and name changes that are not in the event log yet.
+// get returns the account view for the person who is signed in on a device. It also returns, in resp.Owed, the person's
+// enrolments and name changes that the gateway must still write to the event log.
 func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev1.MeResponse, error) {
 	conn := v.db.Read(ctx)
 	me := &apiv1.MeView{}
 	resp := &peoplev1.MeResponse{Me: me}
 
-	// me.Empty means that the installation has no accounts yet.
+	// Report whether this is a new installation without any account.
 	err := conn.Query(`SELECT NOT EXISTS (SELECT 1 FROM account)`).Scan(&me.Empty)
 	if err != nil {
 		return nil, err
@@ -58,16 +58,17 @@ func (v accountView) get(ctx context.Context, req *peoplev1.MeRequest) (*peoplev
 	if me.FormerMemberships, err = conn.FormerMemberships(me.Account); err != nil {
 		return nil, err
 	}
+	// If the person joined a group twice, list the duplicates that they still have to confirm.
 	if me.MergedSeats, err = (merges{v.db}).listUnconfirmed(conn, me.Account); err != nil {
 		return nil, err
 	}
-	for _, addPart := range v.parts {
-		if err := addPart(conn, req.Device, me); err != nil {
+	for _, fillView := range v.viewFillers {
+		if err := fillView(conn, req.Device, me); err != nil {
 			return nil, err
 		}
 	}
 
-	resp.Owed, err = enrolments{v.db}.listPending(conn, me.Account)
+	resp.Owed, err = enrolments{v.db}.listPendingChanges(conn, me.Account)
 	return resp, err
 }
 

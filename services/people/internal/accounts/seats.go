@@ -36,10 +36,10 @@ type enrolmentForm interface {
 	GetConsentsVersion() uint32
 }
 
-// join enrols an existing account as a participant of an initiative. If the account is already a participant, join can
-// only correct an enrolment that is still waiting to be written to the event log.
+// join handles a request to become a participant of an initiative with an existing account. If the account is already a
+// participant, join can only correct an enrolment that is still waiting to be written to the event log.
 func (s enrolments) join(ctx context.Context, req *peoplev1.BecomeRequest) (*peoplev1.BecomeResponse, error) {
-	form := req.GetSeat()
+	form := req.GetSeat() // the field Seat holds the enrolment form
 	if !valid.UUID(req.Account) || !valid.ID(form.GetWorkspace()) || !valid.ID(form.GetInitiative()) {
 		return nil, valid.ErrMalformed
 	}
@@ -73,8 +73,8 @@ func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, offeredGrant
 		return err
 	}
 
-	// A person who was blocked in the workspace may since have been readmitted to this initiative. The block then does
-	// not apply to a permission that they already have there.
+	// A workspace-wide block only prevents gaining a higher permission. For example, a blocked person who was later
+	// readmitted to this initiative may accept an invitation for the permission that they already have.
 	blockedByWorkspace := workspaceMember.Blocked() && member.Grant < offeredGrant
 	if member.Blocked() || blockedByWorkspace {
 		return decider.Refuse("account/shut-out")
@@ -82,40 +82,40 @@ func checkNotBlocked(tx *accountdb.Tx, member accountdb.Membership, offeredGrant
 	return nil
 }
 
-// makeParticipant gives member a pseudonym and the next free short id, such as "t12". It stores the form as a pending
-// enrolment (peoplev1.Owed), which the gateway later records in the event log. If member is already a participant, it
-// only updates an enrolment that is still pending.
+// makeParticipant gives member a pseudonym and the next free short id, such as "t12". It queues the enrolment form as a
+// peoplev1.Owed message, which the gateway later writes to the event log. If member is already a participant,
+// makeParticipant only updates an enrolment that is still queued.
 func (s enrolments) makeParticipant(
 	ctx context.Context, tx *accountdb.Tx, member *accountdb.Membership, form enrolmentForm,
 ) (err error) {
-	pending := &peoplev1.Owed{
+	enrolment := &peoplev1.Owed{ // Owed: data that must still be written to the event log
 		Constituency: form.GetConstituency(), EmployedByDepartment: form.GetEmployedByDepartment(),
 		ConsentsGiven: form.GetConsentsGiven(), ConsentsRefused: form.GetConsentsRefused(),
 		ConsentsUnasked: form.GetConsentsUnasked(), ConsentsVersion: form.GetConsentsVersion(),
 	}
 
 	if member.Participant != "" {
-		earlier, err := s.readPending(*member)
+		queuedChange, err := s.readPendingChange(*member)
 		if err != nil {
 			return err
 		}
-		if earlier.Ref == "" { // only a pending enrolment has a short id (Ref), so there is nothing to update
+		if queuedChange.Ref == "" { // Ref is the short id; it is empty if no enrolment is queued
 			return nil
 		}
-		pending.Id, pending.Ref, pending.Name = earlier.Id, earlier.Ref, earlier.Name
-		return s.setPending(member, pending)
+		enrolment.Id, enrolment.Ref, enrolment.Name = queuedChange.Id, queuedChange.Ref, queuedChange.Name
+		return s.setPendingChange(member, enrolment)
 	}
 
-	pending.Ref, member.Participant, err = s.db.Keys.NewParticipant(
+	enrolment.Ref, member.Participant, err = s.db.Keys.NewParticipant(
 		ctx, member.Workspace, member.Initiative, shortIDLetter)
 	if err != nil {
 		return err
 	}
-	if pending.Name, err = tx.AccountName(member.Account); err != nil {
+	if enrolment.Name, err = tx.AccountName(member.Account); err != nil {
 		return err
 	}
 
-	return s.setPending(member, pending)
+	return s.setPendingChange(member, enrolment)
 }
 
 // rename changes a person's name. It also queues the new name for the event log, in every initiative in which the
@@ -135,6 +135,7 @@ func (s enrolments) rename(ctx context.Context, req *peoplev1.RenameRequest) (*p
 			return err
 		}
 
+		// "may" is the permission level, and "owed" is a change that is waiting to be written to the event log.
 		query := tx.Query(`SELECT account, workspace, initiative, participant, may, owed FROM membership
 			WHERE account = ? AND participant <> ''`, req.Account)
 		memberships, err := sqlq.Values(query, func(row *sql.Rows, m *accountdb.Membership) error {
@@ -154,39 +155,41 @@ func (s enrolments) rename(ctx context.Context, req *peoplev1.RenameRequest) (*p
 	})
 }
 
-// queueNameChange stores a new name in a membership's pending data (peoplev1.Owed), which the gateway later records in
-// the event log.
+// queueNameChange stores a new name with a membership, until the gateway writes the name to the event log. A
+// peoplev1.Owed message holds such a pending change.
 func (s enrolments) queueNameChange(tx *accountdb.Tx, member accountdb.Membership, name string) error {
-	pending, err := s.readPending(member)
+	pending, err := s.readPendingChange(member)
 	if err != nil {
 		return err
 	}
-	// Only a pending enrolment has a short id (Ref); the new name is simply added to it. Otherwise start with empty
-	// data, so that the name change gets a new command id.
+	// If an enrolment is pending (Ref, its short id, is set), add the name to it. Otherwise start a new change. The new
+	// change gets its own id, so that it is not mistaken for a retry of an earlier name change.
 	if pending.Ref == "" {
 		pending = &peoplev1.Owed{}
 	}
 
 	pending.Name = name
-	if err := s.setPending(&member, pending); err != nil {
+	if err := s.setPendingChange(&member, pending); err != nil {
 		return err
 	}
 
 	return tx.SaveMembership(member)
 }
 
-// confirmRecorded is called after a pending enrolment or name change (req.Owed) was written to the event log. It
-// deletes the pending data from the membership, unless newer pending data has replaced it in the meantime.
+// confirmRecorded deletes a pending enrolment or name change after the gateway has written it to the event log. It
+// keeps a newer change that has replaced it in the meantime. The API calls a pending change "owed", and a written one
+// "paid".
 func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidRequest) (*peoplev1.PaidResponse, error) {
-	recorded := req.GetOwed()
+	writtenChange := req.GetOwed() // Owed: the change that was pending until now
 	return &peoplev1.PaidResponse{}, s.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		member, err := tx.Membership(recorded.GetAccount(), recorded.GetWorkspace(), recorded.GetInitiative())
+		member, err := tx.Membership(
+			writtenChange.GetAccount(), writtenChange.GetWorkspace(), writtenChange.GetInitiative())
 		if err != nil || len(member.Pending) == 0 {
 			return err
 		}
 
-		pending, err := s.readPending(member)
-		if err != nil || pending.Id != recorded.Id {
+		pending, err := s.readPendingChange(member)
+		if err != nil || pending.Id != writtenChange.Id {
 			return err
 		}
 
@@ -195,9 +198,9 @@ func (s enrolments) confirmRecorded(ctx context.Context, req *peoplev1.PaidReque
 	})
 }
 
-// setPending sets member.Pending to an enrolment or name change that is waiting to be written to the event log. The
-// data contains a name, so it is encrypted. The caller saves member.
-func (s enrolments) setPending(member *accountdb.Membership, pending *peoplev1.Owed) error {
+// setPendingChange stores an enrolment or name change in member.Pending, where it waits to be written to the event log
+// (the API calls this "owed"). The change contains a name, so it is encrypted. The caller saves member.
+func (s enrolments) setPendingChange(member *accountdb.Membership, pending *peoplev1.Owed) error {
 	pending.Account, pending.Participant = member.Account, member.Participant
 	pending.Workspace, pending.Initiative = member.Workspace, member.Initiative
 	if pending.Id == "" {
@@ -213,10 +216,10 @@ func (s enrolments) setPending(member *accountdb.Membership, pending *peoplev1.O
 	return err
 }
 
-// readPending decrypts the enrolment or name change that is waiting to be recorded in the event log. It returns an
-// empty message if nothing is waiting.
-func (s enrolments) readPending(member accountdb.Membership) (*peoplev1.Owed, error) {
-	pending := &peoplev1.Owed{}
+// readPendingChange decrypts the enrolment or name change that is waiting to be written to the event log (the API calls
+// this "owed"). It returns an empty message if nothing is waiting.
+func (s enrolments) readPendingChange(member accountdb.Membership) (*peoplev1.Owed, error) {
+	pending := &peoplev1.Owed{} // Owed: a change that must still be written to the event log
 	if len(member.Pending) == 0 {
 		return pending, nil
 	}
@@ -229,9 +232,10 @@ func (s enrolments) readPending(member accountdb.Membership) (*peoplev1.Owed, er
 	return pending, protojson.Unmarshal([]byte(pendingJSON), pending)
 }
 
-// listPending returns the account's enrolments and name changes that are not in the event log yet. They are stored in
-// the column "owed".
-func (s enrolments) listPending(conn accountdb.Conn, account string) ([]*peoplev1.Owed, error) {
+// listPendingChanges returns the account's enrolments and name changes that are waiting to be written to the event log.
+// The API and the database call such a change "owed".
+func (s enrolments) listPendingChanges(conn accountdb.Conn, account string) ([]*peoplev1.Owed, error) {
+	// The column "owed" holds the encrypted pending change.
 	query := conn.Query(`SELECT owed FROM membership WHERE account = ? AND owed IS NOT NULL
 		ORDER BY workspace, initiative`, account)
 
@@ -240,7 +244,7 @@ func (s enrolments) listPending(conn accountdb.Conn, account string) ([]*peoplev
 		if err := row.Scan(&member.Pending); err != nil {
 			return err
 		}
-		*pending, err = s.readPending(member)
+		*pending, err = s.readPendingChange(member)
 		return err
 	})
 }
