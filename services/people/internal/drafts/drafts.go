@@ -39,7 +39,7 @@ func (s Store) Expire(ctx context.Context) error {
 func (s Store) handle(
 	ctx context.Context, req *peoplev1.QuestionnaireDraftsRequest,
 ) (*peoplev1.QuestionnaireDraftsResponse, error) {
-	readsAllWorkspaces := req.Workspace == "" && req.Action == nil
+	readsAllWorkspaces := req.Workspace == "" && req.Action == nil // without an action, a request lists drafts
 	hasValidScope := readsAllWorkspaces || (valid.ID(req.Workspace) && valid.ID(req.Initiative))
 	if !valid.UUID(req.Account) || !hasValidScope {
 		return nil, valid.ErrMalformed
@@ -89,7 +89,7 @@ func (s Store) save(
 func (s Store) read(
 	ctx context.Context, req *peoplev1.QuestionnaireDraftsRequest,
 ) ([]*peoplev1.QuestionnaireDraft, error) {
-	draftID := req.GetRead() // empty if the request names no draft
+	draftID := req.GetRead() // the field Read is the id of the draft to read; empty lists the drafts
 	query := s.DB.Read(ctx).Query(`SELECT id, title, iif(id = ?, form, NULL), saved FROM questionnaire_draft
 		WHERE `+whereAccountAndInitiative+` AND ? IN ('', id) ORDER BY saved DESC, id DESC`,
 		draftID, req.Account, req.Workspace, req.Initiative, draftID)
