@@ -30,11 +30,12 @@ type ClockCheck struct {
 	lastCheck, pausedUntil time.Time
 }
 
-// readClockCheck loads the state of the clock check from the table "calendar", which has at most one row.
+// readClockCheck loads the saved state of the detector for jumps of the system clock.
 func readClockCheck(ctx context.Context, db *accountdb.DB) (*ClockCheck, error) {
 	var lastCheck, pausedUntil int64
-	found, err := db.Read(ctx).Query(`SELECT seen, held FROM calendar`).Find(&lastCheck, &pausedUntil)
-	if !found {
+	// The table has at most one row. "seen" is when the clock was last checked, and "held" is when erasures resume.
+	hasSavedState, err := db.Read(ctx).Query(`SELECT seen, held FROM calendar`).Find(&lastCheck, &pausedUntil)
+	if !hasSavedState {
 		return &ClockCheck{db: db}, err
 	}
 	return &ClockCheck{db: db, lastCheck: time.Unix(lastCheck, 0), pausedUntil: time.Unix(pausedUntil, 0)}, nil

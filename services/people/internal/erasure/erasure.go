@@ -27,10 +27,10 @@ import (
 
 // Eraser plans and executes erasures. It is safe for concurrent use.
 type Eraser struct {
-	// List is the permanent list of completed erasures.
-	List *List
-	// Clock pauses erasures after the system clock jumped ahead.
-	Clock *ClockCheck
+	// ErasedPeople is the permanent list of the people whose data has been erased.
+	ErasedPeople *List
+	// ClockCheck detects when the system clock jumps ahead. Erasures then pause.
+	ClockCheck *ClockCheck
 
 	db *accountdb.DB
 }
@@ -38,34 +38,34 @@ type Eraser struct {
 // Open returns an Eraser. A restored backup may have brought erased people back, so Open first repeats every erasure
 // that is in erasedPeople or in the event log. If readErasures is nil, the event log is not consulted. Call Open before
 // the service handles requests.
-func Open(ctx context.Context, db *accountdb.DB, erasedPeople *List, readErasures LogReader) (*Eraser, error) {
-	clock, err := readClockCheck(ctx, db)
+func Open(ctx context.Context, db *accountdb.DB, erasedPeople *List, readErasures ErasedPeopleReader) (*Eraser, error) {
+	clockJumpDetector, err := readClockCheck(ctx, db)
 	if err != nil {
 		return nil, err
 	}
 
-	eraser := &Eraser{List: erasedPeople, Clock: clock, db: db}
+	eraser := &Eraser{ErasedPeople: erasedPeople, ClockCheck: clockJumpDetector, db: db}
 	if readErasures != nil {
 		if err := eraser.addErasuresFromLog(ctx, readErasures); err != nil {
 			return nil, err
 		}
 	}
 
-	return eraser, eraser.repeatListed(ctx)
+	return eraser, eraser.repeatPastErasures(ctx)
 }
 
 // Endpoints returns the handlers for erasures.
 func (e *Eraser) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
-		bus.Handle(peoplecall.RequestErasure, e.request),
-		bus.Handle(peoplecall.CancelErasure, e.cancel),
+		bus.Handle(peoplecall.RequestErasure, e.requestErasure),
+		bus.Handle(peoplecall.CancelErasure, e.cancelErasure),
 		bus.Handle(peoplecall.ScheduleInactive, e.scheduleInactive),
-		bus.Handle(peoplecall.BeginErasures, e.begin),
+		bus.Handle(peoplecall.BeginErasures, e.beginDueErasures),
 		bus.Handle(peoplecall.CompleteErasure, e.complete),
 	}
 }
 
-// erasurePlan is a scheduled or running erasure of one person. It is a row of the table "leaving".
+// erasurePlan is a scheduled or running erasure of one person's data.
 type erasurePlan struct {
 	id string
 	// account is empty if the person is a participant without an account.
@@ -75,9 +75,8 @@ type erasurePlan struct {
 	// initiative and participant identify the person if there is no account.
 	initiative, participant string
 
-	// reason says who requested the erasure and why, as an encrypted peoplev1.Leaving. It is nil if the person
-	// requested their own erasure.
-	reason []byte
+	// encryptedReason says who requested the erasure and why. It is nil if the person requested their own erasure.
+	encryptedReason []byte
 	// due is when the erasure may begin, in Unix seconds.
 	due int64
 	// begun is set once the erasure has started and can no longer be cancelled.
@@ -87,16 +86,17 @@ type erasurePlan struct {
 	repeated bool
 }
 
-// planColumns lists the columns of the table "leaving", which holds the scheduled erasures. They are in the order of
-// erasurePlan's fields.
-const planColumns = `id, account, workspace, initiative, participant, why, due, begun, again`
+// erasureColumns lists the SQL columns of a scheduled erasure, in the order of erasurePlan's fields. "why" is the
+// encrypted reason, "due" is the start time, "begun" marks a started erasure, and "again" marks a repeated erasure.
+const erasureColumns = `id, account, workspace, initiative, participant, why, due, begun, again`
 
-// readPlans returns the unfinished erasures (rows of the table "leaving") that match an SQL condition.
-func readPlans(conn accountdb.Conn, where string, args ...any) ([]erasurePlan, error) {
-	query := conn.Query(`SELECT `+planColumns+` FROM leaving WHERE `+where+` ORDER BY id`, args...)
+// readScheduledErasures returns the unfinished erasures of people that match an SQL condition.
+func readScheduledErasures(conn accountdb.Conn, where string, args ...any) ([]erasurePlan, error) {
+	// The table "leaving" has a row for each scheduled erasure.
+	query := conn.Query(`SELECT `+erasureColumns+` FROM leaving WHERE `+where+` ORDER BY id`, args...)
 	return sqlq.Values(query, func(row *sql.Rows, p *erasurePlan) error {
-		return row.Scan(
-			&p.id, &p.account, &p.workspace, &p.initiative, &p.participant, &p.reason, &p.due, &p.begun, &p.repeated)
+		return row.Scan(&p.id, &p.account, &p.workspace, &p.initiative, &p.participant,
+			&p.encryptedReason, &p.due, &p.begun, &p.repeated)
 	})
 }
 
@@ -110,8 +110,8 @@ func planForParticipant(conn accountdb.Conn, workspace, initiative, participant 
 	return erasurePlan{workspace: workspace, initiative: initiative, participant: participant}, err
 }
 
-// insert stores a planned erasure under a new id, and notifies the gateways so that the person's devices show it at
-// once. reason is nil if the person requested the erasure.
+// insert schedules an erasure under a new id, and notifies the gateways so that the person's devices show it at once.
+// reason says who requested the erasure and why. It is nil if people request their own erasure.
 func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Leaving) error {
 	plan.id = accountdb.NewID()
 	if reason != nil {
@@ -119,15 +119,18 @@ func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Lea
 		if err != nil {
 			return err
 		}
-		if plan.reason, err = e.db.Encrypt(plan.id, accountdb.FieldErasureReason, string(reasonJSON)); err != nil {
+		if plan.encryptedReason, err = e.db.Encrypt(
+			plan.id, accountdb.FieldErasureReason, string(reasonJSON),
+		); err != nil {
 			return err
 		}
 	}
 
-	// The table "leaving" holds the scheduled erasures. The zeros mean "not begun" and "not repeated".
-	err := tx.Exec(`INSERT INTO leaving (`+planColumns+`, asked) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, ?)`,
+	// The table "leaving" holds the scheduled erasures. The two zeros are the flags "begun" and "again" (repeated).
+	// "asked" is the time of the request.
+	err := tx.Exec(`INSERT INTO leaving (`+erasureColumns+`, asked) VALUES (?, ?, ?, ?, ?, ?, ?, 0, 0, ?)`,
 		plan.id, plan.account, plan.workspace, plan.initiative, plan.participant,
-		plan.reason, plan.due, e.db.Now().Unix())
+		plan.encryptedReason, plan.due, e.db.Now().Unix())
 	if err != nil {
 		return err
 	}
@@ -138,12 +141,12 @@ func (e *Eraser) insert(tx *accountdb.Tx, plan erasurePlan, reason *peoplev1.Lea
 // decryptReason returns who requested an erasure and why. The result is empty if the person requested their own
 // erasure, or if decryption fails.
 func (e *Eraser) decryptReason(plan erasurePlan) *peoplev1.Leaving {
-	reason := &peoplev1.Leaving{}
-	if plan.reason == nil {
+	reason := &peoplev1.Leaving{} // Leaving describes an erasure; only the requester and the reason are set here
+	if plan.encryptedReason == nil {
 		return reason
 	}
 
-	reasonJSON, err := e.db.Decrypt(plan.id, accountdb.FieldErasureReason, plan.reason)
+	reasonJSON, err := e.db.Decrypt(plan.id, accountdb.FieldErasureReason, plan.encryptedReason)
 	if err != nil || protojson.Unmarshal([]byte(reasonJSON), reason) != nil {
 		e.db.Log.Error("people: failed to decrypt the reason for an erasure; accounts.db or the key file may be damaged",
 			"erasure", plan.id)
@@ -157,7 +160,8 @@ func (e *Eraser) decryptReason(plan erasurePlan) *peoplev1.Leaving {
 func mergedAccounts(conn accountdb.Conn, account string) ([]string, error) {
 	accounts := []string{account}
 	for i := 0; i < len(accounts); i++ { // accounts grows in the loop
-		// Each row of "merged" links two participants, "participant" and "first". "known" marks the merge as confirmed.
+		// Find the accounts ("theirs") that share a confirmed merge with this account ("own"). A row of "merged" links
+		// a duplicate participant to the original participant ("first"). "known" means confirmed.
 		linkedAccounts, err := conn.Query(`SELECT DISTINCT theirs.account FROM membership AS own
 			JOIN merged AS pair ON pair.known AND pair.workspace = own.workspace AND pair.initiative = own.initiative
 				AND own.participant IN (pair.participant, pair.first)
@@ -178,22 +182,25 @@ func mergedAccounts(conn accountdb.Conn, account string) ([]string, error) {
 	return accounts, nil
 }
 
-// accountsAndSeats returns the accounts and the seats that the erasure covers. A seat is the person's pseudonym in one
-// initiative. For a participant without an account, accounts contains one empty string.
-func (p erasurePlan) accountsAndSeats(conn accountdb.Conn) (accounts []string, seats []*peoplev1.Seat, err error) {
+// accountsAndParticipants returns the accounts and the participants that the erasure covers. Each participant is a
+// peoplev1.Seat: a workspace, an initiative and a pseudonym. If the person has no account, accounts contains one empty
+// string.
+func (p erasurePlan) accountsAndParticipants(
+	conn accountdb.Conn,
+) (accounts []string, participants []*peoplev1.Seat, err error) {
 	if p.account == "" {
-		seat := &peoplev1.Seat{Workspace: p.workspace, Initiative: p.initiative, Participant: p.participant}
-		return []string{""}, []*peoplev1.Seat{seat}, nil
+		participant := &peoplev1.Seat{Workspace: p.workspace, Initiative: p.initiative, Participant: p.participant}
+		return []string{""}, []*peoplev1.Seat{participant}, nil
 	}
 	if accounts, err = mergedAccounts(conn, p.account); err != nil {
 		return nil, nil, err
 	}
 
-	addSeatIfNew := func(row *sql.Rows) error {
-		seat := &peoplev1.Seat{}
-		err := row.Scan(&seat.Workspace, &seat.Initiative, &seat.Participant)
-		if !slices.ContainsFunc(seats, func(other *peoplev1.Seat) bool { return proto.Equal(other, seat) }) {
-			seats = append(seats, seat)
+	addParticipantIfNew := func(row *sql.Rows) error {
+		participant := &peoplev1.Seat{}
+		err := row.Scan(&participant.Workspace, &participant.Initiative, &participant.Participant)
+		if !slices.ContainsFunc(participants, func(s *peoplev1.Seat) bool { return proto.Equal(s, participant) }) {
+			participants = append(participants, participant)
 		}
 		return err
 	}
@@ -201,22 +208,22 @@ func (p erasurePlan) accountsAndSeats(conn accountdb.Conn) (accounts []string, s
 	for _, account := range accounts {
 		err := conn.Query(`SELECT workspace, initiative, participant FROM membership
 			WHERE account = ? AND participant <> '' AND ? IN ('', workspace) ORDER BY workspace, initiative`,
-			account, p.workspace).Each(addSeatIfNew)
+			account, p.workspace).Each(addParticipantIfNew)
 		if err != nil {
 			return nil, nil, err
 		}
 	}
 
-	// A person who joined twice has a duplicate seat, which may have no account. Add the duplicates whose merge into
-	// one of the seats ("first") is confirmed ("known").
-	for _, seat := range slices.Clone(seats) {
+	// A person who joined twice also has a duplicate participant, which may have no account. Add the confirmed
+	// duplicates. The column "first" is the original participant, and "known" means confirmed.
+	for _, participant := range slices.Clone(participants) {
 		err := conn.Query(`SELECT workspace, initiative, participant FROM merged
 			WHERE known AND workspace = ? AND initiative = ? AND first = ?`,
-			seat.Workspace, seat.Initiative, seat.Participant).Each(addSeatIfNew)
+			participant.Workspace, participant.Initiative, participant.Participant).Each(addParticipantIfNew)
 		if err != nil {
 			return nil, nil, err
 		}
 	}
 
-	return accounts, seats, nil
+	return accounts, participants, nil
 }

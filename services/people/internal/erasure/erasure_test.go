@@ -70,7 +70,7 @@ func TestErasureCanBeCancelledForAWeek(t *testing.T) {
 	WantLen(t, "erasures before their time", beginErasures(s), 0)
 	s.AdvanceClock(Week)
 	begun := WantLen(t, "erasures after a week", beginErasures(s), 1)
-	WantEqual(t, "erased seats", begun[0].Seats, seats(Seat(dina)))
+	WantEqual(t, "erased seats", begun[0].Seats, seats(Pseudonym(dina)))
 	WantEqual(t, "account on her device", s.Identify("Dina").Account, "")
 	WantCode(t, cancelErasure(s, dina), "account/forgetting-begun")
 
@@ -99,7 +99,8 @@ func TestErasureByOthersShowsItsReason(t *testing.T) {
 	t.Parallel()
 	s, elena, dina := StartWithGroup(t)
 	req := &peoplev1.AskToForgetRequest{
-		Workspace: "dsm", Initiative: "orari", Participant: Seat(dina), Actor: &eventv1.Actor{Participant: Seat(elena)},
+		Workspace: "dsm", Initiative: "orari", Participant: Pseudonym(dina),
+		Actor: &eventv1.Actor{Participant: Pseudonym(elena)},
 	}
 	WantCode(t, Try(s, peoplecall.RequestErasure, req), "account/reason-missing")
 
@@ -130,7 +131,7 @@ func TestInactivePersonHasAMonthToReturn(t *testing.T) {
 	const reason, returnPeriod = "Registro, n. 7", 30 * Day
 	s, elena, dina := StartWithGroup(t)
 	withoutAccount := NewID()
-	everyone := seats(Seat(elena), Seat(dina), withoutAccount)
+	everyone := seats(Pseudonym(elena), Pseudonym(dina), withoutAccount)
 
 	// schedule reports seats without entries in the log for a year, and returns how many people get a notice.
 	schedule := func(idle []*peoplev1.Seat) uint32 {
@@ -140,7 +141,7 @@ func TestInactivePersonHasAMonthToReturn(t *testing.T) {
 	}
 	erasureOfDina := func() *peoplev1.Leaving {
 		for _, erasure := range beginErasures(s) {
-			if erasure.Seats[0].Participant == Seat(dina) {
+			if erasure.Seats[0].Participant == Pseudonym(dina) {
 				return erasure
 			}
 		}
@@ -160,7 +161,7 @@ func TestInactivePersonHasAMonthToReturn(t *testing.T) {
 		t.Errorf("Dina's view = %v, want an erasure for inactivity", me)
 	}
 
-	schedule(seats(Seat(elena), withoutAccount)) // Dina spoke in a meeting
+	schedule(seats(Pseudonym(elena), withoutAccount)) // Dina spoke in a meeting
 	s.AdvanceClock(returnPeriod)
 	WantEqual(t, "her erasure after she returned", erasureOfDina(), nil)
 
@@ -168,7 +169,7 @@ func TestInactivePersonHasAMonthToReturn(t *testing.T) {
 	s.AdvanceClock(returnPeriod)
 	erasure := erasureOfDina()
 	WantEqual(t, "her erasure after she stayed away", erasure,
-		&peoplev1.Leaving{Id: erasure.GetId(), Seats: seats(Seat(dina)), Unused: true, Reason: reason})
+		&peoplev1.Leaving{Id: erasure.GetId(), Seats: seats(Pseudonym(dina)), Unused: true, Reason: reason})
 }
 
 // An incorrect year in the system clock must not erase the people of a whole department.

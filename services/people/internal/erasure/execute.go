@@ -7,38 +7,41 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// begin starts the erasures that are due, and returns the people to erase. It first blocks these people, so that they
-// cannot add data during the erasure.
-func (e *Eraser) begin(ctx context.Context, _ *peoplev1.LeavingRequest) (*peoplev1.LeavingResponse, error) {
+// beginDueErasures starts the erasures that are due, and returns the people to erase (the API calls them "leaving"). It
+// first blocks these people, so that they cannot add data during the erasure. It does nothing after a jump of the
+// system clock, because the due dates are then unreliable.
+func (e *Eraser) beginDueErasures(ctx context.Context, _ *peoplev1.LeavingRequest) (*peoplev1.LeavingResponse, error) {
 	now := e.db.Now()
-	if paused, err := e.Clock.Paused(ctx, now); err != nil || paused {
+	if paused, err := e.ClockCheck.Paused(ctx, now); err != nil || paused {
 		return &peoplev1.LeavingResponse{}, err
 	}
 
 	// An erasure that has already started continues even if the clock was set back.
-	plans, err := readPlans(e.db.Read(ctx), `due <= ? OR begun`, now.Unix())
+	plans, err := readScheduledErasures(e.db.Read(ctx), `due <= ? OR begun`, now.Unix())
 	if err != nil || len(plans) == 0 {
 		return &peoplev1.LeavingResponse{}, err
 	}
 
-	return e.beginPlans(ctx, plans)
+	return e.beginErasures(ctx, plans)
 }
 
-// beginPlans marks the erasures as started and blocks the affected people. It returns these people, so that the clerk
-// service can record their erasure in the event log. It skips erasures that were cancelled after the caller read them.
-func (e *Eraser) beginPlans(ctx context.Context, plans []erasurePlan) (*peoplev1.LeavingResponse, error) {
-	resp := &peoplev1.LeavingResponse{}
-	return resp, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
+// beginErasures marks the erasures as started and blocks the affected people. It returns these people, so that the
+// clerk service can record their erasure in the event log. It skips erasures that were cancelled after the caller read
+// them.
+func (e *Eraser) beginErasures(ctx context.Context, plans []erasurePlan) (*peoplev1.LeavingResponse, error) {
+	peopleToErase := &peoplev1.LeavingResponse{} // the API calls people who are being erased "leaving"
+	return peopleToErase, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		for _, plan := range plans {
-			stillPlanned, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, plan.id)
+			// Mark the erasure as started. The table "leaving" has a row for each scheduled erasure.
+			rowExists, err := tx.Change(`UPDATE leaving SET begun = 1 WHERE id = ?`, plan.id)
 			if err != nil {
 				return err
 			}
-			if !stillPlanned {
+			if !rowExists { // the erasure was cancelled
 				continue
 			}
 
-			accounts, seats, err := plan.accountsAndSeats(tx.Conn)
+			accounts, participants, err := plan.accountsAndParticipants(tx.Conn)
 			if err != nil {
 				return err
 			}
@@ -49,9 +52,9 @@ func (e *Eraser) beginPlans(ctx context.Context, plans []erasurePlan) (*peoplev1
 			}
 
 			reason := e.decryptReason(plan)
-			resp.People = append(resp.People, &peoplev1.Leaving{
-				Id: plan.id, Seats: seats, Again: plan.repeated, Reason: reason.Reason, Actor: reason.Actor,
-				Unused: reason.Unused, // the reason is inactivity
+			peopleToErase.People = append(peopleToErase.People, &peoplev1.Leaving{
+				Id: plan.id, Seats: participants, Again: plan.repeated, Reason: reason.Reason, Actor: reason.Actor,
+				Unused: reason.Unused, // whether the person is erased for not using their account
 			})
 		}
 
@@ -65,11 +68,11 @@ func lockOut(tx *accountdb.Tx, account, workspace string) error {
 	if account == "" { // a participant without an account
 		return nil
 	}
-	if err := tx.AnnounceAccount(account); err != nil {
+	if err := tx.AnnounceAccount(account); err != nil { // the gateways refresh its devices after the commit
 		return err
 	}
 
-	// Remove the permission ("may"), and any enrolment or name change that is not in the event log yet ("owed").
+	// Set the permission level (column "may") to blocked, and drop changes queued for the event log (column "owed").
 	err := tx.Exec(`UPDATE membership SET may = 0, owed = NULL WHERE account = ? AND ? IN ('', workspace)`,
 		account, workspace)
 	if err != nil || workspace != "" {
@@ -96,37 +99,37 @@ func signOutEverywhere(tx *accountdb.Tx, account string) error {
 	return nil
 }
 
-// complete finishes an erasure after the clerk has recorded it in the event log. It appends the person to the list of
-// erased people, and then destroys their keys and deletes their rows.
+// complete finishes a person's erasure after another service has recorded it in the event log. It appends the person to
+// the list of erased people, and then destroys their keys and deletes their rows.
 func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*peoplev1.ForgetResponse, error) {
-	plans, err := readPlans(e.db.Read(ctx), `id = ? AND begun`, req.Id)
-	if err != nil || len(plans) == 0 { // already completed
+	startedErasures, err := readScheduledErasures(e.db.Read(ctx), `id = ? AND begun`, req.Id)
+	if err != nil || len(startedErasures) == 0 { // already completed
 		return &peoplev1.ForgetResponse{}, err
 	}
 
-	plan := plans[0]
-	accounts, seats, err := plan.accountsAndSeats(e.db.Read(ctx))
+	plan := startedErasures[0]
+	accounts, participants, err := plan.accountsAndParticipants(e.db.Read(ctx))
 	if err != nil {
 		return nil, err
 	}
 
-	if !plan.repeated { // a repeated erasure is already in the list
-		if err := e.addToList(plan, accounts, seats); err != nil {
+	if !plan.repeated { // an erasure that is run again after a restore is already in the list
+		if err := e.addToList(plan, accounts, participants); err != nil {
 			return nil, err
 		}
 	}
 
 	deleteRows := func(tx *accountdb.Tx) error {
 		for _, account := range accounts {
-			if err := deleteAccount(tx, account, plan.workspace); err != nil {
+			if err := removeFromWorkspace(tx, account, plan.workspace); err != nil {
 				return err
 			}
 		}
 
 		// Delete the person's merges. A merge links a duplicate participant to the original one ("first").
-		for _, seat := range seats {
+		for _, participant := range participants {
 			err := tx.Exec(`DELETE FROM merged WHERE workspace = ? AND initiative = ? AND ? IN (participant, first)`,
-				seat.Workspace, seat.Initiative, seat.Participant)
+				participant.Workspace, participant.Initiative, participant.Participant)
 			if err != nil {
 				return err
 			}
@@ -136,23 +139,25 @@ func (e *Eraser) complete(ctx context.Context, req *peoplev1.ForgetRequest) (*pe
 		return tx.Exec(`DELETE FROM leaving WHERE id = ?`, plan.id)
 	}
 
-	return &peoplev1.ForgetResponse{}, e.destroy(ctx, seats, deleteRows)
+	return &peoplev1.ForgetResponse{}, e.destroy(ctx, participants, deleteRows)
 }
 
 // addToList appends one line per account to the permanent list of erased people.
-func (e *Eraser) addToList(p erasurePlan, accounts []string, seats []*peoplev1.Seat) error {
+func (e *Eraser) addToList(p erasurePlan, accounts []string, participants []*peoplev1.Seat) error {
 	for _, account := range accounts {
-		if err := e.List.add(account, p.workspace, seats); err != nil {
+		if err := e.ErasedPeople.add(account, p.workspace, participants); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// destroy destroys the encryption keys of the given participants and runs deleteRows. It then rewrites accounts.db,
-// because SQLite may have left copies of the deleted rows in the file.
-func (e *Eraser) destroy(ctx context.Context, seats []*peoplev1.Seat, deleteRows func(*accountdb.Tx) error) error {
-	if err := e.db.Keys.DestroyParticipantKeys(ctx, seats); err != nil {
+// destroy destroys the encryption keys of the given participants. It runs deleteRows in a transaction that also clears
+// the gateways' cached sign-ins. It then rewrites accounts.db, because SQLite may have left copies of the deleted rows.
+func (e *Eraser) destroy(
+	ctx context.Context, participants []*peoplev1.Seat, deleteRows func(*accountdb.Tx) error,
+) error {
+	if err := e.db.Keys.DestroyParticipantKeys(ctx, participants); err != nil {
 		return err
 	}
 	if err := e.db.ChangeAccess(ctx, deleteRows); err != nil {
@@ -161,10 +166,10 @@ func (e *Eraser) destroy(ctx context.Context, seats []*peoplev1.Seat, deleteRows
 	return e.db.Rewrite(ctx)
 }
 
-// deleteAccount deletes an account's memberships in one workspace, with their expiry dates (table "right_term"). If the
-// account has no access elsewhere, it also deletes the account with all its data. An empty workspace stands for all
-// workspaces, so the account is then always deleted.
-func deleteAccount(tx *accountdb.Tx, account, workspace string) error {
+// removeFromWorkspace deletes an account's memberships in a workspace, and their expiry dates (table "right_term"). If
+// the account has no access elsewhere, the account itself is deleted too, with all its data. If workspace is "", the
+// account is removed from all workspaces and always deleted.
+func removeFromWorkspace(tx *accountdb.Tx, account, workspace string) error {
 	if account == "" {
 		return nil
 	}
@@ -199,10 +204,12 @@ func deleteAccountData(tx *accountdb.Tx, account string) error {
 		return err
 	}
 	for _, table := range []string{
-		"way",
-		"opened", "coded", "coding", // an evaluator's access log and classifications
-		"way_back", "icon", "login", "login_attempt", "passkey", "passkey_confirmed", // sign-in methods
-		"language", "returned", "entry", "used", // language, recovered devices, accepted invitations, last use
+		"way",                       // notification channels
+		"opened", "coded", "coding", // the pages that an evaluator opened, and their classifications
+		"way_back", "icon", // recovery words, and the sign-in secrets of home-screen shortcuts
+		"login", "login_attempt", "passkey", "passkey_confirmed", // single sign-on and passkeys
+		"language", "returned", // preferred language, and sign-ins on new devices
+		"entry", "used", // accepted invitations, and the time of last use
 	} {
 		if err := tx.Exec(`DELETE FROM `+table+` WHERE account = ?`, account); err != nil {
 			return err
@@ -212,23 +219,23 @@ func deleteAccountData(tx *accountdb.Tx, account string) error {
 	return tx.Exec(`DELETE FROM account WHERE id = ?`, account)
 }
 
-// repeatListed repeats every erasure in the list of erased people, because a restored backup may have brought these
-// people back. It deletes their data in this service. It also schedules each erasure again (table "leaving"), so that
-// the clerk service can repeat it in the event log.
-func (e *Eraser) repeatListed(ctx context.Context) error {
-	entries := e.List.snapshot()
+// repeatPastErasures erases everyone in the list of erased people again, because a restored backup may have brought
+// their data back. It deletes their data in this service. It also schedules each erasure again, so that the event log
+// records it. The table "leaving" holds the scheduled erasures.
+func (e *Eraser) repeatPastErasures(ctx context.Context) error {
+	entries := e.ErasedPeople.snapshot()
 	if len(entries) == 0 {
 		return nil
 	}
 
-	var seats []*peoplev1.Seat
+	var erasedParticipants []*peoplev1.Seat
 	for _, entry := range entries {
-		seats = append(seats, entry.seats()...)
+		erasedParticipants = append(erasedParticipants, entry.participants()...)
 	}
 
-	return e.destroy(ctx, seats, func(tx *accountdb.Tx) error {
+	return e.destroy(ctx, erasedParticipants, func(tx *accountdb.Tx) error {
 		for _, entry := range entries {
-			if err := deleteAccount(tx, entry.Account, entry.Workspace); err != nil {
+			if err := removeFromWorkspace(tx, entry.Account, entry.Workspace); err != nil {
 				return err
 			}
 
@@ -240,8 +247,8 @@ func (e *Eraser) repeatListed(ctx context.Context) error {
 			}
 		}
 
-		for _, seat := range seats {
-			if err := scheduleRepeat(tx, seat); err != nil {
+		for _, participant := range erasedParticipants {
+			if err := scheduleRepeat(tx, participant); err != nil {
 				return err
 			}
 		}
@@ -250,11 +257,12 @@ func (e *Eraser) repeatListed(ctx context.Context) error {
 	})
 }
 
-// scheduleRepeat schedules a participant's erasure again, unless the schedule (table "leaving") already has it. The new
-// row has no reason (NULL), is due at once (0), and is marked as begun and repeated (1, 1).
-func scheduleRepeat(tx *accountdb.Tx, seat *peoplev1.Seat) error {
-	return tx.Exec(`INSERT INTO leaving (`+planColumns+`, asked) SELECT ?1, '', ?2, ?3, ?4, NULL, 0, 1, 1, 0
+// scheduleRepeat schedules a participant's erasure again, because a restored event log may lack it. It does nothing if
+// the erasure is already in the schedule (table "leaving").
+func scheduleRepeat(tx *accountdb.Tx, participant *peoplev1.Seat) error {
+	// The literal values are: account '', reason NULL, due time 0 (at once), begun 1, repeated 1, request time 0.
+	return tx.Exec(`INSERT INTO leaving (`+erasureColumns+`, asked) SELECT ?1, '', ?2, ?3, ?4, NULL, 0, 1, 1, 0
 		WHERE NOT EXISTS (SELECT 1 FROM leaving
 			WHERE account = '' AND workspace = ?2 AND initiative = ?3 AND participant = ?4)`,
-		accountdb.NewID(), seat.Workspace, seat.Initiative, seat.Participant)
+		accountdb.NewID(), participant.Workspace, participant.Initiative, participant.Participant)
 }

@@ -24,16 +24,16 @@ func TestErasureCancelledAtTheLastMomentDoesNotBegin(t *testing.T) {
 	if err != nil {
 		t.Fatalf("plan erasure: %v", err)
 	}
-	plans, err := readPlans(db.Read(ctx), `TRUE`)
+	plans, err := readScheduledErasures(db.Read(ctx), `TRUE`)
 	if err != nil || len(plans) != 1 {
 		t.Fatalf("read plans: got %d and error %v, want 1", len(plans), err)
 	}
 
-	if _, err := eraser.cancel(ctx, &peoplev1.StayRequest{Account: account}); err != nil {
+	if _, err := eraser.cancelErasure(ctx, &peoplev1.StayRequest{Account: account}); err != nil {
 		t.Fatalf("cancel erasure: %v", err)
 	}
 
-	begun, err := eraser.beginPlans(ctx, plans)
+	begun, err := eraser.beginErasures(ctx, plans)
 	if err != nil || len(begun.People) != 0 {
 		t.Errorf("people to erase: got %d and error %v, want none", len(begun.People), err)
 	}

@@ -19,23 +19,24 @@ import (
 // inactiveGracePeriod is the time between warning an inactive person and erasing their data.
 const inactiveGracePeriod = 30 * 24 * time.Hour
 
-// scheduleInactive schedules the erasure of inactive people, and cancels it for people who are active again. In the
-// response, Told counts the newly scheduled erasures, and Held is set if erasures are paused after a clock jump.
+// scheduleInactive schedules the erasure of inactive people (the API calls them "unused"), and cancels it for people
+// who are active again. It returns the number of newly scheduled erasures in Told. After a jump of the system clock, it
+// does nothing and sets Held.
 func (e *Eraser) scheduleInactive(ctx context.Context, req *peoplev1.UnusedRequest) (*peoplev1.UnusedResponse, error) {
-	if paused, err := e.Clock.Paused(ctx, e.db.Now()); err != nil || paused {
+	if paused, err := e.ClockCheck.Paused(ctx, e.db.Now()); err != nil || paused {
 		return &peoplev1.UnusedResponse{Held: paused}, err
 	}
-	if err := e.db.Uses.Flush(ctx); err != nil {
+	if err := e.db.LastUses.Flush(ctx); err != nil {
 		return nil, err
 	}
 
-	resp := &peoplev1.UnusedResponse{}
+	resp := &peoplev1.UnusedResponse{} // the response about unused accounts
 	return resp, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		inactiveByPerson, err := findInactive(tx, req)
 		if err != nil {
 			return err
 		}
-		existingPlans, err := readPlans(tx.Conn, `workspace IN (?, '')`, req.Workspace)
+		existingPlans, err := readScheduledErasures(tx.Conn, `workspace IN (?, '')`, req.Workspace)
 		if err != nil {
 			return err
 		}
@@ -91,31 +92,31 @@ func (p erasurePlan) personKey() string {
 // participantKey returns a map key for one participant of one initiative.
 func participantKey(initiative, participant string) string { return initiative + " " + participant }
 
-// findInactive returns an erasure plan for each inactive person, by personKey. The candidates are req.Seats, the
-// participants without recent activity in the event log. findInactive omits those who have used their account since
-// req.Since.
+// findInactive returns an erasure plan for each inactive person, keyed by personKey. req.Seats lists the participants
+// who have contributed nothing to the event log recently. Such a participant is inactive unless they have used their
+// account since req.Since.
 func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]erasurePlan, error) {
 	if req.Since == nil { // the workspace does not erase inactive people
 		return nil, nil
 	}
 
-	idleParticipants := map[string]bool{}
-	for _, seat := range req.Seats {
-		idleParticipants[participantKey(seat.Initiative, seat.Participant)] = true
+	nonContributors := map[string]bool{}
+	for _, participant := range req.Seats {
+		nonContributors[participantKey(participant.Initiative, participant.Participant)] = true
 	}
 
 	plansByPerson := map[string]erasurePlan{}
-	for _, seat := range req.Seats {
-		plan, err := planForParticipant(tx.Conn, req.Workspace, seat.Initiative, seat.Participant)
+	for _, participant := range req.Seats {
+		plan, err := planForParticipant(tx.Conn, req.Workspace, participant.Initiative, participant.Participant)
 		if err != nil {
 			return nil, err
 		}
 
-		active, err := plan.isActive(tx, idleParticipants, req.Since.AsTime())
+		isPersonActive, err := plan.isPersonActive(tx, nonContributors, req.Since.AsTime())
 		if err != nil {
 			return nil, err
 		}
-		if !active {
+		if !isPersonActive {
 			plansByPerson[plan.personKey()] = plan
 		}
 	}
@@ -123,50 +124,52 @@ func findInactive(tx *accountdb.Tx, req *peoplev1.UnusedRequest) (map[string]era
 	return plansByPerson, nil
 }
 
-// isActive reports whether the person is still active, and so must not be erased. idleParticipants is the set of
+// isPersonActive reports whether the person is still active, and so must not be erased. nonContributors is the set of
 // participants without recent activity in the event log. A person is active in any of these cases:
 //   - they joined or used a device after since;
-//   - they are a participant who is not in idleParticipants, in any initiative;
+//   - they are a participant who is not in nonContributors, in any initiative;
 //   - they are an administrator, because without administrators no one could grant access.
-func (p erasurePlan) isActive(tx *accountdb.Tx, idleParticipants map[string]bool, since time.Time) (bool, error) {
-	if p.account == "" {
+func (p erasurePlan) isPersonActive(tx *accountdb.Tx, nonContributors map[string]bool, since time.Time) (bool, error) {
+	if p.account == "" { // a participant without an account cannot have signed in
 		return false, nil
 	}
-	accounts, seats, err := p.accountsAndSeats(tx.Conn)
+	accounts, participants, err := p.accountsAndParticipants(tx.Conn)
 	if err != nil {
 		return false, err
 	}
 
 	for _, account := range accounts {
-		// "may" is the permission level. The table "used" keeps the last use of devices that have since been deleted.
-		active, err := tx.Query(`SELECT 1 FROM account WHERE id = ?1 AND (administers OR created >= ?2)
+		// Look for any of: a new account or the installation's administrator; a new membership or a workspace
+		// administrator ("may" is the permission level); recent use of a deleted device (table "used") or a current
+		// one.
+		isAdminOrRecentUser, err := tx.Query(`SELECT 1 FROM account WHERE id = ?1 AND (administers OR created >= ?2)
 			UNION ALL SELECT 1 FROM membership
 				WHERE account = ?1 AND workspace = ?3 AND (created >= ?2 OR initiative = '' AND may >= ?4)
 			UNION ALL SELECT 1 FROM used WHERE account = ?1 AND seen >= ?2
 			UNION ALL SELECT 1 FROM device
 				WHERE seen >= ?2 AND (account = ?1 OR id IN (SELECT device FROM device_person WHERE account = ?1))`,
 			account, since.Unix(), p.workspace, apiv1.Grant_GRANT_ADMINISTER).Exists()
-		if err != nil || active {
-			return active, err
+		if err != nil || isAdminOrRecentUser {
+			return isAdminOrRecentUser, err
 		}
 	}
 
-	return slices.ContainsFunc(seats, func(seat *peoplev1.Seat) bool {
-		return !idleParticipants[participantKey(seat.Initiative, seat.Participant)]
+	return slices.ContainsFunc(participants, func(participant *peoplev1.Seat) bool {
+		return !nonContributors[participantKey(participant.Initiative, participant.Participant)]
 	}), nil
 }
 
 // DueForInactivity returns the due dates of the erasures that are scheduled for an account because of inactivity. The
 // map is keyed by erasure id.
 func (e *Eraser) DueForInactivity(ctx context.Context, account string) (map[string]time.Time, error) {
-	plans, err := readPlans(e.db.Read(ctx), `account = ? AND NOT begun`, account)
+	plans, err := readScheduledErasures(e.db.Read(ctx), `account = ? AND NOT begun`, account)
 
-	dueByErasure := map[string]time.Time{}
+	dueDatesByErasureID := map[string]time.Time{}
 	for _, plan := range plans {
 		if e.decryptReason(plan).Unused { // the reason is inactivity
-			dueByErasure[plan.id] = time.Unix(plan.due, 0)
+			dueDatesByErasureID[plan.id] = time.Unix(plan.due, 0)
 		}
 	}
 
-	return dueByErasure, err
+	return dueDatesByErasureID, err
 }

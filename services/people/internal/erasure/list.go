@@ -29,46 +29,46 @@ const listFile = "forgotten"
 // A second copy of the list should be on another disk or machine. If both copies are lost together with the data
 // folder, a restore silently brings back the people who were erased since the last backup of the keys.
 type List struct {
-	paths  []string      // the list in the data folder, then its copy if there is one
-	mirror sqlite.Mirror // copies the list to the standby machine; nil without a standby
+	filePaths []string      // the main file that lists erased people, then the optional backup file
+	mirror    sqlite.Mirror // copies the list to the standby machine; nil without a standby
 
 	mu      sync.Mutex
 	lines   []string
-	entries []listEntry // the decoded lines
+	entries []erasedPerson // the decoded lines
 }
 
-// listEntry is one line of the list of erased people: an account and its participant identities (seats).
-type listEntry struct {
+// erasedPerson is one line of the list of erased people. It holds the person's account id and pseudonyms.
+type erasedPerson struct {
 	Account   string     `json:"account,omitempty"`
 	Workspace string     `json:"workspace,omitempty"` // empty means all workspaces
-	Seats     [][]string `json:"seats,omitempty"`     // a triple for each participant: workspace, initiative, pseudonym
+	Seats     [][]string `json:"seats,omitempty"`     // one {workspace, initiative, pseudonym} for each group joined
 }
 
-// seats returns the erased participants of the entry as API messages.
-func (e listEntry) seats() (seats []*peoplev1.Seat) {
+// participants returns the person's pseudonym in each initiative, as API messages.
+func (e erasedPerson) participants() (participants []*peoplev1.Seat) {
 	for _, ids := range e.Seats {
-		seats = append(seats, &peoplev1.Seat{Workspace: ids[0], Initiative: ids[1], Participant: ids[2]})
+		participants = append(participants, &peoplev1.Seat{Workspace: ids[0], Initiative: ids[1], Participant: ids[2]})
 	}
-	return seats
+	return participants
 }
 
 // OpenList reads the list of erased people in dir and, if copyPath is not empty, its second copy. It appends to each
 // file the lines that only the other file has. It fails with people/forgotten-damaged if a file has an invalid line.
 func OpenList(dir, copyPath string, mirror sqlite.Mirror) (*List, error) {
-	list := &List{paths: []string{filepath.Join(dir, listFile)}, mirror: mirror}
+	list := &List{filePaths: []string{filepath.Join(dir, listFile)}, mirror: mirror}
 	if copyPath != "" {
-		list.paths = append(list.paths, copyPath)
+		list.filePaths = append(list.filePaths, copyPath)
 	}
 
 	linesByPath := map[string][]string{}
-	for _, path := range list.paths {
+	for _, path := range list.filePaths {
 		var err error
 		if linesByPath[path], err = list.load(path); err != nil {
 			return nil, err
 		}
 	}
 
-	for _, path := range list.paths {
+	for _, path := range list.filePaths {
 		isInFile := func(line string) bool { return slices.Contains(linesByPath[path], line) }
 		missingLines := slices.DeleteFunc(slices.Clone(list.lines), isInFile)
 		// Open the second copy even if it lacks nothing, to find out at startup whether it is writable.
@@ -98,10 +98,10 @@ func (l *List) load(path string) (lines []string, err error) {
 			continue
 		}
 
-		var entry listEntry
+		var entry erasedPerson
 		err := json.Unmarshal([]byte(line), &entry)
-		isMalformedSeat := func(ids []string) bool { return len(ids) != 3 } // workspace, initiative, pseudonym
-		if err != nil || slices.ContainsFunc(entry.Seats, isMalformedSeat) {
+		isMalformedTriple := func(ids []string) bool { return len(ids) != 3 } // workspace, initiative, pseudonym
+		if err != nil || slices.ContainsFunc(entry.Seats, isMalformedTriple) {
 			return nil, decider.Refuse("people/forgotten-damaged", "file", path)
 		}
 		l.lines, l.entries = append(l.lines, line), append(l.entries, entry)
@@ -143,8 +143,8 @@ func (l *List) Has(workspace, participant string) bool {
 
 	for _, entry := range l.entries {
 		for _, ids := range entry.Seats {
-			seatWorkspace, pseudonym := ids[0], ids[2]
-			if participant != "" && pseudonym == participant && seatWorkspace == workspace {
+			erasedInWorkspace, pseudonym := ids[0], ids[2]
+			if participant != "" && pseudonym == participant && erasedInWorkspace == workspace {
 				return true
 			}
 		}
@@ -153,20 +153,21 @@ func (l *List) Has(workspace, participant string) bool {
 }
 
 // snapshot returns a copy of the list's entries.
-func (l *List) snapshot() []listEntry {
+func (l *List) snapshot() []erasedPerson {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return slices.Clone(l.entries)
 }
 
-// add durably appends an erasure to the list and its copies. Call it before deleting any of the person's data.
-func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
-	var entry listEntry
+// add durably appends a person to the list of erased people, in all of its files. participants holds the person's
+// pseudonym in each initiative. Call add before deleting any of the person's data.
+func (l *List) add(account, workspace string, participants []*peoplev1.Seat) error {
+	var entry erasedPerson
 	if account != "" {
 		entry.Account, entry.Workspace = account, workspace
 	}
-	for _, seat := range seats {
-		entry.Seats = append(entry.Seats, []string{seat.Workspace, seat.Initiative, seat.Participant})
+	for _, p := range participants {
+		entry.Seats = append(entry.Seats, []string{p.Workspace, p.Initiative, p.Participant})
 	}
 
 	encoded, err := json.Marshal(entry)
@@ -181,13 +182,13 @@ func (l *List) add(account, workspace string, seats []*peoplev1.Seat) error {
 		return nil
 	}
 
-	for _, path := range l.paths {
+	for _, path := range l.filePaths {
 		if err := appendLines(path, line); err != nil {
 			return err
 		}
 	}
 	if l.mirror != nil { // copy the main file to the standby machine
-		if err := l.mirror.File(l.paths[0]); err != nil {
+		if err := l.mirror.File(l.filePaths[0]); err != nil {
 			return err
 		}
 	}

@@ -11,52 +11,54 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// LogReader reads the event log, and returns the erased participants of an initiative.
-type LogReader func(ctx context.Context, workspace, initiative string) (participants []string, err error)
+// ErasedPeopleReader returns the participants of an initiative whose erasure is recorded in the event log.
+type ErasedPeopleReader func(ctx context.Context, workspace, initiative string) (participants []string, err error)
 
 // addErasuresFromLog copies missing erasures from the event log to the list of erased people. The list can be older
 // than the log, for example on a standby machine that took over before it had a complete copy.
-func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures LogReader) error {
-	unlisted, err := e.unlistedErasures(ctx, readErasures)
-	if err != nil || len(unlisted) == 0 {
+func (e *Eraser) addErasuresFromLog(ctx context.Context, readErasures ErasedPeopleReader) error {
+	erasedOnlyInLog, err := e.erasuresOnlyInLog(ctx, readErasures)
+	if err != nil || len(erasedOnlyInLog) == 0 {
 		return err
 	}
 
-	// An erasure in progress is in the event log but not yet in the list. Skip it, because the normal procedure will
-	// add it.
 	conn := e.db.Read(ctx)
-	participantsInProgress, err := participantsBeingErased(conn)
+	beingErased, err := participantsBeingErased(conn)
 	if err != nil {
 		return err
 	}
 
-	for _, seat := range unlisted {
-		if slices.Contains(participantsInProgress, seat.Participant) || e.List.Has(seat.Workspace, seat.Participant) {
+	for _, erased := range erasedOnlyInLog {
+		// Skip an erasure that is still in progress, because completing it will add it to the list.
+		if slices.Contains(beingErased, erased.Participant) ||
+			e.ErasedPeople.Has(erased.Workspace, erased.Participant) {
 			continue
 		}
 
-		plan, err := planForParticipant(conn, seat.Workspace, seat.Initiative, seat.Participant)
+		plan, err := planForParticipant(conn, erased.Workspace, erased.Initiative, erased.Participant)
 		if err != nil {
 			return err
 		}
-		accounts, personSeats, err := plan.accountsAndSeats(conn)
+		accounts, participants, err := plan.accountsAndParticipants(conn)
 		if err != nil {
 			return err
 		}
-		if err := e.addToList(plan, accounts, personSeats); err != nil {
+		if err := e.addToList(plan, accounts, participants); err != nil {
 			return err
 		}
 
-		e.db.Log.Warn("people: the event log records an erasure that accounts.db lacks; repeating the erasure",
-			"workspace", seat.Workspace)
+		e.db.Log.Warn("people: a person is erased in the event log but not in accounts.db; erasing their data again",
+			"workspace", erased.Workspace)
 	}
 
 	return nil
 }
 
-// unlistedErasures returns the participants whose erasure is in the event log but not in the list of erased people. It
+// erasuresOnlyInLog returns the participants whose erasure is in the event log but not in the list of erased people. It
 // checks every initiative in which at least one participant has an account.
-func (e *Eraser) unlistedErasures(ctx context.Context, readErasures LogReader) (seats []*peoplev1.Seat, err error) {
+func (e *Eraser) erasuresOnlyInLog(
+	ctx context.Context, readErasures ErasedPeopleReader,
+) (erasedOnlyInLog []*peoplev1.Seat, err error) {
 	query := e.db.Read(ctx).Query(`SELECT DISTINCT workspace, initiative FROM membership WHERE participant <> ''`)
 	type initiativeID struct{ workspace, initiative string }
 	initiatives, err := sqlq.Values(query, func(row *sql.Rows, id *initiativeID) error {
@@ -73,25 +75,25 @@ func (e *Eraser) unlistedErasures(ctx context.Context, readErasures LogReader) (
 		}
 
 		for _, participant := range erasedParticipants {
-			if !e.List.Has(id.workspace, participant) {
-				seat := &peoplev1.Seat{Workspace: id.workspace, Initiative: id.initiative, Participant: participant}
-				seats = append(seats, seat)
+			if !e.ErasedPeople.Has(id.workspace, participant) {
+				erased := &peoplev1.Seat{Workspace: id.workspace, Initiative: id.initiative, Participant: participant}
+				erasedOnlyInLog = append(erasedOnlyInLog, erased)
 			}
 		}
 	}
 
-	return seats, nil
+	return erasedOnlyInLog, nil
 }
 
 // participantsBeingErased returns the participants whose erasure has begun and is not complete.
 func participantsBeingErased(conn accountdb.Conn) (participants []string, err error) {
-	plans, err := readPlans(conn, `begun`)
+	startedErasures, err := readScheduledErasures(conn, `begun`)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, plan := range plans {
-		_, seats, err := plan.accountsAndSeats(conn)
+	for _, plan := range startedErasures {
+		_, seats, err := plan.accountsAndParticipants(conn)
 		if err != nil {
 			return nil, err
 		}

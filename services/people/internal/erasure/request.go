@@ -24,13 +24,17 @@ const (
 	maxReasonCharacters = 500
 )
 
-// request schedules an erasure. People may request it for their own account; a request for another participant needs a
-// reason. Repeating a request changes nothing, except that the operator can make the erasure due at once.
+// requestErasure schedules the erasure of a person's data ("forgetting" in the API). People may request it for their
+// own account. Repeating a request changes nothing, except that the operator can make the erasure due at once.
 //
-// It fails with account/runs-everything for the administrator of the whole installation, and with account/device-new,
-// account/person-unknown or account/reason-missing.
-func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) (*peoplev1.AskToForgetResponse, error) {
-	reason, err := reasonFromRequest(req)
+// It fails with:
+//   - account/runs-everything if the person administers the whole installation;
+//   - account/device-new if the requesting device was recently recovered and has limited rights;
+//   - account/reason-missing or account/person-unknown if a request about another person is incomplete.
+func (e *Eraser) requestErasure(
+	ctx context.Context, req *peoplev1.AskToForgetRequest,
+) (*peoplev1.AskToForgetResponse, error) {
+	reason, err := validateReason(req)
 	if err != nil {
 		return nil, err
 	}
@@ -46,12 +50,13 @@ func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) 
 			return err
 		}
 
-		existingPlans, err := readPlans(tx.Conn, `account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
+		existingPlans, err := readScheduledErasures(tx.Conn,
+			`account = ? AND workspace = ? AND initiative = ? AND participant = ?`,
 			plan.account, plan.workspace, plan.initiative, plan.participant)
 		if err != nil {
 			return err
 		}
-		if len(existingPlans) > 0 { // already scheduled (table "leaving"), so keep the earlier due date
+		if len(existingPlans) > 0 { // the erasure already has a row in the table, so keep the earlier due date
 			due = min(due, existingPlans[0].due)
 			return tx.Exec(`UPDATE leaving SET due = ? WHERE id = ?`, due, existingPlans[0].id)
 		}
@@ -63,13 +68,13 @@ func (e *Eraser) request(ctx context.Context, req *peoplev1.AskToForgetRequest) 
 	return &peoplev1.AskToForgetResponse{DueAt: sqlq.Timestamp(due)}, err
 }
 
-// reasonFromRequest validates a request to erase another person. It returns the requester and the reason in a Leaving
-// message. It returns nil if people request their own erasure, which needs no reason.
-func reasonFromRequest(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
+// validateReason validates a request to erase another person, and returns who requested the erasure and why. People who
+// request their own erasure need no reason, so the result is then nil.
+func validateReason(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, error) {
 	reason := typed.Text(req.Reason)
-	excessCharacters := typed.Over(reason, maxReasonCharacters)
+	excessCharacters := typed.Over(reason, maxReasonCharacters) // the number of characters over the limit, or 0
 	switch {
-	case req.Account != "": // the person's own request
+	case req.Account != "": // Account is set only if people request their own erasure
 		return nil, nil
 	case reason == "":
 		return nil, decider.Refuse("account/reason-missing")
@@ -82,21 +87,21 @@ func reasonFromRequest(req *peoplev1.AskToForgetRequest) (*peoplev1.Leaving, err
 	return &peoplev1.Leaving{Reason: reason, Actor: req.Actor}, nil
 }
 
-// requestedPlan returns the unsaved erasure plan for a request. It fails if the requesting device (req.Here) has
-// limited rights.
+// requestedPlan returns the unsaved erasure plan for a request. It fails if the requesting device has limited rights.
+// Only the server's operator may erase the administrator of the whole installation.
 func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan erasurePlan, err error) {
 	if req.Account == "" { // the request is about another person
 		plan, err = planForParticipant(tx.Conn, req.Workspace, req.Initiative, req.Participant)
 	} else {
 		plan = erasurePlan{account: req.Account}
-		err = tx.RequireFullRights(req.Here, req.Account)
+		err = tx.RequireFullRights(req.Here, req.Account) // Here: the requesting device
 	}
-	isFromOperator := req.AtOnce // only the operator may ask for an immediate erasure
+	isFromOperator := req.AtOnce // AtOnce skips the waiting period; only the server's operator can set it
 	if err != nil || isFromOperator {
 		return plan, err
 	}
 
-	// No one else may erase the administrator of the whole installation.
+	// Collect all of the person's accounts, to check whether any of them administers the whole installation.
 	accounts, err := mergedAccounts(tx.Conn, plan.account)
 	if err != nil {
 		return plan, err
@@ -114,16 +119,16 @@ func requestedPlan(tx *accountdb.Tx, req *peoplev1.AskToForgetRequest) (plan era
 	return plan, nil
 }
 
-// cancel cancels the scheduled erasures of an account, by deleting them from the table "leaving". It fails with
-// account/forgetting-begun if an erasure has already started.
-func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
-	errTooLate := decider.Refuse("account/forgetting-begun")
-	if req.Account == "" { // an erasure that has begun signs the person out
-		return nil, errTooLate
+// cancelErasure cancels the scheduled erasures of an account, so that the person stays. The table "leaving" holds the
+// scheduled erasures. It fails with account/forgetting-begun if an erasure has already started.
+func (e *Eraser) cancelErasure(ctx context.Context, req *peoplev1.StayRequest) (*peoplev1.StayResponse, error) {
+	errErasureBegun := decider.Refuse("account/forgetting-begun")
+	if req.Account == "" { // the caller is signed out, which happens when their erasure starts
+		return nil, errErasureBegun
 	}
 
 	return &peoplev1.StayResponse{}, e.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(errTooLate)
+		err := tx.Query(`SELECT 1 FROM leaving WHERE account = ? AND begun`, req.Account).RequireNoRow(errErasureBegun)
 		if err != nil {
 			return err
 		}
@@ -134,23 +139,23 @@ func (e *Eraser) cancel(ctx context.Context, req *peoplev1.StayRequest) (*people
 	})
 }
 
-// AddToView adds the person's earliest scheduled erasure to me, the view of their own account. The view calls an
-// erasure "forgotten". ForgottenUnused means that the reason is inactivity.
-func (e *Eraser) AddToView(read accountdb.Conn, _ string, me *apiv1.MeView) error {
-	if me.Account == "" {
+// AddToView shows a person's earliest scheduled erasure in the view of their own account. It sets the due date
+// (ForgottenAt), the reason (ForgottenBecause), and whether the cause is inactivity (ForgottenUnused).
+func (e *Eraser) AddToView(read accountdb.Conn, _ string, view *apiv1.MeView) error {
+	if view.Account == "" {
 		return nil
 	}
 
-	plans, err := readPlans(read, `account = ?`, me.Account)
+	plans, err := readScheduledErasures(read, `account = ?`, view.Account)
 	if err != nil || len(plans) == 0 {
 		return err
 	}
 
 	earliest := slices.MinFunc(plans, func(a, b erasurePlan) int { return cmp.Compare(a.due, b.due) })
 	reason := e.decryptReason(earliest)
-	me.ForgottenAt = sqlq.Timestamp(earliest.due)
-	me.ForgottenBecause = reason.Reason
-	me.ForgottenUnused = reason.Unused
+	view.ForgottenAt = sqlq.Timestamp(earliest.due)
+	view.ForgottenBecause = reason.Reason
+	view.ForgottenUnused = reason.Unused
 
 	return nil
 }
