@@ -17,8 +17,8 @@ const (
 	// accessRetention is how long entries of the access log are kept. Two years let people ask about the previous
 	// year's evaluation.
 	accessRetention = 2 * 366 * 24 * time.Hour
-	// maxListedAccesses limits the access log entries in a response. The limit applies to each evaluator separately,
-	// but to all administrators together.
+	// maxListedAccesses is the maximum length of a list of access log entries. Each evaluator has their own list. All
+	// administrators share one list.
 	maxListedAccesses = 500
 )
 
@@ -28,7 +28,7 @@ type accessLog struct{ db *accountdb.DB }
 
 // record adds the pages that a person opened today to the access log.
 func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*peoplev1.OpenedResponse, error) {
-	if !valid.UUID(req.Account) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalidPage) {
+	if !valid.UUID(req.Account) || len(req.Opened) > valid.MaxItems || slices.ContainsFunc(req.Opened, isInvalidEntry) {
 		return nil, valid.ErrMalformed
 	}
 
@@ -43,16 +43,19 @@ func (l accessLog) record(ctx context.Context, req *peoplev1.OpenedRequest) (*pe
 	})
 }
 
-// isInvalidPage reports whether an access log entry lacks a required id, or has an id that is too long.
-func isInvalidPage(page *peoplev1.Opened) bool {
-	// page.About is the id of what the page shows. The longest is a decision's id, which has three parts.
+// isInvalidEntry reports whether an access log entry, which describes an opened page, has a missing or overlong id.
+func isInvalidEntry(entry *peoplev1.Opened) bool {
+	// entry.About is the id of the meeting, decision or file shown. A decision's id is the longest, with three parts.
 	const maxAboutBytes = 3 * valid.MaxIDBytes
-	hasRequiredIDs := valid.ID(page.Workspace) && valid.ID(page.Kind)
-	return !hasRequiredIDs || len(page.Initiative) > valid.MaxIDBytes || len(page.About) > maxAboutBytes
+	hasRequiredIDs := valid.ID(entry.Workspace) && valid.ID(entry.Kind)
+	return !hasRequiredIDs || len(entry.Initiative) > valid.MaxIDBytes || len(entry.About) > maxAboutBytes
 }
 
-// recordPage logs that an account opened a page, at most once per day, and deletes expired log entries. An
-// administrator's access (page.Administers) goes to the table "looked", and an evaluator's to the table "opened".
+// recordPage logs that an account opened a page, at most once per day. There are two access logs: the table "looked"
+// for administrators, and the table "opened" for evaluators.
+//
+// It also deletes expired entries. For an administrator it deletes those of all administrators, whose entries outlive
+// their accounts. For an evaluator it deletes only that evaluator's entries.
 func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now time.Time) error {
 	today := now.Format(time.DateOnly)
 	oldestRetainedDay := now.Add(-accessRetention).Format(time.DateOnly)
@@ -66,6 +69,7 @@ func recordPage(tx accountdb.Conn, account string, page *peoplev1.Opened, now ti
 			page.Workspace, account, today, page.Initiative, page.Kind, page.About, now.Unix())
 	}
 
+	// Add the page to the evaluators' access log. Change reports whether a row was inserted.
 	isFirstVisitToday, err := tx.Change(`INSERT INTO opened (workspace, account, day, initiative, kind, about)
 		VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING`,
 		page.Workspace, account, today, page.Initiative, page.Kind, page.About)
@@ -83,8 +87,8 @@ func (l accessLog) listEvaluators(
 	ctx context.Context, req *peoplev1.EvaluatorsRequest,
 ) (*peoplev1.EvaluatorsResponse, error) {
 	var accounts []string
-	// Select those who have the read permission (column "may") or appear in the access log (table "opened").
-	// evaluator.Reads is set if the person still has access.
+	// Select each person's id, name, and whether they still have access. Include those whose permission level ("may")
+	// is read-only, and those who appear in the evaluators' access log (table "opened").
 	query := l.db.Read(ctx).Query(`SELECT id, name, coalesce(may, 0) > 0
 		FROM account LEFT JOIN membership ON account = id AND workspace = ?1 AND initiative = ''
 		WHERE NOT administers AND (may = ?2 OR EXISTS (SELECT 1 FROM opened WHERE workspace = ?1 AND opened.account = id))
@@ -110,8 +114,9 @@ func (l accessLog) listEvaluators(
 	return &peoplev1.EvaluatorsResponse{Evaluators: evaluators}, nil
 }
 
-// openedPages returns the pages that an evaluator opened in a workspace, latest day first.
+// openedPages returns an evaluator's access log in a workspace, latest day first. Each entry is one page on one day.
 func (l accessLog) openedPages(ctx context.Context, workspace, account string) ([]*peoplev1.Opened, error) {
+	// The table "opened" is the evaluators' access log. "about" is the id of the meeting, decision or file shown.
 	query := l.db.Read(ctx).Query(`SELECT workspace, day, initiative, kind, about FROM opened
 		WHERE workspace = ? AND account = ? ORDER BY day DESC, initiative, kind, about LIMIT ?`,
 		workspace, account, maxListedAccesses)
@@ -120,8 +125,8 @@ func (l accessLog) openedPages(ctx context.Context, workspace, account string) (
 	})
 }
 
-// listAdministratorAccesses returns the pages that administrators opened (table "looked"), newest first. If the request
-// names initiatives, it returns only their pages.
+// listAdministratorAccesses returns the administrators' access log, newest first. Each entry (peoplev1.Looked) has an
+// administrator's name and the page that they opened. If the request names initiatives, only their pages are listed.
 func (l accessLog) listAdministratorAccesses(
 	ctx context.Context, req *peoplev1.LookedRequest,
 ) (*peoplev1.LookedResponse, error) {
@@ -133,22 +138,24 @@ func (l accessLog) listAdministratorAccesses(
 		}
 	}
 
+	// The table "looked" is the administrators' access log. "about" is the id of the meeting, decision or file shown.
 	query := l.db.Read(ctx).Query(`SELECT looked.account, name, day, initiative, kind, about, at
 		FROM looked LEFT JOIN account ON id = looked.account WHERE `+where+`
 		ORDER BY at DESC, initiative, kind, about LIMIT ?`, append(args, maxListedAccesses)...)
 
 	namesByAccount := map[string]string{}
+	// Each Looked message says which administrator looked at which page.
 	accesses, err := sqlq.Messages(query, func(row *sql.Rows, access *peoplev1.Looked) error {
 		var account string
 		var encryptedName []byte // nil if the administrator's account was erased
-		page := &peoplev1.Opened{Workspace: req.Workspace, Administers: true}
+		openedPage := &peoplev1.Opened{Workspace: req.Workspace, Administers: true}
 		err := row.Scan(&account, &encryptedName,
-			&page.Day, &page.Initiative, &page.Kind, &page.About, sqlq.Time(&page.At))
+			&openedPage.Day, &openedPage.Initiative, &openedPage.Kind, &openedPage.About, sqlq.Time(&openedPage.At))
 		if encryptedName != nil && namesByAccount[account] == "" {
 			namesByAccount[account] = l.db.DecryptName(account, encryptedName)
 		}
 
-		access.Opened, access.Name = page, namesByAccount[account]
+		access.Opened, access.Name = openedPage, namesByAccount[account]
 		return err
 	})
 

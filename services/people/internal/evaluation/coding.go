@@ -24,8 +24,9 @@ const (
 	maxReasonCharacters = 2000
 	// maxSampleNameBytes is the maximum length of the name of a sample (a set of decisions or texts to classify).
 	maxSampleNameBytes = 500
-	// maxSamples is the maximum number of samples that one evaluator can classify in one workspace.
-	maxSamples = 100
+	// maxSamplesPerEvaluator limits how many samples (sets of decisions or texts) an evaluator can start in a
+	// workspace.
+	maxSamplesPerEvaluator = 100
 	// maxSampleDecisions is the maximum number of classified decisions or texts in one sample.
 	maxSampleDecisions = 500
 	// roleOfSkippedItem is stored as the classification of a decision or text that the evaluator skipped. The evaluator
@@ -42,12 +43,12 @@ const whereEvaluatorAndSample = `account = ? AND workspace = ? AND sample = ?`
 
 // Endpoints returns the handlers of this package.
 func Endpoints(db *accountdb.DB) []bus.Endpoint {
-	classifier, accessLog := classifications{db}, accessLog{db}
+	classificationHandler, accessLog := classifications{db}, accessLog{db}
 
 	return []bus.Endpoint{
-		bus.Handle(peoplecall.Coding, classifier.classifyRoles),
-		bus.Handle(peoplecall.Theming, classifier.assignThemes),
-		bus.Handle(peoplecall.ListCodings, classifier.list),
+		bus.Handle(peoplecall.Coding, classificationHandler.classifyRoles), // classify decisions by hand
+		bus.Handle(peoplecall.Theming, classificationHandler.assignThemes), // assign themes to texts
+		bus.Handle(peoplecall.ListCodings, classificationHandler.list),
 
 		bus.Handle(peoplecall.RecordAccess, accessLog.record),
 		bus.Handle(peoplecall.ListEvaluators, accessLog.listEvaluators),
@@ -60,9 +61,11 @@ func Endpoints(db *accountdb.DB) []bus.Endpoint {
 // not in the event log.
 type classifications struct{ db *accountdb.DB }
 
-// classifyRoles lets an evaluator classify a sample of decisions by the role that service users had in each decision.
-// It stores the classification in req.Put, if there is one, and returns the evaluator's classifications so far. Once
-// the evaluator has finished the sample, it also returns those of the other evaluators who have finished.
+// classifyRoles lets an evaluator classify decisions by the role that service users had in them. The API calls this
+// "coding". req.Sample names the set of decisions, and req.Put is an optional classification to store.
+//
+// It returns the evaluator's classifications so far. Once the evaluator has finished the set, it also returns the
+// classifications of the other evaluators who have finished.
 //
 // It fails with coding/finished for a change after finishing, and with coding/reason-missing, coding/reason-too-long or
 // coding/too-many.
@@ -73,32 +76,32 @@ func (c classifications) classifyRoles(
 	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) || !isValidSampleName {
 		return nil, valid.ErrMalformed
 	}
-	if err := c.store(ctx, req, checkRole); err != nil {
+	if err := c.store(ctx, req, trimAndCheckRole); err != nil {
 		return nil, err
 	}
 
 	ownClassifications, err := c.read(ctx, req.Account, req)
-	resp := &peoplev1.CodingResponse{Own: ownClassifications}
+	resp := &peoplev1.CodingResponse{Own: ownClassifications} // Own: the requesting evaluator's work
 	if err != nil || ownClassifications.FinishedAt == nil {
 		return resp, err
 	}
 
-	finishedAccounts, err := c.finishedEvaluators(ctx, req)
+	doneClassifying, err := c.finishedEvaluators(ctx, req)
 	if err != nil {
 		return nil, err
 	}
-	otherAccounts := slices.DeleteFunc(finishedAccounts, func(account string) bool { return account == req.Account })
+	otherAccounts := slices.DeleteFunc(doneClassifying, func(account string) bool { return account == req.Account })
 
 	resp.Others, err = c.readAll(ctx, otherAccounts, req)
 	return resp, err
 }
 
-// checkRole validates an evaluator's classification of the role that service users had in a decision. It trims the
-// evaluator's reason in place.
-func checkRole(classification *peoplev1.Coded) error {
+// trimAndCheckRole validates an evaluator's classification ("coding") of the role that service users had in a decision.
+// It first trims the evaluator's reason in place.
+func trimAndCheckRole(classification *peoplev1.Coded) error {
 	classification.Reason = strings.TrimSpace(typed.Text(classification.Reason))
 
-	excessCharacters := typed.Over(classification.Reason, maxReasonCharacters)
+	excessCharacters := typed.Over(classification.Reason, maxReasonCharacters) // characters over the limit, or 0
 	switch {
 	case !valid.ID(classification.Decision) || !slices.Contains(allowedRoles, classification.Role):
 		return valid.ErrMalformed
@@ -111,8 +114,8 @@ func checkRole(classification *peoplev1.Coded) error {
 	return nil
 }
 
-// store validates and saves an evaluator's classification of one item (req.Put), if the request has one. If req.Finish
-// is set, it then marks the evaluator's work on the whole sample of items as finished.
+// store validates and saves req.Put, an evaluator's classification ("coding") of one item, if the request has one. If
+// req.Finish is set, store then marks the evaluator's work on the whole set of items as finished.
 func (c classifications) store(
 	ctx context.Context, req *peoplev1.CodingRequest, validate func(*peoplev1.Coded) error,
 ) error {
@@ -126,7 +129,7 @@ func (c classifications) store(
 	}
 
 	return c.db.Write(ctx, func(tx accountdb.Conn) error {
-		alreadyFinished, err := c.startSample(tx, req)
+		alreadyFinished, err := c.ensureSampleStarted(tx, req)
 		switch {
 		case err != nil:
 			return err
@@ -150,9 +153,11 @@ func (c classifications) store(
 	})
 }
 
-// startSample records that an evaluator has started to classify a sample of items, unless the table "coding" already
-// has that row. It reports whether the evaluator has already finished the sample.
-func (c classifications) startSample(tx accountdb.Conn, req *peoplev1.CodingRequest) (finished bool, err error) {
+// ensureSampleStarted records that an evaluator has started to classify a sample of items, unless the table "coding"
+// already has that row. It reports whether the evaluator has already finished the sample.
+func (c classifications) ensureSampleStarted(
+	tx accountdb.Conn, req *peoplev1.CodingRequest,
+) (finished bool, err error) {
 	found, err := tx.Query(`SELECT finished > 0 FROM coding WHERE `+whereEvaluatorAndSample,
 		req.Account, req.Workspace, req.Sample).Find(&finished)
 	if err != nil || found {
@@ -160,7 +165,7 @@ func (c classifications) startSample(tx accountdb.Conn, req *peoplev1.CodingRequ
 	}
 
 	err = tx.Query(`SELECT count(*) FROM coding WHERE account = ? AND workspace = ?`, req.Account, req.Workspace).
-		RequireBelow(maxSamples, decider.Refuse("coding/too-many"))
+		RequireBelow(maxSamplesPerEvaluator, decider.Refuse("coding/too-many"))
 	if err != nil {
 		return false, err
 	}
@@ -169,8 +174,8 @@ func (c classifications) startSample(tx accountdb.Conn, req *peoplev1.CodingRequ
 		req.Account, req.Workspace, req.Sample, c.db.Now().Unix())
 }
 
-// storeClassification inserts or replaces an evaluator's classification of one decision (req.Put) in the table "coded".
-// It fails if the sample already has maxSampleDecisions other decisions.
+// storeClassification saves req.Put, an evaluator's classification of one decision, as a row of the table "coded". The
+// decision belongs to a sample, which is a named set of decisions. It fails if the sample is full (maxSampleDecisions).
 func (c classifications) storeClassification(tx accountdb.Conn, req *peoplev1.CodingRequest) error {
 	err := tx.Query(`SELECT count(*) FROM coded WHERE `+whereEvaluatorAndSample+` AND decision <> ?`,
 		req.Account, req.Workspace, req.Sample, req.Put.Decision).RequireBelow(maxSampleDecisions, valid.ErrMalformed)
@@ -178,7 +183,7 @@ func (c classifications) storeClassification(tx accountdb.Conn, req *peoplev1.Co
 		return err
 	}
 
-	encryptedReason, err := c.db.Encrypt(req.Account, accountdb.FieldCodingReason, req.Put.Reason)
+	encryptedReason, err := c.db.Encrypt(req.Account, accountdb.FieldClassificationReason, req.Put.Reason)
 	if err != nil {
 		return err
 	}
@@ -189,41 +194,43 @@ func (c classifications) storeClassification(tx accountdb.Conn, req *peoplev1.Co
 		req.Account, req.Workspace, req.Sample, req.Put.Decision, req.Put.Role, encryptedReason, c.db.Now().Unix())
 }
 
-// finishedEvaluators returns the accounts that have finished classifying the request's sample, earliest first.
+// finishedEvaluators returns the accounts of the evaluators who have finished classifying ("coding") the set of items
+// named req.Sample, earliest first.
 func (c classifications) finishedEvaluators(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
 	return c.db.Read(ctx).Query(`SELECT account FROM coding WHERE workspace = ? AND sample = ? AND finished > 0
 		ORDER BY finished, account`, req.Workspace, req.Sample).Strings()
 }
 
-// read returns an evaluator's classifications of the request's sample. The result is empty if the evaluator has not
-// started the sample. The table "coding" has a row per sample, and "coded" a row per classified decision.
+// read returns an evaluator's classifications of the set of items named req.Sample. The result is empty if the
+// evaluator has not started. The API and the tables call the work on a whole set a "coding", and each classified item
+// "coded".
 func (c classifications) read(
 	ctx context.Context, account string, req *peoplev1.CodingRequest,
 ) (*peoplev1.Coding, error) {
-	coding := &peoplev1.Coding{Sample: req.Sample}
+	evaluatorWork := &peoplev1.Coding{Sample: req.Sample} // Coding: one evaluator's classifications of a sample
 	rowKey := []any{account, req.Workspace, req.Sample}
 	found, err := c.db.Read(ctx).Query(`SELECT finished, created FROM coding WHERE `+whereEvaluatorAndSample, rowKey...).
-		Find(sqlq.Time(&coding.FinishedAt), sqlq.Time(&coding.BegunAt))
+		Find(sqlq.Time(&evaluatorWork.FinishedAt), sqlq.Time(&evaluatorWork.BegunAt))
 	if err != nil || !found {
-		return coding, err
+		return evaluatorWork, err
 	}
 
 	query := c.db.Read(ctx).Query(
 		`SELECT decision, role, reason, at FROM coded WHERE `+whereEvaluatorAndSample+` ORDER BY decision`, rowKey...)
-	coding.Coded, err = sqlq.Messages(query, func(row *sql.Rows, classification *peoplev1.Coded) error {
+	evaluatorWork.Coded, err = sqlq.Messages(query, func(row *sql.Rows, classification *peoplev1.Coded) error {
 		var encryptedReason []byte
 		err := row.Scan(&classification.Decision, &classification.Role, &encryptedReason, sqlq.Time(&classification.At))
 		if err == nil {
-			classification.Reason, err = c.db.Decrypt(account, accountdb.FieldCodingReason, encryptedReason)
+			classification.Reason, err = c.db.Decrypt(account, accountdb.FieldClassificationReason, encryptedReason)
 		}
 		return err
 	})
-	coding.Done = uint32(len(coding.Coded))
+	evaluatorWork.Done = uint32(len(evaluatorWork.Coded))
 
-	return coding, err
+	return evaluatorWork, err
 }
 
-// readAll returns each account's classifications of the request's sample.
+// readAll returns one peoplev1.Coding for each account: that evaluator's classifications of the set named req.Sample.
 func (c classifications) readAll(
 	ctx context.Context, accounts []string, req *peoplev1.CodingRequest,
 ) (results []*peoplev1.Coding, err error) {
@@ -236,17 +243,17 @@ func (c classifications) readAll(
 	return results, nil
 }
 
-// list returns the samples of decisions that an evaluator has started to classify, newest first. Each sample's Done
-// field is the number of decisions classified so far (rows of the table "coded"). Samples of texts, whose names start
-// with themesPrefix, are omitted.
+// list returns an evaluator's progress on each sample (set of decisions) that they have started to classify, newest
+// first. The API calls the work on one sample a "coding". list omits the samples used for assigning themes to texts.
 func (c classifications) list(ctx context.Context, req *peoplev1.CodingsRequest) (*peoplev1.CodingsResponse, error) {
+	// "coding" has a row for each set of decisions ("sample"), and "coded" has a row for each classified decision.
 	query := c.db.Read(ctx).Query(`SELECT sample, finished, created, (SELECT count(*) FROM coded
 			WHERE coded.account = coding.account AND coded.workspace = coding.workspace AND coded.sample = coding.sample)
 		FROM coding WHERE account = ? AND workspace = ? AND sample NOT LIKE ? ORDER BY created DESC, sample`,
 		req.Account, req.Workspace, themesPrefix+"%")
-	samples, err := sqlq.Messages(query, func(row *sql.Rows, sample *peoplev1.Coding) error {
-		return row.Scan(&sample.Sample, sqlq.Time(&sample.FinishedAt), sqlq.Time(&sample.BegunAt), &sample.Done)
+	progressPerSample, err := sqlq.Messages(query, func(row *sql.Rows, progress *peoplev1.Coding) error {
+		return row.Scan(&progress.Sample, sqlq.Time(&progress.FinishedAt), sqlq.Time(&progress.BegunAt), &progress.Done)
 	})
 
-	return &peoplev1.CodingsResponse{Codings: samples}, err
+	return &peoplev1.CodingsResponse{Codings: progressPerSample}, err
 }

@@ -19,17 +19,18 @@ const (
 	// themesPrefix starts the stored name of each sample of texts. Samples of decisions are stored in the same table,
 	// and have no prefix.
 	themesPrefix = "themes:"
-	// roleOfThemedText is the value of the role field for a text that was given a theme. It is only a placeholder:
-	// themes share a table with classified decisions, and the theme itself is stored in the reason field.
-	roleOfThemedText = "theme"
+	// themeMarker marks a stored classification as the theme of a text. It goes in the role field, which themes do not
+	// otherwise use. The theme itself goes in the reason field.
+	themeMarker = "theme"
 	// maxThemeCharacters is the maximum length of a theme: a few words.
 	maxThemeCharacters = 80
-	// evaluatorsPerSample is the number of people who assign themes to the same texts.
-	evaluatorsPerSample = 2
+	// evaluatorsPerTextSet is the number of evaluators who independently assign themes to the same set of texts.
+	evaluatorsPerTextSet = 2
 )
 
 // assignThemes stores the theme that an evaluator assigned to one text (req.Put), if the request has one. It returns
 // that evaluator's themes so far. Once two evaluators have finished, the response also contains the themes of both.
+// Themes reuse the "coding" messages for classifying decisions; req.Sample names the set of texts.
 //
 // It fails with coding/finished for a change after finishing, and with themes/done for a third evaluator. Invalid input
 // causes themes/missing, themes/too-long or coding/too-many.
@@ -41,50 +42,56 @@ func (c classifications) assignThemes(
 	}
 
 	req.Sample = themesPrefix + req.Sample
-	finishedAccounts, err := c.firstFinishers(ctx, req)
+	finishedEvaluators, err := c.firstTwoEvaluatorsDone(ctx, req)
 	if err != nil {
 		return nil, err
 	}
 
 	if req.Put != nil || req.Finish {
-		bothFinished := len(finishedAccounts) == evaluatorsPerSample
-		if bothFinished && !slices.Contains(finishedAccounts, req.Account) { // a third evaluator
+		bothEvaluatorsFinished := len(finishedEvaluators) == evaluatorsPerTextSet
+		if bothEvaluatorsFinished && !slices.Contains(finishedEvaluators, req.Account) { // a third evaluator
 			return nil, decider.Refuse("themes/done")
 		}
 		if err := c.store(ctx, req, checkTheme); err != nil {
 			return nil, err
 		}
-		if finishedAccounts, err = c.firstFinishers(ctx, req); err != nil { // the evaluator may have just finished
+		// The evaluator may have just finished.
+		if finishedEvaluators, err = c.firstTwoEvaluatorsDone(ctx, req); err != nil {
 			return nil, err
 		}
 	}
 
-	resp := &peoplev1.CodingResponse{Finished: uint32(len(finishedAccounts))}
+	resp := &peoplev1.CodingResponse{Finished: uint32(len(finishedEvaluators))} // how many evaluators are done
 	resp.Own, err = c.read(ctx, req.Account, req)
-	if err == nil && len(finishedAccounts) == evaluatorsPerSample {
-		resp.Compared, err = c.readAll(ctx, finishedAccounts, req)
+	if err == nil && len(finishedEvaluators) == evaluatorsPerTextSet {
+		resp.Compared, err = c.readAll(ctx, finishedEvaluators, req)
 	}
 
 	return resp, err
 }
 
-// firstFinishers returns the accounts that finished assigning themes to a sample: at most the two earliest.
-func (c classifications) firstFinishers(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
+// firstTwoEvaluatorsDone returns the accounts of the first two evaluators who finished assigning themes to the
+// requested set of texts. It returns fewer if fewer have finished.
+func (c classifications) firstTwoEvaluatorsDone(ctx context.Context, req *peoplev1.CodingRequest) ([]string, error) {
 	finished, err := c.finishedEvaluators(ctx, req)
-	return finished[:min(len(finished), evaluatorsPerSample)], err
+	return finished[:min(len(finished), evaluatorsPerTextSet)], err
 }
 
-// checkTheme validates the theme that an evaluator assigned to a text, and trims it in place. Themes reuse the message
-// for classified decisions: coded.Reason holds the theme, and coded.Decision identifies the text.
-func checkTheme(coded *peoplev1.Coded) error {
-	coded.Reason = typed.Line(coded.Reason)
+// checkTheme validates the theme that an evaluator assigned to a text, and trims it in place. The message type was
+// designed for classifying decisions, so its fields have other meanings here:
+//   - Decision is the id of the text;
+//   - Reason is the theme;
+//   - Role says whether the text was given a theme or skipped.
+func checkTheme(assignment *peoplev1.Coded) error {
+	assignment.Reason = typed.Line(assignment.Reason)
 
-	excessCharacters := typed.Over(coded.Reason, maxThemeCharacters)
-	isThemedOrSkipped := coded.Role == roleOfThemedText || coded.Role == roleOfSkippedItem
+	// Reason holds the theme. Over returns the number of characters beyond the limit.
+	excessCharacters := typed.Over(assignment.Reason, maxThemeCharacters)
+	hasValidMarker := assignment.Role == themeMarker || assignment.Role == roleOfSkippedItem
 	switch {
-	case !valid.ID(coded.Decision) || !isThemedOrSkipped:
+	case !valid.ID(assignment.Decision) || !hasValidMarker:
 		return valid.ErrMalformed
-	case coded.Reason == "" && coded.Role == roleOfThemedText:
+	case assignment.Reason == "" && assignment.Role == themeMarker:
 		return decider.Refuse("themes/missing")
 	case excessCharacters > 0:
 		return decider.Refuse("themes/too-long", "over", strconv.Itoa(excessCharacters))
