@@ -46,8 +46,8 @@ func createKEK(dir string, epoch uint32, modTime time.Time) error {
 	_ = os.Remove(path + ".new") // older program versions could leave this temporary file after a crash
 
 	return atomicfile.WriteFunc(path, func(file *os.File) error {
-		secret := vault.NewKey()
-		_, err := fmt.Fprintf(file, "tavolo-kek %d %x\n", epoch, secret[:])
+		newKEK := vault.NewKey()
+		_, err := fmt.Fprintf(file, "tavolo-kek %d %x\n", epoch, newKEK[:])
 		return errors.Join(err, os.Chtimes(file.Name(), modTime, modTime))
 	})
 }
@@ -133,7 +133,8 @@ func listRetiredKEKs(dir string) (files []retiredKEK, err error) {
 	return files, err
 }
 
-// RotateKEKIfDue rotates the key-encryption key (KEK), unless it was created or rotated in the current month.
+// RotateKEKIfDue rotates the key-encryption key (KEK), unless it was created or rotated in the current month. It also
+// deletes the leftover file of a rotation that a crash interrupted.
 func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 	info, err := os.Stat(filepath.Join(s.dir, KEKFile))
 	if err != nil {
@@ -144,23 +145,24 @@ func (s *Store) RotateKEKIfDue(now time.Time) (rotated bool, err error) {
 		return false, err
 	}
 
-	// The KEK file keeps the modification time of the first start, even after a rotation. Each retired file has the
-	// date of its rotation (lastUse) in its name.
 	isThisMonth := func(t time.Time) bool { return t.Year() == now.Year() && t.Month() == now.Month() }
-	isDue := !isThisMonth(info.ModTime().UTC())
+	// The KEK file keeps the modification time of the first start. Later rotations show only in the files of the old
+	// KEKs: an old KEK's last day of use is the day on which it was rotated.
+	isRotationDue := !isThisMonth(info.ModTime().UTC())
 	for _, file := range retiredFiles {
 		epoch, _, err := readKEKFile(file.path)
-		// If a retired file holds the current KEK, a crash interrupted that rotation, so it does not count.
+		// A rotation first archives the current KEK and then creates a new KEK. If the archived KEK still has the
+		// current version (epoch), the process crashed between these steps.
 		isCrashLeftover := err == nil && epoch == s.KEK.Epoch()
 		if isCrashLeftover {
 			if err := s.destroyFile(file.path); err != nil {
 				return false, err
 			}
 		} else if isThisMonth(file.lastUse) {
-			isDue = false
+			isRotationDue = false
 		}
 	}
-	if !isDue {
+	if !isRotationDue {
 		return false, nil
 	}
 

@@ -45,7 +45,7 @@ func (s *Store) rewrapIndexKey(tx sqlq.Conn, epoch uint32) error {
 		return err
 	}
 
-	wrapped, err := s.KEK.Rewrap(indexKeyOwner, vault.KeyID(id), wrapped)
+	wrapped, err := s.KEK.Rewrap(indexKeyAssociatedData, vault.KeyID(id), wrapped)
 	if err != nil || wrapped == nil { // nil means that the key is already wrapped with the current KEK
 		return err
 	}

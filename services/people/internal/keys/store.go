@@ -65,9 +65,9 @@ const (
 // bytes.
 const destroyKeysWhere = `UPDATE key SET wrapped_dek = NULL, destroyed_at = ? WHERE wrapped_dek IS NOT NULL AND `
 
-// indexKeyOwner is the associated data (AEAD) with which the index key is wrapped. Text keys use other associated data,
-// so the two kinds of key cannot be swapped.
-var indexKeyOwner = vault.Owner{Record: "blind index"}
+// indexKeyAssociatedData is the AEAD associated data for encrypting the index key, which hashes short ids for lookup (a
+// "blind index"). The keys of texts use other associated data, so the two kinds of key cannot be swapped.
+var indexKeyAssociatedData = vault.Owner{Record: "blind index"}
 
 // Store is the open key store. It is safe for concurrent use.
 type Store struct {
@@ -128,7 +128,7 @@ func fileMissing(path string) bool {
 // start it creates both. It runs in a write transaction, so that two processes that start at the same time create only
 // one KEK.
 func (s *Store) unlock(tx sqlq.Conn) error {
-	hasTextKeys, err := tx.Query(`SELECT 1 FROM key`).Exists()
+	hasEncryptedAnyText, err := tx.Query(`SELECT 1 FROM key`).Exists() // each encrypted text has a row here
 	if err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 		return err
 	}
 
-	isFirstStart := !hasIndexKey && !hasTextKeys
+	isFirstStart := !hasIndexKey && !hasEncryptedAnyText
 	if isFirstStart && fileMissing(filepath.Join(s.dir, KEKFile)) {
 		if err := createKEK(s.dir, firstEpoch, time.Time{}); err != nil {
 			return err
@@ -153,7 +153,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 	if isFirstStart {
 		s.indexKey = vault.NewKey()
 		newID := s.indexKey.ID()
-		wrapped = s.KEK.Wrap(indexKeyOwner, newID, s.indexKey)
+		wrapped = s.KEK.Wrap(indexKeyAssociatedData, newID, s.indexKey)
 		return tx.Exec(`INSERT INTO index_key (only, key_id, wrapped, kek_epoch) VALUES (1, ?, ?, ?)`,
 			newID[:], wrapped, s.KEK.Epoch())
 	}
@@ -163,7 +163,7 @@ func (s *Store) unlock(tx sqlq.Conn) error {
 	if hasIndexKey && isKEKDestroyed {
 		return decider.Refuse("people/kek-expired", "file", keysFile)
 	}
-	if s.indexKey, err = s.unwrap(storedKey{id: id, owner: indexKeyOwner, wrapped: wrapped}); err != nil {
+	if s.indexKey, err = s.unwrap(storedKey{id: id, owner: indexKeyAssociatedData, wrapped: wrapped}); err != nil {
 		return decider.Refuse("people/kek-wrong", "file", KEKFile)
 	}
 
@@ -223,11 +223,11 @@ func (s *Store) add(ctx context.Context, keys []newKey) error {
 		defer insert.Close()
 
 		for _, k := range keys {
-			// Read the KEK's version before Wrap. If the KEK rotates in between, the row looks outdated and is
-			// rewrapped later.
-			epoch := s.KEK.Epoch()
+			// Read the version (Epoch) of the key-encryption key before Wrap. If that key rotates in between, the row
+			// merely looks outdated and is rewrapped later.
+			kekVersion := s.KEK.Epoch()
 			wrapped := s.KEK.Wrap(k.owner, k.id, k.key)
-			_, err := insert.Exec(k.id[:], k.owner.Workspace, k.owner.Subject, k.owner.Record, wrapped, epoch, now)
+			_, err := insert.Exec(k.id[:], k.owner.Workspace, k.owner.Subject, k.owner.Record, wrapped, kekVersion, now)
 			if err != nil {
 				return fmt.Errorf("insert key: %w", err)
 			}

@@ -22,16 +22,18 @@ import (
 // maxLoggedKeys is the maximum number of key ids in a log line about texts that cannot be decrypted.
 const maxLoggedKeys = 5
 
-// texts handles the requests to encrypt and decrypt texts, to destroy keys, and to map short ids to pseudonyms.
-type texts struct {
+// encryptionHandler handles the requests to encrypt and decrypt texts, to destroy keys, and to map short ids to
+// pseudonyms.
+type encryptionHandler struct {
 	store    *Store
 	log      *slog.Logger
 	isErased func(workspace, participant string) bool
 }
 
-// Endpoints returns the handlers for texts and short ids. isErased reports whether a participant was erased.
+// Endpoints returns the handlers that encrypt people's names and free texts (Seal), decrypt them (Open), assign
+// pseudonyms (Enrol) and destroy keys. isErased reports whether a participant was erased.
 func Endpoints(store *Store, log *slog.Logger, isErased func(workspace, participant string) bool) []bus.Endpoint {
-	t := texts{store, log, isErased}
+	t := encryptionHandler{store, log, isErased}
 	return []bus.Endpoint{
 		bus.Handle(peoplecall.Seal, t.seal),
 		bus.Handle(peoplecall.Open, t.open),
@@ -40,11 +42,12 @@ func Endpoints(store *Store, log *slog.Logger, isErased func(workspace, particip
 	}
 }
 
-// seal encrypts each text in req.Words with its own new key. When it returns, either all keys are on disk or none is.
+// seal encrypts each text of the request (req.Words) with its own new key. A text's Subject is the pseudonym of its
+// author. When seal returns, either all keys are on disk or none is.
 //
 // A retried request creates new keys, at a cost of about 0.3 kB per text. It cannot reuse the keys of the first
 // attempt, because it may contain different texts, and because a destroyed key must never come back.
-func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
+func (t encryptionHandler) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.SealResponse, error) {
 	if err := validateSealRequest(req); err != nil {
 		return nil, err
 	}
@@ -54,6 +57,7 @@ func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.S
 	isErasedByAuthor := map[string]bool{}
 	for i, text := range req.Words {
 		key := vault.NewKey()
+		// The text's place in the event log is authenticated, so that the ciphertext cannot be moved elsewhere.
 		associatedData := vault.Place{Workspace: req.Workspace, Commit: text.Commit, Field: text.Field}
 		sealed, err := vault.Seal(key, associatedData, text.Text)
 		if err != nil {
@@ -71,8 +75,9 @@ func (t texts) seal(ctx context.Context, req *peoplev1.SealRequest) (*peoplev1.S
 		}
 
 		record := text.Commit + "/" + strconv.Itoa(i)
-		owner := vault.Owner{Workspace: req.Workspace, Subject: text.Subject, Record: record}
-		keysToStore = append(keysToStore, newKey{id: vault.KeyID(sealed.KeyId), key: key, owner: owner})
+		// Bind the key to the text's author (Subject) and to the text itself (Record).
+		keyOwner := vault.Owner{Workspace: req.Workspace, Subject: text.Subject, Record: record}
+		keysToStore = append(keysToStore, newKey{id: vault.KeyID(sealed.KeyId), key: key, owner: keyOwner})
 	}
 
 	if size := proto.Size(resp); size > bus.MaxPayload {
@@ -118,7 +123,7 @@ func validateSealRequest(req *peoplev1.SealRequest) error {
 // If the key exists but decryption fails, the ciphertext was modified, moved to another field, or written by a newer
 // version. That result is empty and the failure is only logged, so that one damaged text does not make a whole
 // workspace unreadable.
-func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
+func (t encryptionHandler) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.OpenResponse, error) {
 	if err := checkBatch(req.Workspace, len(req.Words)); err != nil {
 		return nil, err
 	}
@@ -137,16 +142,17 @@ func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.O
 	for i, text := range req.Words {
 		keyRow := storedByID[string(keyIDs[i])]
 		isWellFormedID := len(keyIDs[i]) == len(vault.KeyID{})
-		result := &peoplev1.OpenedWords{Gone: isWellFormedID && keyRow.wrapped == nil}
-		resp.Words[i] = result
-		if result.Gone {
+		// OpenedWords holds one decrypted text. Gone means that its key was destroyed or is unknown.
+		decrypted := &peoplev1.OpenedWords{Gone: isWellFormedID && keyRow.wrapped == nil}
+		resp.Words[i] = decrypted
+		if decrypted.Gone {
 			continue
 		}
 
 		key, err := t.store.unwrap(keyRow)
 		if err == nil {
 			associatedData := vault.Place{Workspace: req.Workspace, Commit: text.GetCommit(), Field: text.GetField()}
-			result.Text, err = vault.Open(key, associatedData, text.GetSealed())
+			decrypted.Text, err = vault.Open(key, associatedData, text.GetSealed())
 		}
 		if err != nil {
 			failedKeyIDs = append(failedKeyIDs, hex.EncodeToString(keyIDs[i]))
@@ -164,7 +170,9 @@ func (t texts) open(ctx context.Context, req *peoplev1.OpenRequest) (*peoplev1.O
 }
 
 // destroy destroys encryption keys. After it succeeds, no file of the store contains them.
-func (t texts) destroy(ctx context.Context, req *peoplev1.DestroyRequest) (*peoplev1.DestroyResponse, error) {
+func (t encryptionHandler) destroy(
+	ctx context.Context, req *peoplev1.DestroyRequest,
+) (*peoplev1.DestroyResponse, error) {
 	if err := checkCount(len(req.Keys)); err != nil {
 		return nil, err
 	}
@@ -174,7 +182,7 @@ func (t texts) destroy(ctx context.Context, req *peoplev1.DestroyRequest) (*peop
 // enrol returns the pseudonym for each short id in req.Refs, and durably creates the missing pseudonyms. A short id is
 // a participant's id as people type it, such as "t4". Within an initiative, a short id always maps to the same
 // pseudonym. Short ids are compared byte by byte.
-func (t texts) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
+func (t encryptionHandler) enrol(ctx context.Context, req *peoplev1.EnrolRequest) (*peoplev1.EnrolResponse, error) {
 	if err := checkBatch(req.Workspace, len(req.Refs)); err != nil {
 		return nil, err
 	}
