@@ -30,12 +30,12 @@ const (
 	maxMailAddressBytes = 254
 )
 
-// channel is a destination for a person's notifications: an e-mail address or a browser's push subscription. It is a
-// row of the table "way".
+// channel is a destination for a person's notifications: an e-mail address or a browser's push subscription.
 type channel struct {
 	id, account, address, language string
 	// isBrowser is true for a push subscription and false for an e-mail address.
-	isBrowser                   bool
+	isBrowser bool
+	// confirmationSent is set once the e-mail that verifies the address was sent, and confirmed once it is verified.
 	confirmationSent, confirmed bool
 	// backlogSkipped is set after the channel's first check for notices. That check marks the existing notices as sent,
 	// so that a new subscriber gets no old news.
@@ -47,8 +47,8 @@ type channel struct {
 	decryptErr error
 }
 
-// readChannels returns the notification channels (table "way") that match an SQL condition, with their addresses
-// decrypted.
+// readChannels returns the notification channels that match an SQL condition, with their addresses decrypted. The
+// channels are stored in the table "way". The query's aliases say what its tersely named columns mean.
 func readChannels(db *accountdb.DB, conn accountdb.Conn, where string, args ...any) ([]channel, error) {
 	query := conn.Query(`SELECT id, account, browser, address, language,
 			asked AS confirmation_sent, confirmed > 0, primed AS backlog_skipped, told AS last_message_at, created
@@ -63,10 +63,11 @@ func readChannels(db *accountdb.DB, conn accountdb.Conn, where string, args ...a
 	})
 }
 
-// deleteChannels deletes the notification channels (table "way") that match an SQL condition, together with their
-// notices (table "tiding").
+// deleteChannels deletes the notification channels that match an SQL condition, and their queued and sent
+// notifications.
 func deleteChannels(ctx context.Context, db *accountdb.DB, where string, args ...any) error {
 	return db.Write(ctx, func(tx accountdb.Conn) error {
+		// The table "way" holds the channels, and "tiding" holds each channel's notifications.
 		if err := tx.Exec(`DELETE FROM tiding WHERE way IN (SELECT id FROM way WHERE `+where+`)`, args...); err != nil {
 			return err
 		}
@@ -76,8 +77,8 @@ func deleteChannels(ctx context.Context, db *accountdb.DB, where string, args ..
 
 // channels handles the requests with which people add, confirm and remove notification channels.
 type channels struct {
-	db   *accountdb.DB
-	news *News
+	db     *accountdb.DB
+	sender *NoticeSender
 	// loopback allows addresses on this machine, such as user@localhost.
 	loopback bool
 
@@ -86,8 +87,8 @@ type channels struct {
 	limiters map[string]*rate.Limiter
 }
 
-// update removes the notification channel req.Stop and adds the channel req.Ask, if they are set. It returns all of the
-// person's channels.
+// update changes where a person receives notifications ("news" in the API), and returns all of the person's channels.
+// req.Stop is the id of a channel to remove, and req.Ask describes a channel to add. Both are optional.
 //
 // It fails with account/mail-malformed, account/browser-malformed, account/news-unavailable, account/news-too-many or
 // account/news-too-fast.
@@ -105,36 +106,37 @@ func (c *channels) update(ctx context.Context, req *peoplev1.NewsRequest) (*apiv
 		if err := c.add(ctx, req.Account, req.Ask); err != nil {
 			return nil, err
 		}
-		c.news.Wake.send() // run the sending job now, for example for the confirmation e-mail
+		c.sender.Wake.send() // wake the background sender, for example for the confirmation e-mail
 	}
 
 	return c.list(ctx, req)
 }
 
-// list returns a person's notification channels (called "ways" in the API), and says which kinds of channel the
-// installation supports.
+// list returns a person's notification channels, and says which kinds of channel the installation supports. The API
+// calls notifications "news", and a channel a "way".
 func (c *channels) list(ctx context.Context, req *peoplev1.NewsRequest) (*apiv1.NewsView, error) {
-	view := &apiv1.NewsView{Mail: c.news.mail != nil}
-	if c.news.push != nil {
-		view.PushKey = c.news.push.publicKey
+	notificationSettings := &apiv1.NewsView{Mail: c.sender.mail != nil} // Mail: whether e-mail is available
+	if c.sender.push != nil {
+		notificationSettings.PushKey = c.sender.push.publicKey
 	}
 
 	storedChannels, err := readChannels(c.db, c.db.Read(ctx), `account = ?`, req.Account)
 	for _, channel := range storedChannels {
+		// A NewsWay describes one notification channel. Waits means that it is waiting for confirmation.
 		channelView := &apiv1.NewsWay{Id: channel.id, Waits: !channel.confirmed, Since: channel.created}
 		switch {
 		case channel.isBrowser: // has no address to show
 		case channel.decryptErr != nil:
 			return nil, channel.decryptErr
-		case req.Whole: // unmasked, for the export of the person's own data
+		case req.Whole: // Whole requests the full address, for the export of the person's own data
 			channelView.Mail = channel.address
 		default:
 			channelView.Mail = maskAddress(channel.address)
 		}
-		view.Ways = append(view.Ways, channelView)
+		notificationSettings.Ways = append(notificationSettings.Ways, channelView)
 	}
 
-	return view, err
+	return notificationSettings, err
 }
 
 // maskAddress shortens an e-mail address to the form "a…@example.it". The owner can recognize it, but others who see
@@ -147,7 +149,7 @@ func maskAddress(address string) string {
 // add stores a new notification channel for an account. If the account already has a channel with the same address, or
 // the browser is renewing its subscription, add updates the existing channel instead.
 func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNewsRequest) error {
-	address, err := c.checkAddress(account, form)
+	address, err := c.checkAddressAndRateLimit(account, form)
 	if err != nil {
 		return err
 	}
@@ -178,8 +180,9 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 			return decider.Refuse("account/news-too-many")
 		}
 
-		// The table "way" holds the channels. A browser is confirmed at once, because the person has just allowed
-		// notifications.
+		// The table "way" holds the channels. A new channel has no confirmation e-mail ("asked"), first check
+		// ("primed") or last message ("told") yet. A browser is confirmed at once, because the person has just allowed
+		// it.
 		if len(duplicateIDs) == 0 {
 			return tx.Exec(`INSERT INTO way
 				(id, account, browser, address, language, asked, confirmed, primed, told, failures, created)
@@ -189,7 +192,7 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 
 		// For an unconfirmed address, clear the flag "asked", so that the confirmation e-mail is sent again.
 		for _, id := range duplicateIDs {
-			c.news.deliveries.clearFailures(id)
+			c.sender.deliveries.clearFailures(id)
 			err := tx.Exec(`UPDATE way SET address = ?, language = ?, asked = CASE confirmed WHEN 0 THEN 0 ELSE asked END
 				WHERE id = ?`, encryptedAddress, language, id)
 			if err != nil {
@@ -201,11 +204,11 @@ func (c *channels) add(ctx context.Context, account string, form *apiv1.AskForNe
 	})
 }
 
-// checkAddress validates the destination in the form, and returns it as an e-mail address or an encoded push
-// subscription. An e-mail address also counts against the account's limit of confirmation e-mails.
-func (c *channels) checkAddress(account string, form *apiv1.AskForNewsRequest) (string, error) {
+// checkAddressAndRateLimit validates a request to receive notifications ("news"). It returns the e-mail address or the
+// encoded push subscription. Each e-mail address uses up one of the account's rate-limited confirmation e-mails.
+func (c *channels) checkAddressAndRateLimit(account string, form *apiv1.AskForNewsRequest) (string, error) {
 	isBrowser := form.Browser != nil
-	if !c.news.canSend(isBrowser) {
+	if !c.sender.canSend(isBrowser) {
 		return "", decider.Refuse("account/news-unavailable")
 	}
 	if isBrowser {
@@ -242,8 +245,8 @@ func (c *channels) allowConfirmation(account string) bool {
 	return c.limiters[account].Allow()
 }
 
-// followLink handles a click on the confirm or unsubscribe link in an e-mail. The response says whether the channel (a
-// row of the table "way") still exists and whether it is confirmed.
+// followLink handles a click on the confirm or unsubscribe link in a notification e-mail. In the response, Known says
+// whether the notification channel still exists. The channels are stored in the table "way".
 func (c *channels) followLink(
 	ctx context.Context, channelID string, req *peoplev1.NewsLinkRequest,
 ) (resp *peoplev1.NewsLinkResponse, err error) {
@@ -253,7 +256,7 @@ func (c *channels) followLink(
 	case req.Confirm:
 		now := c.db.Now().Unix()
 		err = c.db.Exec(ctx, `UPDATE way SET confirmed = ? WHERE id = ? AND confirmed = 0`, now, channelID)
-		c.news.Wake.send() // run the sending job now
+		c.sender.Wake.send() // wake the background job that sends notifications
 	}
 	if err != nil {
 		return nil, err

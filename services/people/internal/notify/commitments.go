@@ -13,16 +13,17 @@ import (
 // are notified of the management's recent answers.
 func confirmationNotices(initiative *apiv1.InitiativeView, participant string, now time.Time) (notices []notice) {
 	for _, vote := range initiative.GetDecisions() {
-		request := vote.Confirmation
-		isConfirmer := request.GetConfirmer() == participant
-		answeredAt := request.GetAnsweredAt()
+		confirmation := vote.Confirmation
+		isConfirmer := confirmation.GetConfirmer() == participant
+		answeredAt := confirmation.GetAnsweredAt()
 		isRecentlyAnswered := answeredAt != nil && now.Sub(answeredAt.AsTime()) < recentNewsLifetime
 
 		switch {
 		case isConfirmer && vote.Summary.GetWaitsFor() == decision.NextStepConfirmation:
 			notices = append(notices, confirmationRequestNotice(vote, now))
 		case !isConfirmer && isRecentlyAnswered:
-			notices = append(notices, recentNotice(managementAnswered, vote.Id, answeredAt.AsTime(), decisionPage(vote.Id)))
+			notices = append(notices,
+				recentNotice(noticeManagementAnswered, vote.Id, answeredAt.AsTime(), decisionPagePath(vote.Id)))
 		}
 	}
 
@@ -30,19 +31,21 @@ func confirmationNotices(initiative *apiv1.InitiativeView, participant string, n
 }
 
 // confirmationRequestNotice returns the notice that asks the management to confirm a decision. Shortly before the due
-// date it returns a reminder instead. The notice does not expire while the request is unanswered.
+// date it returns a reminder instead. Each call moves the notice's expiry forward, so the notice stays current as long
+// as the request is unanswered.
 func confirmationRequestNotice(vote *apiv1.DecisionSummary, now time.Time) notice {
-	request := recentNotice(confirmationRequested, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)+"/confirm")
-	request.obsoleteAt = now.Add(recentNewsLifetime)
+	requestNotice := recentNotice(noticeConfirmRequest, vote.Id, vote.ClosedAt.AsTime(),
+		decisionPagePath(vote.Id)+"/confirm")
+	requestNotice.obsoleteAt = now.Add(recentNewsLifetime)
 
 	if dueDate, err := time.Parse(time.DateOnly, vote.Confirmation.Due); err == nil { // the due date is optional
-		request.kind, request.when = confirmationRequestedByDate, dueDate
+		requestNotice.kind, requestNotice.when = noticeConfirmByDate, dueDate
 		if dueDate.Sub(now) <= taskReminderLead {
-			request.kind = confirmationDueSoon
+			requestNotice.kind = noticeConfirmDueSoon
 		}
 	}
 
-	return request
+	return requestNotice
 }
 
 // membershipNotices returns a notice if someone else recently removed the participant from the group.
@@ -56,7 +59,9 @@ func membershipNotices(initiative *apiv1.InitiativeView, participant string, now
 
 		if endedAt := ending.At.AsTime(); now.Sub(endedAt) < recentNewsLifetime {
 			initiativeID := initiative.GetInitiative().GetId()
-			return []notice{recentNotice(membershipEnded, initiativeID, endedAt, groupPage(initiative)+"/membership")}
+			return []notice{
+				recentNotice(noticeMembershipEnded, initiativeID, endedAt, groupPagePath(initiative)+"/membership"),
+			}
 		}
 	}
 

@@ -35,9 +35,9 @@ func TestNoticesOfTheLastWordAndOfARemoval(t *testing.T) {
 		day         int
 		want        []string
 	}{
-		{"dir", 11, []string{confirmationRequestedByDate}}, {"dir", 18, []string{confirmationDueSoon}},
-		{"dir", 28, []string{confirmationDueSoon}},
-		{"member", 11, []string{managementAnswered}}, {"member", 18, nil},
+		{"dir", 11, []string{noticeConfirmByDate}}, {"dir", 18, []string{noticeConfirmDueSoon}},
+		{"dir", 28, []string{noticeConfirmDueSoon}},
+		{"member", 11, []string{noticeManagementAnswered}}, {"member", 18, nil},
 	} {
 		var got []string
 		for _, n := range confirmationNotices(group, c.participant, day(c.day)) {

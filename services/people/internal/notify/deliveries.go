@@ -9,12 +9,13 @@ import (
 // Deliveries summarizes the delivery of e-mails, or of browser notifications, since the service started. It contains no
 // addresses.
 type Deliveries struct {
-	// Sent is when a server last accepted a message, or responded that the recipient does not exist. Zero means never.
+	// Sent is the time of the last send attempt that needs no retry. This includes an attempt for which the server
+	// reported an unknown recipient, because the server was working. Zero means never.
 	Sent time.Time
-	// Failed is when sending a message last failed for another reason. Zero means never.
+	// Failed is the time of the last send attempt that failed and must be retried. Zero means never.
 	Failed time.Time
-	// RejectionCodes holds the status codes with which a server permanently rejected a message that is still queued. It
-	// is empty if there is no such message.
+	// RejectionCodes is the status with which a server permanently rejected a message, such as "550 5.7.1". Even such a
+	// message is retried. The field is empty if no rejected message is waiting.
 	RejectionCodes string
 }
 
@@ -43,7 +44,7 @@ func (r rejectionError) Error() string { return "people: " + r.server + " answer
 
 // failedRecipient is a recipient whose last message could not be sent.
 type failedRecipient struct {
-	isBrowser      bool
+	isBrowser      bool // true for a browser's push subscription, false for an e-mail address
 	attempts       int
 	nextAttempt    time.Time
 	rejectionCodes string // the server's status codes, if it rejected the message permanently
@@ -52,7 +53,7 @@ type failedRecipient struct {
 // deliveryLog tracks the outcome of messages, to back off from failing recipients and to inform the status page. It is
 // kept in memory only, so after a restart all recipients are tried at once. It is safe for concurrent use.
 type deliveryLog struct {
-	interval time.Duration
+	basePause time.Duration // the pause before the first retry; it doubles with each further failure
 
 	mu         sync.Mutex // guards the fields below
 	mail, push Deliveries
@@ -60,7 +61,7 @@ type deliveryLog struct {
 }
 
 func newDeliveryLog(interval time.Duration) *deliveryLog {
-	return &deliveryLog{interval: interval, failedByID: map[string]failedRecipient{}}
+	return &deliveryLog{basePause: interval, failedByID: map[string]failedRecipient{}}
 }
 
 // statusByMedium returns the status of push notifications if browser is true, and of e-mail otherwise. The caller must
@@ -73,7 +74,7 @@ func (d *deliveryLog) statusByMedium(browser bool) *Deliveries {
 }
 
 // record stores the outcome of sending a message to a channel. Each consecutive failure doubles the pause before the
-// next attempt.
+// next attempt, up to maxBackoffIntervals times the base pause. Even a permanent rejection is retried.
 func (d *deliveryLog) record(to channel, result outcome, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -86,9 +87,9 @@ func (d *deliveryLog) record(to channel, result outcome, err error) {
 	}
 
 	earlierFailures := d.failedByID[to.id].attempts
-	doublings := min(earlierFailures, maxBackoffIntervals) // capped so that the shift cannot overflow
+	doublings := min(earlierFailures, maxBackoffIntervals) // any small cap will do; it only prevents overflow
 	intervalsToWait := min(1<<doublings, maxBackoffIntervals)
-	pause := d.interval * time.Duration(intervalsToWait)
+	pause := d.basePause * time.Duration(intervalsToWait)
 	recipient := failedRecipient{isBrowser: to.isBrowser, attempts: earlierFailures + 1, nextAttempt: now.Add(pause)}
 	if rejection, ok := errors.AsType[rejectionError](err); ok && rejection.permanent {
 		recipient.rejectionCodes = rejection.codes
@@ -117,18 +118,21 @@ func (d *deliveryLog) retainFailures(channels []channel) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	retained := map[string]failedRecipient{}
+	failuresToKeep := map[string]failedRecipient{}
 	for _, c := range channels {
 		if recipient, failed := d.failedByID[c.id]; failed {
-			retained[c.id] = recipient
+			failuresToKeep[c.id] = recipient
 		}
 	}
 
-	d.failedByID = retained
+	d.failedByID = failuresToKeep
 }
 
-func (d *deliveryLog) mailStatus() Deliveries { return d.status(false) }
-func (d *deliveryLog) pushStatus() Deliveries { return d.status(true) }
+// mailStatus returns the delivery status of e-mail.
+func (d *deliveryLog) mailStatus() Deliveries { return d.status(false /* browser */) }
+
+// pushStatus returns the delivery status of browser notifications.
+func (d *deliveryLog) pushStatus() Deliveries { return d.status(true /* browser */) }
 
 // status returns the delivery status of push notifications if browser is true, and of e-mail otherwise.
 func (d *deliveryLog) status(browser bool) Deliveries {

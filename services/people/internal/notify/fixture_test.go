@@ -173,7 +173,9 @@ func viewWithNews(person Person) *apiv1.InitiativeView {
 			{Id: "csm-orari:s5", Phase: prepared, StartsAt: inHours(200)},
 			{Id: "csm-orari:s6", Phase: closed, ClosedAt: inHours(-300)},
 		},
-		Decisions: []*apiv1.DecisionSummary{endingVote("csm-orari:s1:d1", Seat(person)), endingVote("csm-orari:s1:d2", "u9")},
+		Decisions: []*apiv1.DecisionSummary{
+			endingVote("csm-orari:s1:d1", Pseudonym(person)), endingVote("csm-orari:s1:d2", "u9"),
+		},
 	}
 }
 

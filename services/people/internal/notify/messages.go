@@ -98,7 +98,7 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 	var lines []string
 	for _, n := range notices {
 		when := n.when
-		if n.kind == questionnaireOpen { // show the closing date, not the date of the reminder
+		if n.kind == noticeQuestionnaireOpen { // show the closing date, not the date of the reminder
 			when = n.obsoleteAt
 		}
 
@@ -109,16 +109,16 @@ func (l messageBuilder) newsMessage(to channel, notices []notice) message {
 		}
 	}
 
-	pushPage := "/"
+	pathToOpenOnClick := "/"
 	if len(notices) == 1 && len(notices[0].pages) > 0 {
-		pushPage = notices[0].pages[0]
+		pathToOpenOnClick = notices[0].pages[0]
 	}
 
 	count := strconv.Itoa(len(notices))
 	unsubscribeURL := l.channelURL(to.id)
 	return message{
 		title: translate("news/title"), lockScreenText: translate("news/short", "n", count),
-		page: pushPage, unsubscribeURL: unsubscribeURL,
+		page: pathToOpenOnClick, unsubscribeURL: unsubscribeURL,
 		text: paragraphs(
 			translate("news/hello"), translate("news/new", "n", count), strings.Join(lines, "\n"),
 			translate("news/open"), l.publicURL+"/", translate("news/stop"), unsubscribeURL+"?lang="+to.language,
@@ -132,13 +132,13 @@ func (l messageBuilder) surveyMessage(
 	to organisation, recipient *apiv1.RecipientView, survey *apiv1.QuestionnaireView,
 ) message {
 	translate := translator(to.language)
-	kindKey := "survey/invitation"
+	mailKindTextKey := "survey/invitation"
 	if to.sentCount > 0 {
-		kindKey = "survey/reminder"
+		mailKindTextKey = "survey/reminder"
 	}
-	requestKey := kindKey
+	callToActionTextKey := mailKindTextKey
 	if recipient.Begun { // the organisation has started to answer
-		requestKey = "survey/unfinished"
+		callToActionTextKey = "survey/unfinished"
 	}
 
 	// The form has an Italian and an English URL.
@@ -147,10 +147,10 @@ func (l messageBuilder) surveyMessage(
 		formURL = l.publicURL + "/answer"
 	}
 
-	// Anonymous answers cannot be read back, so only a named questionnaire can be continued later.
-	continuationKey := "survey/at-once"
+	// Choose the hint "answer in one sitting" or "you can continue later". Anonymous answers cannot be resumed.
+	resumeHintTextKey := "survey/at-once"
 	if survey.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED {
-		continuationKey = "survey/later"
+		resumeHintTextKey = "survey/later"
 	}
 
 	var senderLine, contactLine string
@@ -162,7 +162,7 @@ func (l messageBuilder) surveyMessage(
 	}
 
 	unsubscribeURL, closes := l.channelURL(to.id), survey.ClosesAt.AsTime()
-	request := translate(requestKey,
+	callToActionText := translate(callToActionTextKey,
 		"title", survey.Title, "day", formatDay(to.language, closes), "time", formatTime(closes))
 	// The access code is in the URL fragment, which never reaches the server, so no access log contains it.
 	directLink := formURL + "?lang=" + to.language + "#" + to.code
@@ -170,13 +170,13 @@ func (l messageBuilder) surveyMessage(
 		"address", strings.TrimPrefix(formURL, "https://"), "code", groupByFour(to.code))
 	body := []string{
 		translate("survey/hello", "name", recipient.Organisation), senderLine, survey.Purpose,
-		request, directLink, howToTypeCode,
-		translate(continuationKey), contactLine, translate("survey/stop"), unsubscribeURL + "?lang=" + to.language,
+		callToActionText, directLink, howToTypeCode,
+		translate(resumeHintTextKey), contactLine, translate("survey/stop"), unsubscribeURL + "?lang=" + to.language,
 	}
 	body = slices.DeleteFunc(body, func(paragraph string) bool { return paragraph == "" })
 
 	return message{
-		title: translate(kindKey+"-title", "title", survey.Title), unsubscribeURL: unsubscribeURL,
+		title: translate(mailKindTextKey+"-title", "title", survey.Title), unsubscribeURL: unsubscribeURL,
 		sender: survey.Sender, replyTo: survey.ReplyTo, text: paragraphs(body...),
 	}
 }

@@ -20,8 +20,8 @@ const (
 	maxUnknownRecipientReplies = 5
 )
 
-// News sends members notices about their groups, by e-mail or as browser notifications.
-type News struct {
+// NoticeSender sends members notifications about their groups, by e-mail or browser push.
+type NoticeSender struct {
 	// Wake signals that Send should run before the next interval.
 	Wake Signal
 
@@ -36,19 +36,19 @@ type News struct {
 }
 
 // Enabled reports whether e-mail or browser notifications are available.
-func (n *News) Enabled() bool { return n.mail != nil || n.push != nil }
+func (n *NoticeSender) Enabled() bool { return n.mail != nil || n.push != nil }
 
 // canSend reports whether push notifications (if toBrowser is set) or e-mail are configured.
-func (n *News) canSend(toBrowser bool) bool {
+func (n *NoticeSender) canSend(toBrowser bool) bool {
 	if toBrowser {
 		return n.push != nil
 	}
 	return n.mail != nil
 }
 
-// Send sends the pending notices to every confirmed channel, and a confirmation link to every new e-mail address. It
-// also deletes addresses that were not confirmed in time.
-func (n *News) Send(ctx context.Context) error {
+// Send sends the pending notifications to every confirmed channel (an e-mail address or a browser). It sends a
+// confirmation link to every new e-mail address, and deletes addresses that were not confirmed in time.
+func (n *NoticeSender) Send(ctx context.Context) error {
 	err := deleteChannels(ctx, n.db, `confirmed = 0 AND created < ?`, n.db.Ago(unconfirmedLifetime))
 	if err != nil {
 		return err
@@ -59,7 +59,7 @@ func (n *News) Send(ctx context.Context) error {
 	}
 
 	channels = slices.DeleteFunc(channels, func(c channel) bool { return c.decryptErr != nil })
-	n.deliveries.retainFailures(channels)
+	n.deliveries.retainFailures(channels) // forget the failures of channels that no longer exist
 
 	source := newNoticeSource(n.db, n.eraser)
 	var sendErrs error
@@ -70,7 +70,7 @@ func (n *News) Send(ctx context.Context) error {
 		case !n.canSend(to.isBrowser) || !n.deliveries.mayTry(to.id):
 			continue
 		case to.confirmed:
-			sendErrs = errors.Join(sendErrs, n.sendNews(ctx, to, source))
+			sendErrs = errors.Join(sendErrs, n.sendNotices(ctx, to, source))
 		case !to.confirmationSent:
 			sendErrs = errors.Join(sendErrs, n.sendConfirmation(ctx, to))
 		}
@@ -80,21 +80,21 @@ func (n *News) Send(ctx context.Context) error {
 }
 
 // sendConfirmation e-mails the link with which a person confirms a new address.
-func (n *News) sendConfirmation(ctx context.Context, to channel) error {
+func (n *NoticeSender) sendConfirmation(ctx context.Context, to channel) error {
 	return n.deliver(ctx, to, n.messages.confirmationMessage(to), func(tx accountdb.Conn, isSent bool) error {
-		// The column "asked" stores channel.confirmationSent.
+		// The table "way" holds the notification channels. "asked" records that the confirmation e-mail was sent.
 		return tx.Exec(`UPDATE way SET asked = ? WHERE id = ?`, isSent, to.id)
 	})
 }
 
-// sendNews sends all unsent notices of a channel in one message. It waits until minMessageInterval has passed since the
-// previous message, unless a notice is urgent.
-func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) error {
-	currentByKey, err := source.currentNotices(ctx, to.account)
+// sendNotices sends all unsent notices of a channel in one message. It waits until minMessageInterval has passed since
+// the previous message, unless a notice is urgent.
+func (n *NoticeSender) sendNotices(ctx context.Context, to channel, source *noticeSource) error {
+	noticesByKey, err := source.currentNotices(ctx, to.account)
 	if err != nil {
 		return err // do not continue with a partial list, because syncNotices would delete the missing notices
 	}
-	unsentKeys, err := n.syncNotices(ctx, to, currentByKey, source.now)
+	unsentKeys, err := n.syncNotices(ctx, to, noticesByKey, source.now)
 	if err != nil {
 		return err
 	}
@@ -106,18 +106,18 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 	var notices []notice
 	isDue := source.now.Sub(time.Unix(to.lastMessageAt, 0)) >= minMessageInterval
 	for _, key := range unsentKeys {
-		unsent := currentByKey[key]
-		if !unsent.suppressed { // a suppressed notice is marked as sent, but is left out of the message
-			notices = append(notices, unsent)
+		unsentNotice := noticesByKey[key]
+		if !unsentNotice.suppressed { // a suppressed notice is marked as sent, but is left out of the message
+			notices = append(notices, unsentNotice)
 		}
-		isDue = isDue || unsent.isUrgent(source.now)
+		isDue = isDue || unsentNotice.isUrgent(source.now)
 	}
 	if !isDue {
 		return nil
 	}
 
-	// setSent stores the time of sending (column "told"; 0 means unsent) for each notice (table "tiding") and for the
-	// channel (table "way").
+	// setSent marks the notices as sent or unsent. The table "tiding" holds the notices, and "way" holds the channels.
+	// In both tables, the column "told" is the time of sending, or 0.
 	setSent := func(tx accountdb.Conn, isSent bool) error {
 		var sentAt int64
 		if isSent {
@@ -141,12 +141,13 @@ func (n *News) sendNews(ctx context.Context, to channel, source *noticeSource) e
 
 // syncNotices makes the stored notices of a channel match the current ones, and returns the keys of the unsent notices.
 // For a new channel, it marks all notices except reminders as sent, so that the person gets no backlog.
-func (n *News) syncNotices(
-	ctx context.Context, to channel, currentByKey map[string]notice, now time.Time,
+func (n *NoticeSender) syncNotices(
+	ctx context.Context, to channel, noticesByKey map[string]notice, now time.Time,
 ) (unsentKeys []string, err error) {
 	err = n.db.Write(ctx, func(tx accountdb.Conn) error {
-		// The table "tiding" has a row for each notice and channel ("way"). "told" is when the notice was sent, or 0.
-		for key, notice := range currentByKey {
+		// Store the current notices in the table "tiding". Its columns are the channel's id ("way"), the notice's key,
+		// its expiry ("until"), and the time at which it was sent ("told"; 0 means unsent).
+		for key, notice := range noticesByKey {
 			var sentAt int64
 			if !to.backlogSkipped && !notice.isReminder() {
 				sentAt = now.Unix()
@@ -161,40 +162,41 @@ func (n *News) syncNotices(
 			}
 		}
 
-		// Collect the unsent notices, and delete those that no longer apply.
+		// Read the keys of the unsent notices (told = 0) of this channel ("way") from the notices table ("tiding").
 		storedUnsentKeys, err := tx.Query(`SELECT key FROM tiding WHERE way = ? AND told = 0`, to.id).Strings()
 		if err != nil {
 			return err
 		}
 		for _, key := range storedUnsentKeys {
-			if _, isCurrent := currentByKey[key]; isCurrent {
+			if _, isCurrent := noticesByKey[key]; isCurrent {
 				unsentKeys = append(unsentKeys, key)
 			} else if err := tx.Exec(`DELETE FROM tiding WHERE way = ? AND key = ?`, to.id, key); err != nil {
 				return err
 			}
 		}
 
-		// Delete the notices that became obsolete ("until") more than a day ago.
+		// Delete the notices that expired more than a day ago. reminderLead is reused here as one day.
 		err = tx.Exec(`DELETE FROM tiding WHERE way = ? AND until < ?`, to.id, now.Add(-reminderLead).Unix())
 		if err != nil {
 			return err
 		}
 
-		// Record that the channel is no longer new ("primed").
+		// Record that the channel has had its first check ("primed"), so that later notices are delivered.
 		return tx.Exec(`UPDATE way SET primed = 1 WHERE id = ? AND primed = 0`, to.id)
 	})
 
 	return unsentKeys, err
 }
 
-// deliver sends a message to a channel, and updates the channel's row (table "way") according to the result. It deletes
-// a channel whose recipient no longer exists.
+// deliver sends a message to a notification channel, and counts failures in the channels table ("way"). It deletes a
+// channel whose recipient no longer exists.
 //
-// It calls setSent with true just before sending, and again with false if the message was certainly not delivered.
-func (n *News) deliver(
+// setSent writes the message's "sent" flag. deliver sets the flag just before sending, and clears it again if the
+// message was certainly not delivered.
+func (n *NoticeSender) deliver(
 	ctx context.Context, to channel, content message, setSent func(accountdb.Conn, bool) error,
 ) error {
-	storeSent := func(isSent bool) error {
+	commitSentFlag := func(isSent bool) error {
 		return n.db.Write(context.WithoutCancel(ctx), func(tx accountdb.Conn) error { return setSent(tx, isSent) })
 	}
 
@@ -202,7 +204,7 @@ func (n *News) deliver(
 	if to.isBrowser {
 		send = n.push.send
 	}
-	result, err := send(ctx, to.address, content, func() error { return storeSent(true) })
+	result, err := send(ctx, to.address, content, func() error { return commitSentFlag(true) })
 	n.deliveries.record(to, result, err)
 
 	switch result {
@@ -219,10 +221,10 @@ func (n *News) deliver(
 		if err := n.db.Exec(ctx, `UPDATE way SET failures = failures + 1 WHERE id = ?`, to.id); err != nil {
 			return err
 		}
-		unmarkErr := storeSent(false)
+		clearSentFlagErr := commitSentFlag(false)
 		deleteErr := deleteChannels(ctx, n.db, `id = ? AND failures >= ?`, to.id, maxUnknownRecipientReplies)
-		return errors.Join(unmarkErr, deleteErr)
+		return errors.Join(clearSentFlagErr, deleteErr)
 	default: // retryLater
-		return errors.Join(err, storeSent(false))
+		return errors.Join(err, commitSentFlag(false))
 	}
 }

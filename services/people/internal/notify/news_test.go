@@ -99,7 +99,7 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 	vote, stopped := endingVote("i-3f9a2c7b10:s-08d1e5a2c4:d-b7c0914fe2"), endingVote("i-3f9a2c7b10:s-08d1e5a2c4:d-01")
 	stopped.Stopped = true
 	ballot := func(person Person, receipt string) *apiv1.OwnBallot {
-		return &apiv1.OwnBallot{Decision: vote.Id, Participant: Seat(person), Open: true, Receipt: receipt}
+		return &apiv1.OwnBallot{Decision: vote.Id, Participant: Pseudonym(person), Open: true, Receipt: receipt}
 	}
 	castOpenly := ballot(carla, "") // as in an open vote in which everyone has voted
 	castOpenly.Choice = eventv1.Choice_CHOICE_FOR
@@ -110,7 +110,7 @@ func TestSecretVoteReminderLeavesNoTrace(t *testing.T) {
 		carla: {Ballots: []*apiv1.OwnBallot{castOpenly}},
 		dina:  {Ballots: []*apiv1.OwnBallot{ballot(dina, "")}, ReceiptsUnknown: true},
 	} {
-		f.ownBallots.Store(Seat(person), own)
+		f.ownBallots.Store(Pseudonym(person), own)
 	}
 	f.initiative.Store(&apiv1.InitiativeView{Decisions: []*apiv1.DecisionSummary{vote, stopped}})
 
@@ -339,10 +339,12 @@ func TestLongLastingNews_AreSentOnce(t *testing.T) {
 	f.confirm(f.addAddress(ada, "ada@posta.example.it", "en"))
 
 	f.initiative.Store(&apiv1.InitiativeView{Decisions: []*apiv1.DecisionSummary{
-		{Id: "csm-orari:s1:d1", RecordedProxies: []*apiv1.RecordedProxy{{Participant: Seat(ada), At: inHours(-1)}}},
+		{Id: "csm-orari:s1:d1", RecordedProxies: []*apiv1.RecordedProxy{
+			{Participant: Pseudonym(ada), At: inHours(-1)},
+		}},
 		{
 			Id: "csm-orari:s1:d2", ClosedAt: inHours(-1), Summary: &feedv1.Summary{WaitsFor: "management"},
-			Confirmation: &apiv1.ConfirmationView{Confirmer: Seat(ada)},
+			Confirmation: &apiv1.ConfirmationView{Confirmer: Pseudonym(ada)},
 		},
 	}})
 	WantContains(t, "news", f.waitForEmail(1).text(t), "2 updates")

@@ -40,34 +40,34 @@ type notice struct {
 
 // The kinds of notices. Each value is the end of a catalogue key, after "news/".
 const (
-	agendaReady        = "agenda"
-	meetingSoon        = "comes"
-	meetingMoved       = "moved"
-	meetingDateSet     = "found"
-	meetingCalledOff   = "off"
-	voteEndsSoon       = "closes"
-	minutesReady       = "minutes"
-	proxyRecorded      = "proxy"  // a facilitator recorded that someone else votes for the recipient
-	dataDeletionDue    = "goes"   // the department will delete data
-	accountDeletionDue = "leaves" // the person's account will be deleted because it was not used
-	proposalAnswered   = "answered"
-	proposalDecided    = "decided" // the group voted on a proposal
-	adviceAnswered     = "replied" // another participant replied to advice or a proposal given in a discussion
-	taskDue            = "due"
-	questionnaireOpen  = "questions" // the recipient is asked to answer a questionnaire
+	noticeAgendaReady       = "agenda" // key of the text for "a meeting's agenda is ready"
+	noticeMeetingSoon       = "comes"  // key of the text for "a meeting is coming up"
+	noticeMeetingMoved      = "moved"
+	noticeMeetingDateSet    = "found" // key of the text for "a date was found for a meeting"
+	noticeMeetingCalledOff  = "off"
+	noticeVoteEndsSoon      = "closes"  // key of the text for "a vote closes soon"
+	noticeMinutesReady      = "minutes" // key of the text for "a meeting's minutes are ready"
+	noticeProxyRecorded     = "proxy"   // key of the text for "someone else was recorded as voting for you"
+	noticeDataDeletion      = "goes"    // key of the text for "the department will delete data"
+	noticeAccountDeletion   = "leaves"  // key of the text for "your unused account will be deleted"
+	noticeProposalAnswered  = "answered"
+	noticeProposalDecided   = "decided"   // the group voted on a proposal
+	noticeReplyReceived     = "replied"   // key of the text for "someone replied to your advice or proposal"
+	noticeTaskDue           = "due"       // key of the text for "your task is due soon"
+	noticeQuestionnaireOpen = "questions" // key of the text for "please answer a questionnaire"
 
-	confirmationRequested       = "confirm"     // the recipient is asked to confirm a decision for the management
-	confirmationRequestedByDate = "confirm-by"  // the same request, with a due date
-	confirmationDueSoon         = "confirm-due" // the same request, shortly before the due date
-	managementAnswered          = "last-word"   // the management confirmed or declined a decision
-	membershipEnded             = "removed"
+	noticeConfirmRequest     = "confirm"     // key of the text for "please confirm a decision for the management"
+	noticeConfirmByDate      = "confirm-by"  // key of the text for "please confirm a decision by a due date"
+	noticeConfirmDueSoon     = "confirm-due" // key of the text for "your confirmation of a decision is due soon"
+	noticeManagementAnswered = "last-word"   // key of the text for "the management confirmed or declined a decision"
+	noticeMembershipEnded    = "removed"     // key of the text for "you were removed from the group"
 )
 
 const (
 	// reminderLead is how long before a meeting, or before the end of a vote, people get a reminder.
 	reminderLead = 24 * time.Hour
-	// agendaLead is how long before a meeting people get its agenda and the last minutes, with time to read them.
-	agendaLead = 7 * 24 * time.Hour
+	// agendaAdvanceNotice is how long before a meeting people get its agenda and the previous meeting's minutes.
+	agendaAdvanceNotice = 7 * 24 * time.Hour
 	// taskReminderLead is how long before its deadline a task causes a reminder.
 	taskReminderLead = 3 * 24 * time.Hour
 	// recentNewsLifetime is how long a notice about a past event, such as published minutes, is still worth sending.
@@ -85,12 +85,15 @@ func recentNotice(kind, subjectID string, when time.Time, page string) notice {
 	return notice{kind: kind, subjectID: subjectID, when: when, obsoleteAt: obsoleteAt, pages: []string{page}}
 }
 
-func groupPage(initiative *apiv1.InitiativeView) string {
+// groupPagePath returns the URL path of a group's page, relative to the workspace.
+func groupPagePath(initiative *apiv1.InitiativeView) string {
 	return "i/" + initiative.GetInitiative().GetId()
 }
-func meetingPage(session string) string   { return "s/" + session }
-func minutesPage(session string) string   { return meetingPage(session) + "/minutes" }
-func decisionPage(decision string) string { return "d/" + decision }
+
+// meetingPagePath returns the URL path of a meeting's page, relative to the workspace.
+func meetingPagePath(session string) string   { return "s/" + session }
+func minutesPagePath(session string) string   { return meetingPagePath(session) + "/minutes" }
+func decisionPagePath(decision string) string { return "d/" + decision }
 
 // key identifies the notice in the database. It includes the event's time, so that a meeting that is rescheduled again
 // causes a new notice.
@@ -101,7 +104,9 @@ func (n notice) key() string {
 // isUrgent reports whether a notice must be sent without waiting for minMessageInterval. A facilitator's manual
 // reminder is always urgent. Most other notices are urgent if their event is past, or at most reminderLead ahead.
 func (n notice) isUrgent(now time.Time) bool {
-	neverUrgent := []string{minutesReady, proposalAnswered, proposalDecided, adviceAnswered, questionnaireOpen}
+	neverUrgent := []string{
+		noticeMinutesReady, noticeProposalAnswered, noticeProposalDecided, noticeReplyReceived, noticeQuestionnaireOpen,
+	}
 	isSoonOrPast := n.when.Sub(now) <= reminderLead
 	return n.manual || (isSoonOrPast && !slices.Contains(neverUrgent, n.kind))
 }
@@ -110,28 +115,28 @@ func (n notice) isUrgent(now time.Time) bool {
 // decision. Such a notice is sent in addition to other notices about the same vote.
 func (n notice) isProxyOrConfirmation() bool {
 	kinds := []string{
-		proxyRecorded, confirmationRequested, confirmationRequestedByDate, confirmationDueSoon, managementAnswered,
+		noticeProxyRecorded, noticeConfirmRequest, noticeConfirmByDate, noticeConfirmDueSoon, noticeManagementAnswered,
 	}
 	return slices.Contains(kinds, n.kind)
 }
 
 // isReminder reports whether the notice announces an upcoming meeting or deadline.
 func (n notice) isReminder() bool {
-	return slices.Contains([]string{meetingSoon, voteEndsSoon, agendaReady, taskDue}, n.kind)
+	return slices.Contains([]string{noticeMeetingSoon, noticeVoteEndsSoon, noticeAgendaReady, noticeTaskDue}, n.kind)
 }
 
-// withFullPaths returns the notice with the workspace's path prefixed to its pages. If the ids in the paths contain
-// words, an e-mail with these links could reveal the topic. The pages are then dropped, and the message links to the
-// start page.
+// withFullPaths returns the notice with the workspace's path prefixed to its page paths. A readable id in a path, such
+// as "night-shifts", could reveal the topic in an e-mail. If MayTell detects such an id, the notice gets no paths, and
+// the message links to the start page.
 func (n notice) withFullPaths(workspace string) notice {
-	relativePages := n.pages
+	pathsWithinWorkspace := n.pages
 	n.pages = nil
 	idParts := append(strings.Split(n.subjectID, ":"), workspace)
 	if idMayRevealTopic := slices.ContainsFunc(idParts, aggregate.MayTell); idMayRevealTopic {
 		return n
 	}
 
-	for _, page := range relativePages {
+	for _, page := range pathsWithinWorkspace {
 		n.pages = append(n.pages, "/w/"+workspace+"/"+page)
 	}
 
@@ -141,22 +146,24 @@ func (n notice) withFullPaths(workspace string) notice {
 // proposalNotices returns notices about recent reactions to what a participant proposed or advised: answers, replies in
 // a discussion, and closed votes on the participant's proposals.
 func proposalNotices(initiative *apiv1.InitiativeView, participant string, now time.Time) (notices []notice) {
-	isOwnProposalByItem := map[string]bool{}
+	proposedByParticipant := map[string]bool{} // by agenda item id
 	for _, item := range initiative.GetItems() {
-		isOwnProposalByItem[item.Id] = item.ProposedBy == participant
-		if isOwnProposalByItem[item.Id] && item.AnsweredAt != nil {
+		proposedByParticipant[item.Id] = item.ProposedBy == participant
+		if proposedByParticipant[item.Id] && item.AnsweredAt != nil {
 			answeredAt := item.AnsweredAt.AsTime()
-			notices = append(notices, recentNotice(proposalAnswered, item.Id, answeredAt, groupPage(initiative)))
+			notices = append(notices,
+				recentNotice(noticeProposalAnswered, item.Id, answeredAt, groupPagePath(initiative)))
 		}
 		if repliedAt := lastReply(item, participant); !repliedAt.IsZero() {
-			page := meetingPageAt(initiative, repliedAt)
-			notices = append(notices, recentNotice(adviceAnswered, item.Id, repliedAt, page))
+			meetingPath := pathOfMeetingAt(initiative, repliedAt) // URL path of the meeting where the reply was given
+			notices = append(notices, recentNotice(noticeReplyReceived, item.Id, repliedAt, meetingPath))
 		}
 	}
 
 	for _, vote := range initiative.GetDecisions() {
-		if isOwnProposalByItem[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-			notices = append(notices, recentNotice(proposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPage(vote.Id)))
+		if proposedByParticipant[vote.Item] && vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+			notices = append(notices,
+				recentNotice(noticeProposalDecided, vote.Id, vote.ClosedAt.AsTime(), decisionPagePath(vote.Id)))
 		}
 	}
 
@@ -167,7 +174,7 @@ func proposalNotices(initiative *apiv1.InitiativeView, participant string, now t
 // lastReply returns when someone last replied to the participant's advice or proposal in the discussion of an agenda
 // item. It returns the zero time if no one did.
 func lastReply(item *apiv1.ItemView, participant string) (last time.Time) {
-	for _, reply := range item.Replies {
+	for _, reply := range item.Replies { // reply.Participant is the person who received the reply
 		if reply.Participant == participant && reply.At.AsTime().After(last) {
 			last = reply.At.AsTime()
 		}
@@ -175,17 +182,17 @@ func lastReply(item *apiv1.ItemView, participant string) (last time.Time) {
 	return last
 }
 
-// meetingPageAt returns the page of the meeting that was in progress at the given moment. If there was no such meeting,
-// it returns the group's page.
-func meetingPageAt(initiative *apiv1.InitiativeView, moment time.Time) string {
+// pathOfMeetingAt returns the page of the meeting that was in progress at the given moment. If there was no such
+// meeting, it returns the group's page.
+func pathOfMeetingAt(initiative *apiv1.InitiativeView, moment time.Time) string {
 	for _, session := range initiative.GetSessions() {
 		hadOpened := session.OpenedAt != nil && !session.OpenedAt.AsTime().After(moment)
 		hadClosed := session.ClosedAt != nil && session.ClosedAt.AsTime().Before(moment)
 		if hadOpened && !hadClosed {
-			return meetingPage(session.Id)
+			return meetingPagePath(session.Id)
 		}
 	}
-	return groupPage(initiative)
+	return groupPagePath(initiative)
 }
 
 // taskNotices returns reminders of a participant's open tasks whose last day is near.
@@ -201,8 +208,8 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.
 		if deadline.After(now) && deadline.Sub(now) <= taskReminderLead {
 			taskID := initiative.GetInitiative().GetId() + ":t" + strconv.Itoa(int(task.Number))
 			notices = append(notices, notice{
-				kind: taskDue, subjectID: taskID, when: lastDay, obsoleteAt: deadline,
-				pages: []string{groupPage(initiative)},
+				kind: noticeTaskDue, subjectID: taskID, when: lastDay, obsoleteAt: deadline,
+				pages: []string{groupPagePath(initiative)},
 			})
 		}
 	}
@@ -213,10 +220,10 @@ func taskNotices(initiative *apiv1.InitiativeView, participant string, now time.
 // meetingNotices returns notices about an initiative's meetings: new or changed dates, agendas, reminders,
 // cancellations and recent minutes.
 func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []notice) {
-	var lastMinutesPages []string // the page of the latest minutes, if there are any
+	var previousMinutesPaths []string // zero or one URL path: the minutes of the latest closed meeting
 	for _, session := range initiative.GetSessions() {
 		if session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED {
-			lastMinutesPages = []string{minutesPage(session.Id)}
+			previousMinutesPaths = []string{minutesPagePath(session.Id)}
 		}
 	}
 
@@ -224,30 +231,31 @@ func meetingNotices(initiative *apiv1.InitiativeView, now time.Time) (notices []
 		startsAt := session.StartsAt.AsTime()
 		isInFuture := session.StartsAt != nil && startsAt.After(now)
 		addNotice := func(kind string, morePages ...string) {
-			pages := append([]string{meetingPage(session.Id)}, morePages...)
+			pages := append([]string{meetingPagePath(session.Id)}, morePages...)
 			notices = append(notices, upcomingNotice(kind, session.Id, startsAt, pages...))
 		}
 
 		switch {
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && isInFuture:
 			if len(session.MovedFrom) > 0 {
-				addNotice(meetingMoved)
+				addNotice(noticeMeetingMoved)
 			} else if session.DateFound { // the meeting had no date until now
-				addNotice(meetingDateSet)
+				addNotice(noticeMeetingDateSet)
 			}
 
 			if timeUntilStart := startsAt.Sub(now); timeUntilStart <= reminderLead {
-				addNotice(meetingSoon)
-			} else if timeUntilStart <= agendaLead {
-				addNotice(agendaReady, lastMinutesPages...)
+				addNotice(noticeMeetingSoon)
+			} else if timeUntilStart <= agendaAdvanceNotice {
+				addNotice(noticeAgendaReady, previousMinutesPaths...)
 			}
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && isInFuture:
-			addNotice(meetingCalledOff)
+			addNotice(noticeMeetingCalledOff)
 		case session.Phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED:
 			hasClosingTime := !session.WholeDay && session.ClosedAt != nil // imported minutes have only a date
 			closedAt := session.ClosedAt.AsTime()
 			if hasClosingTime && now.Sub(closedAt) < recentNewsLifetime {
-				notices = append(notices, recentNotice(minutesReady, session.Id, closedAt, minutesPage(session.Id)))
+				notices = append(notices,
+					recentNotice(noticeMinutesReady, session.Id, closedAt, minutesPagePath(session.Id)))
 			}
 		}
 	}
@@ -262,32 +270,32 @@ func deletionNotices(retention *apiv1.RetentionView, now time.Time) (notices []n
 		if begins := rule.BeginsAt.AsTime(); rule.BeginsAt != nil && begins.After(now) {
 			const page = "data"
 			dataKindID := "k" + strconv.Itoa(int(rule.Data)) // for example, "k2"
-			notices = append(notices, upcomingNotice(dataDeletionDue, dataKindID, begins, page))
+			notices = append(notices, upcomingNotice(noticeDataDeletion, dataKindID, begins, page))
 		}
 	}
 	return notices
 }
 
-// voteNotices returns reminders of the votes that end soon and in which the participant has not voted. For a secret
-// vote, the event log does not show who has voted, so voteNotices calls ownBallots to get the participant's ballots in
-// a session.
+// voteNotices returns reminders of a group's votes that end soon and in which the participant has not voted. For a
+// secret vote, the event log does not show who has voted, so voteNotices calls ownBallots to get the participant's
+// ballots in a session.
 func voteNotices(
 	initiative *apiv1.InitiativeView, participant string, now time.Time,
 	ownBallots func(session string) (*apiv1.GetOwnBallotsResponse, error),
 ) (notices []notice, err error) {
 	for _, vote := range initiative.GetDecisions() {
-		ends := vote.ClosesAt.AsTime()
-		endsSoon := vote.ClosesAt != nil && ends.After(now) && ends.Sub(now) <= reminderLead
+		deadline := vote.ClosesAt.AsTime()
+		endsSoon := vote.ClosesAt != nil && deadline.After(now) && deadline.Sub(now) <= reminderLead
 		acceptsBallots := vote.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !vote.Stopped
 		if !acceptsBallots || !endsSoon {
 			continue
 		}
 
-		reminder := upcomingNotice(voteEndsSoon, vote.Id, ends, decisionPage(vote.Id))
+		reminder := upcomingNotice(noticeVoteEndsSoon, vote.Id, deadline, decisionPagePath(vote.Id))
 		if slices.Contains(vote.Awaited, participant) { // Awaited lists those who have not voted yet
 			notices = append(notices, reminder)
 		}
-		if len(vote.Awaited) > 0 { // a secret vote has no such list, so this vote needs no further check
+		if len(vote.Awaited) > 0 { // only a public vote lists its pending voters; it was handled above
 			continue
 		}
 
@@ -303,7 +311,7 @@ func voteNotices(
 
 		for _, ballot := range ballots.GetBallots() {
 			isOwnBallot := ballot.Decision == vote.Id && ballot.Participant == participant
-			mayBeCast := ballot.Open
+			mayBeCast := ballot.Open // Open: the participant may cast this ballot now
 			hasVisibleChoice := ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil
 			if isOwnBallot && mayBeCast && !hasVisibleChoice {
 				// Do not deliver the reminder if the person has voted in secret. They then have a receipt, or have
@@ -318,8 +326,8 @@ func voteNotices(
 }
 
 // questionnaireNotices returns the notices for a participant's open questionnaires: one for the opening, and one for
-// each reminder that is due. If the participant has already answered, the notices are marked as suppressed, so that the
-// database does not reveal who answered.
+// each reminder that is due. A participant who has already answered gets suppressed notices, which are stored but not
+// delivered. The database thus looks the same whether or not a person has answered.
 func questionnaireNotices(questionnaires []*apiv1.AwaitedAnswers, now time.Time) (notices []notice) {
 	for _, awaited := range questionnaires {
 		opened, closes := awaited.OpenedAt.AsTime(), awaited.ClosesAt.AsTime()
@@ -329,7 +337,7 @@ func questionnaireNotices(questionnaires []*apiv1.AwaitedAnswers, now time.Time)
 		for _, when := range noticeTimes {
 			if !when.After(now) {
 				notices = append(notices, notice{
-					kind: questionnaireOpen, subjectID: awaited.Questionnaire, when: when, obsoleteAt: closes,
+					kind: noticeQuestionnaireOpen, subjectID: awaited.Questionnaire, when: when, obsoleteAt: closes,
 					pages: []string{"q/" + awaited.Questionnaire}, suppressed: awaited.Answered,
 					manual: slices.ContainsFunc(manualReminders, when.Equal),
 				})
@@ -353,7 +361,8 @@ func proxyNotices(initiative *apiv1.InitiativeView, participant string) (notices
 	for _, vote := range initiative.GetDecisions() {
 		for _, proxy := range vote.RecordedProxies {
 			if proxy.Participant == participant && !vote.Stopped {
-				notices = append(notices, recentNotice(proxyRecorded, vote.Id, proxy.At.AsTime(), decisionPage(vote.Id)))
+				notices = append(notices,
+					recentNotice(noticeProxyRecorded, vote.Id, proxy.At.AsTime(), decisionPagePath(vote.Id)))
 			}
 		}
 	}

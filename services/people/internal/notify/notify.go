@@ -33,19 +33,19 @@ type Options struct {
 	Mail *Mail
 	// PublicURL is the base address of links, without a final slash.
 	PublicURL string
-	// Loopback allows push endpoints and mail domains that point to this machine.
-	Loopback bool
+	// AllowLoopback permits sending notifications to localhost. It is for tests only.
+	AllowLoopback bool
 	// Proxy is the outbound HTTP proxy for browser notifications, or nil.
 	Proxy *url.URL
 	// Interval is the time between two checks for new notices. The backoff after a failure is a multiple of it.
 	Interval time.Duration
 }
 
-// Notifier sends notices to members (News) and questionnaire invitations to organisations (Surveys). Its owner must
+// Notifier sends notices to members (Notices) and questionnaire invitations to organisations (Surveys). Its owner must
 // call their Send methods periodically, and whenever their Wake channel receives a signal.
 type Notifier struct {
-	News    *News
-	Surveys *Surveys
+	Notices *NoticeSender
+	Surveys *SurveyMailer
 
 	channels *channels
 }
@@ -53,29 +53,29 @@ type Notifier struct {
 // Open returns a Notifier. It also creates the signing key for browser notifications if the key is missing.
 func Open(ctx context.Context, db *accountdb.DB, eraser *erasure.Eraser, o Options) (*Notifier, error) {
 	messages := messageBuilder{publicURL: o.PublicURL, keys: db.Keys}
-	news := &News{
+	noticeSender := &NoticeSender{
 		Wake: make(Signal, 1), db: db, eraser: eraser, mail: o.Mail, messages: messages,
 		deliveries: newDeliveryLog(o.Interval),
 	}
-	surveys := &Surveys{
-		Wake: make(Signal, 1), db: db, mail: o.Mail, messages: messages, deliveries: newDeliveryLog(o.Interval),
+	surveyMailer := &SurveyMailer{
+		Wake: make(Signal, 1), db: db, mail: o.Mail, mailBuilder: messages, deliveries: newDeliveryLog(o.Interval),
 	}
 
-	if strings.HasPrefix(o.PublicURL, "https://") || o.Loopback { // browsers offer notifications only on https pages
+	if strings.HasPrefix(o.PublicURL, "https://") || o.AllowLoopback { // browsers offer push only on https pages
 		var err error
-		if news.push, err = openPusher(ctx, db, o); err != nil {
+		if noticeSender.push, err = openPusher(ctx, db, o); err != nil {
 			return nil, err
 		}
 	}
 
-	channels := &channels{db: db, news: news, loopback: o.Loopback, limiters: map[string]*rate.Limiter{}}
-	return &Notifier{News: news, Surveys: surveys, channels: channels}, nil
+	channels := &channels{db: db, sender: noticeSender, loopback: o.AllowLoopback, limiters: map[string]*rate.Limiter{}}
+	return &Notifier{Notices: noticeSender, Surveys: surveyMailer, channels: channels}, nil
 }
 
 // Close closes idle connections to push services.
 func (n *Notifier) Close() {
-	if n.News.push != nil {
-		n.News.push.client.CloseIdleConnections()
+	if n.Notices.push != nil {
+		n.Notices.push.client.CloseIdleConnections()
 	}
 }
 
@@ -91,7 +91,7 @@ func (n *Notifier) Endpoints() []bus.Endpoint {
 // followLink handles a confirm or unsubscribe link from an e-mail to a person or an organisation. It returns the
 // resulting state of the subscription, which is empty for an invalid token.
 func (n *Notifier) followLink(ctx context.Context, req *peoplev1.NewsLinkRequest) (*peoplev1.NewsLinkResponse, error) {
-	recipientID, ok := n.News.messages.parseToken(req.Token)
+	recipientID, ok := n.Notices.messages.parseToken(req.Token)
 	if !ok {
 		return &peoplev1.NewsLinkResponse{}, nil
 	}
@@ -101,23 +101,23 @@ func (n *Notifier) followLink(ctx context.Context, req *peoplev1.NewsLinkRequest
 		return resp, err
 	}
 
-	// The id may belong to an organisation, which needs no separate confirmation.
-	subscribed, err := n.Surveys.followLink(ctx, recipientID, req.Stop)
-	return &peoplev1.NewsLinkResponse{Known: subscribed, Confirmed: subscribed}, err
+	// Otherwise the link may be an organisation's. Unsubscribe it if req.Stop is set, and check its subscription.
+	isStillSubscribed, err := n.Surveys.checkOrEndSubscription(ctx, recipientID, req.Stop)
+	return &peoplev1.NewsLinkResponse{Known: isStillSubscribed, Confirmed: isStillSubscribed}, err
 }
 
-// MailStatus returns the delivery status of e-mail, combined for notices and survey invitations.
+// MailStatus returns the combined delivery status of both kinds of e-mail: notices to members and survey invitations.
 func (n *Notifier) MailStatus() Deliveries {
-	news, surveys := n.News.deliveries.mailStatus(), n.Surveys.deliveries.mailStatus()
+	noticeStatus, surveyStatus := n.Notices.deliveries.mailStatus(), n.Surveys.deliveries.mailStatus()
 	return Deliveries{
-		Sent:           slices.MaxFunc([]time.Time{news.Sent, surveys.Sent}, time.Time.Compare),
-		Failed:         slices.MaxFunc([]time.Time{news.Failed, surveys.Failed}, time.Time.Compare),
-		RejectionCodes: max(news.RejectionCodes, surveys.RejectionCodes), // any non-empty string will do
+		Sent:           slices.MaxFunc([]time.Time{noticeStatus.Sent, surveyStatus.Sent}, time.Time.Compare),
+		Failed:         slices.MaxFunc([]time.Time{noticeStatus.Failed, surveyStatus.Failed}, time.Time.Compare),
+		RejectionCodes: max(noticeStatus.RejectionCodes, surveyStatus.RejectionCodes), // max prefers a non-empty string
 	}
 }
 
 // PushStatus returns the status of browser notifications.
-func (n *Notifier) PushStatus() Deliveries { return n.News.deliveries.pushStatus() }
+func (n *Notifier) PushStatus() Deliveries { return n.Notices.deliveries.pushStatus() }
 
 // Signal is a channel that wakes a background job before its next regular run.
 type Signal chan struct{}

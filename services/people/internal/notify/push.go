@@ -44,7 +44,8 @@ type pusher struct {
 
 // openPusher returns a pusher with the installation's VAPID key pair, which it creates on first use.
 func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, error) {
-	client := outside.NewClient(o.Loopback, decider.Refuse("account/browser-malformed"))
+	// This HTTP client calls the browsers' push services. It fails with the given error for a private address.
+	client := outside.NewClient(o.AllowLoopback, decider.Refuse("account/browser-malformed"))
 	p := &pusher{contact: o.PublicURL, client: outside.WithProxy(client, o.Proxy)}
 	if !strings.HasPrefix(p.contact, "https:") { // the contact must be an https URL
 		p.contact = "https://localhost"
@@ -63,7 +64,7 @@ func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, erro
 		}
 
 		if p.privateKey, p.publicKey, err = webpush.GenerateVAPIDKeys(); err != nil {
-			return fmt.Errorf("create push key: %w", err)
+			return fmt.Errorf("generate the VAPID key pair that signs browser notifications: %w", err)
 		}
 		if encryptedKey, err = db.Encrypt(noOwner, accountdb.FieldPushKey, p.privateKey); err != nil {
 			return err
@@ -76,14 +77,16 @@ func openPusher(ctx context.Context, db *accountdb.DB, o Options) (*pusher, erro
 // subscription is a browser's push endpoint with its encryption keys. It is stored as encrypted JSON.
 type subscription struct {
 	webpush.Subscription
-	// Worker is the id that the page gave to its service worker. It may be empty.
+	// Worker is an optional id of the browser's service worker. It identifies the browser when it renews its
+	// subscription.
 	Worker string `json:"worker,omitempty"`
 }
 
 // encodeSubscription validates a browser's push subscription and encodes it as JSON. It fails with
 // account/browser-malformed if the endpoint is malformed or in a private network, or if the keys are invalid.
-func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, error) {
-	isMalformed, isPrivateAddress := outside.Check(browser.Endpoint, loopback)
+// allowLoopback permits an endpoint on localhost, for tests.
+func encodeSubscription(browser *apiv1.PushBrowser, allowLoopback bool) (string, error) {
+	isMalformed, isPrivateAddress := outside.Check(browser.Endpoint, allowLoopback)
 	secret, secretErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.Auth, "="))
 	publicKey, keyErr := base64.RawURLEncoding.DecodeString(strings.TrimRight(browser.P256Dh, "="))
 	if keyErr == nil {
@@ -91,8 +94,8 @@ func encodeSubscription(browser *apiv1.PushBrowser, loopback bool) (string, erro
 	}
 
 	hasValidKeys := keyErr == nil && secretErr == nil && len(secret) == authSecretBytes
-	hasValidWorker := browser.Worker == "" || valid.UUID(browser.Worker)
-	if isMalformed || isPrivateAddress || !hasValidKeys || !hasValidWorker {
+	hasValidWorkerID := browser.Worker == "" || valid.UUID(browser.Worker) // the service worker's id is optional
+	if isMalformed || isPrivateAddress || !hasValidKeys || !hasValidWorkerID {
 		return "", decider.Refuse("account/browser-malformed")
 	}
 
@@ -138,6 +141,7 @@ type markingClient struct {
 	markSent func() error
 }
 
+// Do marks the notification as sent and then sends the request. In this order, a crash cannot cause a duplicate.
 func (c markingClient) Do(r *http.Request) (*http.Response, error) {
 	if err := c.markSent(); err != nil {
 		return nil, err
@@ -145,9 +149,10 @@ func (c markingClient) Do(r *http.Request) (*http.Response, error) {
 	return c.client.Do(r)
 }
 
-// send sends a push notification to an encoded subscription. It calls markSent just before the HTTP request.
+// send sends a push notification to an encoded subscription. It calls markSent just before the HTTP request. The
+// outcome sentOrUnknown means that the notification must not be sent again, because it was or may have been delivered.
 func (p *pusher) send(ctx context.Context, address string, content message, markSent func() error) (outcome, error) {
-	to, ok := decodeSubscription(address)
+	recipient, ok := decodeSubscription(address)
 	if !ok {
 		return channelGone, nil
 	}
@@ -157,11 +162,11 @@ func (p *pusher) send(ctx context.Context, address string, content message, mark
 		return retryLater, err
 	}
 
-	const timeout, maxResponseBytes = outside.Within, outside.AnswerMost
+	const timeout, maxResponseBytes = outside.Within, outside.AnswerMost // the limits for all outgoing HTTP requests
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	resp, err := webpush.SendNotificationWithContext(ctx, payload, &to.Subscription, &webpush.Options{
+	resp, err := webpush.SendNotificationWithContext(ctx, payload, &recipient.Subscription, &webpush.Options{
 		HTTPClient: markingClient{client: p.client, markSent: markSent},
 		Subscriber: p.contact, TTL: pushTTLSeconds, RecordSize: pushRecordSize,
 		Urgency: webpush.UrgencyNormal, VAPIDPublicKey: p.publicKey, VAPIDPrivateKey: p.privateKey,

@@ -11,7 +11,8 @@ import (
 	"tavolo/services/people/internal/erasure"
 )
 
-// noticeSource derives people's current notices during one run of News.Send. It caches the views that it reads.
+// noticeSource works out what each person should be notified about, such as a vote that ends tomorrow. It lasts for one
+// round of sending, and caches the views that it reads.
 type noticeSource struct {
 	db     *accountdb.DB
 	eraser *erasure.Eraser
@@ -47,8 +48,8 @@ func (s *noticeSource) currentNotices(ctx context.Context, account string) (map[
 	noticesByKey := map[string]notice{}
 	for erasureID, due := range erasureDueByID {
 		if due.After(s.now) {
-			n := upcomingNotice(accountDeletionDue, erasureID, due)
-			noticesByKey[n.key()] = n
+			deletionWarning := upcomingNotice(noticeAccountDeletion, erasureID, due)
+			noticesByKey[deletionWarning.key()] = deletionWarning
 		}
 	}
 

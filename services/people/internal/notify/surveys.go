@@ -31,15 +31,15 @@ const (
 // whereSurvey selects the organisations of a workspace and a questionnaire.
 const whereSurvey = `workspace = ? AND questionnaire = ?`
 
-// Surveys sends the invitations and reminders of a questionnaire by e-mail to outside organisations. It stores their
+// SurveyMailer e-mails the invitations and reminders of a questionnaire to outside organisations. It stores their
 // addresses and access codes, encrypted, until 30 days after the questionnaire closes.
-type Surveys struct {
-	Wake Signal
+type SurveyMailer struct {
+	Wake Signal // wakes the background job that sends the e-mails before its next regular run
 
-	db         *accountdb.DB
-	mail       *Mail // nil if e-mail is disabled
-	messages   messageBuilder
-	deliveries *deliveryLog
+	db          *accountdb.DB
+	mail        *Mail // nil if e-mail is disabled
+	mailBuilder messageBuilder
+	deliveries  *deliveryLog
 }
 
 // organisation is an invited organisation with its delivery state. It is a decrypted row of the table "organisation".
@@ -49,7 +49,7 @@ type organisation struct {
 	address string
 	// code is the access code for answering. language is the language of the e-mails.
 	code, language string
-	// sentCount is the number of e-mails (the invitation and reminders) that are treated as sent. It is 0 until the
+	// sentCount is the number of e-mails (the invitation and reminders) that were sent or skipped. It is 0 until the
 	// organisation has been invited.
 	sentCount int
 	// sentAt is when the last e-mail was sent, in Unix seconds.
@@ -59,7 +59,7 @@ type organisation struct {
 }
 
 // readOrganisations returns the invited organisations that match an SQL condition, with addresses and codes decrypted.
-func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...any) ([]organisation, error) {
+func (s *SurveyMailer) readOrganisations(ctx context.Context, where string, args ...any) ([]organisation, error) {
 	query := s.db.Read(ctx).Query(`
 		SELECT id, workspace, questionnaire, respondent, address, code, language, sent, sent_at, wrong
 		FROM organisation WHERE `+where+` ORDER BY workspace, questionnaire, id`, args...)
@@ -79,9 +79,11 @@ func (s *Surveys) readOrganisations(ctx context.Context, where string, args ...a
 	})
 }
 
-// invite stores the e-mail addresses of organisations to invite to a questionnaire, and returns the delivery status for
-// each organisation. It fails with account/mail-malformed or account/news-unavailable.
-func (s *Surveys) invite(
+// invite stores the e-mail addresses of organisations to invite to a questionnaire. It returns the delivery status for
+// each organisation, in which Wrong means that the address does not exist.
+//
+// It fails with account/mail-malformed for an invalid address, and with account/news-unavailable without a mail server.
+func (s *SurveyMailer) invite(
 	ctx context.Context, req *peoplev1.InviteOrganisationsRequest,
 ) (*peoplev1.InviteOrganisationsResponse, error) {
 	if !valid.ID(req.Workspace) || !valid.ID(req.Questionnaire) {
@@ -92,10 +94,10 @@ func (s *Surveys) invite(
 		if err := s.storeAddresses(ctx, req); err != nil {
 			return nil, err
 		}
-		s.Wake.send() // run the sending job now
+		s.Wake.send() // wake the background job that sends the invitations
 	}
 
-	resp := &peoplev1.InviteOrganisationsResponse{Mail: s.mail != nil}
+	resp := &peoplev1.InviteOrganisationsResponse{Mail: s.mail != nil} // Mail: whether e-mail is available
 	organisations, err := s.readOrganisations(ctx, whereSurvey, req.Workspace, req.Questionnaire)
 	for _, o := range organisations {
 		resp.Organisations = append(resp.Organisations, &peoplev1.OrganisationMail{
@@ -107,7 +109,7 @@ func (s *Surveys) invite(
 }
 
 // storeAddresses stores the new and changed addresses in the request. It fails if no mail server is configured.
-func (s *Surveys) storeAddresses(ctx context.Context, req *peoplev1.InviteOrganisationsRequest) error {
+func (s *SurveyMailer) storeAddresses(ctx context.Context, req *peoplev1.InviteOrganisationsRequest) error {
 	if s.mail == nil {
 		return decider.Refuse("account/news-unavailable")
 	}
@@ -133,8 +135,9 @@ func (s *Surveys) storeAddresses(ctx context.Context, req *peoplev1.InviteOrgani
 }
 
 // storeAddress stores the e-mail address and the access code of an organisation that is invited to a questionnaire. It
-// resets the delivery state, so that a corrected address gets the invitation again.
-func (s *Surveys) storeAddress(
+// resets the delivery state, including the flag "wrong" for a nonexistent address, so that the invitation is sent
+// again. Any invalid entry causes account/mail-malformed, also an entry for a member of the group.
+func (s *SurveyMailer) storeAddress(
 	tx accountdb.Conn, req *peoplev1.InviteOrganisationsRequest, entry *peoplev1.OrganisationAddress,
 ) error {
 	isOutsideGroup := questionnaire.IsOutside(entry.Respondent)
@@ -160,18 +163,18 @@ func (s *Surveys) storeAddress(
 		languageOrItalian(req.Language), s.db.Now().Unix())
 }
 
-// followLink unsubscribes an organisation from survey e-mails if stop is set, and reports whether it is still
-// subscribed.
-func (s *Surveys) followLink(ctx context.Context, id string, stop bool) (subscribed bool, err error) {
+// checkOrEndSubscription reports whether an organisation still receives survey e-mails. If stop is set, it first
+// unsubscribes the organisation.
+func (s *SurveyMailer) checkOrEndSubscription(ctx context.Context, id string, stop bool) (subscribed bool, err error) {
 	if stop {
 		return false, s.db.Exec(ctx, `UPDATE organisation SET address = NULL WHERE id = ?`, id)
 	}
 	return s.db.Read(ctx).Query(`SELECT 1 FROM organisation WHERE id = ? AND address IS NOT NULL`, id).Exists()
 }
 
-// Send sends invitations and reminders. It also deletes the addresses of questionnaires that are over, so it must run
-// even without a mail server.
-func (s *Surveys) Send(ctx context.Context) error {
+// Send sends the due invitations and reminders. It also deletes organisations' addresses, so it must run even without a
+// mail server. An address is deleted at maxAddressAge, or earlier by sendSurvey when its questionnaire is over.
+func (s *SurveyMailer) Send(ctx context.Context) error {
 	now := s.db.Now()
 	if err := s.db.Exec(ctx, `DELETE FROM organisation WHERE created < ?`, now.Add(-maxAddressAge).Unix()); err != nil {
 		return err
@@ -203,7 +206,7 @@ func (s *Surveys) Send(ctx context.Context) error {
 
 // sendSurvey sends the due invitations and reminders to organisations, which must all belong to one questionnaire. If
 // the questionnaire was cancelled, or closed more than addressRetention ago, it deletes their addresses instead.
-func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, now time.Time) error {
+func (s *SurveyMailer) sendSurvey(ctx context.Context, organisations []organisation, now time.Time) error {
 	req := &apiv1.ListQuestionnairesRequest{
 		Workspace: organisations[0].workspace, Questionnaire: organisations[0].questionnaire,
 	}
@@ -240,7 +243,7 @@ func (s *Surveys) sendSurvey(ctx context.Context, organisations []organisation, 
 			continue
 		}
 		if s.deliveries.mayTry(to.id) && ctx.Err() == nil {
-			content := s.messages.surveyMessage(to, recipient, survey)
+			content := s.mailBuilder.surveyMessage(to, recipient, survey)
 			sendErrs = errors.Join(sendErrs, s.deliver(ctx, to, content, due.count, now))
 		}
 	}
@@ -263,22 +266,22 @@ type messagesDue struct {
 func dueMessages(survey *apiv1.QuestionnaireView, now time.Time) messagesDue {
 	opened, closes := survey.OpenedAt.AsTime(), survey.ClosesAt.AsTime()
 	manualReminders := asTimes(survey.RemindedAt)
-	isShort := closes.Sub(opened) <= questionnaire.ReminderInterval
+	isShortSurvey := closes.Sub(opened) <= questionnaire.ReminderInterval
 
-	due := messagesDue{count: 1} // the invitation
+	dueEmails := messagesDue{count: 1} // start at 1, because the invitation is always due
 	for _, reminder := range questionnaire.AllReminders(opened, closes, manualReminders) {
 		if reminder.After(now) {
 			break
 		}
-		due.count++
-		due.lastReminder = reminder
+		dueEmails.count++
+		dueEmails.lastReminder = reminder
 		// A reminder is urgent if it is the only one of a short questionnaire, or if a facilitator requested it.
-		if isShort || slices.ContainsFunc(manualReminders, reminder.Equal) {
-			due.lastUrgentReminder = reminder
+		if isShortSurvey || slices.ContainsFunc(manualReminders, reminder.Equal) {
+			dueEmails.lastUrgentReminder = reminder
 		}
 	}
 
-	return due
+	return dueEmails
 }
 
 // needsMessage reports whether the organisation should get an e-mail now, either the invitation or a reminder.
@@ -290,20 +293,25 @@ func (o organisation) needsMessage(due messagesDue, now time.Time) bool {
 		return true
 	}
 
-	// An ordinary reminder waits until minReminderInterval after the previous e-mail.
 	hasUnsentReminder := o.sentAt < due.lastReminder.Unix()
+	// An ordinary reminder waits until minReminderInterval after the previous e-mail.
 	return hasUnsentReminder && now.Sub(time.Unix(o.sentAt, 0)) >= minReminderInterval
 }
 
 // deliver sends an invitation or a reminder to an organisation, and stores the result. dueCount is the number of
 // e-mails that have become due so far. They all count as sent, so that missed reminders are not sent later.
-func (s *Surveys) deliver(ctx context.Context, to organisation, content message, dueCount int, now time.Time) error {
-	storeState := func(sent int, sentAt int64, addressUnknown bool) error {
+func (s *SurveyMailer) deliver(
+	ctx context.Context, to organisation, content message, dueCount int, now time.Time,
+) error {
+	saveDeliveryStatus := func(sent int, sentAt int64, addressUnknown bool) error {
 		return s.db.Exec(context.WithoutCancel(ctx),
 			`UPDATE organisation SET sent = ?, sent_at = ?, wrong = ? WHERE id = ?`, sent, sentAt, addressUnknown, to.id)
 	}
-	markSent := func() error { return storeState(dueCount, now.Unix(), false) }
-	restoreState := func(addressUnknown bool) error { return storeState(to.sentCount, to.sentAt, addressUnknown) }
+	markSent := func() error { return saveDeliveryStatus(dueCount, now.Unix(), false /* addressUnknown */) }
+	// undoMarkSent restores the e-mail count and the time of sending from before this attempt.
+	undoMarkSent := func(addressUnknown bool) error {
+		return saveDeliveryStatus(to.sentCount, to.sentAt, addressUnknown)
+	}
 
 	result, err := s.mail.send(ctx, to.address, content, markSent)
 	s.deliveries.record(channel{id: to.id}, result, err)
@@ -318,8 +326,8 @@ func (s *Surveys) deliver(ctx context.Context, to organisation, content message,
 	case recipientUnknown:
 		s.db.Log.Warn("people: the mail server rejected the recipient of a questionnaire invitation",
 			"questionnaire", to.questionnaire)
-		return restoreState(true)
+		return undoMarkSent(true)
 	default: // retryLater
-		return errors.Join(err, restoreState(false))
+		return errors.Join(err, undoMarkSent(false))
 	}
 }
