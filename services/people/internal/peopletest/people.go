@@ -19,11 +19,11 @@ const (
 	Administer = apiv1.Grant_GRANT_ADMINISTER
 )
 
-// Person is a signed-in account together with its device.
+// Person is a signed-in test user, as the Identify request returns it: an account id, a device id and memberships.
 type Person = *peoplev1.IdentifyResponse
 
-// Seat returns the person's participant pseudonym in their first membership.
-func Seat(person Person) string { return person.Memberships[0].Participant }
+// Pseudonym returns the person's participant pseudonym in their first membership.
+func Pseudonym(person Person) string { return person.Memberships[0].Participant }
 
 // Hash returns the SHA-256 of a secret, which is the form in which the gateway sends secrets. It returns nil for "".
 func Hash(secret string) []byte {
@@ -37,15 +37,17 @@ func Hash(secret string) []byte {
 // NewID returns a new UUIDv7.
 func NewID() string { return accountdb.NewID() }
 
-// Entry describes a request to accept an invitation, for Server.Enter. ID defaults to a new id, and NewToken defaults
-// to Name.
-type Entry struct {
+// EnterForm holds a test's input for accepting an invitation.
+type EnterForm struct {
+	// Secret is the invitation's secret, and ID is the request id (default: random). Token is the device's current
+	// token, if any. NewToken is the token for a new device; by default the person's Name is used as the token.
 	Secret, Name, Token, NewToken, ID, Constituency string
-	IsCode, Shared                                  bool
+	// IsCode means that Secret is the invitation's short code. Shared means that several people use the device.
+	IsCode, Shared bool
 }
 
-// TryEnter sends a request to accept an invitation, and returns the response or the error.
-func (s *Server) TryEnter(e Entry) (*peoplev1.EnterResponse, error) {
+// TryEnter accepts an invitation, which the API calls "entering". Unlike Enter, it returns an error instead of failing.
+func (s *Server) TryEnter(e EnterForm) (*peoplev1.EnterResponse, error) {
 	return Call(s, peoplecall.Enter, &peoplev1.EnterRequest{
 		Invitation: &peoplev1.LookRequest{Secret: Hash(e.Secret), Code: e.IsCode},
 		Token:      Hash(e.Token), NewToken: Hash(cmp.Or(e.NewToken, e.Name, "unused")), Kind: "phone",
@@ -54,23 +56,25 @@ func (s *Server) TryEnter(e Entry) (*peoplev1.EnterResponse, error) {
 }
 
 // Enter accepts an invitation, and fails the test on error.
-func (s *Server) Enter(e Entry) *peoplev1.EnterResponse {
+func (s *Server) Enter(e EnterForm) *peoplev1.EnterResponse {
 	s.T.Helper()
 	return OK(s.TryEnter(e))(s.T)
 }
 
-// Join accepts an invitation as a new person on a personal device. The name also serves as the device's token.
+// Join accepts an invitation as a new person on a personal device, and returns that person. For convenience, the
+// device's token is the person's name, so tests can look the person up with Identify(name).
 func (s *Server) Join(secret, name string) Person {
 	s.T.Helper()
-	s.Enter(Entry{Secret: secret, Name: name})
+	s.Enter(EnterForm{Secret: secret, Name: name})
 	return s.Identify(name)
 }
 
 // JoinFirst creates the first account, named Giulia, which administers the whole installation.
 func (s *Server) JoinFirst() Person {
 	s.T.Helper()
-	offer := Must(s, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: Hash("first")})
-	WantEqual(s.T, "first link is needed", offer.Needed, true)
+	// Create the invitation for the installation's first account.
+	setupInvitation := Must(s, peoplecall.InviteFirst, &peoplev1.FirstRequest{Secret: Hash("first")})
+	WantEqual(s.T, "first link is needed", setupInvitation.Needed, true)
 	return s.Join("first", "Giulia")
 }
 
@@ -119,6 +123,7 @@ func (s *Server) Me(device string) *apiv1.MeView {
 
 // SignOut signs person out of the given device. The request comes from person.Device.
 func (s *Server) SignOut(person Person, device string) (*peoplev1.SignOutResponse, error) {
+	// Here is the device that sends the request, and Device is the device to sign out.
 	req := &peoplev1.SignOutRequest{Account: person.Account, Here: person.Device, Device: device}
 	return Call(s, peoplecall.SignOut, req)
 }

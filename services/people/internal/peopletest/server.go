@@ -84,7 +84,7 @@ func StartIn(t testing.TB, dir string) *Server {
 
 // Serve starts the people service. It overrides o.Conn, o.Dir and o.Logger, and uses the fake clock if o.Now is nil.
 func (s *Server) Serve(o people.Options) error {
-	s.serviceConn = OK(s.Bus.Connect(bus.People))(s.T)
+	s.serviceConn = OK(s.Bus.Connect(bus.People))(s.T) // OK fails the test if Connect returns an error
 	o.Conn, o.Dir, o.Logger = s.serviceConn, s.Dir, slog.New(slog.NewTextHandler(s.Log, nil))
 	if o.Now == nil {
 		o.Now = s.Now
@@ -160,8 +160,8 @@ func (s *Server) DiscardAnnouncements() {
 	}
 }
 
-// WantAnnounced checks that the next access-change announcement is for device and has an empty payload. It skips the
-// periodic counts and the announcements for the placeholder device "none".
+// WantAnnounced checks that the next access-change announcement is for device and has an empty payload. It skips two
+// kinds of message that concern no device: the regular count of announcements, and cache resets (device id "none").
 func (s *Server) WantAnnounced(device string) {
 	s.T.Helper()
 	for {
