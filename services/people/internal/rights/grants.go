@@ -16,18 +16,18 @@ import (
 // errBeyondOwnGrant rejects a change that involves a higher permission than the caller has.
 var errBeyondOwnGrant error = decider.Refuse("account/grant-beyond-own")
 
-// grants handles the permissions of the people in an initiative.
-type grants struct {
+// groupPermissions handles the permissions of the people in an initiative.
+type groupPermissions struct {
 	db       *accountdb.DB
 	recovery signin.Recovery
 }
 
 // list returns the accounts that have access to an initiative, oldest first, with their permissions. It includes
-// blocked people, so that an administrator can unblock them. The response's Returning field lists the pending account
-// recovery requests.
-func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.ListGrantsResponse, error) {
-	// Each account is listed with its highest permission (the column "may") in the initiative or the workspace.
-	// "administers" is 1 for the installation's administrator, who thus gets GRANT_ADMINISTER.
+// blocked people, so that an administrator can unblock them. It also lists the people who lost their device and are
+// waiting for account recovery (the API calls them "returning").
+func (g groupPermissions) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.ListGrantsResponse, error) {
+	// Each account gets its highest permission level ("may") in the initiative or the workspace. "administers * ?" is
+	// GRANT_ADMINISTER for the installation's administrator, and 0 for everyone else.
 	query := g.db.Read(ctx).Query(`
 		SELECT id, name, coalesce(max(participant), ''), max(coalesce(max(may), 0), administers * ?)
 		FROM account LEFT JOIN membership ON account = id AND workspace = ? AND initiative IN ('', ?)
@@ -47,8 +47,9 @@ func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.
 	recoveries, err := g.recovery.ListRequests(ctx,
 		&peoplev1.ReturnsRequest{Workspace: req.Workspace, Initiative: req.Initiative})
 	for _, request := range recoveries.GetReturns() {
-		recovery := &apiv1.Returning{ReturnId: request.Id, Name: request.Name, At: request.At}
-		resp.Returning = append(resp.Returning, recovery)
+		// Returning is the API's message for a pending account recovery request.
+		recoveryRequest := &apiv1.Returning{ReturnId: request.Id, Name: request.Name, At: request.At}
+		resp.Returning = append(resp.Returning, recoveryRequest)
 	}
 
 	return resp, err
@@ -61,7 +62,7 @@ func (g grants) list(ctx context.Context, req *apiv1.ListGrantsRequest) (*apiv1.
 //
 // It fails with account/person-unknown, account/last-administrator, or account/grant-beyond-own if a permission exceeds
 // the caller's.
-func (g grants) set(ctx context.Context, req *peoplev1.SetGrantRequest) (*apiv1.ListGrantsResponse, error) {
+func (g groupPermissions) set(ctx context.Context, req *peoplev1.SetGrantRequest) (*apiv1.ListGrantsResponse, error) {
 	change := req.GetChange()
 	if !valid.ID(change.GetWorkspace()) || change.Grant < 0 || change.Grant > apiv1.Grant_GRANT_ADMINISTER {
 		return nil, valid.ErrMalformed
@@ -120,9 +121,11 @@ func setGrant(tx *accountdb.Tx, req *peoplev1.SetGrantRequest) error {
 	return saveGrant(tx, member, change.Grant)
 }
 
-// makeAdministrator gives an account the administrator permission in a workspace. The gateway requests this for the
-// person who created the workspace or one of its initiatives.
-func (g grants) makeAdministrator(ctx context.Context, req *peoplev1.BelongRequest) (*peoplev1.BelongResponse, error) {
+// makeAdministrator gives an account the administrator permission in a workspace. The gateway sends this BelongRequest
+// so that a person who created a workspace, or one of its initiatives, belongs to the workspace as its administrator.
+func (g groupPermissions) makeAdministrator(
+	ctx context.Context, req *peoplev1.BelongRequest,
+) (*peoplev1.BelongResponse, error) {
 	if !valid.UUID(req.Account) || !valid.ID(req.Workspace) {
 		return nil, valid.ErrMalformed
 	}

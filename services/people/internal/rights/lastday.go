@@ -18,9 +18,9 @@ type expiringGrant struct {
 	lastUse   string // the day on which the permission was last used, as yyyy-mm-dd
 }
 
-// EndExpired revokes the workspace-wide permissions that have expired. The gateways then restart the WebSockets of the
-// affected people.
-func EndExpired(ctx context.Context, db *accountdb.DB) error {
+// RevokeExpiredGrants revokes the workspace-wide permissions that have expired. Each such permission is stored as a
+// membership. The gateways then restart the WebSockets of the affected people.
+func RevokeExpiredGrants(ctx context.Context, db *accountdb.DB) error {
 	// Check first without a transaction, because ChangeAccess makes the gateways drop their caches.
 	if expired, err := expiredMemberships(db.Read(ctx), db.Now().Unix()); err != nil || len(expired) == 0 {
 		return err
@@ -45,8 +45,8 @@ func EndExpired(ctx context.Context, db *accountdb.DB) error {
 // expiredMemberships returns the workspace-wide memberships that have expired by now (Unix seconds) and must be
 // revoked.
 func expiredMemberships(conn accountdb.Conn, now int64) (expired []accountdb.Membership, err error) {
-	// Find the workspaces that have an expired permission (table "right_term"). Read all of their permissions ("may"),
-	// not only the expired ones, because grantsToRevoke must not remove the last administrator.
+	// Read all workspace-wide permissions of each workspace in which one has expired, because grantsToRevoke must keep
+	// the last administrator. "may" is the permission level. The table right_term has the expiry and the last use.
 	query := conn.Query(`SELECT workspace, account, may, coalesce(ends, 0), coalesce(used, '')
 		FROM membership LEFT JOIN right_term USING (account, workspace, initiative)
 		WHERE initiative = '' AND may > 0

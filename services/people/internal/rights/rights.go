@@ -22,19 +22,20 @@ import (
 // errLastAdministrator rejects a change that would leave a workspace or the installation without an administrator.
 var errLastAdministrator error = decider.Refuse("account/last-administrator")
 
-// Endpoints returns the handlers of this package.
+// Endpoints returns the handlers for three kinds of permission: those within a group ("grants" in the API),
+// workspace-wide and facilitator permissions ("rights"), and API tokens.
 func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
-	grants, rights, tokens := grants{db, recovery}, rights{db}, tokens{db}
+	inGroup, elevated, tokens := groupPermissions{db, recovery}, elevatedPermissions{db}, apiTokens{db}
 
 	return []bus.Endpoint{
-		bus.Handle(peoplecall.ListGrants, grants.list),
-		bus.Handle(peoplecall.SetGrant, grants.set),
-		bus.Handle(peoplecall.MakeAdmin, grants.makeAdministrator),
+		bus.Handle(peoplecall.ListGrants, inGroup.list),
+		bus.Handle(peoplecall.SetGrant, inGroup.set),
+		bus.Handle(peoplecall.MakeAdmin, inGroup.makeAdministrator),
 
-		bus.Handle(peoplecall.ListRights, rights.list),
-		bus.Handle(peoplecall.WithdrawRight, rights.withdraw),
-		bus.Handle(peoplecall.RenewRight, rights.renew),
-		bus.Handle(peoplecall.RecordRightUse, rights.recordUse),
+		bus.Handle(peoplecall.ListRights, elevated.list),
+		bus.Handle(peoplecall.WithdrawRight, elevated.revoke),
+		bus.Handle(peoplecall.RenewRight, elevated.renew),
+		bus.Handle(peoplecall.RecordRightUse, elevated.recordUse),
 
 		bus.Handle(peoplecall.StoreToken, tokens.store),
 		bus.Handle(peoplecall.IdentifyToken, tokens.identify),
@@ -43,20 +44,22 @@ func Endpoints(db *accountdb.DB, recovery signin.Recovery) []bus.Endpoint {
 	}
 }
 
-// rights handles the requests with which administrators review elevated permissions: workspace-wide permissions, and
-// those of group facilitators.
-type rights struct{ db *accountdb.DB }
+// elevatedPermissions is the request handler for reviewing workspace-wide permissions and facilitators' permissions.
+type elevatedPermissions struct{ db *accountdb.DB }
 
-// list returns everyone with a workspace-wide permission, and the facilitators of the workspace's groups. It first
-// revokes expired permissions.
-func (r rights) list(ctx context.Context, req *apiv1.ListRightsRequest) (*apiv1.ListRightsResponse, error) {
-	if err := EndExpired(ctx, r.db); err != nil {
+// list returns everyone with a workspace-wide permission, and the facilitators of the workspace's groups. The API calls
+// these permissions "rights". Everywhere marks an administrator of all workspaces. list first revokes expired
+// permissions.
+func (r elevatedPermissions) list(
+	ctx context.Context, req *apiv1.ListRightsRequest,
+) (*apiv1.ListRightsResponse, error) {
+	if err := RevokeExpiredGrants(ctx, r.db); err != nil {
 		return nil, err
 	}
 
-	// The subquery "held" lists the installation's administrators, and then the members whose permission level ("may")
-	// is high enough: any level for the whole workspace (initiative ''), and at least facilitator for an initiative.
-	// The table right_term adds the expiry and the last use.
+	// Select the installation's administrators, the workspace-wide members (initiative ''), and the facilitators. The
+	// subquery "held" yields the permissions that they hold; "may" is the level. The table right_term adds each
+	// permission's expiry ("ends") and last use.
 	query := r.db.Read(ctx).Query(`SELECT id, name, held.initiative, held.may, administers, ends, coalesce(used, '') FROM (
 			SELECT id AS account, '' AS initiative, ?2 AS may FROM account WHERE administers
 			UNION ALL
@@ -77,9 +80,12 @@ func (r rights) list(ctx context.Context, req *apiv1.ListRightsRequest) (*apiv1.
 	return &apiv1.ListRightsResponse{Rights: views}, err
 }
 
-// withdraw revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and
-// may accept a new invitation later. It fails with account/last-administrator.
-func (r rights) withdraw(ctx context.Context, req *apiv1.WithdrawRightRequest) (*apiv1.ListRightsResponse, error) {
+// revoke revokes a workspace-wide or facilitator permission at once. It is idempotent. The person is not blocked, and
+// may accept a new invitation later. It fails with account/last-administrator if the person administers the whole
+// installation or is the workspace's only administrator.
+func (r elevatedPermissions) revoke(
+	ctx context.Context, req *apiv1.WithdrawRightRequest,
+) (*apiv1.ListRightsResponse, error) {
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		member, err := changeableMembership(tx, req.Account, req.Workspace, req.Initiative)
 		if err != nil {
@@ -109,10 +115,14 @@ func (r rights) withdraw(ctx context.Context, req *apiv1.WithdrawRightRequest) (
 	return r.list(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 }
 
-// renew sets a new expiry for a workspace-wide permission. It fails with account/last-day if the expiry is missing or
-// invalid, and with account/person-unknown or account/last-administrator.
-func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1.ListRightsResponse, error) {
-	expiresAt, err := valid.GrantExpiry(req.EndsAt, r.db.Now())
+// renew sets a new expiry for a workspace-wide permission (a "right" in the API). It fails with:
+//   - account/last-day if the new expiry date is missing or invalid;
+//   - account/person-unknown if the person has no such permission;
+//   - account/last-administrator if the person administers the whole installation.
+func (r elevatedPermissions) renew(
+	ctx context.Context, req *apiv1.RenewRightRequest,
+) (*apiv1.ListRightsResponse, error) {
+	expiresAt, err := valid.CheckGrantExpiry(req.EndsAt, r.db.Now())
 	if err != nil || expiresAt == 0 {
 		return nil, decider.Refuse("account/last-day")
 	}
@@ -139,10 +149,13 @@ func (r rights) renew(ctx context.Context, req *apiv1.RenewRightRequest) (*apiv1
 	return r.list(ctx, &apiv1.ListRightsRequest{Workspace: req.Workspace})
 }
 
-// recordUse stores today as the last day on which a person used a permission (table "right_term"). The person must be
-// the installation's administrator, or have a permission ("may" > 0) in the request's workspace and initiative;
-// otherwise nothing is stored. The date is deleted together with the permission or the account.
-func (r rights) recordUse(ctx context.Context, req *peoplev1.RightUsedRequest) (*peoplev1.RightUsedResponse, error) {
+// recordUse stores today as the last day on which a person used a permission. It stores nothing unless the person has a
+// permission in the requested scope or administers the installation. The date is deleted with the permission or
+// account.
+func (r elevatedPermissions) recordUse(
+	ctx context.Context, req *peoplev1.RightUsedRequest,
+) (*peoplev1.RightUsedResponse, error) {
+	// The table right_term has each permission's expiry ("ends"; 0: never) and last use. "may" is the permission level.
 	return &peoplev1.RightUsedResponse{}, r.db.Exec(ctx, `
 		INSERT INTO right_term (account, workspace, initiative, ends, used)
 		SELECT id, ?2, ?3, 0, ?4 FROM account WHERE id = ?1 AND (administers OR EXISTS (
@@ -184,15 +197,16 @@ func remainingGrant(member accountdb.Membership) apiv1.Grant {
 	return apiv1.Grant_GRANT_UNSPECIFIED
 }
 
-// revokeElevatedGrant revokes a workspace-wide or facilitator permission, and deletes its expiry (table "right_term").
-// A participant is demoted to an ordinary participant. Any other member loses the membership.
+// revokeElevatedGrant revokes a workspace-wide or facilitator permission, and deletes its expiry date from the table
+// right_term. A member who takes part in the group keeps the basic permission to do so. Any other member loses the
+// membership.
 func revokeElevatedGrant(tx *accountdb.Tx, member accountdb.Membership) error {
 	const where = ` WHERE account = ? AND workspace = ? AND initiative = ?`
 	membershipKey := []any{member.Account, member.Workspace, member.Initiative}
 	if err := tx.Exec(`DELETE FROM right_term`+where, membershipKey...); err != nil {
 		return err
 	}
-	if err := tx.AnnounceAccount(member.Account); err != nil {
+	if err := tx.AnnounceAccount(member.Account); err != nil { // the gateways refresh the person's devices
 		return err
 	}
 

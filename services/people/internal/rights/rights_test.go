@@ -68,7 +68,7 @@ func TestSetGrantLimitsAndLastAdministrator(t *testing.T) {
 
 	wantGrants(s, "Elena", nil)
 	WantEqual(t, "account of a blocked person", s.Identify("Elena").Account, elena.Account)
-	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "lead", Token: "Elena"})), "account/shut-out")
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "lead", Token: "Elena"})), "account/shut-out")
 
 	s.DiscardAnnouncements()
 	OK(setGrant(s, Administer, "orari", elena.Account, TakePart))(t)
@@ -89,15 +89,15 @@ func TestBlockedPersonCannotUseOlderInvitations(t *testing.T) {
 	anna := s.Join("whole", "Anna").Account
 
 	OK(setGrant(s, Administer, "", anna, 0))(t)
-	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "link", Token: "Anna"})), "account/shut-out")
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "link", Token: "Anna"})), "account/shut-out")
 	seat := &apiv1.BecomeParticipantRequest{Workspace: "dsm", Initiative: "orari"}
 	WantCode(t, Try(s, peoplecall.JoinAsParticipant, &peoplev1.BecomeRequest{Account: anna, Seat: seat}),
 		"account/shut-out")
 	wantGrants(s, "Anna", nil)
 
 	OK(setGrant(s, Administer, "orari", anna, TakePart))(t)
-	s.Enter(Entry{Secret: "link", Token: "Anna"})
-	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "lead", Token: "Anna"})), "account/shut-out")
+	s.Enter(EnterForm{Secret: "link", Token: "Anna"})
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "lead", Token: "Anna"})), "account/shut-out")
 	wantGrants(s, "Anna", map[string]apiv1.Grant{"dsm/orari": TakePart})
 }
 
@@ -158,9 +158,9 @@ func TestRightsEndAndAreWithdrawn(t *testing.T) {
 	s.WantAnnounced(rita.Device)
 
 	// The same link does not give the right back, but a new one does.
-	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "read", Token: "Rita"})), "account/invitation-ended")
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "read", Token: "Rita"})), "account/invitation-ended")
 	NoError(t, inviteUntil(s, "again", Read, 5))
-	s.Enter(Entry{Secret: "again", Token: "Rita"})
+	s.Enter(EnterForm{Secret: "again", Token: "Rita"})
 
 	withdraw = &apiv1.WithdrawRightRequest{Workspace: "dsm", Initiative: "orari", Account: elena.Account}
 	wantRights(t, "without the facilitator", Must(s, peoplecall.WithdrawRight, withdraw), "Giulia", "Ada", "Rita +15")

@@ -23,13 +23,13 @@ const (
 	maxTokenAge = 2 * 366 * 24 * time.Hour
 )
 
-// tokens handles the requests about API tokens, which give programs limited permissions. The gateway looks a token up
-// on every request, so revoking it takes effect at once.
-type tokens struct{ db *accountdb.DB }
+// apiTokens handles the requests about API tokens, which give programs limited permissions. The gateway looks a token
+// up on every request, so revoking it takes effect at once.
+type apiTokens struct{ db *accountdb.DB }
 
 // store saves a new API token. It fails with token/name-missing, account/name-too-long, token/last-day,
 // token/group-missing or token/too-many.
-func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*apiv1.TokenView, error) {
+func (t apiTokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*apiv1.TokenView, error) {
 	now := t.db.Now()
 	token, err := newToken(req, now)
 	if err != nil {
@@ -53,39 +53,40 @@ func (t tokens) store(ctx context.Context, req *peoplev1.KeepTokenRequest) (*api
 	})
 }
 
-// newToken validates a request for an API token, and returns the token's description with a new id.
+// newToken validates a request to store a new API token, and returns the token's description with a new id. It fails
+// with token/last-day if the expiry date is missing, in the past, or too far ahead.
 func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, error) {
-	form := req.Token
-	isKnownRight := form.GetRight() != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED &&
-		apiv1.TokenRight_name[int32(form.Right)] != ""
-	if !valid.Hash(req.Secret) || !valid.ID(form.GetWorkspace()) || !isKnownRight {
+	settings := req.Token // the requested token's name, permission, scope and expiry
+	isKnownRight := settings.GetRight() != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED &&
+		apiv1.TokenRight_name[int32(settings.Right)] != ""
+	if !valid.IsSHA256(req.Secret) || !valid.ID(settings.GetWorkspace()) || !isKnownRight {
 		return nil, valid.ErrMalformed
 	}
 
-	if typed.Line(form.Name) == "" {
+	if typed.Line(settings.Name) == "" {
 		return nil, decider.Refuse("token/name-missing")
 	}
-	name, err := valid.Name(form.Name)
+	name, err := valid.Name(settings.Name)
 	if err != nil {
 		return nil, err
 	}
 
-	lifetime := form.ExpiresAt.AsTime().Sub(now)
-	if form.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
+	lifetime := settings.ExpiresAt.AsTime().Sub(now)
+	if settings.ExpiresAt == nil || lifetime <= 0 || lifetime > maxTokenAge {
 		return nil, decider.Refuse("token/last-day")
 	}
-	// A token for importing minutes is limited to one initiative. All other tokens cover the whole workspace.
-	hasValidScope := form.Initiative == ""
-	if form.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES {
-		hasValidScope = valid.ID(form.Initiative)
+	// Most tokens cover the whole workspace, so they must not name an initiative.
+	hasValidScope := settings.Initiative == ""
+	if settings.Right == apiv1.TokenRight_TOKEN_RIGHT_MINUTES { // a token for importing minutes needs an initiative
+		hasValidScope = valid.ID(settings.Initiative)
 	}
 	if !hasValidScope {
 		return nil, decider.Refuse("token/group-missing")
 	}
 
 	return &apiv1.TokenView{
-		Id: accountdb.NewID(), Name: name, Right: form.Right, Workspace: form.Workspace, Initiative: form.Initiative,
-		CreatedAt: timestamppb.New(now), ExpiresAt: form.ExpiresAt,
+		Id: accountdb.NewID(), Name: name, Right: settings.Right, Workspace: settings.Workspace,
+		Initiative: settings.Initiative, CreatedAt: timestamppb.New(now), ExpiresAt: settings.ExpiresAt,
 	}, nil
 }
 
@@ -93,7 +94,7 @@ func newToken(req *peoplev1.KeepTokenRequest, now time.Time) (*apiv1.TokenView, 
 // scope, but not its name.
 //
 // It fails with account/token-unknown, token/withdrawn or token/expired.
-func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest) (*apiv1.TokenView, error) {
+func (t apiTokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest) (*apiv1.TokenView, error) {
 	token := &apiv1.TokenView{}
 	var expiresAt, lastUse, withdrawnAt int64
 	err := t.db.Read(ctx).Query(
@@ -123,7 +124,7 @@ func (t tokens) identify(ctx context.Context, req *peoplev1.IdentifyTokenRequest
 }
 
 // list returns the API tokens of a workspace, newest first. The column "may" holds a token's permission.
-func (t tokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
+func (t apiTokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.ListTokensResponse, error) {
 	query := t.db.Read(ctx).Query(`SELECT id, name, may, workspace, initiative, created, expires, used, withdrawn
 		FROM token WHERE workspace = ? ORDER BY id DESC`, req.Workspace)
 	views, err := sqlq.Messages(query, func(row *sql.Rows, token *apiv1.TokenView) error {
@@ -141,7 +142,7 @@ func (t tokens) list(ctx context.Context, req *apiv1.ListTokensRequest) (*apiv1.
 
 // withdraw revokes an API token and returns the workspace's tokens. Revoking it again keeps the time of the first
 // revocation.
-func (t tokens) withdraw(ctx context.Context, req *apiv1.WithdrawTokenRequest) (*apiv1.ListTokensResponse, error) {
+func (t apiTokens) withdraw(ctx context.Context, req *apiv1.WithdrawTokenRequest) (*apiv1.ListTokensResponse, error) {
 	err := t.db.Write(ctx, func(tx accountdb.Conn) error {
 		return tx.Query(`UPDATE token SET withdrawn = CASE withdrawn WHEN 0 THEN ? ELSE withdrawn END
 			WHERE id = ? AND workspace = ? RETURNING 1`, t.db.Now().Unix(), req.Token, req.Workspace).
