@@ -27,7 +27,7 @@ const (
 
 // request stores an account recovery request: a person who lost access asks a facilitator to confirm who they are. The
 // person must present a valid invitation to the group, to prove that they are in contact with the group. This does not
-// count as a use of the invitation.
+// count as a use of the invitation. The API and the error codes call recovery "coming back".
 //
 // It fails with account/back-nowhere if the invitation is not for an initiative, and with account/back-full if too many
 // requests are pending.
@@ -37,7 +37,7 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 		return nil, err
 	}
 
-	resp := &peoplev1.ComeBackResponse{}
+	resp := &peoplev1.ComeBackResponse{} // tells the person who is recovering an account their device's id
 	var invitation accounts.Invitation
 	err = r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) (err error) {
 		if invitation, err = accounts.FindInvitation(r.db, tx.Conn, req.Invitation); err != nil {
@@ -72,8 +72,9 @@ func (r Recovery) request(ctx context.Context, req *peoplev1.AskBackRequest) (*p
 	return resp, nil
 }
 
-// storeRequest stores a device's recovery request in the table asked_back, replacing any earlier one. It deletes
-// expired requests first, and fails if the initiative already has maxRecoveryRequests pending requests.
+// storeRequest stores a device's account recovery request, replacing any earlier one. It deletes expired requests
+// first. It fails with account/back-full if the initiative has too many pending requests. The table asked_back holds
+// the requests of people who asked to get their account back.
 func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation, device, name string) error {
 	if err := tx.Exec(`DELETE FROM asked_back WHERE created < ?`, r.db.Ago(recoveryRequestLifetime)); err != nil {
 		return err
@@ -97,12 +98,14 @@ func (r Recovery) storeRequest(tx *accountdb.Tx, invitation accounts.Invitation,
 		device, invitation.Workspace, invitation.Initiative, encryptedName, r.db.Now().Unix())
 }
 
-// ListRequests returns the pending recovery requests of an initiative, oldest first. Each comes from a person who is
-// waiting for a facilitator to confirm who they are.
+// ListRequests returns the pending account recovery requests of an initiative, oldest first. Each comes from a person
+// who is waiting for a facilitator to confirm who they are. The API calls such a request a "return".
 func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest) (*peoplev1.ReturnsResponse, error) {
+	// The table asked_back holds the account recovery requests.
 	query := r.db.Read(ctx).Query(`SELECT device, name, created FROM asked_back
 		WHERE workspace = ? AND initiative = ? AND NOT refused AND created >= ? ORDER BY created, device`,
 		req.Workspace, req.Initiative, r.db.Ago(recoveryRequestLifetime))
+	// Return is the API's message for one recovery request.
 	requests, err := sqlq.Messages(query, func(row *sql.Rows, request *peoplev1.Return) (err error) {
 		var encryptedName []byte
 		if err := row.Scan(&request.Id, &encryptedName, sqlq.Time(&request.At)); err != nil {
@@ -116,20 +119,22 @@ func (r Recovery) ListRequests(ctx context.Context, req *peoplev1.ReturnsRequest
 }
 
 // confirm handles a facilitator's answer to an account recovery request. If the answer names a participant, the
-// requesting device is signed in as that participant. Otherwise the request is marked as refused.
+// requesting device is signed in as that participant. Otherwise the request is marked as refused. If the sign-in
+// replaces another account on the device, resp.LeftBehind lists that account's memberships.
 //
-// It fails with account/back-unknown if the request no longer exists, and with account/back-beyond-own if the
-// facilitator's permissions are too low.
+// It fails with account/back-unknown if the request no longer exists, and with account/back-beyond-own if the account
+// has permissions beyond the facilitator's own.
 func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*peoplev1.ConfirmResponse, error) {
-	answer := req.GetSaid()
+	answer := req.GetSaid() // what the facilitator said: which participant the requester is, if any
 	if !valid.ID(answer.GetWorkspace()) || !valid.ID(answer.GetInitiative()) {
 		return nil, valid.ErrMalformed
 	}
 
+	// A recovery request's id (ReturnId) is the id of its device. OnlyLook asks to check without changing anything.
 	facilitator, requestingDevice, isDryRun := req.By, answer.ReturnId, req.OnlyLook
 	resp := &peoplev1.ConfirmResponse{}
 	err := r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
-		// The table asked_back holds the recovery requests, one for each requesting device.
+		// Read the name that the person gave in their recovery request (table asked_back).
 		var encryptedName []byte
 		err := tx.Query(`SELECT name FROM asked_back WHERE device = ? AND workspace = ? AND initiative = ? AND NOT refused`,
 			requestingDevice, answer.Workspace, answer.Initiative).
@@ -163,29 +168,30 @@ func (r Recovery) confirm(ctx context.Context, req *peoplev1.ConfirmRequest) (*p
 	return resp, err
 }
 
-// checkMayConfirm returns an error unless the facilitator may approve a recovery request for the participant named in
-// answer. It returns that participant's account, or "" if there is none.
+// checkMayConfirm checks that a user may approve another person's account recovery. approver is that user's account,
+// usually a facilitator's. approval names the participant to recover. checkMayConfirm returns that participant's
+// account, or "" if there is none.
 //
-// The facilitator must have at least the account's permissions, in every group of the account. Otherwise a facilitator
-// could give a friend access to a more privileged account.
-func checkMayConfirm(tx *accountdb.Tx, facilitator string, answer *apiv1.ConfirmReturnRequest) (string, error) {
-	if answer.Participant == "" {
+// The approver needs at least the account's permissions in every group, or the error is account/back-beyond-own.
+// Otherwise an approver could give a friend access to a more privileged account.
+func checkMayConfirm(tx *accountdb.Tx, approver string, approval *apiv1.ConfirmReturnRequest) (string, error) {
+	if approval.Participant == "" {
 		return "", nil
 	}
-	account, err := tx.ParticipantAccount(answer.Workspace, answer.Initiative, answer.Participant)
-	isOperator := facilitator == "" // the operator has no account, and may approve any request
-	if err != nil || account == "" || isOperator {
+	account, err := tx.ParticipantAccount(approval.Workspace, approval.Initiative, approval.Participant)
+	isServerOperator := approver == "" // whoever runs the server has no account, and may approve any request
+	if err != nil || account == "" || isServerOperator {
 		return account, err
 	}
 
-	if facilitatorIsAdmin, err := tx.AdministersAll(facilitator); err != nil || facilitatorIsAdmin {
+	if approverIsAdmin, err := tx.AdministersAll(approver); err != nil || approverIsAdmin {
 		return account, err
 	}
 	if personIsAdmin, err := tx.AdministersAll(account); err != nil || personIsAdmin {
 		return "", errors.Join(err, decider.Refuse("account/back-beyond-own"))
 	}
 
-	facilitatorMemberships, err := tx.ActiveMemberships(facilitator)
+	approverMemberships, err := tx.ActiveMemberships(approver)
 	if err != nil {
 		return "", err
 	}
@@ -199,10 +205,10 @@ func checkMayConfirm(tx *accountdb.Tx, facilitator string, answer *apiv1.Confirm
 		workspace, initiative := personMembership.Workspace, personMembership.Initiative
 		// In the request's own group, an ordinary member who leads the meeting may approve. In the person's other
 		// groups, the approver needs the facilitator permission.
-		if workspace != answer.Workspace || initiative != answer.Initiative {
+		if workspace != approval.Workspace || initiative != approval.Initiative {
 			requiredGrant = max(requiredGrant, apiv1.Grant_GRANT_FACILITATE)
 		}
-		if !hasGrant(facilitatorMemberships, workspace, initiative, requiredGrant) {
+		if !hasGrant(approverMemberships, workspace, initiative, requiredGrant) {
 			return "", decider.Refuse("account/back-beyond-own")
 		}
 	}
@@ -218,12 +224,12 @@ func hasGrant(memberships []*apiv1.Membership, workspace, initiative string, min
 	})
 }
 
-// createAccount creates an account for a participant who has none yet. encryptedName is the name that the person gave
-// in their recovery request.
+// createAccount creates an account for a participant who has none yet, after a facilitator approved their recovery
+// request. approval.ReturnId is the id of that request. encryptedName is the name that the person gave in it.
 func (r Recovery) createAccount(
-	tx *accountdb.Tx, answer *apiv1.ConfirmReturnRequest, encryptedName []byte,
+	tx *accountdb.Tx, approval *apiv1.ConfirmReturnRequest, encryptedName []byte,
 ) (string, error) {
-	name, err := r.db.Decrypt(answer.ReturnId, accountdb.FieldClaimedName, encryptedName)
+	name, err := r.db.Decrypt(approval.ReturnId, accountdb.FieldClaimedName, encryptedName)
 	if err != nil {
 		return "", err
 	}
@@ -233,13 +239,13 @@ func (r Recovery) createAccount(
 	}
 
 	return account, tx.SaveMembership(accountdb.Membership{
-		Account: account, Workspace: answer.Workspace, Initiative: answer.Initiative,
-		Participant: answer.Participant, Grant: apiv1.Grant_GRANT_TAKE_PART,
+		Account: account, Workspace: approval.Workspace, Initiative: approval.Initiative,
+		Participant: approval.Participant, Grant: apiv1.Grant_GRANT_TAKE_PART,
 	})
 }
 
-// signInRequester signs the account in on the device that requested recovery, and deletes the request (table
-// asked_back). If this replaces another account on the device, it returns that account's memberships.
+// signInRequester signs the account in on the device that requested account recovery, and deletes the request from the
+// table asked_back. If the sign-in replaces another account on the device, it returns the memberships left behind.
 func (r Recovery) signInRequester(
 	tx *accountdb.Tx, deviceID, account string,
 ) (replacedMemberships []*apiv1.Membership, err error) {
@@ -247,6 +253,7 @@ func (r Recovery) signInRequester(
 	if err != nil {
 		return nil, err
 	}
+	// The last argument is the sign-in method: "confirmed by a facilitator".
 	resp, err := signInAs(r.db, tx, device, accountdb.Client{}, account, apiv1.Returned_RETURNED_CONFIRMED)
 	if err != nil {
 		return nil, err

@@ -24,9 +24,9 @@ const (
 	// unusedIconLifetime is how long the secret of a home-screen icon stays valid before its first use. It covers the
 	// time between two monthly meetings.
 	unusedIconLifetime = 36 * 24 * time.Hour
-	// maxUnusedIcons limits the unused home-screen secrets per device. Each time a browser reads the web app manifest,
-	// a new secret is created.
-	maxUnusedIcons = 100
+	// maxUnusedIconSecrets limits a device's unused sign-in secrets for home-screen icons. Each time a browser reads
+	// the web app manifest, a new secret is created.
+	maxUnusedIconSecrets = 100
 )
 
 // createIconSecret stores a secret that will sign the person in when they open the app from a home-screen icon. It
@@ -34,7 +34,7 @@ const (
 func (r Recovery) createIconSecret(
 	ctx context.Context, req *peoplev1.MakeIconRequest,
 ) (*peoplev1.MakeIconResponse, error) {
-	if !valid.UUID(req.Account) || !valid.UUID(req.Device) || !valid.Hash(req.Secret) {
+	if !valid.UUID(req.Account) || !valid.UUID(req.Device) || !valid.IsSHA256(req.Secret) {
 		return nil, valid.ErrMalformed
 	}
 
@@ -51,7 +51,7 @@ func (r Recovery) createIconSecret(
 		// Keep only the device's newest unused secrets, leaving room for one more. "LIMIT -1" means no limit.
 		err = tx.Exec(`DELETE FROM icon WHERE secret IN (
 			SELECT secret FROM icon WHERE device = ? AND NOT used ORDER BY created DESC LIMIT -1 OFFSET ?)`,
-			req.Device, maxUnusedIcons-1)
+			req.Device, maxUnusedIconSecrets-1)
 		if err != nil {
 			return err
 		}
@@ -64,8 +64,10 @@ func (r Recovery) createIconSecret(
 }
 
 // signInByIcon signs a person in when they open the app from a home-screen icon, whose start URL contains a secret. If
-// the requesting device is already signed in, nothing changes. It fails with account/words-unknown if the secret is
-// unknown or expired, or if the device is shared.
+// the requesting device is already signed in, nothing changes.
+//
+// It fails if the secret is unknown or expired, or if the device is shared. It shares its request, its response and the
+// error account/words-unknown with signing in by recovery words.
 func (r Recovery) signInByIcon(
 	ctx context.Context, req *peoplev1.ComeBackRequest,
 ) (resp *peoplev1.ComeBackResponse, err error) {
@@ -76,11 +78,12 @@ func (r Recovery) signInByIcon(
 		}
 		if device.Account != "" { // already signed in
 			resp = &peoplev1.ComeBackResponse{Device: device.ID}
-			tx.Announce(device.ID)
+			tx.Announce(device.ID) // the gateways refresh the device after the commit
 			return nil
 		}
 
-		// A secret is valid only while its owner is still signed in on the personal device that it belongs to.
+		// Find the account and the device that the home-screen icon's sign-in secret belongs to. The secret is valid
+		// only while that account is signed in on that device, and the device is not shared.
 		var account, iconDeviceID string
 		var wasUsed bool
 		found, err := tx.Query(`SELECT icon.account, device, used

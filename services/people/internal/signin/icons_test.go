@@ -49,7 +49,7 @@ func TestIcon_ExpiresUnusedAndNeedsAPersonalDevice(t *testing.T) {
 	t.Parallel()
 	s, _, dina := StartWithGroup(t)
 
-	s.Enter(Entry{Secret: "link", Name: "Ugo", Shared: true})
+	s.Enter(EnterForm{Secret: "link", Name: "Ugo", Shared: true})
 	WantEqual(t, "icon is created on a shared device", createIcon(s, s.Identify("Ugo"), "shared"), false)
 
 	createIcon(s, dina, "unused")

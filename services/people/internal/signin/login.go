@@ -128,10 +128,11 @@ func (l logins) failUnavailable(err error) error {
 }
 
 // begin starts an OpenID Connect flow and returns the provider's authorization URL. The flow links the login to
-// req.Account, or signs a person in if req.Account is empty. It fails like withProvider, or with account/device-new if
-// the requesting device (req.Here) has limited rights.
+// req.Account, or signs a person in if req.Account is empty. It fails with:
+//   - account/no-login if no provider is configured, or account/login-down if the provider is unavailable;
+//   - account/device-new if the account was recently recovered on the requesting device, whose id is req.Here.
 func (l logins) begin(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv1.AskLoginResponse, error) {
-	if !valid.Hash(req.Browser) { // the hash of a cookie that ties the flow to one browser
+	if !valid.IsSHA256(req.Browser) { // the hash of a cookie that ties the flow to one browser
 		return nil, valid.ErrMalformed
 	}
 	if err := l.db.Read(ctx).RequireFullRights(req.Here, req.Account); err != nil {
@@ -172,7 +173,7 @@ func (l logins) begin(ctx context.Context, req *peoplev1.AskLoginRequest) (*apiv
 //   - account/login-taken if the login is linked to another account.
 func (l logins) finish(ctx context.Context, req *peoplev1.UseLoginRequest) (*peoplev1.ComeBackResponse, error) {
 	params, err := url.ParseQuery(req.Query)
-	if err != nil || !valid.Hash(req.NewToken) {
+	if err != nil || !valid.IsSHA256(req.NewToken) {
 		return nil, valid.ErrMalformed
 	}
 

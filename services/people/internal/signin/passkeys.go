@@ -54,7 +54,7 @@ func PasskeyEndpoints(db *accountdb.DB) []bus.Endpoint {
 		bus.Handle(peoplecall.UsePasskey, p.finish),
 		bus.Handle(peoplecall.ListPasskeys, p.list),
 		bus.Handle(peoplecall.RemovePasskey, p.remove),
-		bus.Handle(peoplecall.CheckPasskey, p.requireIfNeeded),
+		bus.Handle(peoplecall.CheckPasskey, p.checkAndUpdatePolicy),
 	}
 }
 
@@ -201,12 +201,12 @@ type answeredChallenge struct {
 
 // finish verifies the browser's response to a WebAuthn challenge. Depending on the challenge's purpose, it stores a new
 // passkey, confirms the signed-in person, or signs a person in. In each case it records that a passkey was just used on
-// the device.
+// the device. The response names that device.
 //
-// It fails like begin, or with account/wrong-passkey if the passkey is unknown, the challenge has expired, or the
-// origin is wrong.
+// It fails with account/wrong-passkey if the passkey is unknown, the challenge has expired, or the origin is wrong. It
+// also fails if the origin does not support passkeys, or if the person may not add a passkey.
 func (p passkeys) finish(ctx context.Context, req *peoplev1.UsePasskeyRequest) (*peoplev1.ComeBackResponse, error) {
-	resp := &peoplev1.ComeBackResponse{Device: req.Here} // req.Here is the requesting device
+	resp := &peoplev1.ComeBackResponse{Device: req.Here} // the sign-in response; Here is the requesting device's id
 	err := p.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		challenge, err := p.takeChallenge(tx, req)
 		if err != nil {
@@ -268,8 +268,7 @@ func (p passkeys) takeChallenge(
 	return challenge, err
 }
 
-// signIn signs the account in on the requesting device, after its passkey was verified. req.Said is the form that the
-// browser sent.
+// signIn signs the account in on the requesting device, after its passkey was verified. The response names the device.
 func (p passkeys) signIn(
 	tx *accountdb.Tx, req *peoplev1.UsePasskeyRequest, account string,
 ) (*peoplev1.ComeBackResponse, error) {
@@ -278,6 +277,7 @@ func (p passkeys) signIn(
 		return nil, err
 	}
 
+	// req.Said is the form that the browser sent. The enum Returned lists the sign-in methods.
 	client := accountdb.Client{NewToken: req.NewToken, Kind: req.Kind, Shared: req.Said.Shared}
 	return signInAs(p.db, tx, device, client, account, apiv1.Returned_RETURNED_BY_PASSKEY)
 }
@@ -408,12 +408,12 @@ func (p passkeys) remove(ctx context.Context, req *peoplev1.RemovePasskeyRequest
 	return p.list(ctx, &peoplev1.PasskeysRequest{Account: req.Account})
 }
 
-// requireIfNeeded guards a sensitive action. If a passkey is needed, the person must recently have used one on the
-// requesting device (req.Here). It fails with account/passkey-needed or account/passkey-missing.
+// checkAndUpdatePolicy enforces the passkey policy before a sensitive action. If the action needs a passkey, the person
+// must recently have used one on the requesting device, whose id is req.Here. Otherwise the error is
+// account/passkey-needed, or account/passkey-missing if the person has no passkey.
 //
-// If req.Required is not nil, the action is to turn the workspace's passkey requirement on or off, and requireIfNeeded
-// also stores the new setting.
-func (p passkeys) requireIfNeeded(
+// A non-nil req.Required is a new policy to store: whether the workspace requires passkeys.
+func (p passkeys) checkAndUpdatePolicy(
 	ctx context.Context, req *peoplev1.CheckPasskeyRequest,
 ) (*peoplev1.CheckPasskeyResponse, error) {
 	hasPasskey, err := p.db.Read(ctx).Query(`SELECT 1 FROM passkey WHERE account = ?`, req.Account).Exists()
@@ -425,11 +425,11 @@ func (p passkeys) requireIfNeeded(
 		return nil, err
 	}
 
-	// Changing the requirement always needs a passkey, so that administrators cannot lock themselves out.
-	changesRequirement := req.Required != nil
-	// A person who owns a passkey must use it, unless the caller asks to apply only the workspace's requirement.
-	requiredOfOwner := hasPasskey && !req.OnlyIfRequired
-	needsPasskey := requiredByWorkspace || changesRequirement || requiredOfOwner
+	// Turning mandatory passkeys on or off always needs a passkey, so that administrators cannot lock themselves out.
+	changesPasskeyPolicy := req.Required != nil
+	// A person who has a passkey must use it, unless OnlyIfRequired limits the check to the workspace's policy.
+	mustUseOwnPasskey := hasPasskey && !req.OnlyIfRequired
+	needsPasskey := requiredByWorkspace || changesPasskeyPolicy || mustUseOwnPasskey
 	if needsPasskey && req.Account != "" { // the operator has no account, and is exempt
 		if !hasPasskey {
 			return nil, decider.Refuse("account/passkey-missing")
@@ -442,7 +442,7 @@ func (p passkeys) requireIfNeeded(
 	if req.GetRequired() {
 		err = p.db.Exec(ctx, `INSERT INTO passkey_required (workspace, since) VALUES (?, ?) ON CONFLICT DO NOTHING`,
 			req.Workspace, p.db.Now().Unix())
-	} else if changesRequirement {
+	} else if changesPasskeyPolicy {
 		err = p.db.Exec(ctx, `DELETE FROM passkey_required WHERE workspace = ?`, req.Workspace)
 	}
 

@@ -25,21 +25,23 @@ import (
 // approves it. Meanwhile it cannot change the recovery words or sign out other devices. So a wrong confirmation
 // cannot lock out the real owner of the account.
 
-// lookupByRecoveryWords finds an account by the hash of its recovery words, which the table way_back stores.
+// lookupByRecoveryWords finds an account by the hash of its recovery words, a six-word passphrase for signing in after
+// losing a device. The table way_back stores these hashes.
 var lookupByRecoveryWords = secretLookup{
 	query:      `SELECT account FROM way_back WHERE secret = ?`,
 	errUnknown: decider.Refuse("account/words-unknown"),
 	method:     apiv1.Returned_RETURNED_BY_WORDS,
 }
 
-// Recovery signs people in on a new device: with recovery words, with a facilitator's confirmation, or with the secret
-// of a home-screen icon.
+// Recovery signs people in on a new device. They prove who they are with a recovery passphrase, with a facilitator's
+// confirmation, or with a secret in the URL of the app's home-screen shortcut.
 type Recovery struct{ db *accountdb.DB }
 
 // NewRecovery returns a Recovery for the accounts in db.
 func NewRecovery(db *accountdb.DB) Recovery { return Recovery{db} }
 
-// Endpoints returns the handlers for the recovery of accounts.
+// Endpoints returns the handlers for signing in on a new device. This includes the app's icon on an iOS home screen,
+// which counts as a new device because it does not share the browser's cookies.
 func (r Recovery) Endpoints() []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(peoplecall.SetRecoveryWords, r.setRecoveryWords),
@@ -58,13 +60,13 @@ func (r Recovery) hashRecoveryWords(words []byte) []byte {
 	return r.db.Keys.Hash(purpose, hex.EncodeToString(words))
 }
 
-// setRecoveryWords replaces a person's recovery words, whose hash is stored in the table way_back. It fails with
-// account/code-taken if another person has the same words, and with account/device-new if the requesting device
-// (req.Here) has limited rights.
+// setRecoveryWords replaces a person's recovery passphrase, which the API and the database call their "way back". It
+// fails with account/code-taken if another person has the same passphrase, and with account/device-new if the
+// requesting device has limited rights after a recent recovery.
 func (r Recovery) setRecoveryWords(
 	ctx context.Context, req *peoplev1.KeepWayBackRequest,
 ) (*peoplev1.KeepWayBackResponse, error) {
-	if !valid.UUID(req.Account) || !valid.Hash(req.Secret) {
+	if !valid.UUID(req.Account) || !valid.IsSHA256(req.Secret) {
 		return nil, valid.ErrMalformed
 	}
 
@@ -85,10 +87,11 @@ func (r Recovery) setRecoveryWords(
 	})
 }
 
-// recover signs a device in with recovery words, or with the secret of a home-screen icon. It fails with
-// account/words-unknown.
+// recover signs a returning person in on a new device. req.Secret is the hash of their recovery passphrase. If req.Icon
+// is set, it is instead the hash of the secret in the URL of their home-screen shortcut. If no account matches, recover
+// fails with account/words-unknown.
 func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*peoplev1.ComeBackResponse, error) {
-	if !valid.Hash(req.Secret) || !valid.Hash(req.NewToken) {
+	if !valid.IsSHA256(req.Secret) || !valid.IsSHA256(req.NewToken) {
 		return nil, valid.ErrMalformed
 	}
 	if req.Icon {
@@ -99,51 +102,58 @@ func (r Recovery) recover(ctx context.Context, req *peoplev1.ComeBackRequest) (*
 	return lookupByRecoveryWords.signIn(ctx, r.db, r.hashRecoveryWords(req.Secret), req.Token, client)
 }
 
-// approveDevice records that a person recognizes a newly signed-in device (req.Device) as their own. It fails with
-// account/device-new if the approving device (req.Here) has limited rights itself, and with account/device-unknown.
+// approveDevice records that a person knows a newly signed-in device (req.Device) as their own. The person approves it
+// from another device, whose id is req.Here. It fails with account/device-new if the approving device has limited
+// rights itself, and with account/device-unknown if req.Device has no such sign-in.
 func (r Recovery) approveDevice(ctx context.Context, req *peoplev1.KnowRequest) (*peoplev1.KnowResponse, error) {
 	return &peoplev1.KnowResponse{}, r.db.ChangeAccess(ctx, func(tx *accountdb.Tx) error {
 		if err := tx.RequireFullRights(req.Here, req.Account); err != nil {
 			return err
 		}
-		// The table "returned" holds sign-ins on new devices, and "known" marks the approved ones.
+		// Mark the sign-in as approved (known = 1). The table "returned" has a row for each sign-in on a new device.
 		return tx.Query(`UPDATE returned SET known = 1 WHERE device = ? AND account = ? RETURNING 1`,
 			req.Device, req.Account).RequireRow(decider.Refuse("account/device-unknown"))
 	})
 }
 
-// AddToView adds the account recovery state to me, a person's view of their own account. It sets three fields:
-//   - AskedBack, the device's pending recovery request;
-//   - HasWayBack, whether the account has recovery words;
+// AddToView adds the account recovery state to a person's view of their own account. It sets three fields:
+//   - AskedBack, the device's pending request to get an account back;
+//   - HasWayBack, whether the account has a recovery passphrase;
 //   - NewDevices, the devices that the person has not approved yet.
-func (r Recovery) AddToView(conn accountdb.Conn, device string, me *apiv1.MeView) error {
-	request := &apiv1.AskedBack{}
-	found, err := conn.Query(`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
-		device, r.db.Ago(recoveryRequestLifetime)).Find(&request.Workspace, &request.Initiative, &request.Refused)
-	if found {
-		me.AskedBack = request
+func (r Recovery) AddToView(conn accountdb.Conn, device string, view *apiv1.MeView) error {
+	recoveryRequest := &apiv1.AskedBack{} // AskedBack: the person asked to get their account back
+	// The table asked_back holds the account recovery requests.
+	hasRecoveryRequest, err := conn.Query(
+		`SELECT workspace, initiative, refused FROM asked_back WHERE device = ? AND created >= ?`,
+		device, r.db.Ago(recoveryRequestLifetime)).
+		Find(&recoveryRequest.Workspace, &recoveryRequest.Initiative, &recoveryRequest.Refused)
+	if hasRecoveryRequest {
+		view.AskedBack = recoveryRequest
 	}
-	if err != nil || me.Account == "" {
+	if err != nil || view.Account == "" {
 		return err
 	}
 
-	hasLimitedRights, err := conn.HasLimitedRights(device, me.Account)
+	hasLimitedRights, err := conn.HasLimitedRights(device, view.Account)
 	if err != nil || hasLimitedRights {
 		// This device may not set recovery words. Claim that they exist, so that the page does not offer to set them.
-		me.HasWayBack = true
+		view.HasWayBack = true
 		return err
 	}
-	if me.HasWayBack, err = conn.Query(`SELECT 1 FROM way_back WHERE account = ?`, me.Account).Exists(); err != nil {
+	if view.HasWayBack, err = conn.Query(`SELECT 1 FROM way_back WHERE account = ?`, view.Account).
+		Exists(); err != nil {
 		return err
 	}
 
-	me.NewDevices, err = devicesToApprove(conn, me.Account, device)
+	view.NewDevices, err = devicesToApprove(conn, view.Account, device)
 	return err
 }
 
 // devicesToApprove returns the account's devices that the person has not approved yet, and that signed in later than
-// approvingDevice. The table "returned" holds sign-ins on new devices, and "known" marks the approved ones.
+// approvingDevice.
 func devicesToApprove(conn accountdb.Conn, account, approvingDevice string) ([]*apiv1.Device, error) {
+	// The table "returned" has a row for each sign-in on a new device. "known" means approved. "how" is the sign-in
+	// method, which the API calls Returned.
 	query := conn.Query(`SELECT device.id, kind, shared, returned.created, how
 		FROM returned JOIN device ON device.id = device JOIN device_person USING (device, account)
 		WHERE returned.account = ?1 AND NOT known AND device <> ?2 AND NOT EXISTS (SELECT 1 FROM returned AS own

@@ -109,7 +109,7 @@ func TestRecoveryReplacesASecondAccount(t *testing.T) {
 	wantSecondDevice(s, "Dina again", dina)
 
 	// On a shared device both stay registered and take turns.
-	tablet := s.Enter(Entry{Secret: "link", Name: "Carla", Shared: true}).Device
+	tablet := s.Enter(EnterForm{Secret: "link", Name: "Carla", Shared: true}).Device
 	WantEqual(t, "recovery on a shared device", OK(useWords(s, "six words", "Carla", "unused"))(t),
 		&peoplev1.ComeBackResponse{Device: tablet})
 	WantEqual(t, "account on the tablet", s.Me(tablet).Account, dina.Account)
@@ -126,10 +126,10 @@ func TestWithoutWordsWhoeverLeadsSaysWhoSomebodyIs(t *testing.T) {
 	wantWaiting(s, "orari", map[string]string{device: "Dina"})
 	wantWaiting(s, "altro", nil)
 
-	NoError(t, confirm(s, elena, device, Seat(dina), true))
+	NoError(t, confirm(s, elena, device, Pseudonym(dina), true))
 	WantEqual(t, "account after a mere check", s.Identify("new").Account, "")
 
-	NoError(t, confirm(s, elena, device, Seat(dina), false))
+	NoError(t, confirm(s, elena, device, Pseudonym(dina), false))
 	confirmed := wantSecondDevice(s, "new", dina)
 	WantEqual(t, "the confirmed device has limited rights", confirmed.LetIn, true)
 	WantEqual(t, "its request", s.Me(device).AskedBack, nil)
@@ -150,7 +150,7 @@ func TestADeviceThatWasLetInIsNewForADay(t *testing.T) {
 	t.Parallel()
 	s, elena, dina := StartWithGroup(t)
 	device := OK(requestRecovery(s, "link", "Dina", "new"))(t)
-	NoError(t, confirm(s, elena, device, Seat(dina), false))
+	NoError(t, confirm(s, elena, device, Pseudonym(dina), false))
 
 	s.AdvanceClock(Day + time.Second)
 	WantEqual(t, "limited rights after a day", s.Identify("new").LetIn, false)
@@ -164,14 +164,14 @@ func TestConfirmationNeedsTheSamePermissions(t *testing.T) {
 	device := OK(requestRecovery(s, "link", "Elena", "new"))(t)
 
 	// Dina may lead a single meeting. She can then confirm participants, but not the facilitator of the initiative.
-	WantCode(t, confirm(s, dina, device, Seat(elena), false), "account/back-beyond-own")
+	WantCode(t, confirm(s, dina, device, Pseudonym(elena), false), "account/back-beyond-own")
 
 	// Dina now also belongs to a group that Elena does not lead. Giulia administers everything.
 	s.Invite("other", TakePart, "altro", 0)
-	s.Enter(Entry{Secret: "other", Token: "Dina"})
-	WantCode(t, confirm(s, elena, device, Seat(dina), true), "account/back-beyond-own")
-	NoError(t, confirm(s, s.Identify("Giulia"), device, Seat(dina), false))
-	WantCode(t, confirm(s, elena, device, Seat(dina), false), "account/back-unknown")
+	s.Enter(EnterForm{Secret: "other", Token: "Dina"})
+	WantCode(t, confirm(s, elena, device, Pseudonym(dina), true), "account/back-beyond-own")
+	NoError(t, confirm(s, s.Identify("Giulia"), device, Pseudonym(dina), false))
+	WantCode(t, confirm(s, elena, device, Pseudonym(dina), false), "account/back-unknown")
 }
 
 func TestRefusedPersonCanAskAgain(t *testing.T) {

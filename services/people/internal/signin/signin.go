@@ -11,11 +11,11 @@ import (
 	"tavolo/services/people/internal/accountdb"
 )
 
-// signInAs signs an account in on a device, records the sign-in method, and tells the gateways to refresh all of the
-// person's devices.
+// signInAs signs an existing account in on a device, and records the sign-in method, such as a passkey. It marks all of
+// the person's devices with tx.Announce, so that the gateways refresh them.
 //
 // If another account was signed in on a personal device, signInAs assumes that both accounts belong to the same person.
-// It removes the previous account from the device, and returns that account's memberships in LeftBehind.
+// It removes the previous account from the device, and returns that account's memberships in resp.LeftBehind.
 func signInAs(
 	db *accountdb.DB, tx *accountdb.Tx, device accountdb.Device, client accountdb.Client, account string,
 	method apiv1.Returned,
@@ -47,19 +47,19 @@ func signInAs(
 	}
 	tx.Announce(resp.Device)
 
-	// Record the sign-in in the table "returned". The person must approve the new device ("known") on one of their
-	// other devices. If they have no other device, it is approved at once.
-	approved := len(otherDevices) == 0
+	// A new device needs approval from one of the person's other devices, unless they have no other device.
+	isApprovedAtOnce := len(otherDevices) == 0
+	// The table "returned" records sign-ins on new devices, with the method ("how") and the approval ("known").
 	return resp, tx.Exec(`INSERT INTO returned (device, account, how, known, created) VALUES (?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET how = excluded.how, known = excluded.known, created = excluded.created`,
-		resp.Device, account, method, approved, db.Now().Unix())
+		resp.Device, account, method, isApprovedAtOnce, db.Now().Unix())
 }
 
 // secretLookup finds an account by the hash of a secret.
 type secretLookup struct {
 	query      string         // selects the account; its parameter is the hash
 	errUnknown error          // returned if no account matches
-	method     apiv1.Returned // the sign-in method to record for the device
+	method     apiv1.Returned // how the person returned to their account, such as by recovery words
 }
 
 // signIn finds the account that secretHash belongs to, and signs it in on the device that has deviceToken. If there is
