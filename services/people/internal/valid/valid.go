@@ -45,8 +45,8 @@ func ID(s string) bool { return s != "" && len(s) <= MaxIDBytes }
 // UUID reports whether s is a UUID in canonical form and lower case.
 func UUID(s string) bool { return len(s) == 36 && uuid.Validate(s) == nil && s == strings.ToLower(s) }
 
-// Hash reports whether b has the length of a SHA-256.
-func Hash(b []byte) bool { return len(b) == sha256.Size }
+// IsSHA256 reports whether b has the length of a SHA-256 hash.
+func IsSHA256(b []byte) bool { return len(b) == sha256.Size }
 
 // Name normalizes the name of a person or an API token to one trimmed line. It fails with account/name-missing or
 // account/name-too-long.
@@ -62,9 +62,9 @@ func Name(name string) (string, error) {
 	return line, nil
 }
 
-// GrantExpiry validates the expiry of a permission and returns it in Unix seconds, or 0 if expiresAt is nil. It fails
-// with account/last-day if expiresAt is in the past or more than two years ahead.
-func GrantExpiry(expiresAt *timestamppb.Timestamp, now time.Time) (int64, error) {
+// CheckGrantExpiry validates the last day of a permission, and returns it in Unix seconds, or 0 if expiresAt is nil. If
+// expiresAt is in the past or more than two years ahead, it fails with the error code account/last-day.
+func CheckGrantExpiry(expiresAt *timestamppb.Timestamp, now time.Time) (int64, error) {
 	if expiresAt == nil {
 		return 0, nil
 	}
