@@ -43,7 +43,7 @@ func (s *Service) KEK() *vault.KEK { return s.keys.KEK }
 func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Context) error) error {
 	now := s.db.Now().UTC()
 	// Do nothing after the system clock jumped ahead, because retired KEKs could wrongly appear to have expired.
-	if clockJumped, err := s.eraser.Clock.Paused(ctx, now); err != nil || clockJumped {
+	if clockJumped, err := s.eraser.ClockCheck.Paused(ctx, now); err != nil || clockJumped {
 		return err
 	}
 
@@ -55,13 +55,13 @@ func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Conte
 		s.db.Log.Info("people: rotated the key encryption key (monthly)", "epoch", s.keys.KEK.Epoch())
 	}
 
-	damagedTextKeys, err := s.keys.Rewrap(ctx)
+	damagedTextKeyCount, err := s.keys.Rewrap(ctx)
 	if err != nil {
 		return err
 	}
 	keys.CrashPoint("keys") // a test hook that simulates a crash between two steps
 
-	damagedAccountKeys, err := s.db.Rewrap(ctx)
+	damagedAccountKeyCount, err := s.db.Rewrap(ctx)
 	if err != nil {
 		return err
 	}
@@ -70,7 +70,8 @@ func (s *Service) RotateKEK(ctx context.Context, rewrapOthers func(context.Conte
 	if err := rewrapOthers(ctx); err != nil {
 		return err
 	}
-	if damagedKeys := damagedTextKeys + damagedAccountKeys; rotated && damagedKeys > 0 { // log once per rotation
+	if damagedKeys := damagedTextKeyCount + damagedAccountKeyCount; rotated && damagedKeys > 0 {
+		// This is logged only once per rotation.
 		s.db.Log.Error("people: key rotation skipped damaged keys; compare the keys folder with a backup",
 			"keys", damagedKeys)
 	}

@@ -79,7 +79,7 @@ type Options struct {
 	ErasureListCopy string
 	// RecordedErasures returns the participants of an initiative whose erasure is in the event log. Start repeats any
 	// such erasure that is missing from the list of erased people. If it is nil, the event log is not consulted.
-	RecordedErasures erasure.LogReader
+	RecordedErasures erasure.ErasedPeopleReader
 	// Mirror copies each write to the standby machine before the write is acknowledged. It is nil without a standby.
 	Mirror sqlite.Mirror
 	// Logger defaults to slog.Default.
@@ -100,7 +100,7 @@ type Options struct {
 	Now func() time.Time
 }
 
-// Service is the running service.
+// Service is a running instance of the people service, which stores accounts, permissions and encryption keys.
 type Service struct {
 	keys     *keys.Store
 	db       *accountdb.DB
@@ -150,7 +150,8 @@ func (s *Service) serve(ctx context.Context, o Options) error {
 	}
 
 	s.notifier, err = notify.Open(ctx, s.db, s.eraser, notify.Options{
-		Mail: o.Mail, PublicURL: o.PublicURL, Loopback: o.Loopback, Interval: o.NewsInterval, Proxy: o.OutboundProxy,
+		Mail: o.Mail, PublicURL: o.PublicURL, AllowLoopback: o.Loopback, Interval: o.NewsInterval,
+		Proxy: o.OutboundProxy,
 	})
 	if err != nil {
 		return err
@@ -168,7 +169,7 @@ func (s *Service) endpoints(o Options) []bus.Endpoint {
 	if o.Login != nil {
 		loginLabel = o.Login.Label
 	}
-	isErased := s.eraser.List.Has
+	isErased := s.eraser.ErasedPeople.Has
 
 	return logSecurityEvents(o.Logger, slices.Concat(
 		keys.Endpoints(s.keys, o.Logger, isErased),
@@ -211,12 +212,13 @@ func (s *Service) startJobs(interval time.Duration) {
 		})
 	}
 
-	if news := s.notifier.News; news.Enabled() {
-		startJob("send notifications", news.Wake, news.Send)
+	if sender := s.notifier.Notices; sender.Enabled() {
+		startJob("send notifications", sender.Wake, sender.Send)
 	}
 	startJob("send invitations to a questionnaire", s.notifier.Surveys.Wake, s.notifier.Surveys.Send)
 	startJob("delete abandoned drafts", nil, drafts.Store{DB: s.db}.Expire)
-	startJob("revoke expired permissions", nil, func(ctx context.Context) error { return rights.EndExpired(ctx, s.db) })
+	startJob("revoke expired permissions", nil,
+		func(ctx context.Context) error { return rights.RevokeExpiredGrants(ctx, s.db) })
 	jobs.Go(func() { s.db.PublishAnnouncementCount(ctx) })
 }
 

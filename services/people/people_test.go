@@ -36,7 +36,7 @@ func TestSignInsAreLoggedWithoutNames(t *testing.T) {
 	s := Start(t)
 
 	s.JoinFirst()
-	WantCode(t, ErrorOf(s.TryEnter(Entry{Secret: "wrong", Name: "Anna"})), "account/invitation-unknown")
+	WantCode(t, ErrorOf(s.TryEnter(EnterForm{Secret: "wrong", Name: "Anna"})), "account/invitation-unknown")
 	s.Stop()
 
 	for _, event := range []string{"event=enter result=done", "event=enter result=account/invitation-unknown"} {

@@ -42,7 +42,7 @@ func logSecurityEvents(log *slog.Logger, endpoints []bus.Endpoint) []bus.Endpoin
 				result = cmp.Or(decider.CodeOf(err), "failed")
 			}
 
-			log.InfoContext(ctx, "people: security event",
+			log.InfoContext(ctx, "people: handled a request to sign in, sign out, or change a secret or permission",
 				"event", operation, "result", result, "correlation", bus.Correlation(ctx))
 			return response, err
 		}
