@@ -24,7 +24,8 @@ import (
 )
 
 const (
-	// baselineDatabase is the version of the advisories that the program must be free of. Raise it with each release.
+	// baselineDatabase pins a version of Go's vulnerability database. Only advisories in this version fail the check;
+	// newer advisories are just reported. Raise the version with each release.
 	baselineDatabase   = "golang.org/x/vulndb@v0.0.0-20261105234957-e22db6528018"
 	latestDatabase     = "golang.org/x/vulndb@latest"
 	govulncheckPackage = "golang.org/x/vuln/cmd/govulncheck@v1.11.0"
@@ -39,11 +40,11 @@ func main() {
 // run checks the program and the web client for known vulnerabilities, writes the findings to w, and reports whether
 // the check passes.
 func run(w io.Writer) bool {
-	programPasses := true
-	if advisories, err := scanProgram(); err != nil {
+	goScanPassed := true
+	if advisories, err := scanTavoloBinary(); err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: Go modules:", err)
 	} else {
-		programPasses = report(w, advisories)
+		goScanPassed = report(w, advisories)
 	}
 
 	audit := exec.Command("npm", "audit", "--omit=dev", "--json")
@@ -53,7 +54,7 @@ func run(w io.Writer) bool {
 	vulnerablePackages, err := clientVulnerabilities(output)
 	if err != nil {
 		fmt.Fprintln(w, "NOT CHECKED: packages of the web client:", err)
-		return programPasses
+		return goScanPassed
 	}
 
 	for _, name := range vulnerablePackages {
@@ -61,7 +62,7 @@ func run(w io.Writer) bool {
 	}
 
 	fmt.Fprintf(w, "Packages of the web client: %d vulnerable\n", len(vulnerablePackages))
-	return programPasses && len(vulnerablePackages) == 0
+	return goScanPassed && len(vulnerablePackages) == 0
 }
 
 // vulnerability is an advisory about a function in the program.
@@ -69,12 +70,13 @@ type vulnerability struct {
 	id, summary     string // of the advisory
 	module, version string // the affected module, and its version in the program
 	fixedVersion    string // "" if there is no fix yet
-	// inBaseline is true if baselineDatabase has the advisory, which makes it fail the check.
-	inBaseline bool
+	// failsCheck is true if the advisory is old enough to be in baselineDatabase, so it should have been fixed by now.
+	failsCheck bool
 }
 
-// scanProgram returns the advisories about functions in the program, in the order of their ids.
-func scanProgram() ([]vulnerability, error) {
+// scanTavoloBinary builds the tavolo binary and scans it with govulncheck. It returns the advisories that affect the
+// binary, sorted by id. Advisories that are also in the older, pinned baselineDatabase get failsCheck set.
+func scanTavoloBinary() ([]vulnerability, error) {
 	latestDir, err := downloadDatabase(latestDatabase)
 	if err != nil {
 		return nil, err
@@ -95,7 +97,7 @@ func scanProgram() ([]vulnerability, error) {
 	program := filepath.Join(folder, "tavolo")
 	build := exec.Command("go", "build", "-ldflags=-w", "-o", program, "./services/tavolo")
 	if out, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build program: %w: %s", err, out)
+		return nil, fmt.Errorf("build the tavolo binary for the vulnerability scan: %w: %s", err, out)
 	}
 
 	cmd := exec.Command("go", "run", govulncheckPackage,
@@ -110,10 +112,10 @@ func scanProgram() ([]vulnerability, error) {
 	if err != nil {
 		return nil, err
 	}
-	advisories = withoutFixedBy(releaseToolchain(), advisories)
+	advisories = dropAlreadyFixed(releaseToolchain(), advisories)
 	for i := range advisories {
 		_, statErr := os.Stat(filepath.Join(baselineDir, advisories[i].id+".json"))
-		advisories[i].inBaseline = statErr == nil
+		advisories[i].failsCheck = statErr == nil
 	}
 
 	return advisories, nil
@@ -130,8 +132,8 @@ func releaseToolchain() string {
 	return ""
 }
 
-// withoutFixedBy removes the advisories about the standard library that are already fixed in the given Go toolchain.
-func withoutFixedBy(toolchain string, advisories []vulnerability) []vulnerability {
+// dropAlreadyFixed removes the advisories about the standard library that are already fixed in the given Go toolchain.
+func dropAlreadyFixed(toolchain string, advisories []vulnerability) []vulnerability {
 	return slices.DeleteFunc(advisories, func(v vulnerability) bool {
 		fixedIn := "go" + strings.TrimPrefix(v.fixedVersion, "v")
 		return v.module == "stdlib" && version.IsValid(fixedIn) && version.Compare(fixedIn, toolchain) <= 0
@@ -174,9 +176,10 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 			summariesByID[message.OSV.ID] = message.OSV.Summary
 		}
 		if finding := message.Finding; finding != nil && len(finding.Trace) > 0 && finding.Trace[0].Function != "" {
-			affected := finding.Trace[0]
+			vulnerableFunction := finding.Trace[0] // a call trace starts at the vulnerable function
 			advisoriesByID[finding.OSV] = vulnerability{
-				id: finding.OSV, module: affected.Module, version: affected.Version, fixedVersion: finding.Fixed,
+				id: finding.OSV, module: vulnerableFunction.Module, version: vulnerableFunction.Version,
+				fixedVersion: finding.Fixed,
 			}
 		}
 	}
@@ -191,18 +194,18 @@ func programVulnerabilities(messages io.Reader) ([]vulnerability, error) {
 	return advisories, nil
 }
 
-// report writes the advisories to w. It returns false if any of them is in the baseline database; a newer advisory does
-// not fail the check.
+// report writes the advisories to w, and reports whether the check passes. Only advisories that were already known at
+// the pinned database version fail the check, so that a newly published advisory cannot break an unchanged source.
 func report(w io.Writer, advisories []vulnerability) bool {
 	passes := true
 	for _, v := range advisories {
-		verdict := "NEW"
-		if v.inBaseline {
-			verdict, passes = "VULNERABLE", false
+		label := "NEW" // marks an advisory that is newer than the pinned database
+		if v.failsCheck {
+			label, passes = "VULNERABLE", false
 		}
 
 		fixedVersion := cmp.Or(v.fixedVersion, "no version yet")
-		fmt.Fprintf(w, "%s: %s %s, fixed in %s: %s (%s)\n", verdict, v.module, v.version, fixedVersion, v.summary, v.id)
+		fmt.Fprintf(w, "%s: %s %s, fixed in %s: %s (%s)\n", label, v.module, v.version, fixedVersion, v.summary, v.id)
 	}
 
 	fmt.Fprintf(w, "Go modules: %d advisories about functions in the program\n", len(advisories))

@@ -32,10 +32,10 @@ func TestReport_FailsForKnownAdvisories(t *testing.T) {
 		found  vulnerability
 		passes bool
 	}{
-		"a known advisory":          {vulnerability{module: "a.example", inBaseline: true}, false},
+		"a known advisory":          {vulnerability{module: "a.example", failsCheck: true}, false},
 		"an advisory since then":    {vulnerability{module: "a.example"}, true},
-		"a fault of Go itself":      {vulnerability{module: "stdlib", inBaseline: true}, false},
-		"an advisory without a fix": {vulnerability{module: "b.example", inBaseline: true, fixedVersion: ""}, false},
+		"a fault of Go itself":      {vulnerability{module: "stdlib", failsCheck: true}, false},
+		"an advisory without a fix": {vulnerability{module: "b.example", failsCheck: true, fixedVersion: ""}, false},
 	} {
 		var output strings.Builder
 		passes := report(&output, []vulnerability{tc.found})
@@ -51,9 +51,9 @@ func TestWithoutFixedBy_JudgesTheNamedToolchain(t *testing.T) {
 	want := []vulnerability{
 		{module: "stdlib", fixedVersion: "v1.26.11"}, {module: "stdlib"}, {module: "a.example", fixedVersion: "v1.2.0"},
 	}
-	got := withoutFixedBy("go1.26.10", append([]vulnerability{{module: "stdlib", fixedVersion: "v1.26.9"}}, want...))
+	got := dropAlreadyFixed("go1.26.10", append([]vulnerability{{module: "stdlib", fixedVersion: "v1.26.9"}}, want...))
 	if !slices.Equal(got, want) {
-		t.Errorf("withoutFixedBy() = %v, want %v", got, want)
+		t.Errorf("dropAlreadyFixed() = %v, want %v", got, want)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 const (
 	apiPackage = "tavolo.api.v1"
 
-	// answeredByGateway is the only read-only method that does not reach the views service.
-	answeredByGateway = "ReadDocument"
+	// gatewayOnlyMethodName is the only read-only method that does not reach the views service.
+	gatewayOnlyMethodName = "ReadDocument"
 )
 
 func main() { protogen.Options{}.Run(generate) }
@@ -41,7 +41,7 @@ func generate(plugin *protogen.Plugin) error {
 // declareQueries writes one variable for each query of a service, with the comment that the contract gives it.
 func declareQueries(out *protogen.GeneratedFile, service *protogen.Service) {
 	for _, method := range service.Methods {
-		if !isReadOnly(method) || method.GoName == answeredByGateway {
+		if !isReadOnly(method) || method.GoName == gatewayOnlyMethodName {
 			continue
 		}
 

@@ -29,13 +29,13 @@ const lockFile = "services/gateway/web/package-lock.json"
 // stylesPackage is a development dependency whose styles and fonts the build copies into the client.
 const stylesPackage = "bootstrap-italia"
 
-// bom is a bill of materials in the format CycloneDX.
-type bom struct {
-	Format     string      `json:"bomFormat"`
-	Spec       string      `json:"specVersion"`
-	Version    int         `json:"version"`
-	Metadata   metadata    `json:"metadata"`
-	Components []component `json:"components"`
+// billOfMaterials is a bill of materials in the format CycloneDX.
+type billOfMaterials struct {
+	Format      string      `json:"bomFormat"`
+	SpecVersion string      `json:"specVersion"`
+	Version     int         `json:"version"`
+	Metadata    metadata    `json:"metadata"`
+	Components  []component `json:"components"`
 }
 
 type metadata struct {
@@ -99,8 +99,8 @@ func run(args []string, w io.Writer) error {
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
-	return encoder.Encode(bom{
-		Format: "CycloneDX", Spec: "1.6", Version: 1, Components: components,
+	return encoder.Encode(billOfMaterials{
+		Format: "CycloneDX", SpecVersion: "1.6", Version: 1, Components: components,
 		Metadata: metadata{Component: component{Type: "application", Ref: "tavolo", Name: "tavolo", Version: programVersion}},
 	})
 }
@@ -139,8 +139,8 @@ func clientPackages(lock []byte) (components []component, err error) {
 	for path, pkg := range file.Packages {
 		nestedNames := strings.Split(path, "node_modules/") // a path can be node_modules/a/node_modules/b
 		name, isDependency := nestedNames[len(nestedNames)-1], len(nestedNames) > 1
-		isShipped := !pkg.Dev || name == stylesPackage
-		if !isDependency || !isShipped {
+		reachesBrowsers := !pkg.Dev || name == stylesPackage // the build bundles this dev dependency's CSS
+		if !isDependency || !reachesBrowsers {
 			continue
 		}
 

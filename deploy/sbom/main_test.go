@@ -102,7 +102,7 @@ func TestRun_WritesTheSameBillTwice(t *testing.T) {
 		t.Error("the second bill differs from the first, want the same bytes")
 	}
 
-	var got bom
+	var got billOfMaterials
 	if err := json.Unmarshal(first, &got); err != nil {
 		t.Fatal(err)
 	}

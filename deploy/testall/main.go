@@ -1,4 +1,4 @@
-// Testall runs every check and test of the project and reports how long each part took.
+// Testall runs every check and test of the project and reports how long each suite took.
 //
 // `task test` runs it in the folder of the project, after building the program. `task changed` runs only the checks and
 // the Go tests. The end of the output shows where the time went, and which tests failed.
@@ -16,16 +16,16 @@ import (
 	"time"
 )
 
-// part is one group of checks or tests.
-type part struct {
+// testSuite is a group of checks or tests that a single command runs.
+type testSuite struct {
 	name    string
 	command []string
 }
 
-// task returns a part with the given name that calls the Task runner with args.
-func task(name string, args ...string) part {
+// taskSuite returns a test suite with the given name. The suite's command is the Task build tool, called with args.
+func taskSuite(name string, args ...string) testSuite {
 	taskRunner := []string{"go", "tool", "-modfile=deploy/tools.mod", "task"}
-	return part{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
+	return testSuite{name: name, command: slices.Concat(batchModePrefix, taskRunner, args)}
 }
 
 // batchModePrefix runs a command under Linux's batch scheduling policy, in which a waking thread does not preempt a
@@ -37,27 +37,28 @@ var batchModePrefix = func() []string {
 	return []string{"chrt", "--batch", "0"}
 }()
 
-// The stages run one after the other, and the parts of a stage run concurrently. The Go tests keep all processors busy.
-// The browser tests often wait, so the small parts share their stage.
+// A stage is a list of test suites that run concurrently. The stages run one after the other. The Go tests keep all
+// processors busy. The browser tests often wait, so the small suites share their stage.
 var (
-	allStages = [][]part{
+	fullRunStages = [][]testSuite{
 		{
-			task("checks", "check", "proto"), task("client tests", "client-tests"),
+			taskSuite("checks", "check", "proto"), taskSuite("client tests", "client-tests"),
 			// Run this with the installed Go, because `task advisories` may recompile everything with another
 			// toolchain.
 			{name: "advisories", command: slices.Concat(batchModePrefix, []string{"go", "run", "./deploy/advisories"})},
-			task("browser tests", "browser-tests"),
+			taskSuite("browser tests", "browser-tests"),
 		},
-		{task("Go tests", "go-tests", "--", "-count=1")},
+		{taskSuite("Go tests", "go-tests", "--", "-count=1")},
 	}
-	// changedStages relies on Go's test cache to skip unaffected tests, which leaves processor time for the checks.
-	changedStages = [][]part{{task("Go tests", "go-tests"), task("checks", "check", "proto")}}
+	// incrementalStages is what `task changed` runs: the Go tests and the checks, in a single stage. Go's test cache
+	// skips unaffected tests, which leaves processor time for the checks.
+	incrementalStages = [][]testSuite{{taskSuite("Go tests", "go-tests"), taskSuite("checks", "check", "proto")}}
 )
 
 func main() {
-	stages := allStages
+	stages := fullRunStages
 	if slices.Equal(os.Args[1:], []string{"changed"}) {
-		stages = changedStages
+		stages = incrementalStages
 	}
 
 	if err := run(stages); err != nil {
@@ -67,7 +68,7 @@ func main() {
 }
 
 // run runs the stages in order, also after a failure. It then prints a table of durations and the failed tests.
-func run(stages [][]part) error {
+func run(stages [][]testSuite) error {
 	folder, env, err := dataFolder()
 	if err != nil {
 		return err
@@ -99,24 +100,24 @@ func run(stages [][]part) error {
 
 const rowFormat = "%-14s %4.0f s   %s\n"
 
-type result struct {
+type suiteResult struct {
 	name     string
 	err      error
 	duration time.Duration
 }
 
-// runStage runs parts concurrently. The first part writes directly to output. The output of the other parts is
-// buffered, and written when all parts have finished.
-func runStage(parts []part, env []string, output io.Writer) []result {
-	results := make([]result, len(parts))
-	buffers := make([]bytes.Buffer, len(parts))
+// runStage runs test suites concurrently. The first suite writes directly to output. The output of the other suites is
+// buffered, and written when all suites have finished.
+func runStage(suites []testSuite, env []string, output io.Writer) []suiteResult {
+	results := make([]suiteResult, len(suites))
+	buffers := make([]bytes.Buffer, len(suites))
 	var wg sync.WaitGroup
-	for i, p := range parts {
+	for i, suite := range suites {
 		w := output
 		if i > 0 {
 			w = &buffers[i]
 		}
-		wg.Go(func() { results[i] = p.run(env, w) })
+		wg.Go(func() { results[i] = suite.run(env, w) })
 	}
 
 	wg.Wait()
@@ -127,10 +128,10 @@ func runStage(parts []part, env []string, output io.Writer) []result {
 	return results
 }
 
-func (p part) run(env []string, output io.Writer) result {
-	cmd := exec.Command(p.command[0], p.command[1:]...)
+func (suite testSuite) run(env []string, output io.Writer) suiteResult {
+	cmd := exec.Command(suite.command[0], suite.command[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = env, output, output
 	start := time.Now()
 	err := cmd.Run()
-	return result{name: p.name, err: err, duration: time.Since(start)}
+	return suiteResult{name: suite.name, err: err, duration: time.Since(start)}
 }

@@ -10,12 +10,12 @@ import (
 func TestPartRun_ReportsOutputAndFailure(t *testing.T) {
 	t.Parallel()
 	var output strings.Builder
-	passed := part{"fine", []string{"sh", "-c", "echo seen; echo also >&2"}}.run(os.Environ(), &output)
+	passed := testSuite{"fine", []string{"sh", "-c", "echo seen; echo also >&2"}}.run(os.Environ(), &output)
 	if passed.err != nil || output.String() != "seen\nalso\n" {
 		t.Errorf("run() wrote %q with error %v, want both lines and no error", output.String(), passed.err)
 	}
 
-	if failed := (part{"broken", []string{"sh", "-c", "exit 3"}}).run(os.Environ(), io.Discard); failed.err == nil {
+	if failed := (testSuite{"broken", []string{"sh", "-c", "exit 3"}}).run(os.Environ(), io.Discard); failed.err == nil {
 		t.Error("exit status 3: got no error, want one")
 	}
 }
@@ -25,7 +25,7 @@ func TestRunStage_RunsPartsTogetherWithoutMixingOutput(t *testing.T) {
 	env := append(os.Environ(), "SIGN="+t.TempDir()+"/sign")
 	var output strings.Builder
 
-	results := runStage([]part{
+	results := runStage([]testSuite{
 		{"waits", []string{"sh", "-c", `echo one; until test -e "$SIGN"; do sleep 0.01; done; echo two`}},
 		{"fails", []string{"sh", "-c", `echo three; touch "$SIGN"; exit 1`}},
 	}, env, &output)
@@ -57,7 +57,7 @@ func TestPartsUseTheTemporaryFolder(t *testing.T) {
 	defer os.RemoveAll(folder)
 
 	var output strings.Builder
-	if r := (part{"temporary", []string{"sh", "-c", "dirname $(mktemp)"}}).run(env, &output); r.err != nil {
+	if r := (testSuite{"temporary", []string{"sh", "-c", "dirname $(mktemp)"}}).run(env, &output); r.err != nil {
 		t.Fatal(r.err)
 	}
 	if got := strings.TrimSpace(output.String()); got != folder {
