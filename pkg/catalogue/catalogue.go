@@ -38,42 +38,42 @@ const (
 var files embed.FS
 
 var (
-	// Pages has the texts of the pages that need no JavaScript.
-	Pages = embeddedBook("page")
+	// Pages holds the translated texts of the web pages that need no JavaScript.
+	Pages = embeddedTranslations("page")
 	// Notices has the texts of e-mails and browser notifications.
-	Notices = embeddedBook("notice")
+	Notices = embeddedTranslations("notice")
 	// Feeds has the texts of feed entries.
-	Feeds = embeddedBook("feed")
-	// Rules has the sentences that describe voting rules.
-	Rules = embeddedBook("rule")
-	// Minutes has the sentences about problems in minutes files.
-	Minutes = embeddedBook("minutes")
-	// Exports has the labels of exported tables, columns and values.
-	Exports = embeddedBook("export")
-	// CommandLine has the messages and the help of the program tavolo.
-	CommandLine = embeddedBook("cli")
+	Feeds = embeddedTranslations("feed")
+	// Rules holds the translated sentences that describe voting rules.
+	Rules = embeddedTranslations("rule")
+	// Minutes holds the translated messages about problems in files of meeting minutes.
+	Minutes = embeddedTranslations("minutes")
+	// Exports holds the translated labels for the tables, columns and values in data exports.
+	Exports = embeddedTranslations("export")
+	// CommandLine holds the translated messages and help texts of the tavolo command.
+	CommandLine = embeddedTranslations("cli")
 
-	// codeBook has the messages for error codes. Every other Book falls back to it.
-	codeBook = embeddedBook("codes")
+	// sharedMessages has the messages for error codes. Every other Book falls back to it.
+	sharedMessages = embeddedTranslations("codes")
 )
 
 // Languages returns the supported languages: Italian, English and easy Italian.
 func Languages() []string { return []string{Italian, English, EasyItalian} }
 
-// Released returns the language tag that selects the frozen wording of earlier releases (<language>/released.json).
-// lang must be Italian or English. Use the tag for API texts that programs may compare, never for screens. A text that
-// has no frozen version falls back to lang.
-func Released(lang string) string { return lang + "-x-released" }
+// FrozenVariant returns a language tag, such as "it-x-released", whose texts keep the wording of earlier releases
+// (<language>/released.json). lang must be Italian or English. Use the tag for API texts that programs may compare,
+// never for screens. A text that is missing from released.json falls back to lang.
+func FrozenVariant(lang string) string { return lang + "-x-released" }
 
-// Codes returns the sorted keys of the shared messages (the book "codes") that are translated into lang. Keys that only
-// a fallback language has are omitted. An unknown language is treated as English.
-func Codes(lang string) []string { return codeBook.Codes(lang) }
+// Codes returns the sorted keys of the shared messages, such as error messages, that are translated into lang. Keys
+// that only a fallback language has are omitted. An unknown language is treated as English.
+func Codes(lang string) []string { return sharedMessages.Codes(lang) }
 
-// JSON returns the texts of all codes in a language, including fallbacks, as one object with sorted keys. The bytes
-// are always the same. For an unknown language it uses English.
+// JSON returns the shared messages, such as error messages, in a language as a JSON object with sorted keys. It
+// includes fallback texts, and its bytes are always the same. For an unknown language it uses English.
 //
-// Deprecated: Tavolo does not call it.
-func JSON(lang string) []byte { return codeBook.translation(lang).json() }
+// Deprecated: Tavolo no longer needs this format. Use Sentence to look up a message.
+func JSON(lang string) []byte { return sharedMessages.translation(lang).json() }
 
 // Sentence returns the translated message for a code, with its placeholders replaced by args. A regional variant such
 // as it-IT uses its base language, and an unknown language uses English.
@@ -81,7 +81,7 @@ func JSON(lang string) []byte { return codeBook.translation(lang).json() }
 // An unknown code gives a generic message that contains the code, and a missing argument appears as an ellipsis.
 // Right-to-left arguments are wrapped in Unicode isolates. Arguments are not HTML-escaped.
 func Sentence(code, lang string, args map[string]string) string {
-	return codeBook.Sentence(code, lang, args)
+	return sharedMessages.Sentence(code, lang, args)
 }
 
 // missingCode is the code of the sentence that is shown for a code without a text.
@@ -94,14 +94,15 @@ type Book struct {
 	translations map[string]func() *translation
 }
 
-// Has reports whether b, or the shared book "codes", has a text for code.
+// Has reports whether the message key code has a text, either in the translations b or in the shared error messages.
 func (b Book) Has(code string) bool {
 	_, found := b.find(code, Italian) // Italian has every text
 	return found
 }
 
-// Codes returns the book's own sorted codes in a language, without fallbacks.
-func (b Book) Codes(lang string) []string { return slices.Clone(b.translation(lang).codes()) }
+// Codes returns the sorted message keys that the translations b define for lang. It omits keys that only fallbacks
+// have.
+func (b Book) Codes(lang string) []string { return slices.Clone(b.translation(lang).sortedKeys()) }
 
 // Sentence returns the translated text for a code, with its placeholders replaced by args. It looks in b, and then in
 // the shared book "codes". An unknown code gives a generic message that contains the code.
@@ -114,7 +115,8 @@ func (b Book) Sentence(code, lang string, args map[string]string) string {
 	return text.fill(args)
 }
 
-// Say is like Sentence, but takes the arguments as alternating names and values.
+// Say returns the message with the key code, translated into lang. pairs holds alternating names and values for the
+// message's placeholders.
 func (b Book) Say(lang, code string, pairs ...string) string {
 	args := make(map[string]string, len(pairs)/2)
 	for i := 0; i+1 < len(pairs); i += 2 {
@@ -124,21 +126,21 @@ func (b Book) Say(lang, code string, pairs ...string) string {
 	return b.Sentence(code, lang, args)
 }
 
-// Template returns a text with its placeholders unfilled, for callers that insert the arguments themselves. An unknown
-// code gives a generic message that contains the code.
+// Template returns the translated message with the key code, with its placeholders unfilled, for callers that insert
+// the arguments themselves. An unknown code gives a generic message that contains the code.
 func (b Book) Template(lang, code string) string {
 	if text, found := b.find(code, lang); found {
-		return text.other // the plural form, or the only form
+		return text.pluralOrOnly
 	}
 
-	return b.Sentence(code, lang, nil)
+	return b.Sentence(code, lang, nil) // returns the generic message, because code is unknown
 }
 
-// find returns the text for a code from b, or else from the shared book "codes".
+// find looks up the message key code in the translations b, and then in the error messages that all packages share.
 func (b Book) find(code, lang string) (text, bool) {
 	if text, found := b.translation(lang).find(code); found {
 		return text, true
 	}
 
-	return codeBook.translation(lang).find(code)
+	return sharedMessages.translation(lang).find(code)
 }

@@ -11,21 +11,23 @@ import (
 	"sync"
 )
 
-// translation holds the texts of a book in one language.
+// translation holds one set of messages, such as the e-mail texts, in one language.
 type translation struct {
 	texts map[string]text
-	// codes returns the sorted keys of texts.
-	codes func() []string
+	// sortedKeys returns the sorted keys of texts.
+	sortedKeys func() []string
 	// fallback has the texts that this language lacks. It is nil for a complete language.
 	fallback *translation
 }
 
-// embeddedBook returns the book with the files <language>/<name>.json and <language>/<name>-<subject>.json.
-func embeddedBook(name string) Book {
+// embeddedTranslations returns the translated messages from the embedded files <language>/<name>*.json. For example,
+// the name "cli" selects it/cli.json and it/cli-help.json.
+func embeddedTranslations(name string) Book {
 	return newBook(files, func(lang string) string { return lang + "/" + name + "*.json" })
 }
 
-// newBook returns a Book that loads each language on first use. globFor returns the glob pattern of a language's files.
+// newBook returns a set of translated messages that loads each language from files on first use. globFor returns the
+// glob pattern of a language's files.
 func newBook(files fs.FS, globFor func(lang string) string) Book {
 	italian := sync.OnceValue(func() *translation { return load(files, globFor(Italian), nil) })
 	english := sync.OnceValue(func() *translation { return load(files, globFor(English), nil) })
@@ -35,11 +37,11 @@ func newBook(files fs.FS, globFor func(lang string) string) Book {
 	}
 
 	return Book{translations: map[string]func() *translation{
-		Italian:           italian,
-		English:           english,
-		EasyItalian:       variant(globFor(EasyItalian), italian),
-		Released(Italian): variant(Italian+"/released.json", italian),
-		Released(English): variant(English+"/released.json", english),
+		Italian:                italian,
+		English:                english,
+		EasyItalian:            variant(globFor(EasyItalian), italian),
+		FrozenVariant(Italian): variant(Italian+"/released.json", italian),
+		FrozenVariant(English): variant(English+"/released.json", english),
 	}}
 }
 
@@ -72,7 +74,7 @@ func load(files fs.FS, pattern string, fallback *translation) *translation {
 
 	codes := sync.OnceValue(func() []string { return slices.Sorted(maps.Keys(texts)) })
 
-	return &translation{texts: texts, codes: codes, fallback: fallback}
+	return &translation{texts: texts, sortedKeys: codes, fallback: fallback}
 }
 
 func (t *translation) find(code string) (text, bool) {
@@ -94,9 +96,9 @@ func (t *translation) json() []byte {
 
 	entries := make(map[string]any, len(texts))
 	for code, text := range texts {
-		entries[code] = text.other
-		if text.one != "" { // the text has a singular and a plural form
-			entries[code] = map[string]string{"one": text.one, "other": text.other}
+		entries[code] = text.pluralOrOnly
+		if text.singular != "" { // the text has a singular and a plural form
+			entries[code] = map[string]string{"one": text.singular, "other": text.pluralOrOnly}
 		}
 	}
 

@@ -25,35 +25,35 @@ var (
 
 // text is one translated message, with its singular form if it has one.
 type text struct {
-	// one is the text for a count of exactly 1, empty if the words do not depend on a count.
-	one string
-	// other is the text for all other cases.
-	other string
-	// countArg is the name of the argument whose value selects between one and other.
+	// singular is the message for a count of exactly 1. It is empty if the message contains no count.
+	singular string
+	// pluralOrOnly is the plural form of the message, or its only form if the message contains no count.
+	pluralOrOnly string
+	// countArg is the name of the argument that holds the count. A count of 1 selects the singular form.
 	countArg string
 }
 
 // fill returns the singular or the plural form of the message, with its placeholders replaced by args.
 func (t text) fill(args map[string]string) string {
-	form := t.other
-	if t.one != "" && args[t.countArg] == "1" {
-		form = t.one
+	template := t.pluralOrOnly
+	if t.singular != "" && args[t.countArg] == "1" {
+		template = t.singular
 	}
 
 	var filled strings.Builder
-	consumed := 0 // the number of bytes of form that have been processed
-	for _, match := range placeholderPattern.FindAllStringSubmatchIndex(form, -1) {
-		start, end, name := match[0], match[1], form[match[2]:match[3]]
+	consumed := 0 // the number of bytes of template that have been processed
+	for _, match := range placeholderPattern.FindAllStringSubmatchIndex(template, -1) {
+		start, end, name := match[0], match[1], template[match[2]:match[3]]
 		argument := cmp.Or(typed.Own(args[name]), missingArgument) // Own isolates right-to-left text
-		filled.WriteString(elideArticle(form[consumed:start], argument))
+		filled.WriteString(elideArticle(template[consumed:start], argument))
 		filled.WriteString(argument)
 		consumed = end
 	}
 	if consumed == 0 { // there are no placeholders
-		return form
+		return template
 	}
 
-	filled.WriteString(form[consumed:])
+	filled.WriteString(template[consumed:])
 	return filled.String()
 }
 
@@ -79,26 +79,26 @@ func elideArticle(prefix, argument string) string {
 // UnmarshalJSON decodes either a string or an object {one, other}. It rejects other plural forms, because Italian and
 // English need none for whole numbers below a million.
 func (t *text) UnmarshalJSON(data []byte) error {
-	if json.Unmarshal(data, &t.other) == nil {
+	if json.Unmarshal(data, &t.pluralOrOnly) == nil {
 		return nil
 	}
 
-	var forms struct{ One, Other *string }
+	var pluralForms struct{ One, Other *string } // the singular and the plural, named as in Unicode CLDR
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&forms); err != nil {
+	if err := decoder.Decode(&pluralForms); err != nil {
 		return fmt.Errorf("decode plural forms %s: %w", data, err)
 	}
-	if forms.One == nil || forms.Other == nil {
+	if pluralForms.One == nil || pluralForms.Other == nil {
 		return fmt.Errorf("decode translation %s: want a string, or an object with the plural forms one and other", data)
 	}
 
-	firstArgument := placeholderPattern.FindStringSubmatch(*forms.Other) // by convention, this is the count
+	firstArgument := placeholderPattern.FindStringSubmatch(*pluralForms.Other) // by convention, this is the count
 	if firstArgument == nil {
 		return fmt.Errorf("decode translation %s: the plural form has no placeholder for the count", data)
 	}
 
-	*t = text{one: *forms.One, other: *forms.Other, countArg: firstArgument[1]}
+	*t = text{singular: *pluralForms.One, pluralOrOnly: *pluralForms.Other, countArg: firstArgument[1]}
 
 	return nil
 }

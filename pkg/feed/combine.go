@@ -25,18 +25,19 @@ type combinedEntry struct {
 
 // amend replaces the content of the feed entry c with a later correction or deletion of the same decision.
 func (c *combinedEntry) amend(correction *feedv1.Entry) {
-	amended := proto.CloneOf(correction)
-	original := c.Entry
-	// Keep the original's id and links, so that feed readers show the same entry as updated.
-	amended.Id, amended.About, amended.Page = original.Id, original.About, original.Page
-	// Keep the original's question and wording if the correction has none.
-	amended.Question = cmp.Or(correction.Question, original.Question)
-	if amended.Summary != nil && amended.Summary.Wording == "" {
-		amended.Summary.Wording = feedv1.Wording(original)
-		amended.Summary.Amended = original.Summary.GetAmended()
+	corrected := proto.CloneOf(correction)
+	uncorrectedEntry := c.Entry
+	// Keep the entry's id, its link to the decision's first entry (About) and its web path (Page), so that feed readers
+	// show the same entry as updated.
+	corrected.Id, corrected.About, corrected.Page = uncorrectedEntry.Id, uncorrectedEntry.About, uncorrectedEntry.Page
+	// Keep the uncorrected question and wording if the correction has none.
+	corrected.Question = cmp.Or(correction.Question, uncorrectedEntry.Question)
+	if corrected.Summary != nil && corrected.Summary.Wording == "" {
+		corrected.Summary.Wording = feedv1.Wording(uncorrectedEntry)
+		corrected.Summary.Amended = uncorrectedEntry.Summary.GetAmended() // true if the group reworded the question
 	}
 
-	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: amended}
+	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: corrected} // N is the entry's number in the feed
 	c.updated = correction.RecordedAt.AsTime()
 }
 
@@ -52,15 +53,15 @@ func (c *combinedEntry) canMerge(e *feedv1.Entry) bool {
 // only the original entry has the vote totals.
 func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 	merged := proto.CloneOf(c.Entry)
-	merged.Became = followUp.Became // all follow-ups so far
-	merged.Proof = followUp.Proof   // the positions in the event log that support the entry
+	merged.Became = followUp.Became // Became lists what became of the decision: all follow-ups so far
+	merged.Proof = followUp.Proof   // Proof lists the sequences of the commits behind the entry
 	merged.Outcome, merged.Summary = followUp.Outcome, followUp.Summary
 	merged.Roles, merged.Contested = followUp.Roles, followUp.Contested
 	if followUp.Kind == feedv1.EntryKind_ENTRY_KIND_REVERSED {
 		merged.Kind = followUp.Kind
 	}
 
-	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: merged}
+	c.NumberedEntry = &feedv1.NumberedEntry{N: c.N, Entry: merged} // N is the entry's number in the feed
 	c.updated = followUp.RecordedAt.AsTime()
 }
 
@@ -70,17 +71,17 @@ func (c *combinedEntry) merge(followUp *feedv1.Entry) {
 func combineFollowUps(entries []*feedv1.NumberedEntry) (combined []combinedEntry) {
 	for _, numbered := range slices.Backward(entries) { // oldest first
 		entry := numbered.Entry
-		// About is the id of the first entry about the same decision. That entry may be on another page.
-		decisionIndex := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
-		if decisionIndex >= 0 && combined[decisionIndex].canMerge(entry) {
-			combined[decisionIndex].merge(entry)
+		// Find the decision's first entry, whose id is in entry.About. It is not found if it is on another page.
+		firstEntryIndex := slices.IndexFunc(combined, func(c combinedEntry) bool { return c.Entry.Id == entry.About })
+		if firstEntryIndex >= 0 && combined[firstEntryIndex].canMerge(entry) {
+			combined[firstEntryIndex].merge(entry)
 			continue
 		}
 
 		isCorrection := entry.Kind == feedv1.EntryKind_ENTRY_KIND_CORRECTED ||
 			entry.Kind == feedv1.EntryKind_ENTRY_KIND_STRUCK
-		if decisionIndex >= 0 && isCorrection {
-			combined[decisionIndex].amend(entry)
+		if firstEntryIndex >= 0 && isCorrection {
+			combined[firstEntryIndex].amend(entry)
 		}
 
 		recordedAt := entry.RecordedAt.AsTime()

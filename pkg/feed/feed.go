@@ -30,7 +30,7 @@ func ID(workspace string, sequence uint64) string {
 	return workspace + ":" + strconv.FormatUint(sequence, 10)
 }
 
-// Page returns the path of a decision's public page.
+// Page builds the URL path of the public web page of a decision.
 func Page(workspace, decision string) string { return "/w/" + workspace + "/d/" + decision + "/page" }
 
 // DeliveryAttempts is the maximum number of attempts to deliver an entry to a webhook.
@@ -43,21 +43,21 @@ const tagYear = "2026"
 // installation, and must not change once entries have been published.
 func Tag(authority, id string) string { return "tag:" + authority + "," + tagYear + ":" + id }
 
-// Site describes where a feed is published.
+// Site holds the addresses and the metadata of the website that publishes a feed.
 type Site struct {
 	// Base is the address of the installation, without a trailing slash. If it is empty, links have no host.
 	Base string
 	// Authority is the host name in tag: URIs.
 	Authority string
-	// Of is the subject of the feed, such as a department's name, for use in the feed's title. It is empty for the feed
-	// of all public decisions.
+	// Of completes the feed's title: it names whose decisions the feed lists, such as a department. It is empty for the
+	// feed of all public decisions.
 	Of string
 	// Path is the URL path of a public feed, without its file extension. It is empty for the feed of a subscription.
 	Path string
 	// Home is the URL path of the page that explains a public feed.
 	Home string
-	// Sealed is the text of the event logs' signed checkpoints and public key, or "" if there are none. Only the newest
-	// page of a feed includes it.
+	// Sealed is plain text, not ciphertext: the signed checkpoints of the event logs and the public key that verifies
+	// them, or "" if there are none. Only the newest page of a feed includes it.
 	Sealed string
 }
 
@@ -95,18 +95,20 @@ func (s Site) Query(path string, pairs ...string) string {
 // comes from the decision's first entry, so that a later change of outcome does not hide the decision from a
 // subscriber.
 func Matches(scope *feedv1.FeedScope, workspace, initiative string, area, firstOutcome int32) bool {
-	// A place is a whole workspace, or one initiative in a workspace.
-	containsEntry := func(place *feedv1.FeedPlace) bool {
-		inInitiative := place.Initiative == "" || place.Initiative == initiative
-		return place.Workspace == workspace && inInitiative
+	// isEntryOrigin reports whether the entry comes from the workspace, or the single initiative, that a filter names.
+	isEntryOrigin := func(originFilter *feedv1.FeedPlace) bool {
+		initiativeMatches := originFilter.Initiative == "" || originFilter.Initiative == initiative // "" means any
+		return originFilter.Workspace == workspace && initiativeMatches
 	}
-	inPlaces := len(scope.GetPlaces()) == 0 || slices.ContainsFunc(scope.Places, containsEntry)
+	passesOriginFilter := len(scope.GetPlaces()) == 0 || slices.ContainsFunc(scope.Places, isEntryOrigin)
 
 	areas, outcomes := scope.GetAreas(), scope.GetOutcomes()
-	inAreas := len(areas) == 0 || area < 0 || slices.Contains(areas, eventv1.Area(area))
-	inOutcomes := len(outcomes) == 0 || firstOutcome < 0 || slices.Contains(outcomes, eventv1.Outcome(firstOutcome))
+	passesAreaFilter := len(areas) == 0 || area < 0 || // a negative argument turns the filter off
+		slices.Contains(areas, eventv1.Area(area))
+	passesOutcomeFilter := len(outcomes) == 0 || firstOutcome < 0 || // a negative argument turns the filter off
+		slices.Contains(outcomes, eventv1.Outcome(firstOutcome))
 
-	return inPlaces && inAreas && inOutcomes
+	return passesOriginFilter && passesAreaFilter && passesOutcomeFilter
 }
 
 // formatTime formats a time as RFC 3339 in UTC, with milliseconds, so that the texts sort chronologically.

@@ -489,8 +489,8 @@ func TestRuleInWords_FieldKeepsReleasedWording(t *testing.T) {
 		"en": "A threshold for each constituency. People who use the services: More than half. " +
 			"Counted of: Votes for and against.",
 	}
-	if diff := cmp.Diff(want, feed.ReleasedRuleInWords(rule)); diff != "" {
-		t.Errorf("ReleasedRuleInWords (-want +got):\n%s", diff)
+	if diff := cmp.Diff(want, feed.FrozenRuleInWords(rule)); diff != "" {
+		t.Errorf("FrozenRuleInWords (-want +got):\n%s", diff)
 	}
 
 	const wantStart = "A threshold for each side. Service users: "

@@ -14,14 +14,14 @@ import (
 const jsonFeedVersion = "https://jsonfeed.org/version/1.1"
 
 type jsonFeed struct {
-	Version  string           `json:"version"`
-	Title    string           `json:"title"`
-	HomePage string           `json:"home_page_url,omitempty"`
-	FeedURL  string           `json:"feed_url,omitempty"`
-	NextURL  string           `json:"next_url,omitempty"`
-	Language string           `json:"language"`
-	Items    []jsonItem       `json:"items"`
-	Tavolo   *jsonCheckpoints `json:"_tavolo,omitempty"`
+	Version     string           `json:"version"`
+	Title       string           `json:"title"`
+	HomePage    string           `json:"home_page_url,omitempty"`
+	FeedURL     string           `json:"feed_url,omitempty"`
+	NextURL     string           `json:"next_url,omitempty"`
+	Language    string           `json:"language"`
+	Items       []jsonItem       `json:"items"`
+	Checkpoints *jsonCheckpoints `json:"_tavolo,omitempty"` // Tavolo's extension of JSON Feed
 }
 
 // jsonCheckpoints holds the signed checkpoints of the event log, for `tavolo verify`.
@@ -55,7 +55,7 @@ func JSONFeed(site Site, lang string, page *feedv1.PullResponse, before, limit u
 	}
 	// Only the newest page has the event log's signed checkpoints (Sealed), because older pages must never change.
 	if site.Sealed != "" && before == 0 {
-		document.Tavolo = &jsonCheckpoints{site.Sealed}
+		document.Checkpoints = &jsonCheckpoints{site.Sealed}
 	}
 	if page.More && len(page.Entries) > 0 {
 		oldestNumber := page.Entries[len(page.Entries)-1].N

@@ -48,12 +48,15 @@ func (l translator) groupName(groupCode string) string {
 	return code
 }
 
-func (l translator) constituency(code string) string { return l.groupName("constituency:" + code) }
+// constituencyName returns the translated name of a constituency (a stakeholder group), given a code such as "family".
+func (locale translator) constituencyName(code string) string {
+	return locale.groupName("constituency:" + code)
+}
 
-func (l translator) constituencies(codes []string) string {
+func (l translator) constituencyNames(codes []string) string {
 	var names []string
 	for _, code := range codes {
-		names = append(names, l.constituency(code))
+		names = append(names, l.constituencyName(code))
 	}
 	return strings.Join(names, ", ")
 }
@@ -68,7 +71,7 @@ func (s Site) title(lang string) string {
 
 // isolateDirection wraps user-written text in Unicode isolates where needed, so that its right-to-left characters
 // cannot reorder the sentence around it.
-func isolateDirection(text string) string { return typed.Own(text) }
+func isolateDirection(text string) string { return typed.Own(text) } // Own gives the text its own direction
 
 // optionMethods are the voting methods that choose among several options instead of between yes and no.
 var optionMethods = []eventv1.Method{
@@ -98,19 +101,19 @@ func (l translator) stateAfterVote(e *feedv1.Entry) string {
 
 // headline returns the start of an entry's title: the vote's result, the decision's new state, or the kind of event.
 func (l translator) headline(e *feedv1.Entry) string {
-	state := l.stateAfterVote(e) // "" unless the state has changed since the vote
+	changedState := l.stateAfterVote(e) // such as "reversed"; "" if nothing changed after the vote
 	switch e.Kind {
 	case feedv1.EntryKind_ENTRY_KIND_RECORDED:
-		if state != "" && len(e.Chosen) > 0 { // name the winning options as well as the new state
-			return l.result(e) + " (" + state + ")"
+		if changedState != "" && len(e.Chosen) > 0 { // "adopted" is obsolete, but the winning options are still of use
+			return l.result(e) + " (" + changedState + ")"
 		}
-		return cmp.Or(state, l.result(e), l.label(e.Kind))
+		return cmp.Or(changedState, l.result(e), l.label(e.Kind))
 	case feedv1.EntryKind_ENTRY_KIND_REVERSED:
-		return cmp.Or(state, l.label(e.Kind))
+		return cmp.Or(changedState, l.label(e.Kind))
 	case feedv1.EntryKind_ENTRY_KIND_FOLLOWED_UP:
-		if followUps := e.Became; len(followUps) > 0 {
+		if followUps := e.Became; len(followUps) > 0 { // Became lists what became of the decision
 			latest := followUps[len(followUps)-1]
-			return cmp.Or(state, l.label(latest.Kind))
+			return cmp.Or(changedState, l.label(latest.Kind))
 		}
 	}
 
@@ -145,7 +148,7 @@ func Decided(lang string, entry *feedv1.Entry) string {
 		return ""
 	}
 	if deciderGroup := entry.Rule.GetHolder(); deciderGroup != "" { // one person from this group decided alone
-		return locale.text("feed/decided-holder", "who", locale.constituency(deciderGroup))
+		return locale.text("feed/decided-holder", "who", locale.constituencyName(deciderGroup))
 	}
 
 	for _, role := range entry.Roles {
@@ -175,8 +178,8 @@ func contentText(lang string, entry *feedv1.Entry) string {
 	return strings.Join(lines, "\n")
 }
 
-// Lines returns the body of a feed entry as translated sentences. They describe the decision's outcome, voting rule,
-// roles, vote totals and follow-ups.
+// Lines returns the body of a feed entry as translated sentences. They describe the decision's outcome, the voting
+// rule, how much say each stakeholder group had (its role), the vote totals, and what happened after the vote.
 func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	locale := translator(lang)
 	if state := locale.stateAfterVote(entry); state != "" {
@@ -185,7 +188,7 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	if deadline := entry.Summary.GetUntil(); deadline != "" { // the deadline of the next step
 		lines = append(lines, locale.text("feed/until", "day", deadline))
 	}
-	if whoDecided := Decided(lang, entry); whoDecided != "" {
+	if whoDecided := Decided(lang, entry); whoDecided != "" { // such as "Service users decided."
 		lines = append(lines, whoDecided)
 	}
 	if entry.ClosedAt != nil { // the entry's own timestamps say when it was recorded, not decided
@@ -198,8 +201,8 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 	if ruleText := RuleInWords(lang, entry.Rule); ruleText != "" {
 		lines = append(lines, locale.text("feed/rule", "rule", ruleText))
 	}
-	if consultedGroups := entry.Asked; len(consultedGroups) > 0 {
-		lines = append(lines, locale.text("feed/asked", "who", locale.constituencies(consultedGroups)))
+	if consultedGroupCodes := entry.Asked; len(consultedGroupCodes) > 0 { // groups asked before the vote
+		lines = append(lines, locale.text("feed/asked", "who", locale.constituencyNames(consultedGroupCodes)))
 	}
 
 	for _, role := range entry.Roles {
@@ -215,7 +218,7 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 			"for", formatUint(tally.For), "against", formatUint(tally.Against), "abstain", formatUint(tally.Abstain)))
 	}
 
-	for _, followUp := range entry.Became { // what happened after the vote, such as the implementation
+	for _, followUp := range entry.Became { // what became of the decision, such as its implementation
 		sentence := followUp.At.AsTime().UTC().Format(time.DateOnly) + ": " + locale.label(followUp.Kind)
 		if followUp.Due != "" {
 			sentence += " (" + followUp.Due + ")"
@@ -233,13 +236,14 @@ func Lines(lang string, entry *feedv1.Entry) (lines []string) {
 // outcomeSentence returns the outcome of a vote as a sentence, followed by the reason for it if there is one.
 func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	sentence := l.text("feed/outcome", "outcome", l.result(e))
-	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0 // Chosen lists winning options
-	if wonYesNoVote && l.stateAfterVote(e) != "" {
-		sentence = l.text("feed/group-said-yes") // "adopted" would contradict a current state such as "reversed"
+	// Chosen lists the winners of a vote between several options, so it is empty after a yes/no vote.
+	wonYesNoVote := e.Outcome == eventv1.Outcome_OUTCOME_ADOPTED && len(e.Chosen) == 0
+	if wonYesNoVote && l.stateAfterVote(e) != "" { // the decision's state changed later, for example to "reversed"
+		sentence = l.text("feed/group-said-yes") // "The group said yes.", because "adopted" is no longer true
 	}
 
 	reason := l.label(e.OutcomeReason)
-	if noDecisionReason := e.Undecided; noDecisionReason != "" {
+	if noDecisionReason := e.Undecided; noDecisionReason != "" { // a code for why the vote decided nothing
 		reason = l.text("outcome_reason/" + noDecisionReason)
 	}
 	if reason == "" {
@@ -248,12 +252,12 @@ func (l translator) outcomeSentence(e *feedv1.Entry) string {
 	return sentence + " " + reason + "."
 }
 
-// ReleasedRuleInWords describes a voting rule in Italian and English, for an entry's field rule_in_words. It uses the
-// frozen wording of earlier releases, because programs may compare these sentences.
-func ReleasedRuleInWords(rule *feedv1.DecisionRule) map[string]string {
+// FrozenRuleInWords describes a voting rule in Italian and in English, keyed by language. Programs that read the feed
+// may compare these sentences, so their wording stays as it was in earlier releases of Tavolo.
+func FrozenRuleInWords(rule *feedv1.DecisionRule) map[string]string {
 	return map[string]string{
-		catalogue.Italian: RuleInWords(catalogue.Released(catalogue.Italian), rule),
-		catalogue.English: RuleInWords(catalogue.Released(catalogue.English), rule),
+		catalogue.Italian: RuleInWords(catalogue.FrozenVariant(catalogue.Italian), rule),
+		catalogue.English: RuleInWords(catalogue.FrozenVariant(catalogue.English), rule),
 	}
 }
 
@@ -267,12 +271,12 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 	sentences := []string{locale.label(rule.Method) + "."}
 	add := func(key string, pairs ...string) { sentences = append(sentences, locale.text(key, pairs...)) }
 	if rule.Holder != "" { // one person from this stakeholder group decides alone
-		add("feed/holder", "who", locale.constituency(rule.Holder))
+		add("feed/holder", "who", locale.constituencyName(rule.Holder))
 	}
 
 	// A rule can require a separate majority in each of several stakeholder groups (constituencies).
 	for _, groupRule := range rule.Constituencies {
-		groups := locale.constituencies(groupRule.Of)
+		groups := locale.constituencyNames(groupRule.Of)
 		sentences = append(sentences, groups+": "+ruletext.Threshold(lang, groupRule.Threshold, groupRule.Base))
 		if groupRule.MinPresent > 0 {
 			sentences = append(sentences, ruletext.Present(lang, groups, groupRule.MinPresent)) // the groups' quorum
@@ -284,16 +288,16 @@ func RuleInWords(lang string, rule *feedv1.DecisionRule) string {
 		sentences = append(sentences, ruletext.Threshold(lang, rule.Threshold, rule.Base))
 	}
 
-	vetoGroups, requiredSupporters := locale.constituencies(rule.Veto), locale.constituencies(rule.RequiresFor)
+	vetoGroups, requiredSupporters := locale.constituencyNames(rule.Veto), locale.constituencyNames(rule.RequiresFor)
 	sentences = append(sentences, ruletext.Conditions(lang, vetoGroups, requiredSupporters, rule.MinMembersFor)...)
 	if rule.Call == decision.SecondCall { // a repeated vote with a lower quorum
 		sentences = append(sentences, locale.text("outcome_reason/second_call")+".")
 	}
 
-	sentences = append(sentences, ruletext.Quorum(lang, rule.Quorum, locale.constituency)...)
+	sentences = append(sentences, ruletext.Quorum(lang, rule.Quorum, locale.constituencyName)...)
 	if tieBreak := locale.label(rule.Tie); tieBreak != "" {
 		if rule.Chair != "" { // the stakeholder group of the person who breaks a tie
-			tieBreak += " (" + locale.constituency(rule.Chair) + ")"
+			tieBreak += " (" + locale.constituencyName(rule.Chair) + ")"
 		}
 		sentences = append(sentences, tieBreak+".")
 	}

@@ -68,7 +68,7 @@ func (r *decisionSnapshot) addResult(entry *feedv1.Entry, decrypt present.Decryp
 	entry.ClosedAt, entry.Contested = present.Time(vote.ClosedAt), vote.Disputed
 
 	if entry.Rule = r.publishedRule(); entry.Rule != nil {
-		entry.RuleInWords = feed.ReleasedRuleInWords(entry.Rule) // the rule as a sentence, in Italian and English
+		entry.RuleInWords = feed.FrozenRuleInWords(entry.Rule) // the rule as a sentence, in Italian and English
 	}
 
 	for _, option := range present.Options(vote, decrypt) {
