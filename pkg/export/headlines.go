@@ -120,7 +120,8 @@ func (e *Evaluation) cautionsTable() Table {
 			row := []any{department.Workspace, caution.Code, caution.Subject}
 			row = append(row, optionalCounts(caution.Share, Suppressed{})...) // the API omits a share that it withholds
 			row = append(row, optionalCounts(caution.Others, nil)...)         // the same share for other participants, if any
-			row = append(row, italian.Caution(caution), english.Caution(caution), timeCell(caution.AnsweredAt))
+			row = append(row, italian.DescribeWarning(caution), english.DescribeWarning(caution),
+				timeCell(caution.AnsweredAt))
 			row = append(row, strings.Join(caution.Decisions, " "), strings.Join(caution.Items, " "))
 			table.Rows = append(table.Rows, row)
 		}

@@ -16,7 +16,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Writer produces translated sentences about the median role of service users in a department's decisions.
+// Writer turns statistics into translated sentences. The statistics measure how much say service users (patients) had
+// in a department's decisions.
 type Writer struct {
 	Language string
 	// Groups has the titles of initiatives by id. An initiative without a title appears with its id.
@@ -40,55 +41,56 @@ func (w Writer) groupTitle(id string) string {
 	return typed.Own(title) // isolates right-to-left text, so that it cannot reorder the sentence
 }
 
-// Basis describes the data behind a median role: the numbers of decisions, meetings and service users, how the
-// decisions were recorded, and how many were left out.
-func (w Writer) Basis(basis *apiv1.Basis) string {
+// DescribeSample describes the data behind a department's participation statistics: the numbers of decisions, meetings
+// and service users, how the decisions were recorded, and how many were left out.
+func (w Writer) DescribeSample(sample *apiv1.Basis) string {
 	// A service user who belongs to several groups is counted once in each, and the sentence must say so.
-	isCountedPerGroup := basis.Groups > 1 && basis.GetUsers() > 1
-	usersSentence := w.translate("page/basis-users", "n", basis.GetUsers())
+	isCountedPerGroup := sample.Groups > 1 && sample.GetUsers() > 1
+	userCountText := w.translate("page/basis-users", "n", sample.GetUsers())
 	switch {
-	case basis.Users == nil:
-		usersSentence = w.translate("page/basis-users-withheld")
-	case basis.UsersIncomplete && basis.GetUsers() == 0:
-		usersSentence = w.translate("page/basis-users-unknown")
-	case isCountedPerGroup && basis.UsersIncomplete:
-		usersSentence = w.translate("page/basis-users-by-group-at-least", "n", basis.GetUsers())
+	case sample.Users == nil:
+		userCountText = w.translate("page/basis-users-withheld")
+	case sample.UsersIncomplete && sample.GetUsers() == 0:
+		userCountText = w.translate("page/basis-users-unknown")
+	case isCountedPerGroup && sample.UsersIncomplete:
+		userCountText = w.translate("page/basis-users-by-group-at-least", "n", sample.GetUsers())
 	case isCountedPerGroup:
-		usersSentence = w.translate("page/basis-users-by-group", "n", basis.GetUsers())
-	case basis.UsersIncomplete:
-		usersSentence = w.translate("page/basis-users-at-least", "n", basis.GetUsers())
+		userCountText = w.translate("page/basis-users-by-group", "n", sample.GetUsers())
+	case sample.UsersIncomplete:
+		userCountText = w.translate("page/basis-users-at-least", "n", sample.GetUsers())
 	}
 
-	decisions := w.translate("page/basis-decisions", "n", basis.Decisions)
-	meetings := w.translate("page/basis-meetings", "n", basis.Meetings)
+	decisionCountText := w.translate("page/basis-decisions", "n", sample.Decisions)
+	meetingCountText := w.translate("page/basis-meetings", "n", sample.Meetings)
 	return strings.Join([]string{
-		w.translate("page/basis", "decisions", decisions, "meetings", meetings),
-		usersSentence,
-		w.translate("page/basis-origin", "here", basis.HeldHere, "later", basis.WrittenLater), // live, or from minutes
-		w.translate("page/basis-left-out", "n", basis.LeftOut),
+		w.translate("page/basis", "decisions", decisionCountText, "meetings", meetingCountText),
+		userCountText,
+		// HeldHere counts the decisions made live in Tavolo, and WrittenLater those entered afterwards from minutes.
+		w.translate("page/basis-origin", "here", sample.HeldHere, "later", sample.WrittenLater),
+		w.translate("page/basis-left-out", "n", sample.LeftOut),
 	}, " ")
 }
 
-// Direction describes whether the role of service users became stronger or weaker during the period, with the
-// confidence interval of the change.
-func (w Writer) Direction(direction *apiv1.Direction) string {
-	difference := direction.GetDifference()
-	if difference == nil { // too few decisions
+// DescribeTrend says whether service users had more or less say in the second half of a period than in the first. It
+// gives the share of decisions for each half (N out of Of), and the confidence interval of the difference.
+func (w Writer) DescribeTrend(trend *apiv1.Direction) string {
+	shareChange := trend.GetDifference() // compares the two halves of the period
+	if shareChange == nil {              // too few decisions
 		return w.translate("page/direction-too_few")
 	}
 
-	laterShare, earlierShare := difference.First, difference.Second // the difference is First minus Second
-	verdict := w.translate("page/direction-" + direction.Code)
-	numbers := w.translate("page/direction-numbers-"+direction.Role,
+	laterShare, earlierShare := shareChange.First, shareChange.Second // the difference is First minus Second
+	trendSentence := w.translate("page/direction-" + trend.Code)
+	numbersSentence := w.translate("page/direction-numbers-"+trend.Role, // Role is "consultative" or "decisive"
 		"before", earlierShare.GetN(), "before_all", earlierShare.GetOf(),
 		"after", laterShare.GetN(), "after_all", laterShare.GetOf(),
-		"low", w.Points(difference.Interval.GetLow()), "high", w.Points(difference.Interval.GetHigh()))
-	return verdict + " " + numbers
+		"low", w.FormatPoints(shareChange.Interval.GetLow()), "high", w.FormatPoints(shareChange.Interval.GetHigh()))
+	return trendSentence + " " + numbersSentence
 }
 
-// Points formats a difference in percentage points, such as "-1.5", with an explicit sign and the language's decimal
-// separator. It uses the minus sign U+2212, which is as wide as a plus.
-func (w Writer) Points(points string) string {
+// FormatPoints formats a difference in percentage points, such as "-1.5", with an explicit sign and the language's
+// decimal separator. It uses the minus sign U+2212, which is as wide as a plus.
+func (w Writer) FormatPoints(points string) string {
 	switch {
 	case strings.HasPrefix(points, "-"):
 		points = "−" + points[1:]
@@ -108,43 +110,45 @@ func (w Writer) CheckName(code, initiative string) string {
 	return w.translate("page/check-"+code, "group", w.groupTitle(initiative))
 }
 
-// CheckResult describes the result of a robustness check, which recomputes the median role in another way. If there is
-// no result, it says why. stakeholderGroupsHidden is true if the reader may not see which stakeholder group people
-// belong to.
+// CheckResult describes the result of a robustness check, or says why there is none. Each decision gives service users
+// a role, such as "consultative" or "decisive", and a check computes the median of those roles in an alternative way.
+// stakeholderGroupsHidden is true if the reader may not see which stakeholder group people belong to.
 func (w Writer) CheckResult(check *apiv1.RoleCheck, stakeholderGroupsHidden bool) string {
 	switch {
 	case check.Roles == nil && stakeholderGroupsHidden:
 		return w.translate("page/figure-withheld")
-	case check.Roles == nil: // the check uses items that service users marked as important, and there are too few
+	case check.Roles == nil: // this check covers only items that users marked as important; there are too few
 		return w.translate("page/check-few-marks")
 	case check.Roles.Role == "": // too few cases for a median
 		return w.translate("page/check-too-few", "n", check.Roles.Cases)
 	}
 
-	median := check.Roles.Role
+	medianRole := check.Roles.Role // Roles summarizes all decisions, and Role is their median
 	return w.translate("page/check-result",
-		"role", w.translate("role/"+median), "n", check.Roles.Distribution[median], "all", check.Roles.Cases)
+		"role", w.translate("role/"+medianRole), "n", check.Roles.Distribution[medianRole], "all", check.Roles.Cases)
 }
 
-// Caution returns the sentence for a warning about a department's median role, with the numbers behind it.
-func (w Writer) Caution(caution *apiv1.Caution) string {
-	key := "page/caution-" + caution.Code
-	if caution.Share == nil { // the exact numbers are withheld, so give only a rough range
-		return w.translate(key + "-band")
+// DescribeWarning returns the sentence, with numbers, for a warning that a department's main statistic may mislead.
+// That statistic is the median role (how much say service users had) over the department's decisions.
+func (w Writer) DescribeWarning(warning *apiv1.Caution) string {
+	key := "page/caution-" + warning.Code
+	if warning.Share == nil { // the exact numbers are withheld
+		return w.translate(key + "-band") // a "band" is a rough range
 	}
 
-	pairs := []any{"n", caution.Share.N, "all", caution.Share.Of}
-	switch evidence.CautionCode(caution.Code) {
-	case evidence.Fragile: // another way of computing the median gives a lower role
-		pairs = append(pairs, "check", w.CheckName(caution.Subject, caution.Initiative), "role", w.roleName(caution.Role))
+	messageArgs := []any{"n", warning.Share.N, "all", warning.Share.Of} // a share is N cases out of Of
+	switch evidence.CautionCode(warning.Code) {
+	case evidence.Fragile: // an alternative computation, named in Subject, gives a lower median
+		messageArgs = append(messageArgs,
+			"check", w.CheckName(warning.Subject, warning.Initiative), "role", w.roleName(warning.Role))
 	case evidence.NotInvited: // the role is higher in the decisions to which service users were invited
-		pairs = append(pairs, "role", w.roleName(caution.Role))
+		messageArgs = append(messageArgs, "role", w.roleName(warning.Role))
 	case evidence.FrequentFinding: // one procedural irregularity occurs often
-		pairs = append(pairs, "finding", w.translate("finding/"+caution.Subject))
+		messageArgs = append(messageArgs, "finding", w.translate("finding/"+warning.Subject))
 	}
 
-	sentence := w.translate(key, pairs...)
-	if others := caution.Others; others != nil { // the same share for the other participants
+	sentence := w.translate(key, messageArgs...)
+	if others := warning.Others; others != nil { // the same share for the other participants
 		sentence += " " + w.translate("page/caution-others", "n", others.N, "all", others.Of)
 	}
 
@@ -154,8 +158,8 @@ func (w Writer) Caution(caution *apiv1.Caution) string {
 // CautionName returns the short translated name of a kind of warning.
 func (w Writer) CautionName(code string) string { return w.translate("page/caution-name-" + code) }
 
-// Band describes how service users voted during a time span as a rough range, such as "more than two thirds", because
-// the exact numbers could reveal ballots. from and to are the span's formatted first and last day.
-func (w Writer) Band(span *apiv1.BallotSpan, from, to string) string {
+// DescribeRoughShare says roughly how often service users won a contested vote during a time span, such as "more than
+// two thirds of the time". Exact numbers could reveal ballots. from and to are the formatted first and last day.
+func (w Writer) DescribeRoughShare(span *apiv1.BallotSpan, from, to string) string {
 	return w.translate("page/band-"+span.Band, "from", from, "to", to)
 }

@@ -50,7 +50,7 @@ func (r report) sampleSizeAndTrend() []doc.Block {
 	}
 
 	writer := r.textWriter(nil)
-	sampleSizeText, trendText := writer.Basis(results.Basis), writer.Direction(results.Direction)
+	sampleSizeText, trendText := writer.DescribeSample(results.Basis), writer.DescribeTrend(results.Direction)
 	return []doc.Block{doc.Paragraph(doc.Plain(sampleSizeText)), doc.Paragraph(doc.Plain(trendText))}
 }
 
@@ -70,7 +70,8 @@ func (r report) warningsSection() doc.Block {
 			anchor = "decisions" // the warning has no section of its own, so link to the list of all decisions
 		}
 
-		line := doc.Strong(writer.Caution(warning)).Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
+		line := doc.Strong(writer.DescribeWarning(warning)).
+			Add(" ", r.Link("page/caution-see", r.sectionAddress(anchor)))
 		if warning.AnsweredAt != nil {
 			replyLabel := r.Say("page/caution-answer", "day", r.Date(warning.AnsweredAt))
 			line = line.Add(". "+replyLabel+" ", doc.OwnWords(warning.Answer)...)
@@ -138,7 +139,7 @@ func (r report) warningDetails() (blocks []doc.Block) {
 		if len(links) > 0 {
 			anchor, title := cautionAnchor(caution), doc.Plain(writer.CautionName(caution.Code))
 			shownCount, truncationNote := r.limitEntries(len(links), maxListedCases, anchor)
-			content := []doc.Block{doc.Paragraph(doc.Plain(writer.Caution(caution)))}
+			content := []doc.Block{doc.Paragraph(doc.Plain(writer.DescribeWarning(caution)))}
 			content = append(content, truncationNote...)
 			content = append(content, doc.Bullets(links[:shownCount]))
 			blocks = append(blocks, doc.NewSection(anchor, title, content...))

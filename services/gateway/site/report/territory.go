@@ -225,7 +225,7 @@ func (r territoryReport) chanceText(difference *apiv1.ShareDifference) string {
 		significanceKey = "page/territory-can-be-chance"
 	}
 
-	formatPercentPoints := r.textWriter(nil).Points
+	formatPercentPoints := r.textWriter(nil).FormatPoints
 	return r.Say(significanceKey, "points", formatPercentPoints(difference.Points),
 		"low", formatPercentPoints(difference.Interval.GetLow()), "high", formatPercentPoints(difference.Interval.GetHigh()))
 }
@@ -497,7 +497,7 @@ func (r territoryReport) warningsByDepartment() doc.Block {
 			address := r.departmentAddress(department.Id) + "#cautions"
 			line := doc.Line{{Text: export.DepartmentName(department), Verbatim: true, Href: address}, {Text: ":"}}
 			for _, warning := range mainResult.Cautions {
-				line = line.Add(" " + r.textWriter(department).Caution(warning))
+				line = line.Add(" " + r.textWriter(department).DescribeWarning(warning))
 			}
 			lines = append(lines, line)
 		}

@@ -120,9 +120,9 @@ func Headlines(w io.Writer, headlines []*apiv1.Headline) {
 
 	sentences := headlinetext.Writer{Language: terminal.Language()}
 	for _, headline := range headlines {
-		printRow(w, "  "+headline.Workspace+": "+sentences.Basis(headline.Basis))
+		printRow(w, "  "+headline.Workspace+": "+sentences.DescribeSample(headline.Basis))
 		for _, caution := range headline.Cautions {
-			printRow(w, "    ! "+sentences.Caution(caution))
+			printRow(w, "    ! "+sentences.DescribeWarning(caution))
 		}
 	}
 }
