@@ -18,14 +18,14 @@ const (
 	takeoverAfter = leaseTTL + 200*time.Millisecond
 	// renewalGrace is the time that a live leader gets to renew the lease after JetStream recovers from an outage.
 	renewalGrace = 3 * time.Second
-	// renewalsProvingClone is the number of lease renewals after which a candidate concludes that a running clone uses
-	// this machine's id. One renewal is not enough: it could be the last write of this machine's previous process.
-	renewalsProvingClone = 2
+	// cloneDetectionRenewals is how many lease renewals under this machine's id prove that a clone of the machine is
+	// running. One renewal is not enough: it could be the last write of this machine's previous process.
+	cloneDetectionRenewals = 2
 )
 
 // Candidate is a machine that wants to become the leader. Its fields configure Acquire.
 type Candidate struct {
-	Conn *nats.Conn
+	Conn *nats.Conn // connection to the NATS server that stores the leader lease
 	// Root is the path of the data folder, and ID is the folder's unique id. If Root is empty, Acquire cannot detect
 	// that the folder is an outdated clone.
 	Root, ID string
@@ -34,17 +34,18 @@ type Candidate struct {
 	// TakeOver forces Acquire to take the lease even without a complete copy of the data. Any data that only the former
 	// leader has is lost.
 	TakeOver bool
-	// Begin is called once, as soon as it is known whether another machine is the leader. If Begin fails, Acquire
-	// returns its error.
+	// Begin is a callback for the beginning of the leader election. Acquire calls it once, as soon as it knows whether
+	// another machine is the leader. If Begin fails, Acquire returns its error.
 	Begin func(otherIsLeader bool) error
 	// Prepare is called just before an attempt to take the lease. It must make this machine stop acknowledging the
 	// former leader's writes.
 	Prepare func()
-	// Resume undoes Prepare. It is called if the attempt fails, for example because another machine was faster.
+	// Resume is called if this machine fails to take the leader lease, for example because another machine was faster.
+	// It must resume acknowledging the leader's writes, which the callback Prepare had stopped.
 	Resume func()
-	// Silent reports whether the leader has stopped sending replication messages to this machine.
+	// Silent is a callback that reports whether the current leader has gone silent: it sends no replication messages.
 	Silent func() bool
-	Logger *slog.Logger
+	Logger *slog.Logger // logs this machine's attempts to become the leader
 }
 
 // leaseWatch tracks a candidate's successive reads of the leader lease, to tell when the lease has expired.
@@ -54,18 +55,18 @@ type leaseWatch struct {
 	seq uint64
 	// firstSeenAt is when the candidate first read this version of the lease.
 	firstSeenAt time.Time
-	// latestWriteStart is an upper bound on the time at which the leader began to write this version of the lease. The
-	// lease expires at latestWriteStart + takeoverAfter.
-	latestWriteStart time.Time
+	// expiryCountsFrom is the latest time at which the leader can have begun its last renewal, or a later time if the
+	// leader was given a grace period. The lease expires at expiryCountsFrom + takeoverAfter.
+	expiryCountsFrom time.Time
 	lastReadFailed   bool // the previous read failed
-	// hadOutage is true if any read has failed since the candidate first read this version.
-	hadOutage bool
+	// readFailedSinceRenewal is true if reading the lease has failed since this machine saw the lease's last renewal.
+	readFailedSinceRenewal bool
 	// renewals is the number of renewals seen from the process that holds the lease.
 	renewals int
 }
 
 // noteFailedRead records that the lease could not be read, for example during a JetStream election.
-func (w *leaseWatch) noteFailedRead() { w.lastReadFailed, w.hadOutage = true, true }
+func (w *leaseWatch) noteFailedRead() { w.lastReadFailed, w.readFailedSinceRenewal = true, true }
 
 // observe records one read of the lease, which took from start to end, and reports whether the lease has expired.
 // leaderSilent is true if the leader has also stopped sending replication messages.
@@ -74,14 +75,14 @@ func (w *leaseWatch) observe(lease leaseState, seq uint64, start, end time.Time,
 		w.noteNewVersion(lease, seq, end, leaderSilent)
 	}
 
-	// If JetStream was unavailable but the leader is alive, postpone the expiry so that the leader can renew the lease.
-	expiry, graceEnd := w.latestWriteStart.Add(takeoverAfter), start.Add(renewalGrace)
-	if w.lastReadFailed && !leaderSilent && expiry.Before(graceEnd) {
-		w.latestWriteStart = graceEnd.Add(-takeoverAfter)
+	// A live leader could not renew the lease while JetStream was down, so postpone the expiry to gracePeriodEnd.
+	leaseExpiresAt, gracePeriodEnd := w.expiryCountsFrom.Add(takeoverAfter), start.Add(renewalGrace)
+	if w.lastReadFailed && !leaderSilent && leaseExpiresAt.Before(gracePeriodEnd) {
+		w.expiryCountsFrom = gracePeriodEnd.Add(-takeoverAfter)
 	}
 	w.lastReadFailed = false
 
-	return start.Sub(w.latestWriteStart) >= takeoverAfter
+	return start.Sub(w.expiryCountsFrom) >= takeoverAfter
 }
 
 // noteNewVersion records a version of the lease that was first read at readAt, and estimates when it was written.
@@ -89,28 +90,30 @@ func (w *leaseWatch) observe(lease leaseState, seq uint64, start, end time.Time,
 func (w *leaseWatch) noteNewVersion(lease leaseState, seq uint64, readAt time.Time, leaderSilent bool) {
 	previous := *w
 	w.leaseState, w.seq = lease, seq
-	w.firstSeenAt, w.latestWriteStart = readAt, readAt
-	w.renewals, w.hadOutage = 0, false
+	w.firstSeenAt, w.expiryCountsFrom = readAt, readAt
+	w.renewals, w.readFailedSinceRenewal = 0, false
 	if lease.ProcessID != previous.ProcessID {
 		return
 	}
 	w.renewals = previous.renewals + 1
 
-	// A JetStream outage can hide a dead leader's last renewal for several reads. Backdate that renewal, so that the
-	// outage does not delay the takeover. Each renewal carries the leader's uptime, except in older versions of Tavolo.
-	mayBeSeenLate := previous.hadOutage && leaderSilent
-	knowsInterval := seq == previous.seq+1 && previous.LeaderUptime != 0
-	if mayBeSeenLate && knowsInterval {
-		betweenWrites := lease.LeaderUptime - previous.LeaderUptime
-		betweenReads := readAt.Sub(previous.firstSeenAt)
-		w.latestWriteStart = previous.firstSeenAt.Add(min(betweenWrites, betweenReads))
+	// Normally the lease's lifetime counts from this read. After a JetStream outage, however, the renewal may be old
+	// and the leader dead, so counting from now would delay the takeover.
+	outageMayHaveHiddenRenewal := previous.readFailedSinceRenewal && leaderSilent
+	// The leader's uptimes in two consecutive renewals show when it really wrote. Older versions send no uptime.
+	canCompareUptimes := seq == previous.seq+1 && previous.LeaderUptime != 0
+	if outageMayHaveHiddenRenewal && canCompareUptimes {
+		timeBetweenRenewals := lease.LeaderUptime - previous.LeaderUptime
+		sincePreviousRenewalSeen := readAt.Sub(previous.firstSeenAt)
+		w.expiryCountsFrom = previous.firstSeenAt.Add(min(timeBetweenRenewals, sincePreviousRenewalSeen))
 	}
 }
 
-// Acquire blocks until this machine holds the lease and may act as the leader.
+// Acquire blocks until this machine holds the lease and may act as the leader. It calls the callback c.Begin once, when
+// it knows whether another machine leads. It calls c.Prepare before each attempt to take the lease.
 //
-// It fails if the data folder is a clone. The code is standby/twin if a running leader has the same folder id, and
-// standby/older-copy if the folder lacks an acknowledged change.
+// It fails if the data folder is a clone. The error code is "standby/twin" if a running leader has the same folder id,
+// and "standby/older-copy" if the folder lacks an acknowledged change.
 func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 	lease, processID := &Lease{id: c.ID}, rand.Text()
 	var watch leaseWatch
@@ -126,13 +129,13 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 		}
 
 		readEnd := time.Now()
-		leaderSilent := watch.hadOutage && c.Silent() // matters only after a JetStream outage
-		expired := watch.observe(current, seq, readStart, readEnd, leaderSilent)
+		leaderSilentAfterOutage := watch.readFailedSinceRenewal && c.Silent() // Silent: no replication arrives
+		expired := watch.observe(current, seq, readStart, readEnd, leaderSilentAfterOutage)
 		isOwnClaim := current.ProcessID == processID // an earlier claim succeeded, but its response was lost
-		isFree := expired || current.Released || isOwnClaim
+		leaseIsFree := expired || current.Released || isOwnClaim
 		ledByOther := current.Leader != "" && current.Leader != c.ID
-		if current.Leader == c.ID && !isFree { // held by this machine's previous process, or by a clone
-			if watch.renewals >= renewalsProvingClone {
+		if current.Leader == c.ID && !leaseIsFree { // held by this machine's previous process, or by a clone
+			if watch.renewals >= cloneDetectionRenewals {
 				return nil, decider.Refuse("standby/twin")
 			}
 			continue
@@ -145,13 +148,13 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			calledBegin = true
 		}
 
-		hasCompleteCopy := current.CompleteStandby == c.ID
-		mayFailOver := isFree && hasCompleteCopy
+		hasFullReplica := current.CompleteStandby == c.ID // the lease names the up-to-date standby
+		mayFailOver := leaseIsFree && hasFullReplica
 		mayReplaceLeader := c.TakeOver || mayFailOver // TakeOver forces the replacement
 		if ledByOther && !mayReplaceLeader {
 			if expired && !loggedWarning {
 				loggedWarning = true
-				c.Logger.Warn("standby: cannot take over from the stopped leader without a full replica; restart the leader")
+				c.Logger.Warn("standby: the leader has stopped and this replica is incomplete; restart the leader")
 			}
 			continue
 		}
@@ -163,7 +166,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 		}
 		if !isOwnClaim {
 			lease.previous = current
-			lease.inherited = ledByOther && !c.TakeOver // an orderly failover, with a complete copy
+			lease.acquiredByFailover = ledByOther && !c.TakeOver // not forced, so the replica is complete
 		}
 
 		c.Prepare() // stops acknowledging the former leader's writes
@@ -172,7 +175,7 @@ func (c Candidate) Acquire(ctx context.Context) (*Lease, error) {
 			Leader: c.ID, ProcessID: processID, MinFolderVersion: min(folderVersion, current.MinFolderVersion),
 		}
 		if err = lease.claim(ctx); err == nil {
-			c.Logger.Info("standby: this machine is now the leader", "lease", seq+1)
+			c.Logger.Info("standby: this machine is now the leader", "lease_sequence", seq+1)
 			return lease, nil
 		}
 		c.Logger.Debug("standby: failed to acquire the lease", "error", err)

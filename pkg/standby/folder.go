@@ -21,8 +21,8 @@ const (
 	idFile = "standby-id"
 	// copyMarkerFile exists while the folder's databases are replicas that a Follower writes.
 	copyMarkerFile = "standby-copy"
-	// versionFile holds the data folder's version, a counter that increases with each acknowledged change. A lower
-	// version reveals an outdated clone of the folder.
+	// versionFile holds the data folder's version, a high-water mark that increases with each acknowledged change. A
+	// lower version reveals an outdated clone of the folder.
 	versionFile = "standby-mark"
 )
 
@@ -84,6 +84,6 @@ func IsCopy(root string) bool {
 	return err == nil
 }
 
-// Adopt removes the marker that identifies a data folder as a standby's replica. Call it when the services start to use
-// the folder.
-func Adopt(root string) error { return removeFiles(filepath.Join(root, copyMarkerFile)) }
+// RemoveReplicaMarker deletes the file that marks a data folder as a standby's replica. Call it when the services start
+// to use the folder.
+func RemoveReplicaMarker(root string) error { return removeFiles(filepath.Join(root, copyMarkerFile)) }

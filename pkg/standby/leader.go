@@ -41,8 +41,8 @@ type Leader struct {
 	logger        *slog.Logger
 
 	databases            sync.Map      // set of the open *sqlite.DB
-	changes              atomic.Uint64 // number of writes to non-database files and to databases that are now closed
-	stopping             atomic.Bool   // a database has been closed, so no complete copy can be sent any more
+	changeCount          atomic.Uint64 // writes to non-database files and to databases that are now closed
+	hasClosedDatabase    atomic.Bool   // true once a database has been closed; no full copy can be sent then
 	versionMu            sync.Mutex    // guards changesAtLastVersion; held while the folder version is increased
 	changesAtLastVersion uint64        // the number of changes when the folder version was last increased
 
@@ -62,14 +62,15 @@ func (l *Leader) Add(db *sqlite.DB) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.databases.Store(db, nil)
-	l.stopping.Store(false)
+	l.hasClosedDatabase.Store(false)
 	l.dropLink(nil) // forces a new full copy, which includes db
 }
 
-// Remove implements sqlite.Mirror. It stops replicating db, which is being closed.
+// Remove implements sqlite.Mirror. It stops replicating db, which is being closed. No full copy is sent to the standby
+// until a database is added again, because the copy would lack db.
 func (l *Leader) Remove(db *sqlite.DB) {
-	l.stopping.Store(true)
-	l.changes.Add(db.Writes()) // keep counting db's commits, so that the total never decreases
+	l.hasClosedDatabase.Store(true)
+	l.changeCount.Add(db.Writes()) // keep counting db's commits, so that the total never decreases
 	l.databases.Delete(db)
 }
 
@@ -78,16 +79,16 @@ func (l *Leader) Append(path string, offset int64, data []byte) error {
 	return l.replicate(message{Kind: kindLogPart, File: l.relativePath(path), At: offset, Data: data})
 }
 
-// Empty implements sqlite.Mirror. It tells the standby to checkpoint and remove its copy of the database's write-ahead
-// log.
+// Empty empties the standby's copy of a database's write-ahead log: the standby checkpoints the log into the database
+// and removes the log. It implements sqlite.Mirror.
 func (l *Leader) Empty(path string) error {
-	return l.replicate(message{Kind: kindEmptyLog, File: l.relativePath(path)})
+	return l.replicate(message{Kind: kindCheckpointWAL, File: l.relativePath(path)})
 }
 
-// File implements sqlite.Mirror. It sends the standby the current content of a small file, or removes the standby's
-// copy if the file no longer exists.
+// File replicates a small file: it sends the current content to the standby, or removes the standby's copy if the file
+// no longer exists. The name comes from the interface sqlite.Mirror.
 func (l *Leader) File(path string) error {
-	defer l.changes.Add(1)
+	defer l.changeCount.Add(1)
 
 	data, err := os.ReadFile(path)
 	msg := message{Kind: kindFile, File: l.relativePath(path), Data: data}
@@ -110,29 +111,29 @@ func (l *Leader) relativePath(path string) string {
 	return filepath.ToSlash(name)
 }
 
-// Check must be called before a service sends a response. It waits until the commits in progress are replicated, and
-// returns an error unless this machine still holds the leader lease.
-//
-// If data has changed, Check also increases the data folder's version on both machines and in the lease, so that an
-// outdated copy of the folder cannot become the leader.
+// Check makes it safe for a service to send a response, and must be called before each response. It does three things:
+//   - It waits until the commits in progress are replicated.
+//   - If data has changed, it increases the data folder's version on both machines and in the lease, so that an
+//     outdated copy of the folder cannot become the leader.
+//   - It returns an error unless this machine still holds the leader lease.
 func (l *Leader) Check() error {
-	changes := l.awaitReplicatedChanges()
+	totalChanges := l.awaitReplicatedChanges()
 
 	l.versionMu.Lock()
 	defer l.versionMu.Unlock()
 	if err := l.lease.Valid(); err != nil {
 		return err
 	}
-	if changes <= l.changesAtLastVersion {
+	if totalChanges <= l.changesAtLastVersion {
 		return nil
 	}
 
 	// Write the new version to both data folders before the lease, so that an up-to-date folder never looks older than
 	// the lease.
-	changes = l.awaitReplicatedChanges() // include the changes made while waiting for versionMu
+	totalChanges = l.awaitReplicatedChanges() // include the changes made while waiting for versionMu
 	version := l.lease.nextFolderVersion()
 	if writeFolderVersion(l.root, version) != nil {
-		return l.lease.Valid() // a full disk must not stop queries
+		return l.lease.Valid() // ignore the write error, because a full disk must not stop queries
 	}
 	if err := l.replicate(pingMessage(version)); err != nil {
 		return err
@@ -144,20 +145,20 @@ func (l *Leader) Check() error {
 		return err
 	}
 
-	l.changesAtLastVersion = changes
+	l.changesAtLastVersion = totalChanges
 	return l.lease.Valid()
 }
 
 // awaitReplicatedChanges waits until the commits in progress have been replicated. It returns the number of changes
 // since this process started.
 func (l *Leader) awaitReplicatedChanges() uint64 {
-	changes := l.changes.Load()
+	totalChanges := l.changeCount.Load()
 	for key := range l.databases.Range {
 		db := key.(*sqlite.DB)
-		changes += db.Writes()
+		totalChanges += db.Writes()
 		db.Settled() // blocks until the transaction in progress, if any, is replicated
 	}
-	return changes
+	return totalChanges
 }
 
 // replicate sends msg to the standby and waits for its acknowledgement. If the standby is unreachable, replicate
@@ -171,12 +172,13 @@ func (l *Leader) replicate(msg message) error {
 		return nil
 	}
 
-	// Wait first: if this machine is the one that is losing its network, the standby must be able to take over.
+	// Revoke the standby's right to take over, but only after a grace period. The broken network could be this
+	// machine's own, and then the standby must be able to take over.
 	time.Sleep(time.Until(l.disconnectedAt.Add(disconnectGrace)))
-	if err := l.recordCompleteCopy(noMachine); err != nil {
+	if err := l.setStandbyInLease(noMachine); err != nil {
 		l.lease.markLost() // the standby could take over without this commit, so stop responding
 		refusal := decider.Refuse("bus/timeout", "service", "people")
-		return fmt.Errorf("%w: the standby is unreachable, and recording that in the lease failed: %w", refusal, err)
+		return fmt.Errorf("%w: failed to mark the unreachable standby as outdated in the leader lease: %w", refusal, err)
 	}
 
 	l.logger.Warn("standby: the standby machine is unreachable; continuing without replication")
@@ -194,9 +196,9 @@ func (l *Leader) send(msg message) bool {
 	return l.link != nil
 }
 
-// recordCompleteCopy records in the lease that the machine with the given id has a complete copy of the data, and so
-// may take over. id may be noMachine. The caller must hold l.mu.
-func (l *Leader) recordCompleteCopy(id string) error {
+// setStandbyInLease records in the lease that the machine with the given id has a complete copy of the data, and so may
+// take over. id may be noMachine. The caller must hold l.mu.
+func (l *Leader) setStandbyInLease(id string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaseUpdateTimeout)
 	defer cancel()
 
@@ -230,10 +232,10 @@ func (l *Leader) Run(ctx context.Context) {
 		_ = os.Chtimes(filepath.Join(l.root, versionFile), time.Time{}, time.Now())
 
 		l.mu.Lock()
-		skipCopy := l.sendPing() || l.stopping.Load()
+		isInSyncOrStopping := l.standbyAnswersPing() || l.hasClosedDatabase.Load()
 		l.mu.Unlock()
 
-		if skipCopy {
+		if isInSyncOrStopping {
 			lastWarning = ""
 			continue
 		}
@@ -249,9 +251,9 @@ func (l *Leader) Run(ctx context.Context) {
 	l.dropLink(ctx.Err())
 }
 
-// sendPing sends the standby the version counter of this data folder, and reports whether the standby responded. The
-// caller must hold l.mu.
-func (l *Leader) sendPing() bool {
+// standbyAnswersPing sends the standby a ping with this data folder's version, and reports whether the standby
+// responded. The caller must hold l.mu.
+func (l *Leader) standbyAnswersPing() bool {
 	return l.send(pingMessage(readFolderVersion(l.root)))
 }
 
@@ -283,10 +285,10 @@ func (l *Leader) copyAll(ctx context.Context) (err error) {
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if !l.sendPing() || l.stopping.Load() {
-		return errors.New("standby: the connection was lost or the services stopped while copying the data")
+	if !l.standbyAnswersPing() || l.hasClosedDatabase.Load() {
+		return errors.New("standby: full copy aborted: the standby stopped responding, or the leader is shutting down")
 	}
-	if err := l.recordCompleteCopy(helloReply.ID); err != nil {
+	if err := l.setStandbyInLease(helloReply.ID); err != nil {
 		return err
 	}
 
@@ -298,7 +300,7 @@ func (l *Leader) copyAll(ctx context.Context) (err error) {
 // new commits, and finally sends the files that are not databases.
 func (l *Leader) copyFiles(ctx context.Context, newLink *link) error {
 	l.mu.Lock()
-	err := l.recordCompleteCopy(noMachine) // the standby must not take over while its copy is being replaced
+	err := l.setStandbyInLease(noMachine) // the standby must not take over while its copy is being replaced
 	l.mu.Unlock()
 	if err != nil {
 		return err
@@ -318,7 +320,7 @@ func (l *Leader) copyFiles(ctx context.Context, newLink *link) error {
 			return err
 		}
 	}
-	if _, err := newLink.send(message{Kind: kindSwap}); err != nil { // the standby installs the new copies
+	if _, err := newLink.send(message{Kind: kindInstallCopies}); err != nil { // the standby installs the new copies
 		return err
 	}
 
@@ -348,15 +350,15 @@ func (l *Leader) copySmallFiles() error {
 	})
 
 	for _, name := range append(names, kekFile, erasureListFile, feedsKeyFile) {
-		sendErr := l.File(filepath.Join(l.root, name))
+		sendErr := l.File(filepath.Join(l.root, name)) // File sends a file to the standby
 		err = errors.Join(err, sendErr)
 	}
 	return err
 }
 
-// Complete reports whether the standby has a complete copy of the data and is responding right now.
+// Complete pings the standby over the network. It reports whether the standby responds and has a complete replica.
 func (l *Leader) Complete() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.standbyMayTakeOver && l.sendPing()
+	return l.standbyMayTakeOver && l.standbyAnswersPing()
 }

@@ -44,14 +44,14 @@ const (
 var ErrLost = errors.New("standby: this machine does not hold the lease")
 
 // leaseState is the content of the lease, stored as the only message of the stream LEASE. Leases written by earlier
-// versions of Tavolo lack MinFolderVersion and LeaderUptime.
+// versions of Tavolo lack MinFolderVersion and LeaderUptime. The JSON keys are older names, kept for compatibility.
 type leaseState struct {
 	Leader           string        `json:"leader"`             // id of the leading machine; empty if none has started yet
-	ProcessID        string        `json:"term"`               // random id of the leader's process
-	CompleteStandby  string        `json:"copy,omitempty"`     // id of the standby, if its copy is complete
-	MinFolderVersion uint64        `json:"mark,omitempty"`     // minimum version of an up-to-date data folder
+	ProcessID        string        `json:"term"`               // random id (not a PID) of this term's leader process
+	CompleteStandby  string        `json:"copy,omitempty"`     // id of the standby that has a complete copy, or ""
+	MinFolderVersion uint64        `json:"mark,omitempty"`     // high-water mark: a folder below it is outdated
 	Released         bool          `json:"released,omitempty"` // the leader shut down and gave up the lease
-	LeaderUptime     time.Duration `json:"begun,omitempty"`    // uptime of the leader's process when it began this write
+	LeaderUptime     time.Duration `json:"begun,omitempty"`    // the leader's uptime when this renewal was begun
 }
 
 // Lease is this machine's right to act as the leader. It is renewed in the background until it is released or lost.
@@ -59,9 +59,9 @@ type Lease struct {
 	js     jetstream.JetStream
 	stream jetstream.Stream
 
-	id        string     // id of this machine
-	previous  leaseState // the lease before this process claimed it
-	inherited bool       // this machine took over from the other machine, and had a complete copy of the data
+	id                 string     // id of this machine
+	previous           leaseState // the lease before this process claimed it
+	acquiredByFailover bool       // true if this machine was the up-to-date standby and replaced the leader
 
 	mu    sync.Mutex // guards state and seq; held during a write
 	state leaseState // what the next write stores
@@ -136,7 +136,7 @@ func (l *Lease) write(ctx context.Context, change func(*leaseState)) error {
 			l.markLost()
 		}
 	}
-	return fmt.Errorf("write leader lease: %w", err)
+	return fmt.Errorf("store the leader's lease in JetStream: %w", err)
 }
 
 // leaveUnchanged is the change to pass to Lease.write in order to store the lease as it is.
@@ -160,9 +160,9 @@ func (l *Lease) renew(ctx context.Context) {
 	}
 }
 
-// nextFolderVersion returns a version number for the data folder that is higher than all earlier ones. A crashed
-// process may have written a version to its folder but not to the lease. The lease's stream sequence exceeds that
-// version too.
+// nextFolderVersion returns a version number for the data folder that is higher than all earlier versions. The last
+// version in the lease plus 1 is not enough, because a crashed process may have saved a higher version only in its
+// folder. The lease's stream sequence (l.seq) is higher than any such version, so it serves as a lower bound.
 func (l *Lease) nextFolderVersion() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -179,11 +179,11 @@ func (l *Lease) Valid() error {
 
 // Inherited reports whether this machine became the leader through a failover, with a complete copy of the former
 // leader's data.
-func (l *Lease) Inherited() bool { return l.inherited }
+func (l *Lease) Inherited() bool { return l.acquiredByFailover }
 
-// HadStandby reports whether the previous lease also named this machine as the leader, and named a standby with a
-// complete copy of the data.
-func (l *Lease) HadStandby() bool {
+// WasLeaderWithStandby reports whether this machine was already the leader before this process started, and at that
+// time had a standby with a complete copy of the data.
+func (l *Lease) WasLeaderWithStandby() bool {
 	return l.previous.Leader == l.id && l.previous.CompleteStandby != ""
 }
 
@@ -199,15 +199,15 @@ func (l *Lease) Release(ctx context.Context) error {
 	return l.release(ctx, func(s *leaseState) { s.Released = true })
 }
 
-// GiveBack releases the lease after a failed start, and restores the previous leader's name in it. If that was the
-// other machine, it can lead again; this machine can then lead only by force (Candidate.TakeOver).
+// GiveBack releases the lease after a failed start, and names the previous leader in the lease again. A previous leader
+// on the other machine can then resume. In that case this machine can take the lease only by force.
 func (l *Lease) GiveBack(ctx context.Context) error {
 	return l.release(ctx, func(s *leaseState) {
 		*s = leaseState{
 			Leader: l.previous.Leader, ProcessID: s.ProcessID, MinFolderVersion: l.previous.MinFolderVersion,
 			Released: true,
 		}
-		if l.HadStandby() { // this machine led before too; its standby still has a complete copy and may take over
+		if l.WasLeaderWithStandby() { // the standby's copy is still complete, so it may take over
 			s.CompleteStandby = l.previous.CompleteStandby
 		}
 	})

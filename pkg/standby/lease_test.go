@@ -29,7 +29,7 @@ func TestLeaseWatch_DatesRenewalBeforeElection(t *testing.T) {
 		end := start.Add(8 * time.Second)
 		renewal := leaseState{ProcessID: tc.term, LeaderUptime: tc.before.LeaderUptime + tc.later}
 		watch.observe(renewal, tc.seq, end, end, true)
-		if got := watch.latestWriteStart.Sub(start); got != tc.want {
+		if got := watch.expiryCountsFrom.Sub(start); got != tc.want {
 			t.Errorf("%s: written after %v, want %v", name, got, tc.want)
 		}
 	}

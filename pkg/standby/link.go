@@ -20,15 +20,15 @@ import (
 type messageKind int
 
 const (
-	kindHello    messageKind = 1 // asks for the id of the standby's data folder
-	kindBegin    messageKind = 2 // starts a new full copy of a database
-	kindContent  messageKind = 3 // carries the next chunk of a database's full copy
-	kindSwap     messageKind = 4 // replaces the old copies of the databases with the new ones
-	kindLogPart  messageKind = 5 // appends to a database's write-ahead log
-	kindEmptyLog messageKind = 6 // checkpoints the write-ahead log into the database
-	kindFile     messageKind = 7 // stores a small file
-	kindPing     messageKind = 8 // carries the version counter of the leader's data folder
-	kindRemove   messageKind = 9 // overwrites and removes a small file
+	kindHello             messageKind = 1 // asks for the id of the standby's data folder
+	kindStartDatabaseCopy messageKind = 2 // starts the transfer of a whole database file
+	kindContent           messageKind = 3 // carries the next chunk of a database's full copy
+	kindInstallCopies     messageKind = 4 // replaces the standby's databases with the transferred files
+	kindLogPart           messageKind = 5 // appends to a database's write-ahead log
+	kindCheckpointWAL     messageKind = 6 // makes the standby merge a write-ahead log into its database
+	kindFile              messageKind = 7 // stores a small file
+	kindPing              messageKind = 8 // carries the version counter of the leader's data folder
+	kindRemove            messageKind = 9 // overwrites and removes a small file
 )
 
 // message is one replication message from the leader. The standby acknowledges it once its content is on disk.
@@ -36,15 +36,17 @@ type message struct {
 	Kind messageKind
 	// File is relative to the data folder.
 	File string
-	// At depends on Kind. It is the byte offset for kindLogPart, the folder version for kindPing, and the file's
-	// modification time in Unix seconds for kindFile.
+	// At is a numeric argument whose meaning depends on Kind:
+	//   - kindLogPart: the byte offset in the write-ahead log
+	//   - kindPing: the version of the leader's data folder
+	//   - kindFile: the file's modification time in Unix seconds
 	At   int64
 	Data []byte
 }
 
 // pingMessage returns a ping that tells the standby the version counter of the leader's data folder.
 func pingMessage(folderVersion uint64) message {
-	return message{Kind: kindPing, At: int64(folderVersion)}
+	return message{Kind: kindPing, At: int64(folderVersion)} // At is the message's numeric argument
 }
 
 // response is the standby's acknowledgement of a message.
@@ -82,13 +84,13 @@ func dial(address string, config *tls.Config) (*link, error) {
 
 // send sends a message to the standby and waits for its acknowledgement.
 func (l *link) send(msg message) (reply response, err error) {
-	isPartOfFullCopy := msg.Kind == kindBegin || msg.Kind == kindContent || msg.Kind == kindSwap
+	isPartOfFullCopy := msg.Kind == kindStartDatabaseCopy || msg.Kind == kindContent || msg.Kind == kindInstallCopies
 	startsNewWAL := msg.Kind == kindLogPart && msg.At == 0 // At is the offset in the write-ahead log
 	timeout := ackTimeout
 	switch {
 	case isPartOfFullCopy:
 		timeout = copyTimeout
-	case msg.Kind == kindEmptyLog || startsNewWAL: // the standby must checkpoint its write-ahead log first
+	case msg.Kind == kindCheckpointWAL || startsNewWAL: // the standby must checkpoint its write-ahead log first
 		timeout = checkpointTimeout
 	}
 
@@ -104,7 +106,7 @@ func (l *link) send(msg message) (reply response, err error) {
 
 // copyFile sends the standby a full copy of the database with the given name, in chunks.
 func (l *link) copyFile(name string, source io.Reader) error {
-	if _, err := l.send(message{Kind: kindBegin, File: name}); err != nil {
+	if _, err := l.send(message{Kind: kindStartDatabaseCopy, File: name}); err != nil {
 		return err
 	}
 

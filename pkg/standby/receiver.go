@@ -30,8 +30,8 @@ type receiver struct {
 	trackedFiles map[string]fs.FileInfo // state of each file after the receiver last wrote it, by path
 }
 
-// receive stores a replication message. It fails if another program has modified the replicated files, and the leader
-// then sends a new full copy.
+// receive stores a replication message. It returns an error if another program has modified the replicated files. The
+// leader reacts to that error by sending a new full copy.
 func (r *receiver) receive(msg message) error {
 	if err := r.checkUnchanged(); err != nil { // check first, because the write could hide a modification
 		return err
@@ -70,8 +70,8 @@ func (r *receiver) store(msg message) error {
 	case kindHello:
 		return nil
 	case kindPing:
-		return writeFolderVersion(r.root, uint64(msg.At)) // a ping carries the leader's folder version
-	case kindSwap:
+		return writeFolderVersion(r.root, uint64(msg.At)) // in a ping, At is the leader's folder version
+	case kindInstallCopies:
 		return r.installCopies()
 	}
 
@@ -82,15 +82,15 @@ func (r *receiver) store(msg message) error {
 
 	path := filepath.Join(r.root, filepath.FromSlash(msg.File))
 	switch msg.Kind {
-	case kindBegin: // starts the full copy of a database, and marks the data folder as a replica
+	case kindStartDatabaseCopy: // starts the full copy of a database, and marks the data folder as a replica
 		r.stagedPaths = append(r.stagedPaths, path)
 		markerErr := atomicfile.WriteIfMissing(filepath.Join(r.root, copyMarkerFile), nil)
 		return errors.Join(markerErr, createEmptyFile(path+newSuffix))
 	case kindContent:
 		return appendTo(path+newSuffix, msg.Data)
 	case kindLogPart:
-		return r.appendLog(path, msg.At, msg.Data)
-	case kindEmptyLog:
+		return r.appendLog(path, msg.At, msg.Data) // here, At is the byte offset in the write-ahead log
+	case kindCheckpointWAL:
 		return r.checkpoint(path)
 	case kindFile:
 		return r.replaceFile(path, msg)
@@ -142,7 +142,7 @@ func (r *receiver) appendLog(path string, offset int64, part []byte) error {
 	}
 	expectedSize := offset + int64(len(part))
 	if size, err := r.trackFile(path + walSuffix); err != nil || size != expectedSize {
-		return errors.Join(err, fmt.Errorf("standby: the write-ahead log of %s has the wrong size after appending at %d",
+		return errors.Join(err, fmt.Errorf("standby: unexpected size of %s's write-ahead log after a write at offset %d",
 			filepath.Base(path), offset))
 	}
 	return nil

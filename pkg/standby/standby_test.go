@@ -559,8 +559,8 @@ func TestGiveBack_KeepsCopyOfStandby(t *testing.T) {
 	}
 
 	refused := pair.standBy(first)()
-	if err := refused.GiveBack(t.Context()); err != nil || !refused.HadStandby() {
-		t.Fatalf("GiveBack: %v, HadStandby %t; want no error and true", err, refused.HadStandby())
+	if err := refused.GiveBack(t.Context()); err != nil || !refused.WasLeaderWithStandby() {
+		t.Fatalf("GiveBack: %v, WasLeaderWithStandby %t; want no error and true", err, refused.WasLeaderWithStandby())
 	}
 
 	if !pair.standBy(second)().Inherited() {

@@ -63,7 +63,7 @@ func start(ctx context.Context, options Options, leadership *leadership) (*Node,
 		err = n.startServices(ctx)
 	}
 	if err == nil && n.people != nil {
-		err = standby.Adopt(options.Dir) // removes any marker that identifies the folder as a standby's replica
+		err = standby.RemoveReplicaMarker(options.Dir)
 	}
 	if err != nil {
 		return nil, errors.Join(err, n.Close())

@@ -126,7 +126,7 @@ func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedT
 
 	cause := decider.CodeOf(startErr)
 	tookOverFromPeer := l.lease.Inherited()
-	standbyCanRecover := l.lease.HadStandby() && slices.Contains(recoverableFromStandbyCodes, cause)
+	standbyCanRecover := l.lease.WasLeaderWithStandby() && slices.Contains(recoverableFromStandbyCodes, cause)
 	switch {
 	case l.lease.WasVacant() && strings.HasPrefix(cause, "folder/keys-"):
 		// No machine has led yet, and this one lacks keys, so the other machine should have been started first.
