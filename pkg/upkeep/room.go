@@ -7,18 +7,18 @@ import (
 	"time"
 )
 
-// Rooms is the history of free disk space, with one entry per day, oldest first. It is used to predict when the disk
-// will be full. Its text form has one line per day, such as "2026-12-20 81234567".
+// Rooms is the history of how much room (free space) the disk had, with one entry per day, oldest first. It is used to
+// predict when the disk will be full. Its text form has one line per day, such as "2026-12-20 81234567".
 type Rooms []Room
 
-// Room is one daily measurement of free disk space.
+// Room is one day's measurement of the room (free space) that is left on the disk.
 type Room struct {
-	Day  time.Time
-	Free uint64 // in bytes
+	Day  time.Time // the date (UTC) on which the free disk space was measured
+	Free uint64    // free disk space in bytes
 }
 
 const (
-	// maxHistoryDays is the number of days of free disk space that are kept. A month covers the cycles of meetings,
+	// maxHistoryDays is how many daily measurements of free disk space are kept. A month covers the cycles of meetings,
 	// backups and log rotation.
 	maxHistoryDays = 30
 	// minHistoryDays is the number of days that a prediction needs. With fewer, a single large upload would predict a
@@ -26,8 +26,8 @@ const (
 	minHistoryDays = 5
 )
 
-// ReadRooms parses the history of free disk space from the output of Rooms.String. It skips invalid and out-of-order
-// lines, which at worst delays a prediction by a few days.
+// ReadRooms parses daily measurements of the room (free space) on the disk, from lines such as "2026-12-20 81234567".
+// It skips invalid and out-of-order lines, which at worst delays the prediction of a full disk by a few days.
 func ReadRooms(text string) (history Rooms) {
 	for line := range strings.Lines(text) {
 		dateText, freeText, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -44,6 +44,7 @@ func ReadRooms(text string) (history Rooms) {
 	return history
 }
 
+// String formats the history of free disk space with one line per day: the date and the number of free bytes.
 func (history Rooms) String() string {
 	var text strings.Builder
 	for _, entry := range history {
@@ -52,22 +53,22 @@ func (history Rooms) String() string {
 	return text.String()
 }
 
-// With returns the history with an entry for today's free disk space, limited to the newest maxHistoryDays entries, and
-// true. If there already is an entry for today or a later day, it returns the unchanged history and false.
-func (history Rooms) With(now time.Time, free uint64) (Rooms, bool) {
+// With returns the history of free disk space with today's measurement added, limited to maxHistoryDays entries. The
+// boolean reports whether the history changed. It is false if today or a later day already has an entry.
+func (history Rooms) With(now time.Time, freeBytes uint64) (Rooms, bool) {
 	today := now.UTC().Truncate(day)
 	if len(history) > 0 && !today.After(history[len(history)-1].Day) {
 		return history, false
 	}
-	history = append(slices.Clip(history), Room{Day: today, Free: free})
+	history = append(slices.Clip(history), Room{Day: today, Free: freeBytes})
 	excess := max(0, len(history)-maxHistoryDays)
 	return history[excess:], true
 }
 
-// Lasts predicts the time until the disk is full, from the average rate at which free space has shrunk since the oldest
-// entry. It returns 0 if the space is not shrinking or the history is too short.
-func (history Rooms) Lasts(now time.Time, free uint64) time.Duration {
-	if len(history) == 0 || free >= history[0].Free {
+// Lasts predicts how long the free disk space lasts. history holds daily measurements of that space, and the prediction
+// uses the average loss per day. It returns 0 if the space is not shrinking or the history is too short.
+func (history Rooms) Lasts(now time.Time, freeBytes uint64) time.Duration {
+	if len(history) == 0 || freeBytes >= history[0].Free {
 		return 0
 	}
 
@@ -76,8 +77,8 @@ func (history Rooms) Lasts(now time.Time, free uint64) time.Duration {
 		return 0
 	}
 
-	bytesPerDay := float64(history[0].Free-free) / daysObserved
-	daysLeft := float64(free) / bytesPerDay
+	bytesPerDay := float64(history[0].Free-freeBytes) / daysObserved
+	daysLeft := float64(freeBytes) / bytesPerDay
 	const maxDays = 100 * 365
 	return time.Duration(min(daysLeft, maxDays)) * day
 }

@@ -22,16 +22,16 @@ type State struct {
 	At time.Time
 	// Since is when this installation was created, zero if unknown.
 	Since time.Time
-	// Refused is the error with which commands are currently rejected, such as a full disk. It is nil if commands can
-	// be stored.
+	// Refused holds the error with which the server currently refuses all commands, such as "the disk is full". It is
+	// nil if commands can be stored.
 	Refused error
 	Disk    Disk
 	// ClockBehind is how far the system clock lags behind the latest recorded event.
 	ClockBehind time.Duration
 	// ClockJumped is true if the system clock has jumped ahead, so that the services no longer trust it.
 	ClockJumped bool
-	// Moved describes the last change of the server's public URL.
-	Moved Move
+	// LastURLChange describes the last change of the server's public URL.
+	LastURLChange URLChange
 	// ViewsBehind is the longest time that any read model has been lagging behind the event log, or 0 if all are up to
 	// date.
 	ViewsBehind time.Duration
@@ -43,73 +43,78 @@ type State struct {
 	// BackupSkipped is the last time that `tavolo backup` did nothing because this machine was the standby.
 	BackupSkipped time.Time
 	Mail          Mail
-	// Push describes the delivery of browser notifications. It reuses the type Mail, but ignores Mail.Set.
+	// Push is the delivery status of browser push notifications. It has the same type as the status of e-mail, but its
+	// "mail server is configured" flag is ignored.
 	Push Mail
-	// Certificate is the expiry time of the TLS certificate that Tavolo serves, or zero if it serves none.
+	// Certificate is a date: when the TLS certificate that Tavolo serves expires. It is zero if Tavolo serves none.
 	Certificate time.Time
-	Witness     Witness
-	// Pages is the number of connected browser pages as a fraction of the limit (--max-pages), from 0 to 1.
+	// Witness summarizes the checkpoints that this server stores to detect rewrites of other departments' event logs.
+	Witness Witness
+	// Pages is the load from open browser pages, from 0 to 1: their number divided by the limit (--max-pages).
 	Pages float64
 	// SingleCopy is true if a cluster stores some event log on only one of its servers.
 	SingleCopy bool
-	// ServerAway is true if a server of the cluster is unreachable or lagging, so that the cluster could not survive
-	// another failure.
+	// ServerAway is true if the NATS cluster is degraded: a server is unreachable or lagging, so the cluster could not
+	// survive another failure.
 	ServerAway bool
 	Standby    Standby
 }
 
-// Move records a change of the host name in the server's public URL. The zero value means that it never changed.
-type Move struct {
-	From string // the former address
-	At   time.Time
+// URLChange records that the host name in the server's public URL has changed. The zero value means no change.
+type URLChange struct {
+	FormerURL string    // the server's public URL before the change
+	At        time.Time // when the public URL changed
 }
 
-// Explain returns the translatable warning that the server's public URL has changed.
-func (m Move) Explain() *decider.Refusal {
-	return decider.Refuse("upkeep/address-moved", "address", m.From, "day", formatDay(m.At))
+// Warning returns the message that the server's public URL has changed. The type Refusal only makes it translatable.
+func (change URLChange) Warning() *decider.Refusal {
+	return decider.Refuse("upkeep/address-moved", "address", change.FormerURL, "day", formatDay(change.At))
 }
 
 // Standby describes the second machine, which takes over if this one fails.
 type Standby struct {
-	Set      bool // a standby is configured
+	Set      bool // "set up": true if a standby machine is configured
 	Complete bool // the standby has a complete copy of the data
 }
 
-// Witness summarizes the checkpoints that this server stores for other departments, so that it can detect if their
-// event logs are rewritten.
+// Witness is the status of this server as a witness for other departments. A witness stores checkpoints of a
+// department's event log, to detect a later rewrite of that log.
 type Witness struct {
-	// Kept is the number of event logs for which checkpoints are stored.
+	// Kept counts the event logs of other departments for which this server keeps checkpoints.
 	Kept int
-	// Broken is the number of event logs that contradict the checkpoints stored for them.
+	// Broken counts the other departments' event logs that no longer match the checkpoints that this server stored.
 	Broken int
-	// Oldest is the time of the last checkpoint from the event log that has been silent the longest.
+	// Oldest is when the most overdue department last sent a checkpoint of its event log to this server.
 	Oldest time.Time
 }
 
 // Disk describes the disk that holds the event log. The zero value means that the log is on another machine.
 type Disk struct {
-	// Free is the available space and Whole is the total size of the disk, both in bytes.
+	// Free is the available space in bytes. Whole is the size of the whole disk in bytes.
 	Free, Whole uint64
-	// Low is the warning that the disk is low on space, or nil if there is enough.
+	// Low holds the "low disk space" warning as an error. It is nil if there is enough space.
 	Low error
-	// Lasts is the predicted time until the disk is full. It is 0 if that is unknown or the free space is not
-	// shrinking.
+	// Lasts predicts how long the free space lasts until the disk is full. It is 0 if that is unknown or the free space
+	// is not shrinking.
 	Lasts time.Duration
 }
 
 // Mail describes the delivery of e-mail.
 type Mail struct {
-	// Set is true if a mail server is configured.
+	// Set means "set up": it is true if a mail server is configured.
 	Set bool
-	// Sent and Failed are the times of the last success and the last failure.
+	// Sent is when an e-mail was last sent successfully. Failed is when sending last failed.
 	Sent, Failed time.Time
-	// Answer is the SMTP status of a permanent rejection, such as "550 5.7.1". It is "" unless the rejected message is
-	// still queued.
+	// Answer is the mail server's answer to a permanently rejected e-mail: an SMTP status such as "550 5.7.1". It is ""
+	// if the queue holds no rejected e-mail.
 	Answer string
 }
 
-// Failing reports whether the last delivery failed, or whether a message that a server rejected is still in the queue.
-func (result Mail) Failing() bool { return result.Answer != "" || result.Failed.After(result.Sent) }
+// Failing reports whether delivery is broken. That is the case if a server has rejected a queued message (Answer holds
+// the rejection), or if the time of the last failure (Failed) is after the time of the last success (Sent).
+func (delivery Mail) Failing() bool {
+	return delivery.Answer != "" || delivery.Failed.After(delivery.Sent)
+}
 
 const (
 	day = 24 * time.Hour
@@ -121,41 +126,42 @@ const (
 	maxBackupAge = 3 * day
 	// firstBackupGrace is how long a new installation, which may be only a trial, can run without a backup warning.
 	firstBackupGrace = 7 * day
-	// maxDrillAge is the maximum time between test restores. The usual rules for public offices require two a
+	// maxTestRestoreAge is the maximum time between test restores. The usual rules for public offices require two a
 	// year, because an untested backup may be useless.
-	maxDrillAge = 183 * day
+	maxTestRestoreAge = 183 * day
 	// certificateWarningPeriod is how long before expiry the operator is warned, so that a manual renewal is possible.
 	certificateWarningPeriod = 14 * day
-	// maxWitnessAge is how long another department may go without sending a checkpoint of its event log before the
+	// maxCheckpointAge is how long another department may go without sending a checkpoint of its event log before the
 	// operator is warned. Checkpoints arrive every night over the network, or every month by hand.
-	maxWitnessAge = 40 * day
+	maxCheckpointAge = 40 * day
 	// maxViewDelay is how long a view may be outdated without a warning. A rebuild after an upgrade takes minutes.
 	maxViewDelay = 10 * time.Minute
-	// moveWarningPeriod is how long the operator is warned after the server's public URL has changed.
-	moveWarningPeriod = 14 * day
-	// pagesWarningRatio is the fraction of the maximum number of connected browser pages at which the operator is
-	// warned. At the maximum, no further page loads.
-	pagesWarningRatio = 0.8
+	// urlChangeWarningPeriod is how long the operator is warned after the server's public URL has changed.
+	urlChangeWarningPeriod = 14 * day
+	// connectionWarningRatio is the share of the limit on connected browser tabs (--max-pages) at which the operator is
+	// warned. At the limit, no further page loads.
+	connectionWarningRatio = 0.8
 )
 
-// Matter is the result of one health check, as shown to the operator.
+// Matter is the result of one health check: a matter that the operator's status page reports on.
 type Matter struct {
-	// Of is the name of the health check: disk, clock, views, backup, drill, mail, push, certificate, witness, copies,
-	// standby, pages or address.
+	// Of names the health check that this is the result of, such as "disk", "clock", "backup" or "mail".
 	Of string
-	// Todo is true if the check failed and the operator has to act.
+	// Todo is true if the health check failed, so that the operator has something to do.
 	Todo bool
-	// Says is the translatable status message. Its type is an error type, but it is set for passed checks too. Dates in
-	// its arguments have the form yyyy-mm-dd.
+	// Says is the message that the health check shows to the operator. The error type Refusal is used only because it
+	// is translatable, so passed checks have a message too. Dates in its arguments have the form yyyy-mm-dd.
 	Says *decider.Refusal
 }
 
-// IsAdvice reports whether m is only a reminder to make a first backup or a first test restore (drill).
-func (m Matter) IsAdvice() bool {
-	return m.Says.Code == "upkeep/backup-first" || m.Says.Code == "upkeep/drill-first"
+// IsOnlyReminder reports whether a health check's message (Says) merely reminds the operator to make a first backup or
+// a first test restore (drill).
+func (checkResult Matter) IsOnlyReminder() bool {
+	return checkResult.Says.Code == "upkeep/backup-first" || checkResult.Says.Code == "upkeep/drill-first"
 }
 
-// passedCheck returns the result of a health check that needs no action. pairs alternates argument names and values.
+// passedCheck returns the result (Matter) of a health check that needs no action. code is the key of the message to
+// show, and pairs alternates the names and values of its arguments.
 func passedCheck(check, code string, pairs ...string) Matter {
 	message := &decider.Refusal{Code: code, Args: map[string]string{}} // used as a translatable text, not as an error
 	for pair := range slices.Chunk(pairs, 2) {
@@ -164,7 +170,8 @@ func passedCheck(check, code string, pairs ...string) Matter {
 	return Matter{Of: check, Says: message}
 }
 
-// failedCheck returns the result of a health check that requires the operator to act.
+// failedCheck returns the result (Matter) of the named health check, marked as a to-do for the operator, with warning
+// as its message.
 func failedCheck(check string, warning *decider.Refusal) Matter {
 	return Matter{Of: check, Todo: true, Says: warning}
 }
@@ -172,31 +179,35 @@ func failedCheck(check string, warning *decider.Refusal) Matter {
 // formatDay returns the date in the server's time zone.
 func formatDay(t time.Time) string { return t.Local().Format(time.DateOnly) }
 
-// Matters runs the health checks on s, and returns their results in the order in which the operator should read them.
+// Matters runs the health checks on s, and returns one result (a Matter) per check, in the order in which the operator
+// should read them.
 func (s State) Matters() []Matter {
-	results := []Matter{s.checkDisk(), s.checkClock(), s.checkViews(), s.checkBackup(), s.checkDrill(), s.checkMail()}
+	results := []Matter{ // a Matter is the result of one health check
+		s.checkDisk(), s.checkClock(), s.checkViews(), s.checkBackup(), s.checkTestRestore(), s.checkMail(),
+	}
 	if !s.Push.Sent.IsZero() || s.Push.Failing() {
 		results = append(results, s.checkPush())
 	}
 
 	if !s.Certificate.IsZero() {
-		expiry := formatDay(s.Certificate)
+		expiryDay := formatDay(s.Certificate) // s.Certificate is the TLS certificate's expiry time
 		if s.Certificate.Before(s.At.Add(certificateWarningPeriod)) {
-			results = append(results, failedCheck("certificate", decider.Refuse("upkeep/certificate-ends", "day", expiry)))
+			results = append(results, failedCheck("certificate",
+				decider.Refuse("upkeep/certificate-ends", "day", expiryDay)))
 		} else {
-			results = append(results, passedCheck("certificate", "upkeep/certificate", "day", expiry))
+			results = append(results, passedCheck("certificate", "upkeep/certificate", "day", expiryDay))
 		}
 	}
 
 	percent := strconv.Itoa(int(s.Pages*100 + 0.5)) // connected browser pages, as a rounded percentage of the limit
-	if s.Pages >= pagesWarningRatio {
+	if s.Pages >= connectionWarningRatio {
 		results = append(results, failedCheck("pages", decider.Refuse("upkeep/pages-many", "percent", percent)))
 	} else {
 		results = append(results, passedCheck("pages", "upkeep/pages", "percent", percent))
 	}
 
-	if s.Moved.From != "" && s.At.Sub(s.Moved.At) < moveWarningPeriod { // the public URL changed recently
-		results = append(results, failedCheck("address", s.Moved.Explain()))
+	if s.LastURLChange.FormerURL != "" && s.At.Sub(s.LastURLChange.At) < urlChangeWarningPeriod {
+		results = append(results, failedCheck("address", s.LastURLChange.Warning()))
 	}
 
 	if s.SingleCopy { // an event log is not replicated in the cluster
@@ -212,44 +223,45 @@ func (s State) Matters() []Matter {
 		results = append(results, failedCheck("standby", decider.Refuse("upkeep/standby-away")))
 	}
 
-	if s.Witness.Kept > 0 { // this server stores checkpoints for other departments
-		results = append(results, s.checkWitness())
+	if s.Witness.Kept > 0 { // this server keeps checkpoints of other departments' event logs
+		results = append(results, s.checkForeignCheckpoints())
 	}
 
 	return results
 }
 
-// checkWitness checks the event log checkpoints that this server stores for other departments. It warns if a
-// department's log contradicts a stored checkpoint, or if a department has stopped sending checkpoints.
-func (s State) checkWitness() Matter {
-	oldestUpdateDay := formatDay(s.Witness.Oldest)
+// checkForeignCheckpoints is the health check of this server as a witness: it stores checkpoints of other departments'
+// event logs. The check fails if a log contradicts a stored checkpoint, or if a department has stopped sending them.
+func (s State) checkForeignCheckpoints() Matter {
+	silentSinceDay := formatDay(s.Witness.Oldest) // when the most overdue department last sent a checkpoint
 	switch {
-	case s.Witness.Broken > 0:
+	case s.Witness.Broken > 0: // the number of logs that contradict their checkpoints
 		return failedCheck("witness", decider.Refuse("upkeep/witness-broken"))
-	case s.At.Sub(s.Witness.Oldest) > maxWitnessAge:
-		return failedCheck("witness", decider.Refuse("upkeep/witness-silent", "day", oldestUpdateDay))
+	case s.At.Sub(s.Witness.Oldest) > maxCheckpointAge:
+		return failedCheck("witness", decider.Refuse("upkeep/witness-silent", "day", silentSinceDay))
 	default:
-		return passedCheck("witness", "upkeep/witness", "day", oldestUpdateDay)
+		return passedCheck("witness", "upkeep/witness", "day", silentSinceDay)
 	}
 }
 
-// Todo returns the checks that require the operator to act.
+// Todo returns the operator's to-do list: the results (Matter) of the health checks that failed.
 func (s State) Todo() []Matter {
 	return slices.DeleteFunc(s.Matters(), func(m Matter) bool { return !m.Todo })
 }
 
-// checkDisk warns if commands cannot be stored, or if the disk is low on space or is predicted to be full soon.
+// checkDisk returns the result (Matter) of the disk's health check. The check fails if commands cannot be stored, or if
+// the disk is low on space or is predicted to be full soon.
 func (s State) checkDisk() Matter {
-	timeUntilFull := s.Disk.Lasts // 0 if there is no prediction
+	timeUntilFull := s.Disk.Lasts // how long the free space lasts; 0 if there is no prediction
 	daysLeft := strconv.Itoa(int(timeUntilFull / day))
 	freeGiB := strconv.FormatUint(s.Disk.Free>>30, 10)
 	var refusal *decider.Refusal
 	switch {
-	case errors.As(s.Refused, &refusal):
+	case errors.As(s.Refused, &refusal): // Refused is the error that all commands currently get
 		return failedCheck("disk", refusal) // commands are being rejected, usually because the disk is full
-	case s.Disk.Whole == 0: // no disk size is known, because the event log is on another machine
+	case s.Disk.Whole == 0: // the whole disk's size is unknown, because the event log is on another machine
 		return passedCheck("disk", "upkeep/disk-elsewhere")
-	case errors.As(s.Disk.Low, &refusal):
+	case errors.As(s.Disk.Low, &refusal): // Low is the "low disk space" error, or nil
 		return failedCheck("disk", refusal)
 	case timeUntilFull > 0 && timeUntilFull < diskWarningPeriod:
 		return failedCheck("disk", decider.Refuse("upkeep/disk-soon", "gigabytes", freeGiB, "days", daysLeft))
@@ -271,14 +283,15 @@ func (s State) checkClock() Matter {
 	return passedCheck("clock", "upkeep/clock")
 }
 
-// checkViews warns if a read model has lagged behind the event log for maxViewDelay or longer.
+// checkViews returns the result (Matter) of the health check of the views (read models). The check fails if a view has
+// lagged behind the event log for maxViewDelay or longer.
 func (s State) checkViews() Matter {
 	minutes := strconv.Itoa(int(s.ViewsBehind / time.Minute))
 	switch {
 	case s.ViewsBehind == 0:
 		return passedCheck("views", "upkeep/views")
 	case s.ViewsBehind < maxViewDelay:
-		return passedCheck("views", "upkeep/views-soon")
+		return passedCheck("views", "upkeep/views-soon") // the views are catching up, and will soon be current
 	}
 
 	return failedCheck("views", decider.Refuse("upkeep/views-behind", "minutes", minutes))
@@ -291,7 +304,9 @@ func (s State) backsUpElsewhere() bool {
 	return lastRunWasSkipped && s.At.Sub(s.BackupSkipped).Abs() <= maxBackupAge
 }
 
-// checkBackup warns if the last backup failed or is too old, or if an established installation has never made one.
+// checkBackup returns the result (Matter) of the backup health check. The check fails if the last backup failed or is
+// too old, or if an established installation has never made one. s.At is the current time, s.Since is the time of
+// installation, and s.Backup is the time of the last successful backup.
 func (s State) checkBackup() Matter {
 	switch {
 	case s.backsUpElsewhere():
@@ -309,32 +324,34 @@ func (s State) checkBackup() Matter {
 	return passedCheck("backup", "upkeep/backup", "day", formatDay(s.Backup))
 }
 
-// checkDrill warns if a test restore of a backup (a drill) is overdue.
-func (s State) checkDrill() Matter {
+// checkTestRestore returns the result (Matter) of the health check that fails if a drill (a test restore of a backup)
+// is overdue. s.Since, s.Backup and s.Drill are the times of the installation, the last backup and the last drill.
+func (s State) checkTestRestore() Matter {
 	installationAge := s.At.Sub(s.Since)
-	isFirstDrillDue := !s.Backup.IsZero() && installationAge >= maxDrillAge
+	isFirstTestRestoreDue := !s.Backup.IsZero() && installationAge >= maxTestRestoreAge // s.Backup: last backup time
 	switch {
 	case s.backsUpElsewhere():
 		return passedCheck("drill", "upkeep/drill-elsewhere")
-	case s.Drill.IsZero() && !isFirstDrillDue:
+	case s.Drill.IsZero() && !isFirstTestRestoreDue:
 		return passedCheck("drill", "upkeep/drill-first")
 	case s.Drill.IsZero():
 		return failedCheck("drill", decider.Refuse("upkeep/drill-none"))
-	case s.At.Sub(s.Drill) > maxDrillAge:
+	case s.At.Sub(s.Drill) > maxTestRestoreAge:
 		return failedCheck("drill", decider.Refuse("upkeep/drill-old", "day", formatDay(s.Drill)))
 	}
 
 	return passedCheck("drill", "upkeep/drill", "day", formatDay(s.Drill))
 }
 
-// checkMail warns if the last e-mail failed, or if a server rejects a queued e-mail.
+// checkMail returns the result (Matter) of the e-mail health check. The check fails if the last delivery failed, or if
+// a server rejects a queued e-mail.
 func (s State) checkMail() Matter {
 	switch {
-	case !s.Mail.Set: // no mail server is configured
+	case !s.Mail.Set: // no mail server is set up
 		return passedCheck("mail", "upkeep/mail-none")
-	case s.Mail.Answer != "": // the SMTP status of a rejection
-		refusal := decider.Refuse("upkeep/mail-refused", "day", formatDay(s.Mail.Failed), "answer", s.Mail.Answer)
-		return failedCheck("mail", refusal)
+	case s.Mail.Answer != "": // the mail server answered with this SMTP rejection; Failed is the time of failure
+		warning := decider.Refuse("upkeep/mail-refused", "day", formatDay(s.Mail.Failed), "answer", s.Mail.Answer)
+		return failedCheck("mail", warning)
 	case s.Mail.Failing():
 		return failedCheck("mail", decider.Refuse("upkeep/mail-failed", "day", formatDay(s.Mail.Failed)))
 	case s.Mail.Sent.IsZero():

@@ -155,7 +155,7 @@ func (c *serveCmd) saveSettings(t *terminal.Terminal, n *node.Node, logger *slog
 	settings, hostChanged := settings.WithURLHistory(previous, time.Now())
 
 	if hostChanged {
-		warning := upkeep.Move{From: settings.FormerURL, At: settings.MovedAt}.Explain()
+		warning := upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.MovedAt}.Warning()
 		_, _ = fmt.Fprintln(t.Err, terminal.Explain(warning))
 	}
 	if err := settings.Write(c.Data); err != nil {

@@ -32,7 +32,7 @@ func statusPage(loc doc.Locale, state upkeep.State) doc.Document {
 		case check.Todo: // the operator has to fix something
 			notice := doc.Block{Para: &doc.Para{Line: emphasizeCommands(text), Class: "notice"}}
 			problemSections = append(problemSections, doc.NewSection("status-"+checkName, doc.Plain(title), notice))
-		case check.IsAdvice():
+		case check.IsOnlyReminder():
 			checksWithAdvice = append(checksWithAdvice, fact)
 		default:
 			healthyChecks = append(healthyChecks, fact)
@@ -61,7 +61,7 @@ func statusSentences(loc doc.Locale, state upkeep.State) map[string][]string {
 		severity := "fine"
 		if result.Todo { // the operator has to fix something
 			severity = "todo"
-		} else if result.IsAdvice() {
+		} else if result.IsOnlyReminder() {
 			severity = "advice"
 		}
 		formatted := emphasizeCommands(statusText(loc, result)) // also removes the backquotes around commands

@@ -112,7 +112,7 @@ func (d Doctor) checkServer(ctx context.Context) (findings []Finding) {
 		for _, check := range healthChecks {
 			if check.Todo {
 				status.Todo = append(status.Todo, terminal.Explain(check.Says))
-			} else if check.IsAdvice() {
+			} else if check.IsOnlyReminder() {
 				status.Advice = append(status.Advice, terminal.Explain(check.Says))
 			}
 		}

@@ -49,7 +49,7 @@ func (m *Monitor) State() upkeep.State {
 		BackupFailed:  LastFailedBackup.ReadTime(m.Dir),
 		BackupSkipped: SkippedBackup.ReadTime(m.Dir),
 		ClockJumped:   !IgnoredClockJump.ReadTime(m.Dir).IsZero(),
-		Moved:         upkeep.Move{From: settings.FormerURL, At: settings.MovedAt},
+		LastURLChange: upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.MovedAt},
 		Drill:         LastDrill.ReadTime(m.Dir), // the last test restore
 		Certificate:   m.CertificateExpiry,
 		SingleCopy:    m.noReplicas.Load(),
