@@ -40,7 +40,7 @@ type Alias struct {
 	Method string
 	// Path is the URL path. Each name in braces is a field of the method's request.
 	Path string
-	// File is true if the response is a file with meeting minutes instead of a JSON message.
+	// File is a flag: it is true if this URL path responds with a download of meeting minutes instead of JSON.
 	File bool
 }
 

@@ -40,26 +40,26 @@ func AsyncAPI(version string) ([]byte, error) {
 		return nil, err
 	}
 
-	var outline object
-	if err := json.Unmarshal([]byte(fillPlaceholders(asyncAPIOutline)), &outline); err != nil {
+	var documentJSON object
+	if err := json.Unmarshal([]byte(fillPlaceholders(asyncAPIOutline)), &documentJSON); err != nil {
 		return nil, fmt.Errorf("apidoc: decode asyncapi.json: %w", err)
 	}
-	nestedObject(outline, "info")["version"] = orUnversioned(version)
+	nestedObject(documentJSON, "info")["version"] = orUnversioned(version)
 
-	document := &asyncDocument{ // its maps are parts of outline, so that the additions below change outline
-		schemas:    schemas{byName: nestedObject(outline, "components", "schemas")},
-		channels:   nestedObject(outline, "channels"),
-		operations: nestedObject(outline, "operations"),
-		messages:   nestedObject(outline, "components", "messages"),
+	builder := &asyncAPIBuilder{ // the builder modifies documentJSON in place
+		schemas:    schemas{byName: nestedObject(documentJSON, "components", "schemas")},
+		channels:   nestedObject(documentJSON, "channels"),
+		operations: nestedObject(documentJSON, "operations"),
+		messages:   nestedObject(documentJSON, "components", "messages"),
 		files:      files,
 	}
-	document.addPayloads()
-	document.addSubjects(services)
-	if document.err != nil {
-		return nil, document.err
+	builder.addPayloads()
+	builder.addSubjects(services)
+	if builder.err != nil {
+		return nil, builder.err
 	}
 
-	return json.MarshalIndent(outline, "", "  ")
+	return json.MarshalIndent(documentJSON, "", "  ")
 }
 
 // fillPlaceholders replaces the {{…}} placeholders in the hand-written AsyncAPI outline with values from the code. None
@@ -79,10 +79,10 @@ func fillPlaceholders(outline string) string {
 	).Replace(outline)
 }
 
-// asyncDocument is an AsyncAPI document that is being built. Its maps are the sections of the decoded outline.
-type asyncDocument struct {
-	schemas
-	channels, operations, messages object
+// asyncAPIBuilder adds generated entries to an AsyncAPI document. Its maps point into the document's decoded JSON.
+type asyncAPIBuilder struct {
+	schemas                               // collects the JSON schemas of the protobuf messages
+	channels, operations, messages object // sections of the AsyncAPI document
 	// files has the descriptors of the .proto files, including their comments.
 	files *protoregistry.Files
 	// err collects an error for each message that is missing from files.
@@ -91,30 +91,30 @@ type asyncDocument struct {
 
 // findMessage returns the descriptor of a message, including its comments. If the message does not exist, it adds an
 // error to a.err and returns the descriptor of Empty.
-func (a *asyncDocument) findMessage(name protoreflect.FullName) protoreflect.MessageDescriptor {
+func (a *asyncAPIBuilder) findMessage(name protoreflect.FullName) protoreflect.MessageDescriptor {
 	descriptor, _ := a.files.FindDescriptorByName(name)
 	if message, ok := descriptor.(protoreflect.MessageDescriptor); ok {
 		return message
 	}
 
-	a.err = errors.Join(a.err, fmt.Errorf("apidoc: message %s is missing from api.binpb", name))
+	a.err = errors.Join(a.err, fmt.Errorf("generate API docs: protobuf message %s has no embedded descriptor", name))
 
 	return (*emptypb.Empty)(nil).ProtoReflect().Descriptor()
 }
 
-// Topic is a kind of view that WebSocket clients can subscribe to for live updates. A topic's full name has the form
-// "<Word>:<id>".
+// Topic describes a kind of live data that WebSocket clients can subscribe to. A client names the kind and an id,
+// separated by a colon, such as "decision:" followed by a decision's id.
 type Topic struct {
-	// Word is the kind of topic, such as "decision".
+	// Word is the topic's kind: the prefix before the colon in a topic name, such as "decision".
 	Word string
-	// ID describes, for the documentation, the id after the colon, such as "the decision's full id".
+	// ID is help text, not an id. It tells API users which id to subscribe with, such as "the decision's full id".
 	ID string
 	// Message is the full name of the protobuf message that the topic delivers.
 	Message string
 }
 
-// Topics lists the WebSocket topics. "group" and "recent" are reduced variants of "initiative", and "room" is a reduced
-// variant of "session". In their descriptions, "the same" refers to the full topic.
+// Topics lists the kinds of WebSocket topics. The topics "group" and "recent" deliver a subset of the data of
+// "initiative". The topic "room" delivers a subset of the data of "session".
 var Topics = []Topic{
 	{"initiative", "the initiative's id", "tavolo.api.v1.InitiativeView"},
 	{"group", "the initiative's id, for the same without who is awaited in open votes", "tavolo.api.v1.InitiativeView"},
@@ -131,11 +131,11 @@ var Topics = []Topic{
 }
 
 // addPayloads adds the schemas of the views that WebSocket clients receive, and the schema of a feed entry.
-func (a *asyncDocument) addPayloads() {
+func (a *asyncAPIBuilder) addPayloads() {
 	var viewSchemas []object
 	for _, topic := range Topics {
-		view := a.findMessage(protoreflect.FullName(topic.Message))
-		viewSchemas = append(viewSchemas, a.ref(view))
+		payloadDescriptor := a.findMessage(protoreflect.FullName(topic.Message))
+		viewSchemas = append(viewSchemas, a.ref(payloadDescriptor))
 	}
 	snapshotData := nestedObject(a.messages, "snapshot", "payload", "properties", "snapshot", "properties", "data")
 	snapshotData["anyOf"] = viewSchemas
@@ -145,10 +145,10 @@ func (a *asyncDocument) addPayloads() {
 
 // addSubjects documents the NATS request subjects: the commands to the ledger service, three methods of the people
 // service, and the read-only methods of the API.
-func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
-	commands := ledgercall.Commands("{workspace}")
-	a.addRequest(ledgercall.Service.Prefix, commands.Subject,
-		commands.Request.Descriptor(), commands.Response.Descriptor())
+func (a *asyncAPIBuilder) addSubjects(services []protoreflect.ServiceDescriptor) {
+	commandEndpoint := ledgercall.Commands("{workspace}")
+	a.addRequest(ledgercall.Service.Prefix, commandEndpoint.Subject,
+		commandEndpoint.Request.Descriptor(), commandEndpoint.Response.Descriptor())
 
 	peopleMethods := []call.Description{
 		peoplecall.Seal.Description, peoplecall.Open.Description, // encrypt and decrypt texts
@@ -161,7 +161,7 @@ func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 	for _, service := range services {
 		for _, method := range elements(service.Methods()) {
 			if isReadOnly(method) {
-				querySubject := Question(method)
+				querySubject := Question(method) // Question returns the method's NATS subject
 				a.addRequest(querySubject, querySubject, method.Input(), method.Output())
 			}
 		}
@@ -170,7 +170,7 @@ func (a *asyncDocument) addSubjects(services []protoreflect.ServiceDescriptor) {
 
 // addRequest documents a NATS request-reply subject. It adds an AsyncAPI channel and an operation, both called name,
 // and the messages for input and output.
-func (a *asyncDocument) addRequest(name, subject string, input, output protoreflect.MessageDescriptor) {
+func (a *asyncAPIBuilder) addRequest(name, subject string, input, output protoreflect.MessageDescriptor) {
 	addMessage := func(withoutComments protoreflect.MessageDescriptor) object {
 		message := a.findMessage(withoutComments.FullName())
 		fullName := string(message.FullName())
@@ -202,6 +202,5 @@ func (a *asyncDocument) addRequest(name, subject string, input, output protorefl
 	}
 }
 
-// Question returns the NATS subject on which a read-only API method is queried, for example query.list_roles for
-// ListRoles.
+// Question returns the NATS subject for a read-only API method, such as query.list_roles for ListRoles.
 func Question(m protoreflect.MethodDescriptor) string { return query.Subject(string(m.Name())) }

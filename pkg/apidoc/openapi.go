@@ -85,22 +85,24 @@ func (b *openAPIBuilder) pathItem(method protoreflect.MethodDescriptor) (object,
 		parameters = append(parameters, b.Parameters.CommandID)
 	}
 
-	post := b.baseOperation(method, string(method.Name()))
-	post["parameters"] = parameters
-	post["requestBody"] = object{"required": true, "content": object{
+	postOperation := b.baseOperation(method, string(method.Name()))
+	postOperation["parameters"] = parameters
+	postOperation["requestBody"] = object{"required": true, "content": object{
 		"application/json":  requestContent,
 		"application/proto": object{"schema": object{"type": "string", "contentMediaType": "application/proto"}},
 	}}
-	operations := object{"post": post}
+	operations := object{"post": postOperation}
 
 	if isReadOnly(method) {
 		messageParameter := object{
 			"name": "message", "in": "query", "required": true, "description": "The request; base64url with base64=1.",
 			"content": object{"application/json": requestContent},
 		}
-		get := b.baseOperation(method, string(method.Name())+"ByGet")
-		get["parameters"] = []object{b.Parameters.Encoding, messageParameter, b.Parameters.Base64, b.Parameters.Language}
-		operations["get"] = get
+		getOperation := b.baseOperation(method, string(method.Name())+"ByGet") // operation ids must be unique
+		getOperation["parameters"] = []object{
+			b.Parameters.Encoding, messageParameter, b.Parameters.Base64, b.Parameters.Language,
+		}
+		operations["get"] = getOperation
 	}
 
 	return operations, nil
