@@ -32,7 +32,7 @@ import (
 const Format = "tavolo-backup/1"
 
 const (
-	// contentFolder is the subfolder with the contents of the backed-up files, named by their SHA-256.
+	// contentFolder is the subfolder (named "parts" on disk) that stores each backed-up file under its SHA-256.
 	contentFolder   = "parts"
 	lockFile        = "lock"
 	manifestSuffix  = ".json"
@@ -52,15 +52,15 @@ type File struct {
 	SHA256 string `json:"sha256"`
 }
 
-// List is the manifest of one backup, which lists the backup's files.
+// List is a backup's manifest: the backup's name, its time, and the list of its files.
 type List struct {
 	Format  string    `json:"format"`
 	Name    string    `json:"name"`
-	TakenAt time.Time `json:"taken_at"`
-	// Rank orders the backups even if the system clock was wrong: a later backup has a higher Rank. It is 0 in backups
-	// from earlier versions of Tavolo.
+	TakenAt time.Time `json:"taken_at"` // when the backup was taken
+	// Rank is the backup's sort key: a later backup has a higher Rank, even if the system clock was wrong. It is 0 in
+	// backups from earlier versions of Tavolo.
 	Rank int64 `json:"rank,omitempty"`
-	// Logs maps each workspace id to the sequence number of the last event log commit in the backup.
+	// Logs records how far each event log was backed up: the sequence number of its last commit, by workspace id.
 	Logs  map[string]uint64 `json:"logs,omitempty"`
 	Files []File            `json:"files"`
 }
@@ -84,20 +84,21 @@ func (list List) Commits() (commits uint64) {
 // NextRank returns the sort key (List.Rank) for a new backup. It is normally the start time in Unix seconds, so that
 // backups in different folders can be compared. It always exceeds the ranks of the earlier backups.
 func NextRank(start time.Time, earlier []List) int64 {
-	rank := max(1, start.Unix())
+	sortKey := max(1, start.Unix()) // normally the start time; 0 is reserved for old backups
 	for _, list := range earlier {
-		rank = max(rank, list.Rank+1)
+		sortKey = max(sortKey, list.Rank+1)
 	}
-	return rank
+	return sortKey
 }
 
-// newestFirst is a comparison function that sorts backups from newest to oldest. The name is only the last tie-breaker,
-// because it is a timestamp and the system clock may have been wrong.
+// newestFirst compares two backup manifests, to sort them from newest to oldest. It compares their sort keys (Rank),
+// and then their numbers of commits. The name comes last, because it is a timestamp and the clock may have been wrong.
 func newestFirst(a, b List) int {
 	return cmp.Or(cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Commits(), a.Commits()), cmp.Compare(b.Name, a.Name))
 }
 
-// Store is a folder with backups. Make opens it for writing and locks it; Read opens it for restoring.
+// Store is an open folder with backups. To write backups, get a Store from Make, which locks the folder. To restore a
+// backup, get a Store from Read.
 type Store struct {
 	dir  string
 	lock *os.File
@@ -124,8 +125,8 @@ func (s *Store) reportAdded(file File) (File, error) {
 	return file, nil
 }
 
-// Make opens a backup folder for writing, creating it if necessary, and locks it until Close. It fails with the code
-// backup/in-use if another process holds the lock.
+// Make returns a Store for writing backups to dir. It creates the folder if necessary, locks it until Close, and erases
+// leftover temporary files. It fails with the code backup/in-use if another process holds the lock.
 func Make(dir string) (*Store, error) {
 	if err := os.MkdirAll(filepath.Join(dir, contentFolder), 0o700); err != nil {
 		return nil, fmt.Errorf("backup: create folder: %w", err)
@@ -240,16 +241,16 @@ func (s *Store) moveIntoStore(file File, temporary string) error {
 	return atomicfile.SyncDir(folder, filepath.Dir(folder))
 }
 
-// Finish completes a backup by writing its manifest, list. It fails with the code backup/in-use if a backup with the
-// same name exists, which means that both started in the same second.
-func (s *Store) Finish(list List) error {
-	list.Format = Format
-	data, err := json.MarshalIndent(list, "", " ")
+// Finish completes a backup by writing its manifest (the list of its files). It fails with the code backup/in-use if a
+// backup with the same name exists, which means that both started in the same second.
+func (s *Store) Finish(manifest List) error {
+	manifest.Format = Format
+	data, err := json.MarshalIndent(manifest, "", " ")
 	if err != nil {
 		return fmt.Errorf("backup: encode manifest: %w", err)
 	}
 
-	path := filepath.Join(s.dir, list.Name+manifestSuffix)
+	path := filepath.Join(s.dir, manifest.Name+manifestSuffix)
 	if _, err := os.Stat(path); err == nil {
 		return decider.Refuse("backup/in-use", "folder", s.dir)
 	}
@@ -261,8 +262,8 @@ func (s *Store) Finish(list List) error {
 	return nil
 }
 
-// Lists returns the manifests of all backups, newest first. If any manifest is unreadable, Lists fails with the code
-// backup/damaged, because nobody could tell which stored files that backup needs. An unknown format fails with
+// Lists returns each backup's manifest (the list of its files), newest first. An unreadable manifest fails with the
+// code backup/damaged, because nobody could tell which stored files that backup needs. An unknown format fails with
 // backup/newer.
 func (s *Store) Lists() ([]List, error) {
 	entries, err := os.ReadDir(s.dir)
@@ -270,7 +271,7 @@ func (s *Store) Lists() ([]List, error) {
 		return nil, fmt.Errorf("backup: read folder: %w", err)
 	}
 
-	var lists []List
+	var manifests []List
 	for _, entry := range entries {
 		name, isJSON := strings.CutSuffix(entry.Name(), manifestSuffix)
 		if _, err := time.Parse(nameLayout, name); !isJSON || err != nil {
@@ -283,19 +284,19 @@ func (s *Store) Lists() ([]List, error) {
 			return nil, fmt.Errorf("backup: read manifest: %w", err)
 		}
 
-		var list List
-		if err != nil || json.Unmarshal(data, &list) != nil || list.Name != name {
+		var manifest List
+		if err != nil || json.Unmarshal(data, &manifest) != nil || manifest.Name != name {
 			return nil, decider.Refuse("backup/damaged", "file", path)
 		}
-		if list.Format != Format {
-			return nil, decider.Refuse("backup/newer", "file", path, "format", list.Format)
+		if manifest.Format != Format {
+			return nil, decider.Refuse("backup/newer", "file", path, "format", manifest.Format)
 		}
 
-		lists = append(lists, list)
+		manifests = append(manifests, manifest)
 	}
 
-	slices.SortFunc(lists, newestFirst)
-	return lists, nil
+	slices.SortFunc(manifests, newestFirst)
+	return manifests, nil
 }
 
 // Restore writes the files of a backup below a folder and verifies their checksums. It stops at the first missing
