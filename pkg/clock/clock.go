@@ -9,13 +9,14 @@ import (
 	"time"
 )
 
-// Tolerated is how far the system clock may lag behind the latest recorded event before the clock counts as wrong.
+// Tolerated is the allowed clock skew. The system clock counts as wrong if it lags further behind the latest event.
 const Tolerated = time.Minute
 
-// Steady is a clock that never returns a time before the latest recorded event. It is safe for concurrent use.
+// Steady is a clock that stays steady when the system time is set back: it never returns a time before the latest
+// recorded event. It is safe for concurrent use.
 type Steady struct {
 	system           func() time.Time
-	latestEventNanos atomic.Int64 // time of the latest recorded event in Unix nanoseconds, or 0
+	latestEventNanos atomic.Int64 // the clock's lower bound: Unix nanoseconds of the latest event, or 0
 }
 
 // New returns a clock that is based on system, or on the system clock if system is nil.
@@ -26,12 +27,12 @@ func New(system func() time.Time) *Steady {
 	return &Steady{system: system}
 }
 
-// Saw notes the time of a recorded event, so that Now never returns an earlier time.
-func (c *Steady) Saw(recorded time.Time) {
-	nanos := recorded.UnixNano()
+// Saw tells the clock that an event was recorded at the given time. From then on, Now never returns an earlier time.
+func (clock *Steady) Saw(eventTime time.Time) {
+	nanos := eventTime.UnixNano()
 	for {
-		latest := c.latestEventNanos.Load()
-		if nanos <= latest || c.latestEventNanos.CompareAndSwap(latest, nanos) {
+		latest := clock.latestEventNanos.Load()
+		if nanos <= latest || clock.latestEventNanos.CompareAndSwap(latest, nanos) {
 			return
 		}
 	}
@@ -46,15 +47,15 @@ func (c *Steady) Now() time.Time {
 	return now
 }
 
-// Behind returns how far the system clock lags behind the latest recorded event. It returns 0 if the lag is within the
-// allowed clock skew, Tolerated.
-func (c *Steady) Behind() time.Duration {
-	latest := c.latestEventNanos.Load()
+// Behind returns how far the system clock lags behind the latest recorded event. It returns 0 for a lag of up to a
+// minute (the constant Tolerated).
+func (clock *Steady) Behind() time.Duration {
+	latest := clock.latestEventNanos.Load()
 	if latest == 0 {
 		return 0
 	}
-	if behind := time.Unix(0, latest).Sub(c.system()); behind > Tolerated {
-		return behind
+	if lag := time.Unix(0, latest).Sub(clock.system()); lag > Tolerated {
+		return lag
 	}
 
 	return 0
