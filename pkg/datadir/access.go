@@ -18,7 +18,7 @@ import (
 
 // CheckPermissions returns an error if this process cannot read or write a file in the data folder. It also fails, with
 // the code folder/other-owner, if the process runs as root in another user's folder, because that user could not open
-// the files that root creates.
+// root's files. accept holds the operator's override flags; accept.OtherOwner turns off the check for root.
 func CheckPermissions(dir string, accept AcceptedLosses) error {
 	ownerUID := Owner(filepath.Join(dir, LogFolder))
 	isRootInUserFolder := os.Geteuid() == 0 && ownerUID > 0

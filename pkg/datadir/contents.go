@@ -23,9 +23,10 @@ import (
 	"tavolo/pkg/natsfiles"
 )
 
-// Contents is the result of scanning a data folder (Survey) or an external NATS server (SurveyServer) at startup.
+// Contents describes the data that a startup scan found in a data folder or on an external NATS server. The functions
+// Survey and SurveyServer perform that scan.
 type Contents struct {
-	streams []natsfiles.Stored
+	scannedStreams []natsfiles.Stored // the result of the damage check of each JetStream stream
 	// lastSeqs has the sequence of the last intact commit, by workspace.
 	lastSeqs map[string]uint64
 	// existingParts has the relative paths of the databases and folders that exist besides the event log.
@@ -46,8 +47,9 @@ type Contents struct {
 	differsFromCheckpoint map[string]bool
 }
 
-// Survey scans a data folder, including every commit of its event logs, without changing anything. keyStoreWasUsed must
-// report whether the key store in keysDir has ever encrypted a text.
+// Survey scans a data folder without changing anything. The result has each event log's Merkle tree (Trees) and last
+// commits (Tails), and lists the databases that exist. keyStoreWasUsed must report whether the key store in keysDir has
+// ever encrypted a text.
 func Survey(dir string, keyStoreWasUsed func(keysDir string) (bool, error)) (c Contents, err error) {
 	if c.Checkpoints, err = history.ReadLast(filepath.Join(dir, CheckpointsFolder)); err != nil {
 		return c, err
@@ -63,7 +65,7 @@ func Survey(dir string, keyStoreWasUsed func(keysDir string) (bool, error)) (c C
 		scansByWorkspace[workspace] = scanned
 		return func(_ string, seq uint64, commit []byte) { scanned.addCommit(seq, commit) }
 	}
-	if c.streams, err = natsfiles.SurveyStreams(filepath.Join(dir, LogFolder), newCommitHandler); err != nil {
+	if c.scannedStreams, err = natsfiles.SurveyStreams(filepath.Join(dir, LogFolder), newCommitHandler); err != nil {
 		return c, err
 	}
 
@@ -75,7 +77,7 @@ func Survey(dir string, keyStoreWasUsed func(keysDir string) (bool, error)) (c C
 	}
 
 	c.lastSeqs = map[string]uint64{}
-	for _, stream := range c.streams {
+	for _, stream := range c.scannedStreams {
 		if workspace, ok := strings.CutPrefix(stream.Name, "LOG_"); ok && stream.Log && stream.Last > 0 {
 			c.lastSeqs[workspace] = stream.Last
 		}
@@ -128,7 +130,7 @@ func (l *scannedLog) addCommit(seq uint64, commit []byte) {
 	l.tree.Add(commit)
 	l.lastSeq = seq
 	checkpointSeq := l.checkpoint.Size
-	if seq+tailCommits > checkpointSeq { // older commits would be overwritten anyway, so do not copy them
+	if seq+tailCommits > checkpointSeq { // this commit may be one of the log's last, so keep a copy
 		slot := seq % tailCommits
 		l.tail[slot] = append(l.tail[slot][:0], commit...)
 	}
@@ -215,7 +217,7 @@ func (c Contents) Verify(dir string, manifest *Manifest, accept AcceptedLosses) 
 // verifyLogs returns an error if an event log is damaged, missing, shorter than it was, or different from its signed
 // checkpoint.
 func (c Contents) verifyLogs(logDir string, manifest *Manifest) error {
-	for _, stream := range c.streams {
+	for _, stream := range c.scannedStreams {
 		if stream.Fault != "" { // the path of a corrupted file
 			return decider.Refuse("folder/log-damaged", "file", stream.Fault)
 		}
@@ -268,8 +270,8 @@ func (c *Contents) checkpointDay(ws string) string {
 	return c.lastCheckpoint(ws).At.Local().Format(time.DateOnly)
 }
 
-// SurveyServer checks the event logs on an external NATS server, whose files are not accessible. It reads every commit,
-// and compares each log with its signed checkpoint in checkpointsDir. A mismatch fails with the code
+// SurveyServer scans the event logs on an external NATS server, whose files are not accessible, for lost or changed
+// commits. It compares each log with its signed checkpoint in checkpointsDir. A mismatch fails with the code
 // folder/outside-log-changed, unless acceptLost is true.
 func SurveyServer(
 	ctx context.Context, log *eventlog.Log, checkpointsDir string, acceptLost bool,
@@ -279,7 +281,8 @@ func SurveyServer(
 		return c, err
 	}
 
-	// Look up each stream by name, because a cluster's list of streams can be incomplete during an election.
+	// Get each workspace's last sequence. LastsByName looks up the streams one by one, because a cluster's list of
+	// streams can be incomplete during an election.
 	lastSeqs, err := log.LastsByName(ctx)
 	if err != nil {
 		return c, err
@@ -305,7 +308,7 @@ func SurveyServer(
 		return c, nil
 	}
 
-	for _, ws := range slices.Sorted(maps.Keys(c.Checkpoints.Of)) {
+	for _, ws := range slices.Sorted(maps.Keys(c.Checkpoints.Of)) { // Of holds the checkpoints by workspace
 		tree := c.Trees[ws]
 		reachesCheckpoint := tree != nil && tree.Size() >= c.lastCheckpoint(ws).Size
 		if reachesCheckpoint && !c.differsFromCheckpoint[ws] {

@@ -11,35 +11,35 @@ import (
 	"time"
 )
 
-// AcceptedLosses says which kinds of data loss the operator accepts, so that Tavolo may start despite them. Each field
-// corresponds to a command-line flag.
+// AcceptedLosses holds the command-line flags with which the operator overrides startup checks. Most flags accept a
+// kind of data loss, so that Tavolo may start despite the loss.
 type AcceptedLosses struct {
 	LostLog      bool // whole event logs, or their last commits
 	LostKeys     bool // the keys that decrypt names and texts are missing, or their store is outdated
 	LostAccounts bool // the database of user accounts
 	LostFeeds    bool // the feed subscriptions
-	LostReleases bool // the history of published statistics
+	LostReleases bool // start without releases.db, which records the statistics released to the public
 	LostFiles    bool // the photos and documents of meetings
-	OtherOwner   bool // not a loss: allows running as root in another user's folder
+	OtherOwner   bool // start even as root in a data folder that has another owner
 }
 
 // lostFolder is the subfolder to which damaged parts of the event log are moved, so that an expert can still try to
 // recover them.
 const lostFolder = "lost"
 
-// ResetBaseline makes the data folder usable again after the operator has accepted a data loss. It moves the damaged
-// parts of the event logs aside, and deletes the derived files that must be rebuilt. It returns a new manifest that
-// keeps only the record of lost encryption keys (Unreadable).
+// ResetBaseline makes the data that remains after an accepted loss the new reference for startup checks. It moves the
+// damaged parts of the event logs aside, and deletes the derived files that must be rebuilt. The returned manifest is
+// empty except for Unreadable, which records the commits whose encryption keys were lost.
 func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Logger) (*Manifest, error) {
 	var staleFiles []string
 	if !c.hasLogFolder {
 		staleFiles, _ = filepath.Glob(filepath.Join(dir, "views", "*.db*"))
 	}
 
-	// markIncomplete flags a workspace's log as having lost commits, and schedules two stale files for deletion: the
-	// NATS index, which would leave a gap in the sequences, and the views database, which would reject a shorter log.
-	markIncomplete := func(workspace string) {
-		if tree := c.Trees[workspace]; tree != nil {
+	// markLostAndQueueCleanup notes that a workspace's log has lost commits, and adds outdated files to staleFiles.
+	// With its old index, NATS would skip the lost sequence numbers. The old views database would reject a shorter log.
+	markLostAndQueueCleanup := func(workspace string) {
+		if tree := c.Trees[workspace]; tree != nil { // the log's Merkle tree
 			tree.Incomplete = true
 		}
 		index := filepath.Join(streamFolder(filepath.Join(dir, LogFolder), workspace), "msgs", "index.db")
@@ -47,12 +47,12 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 		staleFiles = append(staleFiles, index, viewsDB, viewsDB+"-wal", viewsDB+"-shm")
 	}
 
-	for workspace, required := range c.requiredCommits(manifest) {
-		isIntact := c.lastSeqs[workspace] >= required && !c.differsFromCheckpoint[workspace]
-		if isIntact {
+	for workspace, minCommits := range c.requiredCommits(manifest) {
+		logIsIntact := c.lastSeqs[workspace] >= minCommits && !c.differsFromCheckpoint[workspace]
+		if logIsIntact {
 			continue
 		}
-		markIncomplete(workspace)
+		markLostAndQueueCleanup(workspace)
 		if c.Trees[workspace] == nil && c.Checkpoints != nil {
 			logger.Warn("serve: a department's event log is lost; only its last signed checkpoint remains",
 				"workspace", workspace, "checkpoint", c.lastCheckpoint(workspace).Text)
@@ -60,14 +60,14 @@ func (c Contents) ResetBaseline(dir string, manifest *Manifest, logger *slog.Log
 	}
 
 	lostDir := filepath.Join(dir, lostFolder, time.Now().UTC().Format("20060102T150405"))
-	for _, stream := range c.streams {
-		wasTruncated, err := stream.CutOff(lostDir)
+	for _, stream := range c.scannedStreams {
+		wasTruncated, err := stream.CutOff(lostDir) // truncates at the damage; saves the rest in lostDir
 		if err != nil {
 			return nil, fmt.Errorf("truncate damaged stream %s: %w", stream.Name, err)
 		}
 		if wasTruncated {
 			workspace := strings.TrimPrefix(stream.Name, "LOG_")
-			markIncomplete(workspace)
+			markLostAndQueueCleanup(workspace)
 			logger.Warn("serve: truncated a damaged event log and saved the removed messages",
 				"workspace", workspace, "last", c.lastSeqs[workspace], "folder", lostDir)
 		}

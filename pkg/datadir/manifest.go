@@ -15,10 +15,10 @@ import (
 
 const (
 	ManifestFile = "manifest.json"
-	// OutsideFile is the name of the manifest when the event log is on an external NATS server.
+	// OutsideFile replaces ManifestFile as the manifest's file name if the event log is on an outside NATS server.
 	OutsideFile = "outside-log.json"
-	// CheckpointInterval is how often the manifest is rewritten while Tavolo runs. After a crash, the manifest can be
-	// that much out of date.
+	// CheckpointInterval is the time between two saves of the data folder's manifest while Tavolo runs. After a crash,
+	// the manifest can be that much out of date.
 	CheckpointInterval = 10 * time.Second
 	// ManifestTimeout limits the query for the logs' last sequences when the manifest is updated.
 	ManifestTimeout = 5 * time.Second
@@ -33,13 +33,13 @@ type Manifest struct {
 	// Logs has the sequence of each workspace's last commit. It is set only in a backup, or if the event log is on an
 	// external NATS server. Otherwise the signed checkpoints record these sequences.
 	Logs map[string]uint64 `json:"logs,omitempty"`
-	// Parts lists the databases and folders that existed besides the event log; see ExistingParts.
+	// Parts holds the paths of the data folder's existing databases and uploads folder, such as "keys/keys.db".
 	Parts []string `json:"parts,omitempty"`
-	// Unreadable is set after the operator has accepted a loss of encryption keys. It maps each workspace to a commit
-	// sequence; texts up to that commit may be impossible to decrypt.
+	// Unreadable holds, by workspace, the sequence of the last commit whose texts may be impossible to decrypt. It is
+	// set after the operator has accepted a loss of encryption keys.
 	Unreadable map[string]uint64 `json:"unreadable,omitempty"`
-	// FileIdentity is the inode and creation time of the manifest file when it was written. A mismatch shows that the
-	// file is a copy.
+	// FileIdentity is the inode and creation time of the manifest file itself, hence its JSON key. If the file now has
+	// another inode or creation time, it is a copy.
 	FileIdentity string `json:"itself"`
 
 	isOriginal bool // the file was neither copied nor restored
@@ -94,12 +94,12 @@ type LastSequences func(context.Context) (map[string]uint64, error)
 
 // ManifestWriter updates the manifest of a data folder while its services run.
 type ManifestWriter struct {
-	// Lasts returns the last sequence of each event log, for Manifest.Logs. Leave it nil if signed checkpoints already
-	// record those sequences.
+	// Lasts (short for "last sequences") is a function that reads each event log's last sequence, for Manifest.Logs.
+	// Leave it nil if signed checkpoints already record those sequences.
 	Lasts LastSequences
 	// Dir is the path of the data folder, and Path is that of the manifest file.
 	Dir, Path string
-	// Unreadable records the accepted losses of encryption keys; see Manifest.Unreadable.
+	// Unreadable holds, by workspace, the sequence of the last commit whose encryption keys may have been lost.
 	Unreadable map[string]uint64
 	Logger     *slog.Logger
 
@@ -117,25 +117,30 @@ func (w *ManifestWriter) Update(stopped bool) {
 	}
 }
 
-// writeIfChanged builds the current manifest, and writes it if it differs from the last one written.
+// writeIfChanged builds the current manifest: which databases exist (Parts), which commits lost their encryption keys
+// (Unreadable), and where each log ends (Logs). It writes the manifest only if that has changed since the last write.
 func (w *ManifestWriter) writeIfChanged(stopped bool) (err error) {
-	current := Manifest{Stopped: stopped, Parts: ExistingParts(w.Dir), Unreadable: w.Unreadable}
+	newManifest := Manifest{
+		Stopped:    stopped,
+		Parts:      ExistingParts(w.Dir), // paths of the existing databases
+		Unreadable: w.Unreadable,         // commits whose encryption keys were lost
+	}
 	if readLastSeqs := w.Lasts; readLastSeqs != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), ManifestTimeout)
 		defer cancel()
-		if current.Logs, err = readLastSeqs(ctx); err != nil {
+		if newManifest.Logs, err = readLastSeqs(ctx); err != nil {
 			return err
 		}
-		maps.DeleteFunc(current.Logs, func(_ string, lastSeq uint64) bool { return lastSeq == 0 }) // omit empty logs
+		maps.DeleteFunc(newManifest.Logs, func(_ string, lastSeq uint64) bool { return lastSeq == 0 }) // omit empty logs
 	}
 
-	if reflect.DeepEqual(current, w.lastWritten) {
+	if reflect.DeepEqual(newManifest, w.lastWritten) {
 		return nil
 	}
-	if err := current.Write(w.Path); err != nil {
+	if err := newManifest.Write(w.Path); err != nil {
 		return err
 	}
-	w.lastWritten, w.failureLogged = current, false
+	w.lastWritten, w.failureLogged = newManifest, false
 
 	return nil
 }

@@ -25,12 +25,12 @@ const (
 
 // The databases and folders that can be lost independently of the event log, as paths relative to the data folder.
 const (
-	KeysPart      = "keys/keys.db"     // the database of encryption keys
-	AccountsPart  = "keys/accounts.db" // the database of user accounts
-	FeedsPart     = "feeds/feeds.db"   // the database of feed subscriptions
-	ReleasesPart  = "releases.db"      // the database of published statistics
+	KeysPart      = "keys/keys.db"     // path of a part of the data folder: the database of encryption keys
+	AccountsPart  = "keys/accounts.db" // path of a part of the data folder: the database of user accounts
+	FeedsPart     = "feeds/feeds.db"   // path of a part of the data folder: the database of feed subscriptions
+	ReleasesPart  = "releases.db"      // path of a part of the data folder: the database of released statistics
 	FilesFolder   = "files"            // the uploaded photos and documents
-	BallotsFolder = "ballots"          // the keys that decrypt the ballots of secret votes in progress
+	BallotsFolder = "ballots"          // folder for secret votes in progress; holds their ballots' decryption keys
 	AnswersFolder = "answers"          // complete responses to the anonymous questionnaires in progress
 )
 

@@ -27,14 +27,14 @@ import (
 const (
 	// ReserveFile is a placeholder file that is deleted when the disk is full, to free enough space for Tavolo to start.
 	ReserveFile = "reserve"
-	// ReserveBytes is the size of the reserve file. Commands are accepted only while this much space is also free,
-	// which is more than the largest batch of commands adds to the views.
+	// ReserveBytes is the size of the placeholder file that sets aside disk space for the next start. Commands also
+	// need this much free space. Even the largest batch of commands writes less than that to the read models.
 	ReserveBytes = 16 << 20
-	// minReserve is the smallest size in bytes at which a reserve file is worth creating.
-	minReserve = 4 << 20
-	// reserveMargin is the number of bytes that creating the reserve file leaves free on a nearly full disk.
-	reserveMargin = 1 << 20
-	// watchInterval is how often the reserve is checked.
+	// minPlaceholderBytes is the smallest useful size for the placeholder file that sets aside emergency disk space.
+	minPlaceholderBytes = 4 << 20
+	// minBytesLeftFree is how much disk space must remain free after Tavolo has set aside its emergency space.
+	minBytesLeftFree = 1 << 20
+	// watchInterval is how often Watch checks the placeholder file that sets aside emergency disk space.
 	watchInterval = time.Second
 	// spaceCheckValidity is how long a successful check of the free space is cached. Even a disk that writes 300 MB/s
 	// cannot use up the required space in that time.
@@ -80,12 +80,12 @@ func (d *DiskSpace) maintainReserve() {
 	}
 
 	targetSize := uint64(ReserveBytes)
-	if free < targetSize+reserveMargin {
-		smallReserveFits := free >= minReserve+reserveMargin
-		if currentSize > 0 || !smallReserveFits {
+	if free < targetSize+minBytesLeftFree {
+		smallestPlaceholderFits := free >= minPlaceholderBytes+minBytesLeftFree
+		if currentSize > 0 || !smallestPlaceholderFits {
 			return
 		}
-		targetSize = free - reserveMargin
+		targetSize = free - minBytesLeftFree
 	}
 
 	if currentSize >= targetSize {
@@ -100,10 +100,10 @@ func (d *DiskSpace) maintainReserve() {
 // logs when that condition begins and ends.
 func (d *DiskSpace) Check() error {
 	d.mu.Lock()
-	recentlySufficient := !d.isRejecting && time.Since(d.lastEnoughSpaceAt) < spaceCheckValidity
+	recentlyHadDiskSpace := !d.isRejecting && time.Since(d.lastEnoughSpaceAt) < spaceCheckValidity
 	d.mu.Unlock()
 
-	if recentlySufficient {
+	if recentlyHadDiskSpace {
 		return nil
 	}
 
@@ -112,8 +112,8 @@ func (d *DiskSpace) Check() error {
 		return nil // the free space is unknown; the log itself reports a full disk
 	}
 
-	// Require ReserveBytes for the running program, and ReserveBytes again for the next start. The reserve file, a
-	// placeholder that can be deleted, counts towards the second amount.
+	// The running program and the next start need ReserveBytes each. Startup can free space by deleting a placeholder
+	// file (reservePath), so subtract that file's size.
 	needed := uint64(2 * ReserveBytes)
 	if info, err := os.Stat(d.reservePath()); err == nil {
 		needed -= min(uint64(info.Size()), ReserveBytes)
@@ -144,7 +144,7 @@ const (
 	// lowSpaceBytes is the free space below which the operator is warned. At a department's usual rate of growth, the
 	// disk is then still weeks from being full.
 	lowSpaceBytes = 2 << 30
-	// lowSpaceDivisor lowers that threshold on a small disk, to the disk's size divided by this number.
+	// lowSpaceDivisor applies to small disks: they count as low on space only if less than a tenth is free.
 	lowSpaceDivisor = 10
 )
 
