@@ -28,8 +28,8 @@ import (
 // is needed because a small file can decode to a picture that is too large for a phone to show.
 const maxPixels = 100_000_000
 
-// Look validates an uploaded file and detects its type from its content. It returns the type and the content to store,
-// which for a picture has no metadata.
+// Look inspects and cleans an uploaded file: it detects the type from the content, validates the file, and strips the
+// metadata from a picture. It returns the type and the content to store.
 //
 // It fails with the code session/document-kind for anything other than JPEG, PNG or PDF, and with
 // session/document-damaged for a truncated file or an oversized picture.

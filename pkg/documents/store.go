@@ -35,13 +35,13 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 		}
 	}
 
-	secret := vault.NewKey()
+	encryptionKey := vault.NewKey()
 	name = strings.ToLower(rand.Text())
 	path := s.path(workspace, session, name)
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", "", fmt.Errorf("documents: create folder: %w", err)
 	}
-	encrypted := vault.SealFile(secret, workspace, name, content)
+	encrypted := vault.SealFile(encryptionKey, workspace, name, content)
 	if err := writeNew(path, encrypted); err != nil {
 		return "", "", fmt.Errorf("documents: store file: %w", errors.Join(err, remove(path)))
 	}
@@ -56,14 +56,14 @@ func (s *Store) Put(workspace, session string, content []byte) (name, key string
 		}
 	}
 
-	return name, base64.RawURLEncoding.EncodeToString(secret[:]), nil
+	return name, base64.RawURLEncoding.EncodeToString(encryptionKey[:]), nil
 }
 
 // Get returns the decrypted content of a file. It fails with the code session/document-lost if the file is missing, and
 // with vault/does-not-open if the key is wrong or the file was modified.
 func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
-	secret, err := base64.RawURLEncoding.DecodeString(key)
-	if err != nil || len(secret) != len(vault.Key{}) {
+	encryptionKey, err := base64.RawURLEncoding.DecodeString(key)
+	if err != nil || len(encryptionKey) != len(vault.Key{}) {
 		return nil, decider.Refuse("vault/does-not-open")
 	}
 
@@ -75,7 +75,7 @@ func (s *Store) Get(workspace, session, name, key string) ([]byte, error) {
 		return nil, fmt.Errorf("documents: read file: %w", err)
 	}
 
-	return vault.OpenFile(vault.Key(secret), workspace, name, encrypted)
+	return vault.OpenFile(vault.Key(encryptionKey), workspace, name, encrypted)
 }
 
 // Remove deletes a file. A missing file is not an error.
