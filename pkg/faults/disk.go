@@ -27,7 +27,7 @@ import (
 	"syscall"
 )
 
-// pageSize is the unit, in bytes, that a disk keeps or loses.
+// pageSize is the size of a disk page in bytes. In a simulated power cut, a page survives or is lost as a whole.
 const pageSize = 4096
 
 // Kind is the type of a disk operation.
@@ -37,7 +37,7 @@ const (
 	Write Kind = iota
 	Truncate
 	Sync   // fsync or fdatasync, of a file or a folder
-	Make   // creates a file or folder
+	Make   // the operation that creates a file or folder (open with O_CREAT, or mkdir)
 	Rename // renames a file or folder, replacing an existing target
 	Link   // creates a hard link
 	Remove // removes a file or an empty folder
@@ -47,7 +47,7 @@ func (k Kind) String() string {
 	return [...]string{"write", "truncate", "sync", "make", "rename", "link", "remove"}[k]
 }
 
-// Op is one operation of a program. Operations are atomic and strictly ordered.
+// Op is one recorded disk operation of the program under test. Operations are atomic and strictly ordered.
 type Op struct {
 	Kind Kind
 	// Path is the file's name at the time of the operation, relative to the recorded folder.
@@ -78,10 +78,11 @@ type node struct {
 	initial  []byte // content before the first operation
 }
 
-// ErrNowhere is returned on systems where disk operations cannot be recorded.
-var ErrNowhere = errors.New("faults: recording disk operations requires Linux 5.19 or newer")
+// ErrNowhere is the "unsupported system" error: this operating system cannot record a program's disk operations.
+var ErrNowhere = errors.New("unsupported system: recording disk operations requires Linux 5.19 or newer")
 
-// Disk records all operations on a folder since Run. It is safe for concurrent use.
+// Disk is a recording of the file operations that the program under test makes in one folder. The function Run starts
+// the program and the recording. Disk is safe for concurrent use.
 type Disk struct {
 	root string
 
@@ -96,7 +97,7 @@ type Disk struct {
 func newDisk(root string) (*Disk, error) {
 	root, err := filepath.EvalSymlinks(root)
 	if err != nil {
-		return nil, fmt.Errorf("faults: resolve path of recorded folder: %w", err)
+		return nil, fmt.Errorf("simulate disk failures: resolve symlinks in the path of the test folder: %w", err)
 	}
 
 	d := &Disk{root: root, nodesByInode: map[uint64]*node{}, initialNames: map[string]*node{}}
@@ -143,63 +144,66 @@ func (d *Disk) Ops() []Op {
 	return d.ops[:len(d.ops):len(d.ops)]
 }
 
-// Refuse injects disk errors. inject is called before each operation, and a non-zero result makes the operation fail.
-// Passing nil ends the injection. As on Linux, the data of a failed Sync is lost, even if a later Sync succeeds.
+// Refuse makes the simulated disk refuse operations. It calls inject before each operation, and a non-zero result
+// becomes the operation's error. Passing nil ends the injection. As on Linux, the data of a failed Sync is lost, even
+// if a later Sync succeeds.
 func (d *Disk) Refuse(inject func(Op) syscall.Errno) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.injectError = inject
 }
 
-// Keep selects how much unsynced data survives a simulated power cut.
+// Keep is an enum for the amount of unsynced data that survives a simulated power cut: Nothing, Some or All.
 type Keep uint8
 
 const (
-	// Nothing keeps only synced data.
+	// Nothing means that a simulated power cut loses all unsynced data.
 	Nothing Keep = iota
-	// Some keeps a random part of the unsynced data, chosen by Cut.Seed.
+	// Some means that a random, but reproducible, part of the unsynced data survives a simulated power cut.
 	Some
-	// All keeps all data, as when only the process is killed.
+	// All means that all unsynced data survives the simulated failure, as when only the process is killed.
 	All
 )
 
+// String names the amount of unsynced data that survives a simulated power cut.
 func (k Keep) String() string { return [...]string{"nothing", "some", "all"}[k] }
 
 // Cut describes a simulated power cut: when it happens, and which unsynced data survives it.
 type Cut struct {
-	// At is the number of disk operations that complete before the power cut.
+	// At is the moment of the simulated power cut, given as the number of disk operations that complete before it.
 	At   int
-	Keep Keep
-	// Seed determines which unsynced data survives if Keep is Some.
+	Keep Keep // how much unsynced data survives the power cut
+	// Seed seeds the random choice of which unsynced data survives the power cut. It matters only for a partial loss.
 	Seed uint64
-	// Lies reports whether the disk only pretends to sync the file at path. If Lies is nil, all syncs work.
+	// Lies simulates a faulty disk that confirms an fsync without writing the data. It reports whether that happens to
+	// the file at path. If Lies is nil, all syncs work.
 	Lies func(path string) bool
 }
 
 func (cut Cut) String() string {
-	return fmt.Sprintf("cut %d, %s kept, seed %d", cut.At, cut.Keep, cut.Seed)
+	return fmt.Sprintf("power cut after %d operations, unsynced data kept: %s, seed %d", cut.At, cut.Keep, cut.Seed)
 }
 
-// Leave simulates a power cut, and writes the files that would survive it into the empty folder dir. Files for which
-// skip returns true are omitted; skip may be nil.
-func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
-	ops := d.Ops()[:cut.At]
-	rng := rand.New(rand.NewPCG(cut.Seed, uint64(cut.At)))
+// Leave writes the files that a simulated power cut would leave behind into the empty folder dir. cut.Keep says whether
+// Nothing, Some or All of the unsynced data survives. Files for which skip returns true are omitted; skip may be nil.
+func (d *Disk) Leave(powerCut Cut, dir string, skip func(path string) bool) error {
+	ops := d.Ops()[:powerCut.At]
+	rng := rand.New(rand.NewPCG(powerCut.Seed, uint64(powerCut.At)))
 
-	// The creations, renames and removals among the first durableOps operations survive.
-	durableOps := len(ops)
-	if cut.Keep != All {
-		durableOps = durableNameChanges(ops, cut.Lies)
-		if cut.Keep == Some { // a random number of the unsynced operations survives too
-			unsyncedOps := len(ops) - durableOps
-			durableOps += rng.IntN(unsyncedOps + 1)
+	// The creations, renames and removals among the first durableOpCount operations survive.
+	durableOpCount := len(ops)
+	if powerCut.Keep != All {
+		durableOpCount = countDurableOps(ops, powerCut.Lies) // Lies selects the syncs that the disk ignores
+		if powerCut.Keep == Some {                           // a random number of the unsynced operations survives too
+			unsyncedOps := len(ops) - durableOpCount
+			durableOpCount += rng.IntN(unsyncedOps + 1)
 		}
 	}
 
-	nodesByPath := namesAfter(d.initialNames, ops[:durableOps])
-	contentOf := contentAfter(ops, cut, rng)
-	for _, path := range slices.Sorted(maps.Keys(nodesByPath)) { // folders come before their content
-		entry := nodesByPath[path]
+	survivorsByPath := replayDirectoryChanges(d.initialNames, ops[:durableOpCount])
+	survivingContentOf := replayFileContents(ops, powerCut, rng)
+	for _, path := range slices.Sorted(maps.Keys(survivorsByPath)) { // folders come before their content
+		entry := survivorsByPath[path]
 		if skip != nil && skip(path) {
 			continue
 		}
@@ -207,24 +211,24 @@ func (d *Disk) Leave(cut Cut, dir string, skip func(path string) bool) error {
 		target := filepath.Join(dir, path)
 		var err error
 		if !entry.isFolder {
-			err = os.WriteFile(target, contentOf(entry), entry.mode)
+			err = os.WriteFile(target, survivingContentOf(entry), entry.mode)
 		} else if path != "." {
 			err = os.Mkdir(target, entry.mode|0o700)
 		}
 		if err != nil {
-			return fmt.Errorf("faults: write the disk's state after a simulated power cut: %w", err)
+			return fmt.Errorf("simulate power cut: write surviving file to output folder: %w", err)
 		}
 	}
 
 	return nil
 }
 
-// Same returns an error if replaying the recorded operations does not reproduce the real folder, which means that the
-// recording is incomplete. It does not compare the content of files for which ignoreContent returns true.
+// Same checks that replaying the recorded operations gives the same files as the real folder. If not, it returns an
+// error, because the recording is incomplete. It skips the content of files for which ignoreContent returns true.
 func (d *Disk) Same(ignoreContent func(path string) bool) error {
 	ops := d.Ops()
-	nodesByPath := namesAfter(d.initialNames, ops)
-	contentOf := contentAfter(ops, Cut{At: len(ops), Keep: All}, nil)
+	nodesByPath := replayDirectoryChanges(d.initialNames, ops)
+	replayedContentOf := replayFileContents(ops, Cut{At: len(ops), Keep: All}, nil) // replay all, lose nothing
 
 	var errs []error
 	seen := map[string]bool{}
@@ -237,7 +241,7 @@ func (d *Disk) Same(ignoreContent func(path string) bool) error {
 		seen[path] = true
 		entry := nodesByPath[path]
 		if entry == nil || entry.isFolder != info.IsDir() {
-			errs = append(errs, fmt.Errorf("%s exists, but its creation was not recorded", path))
+			errs = append(errs, fmt.Errorf("%s exists on disk, but no intercepted system call created it", path))
 			return nil
 		}
 
@@ -245,10 +249,10 @@ func (d *Disk) Same(ignoreContent func(path string) bool) error {
 			return nil
 		}
 
-		want := contentOf(entry)
+		want := replayedContentOf(entry)
 		got, err := os.ReadFile(filepath.Join(d.root, path))
 		if err != nil || string(got) != string(want) {
-			errs = append(errs, fmt.Errorf("%s differs from the recording: got %d bytes, want %d (read error: %v)",
+			errs = append(errs, fmt.Errorf("%s differs from the replayed writes: got %d bytes, want %d (read error: %v)",
 				path, len(got), len(want), err))
 		}
 
@@ -257,7 +261,7 @@ func (d *Disk) Same(ignoreContent func(path string) bool) error {
 
 	for path := range nodesByPath {
 		if !seen[path] {
-			errs = append(errs, fmt.Errorf("%s is missing, but its removal was not recorded", path))
+			errs = append(errs, fmt.Errorf("%s is missing on disk, but no intercepted system call removed it", path))
 		}
 	}
 

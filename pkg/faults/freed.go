@@ -11,21 +11,22 @@ import (
 func (d *Disk) Freed(opCount int) [][]byte {
 	ops := d.Ops()[:opCount]
 	var blocks [][]byte
-	collectUnlessZeros := func(data []byte) {
+	addFreedBlock := func(data []byte) { // skips data that is all zero bytes
 		if len(bytes.Trim(data, "\x00")) > 0 {
 			blocks = append(blocks, slices.Clone(data))
 		}
 	}
 
-	files := filesAfter(ops, Cut{Keep: Nothing}, nil, collectUnlessZeros) // collects the truncated data
+	// Replay the operations, writing only synced data to disk. Each truncation passes its data to addFreedBlock.
+	changedFiles := filesAfter(ops, Cut{Keep: Nothing}, nil, addFreedBlock)
 	// Drop the files that still have a name, which leaves the removed and the replaced files.
-	for _, survivor := range namesAfter(d.initialNames, ops) {
-		delete(files, survivor)
+	for _, survivor := range replayDirectoryChanges(d.initialNames, ops) {
+		delete(changedFiles, survivor)
 	}
 
-	for _, f := range files {
-		collectUnlessZeros(f.cached)
-		collectUnlessZeros(f.onDisk)
+	for _, f := range changedFiles {
+		addFreedBlock(f.cached)
+		addFreedBlock(f.onDisk)
 	}
 
 	return blocks

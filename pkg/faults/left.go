@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// durableNameChanges returns n such that the directory changes (creations, renames, links and removals) in ops[:n]
-// survive a power cut. Syncing a file or folder persists its latest directory change and every change before that. A
-// sync has no effect if ignoresSync returns true for its path.
-func durableNameChanges(ops []Op, ignoresSync func(string) bool) (durable int) {
+// countDurableOps returns how many of the first operations are safe from a power cut, as far as directory changes
+// (creations, renames, links and removals) are concerned. Syncing a file or folder persists its latest directory change
+// and every change before that. A sync has no effect if ignoresSync returns true for its path.
+func countDurableOps(ops []Op, ignoresSync func(string) bool) (count int) {
 	lastChange := map[*node]int{} // by file or folder: the number of operations up to its latest directory change
 	for i, op := range ops {
 		switch op.Kind {
@@ -23,16 +23,16 @@ func durableNameChanges(ops []Op, ignoresSync func(string) bool) (durable int) {
 				continue
 			}
 			if ignoresSync == nil || !ignoresSync(op.Path) {
-				durable = max(durable, lastChange[op.node])
+				count = max(count, lastChange[op.node])
 			}
 		}
 	}
 
-	return durable
+	return count
 }
 
-// namesAfter returns the files and folders that exist after the operations, by path.
-func namesAfter(initial map[string]*node, ops []Op) map[string]*node {
+// replayDirectoryChanges returns the files and folders that exist after the operations, by path.
+func replayDirectoryChanges(initial map[string]*node, ops []Op) map[string]*node {
 	nodesByPath := maps.Clone(initial)
 	for _, op := range ops {
 		switch op.Kind {
@@ -71,8 +71,8 @@ type simulatedFile struct {
 	writebackChance float64
 }
 
-// contentAfter returns a function that gives the content of a file after ops and a simulated power cut.
-func contentAfter(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
+// replayFileContents returns a function that gives the content of a file after ops and a simulated power cut.
+func replayFileContents(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
 	files := filesAfter(ops, powerCut, rng, func([]byte) {})
 	return func(n *node) []byte {
 		f := files[n]
@@ -87,8 +87,9 @@ func contentAfter(ops []Op, powerCut Cut, rng *rand.Rand) func(*node) []byte {
 	}
 }
 
-// filesAfter replays ops, and returns the cached and the on-disk content of each file that they changed. It calls
-// onTruncated with the data that each truncation removes.
+// filesAfter replays ops, and returns the cached and the on-disk content of each file that they changed. powerCut says
+// which syncs the disk ignores, and whether random unsynced pages reach the disk; rng picks those pages. onTruncated is
+// called with the data that each truncation removes.
 func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, onTruncated func([]byte)) map[*node]*simulatedFile {
 	files := map[*node]*simulatedFile{}
 	for _, op := range ops {
@@ -118,7 +119,7 @@ func filesAfter(ops []Op, powerCut Cut, rng *rand.Rand, onTruncated func([]byte)
 				f.writeBackRandomly(op, rng)
 			}
 		case Truncate:
-			newSize := op.offset
+			newSize := op.offset // a truncation stores the new file size in offset
 			onTruncated(f.cached[min(newSize, int64(len(f.cached))):])
 			onTruncated(f.onDisk[min(newSize, int64(len(f.onDisk))):])
 			f.resize(newSize)

@@ -35,15 +35,15 @@ const (
 	listenerSocket = 3
 )
 
-// notification is the kernel's struct seccomp_notif.
-type notification struct {
-	id    uint64
-	pid   uint32
-	flags uint32
-	nr    int32
-	arch  uint32
-	ip    uint64
-	args  [6]uint64
+// interceptedSyscall describes a system call that seccomp has intercepted. It is the kernel's struct seccomp_notif.
+type interceptedSyscall struct {
+	id                 uint64
+	pid                uint32
+	seccompFlags       uint32
+	syscallNumber      int32
+	arch               uint32
+	instructionPointer uint64
+	args               [6]uint64
 }
 
 // response is the kernel's struct seccomp_notif_resp.
@@ -78,7 +78,7 @@ func seccompFilter() []unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K, K: action}
 	}
 
-	load := func(offset uint32) unix.SockFilter {
+	bpfLoadWordAt := func(offset uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 	}
 	skipNextUnless := func(syscallNumber uint32) unix.SockFilter {
@@ -86,7 +86,7 @@ func seccompFilter() []unix.SockFilter {
 	}
 
 	const syscallNumberOffset, openFlagsOffset = 0, 32 // in the kernel's struct seccomp_data
-	program := []unix.SockFilter{load(syscallNumberOffset)}
+	program := []unix.SockFilter{bpfLoadWordAt(syscallNumberOffset)}
 	for _, syscallNumber := range recordedCalls {
 		program = append(program, skipNextUnless(syscallNumber), ret(unix.SECCOMP_RET_USER_NOTIF))
 	}
@@ -98,7 +98,7 @@ func seccompFilter() []unix.SockFilter {
 	return append(program,
 		// Jf is the number of instructions to skip if the test fails. Both jumps lead to SECCOMP_RET_ALLOW.
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, K: unix.SYS_OPENAT, Jf: 3},
-		load(openFlagsOffset),
+		bpfLoadWordAt(openFlagsOffset),
 		unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: unix.O_CREAT | unix.O_TRUNC, Jf: 1},
 		ret(unix.SECCOMP_RET_USER_NOTIF),
 		ret(unix.SECCOMP_RET_ALLOW))
@@ -110,7 +110,7 @@ func seccompFilter() []unix.SockFilter {
 func Launch(args []string) error {
 	runtime.LockOSThread()
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
-		return fmt.Errorf("faults: set PR_SET_NO_NEW_PRIVS: %w", err)
+		return fmt.Errorf("prepare seccomp filter: forbid gaining privileges (PR_SET_NO_NEW_PRIVS): %w", err)
 	}
 
 	instructions := seccompFilter()
@@ -129,8 +129,8 @@ func Launch(args []string) error {
 	return syscall.Exec(args[0], args, os.Environ())
 }
 
-// Run starts cmd and records, in the background, its disk operations below root. The started process must call Launch.
-// Run returns ErrNowhere if the system does not support recording.
+// Run starts cmd and records, in the background, its disk operations below root. The child process must call this
+// package's Launch, which installs the seccomp filter. If the system is unsupported, the error is ErrNowhere.
 func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 	disk, err := newDisk(root)
 	if err != nil {
@@ -139,7 +139,7 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
-		return nil, fmt.Errorf("faults: create socket pair: %w", err)
+		return nil, fmt.Errorf("record disk operations: create socket pair to the child process: %w", err)
 	}
 	parentSocket := pair[0]
 	defer unix.Close(parentSocket)
@@ -149,7 +149,7 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 	err = cmd.Start()
 	_ = childSocket.Close()
 	if err != nil {
-		return nil, fmt.Errorf("faults: start program: %w", err)
+		return nil, fmt.Errorf("record disk operations: start the program under test: %w", err)
 	}
 
 	// Receive the file descriptor (4 bytes) of the seccomp listener, which Launch sends in a control message.
@@ -161,7 +161,7 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 
 	messages, err := unix.ParseSocketControlMessage(control[:controlBytes])
 	if err != nil {
-		return nil, fmt.Errorf("faults: parse control message: %w", err)
+		return nil, fmt.Errorf("record disk operations: parse the child's socket control message: %w", err)
 	}
 
 	fds, err := unix.ParseUnixRights(&messages[0])
@@ -171,7 +171,7 @@ func Run(cmd *exec.Cmd, root string) (*Disk, error) {
 
 	pidFD, err := unix.PidfdOpen(cmd.Process.Pid, 0)
 	if err != nil {
-		return nil, fmt.Errorf("faults: open process descriptor: %w", err)
+		return nil, fmt.Errorf("record disk operations: open a pidfd for the child process: %w", err)
 	}
 
 	w := &watcher{disk: disk, listener: fds[0], pidFD: pidFD, pid: cmd.Process.Pid}
@@ -204,7 +204,7 @@ func (w *watcher) watch() {
 			return
 		}
 
-		var call notification
+		var call interceptedSyscall
 		if w.ioctl(notifyRecv, unsafe.Pointer(&call)) != 0 {
 			continue // the caller was killed meanwhile
 		}
@@ -228,6 +228,8 @@ func (w *watcher) watch() {
 	}
 }
 
+// ioctl sends a request to the seccomp listener: the file descriptor on which this process receives and answers the
+// child's intercepted system calls.
 func (w *watcher) ioctl(request uintptr, arg unsafe.Pointer) syscall.Errno {
 	_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(w.listener), request, uintptr(arg))
 	return errno
@@ -235,20 +237,20 @@ func (w *watcher) ioctl(request uintptr, arg unsafe.Pointer) syscall.Errno {
 
 var (
 	// errNotRecorded tells the watcher to let the kernel execute the intercepted system call as usual.
-	errNotRecorded = errors.New("the system call does not concern the recorded folder")
+	errNotRecorded = errors.New("the system call affects no file in the folder under test")
 
-	errResponded = errors.New("the intercepted system call has already been answered")
+	errResponded = errors.New("the result of the intercepted system call was already sent to the child process")
 )
 
 // execute performs and records an intercepted system call, and returns its result. It returns errNotRecorded if the
 // call does not concern the recorded folder.
-func (w *watcher) execute(call *notification) (int64, error) {
+func (w *watcher) execute(call *interceptedSyscall) (int64, error) {
 	args := call.args
 	cwd := int32(unix.AT_FDCWD)
 	dirFD := func(i int) int32 { return int32(args[i]) }
 	const unused, currentPosition = 0, -1
 
-	switch call.nr { // args has the arguments in the order of each call's man page
+	switch call.syscallNumber { // args has the arguments in the order of each call's man page
 	case unix.SYS_WRITE:
 		return w.executeOnProgramFile(call, Op{Kind: Write, offset: currentPosition})
 	case unix.SYS_TRUNCATE:
@@ -266,7 +268,7 @@ func (w *watcher) execute(call *notification) (int64, error) {
 	case unix.SYS_RENAME:
 		return w.changeName(call, Rename, cwd, args[0], cwd, args[1])
 	case unix.SYS_RENAMEAT, unix.SYS_RENAMEAT2:
-		if call.nr == unix.SYS_RENAMEAT2 && args[4] != 0 {
+		if call.syscallNumber == unix.SYS_RENAMEAT2 && args[4] != 0 {
 			return 0, unix.EINVAL // flags such as RENAME_EXCHANGE are not supported
 		}
 		return w.changeName(call, Rename, dirFD(0), args[1], dirFD(2), args[3])
@@ -288,9 +290,9 @@ func (w *watcher) execute(call *notification) (int64, error) {
 }
 
 // truncate executes and records an intercepted truncate(path, length).
-func (w *watcher) truncate(call *notification) (int64, error) {
-	pathAddress, length := call.args[0], int64(call.args[1])
-	path, err := w.readPath(unix.AT_FDCWD, pathAddress)
+func (w *watcher) truncate(call *interceptedSyscall) (int64, error) {
+	pathPointer, length := call.args[0], int64(call.args[1]) // truncate(2) takes a C string and a length
+	path, err := w.readPath(unix.AT_FDCWD, pathPointer)
 	if err != nil {
 		return 0, err
 	}
@@ -303,20 +305,20 @@ func (w *watcher) truncate(call *notification) (int64, error) {
 	return w.executeOnDescriptor(call, fd, Op{Kind: Truncate, offset: length})
 }
 
-// executeOnProgramFile executes an intercepted call whose first argument is a file descriptor of the recorded program.
-// It duplicates that descriptor into this process.
-func (w *watcher) executeOnProgramFile(call *notification, op Op) (int64, error) {
+// executeOnProgramFile performs a write, truncation or sync on behalf of the child process, whose system call seccomp
+// has paused. The call's first argument is a file descriptor of the child, so it is first duplicated into this process.
+func (w *watcher) executeOnProgramFile(call *interceptedSyscall, op Op) (int64, error) {
 	programFD := int32(call.args[0])
 	fd, err := unix.PidfdGetfd(w.pidFD, int(programFD), 0)
 	if err != nil {
-		return 0, errNotRecorded // the kernel will return the same error
+		return 0, errNotRecorded // let the kernel run the call, and report the bad descriptor to the child
 	}
 	return w.executeOnDescriptor(call, fd, op)
 }
 
 // executeOnDescriptor executes and records an intercepted write, truncation or sync on fd, and closes fd. It returns
 // the number of bytes written, or errNotRecorded if the file is outside the recorded folder.
-func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op) (int64, error) {
+func (w *watcher) executeOnDescriptor(call *interceptedSyscall, fd int, op Op) (int64, error) {
 	defer unix.Close(fd)
 
 	var stat unix.Stat_t
@@ -364,9 +366,9 @@ func (w *watcher) executeOnDescriptor(call *notification, fd int, op Op) (int64,
 	switch {
 	case op.Kind == Truncate:
 		err = unix.Ftruncate(fd, op.offset)
-	case call.nr == unix.SYS_WRITE:
+	case call.syscallNumber == unix.SYS_WRITE:
 		written, err = unix.Write(fd, op.data)
-	case call.nr == unix.SYS_PWRITE64:
+	case call.syscallNumber == unix.SYS_PWRITE64:
 		written, err = unix.Pwrite(fd, op.data, op.offset)
 	}
 	if err != nil {
@@ -406,7 +408,7 @@ func (d *Disk) injectedError(op Op) error {
 
 // open executes and records an intercepted openat with O_CREAT or O_TRUNC, and passes the new descriptor to the
 // program. On success it returns errResponded, because passing the descriptor also answers the call.
-func (w *watcher) open(call *notification) (int64, error) {
+func (w *watcher) open(call *interceptedSyscall) (int64, error) {
 	dirFD, pathAddress, flags, mode := int32(call.args[0]), call.args[1], int(call.args[2]), uint32(call.args[3])
 	path, err := w.readPath(dirFD, pathAddress)
 	if err != nil {
@@ -462,7 +464,7 @@ func (w *watcher) open(call *notification) (int64, error) {
 // changeName performs and records an intercepted mkdir, link, rename, unlink or rmdir. pathAddress points into the
 // program's memory. targetOrMode is the address of the new path for link and rename, and the permission bits for mkdir.
 func (w *watcher) changeName(
-	call *notification, kind Kind, sourceDirFD int32, pathAddress uint64, targetDirFD int32, targetOrMode uint64,
+	call *interceptedSyscall, kind Kind, sourceDirFD int32, pathAddress uint64, targetDirFD int32, targetOrMode uint64,
 ) (int64, error) {
 	path, err := w.readPath(sourceDirFD, pathAddress)
 	if err != nil {
@@ -508,8 +510,8 @@ func (w *watcher) changeName(
 	case Link:
 		err = unix.Link(path, target)
 	case Remove:
-		hasRemoveDirFlag := call.nr == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0
-		if call.nr == unix.SYS_RMDIR || hasRemoveDirFlag {
+		hasRemoveDirFlag := call.syscallNumber == unix.SYS_UNLINKAT && call.args[2]&unix.AT_REMOVEDIR != 0
+		if call.syscallNumber == unix.SYS_RMDIR || hasRemoveDirFlag {
 			err = unix.Rmdir(path)
 		} else {
 			err = unix.Unlink(path)
@@ -553,10 +555,10 @@ func (w *watcher) readPath(dirFD int32, address uint64) (string, error) {
 	const alignment = 64 // a chunk ends at a multiple of this, so that it never reaches past the last mapped page
 	chunk := make([]byte, alignment)
 	for len(text) < unix.PathMax {
-		position := address + uint64(len(text))
-		bytesToBoundary := alignment - position%alignment
+		nextReadAddress := address + uint64(len(text))
+		bytesToBoundary := alignment - nextReadAddress%alignment
 		chunk = chunk[:bytesToBoundary]
-		if err := w.readMemory(position, chunk); err != nil {
+		if err := w.readMemory(nextReadAddress, chunk); err != nil {
 			return "", err
 		}
 

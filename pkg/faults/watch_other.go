@@ -4,8 +4,10 @@ package faults
 
 import "os/exec"
 
-// Launch always fails, because this system is not supported.
+// Launch would execute a program with its disk operations recorded. That needs Linux on amd64, so this stub always
+// returns the "unsupported system" error, ErrNowhere.
 func Launch([]string) error { return ErrNowhere }
 
-// Run always fails, because this system is not supported.
+// Run would start a command and record its disk operations. That needs Linux on amd64, so this stub always returns the
+// "unsupported system" error, ErrNowhere.
 func Run(*exec.Cmd, string) (*Disk, error) { return nil, ErrNowhere }
