@@ -5,47 +5,49 @@ package hands
 
 import "sync"
 
-// Hands is a worker pool that reuses goroutines. It is safe for concurrent use.
+// Hands is a pool of reusable worker goroutines ("hands" as in "farm hands"). It is safe for concurrent use.
 type Hands struct {
-	work     chan func()
-	stopped  chan struct{}
-	idle     chan struct{} // one element per idle goroutine
-	stopOnce sync.Once
+	jobs            chan func()   // passes a function to an idle worker goroutine of the pool
+	poolStopped     chan struct{} // closed when the worker pool shuts down
+	idleWorkerSlots chan struct{} // one element per idle worker goroutine of the pool
+	stopPoolOnce    sync.Once     // ensures that the worker pool shuts down only once
 }
 
-// New returns a pool that keeps up to maxIdle idle goroutines. The number of busy goroutines is unlimited.
+// New returns a worker pool (Hands) that keeps up to maxIdle idle goroutines. Busy goroutines are not limited.
 func New(maxIdle int) *Hands {
-	return &Hands{work: make(chan func()), stopped: make(chan struct{}), idle: make(chan struct{}, maxIdle)}
+	return &Hands{
+		jobs: make(chan func()), poolStopped: make(chan struct{}), idleWorkerSlots: make(chan struct{}, maxIdle),
+	}
 }
 
 // Do runs f on an idle goroutine or a new one and returns at once. A panic in f crashes the program, as in any
 // goroutine.
-func (h *Hands) Do(f func()) {
+func (pool *Hands) Do(f func()) {
 	select {
-	case h.work <- f:
+	case pool.jobs <- f:
 	default:
-		go h.serve(f)
+		go pool.runWorker(f)
 	}
 }
 
-// serve runs f, and then waits for more work unless the pool already has enough idle goroutines.
-func (h *Hands) serve(f func()) {
+// runWorker runs f, and then waits for more work unless the pool already has enough idle goroutines.
+func (pool *Hands) runWorker(f func()) {
 	for {
 		f()
 		select {
-		case h.idle <- struct{}{}: // take one of the slots for idle goroutines
+		case pool.idleWorkerSlots <- struct{}{}: // take one of the slots for idle goroutines
 		default:
 			return // enough goroutines are idle
 		}
 
 		select {
-		case f = <-h.work:
-			<-h.idle // free the slot
-		case <-h.stopped:
+		case f = <-pool.jobs:
+			<-pool.idleWorkerSlots // free the slot
+		case <-pool.poolStopped:
 			return
 		}
 	}
 }
 
-// Rest stops the pool's idle goroutines. Do still works afterwards, by starting new goroutines.
-func (h *Hands) Rest() { h.stopOnce.Do(func() { close(h.stopped) }) }
+// Rest shuts down the worker pool: its idle goroutines exit. Do still works afterwards, by starting new goroutines.
+func (pool *Hands) Rest() { pool.stopPoolOnce.Do(func() { close(pool.poolStopped) }) }
