@@ -20,10 +20,10 @@ import (
 const (
 	batchIDHeader     = "\r\nNats-Batch-Id:"
 	batchCommitHeader = "\r\nNats-Batch-Commit:"
-	// metaReadAttempts limits the attempts to read a stream's metadata (meta.inf) with a matching checksum (meta.sum).
-	// The server writes them one after the other, so they can briefly differ.
-	metaReadAttempts = 20
-	metaRetryDelay   = 50 * time.Millisecond
+	// metadataReadAttempts limits the attempts to read a stream's metadata (meta.inf) with a matching checksum
+	// (meta.sum). The server writes them one after the other, so they can briefly differ.
+	metadataReadAttempts = 20
+	metadataRetryDelay   = 50 * time.Millisecond
 )
 
 // CopyLogs backs up every event log in a JetStream store directory. It calls put with the relative path and the content
@@ -64,19 +64,19 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		return 0, err
 	}
 
-	// An unfinished batch can span several files. So hold back the file that has the latest complete commit, and all
-	// later files, until another complete commit shows that their batch was finished.
-	var heldBack [][]byte
-	var firstHeld int     // index in blocks of heldBack[0]
-	var completeBytes int // offset in heldBack[0] at which its last complete commit ends
+	// pendingFiles holds the contents of the message files that are read but not yet copied. An unfinished batch can
+	// span several files, so a file is copied in full only when a later file contains a complete commit.
+	var pendingFiles [][]byte
+	var firstPendingIndex int // position of the first pending file in the list of message files
+	var completeBytes int     // offset in the first pending file at which its last complete commit ends
 
 	flush := func() error {
-		for i, content := range heldBack {
-			if err := put(blockFile(blocks[firstHeld+i]), content); err != nil {
+		for i, content := range pendingFiles {
+			if err := put(blockFile(blocks[firstPendingIndex+i]), content); err != nil {
 				return err
 			}
 		}
-		heldBack = nil
+		pendingFiles = nil
 		return nil
 	}
 
@@ -92,8 +92,8 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 		checksumKey := blockChecksumKey(name, number)
 		lastReadSeq, intactBytes, stopReason = readRecords(checksumKey, data, lastReadSeq, ignoreMessage)
 		isLastBlock := i == len(blocks)-1
-		tornInMiddle := stopReason == endTorn && !isLastBlock // only the last file may end in a partial write
-		if stopReason == endGap || tornInMiddle {
+		tornInMiddle := stopReason == stoppedAtDamage && !isLastBlock // only the last file may end in a partial write
+		if stopReason == stoppedAtGap || tornInMiddle {
 			return 0, decider.Refuse("folder/log-damaged", "file", path)
 		}
 
@@ -101,18 +101,18 @@ func copyLog(name, folder string, put func(path string, content []byte) error) (
 			if err := flush(); err != nil {
 				return 0, err
 			}
-			lastSeq, firstHeld, completeBytes = seq, i, offset
+			lastSeq, firstPendingIndex, completeBytes = seq, i, offset
 		}
 
-		heldBack = append(heldBack, data[:intactBytes])
+		pendingFiles = append(pendingFiles, data[:intactBytes])
 	}
 
 	if lastSeq == 0 {
 		return 0, nil
 	}
 
-	upToLastCommit := heldBack[0][:completeBytes]
-	return lastSeq, put(blockFile(blocks[firstHeld]), upToLastCommit)
+	committedPartOfLastFile := pendingFiles[0][:completeBytes]
+	return lastSeq, put(blockFile(blocks[firstPendingIndex]), committedPartOfLastFile)
 }
 
 // blockFile returns the path of a stream's nth message file, relative to the stream's folder.
@@ -139,11 +139,11 @@ func copyMetaFiles(folder string, put func(path string, content []byte) error) e
 			return put("meta.sum", sum)
 		}
 
-		if attempt == metaReadAttempts {
+		if attempt == metadataReadAttempts {
 			return decider.Refuse("folder/log-damaged", "file", filepath.Join(folder, "meta.inf"))
 		}
 
-		time.Sleep(metaRetryDelay)
+		time.Sleep(metadataRetryDelay)
 	}
 }
 

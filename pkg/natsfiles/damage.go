@@ -32,7 +32,7 @@ func damageWasAcknowledged(checksumKey string, data []byte, lastSeq uint64) bool
 
 		record := data[offset : offset+size]
 		_, intactBytes, stopReason := readRecords(checksumKey, record, seq-1, ignoreMessage)
-		if stopReason != endIntact || intactBytes != size {
+		if stopReason != stoppedAtEOF || intactBytes != size {
 			continue
 		}
 

@@ -33,8 +33,8 @@ func RepeatLastWrites(dir string) error {
 	return nil
 }
 
-// repeatLastWrite rewrites and syncs the last message or batch in one message file. buffer is scratch space that is
-// reused between calls.
+// repeatLastWrite rewrites and syncs the last message or batch in one message file, because after a failed fsync that
+// data may exist only in Linux's page cache. buffer is scratch space that is reused between calls.
 func repeatLastWrite(path string, buffer *[]byte) error {
 	data, err := readInto(buffer, path)
 	if err != nil {

@@ -39,7 +39,7 @@ func WriteMissingChecksums(dir string) error {
 		}
 
 		if err := os.WriteFile(sumPath, []byte(metaChecksum(stream.Name, meta)), 0o600); err != nil {
-			return fmt.Errorf("natsfiles: write missing checksum: %w", err)
+			return fmt.Errorf("natsfiles: create the checksum file meta.sum of a stream: %w", err)
 		}
 	}
 

@@ -40,12 +40,12 @@ func Lock(dir string, temporary bool) (*os.File, error) {
 			decider.Refuse("bus/store-writable", "mode", fmt.Sprintf("%04o", mode)), dir)
 	}
 
-	isInMemory, err := inMemory(dir)
+	isInMemory, err := isOnRAMDisk(dir)
 	if err != nil {
 		return nil, fmt.Errorf("bus: detect file system of JetStream directory: %w", err)
 	}
 	if isInMemory && !temporary && os.Getenv(allowInMemoryEnv) == "" {
-		return nil, fmt.Errorf("%w: %s is in memory (tmpfs) and would not survive a power cut; choose one on a disk",
+		return nil, fmt.Errorf("%w: %s is in memory (tmpfs), so a power cut would erase it; use a folder on a disk",
 			decider.Refuse("bus/store-volatile"), dir)
 	}
 

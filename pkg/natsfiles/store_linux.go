@@ -2,8 +2,8 @@ package natsfiles
 
 import "golang.org/x/sys/unix"
 
-// inMemory reports whether dir is on a file system that does not survive a reboot (tmpfs or ramfs).
-func inMemory(dir string) (bool, error) {
+// isOnRAMDisk reports whether dir is on a file system that does not survive a reboot (tmpfs or ramfs).
+func isOnRAMDisk(dir string) (bool, error) {
 	var fs unix.Statfs_t
 	if err := unix.Statfs(dir, &fs); err != nil {
 		return false, err

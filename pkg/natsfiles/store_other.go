@@ -2,5 +2,6 @@
 
 package natsfiles
 
-// inMemory always returns false: the check exists on Linux only, the platform on which Tavolo is operated.
-func inMemory(string) (bool, error) { return false, nil }
+// isOnRAMDisk would report whether a folder is on a file system such as tmpfs. Tavolo is operated only on Linux, so
+// this stub for other systems always returns false.
+func isOnRAMDisk(string) (bool, error) { return false, nil }

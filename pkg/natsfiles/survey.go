@@ -26,13 +26,13 @@ import (
 // skips a stream whose metadata does not match its checksum, and truncates a file at the first damaged message. Startup
 // therefore checks the files before the server opens them.
 
-// Stored describes a JetStream stream as found on disk.
+// Stored is the result of scanning one JetStream stream's files on disk for damage.
 type Stored struct {
 	// Name is the name of the stream.
 	Name string
-	// Log is true if the stream is the event log of a workspace.
+	// Log is a flag: it is true if this JetStream stream holds the event log of a workspace.
 	Log bool
-	// Last is the sequence of the last intact message, or 0 if there is none.
+	// Last is the last sequence number in the stream that belongs to an intact message, or 0 if there is none.
 	Last uint64
 	// Fault is the path of a corrupted file, or "" if there is none. A last message that a crash left incomplete is not
 	// a fault, because it was never acknowledged.
@@ -71,36 +71,37 @@ func recordSequence(record []byte) uint64 { return binary.LittleEndian.Uint64(re
 // ignoreMessage is a no-op callback, for callers of readRecords that only verify the records.
 func ignoreMessage(uint64, []byte) {}
 
-// Accounts of the server. Each has a folder of streams.
+// The names of the NATS accounts (isolated namespaces) on the server. Each account has a folder of streams.
 const (
-	LogAccount      = "LOG"
+	LogAccount      = "LOG" // the NATS account that holds the event logs
 	ServicesAccount = "SERVICES"
 )
 
 // logStreamPrefix is the name prefix of log streams. Other streams of the account may delete messages and so have gaps.
 const logStreamPrefix = "LOG_"
 
-// Each is a callback that receives every intact message of an event log during a scan. body is valid only until the
-// call returns.
+// Each is the "for each message" callback of a scan: it is called with every intact message of an event log. body is
+// valid only until the call returns.
 type Each func(stream string, seq uint64, body []byte)
 
-// Survey checks the streams in a JetStream store directory for damage, without changing them. It checks the metadata of
-// the streams and every message of the event logs. onMessage, if not nil, is called for each intact message. A missing
-// directory has no streams.
+// Survey scans the streams in a JetStream store directory for damage, without changing them, and returns one result
+// (Stored) per stream. It checks the streams' metadata and every message of the event logs. The callback onMessage, if
+// not nil, gets each intact message. A missing directory has no streams.
 func Survey(dir string, onMessage Each) ([]Stored, error) {
 	const concurrency = 1
-	return survey(dir, concurrency, func(string) Each { return onMessage })
+	return scanForDamage(dir, concurrency, func(string) Each { return onMessage })
 }
 
-// SurveyStreams is like Survey, but scans several streams in parallel. newCallback returns the callback for the
-// messages of one stream. The callbacks of different streams run concurrently.
+// SurveyStreams scans the streams in a JetStream store directory for damage, in parallel, and returns one result
+// (Stored) per stream. newCallback returns the function (Each) that receives a stream's intact messages. The callbacks
+// of different streams run concurrently.
 func SurveyStreams(dir string, newCallback func(stream string) Each) ([]Stored, error) {
-	return survey(dir, runtime.GOMAXPROCS(0), newCallback)
+	return scanForDamage(dir, runtime.GOMAXPROCS(0), newCallback)
 }
 
-// survey checks every stream in a JetStream store directory for damage, up to concurrency streams at a time.
-// newCallback returns the function that receives a stream's intact messages.
-func survey(dir string, concurrency int, newCallback func(stream string) Each) ([]Stored, error) {
+// scanForDamage checks every stream in a JetStream store directory, up to concurrency at a time, and returns one result
+// (Stored) per stream. newCallback returns the function (Each) that receives a stream's intact messages.
+func scanForDamage(dir string, concurrency int, newCallback func(stream string) Each) ([]Stored, error) {
 	folders, err := filepath.Glob(filepath.Join(dir, "jetstream", "*", "streams", "*"))
 	if err != nil {
 		return nil, err
@@ -124,7 +125,7 @@ func survey(dir string, concurrency int, newCallback func(stream string) Each) (
 		buffer := <-idleBuffers
 		readers.Go(func() {
 			defer func() { idleBuffers <- buffer }()
-			results[i], errs[i] = surveyStream(folder, onMessage, &buffer)
+			results[i], errs[i] = scanStreamForDamage(folder, onMessage, &buffer)
 		})
 	}
 
@@ -143,9 +144,9 @@ func survey(dir string, concurrency int, newCallback func(stream string) Each) (
 	return streams, nil
 }
 
-// surveyStream checks the metadata of one stream, and also its messages if it is an event log. buffer is scratch space
-// for reading files, and grows as needed.
-func surveyStream(folder string, onMessage Each, buffer *[]byte) (stream *Stored, err error) {
+// scanStreamForDamage checks the metadata of one stream. For an event log, it also checks each message and passes it to
+// the callback onMessage. buffer is scratch space for reading files, and grows as needed.
+func scanStreamForDamage(folder string, onMessage Each, buffer *[]byte) (stream *Stored, err error) {
 	name := filepath.Base(folder)
 	account := filepath.Base(filepath.Dir(filepath.Dir(folder))) // folder is <account>/streams/<name>
 	isEventLog := strings.HasPrefix(name, logStreamPrefix) && account == LogAccount
@@ -220,30 +221,32 @@ func checkMetaFiles(folder string, hasMessages bool) (damagedPath string, err er
 	return "", err
 }
 
-// checkMessages verifies the messages of an event log, and records the first damage in s. It calls onMessage for each
-// message before the damage. A gap in the sequences counts as damage, because a log never deletes messages.
-func (s *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
+// checkMessages verifies the messages of an event log, and passes each intact message to the callback onMessage. It
+// sets stream.Last to the last intact sequence, and stream.Fault to the path of a corrupted file. A gap in the
+// sequences counts as damage, because a log never deletes messages.
+func (stream *Stored) checkMessages(onMessage Each, buffer *[]byte) error {
 	handle := func(seq uint64, body []byte) {
 		if onMessage != nil {
-			onMessage(s.Name, seq, body)
+			onMessage(stream.Name, seq, body)
 		}
 	}
 
-	for i, number := range s.blockNumbers {
-		data, err := readInto(buffer, s.blockPath(i))
+	for i, number := range stream.blockNumbers {
+		data, err := readInto(buffer, stream.blockPath(i))
 		if err != nil {
 			return err
 		}
 
-		checksumKey := blockChecksumKey(s.Name, number)
-		lastSeq, intactBytes, stopReason := readRecords(checksumKey, data, s.Last, handle)
-		s.Last = lastSeq
-		if stopReason != endIntact {
-			s.firstDamaged, s.intactBytes = i, int64(intactBytes)
-			isLastBlock := i == len(s.blockNumbers)-1
+		checksumKey := blockChecksumKey(stream.Name, number)
+		lastSeq, intactBytes, stopReason := readRecords(checksumKey, data, stream.Last, handle)
+		stream.Last = lastSeq
+		if stopReason != stoppedAtEOF {
+			stream.firstDamaged, stream.intactBytes = i, int64(intactBytes)
+			isLastBlock := i == len(stream.blockNumbers)-1
 			// An unacknowledged write at the very end of the log is normal after a crash. Anything else is corruption.
-			if stopReason == endGap || !isLastBlock || damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
-				s.Fault = s.blockPath(i)
+			if stopReason == stoppedAtGap || !isLastBlock ||
+				damageWasAcknowledged(checksumKey, data[intactBytes:], lastSeq) {
+				stream.Fault = stream.blockPath(i)
 			}
 			return nil
 		}
@@ -280,18 +283,18 @@ func (s *Stored) blockPath(i int) string {
 }
 
 // CutOff truncates a damaged event log after its last intact message, and saves the affected files below lostDir.
-// Otherwise the NATS server would discard more than the damaged part. moved is false if nothing was damaged.
-func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
+// Without this repair, the NATS server would discard intact messages too. An undamaged stream is left unchanged.
+func (s *Stored) CutOff(lostDir string) (wasDamaged bool, err error) {
 	lostDir = filepath.Join(lostDir, s.Name)
-	noDamagedMessage := s.firstDamaged == len(s.blockNumbers)
-	if s.Fault != "" && noDamagedMessage { // the metadata is damaged, so move the whole stream
+	allMessageFilesIntact := s.firstDamaged == len(s.blockNumbers) // past the last index means "none"
+	if s.Fault != "" && allMessageFilesIntact {                    // move the whole stream: its metadata is damaged
 		if err := os.MkdirAll(filepath.Dir(lostDir), 0o700); err != nil {
 			return false, err
 		}
 		return true, os.Rename(s.folder, lostDir)
 	}
 
-	if noDamagedMessage {
+	if allMessageFilesIntact {
 		return false, nil
 	}
 	if err := os.MkdirAll(lostDir, 0o700); err != nil {
@@ -331,14 +334,14 @@ func (s *Stored) CutOff(lostDir string) (moved bool, err error) {
 
 // The reasons why readRecords stops.
 const (
-	endIntact = iota // reached the end of the file
-	endTorn          // stopped at a damaged or incomplete message
-	endGap           // stopped at an intact message whose predecessor is missing
+	stoppedAtEOF    = iota // reading reached the end of the file
+	stoppedAtDamage        // reading stopped at a damaged or incomplete message
+	stoppedAtGap           // reading stopped at an intact message whose predecessor is missing
 )
 
 // readRecords parses and verifies the records of a message file, and calls handle for each message. lastSeq is the
 // sequence of the message before this file. It returns the sequence of the last intact message, the length of the
-// intact part of data, and why it stopped: endIntact, endTorn or endGap.
+// intact part of data, and why it stopped: stoppedAtEOF, stoppedAtDamage or stoppedAtGap.
 func readRecords(
 	checksumKey string, data []byte, lastSeq uint64, handle func(seq uint64, body []byte),
 ) (lastIntactSeq uint64, intactBytes, stopReason int) {
@@ -346,7 +349,7 @@ func readRecords(
 	var sum [checksumSize]byte
 	for len(data) > 0 {
 		if len(data) < minRecordSize {
-			return lastSeq, intactBytes, endTorn
+			return lastSeq, intactBytes, stoppedAtDamage
 		}
 
 		// A record is: fixed-size head, subject, length of the headers (optional), headers and message, checksum.
@@ -357,7 +360,7 @@ func readRecords(
 			bodyStart += headersLengthSize
 		}
 		if length > uint64(len(data)) || bodyStart+checksumSize > length {
-			return lastSeq, intactBytes, endTorn
+			return lastSeq, intactBytes, stoppedAtDamage
 		}
 
 		seqAndTime, subject := data[sequenceOffset:subjectSizeOffset], data[recordHeadSize:subjectEnd]
@@ -367,14 +370,14 @@ func readRecords(
 			_, _ = hash.Write(part) // a hash accepts every write
 		}
 		if !bytes.Equal(hash.Sum(sum[:0]), storedSum) {
-			return lastSeq, intactBytes, endTorn
+			return lastSeq, intactBytes, stoppedAtDamage
 		}
 
 		seq := recordSequence(data)
 		switch {
 		case seq&(tombstoneFlag|erasedFlag) != 0: // the record contains no message
 		case seq != lastSeq+1:
-			return lastSeq, intactBytes, endGap
+			return lastSeq, intactBytes, stoppedAtGap
 		default:
 			lastSeq = seq
 			if hasHeaders { // strip them
@@ -387,7 +390,7 @@ func readRecords(
 		data, intactBytes = data[length:], intactBytes+int(length)
 	}
 
-	return lastSeq, intactBytes, endIntact
+	return lastSeq, intactBytes, stoppedAtEOF
 }
 
 // blockChecksumKey returns the string from which the NATS server derives the hash key for the checksums in one message
