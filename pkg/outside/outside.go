@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// Within is the timeout of one outgoing HTTP request.
+	// Within is the request timeout: an outgoing HTTP request must complete within this time.
 	Within      = 15 * time.Second
 	dialTimeout = 5 * time.Second
-	// AnswerMost is the maximum number of bytes to read from an HTTP response.
+	// AnswerMost is the response size limit: at most this many bytes are read from an HTTP response.
 	AnswerMost  = 16 << 10
 	maxURLBytes = 2000
 )
@@ -67,8 +67,8 @@ func IsPublic(addr netip.Addr) bool {
 	return addr.IsGlobalUnicast() && !isReserved
 }
 
-// Reaches reports whether outgoing requests may connect to address (ip:port). That is true for a public address, for an
-// address in allowed, and for a loopback address if allowLoopback is set.
+// Reaches is the check against server-side request forgery: it reports whether connecting to address (ip:port) is
+// permitted. Public addresses and those in allowed are permitted; loopback addresses only if allowLoopback is set.
 func Reaches(address string, allowLoopback bool, allowed ...netip.AddrPort) bool {
 	target, err := netip.ParseAddrPort(address)
 	if err != nil {
@@ -88,14 +88,14 @@ func isAllowed(target netip.AddrPort, allowed []netip.AddrPort) bool {
 // addresses fail with errForbidden. Tests set allowLoopback to also allow this machine.
 func NewClient(allowLoopback bool, errForbidden error, allowed ...netip.AddrPort) *http.Client {
 	checkResolvedAddress := func(_, address string, _ syscall.RawConn) error {
-		if isPermitted := Reaches(address, allowLoopback, allowed...); !isPermitted {
+		if isPermitted := Reaches(address, allowLoopback, allowed...); !isPermitted { // Reaches is the address check
 			return errForbidden
 		}
 		return nil
 	}
 	dialer := &net.Dialer{Timeout: dialTimeout, Control: checkResolvedAddress}
 
-	const requestTimeout, maxHeaderBytes = Within, AnswerMost
+	const requestTimeout, maxHeaderBytes = Within, AnswerMost // the package's time limit and size limit
 	return &http.Client{
 		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

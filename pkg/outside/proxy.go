@@ -26,15 +26,17 @@ func WithProxy(client *http.Client, proxy *url.URL) *http.Client {
 		return client
 	}
 
-	direct := client.Transport.(*http.Transport)
-	proxied := direct.Clone()
-	proxied.Proxy = http.ProxyURL(proxy)
-	proxied.DialContext = (&net.Dialer{Timeout: dialTimeout}).DialContext // it dials only the proxy
-	proxied.OnProxyConnectResponse = checkTunnel
+	directTransport := client.Transport.(*http.Transport)
+	proxyTransport := directTransport.Clone()
+	proxyTransport.Proxy = http.ProxyURL(proxy)
+	proxyTransport.DialContext = (&net.Dialer{Timeout: dialTimeout}).DialContext // it dials only the proxy
+	proxyTransport.OnProxyConnectResponse = checkTunnel
 
-	routed := *client
-	routed.Transport = proxyRouter{direct: direct, proxied: proxied, lookup: net.DefaultResolver.LookupNetIP}
-	return &routed
+	clientWithProxy := *client
+	clientWithProxy.Transport = proxyRouter{
+		direct: directTransport, proxied: proxyTransport, lookup: net.DefaultResolver.LookupNetIP,
+	}
+	return &clientWithProxy
 }
 
 // checkTunnel turns a proxy's rejection of a CONNECT request into the same kind of error as an unreachable proxy, so
