@@ -48,8 +48,8 @@ type Table struct {
 	// Name identifies the table across publications.
 	Name   string
 	Counts *disclosure.Table
-	// AsIs is true if the caller has already suppressed the sensitive cells. Publish then only checks the table against
-	// earlier publications.
+	// AsIs means "publish the table as it is", because the caller has already hidden the sensitive cells. Publish then
+	// only checks the table against earlier publications.
 	AsIs bool
 	// Threshold is the count below which a cell is suppressed. If it is 0, the threshold passed to Publish applies.
 	Threshold int
@@ -65,7 +65,7 @@ type publishedTable struct {
 // resulting tables. Call it before releasing any data.
 //
 // If comparing a table with an earlier publication would reveal a small count, Publish records nothing and fails with
-// the code disclosure/difference or disclosure/other-table.
+// one of the error codes "disclosure/difference" and "disclosure/other-table".
 func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold int) ([]*disclosure.Table, error) {
 	var protectedTables []*disclosure.Table
 	err := s.db.Write(ctx, func(tx *sql.Tx) error {
@@ -77,27 +77,27 @@ func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold in
 			}
 
 			threshold := cmp.Or(table.Threshold, defaultThreshold)
-			protected := table.Counts
-			if table.AsIs { // the caller has already hidden the small counts, so only compare
+			tableToPublish := table.Counts // replaced below if small counts still have to be hidden
+			if table.AsIs {                // publish as it is: the caller has already hidden the small counts
 				err = disclosure.Compare(table.Counts, earlier, threshold)
-			} else { // hide the small counts, then compare
-				protected, err = disclosure.Next(table.Counts, earlier, threshold)
+			} else { // Next hides the small counts, and then compares the table with the earlier publications
+				tableToPublish, err = disclosure.Next(table.Counts, earlier, threshold)
 			}
 			if err != nil {
 				return err
 			}
 
-			tableJSON, err := json.Marshal(publishedTable{Names: protected.Names, Cells: protected.Cells})
+			tableJSON, err := json.Marshal(publishedTable{Names: tableToPublish.Names, Cells: tableToPublish.Cells})
 			if err != nil {
 				return fmt.Errorf("encode published statistics: %w", err)
 			}
 
-			const insert = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)`
+			const insert = `INSERT OR IGNORE INTO release (name, cells) VALUES (?, ?)` // one row per publication
 			if _, err := tx.ExecContext(ctx, insert, table.Name, string(tableJSON)); err != nil {
 				return fmt.Errorf("store published statistics: %w", err)
 			}
 
-			protectedTables = append(protectedTables, protected)
+			protectedTables = append(protectedTables, tableToPublish)
 		}
 
 		return nil
@@ -106,17 +106,18 @@ func (s *Store) Publish(ctx context.Context, tables []Table, defaultThreshold in
 	return protectedTables, err
 }
 
-// loadPublications returns every earlier publication of the table with the given name.
+// loadPublications returns every earlier publication of the named statistics table. The SQL table "release" has one row
+// per publication, and its column "cells" holds the published counts as JSON.
 func loadPublications(ctx context.Context, tx *sql.Tx, name string) (tables []*disclosure.Table, err error) {
-	rows, err := tx.QueryContext(ctx, `SELECT cells FROM release WHERE name = ?`, name)
+	publicationRows, err := tx.QueryContext(ctx, `SELECT cells FROM release WHERE name = ?`, name)
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = rows.Close() }()
+	defer func() { _ = publicationRows.Close() }()
 
-	for rows.Next() {
+	for publicationRows.Next() {
 		var tableJSON string
-		if err := rows.Scan(&tableJSON); err != nil {
+		if err := publicationRows.Scan(&tableJSON); err != nil {
 			return nil, err
 		}
 		var stored publishedTable
@@ -126,5 +127,5 @@ func loadPublications(ctx context.Context, tx *sql.Tx, name string) (tables []*d
 		tables = append(tables, &disclosure.Table{Names: stored.Names, Cells: stored.Cells})
 	}
 
-	return tables, rows.Err()
+	return tables, publicationRows.Err()
 }
