@@ -69,7 +69,7 @@ func Quorum(lang string, quorum *eventv1.Quorum, groupName func(code string) str
 	return sentences
 }
 
-// Present returns the translated sentence for a quorum: at least n members of the named group must be present.
+// Present returns the translated quorum sentence "at least n members of the named group must be present".
 func Present(lang, groupName string, n uint32) string {
 	return catalogue.Rules.Say(lang, "rule/quorum-of", "who", groupName, "n", formatUint(n))
 }
