@@ -80,7 +80,7 @@ func requestSealing(
 // the encryption fails.
 type textCollector struct {
 	commitID          string
-	plaintexts        []*peoplev1.Words
+	plaintexts        []*peoplev1.Words // a Words message is one text to encrypt, with its author
 	textFields        []*commandv1.Text // the fields to update; plaintexts[i] is the content of textFields[i]
 	emptyTextRemovers []func()          // each removes one empty text
 }
@@ -96,7 +96,7 @@ func (c *textCollector) visit(message protoreflect.Message) (err error) {
 	case sealedTypeName: // ciphertext, which a client must not send
 		return decider.Refuse("command/sealed-by-client")
 	case textTypeName: // a Text in an ordinary field never gets here; see the call of addText below
-		return errors.New("sealing: cannot encrypt a Text that is a direct element of a list or map")
+		return errors.New("encrypt command: repeated and map fields of type commandv1.Text are not supported")
 	}
 
 	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
@@ -145,12 +145,13 @@ func (c *textCollector) addText(
 		return decider.Refuse("command/without-id")
 	}
 
-	owner, err := textOwner(parent, field)
+	authorID, err := textOwner(parent, field)
 	if err != nil {
 		return err
 	}
 
-	plaintext := &peoplev1.Words{Subject: owner, Commit: c.commitID, Field: string(field.Name()), Text: content}
+	// A Words message is one text to encrypt. Its Subject is the person whose personal data the text is.
+	plaintext := &peoplev1.Words{Subject: authorID, Commit: c.commitID, Field: string(field.Name()), Text: content}
 	c.plaintexts = append(c.plaintexts, plaintext)
 	c.textFields = append(c.textFields, text)
 	return nil
@@ -159,14 +160,14 @@ func (c *textCollector) addText(
 // textOwner returns the id of the person who owns the text in a field of parent, or "" if no person does. The field's
 // protobuf option words_of gives the name of the sibling field that holds this id.
 func textOwner(parent protoreflect.Message, field protoreflect.FieldDescriptor) (string, error) {
-	ownerFieldName, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string)
+	ownerFieldName, _ := proto.GetExtension(field.Options(), commandv1.E_WordsOf).(string) // the option "words_of"
 	if ownerFieldName == "" {
 		return "", nil
 	}
 
 	ownerField := parent.Descriptor().Fields().ByName(protoreflect.Name(ownerFieldName))
 	if ownerField == nil || ownerField.Kind() != protoreflect.StringKind {
-		return "", fmt.Errorf("sealing: option words_of of field %s refers to %q, which is not a string field",
+		return "", fmt.Errorf("encrypt command: field %s names %q as its author field, but that is not a string field",
 			field.FullName(), ownerFieldName)
 	}
 
