@@ -22,9 +22,9 @@ import (
 
 // IsControl reports whether c is a forbidden control character: C0 (except tab and line ends), DEL or C1.
 func IsControl(c rune) bool {
-	isC0 := c < ' ' && c != '\n' && c != '\t' && c != '\r'
+	isForbiddenBelowSpace := c < ' ' && c != '\n' && c != '\t' && c != '\r'
 	isDELOrC1 := c >= 0x7f && c <= 0x9f
-	return isC0 || isDELOrC1
+	return isForbiddenBelowSpace || isDELOrC1
 }
 
 // Line breaks other than LF and CRLF, as word processors and other systems produce them. Vertical tab, form feed
@@ -34,9 +34,8 @@ const (
 	lineSeparators    = "\u2028\u2029"
 )
 
-// BreakLines replaces existing line breaks; despite its name, it neither wraps text nor inserts breaks. Each vertical
-// tab, form feed, NEL, U+2028 and U+2029 becomes replacement, because removing them would join the adjacent words. LF
-// and CR are left alone.
+// BreakLines normalizes unusual line breaks: each vertical tab, form feed, NEL, U+2028 and U+2029 becomes replacement.
+// Removing them instead would join the adjacent words. LF and CR are left alone.
 func BreakLines(s, replacement string) string {
 	return replaceAny(s, lineBreakControls+lineSeparators, replacement)
 }
@@ -84,9 +83,9 @@ var lineBreakPattern = regexp.MustCompile(`[\t\r\n]+`)
 // spaces, and trims the result.
 func Line(s string) string { return strings.TrimSpace(lineBreakPattern.ReplaceAllString(Text(s), " ")) }
 
-// maxRunesPerCharacter makes Count charge at least one character for every ten code points. Without this limit, a
-// single letter could carry a page of accents. The longest common characters (flag and family emoji) have seven code
-// points.
+// maxRunesPerCharacter is the number of code points that may count as a single character. Without this limit, a letter
+// with thousands of combining accents would pass a length check. The longest common characters (flag and family emoji)
+// have seven code points.
 const maxRunesPerCharacter = 10
 
 // Count returns the number of user-perceived characters (grapheme clusters) in s. An abnormally long cluster, such as a
@@ -99,7 +98,8 @@ func Count(s string) int {
 // MaxText is the length of the longest text that Tavolo stores, in characters: about eight printed pages.
 const MaxText = 20_000
 
-// Over returns by how many characters s is over the length limit, or 0 if it fits.
+// Over returns how many characters s has over the limit, or 0 if s fits. It counts characters as a reader sees them, so
+// an emoji that consists of several Unicode code points counts once.
 func Over(s string, limit int) int {
 	if utf8.RuneCountInString(s) <= limit { // a text never has more characters than code points
 		return 0
@@ -116,20 +116,21 @@ const (
 )
 
 var (
-	isolatedPattern = regexp.MustCompile(`\x{2068}[^\x{2066}-\x{2069}]*\x{2069}`)
-	bidiPattern     = regexp.MustCompile(`[` + bidiCharacters + `]`)
-	bidiMarkPattern = regexp.MustCompile(`[` + bidiMarks + `]`)
+	// bidiIsolatePattern matches text between U+2068 and U+2069, which isolate its writing direction from its context.
+	bidiIsolatePattern = regexp.MustCompile(`\x{2068}[^\x{2066}-\x{2069}]*\x{2069}`)
+	bidiPattern        = regexp.MustCompile(`[` + bidiCharacters + `]`)
+	bidiMarkPattern    = regexp.MustCompile(`[` + bidiMarks + `]`)
 )
 
-// Own prepares user-written text for insertion into a sentence, so that its right-to-left characters cannot reorder the
-// words around it. It removes direction marks and wraps s in a Unicode isolate (U+2068 … U+2069). Text that needs no
-// isolation is returned unchanged.
+// Own gives user-written text its own writing direction, so that its right-to-left characters cannot reorder the
+// sentence around it. It removes direction marks and wraps s in a Unicode bidi isolate (U+2068 … U+2069). Text that
+// needs no isolation is returned unchanged.
 func Own(s string) string {
 	if !bidiPattern.MatchString(s) {
 		return s
 	}
 
-	outsideIsolates := isolatedPattern.ReplaceAllString(s, "")
+	outsideIsolates := bidiIsolatePattern.ReplaceAllString(s, "")
 	if !bidiPattern.MatchString(outsideIsolates) { // all right-to-left text is already isolated
 		return s
 	}
