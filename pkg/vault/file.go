@@ -9,8 +9,8 @@ import "crypto/subtle"
 //
 // The length is not hidden, because the event log contains it anyway.
 
-// labelFile is the domain separation label for encrypted files. It must never change.
-const labelFile = "tavolo/vault/1 file"
+// fileDomainSeparator is the domain separation label for encrypted files. It must never change.
+const fileDomainSeparator = "tavolo/vault/1 file"
 
 // fileHeaderBytes is the length of an encrypted file's header: one version byte and the key id.
 const fileHeaderBytes = 1 + len(KeyID{})
@@ -44,6 +44,8 @@ func OpenFile(key Key, workspace, name string, sealed []byte) ([]byte, error) {
 	return content, nil
 }
 
+// fileAdditionalData returns the additional authenticated data for AES-GCM, which binds an encrypted file to its
+// workspace, name and key. The fixed prefix distinguishes files from other encrypted data.
 func fileAdditionalData(id KeyID, workspace, name string) []byte {
-	return joinLengthPrefixed(labelFile, workspace, name, string(id[:]), string([]byte{Version}))
+	return joinLengthPrefixed(fileDomainSeparator, workspace, name, string(id[:]), string([]byte{Version}))
 }

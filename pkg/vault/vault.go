@@ -50,10 +50,10 @@ const (
 // Domain separation labels for derived values and additional data. Stored data depends on them, so they must never
 // change.
 const (
-	labelKeyID = "tavolo/vault/1 key id"
-	labelText  = "tavolo/vault/1 text"
-	labelKey   = "tavolo/vault/1 key"
-	labelIndex = "tavolo/vault/1 blind index"
+	keyIDDomainSeparator      = "tavolo/vault/1 key id"
+	textDomainSeparator       = "tavolo/vault/1 text"
+	keyWrapDomainSeparator    = "tavolo/vault/1 key"
+	blindIndexDomainSeparator = "tavolo/vault/1 blind index"
 )
 
 // Key is a secret key of 32 random bytes. Printing or marshalling it does not reveal its value.
@@ -70,7 +70,7 @@ func NewKey() (k Key) {
 
 // ID returns the key's public id: the first 16 bytes of HKDF-SHA256 of the key, without salt.
 func (k Key) ID() (id KeyID) {
-	derived, err := hkdf.Key(sha256.New, k[:], nil, labelKeyID, len(id))
+	derived, err := hkdf.Key(sha256.New, k[:], nil, keyIDDomainSeparator, len(id))
 	if err != nil {
 		panic("vault: derive key id: " + err.Error()) // only for a length over 8,160 bytes
 	}
@@ -84,11 +84,11 @@ func (k Key) Format(f fmt.State, _ rune) { f.Write([]byte("vault.Key(hidden)")) 
 // MarshalText hides the key in JSON and in logs.
 func (k Key) MarshalText() ([]byte, error) { return []byte("vault.Key(hidden)"), nil }
 
-// Place is the position of an encrypted text in the event log. It is authenticated with the text, so the ciphertext
-// cannot be decrypted at any other position.
+// Place locates an encrypted text in the event log, by workspace, commit and field. The location is authenticated with
+// the text, so a ciphertext that is copied elsewhere cannot be decrypted.
 type Place struct {
 	Workspace string
-	// Commit is the id of the commit that contains the text.
+	// Commit is the id of the event log commit in which the encrypted text is stored.
 	Commit string
 	// Field is the name of the field that contains the text.
 	Field string
@@ -107,9 +107,10 @@ func Seal(key Key, place Place, text string) (*eventv1.Sealed, error) {
 	return &eventv1.Sealed{KeyId: id[:], Version: Version, Ciphertext: ciphertext}, nil
 }
 
-// Open decrypts the output of Seal, and is safe to call with any input. A wrong key, a wrong place and a modified
-// ciphertext all fail with the same code, vault/does-not-open. An unknown format fails with vault/unknown-version.
-func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
+// Open decrypts the output of Seal, and is safe to call with any input. logPosition must be the workspace, commit and
+// field that were passed to Seal. A wrong key, a wrong position and a modified ciphertext all fail with the same code,
+// vault/does-not-open. An unknown format fails with vault/unknown-version.
+func Open(key Key, logPosition Place, sealed *eventv1.Sealed) (string, error) {
 	if sealed.GetVersion() != Version {
 		return "", decider.Refuse("vault/unknown-version", "version", strconv.FormatUint(uint64(sealed.GetVersion()), 10))
 	}
@@ -119,7 +120,7 @@ func Open(key Key, place Place, sealed *eventv1.Sealed) (string, error) {
 		return "", decryptionError()
 	}
 
-	padded, err := newGCM(key).Open(nil, nil, sealed.GetCiphertext(), place.additionalData(id))
+	padded, err := newGCM(key).Open(nil, nil, sealed.GetCiphertext(), logPosition.additionalData(id))
 	if err != nil {
 		return "", decryptionError()
 	}
@@ -140,9 +141,11 @@ func SealedSize(textBytes int) int { return paddedSize(textBytes) + gcmOverhead 
 // paddedSize returns the smallest multiple of paddingBlock that is greater than textBytes.
 func paddedSize(textBytes int) int { return (textBytes/paddingBlock + 1) * paddingBlock }
 
+// additionalData returns the additional authenticated data for AES-GCM, which binds an encrypted text to its key and to
+// its position p in the event log.
 func (p Place) additionalData(id KeyID) []byte {
 	version := binary.BigEndian.AppendUint32(nil, Version)
-	return joinLengthPrefixed(labelText, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))
+	return joinLengthPrefixed(textDomainSeparator, p.Workspace, p.Commit, p.Field, string(id[:]), string(version))
 }
 
 // joinLengthPrefixed joins parts, each preceded by its length in four bytes (big endian), so that different lists

@@ -53,14 +53,15 @@ func (k *KEK) Has(epoch uint32) bool {
 	return slices.ContainsFunc(*k.epochs.Load(), func(e epochKey) bool { return e.epoch == epoch })
 }
 
+// current returns the newest generation (epoch) of the key-encryption key. The generations are stored newest first.
 func (k *KEK) current() epochKey { return (*k.epochs.Load())[0] }
 
-// Owner identifies the text to which a key belongs.
+// Owner identifies the encrypted text that "owns" an encryption key. Each text in the event log has a separate key.
 type Owner struct {
 	Workspace string
-	// Subject is the pseudonym of the text's author, empty for texts of the whole workspace.
+	// Subject is the data subject (GDPR): the pseudonym of the text's author. It is empty for a workspace's own texts.
 	Subject string
-	// Record identifies the text among all texts of the same author (Subject).
+	// Record is an id that distinguishes this encrypted text from the other texts of the same author.
 	Record string
 }
 
@@ -95,6 +96,8 @@ func (k *KEK) Rewrap(owner Owner, id KeyID, wrapped []byte) ([]byte, error) {
 	return current.wrap(owner, id, key), nil
 }
 
+// wrap encrypts key with e, one generation of the key-encryption key. The nonce argument is nil because this GCM
+// generates a random nonce itself.
 func (e epochKey) wrap(owner Owner, id KeyID, key Key) []byte {
 	return e.gcm.Seal(nil, nil, key[:], e.additionalData(owner, id))
 }
@@ -107,9 +110,12 @@ func (e epochKey) unwrap(owner Owner, id KeyID, wrapped []byte) (key Key, err er
 	return Key(secret), nil
 }
 
+// additionalData returns the additional authenticated data for AES-GCM. It binds a wrapped key to its id, to the text
+// that the key encrypts (owner: workspace, author and text id), and to the generation of the key-encryption key.
 func (e epochKey) additionalData(owner Owner, id KeyID) []byte {
 	epoch := binary.BigEndian.AppendUint32(nil, e.epoch)
-	return joinLengthPrefixed(labelKey, string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
+	return joinLengthPrefixed(keyWrapDomainSeparator,
+		string(id[:]), owner.Workspace, owner.Subject, owner.Record, string(epoch))
 }
 
 // BlindIndex returns a 32-byte lookup key for ref, a participant's short id such as "u1". With it, the key store can
@@ -117,6 +123,6 @@ func (e epochKey) additionalData(owner Owner, id KeyID) []byte {
 // to guess. The result depends on the workspace and the initiative, and is case-sensitive.
 func BlindIndex(key Key, workspace, initiative, ref string) []byte {
 	mac := hmac.New(sha256.New, key[:])
-	mac.Write(joinLengthPrefixed(labelIndex, workspace, initiative, ref))
+	mac.Write(joinLengthPrefixed(blindIndexDomainSeparator, workspace, initiative, ref))
 	return mac.Sum(nil)
 }
