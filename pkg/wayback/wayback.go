@@ -60,8 +60,8 @@ func New() ([]Word, error) {
 	return words, nil
 }
 
-// Secret returns the canonical form of a recovery phrase, for hashing. It is the same whichever language the words were
-// typed in.
+// Secret turns a recovery phrase into the secret string that is hashed like a password: the normalized Italian words,
+// joined by hyphens. The result is the same whichever language the words were typed in.
 func Secret(words []Word) string {
 	italian := make([]string, len(words))
 	for i, w := range words {
