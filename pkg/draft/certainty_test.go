@@ -128,7 +128,6 @@ func TestDay_IsFilledInOrOffered(t *testing.T) {
 		{"a.txt", "slug: agm\ndate: 2026-08-26 12:03:03\nMinutes of 9 June 2026", "2026-06-09 []"},
 		{"a.txt", "Circolo Aurora, fondato il 12 marzo 2019\nRiunione mensile\n9 giugno 2026", "2026-06-09 []"},
 		{"a.txt", "Circolo Aurora - dal 12 marzo 2019\nDirettivo del 9 giugno 2026", " [2019-03-12 2026-06-09]"},
-		{"a.txt", "Direttivo del 9 giugno 2026\nSala rossa", "2026-06-09 []"},
 		{"a.txt", "Spring 2026\nMarch 19 Minutes", " [2026-03-19]"},
 		{"a.txt", "Approved 4 July 2026\nPresent: Ada Riva\nMeeting of 6 June 2026", " [2026-07-04 2026-06-06]"},
 		{"verbale20260619.txt", "Circolo Aurora", " [2026-06-19]"},

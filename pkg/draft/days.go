@@ -88,8 +88,7 @@ func (b *builder) statesMeetingDay(sentences []sentence, mentioned date) bool {
 	text, before := sentences[last].text, sentences[last].text[:mentioned.start]
 	isMeetingTitle := func(s sentence) bool {
 		isShortHeading := len(s.text) <= maxMeetingTitle && !endsSentence(s.text)
-		looksLikeTitle := isShortHeading && meetingWordPattern().MatchString(s.text)
-		return b.isTitleLine(s.line) || minutesTitlePattern().MatchString(s.text) || looksLikeTitle
+		return minutesTitlePattern().MatchString(s.text) || (isShortHeading && meetingWordPattern().MatchString(s.text))
 	}
 
 	if linkPattern().MatchString(text) { // the address of a page often has the day of its publication

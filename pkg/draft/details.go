@@ -90,9 +90,6 @@ func newGuess(value string, source sentence) *apiv1.Guess {
 	return &apiv1.Guess{Value: value, Line: uint32(source.line)}
 }
 
-// isTitleLine reports whether the title of the draft was read from the line with this number.
-func (b *builder) isTitleLine(line int) bool { return uint32(line) == b.draft.Title.GetLine() }
-
 // readDetails fills in the title, day, hours, place and number of people from the opening sentences. The closing hour
 // can stand anywhere outside an annex.
 func (b *builder) readDetails(opening []sentence, doc outline) {
@@ -155,71 +152,19 @@ func (b *builder) readClosingHour(doc outline) {
 	}
 }
 
-// readTitle fills in the title of the meeting from the first of the top lines that is a heading and names the meeting.
+// readTitle fills in the first line as the title, if it is a whole heading that says which body met.
 func (b *builder) readTitle(doc outline) {
-	const maxLetterheadLines = 4
-
-	for i, next := range doc.allBlocks[:min(len(doc.allBlocks), maxLetterheadLines)] {
-		s, hasDate := next.asSentence(), firstDayIn(next.text) != ""
-		isHeading := (next.kind == blockParagraph || next.kind == blockHeading) && len(next.sentences()) == 1
-		if !isHeading || doc.isWrapped(s.line) {
-			continue
-		}
-		// Below the first line, or in a PDF, a line without a date may be a letterhead, a topic or half a heading.
-		needsDate := i > 0 || b.isPDF
-		if needsDate && !hasDate {
-			continue
-		}
-		if startsWithLabel(s.text) || isProse(s.text) || !isPlainTitle(s.text) {
-			continue
-		}
-
-		isText := i > 0 && (endsSentence(s.text) || leadingLabelPattern().MatchString(s.text))
-		if namesMeeting(s.text) && !isText {
-			if !hasSecondLine(doc.allBlocks, i) {
-				b.draft.Title = newGuess(s.text, s)
-			}
-			return
-		}
-		// The name of a group, such as "Garden committee", is the title unless a later line names the meeting.
-		if b.draft.Title == nil && startsWithGroup(s.text) && (hasDate || isNameOfGroup(s.text)) {
-			b.draft.Title = newGuess(s.text, s)
-		}
-	}
-}
-
-// isProse reports whether a line says something about the meeting, such as its hour or its place, instead of naming it.
-// A line with a date is prose only if it states a result.
-func isProse(line string) bool {
-	if statesResult(line) {
-		return true
-	}
-	if firstDayIn(line) != "" {
-		return false
+	if len(doc.allBlocks) == 0 {
+		return
 	}
 
-	isSentence := strings.HasSuffix(line, ".") && !minutesTitlePattern().MatchString(line)
-	givesStartHour := startWordPattern().MatchString(line) && hourMentionPattern().MatchString(line)
-	return isSentence || givesStartHour ||
-		finalLinkingWordPattern().MatchString(line) || openingFormulaPattern().MatchString(line)
-}
-
-// isNameOfGroup reports whether a line starts or ends with the word for a deciding group, as "Gruppo orto" and "Garden
-// committee" do. In "Funding committee applicant", the group is only part of a topic.
-func isNameOfGroup(line string) bool {
-	words := foldedWords(line)
-	if articles[stringAt(words, 0)] {
-		words = words[1:]
+	first := doc.allBlocks[0]
+	isHeading := (first.kind == blockParagraph || first.kind == blockHeading) && len(first.sentences()) == 1
+	isWhole := !doc.isWrapped(first.line) && !hasSecondLine(doc.allBlocks)
+	mayBeLetterhead := b.isPDF && firstDayIn(first.text) == ""
+	if isHeading && isWhole && !mayBeLetterhead && isPlainTitle(first.text) {
+		b.draft.Title = newGuess(first.text, first.asSentence())
 	}
-	return isGroupNoun(stringAt(words, 0)) || isGroupNoun(lastString(words))
-}
-
-// startsWithGroup reports whether one of the first words of a line names a deciding group: "Direttivo del 9 giugno".
-func startsWithGroup(line string) bool {
-	const leadingWords = 3
-
-	words := foldedWords(line)
-	return slices.ContainsFunc(words[:min(len(words), leadingWords)], isGroupNoun)
 }
 
 // dropFirstCall removes the text about the first call (prima convocazione) if the opening also mentions a second call.
@@ -267,8 +212,8 @@ func (b *builder) readHours(s sentence) {
 	b.draft.From = b.findHour(introducedHourPattern, s)
 }
 
-// readPlace fills in the place of the meeting. It reads only a labelled line, the opening formula, or the line that
-// gave the day or the starting hour. hasTextAfterTitle is set if the end of the sentence was removed.
+// readPlace fills in the place from a labelled line, the opening formula, or the line that gave the day or the starting
+// hour. isCut is set if the end of the sentence was removed.
 func (b *builder) readPlace(s sentence, isCut bool) {
 	gaveDayOrHour := uint32(s.line) == b.draft.Day.GetLine() || uint32(s.line) == b.draft.From.GetLine()
 	mayGivePlace := gaveDayOrHour || placeLabelPattern().MatchString(s.text) || conveningPattern().MatchString(s.text)

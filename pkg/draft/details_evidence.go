@@ -1,15 +1,13 @@
 package draft
 
 import (
-	"slices"
 	"strings"
 	"unicode/utf8"
 
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// This file decides whether a title, an hour or a place is certain enough to be filled in. A detail that fails its
-// check is left to the person, who sees the whole document.
+// This file decides whether a title, an hour or a place is certain enough to be filled in.
 
 var (
 	// proseWordPattern matches a verb or pronoun that occurs in sentences but not in headings, such as "was" or "we".
@@ -21,40 +19,41 @@ var (
 	// notInTitlePattern matches a word or sign that no title of a meeting has, such as "page" or "notice".
 	notInTitlePattern = lazy(`(?i)\b(?:page|pagina|held (?:at|in)|tenuta|room|date|time|start\w*|ended|reading|approv\w+` +
 		`|next|previous|last|adjourn\w*|oggetto|prossim\w+|precedente|convocazione|notice|agenda|link|id` +
-		`|goals?|attend\w+|v\d)\b|\d\pL{3}|\d:\d\d|\d ?[ap]\.?m\b|[!?]|(?:[:,–-]|\s(?:[ae]|at|on))$`)
-	// titleWordPattern matches a whole word for a meeting or its minutes, such as "verbale" or "meeting".
-	titleWordPattern = lazy(`(?i)\b(?:verbale|riunione|incontro|seduta|assemblea|adunanza|presenze|minutes|meeting|notes)\b`)
+		`|estratto|meetings|goals?|attend\w+|v\d)\b|\d\pL{3}|\d ?[ap]\.?m\b|[!?:=|]|(?:[,–-]|\s(?:[ae]|at|on|of|del))$`)
+	// bodyPattern matches a deciding body or a kind of meeting, such as "board" or "annual".
+	bodyPattern = lazy(`(?i)\b(?:assemblea|consiglio|direttivo|comitato|consulta|collegio|commissione|giunta|tavolo|cda` +
+		`|coordinamento|board|committee|council|forum|panel|trustees?|association|club|society|group|general|annual)\b`)
 )
 
-// isPlainTitle reports whether a line looks like a title: short, not starting in lower case, and not a sentence.
+// isPlainTitle reports whether a line names the meeting of a body and says nothing else: "Board meeting, 9 June".
 func isPlainTitle(line string) bool {
 	const maxWords = 12
 
-	saysWhichMeeting := slices.ContainsFunc(foldedWords(line), func(word string) bool { return !genericTitleWords[word] })
-	hasTitleForm := wordCount(line) <= maxWords && !startsLower(line)
+	// In "Forum on meeting times", the meeting is only part of a topic.
+	words := foldedWords(line)
+	outerWords := stringAt(words, 0) + " " + lastString(words)
+	isAboutMeeting := meetingWordPattern().MatchString(outerWords) ||
+		(meetingWordPattern().MatchString(line) && firstDayIn(line) != "")
+
+	hasTitleForm := wordCount(line) <= maxWords && !startsLower(line) && !endsSentence(line)
 	hasOtherText := proseWordPattern().MatchString(line) || markupPattern().MatchString(line) ||
-		notInTitlePattern().MatchString(line)
-	return saysWhichMeeting && hasTitleForm && !hasOtherText
+		notInTitlePattern().MatchString(line) || openingFormulaPattern().MatchString(line) || statesResult(line)
+	return isAboutMeeting && bodyPattern().MatchString(line) && hasTitleForm && !hasOtherText
 }
 
-// hasSecondLine reports whether the block at an index is only one line of a longer heading, because the line directly
-// above or below it also names the meeting.
-func hasSecondLine(blocks []block, index int) bool {
-	title := blocks[index]
-	neighbours := blocks[max(0, index-1):min(len(blocks), index+2)]
+// hasSecondLine reports whether the heading in the first block goes on below, as in "Parish Council Meeting" above
+// "Minutes for 9 June".
+func hasSecondLine(blocks []block) bool {
+	if len(blocks) < 2 {
+		return false
+	}
 
-	return slices.ContainsFunc(neighbours, func(other block) bool {
-		isAdjacent := other.line == title.line-1 || other.line == title.line+1
-		hasSameForm := other.kind == title.kind && other.level == title.level
-		isLabel := startsWithLabel(other.text) || leadingLabelPattern().MatchString(other.text)
-		isText := isLabel || isProse(other.text) || endsSentence(other.text)
-		return isAdjacent && hasSameForm && !isText && namesMeeting(other.text)
-	})
+	first, second := blocks[0], blocks[1]
+	isSameParagraph := !second.afterGap && second.kind == first.kind && second.level == first.level
+	isText := leadingLabelPattern().MatchString(second.text) || proseWordPattern().MatchString(second.text) ||
+		endsSentence(second.text)
+	return isSameParagraph && !isText && meetingWordPattern().MatchString(second.text)
 }
-
-// genericTitleWords make up the headings that fit any minutes, and so name no particular meeting.
-var genericTitleWords = newWordSet(articleList, prepositionList,
-	"minutes meeting notes draft official final verbale riunione incontro seduta bozza")
 
 // findContinuedLines returns the numbers of the lines whose text may continue in the line directly below. Such a line
 // has no final punctuation, and either it ends in a linking word or the next line starts in the middle of a sentence.
@@ -77,17 +76,6 @@ func findContinuedLines(blocks []block) map[int]bool {
 // continuedHeadingPattern matches the start of the second line of a heading, such as "Of the Parish Council".
 var continuedHeadingPattern = lazy(`(?i)^(?:of|held|and|del|della|dei|tenutasi)\b`)
 
-// namesMeeting reports whether a word for the meeting starts or ends a line, apart from a date. In "Forum on meeting
-// times", the meeting is only part of a topic.
-func namesMeeting(line string) bool {
-	if date, ok := findDate(line); ok {
-		return titleWordPattern().MatchString(line[:date.start] + " " + line[date.end:])
-	}
-
-	words := foldedWords(line)
-	return titleWordPattern().MatchString(stringAt(words, 0) + " " + lastString(words))
-}
-
 var (
 	// hourLabelPattern matches the label of a line that gives the hours of the meeting, such as "Time:".
 	hourLabelPattern = lazy(`(?i)^\W*(?:(?:data e |date (?:and|&) |meeting )?(?:start )?(?:ora|orario|time)` +
@@ -102,13 +90,13 @@ var (
 )
 
 // statesStart reports whether an hour in a sentence is the start of the meeting. The sentence must have a label, open
-// the meeting, or give the meeting's title or day.
+// the meeting, or give the meeting's day.
 func (b *builder) statesStart(s sentence) bool {
 	announcesStart := startWordPattern().MatchString(s.text) && meetingWordPattern().MatchString(s.text)
 	opensMeeting := announcesStart || openingFormulaPattern().MatchString(s.text)
 	givesDay := b.draft.Day != nil && firstDayIn(s.text) == b.draft.Day.Value
 
-	return opensMeeting || givesDay || hourLabelPattern().MatchString(s.text) || b.isTitleLine(s.line)
+	return opensMeeting || givesDay || hourLabelPattern().MatchString(s.text)
 }
 
 // findHour returns the only time that a pattern matches in a sentence. It returns nil if there are several times, or

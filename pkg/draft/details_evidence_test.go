@@ -11,14 +11,16 @@ func TestTitle_IsOnlyAHeadingThatNamesTheMeeting(t *testing.T) {
 	t.Parallel()
 
 	for line, want := range map[string]bool{
-		"Board meeting, 9 June 2026":            true,
-		"Verbale del consiglio direttivo":       true,
-		"Board minutes: Page 1 of 4":            false,
-		"Meeting ended at 2100":                 false,
-		"Date and Time of Meeting":              false,
-		"Here are the minutes of the board":     false,
-		"Riunione molto partecipata ieri sera!": false,
-		"Convocazione assemblea":                false,
+		"Board meeting, 9 June 2026":                 true,
+		"Verbale del consiglio direttivo":            true,
+		"Verbale interno del 9 giugno 2026":          false,
+		"Title: Board meeting":                       false,
+		"Aurora\nBoard meeting, 9 June 2026":         false,
+		"Parish council meeting\nMinutes for 9 June": false,
+		"Minutes of the board at\nThe Old School":    false,
+		"Forum on meeting times":                     false,
+		"Here are the minutes of the board":          false,
+		"Convocazione assemblea":                     false,
 	} {
 		if got := readText(t, line+"\nPresent: Ann Reed").Title; (got != nil) != want {
 			t.Errorf("%q: got title %v, want it filled in: %t", line, got, want)

@@ -123,8 +123,7 @@ Presenti: Ada Riva (utente), Bruno Sasso
 1. Apertura del sabato
 Si decide all'unanimità di aprire il sabato.`
 
-const sampleDraft = `title: Verbale dell'incontro del 5 marzo 2026
-day: 2026-03-05
+const sampleDraft = `day: 2026-03-05
 - Ada Riva, user
 - Bruno Sasso
 * Apertura del sabato

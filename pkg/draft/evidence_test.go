@@ -40,29 +40,6 @@ func TestDay_NeedsEvidenceAndNoRival(t *testing.T) {
 	}
 }
 
-func TestTitle_SkipsTheLetterhead(t *testing.T) {
-	t.Parallel()
-
-	for text, want := range map[string]string{
-		"Circolo Aurora ODV\nVia Roma 3, Lodi\nRiunione del 9 giugno 2026": "Riunione del 9 giugno 2026",
-		"Circolo Aurora ODV\nDirettivo del 9 giugno 2026":                  "Direttivo del 9 giugno 2026",
-		"Circolo Aurora ODV\nPresenti: Ada Riva":                           "",
-		"Gruppo orto\nPresenti: Ada Riva":                                  "Gruppo orto",
-		"Garden committee\nPresent: Ann Reed":                              "Garden committee",
-		"Topics\n- Allotment meeting":                                      "",
-		"Meeting Minutes\nPresent: Ann Reed":                               "",
-		"Minutes of the parish meeting at\nThe Old School":                 "",
-		"Minutes for 9 June 2026\nAllotment General Meeting":               "",
-		"Garden committee budget\nPresent: Ann Reed":                       "",
-		"Meeting called to order at 7:24PM\nPresent: Ann Reed":             "",
-		"The meeting was held in the library.\nPresent: Ann Reed":          "",
-	} {
-		if got := readText(t, text).Title.GetValue(); got != want {
-			t.Errorf("%q: got title %q, want %q", text, got, want)
-		}
-	}
-}
-
 func TestPlace_IsWhole(t *testing.T) {
 	t.Parallel()
 

@@ -38,7 +38,7 @@ func openPDF(data []byte) (doc *document, err error) {
 		hasDamagedPage = hasDamagedPage || !ok
 
 		for _, line := range lines {
-			doc.lines = append(doc.lines, splitLines(line)...)
+			doc.lines = append(doc.lines, splitLines(joinAccents(line))...)
 			length += utf8.RuneCountInString(strings.ReplaceAll(line, unreadable, ""))
 		}
 		if length > maxTextLength {

@@ -67,3 +67,12 @@ func privateToUnicode(text string) string {
 		return c
 	}, text)
 }
+
+// looseAccentPattern matches a vowel with a grave accent before it or after it, as TeX prints "città" in a PDF.
+var looseAccentPattern = lazy("(?i)([aeiou])?`([aeiou])\\b|([aeiou])`")
+
+// joinAccents puts each loose accent on its vowel: "Niccol`o" becomes "Niccolò".
+func joinAccents(line string) string {
+	line = strings.ReplaceAll(line, "`ı", "ì") // the i has no dot
+	return looseAccentPattern().ReplaceAllString(line, "$1$2$3\u0300")
+}

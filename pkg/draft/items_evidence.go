@@ -180,7 +180,7 @@ func (b *builder) itemForHeading(doc outline, found *candidate) int {
 	isEntry := heading.kind == blockBullet || heading.kind == blockRow
 	standsApart := heading.kind == blockHeading || (heading.afterGap && !isEntry)
 	isWhole := !doc.isWrapped(heading.line) && !endsSentence(title)
-	isOtherText := b.isTitleLine(heading.line) || strings.Contains(title, ":") || firstDayIn(title) != ""
+	isOtherText := strings.Contains(title, ":") || firstDayIn(title) != ""
 	if !standsApart || !isWhole || isOtherText {
 		return noItem
 	}

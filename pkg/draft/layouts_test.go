@@ -141,6 +141,7 @@ func TestPDF_LaysOutParagraphsAndColumns(t *testing.T) {
 		"superscript": {
 			line(72, 700, "the 8") + "BT /F1 7 Tf 99.5 704 Td (th) Tj ET\n" + line(112, 700, "of May"), "the 8th of May",
 		},
+		"loose accents":       {line(72, 700, "Niccol`o `e gia` qui"), "Niccolò è già qui"},
 		"aligned with spaces": {line(72, 700, "Ugo Bassi            Leo Dini"), "Ugo Bassi\tLeo Dini"},
 		"no heading over names": {
 			line(250, 700, "Presente") + line(400, 700, "Assente") + line(72, 686, "Ugo Bassi") + line(260, 686, "X") +

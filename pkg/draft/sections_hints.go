@@ -65,7 +65,7 @@ func findNearAttendance(blocks []block) (near []sentence) {
 			distance = 0
 		}
 		for _, s := range next.sentences() {
-			if isShort || attendanceWordPattern().MatchString(s.text) {
+			if isShort || attendanceWordPattern().MatchString(s.text) || isMostlyNames(s.text) {
 				near = append(near, s)
 			}
 		}

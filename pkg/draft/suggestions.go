@@ -20,8 +20,8 @@ var (
 	fullNamePattern = lazy(`\p{Lu}(?:\.\s?|[\pL']+\s+)\p{Lu}[\pL']+`)
 	// titledNamePattern matches a name after a title, such as "Mrs Reed".
 	titledNamePattern = lazy(`(?i:\b(?:dott|prof|sig|avv|ing|dr|mr|mrs|ms)[\pL.]*)\s+\p{Lu}\p{Ll}`)
-	// initialAfterNamePattern matches a surname with an initial after it, such as "Riva A."
-	initialAfterNamePattern = lazy(`\p{Lu}\p{Ll}+ \p{Lu}\.`)
+	// nameWithInitialPattern matches a surname with an initial: "Riva A.", "J Reed". A bare "A" or "I" is a word.
+	nameWithInitialPattern = lazy(`\p{Lu}\p{Ll}+ \p{Lu}\.|(?:^|\s)[B-HJ-Z] \p{Lu}\p{Ll}`)
 	// anyHourPattern matches anything that could be a time of day, from "6:30 pm" to a bare "18".
 	anyHourPattern = lazy(`(?i)\b` + clockExpr)
 
@@ -59,7 +59,7 @@ func hasInformation(text string) bool {
 // hasName reports whether a text seems to contain a person's name, such as "Ada Riva", "Mrs Reed" or "Riva A.".
 func hasName(text string) bool {
 	isName := func(words string) bool { return !startsWithNoun(words) && !articles[stringAt(foldedWords(words), 0)] }
-	return titledNamePattern().MatchString(text) || initialAfterNamePattern().MatchString(text) ||
+	return titledNamePattern().MatchString(text) || nameWithInitialPattern().MatchString(text) ||
 		slices.ContainsFunc(fullNamePattern().FindAllString(text, -1), isName)
 }
 
@@ -68,7 +68,7 @@ func (b *builder) suggestRemainder(doc outline) {
 	for _, part := range doc.sections {
 		for _, s := range part.sentencesWithLabel() {
 			// A title with a date that was not filled in as the day still has unused information.
-			isUsedAsTitle := b.isTitleLine(s.line) && (b.draft.Day != nil || firstDayIn(s.text) == "")
+			isUsedAsTitle := int(b.draft.Title.GetLine()) == s.line && (b.draft.Day != nil || firstDayIn(s.text) == "")
 			if !b.isCovered[s] && !isUsedAsTitle && hasInformation(b.withoutFilledValues(s.text)) {
 				b.suggest(s)
 			}

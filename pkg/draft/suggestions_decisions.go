@@ -6,12 +6,14 @@ import (
 	"strings"
 )
 
-// Decisions can be worded in any way, so the search for suggestions does not rely on the grammar that fills in
-// decisions. It uses independent signs: a deciding word, the meeting as the subject of an action, the lines of an
-// election, and the position of a sentence under a heading or next to another suggestion.
+// Decisions can be worded in any way, so suggestions rest on independent signs: wording, the meeting as the subject of
+// an action, and the position of a sentence.
 
 // resolvingVerbExpr is the part of a pattern that matches the verb of a formal resolution.
 const resolvingVerbExpr = `(?:resolve[ds]|agree[ds]|decide[ds]|deliber(?:a|ato)|decide|deciso|stabilisce)`
+
+// answerExpr is the part of a pattern that matches a yes or no that stands alone, unlike "no" in "no news".
+const answerExpr = `(?:(?:yes|yeah|yep|nope|nah|sì)(?:\PL|$)|(?:no|si|ok|sure|certo|probably not|not now)\s*(?:[,.!;(]|$))`
 
 // The parts of decidingWordPattern.
 const (
@@ -22,7 +24,10 @@ const (
 		`|design(?:a|ano|at[oaie])\b|stanzi[ao]|obiezion|via libera|maggioranza|posticip|slitt|ammess[oaie]\b|proclam` +
 		`|acclam|preferit|annull[ai]|sospe(?:s[oaie]\b|nd)|aggiorna(?:t[oa])? a|affid(?:a|ano|at\pL)\b|demand[ao]t` +
 		`|assegnat|prorog|revoc[ah]|scartat|pattui|vinc(?:e|ono|itor\pL|itrice)\b|conclu[sd]\pL+ (?:di|che)\b` +
-		`|(?:ha|hanno|abbiamo|stat\pL|viene|vengono) (?:definit|dispost)`
+		`|(?:ha|hanno|abbiamo|stat\pL|viene|vengono) (?:definit|dispost|destinat|rinnovat|programmat|ritirat|indett)` +
+		`|dispone di \pL+re\b|aderi(?:sce|amo|re|r)|conce(?:de|ss[oa])\b|conferi(?:sc|t|re)|devol[uv]|erogare|cooptat|subentr` +
+		`|espuls|decadut|accanton|soprass[ie]|differit[oa]|avall|alzata di mano|esprim\pL+ parere|propone\b` +
+		`|delegat[oa] a\b|preval(?:s|e\b)|fa(?:nno|tt[oa])? propri|spostat[oa] a|negat[oa]\b|riparl|il via a`
 	englishDecidingExpr = `acclaim|confirm(?:ed|s)|second(?:ed|s\b|er|\W*(?:by\b|:|$))|select(?:ed|s)|authori[sz]|in favou?r` +
 		`|agree(?:[ds]|ing)?\b|in agreement|agreement (?:that|was)|vot(?:e|ing)|motion|move(?:[ds]| to| that)\b|resolv` +
 		`|resolution|postpon|defer|object(?:s|ed|ing|ion)|consensus|elect(?:ed|s)\b|appoint|tabled|to table` +
@@ -41,35 +46,59 @@ var (
 	// "approved". Most entries are stems. A word is spelt out only if its other forms mostly mean something else.
 	decidingWordPattern = lazy(`(?i)\b(?:` + italianDecidingExpr + `|` + englishDecidingExpr + `)`)
 
-	// conclusionPattern matches a conclusion without a deciding verb: "everyone was happy", "from now on".
-	conclusionPattern = lazy(`(?i)\b(?:(?:dopo|al termine d)\pL*\b.{1,25}(?:discussione|confronto|dibattito)|nulla osta|assenso` +
-		`|consenso|nessuno si oppone|si far(?:à|anno)|d'ora in (?:poi|avanti)|invariat|(?:sarà|diventa) (?:il|la) nuov` +
-		`|(?:after|following) (?:\pL+ ){0,2}(?:discussion|debate)|(?:no ?one|nobody|none) (?:was )?(?:against|opposed)` +
-		`|(?:all|everyone|members|were) (?:\pL+ )?(?:happy|content)` +
-		`|takes? over as|from now on|will (?:stay|remain) (?:at|as)|re-?elect|m/s/[cp]\b` +
-		`|henceforth|with (?:immediate )?effect|effective immediately|d'ora innanzi|con effetto (?:immediato|da)` +
-		`|a decorrere da|going forward|\bis (?:now |our |the )+(?:new )?(?:president|chair|secretary|treasurer|coordinator)` +
-		`|(?:will|to) (?:be|serve|continue|remain|stay on|take over)(?: on)? (?:as|the new|our)\b` +
-		`|adoption of|on board\b|unless (?:\pL+ ){0,4}concerns|si riserva` +
-		`|(?:form(?:ed)?|set up|establish(?:ed)?) an? (?:\pL+ )?(?:\pL*committee|working group)` +
-		`|no (?:further )?action|(?:at|to|until) (?:a later|a future|another) (?:date|meeting))` +
+	// conclusionPattern matches a conclusion without a deciding verb: "from now on".
+	conclusionPattern = lazy(`(?i)\b(?:(?:dopo|al termine d)\pL*\b.{1,25}(?:discussione|confronto|dibattito)|si riserva` +
+		`|d'ora in(?: poi| avanti|nanzi)|invariat|con effetto (?:immediato|da)|a decorrere da|(?:resta|rimane) (?:in carica|com|a \d)` +
+		`|(?:after|following) (?:\pL+ ){0,2}(?:discussion|debate)|from now on|henceforth|going forward|m/s/[cp]\b` +
+		`|with (?:immediate )?effect|effective immediately|will (?:stay|remain|continue)|keep\w* (?:\pL+ ){1,2}(?:as is|the same)` +
+		`|(?:form(?:ed)?|set up|establish(?:ed)?) an? (?:\pL+ )?(?:\pL*committee|working group)|adoption of` +
+		`|no (?:further )?(?:action|change)|(?:at|to|until) (?:a later|a future|another) (?:date|meeting)` +
+		`|(?:revisit|come back to|leave|push(?:ed)?|punt)\b.{0,30}(?:for now|later|next (?:meeting|week|month|time))` +
+		`|(?:spend|budget(?:ed)?|up to|donate|set aside|reimburse)(?: \pL+){0,2} \\?[$£€]|(?:date|time) (?:is |was )?set` +
+		`|finali[sz]ed|to be the best)|: [$£€]\d+ for ` +
 		`|^\W*(?:outcome|result|conclusion|esito|risultat[oi]|conclusione)\W*:`)
 
-	// resolutionClausePattern matches the start of one clause of an English resolution: "b) That the clerk write".
-	resolutionClausePattern = lazy(`^(?:\(?\w{1,4}[.)]\s*)?That (?:the |an? |all |no |\p{Lu}|\pL+ be )`)
+	// assentPattern matches everyday words for agreeing or refusing: "we are fine with that", "lasciamo perdere".
+	assentPattern = lazy(`(?i)\b(?:nulla osta|assenso|consenso|nessuno si oppone|va(?:nno)? bene|ok (?:per|a)|piace\b|salta\b|ci (?:ri)?vediamo` +
+		`|tutti (?:sono )?(?:content|convint)|lascia\pL* (?:perdere|stare)|non se ne fa|niente da (?:fare|obiettare)` +
+		`|(?:cool|fine|ok|good|happy|comfortable) with|(?:all|everyone|members|were) (?:\pL+ )?(?:happy|content|likes?)\b` +
+		`|(?:sounds?|looks?) (?:good|great|fine)|works for (?:us|all|everyone)|go for it|green.?light|thumbs up|on board\b` +
+		`|(?:no ?one|nobody|none) (?:was )?against|unless (?:\pL+ ){0,4}concerns|(?:received|general|broad|full) support` +
+		`|not (?:going to (?:do|happen)|doing|worth)|we(?:'re| are) doing|we (?:do not|don't) want|let'?s \pL|scrapp?(?:ed)?\b)`)
+
+	// appointmentPattern matches the news that someone has an office: "Ann is now an officer", "Ada sarà la referente".
+	appointmentPattern = lazy(`(?i)\b(?:(?:is|are|becomes?|will be) (?:(?:now|also|officially|our|new) )+(?:\pL+ ){0,2}` +
+		`(?:officer|member|president|vp\b|chair|secretary|treasurer|coordinator|director|head|lead|rep\b)` +
+		`|(?:is|will be) (?:the )?(?:president|chair|secretary|treasurer|coordinator|in charge)|tak(?:es?|ing) (?:over|the lead)` +
+		`|(?:will|to) (?:be|serve|continue|remain|stay on)(?: on)? (?:as|the new|our)\b|re-?elect|(?:been|was) assigned` +
+		`|(?:sarà|diventa|è) (?:(?:il|la) (?:nuov|referent)|soci[oa]\b)|nuov[oai] (?:soci|president|segretari|tesorier)` +
+		`|assume (?:la carica|il ruolo)|entra(?:no)? (?:nel|a far parte))`)
+
+	// answerPattern matches a sentence that starts with a bare yes or no: "b. No, too dear".
+	answerPattern = lazy(`(?i)^\W*(?:\w{1,3}[.)]\s*)?` + answerExpr)
+	// answeredPattern matches a thing or a question with a yes or no after it: "New kettle -- yes".
+	answeredPattern = lazy(`(?i)\pL.*(?:\s\\?[-–—]+|[?:>→])\s*` + answerExpr)
+	// openQuestionPattern matches a question about what the group should do: "Shall we buy a kettle?".
+	openQuestionPattern = lazy(`(?i)\b(?:(?:should|shall|can|will) we|do we want|vogliamo|facciamo|possiamo)\b.*\?\W*$`)
+
+	// resolutionClausePattern matches the start of a clause of a resolution: "b) That the clerk write", "Di aprire".
+	resolutionClausePattern = lazy(`^(?:\(?\w{1,4}[.)]\s*)?(?:That (?:the |an? |all |no |\p{Lu}|\pL+ be )` +
+		`|D[iI] (?i:\pL+[aei]re)\b)`)
 	// clausesIntroPattern matches a line that introduces the clauses of a resolution: "Resolved", "It was agreed that",
 	// "Resolved as follows:", or "Resolved: a) to buy" with the first clause.
 	clausesIntroPattern = lazy(`(?i)^\W*(?:it was )?` + resolvingVerbExpr + `\W*$|\b` + resolvingVerbExpr +
 		`(?: (?:that|to|di)$|[^.]{0,30}(?::\W*$|\s\(?[ai1][.)] ))`)
 
 	// commitmentPattern matches a statement of what the group will do: "We will pay", "It will be raised".
-	commitmentPattern = lazy(`(?i)\b(?:we|board|committee|council|club|group)(?:'ll| will| shall| won't| (?:is|are) going to)\b` +
-		`|\b(?:will|shall) (?:not |now |no longer )?be \pL+ed\b|\b(?:verr(?:à|anno)|sar(?:à|anno)) \pL+[aiu]t[oaie]\b`)
+	commitmentPattern = lazy(`(?i)\b(?:we|board|committee|council|club|group)(?:'ll| will| shall| won't|(?: is| are|'re) going to)\b` +
+		`|\b\pL{2,}[aeir]remo\b|\bsi \pL+r(?:à|anno)|\b(?:andiamo|procediamo|facciamo|teniamo|compriamo|prendiamo)\b` +
+		`|\b(?:will|shall) (?:not |now |no longer )?be (?:\pL+ed|paid|bought|kept)\b` +
+		`|\b(?:verr(?:à|anno)|sar(?:à|anno)) \pL+[aiu]t[oaie]\b`)
 
 	// bareVerdictPattern matches a line that is only a past participle in capitals, such as "RESCHEDULED".
 	bareVerdictPattern = lazy(`^\W*\p{Lu}{3,}(?:ED|AT[OA])\W*$`)
 
-	// courtesyPattern matches an Italian verb of thanks or reminder, which often follows a decision: "ringrazia".
+	// courtesyPattern matches an Italian verb of thanks or reminder: "ringrazia".
 	courtesyPattern = lazy(`(?i)\b(?:ringrazi|ricorda)`)
 
 	// unspacedDecidingWordPattern matches a deciding word in a text whose spaces were removed, such as "wasagreed". A
@@ -150,6 +179,7 @@ func (b *builder) suggestDecisions(doc outline, meeting meetingBody) {
 
 	b.suggestByWords(doc, meeting)
 	b.suggestElections(doc.allBlocks)
+	b.suggestAnswers(doc.allBlocks)
 	b.suggestContinuations(doc)
 	if !b.isEnglish { // English minutes have many items, and almost all end in a note
 		b.suggestItemEndings(doc)
@@ -223,11 +253,32 @@ func (b *builder) suggestByWords(doc outline, meeting meetingBody) {
 
 // hasDecidingWording reports whether a text has a word or a phrase that is typical of decisions.
 func hasDecidingWording(text string) bool {
-	if decidingWordPattern().MatchString(text) || conclusionPattern().MatchString(text) {
-		return true
-	}
+	wordings := []pattern{decidingWordPattern, conclusionPattern, assentPattern, appointmentPattern, bareVerdictPattern}
+	matchesText := func(wording pattern) bool { return wording().MatchString(text) }
 	withoutSpaces := strings.ReplaceAll(text, " ", "")
-	return unspacedDecidingWordPattern().MatchString(withoutSpaces) || bareVerdictPattern().MatchString(text)
+	return slices.ContainsFunc(wordings, matchesText) || unspacedDecidingWordPattern().MatchString(withoutSpaces)
+}
+
+// suggestAnswers suggests each bare yes or no with the sentence that it answers, and the reply to each question about
+// what the group should do.
+func (b *builder) suggestAnswers(blocks []block) {
+	var previous sentence
+	for _, next := range blocks {
+		for _, s := range next.sentences() {
+			isAboutAttendance := attendanceWordPattern().MatchString(s.text) || strings.Contains(foldedKey(s.text), "quorum")
+			isReply := openQuestionPattern().MatchString(previous.text) && !strings.HasSuffix(s.text, "?")
+
+			switch {
+			case isAboutAttendance, next.kind == blockHeading:
+			case answerPattern().MatchString(s.text):
+				b.suggestDecision(previous)
+				b.suggestDecision(s)
+			case isReply, answeredPattern().MatchString(s.text):
+				b.suggestDecision(s)
+			}
+			previous = s
+		}
+	}
 }
 
 // topicTitlePattern matches a title that announces a decision without giving its result: "Approval of the budget".

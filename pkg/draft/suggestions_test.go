@@ -40,6 +40,9 @@ func TestSuggestions_CoverAllOfADecisionAndNoMore(t *testing.T) {
 		"It was resolved: a) to mend the roof <\nb) to paint the hall <\n\nc) to thank the cook <\n\nThe fair went well.",
 		"The hall is cold.\n\n(ii) That the clerk find a plumber. <",
 		"The roof was referred to the works committee. <\nThe cook referred to the menu.",
+		"Kettle -- yes! <\nA radio? <\nNo, too loud. <\nNo news of the fair.",
+		"Should we paint the hall?\nOnly the door. <\nWe are cool with that. <\nAnn is now an officer! <",
+		"Per la gita va bene sabato. <\nIl mare era mosso.\nCompreremo due tende. <\nAda sarà la referente. <",
 		"Everyone endorses the plan. <\nAnn won the seat. <\nTom won't come to the second fair.",
 	} {
 		checkMarkedLines(t, "Minutes of the committee\n\n"+text, apiv1.Suggestion_SUGGESTION_DECISION)
@@ -54,6 +57,7 @@ func TestSuggestions_CoverThePeopleWhoAreNotFilledIn(t *testing.T) {
 		"Minutes\n\nTrustees\n- Ann van der Berg <\n- Tom <\n\nThe fair went well.",
 		"Minutes\n\nPresent: Ann Reed, Tom Hale\n\nObservers: Eve, Joe <",
 		"Minutes\n\nRoll call\n- Ann Reed <\n- eve Moss <\n- Tom Hale <",
+		"Minutes\n\nPresent\nAnn Reed, Tom Hale and <\nP Moss\tClerk J H Cole <",
 		"Minutes\n\nPresent: Cllr A Reed, Cllr I Hale <",
 		"Minutes\n\nPresent: Ann Reed, Tom Hale, Ann Reed <",
 	} {

@@ -144,7 +144,7 @@ func (b *builder) readDetailRow(row block) {
 	case "incontro", "titolo", "title", "meeting":
 		b.draft.Title = newGuess(value, source)
 	case "":
-		if b.draft.Title == nil && len(value) <= maxMeetingTitle {
+		if b.draft.Title == nil && isPlainTitle(value) {
 			b.draft.Title = newGuess(value, source)
 		} else if hasInformation(value) {
 			b.suggest(source)

@@ -32,8 +32,7 @@ utenti. Messa ai voti, la proposta è accolta con
 
 Punto 2 - Varie ed eventuali
 Nessuna decisione.
-`), `title: Verbale n. 4 della seduta del 18 novembre 2024
-day: 2024-11-18
+`), `day: 2024-11-18
 from: 15:10
 - Marta Ferro, user
 - Ugo Lanza, family
@@ -77,8 +76,7 @@ from: 14:00
 		{"initials of a class council", "d.txt", []byte(`Riunione dei rappresentanti 10/10/2024
 Presenti: G. Riva 1A, S. Motta 2B, L. Sala 3C
 Assenti: T. Nava 1B
-`), `title: Riunione dei rappresentanti 10/10/2024
-day: 2024-10-10
+`), `day: 2024-10-10
 - G. Riva
 - S. Motta
 - L. Sala
@@ -96,8 +94,7 @@ day: 2024-10-10
 		{"votes with a title above", "f.xlsx", xlsx(t, nil, []string{"Votazione del 3 giugno 2024 | | ", " | | ",
 			"Partecipante | Categoria | Voto",
 			"Ada Riva | Utente | SI", "Bruno Sasso | Familiare | NO",
-			"Carlo Neri | Operatore | ASTENUTO"}), `title: Votazione del 3 giugno 2024
-day: 2024-06-03
+			"Carlo Neri | Operatore | ASTENUTO"}), `day: 2024-06-03
 - Ada Riva, user
 - Bruno Sasso, family
 - Carlo Neri, professional
@@ -116,8 +113,7 @@ Presenti: Ada Riva, Bruno Sasso
 
 1. Gita
 La proposta ottiene 1 voto favorevole e 1 contrario; si rinvia alla prossima riunione.
-`), `title: Verbale del 4 aprile 2024
-day: 2024-04-04
+`), `day: 2024-04-04
 - Ada Riva
 - Bruno Sasso
 * Gita
@@ -147,8 +143,7 @@ present: 12
 `},
 		{"boxes in a list", "k.docx",
 			docx(t, wordText("Foglio presenze del 9 settembre 2024", "☑ Ada Riva", "☐ Bruno Sasso", "☑ Carlo Neri")),
-			`title: Foglio presenze del 9 settembre 2024
-day: 2024-09-09
+			`day: 2024-09-09
 - Ada Riva
 - Bruno Sasso, away
 - Carlo Neri
@@ -169,8 +164,7 @@ from: 10:30
 			xlsx(t, nil, []string{
 				"Scuola | IC Manzoni |", "Data | 14/10/2024 |", "N. | Cognome | Nome | Presente", "1 | Riva | Ada | x",
 				"2 | Sasso | Bruno | ", "3 | Neri | Carlo | x",
-			}), `title: Scuola IC Manzoni
-day: 2024-10-14
+			}), `day: 2024-10-14
 - Riva Ada
 - Sasso Bruno, away
 - Neri Carlo
@@ -208,8 +202,7 @@ Presenti: Ada Riva, Bruno Sasso, Carlo Neri
 
 1. Regolamento
 Votano a favore: Ada Riva, Carlo Neri. Vota contro: Bruno Sasso. Il regolamento è approvato.
-`), `title: Verbale 8 agosto 2024
-day: 2024-08-08
+`), `day: 2024-08-08
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
@@ -228,8 +221,7 @@ day: 2024-08-08
 					"Carers' Group", "Notes from 5th June 2024", "Attendees: Ann Smith, Bob Jones, Carol White",
 					"Apologies: Dan Brown", "", "Newsletter", "Ann will send the newsletter by Friday.",
 				),
-			), `title: Notes from 5th June 2024
-day: 2024-06-05
+			), `day: 2024-06-05
 - Ann Smith
 - Bob Jones
 - Carol White
@@ -255,8 +247,7 @@ Si propone di anticipare alle 17. Votazione: 8 sì, 1 no. Approvato.
 
 Punto 2: Cassa comune
 Nessuno è favorevole: proposta ritirata.
-`), `title: Verbale n. 7/2024
-day: 2024-09-30
+`), `day: 2024-09-30
 from: 16:00
 place: la Biblioteca civica
 present: 9
@@ -323,8 +314,7 @@ day: 2024-10-02
 		{"notes of a small group", "g.txt", []byte(`Incontro del 15/1/25
 C'erano Ada, Bruno e Carla.
 Abbiamo deciso tutti insieme di fare la gita a marzo.
-`), `title: Incontro del 15/1/25
-day: 2025-01-15
+`), `day: 2025-01-15
 - Ada
 - Bruno
 - Carla
@@ -338,8 +328,7 @@ Presenti: Ada Riva, Bruno Sasso, Carlo Neri
 Il bilancio è approvato con il voto contrario di Carlo Neri.
 2. Sede
 Il trasferimento è approvato all'unanimità dei presenti, con l'eccezione di Bruno Sasso che si astiene.
-`), `title: Verbale del 6 giugno 2024
-day: 2024-06-06
+`), `day: 2024-06-06
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
@@ -355,8 +344,7 @@ day: 2024-06-06
 					"Punto | Decisione | Esito", "Orari | Aprire il sabato | Approvato (2 a favore, 1 contrario)",
 					"Menù | Cambiare fornitore | Respinto",
 				),
-			), `title: Riunione del 12 febbraio 2025
-day: 2025-02-12
+			), `day: 2025-02-12
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
@@ -374,8 +362,7 @@ Presenti: Ada Riva, Bruno Sasso (dalle 16), Carlo Neri (esce alle 16.30)
 
 1. Gita
 Approvata da tutti.
-`), `title: Verbale del 5 maggio 2025, ore 15
-day: 2025-05-05
+`), `day: 2025-05-05
 from: 15:00
 - Ada Riva
 - Bruno Sasso
@@ -401,8 +388,7 @@ Presenti: Ada Riva, Bruno Sasso, Carlo Neri
 
 1) Regolamento
 L'emendamento di Sasso è respinto: 1 favorevole, 2 contrari. Il regolamento è poi approvato con 3 voti a favore.
-`), `title: Verbale 20 giugno 2025
-day: 2025-06-20
+`), `day: 2025-06-20
 - Ada Riva
 - Bruno Sasso
 - Carlo Neri
@@ -415,8 +401,7 @@ Presenti: sei persone
 
 1) Colore della sala
 Quattro favorevoli, due astenuti, nessun contrario: si dipinge di giallo.
-`), `title: Riunione 7 luglio 2025
-day: 2025-07-07
+`), `day: 2025-07-07
 present: 6
 * Colore della sala
   > Quattro favorevoli, due astenuti, nessun contrario: si dipinge di giallo. [counted 4-0-2] unspecified
