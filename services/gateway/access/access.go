@@ -38,6 +38,7 @@ type Guard struct {
 
 // sockets is the part of live.Hub that this package uses.
 type sockets interface {
-	// HasOpen reports whether the account has a WebSocket connection that is subscribed to the session (meeting).
-	HasOpen(account, workspace, session string) bool
+	// HasSessionOpen reports whether the account has a WebSocket connection that is subscribed to the session
+	// (meeting).
+	HasSessionOpen(account, workspace, session string) bool
 }

@@ -176,5 +176,5 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 // browser. Requiring both excludes a sleeping phone. A leader who returns can still cancel the request to take over.
 func (g *Guard) isLeaderPresent(account string, target InitiativeRef, cmd *commandv1.AskToLead) bool {
 	return g.recentLeaders.ledRecently(account, target, time.Now()) &&
-		g.Sockets.HasOpen(account, cmd.Workspace, cmd.Session)
+		g.Sockets.HasSessionOpen(account, cmd.Workspace, cmd.Session)
 }

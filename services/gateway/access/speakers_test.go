@@ -180,7 +180,7 @@ func TestParticipantsSpeakOnlyForThemselves(t *testing.T) {
 			{browser: reader, speaker: "me", code: notPermitted},
 			{browser: Anonymous, speaker: "me", code: "account/signed-out"},
 		} {
-			before := len(server.Recorded())
+			before := len(server.ReceivedCommands())
 			post(server, procedure, fmt.Sprintf(fields, test.speaker), test.browser).WantCode(test.code)
 			if test.code != "" {
 				server.WantCommands(before)

@@ -23,7 +23,7 @@ func TestFrequentChangesWaitLongerInLargeRooms(t *testing.T) {
 			}
 
 			document.recordAnnouncement(1)
-			document.wakeThrottled()
+			document.scheduleThrottledRead()
 			<-document.changed
 
 			if got := time.Since(document.lastPushAt); got != want {

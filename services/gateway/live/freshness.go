@@ -26,27 +26,28 @@ const (
 	viewsSilenceLimit = 3 * freshnessInterval
 )
 
-// freshness says whether the views of a workspace lag behind the event log.
-type freshness struct {
-	// currentUntil is the time up to which the views are complete, or zero if they are up to date.
-	currentUntil time.Time
-	// code is the error code that explains the lag, or "".
+// viewLag says whether the views (read models) of a workspace lag behind the event log.
+type viewLag struct {
+	// behindSince is when the views fell behind: they contain everything up to that time. It is zero if there is no
+	// lag.
+	behindSince time.Time
+	// code is the error code that says why the views have stopped following the event log, or "".
 	code string
 }
 
 // isBehind reports whether the views lag behind the event log.
-func (f freshness) isBehind() bool { return !f.currentUntil.IsZero() }
+func (f viewLag) isBehind() bool { return !f.behindSince.IsZero() }
 
-// freshnessByWorkspace holds the last reported freshness of all workspaces.
-type freshnessByWorkspace struct {
+// viewLagTracker holds the last reported lag of each workspace.
+type viewLagTracker struct {
 	mu           sync.Mutex // guards the fields below
-	byWorkspace  map[string]freshness
+	byWorkspace  map[string]viewLag
 	lastResponse time.Time // when the views last reported their progress; zero if they never did
 }
 
 // get returns how far the read models of a workspace lag behind the event log. If workspace is empty, it returns the
 // lag of the workspace that is furthest behind.
-func (f *freshnessByWorkspace) get(workspace string) freshness {
+func (f *viewLagTracker) get(workspace string) viewLag {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
@@ -54,28 +55,28 @@ func (f *freshnessByWorkspace) get(workspace string) freshness {
 		return f.byWorkspace[workspace]
 	}
 
-	furthestBehind := freshness{}
-	for _, entry := range f.byWorkspace {
-		if !entry.isBehind() {
+	worstLag := viewLag{}
+	for _, lag := range f.byWorkspace {
+		if !lag.isBehind() {
 			continue
 		}
-		if !furthestBehind.isBehind() || entry.currentUntil.Before(furthestBehind.currentUntil) {
-			furthestBehind = entry
+		if !worstLag.isBehind() || lag.behindSince.Before(worstLag.behindSince) {
+			worstLag = lag
 		}
 	}
 
-	return furthestBehind
+	return worstLag
 }
 
 // update stores a new progress report, keyed by workspace, and returns the entries that have changed.
-func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[string]freshness) {
+func (f *viewLagTracker) update(report map[string]viewLag) (changed map[string]viewLag) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	changed = map[string]freshness{}
+	changed = map[string]viewLag{}
 	for workspace, entry := range report {
 		previous := f.byWorkspace[workspace]
-		if !previous.currentUntil.Equal(entry.currentUntil) || previous.code != entry.code {
+		if !previous.behindSince.Equal(entry.behindSince) || previous.code != entry.code {
 			changed[workspace] = entry
 		}
 	}
@@ -87,18 +88,18 @@ func (f *freshnessByWorkspace) update(report map[string]freshness) (changed map[
 // markUnresponsive handles a failed progress poll of the views service. If the service has not responded for
 // viewsSilenceLimit, it marks every up-to-date workspace as lagging, with code as the reason. It returns the entries
 // that changed.
-func (f *freshnessByWorkspace) markUnresponsive(code string) (changed map[string]freshness) {
+func (f *viewLagTracker) markUnresponsive(code string) (changed map[string]viewLag) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	changed = map[string]freshness{}
+	changed = map[string]viewLag{}
 	if f.lastResponse.IsZero() || time.Since(f.lastResponse) < viewsSilenceLimit {
 		return changed
 	}
 
 	for workspace, entry := range f.byWorkspace {
 		if !entry.isBehind() {
-			changed[workspace] = freshness{currentUntil: f.lastResponse, code: code}
+			changed[workspace] = viewLag{behindSince: f.lastResponse, code: code}
 		}
 	}
 
@@ -114,18 +115,18 @@ func (h *Hub) watchFreshness() {
 
 	for {
 		ctx, cancel := context.WithTimeout(h.ctx, freshnessInterval)
-		progress, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{})
+		viewProgress, err := bus.Call(ctx, h.Conn, query.Progress, &apiv1.StandingRequest{}) // standing: log position
 		cancel()
 
 		if h.ctx.Err() != nil {
 			return
 		}
 
-		var changed map[string]freshness
+		var changed map[string]viewLag
 		if err != nil {
-			changed = h.freshness.markUnresponsive(decider.CodeOf(err))
+			changed = h.viewLags.markUnresponsive(decider.CodeOf(err))
 		} else {
-			changed = h.freshness.update(parseProgress(progress))
+			changed = h.viewLags.update(parseProgress(viewProgress))
 		}
 
 		h.broadcastFreshness(changed)
@@ -137,16 +138,17 @@ func (h *Hub) watchFreshness() {
 	}
 }
 
-// parseProgress converts the views service's progress report into a map from workspace id to how far that workspace's
-// views lag.
-func parseProgress(progress *apiv1.StandingResponse) map[string]freshness {
-	report := map[string]freshness{}
+// parseProgress converts the views service's progress report (its "standing") into the lag of each workspace, keyed by
+// workspace id.
+func parseProgress(progress *apiv1.StandingResponse) map[string]viewLag {
+	report := map[string]viewLag{}
 	for _, status := range progress.Standings { // one for each workspace
-		entry := freshness{}
-		if status.CurrentUntil != nil { // the views lag; Unverified is the error code if they have stopped
-			entry = freshness{currentUntil: status.CurrentUntil.AsTime(), code: status.Unverified}
+		lag := viewLag{}
+		if status.CurrentUntil != nil { // set only if the views lag
+			// Despite its name, Unverified is an error code. It says why the views stopped, if they did.
+			lag = viewLag{behindSince: status.CurrentUntil.AsTime(), code: status.Unverified}
 		}
-		report[status.Workspace] = entry
+		report[status.Workspace] = lag
 	}
 
 	return report
@@ -154,7 +156,7 @@ func parseProgress(progress *apiv1.StandingResponse) map[string]freshness {
 
 // broadcastFreshness tells clients that the views of their workspace have fallen behind the event log or have caught
 // up. changed is keyed by workspace id.
-func (h *Hub) broadcastFreshness(changed map[string]freshness) {
+func (h *Hub) broadcastFreshness(changed map[string]viewLag) {
 	if len(changed) == 0 {
 		return
 	}
@@ -162,8 +164,8 @@ func (h *Hub) broadcastFreshness(changed map[string]freshness) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	for workspace, entry := range changed {
-		message := freshnessFrame(workspace, entry)
+	for workspace, lag := range changed {
+		message := viewLagMessage(workspace, lag)
 		for s := range h.sockets {
 			if s.isSubscribedToAny(func(key topicKey) bool { return key.workspace == workspace }) {
 				s.push(message)
@@ -172,26 +174,26 @@ func (h *Hub) broadcastFreshness(changed map[string]freshness) {
 	}
 }
 
-// freshnessFrame builds the WebSocket message that tells a client whether a workspace's views lag behind the event log.
-// The protocol calls it "standing". A message without currentUntil means that the views have caught up.
-func freshnessFrame(workspace string, state freshness) *frame {
+// viewLagMessage builds the WebSocket message that tells a client whether a workspace's views lag behind the event log.
+// If they lag, the message has the time up to which they are complete. If they have caught up, it has no time.
+func viewLagMessage(workspace string, lag viewLag) *frame {
 	type body struct {
 		Workspace    string `json:"workspace"`
 		CurrentUntil string `json:"currentUntil,omitempty"`
 		Code         string `json:"code,omitempty"`
 	}
-	content := body{Workspace: workspace, Code: state.code}
+	content := body{Workspace: workspace, Code: lag.code}
 
-	if state.isBehind() {
-		content.CurrentUntil = state.currentUntil.UTC().Format(time.RFC3339)
+	if lag.isBehind() {
+		content.CurrentUntil = lag.behindSince.UTC().Format(time.RFC3339)
 	}
 
-	return newFrame(map[string]body{"standing": content})
+	return newFrame(map[string]body{"standing": content}) // "standing" is the protocol's name for this message
 }
 
 // SetFreshness adds the Tavolo-Current-Until header to a response if the workspace's views lag behind the event log.
 func (h *Hub) SetFreshness(header http.Header, workspace string) {
-	if state := h.freshness.get(workspace); state.isBehind() {
-		header.Set(headerCurrentUntil, state.currentUntil.UTC().Format(time.RFC3339))
+	if state := h.viewLags.get(workspace); state.isBehind() {
+		header.Set(headerCurrentUntil, state.behindSince.UTC().Format(time.RFC3339))
 	}
 }

@@ -33,7 +33,7 @@ type Hub struct {
 	missedAccessChange chan struct{} // signals that a notification of changed rights was lost
 	reconnects         chan nats.Status
 	readSlots          chan struct{} // a semaphore that limits concurrent queries to the views
-	freshness          freshnessByWorkspace
+	viewLags           viewLagTracker
 
 	mu                 sync.Mutex
 	topics             map[topicKey]*topic
@@ -43,7 +43,7 @@ type Hub struct {
 	reservedSockets int
 	lastFullWarning time.Time      // when the hub last logged that it is full
 	socketsByDevice map[string]int // the number of open sockets, by device id
-	closed          bool
+	isClosed        bool
 	openSockets     sync.WaitGroup
 	goroutines      sync.WaitGroup // the background goroutines of the hub and its topics
 }
@@ -71,7 +71,7 @@ func New(config Config) (*Hub, error) {
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 
 	onChange := func(m *nats.Msg) {
-		canThrottle := m.Header.Get(bus.HeaderCalm) != "" // the change is not urgent
+		canThrottle := m.Header.Get(bus.HeaderCalm) != "" // this header marks a change as not urgent
 		h.handleChange(m.Subject, m.Data, canThrottle)
 	}
 
@@ -116,16 +116,16 @@ func (h *Hub) watchConnection() {
 			h.recheckSockets()
 			h.mu.Lock()
 			for _, t := range h.topics {
-				t.wake()
+				t.scheduleFullRead()
 			}
 			h.mu.Unlock()
 		}
 	}
 }
 
-// handleChange wakes the topics of the initiative that a change notification is about. The notification's data is the
-// new event log sequence. canThrottle is true for frequent, non-urgent changes such as ballots, whose pushes may be
-// batched.
+// handleChange handles a notification that an initiative has changed. It makes the initiative's topics (the queries
+// that clients subscribe to) run again. data is the new event log sequence. canThrottle is true for frequent,
+// non-urgent changes such as ballots, whose pushes may be batched.
 func (h *Hub) handleChange(subject string, data []byte, canThrottle bool) {
 	workspace, initiative := announce.ParseChanged(subject)
 	// A malformed sequence is treated as 0, which still wakes the topics.
@@ -136,11 +136,11 @@ func (h *Hub) handleChange(subject string, data []byte, canThrottle bool) {
 
 	for t := range h.topicsByInitiative[access.InitiativeRef{Workspace: workspace, Initiative: initiative}] {
 		t.recordAnnouncement(sequence)
-		// Only topics that use the element-by-element patch format are throttled.
+		// Clients opt in to throttling by asking for patches that update lists element by element.
 		if canThrottle && t.key.elementwise {
-			t.wakeThrottled()
+			t.scheduleThrottledRead()
 		} else {
-			t.wake()
+			t.scheduleFullRead()
 		}
 	}
 }
@@ -155,7 +155,7 @@ func (h *Hub) reserveSocket(device string) (release func(), err error) {
 	defer h.mu.Unlock()
 
 	switch {
-	case h.closed:
+	case h.isClosed:
 		return nil, decider.Refuse("gateway/stopping")
 	case device != "" && h.socketsByDevice[device] >= limits.PerDevice:
 		return nil, decider.Refuse("gateway/too-many-sockets", "most", strconv.Itoa(limits.PerDevice))
@@ -198,9 +198,9 @@ func (h *Hub) Usage() float64 {
 func (h *Hub) register(s *socket) {
 	h.mu.Lock()
 	h.sockets[s] = struct{}{}
-	closed := h.closed
+	isHubClosed := h.isClosed
 	h.mu.Unlock()
-	if closed {
+	if isHubClosed {
 		s.startClosing(CloseGoingAway, "")
 	}
 }
@@ -215,12 +215,12 @@ func (h *Hub) unregister(s *socket) {
 // be called more than once.
 func (h *Hub) Close(ctx context.Context) {
 	h.mu.Lock()
-	if h.closed {
+	if h.isClosed {
 		h.mu.Unlock()
 		return
 	}
 
-	h.closed = true
+	h.isClosed = true
 	for s := range h.sockets {
 		s.startClosing(CloseGoingAway, "")
 	}
@@ -245,7 +245,8 @@ func (h *Hub) Close(ctx context.Context) {
 
 // Counts contains the numbers of topics and sockets in a Hub.
 type Counts struct {
-	// Topics is the number of topics in memory. Stale is how many of them skipped a read for lack of subscribers.
+	// Topics is the number of query results that the hub holds for clients. Stale is how many of them may be out of
+	// date, because they were not refreshed while they had no subscribers.
 	Topics, Stale int
 	// Sockets is the number of open sockets. Closing is how many of them are being closed.
 	Sockets, Closing int
@@ -274,11 +275,11 @@ func (h *Hub) Counts() Counts {
 	return counts
 }
 
-// HasOpen reports whether the account has the session (a meeting) open in a browser, that is, whether one of its
+// HasSessionOpen reports whether the account has the session (a meeting) open in a browser, that is, whether one of its
 // sockets is subscribed to the session.
-func (h *Hub) HasOpen(account, workspace, session string) bool {
+func (h *Hub) HasSessionOpen(account, workspace, session string) bool {
 	showsSession := func(key topicKey) bool {
-		// A "room" topic is a session without its long lists.
+		// Clients subscribe to a session as "session:<id>", or as "room:<id>" to get a smaller version of it.
 		isSessionTopic := key.name == "room:"+session || key.name == "session:"+session
 		return key.workspace == workspace && isSessionTopic
 	}
@@ -312,7 +313,7 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
-	if h.closed {
+	if h.isClosed {
 		return nil, decider.Refuse("gateway/stopping")
 	}
 
@@ -320,7 +321,8 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	if t == nil {
 		t = &topic{
 			hub: h, key: key, initiative: access.InitiativeRef{Workspace: key.workspace, Initiative: initiative},
-			isSnapshotRead: kind.isSnapshotRead, read: h.newReader(key, kind, id), changed: make(chan struct{}, 1),
+			hasExactSequence: kind.hasExactSequence, runQuery: h.newQueryFunc(key, kind, id),
+			changed:     make(chan struct{}, 1),
 			subscribers: map[*socket]struct{}{}, waitingSockets: map[*socket]uint64{}, unusedSince: time.Now(),
 		}
 
@@ -337,18 +339,18 @@ func (h *Hub) subscribe(s *socket, key topicKey, since uint64) (*topic, error) {
 	return t, nil
 }
 
-// newReader returns the function that runs a topic's query and redacts the result for the topic's audience. The
-// function caches a meeting's participant list (its "seats") between calls, so that the views service can omit the list
-// if it is unchanged.
-func (h *Hub) newReader(key topicKey, kind topicKind, id string) reader {
-	var seats seatCache
+// newQueryFunc returns the function that runs a topic's query and redacts the result for the topic's audience. The
+// function caches a meeting's participant list, so that the views service does not have to send an unchanged list
+// again.
+func (h *Hub) newQueryFunc(key topicKey, kind topicKind, id string) queryFunc {
+	var cache participantCache
 
-	return func(ctx context.Context, minSequence uint64, mayOmitSeats bool) (proto.Message, error) {
-		if mayOmitSeats {
-			ctx = bus.WithKnownSequence(ctx, seats.sequence)
+	return func(ctx context.Context, minSequence uint64, mayOmitParticipants bool) (proto.Message, error) {
+		if mayOmitParticipants {
+			ctx = bus.WithKnownSequence(ctx, cache.sequence) // tells the views service which version is cached
 		}
 		query := kind.Request(key.workspace, id, minSequence)
-		beforeRedact := func(response proto.Message) { seats.storeOrFill(response, mayOmitSeats) }
+		beforeRedact := func(response proto.Message) { cache.cacheOrRestore(response, mayOmitParticipants) }
 
 		return h.API.ReadFor(ctx, key.audience, query, beforeRedact)
 	}

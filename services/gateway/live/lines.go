@@ -36,11 +36,11 @@ type listPatch struct {
 	// By is the name of the field that identifies an element, or "" for a list of strings.
 	By      string   `json:"by,omitempty"`
 	Removed []string `json:"gone,omitempty"`
-	// Inserted contains one slice for each run of consecutive new elements. The slice holds the id of the element that
-	// precedes the run ("" at the front of the list), and then the new elements.
-	Inserted [][]any `json:"put,omitempty"`
-	// Patched contains the patches of changed elements, by element id.
-	Patched map[string]any `json:"in,omitempty"`
+	// Insertions has one slice for each block of adjacent new elements. For example, ["p-1", a, b] inserts a and b
+	// after the element with the id "p-1". The id "" inserts at the front of the list.
+	Insertions [][]any `json:"put,omitempty"`
+	// PatchByID maps the id of each changed element to the patch for the fields inside that element.
+	PatchByID map[string]any `json:"in,omitempty"`
 	// Sum is the orderChecksum of the resulting list.
 	Sum int32 `json:"sum"`
 }
@@ -72,7 +72,7 @@ func diffList(idField string, oldList, newList []any) (change any, differs bool)
 		return newList, !reflect.DeepEqual(oldList, newList)
 	}
 
-	changes := listPatch{By: idField, Patched: map[string]any{}}
+	changes := listPatch{By: idField, PatchByID: map[string]any{}}
 	var retainedIDs []string // in their old order
 	for _, id := range oldIndex.ids {
 		if _, isRetained := newIndex.positionByID[id]; isRetained {
@@ -82,27 +82,27 @@ func diffList(idField string, oldList, newList []any) (change any, differs bool)
 		}
 	}
 
-	// Consecutive inserted elements form a run, which starts with the id of the element before it.
+	// needsInsert is the set of ids of the new and the moved elements.
 	needsInsert := elementsToInsert(retainedIDs, newIndex)
 	for i, id := range newIndex.ids {
 		switch {
 		case !needsInsert[id]: // the element stays in place
 			oldElement := oldList[oldIndex.positionByID[id]]
 			if patch, differs := diffField("", oldElement, newList[i]); differs { // an element has no field name
-				changes.Patched[id] = patch
+				changes.PatchByID[id] = patch
 			}
-		case i == 0: // start a run at the front of the list
-			changes.Inserted = append(changes.Inserted, []any{"", newList[i]})
-		case needsInsert[newIndex.ids[i-1]]: // extend the current run
-			lastRun := &changes.Inserted[len(changes.Inserted)-1]
-			*lastRun = append(*lastRun, newList[i])
-		default: // start a new run
-			changes.Inserted = append(changes.Inserted, []any{newIndex.ids[i-1], newList[i]})
+		case i == 0: // insert at the front of the list
+			changes.Insertions = append(changes.Insertions, []any{"", newList[i]})
+		case needsInsert[newIndex.ids[i-1]]: // the preceding element was inserted too, so extend that insertion
+			lastInsertion := &changes.Insertions[len(changes.Insertions)-1]
+			*lastInsertion = append(*lastInsertion, newList[i])
+		default: // insert after the preceding element
+			changes.Insertions = append(changes.Insertions, []any{newIndex.ids[i-1], newList[i]})
 		}
 	}
 
 	switch {
-	case len(changes.Removed)+len(changes.Inserted)+len(changes.Patched) == 0:
+	case len(changes.Removed)+len(changes.Insertions)+len(changes.PatchByID) == 0:
 		return nil, false
 	case len(changes.Removed)+len(needsInsert) >= len(newList): // so much changed that the whole list is sent
 		return newList, true
@@ -123,7 +123,7 @@ type listIndex struct {
 func indexList(idField string, list []any) (index listIndex, ok bool) {
 	index.positionByID = make(map[string]int, len(list))
 	for i, element := range list {
-		id := element
+		id := element // a string or number is its own id
 		if object, isObject := element.(map[string]any); isObject {
 			id = object[idField]
 		}
@@ -155,11 +155,11 @@ func elementsToInsert(retainedIDs []string, newList listIndex) map[string]bool {
 		toInsert[id] = true
 	}
 
-	// The largest set of elements that kept their relative order can stay in place.
-	newPositions := make([]int, len(retainedIDs))
+	newPositions := make([]int, len(retainedIDs)) // the index of each retained element in the new list
 	for i, id := range retainedIDs {
 		newPositions[i] = newList.positionByID[id]
 	}
+	// The largest set of elements that kept their relative order can stay in place.
 	for _, i := range longestIncreasingSubsequence(newPositions) {
 		delete(toInsert, retainedIDs[i])
 	}
@@ -175,7 +175,7 @@ func longestIncreasingSubsequence(values []int) (indexes []int) {
 	// predecessor[i] is the index of the value before values[i] in its subsequence, or -1.
 	predecessor := make([]int, len(values))
 	for i, value := range values {
-		// length is that of the longest subsequence that value can extend.
+		// Find the length of the longest subsequence so far that ends with a smaller value.
 		length, _ := slices.BinarySearchFunc(ends, value, func(end, target int) int { return values[end] - target })
 		predecessor[i] = -1
 		if length > 0 {

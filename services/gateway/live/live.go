@@ -1,5 +1,5 @@
-// Package live pushes changes of query results to browsers, over one WebSocket per page. In this package a query result
-// is called a document.
+// Package live pushes changes of query results to browsers, over one WebSocket per page. The protocol calls a query
+// result a document.
 package live
 
 import (
@@ -38,7 +38,7 @@ func signal(wake chan struct{}) {
 func (h *Hub) runRecovered(operation string, run func()) (ok bool) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			h.Logger.Error("gateway: a goroutine of the live hub panicked",
+			h.Logger.Error("gateway: a goroutine that serves WebSocket updates panicked",
 				"while", operation, "panic", fmt.Sprintf("%T", cause), "stack", string(debug.Stack()))
 		}
 	}()

@@ -38,8 +38,8 @@ import (
 // ◄ {"error":{"code":…,"sentence":…,"workspace":…,"topic":…}}
 //     the subscription was refused; only with gateway/behind it continues, and the document may be out of date until
 //     the next message of the topic
-// ◄ {"standing":{"workspace":…,"currentUntil":"2026-05-04T10:00:00Z","code":…}}
-//     a view is behind, and the documents of this workspace show the record at that time; without currentUntil they
+// ◄ {"standing":{"workspace":…,"behindSince":"2026-05-04T10:00:00Z","code":…}}
+//     a view is behind, and the documents of this workspace show the record at that time; without behindSince they
 //     are current again
 //
 // The server closes a socket whose client is too slow, too fast or sends invalid frames; DESIGN.md lists the
@@ -65,8 +65,8 @@ type Limits struct {
 	writeTimeout, CloseTimeout time.Duration
 	// Pause is the minimum time between two updates of a topic, so that a burst of changes is sent as one update.
 	Pause time.Duration
-	// ThrottledPause replaces Pause for frequent, non-urgent changes such as votes and raised hands. It applies only to
-	// clients that request element-by-element patches; see throttleInterval.
+	// ThrottledPause is the minimum time between two pushes of frequent, non-urgent changes, such as votes and raised
+	// hands. It applies only to clients that request element-by-element patches; see throttleInterval.
 	ThrottledPause time.Duration
 	// RetryDelay is the delay before a topic's failed query is retried. RereadInterval is how often a topic reruns its
 	// query even without a change notification, because notifications can be lost.
@@ -107,14 +107,14 @@ const (
 // throttleInterval returns the minimum time between two pushes of frequent changes, such as ballots, for a topic with
 // the given number of subscribers.
 func (l Limits) throttleInterval(subscribers int) time.Duration {
-	scaled := min(time.Duration(subscribers)*throttlePerSubscriber, maxThrottleInterval)
-	return max(l.ThrottledPause, scaled)
+	intervalForSubscribers := min(time.Duration(subscribers)*throttlePerSubscriber, maxThrottleInterval)
+	return max(l.ThrottledPause, intervalForSubscribers)
 }
 
 // clientMessage is a message from a client. Exactly one of its fields is set.
 type clientMessage struct {
-	Subscribe   *subscription `json:"subscribe"`
-	Unsubscribe *subscription `json:"unsubscribe"`
+	Subscribe   *topicRequest `json:"subscribe"`
+	Unsubscribe *topicRequest `json:"unsubscribe"`
 	Ping        *struct{}     `json:"ping"`
 }
 
@@ -127,14 +127,14 @@ func (m *clientMessage) countSetFields() (count int) {
 	return count
 }
 
-// subscription is the body of a client's subscribe or unsubscribe message.
-type subscription struct {
+// topicRequest names the topic that a client wants to subscribe to or unsubscribe from.
+type topicRequest struct {
 	Workspace string `json:"workspace"`
 	Topic     string `json:"topic"`
 	// Since is the last event log sequence that the client has seen, in decimal, or "" if it has no earlier version.
 	Since string `json:"since"`
-	// Lines requests patches that describe lists element by element, instead of resending whole lists.
-	Lines bool `json:"lines"`
+	// Elementwise requests patches that describe lists element by element, instead of resending whole lists.
+	Elementwise bool `json:"lines"`
 }
 
 // maxIDLength is the maximum length of a workspace id or a topic in bytes.
@@ -171,13 +171,13 @@ func parseClientMessage(data []byte) (message clientMessage, since uint64, err e
 
 func isValidID(id string) bool { return id != "" && len(id) <= maxIDLength && utf8.ValidString(id) }
 
-// topicKind describes one kind of topic, such as "session" or "decision".
+// topicKind describes one kind of query that clients can subscribe to, such as "session" or "decision".
 type topicKind struct {
-	// Request builds the query whose response is the topic's document.
+	// Request builds the request to send to the views service. Subscribers receive the response.
 	Request func(workspace, id string, minSequence uint64) proto.Message
-	// isSnapshotRead is true if the query reads from one database snapshot. The response then shows the state at
+	// hasExactSequence is true if the query reads from one database snapshot. The response then shows the state at
 	// exactly the event log sequence that it reports. Other responses may already include later commits.
-	isSnapshotRead bool
+	hasExactSequence bool
 }
 
 // TopicKinds contains the kinds of topic that clients can subscribe to, keyed by the prefix of the topic name. For
@@ -199,7 +199,7 @@ var TopicKinds = map[string]topicKind{
 	"session": {Request: func(workspace, id string, minSequence uint64) proto.Message {
 		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: minSequence}
 	}},
-	"room": {isSnapshotRead: true, Request: func(workspace, id string, minSequence uint64) proto.Message {
+	"room": {hasExactSequence: true, Request: func(workspace, id string, minSequence uint64) proto.Message {
 		return &apiv1.GetSessionRequest{Workspace: workspace, Session: id, AtLeastSequence: minSequence, WithoutLists: true}
 	}},
 	"decision": {Request: func(workspace, id string, minSequence uint64) proto.Message {

@@ -13,8 +13,8 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// document is one version of the query result that a topic sends to its subscribers.
-type document struct {
+// queryResult is one version of a query's response, prepared for diffing and for sending to WebSocket clients.
+type queryResult struct {
 	response  proto.Message  // the query's response
 	jsonValue map[string]any // response as generic JSON values; numbers are json.Number
 	jsonSize  int            // approximate size of the JSON in bytes
@@ -25,24 +25,24 @@ type document struct {
 	// later ones. hasSequence is false if the response type has no sequence field.
 	sequence    uint64
 	hasSequence bool
-	// unchangedFrom points to the previous document if the content is unchanged.
-	unchangedFrom *document
-	// redactionCount changes whenever a text or a name is erased (see countRedactions). Older patches must then be
+	// identicalPrevious is the previous version of this result if both have the same content, and otherwise nil.
+	identicalPrevious *queryResult
+	// erasureCount changes whenever a text or a name is erased (see countErasures). Older patches must then be
 	// dropped, because they may contain the erased data.
-	redactionCount int
+	erasureCount int
 }
 
 // readTimeFields lists the response fields that only say when the data was read. Comparisons ignore them.
 var readTimeFields = []protoreflect.Name{"sequence", "as_of"}
 
-// newDocument builds a version of a live document from a query's response. previous is the version before it, or nil.
-// To save time, the unchanged parts of the previous version's JSON are reused.
-func newDocument(response proto.Message, previous *document) (*document, error) {
-	doc := &document{response: response, redactionCount: countRedactions(response)}
+// newQueryResult builds a queryResult from a query's response. previous is the version before it, or nil. To save time,
+// the unchanged parts of the previous version's JSON are reused.
+func newQueryResult(response proto.Message, previous *queryResult) (*queryResult, error) {
+	result := &queryResult{response: response, erasureCount: countErasures(response)}
 	message := response.ProtoReflect()
 	sequenceField := message.Descriptor().Fields().ByName("sequence")
 	if sequenceField != nil && sequenceField.Kind() == protoreflect.Uint64Kind {
-		doc.sequence, doc.hasSequence = message.Get(sequenceField).Uint(), true
+		result.sequence, result.hasSequence = message.Get(sequenceField).Uint(), true
 	}
 
 	// Leave out the fields that only say when the data was read, so that equal data has equal content.
@@ -50,15 +50,16 @@ func newDocument(response proto.Message, previous *document) (*document, error) 
 	clearReadTimeFields(stripped.ProtoReflect())
 
 	var err error
-	if doc.content, err = (proto.MarshalOptions{Deterministic: true}).Marshal(stripped); err != nil {
-		return nil, fmt.Errorf("encode live document: %w", err)
+	if result.content, err = (proto.MarshalOptions{Deterministic: true}).Marshal(stripped); err != nil {
+		return nil, fmt.Errorf("marshal a query response to compare it with its previous version: %w", err)
 	}
 
-	isUnchanged := previous != nil && previous.sequence <= doc.sequence && bytes.Equal(previous.content, doc.content)
+	isUnchanged := previous != nil && previous.sequence <= result.sequence &&
+		bytes.Equal(previous.content, result.content)
 	if isUnchanged {
-		doc.unchangedFrom = previous
-		doc.jsonValue, doc.response, doc.jsonSize = previous.jsonValue, previous.response, previous.jsonSize
-		return doc, nil
+		result.identicalPrevious = previous
+		result.jsonValue, result.response, result.jsonSize = previous.jsonValue, previous.response, previous.jsonSize
+		return result, nil
 	}
 
 	var previousMessage protoreflect.Message
@@ -66,22 +67,22 @@ func newDocument(response proto.Message, previous *document) (*document, error) 
 	if previous != nil && previous.response.ProtoReflect().Descriptor() == message.Descriptor() {
 		previousMessage, previousJSON = previous.response.ProtoReflect(), previous.jsonValue
 	}
-	if doc.jsonValue, err = messageToJSON(message, previousMessage, previousJSON); err != nil {
+	if result.jsonValue, err = messageToJSON(message, previousMessage, previousJSON); err != nil {
 		return nil, err
 	}
 
 	if previousMessage != nil {
 		// Avoid encoding the JSON: assume that it grew as much as the binary encoding. The 1 prevents division by zero.
-		doc.jsonSize = previous.jsonSize * (len(doc.content) + 1) / (len(previous.content) + 1)
+		result.jsonSize = previous.jsonSize * (len(result.content) + 1) / (len(previous.content) + 1)
 	} else {
-		doc.jsonSize = len(doc.json())
+		result.jsonSize = len(result.json())
 	}
 
-	return doc, nil
+	return result, nil
 }
 
-// json encodes the whole document, for clients that have no earlier version to patch.
-func (d *document) json() json.RawMessage {
+// json encodes the whole result, for clients that have no earlier version to patch.
+func (d *queryResult) json() json.RawMessage {
 	data, err := reply.EncodeJSON(d.response)
 	if err != nil {
 		panic("gateway: encode snapshot: " + err.Error()) // unreachable: d.jsonValue was built from the same message
@@ -89,18 +90,19 @@ func (d *document) json() json.RawMessage {
 	return data
 }
 
-// countRedactions counts the corrected and removed contributions and the participants without a name in a response. The
-// number changes when a text or a name is erased.
-func countRedactions(response proto.Message) (count int) {
+// countErasures counts the text corrections, the removed texts and the nameless participants in a response. When this
+// number changes, personal data may have been erased, so patches from before the change must not be replayed.
+func countErasures(response proto.Message) (count int) {
 	var participants []*apiv1.ParticipantView
 	switch view := response.(type) {
 	case *apiv1.InitiativeView:
 		participants = view.Participants
 	case *apiv1.SessionView:
-		participants = view.Seats
+		participants = view.Seats // the session's participant list
 		for _, item := range view.Items {
 			for _, contribution := range item.Contributions {
 				count += int(contribution.Corrections)
+				// WordsGone is the reason why the text was removed, if it was.
 				isTextRemoved := contribution.WordsGone != apiv1.WordsGone_WORDS_GONE_UNSPECIFIED
 				if isTextRemoved {
 					count++
@@ -137,9 +139,9 @@ func clearReadTimeFields(message protoreflect.Message) {
 
 // patchTo returns the patch that turns d into next, or nil if their content is equal. If elementwise is true, the patch
 // describes lists element by element. Otherwise it is a JSON Merge Patch (RFC 7386), which replaces whole lists.
-func (d *document) patchTo(next *document, elementwise bool) (json.RawMessage, error) {
+func (d *queryResult) patchTo(next *queryResult, elementwise bool) (json.RawMessage, error) {
 	switch {
-	case next.unchangedFrom == d, bytes.Equal(d.content, next.content):
+	case next.identicalPrevious == d, bytes.Equal(d.content, next.content):
 		return nil, nil
 	case elementwise:
 		return json.Marshal(elementwisePatch(d.jsonValue, next.jsonValue))

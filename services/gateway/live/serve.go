@@ -235,11 +235,11 @@ func (s *socket) leave(key topicKey) {
 
 // topicKeyFor returns the topicKey for a subscription request. The key includes the caller's audience (their class of
 // access rights), because that determines what is redacted from the topic.
-func (s *socket) topicKeyFor(requested *subscription) topicKey {
+func (s *socket) topicKeyFor(requested *topicRequest) topicKey {
 	_, _, initiative, _ := splitTopic(requested.Topic)
 	audience := s.caller.Audience(access.InitiativeRef{Workspace: requested.Workspace, Initiative: initiative})
 	return topicKey{
-		workspace: requested.Workspace, name: requested.Topic, audience: audience, elementwise: requested.Lines,
+		workspace: requested.Workspace, name: requested.Topic, audience: audience, elementwise: requested.Elementwise,
 	}
 }
 
@@ -248,10 +248,10 @@ func (s *socket) topicKeyFor(requested *subscription) topicKey {
 func (s *socket) subscribe(key topicKey, since uint64) {
 	// End any subscription to the same topic in the other patch format, because two streams of patches would
 	// interleave.
-	otherFormat := key
-	otherFormat.elementwise = !key.elementwise
-	if s.isSubscribedToAny(func(subscribed topicKey) bool { return subscribed == otherFormat }) {
-		s.leave(otherFormat)
+	otherFormatKey := key
+	otherFormatKey.elementwise = !key.elementwise
+	if s.isSubscribedToAny(func(subscribed topicKey) bool { return subscribed == otherFormatKey }) {
+		s.leave(otherFormatKey)
 	}
 
 	if !s.reserveSubscription(key) {
@@ -260,15 +260,15 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 		return
 	}
 
-	t, err := s.hub.subscribe(s, key, since)
+	joinedTopic, err := s.hub.subscribe(s, key, since)
 	if err != nil {
 		s.leave(key) // also ends an earlier subscription to the same topic
 		s.sendError(asRefusal(err), key)
 		return
 	}
 
-	if state := s.hub.freshness.get(key.workspace); state.isBehind() {
-		s.push(freshnessFrame(key.workspace, state))
+	if lag := s.hub.viewLags.get(key.workspace); lag.isBehind() {
+		s.push(viewLagMessage(key.workspace, lag))
 	}
 
 	s.mu.Lock()
@@ -276,7 +276,7 @@ func (s *socket) subscribe(key topicKey, since uint64) {
 
 	// If the topic's read has already failed, the reservation is gone and the client has received an error.
 	if _, isStillReserved := s.topics[key]; isStillReserved {
-		s.topics[key] = t
+		s.topics[key] = joinedTopic
 	}
 }
 

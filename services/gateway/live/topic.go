@@ -17,53 +17,52 @@ import (
 	"tavolo/services/gateway/reply"
 )
 
-// A topic is a query result (a document) together with its subscribers. When the document may have changed, the topic
-// reruns the query, compares the result with the previous version, and sends the difference as one frame to all
-// subscribers. Notifications that arrive during a read cause only one further read.
+// A topic is a query that WebSocket clients subscribe to. When the data may have changed, the topic reruns the query,
+// compares the result with the previous version, and sends the difference as one frame to all subscribers.
+// Notifications that arrive during a read cause only one further read.
 //
-// To decide what a reconnecting client needs, each version records the range of event log sequences at which it is
-// known to have been current:
+// A reconnecting client reports the last event log sequence that it saw. To find out which version that client has,
+// the topic stores a range of sequences with each version:
 //
 //	version 1 [from, until] ──frame──► version 2 [from, until] ──frame──► current version [from, until]
 //
-// If the client's last sequence is in the range of a past version, the client gets the frames after that version. If it
-// is in the range of the current version, the client gets only a "current" message. Otherwise the client gets the whole
-// document.
+// A client with a past version gets the frames that it missed. A client with the current version gets only a "current"
+// message. Any other client gets the whole result.
 //
-// A response from the views may include commits after the sequence that it reports, so one read does not establish a
-// range. The topic therefore reads each version twice, and the range starts at the sequence of the second read (see
-// DESIGN.md). Topics with isSnapshotRead need only one read.
+// A response may be newer than the sequence that it reports, so that sequence cannot start a range. The topic therefore
+// runs the query again. If the result is the same, the range starts at the sequence of this second response (see
+// DESIGN.md). Topics with hasExactSequence need only one read.
 type topic struct {
-	hub            *Hub
-	key            topicKey
-	initiative     access.InitiativeRef
-	isSnapshotRead bool // a response never includes commits after the sequence that it reports
-	read           reader
-	changed        chan struct{} // signals that the document may have changed
-	needsFullRead  atomic.Bool   // the next read must fetch the participant list too (see seatCache)
+	hub                   *Hub
+	key                   topicKey
+	initiative            access.InitiativeRef
+	hasExactSequence      bool // each response shows the state at exactly the sequence that it reports
+	runQuery              queryFunc
+	changed               chan struct{} // signals that the query's result may have changed
+	mustFetchParticipants atomic.Bool   // the next query must not use the participantCache
 
 	mu                sync.Mutex
 	announcedSequence uint64 // the highest sequence that a change notification has reported
-	doc               *document
-	sequence          uint64        // the event log sequence that clients get with doc; only reset lowers it
-	validRange        sequenceRange // the sequences at which doc is known to be current
+	result            *queryResult
+	sequence          uint64        // the event log position sent to clients; it decreases only in reset
+	validRange        sequenceRange // the sequences at which result is known to be current
 	pastVersions      []version
-	snapshotFrame     *frame // doc as a frame, created when first needed
-	stale             bool   // a read was skipped for lack of subscribers, so doc may be out of date
+	snapshotFrame     *frame // result as a frame, created when first needed
+	stale             bool   // a read was skipped for lack of subscribers, so result may be out of date
 	reportedFailure   bool   // the last read failed, and subscribers were notified
-	sawOlderSequence  bool   // the last read returned an older state than doc, and was discarded
+	sawOlderSequence  bool   // the last read returned an older state than result, and was discarded
 	subscribers       map[*socket]struct{}
 	waitingSockets    map[*socket]uint64 // sockets that wait for a read, with the last sequence that each has seen
 	unusedSince       time.Time          // when the last subscriber left
 	lastPushAt        time.Time
-	hasDelayedRead    bool // wakeThrottled has started a timer for the next read
+	hasDelayedRead    bool // scheduleThrottledRead has started a timer for the next read
 }
 
-// reader runs a topic's query at minSequence or later. If mayOmitSeats is true, the views service may omit a meeting's
-// participant list when it is unchanged (see seatCache).
-type reader func(ctx context.Context, minSequence uint64, mayOmitSeats bool) (proto.Message, error)
+// queryFunc runs a query against views that have reached the event log sequence minSequence. If mayOmitParticipants is
+// true, the views service may omit a meeting's unchanged participant list (see participantCache).
+type queryFunc func(ctx context.Context, minSequence uint64, mayOmitParticipants bool) (proto.Message, error)
 
-// version is a past version of the document, with the frame that leads to the next version.
+// version is a past version of the query result, with the frame that leads to the next version.
 type version struct {
 	// validRange is the range of event log sequences at which this version is known to have been current.
 	validRange sequenceRange
@@ -82,15 +81,15 @@ func (r sequenceRange) contains(sequence uint64) bool {
 	return r.from <= sequence && sequence <= r.until
 }
 
-// wake schedules a read of the whole document.
-func (t *topic) wake() {
-	t.needsFullRead.Store(true)
+// scheduleFullRead makes the topic rerun its query, without using the cached participant list.
+func (t *topic) scheduleFullRead() {
+	t.mustFetchParticipants.Store(true)
 	signal(t.changed)
 }
 
-// wakeThrottled schedules a reread of the document after a non-urgent change. The reread is delayed until a minimum
+// scheduleThrottledRead makes the topic rerun its query after a non-urgent change. The query is delayed until a minimum
 // interval has passed since the last push to subscribers.
-func (t *topic) wakeThrottled() {
+func (t *topic) scheduleThrottledRead() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
@@ -106,9 +105,10 @@ func (t *topic) wakeThrottled() {
 			t.mu.Lock()
 			defer t.mu.Unlock()
 			t.hasDelayedRead = false
-			// Another read may have picked up the change meanwhile. Only a document with a sequence can show that.
+			// Skip the query if another query has picked up the change meanwhile. Some result types have no event log
+			// sequence to compare, so always rerun those.
 			isChangePending := t.announcedSequence > t.sequence
-			lacksSequence := t.doc != nil && !t.doc.hasSequence
+			lacksSequence := t.result != nil && !t.result.hasSequence
 			if isChangePending || lacksSequence {
 				signal(t.changed)
 			}
@@ -123,28 +123,29 @@ func (t *topic) recordAnnouncement(sequence uint64) {
 	t.announcedSequence = max(t.announcedSequence, sequence)
 }
 
-// join subscribes a socket whose client has seen the event log up to the sequence since. It delivers the document at
-// once if it is known to be current, and otherwise after the next read.
+// join subscribes a socket to the topic. since is the last event log sequence that the client has seen. If the cached
+// query result can be used, join brings the client up to date at once. Otherwise the socket waits until the query has
+// run again.
 func (t *topic) join(s *socket, since uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	isCurrent := t.doc != nil && !t.stale && !t.reportedFailure
-	if !isCurrent || t.needsSecondRead(since) {
+	isCurrent := t.result != nil && !t.stale && !t.reportedFailure
+	if !isCurrent || t.mustAwaitValidRange(since) {
 		t.waitingSockets[s] = since
-		t.wake()
+		t.scheduleFullRead()
 		return
 	}
 
 	t.deliver(s, since)
 }
 
-// needsSecondRead reports whether a reconnecting client should wait until the document has been read once more. Only a
-// second read shows at which event log sequences the document is valid (validRange), and so whether the client is
-// already up to date. since is the last sequence that the client has seen, or 0 for a new client. The caller must hold
-// t.mu.
-func (t *topic) needsSecondRead(since uint64) bool {
-	return since > 0 && t.doc.hasSequence && t.validRange.isEmpty()
+// mustAwaitValidRange reports whether a reconnecting client should wait until t.validRange is known. The range tells
+// whether the client is already up to date. It is known only after the query has run twice, because a response may be
+// newer than the event log sequence that it reports. since is the last sequence that the client has seen, or 0 for a
+// new client. The caller must hold t.mu.
+func (t *topic) mustAwaitValidRange(since uint64) bool {
+	return since > 0 && t.result.hasSequence && t.validRange.isEmpty()
 }
 
 // leave removes a socket from the topic's subscribers.
@@ -171,9 +172,10 @@ func (t *topic) isIdle(immediately bool) bool {
 	return t.isUnused() && (immediately || expired)
 }
 
-// run reads the document whenever it may have changed, until the topic is removed.
+// run is the topic's goroutine. It reruns the query and updates the subscribers whenever the data may have changed. It
+// returns when the topic is removed or the hub closes.
 func (t *topic) run() {
-	const withoutDelay, afterIdleLifetime = true, false // when to remove a topic that has no subscribers
+	const withoutDelay, afterIdleLifetime = true, false // values for removeIdle's parameter "immediately"
 	limits := t.hub.Limits
 	rereadTicker := time.NewTicker(limits.RereadInterval)
 	defer rereadTicker.Stop()
@@ -186,19 +188,19 @@ func (t *topic) run() {
 			if t.hub.removeIdle(t, afterIdleLifetime) {
 				return
 			}
-			t.needsFullRead.Store(true)
+			t.mustFetchParticipants.Store(true)
 		case <-t.changed:
 		}
 
-		hasNoDocument := true
-		panicked := !t.hub.runRecovered("reading a document", func() { hasNoDocument = t.refresh() })
+		hasNeverLoaded := true
+		panicked := !t.hub.runRecovered("rerunning a query", func() { hasNeverLoaded = t.refresh() })
 		if panicked {
 			t.mu.Lock()
 			t.handleReadFailure(decider.Refuse(reply.CodeInternal))
 			t.mu.Unlock()
 		}
 		// A topic that was never read successfully has nothing worth caching, so remove it at once.
-		if hasNoDocument && t.hub.removeIdle(t, withoutDelay) {
+		if hasNeverLoaded && t.hub.removeIdle(t, withoutDelay) {
 			return
 		}
 
@@ -210,36 +212,36 @@ func (t *topic) run() {
 	}
 }
 
-// refresh rereads the document and pushes any changes to the subscribers. Without subscribers it only marks the topic
-// as stale. It returns true if no read of the topic has succeeded yet.
-func (t *topic) refresh() (hasNoDocument bool) {
+// refresh rereads the query result and pushes any changes to the subscribers. Without subscribers it only marks the
+// topic as stale. It returns true if no read of the topic has succeeded yet.
+func (t *topic) refresh() (hasNeverLoaded bool) {
 	t.mu.Lock()
 	if t.isUnused() {
 		defer t.mu.Unlock()
 		t.stale = true
-		return t.doc == nil
+		return t.result == nil
 	}
-	announcedSequence, previous := t.announcedSequence, t.doc
+	announcedSequence, previous := t.announcedSequence, t.result
 	t.mu.Unlock()
 
-	doc, err := t.fetch(announcedSequence, previous)
+	result, err := t.fetch(announcedSequence, previous)
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if err == nil {
-		err = t.applyRead(doc, announcedSequence)
+		err = t.applyRead(result, announcedSequence)
 	}
 	if err != nil {
 		t.handleReadFailure(err)
 	}
 
-	return t.doc == nil
+	return t.result == nil
 }
 
-// fetch waits for a free read slot, and reads the document at the event log sequence minSequence or later. previous is
-// the version that the topic has now, or nil.
-func (t *topic) fetch(minSequence uint64, previous *document) (*document, error) {
+// fetch runs the topic's query, as soon as the limit on concurrent queries allows it. The result reflects the event log
+// at least up to minSequence. previous is the query's previous result, or nil.
+func (t *topic) fetch(minSequence uint64, previous *queryResult) (*queryResult, error) {
 	select {
 	case t.hub.readSlots <- struct{}{}:
 		defer func() { <-t.hub.readSlots }()
@@ -248,31 +250,30 @@ func (t *topic) fetch(minSequence uint64, previous *document) (*document, error)
 	}
 
 	ctx := bus.WithCorrelation(t.hub.ctx, uuid.Must(uuid.NewV7()).String())
-	// Unless a full read is due, the response may omit an unchanged participant list ("seats").
-	mayOmitSeats := !t.needsFullRead.Swap(false)
-	response, err := t.read(ctx, minSequence, mayOmitSeats)
+	mayOmitParticipants := !t.mustFetchParticipants.Swap(false) // an omitted list is restored from a cache
+	response, err := t.runQuery(ctx, minSequence, mayOmitParticipants)
 	if err != nil {
-		t.needsFullRead.Store(true)
+		t.mustFetchParticipants.Store(true)
 		return nil, err
 	}
 
-	return newDocument(response, previous)
+	return newQueryResult(response, previous)
 }
 
-// applyRead processes a freshly read document. It pushes a patch if the document changed, and then subscribes the waiting
-// sockets. announcedBeforeRead is the highest event log sequence that change notifications had reported before the
-// read. The caller must hold t.mu.
-func (t *topic) applyRead(doc *document, announcedBeforeRead uint64) error {
-	sequence := doc.sequence
-	if !doc.hasSequence {
-		sequence = max(announcedBeforeRead, t.sequence)
+// applyRead processes a new result of the topic's query. It pushes a patch to the subscribers if the result changed,
+// and then subscribes the waiting sockets. requestedSequence is the event log sequence that the query had to reach. The
+// caller must hold t.mu.
+func (t *topic) applyRead(result *queryResult, requestedSequence uint64) error {
+	sequence := result.sequence
+	if !result.hasSequence {
+		sequence = max(requestedSequence, t.sequence)
 	}
 
 	didPush := false // this read sent a message to the subscribers
-	isFirstRead := t.doc == nil
+	isFirstRead := t.result == nil
 	switch {
 	case isFirstRead:
-		t.reset(doc, sequence)
+		t.reset(result, sequence)
 	case sequence < t.sequence && !t.sawOlderSequence:
 		// A lower sequence usually comes from a views instance that lags, so try again. If it happens twice in a row
 		// (the next case), the event log was restored from a backup and all clients need a new snapshot.
@@ -280,26 +281,26 @@ func (t *topic) applyRead(doc *document, announcedBeforeRead uint64) error {
 		t.retryLater()
 		return nil
 	case sequence < t.sequence:
-		t.reset(doc, sequence)
+		t.reset(result, sequence)
 		didPush = true
 		for s := range t.subscribers {
 			t.deliver(s, 0) // the sequence 0 forces a snapshot
 		}
 	default:
-		patch, err := t.doc.patchTo(doc, t.key.elementwise)
+		patch, err := t.result.patchTo(result, t.key.elementwise)
 		if err != nil {
 			return err
 		}
 		if patch != nil {
 			didPush = true
-			t.pushChange(doc, sequence, patch)
+			t.pushChange(result, sequence, patch)
 		} else {
 			t.confirmUnchanged(sequence)
 		}
 	}
 
 	t.sawOlderSequence, t.stale = false, false
-	// If subscribers were warned about a failed read, tell them that their document is current again.
+	// If subscribers were warned about a failed read, tell them that their query result is current again.
 	if t.reportedFailure && !didPush {
 		t.broadcast(t.newMessage("current", t.sequence, nil))
 	}
@@ -307,20 +308,21 @@ func (t *topic) applyRead(doc *document, announcedBeforeRead uint64) error {
 	t.reportedFailure = false
 	t.deliverToWaiting(isFirstRead)
 
-	if doc.hasSequence && sequence < t.announcedSequence {
+	if result.hasSequence && sequence < t.announcedSequence {
 		t.retryLater() // the response does not yet include the latest announced change
 	}
 
 	return nil
 }
 
-// deliverToWaiting sends the document to the sockets that were waiting for a read, and subscribes them. The caller must
-// hold t.mu.
+// deliverToWaiting subscribes the sockets that were waiting for the query to run, and brings their clients up to date.
+// The caller must hold t.mu.
 func (t *topic) deliverToWaiting(isFirstRead bool) {
 	for s, lastSeenSequence := range t.waitingSockets {
-		// A reconnecting client waits for a second read, which may show that it does not need the whole document.
-		if isFirstRead && t.needsSecondRead(lastSeenSequence) {
-			t.wake()
+		// Keep a reconnecting client waiting and run the query again. The client may turn out to be up to date already,
+		// which saves sending the whole result.
+		if isFirstRead && t.mustAwaitValidRange(lastSeenSequence) {
+			t.scheduleFullRead()
 			continue
 		}
 		delete(t.waitingSockets, s)
@@ -328,55 +330,55 @@ func (t *topic) deliverToWaiting(isFirstRead bool) {
 	}
 }
 
-// reset makes doc the current version and discards all earlier versions.
-func (t *topic) reset(doc *document, sequence uint64) {
+// reset makes result the current version and discards all earlier versions.
+func (t *topic) reset(result *queryResult, sequence uint64) {
 	t.pastVersions, t.sequence = nil, 0
-	t.setCurrent(doc, sequence)
+	t.setCurrent(result, sequence)
 }
 
-// pushChange makes doc the current version and broadcasts the patch that leads to it. The patch is also kept for
+// pushChange makes result the current version and broadcasts the patch that leads to it. The patch is also kept for
 // clients that reconnect later.
-func (t *topic) pushChange(doc *document, sequence uint64, patch json.RawMessage) {
+func (t *topic) pushChange(result *queryResult, sequence uint64, patch json.RawMessage) {
 	kind := "patch" // the protocol has one message kind for each patch format
 	if t.key.elementwise {
 		kind = "change"
 	}
 
 	message := t.newMessage(kind, sequence, patch)
-	if doc.redactionCount != t.doc.redactionCount {
+	if result.erasureCount != t.result.erasureCount {
 		t.pastVersions = nil // older patches may contain erased texts, so they must not be replayed
 	} else {
 		t.pastVersions = append(t.pastVersions, version{validRange: t.validRange, patchToNext: message})
 	}
 
-	t.setCurrent(doc, sequence)
+	t.setCurrent(result, sequence)
 	t.trimPastVersions()
 	t.broadcast(message)
 	t.lastPushAt = time.Now()
 }
 
-// setCurrent makes doc the current version of the document, as of the given event log sequence.
-func (t *topic) setCurrent(doc *document, sequence uint64) {
-	// A read outside a database snapshot may include commits after sequence. A second read must then confirm at which
-	// sequences the document is valid.
-	needsConfirmation := !t.isSnapshotRead && doc.hasSequence
-	// Reread only if the sequence has advanced. Otherwise a document that changes without commits would loop forever.
-	if needsConfirmation && sequence > t.sequence {
-		t.wake()
+// setCurrent stores the query's latest result, which was read at the given event log sequence.
+func (t *topic) setCurrent(result *queryResult, sequence uint64) {
+	// The result may already include commits after sequence, unless the query reads from one database snapshot.
+	isSequenceInexact := !t.hasExactSequence && result.hasSequence
+	// Run the query again to learn a sequence at which this result is certainly valid (see confirmUnchanged). Do so
+	// only if the sequence has advanced, or a result that changes without commits would loop forever.
+	if isSequenceInexact && sequence > t.sequence {
+		t.scheduleFullRead()
 	}
 
-	doc.unchangedFrom = nil // lets the previous version be collected
-	t.doc, t.sequence = doc, max(t.sequence, sequence)
+	result.identicalPrevious = nil // lets the previous version be collected
+	t.result, t.sequence = result, max(t.sequence, sequence)
 	t.snapshotFrame = nil
 
 	t.validRange = emptyRange
-	if t.isSnapshotRead {
+	if t.hasExactSequence {
 		t.validRange = sequenceRange{from: sequence, until: sequence}
 	}
 }
 
-// confirmUnchanged records that a read at the given event log sequence found the document unchanged. It extends the
-// range of sequences at which the document is known to be valid.
+// confirmUnchanged records that a read at the given event log sequence found the query result unchanged. It extends the
+// range of sequences at which the query result is known to be valid.
 func (t *topic) confirmUnchanged(sequence uint64) {
 	if t.validRange.isEmpty() {
 		t.validRange.from = sequence
@@ -389,13 +391,13 @@ func (t *topic) confirmUnchanged(sequence uint64) {
 }
 
 // trimPastVersions drops the oldest versions when there are too many, or when their patches together are larger than
-// the whole document, which is then cheaper to send.
+// the whole result, which is then cheaper to send.
 func (t *topic) trimPastVersions() {
 	patchBytes := 0
 	for i := len(t.pastVersions) - 1; i >= 0; i-- { // from the newest to the oldest
 		patchBytes += t.pastVersions[i].patchToNext.size
 		versionCount := len(t.pastVersions) - i
-		if versionCount > t.hub.Limits.maxPastVersions || patchBytes > t.doc.jsonSize {
+		if versionCount > t.hub.Limits.maxPastVersions || patchBytes > t.result.jsonSize {
 			t.pastVersions = append([]version(nil), t.pastVersions[i+1:]...) // copy, to free the dropped versions
 			return
 		}
@@ -413,11 +415,11 @@ func (t *topic) deliver(s *socket, since uint64) {
 
 // framesSince returns the frames that bring a client up to date. since is the last event log sequence that the client
 // has seen, or 0. The frames are the missed patches, a "current" message if the client missed nothing, or else a
-// snapshot of the whole document.
+// snapshot of the whole result.
 func (t *topic) framesSince(since uint64) []*frame {
-	if since > 0 && t.doc.hasSequence {
-		// Two versions can be valid at the same sequence, because erasing a text changes a document without a commit.
-		// Start from the older version, because applying a patch twice is harmless.
+	if since > 0 && t.result.hasSequence {
+		// Two versions can be valid at the same sequence, because erasing a text changes a query result without a
+		// commit. Start from the older version, because applying a patch twice is harmless.
 		for i, past := range t.pastVersions {
 			if past.validRange.contains(since) {
 				var frames []*frame
@@ -434,14 +436,15 @@ func (t *topic) framesSince(since uint64) []*frame {
 	}
 
 	if t.snapshotFrame == nil {
-		t.snapshotFrame = t.newMessage("snapshot", t.sequence, t.doc.json())
+		t.snapshotFrame = t.newMessage("snapshot", t.sequence, t.result.json())
 	}
 
 	return []*frame{t.snapshotFrame}
 }
 
 // handleReadFailure handles a failed read. Sockets that were waiting to subscribe get the error and are dropped. Existing
-// subscribers are told once that the document may be out of date, and the read is retried. The caller must hold t.mu.
+// subscribers are told once that the query result may be out of date, and the read is retried. The caller must hold
+// t.mu.
 func (t *topic) handleReadFailure(err error) {
 	if t.hub.ctx.Err() != nil {
 		return
@@ -470,7 +473,7 @@ func (t *topic) handleReadFailure(err error) {
 	t.retryLater()
 }
 
-func (t *topic) retryLater() { time.AfterFunc(t.hub.Limits.RetryDelay, t.wake) }
+func (t *topic) retryLater() { time.AfterFunc(t.hub.Limits.RetryDelay, t.scheduleFullRead) }
 
 func (t *topic) broadcast(f *frame) {
 	for s := range t.subscribers {
@@ -490,7 +493,7 @@ func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *
 	content := body{Workspace: t.key.workspace, Topic: t.key.name, Sequence: strconv.FormatUint(sequence, 10), Data: data}
 	message := newFrame(map[string]body{kind: content})
 	message.topic, message.sequence = t.key.name, sequence
-	// Never compress for facilitators, to prevent an attack like CRIME. A facilitator's document contains both
+	// Never compress for facilitators, to prevent an attack like CRIME. A facilitator's query result contains both
 	// confidential data (each person's stakeholder group) and text that participants type. A participant could type
 	// guesses and learn from the compressed size which guess is right.
 	message.shouldCompress = message.size >= reply.CompressFrom && !t.key.audience.Facilitates

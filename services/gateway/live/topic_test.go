@@ -164,7 +164,7 @@ func TestReturningClientGetsOnlyMissedPatches(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	server.EmptySeats = 50 // a document larger than its changes
+	server.BlankParticipants = 50 // a document larger than its changes
 	server.SetSession("uno", 5)
 	staying := subscribe(server, "5")
 	waitForReads(server, 2) // each version is read twice
@@ -324,7 +324,7 @@ func TestChangesWithoutACommitArePushed(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t, func(limits *gateway.Limits) { limits.Live.RereadInterval = 50 * time.Millisecond })
-	server.EmptySeats = 50
+	server.BlankParticipants = 50
 	server.SetSession("uno", 5)
 	socket := subscribe(server, "5")
 	Eventually(t, "version 5 is proven", func() bool { return sessionReads(server) >= 2 })
@@ -456,7 +456,7 @@ func TestUnusedDocumentIsRefreshedForReturningClients(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	server.EmptySeats = 50
+	server.BlankParticipants = 50
 	server.SetSession("uno", 5)
 	socket := subscribe(server, "5")
 	waitForReads(server, 2)

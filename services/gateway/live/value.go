@@ -102,7 +102,7 @@ func holdsMessages(field protoreflect.FieldDescriptor) bool {
 // idField, or by index if idField is empty. If nothing changed, listToJSON returns previousJSON itself.
 func listToJSON(idField string, list, previous protoreflect.List, previousJSON []any) ([]any, error) {
 	if len(previousJSON) != previous.Len() {
-		return nil, fmt.Errorf("decode list: previous version has %d elements as protobuf, but %d as JSON",
+		return nil, fmt.Errorf("inconsistent cached response: a protobuf list has %d elements, but its JSON has %d",
 			previous.Len(), len(previousJSON))
 	}
 
@@ -135,8 +135,8 @@ func listToJSON(idField string, list, previous protoreflect.List, previousJSON [
 		}
 
 		elements[i] = elementJSON
-		keptPosition := existed && i == previousIndex
-		isListUnchanged = isListUnchanged && keptPosition && sameMap(elementJSON, previousElementJSON)
+		isAtSameIndex := existed && i == previousIndex
+		isListUnchanged = isListUnchanged && isAtSameIndex && sameMap(elementJSON, previousElementJSON)
 	}
 
 	if isListUnchanged {

@@ -107,7 +107,7 @@ func BenchmarkChange(b *testing.B) {
 				return session
 			}
 
-			before, err := newDocument(view(voters/2), nil)
+			before, err := newQueryResult(view(voters/2), nil)
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -115,7 +115,7 @@ func BenchmarkChange(b *testing.B) {
 			response := view(voters/2 + 1)
 			var patch []byte
 			for b.Loop() {
-				after, err := newDocument(response, before)
+				after, err := newQueryResult(response, before)
 				if err != nil {
 					b.Fatal(err)
 				}
@@ -132,16 +132,16 @@ func BenchmarkChange(b *testing.B) {
 
 // valueAfter returns the decoded JSON of after twice: based on before, and from scratch.
 func valueAfter(before, after proto.Message) (reused, fresh map[string]any, err error) {
-	from, err := newDocument(before, nil)
+	from, err := newQueryResult(before, nil)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	to, err := newDocument(after, from)
+	to, err := newQueryResult(after, from)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	whole, err := newDocument(after, nil)
+	whole, err := newQueryResult(after, nil)
 	return to.jsonValue, whole.jsonValue, err
 }
