@@ -34,19 +34,20 @@ func (fl *Files) CalendarOr(next http.Handler) http.Handler {
 
 // OwnTasks serves the caller's tasks in an initiative as a calendar file.
 func (fl *Files) OwnTasks(w http.ResponseWriter, r *http.Request) error {
-	groupRef := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
-	participant := access.CallerFrom(r.Context()).ParticipantIn(groupRef)
-	group, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
-		Workspace: groupRef.Workspace, Initiative: groupRef.Initiative, Recent: true,
+	initiativeRef := access.InitiativeRef{Workspace: r.PathValue("workspace"), Initiative: r.PathValue("initiative")}
+	participant := access.CallerFrom(r.Context()).ParticipantIn(initiativeRef)
+	initiative, err := rpc.GetInitiative.Call(r.Context(), fl.API, &apiv1.GetInitiativeRequest{
+		Workspace: initiativeRef.Workspace, Initiative: initiativeRef.Initiative, Recent: true,
 	})
 	if err != nil {
 		return err
 	}
 
-	groupURL := pageURL(r, "/w/"+groupRef.Workspace+"/i/"+groupRef.Initiative)
-	icsFile := calendar.Tasks(access.PageLanguage(w, r), groupRef.Workspace, participant, groupURL, group, time.Now())
+	initiativeURL := pageURL(r, "/w/"+initiativeRef.Workspace+"/i/"+initiativeRef.Initiative)
+	icsFile := calendar.Tasks(access.PageLanguage(w, r), initiativeRef.Workspace, participant, initiativeURL,
+		initiative, time.Now())
 
-	reply.SetAttachment(w, groupRef.Initiative, "ics")
+	reply.SetAttachment(w, initiativeRef.Initiative, "ics")
 	reply.WriteBytes(w, http.StatusOK, calendarContentType, icsFile)
 
 	return nil

@@ -29,7 +29,7 @@ const historyFile = "history.txt"
 // CheckpointRoutes registers the two routes with which members verify a workspace's event log. One returns a signed
 // checkpoint of the log, and the other returns the hashes of all commits.
 func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Handler)) {
-	queue := newExportQueue(exportsAtOnce, exportsWaiting)
+	queue := newExportQueue(maxRunningExports, maxQueuedExports)
 
 	handle("GET /v1/workspaces/{workspace}/checkpoint", func(w http.ResponseWriter, r *http.Request) error {
 		if err := fl.requireMember(r); err != nil {
@@ -68,9 +68,9 @@ func (fl *Files) CheckpointRoutes(handle func(pattern string, handler reply.Hand
 	})
 }
 
-// RecordStanding returns the current signed checkpoint of the event log of the department in the request's path. Only
-// members of the department may read it.
-func (fl *Files) RecordStanding(r *http.Request) (*history.Standing, error) {
+// CheckpointForMember returns a signed checkpoint (history.Standing) of a department's event log. The request's path
+// names the department. The caller must be a member of the department, or have read access to it.
+func (fl *Files) CheckpointForMember(r *http.Request) (*history.Standing, error) {
 	if err := fl.requireMember(r); err != nil {
 		return nil, err
 	}
@@ -111,8 +111,8 @@ func (fl *Files) currentCheckpoint(ctx context.Context, workspace string) *histo
 	return signed
 }
 
-// checkpointText returns the public key followed by a checkpoint of each department, for inclusion in a file. It
-// returns "" if a department has no checkpoint, or if the checkpoints are signed with different keys.
+// checkpointText returns the public key followed by each department's signed checkpoint (history.Standing), for
+// inclusion in a file. It returns "" if a department has no checkpoint, or if the signing keys differ.
 func checkpointText(
 	ctx context.Context, workspaces []string, checkpointOf func(context.Context, string) *history.Standing,
 ) string {
@@ -138,13 +138,13 @@ func checkpointText(
 // dailyCheckpoints caches the checkpoints that feeds contain, one per department and day. A checkpoint reveals the
 // length of the event log, so more frequent checkpoints would reveal when a department's groups are active.
 type dailyCheckpoints struct {
-	mu           sync.Mutex // guards the fields below
-	day          string
-	byDepartment map[string]*history.Standing
+	mu                     sync.Mutex // guards the fields below
+	day                    string
+	checkpointByDepartment map[string]*history.Standing
 }
 
-// todaysCheckpoints returns, as text, a signed checkpoint for each department that has one of the feed entries.
-// Checkpoints are cached for a day, because fresher ones would reveal when a department's groups are active.
+// todaysCheckpoints returns, as text, a signed checkpoint (history.Standing) for each department that appears in
+// entries. Checkpoints are cached for a day, because fresher ones would reveal when a department's groups are active.
 func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.NumberedEntry) string {
 	var workspaces []string
 	for _, entry := range entries {
@@ -156,14 +156,14 @@ func (fl *Files) todaysCheckpoints(ctx context.Context, entries []*feedv1.Number
 	defer cache.mu.Unlock()
 
 	if today := time.Now().UTC().Format(time.DateOnly); cache.day != today {
-		cache.day, cache.byDepartment = today, map[string]*history.Standing{}
+		cache.day, cache.checkpointByDepartment = today, map[string]*history.Standing{}
 	}
 
 	return checkpointText(ctx, workspaces, func(ctx context.Context, workspace string) *history.Standing {
-		if cache.byDepartment[workspace] == nil {
-			cache.byDepartment[workspace] = fl.currentCheckpoint(ctx, workspace)
+		if cache.checkpointByDepartment[workspace] == nil {
+			cache.checkpointByDepartment[workspace] = fl.currentCheckpoint(ctx, workspace)
 		}
-		return cache.byDepartment[workspace]
+		return cache.checkpointByDepartment[workspace]
 	})
 }
 
@@ -175,19 +175,19 @@ func (fl *Files) MinutesCheckpoint(r *http.Request, workspace string) *doc.Check
 		return nil
 	}
 
-	// Drawing a QR code takes several milliseconds, and the checkpoint changes only with a commit.
-	text := signed.Key + "\n\n" + signed.Checkpoint
-	if cached, isCached := fl.checkpointQRs.Load(workspace); isCached && cached.(*doc.Checkpoint).Text == text {
+	keyAndCheckpoint := signed.Key + "\n\n" + signed.Checkpoint
+	// Reuse the last QR code until a commit changes the checkpoint, because drawing it takes several milliseconds.
+	if cached, ok := fl.checkpointQRs.Load(workspace); ok && cached.(*doc.Checkpoint).Text == keyAndCheckpoint {
 		return cached.(*doc.Checkpoint)
 	}
 
-	svg, err := rpc.DrawQR(text)
+	svg, err := rpc.DrawQR(keyAndCheckpoint)
 	if err != nil {
 		return nil
 	}
 
 	checkpoint := &doc.Checkpoint{
-		Text: text, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(svg)),
+		Text: keyAndCheckpoint, QR: "data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString([]byte(svg)),
 	}
 	fl.checkpointQRs.Store(workspace, checkpoint)
 

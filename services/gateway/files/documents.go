@@ -75,7 +75,7 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 		return decider.Refuse("evidence/minutes-of-the-group")
 	}
 
-	document, err := fl.queryDocument(ctx, workspace, sessionID, uint32(number))
+	document, err := fl.queryStoredFiles(ctx, workspace, sessionID, uint32(number))
 	if err != nil {
 		return err
 	}
@@ -102,12 +102,12 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// fileNamesOnly is the document number (0) for which queryDocument returns only the names of a session's files.
-const fileNamesOnly = 0
+// noDocumentNumber selects no document, so that queryStoredFiles only lists a session's files. Real numbers start at 1.
+const noDocumentNumber = 0
 
-// queryDocument returns the names of a session's stored files, and the file name and decryption key of the document
-// with the given number.
-func (fl *Files) queryDocument(
+// queryStoredFiles lists the names of a session's stored files. If number identifies a document, the response also has
+// that document's file name and decryption key.
+func (fl *Files) queryStoredFiles(
 	ctx context.Context, workspace, sessionID string, number uint32,
 ) (*apiv1.DocumentResponse, error) {
 	return rpc.Document.Unredacted(ctx, fl.API, &apiv1.DocumentRequest{
@@ -117,9 +117,9 @@ func (fl *Files) queryDocument(
 
 // documentForm is a parsed upload of a document.
 type documentForm struct {
-	// Command is the form's hidden UUID, from which the command id is derived.
-	Command string
-	Title   string
+	// FormID is the form's hidden UUID, from which the command id is derived.
+	FormID string
+	Title  string
 	// Input has everything typed into the page, so that it can be shown again after a refusal. It is nil if the body
 	// could not be read.
 	Input   *forms.Input
@@ -133,11 +133,11 @@ type documentForm struct {
 func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1.Receipt, documentForm, error) {
 	ctx, caller := r.Context(), access.CallerFrom(r.Context())
 	addCmd := &commandv1.AddDocument{Workspace: r.PathValue("workspace"), Session: r.PathValue("session")}
-	groupRef := access.Target(addCmd)
+	sessionGroup := access.Target(addCmd) // the working group that the session belongs to
 	if !caller.Authenticated() {
 		return nil, documentForm{}, decider.Refuse("account/signed-out")
 	}
-	if caller.GrantIn(groupRef) < apiv1.Grant_GRANT_TAKE_PART { // refuse early, without reading the upload
+	if caller.GrantIn(sessionGroup) < apiv1.Grant_GRANT_TAKE_PART { // refuse early, without reading the upload
 		return nil, documentForm{}, decider.Refuse("gateway/not-permitted",
 			"method", string(proto.MessageName(addCmd).Name()))
 	}
@@ -147,22 +147,22 @@ func (fl *Files) AddDocument(w http.ResponseWriter, r *http.Request) (*commandv1
 		return nil, form, err
 	}
 
-	kind, content, err := documents.Look(form.content) // detects the file type and strips a picture's metadata
+	fileType, strippedContent, err := documents.Look(form.content) // Look removes a picture's metadata
 	if err != nil {
 		return nil, form, err
 	}
 
 	// The same form with the same title and file gets the same command id, so that it is recorded only once.
 	fileHash := sha256.Sum256(form.content)
-	commandID, ok := forms.CommandID(form.Command, "document", form.Title+"\n"+string(fileHash[:]))
+	commandID, ok := forms.CommandID(form.FormID, "document", form.Title+"\n"+string(fileHash[:]))
 	if !ok {
 		return nil, form, decider.Refuse("gateway/command-id")
 	}
 
-	addCmd.By, addCmd.Title = caller.ParticipantIn(groupRef), rpc.ClearText(form.Title)
-	addCmd.Kind, addCmd.Bytes = kind, uint32(len(content))
-	receipt, err := fl.storeAndRecord(ctx, content, &commandv1.Command{
-		Id: commandID, Actor: caller.Actor(groupRef), Correlation: bus.Correlation(ctx),
+	addCmd.By, addCmd.Title = caller.ParticipantIn(sessionGroup), rpc.ClearText(form.Title)
+	addCmd.Kind, addCmd.Bytes = fileType, uint32(len(strippedContent))
+	receipt, err := fl.storeAndRecord(ctx, strippedContent, &commandv1.Command{
+		Id: commandID, Actor: caller.Actor(sessionGroup), Correlation: bus.Correlation(ctx),
 		Of: &commandv1.Command_AddDocument{AddDocument: addCmd},
 	})
 
@@ -193,11 +193,11 @@ func (fl *Files) storeAndRecord(
 		return nil, errors.Join(err, fl.Documents.Remove(addCmd.Workspace, addCmd.Session, fileName))
 	}
 
-	// If the same form was sent twice, the ledger recorded only the first command, and this second file is not needed.
-	recorded, err := fl.queryDocument(ctx, addCmd.Workspace, addCmd.Session, fileNamesOnly)
-	if err == nil && !slices.Contains(recorded.Files, fileName) {
+	// If the same form was sent twice, the ledger ignored the repeated command. The file written above is then unused.
+	recordedFiles, err := fl.queryStoredFiles(ctx, addCmd.Workspace, addCmd.Session, noDocumentNumber)
+	if err == nil && !slices.Contains(recordedFiles.Files, fileName) {
 		if err := fl.Documents.Remove(addCmd.Workspace, addCmd.Session, fileName); err != nil {
-			fl.Logger.Warn("gateway: failed to delete the redundant file of a duplicate upload",
+			fl.Logger.Warn("gateway: a document was uploaded twice, and deleting the second copy failed",
 				"workspace", addCmd.Workspace, "error", err)
 		}
 	}
@@ -239,9 +239,9 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 		}
 
 		if part.FormName() != "file" {
-			// The browser may also send the fields of the page's other forms.
-			belongsToUploadForm := form.Input.Add(part.FormName(), string(value))
-			if !belongsToUploadForm {
+			// Add stores the field. It returns false if the field comes from another form on the same page.
+			isUploadFormField := form.Input.Add(part.FormName(), string(value))
+			if !isUploadFormField {
 				continue
 			}
 		}
@@ -252,7 +252,7 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 				return form, err
 			}
 		case "command":
-			form.Command = typed.Line(string(value))
+			form.FormID = typed.Line(string(value))
 		case "text":
 			form.Title = typed.Line(string(value))
 		case "file":
@@ -288,7 +288,7 @@ func (fl *Files) RemoveWithdrawnDocuments(ctx context.Context, workspace, sessio
 		return
 	}
 
-	files, err := fl.queryDocument(ctx, workspace, sessionID, fileNamesOnly) // files is not nil, even after an error
+	files, err := fl.queryStoredFiles(ctx, workspace, sessionID, noDocumentNumber) // files is never nil
 	for _, file := range files.Withdrawn {
 		err = errors.Join(err, fl.Documents.Remove(workspace, sessionID, file))
 	}

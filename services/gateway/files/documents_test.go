@@ -55,7 +55,7 @@ func startWithDocuments(t *testing.T) *documentServer {
 	server.Server = StartWith(t, gateway.Options{Documents: documents.Open(server.dir, nil)})
 
 	sequences := map[string]uint64{} // by command id
-	server.Ledger = func(batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	server.LedgerResponse = func(batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		cmd := batch.Commands[0]
 		if sequences[cmd.Id] == 0 {
 			if err := server.apply(cmd); err != nil {

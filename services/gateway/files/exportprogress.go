@@ -13,14 +13,14 @@ import (
 // exportProgress tracks the progress of running exports. A client passes an unguessable id of its choice as ?progress=,
 // and polls with that id while the file is being built.
 type exportProgress struct {
-	mu      sync.Mutex
-	running map[string]exportSteps // keyed by the client's progress id
+	mu              sync.Mutex
+	stepsByExportID map[string]exportSteps // only running exports; the client chooses the id
 }
 
 // exportSteps counts the finished steps and the total steps of an export.
 type exportSteps struct {
-	Done int `json:"done"`
-	All  int `json:"all"`
+	Done  int `json:"done"`
+	Total int `json:"all"`
 }
 
 // progressIDPattern matches the id, in the form of a UUID, that a client chooses to poll an export's progress.
@@ -35,37 +35,37 @@ func (p *exportProgress) track(r *http.Request) (stripped *http.Request, end fun
 		return r, func() {}
 	}
 
-	onProgress := func(done, all int) { p.set(id, exportSteps{Done: done, All: all}) }
+	onProgress := func(done, total int) { p.set(id, exportSteps{Done: done, Total: total}) }
 	r = r.WithContext(export.WithProgress(r.Context(), onProgress))
 	p.set(id, exportSteps{})
 
 	return WithoutParameters(r, "progress"), func() {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		delete(p.running, id)
+		delete(p.stepsByExportID, id)
 	}
 }
 
 func (p *exportProgress) set(id string, steps exportSteps) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.running == nil {
-		p.running = map[string]exportSteps{}
+	if p.stepsByExportID == nil {
+		p.stepsByExportID = map[string]exportSteps{}
 	}
-	p.running[id] = steps
+	p.stepsByExportID[id] = steps
 }
 
 // show serves the number of finished and total steps of a running export. It refuses an unknown id with
 // gateway/not-found.
 func (p *exportProgress) show(w http.ResponseWriter, r *http.Request) error {
 	p.mu.Lock()
-	steps, running := p.running[r.PathValue("id")]
+	stepCounts, isRunning := p.stepsByExportID[r.PathValue("id")]
 	p.mu.Unlock()
 
-	if !running {
+	if !isRunning {
 		return decider.Refuse("gateway/not-found")
 	}
 
-	reply.WriteJSON(w, http.StatusOK, steps)
+	reply.WriteJSON(w, http.StatusOK, stepCounts)
 	return nil
 }

@@ -61,7 +61,7 @@ func TestExportProgressCountsAnsweredRequests(t *testing.T) {
 			return err.Error()
 		}
 
-		return fmt.Sprintf("%d of %d", steps.Done, steps.All)
+		return fmt.Sprintf("%d of %d", steps.Done, steps.Total)
 	}
 
 	unknown := progress()

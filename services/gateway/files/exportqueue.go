@@ -12,8 +12,9 @@ import (
 // immediately, because a waiting request occupies one of the gateway's shared request slots.
 type exportQueue struct{ slots, waiting chan struct{} }
 
-func newExportQueue(atOnce, waiting int) *exportQueue {
-	return &exportQueue{slots: make(chan struct{}, atOnce), waiting: make(chan struct{}, waiting)}
+// newExportQueue returns a queue that runs up to maxRunning requests at once, and lets up to maxWaiting more wait.
+func newExportQueue(maxRunning, maxWaiting int) *exportQueue {
+	return &exportQueue{slots: make(chan struct{}, maxRunning), waiting: make(chan struct{}, maxWaiting)}
 }
 
 // run calls export as soon as a slot is free. If too many requests are waiting already, it refuses with

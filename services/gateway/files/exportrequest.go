@@ -17,9 +17,9 @@ import (
 	"tavolo/services/gateway/rpc"
 )
 
-// ExportRequest parses the query parameters of a request for a workspace's export or report. The result is the filter
-// that selects the decisions. It refuses unknown and repeated parameters.
-func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
+// ParseExportRequest parses the URL parameters of an export or a report, and refuses unknown and repeated parameters.
+// The result is a filter for the "role ledger", which lists who had which role in each decision.
+func ParseExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
 	for name, values := range parameters {
 		if !slices.Contains(exportParameters, name) {
@@ -44,7 +44,7 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		return number
 	}
 	period.Origin = apiv1.Origin(parseEnum("origin", apiv1.Origin_value))
-	req := &apiv1.ListRoleLedgerRequest{
+	decisionFilter := &apiv1.ListRoleLedgerRequest{ // the role ledger lists who had which role in each decision
 		Workspace: r.PathValue("workspace"), Period: period, Initiative: parameters.Get("initiative"),
 		Scope: eventv1.Scope(parseEnum("scope", eventv1.Scope_value)),
 		Area:  eventv1.Area(parseEnum("area", eventv1.Area_value)),
@@ -52,7 +52,7 @@ func ExportRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 		Kind:  eventv1.SessionKind(parseEnum("kind", eventv1.SessionKind_value)),
 	}
 
-	return req, err
+	return decisionFilter, err
 }
 
 // exportParameters lists the parameters that files and reports accept. as_of is the former name of asOf.
@@ -64,17 +64,17 @@ var exportParameters = []string{
 // The values of the URL parameter "figures", which selects the version of the method for computing statistics. It keeps
 // cited statistics reproducible (docs/rules/figures.md, "Citations").
 const (
-	// figuresV1 is the old method for statistics: it classifies each decision by its group's current scope, area and
-	// stage. URLs that cite this version have no "figures" parameter.
-	figuresV1 = "1"
-	// CurrentFigures is the current method for statistics: it classifies each decision by the scope, area and stage
-	// that its group had at the time of the decision.
-	CurrentFigures = "2"
+	// legacyMethodVersion is the old way to compute statistics. It files each decision under the categories (scope,
+	// subject area, stage) that its group has today. URLs that cite this version have no "figures" parameter.
+	legacyMethodVersion = "1"
+	// CurrentMethodVersion is the current way to compute statistics. It files each decision under the categories that
+	// its group had at the time of the decision.
+	CurrentMethodVersion = "2"
 )
 
-// looksLikeCitation reports whether a URL was probably generated to cite statistics. In such a URL, both asOf and
+// looksLikePermalink reports whether a URL was probably generated to cite statistics. In such a URL, both asOf and
 // knownAt include a time of day, whereas people type only dates.
-func looksLikeCitation(parameters url.Values) bool {
+func looksLikePermalink(parameters url.Values) bool {
 	return len(parameters.Get("asOf")) > len(time.DateOnly) && len(parameters.Get("knownAt")) > len(time.DateOnly)
 }
 
@@ -111,18 +111,19 @@ func parsePeriod(parameters url.Values) (period *apiv1.EvidencePeriod, err error
 	}
 
 	asOf, legacyAsOf := parameters.Get("asOf"), parameters.Get("as_of")
-	spellingsDisagree := asOf != "" && legacyAsOf != "" && asOf != legacyAsOf
-	if err == nil && spellingsDisagree {
+	hasConflictingAsOf := asOf != "" && legacyAsOf != "" && asOf != legacyAsOf
+	if err == nil && hasConflictingAsOf {
 		err = badParameter("as_of")
 	}
 
-	// "figures" is the version of the statistical method. Setting LatestLabels selects version 1.
+	// The parameter "figures" has the version of the statistical method. The legacy method (LatestLabels) classifies
+	// decisions by their groups' latest categories, not by the categories at the time of the decision.
 	switch parameters.Get("figures") {
-	case "": // URLs that cite version 1 lack the parameter
-		period.LatestLabels = looksLikeCitation(parameters)
-	case figuresV1:
+	case "": // old permalinks to statistics lack the parameter, and must keep using the legacy method
+		period.LatestLabels = looksLikePermalink(parameters)
+	case legacyMethodVersion:
 		period.LatestLabels = true
-	case CurrentFigures:
+	case CurrentMethodVersion:
 	default:
 		err = badParameter("figures")
 	}

@@ -22,7 +22,7 @@ import (
 //
 //	/v1/workspaces/{workspace}/export/{file}  one department; see exportParameters
 //	/v1/export/{file}?departments=a,b         several departments, each of which the caller must be allowed to read
-//	/v1/export/{file}?place=region/03         the departments of a territory that the caller may read; see Place
+//	/v1/export/{file}?place=region/03         the departments of a territory that the caller may read; see Territory
 //	/open-data/{workspace}/download           public data, for anyone (opendata.go)
 //
 // Counts of people follow the same rules as in `tavolo export`. A count is included only if it reaches the disclosure
@@ -44,7 +44,7 @@ type exportFile struct {
 type exportData struct {
 	doc   *export.Document
 	table *export.Table
-	votes *export.Published // set only for votesFile
+	votes *export.Published // the vote results to publish; nil unless the file is votesFile
 	lang  string
 }
 
@@ -98,34 +98,36 @@ var exportFiles = func() map[string]exportFile {
 
 // These limits bound memory: each file holds its tables until it is sent.
 const (
-	// exportsAtOnce and exportsWaiting limit the running and the queued exports of single departments.
-	exportsAtOnce, exportsWaiting = 4, 8
-	// multiDepartmentAtOnce limits the concurrent exports that cover several departments, because one such export can
-	// need 0.3 GB of memory.
-	multiDepartmentAtOnce = 1
-	// openDataAtOnce and openDataWaiting limit the running and the queued builds of open data. Open data has a separate
-	// queue, so that anonymous visitors cannot block the exports of signed-in users.
-	openDataAtOnce, openDataWaiting = 2, 4
+	// maxRunningExports limits the concurrent exports that each cover one department. maxQueuedExports more may wait.
+	maxRunningExports, maxQueuedExports = 4, 8
+	// maxMultiDepartmentExports limits the concurrent exports that cover several departments. It is low because each
+	// such export can need 0.3 GB of memory.
+	maxMultiDepartmentExports = 1
+	// maxOpenDataBuilds and maxQueuedOpenDataBuilds limit the running and the queued builds of open data. Open data has
+	// a separate queue, so that anonymous visitors cannot block the exports of signed-in users.
+	maxOpenDataBuilds, maxQueuedOpenDataBuilds = 2, 4
 	// maxOpenDataRequests limits the concurrent requests for open data, including those served from the cache.
 	maxOpenDataRequests = 32
 	// exportRetryAfter is the value of Retry-After in seconds.
 	exportRetryAfter = "5"
 )
 
-// ExportRoutes registers the routes for exports, snapshots and open data.
+// ExportRoutes registers the routes for exports, open data and snapshots. A snapshot is a citable reference to
+// statistics at a fixed time. "table3" is the table of summary statistics for a territory, such as a region.
 func (fl *Files) ExportRoutes(handle func(pattern string, handler reply.Handler)) {
-	oneDepartmentQueue := newExportQueue(exportsAtOnce, exportsWaiting)
-	handle("GET /v1/workspaces/{workspace}/export/{file}", fl.queued(oneDepartmentQueue, ExportRequest, fl.serveExport))
+	oneDepartmentQueue := newExportQueue(maxRunningExports, maxQueuedExports)
+	handle("GET /v1/workspaces/{workspace}/export/{file}",
+		fl.queued(oneDepartmentQueue, ParseExportRequest, fl.serveExport))
 	handle("GET /v1/workspaces/{workspace}/snapshot",
-		fl.queued(oneDepartmentQueue, ExportRequest, fl.serveDepartmentSnapshot))
+		fl.queued(oneDepartmentQueue, ParseExportRequest, fl.serveDepartmentSnapshot))
 
-	multiDepartmentQueue := newExportQueue(multiDepartmentAtOnce, exportsWaiting)
+	multiDepartmentQueue := newExportQueue(maxMultiDepartmentExports, maxQueuedExports)
 	handle("GET /v1/table3/snapshot", func(w http.ResponseWriter, r *http.Request) error {
-		req, place, err := fl.PlaceRequest(r)
+		req, territory, err := fl.ParseTerritoryRequest(r)
 		if err != nil {
 			return err
 		}
-		return multiDepartmentQueue.run(w, r, func() error { return fl.servePlaceSnapshot(w, r, req, place) })
+		return multiDepartmentQueue.run(w, r, func() error { return fl.serveTerritorySnapshot(w, r, req, territory) })
 	})
 
 	exportDepartments := fl.queued(multiDepartmentQueue, fl.parseMultiDepartmentRequest, fl.serveExport)
@@ -161,7 +163,8 @@ func (fl *Files) queued(
 	}
 }
 
-// serveExport builds the file named in the request's path and sends it as a download.
+// serveExport builds the file named in the request's path and sends it as a download. req selects the decisions that
+// the file covers.
 func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest) error {
 	name := r.PathValue("file")
 	file, exists := exportFiles[name]
@@ -170,27 +173,27 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 	}
 
 	ctx, queries := r.Context(), rpc.Queries{API: fl.API}
-	evaluation, err := export.GatherFor(ctx, queries, req, file.table)
+	statistics, err := export.GatherFor(ctx, queries, req, file.table) // queries only what this table needs
 	if err != nil {
 		return err
 	}
 
 	data := &exportData{lang: exportLanguage(w, r)}
 	if name == votesFile {
-		if data.votes, err = export.Votes(ctx, queries, evaluation, nil); err != nil {
+		if data.votes, err = export.Votes(ctx, queries, statistics, nil); err != nil {
 			return err
 		}
 	}
 
-	if err := fl.applyDisclosureRules(ctx, file, evaluation, data.votes); err != nil {
+	if err := fl.applyDisclosureRules(ctx, file, statistics, data.votes); err != nil {
 		return err
 	}
 
-	data.doc = evaluation.DocumentOf(file.table)
-	// Include the signed checkpoints of the event logs (Sealed), if the format has a place for them.
+	data.doc = statistics.DocumentOf(file.table)
+	// Only some file formats have room for the signed checkpoints of the event logs.
 	canHoldCheckpoints := file.contentType == typeXLSX || file.contentType == typeZIP || name == votesFile
 	if canHoldCheckpoints {
-		data.doc.Sealed = checkpointText(ctx, selectedDepartments(req), fl.currentCheckpoint)
+		data.doc.Sealed = checkpointText(ctx, selectedDepartments(req), fl.currentCheckpoint) // Sealed: the checkpoints
 		if data.votes != nil {
 			data.votes.Sealed = data.doc.Sealed
 		}
@@ -218,15 +221,16 @@ func (fl *Files) serveExport(w http.ResponseWriter, r *http.Request, req *apiv1.
 // logEvaluatorDownload records a download in the access log of each requested department in which the caller is an
 // evaluator (an outsider with read-only access).
 func (fl *Files) logEvaluatorDownload(ctx context.Context, req *apiv1.ListRoleLedgerRequest, fileName string) {
-	var entries []*peoplev1.Opened
+	var accessLogEntries []*peoplev1.Opened // each entry says that the caller opened something
 	caller := access.CallerFrom(ctx)
-	for _, target := range access.Targets(req) {
-		if caller.Account != "" && caller.Evaluates(target) {
-			entries = append(entries, &peoplev1.Opened{Workspace: target.Workspace, Kind: access.LogFile, About: fileName})
+	for _, department := range access.Targets(req) {
+		if caller.Account != "" && caller.Evaluates(department) {
+			accessLogEntries = append(accessLogEntries,
+				&peoplev1.Opened{Workspace: department.Workspace, Kind: access.LogFile, About: fileName})
 		}
 	}
 
-	fl.Guard.LogAccess(ctx, caller, entries...)
+	fl.Guard.LogAccess(ctx, caller, accessLogEntries...)
 }
 
 // selectedDepartments returns the ids of the departments that a request covers.
@@ -237,28 +241,29 @@ func selectedDepartments(req *apiv1.ListRoleLedgerRequest) []string {
 	return req.Period.GetDepartments()
 }
 
-// applyDisclosureRules keeps an export from revealing individuals when it is compared with earlier exports. The Release
-// methods check the file's counts of people against the store fl.Releases, and record them there as published. votes is
-// nil unless the file is the export of votes.
+// applyDisclosureRules keeps an export from revealing individuals when someone compares it with earlier exports.
+// fl.Releases stores the head counts that were published so far. Calling Release checks this file's counts against that
+// store, and adds them to it. votes is nil unless the file contains vote results.
 func (fl *Files) applyDisclosureRules(
 	ctx context.Context, file exportFile, evaluation *export.Evaluation, votes *export.Published,
 ) error {
-	hasFindings := file.table == "" || file.table == "findings" // findings count the people affected
+	includesFindingsTable := file.table == "" || file.table == "findings" // "" means all tables
 
 	switch {
-	case votes != nil && fl.Releases == nil:
-		votes.Withhold() // removes all totals, because they cannot be checked without the store
-	case votes != nil: // a file of votes contains no findings
+	case votes != nil && fl.Releases == nil: // without the store, the vote totals cannot be checked
+		votes.Withhold() // removes all totals
+	case votes != nil: // the vote totals are this file's only head counts
 		return votes.Release(ctx, fl.Releases)
-	case fl.Releases != nil && hasFindings:
+	case fl.Releases != nil && includesFindingsTable: // that table says how many people each finding affects
 		return evaluation.Release(ctx, fl.Releases)
 	}
 
 	return nil
 }
 
-// parseMultiDepartmentRequest parses a request for an export that covers several departments. It refuses a request that
-// selects none, and a request for the file of votes, which exists only for a single department.
+// parseMultiDepartmentRequest parses a request for an export of several departments. The request must list them in
+// ?departments=, or name a territory in ?place=. Vote results (votesFile) are refused, because they are exported for
+// only one department at a time.
 func (fl *Files) parseMultiDepartmentRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, error) {
 	parameters := r.URL.Query()
 	selectsNothing := strings.Trim(parameters.Get("departments"), ",") == "" && parameters.Get("place") == ""
@@ -266,7 +271,7 @@ func (fl *Files) parseMultiDepartmentRequest(r *http.Request) (*apiv1.ListRoleLe
 		return nil, badParameter("departments")
 	}
 
-	needsPlace := parameters.Has("place")
-	req, _, err := fl.placeRequest(r, needsPlace)
+	hasTerritory := parameters.Has("place")
+	req, _, err := fl.parseDepartmentSelection(r, hasTerritory)
 	return req, err
 }

@@ -44,16 +44,16 @@ func download(server *Server, file string) Response {
 
 // setAbsent sets the number of people in the finding that entitled people were absent.
 func setAbsent(server *Server, people uint32) {
-	Return(server, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: EvidenceTime, Findings: []*apiv1.FindingView{{
+	Return(server, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: FixtureTime, Findings: []*apiv1.FindingView{{
 		Workspace: "dsm", Code: "entitled_absent", Item: "orari:i", Decisions: []string{"orari:s:d"}, People: people,
-		At: EvidenceTime,
+		At: FixtureTime,
 	}}})
 }
 
 func TestExports_AreOnlyForReadersOfTheWorkspace(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	for file, contentType := range exportTypes {
 		response := download(server, file).WantOK().WantHeader("Content-Type", contentType).
 			WantHeader("Content-Disposition", `attachment; filename="dsm-`+file+`"`)
@@ -74,7 +74,7 @@ func TestExports_AreOnlyForReadersOfTheWorkspace(t *testing.T) {
 func TestExports_QueryTheRequestedPeriod(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	download(server, "roles.csv?from=2026-01-01&to=2026-03-31&who=users:broad").WantOK()
 
 	ledger := Requests(server, query.ListRoleLedger)[0]
@@ -85,18 +85,18 @@ func TestExports_QueryTheRequestedPeriod(t *testing.T) {
 	}
 
 	// Roles and regions are those at the instant of the ledger.
-	if got := Requests(server, query.ListRoles)[0].AsOf; !proto.Equal(got, EvidenceTime) {
-		t.Errorf("roles were queried as of %v, want %v", got, EvidenceTime)
+	if got := Requests(server, query.ListRoles)[0].AsOf; !proto.Equal(got, FixtureTime) {
+		t.Errorf("roles were queried as of %v, want %v", got, FixtureTime)
 	}
-	if got := Requests(server, query.ListWorkspaces)[0].AsOf; !proto.Equal(got, EvidenceTime) {
-		t.Errorf("departments were queried as of %v, want %v", got, EvidenceTime)
+	if got := Requests(server, query.ListWorkspaces)[0].AsOf; !proto.Equal(got, FixtureTime) {
+		t.Errorf("departments were queried as of %v, want %v", got, FixtureTime)
 	}
 }
 
 func TestExports_OfAPlaceCoverItsReadableDepartments(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	const roles = "/v1/export/roles.csv?"
 	for _, selection := range []string{"place=region/10", "place=macro5/centre", "place=nation", "departments=dsm"} {
 		before := len(Requests(server, query.ListRoleLedger))
@@ -137,7 +137,7 @@ func TestExports_OfAPlaceCoverItsReadableDepartments(t *testing.T) {
 func TestExports_QueryOnlyTheirOwnTables(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	queryCounts := func() [4]int {
 		return [4]int{
 			len(Requests(server, query.ListRoles)), len(Requests(server, query.ListFindings)),
@@ -165,7 +165,7 @@ func TestExports_QueryOnlyTheirOwnTables(t *testing.T) {
 func TestExports_WorkbookAndPackageAreValid(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	workbook, err := excelize.OpenReader(strings.NewReader(download(server, "tavolo.xlsx?lang=it").Body))
 	if err != nil {
 		t.Fatal(err)
@@ -198,7 +198,7 @@ func TestExports_WorkbookAndPackageAreValid(t *testing.T) {
 func TestExports_ContainNoPersonalData(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	for file := range exportTypes {
 		download(server, file).WantBodyWithout(Canary)
 	}
@@ -235,7 +235,7 @@ func TestExports_ContainNoPersonalData(t *testing.T) {
 func TestExports_DifferencesRevealNoPerson(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	setAbsent(server, 7)
 	download(server, "findings.csv").WantOK().WantBody(",7,\r\n")
 
@@ -253,7 +253,7 @@ func TestExports_WithoutReleasesCountNoPeople(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)
-	server.SetEvidence()
+	server.SetReportFixtures()
 	server.SetInitiative(true)
 	setAbsent(server, 77)
 
@@ -266,7 +266,7 @@ func TestExports_WithoutReleasesCountNoPeople(t *testing.T) {
 func TestExports_RefuseExcessRequestsAtOnce(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	const crowd = 40
 
 	// overload sends a crowd of requests, expects all but the admitted ones to be refused, and returns the rest.
@@ -313,7 +313,7 @@ func TestExports_RefuseExcessRequestsAtOnce(t *testing.T) {
 func TestReport_IsOnlyForReadersOfTheWorkspace(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	const path = "/w/dsm/report?from=2026-01-01&to=2026-12-31"
 	server.Get(path, Evaluator...).WantOK().WantBody("DSM di prova", "<svg", "/w/dsm/d/orari:s:d/page")
 	server.Get(path+"&lang=en", Evaluator...).WantBody(`<html lang="en">`, "Department report")
@@ -324,7 +324,7 @@ func TestReport_IsOnlyForReadersOfTheWorkspace(t *testing.T) {
 func TestExportsAndReport_ApplyTheFilter(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	const filter = "?initiative=orari&area=AREA_NEW_SERVICES&kind=SESSION_KIND_ASSEMBLY"
 	const description = "initiative = orari, area = new_services, session_kind = assembly"
 	archive := Unzip(t, download(server, "tavolo-data.zip"+filter).WantOK().Body)

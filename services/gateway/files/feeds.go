@@ -57,8 +57,8 @@ var feedFormats = map[string]feedFormat{
 	"json": {"application/feed+json; charset=utf-8", feed.JSONFeed},
 }
 
-// FeedRoutes registers the feed routes for associations. The two streaming routes bypass the limit on concurrent
-// requests, because they stay open.
+// FeedRoutes registers the feeds with which outside organisations follow decisions. The two streaming routes bypass the
+// limit on concurrent requests (Edge.Limited), because they stay open.
 func (fl *Files) FeedRoutes(mux *http.ServeMux) {
 	mux.Handle("GET /v1/feeds/entries", fl.Edge.Limited(fl.withFeedToken(fl.feedEntries)))
 	mux.Handle("GET /v1/feeds/calendar.ics", fl.Edge.Limited(fl.withFeedToken(fl.feedCalendar)))
@@ -84,7 +84,7 @@ func (fl *Files) withFeedToken(handle feedHandler) http.Handler {
 		}
 
 		if err == nil {
-			r, err = fl.withProgramScope(r, tokenHash)
+			r, err = fl.withAPITokenScope(r, tokenHash)
 		}
 		if err == nil {
 			err = handle(w, r, tokenHash)
@@ -106,25 +106,26 @@ func (fl *Files) reportRateLimited(ctx context.Context, tokenHash []byte) {
 	}
 	_, err := bus.Call(ctx, fl.Conn, feedcall.RecordRefusal, &feedv1.RefusedRequest{Token: tokenHash})
 	if err != nil && ctx.Err() == nil {
-		fl.Logger.Warn("gateway: failed to report a rate-limited token to the feeds service", "error", err)
+		fl.Logger.Warn("gateway: failed to record that a feed subscriber exceeded its rate limit", "error", err)
 	}
 }
 
-// feedEntries serves the entries after a cursor as JSON, oldest first.
+// feedEntries serves a page of a subscriber's feed as JSON, oldest entry first. The page starts after the cursor in
+// ?after=.
 func (fl *Files) feedEntries(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	after, limit, _, err := feedParameters(r, "after")
 	if err != nil {
 		return err
 	}
 
-	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
-		Token: tokenHash, After: after, Limit: limit, Network: clientNetwork(r),
+	page, err := fl.fetchFeedPage(r.Context(), &feedv1.PullRequest{
+		Token: tokenHash, After: after, Limit: limit, Network: clientNetwork(r), // Network: the IP address prefix
 	})
 	if err != nil {
 		return err
 	}
 
-	data, err := feed.Entries(feedSite(r, page.Authority), page, limit)
+	data, err := feed.Entries(feedSite(r, page.Authority), page, limit) // Authority: the host name in entry ids
 	if err != nil {
 		return err
 	}
@@ -142,28 +143,29 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 			return err
 		}
 
-		// One HTTP request may pull several pages. Only the first pull counts as a use of the token, and reports the
-		// client's network to the feeds service.
-		network, isLaterPage := clientNetwork(r), false
+		// recentEntries may fetch several pages. Only the first fetch counts as a use of the token, and sends the
+		// client's IP address prefix to the feeds service.
+		ipPrefix, isLaterPage := clientNetwork(r), false
 		page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 			req := &feedv1.PullRequest{
-				Token: tokenHash, After: before, Limit: limit, NewestFirst: true, Network: network, Uncounted: isLaterPage,
+				Token: tokenHash, After: before, Limit: limit, NewestFirst: true, // in this order, After means older
+				Network: ipPrefix, Uncounted: isLaterPage,
 			}
-			network, isLaterPage = "", true
-			return fl.pull(r.Context(), req)
+			ipPrefix, isLaterPage = "", true
+			return fl.fetchFeedPage(r.Context(), req)
 		})
 		if err != nil {
 			return err
 		}
 
-		site := feedSite(r, page.Authority)
-		site.Of = fl.feedTitle(r.Context(), page.Scope) // the feed's subject
+		site := feedSite(r, page.Authority)             // Authority: the host name in entry ids
+		site.Of = fl.feedTitle(r.Context(), page.Scope) // what the feed covers, for its title
 		if before == 0 {
-			// The newest page carries the signed checkpoints of the event logs.
+			// Only the newest page carries signed checkpoints of the event logs, in the field Sealed.
 			site.Sealed = fl.todaysCheckpoints(r.Context(), page.Entries)
 		}
 
-		data, err := format.write(site, lang, page, before, limitForPageLinks(r, limit))
+		data, err := format.write(site, lang, page, before, explicitLimit(r, limit))
 		if err != nil {
 			return err
 		}
@@ -177,7 +179,7 @@ func (fl *Files) feedDocument(format feedFormat) feedHandler {
 // feedCalendar serves a calendar with the meetings of the public initiatives that a subscription covers.
 func (fl *Files) feedCalendar(w http.ResponseWriter, r *http.Request, tokenHash []byte) error {
 	// Request no entries. This call only checks the token and returns what the subscription covers.
-	page, err := fl.pull(r.Context(), &feedv1.PullRequest{
+	page, err := fl.fetchFeedPage(r.Context(), &feedv1.PullRequest{
 		Token: tokenHash, After: afterAllEntries, Limit: 1, Network: clientNetwork(r),
 	})
 	if err != nil {

@@ -44,7 +44,7 @@ const (
 // feedState holds the rate limits and the open streams of feed readers, and notifies the streams of new entries.
 type feedState struct {
 	requestLimiter    *edge.Buckets // limits the requests of a token
-	reportLimiter     *edge.Buckets // limits the refusals reported to the feeds service
+	reportLimiter     *edge.Buckets // limits how often reportRateLimited calls the feeds service for a token
 	subscription      *nats.Subscription
 	announcementCount atomic.Uint64 // how often the feeds service has announced new entries
 
@@ -203,7 +203,7 @@ func asDisconnected(err error) error {
 // streamEnd is the last event of a stream that the server ends. It gives the reason.
 type streamEnd struct {
 	Code     string `json:"code"`
-	Sentence string `json:"sentence"`
+	Sentence string `json:"sentence"` // the error message, in the client's language
 }
 
 // streamError returns the refusal to report to the client of a stream that ended with err. It returns nil if there was
@@ -264,13 +264,13 @@ func (fl *Files) streamToSocket(ctx context.Context, conn *websocket.Conn, token
 		return
 	}
 
-	var reading sync.WaitGroup
+	var readerGoroutine sync.WaitGroup
 	ctx, cancel := context.WithCancel(ctx)
-	reading.Go(func() { // handles pongs and the close frame; any other message ends the stream
+	readerGoroutine.Go(func() { // handles pongs and the close frame; any other message ends the stream
 		defer cancel()
 		_, _, _ = conn.ReadMessage()
 	})
-	defer reading.Wait()
+	defer readerGoroutine.Wait()
 	defer func() { _ = conn.Close() }()
 
 	sendEntry := func(_ uint64, entry []byte) error {
@@ -349,7 +349,7 @@ func (fl *Files) followFeed(
 	defer heartbeat.Stop()
 
 	for isFirstPull := true; ; isFirstPull = false {
-		newEntries := fl.feedState.nextChange() // before the query, so that no entry is missed
+		feedChanged := fl.feedState.nextChange() // get the channel before the query, so that no change is missed
 		page, err := bus.Call(ctx, fl.Conn, feedcall.Pull, &feedv1.PullRequest{
 			Token: tokenHash, After: after, Limit: defaultPageSize, Uncounted: !isFirstPull, Network: network,
 		})
@@ -382,7 +382,7 @@ func (fl *Files) followFeed(
 		select {
 		case <-ctx.Done():
 			return errDisconnected
-		case <-newEntries:
+		case <-feedChanged:
 		case <-heartbeat.C:
 			if err := sendHeartbeat(); err != nil {
 				return err

@@ -27,7 +27,7 @@ type Config struct {
 	Logger  *slog.Logger
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge
+	Edge    *edge.Edge // limits the rate, size and duration of requests
 	API     *rpc.API
 	// Documents stores the pictures and PDFs of sessions.
 	Documents *documents.Store
@@ -37,24 +37,24 @@ type Config struct {
 	// Checkpoint returns a signed checkpoint (the size and root hash) of a workspace's event log. Unless since is 0,
 	// the result includes a proof that the log extends the log of that earlier size.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
-	// History writes the hashes of all commits of a workspace.
+	// History writes the hash of every commit in a workspace's event log to w, so that members can verify the log.
 	History func(ctx context.Context, workspace string, w io.Writer) error
 }
 
-// Files has the HTTP handlers of this package and their caches.
+// Files serves the gateway's downloads and feeds. Its methods are HTTP handlers, and its fields are their shared state.
 type Files struct {
 	Config
-	feedState        *feedState
+	feedState        *feedState // the rate limits and open streams of those who subscribe to decisions
 	dailyCheckpoints dailyCheckpoints
 	publicCache      publicCache
 	checkpointQRs    sync.Map // maps a workspace id to the *doc.Checkpoint that MinutesCheckpoint last built
 	exportProgress   exportProgress
 }
 
-// New returns the handlers, and subscribes to the announcements of new feed entries. StopListening ends the
-// subscription.
+// New returns a Files, which serves the gateway's downloads and feeds. It subscribes to the announcements of new feed
+// entries, until StopListening is called.
 func New(config Config) (*Files, error) {
-	maxTrackedTokens := config.Edge.Limits.Addresses // rate-limit as many feed tokens as IP addresses
+	maxTrackedTokens := config.Edge.Limits.Addresses // as many as the HTTP rate limiter tracks IP addresses
 	state, err := newFeedState(config.Conn, maxTrackedTokens)
 	return &Files{Config: config, feedState: state}, err
 }

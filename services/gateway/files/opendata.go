@@ -53,7 +53,7 @@ func newOpenDataCache() *openDataCache {
 	const noWaiting = 0
 	return &openDataCache{
 		requestQueue: newExportQueue(maxOpenDataRequests, noWaiting),
-		buildQueue:   newExportQueue(openDataAtOnce, openDataWaiting),
+		buildQueue:   newExportQueue(maxOpenDataBuilds, maxQueuedOpenDataBuilds),
 	}
 }
 
@@ -112,15 +112,15 @@ func (fl *Files) serveOpenData(w http.ResponseWriter, r *http.Request, cache *op
 	}
 
 	want.sequence = department.Sequence
-	file, fresh := cache.cached(&want, time.Now())
-	if !fresh {
+	cachedFile, isFresh := cache.cached(&want, time.Now())
+	if !isFresh {
 		err := cache.buildQueue.run(w, r, func() (err error) {
-			if file, fresh = cache.cached(&want, time.Now()); fresh { // another request wrote it in the meantime
+			if cachedFile, isFresh = cache.cached(&want, time.Now()); isFresh { // another request just built it
 				return nil
 			}
-			expired := file
-			if file, err = fl.buildOpenData(r.Context(), department, want, expired); err == nil {
-				cache.store(file)
+			expiredFile := cachedFile // too old to serve, or zero if nothing was cached
+			if cachedFile, err = fl.buildOpenData(r.Context(), department, want, expiredFile); err == nil {
+				cache.store(cachedFile)
 			}
 			return err
 		})
@@ -130,12 +130,12 @@ func (fl *Files) serveOpenData(w http.ResponseWriter, r *http.Request, cache *op
 	}
 
 	reply.SetAttachment(w, name, extension)
-	reply.WriteWithETag(w, r, contentType, file.data)
+	reply.WriteWithETag(w, r, contentType, cachedFile.data)
 	return nil
 }
 
-// buildOpenData builds a department's open data and returns file with its content set. expired is the previously cached
-// file for the same log sequence, if any.
+// buildOpenData generates a department's open data download, and returns file with its content filled in. expired is an
+// outdated cache entry for the same event log position, or the zero value.
 func (fl *Files) buildOpenData(
 	ctx context.Context, department *apiv1.WorkspaceView, file, expired openDataFile,
 ) (openDataFile, error) {
@@ -145,9 +145,9 @@ func (fl *Files) buildOpenData(
 		return file, err
 	}
 
-	if file.format == "popolo" {
-		// Release records the vote totals as published. It fails if a comparison with earlier files would reveal too
-		// much, for example after a correction. Withhold then removes all totals.
+	if file.format == "popolo" { // Popolo is a standard JSON format for vote results
+		// Record the vote totals as published (Release). That fails if comparing them with earlier files would reveal
+		// too much, for example after a correction. In that case, remove all totals from the file (Withhold).
 		if fl.Releases == nil || votes.Release(ctx, fl.Releases) != nil {
 			votes.Withhold()
 		}
@@ -161,7 +161,7 @@ func (fl *Files) buildOpenData(
 	writePackage := func(asOf *timestamppb.Timestamp) ([]byte, error) {
 		var content bytes.Buffer
 		evaluation.Roles.AsOf, file.asOf = asOf, asOf
-		openData := evaluation.Open() // only the table that may be published
+		openData := evaluation.Open() // Open selects the "open data": the only table that may be published
 		err := export.WritePackage(&content, openData, file.lang)
 		return content.Bytes(), err
 	}
@@ -230,7 +230,8 @@ func (fl *Files) collectOpenData(
 		Workspaces: &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{department}},
 		Roles:      &apiv1.ListRolesResponse{},
 	}
-	votes := &export.Published{Departments: map[string]string{department.Id: department.Name}}
+	// The export of votes starts with only the department's name. The loop adds the votes.
+	votesExport := &export.Published{Departments: map[string]string{department.Id: department.Name}}
 
 	for _, initiative := range initiatives {
 		list, err := rpc.ListRoles.Unredacted(ctx, fl.API, &apiv1.ListRolesRequest{
@@ -254,9 +255,9 @@ func (fl *Files) collectOpenData(
 			evaluation.Roles.Decisions = append(evaluation.Roles.Decisions, decision)
 			vote := export.VoteOf(decision, details)
 			vote.Question = feedv1.Wording(details)
-			votes.Votes = append(votes.Votes, vote)
+			votesExport.Votes = append(votesExport.Votes, vote)
 		}
 	}
 
-	return evaluation, votes, nil
+	return evaluation, votesExport, nil
 }

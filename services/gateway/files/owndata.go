@@ -87,8 +87,8 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		return nil, err
 	}
 
-	notifications, err := rpc.CallPeople(ctx, fl.API, peoplecall.News,
-		&peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true}) // Whole leaves email addresses unmasked
+	notifications, err := rpc.CallPeople(ctx, fl.API, peoplecall.News, // News: the notification settings
+		&peoplev1.NewsRequest{Account: reqCtx.Account, Whole: true}) // Whole: do not mask email addresses
 	if err != nil {
 		return nil, err
 	}
@@ -99,7 +99,10 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		return nil, err
 	}
 
-	data := &owndata.Data{MadeAt: time.Now(), Account: account, Devices: devices.Devices, News: notifications.Ways}
+	data := &owndata.Data{
+		MadeAt: time.Now(), Account: account, Devices: devices.Devices,
+		NotificationChannels: notifications.Ways, // Ways: email addresses and browsers
+	}
 	for _, draft := range drafts.Drafts {
 		fields, err := url.ParseQuery(draft.Form)
 		if err != nil {
@@ -118,7 +121,7 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 		if err != nil {
 			return nil, err
 		}
-		data.Seats = append(data.Seats, groupData) // one "seat" for each group
+		data.Groups = append(data.Groups, groupData)
 	}
 
 	return data, nil
@@ -128,27 +131,29 @@ func (fl *Files) collectOwnData(ctx context.Context, reqCtx *access.RequestConte
 // person uploaded as long as they fit into *remainingBytes, and subtracts their size from it.
 func (fl *Files) collectGroupData(
 	ctx context.Context, membership *apiv1.Membership, remainingBytes *int,
-) (groupData owndata.Seat, err error) {
+) (groupData owndata.GroupData, err error) {
 	workspace := membership.Workspace
-	groupData = owndata.Seat{Workspace: workspace, Initiative: membership.Initiative, Files: map[int]owndata.File{}}
-	groupData.Record, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{
+	groupData = owndata.GroupData{
+		Workspace: workspace, Initiative: membership.Initiative, Files: map[int]owndata.File{},
+	}
+	groupData.Events, err = rpc.PersonalRecord.Unredacted(ctx, fl.API, &apiv1.OfOneRequest{ // "of one" participant
 		Workspace: workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 	})
 	if err != nil || fl.Documents == nil {
 		return groupData, err
 	}
 
-	for i, entry := range groupData.Record.Entries {
+	for i, entry := range groupData.Events.Entries {
 		if entry.Event != "document_added" {
 			continue
 		}
 		added := &eventv1.DocumentAdded{}
-		eventJSON, sessionID := entry.Facts, entry.Id
+		eventJSON, sessionID := entry.Facts, entry.Id // the event's payload, and the id of its aggregate (a session)
 		if err := protojson.Unmarshal([]byte(eventJSON), added); err != nil || added.By != membership.Participant {
 			continue
 		}
 
-		document, err := fl.queryDocument(ctx, workspace, sessionID, added.Number)
+		document, err := fl.queryStoredFiles(ctx, workspace, sessionID, added.Number)
 		if err != nil {
 			return groupData, err
 		}
@@ -205,13 +210,13 @@ func writeOwnData(content *bytes.Buffer, data *owndata.Data) error {
 	for _, device := range data.Devices {
 		document.Devices = append(document.Devices, encode(device))
 	}
-	for _, notificationChannel := range data.News {
+	for _, notificationChannel := range data.NotificationChannels {
 		document.Notices = append(document.Notices, encode(notificationChannel))
 	}
 
-	for _, group := range data.Seats {
-		encodedGroup := groupJSON{Workspace: group.Workspace, Initiative: group.Initiative, Title: group.Record.Title}
-		for i, entry := range group.Record.Entries {
+	for _, group := range data.Groups {
+		encodedGroup := groupJSON{Workspace: group.Workspace, Initiative: group.Initiative, Title: group.Events.Title}
+		for i, entry := range group.Events.Entries {
 			encodedGroup.Entries = append(encodedGroup.Entries, encode(entry))
 			if upload, ok := group.Files[i]; ok {
 				encodedGroup.Files = append(encodedGroup.Files, file{Entry: i, Type: upload.Type, Content: upload.Content})

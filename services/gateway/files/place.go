@@ -20,9 +20,9 @@ import (
 // parameter instead.
 const wholeCountry = "nation"
 
-// Place is a territory (the country, a larger area or a region), with those of its departments that the caller may
+// Territory is the country, a region or a group of regions. It lists the health departments there that the caller may
 // read.
-type Place struct {
+type Territory struct {
 	// Code identifies the territory in URLs: "" for the country, a region such as region/03, or an area such as
 	// macro5/centre.
 	Code string
@@ -38,36 +38,37 @@ type Place struct {
 }
 
 // title returns the name of the territory followed by the number of its departments.
-func (p *Place) title(lang string) string {
+func (p *Territory) title(lang string) string {
 	name := export.Labels{It: p.It, En: p.En}
-	departmentCount := export.LabelsFor("place/departments", "n", strconv.Itoa(len(p.Departments)))
-	return name.In(lang) + " " + departmentCount.In(lang)
+	countLabel := export.LabelsFor("place/departments", "n", strconv.Itoa(len(p.Departments)))
+	return name.In(lang) + " " + countLabel.In(lang)
 }
 
-// NamedPlace returns the country (code "") or a region (such as region/03) with its names, but without departments.
+// TerritoryByCode looks up the country (code "") or a region (such as "region/03"). It does not fill in Departments.
 // known is false for any other code.
-func NamedPlace(code string) (place *Place, known bool) {
-	place, _, known = newPlace(code, nil)
+func TerritoryByCode(code string) (place *Territory, known bool) {
+	place, _, known = newTerritory(code, nil)
 	return place, known
 }
 
-// PlaceRequest parses a request about several departments. ?place= selects a territory, and ?departments=a,b restricts
-// it to those departments. The other parameters are the same as for ExportRequest. A department counts for the
-// territory to which it belonged at the end of the period.
-func (fl *Files) PlaceRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *Place, error) {
-	const needsPlace = true
-	return fl.placeRequest(r, needsPlace)
+// ParseTerritoryRequest parses a request about several departments. ?place= selects a territory, and ?departments=a,b
+// restricts it to those departments. The other parameters are the same as for ParseExportRequest. A department counts
+// for the territory to which it belonged at the end of the period.
+func (fl *Files) ParseTerritoryRequest(r *http.Request) (*apiv1.ListRoleLedgerRequest, *Territory, error) {
+	const needsTerritory = true
+	return fl.parseDepartmentSelection(r, needsTerritory)
 }
 
-// placeRequest parses a request about several departments, which ?place= (a territory) and ?departments=a,b select. If
-// needsPlace is false and the request lists its departments, it skips the lookup of the territory and returns a nil
-// Place.
-func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRoleLedgerRequest, *Place, error) {
+// parseDepartmentSelection parses a request about several departments. ?place= names a territory, and ?departments=a,b
+// lists departments. If the request lists departments and needsTerritory is false, the returned Territory is nil.
+func (fl *Files) parseDepartmentSelection(
+	r *http.Request, needsTerritory bool,
+) (*apiv1.ListRoleLedgerRequest, *Territory, error) {
 	values := r.URL.Query()
-	code := strings.TrimPrefix(values.Get("place"), wholeCountry) // the country's code is ""
+	territoryCode := strings.TrimPrefix(values.Get("place"), wholeCountry) // the country's code is ""
 	selectedIDs := strings.FieldsFunc(values.Get("departments"), func(c rune) bool { return c == ',' })
 
-	req, err := ExportRequest(WithoutParameters(r, "place", "departments"))
+	req, err := ParseExportRequest(WithoutParameters(r, "place", "departments"))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -75,62 +76,64 @@ func (fl *Files) placeRequest(r *http.Request, needsPlace bool) (*apiv1.ListRole
 	if len(selectedIDs) > 0 {
 		req.Period.Departments = selectedIDs
 		err := fl.API.Permit(r.Context(), req)
-		if err != nil || !needsPlace {
+		if err != nil || !needsTerritory {
 			return req, nil, err
 		}
 		req.Period.Departments = nil // filled again below, from the territory
 	}
 
-	place, err := fl.findPlace(r.Context(), code, req.Period)
+	chosenTerritory, err := fl.findTerritory(r.Context(), territoryCode, req.Period)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	if len(selectedIDs) > 0 {
-		place.Departments = slices.DeleteFunc(place.Departments, func(department *apiv1.WorkspaceView) bool {
-			return !slices.Contains(selectedIDs, department.Id)
+		chosenTerritory.Departments = slices.DeleteFunc(chosenTerritory.Departments, func(d *apiv1.WorkspaceView) bool {
+			return !slices.Contains(selectedIDs, d.Id)
 		})
-		if len(place.Departments) < len(selectedIDs) { // a selected department is not in the territory
+		if len(chosenTerritory.Departments) < len(selectedIDs) { // a selected department is not in the territory
 			return nil, nil, badParameter("departments")
 		}
 	}
 
-	for _, department := range place.Departments {
+	for _, department := range chosenTerritory.Departments {
 		req.Period.Departments = append(req.Period.Departments, department.Id)
 	}
 
-	req.Period.Regions = place.Regions
+	req.Period.Regions = chosenTerritory.Regions
 	// Include statistics from other Tavolo installations, unless the request lists its departments.
-	req.Period.OtherMachines = len(selectedIDs) == 0 && place.canHaveRemoteDepartments()
-	if len(place.Departments) == 0 {
-		// All departments of the territory are on other installations. An empty list would select every local
-		// department, including those that the caller may not read. So list the readable ones; the filter by region
-		// then excludes them.
-		req.Period.Departments = place.readableIDs
+	req.Period.OtherMachines = len(selectedIDs) == 0 && chosenTerritory.canHaveRemoteDepartments()
+	if len(chosenTerritory.Departments) == 0 {
+		// All departments of the territory are on other installations. The list must not stay empty, because that means
+		// "all local departments", which the caller may not be allowed to read. The readable departments are a harmless
+		// filler: they lie in other regions, so the filter by region drops them.
+		req.Period.Departments = chosenTerritory.readableIDs
 	}
 
-	return req, place, nil
+	return req, chosenTerritory, nil
 }
 
 // canHaveRemoteDepartments reports whether the territory can include departments from other Tavolo installations. It is
 // true for the country and for real regions and areas, and false for the placeholder "unknown region".
-func (p *Place) canHaveRemoteDepartments() bool { return p.Code == "" || len(p.Regions) > 0 }
+func (p *Territory) canHaveRemoteDepartments() bool { return p.Code == "" || len(p.Regions) > 0 }
 
-// findPlace looks up a territory by its code, and fills in the departments there that the caller may read.
+// findTerritory looks up a territory by its code, such as "region/03". It fills in the territory's departments that the
+// caller may read. It fails if there are none, unless other installations have sent statistics about the territory.
 //
 // Refusals: account/signed-out, gateway/not-permitted, gateway/bad-parameter, gateway/not-found.
-func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Place, error) {
-	periodEnd := export.PlacedAt(period, time.Now()) // a department's region can change over time
+func (fl *Files) findTerritory(ctx context.Context, code string, period *apiv1.EvidencePeriod) (*Territory, error) {
+	regionLookupTime := export.PlacedAt(period, time.Now()) // PlacedAt: usually the end of the period
 	list, err := rpc.ListWorkspaces.Call(ctx, fl.API, &apiv1.ListWorkspacesRequest{
-		WithPartitions: true, // also list the ways in which regions are grouped into larger areas
-		AsOf:           periodEnd, KnownAt: period.KnownAt,
+		WithPartitions: true, // a partition groups the regions into larger areas
+		// A department's region can change over time.
+		AsOf: regionLookupTime, KnownAt: period.KnownAt,
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	place, containsRegion, known := newPlace(code, list.Partitions)
-	if !known {
+	result, isRegionInTerritory, isKnownCode := newTerritory(code, list.Partitions)
+	if !isKnownCode {
 		return nil, badParameter("place")
 	}
 
@@ -138,28 +141,28 @@ func (fl *Files) findPlace(ctx context.Context, code string, period *apiv1.Evide
 	for _, department := range list.Workspaces {
 		accessErr := fl.API.Permit(ctx, &apiv1.ListRoleLedgerRequest{Workspace: department.Id})
 		if accessErr == nil {
-			place.readableIDs = append(place.readableIDs, department.Id)
+			result.readableIDs = append(result.readableIDs, department.Id)
 		}
 
 		switch {
-		case !containsRegion(department.RegionCode): // in another territory
+		case !isRegionInTerritory(department.RegionCode): // in another territory
 		case accessErr != nil:
 			lastAccessErr = accessErr
 		default:
-			place.Departments = append(place.Departments, department)
+			result.Departments = append(result.Departments, department)
 		}
 	}
 
-	if len(place.Departments) == 0 && !fl.hasRemoteDepartments(ctx, place) {
+	if len(result.Departments) == 0 && !fl.hasRemoteDepartments(ctx, result) {
 		return nil, cmp.Or(lastAccessErr, error(decider.Refuse("gateway/not-found")))
 	}
 
-	return place, nil
+	return result, nil
 }
 
 // hasRemoteDepartments reports whether this server has imported statistics about a territory from other Tavolo
 // installations.
-func (fl *Files) hasRemoteDepartments(ctx context.Context, place *Place) bool {
+func (fl *Files) hasRemoteDepartments(ctx context.Context, place *Territory) bool {
 	if !place.canHaveRemoteDepartments() {
 		return false
 	}
@@ -172,12 +175,14 @@ func (fl *Files) hasRemoteDepartments(ctx context.Context, place *Place) bool {
 	return err == nil && len(statistics.Received) > 0 // Received lists the departments of other installations
 }
 
-// newPlace returns the territory that code names: "" is the country, "region/03" a region, and "macro5/centre" an area
-// of the partition "macro5". A partition is one way of grouping regions into larger areas. contains reports whether a
-// region lies in the territory. known is false if no territory has this code.
-func newPlace(code string, partitions []*apiv1.PartitionView) (place *Place, contains func(string) bool, known bool) {
+// newTerritory returns the territory that code names: "" is the country, "region/03" a region, and "macro5/centre" an
+// area of the partition "macro5". A partition is one way of grouping regions into larger areas. contains reports
+// whether a region lies in the territory. known is false if no territory has this code.
+func newTerritory(
+	code string, partitions []*apiv1.PartitionView,
+) (place *Territory, contains func(string) bool, known bool) {
 	country := export.LabelsFor("place/country")
-	place = &Place{Code: code, It: country.It, En: country.En}
+	place = &Territory{Code: code, It: country.It, En: country.En}
 	if code == "" {
 		return place, func(string) bool { return true }, true
 	}

@@ -17,38 +17,39 @@ import (
 // A program can have an API token that allows only reading feeds (access/programs.go). With it, the program reads the
 // same routes as a subscriber, and gets the public decisions and meetings of the token's department.
 
-// programScopeKey is the context key for the feed scope of an API token; see withProgramScope.
-type programScopeKey struct{}
+// apiTokenScopeKey is the context key for the feed scope of an API token; see withAPITokenScope.
+type apiTokenScopeKey struct{}
 
-// withProgramScope authorizes a feed request that carries an API token (a "program" token) instead of a subscription
-// token. It returns the request with the token's department stored in its context. It returns a request with a
-// subscription token unchanged.
+// withAPITokenScope authorizes a feed request that carries an API token, and stores the token's department in the
+// request's context. A request with a subscription token is returned unchanged. Package access calls the holder of an
+// API token a "program".
 //
 // Refusals: those of access.Guard.IdentifyProgram, and token/not-allowed.
-func (fl *Files) withProgramScope(r *http.Request, tokenHash []byte) (*http.Request, error) {
+func (fl *Files) withAPITokenScope(r *http.Request, tokenHash []byte) (*http.Request, error) {
 	if token, err := readFeedToken(r); err != nil || !strings.HasPrefix(token, access.ProgramPrefix) {
 		return r, err
 	}
 
-	program, err := fl.Guard.IdentifyProgram(r.Context(), tokenHash)
+	apiToken, err := fl.Guard.IdentifyProgram(r.Context(), tokenHash) // a "program" is the holder of an API token
 	if err != nil {
 		return r, err
 	}
 
 	feedName := strings.TrimPrefix(r.URL.Path, "/v1/feeds/")
-	isAllowed := program.Right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS && slices.Contains(access.ProgramFeeds, feedName)
-	if !isAllowed {
+	mayReadFeed := apiToken.Right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS &&
+		slices.Contains(access.ProgramFeeds, feedName) // the feeds that API tokens may read
+	if !mayReadFeed {
 		return r, decider.Refuse("token/not-allowed")
 	}
 
-	scope := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: program.Workspace}}}
-	return r.WithContext(context.WithValue(r.Context(), programScopeKey{}, scope)), nil
+	departmentFilter := &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: apiToken.Workspace}}}
+	return r.WithContext(context.WithValue(r.Context(), apiTokenScopeKey{}, departmentFilter)), nil
 }
 
-// pull requests a page of feed entries from the feeds service. Normally the subscription token in req selects the
-// entries. For an API token, the department that withProgramScope stored in ctx selects them instead.
-func (fl *Files) pull(ctx context.Context, req *feedv1.PullRequest) (*feedv1.PullResponse, error) {
-	scope, isAPIToken := ctx.Value(programScopeKey{}).(*feedv1.FeedScope)
+// fetchFeedPage requests a page of feed entries from the feeds service. Normally the subscription token in req selects
+// the entries. For a request with an API token, the department stored in ctx selects them (see withAPITokenScope).
+func (fl *Files) fetchFeedPage(ctx context.Context, req *feedv1.PullRequest) (*feedv1.PullResponse, error) {
+	scope, isAPIToken := ctx.Value(apiTokenScopeKey{}).(*feedv1.FeedScope)
 	if !isAPIToken {
 		return bus.Call(ctx, fl.Conn, feedcall.Pull, req)
 	}
@@ -56,7 +57,8 @@ func (fl *Files) pull(ctx context.Context, req *feedv1.PullRequest) (*feedv1.Pul
 	page, err := bus.Call(ctx, fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
 		Scope: scope, After: req.After, Limit: req.Limit, NewestFirst: req.NewestFirst,
 	})
-	// An API token has no subscription, so label the page as the department's public feed. page is never nil.
+	// An API token has no subscription, so label the page as the department's public feed. This is safe after an
+	// error too, because bus.Call always returns a non-nil response.
 	page.Scope, page.Subscription = scope, "public/"+scope.Places[0].Workspace
 
 	return page, err

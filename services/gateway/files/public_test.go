@@ -21,7 +21,7 @@ import (
 func TestOpenData_ContainsOnlyPublicInitiatives(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	server.SetInitiative(false)
 	for _, path := range []string{openDataPath, "/open-data/elsewhere/download", "/open-data/nowhere/download"} {
 		server.Get(path, Anonymous...).WantRefusal(http.StatusNotFound, "gateway/not-found")
@@ -52,7 +52,7 @@ func TestOpenData_ContainsOnlyPublicInitiatives(t *testing.T) {
 func TestOpenData_IsCachedUntilTheNextCommit(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	setSequence := func(sequence uint64) {
 		Return(server, query.ListWorkspaces, &apiv1.ListWorkspacesResponse{Workspaces: []*apiv1.WorkspaceView{
 			{Id: "dsm", Name: "DSM di prova", Sequence: sequence, Initiatives: []*apiv1.InitiativeSummary{{Id: "orari"}}},

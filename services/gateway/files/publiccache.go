@@ -44,13 +44,13 @@ func (fl *Files) PublicContent(
 // log of the workspace, or of all workspaces if workspace is empty. Call it before reading the content, so that the
 // content is never older than its key.
 func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKey []string) (publicContentKey, error) {
-	progress, err := bus.Call(ctx, fl.Conn, query.Progress, &apiv1.StandingRequest{})
+	viewProgress, err := bus.Call(ctx, fl.Conn, query.Progress, &apiv1.StandingRequest{}) // standing: log position
 	if err != nil {
 		return publicContentKey{}, err
 	}
 
 	var positions strings.Builder
-	for _, position := range progress.Standings {
+	for _, position := range viewProgress.Standings {
 		if workspace == "" || position.Workspace == workspace {
 			fmt.Fprintf(&positions, "%s@%d ", position.Workspace, position.Sequence)
 		}
@@ -62,7 +62,7 @@ func (fl *Files) publicCacheKey(ctx context.Context, workspace string, requestKe
 
 // publicContentKey is the key of an entry in a publicCache.
 type publicContentKey struct {
-	request string
+	request string // identifies the request, for example by its path and language
 	// logPositions lists the last commit of each workspace that the content depends on.
 	logPositions string
 	// unixMinute is the time of the request, in minutes since 1970.

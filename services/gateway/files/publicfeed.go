@@ -23,7 +23,7 @@ import (
 
 // PublicFeedRoutes registers the routes for public feeds and calendars.
 func (fl *Files) PublicFeedRoutes(handle func(pattern string, handler reply.Handler)) {
-	queue := newExportQueue(openDataAtOnce, openDataWaiting)
+	queue := newExportQueue(maxOpenDataBuilds, maxQueuedOpenDataBuilds)
 	for _, base := range []string{"/public/", "/public/{workspace}/"} {
 		for name, format := range feedFormats {
 			handle("GET "+base+"feed."+name, fl.publicFeed(queue, format))
@@ -64,7 +64,7 @@ func (fl *Files) publicFeed(queue *exportQueue, format feedFormat) reply.Handler
 		announcementCount := fl.feedState.announcementCount.Load()
 		requestKey := []string{
 			access.FromContext(r.Context()).Base, r.URL.Path, lang,
-			fmt.Sprint(before, limitForPageLinks(r, limit), announcementCount),
+			fmt.Sprint(before, explicitLimit(r, limit), announcementCount),
 		}
 		key, err := fl.publicCacheKey(r.Context(), r.PathValue("workspace"), requestKey)
 		if err != nil {
@@ -111,7 +111,7 @@ func (fl *Files) buildPublicFeed(
 	site.Home = strings.TrimSuffix(site.Path, "/feed")
 	site.Of = department.Name // the subject in the feed's title
 
-	return format.write(site, lang, page, before, limitForPageLinks(r, limit))
+	return format.write(site, lang, page, before, explicitLimit(r, limit))
 }
 
 // publicEntries returns a page of the public feed entries of a workspace, or of all workspaces if workspace is empty.
@@ -120,19 +120,20 @@ func (fl *Files) publicEntries(
 ) (*feedv1.PullResponse, error) {
 	var scope *feedv1.FeedScope
 	if workspace != "" {
-		scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}}
+		scope = &feedv1.FeedScope{Places: []*feedv1.FeedPlace{{Workspace: workspace}}} // only this workspace
 	}
 
 	page, err := recentEntries(r, before, func(before uint64) (*feedv1.PullResponse, error) {
 		return bus.Call(r.Context(), fl.Conn, feedcall.Entries, &feedv1.EntriesRequest{
-			Scope: scope, After: before, Limit: limit, NewestFirst: true,
+			Scope: scope, After: before, Limit: limit, NewestFirst: true, // in this order, After means older
 		})
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	page.Subscription = strings.TrimSuffix("public/"+workspace, "/") // a public feed has a name instead of a subscription
+	// A public feed has no subscription, so a name such as "public/dsm" stands in for the subscription id.
+	page.Subscription = strings.TrimSuffix("public/"+workspace, "/")
 	for _, numbered := range page.Entries {
 		access.RedactPublicEntry(numbered.Entry)
 	}
@@ -193,7 +194,7 @@ func (fl *Files) buildPublicCalendar(
 			if groupTitle, isIncluded := titlesByGroup[groupID]; isIncluded {
 				address := pageURL(r, "/public/"+workspace.Id) + "?group=" + groupID
 				meetings = append(meetings, calendar.Meeting{
-					PublicMeeting: meeting, Workspace: workspace.Id, Initiative: groupTitle, Address: address,
+					PublicMeeting: meeting, Workspace: workspace.Id, GroupTitle: groupTitle, Address: address,
 				})
 			}
 		}

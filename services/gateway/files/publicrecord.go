@@ -39,17 +39,17 @@ func cachedQuery[Req, Resp proto.Message](
 ) (resp Resp, err error) {
 	encodedRequest, err := proto.MarshalOptions{Deterministic: true}.Marshal(req)
 	if err != nil {
-		return resp, fmt.Errorf("encode public query: %w", err)
+		return resp, fmt.Errorf("marshal the request for public data into a cache key: %w", err)
 	}
 
 	requestKey, logPosition := fmt.Sprintf("%T %s", req, encodedRequest), fmt.Sprint(department.Sequence)
 	key := newPublicContentKey(requestKey, logPosition, time.Now())
 	encodedResponse, err := fl.publicCache.getOrBuild(key, func() ([]byte, error) {
-		fresh, err := query.Unredacted(ctx, fl.API, req)
+		uncachedResponse, err := query.Unredacted(ctx, fl.API, req)
 		if err != nil {
 			return nil, err
 		}
-		return proto.Marshal(fresh)
+		return proto.Marshal(uncachedResponse)
 	})
 	if err != nil {
 		return resp, err

@@ -17,14 +17,14 @@ const (
 )
 
 // recentEntries returns a page of a feed, newest entry first. before is the entry number that the page starts below, or
-// 0 for the newest page. If the newest page is requested without a limit, recentEntries calls pull repeatedly until the
-// page covers recentPeriod.
+// 0 for the newest page. If the newest page is requested without a limit, recentEntries calls fetchPage repeatedly
+// until the result covers recentPeriod.
 func recentEntries(
-	r *http.Request, before uint64, pull func(before uint64) (*feedv1.PullResponse, error),
+	r *http.Request, before uint64, fetchPage func(before uint64) (*feedv1.PullResponse, error),
 ) (*feedv1.PullResponse, error) {
-	page, err := pull(before)
-	needsOnePull := before > 0 || r.URL.Query().Has("limit")
-	if err != nil || needsOnePull {
+	page, err := fetchPage(before)
+	wantsSinglePage := before > 0 || r.URL.Query().Has("limit")
+	if err != nil || wantsSinglePage {
 		return page, err
 	}
 
@@ -33,7 +33,7 @@ func recentEntries(
 	lastBatch := page.Entries
 	for page.More && len(page.Entries) < maxRecentEntries && slices.ContainsFunc(lastBatch, isRecent) {
 		oldestNumber := lastBatch[len(lastBatch)-1].N
-		next, err := pull(oldestNumber)
+		next, err := fetchPage(oldestNumber)
 		if err != nil {
 			return nil, err
 		}
@@ -44,9 +44,9 @@ func recentEntries(
 	return page, nil
 }
 
-// limitForPageLinks returns the limit to put into a feed's links to its other pages. It returns 0, for no limit, unless the
-// request itself has a limit.
-func limitForPageLinks(r *http.Request, limit uint32) uint64 {
+// explicitLimit returns limit if the request has a ?limit= parameter, and 0 otherwise. A feed repeats this value in its
+// pagination links.
+func explicitLimit(r *http.Request, limit uint32) uint64 {
 	if r.URL.Query().Has("limit") {
 		return uint64(limit)
 	}

@@ -26,7 +26,8 @@ import (
 type snapshot struct {
 	// Name is short enough to say aloud: the department, the day, and the start of the checksum.
 	Name string `json:"name"`
-	// Address is the URL of the page with these figures. File is the URL of the table that SHA256 is the checksum of.
+	// Address is the URL of the statistics page. File is the URL of the CSV table. SHA256 is the checksum of that
+	// table.
 	Address string `json:"address"`
 	File    string `json:"file"`
 	SHA256  string `json:"sha256"`
@@ -41,7 +42,7 @@ type snapshot struct {
 // snapshotSubject is the department or territory that a snapshot is about.
 type snapshotSubject struct {
 	namePrefix string // the start of the snapshot's name
-	// title names the subject in the citation. It is a territory's name, or a department's id.
+	// title identifies the territory (by name) or the department (by id) in the text for citing the statistics.
 	title string
 	// pagePath and filePath are the URL paths of the statistics page and of the CSV file, without the leading slash.
 	pagePath, filePath string
@@ -60,25 +61,27 @@ func (fl *Files) serveDepartmentSnapshot(
 	})
 }
 
-// servePlaceSnapshot serves a citable snapshot of a territory's summary statistics, the export table named "table3".
-func (fl *Files) servePlaceSnapshot(
-	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, place *Place,
+// serveTerritorySnapshot serves a citable reference to a territory's summary statistics; see serveSnapshot. req selects
+// the decisions that the statistics cover. The exported table of these statistics is named "table3".
+func (fl *Files) serveTerritorySnapshot(
+	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, territory *Territory,
 ) error {
-	placeCode := cmp.Or(place.Code, wholeCountry) // for example "region/03"
+	territoryCode := cmp.Or(territory.Code, wholeCountry) // for example "region/03"
 	return fl.serveSnapshot(w, r, req, snapshotSubject{
-		namePrefix: strings.ReplaceAll(placeCode, "/", "-") + "-table3", title: place.title(exportLanguage(w, r)),
-		table: "table3", pagePath: "table3", filePath: "v1/export/table3.csv",
+		namePrefix: strings.ReplaceAll(territoryCode, "/", "-") + "-table3",
+		title:      territory.title(exportLanguage(w, r)),
+		table:      "table3", pagePath: "table3", filePath: "v1/export/table3.csv",
 	})
 }
 
-// serveSnapshot serves a JSON description with which the statistics that req selects can be cited: their fixed times,
-// their checksum, their URLs and a citation text.
+// serveSnapshot serves, as JSON, what a researcher needs to cite statistics: a fixed time, a checksum, permanent URLs
+// and a citation text. req selects the decisions that the statistics cover.
 func (fl *Files) serveSnapshot(
 	w http.ResponseWriter, r *http.Request, req *apiv1.ListRoleLedgerRequest, subject snapshotSubject,
 ) error {
 	period := req.Period
-	// LatestLabels selects the old statistical method. It is allowed only to reproduce an earlier snapshot, whose URL
-	// sets KnownAt.
+	// The flag LatestLabels turns on the legacy way to compute statistics. Keep it on only when reproducing an earlier
+	// snapshot. The URL of such a snapshot always sets KnownAt.
 	period.LatestLabels = period.LatestLabels && period.KnownAt != nil
 	pinTimes(period)
 
@@ -87,7 +90,7 @@ func (fl *Files) serveSnapshot(
 		return err
 	}
 
-	table := &evaluation.DocumentOf(subject.table).Tables[0]
+	table := &evaluation.DocumentOf(subject.table).Tables[0] // builds an export with just this one table
 	hash := sha256.New()
 	if err := (export.CSV{}).Write(hash, table); err != nil {
 		return fmt.Errorf("compute the hash of table %s: %w", subject.table, err)
@@ -99,7 +102,7 @@ func (fl *Files) serveSnapshot(
 		Name: subject.namePrefix + "-" + day + "-" + checksum[:8], SHA256: checksum,
 		AsOf: FormatTime(period.AsOf), KnownAt: FormatTime(period.KnownAt), Rules: evaluation.Departments.Rules,
 	}
-	result.setAddresses(r, subject, period.LatestLabels)
+	result.setURLs(r, subject, period.LatestLabels)
 
 	title := subject.title // if this is a department's id, prefer the department's name
 	for _, department := range evaluation.Workspaces.Workspaces {
@@ -115,9 +118,11 @@ func (fl *Files) serveSnapshot(
 	return nil
 }
 
-// pinTimes fixes the two times of a period, so that its statistics can be reproduced. A missing or future KnownAt
-// becomes the next full second. A missing or later AsOf becomes KnownAt. Fractions of a second are dropped, because a
-// snapshot's URL has none.
+// pinTimes makes a period's statistics reproducible by setting its two cut-off times. AsOf is the time that the
+// statistics describe. KnownAt excludes everything that was recorded later.
+//
+// A missing or future KnownAt becomes the next full second. A missing or later AsOf becomes KnownAt. Fractions of a
+// second are dropped, because the permanent URL of the statistics has only whole seconds.
 func pinTimes(period *apiv1.EvidencePeriod) {
 	nextSecond := time.Now().UTC().Truncate(time.Second).Add(time.Second)
 	if period.KnownAt == nil || period.KnownAt.AsTime().After(nextSecond) {
@@ -130,16 +135,16 @@ func pinTimes(period *apiv1.EvidencePeriod) {
 	period.AsOf.Nanos, period.KnownAt.Nanos = 0, 0
 }
 
-// setAddresses sets the URLs of the snapshot's CSV file (File) and of its page (Address). Both keep the request's
-// parameters, and add the snapshot's times and the version of the statistical method ("figures").
-func (s *snapshot) setAddresses(r *http.Request, subject snapshotSubject, usesFiguresV1 bool) {
+// setURLs sets s.File to the URL of the CSV file, and s.Address to the URL of the statistics page. Both URLs keep the
+// request's parameters, and add the snapshot's times and the version of the statistical method.
+func (s *snapshot) setURLs(r *http.Request, subject snapshotSubject, usesLegacyMethod bool) {
 	base, parameters := access.FromContext(r.Context()).Base+"/", r.URL.Query()
 	parameters.Del("lang")
 	parameters.Del("as_of") // the former name of asOf
 	parameters.Set("asOf", s.AsOf)
 	parameters.Set("knownAt", s.KnownAt)
-	parameters.Set("figures", CurrentFigures)
-	if usesFiguresV1 { // URLs of version 1 have no such parameter
+	parameters.Set("figures", CurrentMethodVersion) // the parameter "figures" has the method's version
+	if usesLegacyMethod {                           // URLs for the legacy method have no version parameter
 		parameters.Del("figures")
 	}
 	s.File = base + subject.filePath + "?" + parameters.Encode()

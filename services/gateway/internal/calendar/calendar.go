@@ -58,8 +58,8 @@ func CalledOffTitle(lang, title string) string {
 type Meeting struct {
 	*apiv1.PublicMeeting
 	Workspace string
-	// Initiative is the title of the group, and Address the web address of its public page.
-	Initiative, Address string
+	// GroupTitle names the group that meets, and Address is the URL of the group's public page.
+	GroupTitle, Address string
 }
 
 // assumedDuration is used for a meeting without a planned length, because calendar apps draw an event without an end as
@@ -88,7 +88,7 @@ func Public(lang, scopeName string, meetings []Meeting, stamp time.Time) []byte 
 		event.SetDtStampTime(stamp)
 		event.SetSequence(int(meeting.Sequence))
 
-		title := doc.Locale(lang).Say("page/feeds-meeting", "title", meeting.Initiative)
+		title := doc.Locale(lang).Say("page/feeds-meeting", "title", meeting.GroupTitle)
 		if meeting.CalledOff {
 			title = CalledOffTitle(lang, title)
 		}

@@ -16,7 +16,7 @@ import (
 // OperatorToken is the operator's bearer token in tests. Requests use it by default, unless they set other credentials.
 const OperatorToken = "operator-of-the-tests-0123456789"
 
-// Anonymous contains the request headers (name and value) that make Header send no credentials.
+// Anonymous is an empty Authorization header. Pass it to Header to send a request without credentials.
 var Anonymous = []string{"Authorization", ""}
 
 // Header builds an HTTP header from alternating names and values. If neither Authorization nor Cookie is given, it adds
@@ -142,7 +142,7 @@ func (r Response) WantCode(code string) Response {
 	return r.check(r.Code() == code, "code %q", code)
 }
 
-// WantRefusal checks the status and the code.
+// WantRefusal checks that the request was rejected with the given HTTP status and error code, such as "gateway/busy".
 func (r Response) WantRefusal(status int, code string) Response {
 	r.t.Helper()
 	return r.WantStatus(status).WantCode(code)

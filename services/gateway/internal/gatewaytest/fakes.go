@@ -27,7 +27,8 @@ import (
 
 // startFakes starts fakes of all other services on the bus, and installs their default responses.
 func (s *Server) startFakes() {
-	s.serve(bus.Ledger, map[string]bus.Handler{ // one handler serves all of the ledger's subjects
+	s.serve(bus.Ledger, map[string]bus.Handler{
+		// One handler serves all of the ledger's subjects. The method Trial only supplies the message types.
 		ledgercall.Service.Wildcard(): bus.Handle(ledgercall.Trial, s.handleBatch).Handler,
 	})
 
@@ -42,11 +43,11 @@ func (s *Server) startFakes() {
 	s.Views, _ = s.serve(bus.Views, s.handlers(query.Service))
 	s.People, s.StopPeople = s.serve(bus.People, s.handlers(peoplecall.Service))
 
-	Respond(s, peoplecall.Seal, seal)
+	Respond(s, peoplecall.Seal, seal) // encrypts texts
 	Respond(s, peoplecall.Enrol, enrol)
 	Respond(s, peoplecall.Identify, s.identify)
 	Respond(s, peoplecall.Me, s.me)
-	Return(s, peoplecall.MakeIcon, &peoplev1.MakeIconResponse{Made: true})
+	Return(s, peoplecall.MakeIcon, &peoplev1.MakeIconResponse{Made: true}) // sets up sign-in from a home screen icon
 
 	var lastDraft []*peoplev1.QuestionnaireDraft // the fake keeps only the draft that was saved last
 	Respond(s, peoplecall.QuestionnaireDrafts,
@@ -172,8 +173,8 @@ func (s *Server) QueryCount() (count int) {
 	return count
 }
 
-// Recorded returns all commands that the fake ledger has received, in order.
-func (s *Server) Recorded() (commands []*commandv1.Command) {
+// ReceivedCommands returns all commands that the fake ledger has received, in order.
+func (s *Server) ReceivedCommands() (commands []*commandv1.Command) {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
 	for _, batch := range s.Commands {
@@ -185,7 +186,7 @@ func (s *Server) Recorded() (commands []*commandv1.Command) {
 // WantCommands returns the commands that the fake ledger has received. It stops the test unless their number is want.
 func (s *Server) WantCommands(want int) []*commandv1.Command {
 	s.T.Helper()
-	commands := s.Recorded()
+	commands := s.ReceivedCommands()
 	if len(commands) != want {
 		s.T.Fatalf("the ledger received %d commands, want %d: %v", len(commands), want, commands)
 	}
@@ -197,11 +198,13 @@ func (s *Server) WantCommands(want int) []*commandv1.Command {
 func (s *Server) RefuseCommands(code string, args ...string) {
 	s.Mu.Lock()
 	defer s.Mu.Unlock()
-	s.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) { return nil, decider.Refuse(code, args...) }
+	s.LedgerResponse = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+		return nil, decider.Refuse(code, args...)
+	}
 }
 
 // handleBatch implements the fake ledger. It stores the batch, unless it is a dry run (Trial). It responds with
-// s.Ledger if the test has set that function, and otherwise with the next sequence number.
+// s.LedgerResponse if the test has set that function, and otherwise with the next sequence number.
 func (s *Server) handleBatch(_ context.Context, batch *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 	if len(batch.Ballots) > 0 { // rejecting batched ballots makes the gateway send them one by one
 		return nil, decider.Refuse("command/empty")
@@ -215,8 +218,8 @@ func (s *Server) handleBatch(_ context.Context, batch *commandv1.CommandBatch) (
 	}
 
 	switch {
-	case s.Ledger != nil:
-		return s.Ledger(batch)
+	case s.LedgerResponse != nil:
+		return s.LedgerResponse(batch)
 	case batch.Trial:
 		return &commandv1.Receipt{}, nil
 	}

@@ -34,25 +34,27 @@ func Member(grant apiv1.Grant, participant string, initiative ...string) *apiv1.
 
 // Request headers of the users in the fixtures, as alternating names and values.
 var (
-	// Ada is a participant of the initiative "orari" in the workspace "dsm".
+	// Ada is the Cookie header of the test user Ada, who takes part in the initiative "orari" in the workspace "dsm".
 	Ada = []string{"Cookie", "tavolo-device=of-ada"}
-	// Evaluator has read access to the workspace "dsm", and OtherEvaluator to a different workspace. StartEvidence
-	// signs them in.
+	// Evaluator is the Cookie header of a user with read-only access to the workspace "dsm". OtherEvaluator is the same
+	// for a different workspace. StartForReports signs both users in.
 	Evaluator, OtherEvaluator = []string{"Cookie", "tavolo-device=of-rita"}, []string{"Cookie", "tavolo-device=of-otto"}
 )
 
 // SessionTopic is the WebSocket topic of the session that SetSession creates.
 const SessionTopic = "session:orari:s"
 
-// SetSession sets the title and the sequence of the session that the views return.
+// SetSession makes the fake views service answer GetSession with a session that has the given title and event log
+// sequence.
 func (s *Server) SetSession(title string, sequence uint64) {
 	Return(s, query.GetSession, &apiv1.SessionView{
 		Session: &apiv1.SessionSummary{Id: "orari:s", Title: title}, Sequence: sequence,
-		Seats: make([]*apiv1.ParticipantView, s.EmptySeats),
+		Seats: make([]*apiv1.ParticipantView, s.BlankParticipants), // Seats is the participant list
 	})
 }
 
-// SessionJSON returns the JSON that the gateway sends for a session that was set with SetSession.
+// SessionJSON returns the JSON that the gateway is expected to send after a test has called Server.SetSession. Apart
+// from the id, the title and the sequence, every field has its zero value.
 func SessionJSON(title string, sequence int) string {
 	return fmt.Sprintf(`{"session":{"id":"orari:s","title":%q,"kind":"SESSION_KIND_UNSPECIFIED",`+
 		`"phase":"SESSION_PHASE_UNSPECIFIED","minutes":0,"place":"","movedFrom":[],"calledOffBecause":"",`+
@@ -116,29 +118,30 @@ func StartVoting(t testing.TB) *Server {
 // appears in an export.
 const Canary = "CANARIO"
 
-// EvidenceTime is the timestamp used throughout the fixtures of SetEvidence.
-var EvidenceTime = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
+// FixtureTime is the timestamp of all test data that SetReportFixtures installs.
+var FixtureTime = timestamppb.New(time.Date(2026, 3, 5, 17, 0, 0, 0, time.UTC))
 
-// StartEvidence starts a server for tests of reports and exports. It has the fixtures of SetEvidence and a temporary
-// store for published counts.
-func StartEvidence(t testing.TB) *Server {
+// StartForReports starts a server for tests of reports and exports, with the test data of SetReportFixtures.
+func StartForReports(t testing.TB) *Server {
 	t.Helper()
 
-	store, err := releases.Open(t.TempDir())
+	store, err := releases.Open(t.TempDir()) // records which head counts were published
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
 
 	s := StartWith(t, gateway.Options{Releases: store})
-	s.SetEvidence()
+	s.SetReportFixtures()
 
 	return s
 }
 
-// SetEvidence installs the fixtures for tests of reports and exports. It signs in a participant (Ada) and two
-// evaluators, and makes the fake views service return the statistics of one closed decision.
-func (s *Server) SetEvidence() {
+// SetReportFixtures installs the test data for reports and exports. It signs in a participant (Ada) and two evaluators
+// (Rita and Otto), and makes the fake views service return the statistics of one closed decision. Personal texts
+// contain the marker Canary, so that tests can detect leaks.
+func (s *Server) SetReportFixtures() {
+	// The first argument is the user's device token. An evaluator is a user with read-only access to a workspace.
 	s.SignIn("of-rita", &apiv1.Membership{Workspace: "dsm", Grant: Read})
 	s.SignIn("of-otto", &apiv1.Membership{Workspace: "elsewhere", Grant: Read})
 	s.SignIn("of-ada", Member(TakePart, "p-ada"))
@@ -155,21 +158,21 @@ func (s *Server) SetEvidence() {
 		},
 	})
 	Return(s, query.ListRoleLedger, &apiv1.ListRoleLedgerResponse{
-		Rules: "roles/1", AsOf: EvidenceTime,
+		Rules: "roles/1", AsOf: FixtureTime,
 		Rows: []*apiv1.LedgerRow{{Key: "dsm", Role: "decisive", Included: 1, Distribution: map[string]uint32{"decisive": 1}}},
 	})
 	// "Table 3" is the report that repeats a table of a published survey.
-	Return(s, query.GetTable3, &apiv1.GetTable3Response{AsOf: EvidenceTime, Rows: []*apiv1.Table3Row{
+	Return(s, query.GetTable3, &apiv1.GetTable3Response{AsOf: FixtureTime, Rows: []*apiv1.Table3Row{
 		{Item: "role", Option: "none", Evidenced: &apiv1.TableShare{N: 1, Of: 3, Percent: "33.3"}},
 	}})
-	Return(s, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: EvidenceTime, Findings: []*apiv1.FindingView{
-		{Workspace: "dsm", Code: "entitled_absent", Decisions: []string{"orari:s:d"}, People: 2, At: EvidenceTime},
+	Return(s, query.ListFindings, &apiv1.ListFindingsResponse{AsOf: FixtureTime, Findings: []*apiv1.FindingView{
+		{Workspace: "dsm", Code: "entitled_absent", Decisions: []string{"orari:s:d"}, People: 2, At: FixtureTime},
 	}})
 	Return(s, query.ListRoles, &apiv1.ListRolesResponse{
-		Rules: "roles/1", AsOf: EvidenceTime,
+		Rules: "roles/1", AsOf: FixtureTime,
 		Decisions: []*apiv1.DecisionRoles{{
 			Workspace: "dsm", Initiative: "orari", Session: "s", Id: "d", Question: Canary + " question?",
-			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, ClosedAt: EvidenceTime,
+			Outcome: eventv1.Outcome_OUTCOME_ADOPTED, ClosedAt: FixtureTime,
 			Roles: []*apiv1.Judgement{
 				{
 					Who: "users:strict", Role: "decisive", RoleAtDecision: "decisive", Rule: 13, Reason: "binding_vote",
@@ -187,13 +190,13 @@ func (s *Server) SetEvidence() {
 func dividedDecision() *apiv1.DecisionView {
 	decision := &apiv1.DecisionView{
 		Id: "orari:s:d", Question: "Aprire il sabato?", Phase: apiv1.DecisionPhase_DECISION_PHASE_CLOSED,
-		OpenedAt: EvidenceTime, ClosedAt: EvidenceTime, Tally: &eventv1.Tally{For: 9, Against: 4},
+		OpenedAt: FixtureTime, ClosedAt: FixtureTime, Tally: &eventv1.Tally{For: 9, Against: 4},
 		Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}},
 	}
 
 	const serviceUsers, professionals = 7, 6
 	for i := range serviceUsers + professionals {
-		voter := Canary + string(rune('a'+i))
+		voterID := Canary + string(rune('a'+i)) // Canary is a marker that must never appear in an export
 		constituency, indexInGroup := "user", i
 		if i >= serviceUsers {
 			constituency, indexInGroup = "professional", i-serviceUsers
@@ -204,9 +207,9 @@ func dividedDecision() *apiv1.DecisionView {
 		}
 
 		decision.Electors = append(decision.Electors, &eventv1.Elector{
-			Participant: voter, Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
+			Participant: voterID, Constituency: constituency, Standing: eventv1.Standing_STANDING_BINDING_VOTE,
 		})
-		decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{Participant: voter, Choice: choice})
+		decision.Ballots = append(decision.Ballots, &eventv1.BallotCast{Participant: voterID, Choice: choice})
 	}
 
 	return decision

@@ -24,7 +24,8 @@ import (
 type Server struct {
 	T       testing.TB
 	Gateway *gateway.Gateway
-	// Conn is the gateway's connection to the bus; Views and People are those of the fakes.
+	// Conn is the gateway's NATS connection. Views and People are the connections of the fake views and people
+	// services.
 	Conn, Views, People *nats.Conn
 	// StopPeople and StopFeeds make these services unavailable.
 	StopPeople, StopFeeds func()
@@ -34,17 +35,17 @@ type Server struct {
 	Mu sync.Mutex
 	// Commands are the batches that the ledger or the ballots service received.
 	Commands []*commandv1.CommandBatch
-	// Ledger, if it is not nil, replaces the fake ledger's response. By default every batch succeeds and increments
-	// Sequence.
-	Ledger   func(*commandv1.CommandBatch) (*commandv1.Receipt, error)
-	Sequence uint64
+	// LedgerResponse, if not nil, is called to answer each batch of commands. By default every batch succeeds and
+	// increments Sequence.
+	LedgerResponse func(*commandv1.CommandBatch) (*commandv1.Receipt, error)
+	Sequence       uint64
 	// Devices are the signed-in devices, by token.
 	Devices map[string]*peoplev1.IdentifyResponse
 	// KnownSequence is the event log position that the gateway sent with its latest request to a fake (see
 	// bus.KnownSequence).
 	KnownSequence uint64
-	// EmptySeats is the number of blank participants that SetSession adds to the session, to make its JSON larger.
-	EmptySeats int
+	// BlankParticipants is how many blank participants SetSession adds to the session, to make its JSON larger.
+	BlankParticipants int
 
 	responses map[string]func(proto.Message) (proto.Message, error) // by subject
 
@@ -90,15 +91,15 @@ func (s *Server) must(err error) {
 // panics for the code "panic/please", so that tests can provoke a panic.
 func Sentence(code, lang string, args map[string]string) string {
 	if code == "panic/please" {
-		panic("test panic with Ada's private text, which must not be logged")
+		panic("deliberate test panic; this message contains a user's name (Ada) and must not be logged")
 	}
 
-	sentence := lang + ": " + code
+	fakeTranslation := lang + ": " + code
 	for _, name := range slices.Sorted(maps.Keys(args)) {
-		sentence += " " + name + "=" + args[name]
+		fakeTranslation += " " + name + "=" + args[name]
 	}
 
-	return sentence
+	return fakeTranslation
 }
 
 // Eventually polls isDone until it returns true, and fails the test after a minute. description says what the test

@@ -25,10 +25,10 @@ type Data struct {
 	MadeAt  time.Time       `json:"madeAt"`
 	Account *apiv1.MeView   `json:"-"`
 	Devices []*apiv1.Device `json:"-"`
-	// News lists the channels through which the person receives notifications.
-	News []*apiv1.NewsWay `json:"-"`
-	// Seats has one element for each initiative in which the person participates.
-	Seats []Seat `json:"-"`
+	// NotificationChannels lists the email addresses and browsers at which the person receives notifications.
+	NotificationChannels []*apiv1.NewsWay `json:"-"`
+	// Groups has the person's data from each group (initiative) that they belong or belonged to.
+	Groups []GroupData `json:"-"`
 	// Drafts lists the unfinished questionnaires that the person saved.
 	Drafts []Draft `json:"-"`
 }
@@ -57,11 +57,11 @@ func (d Draft) texts() (texts []string) {
 	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
-// Seat contains the person's data from one initiative: the events about them, and the files that they uploaded.
-type Seat struct {
-	Workspace, Initiative string
-	Record                *apiv1.OfOneResponse
-	// Files contains the documents that the person uploaded, keyed by the index of their entry in Record.Entries.
+// GroupData contains a person's data from one group: the events about them, and the files that they uploaded.
+type GroupData struct {
+	Workspace, Initiative string               // the ids of the department and of the group
+	Events                *apiv1.OfOneResponse // the group's events that concern this one person
+	// Files contains the documents that the person uploaded, keyed by the index of their entry in Events.Entries.
 	Files map[int]File
 }
 
@@ -92,8 +92,8 @@ var ownDataPage = template.Must(template.ParseFS(templates, "owndata.html"))
 // the notification channels, each group that the person belongs to, and their questionnaire drafts.
 func (d Data) HTML(w io.Writer, lang string) error {
 	loc := doc.Locale(lang)
-	entrySince := func(what string, instant time.Time) exportEntry {
-		return exportEntry{Summary: loc.Say("page/own-data-since", "what", what, "when", loc.Day(instant))}
+	newDatedEntry := func(label string, addedAt time.Time) exportEntry {
+		return exportEntry{Summary: loc.Say("page/own-data-since", "what", label, "when", loc.Day(addedAt))}
 	}
 
 	name := exportEntry{Summary: loc.Say("page/own-data-name") + ": " + d.Account.GetName()}
@@ -101,19 +101,19 @@ func (d Data) HTML(w io.Writer, lang string) error {
 
 	devices := exportSection{Title: loc.Say("page/own-data-devices")}
 	for _, device := range d.Devices {
-		devices.Lines = append(devices.Lines, entrySince(device.Kind, device.Since.AsTime()))
+		devices.Lines = append(devices.Lines, newDatedEntry(device.Kind, device.Since.AsTime()))
 	}
 
 	notifications := exportSection{Title: loc.Say("page/own-data-news")}
-	for _, channel := range d.News {
-		emailOrBrowser := cmp.Or(channel.Mail, loc.Say("page/own-data-browser"))
-		notifications.Lines = append(notifications.Lines, entrySince(emailOrBrowser, channel.Since.AsTime()))
+	for _, channel := range d.NotificationChannels {
+		channelLabel := cmp.Or(channel.Mail, loc.Say("page/own-data-browser")) // Mail is "" for a browser
+		notifications.Lines = append(notifications.Lines, newDatedEntry(channelLabel, channel.Since.AsTime()))
 	}
 
 	sections := []exportSection{account, devices, notifications}
-	for _, group := range d.Seats {
-		section := exportSection{Title: group.Record.Title}
-		for i, event := range group.Record.Entries {
+	for _, group := range d.Groups {
+		section := exportSection{Title: group.Events.Title}
+		for i, event := range group.Events.Entries {
 			section.Lines = append(section.Lines, describeEntry(loc, event, group.Files[i]))
 		}
 		sections = append(sections, section)
@@ -128,7 +128,8 @@ func (d Data) HTML(w io.Writer, lang string) error {
 	}
 
 	return ownDataPage.Execute(w, map[string]any{
-		"Lang": lang, "Title": loc.Say("page/own-data"), "Made": loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)),
+		"Lang": lang, "Title": loc.Say("page/own-data"),
+		"Made":  loc.Say("page/own-data-made", "when", loc.Day(d.MadeAt)), // the date of the export
 		"Parts": sections, "None": loc.Say("page/own-data-none"),
 	})
 }
@@ -137,7 +138,7 @@ func (d Data) HTML(w io.Writer, lang string) error {
 // that was uploaded with the event, or the zero value.
 func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEntry {
 	summaryParts := []string{loc.Moment(entry.At) + ": " + loc.Say("event/"+entry.Event)}
-	summaryParts = append(summaryParts, choiceLabels(loc, entry)...)
+	summaryParts = append(summaryParts, enumLabels(loc, entry)...)
 	if entry.Kind != "initiative" && entry.Title != "" { // the initiative's title is already the section heading
 		summaryParts = append(summaryParts, loc.Say("page/own-data-in", "title", entry.Title))
 	}
@@ -171,10 +172,10 @@ func describeEntry(loc doc.Locale, entry *apiv1.OfOneEntry, file File) exportEnt
 	return listItem
 }
 
-// choiceLabels returns the translated labels of the enum values in an entry's event, such as the choice in a vote or
-// the kind of a contribution. It returns nil if the event cannot be decoded.
-func choiceLabels(loc doc.Locale, entry *apiv1.OfOneEntry) (labels []string) {
-	// entry.Event names the event's type, which is a field of the envelope's oneof. entry.Facts is the payload as JSON.
+// enumLabels returns the translated labels of the enum values in an event, such as the choice in a vote. entry is one
+// event from a person's history. enumLabels returns nil if the event cannot be decoded.
+func enumLabels(loc doc.Locale, entry *apiv1.OfOneEntry) (labels []string) {
+	// entry.Event names the event's type, which is a field of the envelope's oneof.
 	envelope := (&eventv1.Event{}).ProtoReflect()
 	eventTypes := envelope.Descriptor().Oneofs().ByName("fact").Fields()
 	eventField := eventTypes.ByName(protoreflect.Name(entry.Event))
@@ -183,7 +184,7 @@ func choiceLabels(loc doc.Locale, entry *apiv1.OfOneEntry) (labels []string) {
 	}
 
 	payload := envelope.Mutable(eventField).Message()
-	if protojson.Unmarshal([]byte(entry.Facts), payload.Interface()) != nil {
+	if protojson.Unmarshal([]byte(entry.Facts), payload.Interface()) != nil { // Facts is the event's payload as JSON
 		return nil
 	}
 

@@ -162,7 +162,7 @@ func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (pag
 // territoryName returns the translated names of the regions, or the country's name if regions is empty.
 func territoryName(regions []string) string {
 	placeName := func(code, fallback string) string {
-		place, found := files.NamedPlace(code)
+		place, found := files.TerritoryByCode(code)
 		switch {
 		case !found:
 			return fallback
@@ -197,7 +197,7 @@ func (p SummaryPage) queryString() string {
 	// Request the current calculation method. Otherwise the server would treat a link that has both asOf and knownAt as
 	// an old link, and calculate its figures as an older release did.
 	if p.AsOf != "" && p.KnownAt != "" {
-		values.Set("figures", files.CurrentFigures)
+		values.Set("figures", files.CurrentMethodVersion)
 	}
 	if regions := p.Period.Regions; len(regions) == 1 && p.Workspace == "" {
 		if region, found := territory.Find(regions[0]); found {
