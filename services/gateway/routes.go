@@ -41,7 +41,7 @@ func PageRoutes(storesDocuments bool) []site.Route {
 func (g *Gateway) registerFileRoutes(mux *http.ServeMux) {
 	handle := func(pattern string, serve reply.Handler) {
 		serveFile := func(r *site.Request) error { return serve(r.Writer, r.Request) }
-		mux.Handle(pattern, g.site.Handler(site.File, serveFile, nil)) // nil selects the default error response (JSON)
+		mux.Handle(pattern, g.site.Handler(site.FileRoute, serveFile, nil)) // nil: the default error response (JSON)
 	}
 
 	g.files.PublicFeedRoutes(handle)

@@ -28,7 +28,7 @@ func AskForDate(options Options, question *DateQuestion) (*http.Server, error) {
 	}
 
 	pages := &site.Site{Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style}
-	questionPage := pages.Handler(site.OpenPage, question.Serve, nil) // needs no sign-in; nil: default error page
+	questionPage := pages.Handler(site.NoAuthPageRoute, question.Serve, nil) // nil: default error page
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", reportAlive)

@@ -27,7 +27,7 @@ func TestEveryFormKeepsTextAndIgnoresEnter(t *testing.T) {
 	srv := group.holdMeeting(t, drawSecrets(1, len(group.people)))
 	parameters := srv.addSubjectsOfForms(group.parameters())
 	routes := slices.DeleteFunc(gateway.PageRoutes(true), func(route gatewaysite.Route) bool {
-		return route.Get == nil || route.Kind == gatewaysite.File || route.Kind == gatewaysite.Asset
+		return route.Get == nil || route.Kind == gatewaysite.FileRoute || route.Kind == gatewaysite.AssetRoute
 	})
 
 	seen := map[string]bool{}

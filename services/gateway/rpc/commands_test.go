@@ -105,7 +105,7 @@ func TestClientRetriesRecordACommandOnce(t *testing.T) {
 		"eventlog/storage", "eventlog/unknown-outcome", "bus/internal", "projection/stopped", "people/answer-incomplete",
 		"eventlog/conflict",
 	}
-	server.Ledger = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	server.LedgerResponse = func(*commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		if attempt := len(server.Commands); attempt <= len(failures) {
 			return nil, decider.Refuse(failures[attempt-1])
 		}

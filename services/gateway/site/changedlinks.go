@@ -25,13 +25,13 @@ var secretInQueryPattern = regexp.MustCompile(`^(lang=[a-z-]+)%(?:25)?23(\w*)/?$
 // restoreMangledLink undoes two changes that mail programs make to links: adding a trailing slash, and percent-encoding
 // the "#" before a secret. It returns "" if the link is intact.
 func restoreMangledLink(link *url.URL) string {
-	restored := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery}
+	originalURL := &url.URL{Path: strings.TrimRight(link.Path, "/"), RawQuery: link.RawQuery} // without added slashes
 	// Path is already decoded once, so it contains "%23" only if the mail program encoded the # twice.
 	for _, hashSign := range []string{"#", "%23"} {
-		path, secret, found := strings.Cut(restored.Path, hashSign)
+		path, secret, found := strings.Cut(originalURL.Path, hashSign)
 		path = strings.TrimRight(path, "/")
 		if found && slices.Contains(pathsWithSecrets, path) {
-			restored.Path, restored.Fragment = path, secret
+			originalURL.Path, originalURL.Fragment = path, secret
 			break
 		}
 	}
@@ -39,17 +39,17 @@ func restoreMangledLink(link *url.URL) string {
 	// A survey link has the form "?lang=it#SECRET", so an encoded # moves the secret into the query instead of the
 	// path.
 	match := secretInQueryPattern.FindStringSubmatch(link.RawQuery)
-	if match != nil && slices.Contains(pathsWithSecrets, restored.Path) {
-		restored.RawQuery, restored.Fragment = match[1], match[2]
+	if match != nil && slices.Contains(pathsWithSecrets, originalURL.Path) {
+		originalURL.RawQuery, originalURL.Fragment = match[1], match[2]
 	}
 
-	isHomePage := restored.Path == ""
-	isIntact := restored.Path == link.Path && restored.RawQuery == link.RawQuery
+	isHomePage := originalURL.Path == ""
+	isIntact := originalURL.Path == link.Path && originalURL.RawQuery == link.RawQuery
 	if isHomePage || isIntact {
 		return ""
 	}
 
-	return restored.String()
+	return originalURL.String()
 }
 
 // RedirectChangedLink redirects to the original URL if a mail program mangled the link, and reports whether it did. The

@@ -22,9 +22,11 @@ import (
 // are valid at any time.
 const codeLength = 8
 
-// deriveCode returns a person's one-time paper code. The code is an HMAC of the command id and the person, so a
-// resubmitted form yields the same codes, and printed codes stay valid. After a restart CodeKey is different, so the
-// codes differ and the ballots service rejects the resubmitted form.
+// deriveCode returns a person's one-time paper code, which is an HMAC of the command id and the person. Resubmitting
+// the form therefore shows the same codes that were issued the first time.
+//
+// A restart changes CodeKey. A form that is resubmitted after a restart yields other codes, so the ballots service
+// rejects it.
 func (s *Site) deriveCode(commandID, person string) string {
 	mac := hmac.New(sha256.New, s.CodeKey)
 	mac.Write([]byte(commandID + "\n" + person))

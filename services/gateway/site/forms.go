@@ -47,13 +47,13 @@ func (r *Request) NewCommand(id string, actor *eventv1.Actor) *commandv1.Command
 // FormPage holds the callbacks of a page on which each form performs one action, such as withdrawing a document.
 type FormPage struct {
 	// Page builds the page. If a form was refused, the argument contains the error message and the submitted input.
-	Page func(forms.Reader) forms.Page
+	Page func(forms.Viewer) forms.Page
 	// Command returns the command for a form, or nil if the form does not belong to this page.
-	Command func(forms.Submitted) proto.Message
+	Command func(forms.Submission) proto.Message
 	// Before sends any commands that must be recorded before the form's main command. It may be nil.
-	Before func(form forms.Submitted, send SendCommand) error
+	Before func(form forms.Submission, send SendCommand) error
 	// Check, if not nil, validates a submitted form. It returns the error message to show, or "" if the form is valid.
-	Check func(forms.Submitted) string
+	Check func(forms.Submission) string
 	// Next is the address to redirect to after the command succeeds. If it is "", the same page is shown again.
 	Next string
 }
@@ -62,38 +62,38 @@ type FormPage struct {
 type SendCommand func(proto.Message) error
 
 // FormPageLoader loads the data of a page with forms, and returns the callbacks that render and handle them.
-type FormPageLoader func(*Request, forms.Reader) (FormPage, error)
+type FormPageLoader func(*Request, forms.Viewer) (FormPage, error)
 
 // FormPageRoute returns the route of a page on which each form performs one action. GET renders the page, and
 // POST executes the submitted form.
 func FormPageRoute(path string, load FormPageLoader) Route {
-	return Route{Path: path, Get: load.show, Post: load.Take}
+	return Route{Path: path, Get: load.show, Post: load.HandlePost}
 }
 
-// loadWithReader looks up the user who views the page and their permissions (a forms.Reader). It then calls load to get
+// loadWithViewer looks up the user who views the page and their permissions (a forms.Viewer). It then calls load to get
 // the page's callbacks for that user.
-func (load FormPageLoader) loadWithReader(r *Request) (forms.Reader, FormPage, error) {
-	reader, err := LoadReader(r)
+func (load FormPageLoader) loadWithViewer(r *Request) (forms.Viewer, FormPage, error) {
+	viewer, err := LoadViewer(r)
 	if err != nil {
-		return reader, FormPage{}, err
+		return viewer, FormPage{}, err
 	}
-	formPage, err := load(r, reader)
-	return reader, formPage, err
+	formPage, err := load(r, viewer)
+	return viewer, formPage, err
 }
 
 // show loads and renders the page for a GET request.
 func (load FormPageLoader) show(r *Request) error {
-	viewer, formPage, err := load.loadWithReader(r)
+	viewer, formPage, err := load.loadWithViewer(r)
 	if err != nil {
 		return err
 	}
 	return r.Show(http.StatusOK, formPage.Page(viewer))
 }
 
-// Take handles the POST of one of the page's forms. If the command is rejected, Take shows the form again with the
+// HandlePost handles the POST of one of the page's forms. If the command is rejected, it shows the form again with the
 // reason. After a temporary failure, it shows a retry form with the same command id, so that the command cannot run
 // twice.
-func (load FormPageLoader) Take(r *Request) error {
+func (loader FormPageLoader) HandlePost(r *Request) error {
 	values, err := r.ReadForm(TextForm)
 	if err != nil {
 		return err
@@ -101,16 +101,16 @@ func (load FormPageLoader) Take(r *Request) error {
 
 	singleLine := func(name string) string { return typed.Line(values.Get(name)) }
 	multilineText := strings.TrimSpace(strings.ReplaceAll(values.Get("text"), "\r\n", "\n"))
-	form := forms.Submitted{
+	form := forms.Submission{
 		Command: singleLine("command"), Act: singleLine("do"), Subject: singleLine("who"), Time: singleLine("when"),
 		Text: multilineText,
 	}
-	if err = load.submit(r, form); err == nil {
+	if err = loader.submit(r, form); err == nil {
 		return nil
 	}
 
 	if refusal := r.Refusal(err); reply.IsTemporary(refusal.Code) {
-		if retryPage, ok := forms.Unsent(r.Locale(), r.URL.Path, form); ok {
+		if retryPage, ok := forms.RetryPage(r.Locale(), r.URL.Path, form); ok {
 			return r.OfferRetry(refusal, retryPage)
 		}
 	}
@@ -120,15 +120,15 @@ func (load FormPageLoader) Take(r *Request) error {
 
 // submit validates a form, sends its commands and redirects. If the input is invalid or the command is refused, submit
 // renders the page with the error message. It returns all other errors.
-func (load FormPageLoader) submit(r *Request, form forms.Submitted) error {
-	viewer, formPage, err := load.loadWithReader(r)
+func (load FormPageLoader) submit(r *Request, form forms.Submission) error {
+	viewer, formPage, err := load.loadWithViewer(r)
 	if err != nil {
 		return err
 	}
 
 	showProblem := func(status int, problem string) error {
-		viewer.Problem, viewer.Last = problem, form       // Last refills the form with the user's input
-		if reloaded, err := load(r, viewer); err == nil { // the data may have changed since the page was rendered
+		viewer.Problem, viewer.RejectedInput = problem, form // refills the form with the user's input
+		if reloaded, err := load(r, viewer); err == nil {    // the data may have changed since the page was rendered
 			formPage = reloaded
 		}
 		return r.Show(status, formPage.Page(viewer))
@@ -143,7 +143,7 @@ func (load FormPageLoader) submit(r *Request, form forms.Submitted) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	problem := form.Missing(r.Locale()) // the message about a missing required field, or ""
+	problem := form.MissingFieldMessage(r.Locale())
 	if problem == "" && formPage.Check != nil {
 		problem = formPage.Check(form)
 	}
@@ -162,13 +162,13 @@ func (load FormPageLoader) submit(r *Request, form forms.Submitted) error {
 	}
 	if formPage.Before != nil {
 		if err := formPage.Before(form, sendStep); err != nil {
-			return r.Explain(err, http.StatusConflict, showProblem)
+			return r.ShowFormError(err, http.StatusConflict, showProblem)
 		}
 	}
 
 	receipt, err := r.API.Command(r.Context(), command, commandID)
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblem)
+		return r.ShowFormError(err, http.StatusConflict, showProblem)
 	}
 
 	return r.RedirectAfter(receipt, cmp.Or(formPage.Next, r.URL.Path))

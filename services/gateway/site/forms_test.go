@@ -241,8 +241,8 @@ func TestRefusedFormKeepsItsInput(t *testing.T) {
 		)
 	}
 
-	server.Ledger = nil
-	before := len(server.Recorded())
+	server.LedgerResponse = nil
+	before := len(server.ReceivedCommands())
 
 	for name, form := range map[string]url.Values{
 		"without a text":        {"command": {ids["contest"]}, "do": {"contest"}, "text": {" \n"}},

@@ -26,7 +26,7 @@ func (r *Request) frame() doc.Frame {
 	}
 
 	// A submitted form stays tied to the account that it was rendered for, even if another user has signed in since.
-	accountID := cmp.Or(r.Visit().PageAccount, r.Visit().Account)
+	accountID := cmp.Or(r.AccessContext().PageAccount, r.AccessContext().Account)
 
 	return doc.Frame{
 		Lang: r.Locale(), Here: pageURL, Style: r.Style, FrameStyle: web.FrameStyle(),
@@ -36,12 +36,12 @@ func (r *Request) frame() doc.Frame {
 
 // headerUser returns the user's name and sign-in state for the page header. If the state is unknown, the header gets no
 // sign-in link.
-func (r *Request) headerUser() doc.Reader {
+func (r *Request) headerUser() doc.User {
 	if r.API == nil { // the API is not running until the server's clock is confirmed
-		return doc.Reader{CannotSignIn: true}
+		return doc.User{CannotSignIn: true}
 	}
 
-	user := doc.NewReader(r.callerProfile())
+	user := doc.NewUser(r.callerProfile())
 	isSignedIn := r.Caller().Account != "" && r.Caller().Device != ""
 	if isSignedIn && !user.SignedIn { // the profile did not load in time, so show a generic label as the name
 		user.SignedIn, user.Name = true, r.Say("page/frame-profile")
@@ -61,31 +61,29 @@ var tabByPathSegment = map[string]doc.Tab{
 
 // trail returns the breadcrumbs and tabs of the requested page. The breadcrumbs contain only titles that the caller may
 // read. If the titles cannot be loaded in time, the result is empty.
-//
-// Titles are typed by users, so typed.Own isolates any right-to-left text in them.
 func (r *Request) trail() doc.Trail {
 	request := &apiv1.GetTitlesRequest{Workspace: r.Workspace()}
-	tab, subjectAddress := r.fillSubjectIDs(request)
-	groupRef := r.InitiativeOf(request.Initiative)
+	activeTab, entityURL := r.copyPathIDs(request) // entityURL: the page's meeting, decision or the like, or ""
+	initiativeRef := r.InitiativeOf(request.Initiative)
 	isPublicPage := strings.HasPrefix(r.URL.Path, "/public/")
-	if request.Workspace == "" || isPublicPage || r.Caller().GrantIn(groupRef) < apiv1.Grant_GRANT_READ {
+	if request.Workspace == "" || isPublicPage || r.Caller().GrantIn(initiativeRef) < apiv1.Grant_GRANT_READ {
 		return r.publicTrail()
 	}
 
-	ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), headerQueryTimeout)
 	defer cancel()
 	titles, _ := rpc.GetTitles.Call(ctx, r.API, request)
 
 	var trail doc.Trail
 	switch {
 	case titles.GetGroup() != "":
-		groupAddress := doc.InitiativeAddress(groupRef.Workspace, groupRef.Initiative, "") // the group's start page
-		groupLink := doc.Link{Text: typed.Own(titles.Group), Href: groupAddress}
-		trail = r.Locale().GroupTrail(groupLink, tab)
-		// The subject is the meeting, decision, questionnaire or document that the page is about.
-		subjectTitle := cmp.Or(titles.Subject, titles.Jointdocument, titles.Summary.GetWording())
-		if subjectTitle != "" {
-			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Own(subjectTitle), Href: subjectAddress})
+		groupURL := doc.InitiativeAddress(initiativeRef.Workspace, initiativeRef.Initiative, "")
+		groupLink := doc.Link{Text: typed.Own(titles.Group), Href: groupURL} // Own isolates right-to-left text
+		trail = r.Locale().GroupTrail(groupLink, activeTab)
+		// The entity is the meeting, decision, questionnaire or document that the page is about.
+		entityTitle := cmp.Or(titles.Subject, titles.Jointdocument, titles.Summary.GetWording())
+		if entityTitle != "" {
+			trail.Crumbs = append(trail.Crumbs, doc.Link{Text: typed.Own(entityTitle), Href: entityURL})
 		}
 	case request.Initiative == "" && titles.GetDepartment() != "":
 		departmentAddress := "/w/" + url.PathEscape(r.Workspace()) + "/audit"
@@ -99,12 +97,12 @@ func (r *Request) trail() doc.Trail {
 	return trail
 }
 
-// fillSubjectIDs copies the ids from the URL path into request, and returns the tab to highlight. If the page is about
-// one meeting, decision, questionnaire or document, subjectAddress is the URL of that subject. Otherwise it is "".
-func (r *Request) fillSubjectIDs(request *apiv1.GetTitlesRequest) (tab doc.Tab, subjectAddress string) {
-	subjectKinds := []struct {
+// copyPathIDs copies the ids from the URL path into request, and returns the tab to highlight. If the page is about one
+// meeting, decision, questionnaire or document, entityAddress is the URL of that entity. Otherwise it is "".
+func (r *Request) copyPathIDs(request *apiv1.GetTitlesRequest) (tab doc.Tab, entityAddress string) {
+	entityKinds := []struct {
 		wildcard     string // in the route's pattern
-		urlSegment   string // precedes the id in the subject's URL
+		urlSegment   string // precedes the id in the entity's URL
 		requestField *string
 		tab          doc.Tab
 	}{
@@ -113,12 +111,12 @@ func (r *Request) fillSubjectIDs(request *apiv1.GetTitlesRequest) (tab doc.Tab, 
 		{"questionnaire", "q", &request.Questionnaire, doc.DocumentsTab},
 		{"jointdocument", "t", &request.Jointdocument, doc.DocumentsTab},
 	}
-	for _, kind := range subjectKinds {
+	for _, kind := range entityKinds {
 		if id := r.PathValue(kind.wildcard); id != "" {
 			*kind.requestField = id
 			request.Initiative = r.InitiativeOf(id).Initiative
-			subjectURL := url.URL{Path: "/w/" + r.Workspace() + "/" + kind.urlSegment + "/" + id}
-			return kind.tab, subjectURL.EscapedPath()
+			entityURL := url.URL{Path: "/w/" + r.Workspace() + "/" + kind.urlSegment + "/" + id}
+			return kind.tab, entityURL.EscapedPath()
 		}
 	}
 

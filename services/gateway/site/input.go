@@ -16,8 +16,8 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-// This file reads submitted forms. It remembers the input, so that forms.Protect can fill the fields again when the
-// page is shown after a refusal or after a change of language.
+// This file reads submitted forms. It remembers the input, so that forms.RewriteForms can fill the fields again when
+// the page is shown after a refusal or after a change of language.
 
 const (
 	// maxPageInputBytes is the maximum combined size of the fields of all forms on a page.
@@ -33,7 +33,7 @@ type languageChangeKey struct{}
 // forms, so that the input is not lost. The middleware turns that POST into a GET of the same page.
 func KeepInputAcrossLanguages(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost && r.URL.Query().Get(forms.ParameterForm) == forms.ChangeOfLanguage {
+		if r.Method == http.MethodPost && r.URL.Query().Get(forms.FormNumberParam) == forms.LanguageSwitch {
 			r = r.WithContext(context.WithValue(r.Context(), languageChangeKey{}, true))
 			r.Method = http.MethodGet
 		}
@@ -58,7 +58,7 @@ func (r *Request) ReadForm(limit int64) (url.Values, error) {
 		return nil, decider.Refuse("gateway/content-type")
 	}
 	// A page with several forms may submit all of them together, so that no typed text is lost.
-	includesOtherForms := r.URL.Query().Has(forms.ParameterForm)
+	includesOtherForms := r.URL.Query().Has(forms.FormNumberParam)
 	if includesOtherForms {
 		limit = max(limit, maxPageInputBytes)
 	}
@@ -121,7 +121,7 @@ func (r *Request) ReadUpload(limit int64, timeout time.Duration) (form url.Value
 }
 
 // CheckSameAccount returns an error if the signed-in account has changed since the form was rendered. This happens on
-// shared devices.
+// shared devices. It also remembers the form's account, so that a page that shows the form again stays tied to it.
 func (r *Request) CheckSameAccount(form url.Values) error {
 	// A GET carries a form only when the user switches language. That saves nothing, so any account may do it.
 	if r.Method == http.MethodGet {
@@ -130,19 +130,19 @@ func (r *Request) CheckSameAccount(form url.Values) error {
 
 	reqCtx := access.FromContext(r.Context())
 	reqCtx.PageAccount = form.Get(access.FieldPerson) // the account that the form was rendered for
-	return reqCtx.ForPerson(reqCtx.PageAccount)
+	return reqCtx.ForPerson(reqCtx.PageAccount)       // fails if another account is signed in now
 }
 
 // SetInput stores form input that a handler parsed itself, without ReadForm or ReadUpload, so that the page can show
 // the input again after a refusal.
 func (r *Request) SetInput(input *forms.Input) { r.input, r.bodyRead = input, true }
 
-// unsavedInput returns the submitted input if the page must show it again, which is the case after a refused POST and
+// unsavedInput returns the submitted input if the page must show it again, which is the case after a failed POST and
 // after a change of language. Otherwise it returns nil. status is the HTTP status of the response.
 func (r *Request) unsavedInput(status int) *forms.Input {
-	isRefused := r.Method == http.MethodPost && status >= http.StatusBadRequest
+	isFailedPost := r.Method == http.MethodPost && status >= http.StatusBadRequest
 	isLanguageChange := r.Context().Value(languageChangeKey{}) != nil
-	if !isRefused && !isLanguageChange {
+	if !isFailedPost && !isLanguageChange {
 		return nil
 	}
 

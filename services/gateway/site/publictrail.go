@@ -16,7 +16,7 @@ import (
 // department's own public page if it has one.
 func (r *Request) publicTrail() doc.Trail {
 	isListPage := r.URL.Path == "/public" || r.URL.Path == "/feeds"
-	isDepartmentPage := strings.HasPrefix(r.URL.Path, "/public/")
+	isDepartmentPage := strings.HasPrefix(r.URL.Path, "/public/") // a department's page is /public/{workspace}
 	isDecisionPage := r.PathValue("decision") != ""
 	if !isListPage && !isDepartmentPage && !isDecisionPage {
 		return doc.Trail{}
@@ -33,7 +33,7 @@ func (r *Request) publicTrail() doc.Trail {
 		return trail
 	}
 
-	ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
+	ctx, cancel := context.WithTimeout(r.Context(), headerQueryTimeout)
 	defer cancel()
 	workspaces, _ := r.API.Workspaces(ctx) // after an error, the page is shown without the department's name
 

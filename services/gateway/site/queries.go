@@ -52,9 +52,9 @@ func LoadInitiative(r *Request, id string) (*apiv1.InitiativeView, error) {
 	return rpc.GetInitiative.Call(r.Context(), r.API, RecentRequest(r.Workspace(), id))
 }
 
-// LoadWholeInitiative loads an initiative (a group) without a permission check. "Whole" means that nothing is redacted;
-// the older history is still left out. id is the id of the initiative, or of one of its sessions or decisions.
-func LoadWholeInitiative(r *Request, workspace, id string) (*apiv1.InitiativeView, error) {
+// LoadUnredactedInitiative loads an initiative (a group) without a permission check or redaction. It leaves out the
+// older history. id is the id of the initiative, or of one of its sessions or decisions.
+func LoadUnredactedInitiative(r *Request, workspace, id string) (*apiv1.InitiativeView, error) {
 	return rpc.GetInitiative.Unredacted(r.Context(), r.API, RecentRequest(workspace, id))
 }
 
@@ -65,7 +65,8 @@ func LoadSession(r *Request) (*apiv1.SessionView, error) {
 	})
 }
 
-// contributionQuery is rpc.ListContributions.Call or rpc.ListContributions.Unredacted.
+// contributionQuery fetches one page of the contributions to an agenda item. Use rpc.ListContributions.Call to apply
+// the caller's permissions, or rpc.ListContributions.Unredacted to skip them.
 type contributionQuery func(
 	context.Context, *rpc.API, *apiv1.ListContributionsRequest,
 ) (*apiv1.ListContributionsResponse, error)
@@ -96,9 +97,9 @@ func LoadContributions(r *Request, query contributionQuery, item, session string
 // the user's access to the session.
 func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	for _, item := range view.Items {
-		lacksContributions := item.EarlierContributions > 0 // the number of omitted contributions
-		lacksTexts := slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut)
-		if lacksContributions || lacksTexts {
+		hasOmittedContributions := item.EarlierContributions > 0 // EarlierContributions counts the omitted ones
+		hasOmittedTexts := slices.ContainsFunc(item.Contributions, (*apiv1.ContributionView).GetTextLeftOut)
+		if hasOmittedContributions || hasOmittedTexts {
 			item.EarlierContributions = 0
 			item.Contributions, err = LoadContributions(r, rpc.ListContributions.Unredacted, item.Id, view.Session.GetId())
 			if err != nil {
@@ -120,34 +121,34 @@ func LoadOmitted(r *Request, view *apiv1.SessionView) (err error) {
 	return nil
 }
 
-// LoadReader describes the user who views a page: their participant id and their permissions in the group that the URL
+// LoadViewer describes the user who views a page: their participant id and their permissions in the group that the URL
 // path refers to. A facilitator may lead every session of the group. Another participant may lead the page's session
 // only if they were asked to.
-func LoadReader(r *Request) (forms.Reader, error) {
+func LoadViewer(r *Request) (forms.Viewer, error) {
 	pathID := cmp.Or(r.PathValue("session"), r.PathValue("decision"), r.PathValue("jointdocument"), r.PathValue("initiative"))
 	caller, group := r.Caller(), r.InitiativeOf(pathID)
 
-	reader := forms.Reader{
+	viewer := forms.Viewer{
 		Workspace: r.Workspace(), Facilitates: caller.Facilitates(group), Leads: caller.Facilitates(group),
 		AdministersData: caller.GrantIn(group) >= apiv1.Grant_GRANT_ADMINISTER, NewCommandID: NewFormID,
 	}
 	if caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART {
-		reader.Me = caller.ParticipantIn(group)
+		viewer.Me = caller.ParticipantIn(group)
 	}
 
-	idParts := strings.SplitN(pathID, ":", 3) // initiative, session, decision
-	isParticipant, namesSession := reader.Me != "", len(idParts) >= 2
-	if reader.Leads || !isParticipant || !namesSession {
-		return reader, nil
+	idParts := strings.SplitN(pathID, ":", 3)                             // initiative, session, decision
+	isParticipant, pathHasSessionID := viewer.Me != "", len(idParts) >= 2 // Me is the viewer's participant id
+	if viewer.Leads || !isParticipant || !pathHasSessionID {
+		return viewer, nil
 	}
 
 	ledSessions, err := rpc.LedSessions.Unredacted(r.Context(), r.API, &apiv1.LeadsRequest{
-		Workspace: group.Workspace, Initiative: group.Initiative, Participant: reader.Me,
+		Workspace: group.Workspace, Initiative: group.Initiative, Participant: viewer.Me,
 	})
 	sessionID := idParts[0] + ":" + idParts[1]
-	reader.Leads = err == nil && slices.Contains(ledSessions.Sessions, sessionID)
+	viewer.Leads = err == nil && slices.Contains(ledSessions.Sessions, sessionID)
 
-	return reader, err
+	return viewer, err
 }
 
 // RequireEvaluator returns a refusal unless the caller is signed in and may read the department's role ledger (the list

@@ -13,8 +13,9 @@ import (
 // ShowProblem renders a form again, with a message that says why the form was not accepted.
 type ShowProblem func(status int, problem string) error
 
-// StatusOfRefusal, passed to Explain instead of an HTTP status, selects the status that matches the error code.
-const StatusOfRefusal = 0
+// StatusFromErrorCode is a placeholder for an HTTP status. It makes ShowFormError derive the status from the error
+// code.
+const StatusFromErrorCode = 0
 
 // NotPermitted returns the refusal for a caller who may not send a command.
 func NotPermitted(command proto.Message) error {
@@ -27,21 +28,22 @@ func (r *Request) Refusal(err error) *decider.Refusal { return r.Replies.Refusal
 // IsTemporary reports whether err is a temporary failure, so that the same request may succeed later.
 func (r *Request) IsTemporary(err error) bool { return reply.IsTemporary(r.Refusal(err).Code) }
 
-// Announce puts the refusal's code into a response header, and returns the refusal's message in the user's language.
-func (r *Request) Announce(refusal *decider.Refusal) string {
+// ReportRefusal puts the refusal's code into a response header. It returns the refusal's message in the user's
+// language.
+func (r *Request) ReportRefusal(refusal *decider.Refusal) string {
 	r.Writer.Header().Set(reply.HeaderCode, refusal.Code)
 	return r.Replies.SentenceFor(refusal, string(r.Locale()))
 }
 
-// Explain shows a rejected form again: it calls show with the user-facing message for err. If status is 0, the HTTP
-// status follows from the error code. If err is a temporary failure, Explain returns it and shows nothing, because the
-// user's input is not at fault.
-func (r *Request) Explain(err error, status int, show ShowProblem) error {
+// ShowFormError shows a rejected form again: it calls show with the user-facing message for err. If status is 0, the
+// HTTP status follows from the error code. If err is a temporary failure, ShowFormError returns it and shows nothing,
+// because the user's input is not at fault.
+func (r *Request) ShowFormError(err error, status int, show ShowProblem) error {
 	refusal := r.Refusal(err)
 	if reply.IsTemporary(refusal.Code) {
 		return refusal
 	}
-	return show(cmp.Or(status, reply.Status(refusal.Code)), r.Announce(refusal))
+	return show(cmp.Or(status, reply.Status(refusal.Code)), r.ReportRefusal(refusal))
 }
 
 // OfferRetry responds to a temporary failure. page must let the user submit the same form again.
@@ -54,7 +56,7 @@ func (r *Request) OfferRetry(refusal *decider.Refusal, page doc.Page) error {
 // RefuseAsPage responds with an HTML error page for err, or with a JSON error if the page cannot be rendered.
 func (r *Request) RefuseAsPage(err error) {
 	refusal := r.Refusal(err)
-	message := r.Announce(refusal) // also sets the header with the error code
+	message := r.ReportRefusal(refusal) // also sets the header with the error code
 	errorPage := doc.Problem(r.Locale(), message)
 	if r.Show(reply.Status(refusal.Code), errorPage) != nil {
 		r.Replies.Refuse(r.Writer, r.Request, err)

@@ -34,10 +34,10 @@ type Request struct {
 }
 
 // Authenticate identifies the caller.
-func (r *Request) Authenticate() error { return r.Guard.Authenticate(r.Request, r.Visit()) }
+func (r *Request) Authenticate() error { return r.Guard.Authenticate(r.Request, r.AccessContext()) }
 
-// Visit returns what the gateway knows about the request: the caller, the device and this server's public address.
-func (r *Request) Visit() *access.RequestContext { return access.FromContext(r.Context()) }
+// AccessContext returns the request's caller, the caller's device and this server's public address.
+func (r *Request) AccessContext() *access.RequestContext { return access.FromContext(r.Context()) }
 
 // Caller returns the sender of the request.
 func (r *Request) Caller() access.Caller { return access.CallerFrom(r.Context()) }
@@ -92,15 +92,15 @@ func (r *Request) RedirectAfter(receipt *commandv1.Receipt, path string) error {
 	return r.Redirect(target.String())
 }
 
-// frameTimeout is the timeout of each query for a page's header and breadcrumbs. If a query times out, the page is
-// shown without the missing names.
-const frameTimeout = time.Second
+// headerQueryTimeout is the timeout of each query for a page's header and breadcrumbs. If a query times out, the page
+// is shown without the missing names.
+const headerQueryTimeout = time.Second
 
 // callerProfile returns the profile of the device's user, and caches it for this request. It returns nil for an unknown
 // device, and an empty profile if the lookup fails.
 func (r *Request) callerProfile() *apiv1.MeView {
 	if r.cachedProfile == nil && r.Caller().Device != "" {
-		ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
+		ctx, cancel := context.WithTimeout(r.Context(), headerQueryTimeout)
 		defer cancel()
 
 		response, _ := rpc.CallPeople(ctx, r.API, peoplecall.Me, &peoplev1.MeRequest{Device: r.Caller().Device})
@@ -123,7 +123,7 @@ func (r *Request) chooseLanguage() string {
 	// Following a link from another site or from an email must not change the account's language.
 	isFromOtherSite := slices.Contains([]string{"cross-site", "same-site"}, r.Header.Get("Sec-Fetch-Site"))
 	if !isFromOtherSite && r.Caller().Account != "" && requestLanguage != accountLanguage {
-		ctx, cancel := context.WithTimeout(r.Context(), frameTimeout)
+		ctx, cancel := context.WithTimeout(r.Context(), headerQueryTimeout)
 		defer cancel()
 		// If saving fails, the language cookie still stores the choice.
 		_, _ = rpc.SetLanguage.Call(ctx, r.API, &apiv1.SetLanguageRequest{Language: requestLanguage})

@@ -41,7 +41,7 @@ func (r *Request) ShowPublic(load func() (doc.Page, error)) error {
 		return r.Show(http.StatusOK, page)
 	}
 
-	visit := r.Visit()
+	visit := r.AccessContext()
 	cacheKey := []string{visit.Base, r.URL.Path, r.URL.RawQuery, string(r.Locale()), visit.PageAccount}
 	content, err := r.Files.PublicContent(r.Context(), r.Workspace(), cacheKey, func() ([]byte, error) {
 		page, err := load()
@@ -68,9 +68,9 @@ func (r *Request) render(status int, page doc.Page) ([]byte, error) {
 		return nil, fmt.Errorf("render page: %w", err)
 	}
 
-	// Protect rewrites the page's forms, so that they do not lose typed text.
-	return forms.Protect(body.Bytes(), forms.Protection{
-		Lang: r.Locale(), Address: r.URL, Page: r.pageAddress(), Unsaved: r.unsavedInput(status),
+	// RewriteForms rewrites the page's forms, so that they do not lose typed text.
+	return forms.RewriteForms(body.Bytes(), forms.RewriteOptions{
+		Lang: r.Locale(), RequestURL: r.URL, PageURL: r.pageAddress(), Unsaved: r.unsavedInput(status),
 	}), nil
 }
 

@@ -20,13 +20,13 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Site has the parts of the gateway that the pages depend on.
+// Site holds the dependencies and settings that the handlers of all server-rendered pages share.
 type Site struct {
 	Conn    *nats.Conn
 	Limits  edge.Limits
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge
+	Edge    *edge.Edge // limits the rate, size and duration of requests
 	API     *rpc.API
 	Files   *files.Files
 	// Style is the address of the style sheet; "" for none.
@@ -70,14 +70,15 @@ type Route struct {
 type Kind int
 
 const (
-	// Page routes are rate-limited and authenticated. Their errors are HTML pages.
-	Page Kind = iota
-	// File routes are rate-limited and authenticated. Their errors are JSON.
-	File
-	// OpenPage routes are only rate-limited. The handler must authenticate the request itself if it needs the caller.
-	OpenPage
-	// Asset routes serve the same content to everyone, without rate limit or authentication.
-	Asset
+	// PageRoute is for HTML pages. Requests are rate-limited and authenticated, and errors are sent as HTML pages.
+	PageRoute Kind = iota
+	// FileRoute is for downloads. Requests are rate-limited and authenticated, and errors are sent as JSON.
+	FileRoute
+	// NoAuthPageRoute is like PageRoute, but without authentication. A handler that needs the caller must authenticate
+	// the request itself.
+	NoAuthPageRoute
+	// AssetRoute is for content that is the same for everyone. It has no rate limit and no authentication.
+	AssetRoute
 )
 
 // Register adds routes to a multiplexer.
@@ -97,7 +98,7 @@ func (s *Site) Register(mux *http.ServeMux, routes []Route) {
 func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) http.Handler {
 	switch {
 	case refuse != nil: // the route has its own error handler
-	case kind == Page, kind == OpenPage:
+	case kind == PageRoute, kind == NoAuthPageRoute:
 		refuse = (*Request).RefuseAsPage
 	default:
 		refuse = func(r *Request, err error) { s.Replies.Refuse(r.Writer, r.Request, err) }
@@ -106,7 +107,7 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 	serve := http.HandlerFunc(func(w http.ResponseWriter, httpRequest *http.Request) {
 		r := &Request{Request: httpRequest, Site: s, Writer: w}
 		var err error
-		if kind == Page || kind == File {
+		if kind == PageRoute || kind == FileRoute {
 			err = r.Authenticate()
 		}
 		if err == nil {
@@ -118,9 +119,9 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 	})
 
 	switch kind {
-	case Asset:
+	case AssetRoute:
 		return serve
-	case OpenPage: // a request over the rate limit gets the default error response
+	case NoAuthPageRoute: // a request over the rate limit gets the default error response
 		return s.Edge.Limited(serve)
 	}
 

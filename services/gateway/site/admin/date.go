@@ -36,7 +36,7 @@ func (q *ClockCheckPage) Confirmed() bool { return q.clockConfirmed.Load() }
 // Serve asks the visitor for today's date, to check the server's clock, and handles the answer. It responds in the same
 // way for every URL, with status 503.
 func (q *ClockCheckPage) Serve(r *site.Request) error {
-	tokenHash := access.HashSecret(r.Visit().UnverifiedToken)
+	tokenHash := access.HashSecret(r.AccessContext().UnverifiedToken)
 	mayAnswer := q.Devices[string(tokenHash)] // only known devices may confirm the date
 	var day, month int
 	var problem string
@@ -93,8 +93,8 @@ func (q *ClockCheckPage) checkAnswer(loc doc.Locale, day, month int) (problem st
 // because a date picker preselects the date of the visitor's device. That device may be the server itself.
 func dateForm(loc doc.Locale, day, month int) forms.Form {
 	// dropDown builds a list with a blank option, followed by the numbers 1 to count.
-	dropDown := func(name, label string, count, chosen int, text func(string) string) forms.Detail {
-		selectField := forms.Detail{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
+	dropDown := func(name, label string, count, chosen int, text func(string) string) forms.ExtraField {
+		selectField := forms.ExtraField{Field: forms.Field{Label: label}, Name: name, Options: []forms.Option{{}}}
 		for i := 1; i <= count; i++ {
 			value := strconv.Itoa(i)
 			selectField.Options = append(selectField.Options, forms.Option{Value: value, Text: text(value), Chosen: i == chosen})
@@ -106,7 +106,7 @@ func dateForm(loc doc.Locale, day, month int) forms.Form {
 
 	return forms.Form{
 		Title: loc.Say("page/date-question"), Button: loc.Say("page/date-send"), Act: dateAct,
-		Details: []forms.Detail{
+		Details: []forms.ExtraField{
 			dropDown("day", loc.Say("page/date-day"), 31, day, dayLabel),
 			dropDown("month", loc.Say("page/date-month"), 12, month, monthLabel),
 		},

@@ -47,7 +47,7 @@ func eventLogPage(loc doc.Locale, department *apiv1.WorkspaceView, checkpoint *h
 
 // showEventLog serves the page about the size and integrity of a department's event log.
 func showEventLog(r *site.Request) error {
-	checkpoint, err := r.Files.RecordStanding(r.Request) // returns the log's current signed checkpoint
+	checkpoint, err := r.Files.CheckpointForMember(r.Request) // returns the log's current signed checkpoint
 	if err != nil {
 		return err
 	}

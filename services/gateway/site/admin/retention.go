@@ -40,11 +40,11 @@ type AdministratorAccess struct {
 // The form actions of the retention pages. The first sets how long one kind of personal data is kept. The second
 // accepts the suggested periods for all kinds of data that the form lists.
 var (
-	actionSetRetention = forms.DeclareAct("retain", forms.ActTexts{
+	actionSetRetention = forms.DeclareAct("retain", forms.TextKeys{
 		Title: "page/data-do", TextLabel: "page/data-do-text", TextHint: "page/data-do-hint", Button: "page/data-do-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actionAcceptRetention = forms.DeclareAct("retain-suggested", forms.ActTexts{
+	actionAcceptRetention = forms.DeclareAct("retain-suggested", forms.TextKeys{
 		Title: "page/data-suggested", Button: "page/data-suggested-yes",
 	})
 )
@@ -127,7 +127,7 @@ func (in DataInput) KindsWithoutRule() (codes []string) {
 
 // suggestedRetentionPage builds the personal data page with an extra form. By submitting that form, an administrator
 // adopts the suggested retention period for every kind of data that has no period yet.
-func suggestedRetentionPage(loc doc.Locale, viewer forms.Reader, input DataInput) forms.Page {
+func suggestedRetentionPage(loc doc.Locale, viewer forms.Viewer, input DataInput) forms.Page {
 	document := personalDataPage(loc, input)
 	page := forms.Page{
 		Kind: document.Kind, Title: export.DepartmentName(input.Workspace), Problem: viewer.Problem,
@@ -146,8 +146,8 @@ func suggestedRetentionPage(loc doc.Locale, viewer forms.Reader, input DataInput
 		}
 	}
 
-	kindList := strings.Join(unsetKinds, " ")                                // submitted as a hidden field
-	form := page.Offer(loc, viewer, actionAcceptRetention, kindList, "", "") // adds the form
+	kindList := strings.Join(unsetKinds, " ") // submitted as a hidden field
+	form := page.AddForm(loc, viewer, actionAcceptRetention, kindList, "", "")
 	form.Explanation = loc.Say("page/data-suggested-what",
 		"periods", strings.Join(periodTexts, "; "), "basis", suggestedPeriods.Basis)
 
@@ -217,7 +217,7 @@ func monthsText(loc doc.Locale, months uint32) string {
 // retentionPage builds the confirmation page for setting the retention period of one kind of data, with a preview of
 // what would be deleted. The page has no form if the period is already set to that value.
 func retentionPage(
-	loc doc.Locale, viewer forms.Reader, retention *apiv1.RetentionView, kind eventv1.PersonalData, months uint32,
+	loc doc.Locale, viewer forms.Viewer, retention *apiv1.RetentionView, kind eventv1.PersonalData, months uint32,
 ) forms.Page {
 	page := forms.Page{
 		Kind: loc.Say("page/data"), Title: loc.Label(kind), Problem: viewer.Problem,
@@ -234,8 +234,8 @@ func retentionPage(
 	}
 
 	kindAndMonths, periodText := dataKindSlug(kind)+" "+doc.Itoa(months), monthsText(loc, months)
-	form := page.Offer(loc, viewer, actionSetRetention, kindAndMonths, "", "", "time", periodText) // adds the form
-	if months == 0 {                                                                               // keep the data forever
+	form := page.AddForm(loc, viewer, actionSetRetention, kindAndMonths, "", "", "time", periodText)
+	if months == 0 { // keep the data forever
 		form.Explanation = loc.Say("page/data-no-more")
 	} else {
 		effect := loc.Say(expiryTextKeys[kind], "time", periodText)

@@ -31,7 +31,7 @@ func showPersonalDataPage(r *site.Request) error {
 		return r.Show(http.StatusOK, personalDataPage(r.Locale(), input))
 	}
 
-	viewer, err := site.LoadReader(r)
+	viewer, err := site.LoadViewer(r)
 	if err != nil {
 		return err
 	}
@@ -78,8 +78,8 @@ func loadPersonalDataInput(r *site.Request) (input DataInput, err error) {
 
 // loadSuggestedRetention returns the page and the handlers for the form that accepts the suggested retention periods.
 // The form results in one command per kind of data.
-func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, error) {
-	commandsFor := func(form forms.Submitted) (commands []proto.Message) {
+func loadSuggestedRetention(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
+	commandsFor := func(form forms.Submission) (commands []proto.Message) {
 		if form.Act != actionAcceptRetention { // its Subject lists the accepted kinds of data
 			return nil
 		}
@@ -96,10 +96,10 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 
 	input, err := loadPersonalDataInput(r)
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page { return suggestedRetentionPage(r.Locale(), viewer, input) },
+		Page: func(viewer forms.Viewer) forms.Page { return suggestedRetentionPage(r.Locale(), viewer, input) },
 		// The handler first calls Before, and then sends the single command that Command returns. So Before sends all
 		// commands except the last.
-		Before: func(form forms.Submitted, send site.SendCommand) error {
+		Before: func(form forms.Submission, send site.SendCommand) error {
 			commands := commandsFor(form)
 			for _, command := range commands[:len(commands)-1] {
 				if err := send(command); err != nil {
@@ -108,7 +108,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 			}
 			return nil
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			if commands := commandsFor(form); len(commands) > 0 {
 				return commands[len(commands)-1]
 			}
@@ -119,7 +119,7 @@ func loadSuggestedRetention(r *site.Request, _ forms.Reader) (site.FormPage, err
 
 // loadRetentionFormPage returns the confirmation page and the form handler for the URL .../data/{data}/{months}, which
 // sets the retention period of one kind of data.
-func loadRetentionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, error) {
+func loadRetentionFormPage(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
 	if !r.Administers() {
 		return site.FormPage{}, site.NotPermitted(&commandv1.StateRetention{}) // StateRetention sets a period
 	}
@@ -141,8 +141,8 @@ func loadRetentionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, erro
 		Workspace: r.Workspace(), Data: kind, Months: months, AtLeastSequence: r.MinSequence(),
 	})
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page { return retentionPage(r.Locale(), viewer, preview, kind, months) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(viewer forms.Viewer) forms.Page { return retentionPage(r.Locale(), viewer, preview, kind, months) },
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actionSetRetention {
 				return nil
 			}

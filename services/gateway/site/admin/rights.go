@@ -44,7 +44,7 @@ type RightsInput struct {
 	SuccessMessage, InvitationLink string
 	// Problem is the error message for RejectedForm, or "" if no form was rejected.
 	Problem      string
-	RejectedForm forms.Submitted
+	RejectedForm forms.Submission
 	// PasskeyProblem is "needed" or "missing" if the form was rejected by the passkey check, and otherwise "".
 	PasskeyProblem string
 }

@@ -65,7 +65,7 @@ func changeRights(r *site.Request) error {
 
 	result, err := applyRightsForm(r, form)
 	if err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
 			pageInput := RightsInput{Problem: problem, RejectedForm: form}
 			if reason, ok := strings.CutPrefix(decider.CodeOf(err), "account/passkey-"); ok {
 				pageInput.PasskeyProblem = reason // the page then asks for a passkey
@@ -83,9 +83,9 @@ func changeRights(r *site.Request) error {
 
 // applyRightsForm executes the action of a form from the access rights page, and returns the success message to show.
 // form.Subject says what the action applies to, and form.Text is the name to use in the message.
-func applyRightsForm(r *site.Request, form forms.Submitted) (result RightsInput, err error) {
+func applyRightsForm(r *site.Request, form forms.Submission) (result RightsInput, err error) {
 	ctx, workspace := r.Context(), r.Workspace()
-	expiry, hasExpiry := form.LastDay()
+	expiry, hasExpiry := form.EndOfDay()
 	needsExpiry := form.Act == actionRenewAccess || form.Act == actionInvitePerson
 	if needsExpiry && !hasExpiry {
 		return result, decider.Refuse("account/last-day")

@@ -18,13 +18,16 @@ import (
 // Routes lists the URL paths that this package serves, with their handlers.
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/readers", Get: showEvaluators},
-	{Path: "/w/{workspace}/data", Get: showPersonalDataPage, Post: site.FormPageLoader(loadSuggestedRetention).Take},
+	{
+		Path: "/w/{workspace}/data", Get: showPersonalDataPage,
+		Post: site.FormPageLoader(loadSuggestedRetention).HandlePost,
+	},
 	site.FormPageRoute("/w/{workspace}/data/{data}/{months}", loadRetentionFormPage),
 	{Path: "/w/{workspace}/record", Get: showEventLog},
 	{Path: "/w/{workspace}/rights", Get: showAccessRights, Post: changeRights},
 	{Path: "/w/{workspace}/tokens", Get: showTokens, Post: changeTokens},
 	{Path: "/status", Get: showStatus},
-	{Path: "/v1/status", Kind: site.File, Get: serveStatusJSON},
+	{Path: "/v1/status", Kind: site.FileRoute, Get: serveStatusJSON},
 }
 
 //go:embed *.html
@@ -50,9 +53,9 @@ func requireAdministrator(r *site.Request, procedure string) error {
 }
 
 // readSubmitted parses a submitted form of the access rights page or the API tokens page.
-func readSubmitted(r *site.Request) (forms.Submitted, error) {
+func readSubmitted(r *site.Request) (forms.Submission, error) {
 	form, err := r.ReadForm(site.TextForm)
-	return forms.Submitted{
+	return forms.Submission{
 		Act: form.Get("do"), Subject: form.Get("who"), Time: form.Get("when"), Text: strings.TrimSpace(form.Get("text")),
 	}, err
 }

@@ -19,7 +19,7 @@ import (
 // people below the threshold, so that individuals cannot be identified.
 
 // actionSetThreshold is the form action that sets the threshold below which counts of people are suppressed.
-var actionSetThreshold = forms.DeclareAct("small-cells", forms.ActTexts{
+var actionSetThreshold = forms.DeclareAct("small-cells", forms.TextKeys{
 	Title: "page/small-do", Button: "page/data-do-yes",
 })
 
@@ -52,7 +52,7 @@ func (in DataInput) privacyThresholdSection(loc doc.Locale) doc.Block {
 
 // thresholdPage builds the page on which an administrator confirms a new privacy threshold. Statistics hide any count
 // of people below that threshold. The page has no form if the proposed value is in effect.
-func thresholdPage(loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, proposed uint32) forms.Page {
+func thresholdPage(loc doc.Locale, viewer forms.Viewer, department *apiv1.WorkspaceView, proposed uint32) forms.Page {
 	currentThreshold := privacyThreshold(department)
 	page := forms.Page{
 		Kind: loc.Say("page/data"), Title: loc.Say("page/small"), Problem: viewer.Problem,
@@ -64,7 +64,7 @@ func thresholdPage(loc doc.Locale, viewer forms.Reader, department *apiv1.Worksp
 	}
 
 	// Add the confirmation form. It has no quotation and no input, and its texts show the new threshold as "n".
-	form := page.Offer(loc, viewer, actionSetThreshold, doc.Itoa(proposed), "", "", "n", proposed)
+	form := page.AddForm(loc, viewer, actionSetThreshold, doc.Itoa(proposed), "", "", "n", proposed)
 	form.Explanation = loc.Say("page/small-higher")
 	if proposed < currentThreshold {
 		form.Explanation = loc.Say("page/small-lower")
@@ -84,10 +84,10 @@ func loadThresholdFormPage(r *site.Request) (site.FormPage, error) {
 
 	department, err := site.LoadDepartment(r)
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
+		Page: func(reader forms.Viewer) forms.Page {
 			return thresholdPage(r.Locale(), reader, department, uint32(minPeople))
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actionSetThreshold {
 				return nil
 			}

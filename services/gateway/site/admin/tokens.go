@@ -36,7 +36,7 @@ var tokenKinds = []tokenKind{
 // tokensPage builds the page that lists a department's API tokens, with forms to create and revoke them. created is the
 // token that was just created, or nil.
 func tokensPage(
-	loc doc.Locale, viewer forms.Reader, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
+	loc doc.Locale, viewer forms.Viewer, department *apiv1.WorkspaceView, tokens []*apiv1.TokenView,
 	created *apiv1.CreateTokenResponse, now time.Time,
 ) forms.Page {
 	page := forms.Page{
@@ -98,7 +98,7 @@ func tokenLastUseText(loc doc.Locale, token *apiv1.TokenView) string {
 // newTokenForms returns one "create token" form for each right that a token can have. If keepInput is true, the form
 // that was just submitted is filled with its previous input.
 func newTokenForms(
-	loc doc.Locale, viewer forms.Reader, groups []forms.Option, keepInput bool, now time.Time,
+	loc doc.Locale, viewer forms.Viewer, groups []forms.Option, keepInput bool, now time.Time,
 ) (tokenForms []forms.Form) {
 	defaultExpiry := now.AddDate(1, 0, 0).In(doc.Rome).Format(forms.MomentLayout)
 	for _, kind := range tokenKinds {
@@ -117,7 +117,7 @@ func newTokenForms(
 			form.Choice = &forms.ChoiceField{Label: loc.Say("page/token-group"), Options: groups}
 		}
 
-		if submitted := viewer.Last; submitted.Act == kind.formAction && keepInput {
+		if submitted := viewer.RejectedInput; submitted.Act == kind.formAction && keepInput {
 			form.Text.Value, form.Time.Value = submitted.Text, submitted.Time
 		}
 
@@ -131,7 +131,7 @@ func newTokenForms(
 // report.
 type tokenFormResult struct {
 	problem      string // the error message, if the form was rejected
-	rejectedForm forms.Submitted
+	rejectedForm forms.Submission
 	created      *apiv1.CreateTokenResponse // the new token with its secret, if the form created one
 }
 
@@ -152,8 +152,8 @@ func showTokensWith(r *site.Request, status int, result tokenFormResult) error {
 		return err
 	}
 
-	// A forms.Reader is the viewer's form state. Here it carries the error and the input of a rejected form.
-	formState := forms.Reader{Problem: result.problem, Last: result.rejectedForm, NewCommandID: site.NewFormID}
+	// A forms.Viewer is the viewer's form state. Here it carries the error and the input of a rejected form.
+	formState := forms.Viewer{Problem: result.problem, RejectedInput: result.rejectedForm, NewCommandID: site.NewFormID}
 	r.Writer.Header().Set("Cache-Control", "no-store")
 
 	return r.Show(status, tokensPage(r.Locale(), formState, department, list.Tokens, result.created, time.Now()))
@@ -186,7 +186,7 @@ func changeTokens(r *site.Request) error {
 		return decider.Refuse("gateway/not-found")
 	}
 	if err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
 			return showTokensWith(r, status, tokenFormResult{problem: problem, rejectedForm: form})
 		})
 	}

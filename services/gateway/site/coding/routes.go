@@ -12,7 +12,7 @@ import (
 // Routes lists the HTTP routes of this package.
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/coding", Get: showSample, Post: handleSampleForm},
-	{Path: "/v1/workspaces/{workspace}/coding.csv", Kind: site.File, Get: downloadSample},
+	{Path: "/v1/workspaces/{workspace}/coding.csv", Kind: site.FileRoute, Get: downloadSample},
 	{Path: "/w/{workspace}/q/{questionnaire}/themes/{question}", Get: showThemes, Post: handleThemesForm},
 	{Path: "/w/{workspace}/q/{questionnaire}/themes/{question}/texts.txt", Get: downloadTexts},
 	{Path: "/w/{workspace}/s/{session}/themes", Get: showThemes, Post: handleThemesForm},

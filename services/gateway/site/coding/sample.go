@@ -200,7 +200,7 @@ func decisionPage(
 	}
 
 	allJudged := sample.firstUnjudged() < 0
-	page.BelowForm = []doc.Block{{Fold: &doc.Fold{
+	page.BelowForm = []doc.Block{{Fold: &doc.Collapsible{
 		Title: loc.Say("page/coding-all"), Open: allJudged,
 		Blocks: append([]doc.Block{sample.decisionLinks(loc)}, sample.describe(loc)...),
 	}}}

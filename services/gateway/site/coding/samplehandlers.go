@@ -285,7 +285,7 @@ func loadDecisionToJudge(
 	if err != nil {
 		return input, counts, err
 	}
-	group, err := site.LoadWholeInitiative(r, sample.Workspace, id)
+	group, err := site.LoadUnredactedInitiative(r, sample.Workspace, id)
 	if err != nil {
 		return input, counts, err
 	}
@@ -371,7 +371,7 @@ func handleSampleForm(r *site.Request) error {
 
 	if _, err := rpc.CallPeople(r.Context(), r.API, peoplecall.Coding, request); err != nil {
 		step.decisionID, step.rejectedInput = decisionID, judgement
-		errorText := r.Announce(r.Refusal(err)) // translates err, and puts its code into a header
+		errorText := r.ReportRefusal(r.Refusal(err)) // translates err, and puts its code into a header
 		return showProblem(errorText)
 	}
 	return r.Redirect(address + sample.Query)

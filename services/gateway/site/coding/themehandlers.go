@@ -210,7 +210,7 @@ func (t *themeTask) show(r *site.Request, index int, problem string, form url.Va
 		comparison := t.Compare(finishedWork, synonymPairs)
 		page = comparisonPage(r.Locale(), t.ThemeSource, comparison, synonymPairs, form, t.mayRecord(r))
 	case t.assignments.Own.GetFinishedAt() != nil:
-		page = waitingPage(r.Locale(), r.Visit().Base, t.ThemeSource)
+		page = waitingPage(r.Locale(), r.AccessContext().Base, t.ThemeSource)
 	default:
 		page = assignThemesPage(r.Locale(), t.ThemeSource, t.assignments.Own, index, form.Get("new"))
 	}
@@ -256,7 +256,7 @@ func handleThemesForm(r *site.Request) error {
 
 	finish := action == "finish"
 	if err := task.syncAssignments(r, assignment, finish); err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
 			if err := task.loadAssignments(r); err != nil {
 				return err
 			}
@@ -302,7 +302,7 @@ func (t *themeTask) recordThemes(r *site.Request, form url.Values) error {
 
 	receipt, err := r.API.Send(r.Context(), r.Workspace(), command)
 	if err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(_ int, problem string) error {
 			return t.show(r, nextUnassignedText, problem, form)
 		})
 	}

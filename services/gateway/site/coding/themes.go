@@ -271,7 +271,8 @@ func recordedThemesPage(loc doc.Locale, source ThemeSource, canRecord bool) Them
 		loc.Say("page/themes-same", "same", agreement.GetSame(), "n", agreement.GetTexts())
 
 	if agreement.GetKappa() != "" {
-		kappa, low, high := loc.Decimals(agreement.Kappa), loc.Decimals(agreement.Low), loc.Decimals(agreement.High)
+		kappa, low, high := loc.LocalizeDecimal(agreement.Kappa),
+			loc.LocalizeDecimal(agreement.Low), loc.LocalizeDecimal(agreement.High)
 		agreementText += " " + loc.Say("page/coding-kappa", "kappa", kappa, "low", low, "high", high)
 	}
 

@@ -66,7 +66,7 @@ func loadByLink(r *site.Request) (request confirmationRequest, err error) {
 	}
 
 	access.WithholdCounts(request.decision) // removes counts that could reveal how someone voted
-	request.group, err = site.LoadWholeInitiative(r, request.workspace, request.decision.Id)
+	request.group, err = site.LoadUnredactedInitiative(r, request.workspace, request.decision.Id)
 	return request, err
 }
 
@@ -116,7 +116,7 @@ func (load requestLoader) handleAnswer(r *site.Request) error {
 	receipt, err := sendAnswer(r, request, form, commandID)
 	if err != nil {
 		refusal := r.Refusal(err)
-		message := r.Announce(refusal) // also sets the error code header
+		message := r.ReportRefusal(refusal) // also sets the error code header
 		return showProblem(reply.Status(refusal.Code), message)
 	}
 

@@ -24,15 +24,15 @@ import (
 
 var (
 	// actCreateLink creates a secret link through which the management can answer.
-	actCreateLink = forms.DeclareAct("confirm-link", forms.ActTexts{
+	actCreateLink = forms.DeclareAct("confirm-link", forms.TextKeys{
 		Title: "page/request-link", Explanation: "page/request-link-what", Button: "page/request-link-yes",
 	})
 	// actAppointConfirmer appoints the group member who answers for the management.
-	actAppointConfirmer = forms.DeclareAct("confirm-name", forms.ActTexts{
+	actAppointConfirmer = forms.DeclareAct("confirm-name", forms.TextKeys{
 		Title: "page/request-member", Explanation: "page/request-member-what", Button: "page/request-member-yes",
 	})
 	// actSetDeadline sets the deadline for the management's answer.
-	actSetDeadline = forms.DeclareAct("confirm-day", forms.ActTexts{
+	actSetDeadline = forms.DeclareAct("confirm-day", forms.TextKeys{
 		Title: "page/request-day", Button: "page/request-day-yes",
 	})
 )
@@ -72,7 +72,7 @@ func (l linkSecrets) currentAndNext(hash []byte) (current, next string) {
 // buildRequestPage builds the page on which a facilitator asks the management to confirm a decision. linkURL is the
 // current confirmation link, or "" if there is none or it cannot be displayed.
 func buildRequestPage(
-	loc doc.Locale, reader forms.Reader, request confirmationRequest, linkURL string, today time.Time,
+	loc doc.Locale, reader forms.Viewer, request confirmationRequest, linkURL string, today time.Time,
 ) forms.Page {
 	people := doc.NewGroupPeople(loc, request.group.GetParticipants())
 	confirmation := request.decision.Confirmation
@@ -91,7 +91,7 @@ func buildRequestPage(
 	}
 
 	// Add three forms: create a secret link, appoint a member to answer for the management, and set a deadline.
-	addForm := func(action string) *forms.Form { return page.Offer(loc, reader, action, "", "", "") }
+	addForm := func(action string) *forms.Form { return page.AddForm(loc, reader, action, "", "", "") }
 	linkForm := addForm(actCreateLink)
 	if len(confirmation.LinkHash) > 0 { // a link already exists
 		linkForm.Explanation, linkForm.Button = loc.Say("page/request-link-again"), loc.Say("page/request-link-again-yes")
@@ -117,7 +117,7 @@ func buildRequestPage(
 
 // loadRequestFormPage returns the page and the form handlers with which a facilitator asks the management to confirm a
 // decision.
-func loadRequestFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadRequestFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	request, err := loadAsMember(r)
 	if err != nil {
 		return site.FormPage{}, err
@@ -128,20 +128,20 @@ func loadRequestFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 	currentSecret, nextSecret := secrets.currentAndNext(request.decision.Confirmation.GetLinkHash())
 	linkURL := ""
 	if currentSecret != "" {
-		linkURL = r.Visit().Base + "/confirm/" + fullID + "/" + currentSecret
+		linkURL = r.AccessContext().Base + "/confirm/" + fullID + "/" + currentSecret
 	}
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
+		Page: func(reader forms.Viewer) forms.Page {
 			return buildRequestPage(r.Locale(), reader, request, linkURL, time.Now().In(doc.Rome))
 		},
-		Check: func(form forms.Submitted) string {
+		Check: func(form forms.Submission) string {
 			if form.Act == actAppointConfirmer && form.Subject == "" {
 				return r.Say("page/request-lacks-member")
 			}
 			return ""
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			command := &commandv1.RequestConfirmation{Workspace: reader.Workspace, Decision: request.decision.Id}
 			switch form.Act {
 			case actCreateLink:

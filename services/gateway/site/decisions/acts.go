@@ -12,42 +12,42 @@ import (
 
 // The form actions on the page that changes or disputes a decision.
 var (
-	actReword = forms.DeclareAct("reword", forms.ActTexts{
+	actReword = forms.DeclareAct("reword", forms.TextKeys{
 		Title: "page/do-reword", TextLabel: "page/do-reword-text", Button: "page/do-reword-yes", IfEmpty: "page/lacks-text",
 	})
-	actDiscardQuestion = forms.DeclareAct("throw-away", forms.ActTexts{
+	actDiscardQuestion = forms.DeclareAct("throw-away", forms.TextKeys{
 		Title: "page/do-throw-away", Explanation: "page/do-throw-away-what", Button: "page/do-throw-away-yes",
 	})
-	actCancelVote = forms.DeclareAct("cancel", forms.ActTexts{
+	actCancelVote = forms.DeclareAct("cancel", forms.TextKeys{
 		Title: "page/do-cancel", Explanation: "page/do-cancel-what", TextLabel: "page/do-cancel-text",
 		Button: "page/do-cancel-yes", IfEmpty: "page/lacks-reason",
 	})
-	actDisputeMinutes = forms.DeclareAct("contest", forms.ActTexts{
+	actDisputeMinutes = forms.DeclareAct("contest", forms.TextKeys{
 		Title: "page/do-contest", Explanation: "page/do-contest-what", TextLabel: "page/do-contest-text",
 		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong",
 	})
-	actProposeSettlement = forms.DeclareAct("settle", forms.ActTexts{
+	actProposeSettlement = forms.DeclareAct("settle", forms.TextKeys{
 		Title: "page/do-settle", Explanation: "page/do-settle-what", TextLabel: "page/do-settle-text",
 		Button: "page/do-settle-yes", IfEmpty: "page/lacks-text",
 	})
-	actAcceptSettlement  = forms.DeclareAct("agree", forms.ActTexts{Title: "page/do-agree", Button: "page/do-agree-yes"})
-	actDeclineSettlement = forms.DeclareAct("decline", forms.ActTexts{
+	actAcceptSettlement  = forms.DeclareAct("agree", forms.TextKeys{Title: "page/do-agree", Button: "page/do-agree-yes"})
+	actDeclineSettlement = forms.DeclareAct("decline", forms.TextKeys{
 		Title: "page/do-decline", TextLabel: "page/do-decline-text", Button: "page/do-decline-yes",
 		IfEmpty: "page/lacks-wrong",
 	})
-	actWithdrawDispute = forms.DeclareAct("take-back", forms.ActTexts{
+	actWithdrawDispute = forms.DeclareAct("take-back", forms.TextKeys{
 		Title: "page/do-take-back", Explanation: "page/do-take-back-what", Button: "page/do-take-back-yes",
 	})
-	actClaimMiscount = forms.DeclareAct("claim", forms.ActTexts{
+	actClaimMiscount = forms.DeclareAct("claim", forms.TextKeys{
 		Title: "page/do-claim", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
 	})
-	actConfirmMiscount = forms.DeclareAct("claim-right", forms.ActTexts{
+	actConfirmMiscount = forms.DeclareAct("claim-right", forms.TextKeys{
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
-	actDenyMiscount = forms.DeclareAct("claim-wrong", forms.ActTexts{Title: "page/do-deny", Button: "page/do-deny-yes"})
+	actDenyMiscount = forms.DeclareAct("claim-wrong", forms.TextKeys{Title: "page/do-deny", Button: "page/do-deny-yes"})
 )
 
-// changeForm holds the arguments of forms.Reader.Form for one form that changes or disputes a decision.
+// changeForm holds the arguments of forms.Viewer.Form for one form that changes or disputes a decision.
 type changeForm struct {
 	action, subject, quote, initialText string
 	placeholders                        []any // alternating names and values for the title and the button
@@ -56,7 +56,7 @@ type changeForm struct {
 // changePage builds the page for changing or disputing a decision. It has a form for each action that the reader may
 // take in the decision's current phase.
 func changePage(
-	loc doc.Locale, reader forms.Reader, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
+	loc doc.Locale, reader forms.Viewer, decision *apiv1.DecisionView, group *apiv1.InitiativeView,
 ) forms.Page {
 	builder := Builder{People: doc.NewGroupPeople(loc, group.GetParticipants()), Decision: decision}
 	page := forms.Page{
@@ -64,7 +64,7 @@ func changePage(
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
 	offer := func(form changeForm) {
-		page.Offer(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
+		page.AddForm(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
 	}
 
 	if reader.Leads { // the reader leads the meeting
@@ -93,7 +93,7 @@ func changePage(
 }
 
 // offerDisputeForms calls offer with each form that the reader may use to respond to an open dispute about the minutes.
-func (b Builder) offerDisputeForms(offer func(changeForm), reader forms.Reader, dispute *apiv1.OpenDisputeView) {
+func (b Builder) offerDisputeForms(offer func(changeForm), reader forms.Viewer, dispute *apiv1.OpenDisputeView) {
 	complaint := doc.PlainText(b.Quote(dispute.By, dispute.Text))
 	placeholders := []any{"who", b.Name(dispute.By)}
 	switch {
@@ -137,7 +137,7 @@ func (b Builder) offerMiscountClaims(offer func(changeForm), voterID string) {
 // mayAnswerMiscountClaim reports whether the reader may confirm or deny another voter's claim of a miscounted ballot.
 // The reader must be one of the voters who were asked. If the correction would not change the outcome, a facilitator
 // may also answer.
-func mayAnswerMiscountClaim(reader forms.Reader, dispute *apiv1.OpenDisputeView) bool {
+func mayAnswerMiscountClaim(reader forms.Viewer, dispute *apiv1.OpenDisputeView) bool {
 	claim := dispute.Ballot
 	if claim == nil || reader.Me == "" || dispute.By == reader.Me {
 		return false

@@ -333,9 +333,9 @@ func recordedBallotsPage(loc doc.Locale, input BallotInput) doc.Document {
 	page.Renews = true // reload when the voter returns to the tab
 
 	question := feedv1.Wording(decision)
-	facts := []doc.Fact{loc.FactWords("page/question", question)}
+	facts := []doc.Fact{loc.UserTextFact("page/question", question)}
 	if decision.Proposal != "" && decision.Proposal != question {
-		facts = append(facts, loc.FactWords("page/proposal", decision.Proposal))
+		facts = append(facts, loc.UserTextFact("page/proposal", decision.Proposal))
 	}
 
 	basePath := decisionPath(input.Workspace, decision.Id)

@@ -116,7 +116,7 @@ func castBallot(r *site.Request) error {
 
 	receipt, castErr := r.API.Command(r.Context(), command, commandID)
 	if castErr != nil {
-		return r.Explain(castErr, http.StatusConflict, func(status int, problem string) error {
+		return r.ShowFormError(castErr, http.StatusConflict, func(status int, problem string) error {
 			if decider.CodeOf(castErr) == "decision/not-open" { // the vote closed in the meantime
 				problem = r.Say("page/late")
 			}

@@ -152,7 +152,7 @@ func TestForeignOrIncompleteFormsCastNoBallot(t *testing.T) {
 
 // If the ledger or another service is unavailable, the page returns the voter's choice with the same command id.
 func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
-	restoreLedger := func(server *Server) { server.Ledger = nil }
+	restoreLedger := func(server *Server) { server.LedgerResponse = nil }
 	for name, trouble := range map[string]struct {
 		begin, end func(*Server)
 		status     int
@@ -177,7 +177,7 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 		id := server.Get(BallotPage, Ada...).FormIDs()[0]
 		form := url.Values{"command": {id}, "participant": {"p-ada"}, "choice": {"against"}}
 		cast(server, form) // the sender does not know the result of the first attempt
-		firstID := server.Recorded()[0].Id
+		firstID := server.ReceivedCommands()[0].Id
 
 		trouble.begin(server)
 		page := cast(server, form, "Accept-Language", "en").For(name).WantStatus(trouble.status)
@@ -186,7 +186,7 @@ func TestUnsentBallotReturnsWithItsChoice(t *testing.T) {
 
 		trouble.end(server)
 		cast(server, form).For(name).WantStatus(http.StatusSeeOther)
-		if commands := server.Recorded(); commands[len(commands)-1].Id != firstID {
+		if commands := server.ReceivedCommands(); commands[len(commands)-1].Id != firstID {
 			t.Errorf("%s: the repeated form has the id %s, want %s", name, commands[len(commands)-1].Id, firstID)
 		}
 

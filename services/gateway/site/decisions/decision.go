@@ -51,7 +51,7 @@ type Page struct {
 	Roles []sidePanelRole
 	// RolesExplanationHref is the URL of the page that explains the roles. It is empty on public pages.
 	RolesExplanationHref string
-	Details              []doc.Fold
+	Details              []doc.Collapsible
 	Links                []doc.Link
 }
 
@@ -193,11 +193,11 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 
 // detailSections returns the collapsible sections below a decision's timeline: votes, roles, sources and corrections,
 // evaluators' questions, and technical ids. Empty sections are omitted.
-func (b Builder) detailSections(input Input) (folds []doc.Fold) {
+func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
 	addFold := func(titleKey string, blocks ...doc.Block) {
 		if len(blocks) > 0 {
 			doc.SetLevels(blocks, 3) // sections start at <h3>
-			folds = append(folds, doc.Fold{Title: b.Say(titleKey), Blocks: blocks})
+			folds = append(folds, doc.Collapsible{Title: b.Say(titleKey), Blocks: blocks})
 		}
 	}
 
@@ -238,7 +238,7 @@ func (b Builder) Overview(input Input) doc.Block {
 
 	groupTitle := input.Initiative.GetInitiative().GetTitle()
 	return doc.Facts(
-		b.FactWords("page/frame-group", groupTitle),
+		b.UserTextFact("page/frame-group", groupTitle),
 		b.FactLines("page/session", doc.OptionalLine(meetingLine)),
 		b.Fact("page/state", b.State()),
 	)

@@ -76,7 +76,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 		return input, err
 	}
 
-	reader, readerErr := site.LoadReader(r)
+	reader, readerErr := site.LoadViewer(r)
 	group, groupErr := rpc.GetGroup.Call(ctx, r.API, queries.group)
 	origin, originErr := rpc.GetDecisionOrigin.Call(ctx, r.API, queries.origin)
 	roles, rolesErr := rpc.ListRoles.Call(ctx, r.API, queries.roles)
@@ -179,16 +179,16 @@ func loadDecision(r *site.Request) (*apiv1.DecisionView, *apiv1.InitiativeView, 
 
 // loadChangeFormPage loads the page for changing or disputing a decision. The result has one function that builds the
 // page, and one that converts a submitted form into a command.
-func loadChangeFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadChangeFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	decision, group, err := loadDecision(r)
 	return site.FormPage{
-		Page:    func(viewer forms.Reader) forms.Page { return changePage(r.Locale(), viewer, decision, group) },
-		Command: func(form forms.Submitted) proto.Message { return changeCommand(reader, decision, form) },
+		Page:    func(viewer forms.Viewer) forms.Page { return changePage(r.Locale(), viewer, decision, group) },
+		Command: func(form forms.Submission) proto.Message { return changeCommand(reader, decision, form) },
 	}, err
 }
 
 // changeCommand converts a form from changePage into its command. It returns nil for an unknown action.
-func changeCommand(reader forms.Reader, decision *apiv1.DecisionView, form forms.Submitted) proto.Message {
+func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms.Submission) proto.Message {
 	workspace, id, text := reader.Workspace, decision.Id, rpc.ClearText(form.Text)
 
 	switch form.Act {

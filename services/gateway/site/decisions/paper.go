@@ -103,7 +103,7 @@ type PrintedCode struct{ Name, Code string }
 
 // CodesInput is the data for the page on which a meeting's leader issues voting codes.
 type CodesInput struct {
-	forms.Reader
+	forms.Viewer
 	Decision   *apiv1.DecisionView
 	Initiative *apiv1.InitiativeView
 	// NewCodes contains the new codes by participant id.

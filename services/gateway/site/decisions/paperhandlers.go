@@ -21,11 +21,11 @@ import (
 
 // loadCodesInput loads the data for the page on which a meeting's leader issues printed voting codes.
 func loadCodesInput(r *site.Request) (input CodesInput, err error) {
-	if input.Reader, err = site.LoadReader(r); err != nil {
+	if input.Viewer, err = site.LoadViewer(r); err != nil {
 		return input, err
 	}
 
-	serverURL := strings.TrimRight(r.Visit().Base, "/")
+	serverURL := strings.TrimRight(r.AccessContext().Base, "/")
 	votingPath := r.Locale().InLanguage("/voto", "/vote")
 	input.Address = strings.TrimPrefix(serverURL, "https://") + votingPath // short enough to read aloud
 	input.Decision, input.Initiative, err = loadDecision(r)
@@ -80,7 +80,7 @@ func issueOrRevokeCodes(r *site.Request) error {
 		}}
 		receipt, err := r.API.Send(r.Context(), input.Workspace, command)
 		if err != nil {
-			return r.Explain(err, http.StatusUnprocessableEntity, showProblem)
+			return r.ShowFormError(err, http.StatusUnprocessableEntity, showProblem)
 		}
 		return r.RedirectAfter(receipt, r.URL.Path)
 	}
@@ -90,7 +90,7 @@ func issueOrRevokeCodes(r *site.Request) error {
 	}}
 	codes, err := site.GiveCodes(r, command, voterIDs)
 	if err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, showProblem)
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, showProblem)
 	}
 
 	input.NewCodes = codes
@@ -111,7 +111,7 @@ func loadBallotOfCode(r *site.Request, code string) (input BallotInput, isUsed b
 		return input, false, err
 	}
 
-	input.Initiative, err = site.LoadWholeInitiative(r, issuedCode.Workspace, issuedCode.Decision)
+	input.Initiative, err = site.LoadUnredactedInitiative(r, issuedCode.Workspace, issuedCode.Decision)
 	return input, issuedCode.Used, err
 }
 
@@ -139,7 +139,7 @@ func voteWithCode(r *site.Request) error {
 	}
 
 	showCodeFormWithError := func(err error) error {
-		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error {
+		return r.ShowFormError(err, site.StatusFromErrorCode, func(status int, problem string) error {
 			return r.Show(status, codeEntryPage(r.Locale(), code, problem))
 		})
 	}
@@ -174,7 +174,7 @@ func voteWithCode(r *site.Request) error {
 		return showCodeFormWithError(err)
 	}
 	if err != nil {
-		return r.Explain(err, site.StatusOfRefusal, showBallotForm)
+		return r.ShowFormError(err, site.StatusFromErrorCode, showBallotForm)
 	}
 
 	return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))

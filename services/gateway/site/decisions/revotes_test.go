@@ -120,7 +120,7 @@ func TestBallotClaimFormsWithoutJavaScript(t *testing.T) {
 	group := ballotInput(decision).Initiative
 
 	offered := func(me string) (acts string) {
-		reader := forms.Reader{Workspace: "w", Me: me, NewCommandID: func() string { return "id" }}
+		reader := forms.Viewer{Workspace: "w", Me: me, NewCommandID: func() string { return "id" }}
 		for _, form := range changePage("it", reader, decision, group).Forms {
 			acts += form.Act + " " + form.Subject + ", "
 		}

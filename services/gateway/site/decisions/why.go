@@ -89,7 +89,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	page.Add(loc.Section("everyone", "page/why-everyone", loc.BulletsOr(roleLinks, "page/no-roles-yet")))
 
 	if len(evidenceTables) > 0 {
-		page.Add(doc.Block{Fold: &doc.Fold{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})
+		page.Add(doc.Block{Fold: &doc.Collapsible{Title: loc.Say("page/details-codes"), Blocks: evidenceTables}})
 	}
 	doc.SetLevels(page.Blocks, 2) // sections start at <h2>
 

@@ -13,29 +13,30 @@ import (
 // Chart is a group of stacked bars.
 type Chart struct {
 	Bars []Bar
-	// Key is the legend, which explains the colours and textures. Screen readers skip it.
-	Key []Part
+	// Key is the chart's legend, with one sample segment for each colour and texture. Screen readers skip it.
+	Key []BarSegment
 }
 
 // Bar is one stacked bar of a Chart.
 type Bar struct {
 	Name  string
-	Parts []Part
+	Parts []BarSegment
 }
 
-// Part is one segment of a stacked bar.
-type Part struct {
-	Name string
-	// Style selects a style in pages.css and a texture in doc.html: decisive, consultative, none or other.
+// BarSegment is one segment of a stacked bar.
+type BarSegment struct {
+	Name string // the segment's label in the legend
+	// Style selects the segment's colour (pages.css) and texture (doc.html). The styles are named after the roles
+	// that people can have in a decision: "decisive", "consultative", "none" or "other".
 	Style string
-	Value int
+	Value int // the quantity that determines the segment's share of the bar
 	// From and Width are the segment's left edge and width in a bar that is 1000 units wide. NewBar sets them.
 	From, Width int
 }
 
 // NewBar returns a stacked bar whose segments are sized in proportion to their values. Segments with the value 0 are
 // dropped. The widths always add up to the full bar, despite rounding.
-func NewBar(name string, parts ...Part) Bar {
+func NewBar(name string, parts ...BarSegment) Bar {
 	total := 0
 	for _, part := range parts {
 		total += part.Value
@@ -63,7 +64,7 @@ func NewBar(name string, parts ...Part) Bar {
 // barWidth and barHeight are the size of a bar in pixels.
 const barWidth, barHeight = 1000, 40
 
-// chartStyles contains the colour and the texture of a bar segment for each Part.Style. They match the web pages
+// chartStyles contains the colour and the texture of a bar segment for each BarSegment.Style. They match the web pages
 // (pages.css and doc.html).
 var chartStyles = map[string]struct {
 	colour color.NRGBA
@@ -80,7 +81,7 @@ var chartStyles = map[string]struct {
 }
 
 // drawBar returns a PNG image of a stacked bar that is width pixels wide. Each segment has a colour and a white texture.
-func drawBar(width int, segments ...Part) []byte {
+func drawBar(width int, segments ...BarSegment) []byte {
 	picture := image.NewPaletted(image.Rect(0, 0, width, barHeight), color.Palette{color.White})
 	for _, segment := range segments {
 		style := chartStyles[segment.Style]

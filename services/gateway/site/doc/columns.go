@@ -11,8 +11,9 @@ import (
 const (
 	textWidth   = 9638 // the page's width between its margins, 17 cm
 	cellMargins = 170  // the left and right padding of a cell together
-	// letterWidth, multiplied by the font size in half-points, is a generous estimate of a bold letter's width.
-	letterWidth = 6
+	// letterWidthPerHalfPoint is a generous estimate of a bold letter's width for each half-point of font size. The
+	// unit is a twentieth of a point.
+	letterWidthPerHalfPoint = 6
 	// bodyFontSize and minFontSize are in half-points.
 	bodyFontSize, minFontSize = 22, 14
 	// wordLengthCap and cellLengthCap limit the lengths, in letters, that are used to size a column. Longer words such as
@@ -45,11 +46,11 @@ func (t *Table) columnWidths() (widths []int, fontSize int) {
 	}
 
 	availableWidth := textWidth - columnCount*cellMargins
-	fittingSize := availableWidth / (wordLengthSum * letterWidth)
+	fittingSize := availableWidth / (wordLengthSum * letterWidthPerHalfPoint)
 	fontSize = min(bodyFontSize, max(minFontSize, fittingSize))
-	spareWidth := max(0, availableWidth-wordLengthSum*letterWidth*fontSize)
+	spareWidth := max(0, availableWidth-wordLengthSum*letterWidthPerHalfPoint*fontSize)
 	for i := range columnCount {
-		wordWidth := maxWordLengths[i] * letterWidth * fontSize
+		wordWidth := maxWordLengths[i] * letterWidthPerHalfPoint * fontSize
 		shareOfSpare := spareWidth * maxCellLengths[i] / cellLengthSum
 		widths = append(widths, cellMargins+wordWidth+shareOfSpare)
 	}

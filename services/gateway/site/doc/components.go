@@ -42,7 +42,7 @@ type Row struct {
 	// Title is the row's text and Href its link, or "" if the row is not a link.
 	Title, Href string
 	// Day, Icon or Initial is shown before the title. At most one of them should be set.
-	Day           *Leaf
+	Day           *CalendarIcon
 	Icon, Initial string
 	// Status is the row's badge. Warning is an optional second badge that qualifies the first.
 	Status, Warning *Status
@@ -51,22 +51,22 @@ type Row struct {
 	Lines       []string
 }
 
-// Leaf is a date shown as a small calendar icon: the day of the month and the abbreviated month.
-type Leaf struct{ Day, Month string }
+// CalendarIcon is a date shown as a small calendar icon: the day of the month and the abbreviated month.
+type CalendarIcon struct{ Day, Month string }
 
-// Leaf returns the calendar icon for an instant's date in the Italian time zone, or nil if instant is nil.
-func (l Locale) Leaf(instant *timestamppb.Timestamp) *Leaf {
+// CalendarIcon returns the calendar icon for an instant's date in the Italian time zone, or nil if instant is nil.
+func (l Locale) CalendarIcon(instant *timestamppb.Timestamp) *CalendarIcon {
 	if instant == nil {
 		return nil
 	}
 	localTime := instant.AsTime().In(Rome)
 	shortMonth := l.monthName(localTime.Month())[:3]
-	return &Leaf{Day: strconv.Itoa(localTime.Day()), Month: shortMonth}
+	return &CalendarIcon{Day: strconv.Itoa(localTime.Day()), Month: shortMonth}
 }
 
 // ShortDate formats an instant's date in the Italian time zone, as in "5 mar 2026". It returns "" for nil.
 func (l Locale) ShortDate(instant *timestamppb.Timestamp) string {
-	dayAndMonth := l.Leaf(instant)
+	dayAndMonth := l.CalendarIcon(instant)
 	if dayAndMonth == nil {
 		return ""
 	}

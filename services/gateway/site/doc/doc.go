@@ -12,14 +12,14 @@ import (
 	"strings"
 )
 
-// Piece is a part of a line with uniform formatting.
+// Piece is a span of text with uniform formatting. A Line consists of pieces.
 type Piece struct {
 	Text string
 	// Strong emphasizes the text.
 	Strong bool
 	// Role is a code such as "decisive" if the text names a role in a decision. Web pages then show the role's icon.
 	Role string
-	// Verbatim marks text that a user wrote. It keeps its line breaks and is never translated.
+	// Verbatim is true if a user wrote this span of text. Such text keeps its line breaks and is never translated.
 	Verbatim bool
 	// Added and Removed mark inserted and deleted words in a comparison of two texts. Only web pages show these marks.
 	Added, Removed bool
@@ -46,30 +46,30 @@ type Block struct {
 	Chart *Chart
 	// Picture is an image, and Link is a link on a line of its own. Both appear only on web pages.
 	Picture *Picture
-	Link    *Piece
+	Link    *Piece // a span of text with its Href set
 	Code    *Code
-	// Fold is a collapsible section. On screen the reader can expand it, and it is printed only if expanded. In a
+	// Fold is a section that the reader can fold away or expand on screen. It is printed only if expanded. In a
 	// downloaded document it starts a new page.
-	Fold *Fold
+	Fold *Collapsible
 }
 
-// Fold is a collapsible part with a title.
-type Fold struct {
-	Title  string
-	Open   bool
-	Blocks []Block
-	// Unprinted is the text that is printed instead of the section while it is collapsed. It may be empty.
+// Collapsible is a section that the reader can collapse and expand, like an HTML <details> element.
+type Collapsible struct {
+	Title  string  // always visible
+	Open   bool    // the section is expanded at first
+	Blocks []Block // the content, hidden while the section is collapsed
+	// Unprinted is a notice for paper printouts, which stands in for the content of a collapsed section. It may be
+	// empty.
 	Unprinted string
 }
 
-// Code is a text to copy, such as a command.
+// Code is a code block with a copy button, for example for a shell command.
 type Code struct {
 	// ID is unique in the document.
-	ID   string
-	Text string
-	// Copy and Copied are the labels of the copy button before and after copying.
-	Copy   string
-	Copied string
+	ID     string
+	Text   string // the content of the code block
+	Copy   string // the label of the copy button
+	Copied string // the label of the copy button after a click
 }
 
 // Section has a heading and content.
@@ -91,8 +91,8 @@ type Para struct {
 
 // Fact is one entry of a description list: a label with one or more values.
 type Fact struct {
-	Name   string
-	Values []Line
+	Name   string // the label, shown as <dt>
+	Values []Line // the lines of text beside the label, each shown as <dd>
 }
 
 // List is a list with one line per entry.
@@ -123,7 +123,7 @@ type Document struct {
 	Actions Line
 	// MoreActions are less important links, shown in a collapsed menu.
 	MoreActions Line
-	// Renews makes the page reload when the user switches back to it, because its content may have changed.
+	// Renews turns on auto-reload: the page reloads when the user switches back to it, in case its content has changed.
 	Renews bool
 	// Feed is the address of a feed on the same subject, which feed readers detect; "" if there is none.
 	Feed string
@@ -183,9 +183,9 @@ func SetLevels(blocks []Block, level int) {
 	}
 }
 
-// From returns a copy of the document in which relative links are prefixed with serverURL, so that they work in a
-// downloaded file.
-func (d Document) From(serverURL string) Document {
+// WithAbsoluteLinks returns a copy of the document in which relative links are prefixed with serverURL, so that they
+// work in a downloaded file.
+func (d Document) WithAbsoluteLinks(serverURL string) Document {
 	d.Blocks = absoluteLinks(serverURL, d.Blocks)
 	return d
 }
@@ -219,9 +219,9 @@ func absoluteLinks(serverURL string, blocks []Block) []Block {
 			section.Blocks = absoluteLinks(serverURL, section.Blocks)
 			block.Section = &section
 		case block.Fold != nil:
-			fold := *block.Fold
-			fold.Blocks = absoluteLinks(serverURL, fold.Blocks)
-			block.Fold = &fold
+			collapsible := *block.Fold // a copy of the collapsible section
+			collapsible.Blocks = absoluteLinks(serverURL, collapsible.Blocks)
+			block.Fold = &collapsible
 		case block.Para != nil:
 			paragraph := *block.Para
 			paragraph.Line = withAbsoluteLinks(paragraph.Line)
@@ -248,7 +248,8 @@ func absoluteLinks(serverURL string, blocks []Block) []Block {
 	return blocks
 }
 
-// OptionalLine returns line as the only value of a Fact. It returns nil for an empty line, so that the fact is omitted.
+// OptionalLine wraps line in a slice, or returns nil if line is empty. Use it for the values of a description list
+// entry (Fact), because an entry without values is omitted.
 func OptionalLine(line Line) []Line {
 	if len(line) == 0 || line[0].Text == "" {
 		return nil
@@ -259,7 +260,7 @@ func OptionalLine(line Line) []Line {
 // Picture is an image. Only web pages display it; downloaded files omit it.
 type Picture struct {
 	Src, Alt string
-	// Drawn is a generated image as a data URL. If it is set, it is used instead of Src.
+	// Drawn is the data: URL of an image that the server drew itself. If it is set, it is used instead of Src.
 	Drawn template.URL
 }
 

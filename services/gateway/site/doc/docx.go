@@ -125,7 +125,7 @@ func (f *docx) blocks(blocks []Block) {
 const emuPerPixel = 4320
 
 // picture writes an inline picture with an alternative text.
-func (f *docx) picture(width int, altText string, segments ...Part) {
+func (f *docx) picture(width int, altText string, segments ...BarSegment) {
 	f.Pictures = append(f.Pictures, drawBar(width, segments...))
 	data := map[string]any{
 		"Number": len(f.Pictures), "Width": width * emuPerPixel, "Height": barHeight * emuPerPixel,

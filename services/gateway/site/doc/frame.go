@@ -10,13 +10,13 @@ import (
 // This file contains the data for the frame, which is the common layout around every page: who is signed in, the
 // breadcrumbs and the tabs. web/src/frame.tsx draws the same layout in the web client.
 
-// Reader is the person for whom a page is rendered. The zero value is signed out.
-type Reader struct {
+// User is the person for whom a page is rendered. The zero value is signed out.
+type User struct {
 	SignedIn bool
 	// CannotSignIn hides the link for signing in, because the server has not started the service that keeps accounts.
 	CannotSignIn bool
 	Name         string
-	// HasNotice is true if the reader's account page has something to tell them, such as a sign-in on a new device.
+	// HasNotice is true if the user's account page has a notice for them, for example about a sign-in on a new device.
 	HasNotice bool
 	// Shared is true if several people use this device.
 	Shared bool
@@ -24,31 +24,33 @@ type Reader struct {
 	Others []*apiv1.DevicePerson
 }
 
-// NewReader returns the Reader for the account that is signed in on a device. me may be nil.
-func NewReader(me *apiv1.MeView) Reader {
-	isErasureScheduled := me.GetForgottenAt() != nil
+// NewUser returns what the page header shows about the signed-in user. me is the user's profile, and may be nil.
+func NewUser(me *apiv1.MeView) User {
+	isErasureScheduled := me.GetForgottenAt() != nil // ForgottenAt: when the user's data will be deleted
 	signedInOnNewDevice := len(me.GetNewDevices()) > 0
-	wasMergedWithParticipant := len(me.GetMergedSeats()) > 0
+	// MergedSeats lists participant records that were merged with this user. The user has yet to confirm them.
+	hasUnconfirmedMerge := len(me.GetMergedSeats()) > 0
 	devicePeople := me.GetPeople() // everyone who is signed in, if the device is shared
 
-	reader := Reader{
+	user := User{
 		SignedIn: me.GetAccount() != "", Name: me.GetName(), Shared: len(devicePeople) > 0,
-		HasNotice: isErasureScheduled || signedInOnNewDevice || wasMergedWithParticipant,
+		HasNotice: isErasureScheduled || signedInOnNewDevice || hasUnconfirmedMerge,
 	}
 	for _, person := range devicePeople {
 		if person.Account != me.Account {
-			reader.Others = append(reader.Others, person)
+			user.Others = append(user.Others, person)
 		}
 	}
 
-	return reader
+	return user
 }
 
 // Trail describes where a page is in the site's navigation: its group, the group's tabs and the breadcrumbs.
 type Trail struct {
-	// Group and Tabs are empty for a page outside the groups that the reader may read.
+	// Group links to the page's working group. It is empty if the page has no group, or the user may not read the
+	// group.
 	Group Link
-	Tabs  []TabLink
+	Tabs  []TabLink // the group's navigation tabs; empty for a page without tabs
 	// Home is an alternative first breadcrumb for visitors of public pages. It is empty on other pages.
 	Home Link
 	// Crumbs are the pages between home and this one.

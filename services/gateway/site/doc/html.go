@@ -25,39 +25,40 @@ type Page interface {
 	Render(w io.Writer, frame Frame) error
 }
 
-// Frame contains the per-request data for the common layout around a page, such as the language, the user and the
-// breadcrumbs.
+// Frame is the data for the page layout: the header, navigation and footer around a page's content. It differs for each
+// request.
 type Frame struct {
 	Lang Locale
-	// Here is the address of the page with its parameters, for links to other languages.
+	// Here is the URL of the current page, including its query. The links to other languages are built from it.
 	Here *url.URL
-	// Style and FrameStyle are the URLs of the two style sheets shared with the web client. Either may be empty.
+	// Style is the URL of the general style sheet. FrameStyle is the URL of the style sheet for the page layout and its
+	// components. The web client uses both too. Either may be empty.
 	Style, FrameStyle string
 	// Person is the id of the signed-in account, or "". Forms include it as a hidden field.
 	Person string
-	Reader Reader
-	Trail  Trail
+	Reader User  // the user who views the page
+	Trail  Trail // the breadcrumbs and navigation tabs
 }
 
 // HasCode reports whether blocks contain a copyable text (a Code block) at any depth. Its copy button needs JavaScript.
 func HasCode(blocks []Block) bool {
 	return slices.ContainsFunc(blocks, func(block Block) bool {
-		inSection := block.Section != nil && HasCode(block.Section.Blocks)
-		inFold := block.Fold != nil && HasCode(block.Fold.Blocks)
-		return block.Code != nil || inSection || inFold
+		sectionHasCodeBlock := block.Section != nil && HasCode(block.Section.Blocks)
+		collapsibleHasCodeBlock := block.Fold != nil && HasCode(block.Fold.Blocks)
+		return block.Code != nil || sectionHasCodeBlock || collapsibleHasCodeBlock
 	})
 }
 
 // Head is the data about a page that the frame puts into the HTML head.
 type Head struct {
-	Title string
-	// Crumb is the breadcrumb label, Feed is a related feed's URL, and Renews reloads the page when the user returns.
-	Crumb  string
-	Feed   string
-	Renews bool
-	// Script loads pages.js, which copies text, reads a code from the URL fragment, uses passkeys and reloads the page.
+	Title  string
+	Crumb  string // the page's label in the breadcrumbs; "" means Title
+	Feed   string // the URL of a related feed, or ""
+	Renews bool   // auto-reload: the page reloads when the user switches back to it
+	// Script is true if the page needs pages.js: for copy buttons, a code in the URL fragment, passkeys or auto-reload.
 	Script bool
-	// Unsent describes a form whose input must survive a change of language, or is nil.
+	// Unsent is the page's form with unsaved input, or nil. The input is kept when the user switches the page's
+	// language.
 	Unsent *UnsentForm
 }
 
@@ -121,6 +122,7 @@ var docTemplate = NewTemplate(baseTemplates, "doc.html")
 
 // Render writes the document as a web page.
 func (d Document) Render(w io.Writer, frame Frame) error {
+	// Crumb is the page's label in the breadcrumbs, and Renews turns on auto-reload.
 	head := Head{Title: PlainText(d.Title), Crumb: d.Crumb, Feed: d.Feed, Renews: d.Renews}
 	head.Script = d.Renews || HasCode(d.Blocks) // automatic reloading and copy buttons need JavaScript
 	return frame.Write(w, docTemplate, head, d)
@@ -135,7 +137,7 @@ type languageLink struct {
 // Languages returns links to the page in every language.
 func (f Frame) Languages() (languages []languageLink) {
 	for _, code := range catalogue.Languages() {
-		query := f.Here.Query()
+		query := f.Here.Query() // Here is the URL of the current page
 		query.Set("lang", code)
 		languages = append(languages, languageLink{
 			Code: code, Name: Locale(code).Say("page/language"), Current: code == string(f.Lang),
@@ -159,8 +161,8 @@ func PlainText(line Line) string {
 // isolated returns the piece's text. Text that a user wrote is wrapped in Unicode directional isolates where needed, so
 // that the punctuation of a right-to-left sentence stays in place.
 func (p Piece) isolated() string {
-	if p.Verbatim {
-		return typed.Own(p.Text)
+	if p.Verbatim { // a user wrote the text
+		return typed.Own(p.Text) // Own adds the isolates
 	}
 	return p.Text
 }

@@ -89,7 +89,7 @@ type enumValue struct {
 }
 
 func (v enumValue) Descriptor() protoreflect.EnumDescriptor { return v.descriptor }
-func (v enumValue) Type() protoreflect.EnumType             { return nil }
+func (v enumValue) Type() protoreflect.EnumType             { return nil } // unused; the interface requires it
 func (v enumValue) Number() protoreflect.EnumNumber         { return v.number }
 
 // RoleOrder lists the roles that a person or group can have in a decision, in the order used by charts and tables.

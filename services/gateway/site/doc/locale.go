@@ -90,10 +90,10 @@ func (l Locale) Labelled(key string, more ...Piece) Line {
 	return append(Plain(l.Say(key)+" "), more...)
 }
 
-// FactWords returns a description list entry with the translated label for key and a user-written value, which is shown
-// verbatim. The entry is omitted from the list if the value is empty.
-func (l Locale) FactWords(key, userText string) Fact {
-	return l.FactLines(key, OptionalLine(OwnWords(userText)))
+// UserTextFact returns a label and a value for an HTML description list. key is the label's translation key. userText
+// was written by a user, and is shown verbatim. The entry is omitted from the list if userText is empty.
+func (l Locale) UserTextFact(key, userText string) Fact {
+	return l.FactLines(key, OptionalLine(OwnWords(userText))) // OwnWords marks the text as user-written
 }
 
 // Section returns a section whose heading is the translated text for key.
@@ -101,8 +101,8 @@ func (l Locale) Section(id, key string, blocks ...Block) Block {
 	return NewSection(id, l.Plain(key), blocks...)
 }
 
-// Fact returns a description list entry with the translated label for key and one value. The entry is omitted from the
-// list if value is empty.
+// Fact returns a label and a value for an HTML description list, such as "Date: 5 March". key is the label's
+// translation key. The entry is omitted from the list if value is empty.
 func (l Locale) Fact(key, value string) Fact { return l.FactLines(key, OptionalLine(Plain(value))) }
 
 // FactLines returns a Fact with the translated label for key and any number of values.

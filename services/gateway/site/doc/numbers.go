@@ -19,11 +19,11 @@ func (l Locale) ParseNumber(text string) (number uint32, ok bool) {
 
 // Decimal formats a number with the language's decimal separator and the fewest digits that represent it exactly.
 func (l Locale) Decimal(number float64) string {
-	return l.Decimals(strconv.FormatFloat(number, 'f', -1, 64))
+	return l.LocalizeDecimal(strconv.FormatFloat(number, 'f', -1, 64))
 }
 
-// Decimals replaces the point in a formatted number by the decimal separator of the language.
-func (l Locale) Decimals(formatted string) string {
+// LocalizeDecimal replaces the point in a formatted number by the decimal separator of the language.
+func (l Locale) LocalizeDecimal(formatted string) string {
 	if l == "en" {
 		return formatted
 	}
@@ -31,7 +31,9 @@ func (l Locale) Decimals(formatted string) string {
 }
 
 // Hundredths formats a number with two decimals.
-func (l Locale) Hundredths(v float64) string { return l.Decimals(strconv.FormatFloat(v, 'f', 2, 64)) }
+func (l Locale) Hundredths(v float64) string {
+	return l.LocalizeDecimal(strconv.FormatFloat(v, 'f', 2, 64))
+}
 
 // Itoa formats a whole number.
 func Itoa[T uint32 | uint64 | int](v T) string {

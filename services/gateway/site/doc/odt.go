@@ -70,7 +70,8 @@ func (f *odt) blocks(blocks []Block) {
 	for _, block := range blocks {
 		switch {
 		case block.Section != nil:
-			level := block.Section.Level - 1 // Level starts at 2, as in HTML. "_20_" encodes a space.
+			level := block.Section.Level - 1 // sections start at level 2 (<h2>), but ODT headings start at 1
+			// In a style name, "_20_" encodes a space.
 			fmt.Fprintf(f.Body, `<text:h text:style-name="Heading_20_%d" text:outline-level="%d">`, level, level)
 			f.line(block.Section.Title)
 			f.Body.WriteString(`</text:h>`)

@@ -43,7 +43,7 @@ func NewOfficeFormat(source string, entries ...string) OfficeFormat {
 	return OfficeFormat{entries: entries, templates: sync.OnceValue(parseTemplates)}
 }
 
-// Write writes a file with the data for its templates.
+// Write renders the format's XML templates with data, and writes the resulting ZIP archive to w.
 func (f OfficeFormat) Write(w io.Writer, data any) error { return f.write(w, data, nil) }
 
 // write writes the file as a ZIP archive. It renders each entry's template with data, and then adds the pictures, which

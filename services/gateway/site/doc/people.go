@@ -13,22 +13,23 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// People decides how participants are named and quoted on a page, according to their consents. A participant who
-// refused to be named appears under an alias. A participant who refused to be quoted has their words replaced by a
+// People formats the names and quotations of participants for a page, and respects their privacy choices. A participant
+// who refused to be named appears under an alias. A participant who refused to be quoted has their words replaced by a
 // note. People who were imported from paper minutes were never asked for consent, so nothing about them is withheld.
 type People struct {
-	Locale
-	ByID map[string]*apiv1.ParticipantView
+	Locale // the page's language, for aliases and placeholders
+	ByID   map[string]*apiv1.ParticipantView
 	// Anonymous omits all names, aliases and quotes, because the page is public.
 	Anonymous bool
-	// withinGroup is true if only group members read the page. Unlike the minutes, such a page also names people who
-	// have not yet been asked for their consent.
-	withinGroup bool
+	// isForMembersOnly is true if only group members read the page. Unlike the minutes, such a page also names people
+	// who have not yet been asked for their consent.
+	isForMembersOnly bool
 	// Unnamed shows every participant under an alias, because the group chose minutes without names.
 	Unnamed bool
 }
 
-// NewPeople returns the People for a document that may be read outside the group, such as the minutes.
+// NewPeople returns a formatter of participants' names and quotations, for a document that outsiders may read, such as
+// the minutes. It treats a consent that was not asked for yet as refused.
 func NewPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 	people := People{Locale: loc, ByID: map[string]*apiv1.ParticipantView{}}
 	for _, participant := range participants {
@@ -37,10 +38,11 @@ func NewPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 	return people
 }
 
-// NewGroupPeople is like NewPeople, for a page that only the group reads.
+// NewGroupPeople returns a formatter of participants' names and quotations, for a page that only group members read.
+// Unlike NewPeople, it also names and quotes people who have not been asked for their consent yet.
 func NewGroupPeople(loc Locale, participants []*apiv1.ParticipantView) People {
 	p := NewPeople(loc, participants)
-	p.withinGroup = true
+	p.isForMembersOnly = true
 	return p
 }
 
@@ -74,11 +76,11 @@ var generatedShortID = regexp.MustCompile(`^(?:t(\d+)|p-([0-9a-f]{4})[0-9a-f]{6}
 // Alias returns the label for a participant whose name is not shown, such as "Participant 10". The label is derived
 // from the participant's short id (Ref).
 func (p People) Alias(participant *apiv1.ParticipantView) string {
-	shortID := typed.Own(participant.Ref) // isolates right-to-left text
+	shortID := typed.Own(participant.Ref) // Ref is the short id; Own keeps right-to-left text from affecting the line
 	match := generatedShortID.FindStringSubmatch(shortID)
-	if match == nil { // the id was imported, or is a pseudonym shown to evaluators, such as "persona 7"
-		isPseudonym := strings.Contains(shortID, " ")
-		if isPseudonym || !p.withinGroup { // minutes show an imported id unchanged
+	if match == nil { // Tavolo did not generate the id: it was imported, or is a pseudonym shown to evaluators
+		isPseudonym := strings.Contains(shortID, " ") // pseudonyms look like "persona 7"; real ids have no space
+		if isPseudonym || !p.isForMembersOnly {       // only pages for members add "Participant" to an imported id
 			return shortID
 		}
 		return p.Say("page/participant-n", "n", shortID)
@@ -111,20 +113,21 @@ func Members(participants []*apiv1.ParticipantView) []*apiv1.ParticipantView {
 // Quote returns a text that the participant authorID wrote, or a placeholder if the author refused to be quoted. It
 // returns nil if the text is empty or the page is public.
 func (p People) Quote(authorID, text string) Line {
-	if text == "" || p.Anonymous {
+	if text == "" || p.Anonymous { // Anonymous: the page is public
 		return nil
 	}
+	// WordsInMinutes is the consent to be quoted.
 	if author := p.ByID[authorID]; author != nil && p.refusedConsent(author, initiative.WordsInMinutes) {
 		return p.Plain("page/words-withheld")
 	}
-	return OwnWords(text)
+	return OwnWords(text) // marks the text as user-written
 }
 
 // refusedConsent reports whether a participant has refused a consent, such as being named in the minutes. A consent that
 // was not asked for yet also counts as refused, except on pages that only the group reads.
 func (p People) refusedConsent(participant *apiv1.ParticipantView, consentCode string) bool {
 	return slices.ContainsFunc(participant.Consents, func(c *eventv1.ConsentStated) bool {
-		if p.withinGroup && c.Unasked {
+		if p.isForMembersOnly && c.Unasked {
 			return false
 		}
 		return c.Consent == consentCode && !c.Given

@@ -45,29 +45,31 @@ func (p Page) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, pageTemplate, head, p)
 }
 
-// Form is an HTML form for one action that the reader may perform.
+// Form is an HTML form for one action that the viewer may perform.
 type Form struct {
 	// Title is the heading, Quote is the text that the action refers to, and Button labels the submit button.
 	Title, Quote, Explanation, Button string
 	// Time and Text are the fields to fill in; nil if there is none.
 	Time, Text *Field
-	// Choice lets the reader select the action's Subject from a list. It is nil if the subject is fixed.
+	// Choice is a drop-down list in which the user picks what the action applies to. It is nil if there is no such
+	// list.
 	Choice *ChoiceField
-	// File is an upload field, and Accepts lists its allowed file types. A form with a file is posted to the URL
-	// Action.
-	File            *Field
+	// File is a file upload field, or nil.
+	File *Field
+	// Accepts lists the file types that may be uploaded. Action is the URL that a form with a file is posted to.
 	Accepts, Action string
-	// Details are optional fields after the text.
-	Details []Detail
-	// Command, Act and Subject are the hidden fields: a UUID from which the command id is derived, the name of the
-	// action, and the thing or person that the action applies to.
+	// Details are additional input fields, which are shown last, above the submit button.
+	Details []ExtraField
+	// The form's hidden fields. Command is a UUID, from which the command's id is derived. Act is the name of the
+	// action. Subject identifies the thing or person that the action applies to.
 	Command, Act, Subject string
 }
 
-// Detail is an additional form field. It is a drop-down list if it has Options, and otherwise an <input> of the given
-// Type. A field named "who" fills Submitted.Subject, and a field named "when" fills Submitted.Time.
-type Detail struct {
-	Field
+// ExtraField is a form field besides the standard ones. It is a drop-down list if it has Options, and otherwise an
+// <input> of the given Type. Two names are special: the value of "who" arrives in Submission.Subject, and the value of
+// "when" arrives in Submission.Time.
+type ExtraField struct {
+	Field      // the label, hint and value
 	Name, Type string
 	Options    []Option
 }
@@ -75,7 +77,7 @@ type Detail struct {
 // ChoosesSubject reports whether the user selects the form's Subject in a visible field (named "who"). Otherwise the
 // template puts the Subject in a hidden field.
 func (f Form) ChoosesSubject() bool {
-	return f.Choice != nil || slices.ContainsFunc(f.Details, func(detail Detail) bool { return detail.Name == "who" })
+	return f.Choice != nil || slices.ContainsFunc(f.Details, func(field ExtraField) bool { return field.Name == "who" })
 }
 
 // Field is a field of a form.
@@ -90,18 +92,18 @@ type ChoiceField struct {
 	Options []Option
 }
 
-// Submitted contains the values of a submitted Form. Command is the UUID from which the command id is derived. Act is
-// the name of the action, and Subject is what the action applies to.
-type Submitted struct{ Command, Act, Subject, Text, Time string }
+// Submission contains the values of a submitted Form. Command is a UUID, from which the command's id is derived. Act is
+// the name of the action. Subject identifies what the action applies to.
+type Submission struct{ Command, Act, Subject, Text, Time string }
 
 // ID returns the command id for the submitted form. Resubmitting the same input gives the same id, and changed input
 // gives a different id. The result ok is false if the form's Command is malformed.
-func (f Submitted) ID() (id string, ok bool) {
+func (f Submission) ID() (id string, ok bool) {
 	return CommandID(f.Command, f.Subject, f.Act+"\n"+f.Time+"\n"+f.Text)
 }
 
 // Instant parses the form's date and time field in the Italian time zone, and reports whether it is valid.
-func (f Submitted) Instant() (*timestamppb.Timestamp, bool) {
+func (f Submission) Instant() (*timestamppb.Timestamp, bool) {
 	for _, layout := range []string{MomentLayout, "2006-01-02 15:04"} {
 		if instant, err := time.ParseInLocation(layout, f.Time, doc.Rome); err == nil {
 			return timestamppb.New(instant), true
@@ -113,9 +115,9 @@ func (f Submitted) Instant() (*timestamppb.Timestamp, bool) {
 // MomentLayout is the format of a browser's datetime-local field.
 const MomentLayout = "2006-01-02T15:04"
 
-// ActTexts contains the catalogue keys of the texts in one action's form. If a key is empty, that part of the form is
-// omitted.
-type ActTexts struct {
+// TextKeys contains the translation keys for the labels and messages of one action's form. If a key is empty, that part
+// of the form is omitted.
+type TextKeys struct {
 	Title, Explanation, Button string
 	// TextLabel and TextHint describe the text field. IfEmpty is the error message for an empty field; without it the
 	// field is optional.
@@ -124,53 +126,54 @@ type ActTexts struct {
 	TimeLabel string
 }
 
-// actTexts contains the texts of all actions registered with DeclareAct, by action name.
-var actTexts = map[string]ActTexts{}
+// textKeysByAction contains the translation keys of all actions registered with DeclareAct, by action name.
+var textKeysByAction = map[string]TextKeys{}
 
 // DeclareAct registers the form texts of an action and returns the action's name, which forms submit in the field "do".
 // Call it only when initializing package variables. It panics if the name is already registered.
-func DeclareAct(name string, texts ActTexts) string {
-	if _, taken := actTexts[name]; taken {
+func DeclareAct(name string, texts TextKeys) string {
+	if _, taken := textKeysByAction[name]; taken {
 		panic("forms: form action " + name + " is declared twice")
 	}
-	actTexts[name] = texts
+	textKeysByAction[name] = texts
 	return name
 }
 
-// Missing returns an error message if a required field of the form is empty or invalid, and "" otherwise.
-func (f Submitted) Missing(loc doc.Locale) string {
-	texts := actTexts[f.Act]
-	requiresTime, requiresText := texts.TimeLabel != "", texts.IfEmpty != ""
+// MissingFieldMessage returns an error message if a required field of the form is empty or invalid, and "" otherwise.
+func (f Submission) MissingFieldMessage(loc doc.Locale) string {
+	textKeys := textKeysByAction[f.Act] // Act is the name of the form's action
+	// A time field is always required. A text field is required if it has an error message for empty input.
+	requiresTime, requiresText := textKeys.TimeLabel != "", textKeys.IfEmpty != ""
 	if _, isValidTime := f.Instant(); requiresTime && !isValidTime {
 		return loc.Say("page/lacks-when")
 	}
 	if requiresText && f.Text == "" {
-		return loc.Say(texts.IfEmpty)
+		return loc.Say(textKeys.IfEmpty)
 	}
 
 	return ""
 }
 
-// Reader describes the user who views a page with forms: their rights, and the form that they just submitted.
-type Reader struct {
+// Viewer describes the user who views a page with forms: their rights, and the form that they just submitted.
+type Viewer struct {
 	Workspace string
-	// Me is the reader's participant id, or "" if the reader is not a participant.
+	// Me is the viewer's participant id, or "" if the viewer is not a participant.
 	Me string
-	// Facilitates is true if the reader facilitates the group. Leads is true if the reader may lead the page's meeting.
+	// Facilitates is true if the viewer facilitates the group. Leads is true if the viewer may lead the page's meeting.
 	Facilitates, Leads bool
-	// AdministersData is true if the reader may redact texts and documents that identify a person.
+	// AdministersData is true if the viewer may redact texts and documents that identify a person.
 	AdministersData bool
-	// Problem is the error message if the submitted form was rejected, and Last contains that form's input.
-	Problem string
-	Last    Submitted
+	// Problem is the error message to show to this user because their form was just rejected, or "".
+	Problem       string
+	RejectedInput Submission // what the user had entered in the rejected form
 	// NewCommandID returns a new command id for a form.
 	NewCommandID func() string
 }
 
 // Form builds the form for an action that was registered with DeclareAct. subject identifies what the action applies
 // to, and quote is a text to show with the form. pairs are the placeholder names and values for the title and button.
-func (r Reader) Form(loc doc.Locale, action, subject, quote, initialValue string, pairs ...any) Form {
-	textKeys := actTexts[action]
+func (r Viewer) Form(loc doc.Locale, action, subject, quote, initialValue string, pairs ...any) Form {
+	textKeys := textKeysByAction[action]
 	form := Form{
 		Title: loc.Say(textKeys.Title, pairs...), Quote: quote, Button: loc.Say(textKeys.Button, pairs...),
 		Act: action, Subject: subject, Command: r.NewCommandID(),
@@ -180,7 +183,7 @@ func (r Reader) Form(loc doc.Locale, action, subject, quote, initialValue string
 	}
 
 	// If this same form was just submitted and rejected, restore the submitted input.
-	submitted := r.Last
+	submitted := r.RejectedInput
 	wasRejected := r.Problem != "" && submitted.Act == action && submitted.Subject == subject
 	if wasRejected && submitted.Command != "" {
 		form.Command = submitted.Command
@@ -207,24 +210,26 @@ func (r Reader) Form(loc doc.Locale, action, subject, quote, initialValue string
 	return form
 }
 
-// Unsent builds the page for retrying a form that failed with a temporary error. It keeps the input and the command id,
-// so that resubmitting cannot run the command twice. It uses only the submitted form, because the other services may be
+// RetryPage builds the page for resubmitting a form that failed with a temporary error. It keeps the input and the
+// command id, so that the command cannot run twice. It uses only the submitted form, because the other services may be
 // down. The result ok is false if the form is invalid.
-func Unsent(loc doc.Locale, backAddress string, submitted Submitted) (page Page, ok bool) {
+func RetryPage(loc doc.Locale, backAddress string, submitted Submission) (page Page, ok bool) {
 	_, hasValidID := submitted.ID()
-	isKnownAction := actTexts[submitted.Act].Title != ""
+	isKnownAction := textKeysByAction[submitted.Act].Title != ""
 	if !hasValidID || !isKnownAction {
 		return Page{}, false
 	}
 
-	// Any non-empty Problem makes Reader.Form restore the input in Last.
-	reader := Reader{Problem: "again", Last: submitted, NewCommandID: func() string { return submitted.Command }}
+	// Viewer.Form refills a form only after an error, so set a dummy error message. The message is never shown.
+	viewer := Viewer{
+		Problem: "again", RejectedInput: submitted, NewCommandID: func() string { return submitted.Command },
+	}
 	const noQuote, noInitialValue = "", ""
-	form := reader.Form(loc, submitted.Act, submitted.Subject, noQuote, noInitialValue)
+	form := viewer.Form(loc, submitted.Act, submitted.Subject, noQuote, noInitialValue)
 	form.Button = loc.Say("page/send-again")
 	// Keep a submitted time even if this action's form has no visible field for it.
 	if form.Time == nil && submitted.Time != "" {
-		form.Details = []Detail{{Name: "when", Type: "hidden", Field: Field{Value: submitted.Time}}}
+		form.Details = []ExtraField{{Name: "when", Type: "hidden", Field: Field{Value: submitted.Time}}}
 	}
 
 	return Page{
@@ -241,10 +246,11 @@ func (p Page) NoteIfEmpty(loc doc.Locale) Page {
 	return p
 }
 
-// Offer adds the form for an action to the page, and returns it so that the caller can modify it. The parameters are
-// those of Reader.Form.
-func (p *Page) Offer(loc doc.Locale, reader Reader, act, subject, quote, value string, pairs ...any) *Form {
-	p.Forms = append(p.Forms, reader.Form(loc, act, subject, quote, value, pairs...))
+// AddForm adds the form for an action to the page, and returns the form so that the caller can modify it. subject
+// identifies what the action applies to. quote is a text to show with the form. pairs are the placeholder names and
+// values for the form's title and button.
+func (p *Page) AddForm(loc doc.Locale, viewer Viewer, action, subject, quote, initialValue string, pairs ...any) *Form {
+	p.Forms = append(p.Forms, viewer.Form(loc, action, subject, quote, initialValue, pairs...))
 	return &p.Forms[len(p.Forms)-1]
 }
 
@@ -269,9 +275,9 @@ func CommandID(formID, subject, input string) (id string, ok bool) {
 	return parsed.String(), true
 }
 
-// LastDay parses the form's date field, and returns the last second of that day in the Italian time zone. It also
+// EndOfDay parses the form's date field, and returns the last second of that day in the Italian time zone. It also
 // reports whether the date is valid.
-func (f Submitted) LastDay() (*timestamppb.Timestamp, bool) {
+func (f Submission) EndOfDay() (*timestamppb.Timestamp, bool) {
 	dayStart, err := time.ParseInLocation(time.DateOnly, f.Time, doc.Rome)
 	lastSecond := dayStart.AddDate(0, 0, 1).Add(-time.Second)
 	return timestamppb.New(lastSecond), err == nil

@@ -8,14 +8,15 @@ import (
 )
 
 // A browser submits only one form at a time, but switching the language must keep what was typed into any form on the
-// page. So Protect joins all forms with text fields into one, and Input splits the submitted fields up again. This
+// page. So RewriteForms joins all forms with text fields into one, and Input splits the submitted fields up again. This
 // works because browsers send fields in document order, and each of the original forms starts with a marker field.
 
 const (
-	// ParameterForm is the query parameter that says which of a page's joined forms the user submitted. Its value is
-	// the form's number, or ChangeOfLanguage if the user only switched the language.
-	ParameterForm    = "form"
-	ChangeOfLanguage = "language"
+	// FormNumberParam is the query parameter that says which form's button the user pressed. It is needed because the
+	// browser may submit the fields of all forms on a page together.
+	FormNumberParam = "form"
+	// LanguageSwitch is the value of FormNumberParam if the user only switched the page's language.
+	LanguageSwitch = "language"
 
 	// markerFieldName is the name of the hidden field at the start of each form with text fields. Its value is the
 	// form's number, followed by "name:checksum" for each text field. The checksum of the initial text reveals later
@@ -28,7 +29,7 @@ type Input struct {
 	// Values are the fields of the form whose button was pressed.
 	Values url.Values
 
-	submittedFormNumber string // the value of ParameterForm; "" if the forms were not joined
+	submittedFormNumber string // the form whose button was pressed; "" if only one form was sent
 	forms               []sentForm
 }
 
@@ -41,7 +42,7 @@ type sentForm struct {
 
 // NewInput returns an empty Input for a form that was posted to the given URL.
 func NewInput(address *url.URL) *Input {
-	return &Input{Values: url.Values{}, submittedFormNumber: address.Query().Get(ParameterForm)}
+	return &Input{Values: url.Values{}, submittedFormNumber: address.Query().Get(FormNumberParam)}
 }
 
 // Add records a submitted field. One submission may contain the fields of several forms, so fields must be added in the
@@ -81,15 +82,15 @@ func (in *Input) AddEncoded(body string) error {
 	return nil
 }
 
-// typedField is a text field as the browser sent it.
-type typedField struct {
+// sentTextField is a text field as the browser sent it.
+type sentTextField struct {
 	name, text string
 	// changed is true if the user edited the field's initial text.
 	changed bool
 }
 
-// typedFields returns the form's text fields in page order, with each submitted text and whether the user edited it.
-func (f sentForm) typedFields() (fields []typedField) {
+// textFields returns the form's text fields in page order, with each submitted text and whether the user edited it.
+func (f sentForm) textFields() (fields []sentTextField) {
 	countByName := map[string]int{} // several fields may share a name; the nth field gets the nth value
 	for _, nameAndChecksum := range f.fieldChecksums {
 		name, initialChecksum, _ := strings.Cut(nameAndChecksum, ":")
@@ -98,7 +99,7 @@ func (f sentForm) typedFields() (fields []typedField) {
 			text = unixLines(f.values[name][n])
 		}
 		countByName[name]++
-		fields = append(fields, typedField{name: name, text: text, changed: checksum(text) != initialChecksum})
+		fields = append(fields, sentTextField{name: name, text: text, changed: checksum(text) != initialChecksum})
 	}
 
 	return fields

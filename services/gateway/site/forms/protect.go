@@ -12,8 +12,8 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Every page goes through Protect after it is rendered, so that all forms get three guarantees without code of their
-// own:
+// Every page goes through RewriteForms after it is rendered, so that all forms get three guarantees without code of
+// their own:
 //
 //   - Pressing Enter in a field does not submit the form. A field can opt out with the attribute enterkeyhint, if its
 //     action can be undone.
@@ -26,25 +26,28 @@ import (
 const (
 	// unsentFormID is the HTML id of a form that preserves its own input across a language switch (see doc.UnsentForm).
 	unsentFormID = "unsent"
-	// defaultJoinedFormID is the HTML id of the form that combines a page's forms, unless it has an id already.
-	defaultJoinedFormID = "typed"
+	// defaultMergedFormID is the HTML id given to the <form> into which mergeForms merges a page's forms, if it has no
+	// id.
+	defaultMergedFormID = "typed"
 )
 
-// Protection contains the per-request parameters of Protect.
-type Protection struct {
-	Lang doc.Locale
-	// Address is the URL that the browser requested. Page is the URL at which a GET request renders this page.
-	Address, Page *url.URL
-	// Unsaved is submitted input that was not saved and must be shown again, or nil.
+// RewriteOptions describes the request for which RewriteForms rewrites a page.
+type RewriteOptions struct {
+	Lang doc.Locale // the page's language
+	// RequestURL is the URL that the browser requested. PageURL is the URL at which a GET request renders this page.
+	// They differ if a form is posted to another URL than that of its page.
+	RequestURL, PageURL *url.URL
+	// Unsaved is form input that the user submitted but that was not saved, or nil. It is put back into the page's
+	// fields.
 	Unsaved *Input
 }
 
-// Protect rewrites the forms of a rendered HTML page, so that pressing Enter does not submit them and typed text
-// survives errors and language switches. It also restores p.Unsaved into the matching fields.
-func Protect(page []byte, p Protection) []byte {
+// RewriteForms rewrites the forms of a rendered HTML page, so that pressing Enter does not submit them and typed text
+// survives errors and language switches. It also restores opts.Unsaved into the matching fields.
+func RewriteForms(page []byte, opts RewriteOptions) []byte {
 	var unsavedForms []sentForm
-	if p.Unsaved != nil {
-		unsavedForms = p.Unsaved.forms
+	if opts.Unsaved != nil {
+		unsavedForms = opts.Unsaved.forms
 	}
 	if len(unsavedForms) == 0 && !bytes.Contains(page, []byte(`method="post"`)) {
 		return page
@@ -54,36 +57,37 @@ func Protect(page []byte, p Protection) []byte {
 	unsavedIndexByForm := parsed.matchSentForms(unsavedForms)
 	// If typed text no longer has a form on this page, show it in a panel below the title.
 	if orphaned := parsed.orphanedTexts(unsavedForms, unsavedIndexByForm); len(orphaned) > 0 && parsed.titleEnd != nil {
-		parsed.titleEnd.htmlAfter = copyPanel(p.Lang, orphaned)
+		parsed.titleEnd.htmlAfter = unsavedTextsPanel(opts.Lang, orphaned)
 		parsed = parseMarkup(parsed.bytes()) // parse again, because the panel is a new form
 		unsavedIndexByForm = parsed.matchSentForms(unsavedForms)
 	}
 
-	// The forms with text fields will be joined into one, so that every submission carries all typed text.
+	// The forms with text fields will be merged into one, so that every submission carries all typed text.
 	textForms := slices.DeleteFunc(slices.Clone(parsed.forms), func(f *markupForm) bool { return len(f.textFields()) == 0 })
-	var formsToJoin []*markupForm
-	if parsed.bodyStart != nil && !slices.ContainsFunc(parsed.forms, (*markupForm).keepsOwnInput) {
-		formsToJoin = textForms
+	var formsToMerge []*markupForm // the HTML forms that will be submitted together
+	if parsed.bodyStart != nil && !slices.ContainsFunc(parsed.forms, (*markupForm).handlesLanguageSwitch) {
+		formsToMerge = textForms
 	}
 
 	for _, form := range parsed.forms {
 		// A form without an action posts to the current URL. Remove the previous submission's parameter from that URL.
-		if !form.hasAttr("action") && p.Address.Query().Has(ParameterForm) {
-			form.setAttr("action", withParameters(p.Address, ParameterForm, ""))
+		if !form.hasAttr("action") && opts.RequestURL.Query().Has(FormNumberParam) {
+			form.setAttr("action", withParameters(opts.RequestURL, FormNumberParam, ""))
 		}
-		isEnterHandledElsewhere := slices.Contains(formsToJoin, form) || form.keepsOwnInput()
-		if !isEnterHandledElsewhere && form.reactsToEnter() {
+		// These forms get their hidden button for the Enter key from mergeForms or from the page's template.
+		hasEnterKeyGuard := slices.Contains(formsToMerge, form) || form.handlesLanguageSwitch()
+		if !hasEnterKeyGuard && form.reactsToEnter() {
 			form.htmlAfter = hiddenEnterButton(form, "")
 		}
 	}
 
-	var joinedFormID string
-	if len(formsToJoin) > 0 {
-		joinedFormID = parsed.joinForms(formsToJoin, p)
+	var mergedFormID string // the HTML id of the <form> that submits all text fields, or ""
+	if len(formsToMerge) > 0 {
+		mergedFormID = parsed.mergeForms(formsToMerge, opts)
 	}
 	for formNumber, form := range textForms {
-		form.addMarker(formNumber, unsavedForms, joinedFormID)
-		if i, ok := unsavedIndexByForm[form]; ok && !form.keepsOwnInput() {
+		form.addMarkerField(formNumber, unsavedForms, mergedFormID)
+		if i, ok := unsavedIndexByForm[form]; ok && !form.handlesLanguageSwitch() {
 			form.restoreInput(unsavedForms[i])
 		}
 	}
@@ -91,8 +95,9 @@ func Protect(page []byte, p Protection) []byte {
 	return parsed.bytes()
 }
 
-// keepsOwnInput reports whether the form preserves its own input across a language switch (see doc.UnsentForm).
-func (f *markupForm) keepsOwnInput() bool { return f.attr("id") == unsentFormID }
+// handlesLanguageSwitch reports whether the form's own handler keeps the typed text when the user switches the page's
+// language. Such a form is marked by a special HTML id (see doc.UnsentForm).
+func (f *markupForm) handlesLanguageSwitch() bool { return f.attr("id") == unsentFormID }
 
 // reactsToEnter reports whether the form has a field in which pressing Enter would submit the form.
 func (f *markupForm) reactsToEnter() bool {
@@ -102,8 +107,9 @@ func (f *markupForm) reactsToEnter() bool {
 	})
 }
 
-// hiddenEnterButton returns the HTML of a hidden submit button that intercepts the Enter key, because Enter presses a
-// form's first button. The button is disabled, so Enter does nothing, unless a field has the attribute enterkeyhint.
+// hiddenEnterButton returns the HTML of a hidden submit button. Pressing Enter in a field presses a form's first
+// button, so this button decides what Enter does. Normally the button is disabled, which prevents accidental
+// submissions. A form opts in to submitting on Enter by giving a field the attribute enterkeyhint.
 func hiddenEnterButton(form *markupForm, formID string) string {
 	button := `<button` + formAttribute(formID)
 	if !slices.ContainsFunc(form.controls, func(c *control) bool { return c.hasAttr("enterkeyhint") }) {
@@ -120,23 +126,24 @@ func formAttribute(id string) string {
 	return ` form="` + html.EscapeString(id) + `"`
 }
 
-// joinForms attaches the controls of all the given forms to the first form, so that any submission includes every typed
-// text. It also turns the language links into submit buttons. It returns the HTML id of the first form.
-func (m *markup) joinForms(forms []*markupForm, p Protection) string {
+// mergeForms attaches the controls of all the given forms to the first form, so that any submission includes every
+// typed text. It also turns the language links into submit buttons. It returns the HTML id of the first form.
+func (m *markup) mergeForms(forms []*markupForm, opts RewriteOptions) string {
 	const urlEncoded = "application/x-www-form-urlencoded"
 	firstForm := forms[0]
-	formID := cmp.Or(firstForm.attr("id"), defaultJoinedFormID)
+	formID := cmp.Or(firstForm.attr("id"), defaultMergedFormID)
 	if !firstForm.hasAttr("id") {
 		firstForm.setAttr("id", formID)
 	}
 
 	for _, link := range m.languageLinks {
-		address := withParameters(p.Page, "lang", link.start.attr("hreflang"), ParameterForm, ChangeOfLanguage)
+		languageSwitchURL := withParameters(opts.PageURL, "lang", link.start.attr("hreflang"),
+			FormNumberParam, LanguageSwitch) // tells the server to only render the page again
 		link.start.Data, link.end.raw = "button", "</button>" // <a> becomes <button>
 		link.start.removeAttr("href")
 		link.start.removeAttr("hreflang")
 		link.start.setAttr("form", formID)
-		link.start.setAttr("formaction", address)
+		link.start.setAttr("formaction", languageSwitchURL)
 		link.start.setAttr("formenctype", urlEncoded)
 		link.start.setAttr("formnovalidate", "")
 	}
@@ -146,7 +153,7 @@ func (m *markup) joinForms(forms []*markupForm, p Protection) string {
 		return formID
 	}
 
-	// With several forms, Enter is always disabled: an empty form has no field that could enable it.
+	// With several forms, Enter must never submit. Passing a blank form always yields a disabled button.
 	m.bodyStart.htmlAfter = hiddenEnterButton(&markupForm{}, formID)
 	firstForm.setAttr("novalidate", "") // a required field of one form must not block the others
 	for formNumber, form := range forms {
@@ -158,8 +165,8 @@ func (m *markup) joinForms(forms []*markupForm, p Protection) string {
 
 			// Each button keeps the target of its original form, and tells the server which form that was.
 			target := cmp.Or(c.attr("formaction"), form.attr("action"))
-			if targetURL, err := p.Address.Parse(target); err == nil {
-				c.setAttr("formaction", withParameters(targetURL, ParameterForm, strconv.Itoa(formNumber)))
+			if targetURL, err := opts.RequestURL.Parse(target); err == nil {
+				c.setAttr("formaction", withParameters(targetURL, FormNumberParam, strconv.Itoa(formNumber)))
 			}
 			c.setAttr("formenctype", cmp.Or(form.attr("enctype"), urlEncoded))
 		}
@@ -182,31 +189,32 @@ func withParameters(address *url.URL, pairs ...string) string {
 	return (&url.URL{Path: address.Path, RawQuery: query.Encode()}).String()
 }
 
-// addMarker inserts a hidden field at the start of the form, with the form's number and a checksum of each text field.
-// The checksums let the server detect which fields the user edited.
-func (f *markupForm) addMarker(formNumber int, unsavedForms []sentForm, joinedFormID string) {
-	isUnsavedText := map[string]bool{}
+// addMarkerField inserts a hidden field at the start of the form. The field has the form's number and a checksum of
+// each text field, so that the server can detect which fields the user edited. unsavedForms has the input of an earlier
+// submission that was not saved. mergedFormID is the HTML id of the <form> that submits the field, or "".
+func (f *markupForm) addMarkerField(formNumber int, unsavedForms []sentForm, mergedFormID string) {
+	unsavedTextSet := map[string]bool{}
 	for _, form := range unsavedForms {
-		for _, field := range form.typedFields() {
+		for _, field := range form.textFields() {
 			if field.changed {
-				isUnsavedText[strings.TrimSpace(field.text)] = true
+				unsavedTextSet[strings.TrimSpace(field.text)] = true
 			}
 		}
 	}
 
-	markerParts := []string{strconv.Itoa(formNumber)}
+	hiddenValueParts := []string{strconv.Itoa(formNumber)}
 	for _, field := range f.textFields() {
 		initialText := field.text()
 		// If the field was prefilled with text that the user typed earlier, that text must still count as an edit.
-		if isUnsavedText[strings.TrimSpace(initialText)] {
+		if unsavedTextSet[strings.TrimSpace(initialText)] {
 			initialText = ""
 		}
-		markerParts = append(markerParts, field.attr("name")+":"+checksum(initialText))
+		hiddenValueParts = append(hiddenValueParts, field.attr("name")+":"+checksum(initialText))
 	}
 
-	value := html.EscapeString(strings.Join(markerParts, " "))
+	value := html.EscapeString(strings.Join(hiddenValueParts, " "))
 	f.htmlAfter += `<input type="hidden" name="` + markerFieldName + `" value="` + value + `"` +
-		formAttribute(joinedFormID) + `>`
+		formAttribute(mergedFormID) + `>`
 }
 
 // matchSentForms pairs the submitted forms with the forms on the newly rendered page. The result maps a form on the page
@@ -214,9 +222,9 @@ func (f *markupForm) addMarker(formNumber int, unsavedForms []sentForm, joinedFo
 func (m *markup) matchSentForms(sentForms []sentForm) map[*markupForm]int {
 	sentIndexByForm := map[*markupForm]int{}
 	for i, sent := range sentForms {
-		sentFields := sent.typedFields()
+		sentTextFields := sent.textFields()
 		for _, form := range m.forms {
-			if _, isMatched := sentIndexByForm[form]; !isMatched && form.isSameFormAs(sent, sentFields) {
+			if _, isMatched := sentIndexByForm[form]; !isMatched && form.isSameFormAs(sent, sentTextFields) {
 				sentIndexByForm[form] = i
 				break
 			}
@@ -228,7 +236,7 @@ func (m *markup) matchSentForms(sentForms []sentForm) map[*markupForm]int {
 
 // isSameFormAs reports whether f is a new rendering of a submitted form. The two forms must have the same text fields
 // (at least one), and the same values in their hidden fields.
-func (f *markupForm) isSameFormAs(sent sentForm, sentTextFields []typedField) bool {
+func (f *markupForm) isSameFormAs(sent sentForm, sentTextFields []sentTextField) bool {
 	if len(sentTextFields) == 0 {
 		return false
 	}
@@ -245,7 +253,7 @@ func (f *markupForm) isSameFormAs(sent sentForm, sentTextFields []typedField) bo
 		}
 	}
 
-	hasSameName := func(c *control, field typedField) bool { return c.attr("name") == field.name }
+	hasSameName := func(c *control, field sentTextField) bool { return c.attr("name") == field.name }
 	return slices.EqualFunc(f.textFields(), sentTextFields, hasSameName)
 }
 
@@ -253,7 +261,7 @@ func (f *markupForm) isSameFormAs(sent sentForm, sentTextFields []typedField) bo
 // <details> elements around the form, so that the text is visible.
 func (f *markupForm) restoreInput(sent sentForm) {
 	pageFields := f.textFields() // in the same order as the submitted fields
-	for i, sentField := range sent.typedFields() {
+	for i, sentField := range sent.textFields() {
 		if !sentField.changed {
 			continue
 		}
@@ -285,14 +293,14 @@ func (f *markupForm) restoreInput(sent sentForm) {
 // orphanedTexts returns the typed texts that would be lost, because the newly rendered page no longer has their form.
 // It skips texts that another field on the page shows.
 func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markupForm]int) (texts []string) {
-	isTextOnPage := map[string]bool{"": true} // an empty text cannot be lost
-	hasFormOnPage := map[int]bool{}           // by index in sentForms
+	textsOnPage := map[string]bool{"": true} // a set; it includes "", so that empty texts are never returned
+	hasFormOnPage := map[int]bool{}          // by index in sentForms
 	for _, form := range m.forms {
 		if i, ok := sentIndexByForm[form]; ok {
 			hasFormOnPage[i] = true
 		}
 		for _, c := range form.controls {
-			isTextOnPage[strings.TrimSpace(c.text())] = true
+			textsOnPage[strings.TrimSpace(c.text())] = true
 		}
 	}
 
@@ -300,8 +308,8 @@ func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markup
 		if hasFormOnPage[i] {
 			continue
 		}
-		for _, field := range sent.typedFields() {
-			if field.changed && !isTextOnPage[strings.TrimSpace(field.text)] {
+		for _, field := range sent.textFields() {
+			if field.changed && !textsOnPage[strings.TrimSpace(field.text)] {
 				texts = append(texts, field.text)
 			}
 		}
@@ -310,9 +318,9 @@ func (m *markup) orphanedTexts(sentForms []sentForm, sentIndexByForm map[*markup
 	return texts
 }
 
-// copyPanel returns the HTML of a panel that shows unsaved texts in read-only fields, from which the user can copy
-// them. The panel is a form, so that the texts also survive a language switch.
-func copyPanel(loc doc.Locale, texts []string) string {
+// unsavedTextsPanel returns the HTML of a panel that shows unsaved texts in read-only fields, from which the user can
+// copy them. The panel is a form, so that the texts also survive a language switch.
+func unsavedTextsPanel(loc doc.Locale, texts []string) string {
 	var panel strings.Builder
 	panel.WriteString(`<form method="post" class="slip"><p id="unsent-texts">`)
 	panel.WriteString(html.EscapeString(loc.Say("page/unsent-texts")) + `</p>`)

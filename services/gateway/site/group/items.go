@@ -15,7 +15,7 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-var actProposeItem = forms.DeclareAct("item-propose", forms.ActTexts{
+var actProposeItem = forms.DeclareAct("item-propose", forms.TextKeys{
 	Title: "page/group-propose", TextLabel: "page/propose-text", TextHint: "page/propose-hint", Button: "page/propose-send",
 	IfEmpty: "page/propose-missing",
 })
@@ -83,25 +83,25 @@ func (s scope) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 }
 
 // loadNewItemFormPage returns the page on which a member proposes an agenda item.
-func loadNewItemFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	itemIDPrefix := req.initiative + ":"
 	// Show the form only to users who may propose an item in this group.
 	permissionErr := r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: req.Workspace, Item: itemIDPrefix})
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
-			req.Reader = reader // has the error and the input of a refused form
+		Page: func(reader forms.Viewer) forms.Page {
+			req.Viewer = reader // has the error and the input of a refused form
 			return req.proposalPage()
 		},
-		Check: func(form forms.Submitted) string {
+		Check: func(form forms.Submission) string {
 			minutes := form.Time // this form uses the generic field Time for the item's duration
 			if isWholeNumber := minutes == doc.Itoa(parseNumber(minutes)); minutes != "" && !isWholeNumber {
 				return req.Say("page/propose-minutes-wrong")
 			}
 			return ""
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			commandID, valid := form.ID()
 			if form.Act != actProposeItem || !valid {
 				return nil
@@ -119,21 +119,21 @@ func loadNewItemFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 // proposalPage builds the form for proposing an agenda item, with its optional purpose and duration.
 func (s scope) proposalPage() forms.Page {
 	// The form reuses two generic fields: "who" (Subject) for the purpose, and "when" (Time) for the duration.
-	input := s.formValues(actProposeItem, forms.Submitted{})
-	purposeField := forms.Detail{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
+	input := s.formValues(actProposeItem, forms.Submission{})
+	purposeField := forms.ExtraField{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
 	for enumNumber := range int32(len(eventv1.ItemPurpose_name)) {
 		purpose := eventv1.ItemPurpose(enumNumber)
 		label := cmp.Or(s.Label(purpose), s.Say("page/propose-unsaid")) // the unspecified purpose has no label
 		option := forms.Option{Value: purpose.String(), Text: label, Chosen: purpose.String() == input.Subject}
 		purposeField.Options = append(purposeField.Options, option)
 	}
-	durationField := forms.Detail{Name: "when", Type: "number", Field: forms.Field{
+	durationField := forms.ExtraField{Name: "when", Type: "number", Field: forms.Field{
 		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: input.Time,
 	}}
 
 	page := s.formPage("page/group-propose")
 	form := s.addUntitledForm(&page, actProposeItem, input.Subject)
-	form.Details = []forms.Detail{purposeField, durationField}
+	form.Details = []forms.ExtraField{purposeField, durationField}
 
 	return page
 }

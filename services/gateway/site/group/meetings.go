@@ -94,7 +94,7 @@ func buildUpcomingMeetingList(req groupRequest) (doc.Page, error) {
 func (s scope) meetingRow(session *apiv1.SessionSummary) doc.Row {
 	row := doc.Row{
 		Title: s.meetingTitle(session.Title), Href: doc.SessionAddress(s.Workspace, session.Id),
-		Day: s.Leaf(doc.SessionStart(session)), // a calendar leaf that shows the day and month
+		Day: s.CalendarIcon(doc.SessionStart(session)), // a calendar leaf that shows the day and month
 	}
 	if row.Day == nil || session.DatesOpen { // DatesOpen: a poll for the date is still running
 		row.Day, row.Icon = nil, "calendar"

@@ -62,7 +62,7 @@ type groupRequest struct {
 // builders take a scope instead of an HTTP request, so that tests need no server.
 type scope struct {
 	doc.Locale
-	forms.Reader
+	forms.Viewer
 	initiative string // the group's id
 	now        time.Time
 	// canParticipate is true for members, and for facilitators even if they are not members.
@@ -75,10 +75,10 @@ type scope struct {
 func (s scope) isMember() bool { return s.Me != "" }
 
 // newGroupRequest returns the request for a page of the group that the URL path names.
-func newGroupRequest(r *site.Request, reader forms.Reader) groupRequest {
+func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
 	return groupRequest{http: r, scope: scope{
-		Locale: r.Locale(), Reader: reader, initiative: groupRef.Initiative, now: time.Now(),
+		Locale: r.Locale(), Viewer: reader, initiative: groupRef.Initiative, now: time.Now(),
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
 	}}
@@ -87,7 +87,7 @@ func newGroupRequest(r *site.Request, reader forms.Reader) groupRequest {
 // pageRoute returns the route of a read-only page of a group. path is relative to the group's address.
 func pageRoute(path string, build func(groupRequest) (doc.Page, error)) site.Route {
 	return site.Route{Path: groupPattern + path, Get: site.SignedIn(func(r *site.Request) error {
-		reader, err := site.LoadReader(r) // the user's permissions in the group
+		reader, err := site.LoadViewer(r) // the user's permissions in the group
 		if err != nil {
 			return redirectFormerMember(r, err)
 		}

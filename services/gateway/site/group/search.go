@@ -89,7 +89,7 @@ func showSearch(r *site.Request) error {
 // caller may read, starting with those in which the caller is a member.
 func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	newScope := func(workspace, initiative string) scope {
-		return scope{Locale: r.Locale(), Reader: forms.Reader{Workspace: workspace}, initiative: initiative}
+		return scope{Locale: r.Locale(), Viewer: forms.Viewer{Workspace: workspace}, initiative: initiative}
 	}
 	if groupID := r.PathValue("initiative"); groupID != "" {
 		permissionErr := r.API.Permit(r.Context(), &apiv1.SearchGroupRequest{Workspace: r.Workspace(), Initiative: groupID})

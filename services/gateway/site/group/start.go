@@ -31,7 +31,7 @@ type startPage struct {
 // nextMeeting is the template data of the panel about the group's next meeting.
 type nextMeeting struct {
 	Heading, When, Details string
-	Day                    *doc.Leaf // a calendar icon with the meeting's date; nil if it has no date
+	Day                    *doc.CalendarIcon // a calendar icon with the meeting's date; nil if it has no date
 	// PrimaryButton opens the meeting or creates one. If its Href is "", the panel has no such button.
 	PrimaryButton link
 	Links         []link
@@ -187,11 +187,11 @@ func (s scope) serviceUserRoleBox(decisionsByRole map[string]uint32) *roleSummar
 
 // roleChart returns a stacked bar of the number of decisions for each role, with the numbers in its legend.
 func (s scope) roleChart(decisionsByRole map[string]uint32) doc.Block {
-	var segments []doc.Part
+	var segments []doc.BarSegment
 	for _, role := range doc.RoleOrder {
 		if count := decisionsByRole[role]; count > 0 {
 			label := s.Say("role/"+role) + " " + doc.Itoa(count)
-			segments = append(segments, doc.Part{Name: label, Style: role, Value: int(count)})
+			segments = append(segments, doc.BarSegment{Name: label, Style: role, Value: int(count)})
 		}
 	}
 

@@ -19,7 +19,7 @@ import (
 
 // The actions that the forms on a task's page can perform.
 var (
-	actSaveTask = forms.DeclareAct("task-write", forms.ActTexts{
+	actSaveTask = forms.DeclareAct("task-write", forms.TextKeys{
 		Title: "page/task-write", TextLabel: "page/task-text", TextHint: "page/task-text-hint", Button: "page/task-save",
 		IfEmpty: "page/task-missing",
 	})
@@ -32,7 +32,7 @@ var (
 
 // declareButtonAct declares an action whose form has only a button. key is the catalogue key of the button's text.
 func declareButtonAct(act, key string) string {
-	return forms.DeclareAct(act, forms.ActTexts{Title: key, Button: key})
+	return forms.DeclareAct(act, forms.TextKeys{Title: key, Button: key})
 }
 
 // taskEndByAction maps each form action that ends or releases a task to the reason in the EndTask command.
@@ -121,7 +121,7 @@ func (s scope) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 
 // loadNewTaskFormPage returns the page for adding a task. Facilitators can assign the task to anyone, and other members
 // only to themselves.
-func loadNewTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	view, err := req.loadGroup()
 	if err != nil {
@@ -133,8 +133,8 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 	}
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
-			req.Reader = reader // has the error and the input of a refused form
+		Page: func(reader forms.Viewer) forms.Page {
+			req.Viewer = reader // has the error and the input of a refused form
 			page := req.formPage("page/task-add")
 			if req.canParticipate {
 				page.Forms = []forms.Form{req.taskForm(view.Group, newTask)}
@@ -142,13 +142,13 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, e
 			}
 			return page.NoteIfEmpty(req.Locale)
 		},
-		Command: func(form forms.Submitted) proto.Message { return req.taskCommand(newTask, form) },
+		Command: func(form forms.Submission) proto.Message { return req.taskCommand(newTask, form) },
 		Next:    req.address("/tasks"),
 	}, nil
 }
 
 // loadTaskFormPage returns the page of the task whose number is in the URL path.
-func loadTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	taskNumber := parseNumber(r.PathValue("task"))
 	view, groupErr := req.loadGroup()
@@ -162,11 +162,11 @@ func loadTaskFormPage(r *site.Request, reader forms.Reader) (site.FormPage, erro
 
 	task := response.Tasks[0]
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
-			req.Reader = reader // has the error and the input of a refused form
+		Page: func(reader forms.Viewer) forms.Page {
+			req.Viewer = reader // has the error and the input of a refused form
 			return req.taskPage(view.Group, task)
 		},
-		Command: func(form forms.Submitted) proto.Message { return req.taskCommand(task, form) },
+		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
 	}, nil
 }
 
@@ -203,7 +203,7 @@ func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 
 // taskForm returns the form for creating or editing a task. Only facilitators get the field for choosing the assignee.
 func (s scope) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
-	input := s.formValues(actSaveTask, forms.Submitted{Subject: task.Participant, Time: task.Due})
+	input := s.formValues(actSaveTask, forms.Submission{Subject: task.Participant, Time: task.Due})
 	assigneeID, dueDate := input.Subject, input.Time
 	form := s.Form(s.Locale, actSaveTask, assigneeID, noQuote, task.Text)
 
@@ -216,17 +216,17 @@ func (s scope) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 			options = append(options, forms.Option{Value: id, Text: names.Name(id), Chosen: id == assigneeID})
 		}
 		assigneeField := forms.Field{Label: s.Say("page/task-who"), Hint: s.Say("page/task-who-hint")}
-		form.Details = append(form.Details, forms.Detail{Name: "who", Field: assigneeField, Options: options})
+		form.Details = append(form.Details, forms.ExtraField{Name: "who", Field: assigneeField, Options: options})
 	}
 
 	dueField := forms.Field{Label: s.Say("page/task-when"), Hint: s.Say("page/task-when-hint"), Value: dueDate}
-	form.Details = append(form.Details, forms.Detail{Name: "when", Type: "date", Field: dueField})
+	form.Details = append(form.Details, forms.ExtraField{Name: "when", Type: "date", Field: dueField})
 
 	return form
 }
 
 // taskCommand returns the command for a submitted task form, or nil if the form's action is unknown.
-func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submitted) proto.Message {
+func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
 	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
 		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, End: reason}
 	}
@@ -261,16 +261,16 @@ const noSubject, noQuote, noInitialValue = "", "", ""
 
 // addUntitledForm adds the form of an action to page, without a heading of its own, and returns the form.
 func (s scope) addUntitledForm(page *forms.Page, act, subject string) *forms.Form {
-	form := page.Offer(s.Locale, s.Reader, act, subject, noQuote, noInitialValue)
+	form := page.AddForm(s.Locale, s.Viewer, act, subject, noQuote, noInitialValue)
 	form.Title = ""
 	return form
 }
 
 // formValues returns the values with which to fill the form of an action. If that form was just refused, these are the
 // values that the user submitted. Otherwise they are the initial values.
-func (s scope) formValues(act string, initial forms.Submitted) forms.Submitted {
-	if s.Problem != "" && s.Last.Act == act {
-		return s.Last
+func (s scope) formValues(act string, initial forms.Submission) forms.Submission {
+	if s.Problem != "" && s.RejectedInput.Act == act {
+		return s.RejectedInput
 	}
 	return initial
 }

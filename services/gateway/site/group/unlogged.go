@@ -16,7 +16,7 @@ import (
 // An unlogged decision is a decision that was taken outside the group's meetings and is therefore missing from Tavolo.
 // Any member can report one.
 
-var actReportMissingDecision = forms.DeclareAct("unlogged-report", forms.ActTexts{
+var actReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKeys{
 	Title: "page/unlogged-report", TextLabel: "page/unlogged-text", TextHint: "page/unlogged-text-hint",
 	Button: "page/unlogged-send", IfEmpty: "page/unlogged-missing",
 })
@@ -53,23 +53,24 @@ func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {
 }
 
 // loadReportFormPage returns the page on which a member reports a decision that is missing from Tavolo.
-func loadReportFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadReportFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	command := &commandv1.ReportUnloggedDecision{Workspace: req.Workspace, Initiative: req.initiative, By: req.Me}
 	permissionErr := r.API.Permit(r.Context(), command) // show the form only to users who may send its command
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
-			req.Reader = reader // has the error and the input of a refused form
+		Page: func(reader forms.Viewer) forms.Page {
+			req.Viewer = reader // has the error and the input of a refused form
 			dayField := forms.Field{
-				Label: req.Say("page/unlogged-day"), Hint: req.Say("page/unlogged-day-hint"), Value: reader.Last.Time,
+				Label: req.Say("page/unlogged-day"), Hint: req.Say("page/unlogged-day-hint"),
+				Value: reader.RejectedInput.Time,
 			}
 			page := req.formPage("page/unlogged-report")
 			form := req.addUntitledForm(&page, actReportMissingDecision, noSubject)
-			form.Details = []forms.Detail{{Name: "when", Type: "date", Field: dayField}}
+			form.Details = []forms.ExtraField{{Name: "when", Type: "date", Field: dayField}}
 			return page
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actReportMissingDecision {
 				return nil
 			}

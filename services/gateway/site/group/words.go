@@ -25,7 +25,7 @@ const maxSearchCharacters = 200
 // and account. Every gateway instance can therefore decrypt the words, but someone who reads a proxy's log cannot, and
 // neither can the next user of a shared device.
 func searchWordsCipher(r *site.Request) cipher.AEAD {
-	secret := "search\n" + r.Visit().Token + "\n" + r.Header.Get("Authorization") + "\n" + r.Caller().Account
+	secret := "search\n" + r.AccessContext().Token + "\n" + r.Header.Get("Authorization") + "\n" + r.Caller().Account
 	block, _ := aes.NewCipher(access.HashSecret(secret)) // cannot fail, because a SHA-256 hash is a valid key
 	aead, _ := cipher.NewGCMWithRandomNonce(block)       // cannot fail for an AES cipher
 

@@ -164,7 +164,7 @@ func startSurveyPeriod(r *site.Request) error {
 	startSurveyCommand := &commandv1.OpenInfluencePeriod{Workspace: r.Workspace(), ClosesAt: closesAt}
 	receipt, err := r.API.Command(r.Context(), startSurveyCommand, commandID)
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblem)
+		return r.ShowFormError(err, http.StatusConflict, showProblem)
 	}
 
 	return r.RedirectAfter(receipt, r.URL.Path)

@@ -15,17 +15,17 @@ import (
 // The form actions that add an organisation to a group and change its delegates. The submitted action names and the
 // translation keys say "body" for an organisation, "send" for adding a delegate, and "seats" for the delegate limit.
 var (
-	actionAddOrganisation = forms.DeclareAct("body-add", forms.ActTexts{
+	actionAddOrganisation = forms.DeclareAct("body-add", forms.TextKeys{
 		Title: "page/text-body-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actionAddDelegate = forms.DeclareAct("delegate-send", forms.ActTexts{
+	actionAddDelegate = forms.DeclareAct("delegate-send", forms.TextKeys{
 		Title: "page/text-send", Button: "page/text-add-yes",
 	})
-	actionRemoveDelegate = forms.DeclareAct("delegate-recall", forms.ActTexts{
+	actionRemoveDelegate = forms.DeclareAct("delegate-recall", forms.TextKeys{
 		Title: "page/text-recall", Button: "page/text-remove-yes",
 	})
-	actionSetDelegateLimit = forms.DeclareAct("seats-set", forms.ActTexts{
+	actionSetDelegateLimit = forms.DeclareAct("seats-set", forms.TextKeys{
 		Title: "page/text-seats", TextLabel: "page/text-seats-text", TextHint: "page/text-seats-hint",
 		Button: "page/text-write-yes",
 	})
@@ -33,7 +33,7 @@ var (
 
 // organisationsPage builds the page that lists a group's organisations and their delegates. If selectedID identifies
 // one of the organisations, facilitators also get the forms that change its delegates.
-func organisationsPage(loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, selectedID string) forms.Page {
+func organisationsPage(loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, selectedID string) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, nil, group.GetInitiative().GetTitle())
 	groupID := group.GetInitiative().GetId()
 	pagePath := doc.InitiativeAddress(viewer.Workspace, groupID, "/organisations")

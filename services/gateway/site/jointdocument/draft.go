@@ -16,44 +16,44 @@ import (
 // The form actions on a joint document and its passages (paragraphs). DeclareAct registers a form's texts under the
 // action name that the form submits. Those names can differ from the Go names: to "table" is to put on the agenda.
 var (
-	actionCreateDocument = forms.DeclareAct("text-begin", forms.ActTexts{
+	actionCreateDocument = forms.DeclareAct("text-begin", forms.TextKeys{
 		Title: "page/text-begin", TextLabel: "page/text-title", Button: "page/text-begin-yes", IfEmpty: "page/lacks-text",
 	})
-	actionAddPassage = forms.DeclareAct("passage-add", forms.ActTexts{
+	actionAddPassage = forms.DeclareAct("passage-add", forms.TextKeys{
 		Title: "page/text-add", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actionEditPassage = forms.DeclareAct("passage-write", forms.ActTexts{
+	actionEditPassage = forms.DeclareAct("passage-write", forms.TextKeys{
 		Title: "page/text-write", TextLabel: "page/text-text", Button: "page/text-write-yes", IfEmpty: "page/lacks-text",
 	})
-	actionInsertPassage = forms.DeclareAct("passage-insert", forms.ActTexts{
+	actionInsertPassage = forms.DeclareAct("passage-insert", forms.TextKeys{
 		Title: "page/text-insert", TextLabel: "page/text-text", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actionRemovePassage = forms.DeclareAct("passage-remove", forms.ActTexts{
+	actionRemovePassage = forms.DeclareAct("passage-remove", forms.TextKeys{
 		Title: "page/text-remove", Explanation: "page/text-remove-what", Button: "page/text-remove-yes",
 	})
-	actionMovePassage = forms.DeclareAct("passage-move", forms.ActTexts{
+	actionMovePassage = forms.DeclareAct("passage-move", forms.TextKeys{
 		Title: "page/text-move", Button: "page/text-move-yes",
 	})
-	actionRaiseObjection = forms.DeclareAct("passage-dispute", forms.ActTexts{
+	actionRaiseObjection = forms.DeclareAct("passage-dispute", forms.TextKeys{
 		Title: "page/text-dispute", Explanation: "page/text-dispute-what", TextLabel: "page/text-dispute-text",
 		Button: "page/text-dispute-yes", IfEmpty: "page/lacks-reason",
 	})
-	actionWithdrawObjection = forms.DeclareAct("passage-agree", forms.ActTexts{
+	actionWithdrawObjection = forms.DeclareAct("passage-agree", forms.TextKeys{
 		Title: "page/text-agree", Button: "page/text-agree-yes",
 	})
-	actionPutOnAgenda = forms.DeclareAct("text-table", forms.ActTexts{
+	actionPutOnAgenda = forms.DeclareAct("text-table", forms.TextKeys{
 		Title: "page/text-table", Explanation: "page/text-table-what", Button: "page/text-dispute-yes",
 	})
-	actionPublishVersion = forms.DeclareAct("text-publish", forms.ActTexts{
+	actionPublishVersion = forms.DeclareAct("text-publish", forms.TextKeys{
 		Title: "page/text-publish", Explanation: "page/text-publish-what", Button: "page/text-publish-yes",
 	})
-	actionEndorse = forms.DeclareAct("endorse", forms.ActTexts{
+	actionEndorse = forms.DeclareAct("endorse", forms.TextKeys{
 		Title: "page/text-endorse", Explanation: "page/text-endorse-what", Button: "page/text-endorse-yes",
 	})
-	actionDeclineToEndorse = forms.DeclareAct("endorse-not", forms.ActTexts{
+	actionDeclineToEndorse = forms.DeclareAct("endorse-not", forms.TextKeys{
 		Title: "page/text-endorse-not", Button: "page/text-endorse-not-yes",
 	})
-	actionUndoEndorsement = forms.DeclareAct("endorse-back", forms.ActTexts{
+	actionUndoEndorsement = forms.DeclareAct("endorse-back", forms.TextKeys{
 		Title: "page/text-endorse-back", Button: "page/text-endorse-back-yes",
 	})
 )
@@ -79,14 +79,14 @@ func passagePath(workspace, id string, passage uint32) string {
 // pages that are not about a single document.
 type pageBuilder struct {
 	doc.People
-	viewer   forms.Reader // the current user's id, permissions and last form input
+	viewer   forms.Viewer // the current user's id, permissions and last form input
 	group    *apiv1.InitiativeView
 	document *apiv1.JointDocumentView
 	page     forms.Page
 }
 
 func newPageBuilder(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, title string,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, title string,
 ) *pageBuilder {
 	return &pageBuilder{
 		People: doc.NewGroupPeople(loc, group.GetParticipants()), viewer: viewer, group: group, document: document,
@@ -106,7 +106,7 @@ func (b *pageBuilder) addBlocks(blocks ...doc.Block) {
 // addForm adds the form for an action to the page, and returns the form. targetID identifies what the action applies
 // to, and initialValue prefills the input. placeholders has alternating names and values for the form's texts.
 func (b *pageBuilder) addForm(action, targetID, initialValue string, placeholders ...any) *forms.Form {
-	return b.page.Offer(b.Locale, b.viewer, action, targetID, "", initialValue, placeholders...) // "": no quotation
+	return b.page.AddForm(b.Locale, b.viewer, action, targetID, "", initialValue, placeholders...) // "": no quotation
 }
 
 // boldParagraph returns a paragraph with the translated text for key, in bold.
@@ -132,7 +132,7 @@ func (b *pageBuilder) build() forms.Page {
 // listPage builds the list of a group's joint documents, with a link to the group's organisations. Facilitators also
 // get the form that creates a document. The translation keys call a joint document a "text".
 func listPage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, documents []*apiv1.JointDocumentView,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, nil, group.GetInitiative().GetTitle())
 	groupID := group.GetInitiative().GetId()
@@ -177,7 +177,7 @@ func (b *pageBuilder) endorsementSummary(version *apiv1.VersionView) string {
 // draftPage builds the page that shows a joint document's draft. Participants can add a passage or put the undecided
 // passages on the agenda. Facilitators can publish a version, once no passage is disputed or has conflicting texts.
 func draftPage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)
 	builder.addDocumentLinks()
@@ -233,7 +233,7 @@ func (b *pageBuilder) addRemovedPassages() {
 	}
 
 	if len(lines) > 0 {
-		collapsedList := &doc.Fold{Title: b.Say("page/text-removed-list"), Blocks: []doc.Block{doc.Bullets(lines)}}
+		collapsedList := &doc.Collapsible{Title: b.Say("page/text-removed-list"), Blocks: []doc.Block{doc.Bullets(lines)}}
 		b.addBlocks(doc.Block{Fold: collapsedList})
 	}
 }
@@ -395,7 +395,7 @@ func isOpenObjection(passage *apiv1.PassageView, item *apiv1.PassageItem) bool {
 // passagePage builds the page for one passage (paragraph) of a draft. Its forms edit, move or remove the passage, or
 // object to it. An objection is stored as one of the passage's agenda items.
 func passagePage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, number uint32,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, number uint32,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)
 	builder.addLink("page/text-back", draftPath(viewer.Workspace, document.Id)+"#p"+doc.Itoa(number))
@@ -416,9 +416,9 @@ func passagePage(
 
 	// The forms submit the revisions that the viewer saw, so that concurrent edits are detected.
 	seenRevisions := formatRevisionNumbers(passage)
-	isRetryOfEdit := viewer.Problem != "" && viewer.Last.Act == actionEditPassage
+	isRetryOfEdit := viewer.Problem != "" && viewer.RejectedInput.Act == actionEditPassage
 	if isRetryOfEdit { // keep the revisions that the first attempt was based on
-		seenRevisions = viewer.Last.Subject // from the rejected form
+		seenRevisions = viewer.RejectedInput.Subject // from the rejected form
 	}
 
 	lastText := passage.Texts[len(passage.Texts)-1].Text

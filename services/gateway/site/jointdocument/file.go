@@ -10,7 +10,7 @@ import (
 // exportDocument builds a joint document's draft or version for download as a DOCX or ODT file. The file may be passed
 // on outside the group, so it names organisations but no people, and it omits objections.
 func exportDocument(loc doc.Locale, group *apiv1.InitiativeView, document *apiv1.JointDocumentView) doc.Document {
-	builder := newPageBuilder(loc, forms.Reader{}, group, document, document.Title)
+	builder := newPageBuilder(loc, forms.Viewer{}, group, document, document.Title)
 	builder.addBlocks(doc.Paragraph(doc.OwnWords(group.GetInitiative().GetTitle())))
 	if document.Source != "" {
 		builder.addBlocks(builder.Paragraph("page/text-source", "source", document.Source))

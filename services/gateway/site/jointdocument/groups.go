@@ -13,16 +13,16 @@ import (
 
 // The form actions on the working groups page.
 var (
-	actionAddGroup = forms.DeclareAct("group-add", forms.ActTexts{
+	actionAddGroup = forms.DeclareAct("group-add", forms.TextKeys{
 		Title: "page/groups-add", TextLabel: "page/text-body-name", Button: "page/text-add-yes", IfEmpty: "page/lacks-text",
 	})
-	actionAssignGroups = forms.DeclareAct("group-deal", forms.ActTexts{ // deals the participants out to the groups
+	actionAssignGroups = forms.DeclareAct("group-deal", forms.TextKeys{ // deals the participants out to the groups
 		Title: "page/groups-deal", Explanation: "page/groups-deal-what", Button: "page/groups-deal-yes",
 	})
-	actionChooseGroup = forms.DeclareAct("group-choose", forms.ActTexts{
+	actionChooseGroup = forms.DeclareAct("group-choose", forms.TextKeys{
 		Title: "page/groups-choose", Button: "page/groups-choose-yes",
 	})
-	actionReport = forms.DeclareAct("group-report", forms.ActTexts{
+	actionReport = forms.DeclareAct("group-report", forms.TextKeys{
 		Title: "page/groups-report", TextLabel: "page/groups-report-text", Button: "page/groups-report-yes",
 		IfEmpty: "page/lacks-text",
 	})
@@ -32,7 +32,7 @@ var (
 // reports. reportItem is the id of the agenda item under which reports are recorded; if it is empty, no report can be
 // entered.
 func workingGroupsPage(
-	loc doc.Locale, viewer forms.Reader, initiative *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
+	loc doc.Locale, viewer forms.Viewer, initiative *apiv1.InitiativeView, plenary *apiv1.SessionSummary,
 	groups []*apiv1.WorkingGroupView, reportItem string,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, initiative, nil, plenary.GetTitle())

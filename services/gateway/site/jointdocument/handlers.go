@@ -54,7 +54,7 @@ func passageNumberFromURL(r *site.Request) uint32 {
 
 // newID returns the full id, "initiative:prefix…", for an object that a form creates. A retry of the same form gives
 // the same id. idInInitiative is the id of the initiative (group), or of any object in it.
-func newID(idInInitiative, prefix string, form forms.Submitted) string {
+func newID(idInInitiative, prefix string, form forms.Submission) string {
 	initiative, _, _ := strings.Cut(idInInitiative, ":")
 	commandID, _ := form.ID()
 	return initiative + ":" + site.NewID(prefix, commandID)
@@ -62,7 +62,7 @@ func newID(idInInitiative, prefix string, form forms.Submitted) string {
 
 // loadListFormPage returns the page that lists a group's joint documents. The page has one form, which creates a new
 // document.
-func loadListFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadListFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	groupID := r.PathValue("initiative")
 	list, err := rpc.ListJointDocuments.Call(r.Context(), r.API, &apiv1.ListJointDocumentsRequest{
 		Workspace: r.Workspace(), Initiative: groupID, AtLeastSequence: r.MinSequence(),
@@ -77,8 +77,8 @@ func loadListFormPage(r *site.Request, caller forms.Reader) (site.FormPage, erro
 	}
 
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page { return listPage(r.Locale(), viewer, group, list.Documents) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(viewer forms.Viewer) forms.Page { return listPage(r.Locale(), viewer, group, list.Documents) },
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actionCreateDocument {
 				return nil
 			}
@@ -92,7 +92,7 @@ func loadListFormPage(r *site.Request, caller forms.Reader) (site.FormPage, erro
 
 // proposeItem proposes an agenda item about a joint document, and then attaches a link to the item. path is the link's
 // target: the URL path of the text to discuss.
-func proposeItem(r *site.Request, caller forms.Reader, itemID, title, path string, send site.SendCommand) error {
+func proposeItem(r *site.Request, caller forms.Viewer, itemID, title, path string, send site.SendCommand) error {
 	err := send(&commandv1.ProposeItem{
 		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), ProposedBy: caller.Me,
 		Purpose: eventv1.ItemPurpose_ITEM_PURPOSE_DECIDE,
@@ -102,21 +102,22 @@ func proposeItem(r *site.Request, caller forms.Reader, itemID, title, path strin
 	}
 
 	return send(&commandv1.LinkAttachment{
-		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title), Url: rpc.ClearText(r.Visit().Base + path),
-		By: caller.Me,
+		Workspace: caller.Workspace, Item: itemID, Title: rpc.ClearText(title),
+		Url: rpc.ClearText(r.AccessContext().Base + path),
+		By:  caller.Me,
 	})
 }
 
 // loadDraftFormPage returns the page of a joint document's draft. Its forms add a passage, put the undecided passages
 // on the agenda, or publish a version.
-func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadDraftFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{})
 	if err != nil {
 		return site.FormPage{}, err
 	}
 
 	workspace, undecided := caller.Workspace, undecidedPassages(draft)
-	agendaCommand := func(form forms.Submitted, passage uint32) proto.Message {
+	agendaCommand := func(form forms.Submission, passage uint32) proto.Message {
 		return &commandv1.TablePassage{ // to "table" a passage is to put it on the agenda
 			Workspace: workspace, Jointdocument: draft.Id, Passage: passage, Item: newID(draft.Id, itemIDPrefix, form),
 			By: caller.Me,
@@ -124,8 +125,8 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 	}
 
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page { return draftPage(r.Locale(), viewer, group, draft) },
-		Before: func(form forms.Submitted, send site.SendCommand) error {
+		Page: func(viewer forms.Viewer) forms.Page { return draftPage(r.Locale(), viewer, group, draft) },
+		Before: func(form forms.Submission, send site.SendCommand) error {
 			if form.Act != actionPutOnAgenda {
 				return nil
 			}
@@ -141,7 +142,7 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 			}
 			return nil
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			switch {
 			case form.Act == actionAddPassage:
 				return &commandv1.WritePassage{
@@ -164,7 +165,7 @@ func loadDraftFormPage(r *site.Request, caller forms.Reader) (site.FormPage, err
 }
 
 // loadPassageFormPage returns the page of one passage of a draft. Its forms edit, dispute, move or remove the passage.
-func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadPassageFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{})
 	if err != nil {
 		return site.FormPage{}, err
@@ -174,8 +175,8 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 
 	return site.FormPage{
 		Next: draftURL,
-		Page: func(viewer forms.Reader) forms.Page { return passagePage(r.Locale(), viewer, group, draft, number) },
-		Check: func(form forms.Submitted) string { // saving an unchanged text would reopen a decided passage
+		Page: func(viewer forms.Viewer) forms.Page { return passagePage(r.Locale(), viewer, group, draft, number) },
+		Check: func(form forms.Submission) string { // saving an unchanged text would reopen a decided passage
 			unchanged := slices.ContainsFunc(draft.Passages, func(passage *apiv1.PassageView) bool {
 				return passage.Passage == number && len(passage.Texts) == 1 && passage.Texts[0].Text == form.Text
 			})
@@ -184,7 +185,7 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 			}
 			return ""
 		},
-		Before: func(form forms.Submitted, send site.SendCommand) error {
+		Before: func(form forms.Submission, send site.SendCommand) error {
 			if form.Act != actionRaiseObjection {
 				return nil
 			}
@@ -194,13 +195,13 @@ func loadPassageFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 			passageURL := draftURL + "#p" + r.PathValue("passage")
 			return proposeItem(r, caller, newID(draft.Id, itemIDPrefix, form), title, passageURL, send)
 		},
-		Command: func(form forms.Submitted) proto.Message { return passageCommand(caller, draft.Id, number, form) },
+		Command: func(form forms.Submission) proto.Message { return passageCommand(caller, draft.Id, number, form) },
 	}, nil
 }
 
 // passageCommand converts a form from passagePage into its command, or returns nil for an unknown action. id identifies
 // the joint document. form.Subject is a hidden field whose meaning depends on the action.
-func passageCommand(caller forms.Reader, id string, passage uint32, form forms.Submitted) proto.Message {
+func passageCommand(caller forms.Viewer, id string, passage uint32, form forms.Submission) proto.Message {
 	workspace, text := caller.Workspace, rpc.ClearText(form.Text)
 
 	switch form.Act {
@@ -233,7 +234,7 @@ func passageCommand(caller forms.Reader, id string, passage uint32, form forms.S
 }
 
 // loadHistoryFormPage returns the page with a passage's revision history. Its form restores an earlier revision.
-func loadHistoryFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadHistoryFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	passageNumber := passageNumberFromURL(r)
 	draft, group, err := loadDocument(r, &apiv1.ListJointDocumentsRequest{HistoryOf: passageNumber})
 	if err != nil {
@@ -245,10 +246,10 @@ func loadHistoryFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 
 	return site.FormPage{
 		Next: draftPath(caller.Workspace, draft.Id),
-		Page: func(viewer forms.Reader) forms.Page {
+		Page: func(viewer forms.Viewer) forms.Page {
 			return historyPage(r.Locale(), viewer, group, draft, passageNumber)
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			revisionNumbers := parseNumbers(form.Subject)
 			if form.Act != actionRestoreRevision || len(revisionNumbers) == 0 {
 				return nil
@@ -300,7 +301,7 @@ var endorsementsByAction = map[string]eventv1.Endorsement{
 
 // loadVersionFormPage returns the page of a published version of a joint document. Delegates use its forms to endorse
 // the version for their organisation. With ?since=N the page shows the changes since version N.
-func loadVersionFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadVersionFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	version, err := strconv.ParseUint(r.PathValue("version"), 10, 32)
 	if err != nil || version == 0 {
 		return site.FormPage{}, decider.Refuse("jointdocument/version-unknown")
@@ -313,10 +314,10 @@ func loadVersionFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 	}
 
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page {
-			return versionPage(r.Locale(), viewer, group, document, r.Visit().Base, uint32(since))
+		Page: func(viewer forms.Viewer) forms.Page {
+			return versionPage(r.Locale(), viewer, group, document, r.AccessContext().Base, uint32(since))
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			endorsement, ok := endorsementsByAction[form.Act]
 			if !ok {
 				return nil
@@ -331,7 +332,7 @@ func loadVersionFormPage(r *site.Request, caller forms.Reader) (site.FormPage, e
 
 // loadOrganisationFormPage returns the page that lists a group's organisations. Its forms add an organisation or change
 // an organisation's delegates.
-func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadOrganisationFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	groupID := r.PathValue("initiative")
 	group, err := loadGroup(r, groupID)
 	if err != nil {
@@ -342,17 +343,17 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPa
 	delegation := &commandv1.SetDelegation{Workspace: caller.Workspace, Initiative: groupID}
 
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page {
+		Page: func(viewer forms.Viewer) forms.Page {
 			return organisationsPage(r.Locale(), viewer, group, r.URL.Query().Get("of")) // "of" selects an organisation
 		},
-		Check: func(form forms.Submitted) string {
+		Check: func(form forms.Submission) string {
 			_, isNumber := r.Locale().ParseNumber(form.Text)
 			if form.Act == actionSetDelegateLimit && form.Text != "" && !isNumber {
 				return r.Say("page/text-seats-lacks") // asks for the limit in digits
 			}
 			return ""
 		},
-		Before: func(form forms.Submitted, send site.SendCommand) error {
+		Before: func(form forms.Submission, send site.SendCommand) error {
 			if form.Act != actionAddOrganisation {
 				return nil
 			}
@@ -369,7 +370,7 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPa
 
 			return err
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			return changeDelegation(r.Locale(), delegation, group, form)
 		},
 	}, nil
@@ -378,7 +379,7 @@ func loadOrganisationFormPage(r *site.Request, caller forms.Reader) (site.FormPa
 // changeDelegation fills in command from a form that adds a delegate to an organisation, removes a delegate, or limits
 // the number of delegates. It returns command, or nil for an unknown action.
 func changeDelegation(
-	loc doc.Locale, command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submitted,
+	loc doc.Locale, command *commandv1.SetDelegation, group *apiv1.InitiativeView, form forms.Submission,
 ) proto.Message {
 	if form.Act == actionAddOrganisation { // a new organisation has no delegates
 		return command
@@ -409,7 +410,7 @@ func changeDelegation(
 
 // loadWorkingGroupsFormPage returns the page of a plenary meeting's working groups. With its forms, facilitators add
 // working groups and distribute the participants, participants choose a working group, and speakers enter reports.
-func loadWorkingGroupsFormPage(r *site.Request, caller forms.Reader) (site.FormPage, error) {
+func loadWorkingGroupsFormPage(r *site.Request, caller forms.Viewer) (site.FormPage, error) {
 	plenary, err := site.LoadSession(r)
 	if err != nil {
 		return site.FormPage{}, err
@@ -434,10 +435,10 @@ func loadWorkingGroupsFormPage(r *site.Request, caller forms.Reader) (site.FormP
 	}
 
 	return site.FormPage{
-		Page: func(viewer forms.Reader) forms.Page {
+		Page: func(viewer forms.Viewer) forms.Page {
 			return workingGroupsPage(r.Locale(), viewer, initiative, plenary.Session, list.Groups, reportItem)
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
 			case actionAddGroup:
 				return &commandv1.PrepareSession{

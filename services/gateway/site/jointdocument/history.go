@@ -12,14 +12,14 @@ import (
 
 // actionRestoreRevision is the form action that restores an earlier revision of a passage. For example, the form
 // submits "2 5" to bring back revision 2 in place of the current revision 5.
-var actionRestoreRevision = forms.DeclareAct("passage-restore", forms.ActTexts{
+var actionRestoreRevision = forms.DeclareAct("passage-restore", forms.TextKeys{
 	Title: "page/text-restore", Explanation: "page/text-restore-what", Button: "page/text-restore-yes",
 })
 
 // historyPage builds the page with all revisions of a passage, newest first. Like the document itself, it does not show
 // authors.
 func historyPage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, passage uint32,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, passage uint32,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)
 	builder.page.Kind = builder.Say("page/text-history")

@@ -35,7 +35,7 @@ func TestOrganisationsShowWhoIsMissing(t *testing.T) {
 
 	read := func(facilitates bool) string {
 		t.Helper()
-		reader := forms.Reader{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
+		reader := forms.Viewer{Workspace: "w", Facilitates: facilitates, NewCommandID: func() string { return "id" }}
 		page, err := json.Marshal(organisationsPage("en", reader, group, ""))
 		if err != nil {
 			t.Fatal(err)
@@ -65,7 +65,7 @@ func TestVersionNamesOrganisationsWithoutAnswer(t *testing.T) {
 
 	for version, want := range map[uint32]bool{1: false, 2: true} { // only the last version accepts answers
 		document := &apiv1.JointDocumentView{Id: "csm:t1", Version: version, Versions: []*apiv1.VersionView{first, second}}
-		page, err := json.Marshal(versionPage("en", forms.Reader{Workspace: "w"}, group, document, "", 0))
+		page, err := json.Marshal(versionPage("en", forms.Viewer{Workspace: "w"}, group, document, "", 0))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +81,7 @@ func TestPublishingAsksAboutRejectedPassages(t *testing.T) {
 	draft := &apiv1.JointDocumentView{Id: "csm:t1", Change: 7, Passages: []*apiv1.PassageView{
 		{Passage: 1, Texts: texts}, {Passage: 4, Texts: texts, Status: eventv1.PassageStatus_PASSAGE_STATUS_REFUSED},
 	}}
-	reader := forms.Reader{Workspace: "w", Facilitates: true, NewCommandID: func() string { return "id" }}
+	reader := forms.Viewer{Workspace: "w", Facilitates: true, NewCommandID: func() string { return "id" }}
 
 	options := draftPage("en", reader, &apiv1.InitiativeView{}, draft).Forms[0].Choice.Options
 	doctest.Want(t, "default", options[0], forms.Option{Value: "7", Text: "No, leave them out"})

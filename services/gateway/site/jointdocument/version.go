@@ -20,7 +20,7 @@ var changeLabelKeys = map[apiv1.PassageChange]string{
 // versionPage builds the page of a published version of a joint document. baseURL is the server's URL, which is used in
 // the suggested citation. If comparedVersion is not 0, the page shows the changes since that version.
 func versionPage(
-	loc doc.Locale, viewer forms.Reader, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, baseURL string,
+	loc doc.Locale, viewer forms.Viewer, group *apiv1.InitiativeView, document *apiv1.JointDocumentView, baseURL string,
 	comparedVersion uint32,
 ) forms.Page {
 	builder := newPageBuilder(loc, viewer, group, document, document.Title)

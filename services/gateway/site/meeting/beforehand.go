@@ -14,21 +14,21 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-var actWriteBeforehand = forms.DeclareAct("write-beforehand", forms.ActTexts{
+var actWriteBeforehand = forms.DeclareAct("write-beforehand", forms.TextKeys{
 	Title: "page/beforehand-write", TextLabel: "page/beforehand-text", TextHint: "page/beforehand-readers",
 	Button: "page/beforehand-send", IfEmpty: "page/lacks-text",
 })
 
 // loadBeforehandFormPage returns the page on which a member writes a statement on an agenda item before the meeting
 // discusses that item (docs/rules/ownership.md). The query parameter "item" preselects the agenda item.
-func loadBeforehandFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadBeforehandFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
+		Page: func(reader forms.Viewer) forms.Page {
 			return beforehandPage(r.Locale(), reader, view, r.URL.Query().Get("item"))
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actWriteBeforehand || reader.Me == "" {
 				return nil
 			}
@@ -45,7 +45,7 @@ func loadBeforehandFormPage(r *site.Request, reader forms.Reader) (site.FormPage
 
 // beforehandPage shows the contributions that the user has written in advance. It also has a form for writing on any
 // agenda item that the meeting has not started to discuss.
-func beforehandPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView, selectedItem string) forms.Page {
+func beforehandPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, selectedItem string) forms.Page {
 	sessionURL := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
 	page := forms.Page{
 		Kind: loc.Say("page/beforehand"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
@@ -58,9 +58,9 @@ func beforehandPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView
 		doc.SetLevels(page.Blocks, 2) // section headings start at <h2>
 	}
 
-	wasRefused := reader.Problem != "" && reader.Last.Act == actWriteBeforehand
+	wasRefused := reader.Problem != "" && reader.RejectedInput.Act == actWriteBeforehand
 	if wasRefused { // keep the selection of the refused form
-		selectedItem = reader.Last.Subject
+		selectedItem = reader.RejectedInput.Subject
 	}
 
 	itemOptions := upcomingItemOptions(view, selectedItem)
@@ -68,13 +68,13 @@ func beforehandPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView
 	case reader.Me == "": // the user is not a member
 		page.Notes = []string{loc.Say("page/beforehand-members")}
 	case len(itemOptions) > 0:
-		form := page.Offer(loc, reader, actWriteBeforehand, selectedItem, noQuote, noInitialValue)
+		form := page.AddForm(loc, reader, actWriteBeforehand, selectedItem, noQuote, noInitialValue)
 		form.Explanation = loc.Say("page/beforehand-what")
 		form.Choice = &forms.ChoiceField{Label: loc.Say("page/beforehand-item"), Options: itemOptions}
 	default:
 		page.Notes = []string{loc.Say("page/beforehand-none")}
 		if wasRefused { // show the refused text, so that the user can copy it or read it out
-			page.Notes = append(page.Notes, reader.Last.Text)
+			page.Notes = append(page.Notes, reader.RejectedInput.Text)
 		}
 	}
 

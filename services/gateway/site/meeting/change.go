@@ -15,28 +15,29 @@ import (
 
 // The actions that change the date or the phase of a session.
 var (
-	actReschedule = forms.DeclareAct("move", forms.ActTexts{
+	actReschedule = forms.DeclareAct("move", forms.TextKeys{
 		Title: "page/do-move", Explanation: "page/do-move-what", TimeLabel: "page/do-move-when", Button: "page/do-move-yes",
 	})
-	actCallOff = forms.DeclareAct("call-off", forms.ActTexts{
+	actCallOff = forms.DeclareAct("call-off", forms.TextKeys{
 		Title: "page/do-call-off", TextLabel: "page/do-call-off-text", TextHint: "page/do-call-off-hint",
 		Button: "page/do-call-off-yes",
 	})
-	actReopen = forms.DeclareAct("reopen", forms.ActTexts{
+	actReopen = forms.DeclareAct("reopen", forms.TextKeys{
 		Title: "page/do-reopen", Explanation: "page/do-reopen-what", Button: "page/do-reopen-yes",
 	})
-	actReinstate   = forms.DeclareAct("announce", forms.ActTexts{Title: "page/do-announce", Button: "page/do-announce-yes"})
-	actUndoOpening = forms.DeclareAct("not-begun", forms.ActTexts{
+	actReinstate = forms.DeclareAct("announce",
+		forms.TextKeys{Title: "page/do-announce", Button: "page/do-announce-yes"})
+	actUndoOpening = forms.DeclareAct("not-begun", forms.TextKeys{
 		Title: "page/do-not-begun", Explanation: "page/do-not-begun-what", Button: "page/do-not-begun-yes",
 	})
 )
 
 // changePage builds the page on which a facilitator moves, cancels, reinstates or reopens a session, or undoes opening
 // it. Which forms the page has depends on the session's phase.
-func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+func changePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
 	page := newSessionPage(loc, "page/change-session", reader, session)
-	addForm := func(act, initialValue string) { page.Offer(loc, reader, act, noSubject, noQuote, initialValue) }
+	addForm := func(act, initialValue string) { page.AddForm(loc, reader, act, noSubject, noQuote, initialValue) }
 
 	anyVoteOpened := slices.ContainsFunc(view.GetItems(), func(item *apiv1.ItemView) bool {
 		return slices.ContainsFunc(item.Decisions, func(vote *apiv1.DecisionView) bool { return vote.OpenedAt != nil })
@@ -63,13 +64,13 @@ func changePage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) fo
 }
 
 // loadSessionFormPage returns the page for moving, cancelling or reopening a session, or for undoing its opening.
-func loadSessionFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	workspace, session := reader.Workspace, view.GetSession()
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return changePage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return changePage(r.Locale(), reader, view) },
+		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
 			case actReschedule: // DescribeSession replaces all fields, so repeat the unchanged ones
 				start, _ := form.Instant() // an invalid time is refused before the command is sent

@@ -30,7 +30,7 @@ func serveClient(r *site.Request) error {
 	defer cancel()
 
 	request := r.Request
-	err := r.Guard.Authenticate(request.WithContext(ctx), r.Visit())
+	err := r.Guard.Authenticate(request.WithContext(ctx), r.AccessContext())
 	if err == nil && r.Caller().Account != "" {
 		request = web.WithResponses(request, embeddedResponses(ctx, r))
 	}

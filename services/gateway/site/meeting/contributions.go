@@ -16,14 +16,14 @@ import (
 
 // The actions that correct, withdraw or erase the text of a contribution.
 var (
-	actCorrectContribution = forms.DeclareAct("correct", forms.ActTexts{
+	actCorrectContribution = forms.DeclareAct("correct", forms.TextKeys{
 		Title: "page/do-correct", Explanation: "page/do-correct-what", TextLabel: "page/do-correct-text",
 		Button: "page/do-correct-yes", IfEmpty: "page/lacks-text",
 	})
-	actWithdrawContribution = forms.DeclareAct("withdraw", forms.ActTexts{
+	actWithdrawContribution = forms.DeclareAct("withdraw", forms.TextKeys{
 		Title: "page/do-withdraw", Explanation: "page/do-withdraw-what", Button: "page/do-withdraw-yes",
 	})
-	actEraseContribution = forms.DeclareAct("forget", forms.ActTexts{
+	actEraseContribution = forms.DeclareAct("forget", forms.TextKeys{
 		Title: "page/do-forget", Explanation: "page/do-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
@@ -31,7 +31,7 @@ var (
 
 // contributionsPage builds the page on which users correct or withdraw what they said or wrote in a session.
 // Administrators can also erase other people's contributions.
-func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+func contributionsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := newSessionPage(loc, "page/my-words", reader, view.GetSession())
 	minutesHaveApproval := len(view.ApprovedBy) > 0 || view.GetSession().GetApproval().GetApprovedAt() != nil
@@ -46,11 +46,12 @@ func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionV
 			titleArgs := []any{"item", item.Title, "n", contribution.Number}
 
 			if reader.AdministersData && !isMine && hasStoredText(contribution) {
-				page.Offer(loc, reader, actEraseContribution, subject, contribution.Text, noInitialValue, titleArgs...)
+				page.AddForm(loc, reader, actEraseContribution, subject, contribution.Text, noInitialValue, titleArgs...)
 			}
 
 			if mayCorrect && contribution.Text != "" {
-				form := page.Offer(loc, reader, actCorrectContribution, subject, noQuote, contribution.Text, titleArgs...)
+				form := page.AddForm(loc, reader, actCorrectContribution, subject,
+					noQuote, contribution.Text, titleArgs...)
 				if typedForOther {
 					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
 				}
@@ -58,7 +59,7 @@ func contributionsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionV
 
 			if isMine && hasStoredText(contribution) {
 				quote := contribution.HiddenReason
-				form := page.Offer(loc, reader, actWithdrawContribution, subject, quote, noInitialValue, titleArgs...)
+				form := page.AddForm(loc, reader, actWithdrawContribution, subject, quote, noInitialValue, titleArgs...)
 				if whyTextIsMissing := people.MissingWords(contribution.WordsGone); whyTextIsMissing != "" {
 					form.Explanation = whyTextIsMissing + " " + form.Explanation
 				}
@@ -77,7 +78,7 @@ func hasStoredText(contribution *apiv1.ContributionView) bool {
 }
 
 // loadContributionFormPage returns the page for correcting, withdrawing or erasing contributions.
-func loadContributionFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadContributionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	if err == nil {
 		err = site.LoadOmitted(r, view) // adds the contributions that the view of a very long session omits
@@ -85,8 +86,8 @@ func loadContributionFormPage(r *site.Request, reader forms.Reader) (site.FormPa
 	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return contributionsPage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return contributionsPage(r.Locale(), reader, view) },
+		Command: func(form forms.Submission) proto.Message {
 			itemID, contribution := findContribution(view, form.Subject)
 			number, speaker := contribution.GetNumber(), contribution.GetBy()
 			if number == 0 { // there is no such contribution

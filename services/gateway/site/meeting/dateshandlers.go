@@ -103,7 +103,7 @@ func (v *datePollVisit) setCookie(r *site.Request) {
 
 	http.SetCookie(r.Writer, &http.Cookie{
 		Name: datePollCookie, Value: value, Path: "/when", MaxAge: datePollCookieSeconds, HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, Secure: r.Visit().Secure,
+		SameSite: http.SameSiteLaxMode, Secure: r.AccessContext().Secure,
 	})
 }
 
@@ -153,7 +153,7 @@ func loadDatePoll(r *site.Request, minSequence uint64) (*datePollVisit, error) {
 
 // participantName returns the name of a participant in their group, or "" if the query fails.
 func participantName(r *site.Request, group access.InitiativeRef, id string) string {
-	view, _ := site.LoadWholeInitiative(r, group.Workspace, group.Initiative)
+	view, _ := site.LoadUnredactedInitiative(r, group.Workspace, group.Initiative)
 	for _, participant := range view.GetParticipants() {
 		if participant.Participant == id {
 			return participant.Name
@@ -230,7 +230,7 @@ func answerDatePoll(r *site.Request) error {
 
 	receipt, err := r.API.Send(r.Context(), visit.workspace, command)
 	if err != nil {
-		return r.Explain(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
+		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
 			if reloaded, err := loadDatePoll(r, anySequence); err == nil { // the proposed days may have changed meanwhile
 				visit = reloaded
 			}

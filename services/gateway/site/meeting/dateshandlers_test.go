@@ -50,7 +50,7 @@ func openPoll(t *testing.T) *datePoll {
 		Participants: []*apiv1.ParticipantView{{Participant: "ada-p", Name: "Ada"}},
 	})
 
-	poll.Ledger = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
+	poll.LedgerResponse = func(b *commandv1.CommandBatch) (*commandv1.Receipt, error) {
 		dates := poll.view.Dates
 		if answerDatePoll := b.Commands[0].GetAnswerDates(); answerDatePoll != nil {
 			for _, was := range dates.Answers {

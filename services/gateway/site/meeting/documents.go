@@ -20,34 +20,34 @@ const documentTypes = "image/jpeg,image/png,application/pdf"
 
 // The actions that add, withdraw, hide, unhide or erase a document.
 var (
-	actAddDocument = forms.DeclareAct("document-add", forms.ActTexts{
+	actAddDocument = forms.DeclareAct("document-add", forms.TextKeys{
 		Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actWithdrawDocument = forms.DeclareAct("document-withdraw", forms.ActTexts{
+	actWithdrawDocument = forms.DeclareAct("document-withdraw", forms.TextKeys{
 		Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes",
 	})
-	actHideDocument = forms.DeclareAct("document-hide", forms.ActTexts{
+	actHideDocument = forms.DeclareAct("document-hide", forms.TextKeys{
 		Title: "page/document-hide", Explanation: "page/document-hide-what", TextLabel: "page/document-hide-text",
 		Button: "page/document-hide-yes", IfEmpty: "page/lacks-reason",
 	})
-	actUnhideDocument = forms.DeclareAct("document-show", forms.ActTexts{
+	actUnhideDocument = forms.DeclareAct("document-show", forms.TextKeys{
 		Title: "page/document-show", Button: "page/document-show-yes",
 	})
-	actEraseDocument = forms.DeclareAct("document-forget", forms.ActTexts{
+	actEraseDocument = forms.DeclareAct("document-forget", forms.TextKeys{
 		Title: "page/document-forget", Explanation: "page/document-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
 )
 
 // documentsPage builds the page that lists a session's pictures and PDFs, with forms for uploading and managing them.
-func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	sessionID := view.GetSession().GetId()
 	page := newSessionPage(loc, "page/documents", reader, view.GetSession())
 
 	if mayUpload(reader) {
 		maxMebibytes := strconv.Itoa(session.DocumentBytesMost >> 20)
-		form := page.Offer(loc, reader, actAddDocument, noSubject, noQuote, noInitialValue)
+		form := page.AddForm(loc, reader, actAddDocument, noSubject, noQuote, noInitialValue)
 		form.File = &forms.Field{
 			Label: loc.Say("page/document-file"), Hint: loc.Say("page/document-file-hint", "most", maxMebibytes),
 		}
@@ -70,13 +70,13 @@ func documentsPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView)
 }
 
 // mayUpload reports whether the user may upload documents. Members and facilitators may.
-func mayUpload(reader forms.Reader) bool { return reader.Me != "" || reader.Facilitates }
+func mayUpload(reader forms.Viewer) bool { return reader.Me != "" || reader.Facilitates }
 
 // addDocumentForms adds a form for each action that the user may perform on a document. Uploaders can withdraw their
 // own documents, administrators can erase other people's documents, and facilitators can hide and unhide any document.
-func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Reader, document *apiv1.DocumentView) {
+func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Viewer, document *apiv1.DocumentView) {
 	number := doc.Itoa(document.Number)
-	addForm := func(act, quote string) { page.Offer(loc, reader, act, number, quote, noInitialValue, "n", number) }
+	addForm := func(act, quote string) { page.AddForm(loc, reader, act, number, quote, noInitialValue, "n", number) }
 
 	isMine := reader.Me != "" && document.By == reader.Me
 	isFacilitatorsOwn := reader.Facilitates && document.By == "" // uploaded by a facilitator who is not a member
@@ -95,13 +95,13 @@ func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Reader, doc
 }
 
 // loadDocumentFormPage returns the page for withdrawing, hiding or erasing a session's documents.
-func loadDocumentFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadDocumentFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return documentsPage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return documentsPage(r.Locale(), reader, view) },
+		Command: func(form forms.Submission) proto.Message {
 			parsed, err := strconv.ParseUint(form.Subject, 10, 32) // the form's subject is the document's number
 			if err != nil {
 				return nil
@@ -135,7 +135,7 @@ func addDocument(r *site.Request) error {
 	// Show the form again. If its page cannot be built, return the upload's error instead.
 	r.SetInput(upload.Input)
 	refusal := r.Refusal(uploadErr)
-	reader, err := site.LoadReader(r)
+	reader, err := site.LoadViewer(r)
 	if err != nil || !mayUpload(reader) {
 		return uploadErr
 	}
@@ -144,8 +144,8 @@ func addDocument(r *site.Request) error {
 		return uploadErr
 	}
 
-	reader.Problem = r.Announce(refusal) // sets the error code header and returns the translated message
-	reader.Last = forms.Submitted{Command: upload.Command, Act: actAddDocument, Text: upload.Title}
+	reader.Problem = r.ReportRefusal(refusal) // sets the error code header and returns the translated message
+	reader.RejectedInput = forms.Submission{Command: upload.FormID, Act: actAddDocument, Text: upload.Title}
 
 	return r.Show(reply.Status(refusal.Code), documentsPage(r.Locale(), reader, view))
 }

@@ -14,15 +14,16 @@ import (
 )
 
 var (
-	actMarkImportant   = forms.DeclareAct("mark", forms.ActTexts{Title: "page/important-item", Button: "page/important-mark"})
-	actUnmarkImportant = forms.DeclareAct("unmark", forms.ActTexts{
+	actMarkImportant = forms.DeclareAct("mark",
+		forms.TextKeys{Title: "page/important-item", Button: "page/important-mark"})
+	actUnmarkImportant = forms.DeclareAct("unmark", forms.TextKeys{
 		Title: "page/important-item", Explanation: "page/important-marked", Button: "page/important-unmark",
 	})
 )
 
 // loadMarkFormPage returns the page on which the user marks agenda items as important to them, or removes such a mark.
 // It offers only the items on which no vote has opened yet. See docs/rules/figures.md, "Checks".
-func loadMarkFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadMarkFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	if err != nil {
 		return site.FormPage{}, err
@@ -46,10 +47,10 @@ func loadMarkFormPage(r *site.Request, reader forms.Reader) (site.FormPage, erro
 	}
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page {
+		Page: func(reader forms.Viewer) forms.Page {
 			return importantItemsPage(r.Locale(), reader, view.Session, items, isMarked)
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			_, isOffered := isMarked[form.Subject]
 			isKnownAction := form.Act == actMarkImportant || form.Act == actUnmarkImportant
 			if !isOffered || !isKnownAction {
@@ -65,7 +66,7 @@ func loadMarkFormPage(r *site.Request, reader forms.Reader) (site.FormPage, erro
 // importantItemsPage builds a page with a button for each item, which marks the item as important or removes the mark.
 // isMarked is keyed by the item's id.
 func importantItemsPage(
-	loc doc.Locale, reader forms.Reader, session *apiv1.SessionSummary, items []*apiv1.ItemView, isMarked map[string]bool,
+	loc doc.Locale, reader forms.Viewer, session *apiv1.SessionSummary, items []*apiv1.ItemView, isMarked map[string]bool,
 ) forms.Page {
 	page := newSessionPage(loc, "page/important", reader, session)
 	page.Notes = []string{loc.Say("page/important-what")}
@@ -74,7 +75,7 @@ func importantItemsPage(
 		if isMarked[item.Id] {
 			act = actUnmarkImportant
 		}
-		page.Offer(loc, reader, act, item.Id, noQuote, noInitialValue, "title", item.Title)
+		page.AddForm(loc, reader, act, item.Id, noQuote, noInitialValue, "title", item.Title)
 	}
 
 	return page.NoteIfEmpty(loc)

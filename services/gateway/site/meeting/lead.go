@@ -21,7 +21,7 @@ const (
 
 // leadPage builds the page that shows who leads (chairs) a session. A facilitator or the current leader can hand the
 // lead to a participant. If the leader is absent, a participant can ask to lead, and the others can agree.
-func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+func leadPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	people := doc.NewGroupPeople(loc, view.GetSeats())
 	page := newSessionPage(loc, "page/lead", reader, view.GetSession())
 	page.Notes = []string{loc.Say("page/lead-usual")}
@@ -57,7 +57,7 @@ func leadPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) form
 }
 
 // leadRequestForms returns a form for each request to lead the session that the user can respond to.
-func leadRequestForms(people doc.People, reader forms.Reader, requests []*apiv1.LeadAsk) (result []forms.Form) {
+func leadRequestForms(people doc.People, reader forms.Viewer, requests []*apiv1.LeadAsk) (result []forms.Form) {
 	for _, request := range requests {
 		var form forms.Form
 		switch {
@@ -78,7 +78,7 @@ func leadRequestForms(people doc.People, reader forms.Reader, requests []*apiv1.
 }
 
 // handOverForms returns the forms that pass the lead of a session back to the facilitators or on to another attendee.
-func handOverForms(people doc.People, reader forms.Reader, view *apiv1.SessionView) (result []forms.Form) {
+func handOverForms(people doc.People, reader forms.Viewer, view *apiv1.SessionView) (result []forms.Form) {
 	leader := view.GetLead().GetParticipant() // "" while the usual facilitator leads
 	if hasRequests := len(view.GetLead().GetAsks()) > 0; leader != "" && !hasRequests {
 		result = append(result, buttonForm(reader, actHandOver, noSubject, people.Say("page/lead-give-back")))
@@ -94,19 +94,19 @@ func handOverForms(people doc.People, reader forms.Reader, view *apiv1.SessionVi
 }
 
 // buttonForm returns a form that has only a submit button. The button performs the action act on subject.
-func buttonForm(reader forms.Reader, act, subject, buttonText string) forms.Form {
+func buttonForm(reader forms.Viewer, act, subject, buttonText string) forms.Form {
 	return forms.Form{Button: buttonText, Command: reader.NewCommandID(), Act: act, Subject: subject}
 }
 
 // loadLeadFormPage returns the page for handing over the leadership of a session, asking to lead it, or agreeing to
 // another participant's request.
-func loadLeadFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadLeadFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return leadPage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return leadPage(r.Locale(), reader, view) },
+		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
 			case actHandOver:
 				return &commandv1.HandOverLead{Workspace: workspace, Session: sessionID, Participant: form.Subject}

@@ -46,7 +46,7 @@ func TestLeadFormsWithoutJavaScript(t *testing.T) {
 		body := server.Get(page+"?lang=it", browser...).Body
 		for _, match := range formWithButton.FindAllStringSubmatch(body, -1) {
 			if match[4] == button {
-				before := len(server.Recorded())
+				before := len(server.ReceivedCommands())
 				form := url.Values{"command": {match[1]}, "do": {match[2]}, "who": {match[3]}}
 				server.Submit(page, form, browser...).For(button).WantOK()
 				return server.WantCommands(before + 1)[before]

@@ -15,8 +15,8 @@ import (
 
 // Routes lists the pages for preparing, running and changing a meeting.
 var Routes = []site.Route{
-	{Path: "/w/{workspace}/s/{session}", Kind: site.OpenPage, Get: serveClient},
-	{Path: "/w/{workspace}/s/{session}/projector", Kind: site.OpenPage, Get: serveClient},
+	{Path: "/w/{workspace}/s/{session}", Kind: site.NoAuthPageRoute, Get: serveClient},
+	{Path: "/w/{workspace}/s/{session}/projector", Kind: site.NoAuthPageRoute, Get: serveClient},
 	site.FormPageRoute("/w/{workspace}/s/{session}/change", loadSessionFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/lead", loadLeadFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/words", loadContributionFormPage),
@@ -44,7 +44,7 @@ const noSubject, noQuote, noInitialValue = "", "", ""
 
 // newSessionPage returns a page with a session's title and a link to its minutes, to which the caller adds forms.
 // kindKey is the translation key of the label above the title.
-func newSessionPage(loc doc.Locale, kindKey string, reader forms.Reader, session *apiv1.SessionSummary) forms.Page {
+func newSessionPage(loc doc.Locale, kindKey string, reader forms.Viewer, session *apiv1.SessionSummary) forms.Page {
 	return forms.Page{
 		Kind: loc.Say(kindKey), Title: session.GetTitle(), Problem: reader.Problem,
 		Links: doc.Line{loc.Link("page/minutes", "/w/"+reader.Workspace+"/s/"+session.GetId()+"/minutes")},
@@ -60,7 +60,7 @@ func isPlannedOrOpen(view *apiv1.SessionView) bool {
 // spreadsheetRoute returns the route for downloading a blank spreadsheet, in which facilitators enter a past meeting.
 // extension selects the file format.
 func spreadsheetRoute(extension string) site.Route {
-	return site.Route{Path: "/past-meeting." + extension, Kind: site.Asset, Get: func(r *site.Request) error {
+	return site.Route{Path: "/past-meeting." + extension, Kind: site.AssetRoute, Get: func(r *site.Request) error {
 		format := spreadsheetFormats[extension]
 		return r.DownloadTranslated("tavolo", extension, format.ContentType, func(w io.Writer) error {
 			return format.Write(w, r.Locale())

@@ -10,14 +10,14 @@ import (
 )
 
 var (
-	actLeave = forms.DeclareAct("leave-group", forms.ActTexts{
+	actLeave = forms.DeclareAct("leave-group", forms.TextKeys{
 		Title: "page/leave-title", Explanation: "page/leave-what", Button: "page/leave",
 	})
-	actRemove = forms.DeclareAct("remove-member", forms.ActTexts{
+	actRemove = forms.DeclareAct("remove-member", forms.TextKeys{
 		Title: "page/remove-title", Explanation: "page/remove-what", Button: "page/remove",
 		TextLabel: "page/remove-reason", TextHint: "page/remove-reason-hint", IfEmpty: "page/lacks-reason",
 	})
-	actReadmit = forms.DeclareAct("resume-member", forms.ActTexts{
+	actReadmit = forms.DeclareAct("resume-member", forms.TextKeys{
 		Title: "page/resume-title", Explanation: "page/resume-what", Button: "page/resume",
 	})
 )
@@ -38,7 +38,7 @@ func findParticipant(group *apiv1.InitiativeView, participant string) *apiv1.Par
 
 // memberListPage builds the page that lists the current members with the dates on which they joined, and the former
 // members with the dates on which their membership ended.
-func memberListPage(loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView) doc.Document {
+func memberListPage(loc doc.Locale, reader forms.Viewer, group *apiv1.InitiativeView) doc.Document {
 	people := doc.NewGroupPeople(loc, group.Participants)
 	listPath := memberListPath(reader.Workspace, group.Initiative.GetId())
 	page := doc.Document{Kind: loc.Say("page/membership"), Title: doc.OwnWords(group.Initiative.GetTitle())}
@@ -112,7 +112,7 @@ func membershipEndPage(loc doc.Locale, group *apiv1.InitiativeView, ending *apiv
 // memberPage builds the page about one person's membership. It offers at most one action, with an explanation of its
 // effect: leaving the group, removing the person, or readmitting a former member.
 func memberPage(
-	loc doc.Locale, reader forms.Reader, group *apiv1.InitiativeView, person *apiv1.ParticipantView,
+	loc doc.Locale, reader forms.Viewer, group *apiv1.InitiativeView, person *apiv1.ParticipantView,
 ) forms.Page {
 	page := forms.Page{
 		Kind: group.Initiative.GetTitle(), Title: doc.NewGroupPeople(loc, group.Participants).Name(person.Participant),
@@ -131,8 +131,8 @@ func memberPage(
 		return d.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN
 	})
 
-	addForm := func(action string) { page.Offer(loc, reader, action, "", "", "") }
-	isRetryingRemoval := reader.Last.Text != "" // a rejected form contained a reason, which must not be lost
+	addForm := func(action string) { page.AddForm(loc, reader, action, "", "", "") }
+	isRetryingRemoval := reader.RejectedInput.Text != "" // a rejected form contained a reason, which must not be lost
 
 	switch {
 	case person.MembershipEnd != nil:

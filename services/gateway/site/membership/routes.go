@@ -40,7 +40,7 @@ func showMemberships(r *site.Request) error {
 		return showOwnMembershipEnd(r, formerParticipantID)
 	}
 
-	reader, err := site.LoadReader(r)
+	reader, err := site.LoadViewer(r)
 	if err != nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func showOwnMembershipEnd(r *site.Request, participant string) error {
 }
 
 // loadMemberFormPage returns the page for ending or resuming the membership of the participant named in the URL path.
-func loadMemberFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadMemberFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	group, err := rpc.GetInitiative.Call(r.Context(), r.API, groupQuery(r))
 	if err != nil {
 		return site.FormPage{}, err
@@ -77,8 +77,8 @@ func loadMemberFormPage(r *site.Request, reader forms.Reader) (site.FormPage, er
 
 	workspace, initiative := reader.Workspace, group.Initiative.GetId()
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return memberPage(r.Locale(), reader, group, person) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return memberPage(r.Locale(), reader, group, person) },
+		Command: func(form forms.Submission) proto.Message {
 			command := &commandv1.EndMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
 			switch form.Act {
 			case actLeave:

@@ -16,10 +16,10 @@ import (
 // attendee can approve the minutes individually, or the group can adopt them at the start of its next meeting.
 
 var (
-	actApprove = forms.DeclareAct("approve-minutes", forms.ActTexts{
+	actApprove = forms.DeclareAct("approve-minutes", forms.TextKeys{
 		Title: "page/approve-title", Explanation: "page/approve-what", Button: "page/approve",
 	})
-	actAdopt = forms.DeclareAct("adopt-minutes", forms.ActTexts{
+	actAdopt = forms.DeclareAct("adopt-minutes", forms.TextKeys{
 		Title: "page/adopt-title", Explanation: "page/adopt-what", Button: "page/adopt",
 	})
 )
@@ -80,7 +80,7 @@ func isContested(session *apiv1.SessionSummary) bool {
 }
 
 // mayApprove reports whether the reader attended a closed session and has not approved its current minutes.
-func mayApprove(reader forms.Reader, view *apiv1.SessionView) bool {
+func mayApprove(reader forms.Viewer, view *apiv1.SessionView) bool {
 	attended := slices.ContainsFunc(view.GetSeats(), func(seat *apiv1.ParticipantView) bool {
 		return seat.Participant == reader.Me && !seat.Absent
 	})
@@ -90,14 +90,14 @@ func mayApprove(reader forms.Reader, view *apiv1.SessionView) bool {
 
 // mayAdoptPreviousMinutes reports whether the reader may record that this session approved the previous meeting's
 // minutes. The reader must lead the session, the session must have begun, and those minutes must be a draft.
-func mayAdoptPreviousMinutes(reader forms.Reader, view *apiv1.SessionView) bool {
+func mayAdoptPreviousMinutes(reader forms.Viewer, view *apiv1.SessionView) bool {
 	isDraft := view.GetPreviousMinutes().GetApproval().GetState() == apiv1.MinutesState_MINUTES_STATE_DRAFT
 	return reader.Leads && isDraft && view.GetSession().GetOpenedAt() != nil
 }
 
 // approvalPage builds the page on which the reader approves the session's minutes, or records that the session approved
 // the previous minutes.
-func approvalPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) forms.Page {
+func approvalPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
 	page := forms.Page{
 		Kind: loc.Say("page/approval"), Title: session.GetTitle(), Problem: reader.Problem,
@@ -110,27 +110,28 @@ func approvalPage(loc doc.Locale, reader forms.Reader, view *apiv1.SessionView) 
 	}
 	const noSubject, noQuote, noInitialValue = "", "", ""
 	if mayApprove(reader, view) { // an attendee approves this session's minutes individually
-		page.Offer(loc, reader, actApprove, noSubject, noQuote, noInitialValue)
+		page.AddForm(loc, reader, actApprove, noSubject, noQuote, noInitialValue)
 	}
 	// The leader records that this session approved ("adopted") the minutes of the previous one.
 	if mayAdoptPreviousMinutes(reader, view) {
 		previous := view.PreviousMinutes
 		address := sessionPath(reader.Workspace, previous) + "/minutes"
 		page.Links = append(page.Links, loc.Link("page/previous-minutes-read", address))
-		page.Offer(loc, reader, actAdopt, previous.Id, previous.Title, noInitialValue, "day", loc.Date(previous.OpenedAt))
+		page.AddForm(loc, reader, actAdopt, previous.Id, previous.Title, noInitialValue,
+			"day", loc.Date(previous.OpenedAt))
 	}
 
 	return page.NoteIfEmpty(loc)
 }
 
 // loadApprovalFormPage returns the page for approving a session's minutes, with the commands for its forms.
-func loadApprovalFormPage(r *site.Request, reader forms.Reader) (site.FormPage, error) {
+func loadApprovalFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 	workspace, sessionID := reader.Workspace, view.GetSession().GetId()
 
 	return site.FormPage{
-		Page: func(reader forms.Reader) forms.Page { return approvalPage(r.Locale(), reader, view) },
-		Command: func(form forms.Submitted) proto.Message {
+		Page: func(reader forms.Viewer) forms.Page { return approvalPage(r.Locale(), reader, view) },
+		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
 			case actApprove:
 				return &commandv1.ApproveMinutes{Workspace: workspace, Session: sessionID, Participant: reader.Me}

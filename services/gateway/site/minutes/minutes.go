@@ -29,7 +29,7 @@ type Input struct {
 	// minutes of a large meeting stay readable on a phone.
 	ShortenTables bool
 	// Reader has the permissions of the person who reads the minutes. The page links only to forms that they may use.
-	Reader forms.Reader
+	Reader forms.Viewer
 	// Checkpoint is the signed state of the event log when the page was built, or nil if the page shows none.
 	Checkpoint *doc.Checkpoint
 }
@@ -57,7 +57,7 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 		document.Blocks = slices.Concat(document.Blocks, sections.tasks(), sections.details())
 	} else {
 		title := loc.Say("page/minutes-rest")
-		collapsibleDetails := &doc.Fold{
+		collapsibleDetails := &doc.Collapsible{
 			Title: title, Blocks: sections.details(),
 			Open:      input.ExpandDetails || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
 			Unprinted: loc.Say("page/minutes-unprinted", "what", title), // printed in place of collapsed details
@@ -118,7 +118,7 @@ func (b builder) details() []doc.Block {
 func (b builder) checkpoint() doc.Block {
 	qrCode := &doc.Picture{Drawn: template.URL(b.input.Checkpoint.QR), Alt: b.Say("page/checkpoint-picture")}
 	text := b.Copyable("checkpoint-text", b.input.Checkpoint.Text)
-	collapsedText := &doc.Fold{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}
+	collapsedText := &doc.Collapsible{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}
 	return b.Section("checkpoint", "page/checkpoint",
 		b.Paragraph("page/checkpoint-why"),
 		doc.Paragraph(doc.Line{b.Link("page/record-link", "/w/"+b.input.Workspace+"/record")}),
@@ -197,7 +197,7 @@ type builder struct {
 // keyFacts returns the facts at the top of the minutes, such as the department, the group, the time and the place.
 func (b builder) keyFacts() doc.Block {
 	session := b.input.Session.GetSession()
-	facts := []doc.Fact{b.FactWords("page/of-department", b.input.Department)}
+	facts := []doc.Fact{b.UserTextFact("page/of-department", b.input.Department)}
 	if session.GetClosedAt() != nil {
 		facts = append(facts,
 			b.Fact("page/came", doc.Itoa(b.attendeeCount())),
@@ -205,10 +205,10 @@ func (b builder) keyFacts() doc.Block {
 	}
 
 	return doc.Facts(append(facts,
-		b.FactWords("page/initiative", b.input.Initiative.GetInitiative().GetTitle()),
+		b.UserTextFact("page/initiative", b.input.Initiative.GetInitiative().GetTitle()),
 		b.Fact("page/session-kind", b.Label(session.GetKind())),
 		b.Fact("page/when", b.formatPeriod(session)),
-		b.FactWords("page/where", session.GetPlace()),
+		b.UserTextFact("page/where", session.GetPlace()),
 	)...)
 }
 
@@ -377,7 +377,7 @@ func (b builder) approval() (blocks []doc.Block) {
 // megabytes formats a size in MB, at least 0.1.
 func megabytes(loc doc.Locale, bytes uint32) string {
 	size := max(0.1, float64(bytes)/(1<<20))
-	return loc.Say("page/document-size", "mb", loc.Decimals(fmt.Sprintf("%.1f", size)))
+	return loc.Say("page/document-size", "mb", loc.LocalizeDecimal(fmt.Sprintf("%.1f", size)))
 }
 
 // documents returns the section with the documents of the session; nil if there are none.

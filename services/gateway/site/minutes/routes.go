@@ -22,10 +22,10 @@ const filePath = "/v1/workspaces/{workspace}/sessions/{session}/minutes."
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/s/{session}/minutes", Get: showMinutes},
 	site.FormPageRoute("/w/{workspace}/s/{session}/approval", loadApprovalFormPage),
-	{Path: filePath + "md", Kind: site.File, Get: downloadAs("md")},
-	{Path: filePath + "docx", Kind: site.File, Get: downloadAs("docx")},
-	{Path: filePath + "odt", Kind: site.File, Get: downloadAs("odt")},
-	{Path: filePath + "json", Kind: site.File, Get: exportMinutes},
+	{Path: filePath + "md", Kind: site.FileRoute, Get: downloadAs("md")},
+	{Path: filePath + "docx", Kind: site.FileRoute, Get: downloadAs("docx")},
+	{Path: filePath + "odt", Kind: site.FileRoute, Get: downloadAs("odt")},
+	{Path: filePath + "json", Kind: site.FileRoute, Get: exportMinutes},
 }
 
 // loadInput loads the data for the minutes of the session that the URL path names.
@@ -53,10 +53,10 @@ func loadInput(r *site.Request) (input Input, err error) {
 	input.Department = titles.Department
 
 	// Load the group without a permission check: the minutes need everyone's consents, which the reader may not query.
-	if input.Initiative, err = site.LoadWholeInitiative(r, group.Workspace, r.PathValue("session")); err != nil {
+	if input.Initiative, err = site.LoadUnredactedInitiative(r, group.Workspace, r.PathValue("session")); err != nil {
 		return input, err
 	}
-	if input.Reader, err = site.LoadReader(r); err != nil {
+	if input.Reader, err = site.LoadViewer(r); err != nil {
 		return input, err
 	}
 

@@ -100,7 +100,7 @@ func loadDepartmentPage(r *site.Request, department *apiv1.WorkspaceView) (doc.P
 
 	loc := r.Locale()
 	page := departmentPage{
-		Name: departmentName(department), Path: "/public/" + url.PathEscape(department.Id), Base: r.Visit().Base,
+		Name: departmentName(department), Path: "/public/" + url.PathEscape(department.Id), Base: r.AccessContext().Base,
 		OpenDataPath: "/open-data/" + url.PathEscape(department.Id) + "/download",
 		SearchText:   request.Words, IsFiltered: request.Words != "" || request.Initiative != "" || request.State != "",
 		Pager: doc.NewPager(r.URL, decisions.Extent), Meetings: meetingRows(loc, department, meetings, request.Initiative),
@@ -175,7 +175,7 @@ func meetingRows(
 			when += "–" + doc.FormatClock(timestamppb.New(end))
 		}
 
-		calendarIcon := loc.Leaf(meeting.StartsAt)
+		calendarIcon := loc.CalendarIcon(meeting.StartsAt)
 		row := doc.Row{Title: groupTitle(department, meeting.Session), Day: calendarIcon, Lines: []string{when}}
 		if meeting.CalledOff {
 			row.Status = &doc.Status{Text: loc.Say("page/public-called-off"), Tone: "stop", Icon: "stop"}

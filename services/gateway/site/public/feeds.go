@@ -90,7 +90,7 @@ func showFeeds(r *site.Request) error {
 	if err := r.Authenticate(); err != nil {
 		return err
 	}
-	base := r.Visit().Base
+	base := r.AccessContext().Base
 	natsURL := natsURLForClient(r.ReadersURL, base)
 	return r.Show(http.StatusOK, feedsPage(r.Locale(), base, natsURL))
 }

@@ -36,7 +36,7 @@ func buildManifest(startURL string) []byte {
 func serveManifest(r *site.Request) error {
 	startURL := "/"
 	// On iOS an installed app does not share the browser's cookies, so its start URL carries a sign-in secret.
-	if visit := r.Visit(); visit.Account != "" && isIOS(r.UserAgent()) {
+	if visit := r.AccessContext(); visit.Account != "" && isIOS(r.UserAgent()) {
 		secret := access.NewSecret(access.TokenBytes)
 		registration, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
 			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),

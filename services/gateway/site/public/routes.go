@@ -17,10 +17,10 @@ var Routes = []site.Route{
 	{Path: "/pages", Get: showIndex},
 	{Path: "/public", Get: showPublicDecisions},
 	{Path: "/public/{workspace}", Get: showPublicDecisions},
-	{Path: "/feeds", Kind: site.OpenPage, Get: showFeeds},
+	{Path: "/feeds", Kind: site.NoAuthPageRoute, Get: showFeeds},
 	{Path: "/news/{token}", Get: handleSubscriptionLink, Post: handleSubscriptionLink},
-	{Path: "/app.webmanifest", Kind: site.File, Get: serveManifest},
-	{Path: "/pages.css", Kind: site.Asset, Get: func(r *site.Request) error { return r.Redirect(web.FrameStyle()) }},
+	{Path: "/app.webmanifest", Kind: site.FileRoute, Get: serveManifest},
+	{Path: "/pages.css", Kind: site.AssetRoute, Get: func(r *site.Request) error { return r.Redirect(web.FrameStyle()) }},
 	assetRoute("pages.js", "text/javascript; charset=utf-8"),  // adds the copy buttons
 	assetRoute("worker.js", "text/javascript; charset=utf-8"), // shows push messages while no page is open
 	assetRoute("icon.png", "image/png"),                       // for the home screen; without one, iOS uses a screenshot
@@ -31,7 +31,7 @@ var assets embed.FS
 
 // assetRoute returns the route that serves the embedded file with the given name.
 func assetRoute(name, contentType string) site.Route {
-	return site.Route{Path: "/" + name, Kind: site.Asset, Get: func(r *site.Request) error {
+	return site.Route{Path: "/" + name, Kind: site.AssetRoute, Get: func(r *site.Request) error {
 		content, err := assets.ReadFile(name)
 		if err != nil {
 			return fmt.Errorf("read embedded asset %s: %w", name, err)

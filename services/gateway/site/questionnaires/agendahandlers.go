@@ -127,7 +127,7 @@ func sendInOrder(r *site.Request, formID, submissionID, nextURL string, commands
 		// The command id is deterministic, so resubmitting the form repeats no command.
 		commandID, _ := forms.CommandID(formID, strconv.Itoa(i), submissionID)
 		if _, err := r.API.Command(r.Context(), command, commandID); err != nil {
-			return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, rejectedForm{}))
+			return r.ShowFormError(err, http.StatusConflict, showProblemOnResultPage(r, rejectedForm{}))
 		}
 	}
 	return r.Redirect(nextURL)

@@ -379,7 +379,7 @@ func (p *respondent) showSubmitError(r *site.Request, draft *draftAnswers, cause
 	if r.IsTemporary(cause) {
 		status = http.StatusServiceUnavailable
 	}
-	draft.Problem = r.Announce(r.Refusal(cause)) // translates the error, and puts its code into a header
+	draft.Problem = r.ReportRefusal(r.Refusal(cause)) // translates the error, and puts its code into a header
 
 	return show(r, status, p.questionPage(r, draft))
 }

@@ -31,7 +31,7 @@ func showCodesWith(r *site.Request, status int, problem string, codes map[string
 		return err
 	}
 
-	entryURL := strings.TrimRight(r.Visit().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
+	entryURL := strings.TrimRight(r.AccessContext().Base, "/") + r.Locale().InLanguage("/rispondi", "/answer")
 	page := answerCodesPage(r.Locale(), r.Workspace(), survey, group.Participants, codes)
 	page.Problem = problem
 	page.LinkToGroup(r)
@@ -76,7 +76,7 @@ func printCodes(r *site.Request) error {
 		err = replaceSentCodes(r, survey.Id, codes)
 	}
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblem)
+		return r.ShowFormError(err, http.StatusConflict, showProblem)
 	}
 
 	return showCodesWith(r, http.StatusOK, "", codes)
@@ -118,7 +118,7 @@ func answerWithCode(r *site.Request) error {
 	code := typed.Line(form.Get("code"))
 	person, err := loadRespondentOfCode(r, code)
 	if err != nil {
-		return r.Explain(err, site.StatusOfRefusal, func(status int, problem string) error { // shows the form again
+		return r.ShowFormError(err, site.StatusFromErrorCode, func(status int, problem string) error {
 			return show(r, status, codePage(r.Locale(), code, problem))
 		})
 	}

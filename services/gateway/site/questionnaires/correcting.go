@@ -17,14 +17,14 @@ import (
 
 // actCorrect is the form action that corrects the text of a question or an option. The form's subject is "QUESTION" or
 // "QUESTION OPTION", where both parts are codes.
-var actCorrect = forms.DeclareAct("wording-correct", forms.ActTexts{
+var actCorrect = forms.DeclareAct("wording-correct", forms.TextKeys{
 	Title: "page/ask-correct", TextLabel: "page/ask-correct-text", Button: "page/ask-correct-send",
 	IfEmpty: "page/lacks-text",
 })
 
 // loadCorrectionFormPage returns the page on which a facilitator corrects the text of a question or an option. The
 // query parameter "of" identifies the question or option.
-func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, error) {
+func loadCorrectionFormPage(r *site.Request, _ forms.Viewer) (site.FormPage, error) {
 	view, _, err := loadFacilitatorSurvey(r, r.MinSequence(), &commandv1.CorrectWording{})
 	if err != nil {
 		return site.FormPage{}, err
@@ -32,16 +32,16 @@ func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, err
 
 	return site.FormPage{
 		Next: doc.QuestionnaireAddress(r.Workspace(), view.Id),
-		Page: func(reader forms.Reader) forms.Page {
+		Page: func(reader forms.Viewer) forms.Page {
 			return correctionPage(r.Locale(), reader, view, r.URL.Query().Get("of"))
 		},
-		Check: func(form forms.Submitted) string {
+		Check: func(form forms.Submission) string {
 			if form.Text == currentWording(view, form.Subject) {
 				return r.Say("page/text-as-before")
 			}
 			return ""
 		},
-		Command: func(form forms.Submitted) proto.Message {
+		Command: func(form forms.Submission) proto.Message {
 			if form.Act != actCorrect {
 				return nil
 			}
@@ -60,7 +60,7 @@ func loadCorrectionFormPage(r *site.Request, _ forms.Reader) (site.FormPage, err
 
 // correctionPage builds the page for correcting a questionnaire's wording. If subject identifies a question or option
 // (see actCorrect), the page has a form with that text. Otherwise it lists all questions and options to choose from.
-func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.QuestionnaireView, subject string) forms.Page {
+func correctionPage(loc doc.Locale, reader forms.Viewer, view *apiv1.QuestionnaireView, subject string) forms.Page {
 	questionnairePath := doc.QuestionnaireAddress(reader.Workspace, view.Id)
 	initiative, _, _ := strings.Cut(view.Id, ":")
 	page := forms.Page{
@@ -72,7 +72,7 @@ func correctionPage(loc doc.Locale, reader forms.Reader, view *apiv1.Questionnai
 	page.After = []doc.Block{{Link: &backLink}}
 
 	if wording := currentWording(view, subject); wording != "" {
-		page.Offer(loc, reader, actCorrect, subject, "", wording)
+		page.AddForm(loc, reader, actCorrect, subject, "", wording)
 		return page
 	}
 

@@ -22,7 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 func TestAnswerFiles_AreForEvaluatorsOrFacilitators(t *testing.T) {
 	t.Parallel()
 
-	server := StartEvidence(t)
+	server := StartForReports(t)
 	facilitator := server.SignIn("of-gino", Member(apiv1.Grant_GRANT_FACILITATE, "p-gino"))
 	questionnaire := &apiv1.QuestionnaireView{
 		Id: "orari:q1", Phase: apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED, HasRows: true,

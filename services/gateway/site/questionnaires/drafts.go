@@ -32,7 +32,8 @@ const fieldStatus, fieldProblem, fieldWarning, fieldNote = "status", "problem", 
 // callDrafts sends a request to the people service, which stores each account's questionnaire drafts. It fills in the
 // caller's account and the group from the URL. A caller without an account, such as a program, has no drafts.
 func callDrafts(r *site.Request, request *peoplev1.QuestionnaireDraftsRequest) ([]*peoplev1.QuestionnaireDraft, error) {
-	request.Account, request.Workspace, request.Initiative = r.Visit().Account, r.Workspace(), r.PathValue("initiative")
+	request.Account, request.Workspace, request.Initiative =
+		r.AccessContext().Account, r.Workspace(), r.PathValue("initiative")
 	if request.Account == "" {
 		return nil, nil
 	}
@@ -47,7 +48,7 @@ func saveAndShow(r *site.Request, group *apiv1.InitiativeView, form url.Values, 
 	form.Set("draft", cmp.Or(form.Get("draft"), site.NewFormID()))
 	form.Set(fieldStatus, strconv.Itoa(cmp.Or(feedback.status, http.StatusOK)))
 	form[fieldProblem], form[fieldWarning], form[fieldNote] = feedback.problems, feedback.warnings, feedback.notes
-	if r.Visit().Account == "" { // drafts are stored per account
+	if r.AccessContext().Account == "" { // drafts are stored per account
 		return showForm(r, group, form)
 	}
 

@@ -175,7 +175,7 @@ func openQuestionnaire(r *site.Request, group *apiv1.InitiativeView, form url.Va
 		err = invite(r, command.Questionnaire, receipt.GetSequence(), invitationsID, list)
 	}
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, func(status int, problem string) error {
+		return r.ShowFormError(err, http.StatusConflict, func(status int, problem string) error {
 			return saveAndShow(r, group, form, formFeedback{status: status, problems: []string{problem}})
 		})
 	}

@@ -225,5 +225,5 @@ func groupThousands(loc doc.Locale, number uint64) string {
 // formatTenths formats a percentage that is given in tenths of a percent, without the % sign. For example, 125 gives
 // "12.5".
 func formatTenths(loc doc.Locale, tenths int) string {
-	return loc.Decimals(questionnaire.FormatPercent(tenths))
+	return loc.LocalizeDecimal(questionnaire.FormatPercent(tenths))
 }

@@ -149,7 +149,7 @@ func setCookie(r *site.Request, name, value string, lifetime time.Duration) {
 
 	cookie := &http.Cookie{
 		Name: name, Value: value, Path: path, MaxAge: int(lifetime / time.Second), HttpOnly: true,
-		SameSite: http.SameSiteLaxMode, Secure: r.Visit().Secure,
+		SameSite: http.SameSiteLaxMode, Secure: r.AccessContext().Secure,
 	}
 	if value == "" {
 		cookie.MaxAge = -1

@@ -117,7 +117,7 @@ func renderResult(r *site.Request, status int, minSequence uint64, rejected reje
 func (p *Page) addOpenActions(r *site.Request, view *apiv1.QuestionnaireView) {
 	answerURL := answerAddress(r.Workspace(), view)
 	if view.Link != "" { // anyone with this secret link may answer
-		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.Visit().Base+answerURL)
+		p.Notes = append(p.Notes, r.Say("page/ask-share"), r.AccessContext().Base+answerURL)
 	}
 	if !asksOrganisations(view) && !view.ForEvaluators { // organisations use access codes, and evaluators only read
 		p.Links = slices.Insert(p.Links, 0, doc.Link{Text: r.Say("page/ask-answer"), Href: answerURL})
@@ -212,7 +212,7 @@ func changeQuestionnaire(r *site.Request) error {
 
 	receipt, err := r.API.Command(r.Context(), command, commandID)
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblem)
+		return r.ShowFormError(err, http.StatusConflict, showProblem)
 	}
 
 	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), r.PathValue("questionnaire")))
@@ -297,7 +297,7 @@ func changeOrganisations(r *site.Request) error {
 		err = invite(r, survey.Id, receipt.GetSequence(), invitationsID, list)
 	}
 	if err != nil {
-		return r.Explain(err, http.StatusConflict, showProblemOnResultPage(r, rejected))
+		return r.ShowFormError(err, http.StatusConflict, showProblemOnResultPage(r, rejected))
 	}
 
 	return r.RedirectAfter(receipt, doc.QuestionnaireAddress(r.Workspace(), survey.Id))

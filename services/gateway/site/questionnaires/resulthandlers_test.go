@@ -21,7 +21,7 @@ func TestChangedReply_IsANewCommand(t *testing.T) {
 	}
 	send := func() string {
 		server.Submit("/w/dsm/q/orari:q", form, append(facilitator, "Sec-Fetch-Site", "same-origin")...)
-		commands := server.Recorded()
+		commands := server.ReceivedCommands()
 		return commands[len(commands)-1].Id
 	}
 

@@ -31,7 +31,7 @@ func fileRoutes() (routes []site.Route) {
 	for _, name := range fileNames {
 		for _, extension := range fileExtensions {
 			path := "/v1/workspaces/{workspace}/questionnaires/{questionnaire}/" + name + "." + extension
-			routes = append(routes, site.Route{Path: path, Kind: site.File, Get: downloadFile(name, extension)})
+			routes = append(routes, site.Route{Path: path, Kind: site.FileRoute, Get: downloadFile(name, extension)})
 		}
 	}
 	return routes

@@ -81,7 +81,9 @@ func departmentReport(loc doc.Locale, input Input) doc.Document {
 		builder.warningsSection(),
 		builder.Section("checks", "page/checks", builder.robustnessChecks(onFirstPage)),
 		builder.actionsSection(countByKind(input.Findings), builder.sectionAddress("cautions"), findingAddress),
-		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes()}},
+		doc.Block{Fold: &doc.Collapsible{
+			Title: builder.Say("page/territory-annexes"), Open: true, Blocks: builder.annexes(),
+		}},
 	)
 
 	exportPath := "/v1/workspaces/" + input.Workspace.GetId() + "/export/"
@@ -206,9 +208,10 @@ func (r report) period() string { return r.DayRange(r.input.From, r.input.To) }
 
 // roleChartParts returns one bar chart segment per role, sized by the role's number of decisions in row. If row is nil,
 // all sizes are 0, and the segments can serve as a legend.
-func (r report) roleChartParts(row *apiv1.LedgerRow) (parts []doc.Part) {
+func (r report) roleChartParts(row *apiv1.LedgerRow) (parts []doc.BarSegment) {
 	for _, code := range doc.RoleOrder {
-		parts = append(parts, doc.Part{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
+		parts = append(parts,
+			doc.BarSegment{Name: r.Say("role/" + code), Style: code, Value: int(row.GetDistribution()[code])})
 	}
 	return parts
 }

@@ -200,7 +200,8 @@ func TestReportForWordContainsItsCharts(t *testing.T) {
 	}
 
 	var b bytes.Buffer
-	if err := doc.DOCX(&b, "it", departmentReport("it", input).From("https://tavolo.example.org")); err != nil {
+	if err := doc.DOCX(&b, "it",
+		departmentReport("it", input).WithAbsoluteLinks("https://tavolo.example.org")); err != nil {
 		t.Fatal(err)
 	}
 

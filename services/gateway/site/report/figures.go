@@ -21,7 +21,7 @@ func (r report) shareText(share *apiv1.TableShare) string {
 }
 
 func (r report) formatNumber(v float64, digits int) string {
-	return r.Decimals(strconv.FormatFloat(v, 'f', digits, 64))
+	return r.LocalizeDecimal(strconv.FormatFloat(v, 'f', digits, 64))
 }
 
 // influenceIndicators returns the table of indicators of how much influence service users had, such as their voting
@@ -125,7 +125,7 @@ func (r report) percent(share *apiv1.TableShare) string {
 	if share.GetPercent() == "" {
 		return "–"
 	}
-	return r.Decimals(share.Percent) + "%"
+	return r.LocalizeDecimal(share.Percent) + "%"
 }
 
 // interval formats a range of percentages, such as "10–25%". It returns a dash if interval is nil.
@@ -133,5 +133,5 @@ func (r report) interval(interval *apiv1.TableInterval) string {
 	if interval == nil {
 		return "–"
 	}
-	return r.Decimals(interval.Low) + "–" + r.Decimals(interval.High) + "%"
+	return r.LocalizeDecimal(interval.Low) + "–" + r.LocalizeDecimal(interval.High) + "%"
 }

@@ -23,9 +23,9 @@ import (
 // Routes lists the HTTP routes of the department and territory reports.
 var Routes = []site.Route{
 	{Path: "/w/{workspace}/report", Get: show(loadDepartment)},
-	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.File, Get: download(loadDepartment)},
+	{Path: "/v1/workspaces/{workspace}/report.docx", Kind: site.FileRoute, Get: download(loadDepartment)},
 	{Path: "/report", Get: show(loadTerritory)},
-	{Path: "/v1/report.docx", Kind: site.File, Get: download(loadTerritory)},
+	{Path: "/v1/report.docx", Kind: site.FileRoute, Get: download(loadTerritory)},
 }
 
 // loader loads the data that the caller may see and builds a report from it. It also returns the base name for a
@@ -50,7 +50,7 @@ func download(load loader) site.Handler {
 		if err != nil {
 			return err
 		}
-		return r.DownloadDocument(fileName+"-report", "docx", document.From(r.Visit().Base))
+		return r.DownloadDocument(fileName+"-report", "docx", document.WithAbsoluteLinks(r.AccessContext().Base))
 	}
 }
 
@@ -119,7 +119,7 @@ func (in *Input) setOverallSummary(roleCounts *apiv1.ListRoleLedgerResponse) {
 
 // loadDepartment builds the report of the department in the URL, with the filter from the query string.
 func loadDepartment(r *site.Request) (doc.Document, string, error) {
-	filter, err := files.ExportRequest(files.WithoutParameters(r.Request, annexesParameter))
+	filter, err := files.ParseExportRequest(files.WithoutParameters(r.Request, annexesParameter))
 	if err != nil {
 		return doc.Document{}, "", err
 	}
@@ -213,7 +213,7 @@ func (in *Input) loadEvidence(r *site.Request) error {
 // loadTerritory builds the report of the region or macro area in the parameter place, such as ?place=region/03. Without
 // that parameter it reports on the whole country.
 func loadTerritory(r *site.Request) (doc.Document, string, error) {
-	filter, place, err := r.Files.PlaceRequest(r.Request)
+	filter, place, err := r.Files.ParseTerritoryRequest(r.Request)
 	if err != nil {
 		return doc.Document{}, "", err
 	}

@@ -62,7 +62,7 @@ func buildTerritoryReport(loc doc.Locale, input TerritoryInput) doc.Document {
 		builder.warningsSection(),
 		builder.surveySection(),
 		builder.actionsSection(input.Counts, builder.warningsAddress(), builder.findingAddress),
-		doc.Block{Fold: &doc.Fold{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
+		doc.Block{Fold: &doc.Collapsible{Title: builder.Say("page/territory-annexes"), Open: true, Blocks: []doc.Block{
 			builder.Section("shares", "page/territory-shares", builder.roleSharesTable()...),
 			builder.Section("departments", "page/territory-departments", builder.departmentsTable()...),
 			builder.Section("all-cautions", "page/cautions-by-department", builder.warningsByDepartment()),
@@ -143,7 +143,7 @@ func (r territoryReport) compareWithSurvey() []doc.Block {
 	table := r.Table("page/territory-survey-caption",
 		"page/role", "page/territory-record", "page/territory-published", "page/territory-chance")
 
-	var tavoloSegments, surveySegments []doc.Part
+	var tavoloSegments, surveySegments []doc.BarSegment
 	hasTavoloData := false
 	for _, code := range doc.RoleOrder {
 		for _, row := range r.input.SurveyComparison.GetRows() { // one row per survey question (Item) and answer (Option)
@@ -156,8 +156,10 @@ func (r territoryReport) compareWithSurvey() []doc.Block {
 				doc.Plain(r.chanceText(row.Difference)))
 
 			name := r.Say("role/" + code)
-			tavoloSegments = append(tavoloSegments, doc.Part{Name: name, Style: code, Value: int(tavoloShare.GetN())})
-			surveySegments = append(surveySegments, doc.Part{Name: name, Style: code, Value: int(surveyShare.GetN())})
+			tavoloSegments = append(tavoloSegments,
+				doc.BarSegment{Name: name, Style: code, Value: int(tavoloShare.GetN())})
+			surveySegments = append(surveySegments,
+				doc.BarSegment{Name: name, Style: code, Value: int(surveyShare.GetN())})
 		}
 	}
 
@@ -200,7 +202,7 @@ func (r territoryReport) remoteDepartmentsSection() (blocks []doc.Block) {
 		}
 
 		title := r.Say("page/territory-received", "n", len(departments)) // "Includes 2 departments on other machines"
-		blocks = append(blocks, doc.Block{Fold: &doc.Fold{
+		blocks = append(blocks, doc.Block{Fold: &doc.Collapsible{
 			Title: title, Unprinted: title, // while the section is collapsed, a printout shows only its title
 			Blocks: []doc.Block{r.Paragraph("page/territory-received-what"), doc.Bullets(lines)},
 		}})

@@ -123,7 +123,7 @@ func TestTerritoryReport_InEachLanguageAndAsWordFile(t *testing.T) {
 		doctest.WantNoTexts(t, string(lang), html, "page/")
 
 		var docx bytes.Buffer
-		if err := doc.DOCX(&docx, lang, document.From("https://tavolo.example")); err != nil {
+		if err := doc.DOCX(&docx, lang, document.WithAbsoluteLinks("https://tavolo.example")); err != nil {
 			t.Fatal(err)
 		}
 		entries, _ := doctest.Unzip(t, docx.Bytes())
