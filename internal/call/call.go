@@ -20,46 +20,47 @@ type Service struct {
 	// Unreadable is the error code that the service returns for a request that it cannot decode, such as
 	// "query/unreadable".
 	Unreadable string
-	// Traits apply to every method of the service.
-	Traits Trait
+	// Flags are set on every method of the service, for example Repeatable if all methods are idempotent.
+	Flags Flag
 
 	methods []Description
 }
 
-// Trait is a bit set of properties of a method, such as Repeatable.
-type Trait uint
+// Flag is a bit mask of a method's properties, such as Repeatable.
+type Flag uint
 
 const (
 	// Repeatable marks an idempotent method. The bus resends its requests if the response is late.
-	Repeatable Trait = 1 << iota
+	Repeatable Flag = 1 << iota
 	// ForGateway marks a method that the gateway has permission to call. If the gateway may call every method of a
 	// service, those methods need no mark.
 	ForGateway
 )
 
-// Description is a Method without its type parameters, so that methods of different types can share a slice or map.
+// Description holds the NATS subject and the message types of one RPC method. Unlike Method it is not generic, so
+// different methods can be stored in one slice or map.
 type Description struct {
 	Subject           string
 	Request, Response protoreflect.MessageType
 	Service           *Service
-	Traits            Trait
+	Flags             Flag // bit mask of the method's properties, such as Repeatable (idempotent)
 }
 
 // Method is a request of type Request that a service answers with a Response.
 type Method[Request, Response proto.Message] struct{ Description }
 
-// Describe returns a method with the NATS subject <prefix>.<name>. Unlike Declare, it does not register the method in
-// the service. Use it for subjects that contain an id, which are known only at run time.
-func Describe[Request, Response proto.Message](s *Service, name string, traits ...Trait) Method[Request, Response] {
+// Describe builds a Method with the NATS subject <prefix>.<name> and the given flags, such as Repeatable. It does not
+// add the method to the service's list, so it suits subjects that contain an id known only at run time.
+func Describe[Request, Response proto.Message](s *Service, name string, flags ...Flag) Method[Request, Response] {
 	var request Request
 	var response Response
 	description := Description{
-		Subject: s.Prefix + "." + name, Service: s, Traits: s.Traits,
+		Subject: s.Prefix + "." + name, Service: s, Flags: s.Flags,
 		Request: request.ProtoReflect().Type(), Response: response.ProtoReflect().Type(),
 	}
 
-	for _, trait := range traits {
-		description.Traits |= trait
+	for _, flag := range flags {
+		description.Flags |= flag
 	}
 
 	return Method[Request, Response]{description}
@@ -67,8 +68,8 @@ func Describe[Request, Response proto.Message](s *Service, name string, traits .
 
 // Declare registers and returns a method of the service with the subject <prefix>.<name>. Call it only to initialize
 // package variables. It panics if the subject is already registered.
-func Declare[Request, Response proto.Message](s *Service, name string, traits ...Trait) Method[Request, Response] {
-	method := Describe[Request, Response](s, name, traits...)
+func Declare[Request, Response proto.Message](s *Service, name string, flags ...Flag) Method[Request, Response] {
+	method := Describe[Request, Response](s, name, flags...)
 	if _, exists := s.Find(method.Subject); exists {
 		panic("call: subject " + method.Subject + " is declared twice")
 	}
@@ -100,11 +101,11 @@ func (s *Service) Find(subject string) (Description, bool) {
 	return s.methods[i], true
 }
 
-// Subjects returns the subjects of the declared methods that have a trait.
-func (s *Service) Subjects(trait Trait) []string {
+// Subjects returns the NATS subjects of the service's methods that have the given flag, such as ForGateway.
+func (s *Service) Subjects(flag Flag) []string {
 	var subjects []string
 	for _, method := range s.methods {
-		if method.Has(trait) {
+		if method.Has(flag) {
 			subjects = append(subjects, method.Subject)
 		}
 	}
@@ -112,5 +113,5 @@ func (s *Service) Subjects(trait Trait) []string {
 	return subjects
 }
 
-// Has reports whether the method has a trait.
-func (d Description) Has(trait Trait) bool { return d.Traits&trait != 0 }
+// Has reports whether the given flag is set on the method.
+func (d Description) Has(flag Flag) bool { return d.Flags&flag != 0 }

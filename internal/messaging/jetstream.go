@@ -39,14 +39,14 @@ const (
 )
 
 // ErrPostponed means that a handler called Postpone to get its message again later. It does not indicate a failure.
-var ErrPostponed = errors.New("postponed")
+var ErrPostponed = errors.New("the handler postponed the queued message")
 
 // Postpone asks for a message from ConsumeQueue to be delivered again after delay, which is capped at 30 s. The handler
 // must return the resulting error.
 func Postpone(msg *message.Message, delay time.Duration) error {
 	cappedDelay := min(delay, maxRedeliveryDelay)
 	SetNumber(msg, keyDelay, uint64(cappedDelay))
-	return fmt.Errorf("%w by %s", ErrPostponed, delay)
+	return fmt.Errorf("%w: redelivery requested in %s", ErrPostponed, delay)
 }
 
 // ConsumeQueue fetches one message from a durable consumer and delivers it to the handler. It returns nil if no message
@@ -134,7 +134,7 @@ func (s *Subscriber) FollowLog(
 		msg.Metadata = message.Metadata{KeySubject: commit.Subject(), KeyWorkspace: workspace, KeyEventTypes: eventTypes}
 		SetNumber(msg, KeySequence, nextSeq)
 		if !s.Deliver(ctx, msg) {
-			return nextSeq, fmt.Errorf("handler failed at commit %s", msg.UUID)
+			return nextSeq, fmt.Errorf("the event log's subscriber failed at commit %s; the cause is logged", msg.UUID)
 		}
 	}
 }
@@ -146,7 +146,7 @@ func receiveCommit(
 ) (jetstream.Msg, error) {
 	commit, err := commits.Next(jetstream.NextContext(ctx))
 	if err != nil {
-		return nil, fmt.Errorf("receive commit: %w", err)
+		return nil, fmt.Errorf("receive the next commit from the event log: %w", err)
 	}
 
 	meta, err := commit.Metadata()

@@ -43,6 +43,7 @@ func (l Logger) Error(text string, err error, fields watermill.LogFields) {
 	}
 }
 
+// Info logs at debug level, because Watermill's info messages are routine, such as the start of a handler.
 func (l Logger) Info(text string, fields watermill.LogFields)     { l.write(slog.LevelDebug, text, fields) }
 func (l Logger) Debug(string, watermill.LogFields)                {}
 func (l Logger) Trace(string, watermill.LogFields)                {}

@@ -42,7 +42,7 @@ func StartRouter(log Logger, handlers ...Handler) (stop func()) {
 
 	return func() {
 		if err := router.Close(); err != nil {
-			log.Error("failed to close the router", err, nil)
+			log.Error("failed to close the Watermill message router", err, nil)
 		}
 		<-stopped
 	}

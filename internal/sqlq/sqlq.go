@@ -17,7 +17,7 @@ import (
 // Conn runs statements either on the read-only connections of a database or in a write transaction.
 type Conn struct {
 	ctx context.Context
-	db  interface {
+	db  interface { // a *sql.DB for reading, or the *sql.Tx of a write transaction
 		ExecContext(context.Context, string, ...any) (sql.Result, error)
 		QueryContext(context.Context, string, ...any) (*sql.Rows, error)
 		QueryRowContext(context.Context, string, ...any) *sql.Row

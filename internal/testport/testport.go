@@ -11,9 +11,9 @@ import (
 
 // The ports lie below 32768, where Linux begins to assign ports to connections and to listeners on port 0.
 const (
-	lowestPort = 10_000
-	portCount  = 18_000
-	maxTries   = 100
+	lowestPort    = 10_000
+	portCount     = 18_000
+	maxPortsToTry = 100 // how many random ports Reserve tries before it fails the test
 )
 
 // Reserve returns an unused port of 127.0.0.1 that no other test receives until this test ends. It also reserves
@@ -21,7 +21,7 @@ const (
 func Reserve(t testing.TB, offsets ...int) int {
 	t.Helper()
 
-	for range maxTries {
+	for range maxPortsToTry {
 		port := lowestPort + rand.N(portCount)
 		reserved := tryReserve(t, port)
 		for _, offset := range offsets {
@@ -32,7 +32,7 @@ func Reserve(t testing.TB, offsets ...int) int {
 		}
 	}
 
-	t.Fatalf("found no unused port in %d tries", maxTries)
+	t.Fatalf("found no unused port in %d tries", maxPortsToTry)
 	return 0
 }
 

@@ -54,8 +54,8 @@ type Options struct {
 	// Listen is the host:port on which other processes can connect. If it is empty, only in-process connections are
 	// accepted. Port 0 picks a free port.
 	Listen string
-	// Readers is the host:port on which external feed readers can connect, or "" to accept none. OpenDoor authorizes
-	// them.
+	// Readers is the listen address (host:port) for external clients that read the feeds of decisions. If it is empty,
+	// no such clients are accepted.
 	Readers string
 	// ReadersCert and ReadersKey are the paths of the TLS certificate and key (PEM) for the feed readers' address.
 	// Without them, that address must be a loopback address.
@@ -93,9 +93,10 @@ func Start(options Options) (*Server, error) {
 
 	s := &Server{storeLock: lock, passwords: map[string]string{}, writeErrors: make(chan error, 1)}
 
+	storeDir := options.StoreDir
 	// Repair what a crash or a failed disk write may have left in the store, before the server opens it.
-	dir := options.StoreDir
-	err = errors.Join(natsfiles.WriteMissingChecksums(dir), natsfiles.DropDamaged(dir), natsfiles.RepeatLastWrites(dir))
+	err = errors.Join(
+		natsfiles.WriteMissingChecksums(storeDir), natsfiles.DropDamaged(storeDir), natsfiles.RepeatLastWrites(storeDir))
 	if err == nil {
 		err = s.start(options)
 	}
@@ -152,11 +153,12 @@ func (s *Server) start(options Options) error {
 // serverOptions returns the options of the embedded NATS server. It parses the same configuration text that an external
 // server gets, and adds the store directory and the listen address.
 func (s *Server) serverOptions(options Options) (natsOptions *server.Options, err error) {
-	acceptsFeedReaders := options.Readers != ""
-	inProcessOnly := acceptsFeedReaders // the port is then open to outsiders, so services must not sign in through it
+	hasFeedReaderPort := options.Readers != "" // Readers is the listen address for external feed readers
+	// A port for feed readers is open to outsiders, so Tavolo's own services must not be able to sign in through it.
+	barServicesFromPort := hasFeedReaderPort
 
 	var config bytes.Buffer
-	if err := writeConfig(&config, s.passwords, Services(), inProcessOnly); err != nil {
+	if err := writeConfig(&config, s.passwords, Services(), barServicesFromPort); err != nil {
 		return nil, err
 	}
 
@@ -171,14 +173,14 @@ func (s *Server) serverOptions(options Options) (natsOptions *server.Options, er
 	// By default the server sends its first ping after 2 s, even before sign-in has finished. The Go client
 	// mistakes that ping for a rejection.
 	natsOptions.DisableShortFirstPing = true
-	natsOptions.DontListen = options.Listen == "" && !acceptsFeedReaders
+	natsOptions.DontListen = options.Listen == "" && !hasFeedReaderPort
 	// On a busy machine the services of this process may need longer to sign in than the default allows.
 	if natsOptions.DontListen {
 		natsOptions.AuthTimeout = connectTimeout.Seconds()
 	}
 
 	switch {
-	case acceptsFeedReaders:
+	case hasFeedReaderPort:
 		natsOptions.Host, natsOptions.Port, natsOptions.TLSConfig, err = feedReadersAddress(options)
 		s.requiresTLS = natsOptions.TLSConfig != nil
 		natsOptions.TLS, natsOptions.TLSTimeout = s.requiresTLS, authTimeoutSeconds

@@ -18,7 +18,7 @@ const (
 	// MaxPayload is the size limit of a NATS message in bytes. NATS advises against larger messages. Commits have the
 	// lower limit eventlog.MaxCommit.
 	MaxPayload = 8 << 20
-	// AnswerWithin is the time that a service has to respond to a request. The NATS server drops later responses.
+	// AnswerWithin is the response timeout: the NATS server drops a service's response if it takes longer than this.
 	AnswerWithin = 2 * time.Minute
 	// maxFileStore is the server's limit for the size of its files, in bytes: 1 PiB.
 	maxFileStore = 1 << 50
@@ -34,13 +34,16 @@ var responseTimeout = AnswerWithin
 // must add the listen address, TLS and cluster routes. Like the embedded server, that server syncs every write and
 // enables no leaf nodes, MQTT or WebSocket.
 //
-// passwords must have a bcrypt hash or a plaintext password of at least 16 bytes for each name in Services; otherwise
-// the error code is bus/password. The output contains these passwords, so only the server may read it. To enable
-// external feed readers, add a seed from NewIssuer under the name Issuer. Only its public key is written.
+// passwords maps each NATS user name from Services to a bcrypt hash or a plaintext password of at least 16 bytes.
+// Otherwise the error code is bus/password. The output contains these passwords, so only the server may read it.
+//
+// To enable external feed readers, set passwords[Issuer] to a private key from NewIssuer. Only the matching public key
+// is written.
 func WriteConfig(w io.Writer, passwords map[string]string) error {
-	// Password files from earlier versions of Tavolo lack these users. Omit each of them that has no password.
-	optionalUsers := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
-	isOmitted := func(user string) bool { return slices.Contains(optionalUsers, user) && passwords[user] == "" }
+	// These NATS users (for secret ballots, failover and stream administration) were added in later versions of Tavolo.
+	// An older password file has no passwords for them, and they are then left out of the configuration.
+	newerNATSUsers := []string{Ballots, Box, Standby, Keeper, TimersKeeper, BoxKeeper}
+	isOmitted := func(user string) bool { return slices.Contains(newerNATSUsers, user) && passwords[user] == "" }
 	users := slices.DeleteFunc(Services(), isOmitted)
 
 	const inProcessOnly = false
@@ -52,7 +55,7 @@ func WriteConfig(w io.Writer, passwords map[string]string) error {
 // that signs their credentials, away from the main server, which stores the event log.
 func WriteReadersConfig(w io.Writer, passwords map[string]string) error {
 	if passwords[Issuer] == "" {
-		return fmt.Errorf("%w: the passwords lack the issuer seed, which signs the credentials of feed readers",
+		return fmt.Errorf("%w: the key for signing feed readers' credentials is missing from the passwords map",
 			decider.Refuse("bus/password", "service", Issuer))
 	}
 
@@ -87,7 +90,7 @@ func writeConfig(w io.Writer, passwords map[string]string, services []string, in
 		Exports                                           []subjectExport   // from the event log's account
 	}{
 		Log: logAccount, Services: servicesAccount, Readers: readersAccount, Box: boxAccount, Sys: systemAccount,
-		ServerState: serverStateSubject, Kick: kickSubject, LogAPI: LogAPI, Herald: Herald,
+		ServerState: serverStateSubject, Kick: disconnectSubject, LogAPI: LogAPI, Herald: Herald,
 		MaxPayload: MaxPayload, MaxFileStore: maxFileStore, MaxReaders: maxReaders, AuthTimeout: authTimeoutSeconds,
 		Users: map[string][]user{}, Names: services, Exports: logExports,
 	}

@@ -106,7 +106,7 @@ func CheckServer(nc *nats.Conn) error {
 
 	sub, err := nc.SubscribeSync(nc.NewRespInbox())
 	if err != nil {
-		return fmt.Errorf("bus: subscribe to server states: %w", err)
+		return fmt.Errorf("bus: subscribe to the NATS servers' replies about their version and settings: %w", err)
 	}
 	defer func() { _ = sub.Unsubscribe() }()
 
@@ -150,7 +150,8 @@ func checkServerState(response []byte) (clusterSize, offlineCount int, err error
 		} `json:"data"`
 	}
 	if err := json.Unmarshal(response, &state); err != nil {
-		return 0, 0, fmt.Errorf("%w: failed to decode the server's state", decider.Refuse("bus/sync-unknown"))
+		return 0, 0, fmt.Errorf("%w: failed to decode the NATS server's report on whether it syncs writes to disk",
+			decider.Refuse("bus/sync-unknown"))
 	}
 
 	if !versionAtLeast(state.Server.Version, MinServer) {

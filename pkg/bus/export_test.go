@@ -24,7 +24,7 @@ var VersionAtLeast = versionAtLeast
 type FailedAttempts = failedAttempts
 
 func (k *failedAttempts) CountFailure(host string, now time.Time) bool {
-	return k.countFailure(host, now)
+	return k.countAndCheckLimit(host, now)
 }
 
 // Tracked returns the number of tracked addresses.
@@ -57,7 +57,7 @@ func (r *Recorder) Waiting(workspace, decision string) int {
 }
 
 // NeverStall makes ballots wait for the request before them, however long it takes.
-func (r *Recorder) NeverStall() { r.stalledAfter = time.Hour }
+func (r *Recorder) NeverStall() { r.previousBatchTimeout = time.Hour }
 
 // LimitResponseTime makes servers that the test starts drop responses after d instead of AnswerWithin.
 func LimitResponseTime(t *testing.T, d time.Duration) {

@@ -26,9 +26,9 @@ type failedAttempts struct {
 	limiters map[netip.Prefix]*rate.Limiter
 }
 
-// countFailure records a failed login from host. It reports whether the host is within its rate limit and should get an
-// immediate error.
-func (f *failedAttempts) countFailure(host string, now time.Time) (respond bool) {
+// countAndCheckLimit records a failed login from host, and reports whether the host is within its rate limit. If so,
+// the client is told of the failure at once. Otherwise it gets no response, which slows down the guessing of tokens.
+func (f *failedAttempts) countAndCheckLimit(host string, now time.Time) (isWithinLimit bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 

@@ -31,22 +31,21 @@ import (
 const (
 	Gateway  = "gateway"  // authenticates people and serves their browsers
 	Ledger   = "ledger"   // executes commands; the only writer of the log
-	People   = "people"   // the service that encrypts and decrypts people's names and texts
+	People   = "people"   // NATS user of the service for people's accounts, which also encrypts their texts
 	Views    = "views"    // projects the event log and answers queries
 	Clerk    = "clerk"    // the service that sends commands when deadlines expire
 	Feeds    = "feeds"    // publishes decisions to external subscribers, such as associations
 	Ballots  = "ballots"  // stores and counts secret ballots
-	Box      = "box"      // the ballots service's connection to the stream of encrypted ballots
-	Reader   = "reader"   // the views service's connection for reading the event log
-	Herald   = "herald"   // the feeds service's connection for serving external readers
+	Box      = "box"      // NATS user for accessing the ballot box, the stream of encrypted ballots
+	Reader   = "reader"   // NATS user with which the projections read the event log
+	Herald   = "herald"   // NATS user with which the feeds service authorizes and answers external clients
 	Operator = "operator" // the command line on the server's machine
-	Standby  = "standby"  // the connection for leader election between machines, through a lease
+	Standby  = "standby"  // NATS user for the lease that decides which machine is active and which is on standby
 
-	// The Keeper users may change the replica count of streams: Keeper for the event logs, TimersKeeper for the timers,
-	// and BoxKeeper for the encrypted ballots and the lease. Only `tavolo nats-config --replicas` uses them.
-	Keeper       = "keeper"
-	TimersKeeper = "keeper-timers"
-	BoxKeeper    = "keeper-box"
+	// The Keeper users may change the replica count of streams. Only `tavolo nats-config --replicas` uses them.
+	Keeper       = "keeper"        // NATS admin user for the streams of the event logs
+	TimersKeeper = "keeper-timers" // NATS admin user for the stream of timers
+	BoxKeeper    = "keeper-box"    // NATS admin user for the streams of the ballot box and the failover lease
 )
 
 // LogAPI is the subject prefix under which every service reaches the JetStream API of the event log, as in
@@ -59,8 +58,8 @@ const (
 	logAccount      = natsfiles.LogAccount
 	servicesAccount = natsfiles.ServicesAccount
 	readersAccount  = "READERS"
-	// boxAccount is the NATS account that stores the encrypted ballots (the ballot box). It is separate because any
-	// user of an account can choose a reply subject that makes the server overwrite that account's messages.
+	// boxAccount is the NATS account of the ballot box, which stores the encrypted ballots. The ballots have their own
+	// account, because any user in an account can overwrite its messages by abusing a reply subject.
 	boxAccount    = "BOX"
 	systemAccount = "SYS"
 )
@@ -69,12 +68,12 @@ const (
 // whether the server syncs every write.
 const serverStateSubject = "$SYS.REQ.SERVER.PING.JSZ"
 
-// Grant holds the NATS permissions of one user.
+// Grant holds the NATS account and the permissions of one NATS user.
 type Grant struct {
-	account string // the NATS account that the user belongs to
+	account string // the NATS account (an isolated namespace of subjects) in which these permissions apply
 	// Publish and Subscribe list the allowed subjects, with wildcards.
 	Publish, Subscribe []string
-	// Answers allows the user to reply once to each request that it receives, until the timeout AnswerWithin.
+	// Answers is true if this NATS user may answer requests. It may reply once to each, within the response timeout.
 	Answers bool
 }
 
@@ -201,7 +200,7 @@ var grants = map[string]Grant{
 	// service user in the readers' account.
 	Herald: {
 		account:   readersAccount,
-		Publish:   []string{feedPrefix + ">", kickSubject},
+		Publish:   []string{feedPrefix + ">", disconnectSubject},
 		Subscribe: []string{Asks, authCalloutSubject, inbox(Herald)},
 		Answers:   true,
 	},
@@ -244,10 +243,11 @@ var grants = map[string]Grant{
 	},
 }
 
-// subjectExport is a NATS service export from the event log's account to the services' account.
+// subjectExport describes a subject that the event log's NATS account shares, so that Tavolo's services can send
+// requests to it from their own account.
 type subjectExport struct {
-	Subject           string
-	ImportAs          string // the name of the subject in the services' account
+	Subject           string // the NATS subject, as it is named in the exporting account
+	ImportAs          string // the name under which the importing NATS account sees the exported subject
 	MultipleResponses bool   // allows several responses to one request
 }
 
@@ -265,11 +265,12 @@ var logExports = []subjectExport{
 	{Subject: "$JS.API.CONSUMER.MSG.NEXT.*.*", ImportAs: LogAPI + ".CONSUMER.MSG.NEXT.*.*", MultipleResponses: true},
 }
 
-// Services returns the names of all users of the bus, sorted.
+// Services returns the sorted names of all NATS users, which are the keys of the permissions table grants. Most of
+// these users are Tavolo's services.
 func Services() []string { return slices.Sorted(maps.Keys(grants)) }
 
-// serviceByUser maps the NATS user name of each service to the description of the RPC methods that the service offers.
-var serviceByUser = map[string]*call.Service{
+// apiByServiceName maps the NATS user name of each service to the description of the service's RPC methods.
+var apiByServiceName = map[string]*call.Service{
 	Ledger: ledgercall.Service, Views: query.Service, People: peoplecall.Service, Feeds: feedcall.Service,
 	Ballots: ballotcall.Service,
 }
@@ -277,7 +278,7 @@ var serviceByUser = map[string]*call.Service{
 // serviceForSubject returns the name of the service that handles a subject. It returns "log" for the JetStream API of
 // the event log, and the subject's first token for an unknown subject.
 func serviceForSubject(subject string) string {
-	for name, service := range serviceByUser {
+	for name, service := range apiByServiceName {
 		if service.Owns(subject) {
 			return name
 		}

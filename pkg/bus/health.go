@@ -19,12 +19,13 @@ type clusterState struct {
 
 // replicaState is the cluster leader's view of one server.
 type replicaState struct {
-	Current bool          `json:"current"` // the server has caught up with the leader
-	Offline bool          `json:"offline"`
-	Active  time.Duration `json:"active"` // time since the cluster's leader last heard from the server
+	Current   bool          `json:"current"` // the server has caught up with the leader
+	Offline   bool          `json:"offline"`
+	SilentFor time.Duration `json:"active"` // time since the cluster's leader last heard from the server
 }
 
-func (s replicaState) unreachable() bool { return s.Offline || s.Active > offlineAfter }
+// unreachable reports whether the server is marked as offline, or has not contacted the cluster's leader for too long.
+func (s replicaState) unreachable() bool { return s.Offline || s.SilentFor > offlineAfter }
 
 func (s replicaState) unreachableOrBehind() bool { return s.unreachable() || !s.Current }
 

@@ -37,15 +37,17 @@ import (
 // The feeds service defines the tokens and the messages.
 
 const (
-	// Issuer is a key in the passwords map of WriteConfig. Its value is the private key (NKey seed) that signs the
-	// credentials of feed readers.
+	// Issuer names a special entry in the passwords map of WriteConfig. The entry is no password, but the private key
+	// (NKey seed) that signs the credentials of external feed readers.
 	Issuer = "issuer"
-	// A reader sends requests to requestPrefix+id, and receives responses under feedPrefix+id.
+	// NATS subject prefixes for external feed clients. A client sends requests to ask.<id>, and receives the responses
+	// under feed.<id>.
 	requestPrefix, feedPrefix = "ask.", "feed."
-	// Asks is the wildcard subject that matches the requests of all feed readers.
+	// Asks is the NATS wildcard subject "ask.*", on which the requests of all external feed clients arrive.
 	Asks = requestPrefix + "*"
-	// authCalloutSubject carries the server's authorization requests; kickSubject asks a server to close a connection.
-	authCalloutSubject, kickSubject = "$SYS.REQ.USER.AUTH", "$SYS.REQ.SERVER.*.KICK"
+	// authCalloutSubject carries the server's authorization requests. disconnectSubject asks a server to close a
+	// client's connection.
+	authCalloutSubject, disconnectSubject = "$SYS.REQ.USER.AUTH", "$SYS.REQ.SERVER.*.KICK"
 	// maxReaders limits the number of external feed readers that are connected at once, across all servers.
 	maxReaders = 2000
 	// maxReaderSubscriptions and maxReaderPayload (in bytes) limit each feed reader's connection. They are low because
@@ -58,8 +60,8 @@ const (
 	maxTrackedConnections = 100
 	// authTimeoutSeconds is how long the server waits for the authorization of a new connection.
 	authTimeoutSeconds = 5
-	// dismissTimeout limits how long Dismiss waits for the server to close a reader's connections.
-	dismissTimeout = 2 * time.Second
+	// disconnectTimeout limits the wait for the NATS server to close the connections of an external feed client.
+	disconnectTimeout = 2 * time.Second
 )
 
 // NewIssuer generates the NKey seed (private key) with which the credentials of feed readers are signed.
@@ -77,7 +79,8 @@ func NewIssuer() (seed string, err error) {
 func issuerPublicKey(seed string) (string, error) {
 	keyPair, err := nkeys.FromSeed([]byte(seed))
 	if err != nil {
-		return "", fmt.Errorf("%w: the issuer key is not a valid NKey seed", decider.Refuse("bus/password", "service", Issuer))
+		return "", fmt.Errorf("%w: the passwords entry for signing feed readers' credentials is not a NATS private key",
+			decider.Refuse("bus/password", "service", Issuer))
 	}
 
 	publicKey, err := keyPair.PublicKey()
@@ -92,9 +95,9 @@ func issuerPublicKey(seed string) (string, error) {
 // ReaderOf returns the id of the feed reader that sent a request, given the request's subject.
 func ReaderOf(subject string) string { return strings.TrimPrefix(subject, requestPrefix) }
 
-// TellSubject returns the subject on which to answer a feed reader's request. That is replySubject, or
-// feed.<readerID>.entries if replySubject is empty. ok is false unless the subject is below feed.<readerID> and has no
-// wildcard or space, so that a reader cannot direct responses to another reader.
+// TellSubject returns the NATS subject on which to send ("tell") the response to an external feed reader. That is
+// replySubject, or feed.<readerID>.entries if replySubject is empty. ok is false unless the subject is below
+// feed.<readerID> and has no wildcard or space, so that a reader cannot direct responses to another reader.
 func TellSubject(readerID, replySubject string) (subject string, ok bool) {
 	if replySubject == "" {
 		return feedPrefix + readerID + ".entries", true
@@ -105,34 +108,35 @@ func TellSubject(readerID, replySubject string) (subject string, ok bool) {
 	return replySubject, isInOwnNamespace && isValidSuffix
 }
 
-// Newcomer is a login attempt by an external feed reader.
+// Newcomer describes an external NATS client that has just connected to read a feed, and is not authorized yet.
 type Newcomer struct {
-	// Token is the credential that the client sent, in either the token or the password field of NATS.
+	// Token is the credential of the newly connected client, from either the token or the password field of NATS.
 	Token string
-	// Host is the client's address, without the port.
+	// Host is the IP address of the newly connected NATS client, without the port.
 	Host string
-	// InClear is true if the token was sent over a network without TLS.
+	// InClear is true if the newly connected client sent its token in cleartext, that is, over a network without TLS.
 	InClear bool
 }
 
-// Admission is the result of authorizing a feed reader.
+// Admission holds the identity and the expiry time with which an external NATS client is admitted to read a feed.
 type Admission struct {
-	// ID is the reader's id, which becomes part of the subjects that it may use.
+	// ID identifies the admitted client. The client may use only the NATS subjects ask.<ID> and feed.<ID>.>.
 	ID string
-	// Until is when the authorization expires. The server then closes the connection.
+	// Until is when the admitted client's access expires. The NATS server then closes the connection.
 	Until time.Time
 }
 
-// Door authorizes the NATS connections of external feed readers (auth callout), and can close them later.
+// Door is the authorizer for external NATS clients that read the feeds. It answers the NATS server's auth callout
+// requests, and can disconnect a client later.
 type Door struct {
-	nc           *nats.Conn
-	signingKey   nkeys.KeyPair
-	admit        func(context.Context, Newcomer) (Admission, error) // decides on a login attempt
-	authRequests *nats.Subscription
-	failedLogins failedAttempts
+	nc           *nats.Conn                                         // carries this authorizer's NATS traffic
+	signingKey   nkeys.KeyPair                                      // signs the JWTs of authorized NATS clients
+	checkLogin   func(context.Context, Newcomer) (Admission, error) // accepts or rejects a connecting client
+	authRequests *nats.Subscription                                 // gets the requests to authorize a new client
+	failedLogins failedAttempts                                     // rate-limits clients that fail authorization
 
 	mu          sync.Mutex
-	connections map[string][]readerConnection // authorized connections, by reader id
+	connections map[string][]readerConnection // the connections that this authorizer has allowed, by feed reader id
 }
 
 // readerConnection identifies an authorized connection of a feed reader, so that Dismiss can close it.
@@ -142,12 +146,14 @@ type readerConnection struct {
 	expiresAt time.Time
 }
 
-// OpenDoor starts authorizing the connections of external feed readers, until Close. nc must be connected as Herald,
-// the NATS user that serves those readers. seed is the signing key from NewIssuer.
+// OpenDoor starts an authorizer (a Door) for external NATS clients that read the feeds. It runs until Close. nc must be
+// connected as the feeds service's NATS user, which is called Herald. seed is the signing key from NewIssuer.
 //
-// admit is called for each login attempt and must return quickly. If it fails, the client sees only the generic
-// authorization error of NATS.
-func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) (Admission, error)) (*Door, error) {
+// checkLogin is called with the token and address (a Newcomer) of each connecting client, and must return quickly. If
+// it fails, the client sees only the generic authorization error of NATS.
+func OpenDoor(
+	nc *nats.Conn, seed string, checkLogin func(context.Context, Newcomer) (Admission, error),
+) (*Door, error) {
 	if _, err := issuerPublicKey(seed); err != nil { // validates the seed
 		return nil, err
 	}
@@ -157,16 +163,19 @@ func OpenDoor(nc *nats.Conn, seed string, admit func(context.Context, Newcomer) 
 		return nil, fmt.Errorf("bus: parse signing key for feed readers: %w", err)
 	}
 
-	d := &Door{nc: nc, signingKey: signingKey, admit: admit, connections: map[string][]readerConnection{}}
+	authorizer := &Door{ // a Door authorizes the logins of external NATS clients
+		nc: nc, signingKey: signingKey, checkLogin: checkLogin, connections: map[string][]readerConnection{},
+	}
 	const queueGroup = Herald
-	if d.authRequests, err = nc.QueueSubscribe(authCalloutSubject, queueGroup, d.authorize); err != nil {
+	if authorizer.authRequests, err = nc.QueueSubscribe(
+		authCalloutSubject, queueGroup, authorizer.authorize); err != nil {
 		return nil, fmt.Errorf("bus: subscribe to authorization requests: %w", err)
 	}
 
-	return d, nc.Flush()
+	return authorizer, nc.Flush()
 }
 
-// Close stops admitting readers. Existing connections stay open.
+// Close stops the authorizer, so that no new feed client can log in. Existing connections stay open.
 func (d *Door) Close() { _ = d.authRequests.Unsubscribe() } // fails only when the connection is already closed
 
 // authorize answers one authorization request of the NATS server, with a signed user JWT or with an error. It does not
@@ -183,7 +192,7 @@ func (d *Door) authorize(msg *nats.Msg) {
 	if response.Jwt, err = d.issueUserJWT(request); err != nil {
 		response.Jwt, response.Error = "", "refused"
 		if code := decider.CodeOf(err); code != "" { // the login was rejected; an internal failure has no code
-			isWithinRateLimit := d.failedLogins.countFailure(request.ClientInformation.Host, time.Now())
+			isWithinRateLimit := d.failedLogins.countAndCheckLimit(request.ClientInformation.Host, time.Now())
 			if !isWithinRateLimit {
 				return // the server closes the connection after authTimeoutSeconds
 			}
@@ -200,8 +209,8 @@ func (d *Door) authorize(msg *nats.Msg) {
 	}
 }
 
-// issueUserJWT asks d.admit whether the client may connect. If so, it returns a signed JWT that limits the client to
-// its own subjects.
+// issueUserJWT asks d.checkLogin whether an external NATS client may connect. If so, it returns a signed JWT that
+// limits the client to its own subjects.
 func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), authTimeoutSeconds*time.Second)
 	defer cancel()
@@ -209,8 +218,8 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	client := request.ClientInformation
 	credential := cmp.Or(request.ConnectOptions.Token, request.ConnectOptions.Password)
 	crossedNetworkWithoutTLS := request.TLS == nil && !isLoopback(client.Host)
-	login := Newcomer{Token: credential, Host: client.Host, InClear: crossedNetworkWithoutTLS}
-	admission, err := d.admit(ctx, login)
+	newClient := Newcomer{Token: credential, Host: client.Host, InClear: crossedNetworkWithoutTLS} // InClear: cleartext
+	admission, err := d.checkLogin(ctx, newClient)
 	if err != nil {
 		return "", err
 	}
@@ -237,8 +246,8 @@ func (d *Door) issueUserJWT(request *jwt.AuthorizationRequestClaims) (string, er
 	return userJWT, err
 }
 
-// trackConnection remembers a reader's new connection for Dismiss, and forgets the reader's expired and oldest
-// connections.
+// trackConnection remembers a feed reader's newly authorized connection, so that it can be closed if access is revoked.
+// It forgets the reader's expired and oldest connections.
 func (d *Door) trackConnection(readerID string, connection readerConnection, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -250,30 +259,31 @@ func (d *Door) trackConnection(readerID string, connection readerConnection, now
 	d.connections[readerID] = connections[excess:]
 }
 
-// Dismiss closes the connections of a feed reader that this Door authorized. Connections from before a restart of the
-// feeds service stay open until connectionLifetime ends, but receive nothing.
+// Dismiss disconnects an external feed reader, by asking the NATS server to close each connection that this authorizer
+// allowed for it. Connections from before a restart of the feeds service stay open until connectionLifetime ends, but
+// receive nothing.
 func (d *Door) Dismiss(ctx context.Context, readerID string) error {
 	d.mu.Lock()
 	connections := d.connections[readerID]
 	delete(d.connections, readerID)
 	d.mu.Unlock()
 
-	ctx, cancel := context.WithTimeout(ctx, dismissTimeout)
+	ctx, cancel := context.WithTimeout(ctx, disconnectTimeout)
 	defer cancel()
 
-	var kickErrs error
+	var disconnectErrs error
 	for _, connection := range connections {
-		kickRequest, err := json.Marshal(map[string]uint64{"cid": connection.clientID})
+		disconnectRequest, err := json.Marshal(map[string]uint64{"cid": connection.clientID})
 		if err != nil {
 			return err
 		}
-		subject := strings.Replace(kickSubject, "*", connection.serverID, 1)
+		serverSubject := strings.Replace(disconnectSubject, "*", connection.serverID, 1) // the * stands for a server id
 		// If the connection is already closed, the response says so and err is nil.
-		_, err = d.nc.RequestWithContext(ctx, subject, kickRequest)
-		kickErrs = errors.Join(kickErrs, err)
+		_, err = d.nc.RequestWithContext(ctx, serverSubject, disconnectRequest)
+		disconnectErrs = errors.Join(disconnectErrs, err)
 	}
 
-	return kickErrs
+	return disconnectErrs
 }
 
 func isLoopback(host string) bool {
@@ -288,7 +298,7 @@ func isLoopback(host string) bool {
 // certificate, and bus/certificate if the certificate cannot be loaded.
 func feedReadersAddress(options Options) (host string, port int, config *tls.Config, err error) {
 	if options.Listen != "" {
-		return "", 0, nil, fmt.Errorf("%w: the embedded NATS server has one port, so set only one of Listen and Readers",
+		return "", 0, nil, fmt.Errorf("%w: the options Listen and Readers are both set, but the server has one port",
 			decider.Refuse("bus/listen"))
 	}
 	if host, port, err = parseListenAddress(options.Readers); err != nil {

@@ -46,9 +46,9 @@ func commandRoute(cmd *commandv1.Command) route {
 	}
 }
 
-// Record has a command executed and returns its receipt. Most commands go to the ledger, the service that writes the
-// event log. Commands that involve secret ballots or anonymous answers go to the ballots service, which keeps that data
-// out of the log.
+// Record sends a command to the service that executes and records it, and returns the receipt. Most commands go to the
+// ledger, the service that writes the event log. Commands that involve secret ballots or anonymous answers go to the
+// ballots service, which keeps that data out of the log.
 func Record(ctx context.Context, nc *nats.Conn, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
 	route := commandRoute(cmd)
 	if route == toBallotBox {

@@ -23,8 +23,9 @@ import (
 const (
 	// maxBatchBallots limits the ballots in one request. A ballot larger than maxBallotBytes gets a request of its own.
 	maxBatchBallots, maxBallotBytes = 256, 4 << 10
-	// minVotersToWait is the number of concurrent voters from which a request is delayed to collect all their ballots.
-	// The delay pays off because the event log stores them as one atomic batch, whose cost hardly depends on its size.
+	// minVotersToWait is the threshold for delaying a request: if at least this many people are voting at once, the
+	// request waits to collect their ballots. That pays off because a large atomic batch costs little more than a small
+	// one.
 	minVotersToWait = 16
 	// arrivalTimeout ends the wait for more ballots if no ballot arrives for that long.
 	arrivalTimeout = 3 * time.Millisecond
@@ -32,19 +33,19 @@ const (
 	maxBatchWait = 20 * time.Millisecond
 	// arrivalPollInterval is how often the queue is checked while waiting for more ballots.
 	arrivalPollInterval = 500 * time.Microsecond
-	// stalledAfter is how long a batch of ballots waits for the ledger's response to the previous batch. The batch is
-	// then sent anyway, because it may reach a healthy instance of the ledger.
-	stalledAfter = 100 * time.Millisecond
-	// codeBatchUnsupported is the error code with which an older version of the ledger rejects a request with several
-	// ballots.
+	// defaultPreviousBatchTimeout is how long a batch of ballots waits for the ledger's response to the previous batch.
+	// The batch is then sent anyway, because it may reach a healthy instance of the ledger.
+	defaultPreviousBatchTimeout = 100 * time.Millisecond
+	// codeBatchUnsupported is the error code with which an older ledger rejects a batch of ballots. That version
+	// ignores the field with the ballots, so the request looks empty to it.
 	codeBatchUnsupported = "command/empty"
 )
 
-// Recorder sends commands to the ledger like Record, but combines concurrent ballots into one request. It is safe for
-// concurrent use.
+// Recorder sends commands to the ledger, the service that writes the event log. It combines concurrent ballots into one
+// request. It is safe for concurrent use.
 type Recorder struct {
-	nc           *nats.Conn
-	stalledAfter time.Duration // how long a batch waits for the response to the previous batch
+	nc                   *nats.Conn
+	previousBatchTimeout time.Duration // how long a batch waits for the response to the previous batch
 
 	mu sync.Mutex // guards queues
 	// queues has the unsent ballots of each vote. A vote has an entry, even an empty one, as long as its sendAll
@@ -67,13 +68,13 @@ type queuedBallot struct {
 
 // NewRecorder returns a Recorder that sends over nc. It needs no closing.
 func NewRecorder(nc *nats.Conn) *Recorder {
-	return &Recorder{nc: nc, stalledAfter: stalledAfter, queues: map[voteKey][]*queuedBallot{}}
+	return &Recorder{nc: nc, previousBatchTimeout: defaultPreviousBatchTimeout, queues: map[voteKey][]*queuedBallot{}}
 }
 
-// Record has a command executed and returns its receipt, like the package-level function Record. If the command casts a
-// ballot, Record may batch it with concurrent ballots of the same vote.
+// Record sends a command for execution and returns its receipt. A ballot may be batched with concurrent ballots of the
+// same vote. Any other command is sent alone, with the package-level function Record.
 func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.Command) (*commandv1.Receipt, error) {
-	if !canShareRequest(cmd) {
+	if !isBatchableBallot(cmd) {
 		return Record(ctx, r.nc, workspace, cmd)
 	}
 
@@ -94,9 +95,9 @@ func (r *Recorder) Record(ctx context.Context, workspace string, cmd *commandv1.
 	return ballot.receipt, ballot.err
 }
 
-// canShareRequest reports whether cmd is a ballot that is safe to batch with others. A ballot that is too large or
+// isBatchableBallot reports whether cmd is a ballot that is safe to batch with others. A ballot that is too large or
 // cannot be encoded would make the whole request fail.
-func canShareRequest(cmd *commandv1.Command) bool {
+func isBatchableBallot(cmd *commandv1.Command) bool {
 	if cmd.GetCastBallots() == nil {
 		return false
 	}
@@ -109,9 +110,9 @@ func (r *Recorder) enqueue(vote voteKey, ballot *queuedBallot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	queue, hasSender := r.queues[vote]
+	queue, isSenderRunning := r.queues[vote] // the entry exists only while a goroutine is sending this queue
 	r.queues[vote] = append(queue, ballot)
-	if !hasSender {
+	if !isSenderRunning {
 		go r.sendAll(vote)
 	}
 }
@@ -129,11 +130,11 @@ func (r *Recorder) sendAll(vote voteKey) {
 
 		select {
 		case <-done:
-		case <-time.After(r.stalledAfter): // do not let one slow request block the next batch
+		case <-time.After(r.previousBatchTimeout): // do not let one slow request block the next batch
 		}
 
-		// The estimate rises at once, but decays by at most an eighth per batch.
-		observedVoters := len(batch) + r.countQueued(vote)
+		observedVoters := len(batch) + r.countQueued(vote) // one voter for each ballot just sent or still queued
+		// The estimate of voters falls by at most an eighth per batch, so that one small batch does not reset it.
 		decayedEstimate := estimatedVoters - estimatedVoters/8
 		estimatedVoters = max(observedVoters, decayedEstimate)
 		if estimatedVoters >= minVotersToWait {

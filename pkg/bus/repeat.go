@@ -26,15 +26,15 @@ const (
 // isRepeatable reports whether requests on subject are declared idempotent (call.Repeatable), so that they can safely
 // be sent twice.
 func isRepeatable(subject string) bool {
-	service := serviceByUser[serviceForSubject(subject)]
-	if service == nil {
+	serviceAPI := apiByServiceName[serviceForSubject(subject)]
+	if serviceAPI == nil {
 		return false
 	}
-	if service.Traits&call.Repeatable != 0 { // declared for all methods of the service
+	if serviceAPI.Flags&call.Repeatable != 0 { // the flag is set on the whole service, so it covers every method
 		return true
 	}
 
-	method, _ := service.Find(subject)
+	method, _ := serviceAPI.Find(subject)
 	return method.Has(call.Repeatable)
 }
 
@@ -75,14 +75,14 @@ func repeat[T any](
 		err   error
 	}
 	results := make(chan result)
-	returned := make(chan struct{}) // releases the attempts that finish after repeat has returned
-	defer close(returned)
+	stopReporting := make(chan struct{}) // closed on return, so that late attempts do not block on sending their result
+	defer close(stopReporting)
 
 	runAttempt := func() {
 		value, err := attempt(attemptCtx)
 		select {
 		case results <- result{value, err}:
-		case <-returned:
+		case <-stopReporting:
 		}
 	}
 

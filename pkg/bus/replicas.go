@@ -10,22 +10,24 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// Replicas is a key in the secrets file. Its value is the number of servers that store each stream.
+// Replicas is the name of an entry in the secrets file. The entry says how many servers store each stream.
 const Replicas = "replicas"
 
-// RaiseReplicas increases the replica count of all streams to at least replicas, and returns the number of event logs.
-// The streams are in three NATS accounts, each with its own admin user (a Keeper). dial must connect as the admin user
-// that it is given.
+// RaiseReplicas makes sure that each JetStream stream is stored on at least replicas servers. It returns how many of
+// the streams are event logs.
+//
+// The timers, the ballot box and the event logs are in three NATS accounts. Each account has its own admin user, called
+// a Keeper. dial must connect as the admin user that it is given.
 func RaiseReplicas(
 	ctx context.Context, dial func(adminUser string) (*nats.Conn, error), replicas int,
-) (logs int, err error) {
-	raise := func(adminUser string, list streamLister) (int, error) {
+) (eventLogCount int, err error) {
+	raiseAccountReplicas := func(adminUser string, list streamLister) (int, error) {
 		return raiseStreams(ctx, dial, adminUser, list, replicas)
 	}
-	if _, err := raise(TimersKeeper, fixedList("TIMERS")); err != nil {
+	if _, err := raiseAccountReplicas(TimersKeeper, fixedList("TIMERS")); err != nil {
 		return 0, err
 	}
-	if _, err := raise(BoxKeeper, fixedList("BOX", "LEASE")); err != nil {
+	if _, err := raiseAccountReplicas(BoxKeeper, fixedList("BOX", "LEASE")); err != nil {
 		return 0, err
 	}
 
@@ -36,7 +38,7 @@ func RaiseReplicas(
 		}
 		return streams, names.Err()
 	}
-	return raise(Keeper, listLogs)
+	return raiseAccountReplicas(Keeper, listLogs)
 }
 
 // streamLister returns the names of the streams in one NATS account.
@@ -70,7 +72,7 @@ func raiseStreams(
 		if err := raiseStream(ctx, js, name, replicas); err != nil {
 			return 0, err
 		}
-		if strings.HasPrefix(name, "LOG_") { // the stream of the write probe is also under log.>, but is no event log
+		if strings.HasPrefix(name, "LOG_") { // excludes the stream for test writes, whose subject also matches log.>
 			logs++
 		}
 	}

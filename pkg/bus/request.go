@@ -32,7 +32,7 @@ const (
 	// headerKnownSequence carries the event log sequence of the response that the caller has cached, so that the
 	// service can omit unchanged parts.
 	headerKnownSequence = "Tavolo-Known"
-	// HeaderCalm is the NATS header that marks a change notification as not urgent, so that subscribers may debounce
+	// HeaderCalm is the NATS header that means "not urgent". Subscribers may debounce a change notification that has
 	// it. It is set for frequent events such as ballots and raised hands.
 	HeaderCalm = "Tavolo-Calm"
 )
@@ -65,17 +65,19 @@ func Correlation(ctx context.Context) string {
 	return id
 }
 
-type knownSequenceKey struct{}
+// cachedSequenceKey is the context key for the event log sequence at which the caller cached its last response.
+type cachedSequenceKey struct{}
 
 // WithKnownSequence returns a context whose requests tell the handler that the caller has a cached response as of the
 // given event log sequence. The handler may then omit the parts that have not changed since.
 func WithKnownSequence(ctx context.Context, sequence uint64) context.Context {
-	return context.WithValue(ctx, knownSequenceKey{}, sequence)
+	return context.WithValue(ctx, cachedSequenceKey{}, sequence)
 }
 
-// KnownSequence returns the sequence that WithKnownSequence or a received request put into ctx, or 0.
+// KnownSequence returns the event log sequence at which the caller cached its last response, or 0 if it has none. The
+// value comes from WithKnownSequence or from the header of a received request.
 func KnownSequence(ctx context.Context) uint64 {
-	sequence, _ := ctx.Value(knownSequenceKey{}).(uint64)
+	sequence, _ := ctx.Value(cachedSequenceKey{}).(uint64)
 	return sequence
 }
 
@@ -140,7 +142,7 @@ func requestOnce(ctx context.Context, nc *nats.Conn, msg *nats.Msg) (*nats.Msg, 
 		sizeKiB := (msg.Size() + kiB - 1) / kiB // rounded up
 		tooLarge := decider.Refuse(CodeTooLarge, "service", serviceForSubject(msg.Subject),
 			"size", strconv.Itoa(sizeKiB), "most", strconv.Itoa(MaxPayload/kiB))
-		return nil, fmt.Errorf("%w: send request: %w", tooLarge, err)
+		return nil, fmt.Errorf("%w: the request exceeds the NATS message size limit and was not sent: %w", tooLarge, err)
 	}
 	if err != nil {
 		return nil, requestError(msg.Subject, err)
@@ -162,7 +164,7 @@ func requestError(subject string, err error) error {
 	}
 
 	refusal := decider.Refuse(code, "service", serviceForSubject(subject))
-	return fmt.Errorf("%w: the request got no response: %w", refusal, err)
+	return fmt.Errorf("%w: the NATS request to this service got no response: %w", refusal, err)
 }
 
 // writeRefusal stores a refusal (an error code with arguments) in the headers of a response. The NATS micro framework

@@ -99,7 +99,7 @@ func Serve(nc *nats.Conn, name, version string, endpoints map[string]Handler) (s
 
 	if err := nc.Flush(); err != nil { // returns when the server has registered the subscriptions
 		_ = s.micro.Stop()
-		return nil, fmt.Errorf("bus: confirm the subscriptions of service %s: %w", name, err)
+		return nil, fmt.Errorf("bus: wait for NATS to register the subscriptions of service %s: %w", name, err)
 	}
 
 	return s.stop, nil
@@ -194,14 +194,15 @@ type requestContext struct {
 	metadata
 }
 
-// Value returns the values for Subject, Correlation and KnownSequence.
+// Value implements context.Context. It provides the request's NATS subject, its correlation id, and the event log
+// sequence of the caller's cached response. Other keys are passed to the parent context.
 func (c requestContext) Value(key any) any {
 	switch key.(type) {
 	case subjectKey:
 		return c.subject
 	case correlationKey:
 		return c.correlation
-	case knownSequenceKey:
+	case cachedSequenceKey:
 		return c.knownSequence
 	}
 

@@ -5,39 +5,39 @@ package announce
 import "strings"
 
 const (
-	changedPrefix       = "changed."
-	accessChangedPrefix = "left."
+	changeSubjectPrefix = "changed." // starts the subjects that announce a change in a read model
+	accessSubjectPrefix = "left."    // starts the subjects that announce a sign-out ("left") or a change of rights
 
 	// AllChanges is a wildcard for every subject that starts with "changed.", whatever its number of tokens.
-	AllChanges = changedPrefix + ">"
+	AllChanges = changeSubjectPrefix + ">"
 	// AnyInitiative is a wildcard subject that matches the change announcements of every initiative (see Changed).
-	AnyInitiative = changedPrefix + "*.*"
+	AnyInitiative = changeSubjectPrefix + "*.*"
 	// AnyAccessChange is a wildcard subject that matches the sign-outs and changes of rights on every device (see
 	// AccessChanged).
-	AnyAccessChange = accessChangedPrefix + "*"
-	// AccessCount is the subject on which the number of access changes announced so far is published every second. The
-	// number is decimal and has an arbitrary start. A subscriber to AnyAccessChange receives the number too, and can
-	// detect a lost announcement by counting the announcements that arrived.
-	AccessCount = accessChangedPrefix + "count"
-	// FeedEntries is the subject that announces new entries in the feeds.
+	AnyAccessChange = accessSubjectPrefix + "*"
+	// AccessCount is the NATS subject of a counter that is published every second, in decimal. The counter has an
+	// arbitrary start, and grows with each announced sign-out or change of rights. Subscribers to AnyAccessChange
+	// receive it too, and compare it with their own count to detect a lost announcement.
+	AccessCount = accessSubjectPrefix + "count"
+	// FeedEntries is the NATS subject that announces that the feeds have new entries (they were "fed").
 	FeedEntries = "fed"
 )
 
 // Changed returns the NATS subject that announces a change in the read models of an initiative (a group).
 func Changed(workspace, initiative string) string {
-	return changedPrefix + workspace + "." + initiative
+	return changeSubjectPrefix + workspace + "." + initiative
 }
 
 // ParseChanged extracts the workspace and the initiative from a subject that Changed returned.
 func ParseChanged(subject string) (workspace, initiative string) {
-	workspace, initiative, _ = strings.Cut(strings.TrimPrefix(subject, changedPrefix), ".")
+	workspace, initiative, _ = strings.Cut(strings.TrimPrefix(subject, changeSubjectPrefix), ".")
 	return workspace, initiative
 }
 
 // AccessChanged returns the subject that announces a sign-out or a change of rights on a device.
-func AccessChanged(device string) string { return accessChangedPrefix + device }
+func AccessChanged(device string) string { return accessSubjectPrefix + device }
 
 // ParseAccessChanged extracts the device id from a subject that AccessChanged returned.
 func ParseAccessChanged(subject string) (device string) {
-	return strings.TrimPrefix(subject, accessChangedPrefix)
+	return strings.TrimPrefix(subject, accessSubjectPrefix)
 }

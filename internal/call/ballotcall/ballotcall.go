@@ -21,14 +21,14 @@ var (
 	Turnout = declare[*ballotsv1.TurnoutRequest, *ballotsv1.TurnoutResponse]("turnout", repeatable)
 	// LookUpCode returns the vote and the voter that a printed voting code belongs to.
 	LookUpCode = declare[*ballotsv1.CodeRequest, *ballotsv1.CodeResponse]("code", forGateway)
-	// CastPaper casts an anonymous ballot. The voter proves their right to vote with a blindly signed token (a "ballot
-	// paper") instead of signing in.
+	// CastPaper casts an anonymous electronic ballot. "Paper" is the API's word for the blindly signed token with which
+	// the voter proves their right to vote, instead of signing in.
 	CastPaper = declare[*apiv1.CastBallotPaperRequest, *commandv1.Receipt]("paper", forGateway)
 )
 
 // declare registers a method of the ballots service with the subject ballots.<name>.
-func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
-	return call.Declare[Request, Response](Service, name, traits...)
+func declare[Request, Response proto.Message](name string, flags ...call.Flag) call.Method[Request, Response] {
+	return call.Declare[Request, Response](Service, name, flags...)
 }
 
 // Abbreviations for the method declarations: forGateway lets the gateway call a method, and repeatable marks a method

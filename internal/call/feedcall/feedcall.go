@@ -9,7 +9,7 @@ import (
 )
 
 // Service describes the NATS API of the feeds service, which publishes decisions to subscribers.
-var Service = &call.Service{Prefix: "feeds", Unreadable: "query/unreadable"}
+var Service = &call.Service{Prefix: "feeds", Unreadable: "query/unreadable"} // Unreadable: code for decoding errors
 
 // The methods that manage feed subscriptions and read their entries.
 var (
@@ -18,9 +18,9 @@ var (
 	Revoke            = declare[*feedv1.SubscriptionRequest, *feedv1.Subscription]("revoke")
 	// Pull returns the feed entries of the subscription that the request's access token belongs to.
 	Pull = declare[*feedv1.PullRequest, *feedv1.PullResponse]("pull")
-	// Entries is like Pull, but needs no access token. It serves public feeds and the people who manage subscriptions.
+	// Entries returns feed entries without an access token, for public feeds and for those who manage subscriptions.
 	Entries = declare[*feedv1.EntriesRequest, *feedv1.PullResponse]("entries")
-	// RecordRefusal tells the feeds service that a subscriber has exceeded the gateway's rate limit.
+	// RecordRefusal tells the feeds service that the gateway refused a subscriber's request because of the rate limit.
 	RecordRefusal = declare[*feedv1.RefusedRequest, *feedv1.RefusedResponse]("refused")
 )
 
@@ -30,14 +30,15 @@ var (
 	AddWebhook    = declare[*feedv1.WebhookRequest, *feedv1.WebhookAdded]("add_webhook")
 	TestWebhook   = declare[*feedv1.WebhookActRequest, *feedv1.WebhookTested]("test_webhook")
 	EnableWebhook = declare[*feedv1.WebhookActRequest, *feedv1.Webhook]("enable")
-	EndWebhook    = declare[*feedv1.WebhookActRequest, *feedv1.WebhookEnded]("end_webhook")
-	DeadLetters   = declare[*feedv1.WebhookActRequest, *feedv1.DeadLettersResponse]("dead_letters")
-	Replay        = declare[*feedv1.WebhookActRequest, *feedv1.ReplayResponse]("replay")
+	// EndWebhook deletes a webhook. A WebhookActRequest holds the id of the webhook to act on.
+	EndWebhook  = declare[*feedv1.WebhookActRequest, *feedv1.WebhookEnded]("end_webhook")
+	DeadLetters = declare[*feedv1.WebhookActRequest, *feedv1.DeadLettersResponse]("dead_letters")
+	Replay      = declare[*feedv1.WebhookActRequest, *feedv1.ReplayResponse]("replay")
 	// Keys returns the public key that verifies the signatures of webhook requests.
 	Keys = declare[*feedv1.KeysRequest, *feedv1.KeysResponse]("keys")
 )
 
 // declare registers a method of the feeds service with the subject feeds.<name>.
-func declare[Request, Response proto.Message](name string, traits ...call.Trait) call.Method[Request, Response] {
-	return call.Declare[Request, Response](Service, name, traits...)
+func declare[Request, Response proto.Message](name string, flags ...call.Flag) call.Method[Request, Response] {
+	return call.Declare[Request, Response](Service, name, flags...)
 }

@@ -15,17 +15,17 @@ import (
 
 // Service describes the NATS API of the views service, which answers queries from the read models. Queries change
 // nothing, so all its methods are idempotent.
-var Service = &call.Service{Prefix: "query", Unreadable: "query/unreadable", Traits: call.Repeatable}
+var Service = &call.Service{Prefix: "query", Unreadable: "query/unreadable", Flags: call.Repeatable}
 
 // The queries about meetings (sessions) and their decisions.
 var (
-	// LedSessions returns the meetings that a participant leads temporarily, in place of the facilitators.
+	// LedSessions is the query for the sessions (meetings) that a given participant leads in place of the facilitators.
 	LedSessions = declare[*apiv1.LeadsRequest, *apiv1.LeadsResponse]("leads")
-	// Document returns the decryption key of a file that is attached to a session.
+	// Document is the query for opening a file that is attached to a meeting. It returns the file's decryption key.
 	Document = declare[*apiv1.DocumentRequest, *apiv1.DocumentResponse]("document")
-	// Dates returns the poll for choosing the date of a session.
+	// Dates is the query for the proposed dates of a meeting, which participants choose from in a poll.
 	Dates = declare[*apiv1.DatesRequest, *apiv1.DatesResponse]("dates")
-	// Lot returns the random seed for breaking a tied vote by drawing lots.
+	// Lot is the query for drawing lots after a tied vote. It returns the random seed of the draw.
 	Lot = declare[*apiv1.LotRequest, *apiv1.LotResponse]("lot")
 
 	PublicDecisions = declare[*apiv1.PublicDecisionsRequest, *apiv1.ListGroupDecisionsResponse]("public_decisions")
@@ -43,10 +43,13 @@ var (
 
 // The queries about personal data and how long it is kept.
 var (
-	// PersonalRecord returns everything that an initiative has recorded about one participant.
+	// PersonalRecord returns everything that a group has recorded about one participant. The wire name "of one" is
+	// short for "data of one participant".
 	PersonalRecord = declare[*apiv1.OfOneRequest, *apiv1.OfOneResponse]("of_one")
-	OwnMeetings    = declare[*apiv1.OfOneRequest, *apiv1.OfOneResponse]("own_meetings")
-	// PersonalTexts returns the key ids of all of a participant's texts, so that they can be erased.
+	// OwnMeetings returns the meetings in which a participant spoke or uploaded a file. OfOneRequest names that person.
+	OwnMeetings = declare[*apiv1.OfOneRequest, *apiv1.OfOneResponse]("own_meetings")
+	// PersonalTexts is the query for erasing a participant's texts ("words" on the wire). It returns the ids of the
+	// encryption keys to destroy.
 	PersonalTexts = declare[*apiv1.WordsOfRequest, *apiv1.WordsOfResponse]("words_of")
 	// Overdue returns the personal data whose retention period has ended.
 	Overdue = declare[*apiv1.OverdueRequest, *apiv1.OverdueResponse]("overdue")
@@ -55,10 +58,9 @@ var (
 // The queries for the feeds, for imports and for monitoring.
 var (
 	FeedEntries = declare[*feedv1.FeedEntriesRequest, *feedv1.FeedEntriesResponse]("feed_entries")
-	// Recorded returns what is already recorded about a meeting, so that an import can compare it with the minutes
-	// file.
+	// Recorded is the query that an import of minutes sends to compare its file with the stored data of that meeting.
 	Recorded = declare[*apiv1.RecordedRequest, *apiv1.RecordedResponse]("recorded")
-	// Progress returns the position in the event log that each workspace's read model has reached.
+	// Progress returns how far each workspace's read model has read the event log. Its older wire name is "standing".
 	Progress = declare[*apiv1.StandingRequest, *apiv1.StandingResponse]("standing")
 )
 
