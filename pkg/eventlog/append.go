@@ -51,7 +51,7 @@ type encodedCommit struct {
 // last commit must have.
 func (l *Log) prepareCommit(workspace string, commit *eventv1.Commit, expectedLastSeq uint64) (*encodedCommit, error) {
 	if !isValidWorkspace(workspace) {
-		return nil, malformedError("workspace")
+		return nil, malformedFieldError("workspace")
 	}
 
 	data, err := encode(commit)
@@ -72,15 +72,15 @@ func checkFirstVersion(commit *eventv1.Commit, lastSeq uint64) error {
 	isNewAggregate := lastSeq == 0
 	isVersionOne := commit.GetVersion() == 1
 	if isNewAggregate != isVersionOne {
-		return fmt.Errorf("%w: an aggregate's first commit must have version 1, and later commits must not",
-			malformedError("version"))
+		return fmt.Errorf("%w: a commit must have version 1 if and only if it is the first commit of its aggregate",
+			malformedFieldError("version"))
 	}
 	return nil
 }
 
-// message returns the NATS message for the commit. If checkLastSeq is true, the server stores it only if the
+// toNATSMessage returns the NATS message for the commit. If checkLastSeq is true, the server stores it only if the
 // aggregate's last commit is at c.expectedLastSeq. Within a batch, only an aggregate's first commit may use that check.
-func (c *encodedCommit) message(checkLastSeq bool) *nats.Msg {
+func (c *encodedCommit) toNATSMessage(checkLastSeq bool) *nats.Msg {
 	msg := nats.NewMsg(c.subject)
 	msg.Data = c.data
 	msg.Header.Set(jetstream.MsgIDHeader, c.id)
@@ -207,8 +207,8 @@ func (r *appendRetry) classifyResult(ctx context.Context, seq uint64, err error)
 type absencePolicy int
 
 const (
-	retryIfAbsent    absencePolicy = iota // send the commit again
-	conflictIfAbsent                      // fail with CodeConflict
+	retryIfAbsent    absencePolicy = iota // if the commit is not in the log, send it again
+	conflictIfAbsent                      // if the commit is not in the log, fail with CodeConflict
 )
 
 // checkIfStored reads the log to find out whether an unacknowledged or rejected commit was stored after all. cause is

@@ -95,7 +95,7 @@ func (l *Log) AppendEach(ctx context.Context, workspace string, commits []Pendin
 
 	writer := l.writer(workspace)
 	count := len(commits)
-	batchIsFaster := count > 1 && count >= writer.latencies.batchThreshold()
+	batchIsFaster := count > 1 && count >= writer.latencies.breakEvenBatchSize()
 	if batchIsFaster && count <= maxBatchCommits {
 		lastSeq, err := l.AppendAll(ctx, workspace, commits)
 		if err != nil {
@@ -139,7 +139,7 @@ func (l *Log) prepareBatchItems(workspace string, batch []Pending) ([]batchItem,
 		case hasSeenAggregate && pending.Commit.GetVersion() != previousVersion+1:
 			return nil, batchError(i, batch, versionGapError(pending.Commit, previousVersion+1))
 		case seenIDs[encoded.id]:
-			return nil, batchError(i, batch, fmt.Errorf("%w: duplicate id in the batch", malformedError("id")))
+			return nil, batchError(i, batch, fmt.Errorf("%w: duplicate id in the batch", malformedFieldError("id")))
 		case !hasSeenAggregate:
 			if err := checkFirstVersion(pending.Commit, pending.After); err != nil {
 				return nil, batchError(i, batch, err)
@@ -193,8 +193,8 @@ func (l *Log) appendBatch(
 		return seqInBatch(0, len(items), ackedSeq), err
 	}
 
-	// The retries look only for the first commit in the log, because the server stores the whole batch with consecutive
-	// sequences or nothing.
+	// The server stores a batch with consecutive sequences or not at all. So to find out whether an attempt succeeded,
+	// it is enough to look for the batch's first commit.
 	firstSeq, err := l.retryUntilCertain(ctx, first, send)
 	if err != nil {
 		return 0, l.identifyConflict(ctx, items, err)
@@ -209,8 +209,9 @@ func (l *Log) appendBatch(
 	return firstSeq + uint64(len(items)-1), nil
 }
 
-// verifyBatchEnd checks that the last commit of an unacknowledged batch is in the log. The caller has found the batch's
-// first commit at firstSeq, but an earlier call could have stored that commit as part of a different batch.
+// verifyBatchEnd checks that an unacknowledged batch was stored completely, by looking for its last commit in the log.
+// The caller has found the first commit at firstSeq. That alone is no proof, because an earlier, different batch may
+// have contained the same commit.
 func (l *Log) verifyBatchEnd(ctx context.Context, items []batchItem, firstSeq uint64) error {
 	lastIndex := len(items) - 1
 	lastStored, err := l.messageAt(ctx, items[0].workspace, firstSeq+uint64(lastIndex))
@@ -276,7 +277,7 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (lastSeq uint
 	batchID := nuid.Next()
 	unstagedBytes := 0
 	for i, item := range items {
-		msg := item.message(item.checksLastSeq)
+		msg := item.toNATSMessage(item.checksLastSeq) // true adds the header for the optimistic concurrency check
 		msg.Header.Set(headerBatchID, batchID)
 		msg.Header.Set(headerBatchSeq, strconv.Itoa(i+1))
 
@@ -294,7 +295,7 @@ func (l *Log) publishBatch(ctx context.Context, items []batchItem) (lastSeq uint
 		}
 		if err != nil {
 			// The whole batch counts as not sent, because the server never stores it without its last message.
-			return 0, fmt.Errorf("%w: publish a message of the batch: %w", errNotSent, err)
+			return 0, fmt.Errorf("%w: send a commit to NATS as part of an atomic batch: %w", errNotSent, err)
 		}
 	}
 
@@ -350,7 +351,8 @@ func decodeBatchAck(data []byte) (ack batchAck, err error) {
 }
 
 func versionGapError(commit *eventv1.Commit, expected uint64) error {
-	return fmt.Errorf("%w: the aggregate's history is damaged, or was appended without a concurrency check",
+	return fmt.Errorf("%w: the aggregate's versions are not consecutive; the log is damaged, or a writer "+
+		"skipped the concurrency check",
 		decider.Refuse(CodeVersionGap, "aggregate", commit.GetAggregate(), "id", commit.GetAggregateId(),
 			"expected", strconv.FormatUint(expected, 10), "found", strconv.FormatUint(commit.GetVersion(), 10)))
 }

@@ -24,23 +24,24 @@ func aggregateSubject(workspace, aggregate, id string) string {
 func encode(commit *eventv1.Commit) ([]byte, error) {
 	switch {
 	case commit == nil:
-		return nil, malformedError("commit")
+		return nil, malformedFieldError("commit")
 	case !isValidID(commit.GetId()):
-		return nil, malformedError("id")
+		return nil, malformedFieldError("id")
 	case !isValidID(commit.GetAggregate()):
-		return nil, malformedError("aggregate")
+		return nil, malformedFieldError("aggregate")
 	case !isValidAggregateID(commit.GetAggregateId()):
-		return nil, malformedError("aggregate_id")
+		return nil, malformedFieldError("aggregate_id")
 	case commit.GetVersion() == 0:
-		return nil, malformedError("version")
+		return nil, malformedFieldError("version")
 	}
 
 	data, err := proto.MarshalOptions{Deterministic: true}.Marshal(commit)
 	if err != nil { // a string is not valid UTF-8
-		return nil, fmt.Errorf("%w: encode commit: %w", malformedError("commit"), err)
+		return nil, fmt.Errorf("%w: encode commit: %w", malformedFieldError("commit"), err)
 	}
 	if reason := findUnknown(commit, data); reason != "" {
-		return nil, fmt.Errorf("%w: readers could not decode this commit: %s", malformedError("events"), reason)
+		return nil, fmt.Errorf("%w: the commit is rejected because it could not be read back from the event log: %s",
+			malformedFieldError("events"), reason)
 	}
 	if len(data) > MaxCommit {
 		return nil, decider.Refuse(CodeTooLarge, "bytes", strconv.Itoa(len(data)), "most", strconv.Itoa(MaxCommit))
@@ -117,7 +118,7 @@ func isValidName(s string, maxLength int, punctuation string) bool {
 	return s != "" && len(s) <= maxLength && !strings.ContainsFunc(s, isForbidden)
 }
 
-func malformedError(field string) *decider.Refusal {
+func malformedFieldError(field string) *decider.Refusal {
 	return decider.Refuse(CodeMalformed, "field", field)
 }
 

@@ -69,8 +69,8 @@ const (
 	// CodeStorage means that the NATS server responds but fails to store messages. Whether the commit is on disk is
 	// unknown until the server restarts. The error's argument "reason" has the details.
 	CodeStorage = "eventlog/storage"
-	// CodeNoRoom means that the NATS server has reached its storage limit, so nothing was appended. Reading still
-	// works, and appending resumes once there is space.
+	// CodeNoRoom means "storage full": the NATS server has reached its storage limit, so nothing was appended. Reading
+	// still works, and appending resumes once there is space.
 	CodeNoRoom = "eventlog/no-room"
 	// CodeUnknownOutcome means that the server did not report whether it stored the commit. Appending the same commit
 	// again is safe and resolves the doubt.
@@ -125,7 +125,7 @@ type Log struct {
 	writers map[string]*writer // by workspace
 }
 
-// Recorded is a commit with its position in the log.
+// Recorded is a commit that has been stored in the event log, together with its sequence number.
 type Recorded struct {
 	// Seq is the commit's 1-based sequence in the log of its workspace.
 	Seq    uint64
@@ -193,7 +193,7 @@ func (l *Log) streamConfig(workspace string) jetstream.StreamConfig {
 // them. The ledger calls Create for every workspace at startup to verify the settings.
 func (l *Log) Create(ctx context.Context, workspace string) error {
 	if !isValidWorkspace(workspace) {
-		return malformedError("workspace")
+		return malformedFieldError("workspace")
 	}
 
 	want := l.streamConfig(workspace)
@@ -206,7 +206,7 @@ func (l *Log) Create(ctx context.Context, workspace string) error {
 	}
 
 	if drifted := differingSettings(want, stream.CachedInfo().Config); len(drifted) > 0 {
-		return fmt.Errorf("%w: the settings of stream %s were changed; revert them, or restore it under its original name",
+		return fmt.Errorf("%w: the settings of stream %s were changed; revert them, or restore the stream from a backup",
 			decider.Refuse(CodeDrift, "workspace", workspace, "settings", strings.Join(drifted, ",")), want.Name)
 	}
 
@@ -280,8 +280,8 @@ func (l *Log) Workspaces(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// Lasts returns the sequence of the last commit of each workspace, from the server's list of streams. It does not check
-// for gaps.
+// Lasts returns the last sequence number of every event log, keyed by workspace. It takes them from the server's list
+// of streams, and does not check for gaps.
 func (l *Log) Lasts(ctx context.Context) (map[string]uint64, error) {
 	lister := l.js.ListStreams(ctx, jetstream.WithStreamListSubject("log.>"))
 	lastSeqs := map[string]uint64{}
@@ -298,8 +298,9 @@ func (l *Log) Lasts(ctx context.Context) (map[string]uint64, error) {
 	return lastSeqs, nil
 }
 
-// LastsByName returns the sequence of the last commit of each workspace. Unlike Lasts, it looks up each stream by name,
-// so it also works for the ledger service, whose NATS user has no permission to list streams with their state.
+// LastsByName returns the last sequence number of every event log, keyed by workspace. "By name" means that it asks for
+// each stream separately, instead of listing all streams with their state. The ledger service needs this variant,
+// because its NATS user has no permission for that list.
 func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	workspaces, err := l.Workspaces(ctx)
 	if err != nil {
@@ -318,7 +319,7 @@ func (l *Log) LastsByName(ctx context.Context) (map[string]uint64, error) {
 	return lastSeqs, nil
 }
 
-// Recorded returns when a workspace's last commit was recorded, or the zero time if the workspace has no commits.
+// Recorded returns the RecordedAt time of the last commit in a workspace's log, or the zero time if there is none.
 func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.Time, err error) {
 	lastSeq, err := l.Last(ctx, workspace)
 	switch {
@@ -344,7 +345,7 @@ func (l *Log) Recorded(ctx context.Context, workspace string) (recordedAt time.T
 // stream's message count shows that commits are missing. Only Read detects every gap.
 func (l *Log) Last(ctx context.Context, workspace string) (uint64, error) {
 	if !isValidWorkspace(workspace) {
-		return 0, malformedError("workspace")
+		return 0, malformedFieldError("workspace")
 	}
 
 	stream, err := l.stream(ctx, workspace)

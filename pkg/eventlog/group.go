@@ -24,15 +24,15 @@ const (
 	// defaultBatchThreshold is the smallest number of commits to send as an atomic batch, until the real latencies have
 	// been measured. It assumes 2.4 ms for a batch and 0.17 ms for a single message (DESIGN.md).
 	defaultBatchThreshold = 15
-	// minBatchThreshold and maxBatchThreshold clamp the number of commits from which an atomic batch is used instead of
-	// single messages. A batch needs three disk syncs, so it is never faster for fewer than 4 commits. The maximum
-	// keeps one slow measurement from disabling batches forever.
+	// Commits are sent as an atomic batch once their number reaches a measured threshold. minBatchThreshold and
+	// maxBatchThreshold clamp that threshold. A batch needs three disk syncs, so it is never faster for fewer than 4
+	// commits. The maximum keeps one slow measurement from disabling batches forever.
 	minBatchThreshold, maxBatchThreshold = 4, 32
 	// meanWindow smooths the running mean of a latency: each new measurement has the weight 1/meanWindow.
 	meanWindow = 8
-	// groupWaitDivisor sets the longest pause between two batches: the latency of a batch divided by this number.
+	// batchPauseDivisor sets the longest pause between two batches: the latency of a batch divided by this number.
 	// During the pause, the callers of the previous batch can queue their next appends.
-	groupWaitDivisor = 8
+	batchPauseDivisor = 8
 	// maxBatchCommits is the server's limit of messages in a batch.
 	maxBatchCommits = 1000
 	// maxBatchBytes limits the size of a batch, and thereby its memory and its duration on a slow disk.
@@ -78,8 +78,8 @@ func (c *appendLatencies) batchLatency() time.Duration {
 	return c.batch
 }
 
-// batchThreshold returns the smallest number of commits for which one atomic batch is faster than single messages.
-func (c *appendLatencies) batchThreshold() int {
+// breakEvenBatchSize returns the smallest number of commits for which one atomic batch is faster than single messages.
+func (c *appendLatencies) breakEvenBatchSize() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return batchThreshold(c.batch, c.single)
@@ -141,7 +141,8 @@ func (w *writer) append(ctx context.Context, commit *encodedCommit) (uint64, err
 	}
 
 	if wasStillQueued := w.dequeue(queued); wasStillQueued {
-		return 0, fmt.Errorf("%w: the context ended while the commit was queued: %w", errNotSent, ctx.Err())
+		return 0, fmt.Errorf("%w: the context ended while the commit waited for earlier appends to finish: %w",
+			errNotSent, ctx.Err())
 	}
 
 	return 0, ctx.Err() // the commit is being sent, so it may still be stored
@@ -174,28 +175,28 @@ func (w *writer) dequeue(queued *queuedAppend) bool {
 // sendGroups sends the queued appends in groups until the queue is empty. At most one call runs at a time for each
 // workspace.
 func (w *writer) sendGroups() {
-	lastGroupSize := 0
+	lastSentCount := 0
 	for {
-		minBatchSize := w.latencies.batchThreshold() // from this size on, an atomic batch is faster than single messages
-		if lastGroupSize >= minBatchSize {           // the load is high, so let the queue fill up again
-			w.waitForCallers(lastGroupSize)
+		minBatchSize := w.latencies.breakEvenBatchSize() // fewer commits are faster as single messages
+		if lastSentCount >= minBatchSize {               // the load is high, so let the queue fill up again
+			w.waitForCallers(lastSentCount)
 		}
 
-		group := w.nextGroup(minBatchSize)
-		if len(group) == 0 {
+		appends := w.nextGroup(minBatchSize)
+		if len(appends) == 0 {
 			return
 		}
 
-		sentAsBatch := len(group) >= minBatchSize && w.sendBatch(group)
+		sentAsBatch := len(appends) >= minBatchSize && w.sendBatch(appends)
 		if !sentAsBatch {
-			w.sendIndividually(group)
+			w.sendIndividually(appends)
 		}
 
-		lastGroupSize = len(group)
+		lastSentCount = len(appends)
 	}
 }
 
-// batchThreshold returns the smallest number of commits for which one atomic batch is faster than single messages,
+// breakEvenBatchSize returns the smallest number of commits for which one atomic batch is faster than single messages,
 // given the latency of each. It returns a default if either latency is 0 (unknown).
 func batchThreshold(batchLatency, singleLatency time.Duration) int {
 	if batchLatency == 0 || singleLatency == 0 {
@@ -215,15 +216,15 @@ func updateMean(mean, newest time.Duration) time.Duration {
 }
 
 // waitForCallers pauses between two batches, so that the goroutines whose commits were just stored can queue their next
-// commits. It returns when lastGroupSize appends are queued, or after a fraction of a batch's latency.
-func (w *writer) waitForCallers(lastGroupSize int) {
-	maxWait := w.latencies.batchLatency() / groupWaitDivisor
+// commits. It returns when the queue is as long as the last batch, or after a fraction of a batch's latency.
+func (w *writer) waitForCallers(lastBatchSize int) {
+	maxWait := w.latencies.batchLatency() / batchPauseDivisor // a fraction of the time to store one batch
 	deadline := time.Now().Add(maxWait)
 	for time.Now().Before(deadline) {
 		w.mu.Lock()
 		queueLength := len(w.queue)
 		w.mu.Unlock()
-		if queueLength >= lastGroupSize {
+		if queueLength >= lastBatchSize {
 			return
 		}
 		runtime.Gosched()
@@ -245,15 +246,15 @@ func (w *writer) nextGroup(minBatchSize int) (group []*queuedAppend) {
 
 	var stillQueued []*queuedAppend
 	var groupBytes int
-	inGroup := map[string]bool{} // the keys are aggregate subjects and commit ids
+	takenSubjectsAndIDs := map[string]bool{} // the aggregate subjects and commit ids already in this batch
 	for _, queued := range w.queue {
 		isFull := len(group) == maxBatchCommits || groupBytes+len(queued.data) > maxBatchBytes
-		isRepeat := inGroup[queued.subject] || inGroup[queued.id]
-		if isFull || isRepeat {
+		isDuplicate := takenSubjectsAndIDs[queued.subject] || takenSubjectsAndIDs[queued.id]
+		if isFull || isDuplicate {
 			stillQueued = append(stillQueued, queued)
 			continue
 		}
-		inGroup[queued.subject], inGroup[queued.id] = true, true
+		takenSubjectsAndIDs[queued.subject], takenSubjectsAndIDs[queued.id] = true, true
 		groupBytes += len(queued.data)
 		group = append(group, queued)
 	}
@@ -325,7 +326,7 @@ func (w *writer) sendIndividually(group []*queuedAppend) {
 // publish sends one commit with its concurrency check, without waiting for the acknowledgement.
 func (w *writer) publish(commit *encodedCommit) (jetstream.PubAckFuture, error) {
 	const checkLastSeq = true
-	msg := commit.message(checkLastSeq)
+	msg := commit.toNATSMessage(checkLastSeq)
 
 	// retryUntilCertain does the retries, so the library must not retry.
 	future, err := w.log.js.PublishMsgAsync(msg, jetstream.WithRetryAttempts(0))

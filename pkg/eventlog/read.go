@@ -24,8 +24,9 @@ const (
 	// much longer than the round trip.
 	maxReadCommits = 1000
 	maxReadBytes   = 4 << 20
-	// maxEmptyReadsSingle is the number of empty responses from a single server after which a reader reports a gap.
-	maxEmptyReadsSingle = 5
+	// maxEmptyReadsStandalone is how many times a server without a cluster may return nothing for an expected commit.
+	// After that, the commit counts as missing from the log.
+	maxEmptyReadsStandalone = 5
 	// maxEmptyReadsCluster is how many times a cluster may return nothing for an expected commit before the reader
 	// reports a gap. The response may come from a replica that needs a few seconds to catch up.
 	maxEmptyReadsCluster = 9
@@ -46,21 +47,21 @@ const (
 func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, afterSeq uint64) ([]Recorded, error) {
 	switch {
 	case !isValidWorkspace(workspace):
-		return nil, malformedError("workspace")
+		return nil, malformedFieldError("workspace")
 	case !isValidID(aggregate):
-		return nil, malformedError("aggregate")
+		return nil, malformedFieldError("aggregate")
 	case !isValidAggregateID(id):
-		return nil, malformedError("aggregate_id")
+		return nil, malformedFieldError("aggregate_id")
 	}
 
 	subject := aggregateSubject(workspace, aggregate, id)
 	for retries := 0; ; retries++ {
-		loaded, foundAny, err := l.loadOnce(ctx, workspace, subject, afterSeq)
+		commits, foundAny, err := l.readAggregateCommits(ctx, workspace, subject, afterSeq)
 		if err != nil {
 			return nil, err
 		}
 		if afterSeq == 0 || foundAny {
-			return loaded, nil
+			return commits, nil
 		}
 
 		// The commit at afterSeq is missing. In a cluster the replica may only be lagging, so retry with backoff.
@@ -79,20 +80,20 @@ func (l *Log) Load(ctx context.Context, workspace, aggregate, id string, afterSe
 // yet. Writers use it so that they do not decide on stale state. The caller must check that the versions of the result
 // are consecutive.
 func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, afterSeq uint64) ([]Recorded, error) {
-	loaded, err := l.Load(ctx, workspace, aggregate, id, afterSeq)
+	commits, err := l.Load(ctx, workspace, aggregate, id, afterSeq)
 	if err != nil || !bus.InCluster(l.nc) {
-		return loaded, err
+		return commits, err
 	}
 
 	subject := aggregateSubject(workspace, aggregate, id)
 	for range maxLeaderReads {
-		if len(loaded) > 0 {
-			afterSeq = loaded[len(loaded)-1].Seq
+		if len(commits) > 0 {
+			afterSeq = commits[len(commits)-1].Seq
 		}
 
 		msg, err := l.nextMessageOnSubject(ctx, workspace, subject, afterSeq) // asks the leader
 		if err != nil || msg == nil {
-			return loaded, err
+			return commits, err
 		}
 
 		commit, err := Decode(msg.Subject, msg.Data)
@@ -100,23 +101,23 @@ func (l *Log) LoadLatest(ctx context.Context, workspace, aggregate, id string, a
 			return nil, decodeError(msg.Seq, err)
 		}
 
-		loaded = append(loaded, Recorded{Seq: msg.Seq, Commit: commit, Data: msg.Data})
+		commits = append(commits, Recorded{Seq: msg.Seq, Commit: commit, Data: msg.Data})
 	}
 
-	return loaded, nil
+	return commits, nil
 }
 
-// loadOnce returns the commits of one aggregate that follow the sequence afterSeq, and checks that their versions are
-// consecutive. It starts reading at afterSeq itself, to verify that the caller's last known commit still exists.
-// foundAny is false if the server returned no commit at all.
-func (l *Log) loadOnce(
+// readAggregateCommits returns the commits of one aggregate that follow the sequence afterSeq, and checks that their
+// versions are consecutive. It starts reading at afterSeq itself, to verify that the caller's last known commit still
+// exists. foundAny is false if the server returned no commit at all.
+func (l *Log) readAggregateCommits(
 	ctx context.Context, workspace, subject string, afterSeq uint64,
-) (loaded []Recorded, foundAny bool, err error) {
+) (commits []Recorded, foundAny bool, err error) {
 	lastVersion := uint64(0)
 	request := directGetRequest{Seq: max(1, afterSeq), Subject: subject, Batch: maxReadCommits, MaxBytes: maxReadBytes}
 	for more := true; more; {
 		more, err = l.directGet(ctx, workspace, request, func(seq uint64, msg *nats.Msg) error {
-			recorded, err := decodeRecorded(seq, msg)
+			storedCommit, err := decodeStoredCommit(seq, msg)
 			if err != nil {
 				return err
 			}
@@ -126,13 +127,13 @@ func (l *Log) loadOnce(
 			case expectsKnownCommit && seq != afterSeq:
 				return gapError(workspace, afterSeq, seq)
 			case expectsKnownCommit: // the caller already has this commit
-			case recorded.Commit.GetVersion() != lastVersion+1:
-				return versionGapError(recorded.Commit, lastVersion+1)
+			case storedCommit.Commit.GetVersion() != lastVersion+1:
+				return versionGapError(storedCommit.Commit, lastVersion+1)
 			default:
-				loaded = append(loaded, recorded)
+				commits = append(commits, storedCommit)
 			}
 
-			lastVersion = recorded.Commit.GetVersion()
+			lastVersion = storedCommit.Commit.GetVersion()
 			request.Seq = seq + 1
 			return nil
 		})
@@ -141,7 +142,7 @@ func (l *Log) loadOnce(
 		}
 	}
 
-	return loaded, lastVersion > 0, nil
+	return commits, lastVersion > 0, nil
 }
 
 // Read iterates over the commits of a workspace with sequences from fromSeq to toSeq, inclusive. If fromSeq is 0, it
@@ -167,11 +168,11 @@ func (l *Log) Read(ctx context.Context, workspace string, fromSeq, toSeq uint64)
 		}
 
 		err = l.readMessages(ctx, workspace, firstSeq, toSeq, func(seq uint64, msg *nats.Msg) error {
-			recorded, err := decodeRecorded(seq, msg)
+			storedCommit, err := decodeStoredCommit(seq, msg)
 			if err != nil {
 				return err
 			}
-			if !yield(recorded, nil) {
+			if !yield(storedCommit, nil) {
 				return errStopIteration
 			}
 			return nil
@@ -187,7 +188,7 @@ func (l *Log) Read(ctx context.Context, workspace string, fromSeq, toSeq uint64)
 // CodeUnknownEvent at a commit that it cannot decode.
 func (l *Log) After(ctx context.Context, workspace string, afterSeq uint64, limit int) ([]Recorded, error) {
 	if !isValidWorkspace(workspace) {
-		return nil, malformedError("workspace")
+		return nil, malformedFieldError("workspace")
 	}
 
 	var commits []Recorded
@@ -196,8 +197,8 @@ func (l *Log) After(ctx context.Context, workspace string, afterSeq uint64, limi
 		if expectedSeq := request.Seq + uint64(len(commits)); seq != expectedSeq {
 			return gapError(workspace, expectedSeq, seq)
 		}
-		recorded, err := decodeRecorded(seq, msg)
-		commits = append(commits, recorded)
+		storedCommit, err := decodeStoredCommit(seq, msg)
+		commits = append(commits, storedCommit)
 		return err
 	})
 	if err != nil {
@@ -210,7 +211,7 @@ func (l *Log) After(ctx context.Context, workspace string, afterSeq uint64, limi
 // errStopIteration means that the caller ended the iteration.
 var errStopIteration = errors.New("eventlog: the caller stopped the iteration")
 
-func decodeRecorded(seq uint64, msg *nats.Msg) (Recorded, error) {
+func decodeStoredCommit(seq uint64, msg *nats.Msg) (Recorded, error) {
 	commit, err := Decode(lastHeaderValue(msg.Header, jetstream.SubjectHeader), msg.Data)
 	if err != nil {
 		return Recorded{}, decodeError(seq, err)
@@ -224,7 +225,7 @@ func (l *Log) readMessages(
 	ctx context.Context, workspace string, fromSeq, toSeq uint64, handle func(seq uint64, msg *nats.Msg) error,
 ) error {
 	pause := minBackoff
-	maxEmptyReads := maxEmptyReadsSingle
+	maxEmptyReads := maxEmptyReadsStandalone
 	if l.nc.ConnectedClusterName() != "" {
 		maxEmptyReads = maxEmptyReadsCluster
 	}

@@ -17,47 +17,47 @@ import (
 // This file restores a backup by appending its commits to a running server, as the ledger would. JetStream's own
 // restore is unsuitable, because it needs permissions that no user has and cannot resume after an interruption.
 
-// CodeOtherRecord means that a backup cannot be restored because its event log has diverged from the server's log:
+// CodeDiverged means that a backup cannot be restored because its event log has diverged from the server's log:
 // neither log is a prefix of the other.
-const CodeOtherRecord = "eventlog/other-record"
+const CodeDiverged = "eventlog/other-record"
 
 // restoreBatchCommits is how many commits a restore appends at once.
 const restoreBatchCommits = 500
 
-// Restore copies into l the commits that it lacks from source, a backup. They keep their bytes and sequences. It is
-// safe to repeat Restore after an interruption. Commits that l has beyond the end of the backup stay, and extraCommits
-// is their number.
+// Restore copies into l the commits that it lacks from backup. They keep their bytes and sequences. It is safe to
+// repeat Restore after an interruption. Commits that l has beyond the end of the backup stay, and extraCommits is their
+// number.
 //
 // l must use the ledger's connection, and no other writer may be running. If the two logs have diverged, Restore fails
-// with CodeOtherRecord before it appends anything.
-func (l *Log) Restore(ctx context.Context, source *Log) (extraCommits uint64, err error) {
-	sourceLastSeqs, err := source.LastsByName(ctx)
+// with CodeDiverged before it appends anything.
+func (l *Log) Restore(ctx context.Context, backup *Log) (extraCommits uint64, err error) {
+	backupLastSeqs, err := backup.LastsByName(ctx) // the last sequence number of each workspace
 	if err != nil {
 		return 0, err
 	}
-	targetLastSeqs, err := l.LastsByName(ctx)
+	targetLastSeqs, err := l.LastsByName(ctx) // the last sequence number of each workspace
 	if err != nil {
 		return 0, err
 	}
 
-	var sharedCommits uint64 // commits that the log and the source have
+	var sharedCommits uint64 // number of commits that are both in the event log and in the backup
 	for workspace, targetLastSeq := range targetLastSeqs {
-		lastSharedSeq := min(targetLastSeq, sourceLastSeqs[workspace])
-		if err := l.checkSameCommit(ctx, source, workspace, lastSharedSeq); err != nil {
+		lastSharedSeq := min(targetLastSeq, backupLastSeqs[workspace])
+		if err := l.checkSameCommit(ctx, backup, workspace, lastSharedSeq); err != nil {
 			return 0, err
 		}
 		sharedCommits += lastSharedSeq
 		extraCommits += targetLastSeq - lastSharedSeq
 	}
 	if sharedCommits == 0 && extraCommits > 0 { // the logs have nothing in common: l belongs to another installation
-		return 0, decider.Refuse(CodeOtherRecord)
+		return 0, decider.Refuse(CodeDiverged)
 	}
 
-	for _, workspace := range slices.Sorted(maps.Keys(sourceLastSeqs)) {
-		if targetLastSeqs[workspace] >= sourceLastSeqs[workspace] {
+	for _, workspace := range slices.Sorted(maps.Keys(backupLastSeqs)) {
+		if targetLastSeqs[workspace] >= backupLastSeqs[workspace] {
 			continue
 		}
-		err := l.restoreWorkspace(ctx, source, workspace, targetLastSeqs[workspace], sourceLastSeqs[workspace])
+		err := l.restoreWorkspace(ctx, backup, workspace, targetLastSeqs[workspace], backupLastSeqs[workspace])
 		if err != nil {
 			return 0, fmt.Errorf("eventlog: restore workspace %s: %w", workspace, err)
 		}
@@ -67,7 +67,7 @@ func (l *Log) Restore(ctx context.Context, source *Log) (extraCommits uint64, er
 }
 
 // checkSameCommit checks that l and source have the same commit at seq. If they differ, the logs have diverged, and it
-// returns CodeOtherRecord. Commit ids are unique, so a match implies that the earlier commits match too.
+// returns CodeDiverged. Commit ids are unique, so a match implies that the earlier commits match too.
 func (l *Log) checkSameCommit(ctx context.Context, source *Log, workspace string, seq uint64) error {
 	if seq == 0 {
 		return nil
@@ -85,7 +85,7 @@ func (l *Log) checkSameCommit(ctx context.Context, source *Log, workspace string
 	}
 
 	if !bytes.Equal(commitBytes[0], commitBytes[1]) {
-		return decider.Refuse(CodeOtherRecord)
+		return decider.Refuse(CodeDiverged)
 	}
 	return nil
 }
@@ -126,7 +126,7 @@ func (l *Log) restoreWorkspace(
 
 		storedSeq, err := l.appendBatch(ctx, batch, nil)
 		if err == nil && storedSeq != seq { // another writer has appended meanwhile, so the logs have diverged
-			err = decider.Refuse(CodeOtherRecord)
+			err = decider.Refuse(CodeDiverged)
 		}
 		batch = nil
 		return err

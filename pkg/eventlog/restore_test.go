@@ -48,5 +48,5 @@ func TestRestore_ContinuesAndRefusesAnotherRecord(t *testing.T) {
 	restore(1, "")
 
 	mustAppend(t, source, "w", newCommit("d", 1), 0)
-	restore(0, eventlog.CodeOtherRecord)
+	restore(0, eventlog.CodeDiverged)
 }

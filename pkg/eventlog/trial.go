@@ -15,25 +15,26 @@ import (
 // disk rejects writes.
 
 const (
-	// probeStream is the stream to which Try writes a test message, to check that the disk accepts writes.
-	probeStream = "TRIAL"
-	// probeSubject has only two tokens, so it does not match the subjects of any workspace's log.
-	probeSubject = "log.trial"
+	// testWriteStream is the name of the stream for trial writes, which check that the disk accepts writes.
+	testWriteStream = "TRIAL"
+	// testWriteSubject is the NATS subject of the trial writes that check the disk. It has only two tokens, so it does
+	// not match the subjects of any workspace's log.
+	testWriteSubject = "log.trial"
 )
 
-// Try checks that the event log's disk accepts writes, by storing a test message that replaces the previous one. It
-// fails with CodeStorage or CodeUnavailable.
+// Try makes a test write to check that the event log's disk accepts writes. The test message replaces the previous one.
+// Try fails with CodeStorage or CodeUnavailable.
 func (l *Log) Try(ctx context.Context) error {
 	sendProbe := func() error {
-		_, err := l.js.PublishMsg(ctx, nats.NewMsg(probeSubject), jetstream.WithRetryAttempts(0))
+		_, err := l.js.PublishMsg(ctx, nats.NewMsg(testWriteSubject), jetstream.WithRetryAttempts(0))
 		return err
 	}
 
 	err := sendProbe()
 	if errors.Is(err, jetstream.ErrNoStreamResponse) || errors.Is(err, nats.ErrNoResponders) { // no probe stream yet
 		_, err = l.js.CreateStream(ctx, jetstream.StreamConfig{
-			Name: probeStream, Subjects: []string{probeSubject}, Storage: jetstream.FileStorage, Replicas: l.replicas,
-			MaxMsgs: 1, Discard: jetstream.DiscardOld,
+			Name: testWriteStream, Subjects: []string{testWriteSubject}, Storage: jetstream.FileStorage,
+			Replicas: l.replicas, MaxMsgs: 1, Discard: jetstream.DiscardOld,
 		})
 		if err == nil {
 			err = sendProbe()
@@ -49,7 +50,7 @@ func (l *Log) Try(ctx context.Context) error {
 
 	err = l.translateError(noWorkspace, err)
 	if decider.CodeOf(err) == "" { // an unexpected error, after which the state of the disk is unknown
-		return storageError(err, "not-tried")
+		return storageError(err, "not-tried") // the reason means that the test write could not be made
 	}
 	return err
 }
