@@ -37,7 +37,7 @@ const (
 	keyName = "tavolo"
 )
 
-// Checkpoint describes the event log of one workspace at one point in time.
+// Checkpoint is a fingerprint of a workspace's event log at one time: the number of commits and their Merkle root hash.
 type Checkpoint struct {
 	Workspace string
 	// Size is the number of commits.
@@ -48,7 +48,7 @@ type Checkpoint struct {
 	At time.Time
 }
 
-// Signed is a checkpoint with its signature.
+// Signed is a signed checkpoint: the size and root hash of an event log, with the text that carries the signature.
 type Signed struct {
 	Checkpoint
 	// Text is the form that people and programs store: the four lines of the checkpoint, an empty line, and the signature.
@@ -137,14 +137,15 @@ const (
 // newline, and must not begin like a checkpoint.
 func (k *Key) SignText(text string) (string, error) {
 	if strings.HasPrefix(text, originPrefix) {
-		return "", errors.New("history: SignText was given the text of a checkpoint; use Sign for checkpoints")
+		return "", errors.New("history: checkpoints must be signed with Key.Sign, not with Key.SignText")
 	}
 
 	signed, err := note.Sign(&note.Note{Text: text}, k.signer)
 	return string(signed), err
 }
 
-// OpenText verifies the signature of a text from SignText or Sign, and returns the text without the signature.
+// OpenText verifies the signature of a text from SignText or Sign, and returns the text without the signature. As in
+// note.Open, to "open" a signed text means to verify and unwrap it.
 func OpenText(signed, publicKey string) (string, error) {
 	verifier, err := note.NewVerifier(strings.TrimSpace(publicKey))
 	if err != nil {
@@ -168,12 +169,12 @@ func OpenText(signed, publicKey string) (string, error) {
 
 // Open parses a signed checkpoint and verifies its signature with a public key.
 func Open(text, publicKey string) (signed Signed, err error) {
-	unsignedText, err := OpenText(text, publicKey)
+	verifiedText, err := OpenText(text, publicKey) // checks and removes the signature
 	if err != nil {
 		return signed, err
 	}
 
-	checkpoint, ok := parseCheckpoint(unsignedText)
+	checkpoint, ok := parseCheckpoint(verifiedText)
 	if !ok {
 		return signed, decider.Refuse(CodeNoCheckpoint)
 	}

@@ -16,19 +16,19 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// Standing is the latest signed checkpoint of a workspace's event log. It can include a proof that the log was only
-// appended to since a client's earlier checkpoint.
+// Standing is the current state of a workspace's event log, as reported to clients: its latest signed checkpoint. It
+// can include a proof that the log was only appended to since a client's earlier checkpoint.
 type Standing struct {
-	Size uint64 `json:"size"`
-	Root Hash   `json:"root"`
-	// Checkpoint is the signed text that covers Size and Root.
+	Size uint64 `json:"size"` // the number of commits in the event log at its latest checkpoint
+	Root Hash   `json:"root"` // the Merkle root hash of the event log at its latest checkpoint
+	// Checkpoint is a signed text that states where the event log stands: its current size and Merkle root hash.
 	Checkpoint string `json:"checkpoint"`
-	// Key is the public key that verifies Checkpoint.
+	// Key is the public key that verifies the signature of the event log's latest checkpoint.
 	Key string `json:"key"`
-	// Proof is the consistency proof (RFC 6962, 2.1.2) from the size that the client asked about to Size. It is absent
-	// if the sizes are equal, or if the log never had that size.
+	// Proof shows that the current event log extends the older, shorter log that the client knows. It is a consistency
+	// proof (RFC 6962, 2.1.2). It is absent if both have the same size, or if the log never had the client's size.
 	Proof tlog.TreeProof `json:"proof,omitempty"`
-	// Restores lists each restore of the log from a backup.
+	// Restores lists each time that the event log was restored from a backup, up to its current state.
 	Restores []Restored `json:"restores,omitempty"`
 }
 
@@ -37,22 +37,22 @@ type Standing struct {
 // public key, the newest checkpoint, a line for each restore from a backup and for its explanation, and one base64 hash
 // per line.
 
-// WriteFile writes a history file: the public key, the signed checkpoint and the restores from current, and then
-// leaves, which are the hashes of all commits.
-func WriteFile(w io.Writer, current *Standing, leaves []Hash) error {
+// WriteFile writes a history file, with which an event log can be verified offline. The file starts with the contents
+// of header: the public key, the latest signed checkpoint, and any restores from a backup. One hash per commit follows.
+func WriteFile(w io.Writer, header *Standing, commitHashes []Hash) error {
 	buffered := bufio.NewWriter(w)
-	_, _ = buffered.WriteString(current.Key + "\n\n" + current.Checkpoint + "\n") // Flush returns the error, if any
+	_, _ = buffered.WriteString(header.Key + "\n\n" + header.Checkpoint + "\n") // Flush returns the error, if any
 
-	for _, restore := range current.Restores {
+	for _, restore := range header.Restores {
 		// Write one line for the restore, and another for the operator's explanation if there is one.
-		for entry := &restore; entry != nil; entry = entry.explainedBy {
+		for entry := &restore; entry != nil; entry = entry.explanationEntry {
 			line := strconv.FormatUint(entry.Sequence, 10) + " " + base64.StdEncoding.EncodeToString(entry.commit)
 			_, _ = buffered.WriteString("restored " + line + "\n")
 		}
 	}
 
-	for _, leaf := range leaves {
-		_, _ = buffered.WriteString("\n" + leaf.String())
+	for _, commitHash := range commitHashes {
+		_, _ = buffered.WriteString("\n" + commitHash.String())
 	}
 
 	_, _ = buffered.WriteString("\n")
@@ -64,31 +64,33 @@ var (
 	checkpointPattern = regexp.MustCompile(
 		`(?m)^[ \t]*` + originPrefix + `\S+\n\d+\n[A-Za-z0-9+/]{43}=\n[0-9TZ:-]+\n\n— ` + keyName + ` [A-Za-z0-9+/=]+$`)
 	publicKeyPattern = regexp.MustCompile(keyName + `\+[0-9a-f]{8}\+[A-Za-z0-9+/=]{20,}`)
-	// restoredLinePattern matches a "restored" line of a history file. Its groups are the sequence and the base64 bytes
-	// of the commit that reports the restore.
+	// restoredLinePattern matches a line "restored <sequence> <base64 commit>". Such a line quotes the commit which
+	// says that the event log was restored from a backup.
 	restoredLinePattern = regexp.MustCompile(`(?m)^restored (\d+) ([A-Za-z0-9+/=]+)$`)
 	hashLinePattern     = regexp.MustCompile(`(?m)^[A-Za-z0-9+/]{43}=$`)
 )
 
-// Found is the result of Find: the verified checkpoints in a file. For a history file, which lists the hash of every
-// commit, it also has those hashes.
+// Found holds the signed checkpoints that were found in a file and verified. If the file lists the hash of every commit
+// (a history file), Found also has those hashes.
 type Found struct {
-	// Key is the public key in the file, or "".
+	// Key is the public key that was found in the file being verified, or "" if the file has none.
 	Key string
-	// Checkpoint is the valid checkpoint that covers the most commits.
+	// Checkpoint is the signed checkpoint that covers the most commits, among the valid ones found in the file.
 	Checkpoint Signed
 	// All has the valid checkpoints of every workspace, in the order in which they appear in the file.
 	All []Signed
-	// Restores are the restores from a backup that a history file reports.
+	// Restores lists each time that the event log was restored from a backup, according to the file being verified.
 	Restores []Restored
-	// tree is the Merkle tree over leaves. It is nil unless the file is a history file.
-	tree   *Tree
-	leaves []Hash
+	// merkleTree is built from the commit hashes that were found in the file. It is nil if the file lists no hashes.
+	merkleTree   *Tree
+	commitHashes []Hash // the hash of each commit, as found in the file being verified
 }
 
-// Find extracts and verifies the signed checkpoints in a file, which may be plain text, HTML, XML, JSON or ZIP. If the
-// file is a history file (one checkpoint and the hash of every commit), Find verifies the hashes too. If trustedKey is
-// "", Find trusts the public key in the file.
+// Find searches a file for signed checkpoints of an event log, and verifies them. The file may be plain text, HTML,
+// XML, JSON or ZIP. If trustedKey is "", Find trusts the public key in the file.
+//
+// A "history file" has one checkpoint, followed by the hash of every commit. Find verifies those hashes too, and fails
+// with CodeChanged if such a file has been altered.
 func Find(data []byte, trustedKey string) (found Found, err error) {
 	text := extractText(data)
 	found.Key = publicKeyPattern.FindString(text)
@@ -127,8 +129,9 @@ func Find(data []byte, trustedKey string) (found Found, err error) {
 	return found, nil
 }
 
-// readHashesAndRestores parses the part of a history file after the checkpoint, and stores the commit hashes and the
-// restores from a backup in f. It reports whether they match the checkpoint. It returns true if there are no hashes.
+// readHashesAndRestores parses the text that follows a signed checkpoint in a file. It stores the listed commit hashes
+// and restores from a backup in f, and reports whether they match the checkpoint. A file may have only a checkpoint and
+// no hashes; then nothing can mismatch, and the result is true.
 func (f *Found) readHashesAndRestores(afterCheckpoint string) bool {
 	tree := &Tree{}
 	for _, line := range hashLinePattern.FindAllString(afterCheckpoint, -1) {
@@ -136,14 +139,14 @@ func (f *Found) readHashesAndRestores(afterCheckpoint string) bool {
 		if err != nil {
 			return false
 		}
-		f.leaves = append(f.leaves, leaf)
+		f.commitHashes = append(f.commitHashes, leaf)
 		tree.Add(leaf)
 	}
 	if tree.Size() == 0 {
 		return true
 	}
 
-	f.tree = tree
+	f.merkleTree = tree
 	root, err := tree.Root()
 	if err != nil || root != f.Checkpoint.Root || tree.Size() != f.Checkpoint.Size {
 		return false
@@ -153,56 +156,62 @@ func (f *Found) readHashesAndRestores(afterCheckpoint string) bool {
 	for _, match := range restoredLinePattern.FindAllStringSubmatch(afterCheckpoint, -1) {
 		sequence, _ := strconv.ParseUint(match[1], 10, 63)
 		commit, _ := base64.StdEncoding.DecodeString(match[2])
-		restore, reportsRestore := RestoredIn(sequence, commit)
-		isInLog := sequence > 0 && sequence <= tree.Size() && f.leaves[sequence-1] == Leaf(commit)
-		if !reportsRestore || !isInLog {
+		restoreReport, isRestoreReport := RestoredIn(sequence, commit) // decodes a "restored from backup" commit
+		isInLog := sequence > 0 && sequence <= tree.Size() && f.commitHashes[sequence-1] == Leaf(commit)
+		if !isRestoreReport || !isInLog {
 			return false
 		}
-		f.Restores = addRestored(f.Restores, restore)
+		f.Restores = addRestored(f.Restores, restoreReport)
 	}
 
 	return true
 }
 
-// reproducesFile reports whether writing f as a history file gives exactly text, and whether the file's key is
-// trustedKey. This detects added content, which the signature would not cover.
+// reproducesFile reports whether the file's text can be rebuilt exactly from its parsed contents in f, and whether the
+// file's key is trustedKey. This detects added content, which the signature would not cover.
 func (f *Found) reproducesFile(text, trustedKey string) bool {
 	var rewritten strings.Builder
+	// A Standing holds the parts of the file that precede the commit hashes.
 	header := &Standing{Key: f.Key, Checkpoint: f.Checkpoint.Text, Restores: f.Restores}
-	err := WriteFile(&rewritten, header, f.leaves)
+	err := WriteFile(&rewritten, header, f.commitHashes)
 	return err == nil && rewritten.String() == text && f.Key == trustedKey
 }
 
-// CodeChanged means that a history file is damaged, or that its hashes do not match its signed checkpoint.
+// CodeChanged is the error code for a file of commit hashes that was altered: it is damaged, or its hashes do not match
+// its signed checkpoint.
 const CodeChanged = "history/changed"
 
-// Whole reports whether the file is a history file, which lists the hashes of all commits and not just a checkpoint.
-// Find has already verified the hashes.
-func (f Found) Whole() bool { return f.tree != nil }
+// Whole reports whether the parsed file covers the whole event log, with a hash for every commit, and not just with a
+// checkpoint. The hashes have already been verified.
+func (f Found) Whole() bool { return f.merkleTree != nil }
 
 // The error codes for comparing a log with an earlier checkpoint.
 const (
 	// CodeOtherWorkspace means that the checkpoint belongs to a different workspace.
 	CodeOtherWorkspace = "history/other-workspace"
-	// CodeOtherRecord means that the log does not begin with the commits that the checkpoint covers.
+	// CodeOtherRecord is the error code for "a different event log": the log does not begin with the commits that an
+	// earlier checkpoint covers.
 	CodeOtherRecord = "history/other-record"
-	// CodeNotComparable means that the comparison needs the hashes of all commits, and the file lacks them.
+	// CodeNotComparable means that a file cannot be checked against an earlier checkpoint, because it does not list the
+	// hashes of the commits.
 	CodeNotComparable = "history/not-comparable"
-	// CodeRestored means that the log does not match the checkpoint, and that it reports a restore from a backup which
-	// explains the mismatch.
+	// CodeRestored means that the event log does not match an earlier checkpoint because the log was restored from a
+	// backup. The log itself records that restore.
 	CodeRestored = "history/restored"
 )
 
-// Begins returns an error unless the event log in f is a continuation of an earlier checkpoint.
+// Begins verifies that the event log described by f begins with the commits that an earlier checkpoint covers. It
+// returns nil if so.
 func (f Found) Begins(earlier Checkpoint) error { return f.BeginsWith([]Signed{{Checkpoint: earlier}}) }
 
-// BeginsWith returns an error unless the event log in f is a continuation of each of the checkpoints. The error is for
-// the smallest checkpoint that does not match.
+// BeginsWith verifies that the event log described by the parsed file f begins with the commits that each signed
+// checkpoint covers. It returns nil if so. If several checkpoints do not match, the error is for the one with the
+// fewest commits.
 func (f Found) BeginsWith(checkpoints []Signed) error {
 	checkpoints = slices.Clone(checkpoints)
 	slices.SortStableFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
 
-	prefix := &Tree{} // grows to the size of each checkpoint in turn
+	partialTree := &Tree{} // Merkle tree over the log's first commits; grows to the size of each checkpoint in turn
 	for _, signed := range checkpoints {
 		earlier := signed.Checkpoint
 		switch {
@@ -210,13 +219,13 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 			return decider.Refuse(CodeOtherWorkspace, "workspace", f.Checkpoint.Workspace, "other", earlier.Workspace)
 		case earlier.Size == f.Checkpoint.Size && earlier.Root == f.Checkpoint.Root:
 			continue // the log has not changed
-		case earlier.Size < f.Checkpoint.Size && f.tree == nil: // the file lacks the commits' hashes
+		case earlier.Size < f.Checkpoint.Size && f.merkleTree == nil: // the file lacks the commits' hashes
 			return decider.Refuse(CodeNotComparable)
 		case earlier.Size < f.Checkpoint.Size: // the log has grown; its first commits must still give the earlier root
-			for prefix.Size() < earlier.Size {
-				prefix.Add(f.leaves[prefix.Size()])
+			for partialTree.Size() < earlier.Size {
+				partialTree.Add(f.commitHashes[partialTree.Size()])
 			}
-			if root, err := prefix.Root(); err == nil && root == earlier.Root {
+			if root, err := partialTree.Root(); err == nil && root == earlier.Root {
 				continue
 			}
 		}
@@ -229,22 +238,22 @@ func (f Found) BeginsWith(checkpoints []Signed) error {
 
 // mismatchError returns the error for a checkpoint that the log does not match. The code is CodeRestored if a restore
 // from a backup explains the mismatch, and otherwise CodeOtherRecord.
-func (f Found) mismatchError(earlier Checkpoint) error {
-	checkpointSize := strconv.FormatUint(earlier.Size, 10)
+func (f Found) mismatchError(checkpoint Checkpoint) error {
+	checkpointSize := strconv.FormatUint(checkpoint.Size, 10)
 	for _, restore := range f.Restores {
 		commitsInBackup := restore.Kept
-		backupWasShorter := commitsInBackup < earlier.Size
-		restoredAfterwards := !restore.At.Before(earlier.At)
-		if backupWasShorter && restoredAfterwards {
-			day, backupSize := restore.At.Format(time.DateOnly), strconv.FormatUint(commitsInBackup, 10)
-			return decider.Refuse(CodeRestored, "day", day, "kept", backupSize, "n", checkpointSize)
+		backupEndsBeforeCheckpoint := commitsInBackup < checkpoint.Size // Size is a number of commits
+		restoredAfterCheckpoint := !restore.At.Before(checkpoint.At)
+		if backupEndsBeforeCheckpoint && restoredAfterCheckpoint {
+			restoreDate, backupCommitsText := restore.At.Format(time.DateOnly), strconv.FormatUint(commitsInBackup, 10)
+			return decider.Refuse(CodeRestored, "day", restoreDate, "kept", backupCommitsText, "n", checkpointSize)
 		}
 	}
 
-	return decider.Refuse(CodeOtherRecord, "day", earlier.At.Format(time.DateOnly), "n", checkpointSize)
+	return decider.Refuse(CodeOtherRecord, "day", checkpoint.At.Format(time.DateOnly), "n", checkpointSize)
 }
 
-// Of returns the checkpoints in the file that belong to the given workspace.
+// Of returns the signed checkpoints of the given workspace, among all that were found in the file.
 func (f Found) Of(workspace string) []Signed {
 	return slices.DeleteFunc(slices.Clone(f.All), func(c Signed) bool { return c.Workspace != workspace })
 }

@@ -13,44 +13,46 @@ import (
 
 // Restored records that the event log was restored from a backup, and may therefore have lost commits.
 type Restored struct {
-	// Kept is the number of commits that the backup had.
+	// Kept is the number of commits that survived the restore, that is, the number of commits in the backup.
 	Kept uint64 `json:"kept"`
 	// At is when the restore was recorded in the log.
 	At time.Time `json:"at"`
 	// Sequence is the sequence of the commit that reports the restore.
 	Sequence uint64 `json:"sequence,omitempty"`
-	// Explanation is the code of the reason that the operator gave later, or "". Its text is in the catalogue under
-	// restore_explanation/.
+	// Explanation is a short code for why the backup was restored, or "". The operator can supply it after the restore.
+	// The text for each code is in the catalogue under restore_explanation/.
 	Explanation string `json:"explanation,omitempty"`
 	// commit has the stored bytes of the commit that reports the restore. A verifier hashes them to check that the
 	// report is in the log.
 	commit []byte
-	// explainsSeq is 0 if this entry is a restore. If the entry is an operator's later explanation, explainsSeq is the
-	// Sequence of the explained restore.
-	explainsSeq uint64
-	// explainedBy is the latest event that explains this restore, or nil.
-	explainedBy *Restored
+	// This type also represents a follow-up entry, in which the operator explains an earlier restore. In such an entry,
+	// explainedRestoreSeq is the log sequence of that restore. In the entry of a restore it is 0.
+	explainedRestoreSeq uint64
+	// explanationEntry is the latest follow-up entry in which the operator explains this restore, or nil. Follow-up
+	// entries use the same type as restores.
+	explanationEntry *Restored
 }
 
-// addRestored adds an entry to a list of restores from a backup. If the entry is a restore, it is appended. If it is an
-// operator's explanation of an earlier restore, it becomes that restore's explanation.
+// addRestored adds a log entry to a list of restores from a backup. There are two kinds of entry. The report of a
+// restore is appended to the list. A follow-up, in which the operator explains an earlier restore, is attached to that
+// restore.
 func addRestored(restores []Restored, entry Restored) []Restored {
-	if isRestore := entry.explainsSeq == 0; isRestore {
+	if isRestore := entry.explainedRestoreSeq == 0; isRestore {
 		return append(restores, entry)
 	}
 
 	restores = slices.Clone(restores) // callers may still hold the old slice
 	for i := range restores {
-		if restores[i].Sequence == entry.explainsSeq {
-			restores[i].Explanation, restores[i].explainedBy = entry.Explanation, &entry
+		if restores[i].Sequence == entry.explainedRestoreSeq {
+			restores[i].Explanation, restores[i].explanationEntry = entry.Explanation, &entry
 		}
 	}
 
 	return restores
 }
 
-// RestoredIn decodes a commit that reports a restore from a backup, or an operator's later explanation of a restore. ok
-// is false for any other commit.
+// RestoredIn returns the report of a restore from a backup that is contained in an encoded commit. The report can also
+// be a follow-up, in which the operator explains an earlier restore. ok is false if the commit has no such report.
 func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 	if !isWorkspaceCommit(commit) {
 		return entry, false
@@ -65,8 +67,9 @@ func RestoredIn(sequence uint64, commit []byte) (entry Restored, ok bool) {
 		if report := event.GetRestoreReported(); report != nil {
 			_, explanationCode := catalogue.Coded(report.Explanation) // the enum value as a short string
 			return Restored{
-				Kept: report.Kept, At: decoded.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanationCode,
-				commit: bytes.Clone(commit), explainsSeq: report.Explains,
+				Kept: report.Kept, // the number of commits in the backup
+				At:   decoded.RecordedAt.AsTime(), Sequence: sequence, Explanation: explanationCode,
+				commit: bytes.Clone(commit), explainedRestoreSeq: report.Explains,
 			}, true
 		}
 	}

@@ -29,12 +29,12 @@ import (
 // it stopped.
 const signTimeout = 10 * time.Second
 
-// RecordTree is the Merkle tree over the event log of one workspace. It also tracks when the log was restored from a
-// backup.
+// RecordTree is the Merkle tree over one workspace's event log, which users know as "the record". It also tracks when
+// the log was restored from a backup.
 type RecordTree struct {
 	mu       sync.Mutex // guards what follows
 	tree     Tree
-	restores []Restored
+	restores []Restored // each time that the event log was restored from a backup
 	// Incomplete is true if the log may have lost commits and no event records that loss yet. No checkpoint is signed
 	// until Signer.ReportLosses has recorded it.
 	Incomplete bool
@@ -77,18 +77,20 @@ type SignerOptions struct {
 	Dir, KeyFile string
 	// Trees has the Merkle tree of each workspace's log.
 	Trees map[string]*RecordTree
-	// Last has the most recently signed checkpoints, or is nil if none were found.
+	// Last holds the last signed checkpoint of each workspace, as read from disk. It is nil if there were none.
 	Last *Last
-	// NewGateway is true when an additional gateway starts for the first time with a copied signing key. It has no
-	// checkpoints yet, which must not be mistaken for data loss.
+	// NewGateway is true if this process is a newly added gateway, which starts for the first time with a copied
+	// signing key. It has no checkpoints yet, which must not be mistaken for data loss.
 	NewGateway bool
 	// Clock returns the current time. If it is nil, the system clock is used.
 	Clock  func() time.Time
 	Logger *slog.Logger
 }
 
-// NewSigner returns a Signer. It reads the signing key, or creates one for a new installation. If a key exists but the
-// last checkpoints are missing, lost commits could not be detected, so it marks every log as incomplete.
+// NewSigner returns a Signer. It reads the signing key, or creates one for a new installation.
+//
+// If the key exists but the last checkpoints are missing, there is no way to tell whether commits were lost. NewSigner
+// then marks the Merkle tree of every event log as incomplete.
 func NewSigner(o SignerOptions) (*Signer, error) {
 	s := &Signer{log: o.Log, dir: o.Dir, clock: o.Clock, logger: o.Logger, trees: o.Trees, last: o.Last}
 	if s.clock == nil {
@@ -102,14 +104,14 @@ func NewSigner(o SignerOptions) (*Signer, error) {
 
 	hasKey := s.key != nil
 	hasCheckpoints := s.last != nil && s.last.Public != "" // an empty file has no public key
-	hasOnlyKey := hasKey && !hasCheckpoints
-	if hasOnlyKey && !o.NewGateway { // an additional gateway starts with a copied key and no checkpoints
+	hasKeyButNoCheckpoints := hasKey && !hasCheckpoints
+	if hasKeyButNoCheckpoints && !o.NewGateway { // an additional gateway starts with a copied key and no checkpoints
 		for _, tree := range s.trees {
 			tree.Incomplete = true
 		}
 	}
-	if s.last == nil || hasOnlyKey {
-		s.last = &Last{Of: map[string]Signed{}}
+	if s.last == nil || hasKeyButNoCheckpoints {
+		s.last = &Last{Of: map[string]Signed{}} // no workspace has a checkpoint yet
 	}
 
 	if !hasKey {
@@ -235,17 +237,18 @@ func (s *Signer) sign(ctx context.Context, workspaces ...string) error {
 	return s.signAndStore(toSign)
 }
 
-// signAndStore signs the checkpoints in toSign (by workspace) that are newer than the stored ones. It writes them to
-// disk before it publishes them in s.last, so that a client never holds a checkpoint that the server has forgotten.
+// signAndStore signs the checkpoints in toSign (by workspace) that are newer than the stored ones. Despite their type,
+// they need no signature yet. It writes them to disk before it publishes them in s.last, so that a client never holds a
+// checkpoint that the server has forgotten.
 func (s *Signer) signAndStore(toSign map[string]Signed) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	next := &Last{Public: s.key.Public(), Of: maps.Clone(s.last.Of)}
-	keyChanged := s.last.Public != next.Public
+	updated := &Last{Public: s.key.Public(), Of: maps.Clone(s.last.Of)} // public key; last checkpoint by workspace
+	keyChanged := s.last.Public != updated.Public
 	// If the signing key was lost and replaced, sign the old checkpoints again. They still match the log.
 	if keyChanged {
-		for workspace, checkpoint := range next.Of {
+		for workspace, checkpoint := range updated.Of {
 			if _, hasNewer := toSign[workspace]; !hasNewer {
 				toSign[workspace] = checkpoint
 			}
@@ -253,20 +256,20 @@ func (s *Signer) signAndStore(toSign map[string]Signed) error {
 	}
 
 	// Drop the checkpoints of workspaces that no longer have a log. The operator has accepted their loss.
-	maps.DeleteFunc(next.Of, func(workspace string, _ Signed) bool { return s.trees[workspace] == nil })
-	anyDropped := len(next.Of) < len(s.last.Of)
-	needsWrite := keyChanged || anyDropped
+	maps.DeleteFunc(updated.Of, func(workspace string, _ Signed) bool { return s.trees[workspace] == nil })
+	anyWorkspaceRemoved := len(updated.Of) < len(s.last.Of) // Of has one checkpoint per workspace
+	needsWrite := keyChanged || anyWorkspaceRemoved
 
 	for workspace, checkpoint := range toSign {
-		previous := next.Of[workspace]
-		alreadySigned := checkpoint.Size == previous.Size && !keyChanged
-		if checkpoint.Size < previous.Size || alreadySigned {
+		storedCheckpoint := updated.Of[workspace] // the checkpoint that is about to be replaced
+		alreadySigned := checkpoint.Size == storedCheckpoint.Size && !keyChanged
+		if checkpoint.Size < storedCheckpoint.Size || alreadySigned {
 			continue // nothing is new, or a concurrent call was faster
 		}
 
 		checkpoint.At = s.clock().UTC().Truncate(time.Second)
-		if checkpoint.At.Before(previous.At) { // the clock was set back
-			checkpoint.At = previous.At
+		if checkpoint.At.Before(storedCheckpoint.At) { // the clock was set back
+			checkpoint.At = storedCheckpoint.At
 		}
 
 		signed, err := s.key.Sign(checkpoint.Checkpoint)
@@ -274,17 +277,17 @@ func (s *Signer) signAndStore(toSign map[string]Signed) error {
 			return err
 		}
 
-		next.Of[workspace], needsWrite = signed, true
+		updated.Of[workspace], needsWrite = signed, true
 	}
 
 	if !needsWrite {
 		return nil
 	}
-	if err := next.Write(s.dir); err != nil {
+	if err := updated.Write(s.dir); err != nil {
 		return err
 	}
 
-	s.last = next
+	s.last = updated
 	return nil
 }
 
@@ -306,18 +309,19 @@ func (s *Signer) SignAll() {
 	s.failureLogged = err != nil
 }
 
-// ProveCurrent signs and returns a checkpoint of a workspace's current log. since is the size of a client's earlier
-// checkpoint. If 0 < since < the log's size, the result includes a proof that the log was only appended to since then.
-func (s *Signer) ProveCurrent(ctx context.Context, workspace string, since uint64) (*Standing, error) {
+// ProveCurrent signs a checkpoint of a workspace's event log, and returns it as the log's current state (a Standing).
+// earlierSize is the number of commits in a client's earlier checkpoint. If 0 < earlierSize < the log's size, the
+// result includes a proof that the log was only appended to since then.
+func (s *Signer) ProveCurrent(ctx context.Context, workspace string, earlierSize uint64) (*Standing, error) {
 	if err := s.sign(ctx, workspace); err != nil {
 		return nil, err
 	}
 
 	s.mu.Lock()
-	signed, publicKey := s.last.Of[workspace], s.last.Public
+	lastCheckpoint, publicKey := s.last.Of[workspace], s.last.Public // Of maps a workspace to its last checkpoint
 	s.mu.Unlock()
 
-	if signed.Size == 0 {
+	if lastCheckpoint.Size == 0 {
 		return nil, decider.Refuse(CodeNoCheckpoint)
 	}
 
@@ -325,18 +329,18 @@ func (s *Signer) ProveCurrent(ctx context.Context, workspace string, since uint6
 	logTree.mu.Lock()
 	defer logTree.mu.Unlock()
 
-	current := &Standing{
-		Size: signed.Size, Root: signed.Root, Checkpoint: signed.Text, Key: publicKey,
+	logState := &Standing{ // the event log's latest checkpoint, in the form that clients get
+		Size: lastCheckpoint.Size, Root: lastCheckpoint.Root, Checkpoint: lastCheckpoint.Text, Key: publicKey,
 		Restores: slices.Clone(logTree.restores),
 	}
-	if since == 0 || since >= signed.Size {
-		return current, nil
+	if earlierSize == 0 || earlierSize >= lastCheckpoint.Size {
+		return logState, nil
 	}
 
 	loadLeaves := func(after, count uint64) ([]Hash, error) { return s.readLeaves(ctx, workspace, after, count) }
 	var err error
-	current.Proof, err = logTree.tree.Prove(signed.Size, since, loadLeaves)
-	return current, err
+	logState.Proof, err = logTree.tree.Prove(lastCheckpoint.Size, earlierSize, loadLeaves)
+	return logState, err
 }
 
 // readLeaves returns the Merkle leaf hashes of count commits, starting at the sequence afterSeq+1.
@@ -353,15 +357,15 @@ func (s *Signer) readLeaves(ctx context.Context, workspace string, afterSeq, cou
 // WriteHistory writes the history file of a workspace: a new signed checkpoint and the hashes of all commits. A client
 // can verify any earlier checkpoint against it.
 func (s *Signer) WriteHistory(ctx context.Context, workspace string, w io.Writer) error {
-	current, err := s.ProveCurrent(ctx, workspace, 0)
+	newCheckpoint, err := s.ProveCurrent(ctx, workspace, 0) // signs the log as it is now; 0 asks for no proof
 	if err != nil {
 		return err
 	}
 
-	leaves, err := s.readLeaves(ctx, workspace, 0, current.Size)
+	commitHashes, err := s.readLeaves(ctx, workspace, 0, newCheckpoint.Size)
 	if err != nil {
 		return err
 	}
 
-	return WriteFile(w, current, leaves)
+	return WriteFile(w, newCheckpoint, commitHashes)
 }

@@ -72,8 +72,8 @@ func writeJSONStrings(text *strings.Builder, value any) {
 	}
 }
 
-// Parts unpacks the history files (history.txt) from a ZIP archive, and returns their contents. If data is not a ZIP
-// archive, it returns data as the only file. maxBytes limits the total uncompressed size.
+// Parts splits a ZIP archive into its history files (history.txt), which list the commit hashes of an event log. It
+// returns their contents. If data is not a ZIP archive, it is the only part. maxBytes limits the total unpacked size.
 func Parts(data []byte, maxBytes int64) ([][]byte, error) {
 	if !isZIP(data) {
 		return [][]byte{data}, nil
@@ -81,8 +81,9 @@ func Parts(data []byte, maxBytes int64) ([][]byte, error) {
 	return unpack(data, "history.txt", maxBytes)
 }
 
-// unpack returns the contents of the files in a ZIP archive whose names end with suffix. It fails with CodeChanged if
-// the archive is damaged, or if the total size of those files reaches maxBytes.
+// unpack returns the contents of the files in a ZIP archive whose names end with suffix. It fails if the archive is
+// damaged, or if the total size of those files reaches maxBytes. Both cases get CodeChanged, the general code for a
+// damaged or altered file.
 func unpack(data []byte, suffix string, maxBytes int64) (files [][]byte, err error) {
 	archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
 	if err != nil {

@@ -10,7 +10,7 @@ const (
 	// blockBits is the lowest height at which a Tree keeps hashes in memory. Hashes below it are recomputed from the
 	// commits when needed, so a million commits take only 250 KB.
 	blockBits = 8
-	// blockSize is the number of leaves under one node at the height blockBits.
+	// blockSize is the number of leaves (256) in the smallest subtree whose hash a Tree keeps in memory.
 	blockSize = 1 << blockBits
 )
 
@@ -45,20 +45,21 @@ func (t *Tree) Add(leaf tlog.Hash) {
 		return
 	}
 
-	// The tail is a full block: store its hash. Whenever a level then ends in a pair, store the pair's hash one level up.
-	node := subtreeHash(t.tail)
+	// The newest leaves now fill a block, so store the block's hash on the lowest level. If that node completes a pair
+	// of siblings, store their parent one level up, and so on.
+	nodeHash := subtreeHash(t.tail)
 	t.tail = t.tail[:0]
 	for level := 0; ; level++ {
 		if level == len(t.levels) {
 			t.levels = append(t.levels, nil)
 		}
-		t.levels[level] = append(t.levels[level], node)
+		t.levels[level] = append(t.levels[level], nodeHash)
 		count := len(t.levels[level])
 		if count%2 == 1 {
 			return
 		}
 		leftSibling := t.levels[level][count-2]
-		node = tlog.NodeHash(leftSibling, node)
+		nodeHash = tlog.NodeHash(leftSibling, nodeHash)
 	}
 }
 
@@ -78,7 +79,7 @@ func (t *Tree) Root() (tlog.Hash, error) { return tlog.TreeHash(int64(t.size), t
 // loadLeaves for the hashes that the Tree does not keep in memory.
 func (t *Tree) Prove(newSize, oldSize uint64, loadLeaves Leaves) (tlog.TreeProof, error) {
 	if oldSize == 0 || oldSize > newSize || newSize > t.size {
-		return nil, errors.New("history: prove consistency: requested tree sizes are out of range")
+		return nil, errors.New("history: a Merkle consistency proof needs 0 < old size <= new size <= number of commits")
 	}
 	return tlog.ProveTree(int64(newSize), int64(oldSize), t.hashReader(loadLeaves))
 }
@@ -102,17 +103,17 @@ func (t *Tree) hashReader(loadLeaves Leaves) tlog.HashReader {
 			block, offset := firstLeaf/blockSize, firstLeaf%blockSize
 			if leavesByBlock[block] == nil {
 				if loadLeaves == nil {
-					return nil, errors.New("history: read tree hashes: leaves must be reloaded, but no loader was given")
+					return nil, errors.New("history: a Merkle tree hash is not in memory, and loadLeaves is nil")
 				}
 
-				loaded, err := loadLeaves(block*blockSize, blockSize)
+				blockCommitHashes, err := loadLeaves(block*blockSize, blockSize)
 				if err != nil {
 					return nil, err
 				}
-				if len(loaded) != blockSize {
+				if len(blockCommitHashes) != blockSize {
 					return nil, errors.New("history: read tree hashes: the log returned fewer commits than requested")
 				}
-				leavesByBlock[block] = loaded
+				leavesByBlock[block] = blockCommitHashes
 			}
 
 			hashes[i] = subtreeHash(leavesByBlock[block][offset : offset+leafCount])

@@ -19,72 +19,76 @@ import (
 //	DIR/<key>/<workspace>.txt             the public key and all stored checkpoints, as text for `tavolo verify`
 //	DIR/<key>/<workspace>.other.txt       a history file with the same key that contradicts them, kept as evidence
 //	DIR/<key>/<workspace>.before-….txt    the checkpoints from before a restore that the witness accepted
+//
+// The constants mark these three kinds of file name, in the same order.
 const checkpointSuffix, conflictSuffix, beforeRestoreInfix = ".txt", ".other.txt", ".before-"
 
-// Kept describes the checkpoints that this installation stores as a witness for another installation's event log. They
-// reveal if that log is rewritten.
+// Kept describes the signed checkpoints that this installation keeps of another installation's event log. With them, it
+// can act as a witness if that log is ever rewritten.
 type Kept struct {
-	Workspace string
-	// Newest is the last stored checkpoint.
+	Workspace string // the other installation's workspace whose checkpoints are kept here
+	// Newest is the latest signed checkpoint that is kept here of the other installation's event log.
 	Newest Signed
 	// File is the path of the file with all stored checkpoints.
 	File string
-	// Other is the path of a received file that contradicts the stored checkpoints, or "" if there is none.
+	// Other is the path of a received file that shows another version of the event log, contradicting the checkpoints
+	// kept here. It is "" if there is no such file.
 	Other string
 }
 
-// Keep acts as a witness for another installation. It verifies that the history file in data continues the checkpoints
-// stored in dir, and then adds the file's checkpoint to them. added is false if the file is outdated or has nothing
-// new.
+// Keep stores a checkpoint of another installation's event log in dir, so that a later rewrite of that log can be
+// detected. data is a history file: a signed checkpoint and the hash of every commit. Keep first verifies that the file
+// continues the checkpoints already stored. added is false if the file is outdated or has nothing new.
 //
-// If the file contradicts the stored checkpoints, Keep saves it as evidence and returns the error of Found.Begins. With
-// startOver, which is for an announced restore from a backup, it archives the old checkpoints instead. Keep also
-// returns the errors of Find, and CodeNotComparable for a file without hashes.
+// If the file contradicts the stored checkpoints, Keep saves it as evidence at the path kept.Other, and returns the
+// mismatch error of Found.BeginsWith. With startOver, which is for an announced restore from a backup, it archives the
+// old checkpoints instead. Keep also fails if the file is invalid, and with CodeNotComparable if it has no hashes.
 func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err error) {
-	received, err := Find(data, "")
+	receivedFile, err := Find(data, "") // parses and verifies the file; "" trusts the public key in it
 	if err != nil {
 		return kept, false, err
 	}
-	basePath, err := witnessBasePath(dir, received)
+	basePath, err := storagePathPrefix(dir, receivedFile)
 	if err != nil {
 		return kept, false, err
 	}
 
-	checkpoint := received.Checkpoint
+	checkpoint := receivedFile.Checkpoint
 	kept = Kept{Workspace: checkpoint.Workspace, Newest: checkpoint, File: basePath + checkpointSuffix}
 	storedText, err := os.ReadFile(kept.File)
 	if errors.Is(err, fs.ErrNotExist) { // this is the first checkpoint of that log
 		if err = os.MkdirAll(filepath.Dir(basePath), 0o700); err == nil {
-			err = WriteWhole(kept.File, received.Key+"\n\n"+checkpoint.Text)
+			err = WriteWhole(kept.File, receivedFile.Key+"\n\n"+checkpoint.Text)
 		}
 		return kept, true, err
 	}
 	if err != nil {
-		return kept, false, fmt.Errorf("history: read another installation's checkpoints: %w", err)
+		return kept, false, fmt.Errorf("history: read the checkpoints saved to monitor a remote event log: %w", err)
 	}
-	stored, err := Find(storedText, received.Key)
+	storedFile, err := Find(storedText, receivedFile.Key) // parses and verifies the checkpoints stored earlier
 	if err != nil {
 		return kept, false, err
 	}
 
-	newestStored := largestCheckpoint(stored.All)
-	// An old file may be sent again. It cannot be verified against stored checkpoints that cover more commits.
+	newestStored := largestCheckpoint(storedFile.All)
+	// The sender may repeat an old file. In that case, skip the stored checkpoints that cover more commits than the
+	// file.
 	isOutdated := checkpoint.Size < newestStored.Size && checkpoint.At.Before(newestStored.At)
-	toVerify := slices.DeleteFunc(stored.All, func(c Signed) bool { return isOutdated && c.Size > checkpoint.Size })
+	toVerify := slices.DeleteFunc(storedFile.All, func(c Signed) bool { return isOutdated && c.Size > checkpoint.Size })
 
-	conflict := received.BeginsWith(toVerify)
-	evidencePath := basePath + conflictSuffix
+	mismatchErr := receivedFile.BeginsWith(toVerify) // nil if the file's log continues these checkpoints
+	conflictFilePath := basePath + conflictSuffix    // where a file that contradicts the checkpoints is saved
 	added = true
 	switch {
-	case conflict != nil && !startOver:
-		kept.Newest, kept.Other = newestStored, evidencePath
-		return kept, false, errors.Join(conflict, WriteWhole(evidencePath, string(data)))
-	case conflict != nil: // start over
+	case mismatchErr != nil && !startOver:
+		kept.Newest, kept.Other = newestStored, conflictFilePath
+		return kept, false, errors.Join(mismatchErr, WriteWhole(conflictFilePath, string(data)))
+	case mismatchErr != nil: // start over
 		archive := basePath + beforeRestoreInfix + checkpoint.At.Format("20060102T150405") + checkpointSuffix
 		if err := os.Rename(kept.File, archive); err != nil {
-			return kept, false, fmt.Errorf("history: archive another installation's checkpoints: %w", err)
+			return kept, false, fmt.Errorf("history: archive a remote event log's checkpoints after its restore: %w", err)
 		}
-		storedText = []byte(received.Key + "\n")
+		storedText = []byte(receivedFile.Key + "\n")
 	case isOutdated || checkpoint.Size == newestStored.Size:
 		kept.Newest, added = newestStored, false
 	}
@@ -96,12 +100,12 @@ func Keep(dir string, data []byte, startOver bool) (kept Kept, added bool, err e
 	}
 
 	// Only a newer file can show that the installation has returned to the stored record.
-	isNewer := !isOutdated && isNewerThanFile(checkpoint, evidencePath)
+	isNewer := !isOutdated && isNewerThanFile(checkpoint, conflictFilePath)
 	if isNewer || startOver {
 		return kept, added, removeConflict(basePath)
 	}
-	if fileExists(evidencePath) {
-		kept.Other = evidencePath
+	if fileExists(conflictFilePath) {
+		kept.Other = conflictFilePath
 	}
 
 	return kept, added, nil
@@ -118,16 +122,17 @@ func isNewerThanFile(checkpoint Signed, path string) bool {
 	return err == nil && checkpoint.At.After(saved.Checkpoint.At)
 }
 
-// witnessBasePath returns the path, without an extension, at which the checkpoints of a received history file are
-// stored: dir/<key hash>/<workspace>. It fails if the file lacks the commits' hashes.
-func witnessBasePath(dir string, received Found) (string, error) {
-	if !received.Whole() {
+// storagePathPrefix returns where to store the checkpoints from another installation's file: dir/<key
+// hash>/<workspace>, without an extension. It fails if the file does not list all commit hashes, or names an unsafe
+// workspace.
+func storagePathPrefix(dir string, received Found) (string, error) {
+	if !received.Whole() { // the file lacks the commit hashes
 		return "", decider.Refuse(CodeNotComparable)
 	}
 
 	workspace := received.Checkpoint.Workspace // untrusted, and becomes a file name
 	if filepath.Base(workspace) != workspace || strings.HasPrefix(workspace, ".") {
-		return "", decider.Refuse(CodeChanged)
+		return "", decider.Refuse(CodeChanged) // the code for a damaged or altered file
 	}
 
 	keyHash := strings.Split(received.Key, "+")[1] // a public key has the form <name>+<hash>+<data>
@@ -138,7 +143,7 @@ func witnessBasePath(dir string, received Found) (string, error) {
 // once a later file agrees with them again.
 func removeConflict(basePath string) error {
 	if err := os.Remove(basePath + conflictSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("history: remove conflicting history file: %w", err)
+		return fmt.Errorf("history: delete the saved file that contradicted an event log's checkpoints: %w", err)
 	}
 	return nil
 }
@@ -147,8 +152,8 @@ func largestCheckpoint(checkpoints []Signed) Signed {
 	return slices.MaxFunc(checkpoints, func(a, b Signed) int { return cmp.Compare(a.Size, b.Size) })
 }
 
-// ReadKept returns the checkpoints of other installations that Keep has stored in dir, with one entry for each event
-// log. It returns none if dir does not exist.
+// ReadKept lists the checkpoints that are kept in dir to monitor the event logs of other installations. It returns one
+// entry for each log, and none if dir does not exist.
 func ReadKept(dir string) (entries []Kept, err error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*", "*"+checkpointSuffix))
 	if err != nil {
@@ -156,27 +161,30 @@ func ReadKept(dir string) (entries []Kept, err error) {
 	}
 
 	for _, file := range files {
-		isEvidence := strings.HasSuffix(file, conflictSuffix)
+		isConflictFile := strings.HasSuffix(file, conflictSuffix) // a received file that contradicts the checkpoints
 		isArchived := strings.Contains(filepath.Base(file), beforeRestoreInfix)
-		if isEvidence || isArchived {
+		if isConflictFile || isArchived {
 			continue
 		}
 
 		data, err := os.ReadFile(file)
 		if err != nil {
-			return nil, fmt.Errorf("history: read another installation's checkpoints: %w", err)
+			return nil, fmt.Errorf("history: read the checkpoints saved to monitor a remote event log: %w", err)
 		}
-		stored, err := Find(data, "")
+		parsedFile, err := Find(data, "") // parses and verifies the checkpoints; "" trusts the file's own key
 		if err != nil {
 			return nil, err
 		}
 
-		entry := Kept{Workspace: stored.Checkpoint.Workspace, Newest: largestCheckpoint(stored.All), File: file}
+		// The log only grows, so the checkpoint with the most commits is the newest.
+		monitoredLog := Kept{
+			Workspace: parsedFile.Checkpoint.Workspace, Newest: largestCheckpoint(parsedFile.All), File: file,
+		}
 		if conflictPath := strings.TrimSuffix(file, checkpointSuffix) + conflictSuffix; fileExists(conflictPath) {
-			entry.Other = conflictPath
+			monitoredLog.Other = conflictPath // Other is the path of the contradicting file
 		}
 
-		entries = append(entries, entry)
+		entries = append(entries, monitoredLog)
 	}
 
 	return entries, nil
