@@ -40,7 +40,7 @@ func (f *follower) clusterConsumeOptions() []jetstream.PullConsumeOpt {
 // failed, so nextBatch also polls the log directly while the consumer delivers nothing.
 func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 	if !bus.InCluster(f.js.Conn()) {
-		return f.intake.take(ctx)
+		return f.buffer.take(ctx)
 	}
 
 	for {
@@ -50,7 +50,7 @@ func (f *follower) nextBatch(ctx context.Context) ([]eventlog.Recorded, error) {
 		}
 
 		consumerCtx, cancel := context.WithTimeout(ctx, wait)
-		commits, err := f.intake.take(consumerCtx)
+		commits, err := f.buffer.take(consumerCtx)
 		isContextErr := err != nil && err == consumerCtx.Err()
 		consumerIsSilent := isContextErr && ctx.Err() == nil // only consumerCtx has expired
 		cancel()

@@ -274,7 +274,7 @@ func TestNoContentReachesTheLog(t *testing.T) {
 				t.Errorf("log:\n%s\nwant no content of the commit", text)
 			}
 
-			for _, want := range []string{"workspace=w", "view=record", "code=projection/poisoned", "since=1", "TestNoContentReachesTheLog"} {
+			for _, want := range []string{"workspace=w", "view=record", "code=projection/poisoned", "next_seq=1", "TestNoContentReachesTheLog"} {
 				if !strings.Contains(text, want) {
 					t.Errorf("log:\n%s\nwant it to contain %q", text, want)
 				}

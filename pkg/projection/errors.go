@@ -46,17 +46,20 @@ const (
 	// CodeNotEmpty means that a rebuild was given a database that already has the view's data for the workspace. The
 	// error's arguments are "view" and "workspace".
 	CodeNotEmpty = "projection/not-empty"
-	// CodeView means that the View lacks a Name or an Apply.
+	// CodeView is the error code for an invalid View definition, which lacks a Name or an Apply function.
 	CodeView = "projection/view"
 )
 
 func formatUint(n uint64) string { return strconv.FormatUint(n, 10) }
 
-func unavailableError(ws string, err error) error {
-	return fmt.Errorf("%w: start the log consumer: %w", decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
+// consumerStartError wraps the error from a failed attempt to start the JetStream consumer of a workspace's event log.
+func consumerStartError(ws string, err error) error {
+	return fmt.Errorf("%w: failed to start the event log's consumer: %w",
+		decider.Refuse(eventlog.CodeUnavailable, "workspace", ws), err)
 }
 
-func stoppedError(ws string, state followerState) error {
+// viewStoppedError returns the error for a view that no longer applies commits, with its position and the cause.
+func viewStoppedError(ws string, state followerState) error {
 	return decider.Refuse(CodeStopped, "workspace", ws, "position", formatUint(state.seq), "why", state.code())
 }
 
@@ -65,13 +68,15 @@ func gapError(ws string, expected, found uint64) error {
 		decider.Refuse(CodeHole, "workspace", ws, "expected", formatUint(expected), "found", formatUint(found)))
 }
 
-func rewrittenError(ws string, seq uint64) error {
+// logReplacedError returns the error for an event log that no longer has the commit that the view applied last.
+func logReplacedError(ws string, seq uint64) error {
 	return fmt.Errorf("%w: the view was built from a different log; check which log is correct, then rebuild the view",
 		decider.Refuse(CodeRewritten, "workspace", ws, "seq", formatUint(seq)))
 }
 
-func poisonedError(ws string, seq uint64, err error) error {
-	return fmt.Errorf("%w: the view cannot apply this commit; upgrade Tavolo: %w",
+// applyFailedError returns the error for a commit on which the view's code failed or panicked (a poison message).
+func applyFailedError(ws string, seq uint64, err error) error {
+	return fmt.Errorf("%w: this version of Tavolo cannot apply a commit to its read model; upgrade Tavolo: %w",
 		decider.Refuse(CodePoisoned, "workspace", ws, "seq", formatUint(seq)), err)
 }
 
@@ -92,7 +97,7 @@ func panicError(value any) error {
 	for more := true; more; {
 		var frame runtime.Frame
 		frame, more = frames.Next()
-		if strings.HasSuffix(frame.Function, "projection.tables.apply") { // this calls View.Apply; omit the outer frames
+		if strings.HasSuffix(frame.Function, "projection.viewWriter.apply") { // calls View.Apply; omit the outer frames
 			break
 		}
 		if !strings.HasPrefix(frame.Function, "runtime.") {

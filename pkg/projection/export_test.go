@@ -8,6 +8,6 @@ import (
 
 // Prepare creates the table of positions.
 func Prepare(ctx context.Context, db *sqlite.DB, view View) error {
-	_, err := prepareTables(ctx, db, view)
+	_, err := newViewWriter(ctx, db, view)
 	return err
 }

@@ -25,8 +25,9 @@ const (
 	// minBackoff and maxBackoff limit the pause before the next attempt after an error; it doubles each time.
 	minBackoff = 50 * time.Millisecond
 	maxBackoff = time.Second
-	// burstSize is the number of commits in one batch that indicates a burst of activity, such as a vote.
-	burstSize = 4
+	// minBurstCommits is the threshold for a burst of activity, such as a vote: a batch with at least this many
+	// commits.
+	minBurstCommits = 4
 	// burstWait is how long the follower collects further commits during a burst. Larger batches save work, because
 	// each transaction and its change notification cost as much as applying ten ballots, and more in a large vote.
 	burstWait = 40 * time.Millisecond
@@ -43,76 +44,76 @@ const (
 	consumerIdleTimeout = 2 * time.Minute
 )
 
-// follower keeps a view up to date for one workspace. A single goroutine takes batches of commits from the intake and
+// follower keeps a view up to date for one workspace. A single goroutine takes batches of commits from a buffer and
 // applies them. It sends no acknowledgements to the server, because the position is stored in the view's own database.
 type follower struct {
 	workspace string
 	view      View
-	tables    tables
+	writer    viewWriter
 	log       *eventlog.Log
 	js        jetstream.JetStream
 	logger    *slog.Logger
-	progress  progress
+	progress  progressTracker
 
-	// After Follow has started run, only that goroutine uses these fields.
-	intake            *intake // buffers the commits that the consumer delivers
+	// Once the follower's goroutine is running, only that goroutine uses these fields.
+	buffer            *commitBuffer // buffers the commits that the consumer delivers
 	consumer          jetstream.Consumer
 	consumeCtx        jetstream.ConsumeContext
 	fullBatchesInARow int  // how many of the latest batches had View.Batch commits
 	readsDirectly     bool // the last batch came from a direct read, not from the consumer
 }
 
-// startReading creates a JetStream consumer that starts at the view's stored position, and a buffer (the intake) for
-// its commits. If the log has a gap or ends before that position, startReading returns nil and puts the error into the
-// intake, so that the view stops at its next read.
+// startReading creates a JetStream consumer that starts at the view's stored position, and a buffer for its commits. If
+// the log has a gap or ends before that position, startReading returns nil and puts the error into the buffer, so that
+// the view stops at its next read.
 func (f *follower) startReading(ctx context.Context) error {
-	appliedSeq, appliedCommitID, err := f.tables.position(ctx, f.workspace)
+	appliedSeq, appliedCommitID, err := f.writer.position(ctx, f.workspace)
 	if err != nil {
 		return err
 	}
 
 	f.progress.advance(appliedSeq)
-	intake := newIntake(f.workspace, f.view.Batch, appliedSeq, appliedCommitID)
-	f.intake, f.consumer, f.consumeCtx = intake, nil, nil
+	buffer := newCommitBuffer(f.workspace, f.view.Batch, appliedSeq, appliedCommitID)
+	f.buffer, f.consumer, f.consumeCtx = buffer, nil, nil
 
 	lastSeq, err := f.lastLogSequence(ctx, appliedSeq)
 	switch {
 	case decider.CodeOf(err) == eventlog.CodeHole: // the stream's message count shows a gap
-		intake.fail(err)
+		buffer.fail(err)
 		return nil
 	case err != nil:
 		return err
 	case lastSeq < appliedSeq: // the log was replaced by a shorter one
-		intake.fail(rewrittenError(f.workspace, lastSeq))
+		buffer.fail(logReplacedError(f.workspace, lastSeq))
 		return nil
 	}
 
 	f.consumer, err = f.js.OrderedConsumer(ctx, eventlog.Stream(f.workspace), jetstream.OrderedConsumerConfig{
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
-		OptStartSeq:       max(1, appliedSeq), // the intake verifies the last applied commit again
+		OptStartSeq:       max(1, appliedSeq), // the buffer verifies the last applied commit again
 		InactiveThreshold: consumerIdleTimeout,
 	})
 	if err != nil {
-		return unavailableError(f.workspace, err)
+		return consumerStartError(f.workspace, err)
 	}
 
-	onError := func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(intake, err) }
+	onError := func(_ jetstream.ConsumeContext, err error) { f.handleConsumerError(buffer, err) }
 	options := append(f.clusterConsumeOptions(),
 		jetstream.PullMaxMessagesWithBytesLimit(prefetchMessages, prefetchBytes), jetstream.ConsumeErrHandler(onError))
-	f.consumeCtx, err = f.consumer.Consume(intake.receive, options...)
+	f.consumeCtx, err = f.consumer.Consume(buffer.receive, options...)
 	if err != nil {
-		return unavailableError(f.workspace, err)
+		return consumerStartError(f.workspace, err)
 	}
 
 	return nil
 }
 
 // handleConsumerError handles an error of the JetStream consumer. If the NATS connection was closed, it ends the commit
-// buffer (intake) with an error, which stops the view. It only logs other errors, because the consumer recovers from
+// buffer with an error, which stops the view. It only logs other errors, because the consumer recovers from
 // them by itself.
-func (f *follower) handleConsumerError(intake *intake, err error) {
+func (f *follower) handleConsumerError(buffer *commitBuffer, err error) {
 	if errors.Is(err, jetstream.ErrConnectionClosed) {
-		intake.fail(fmt.Errorf("%w: the NATS connection was closed",
+		buffer.fail(fmt.Errorf("%w: the NATS connection was closed",
 			decider.Refuse(CodeDisconnected, "workspace", f.workspace)))
 		return
 	}
@@ -125,8 +126,8 @@ func (f *follower) run(ctx context.Context) {
 
 	for ctx.Err() == nil {
 		if err := f.applyNextBatch(ctx); err != nil && ctx.Err() == nil {
-			f.logger.Error("projection: the view has stopped",
-				"code", decider.CodeOf(err), "since", f.progress.sequence()+1, "error", err)
+			f.logger.Error("projection: a read model has stopped applying commits because of an error",
+				"code", decider.CodeOf(err), "next_seq", f.progress.sequence()+1, "error", err)
 			f.progress.setStopped(err)
 			return
 		}
@@ -150,7 +151,7 @@ func (f *follower) applyNextBatch(ctx context.Context) error {
 		return err
 	}
 
-	if len(batch) >= burstSize { // commits are arriving quickly, so let the next batch grow
+	if len(batch) >= minBurstCommits { // commits are arriving quickly, so let the next batch grow
 		f.waitForMoreCommits(ctx)
 	}
 
@@ -180,7 +181,7 @@ func (f *follower) applyTogetherOrSingly(ctx context.Context, batch []eventlog.R
 func (f *follower) adjustCache(batchIsFull bool) {
 	if !batchIsFull {
 		if f.fullBatchesInARow >= backlogBatches {
-			f.tables.db.Fill(false) // returns to the normal cache
+			f.writer.db.Fill(false) // turns bulk-write mode off, which restores the normal cache size
 		}
 		f.fullBatchesInARow = 0
 		return
@@ -188,7 +189,7 @@ func (f *follower) adjustCache(batchIsFull bool) {
 
 	f.fullBatchesInARow++
 	if f.fullBatchesInARow == backlogBatches {
-		f.tables.db.Fill(true) // switches to the large cache for bulk writes
+		f.writer.db.Fill(true) // turns bulk-write mode on, which uses a larger cache
 	}
 }
 
@@ -196,7 +197,7 @@ func (f *follower) adjustCache(batchIsFull bool) {
 func (f *follower) waitForMoreCommits(ctx context.Context) {
 	deadline := time.Now().Add(burstWait)
 	for ctx.Err() == nil && time.Now().Before(deadline) {
-		if f.intake.fullOrEnded() {
+		if f.buffer.fullOrEnded() {
 			return
 		}
 		if f.progress.hasWaiters() { // a caller of Runner.Wait needs a commit now
@@ -249,10 +250,10 @@ func sleep(ctx context.Context, duration time.Duration) {
 	}
 }
 
-// stopReading ends the commit buffer (intake) and deletes the JetStream consumer. It waits at most
+// stopReading ends the commit buffer and deletes the JetStream consumer. It waits at most
 // consumerDeleteTimeout for the deletion.
 func (f *follower) stopReading() {
-	f.intake.fail(context.Canceled) // unblocks a delivery that waits for space
+	f.buffer.fail(context.Canceled) // unblocks a delivery that waits for space
 	consumeCtx, consumer := f.consumeCtx, f.consumer
 	if consumeCtx == nil {
 		return
@@ -292,10 +293,10 @@ func (f *follower) apply(ctx context.Context, batch []eventlog.Recorded) (err er
 
 	defer func() {
 		if panicValue := recover(); panicValue != nil { // for example, from the view's rollback callback
-			err = poisonedError(f.workspace, batch[0].Seq, panicError(panicValue))
+			err = applyFailedError(f.workspace, batch[0].Seq, panicError(panicValue))
 		}
 	}()
-	if err := f.tables.applyAndAdvance(ctx, f.workspace, batch); err != nil {
+	if err := f.writer.applyAndAdvance(ctx, f.workspace, batch); err != nil {
 		return err
 	}
 
@@ -317,7 +318,7 @@ func (f *follower) runAfterCallback(lastSeq uint64) {
 
 	defer func() {
 		if panicValue := recover(); panicValue != nil {
-			f.logger.Error("projection: the view's After callback panicked",
+			f.logger.Error("projection: commits were stored, but the post-commit hook View.After panicked",
 				"up_to", lastSeq, "error", panicError(panicValue))
 		}
 	}()

@@ -13,7 +13,7 @@ import (
 	"tavolo/pkg/eventlog"
 )
 
-// The intake buffers commits between the log and the database. While one batch is being stored, it decodes the next
+// A commitBuffer holds commits between the log and the database. While one batch is being stored, it decodes the next
 // batch, but no more. It also ensures that a view never skips a commit (INV-02), by requiring consecutive sequences
 // from the view's position on.
 
@@ -30,9 +30,9 @@ const (
 // that reuses sequences, and messages of the two consumers can arrive out of order (DESIGN.md).
 var errConsumerReplaced = errors.New("projection: the NATS client replaced the log consumer")
 
-// intake is the buffer between a workspace's JetStream consumer and its follower. It decodes the messages and collects
+// commitBuffer sits between a workspace's JetStream consumer and its follower. It decodes the messages and collects
 // them into batches.
-type intake struct {
+type commitBuffer struct {
 	workspace string
 	batchSize int // maximum number of commits in a batch
 
@@ -45,16 +45,16 @@ type intake struct {
 	morePending  bool  // the server has further messages that are not buffered yet
 	endErr       error // why no further commits follow; set once
 
-	batchTaken  chan struct{} // signals that a batch was taken
+	batchTaken  chan struct{} // signals that the follower has emptied the buffer, so there is space again
 	commitAdded chan struct{} // signals a new commit
 	ended       chan struct{} // closed when endErr is set
 }
 
-// newIntake returns a commit buffer for a view that has applied the log up to appliedSeq. The buffer's first message
-// must be that last applied commit again, with the id appliedID. This check detects a log that was replaced, or
-// truncated and extended again.
-func newIntake(workspace string, batchSize int, appliedSeq uint64, appliedID string) *intake {
-	return &intake{
+// newCommitBuffer returns a commit buffer for a view that has applied the log up to appliedSeq. The buffer will expect
+// that last applied commit again as its first message, with the id appliedID. Another id means that the log was
+// replaced, or truncated and extended again.
+func newCommitBuffer(workspace string, batchSize int, appliedSeq uint64, appliedID string) *commitBuffer {
+	return &commitBuffer{
 		workspace: workspace, batchSize: batchSize, nextSeq: max(1, appliedSeq), expectedID: appliedID,
 		batchTaken: make(chan struct{}, 1), commitAdded: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
@@ -62,62 +62,64 @@ func newIntake(workspace string, batchSize int, appliedSeq uint64, appliedID str
 
 // receive is the consumer's callback. It adds one message to the buffer, and blocks while the buffer holds a full
 // batch.
-func (in *intake) receive(msg jetstream.Msg) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
+func (b *commitBuffer) receive(msg jetstream.Msg) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 
-	for in.endErr == nil && in.full() {
-		in.mu.Unlock()
+	for b.endErr == nil && b.hasFullBatch() {
+		b.mu.Unlock()
 		select {
-		case <-in.batchTaken:
-		case <-in.ended:
+		case <-b.batchTaken:
+		case <-b.ended:
 		}
-		in.mu.Lock()
+		b.mu.Lock()
 	}
 
-	if in.endErr != nil {
+	if b.endErr != nil {
 		return
 	}
-	if err := in.add(msg); err != nil {
-		in.endLocked(err)
+	if err := b.add(msg); err != nil {
+		b.closeLocked(err)
 	}
 
-	signal(in.commitAdded)
+	signal(b.commitAdded)
 }
 
-// fail ends the intake with err, which take returns once the buffer is empty. Only the first error is kept.
-func (in *intake) fail(err error) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	in.endLocked(err)
+// fail closes the buffer with an error. The reader first gets the remaining commits, and then err. Only the first error
+// is kept.
+func (b *commitBuffer) fail(err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.closeLocked(err)
 }
 
-func (in *intake) endLocked(err error) {
-	if in.endErr == nil {
-		in.endErr = err
-		close(in.ended)
+// closeLocked closes the buffer for new commits with the reason err, unless it is closed. The caller must hold b.mu.
+func (b *commitBuffer) closeLocked(err error) {
+	if b.endErr == nil {
+		b.endErr = err
+		close(b.ended)
 	}
 }
 
 // add decodes a message and buffers its commit. It returns an error if the message is out of sequence, comes from a
-// different consumer, or shows that the log was replaced. The caller must hold in.mu.
-func (in *intake) add(msg jetstream.Msg) error {
+// different consumer, or shows that the log was replaced. The caller must hold b.mu.
+func (b *commitBuffer) add(msg jetstream.Msg) error {
 	meta, err := msg.Metadata()
 	if err != nil {
-		notACommit := decider.Refuse(eventlog.CodeUnknownEvent, "why", "no JetStream metadata")
-		return fmt.Errorf("%w: read the sequence of a delivered message: %w", notACommit, err)
+		errBadMessage := decider.Refuse(eventlog.CodeUnknownEvent, "why", "no JetStream metadata")
+		return fmt.Errorf("%w: a message from the event log has no readable sequence number: %w", errBadMessage, err)
 	}
 
-	if in.consumerName == "" {
-		in.consumerName = meta.Consumer
+	if b.consumerName == "" {
+		b.consumerName = meta.Consumer
 	}
 
 	seq := meta.Sequence.Stream
 	switch {
-	case meta.Consumer != in.consumerName:
+	case meta.Consumer != b.consumerName:
 		return errConsumerReplaced
-	case seq != in.nextSeq:
-		return gapError(in.workspace, in.nextSeq, seq)
+	case seq != b.nextSeq:
+		return gapError(b.workspace, b.nextSeq, seq)
 	}
 
 	commit, err := eventlog.Decode(msg.Subject(), msg.Data())
@@ -125,41 +127,42 @@ func (in *intake) add(msg jetstream.Msg) error {
 		return err
 	}
 
-	in.nextSeq++
-	if in.expectedID != "" { // the view already has this commit, so only verify its id
-		if commit.GetId() != in.expectedID {
-			return rewrittenError(in.workspace, seq)
+	b.nextSeq++
+	if b.expectedID != "" { // the view already has this commit, so only verify its id
+		if commit.GetId() != b.expectedID {
+			return logReplacedError(b.workspace, seq)
 		}
-		in.expectedID = ""
+		b.expectedID = ""
 		return nil
 	}
 
-	in.commits = append(in.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: msg.Data()})
-	in.commitBytes += len(msg.Data())
-	in.morePending = meta.NumPending > 0
+	b.commits = append(b.commits, eventlog.Recorded{Seq: seq, Commit: commit, Data: msg.Data()})
+	b.commitBytes += len(msg.Data())
+	b.morePending = meta.NumPending > 0
 
 	return nil
 }
 
-func (in *intake) full() bool {
-	return len(in.commits) >= in.batchSize || in.commitBytes >= maxBatchBytes
+// hasFullBatch reports whether the buffer has reached a batch's limit of commits or bytes. The caller must hold b.mu.
+func (b *commitBuffer) hasFullBatch() bool {
+	return len(b.commits) >= b.batchSize || b.commitBytes >= maxBatchBytes
 }
 
 // fullOrEnded reports whether waiting for more commits is pointless: the batch is full, or none will follow.
-func (in *intake) fullOrEnded() bool {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	return in.full() || in.endErr != nil
+func (b *commitBuffer) fullOrEnded() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.hasFullBatch() || b.endErr != nil
 }
 
 // take waits for buffered commits and returns them, at most one batch. If the batch is not full and the server has more
-// messages, it first waits up to fillWait for them. It returns an error if ctx ends, or if the intake has ended and is
+// messages, it first waits up to fillWait for them. It returns an error if ctx ends, or if the buffer has ended and is
 // empty.
-func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
+func (b *commitBuffer) take(ctx context.Context) ([]eventlog.Recorded, error) {
 	var fillTimeout <-chan time.Time // nil until there is a partial batch to fill
-	fillTimedOut := false
+	waitForFullBatchExpired := false
 	for {
-		batch, shouldWaitToFill, err := in.tryTake(fillTimedOut)
+		batch, shouldWaitToFill, err := b.tryTake(waitForFullBatchExpired)
 		if batch != nil || err != nil {
 			return batch, err
 		}
@@ -171,10 +174,10 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 		}
 
 		select {
-		case <-in.commitAdded:
-		case <-in.ended:
+		case <-b.commitAdded:
+		case <-b.ended:
 		case <-fillTimeout:
-			fillTimedOut = true
+			waitForFullBatchExpired = true
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -184,22 +187,22 @@ func (in *intake) take(ctx context.Context) ([]eventlog.Recorded, error) {
 // tryTake removes and returns the buffered commits without blocking. If more commits are about to arrive and would fit
 // into the batch, it returns no commits and sets shouldWait, unless acceptPartial is true. If the buffer is empty and
 // has ended, it returns the reason as err.
-func (in *intake) tryTake(acceptPartial bool) (batch []eventlog.Recorded, shouldWait bool, err error) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
+func (b *commitBuffer) tryTake(acceptPartial bool) (batch []eventlog.Recorded, shouldWait bool, err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 
-	if len(in.commits) == 0 {
-		return nil, false, in.endErr
+	if len(b.commits) == 0 {
+		return nil, false, b.endErr
 	}
 
-	moreAreComing := in.morePending && in.endErr == nil
-	if moreAreComing && !in.full() && !acceptPartial {
+	moreAreComing := b.morePending && b.endErr == nil
+	if moreAreComing && !b.hasFullBatch() && !acceptPartial {
 		return nil, true, nil
 	}
 
-	batch = in.commits
-	in.commits, in.commitBytes = nil, 0
-	signal(in.batchTaken)
+	batch = b.commits
+	b.commits, b.commitBytes = nil, 0
+	signal(b.batchTaken)
 
 	return batch, false, nil
 }

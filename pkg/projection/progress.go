@@ -15,15 +15,16 @@ type followerState struct {
 
 func (s followerState) code() string { return decider.CodeOf(s.blockedBy) }
 
-// progress holds a followerState whose changes can be awaited. Only one goroutine at a time may change it.
-type progress struct {
+// progressTracker tracks how far a view has applied the event log, and whether it is stuck. Other goroutines can wait
+// for changes. Only one goroutine at a time may change it.
+type progressTracker struct {
 	mu      sync.Mutex // guards the fields below
 	state   followerState
 	changed chan struct{} // closed at the next change; nil while no caller waits
 }
 
 // watch returns the state and a channel that is closed when it changes.
-func (p *progress) watch() (followerState, <-chan struct{}) {
+func (p *progressTracker) watch() (followerState, <-chan struct{}) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.changed == nil {
@@ -33,31 +34,37 @@ func (p *progress) watch() (followerState, <-chan struct{}) {
 }
 
 // hasWaiters reports whether a caller of watch may be waiting for the next change.
-func (p *progress) hasWaiters() bool {
+func (p *progressTracker) hasWaiters() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.changed != nil
 }
 
-func (p *progress) current() followerState {
+func (p *progressTracker) current() followerState {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.state
 }
 
-func (p *progress) sequence() uint64 { return p.current().seq }
+func (p *progressTracker) sequence() uint64 { return p.current().seq }
 
-// advance records that the view has applied the commits up to seq, and clears any error.
-func (p *progress) advance(seq uint64) (hadWaiters bool) { return p.set(followerState{seq: seq}) }
+// advance records that the view has applied the commits up to seq, and clears any error. It reports whether any
+// goroutine was waiting for a change.
+func (p *progressTracker) advance(seq uint64) (hadWaiters bool) {
+	return p.set(followerState{seq: seq})
+}
 
-func (p *progress) setRetrying(err error) { p.set(followerState{seq: p.sequence(), blockedBy: err}) }
+// setRetrying records that err blocks the view for now. The view keeps its position and will try again.
+func (p *progressTracker) setRetrying(err error) {
+	p.set(followerState{seq: p.sequence(), blockedBy: err})
+}
 
-func (p *progress) setStopped(err error) {
+func (p *progressTracker) setStopped(err error) {
 	p.set(followerState{seq: p.sequence(), blockedBy: err, stopped: true})
 }
 
 // set replaces the state and wakes the callers of watch. It reports whether there were any.
-func (p *progress) set(state followerState) (hadWaiters bool) {
+func (p *progressTracker) set(state followerState) (hadWaiters bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 

@@ -1,6 +1,6 @@
 // Package projection maintains views, which are database tables derived only from the event log.
 //
-//	LOG_<workspace> ──ordered consumer (no acks)──► intake (decoded, in order) ──batch──►
+//	LOG_<workspace> ──ordered consumer (no acks)──► buffer (decoded, in order) ──batch──►
 //	one SQLite transaction (Apply + position) ──► After ("changed")
 //
 // The package guarantees that:
@@ -57,8 +57,9 @@ type View struct {
 	// Stop cancels ctx and waits for Apply, so a long Apply should check ctx. Prefer tx.Exec to tx.ExecContext, which
 	// takes 2 µs more.
 	Apply func(ctx context.Context, tx *sql.Tx, workspace string, batch []eventlog.Recorded) error
-	// Undone, if not nil, is called whenever a transaction is rolled back, also after Apply has failed or panicked.
-	// Apply may get the same commits again, so the view must discard any in-memory state that it derived from them.
+	// Undone is an optional rollback callback. It is called whenever a transaction is rolled back, also after Apply has
+	// failed or panicked. Apply may get the same commits again, so the view must discard any in-memory state that it
+	// derived from them.
 	Undone func()
 	// After, if not nil, is called after each transaction has committed, with the sequence of its last commit. The
 	// calls are in order, but a crash can lose one, so treat them as hints. After should return quickly, because it
@@ -84,7 +85,7 @@ type Runner struct {
 	view   View
 	log    *eventlog.Log
 	js     jetstream.JetStream
-	tables tables
+	writer viewWriter
 	logger *slog.Logger
 
 	ctx     context.Context // ends with Stop
@@ -114,13 +115,13 @@ func Start(
 		return nil, fmt.Errorf("projection: open JetStream: %w", err)
 	}
 
-	tables, err := prepareTables(ctx, db, view)
+	writer, err := newViewWriter(ctx, db, view)
 	if err != nil {
 		return nil, err
 	}
 
 	r := &Runner{
-		view: view, log: log, js: js, tables: tables, logger: logger.With("view", view.Name),
+		view: view, log: log, js: js, writer: writer, logger: logger.With("view", view.Name),
 		followers: map[string]*follower{}, followerAdded: make(chan struct{}),
 	}
 	r.ctx, r.cancel = context.WithCancel(ctx)
@@ -148,7 +149,7 @@ func (r *Runner) Follow(workspace string) error {
 	defer cancel()
 
 	f := &follower{
-		workspace: workspace, view: r.view, tables: r.tables, log: r.log, js: r.js,
+		workspace: workspace, view: r.view, writer: r.writer, log: r.log, js: r.js,
 		logger: r.logger.With("workspace", workspace),
 	}
 	if err := f.startReading(ctx); err != nil {
@@ -196,14 +197,14 @@ func (r *Runner) Position(ws string) (seq uint64, errorCode string) {
 func (r *Runner) Wait(ctx context.Context, workspace string, seq uint64) error {
 	for {
 		var state followerState
-		f, changed := r.follower(workspace) // while f is nil, changed signals a new follower
-		if f != nil {
-			state, changed = f.progress.watch()
+		follower, changed := r.follower(workspace) // if there is no follower yet, changed fires when one is added
+		if follower != nil {
+			state, changed = follower.progress.watch()
 			switch {
 			case state.seq >= seq:
 				return nil
 			case state.stopped:
-				return stoppedError(workspace, state)
+				return viewStoppedError(workspace, state)
 			}
 		}
 
@@ -214,7 +215,7 @@ func (r *Runner) Wait(ctx context.Context, workspace string, seq uint64) error {
 				"seq", formatUint(seq), "position", formatUint(state.seq))
 			return fmt.Errorf("%w: stopped waiting for the view to catch up: %w", notYet, ctx.Err())
 		case <-r.ctx.Done(): // the Runner was stopped
-			return stoppedError(workspace, state)
+			return viewStoppedError(workspace, state)
 		}
 	}
 }
@@ -236,6 +237,6 @@ func (r *Runner) Stop() {
 	select {
 	case <-stopped:
 	case <-time.After(stopTimeout):
-		r.logger.Error("projection: timed out waiting for the view's Apply to return after Stop", "waited", stopTimeout)
+		r.logger.Error("projection: shutdown timed out; a read model is still applying commits", "waited", stopTimeout)
 	}
 }

@@ -115,7 +115,7 @@ func TestAfter_AnnouncesVisibleCommitsInOrder(t *testing.T) {
 	env.waitApplied(runner, "w", 30)
 	runner.Stop()
 
-	if text := output.String(); !strings.Contains(text, "After callback panicked") || strings.Contains(text, "announcing") {
+	if text := output.String(); !strings.Contains(text, "View.After panicked") || strings.Contains(text, "announcing") {
 		t.Errorf("log:\n%s\nwant the failure of After without the panic's value", text)
 	}
 

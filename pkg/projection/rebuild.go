@@ -32,7 +32,7 @@ func Rebuild(ctx context.Context, nc *nats.Conn, log *eventlog.Log, ws string, d
 		return err
 	}
 
-	if err := runner.tables.requireEmpty(ctx, ws); err != nil {
+	if err := runner.writer.requireEmpty(ctx, ws); err != nil {
 		return err
 	}
 	if err := runner.Follow(ws); err != nil {
@@ -66,7 +66,7 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 		return err
 	}
 
-	tables, err := prepareTables(ctx, db, view)
+	tables, err := newViewWriter(ctx, db, view)
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func RebuildTo(ctx context.Context, log *eventlog.Log, ws string, db *sqlite.DB,
 }
 
 // requireEmpty returns CodeNotEmpty if the view has already applied commits of the workspace.
-func (t tables) requireEmpty(ctx context.Context, ws string) error {
+func (t viewWriter) requireEmpty(ctx context.Context, ws string) error {
 	appliedSeq, _, err := t.position(ctx, ws)
 	if err != nil || appliedSeq == 0 {
 		return err

@@ -26,27 +26,27 @@ const createPositionTableSQL = `CREATE TABLE IF NOT EXISTS projection_position (
 	PRIMARY KEY (view, workspace)
 ) WITHOUT ROWID`
 
-// tables applies commits to the tables of one view, and tracks the view's position in each workspace's log.
-type tables struct {
+// viewWriter applies commits to the tables of one view, and tracks the view's position in each workspace's log.
+type viewWriter struct {
 	db   *sqlite.DB
-	view View
+	view View // the read model's name, and its function for applying commits
 }
 
-// prepareTables creates the table of positions if it is missing.
-func prepareTables(ctx context.Context, db *sqlite.DB, view View) (tables, error) {
+// newViewWriter returns the writer for a view. It creates the table of positions if that table is missing.
+func newViewWriter(ctx context.Context, db *sqlite.DB, view View) (viewWriter, error) {
 	err := db.Write(ctx, func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(ctx, createPositionTableSQL)
 		return err
 	})
 	if err != nil {
-		return tables{}, fmt.Errorf("projection: create position table of %s: %w", view.Name, err)
+		return viewWriter{}, fmt.Errorf("projection: create position table of %s: %w", view.Name, err)
 	}
 
-	return tables{db: db, view: view}, nil
+	return viewWriter{db: db, view: view}, nil
 }
 
 // position returns the sequence and the id of the last applied commit of a workspace.
-func (t tables) position(ctx context.Context, ws string) (seq uint64, commitID string, err error) {
+func (t viewWriter) position(ctx context.Context, ws string) (seq uint64, commitID string, err error) {
 	const query = `SELECT seq, commit_id FROM projection_position WHERE view = ? AND workspace = ?`
 	err = t.db.Read().QueryRowContext(ctx, query, t.view.Name, ws).Scan(&seq, &commitID)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
@@ -57,9 +57,10 @@ func (t tables) position(ctx context.Context, ws string) (seq uint64, commitID s
 
 // applyAndAdvance applies a batch and stores the new position, in one transaction.
 //
-// CodeNotStored means that the database failed and a retry may succeed. Any other code means that the batch cannot be
-// applied: CodeHole, CodePositionMoved, CodePoisoned or a code from Apply. The error is meaningless if ctx has ended.
-func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
+// If the database failed, the error has CodeNotStored and a retry may succeed. Any other code means that the batch
+// cannot be applied, for example because of a gap in its sequences or a failure in the view's code. If ctx has ended,
+// the caller must ignore the error, because the cancellation may have caused it.
+func (t viewWriter) applyAndAdvance(ctx context.Context, ws string, batch []eventlog.Recorded) error {
 	var batchErr error // set if the batch caused the failure, not the database
 
 	// database/sql starts an extra goroutine for a transaction with a cancellable context, which delays every
@@ -69,7 +70,7 @@ func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog
 		if err == nil {
 			err = t.apply(ctx, tx, ws, batch)
 		}
-		// Errors caused by the batch have a code. A disk error inside Apply gets a code too, so exclude it.
+		// An error with a code is the batch's fault. The exception is a disk error, which t.apply also wraps in a code.
 		if decider.CodeOf(err) != "" && !sqlite.DiskRefused(err) {
 			batchErr = err
 		}
@@ -79,7 +80,7 @@ func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog
 		return nil
 	}
 
-	if t.view.Undone != nil { // tells the view about the rollback, so that it drops its in-memory state
+	if t.view.Undone != nil { // Undone is the view's rollback callback, which drops its in-memory state
 		t.view.Undone()
 	}
 	if batchErr != nil {
@@ -91,7 +92,7 @@ func (t tables) applyAndAdvance(ctx context.Context, ws string, batch []eventlog
 
 // movePosition sets the view's stored position to the last commit of batch. It fails with CodePositionMoved unless the
 // position was at the commit just before the batch.
-func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
+func (t viewWriter) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) error {
 	previousSeq := batch[0].Seq - 1
 	last := batch[len(batch)-1]
 	if expected := previousSeq + uint64(len(batch)); last.Seq != expected {
@@ -133,16 +134,16 @@ func (t tables) movePosition(tx *sql.Tx, ws string, batch []eventlog.Recorded) e
 
 // apply calls the view's Apply. It reports a panic, or an error without a code, as CodePoisoned, so that a bad commit
 // stops the view instead of crashing the program.
-func (t tables) apply(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) (err error) {
+func (t viewWriter) apply(ctx context.Context, tx *sql.Tx, ws string, batch []eventlog.Recorded) (err error) {
 	defer func() {
 		if value := recover(); value != nil {
-			err = poisonedError(ws, batch[0].Seq, panicError(value))
+			err = applyFailedError(ws, batch[0].Seq, panicError(value))
 		}
 	}()
 
 	err = t.view.Apply(ctx, tx, ws, batch)
 	if err != nil && decider.CodeOf(err) == "" {
-		return poisonedError(ws, batch[0].Seq, err)
+		return applyFailedError(ws, batch[0].Seq, err)
 	}
 
 	return err
