@@ -14,11 +14,11 @@ import (
 // once the log reaches checkpointPages.
 
 const (
-	// backgroundPages is the approximate number of pages after which a background checkpoint starts.
-	backgroundPages = checkpointPages / 4
-	// firstCheckpointWrites is the number of transactions that triggers the first background checkpoint. Later
+	// backgroundThresholdPages is roughly how many pages the write-ahead log gains before a background checkpoint.
+	backgroundThresholdPages = checkpointPages / 4
+	// writesBeforeFirstCheckpoint is the number of transactions that triggers the first background checkpoint. Later
 	// checkpoints are triggered by an estimate of the pages written.
-	firstCheckpointWrites = 8
+	writesBeforeFirstCheckpoint = 8
 )
 
 // backgroundCheckpointer runs checkpoints on its own connection, concurrently with the writer. countWrite and stop
@@ -44,12 +44,12 @@ func (b *backgroundCheckpointer) countWrite() {
 	defer b.mu.Unlock()
 
 	b.writes++
-	isDue := b.writes >= firstCheckpointWrites
+	isCheckpointDue := b.writes >= writesBeforeFirstCheckpoint
 	if b.pagesPerWrite > 0 { // known after the first checkpoint
 		estimatedPages := b.pagesPerWrite * b.writes
-		isDue = estimatedPages >= backgroundPages
+		isCheckpointDue = estimatedPages >= backgroundThresholdPages
 	}
-	if b.stopped || b.running || !isDue {
+	if b.stopped || b.running || !isCheckpointDue {
 		return
 	}
 
@@ -147,11 +147,11 @@ func (d *delayedCheckpoint) run(db *DB) {
 	defer d.running.Done()
 
 	d.mu.Lock()
-	truncate := d.truncatePending
+	mustTruncateWAL := d.truncatePending
 	d.timer, d.truncatePending = nil, false
 	d.mu.Unlock()
 
-	if !truncate {
+	if !mustTruncateWAL {
 		// A PASSIVE checkpoint does not wait for readers. Ignore its result: the next checkpoint moves any remaining pages.
 		_, _, _ = runCheckpoint(context.Background(), db.writer, "PASSIVE")
 	} else if err := db.Checkpoint(context.Background()); err != nil {

@@ -27,14 +27,14 @@ const (
 	walMagic        = 0x377f0682 // starts the file; its lowest bit is set if the checksums are big-endian
 	walHeaderSize   = 32
 	frameHeaderSize = 24
-	walCheckTries   = 3 // attempts, because another process may be writing
+	walDamageChecks = 3 // how often to read a write-ahead log that looks damaged; another process may be writing it
 	walCheckDelay   = 20 * time.Millisecond
 )
 
 // checkWAL fails with the code sqlite/log-damaged if SQLite would silently drop committed transactions from the
 // write-ahead log at path.
 func checkWAL(path string) error {
-	for range walCheckTries {
+	for range walDamageChecks {
 		data, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
@@ -69,7 +69,7 @@ func wouldLoseCommits(data []byte) bool {
 
 	// The salts mark the frames of the current log. If the header is damaged, take them from the first frame.
 	if !intact {
-		salts = frame(data[walHeaderSize:]).salts()
+		salts = walFrame(data[walHeaderSize:]).salts()
 		isPowerOfTwo := pageSize&(pageSize-1) == 0
 		if pageSize < minPageSize || pageSize > maxPageSize || !isPowerOfTwo {
 			pageSize = defaultPageSize
@@ -79,7 +79,7 @@ func wouldLoseCommits(data []byte) bool {
 	damagedCommitEnded := false
 	frameSize := frameHeaderSize + pageSize
 	for rest := data[walHeaderSize:]; len(rest) >= frameSize; rest = rest[frameSize:] {
-		f := frame(rest[:frameSize])
+		f := walFrame(rest[:frameSize])
 		isCurrent := bytes.Equal(f.salts(), salts) // other frames are left over from an earlier use of the file
 		if damagedCommitEnded && isCurrent {       // another transaction follows the damaged one
 			return true
@@ -102,6 +102,7 @@ const minPageSize, maxPageSize, defaultPageSize = 512, 65536, 4096
 // walHeader is the header of a write-ahead log.
 type walHeader []byte
 
+// hasMagic reports whether the header starts with the magic number. It ignores the lowest bit, the byte-order flag.
 func (h walHeader) hasMagic() bool          { return binary.BigEndian.Uint32(h)&^1 == walMagic }
 func (h walHeader) pageSize() int           { return int(binary.BigEndian.Uint32(h[8:])) }
 func (h walHeader) salts() []byte           { return h[16:24] }
@@ -115,14 +116,15 @@ func (h walHeader) byteOrder() binary.ByteOrder {
 	return binary.LittleEndian
 }
 
-// frame is one entry of a write-ahead log: a 24-byte header followed by a database page.
-type frame []byte
+// walFrame is one entry of a write-ahead log: a 24-byte header followed by a database page.
+type walFrame []byte
 
-func (f frame) salts() []byte         { return f[8:16] }
-func (f frame) checksum() walChecksum { return readChecksum(f[16:]) }
+// salts returns the two salt values in bytes 8-15 of the frame. They change whenever the write-ahead log restarts.
+func (f walFrame) salts() []byte         { return f[8:16] }
+func (f walFrame) checksum() walChecksum { return readChecksum(f[16:]) }
 
 // endsCommit reports whether f is the last frame of a transaction. Only such a frame has a database size in bytes 4-7.
-func (f frame) endsCommit() bool { return binary.BigEndian.Uint32(f[4:]) > 0 }
+func (f walFrame) endsCommit() bool { return binary.BigEndian.Uint32(f[4:]) > 0 }
 
 // walChecksum is the running checksum of a write-ahead log. The checksum of each frame continues from that of the
 // previous frame.
@@ -141,7 +143,7 @@ func (s *walChecksum) add(order binary.ByteOrder, data []byte) {
 }
 
 // addFrame adds a frame to the checksum and reports whether the result matches the frame's stored checksum.
-func (s *walChecksum) addFrame(order binary.ByteOrder, f frame) bool {
+func (s *walChecksum) addFrame(order binary.ByteOrder, f walFrame) bool {
 	s.add(order, f[:8])               // the header before the salts
 	s.add(order, f[frameHeaderSize:]) // the page
 	return *s == f.checksum()

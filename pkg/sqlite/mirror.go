@@ -34,8 +34,8 @@ type Mirror interface {
 
 // mirrorState tracks how much of a database's write-ahead log has been sent to its Mirror.
 type mirrorState struct {
-	// commitMu is held during each transaction and until its commit is on the other machine. DB.Settled waits for this
-	// lock.
+	// commitMu is held from the start of each transaction until the standby machine has received its commit. A read
+	// lock on it therefore waits for the replication.
 	commitMu sync.RWMutex
 	target   Mirror
 	path     string
@@ -49,9 +49,9 @@ type mirrorState struct {
 	hasSnapshot bool
 	sentOffset  int64   // end of the last sent commit in the write-ahead log
 	salts       [8]byte // identify the current write-ahead log; they change when it restarts
-	// sum is the running checksum of the write-ahead log at sentOffset.
-	sum         walChecksum
-	commitCount atomic.Uint64 // transactions since the database was opened
+	// sentChecksum is the running checksum of the write-ahead log at sentOffset.
+	sentChecksum walChecksum
+	commitCount  atomic.Uint64 // transactions since the database was opened
 }
 
 // writeAndSend runs write, and then sends its commit to the Mirror. If m is nil, it only runs write.
@@ -109,16 +109,16 @@ func (m *mirrorState) readNewCommits() (offset int64, data []byte, err error) {
 
 	salts := [8]byte(header.salts())
 	offset = m.sentOffset
-	sum := m.sum
+	checksum := m.sentChecksum
 	if offset == 0 || salts != m.salts { // the write-ahead log has restarted
 		offset = 0
 		data = slices.Clone(header)
-		sum = header.checksum()
+		checksum = header.checksum()
 	}
 
 	// Read frames while they are valid. Frames after the last complete transaction are not returned.
-	committedBytes, committedSum := 0, sum
-	nextFrame := make(frame, frameHeaderSize+header.pageSize())
+	committedBytes, committedChecksum := 0, checksum
+	nextFrame := make(walFrame, frameHeaderSize+header.pageSize())
 	for {
 		_, err := file.ReadAt(nextFrame, offset+int64(len(data)))
 		if errors.Is(err, io.EOF) {
@@ -129,27 +129,27 @@ func (m *mirrorState) readNewCommits() (offset int64, data []byte, err error) {
 		if [8]byte(nextFrame.salts()) != salts {
 			break // the frame is left over from before the restart
 		}
-		if intact := sum.addFrame(header.byteOrder(), nextFrame); !intact {
+		if intact := checksum.addFrame(header.byteOrder(), nextFrame); !intact {
 			break
 		}
 
 		data = append(data, nextFrame...)
 		if nextFrame.endsCommit() {
-			committedBytes, committedSum = len(data), sum
+			committedBytes, committedChecksum = len(data), checksum
 		}
 	}
 
 	if committedBytes > 0 {
 		m.sentOffset = offset + int64(committedBytes)
-		m.sum = committedSum
+		m.sentChecksum = committedChecksum
 		m.salts = salts
 	}
 
 	return offset, data[:committedBytes], nil
 }
 
-// Settled blocks until any transaction in progress has been committed and replicated. It returns at once if the
-// database has no Mirror.
+// Settled waits until the database has settled, meaning that any transaction in progress is committed and replicated.
+// It returns at once if the database is not replicated.
 func (db *DB) Settled() {
 	if db.mirror != nil {
 		db.mirror.commitMu.RLock() // taken only to wait for the writer
@@ -228,14 +228,14 @@ func (s *Snapshot) begin(ctx context.Context) error {
 // Read returns a reader for the content of the database file.
 func (s *Snapshot) Read() io.Reader { return io.NewSectionReader(s.db.mirror.snapshotFile, 0, s.size) }
 
-// Follow sends the Mirror the commits that were made since the snapshot was taken. From then on, each Write waits until
-// the Mirror has its commit.
+// Follow starts continuous replication to the standby machine (the Mirror), which has received the snapshot. It first
+// sends the commits made since the snapshot. From then on, each Write waits until the standby has its commit.
 func (s *Snapshot) Follow() error {
 	m := s.db.mirror
 	m.commitMu.Lock()
 	defer m.commitMu.Unlock()
 
-	m.isReplicating, m.sentOffset = true, 0
+	m.isReplicating, m.sentOffset = true, 0 // send from the start, because the snapshot emptied the write-ahead log
 	return m.send()
 }
 
@@ -258,18 +258,18 @@ func (s *Snapshot) endTransaction() error {
 	return err
 }
 
-// Settle checkpoints the standby's copy of a database: it moves the write-ahead log into the database file, and then
-// securely deletes the log. No process may have the database open.
+// Settle turns the standby's copy of a database into one self-contained file. It moves the write-ahead log into the
+// database file (a checkpoint), and then securely deletes the log. No process may have the database open.
 func Settle(path string) error {
 	if _, err := os.Stat(path); err != nil {
-		return fmt.Errorf("sqlite: find mirrored database: %w", err)
+		return fmt.Errorf("sqlite: cannot access the file of the standby's database copy: %w", err)
 	}
 
 	options := Options{Durable: true, SecureDelete: true}
 	db := connect(path, url.Values{"mode": {"rw"}}, options.SecureDelete, connectionPragmas(options, readerCacheKiB))
 	_, _, err := runCheckpoint(context.Background(), db, "TRUNCATE")
 	if err = errors.Join(err, db.Close()); err != nil {
-		return openError(path, fmt.Errorf("checkpoint mirrored database: %w", err))
+		return openError(path, fmt.Errorf("move the write-ahead log into the standby's database copy: %w", err))
 	}
 
 	return nil

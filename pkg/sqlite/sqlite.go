@@ -197,7 +197,7 @@ var errIntegrityCheck = errors.New("integrity check failed")
 func (db *DB) checkIntegrity() error {
 	var verdict string
 	if err := db.writer.QueryRow("PRAGMA integrity_check(1)").Scan(&verdict); err != nil {
-		return fmt.Errorf("check integrity: %w", err)
+		return fmt.Errorf("run SQLite's integrity check on the database: %w", err)
 	}
 
 	var brokenReferences int
@@ -263,8 +263,8 @@ func (db *DB) write(ctx context.Context, fn func(tx *sql.Tx) error) error {
 	return nil
 }
 
-// Fill switches bulk-write mode on or off. In that mode the writer has a larger page cache, which makes rebuilding a
-// view 10% cheaper. Switching it off releases the memory.
+// Fill switches bulk-write mode on or off. The mode is for filling a database, as in the rebuild of a view: it gives
+// the writer a larger page cache, which makes a rebuild 10% cheaper. Switching it off releases the memory.
 func (db *DB) Fill(bulk bool) {
 	pragma := fmt.Sprintf("PRAGMA cache_size = -%d", bulkCacheKiB)
 	if !bulk {
@@ -314,8 +314,8 @@ func (db *DB) checkpoint(ctx context.Context) error {
 	return nil
 }
 
-// EmptyLog calls Checkpoint until it succeeds or ctx ends, since a reader can block it for a moment. After an
-// error, the log is emptied in the background as soon as possible, usually within a minute.
+// EmptyLog empties SQLite's write-ahead log. It calls Checkpoint until that succeeds or ctx ends, since a reader can
+// block it for a moment. After an error, the log is emptied in the background, usually within a minute.
 func (db *DB) EmptyLog(ctx context.Context) error { return db.emptyLog(ctx, db.Checkpoint) }
 
 // emptyLog calls checkpoint to empty the write-ahead log, and retries while a reader blocks it, until ctx ends.
@@ -455,7 +455,7 @@ func prepareFile(path string, options Options) error {
 			continue
 		}
 		if err != nil {
-			return fmt.Errorf("sqlite: check permissions: %w", err)
+			return fmt.Errorf("sqlite: read the permissions of a database file: %w", err)
 		}
 		const groupAndOthers = 0o077
 		if info.Mode().Perm()&groupAndOthers != 0 {
