@@ -12,9 +12,9 @@ import (
 // descriptors are not ready when package variables are initialized.
 var factFields = sync.OnceValue(func() map[protoreflect.FullName]protoreflect.FieldDescriptor {
 	fields := map[protoreflect.FullName]protoreflect.FieldDescriptor{}
-	facts := (&Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
-	for i := range facts.Len() {
-		fields[facts.Get(i).Message().FullName()] = facts.Get(i)
+	payloadFields := (&Event{}).ProtoReflect().Descriptor().Oneofs().ByName("fact").Fields()
+	for i := range payloadFields.Len() {
+		fields[payloadFields.Get(i).Message().FullName()] = payloadFields.Get(i)
 	}
 	return fields
 })
