@@ -79,14 +79,15 @@ const maxAtomicBatch = 1000
 // applyBatch applies newly appended commits to the cached aggregates. lastSeq is the log sequence of the last commit in
 // pending.
 func (c *aggregateCache) applyBatch(workspace string, pending []eventlog.Pending, lastSeq uint64) {
-	areConsecutive := len(pending) <= maxAtomicBatch // otherwise the sequences are unknown, and the states are evicted
+	// Only within one atomic batch is each commit's sequence known. After a larger append, evict the aggregates instead.
+	isOneAtomicBatch := len(pending) <= maxAtomicBatch
 	firstSeq := lastSeq + 1 - uint64(len(pending))
 	updated := map[cacheKey]*aggregate.Aggregate{} // a nil value means that the state must be evicted
 	for i, p := range pending {
 		key := cacheKey{workspace, aggregate.Key{Kind: aggregate.Kind(p.Commit.Aggregate), ID: p.Commit.AggregateId}}
 		state, seen := updated[key]
 		if !seen {
-			if cached, ok := c.entries.Get(key); ok && areConsecutive {
+			if cached, ok := c.entries.Get(key); ok && isOneAtomicBatch {
 				state = cached.Clone()
 			}
 		}

@@ -69,19 +69,19 @@ func hasClearText(m protoreflect.Message) bool {
 		return ok && !isEncrypted
 	}
 
-	hasClear := false
+	foundClearText := false
 	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
 		case field.Message() == nil || field.IsMap(): // scalars and maps contain no Text
 		case field.IsList():
 			for i := range value.List().Len() {
-				hasClear = hasClear || hasClearText(value.List().Get(i).Message())
+				foundClearText = foundClearText || hasClearText(value.List().Get(i).Message())
 			}
 		default:
-			hasClear = hasClear || hasClearText(value.Message())
+			foundClearText = foundClearText || hasClearText(value.Message())
 		}
-		return !hasClear
+		return !foundClearText
 	})
 
-	return hasClear
+	return foundClearText
 }

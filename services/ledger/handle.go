@@ -152,11 +152,11 @@ func (l *Ledger) relatedAggregates(
 
 	related := slices.Clone(targets)
 	for i, cmd := range batch.Commands {
-		others, err := aggregate.RelatedKeys(targets[i], cmd, load)
+		relatedKeys, err := aggregate.RelatedKeys(targets[i], cmd, load)
 		if err != nil {
 			return nil, err
 		}
-		related = append(related, others...)
+		related = append(related, relatedKeys...)
 	}
 
 	return related, nil
@@ -165,7 +165,7 @@ func (l *Ledger) relatedAggregates(
 // decideAndAppend makes one attempt at a batch: it decides the commands in order on copies of their aggregates, and
 // appends all commits at once.
 func (l *Ledger) decideAndAppend(
-	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key, firstTry bool,
+	ctx context.Context, workspace string, batch *commandv1.CommandBatch, targets []aggregate.Key, isFirstAttempt bool,
 ) (*commandv1.Receipt, error) {
 	now, endRecording, err := l.beginRecording(ctx, workspace)
 	if err != nil {
@@ -177,10 +177,10 @@ func (l *Ledger) decideAndAppend(
 	receipt := &commandv1.Receipt{}
 
 	for i, cmd := range batch.Commands {
-		// On the first try, save a read by assuming that an aggregate to be created does not exist yet. If it does, the
-		// append fails with a conflict.
-		target := targets[i]
-		if firstTry && createsAggregate(cmd) {
+		target := targets[i] // the key of the aggregate that cmd addresses
+		// On the first attempt, save a read by assuming that an aggregate to be created does not exist yet. If it does,
+		// the append fails with a conflict.
+		if isFirstAttempt && createsAggregate(cmd) {
 			isInMemory := tx.changedAggregates[target] != nil || l.cache.get(workspace, target) != nil
 			if !isInMemory {
 				l.cache.put(workspace, target, aggregate.New(target))
@@ -199,13 +199,14 @@ func (l *Ledger) decideAndAppend(
 				return nil, err
 			}
 			receipt.Sequence = max(receipt.Sequence, lastCommandSeq)
-			receipt.AwaitsAnswer = cmp.Or(commitAwaitsAgreement(state, firstSeq), receipt.AwaitsAnswer)
+			receipt.AwaitsAnswer = cmp.Or(storedAwaitsAnswerFlag(state, firstSeq), receipt.AwaitsAnswer)
 			continue
 		}
 
 		events, err := aggregate.Decide(state, cmd, tx.load, now)
-		// A refusal or a no-op may be due to a stale cache, and has no append that would detect it.
-		if len(events) == 0 && firstTry && len(batch.Commands) == 1 {
+		// A stale cache is normally detected when the append conflicts. A command that is refused or changes nothing
+		// appends nothing, so check the cache explicitly.
+		if len(events) == 0 && isFirstAttempt && len(batch.Commands) == 1 {
 			if evicted := l.evictStaleAggregates(ctx, workspace, tx.loadedSeqs); evicted {
 				return nil, errConflict
 			}
@@ -219,7 +220,8 @@ func (l *Ledger) decideAndAppend(
 			continue
 		}
 
-		receipt.AwaitsAnswer = cmp.Or(awaitsAgreement(events), receipt.AwaitsAnswer)
+		// AwaitsAnswer tells the client that a proposal to settle a dispute still needs a participant's answer.
+		receipt.AwaitsAnswer = cmp.Or(awaitsAnswerFlag(events), receipt.AwaitsAnswer)
 		if err := tx.recordCommand(state, cmd, i, events); err != nil {
 			return nil, err
 		}
@@ -271,18 +273,19 @@ func (l *Ledger) lastSequenceOfCommand(
 	return lastSeq, nil
 }
 
-// awaitsAgreement returns a pointer to true if the events propose to settle a dispute, because a participant still has
-// to agree to that proposal. Otherwise it returns nil. The result is for the optional field Receipt.AwaitsAnswer.
-func awaitsAgreement(events []*eventv1.Event) *bool {
+// awaitsAnswerFlag returns the value for the optional protobuf field Receipt.AwaitsAnswer: true, or nil for unset. It
+// is true if the events propose to settle a dispute. The participant who opened the dispute must then answer.
+func awaitsAnswerFlag(events []*eventv1.Event) *bool {
 	if slices.ContainsFunc(events, func(e *eventv1.Event) bool { return e.GetSettlementProposed() != nil }) {
 		return proto.Bool(true)
 	}
 	return nil
 }
 
-// commitAwaitsAgreement returns a pointer to true if the stored commit at seq is the latest proposal to settle an open
-// dispute, and otherwise nil. The result is for the optional field Receipt.AwaitsAnswer of a repeated command.
-func commitAwaitsAgreement(state *aggregate.Aggregate, seq uint64) *bool {
+// storedAwaitsAnswerFlag returns the optional protobuf field Receipt.AwaitsAnswer for a command that was sent again and
+// is already stored at seq. It is true if that commit is the latest proposal to settle an open dispute, so that a
+// participant has yet to answer it. Otherwise it is nil (unset).
+func storedAwaitsAnswerFlag(state *aggregate.Aggregate, seq uint64) *bool {
 	if state.Decision != nil && state.Decision.IsLatestSettlementProposal(seq) {
 		return proto.Bool(true)
 	}
@@ -371,8 +374,8 @@ func withCommandIndex(err error, i int) error {
 		return err
 	}
 
-	indexed := &decider.Refusal{Code: refusal.Code, Args: map[string]string{"command": strconv.Itoa(i)}}
-	maps.Copy(indexed.Args, refusal.Args)
+	refusalWithIndex := &decider.Refusal{Code: refusal.Code, Args: map[string]string{"command": strconv.Itoa(i)}}
+	maps.Copy(refusalWithIndex.Args, refusal.Args)
 
-	return indexed
+	return refusalWithIndex
 }

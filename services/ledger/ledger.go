@@ -46,11 +46,11 @@ type Ledger struct {
 	clock          func() time.Time
 	logger         *slog.Logger
 	cache          *aggregateCache
-	writeLocks     keyedMutex // one lock for each aggregate
-	queues         queues     // the commands that wait for each aggregate
-	timestamps     recordedTimes
+	writeLocks     keyedMutex        // one lock for each aggregate
+	queues         queues            // the commands that wait for each aggregate
+	timestamps     commitTimestamper // gives commits their timestamps, which never run backwards
 	checkDiskSpace func() error
-	lastProbe      writeProbe
+	lastDiskCheck  testWriteResult // the cached outcome of the latest test write to the event log's disk
 
 	stop func()
 }

@@ -109,22 +109,22 @@ func (l *Ledger) takeQueued(target aggregateRef) []*queuedCommand {
 	l.queues.mu.Lock()
 	defer l.queues.mu.Unlock()
 
-	waiting := l.queues.byAggregate[target]
-	if len(*waiting) == 0 {
+	queue := l.queues.byAggregate[target]
+	if len(*queue) == 0 {
 		delete(l.queues.byAggregate, target)
 		return nil
 	}
 
-	taken := *waiting
-	*waiting = nil
-	return taken
+	commands := *queue
+	*queue = nil
+	return commands
 }
 
 // handleQueued decides and answers the queued commands of one aggregate. Several commands share one append. If that
 // attempt panics, it handles each command separately, so that only the faulty command fails.
 func (l *Ledger) handleQueued(target aggregateRef, commands []*queuedCommand) {
 	if len(commands) > 1 {
-		if ok := l.runRecovering(func() { l.handleRound(target, commands) }); ok {
+		if ok := l.runRecovering(func() { l.handleTogether(target, commands) }); ok {
 			return
 		}
 	}
@@ -158,9 +158,9 @@ func (l *Ledger) runRecovering(f func()) (ok bool) {
 	return true
 }
 
-// handleRound decides several commands of one aggregate with one append, and answers them all. It skips commands
+// handleTogether decides several commands of one aggregate with one append, and answers them all. It skips commands
 // whose callers have stopped waiting. After a conflict with another process, it retries the unanswered commands.
-func (l *Ledger) handleRound(target aggregateRef, commands []*queuedCommand) {
+func (l *Ledger) handleTogether(target aggregateRef, commands []*queuedCommand) {
 	commands = slices.DeleteFunc(slices.Clone(commands), func(queued *queuedCommand) bool {
 		cancelled := queued.ctx.Err() != nil
 		if cancelled {
@@ -178,23 +178,23 @@ func (l *Ledger) handleRound(target aggregateRef, commands []*queuedCommand) {
 	unlock := l.writeLocks.lock([]string{lockKey(target.workspace, target.Key)})
 	defer unlock()
 
-	firstTry := true
+	isFirstAttempt := true
 	for attempt := 1; len(commands) > 0; attempt++ {
-		unanswered, err := l.decideRound(ctx, target, commands, firstTry)
+		unansweredCommands, err := l.decideAndStoreQueued(ctx, target, commands, isFirstAttempt)
 		if !isConflict(err) || attempt == maxAttempts {
-			for _, queued := range unanswered {
+			for _, queued := range unansweredCommands {
 				queued.finish(nil, err)
 			}
 			return
 		}
-		firstTry = false
+		isFirstAttempt = false
 
 		backOff(ctx, attempt)
 		if advanced := l.catchUp(ctx, target); advanced {
-			attempt = 0 // reads do not lag, so restart the backoff; longer pauses would only favour other writers
+			attempt = 0 // new commits were read, so restart the backoff; longer pauses would only favour other writers
 		}
 
-		commands = unanswered
+		commands = unansweredCommands
 	}
 }
 
@@ -215,10 +215,11 @@ func contextUntilLatestDeadline(commands []*queuedCommand) (context.Context, con
 	return context.WithDeadline(context.Background(), latest)
 }
 
-// decideRound decides the queued commands of one aggregate, appends their commits together, and answers each command
-// whose result is stored. It returns the unanswered commands, with the error that stopped them.
-func (l *Ledger) decideRound(
-	ctx context.Context, target aggregateRef, commands []*queuedCommand, firstTry bool,
+// decideAndStoreQueued decides the queued commands of one aggregate, appends their commits together, and answers each
+// command whose result is stored. It returns the unanswered commands, with the error that stopped them. isFirstAttempt
+// is false in a retry after a conflict.
+func (l *Ledger) decideAndStoreQueued(
+	ctx context.Context, target aggregateRef, commands []*queuedCommand, isFirstAttempt bool,
 ) (unanswered []*queuedCommand, err error) {
 	cached, err := l.loadAggregate(ctx, target.workspace, target.Key)
 	if err != nil {
@@ -244,30 +245,33 @@ func (l *Ledger) decideRound(
 		return state, err
 	}
 
-	pending, anyWithoutCommit, err := decideInOrder(commands, cached, workingState, load, now)
+	commitsToAppend, anyRefusedOrNoOp, err := decideInOrder(commands, cached, workingState, load, now)
 	if err != nil {
 		return commands, err
 	}
 
-	// A refusal or a no-op may be due to a stale cache, and has no append that would detect it.
-	if anyWithoutCommit && firstTry {
+	// A stale cache is normally detected when the append conflicts. A command that is refused or changes nothing
+	// appends nothing, so check the cache explicitly.
+	if anyRefusedOrNoOp && isFirstAttempt {
 		if evicted := l.evictStaleAggregates(ctx, target.workspace, loadedSeqs); evicted {
 			return commands, errConflict
 		}
 	}
 
-	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, pending)
-	l.cache.applyStored(target.workspace, cached, pending, storedSeqs)
+	storedSeqs, err := l.log.AppendEach(ctx, target.workspace, commitsToAppend)
+	l.cache.applyStored(target.workspace, cached, commitsToAppend, storedSeqs)
 
 	return finishStored(commands, storedSeqs), err
 }
 
 // decideInOrder decides commands one by one, and returns the commits to append. workingState starts as a copy of
-// cached, and each new commit is applied to it. Each command gets its receipt or refusal, but is not answered yet.
-// anyWithoutCommit is true if a command was refused or changed nothing.
+// cached, and each new commit is applied to it.
+//
+// Each command gets its receipt or refusal, but is answered only after the first commitsNeeded of the returned commits
+// are stored. A receipt's AwaitsAnswer means that a proposal to settle a dispute needs a participant's answer.
 func decideInOrder(
 	commands []*queuedCommand, cached, workingState *aggregate.Aggregate, load aggregate.Load, now time.Time,
-) (pending []eventlog.Pending, anyWithoutCommit bool, err error) {
+) (pending []eventlog.Pending, anyRefusedOrNoOp bool, err error) {
 	acceptedByID := map[string]*queuedCommand{} // the commands that have a commit in pending
 	for _, queued := range commands {
 		queued.receipt, queued.err = &commandv1.Receipt{Sequence: cached.Seq}, nil
@@ -276,7 +280,7 @@ func decideInOrder(
 		// A command whose id is already in the log gets its earlier receipt.
 		if seq, repeated := cached.FindCommit(queued.cmd.Id); repeated {
 			queued.receipt.Sequence, queued.commitsNeeded = seq, 0
-			queued.receipt.AwaitsAnswer = commitAwaitsAgreement(cached, seq)
+			queued.receipt.AwaitsAnswer = storedAwaitsAnswerFlag(cached, seq)
 			continue
 		}
 
@@ -288,12 +292,12 @@ func decideInOrder(
 		events, err := aggregate.Decide(workingState, queued.cmd, load, now)
 		if err != nil {
 			queued.err = withCommandIndex(err, 0)
-			anyWithoutCommit = true
+			anyRefusedOrNoOp = true
 			continue
 		}
 
 		if len(events) == 0 {
-			anyWithoutCommit = true
+			anyRefusedOrNoOp = true
 			continue
 		}
 
@@ -305,16 +309,16 @@ func decideInOrder(
 			return nil, false, err
 		}
 
-		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAgreement(events)
+		queued.receipt.Commits, queued.receipt.AwaitsAnswer = 1, awaitsAnswerFlag(events)
 		queued.commitsNeeded = len(pending)
 		acceptedByID[queued.cmd.Id] = queued
 	}
 
-	return pending, anyWithoutCommit, nil
+	return pending, anyRefusedOrNoOp, nil
 }
 
-// finishStored answers commands after their shared append, which may have stored only its first commits. storedSeqs has
-// the log sequences of those commits. It returns the commands that depend on a commit that was not stored.
+// finishStored answers the commands whose commits are now stored, and returns the other commands. The commands shared
+// one append, which may have failed part of the way. storedSeqs has the log sequences of the commits that it did store.
 func finishStored(commands []*queuedCommand, storedSeqs []uint64) (unanswered []*queuedCommand) {
 	for _, queued := range commands {
 		if queued.commitsNeeded > len(storedSeqs) {

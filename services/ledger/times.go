@@ -6,22 +6,22 @@ import (
 	"time"
 )
 
-// recordedTimes assigns the RecordedAt time of commits, so that it never decreases along a workspace's log (INV-07).
-// Concurrent commits can reach the log in any order, so they all share one timestamp. That timestamp advances only
-// while no commit is in progress.
+// commitTimestamper assigns the RecordedAt time of commits, so that time never runs backwards in a workspace's log
+// (invariant INV-07 in docs/rules/invariants.md). Concurrent commits can reach the log in any order, so they all share
+// one timestamp. That timestamp advances only while no commit is in progress.
 //
 // The clocks of two ledger processes can still differ, so only the sequence defines the order of commits.
-type recordedTimes struct {
-	mu         sync.Mutex
-	workspaces map[string]*workspaceClock
+type commitTimestamper struct {
+	mu          sync.Mutex
+	byWorkspace map[string]*sharedTimestamp // the timestamp that each workspace's next commits get
 }
 
-// workspaceClock is the time that all commands in progress in one workspace share.
-type workspaceClock struct {
-	at                time.Time
-	checkedAgainstLog bool       // at is known to be no earlier than the log's last commit
-	inFlight          int        // number of commands in progress with this time
-	idle              *sync.Cond // signalled when inFlight drops to 0
+// sharedTimestamp is the current commit timestamp of one workspace. Commands that run concurrently all get this value.
+type sharedTimestamp struct {
+	timestamp         time.Time  // the RecordedAt time for the commits in progress
+	checkedAgainstLog bool       // the timestamp was checked not to precede the last commit in the event log
+	runningCommands   int        // number of unfinished commands that were given this timestamp
+	idle              *sync.Cond // signalled when runningCommands drops to 0
 }
 
 // maxTimestampLag limits how far the timestamp that concurrent commits share can fall behind the clock. Beyond it, new
@@ -37,52 +37,52 @@ func (l *Ledger) beginRecording(ctx context.Context, workspace string) (at time.
 // begin returns a commit timestamp that never decreases within a workspace, and a function to call when the commit is
 // stored or has failed. Concurrent commits share one timestamp. On a workspace's first use, begin calls lastRecorded
 // for the time of the last commit in its log.
-func (t *recordedTimes) begin(
+func (t *commitTimestamper) begin(
 	workspace string, clock func() time.Time, lastRecorded func() (time.Time, error),
 ) (at time.Time, done func(), err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	if t.workspaces == nil {
-		t.workspaces = map[string]*workspaceClock{}
+	if t.byWorkspace == nil {
+		t.byWorkspace = map[string]*sharedTimestamp{}
 	}
 
-	shared := t.workspaces[workspace]
-	if shared == nil {
-		shared = &workspaceClock{idle: sync.NewCond(&t.mu)}
-		t.workspaces[workspace] = shared
+	workspaceTime := t.byWorkspace[workspace]
+	if workspaceTime == nil {
+		workspaceTime = &sharedTimestamp{idle: sync.NewCond(&t.mu)}
+		t.byWorkspace[workspace] = workspaceTime
 	}
 
-	if !shared.checkedAgainstLog {
+	if !workspaceTime.checkedAgainstLog {
 		t.mu.Unlock() // do not block other commands while reading the log
 		lastCommitAt, err := lastRecorded()
 		t.mu.Lock()
 		if err != nil {
 			return time.Time{}, nil, err
 		}
-		if lastCommitAt.After(shared.at) {
-			shared.at = lastCommitAt
+		if lastCommitAt.After(workspaceTime.timestamp) {
+			workspaceTime.timestamp = lastCommitAt
 		}
-		shared.checkedAgainstLog = true
+		workspaceTime.checkedAgainstLog = true
 	}
 
 	// The timestamp can advance only while no commit uses it. If it is too old, wait for the running commits.
-	for shared.inFlight > 0 && clock().Sub(shared.at) > maxTimestampLag {
-		shared.idle.Wait()
+	for workspaceTime.runningCommands > 0 && clock().Sub(workspaceTime.timestamp) > maxTimestampLag {
+		workspaceTime.idle.Wait()
 	}
-	if now := clock().UTC(); shared.inFlight == 0 && now.After(shared.at) {
-		shared.at = now
+	if now := clock().UTC(); workspaceTime.runningCommands == 0 && now.After(workspaceTime.timestamp) {
+		workspaceTime.timestamp = now
 	}
 
-	shared.inFlight++
+	workspaceTime.runningCommands++
 	done = func() {
 		t.mu.Lock()
 		defer t.mu.Unlock()
-		shared.inFlight--
-		if shared.inFlight == 0 {
-			shared.idle.Broadcast()
+		workspaceTime.runningCommands--
+		if workspaceTime.runningCommands == 0 {
+			workspaceTime.idle.Broadcast()
 		}
 	}
 
-	return shared.at, done, nil
+	return workspaceTime.timestamp, done, nil
 }

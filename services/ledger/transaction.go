@@ -88,5 +88,6 @@ func (tx *transaction) add(state *aggregate.Aggregate, commit *eventv1.Commit) e
 	lastStoredSeq := state.Seq
 	tx.pending = append(tx.pending, eventlog.Pending{Commit: commit, After: lastStoredSeq})
 
-	return state.Apply(lastStoredSeq, commit) // the log assigns the commit's own sequence only when it is appended
+	// The commit gets its sequence only when it is appended. Until then, the aggregate keeps its last stored sequence.
+	return state.Apply(lastStoredSeq, commit)
 }

@@ -10,8 +10,8 @@ import (
 // small write in this time.
 const probeInterval = 5 * time.Second
 
-// writeProbe caches the time and the result of the last test write.
-type writeProbe struct {
+// testWriteResult caches the time and the result of the last test write.
+type testWriteResult struct {
 	mu  sync.Mutex // also held during the write
 	at  time.Time
 	err error
@@ -24,13 +24,13 @@ func (l *Ledger) probeWrite(ctx context.Context) error {
 		return err
 	}
 
-	l.lastProbe.mu.Lock()
-	defer l.lastProbe.mu.Unlock()
+	l.lastDiskCheck.mu.Lock()
+	defer l.lastDiskCheck.mu.Unlock()
 
-	if time.Since(l.lastProbe.at) >= probeInterval { // otherwise reuse the previous result
-		l.lastProbe.err = l.log.Try(ctx)
-		l.lastProbe.at = time.Now()
+	if time.Since(l.lastDiskCheck.at) >= probeInterval { // otherwise reuse the previous result
+		l.lastDiskCheck.err = l.log.Try(ctx)
+		l.lastDiskCheck.at = time.Now()
 	}
 
-	return l.lastProbe.err
+	return l.lastDiskCheck.err
 }
