@@ -41,7 +41,7 @@ func dispatch(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, e
 
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_WritePassage:
-		return s.write(c.WritePassage, group)
+		return s.writePassage(c.WritePassage, group)
 	case *commandv1.Command_MovePassage:
 		return s.move(c.MovePassage, group)
 	case *commandv1.Command_RemovePassage:
@@ -57,27 +57,28 @@ func dispatch(s *State, cmd *commandv1.Command, group Group) ([]proto.Message, e
 	return nil, decider.Refuse("jointdocument/not-its-command")
 }
 
-// write handles the WritePassage command, which adds a passage or a new revision of a passage. The new revision
-// replaces only the revisions that its author had seen, so two simultaneous edits are both kept.
-func (s *State) write(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
-	authorIsMember := group.Takes(c.By)
-	hasNewWords := c.Text.GetSealed() != nil
+// writePassage handles the WritePassage command, which adds a passage (a section of the document) or a new revision of
+// a passage. The new revision replaces only the revisions that its author had seen, so two simultaneous edits are both
+// kept.
+func (s *State) writePassage(c *commandv1.WritePassage, group Group) ([]proto.Message, error) {
+	authorIsMember := group.Takes(c.By)     // Takes checks membership
+	hasNewText := c.Text.GetSealed() != nil // Sealed is the encrypted text
 	isUnknownPassage := func(number uint32) bool { return number != 0 && s.passage(number) == nil }
-	// A document that was agreed before the group used Tavolo can import a passage's agenda item and status.
-	importsItem, importsStatus := c.Item != "", c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED
+	// Only an imported document may arrive with an agenda item (Item) or a status such as "agreed" (Stated).
+	setsAgendaItem, setsStatus := c.Item != "", c.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED
 
 	switch {
 	case !authorIsMember:
 		return nil, decider.Refuse("jointdocument/not-participant")
-	case !hasNewWords && len(c.Pieces) == 0: // pieces reuse words of earlier revisions
+	case !hasNewText && len(c.Pieces) == 0: // Pieces are byte ranges that can reuse earlier revisions
 		return nil, decider.Refuse("jointdocument/text-missing")
-	case !s.piecesAreValid(c.Passage, c.Pieces, hasNewWords):
+	case !s.piecesAreValid(c.Passage, c.Pieces, hasNewText):
 		return nil, decider.Refuse("command/malformed")
 	case isUnknownPassage(c.Passage), isUnknownPassage(c.After), !s.hasRevisions(c.Passage, c.Replaces):
 		return nil, decider.Refuse("jointdocument/passage-unknown")
-	case (importsItem || importsStatus) && !s.PredatesTavolo():
+	case (setsAgendaItem || setsStatus) && !s.IsImported():
 		return nil, decider.Refuse("jointdocument/without-source")
-	case importsStatus && c.StatedIn.GetSealed() == nil: // StatedIn cites the source of the status
+	case setsStatus && c.StatedIn.GetSealed() == nil: // StatedIn cites the source of the status
 		return nil, decider.Refuse("jointdocument/status-without-source")
 	}
 
@@ -100,13 +101,14 @@ func (s *State) hasRevision(passage, number uint32) bool {
 	return number > 0 && int(number) <= len(s.Texts) && s.Text(number).Passage == passage
 }
 
-// piecesAreValid reports whether every piece is a non-empty byte range in a revision of the passage. If allowNewText is
-// true, a piece may also refer to the revision that is being written, which has the number 0.
+// piecesAreValid checks the byte ranges (pieces) from which a new revision of a passage is assembled. Each range must
+// be non-empty and must point into a revision of the same passage. If allowNewText is true, a range may also point into
+// the new revision itself, which has the number 0.
 func (s *State) piecesAreValid(passage uint32, pieces []*eventv1.PassagePiece, allowNewText bool) bool {
 	for _, piece := range pieces {
-		revision := piece.GetText()
-		isNewText := revision == 0 && allowNewText
-		if !isNewText && !s.hasRevision(passage, revision) {
+		revisionNumber := piece.GetText() // despite its name, Text is a revision number
+		isNewText := revisionNumber == 0 && allowNewText
+		if !isNewText && !s.hasRevision(passage, revisionNumber) {
 			return false
 		}
 		if piece.GetStart() >= piece.GetEnd() {
@@ -121,7 +123,8 @@ func (s *State) piecesAreValid(passage uint32, pieces []*eventv1.PassagePiece, a
 
 // move handles the MovePassage command. It puts a passage after the passage c.After, or first if c.After is 0.
 func (s *State) move(c *commandv1.MovePassage, group Group) ([]proto.Message, error) {
-	senderIsMember := group.Takes(c.By)
+	senderIsMember := group.Takes(c.By) // Takes checks membership
+
 	fromIndex, afterIndex := s.passageIndex(c.Passage), s.passageIndex(c.After) // -1 if there is no such passage
 	switch {
 	case !senderIsMember:
@@ -137,8 +140,9 @@ func (s *State) move(c *commandv1.MovePassage, group Group) ([]proto.Message, er
 
 // remove handles the RemovePassage command. It removes only the listed revisions, so a simultaneous edit survives.
 func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message, error) {
-	senderIsMember := group.Takes(c.By)
+	senderIsMember := group.Takes(c.By) // Takes checks membership
 	passage := s.passage(c.Passage)
+	// passage.Texts lists the numbers of the current revisions, and c.Texts the revisions to remove.
 	isCurrentRevision := func(number uint32) bool { return slices.Contains(passage.Texts, number) }
 	switch {
 	case !senderIsMember:
@@ -152,18 +156,18 @@ func (s *State) remove(c *commandv1.RemovePassage, group Group) ([]proto.Message
 	return []proto.Message{&eventv1.PassageRemoved{Passage: c.Passage, Texts: c.Texts, By: c.By}}, nil
 }
 
-// putOnAgenda handles the TablePassage command, which links a passage to an agenda item for discussion. The sender can
-// add an objection to the passage. Repeating the command causes no event.
+// putOnAgenda handles the TablePassage command ("to table" means to put on the agenda). It links a passage to an agenda
+// item for discussion. The sender can add an objection to the passage. Repeating the command causes no event.
 func (s *State) putOnAgenda(c *commandv1.TablePassage, group Group) ([]proto.Message, error) {
-	senderIsMember := group.Takes(c.By)
+	senderIsMember := group.Takes(c.By) // Takes checks membership
 	passage := s.passage(c.Passage)
-	isSameReferral := func(r AgendaReferral) bool { return r.Item == c.Item && r.By == c.By }
+	isSameRequest := func(r DiscussionRequest) bool { return r.Item == c.Item && r.By == c.By }
 	switch {
 	case !senderIsMember:
 		return nil, decider.Refuse("jointdocument/not-participant")
 	case passage == nil || len(passage.Texts) == 0: // unknown or removed
 		return nil, decider.Refuse("jointdocument/passage-unknown")
-	case slices.ContainsFunc(passage.Tabled, isSameReferral):
+	case slices.ContainsFunc(passage.Tabled, isSameRequest): // Tabled lists the earlier requests
 		return nil, nil
 	}
 

@@ -1,11 +1,11 @@
 package jointdocument
 
-// Old is the former name of PredatesTavolo.
+// Old is the former name of IsImported.
 //
-// Deprecated: use PredatesTavolo.
-func (s *State) Old() bool { return s.PredatesTavolo() }
+// Deprecated: use IsImported.
+func (s *State) Old() bool { return s.IsImported() }
 
-// Tabled is the former name of AgendaReferral.
+// Tabled is the former name of DiscussionRequest.
 //
-// Deprecated: use AgendaReferral.
-type Tabled = AgendaReferral
+// Deprecated: use DiscussionRequest.
+type Tabled = DiscussionRequest

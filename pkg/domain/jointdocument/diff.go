@@ -34,9 +34,10 @@ func Diff(before, after string) []Edit {
 
 	var mergedEdits []Edit
 	for i, edit := range edits {
-		changesNothing := edit.Removed == "" && edit.Added == ""
-		keepsEnding := i == len(edits)-1 && changesNothing && !isMostlyRewritten // for example, a final full stop
-		if countWords(edit.Kept) >= minKeptWords || keepsEnding {
+		hasOnlyKeptText := edit.Removed == "" && edit.Added == ""
+		// Keep text that ends both versions, such as a full stop, even if it has too few words.
+		keepCommonSuffix := i == len(edits)-1 && hasOnlyKeptText && !isMostlyRewritten
+		if countWords(edit.Kept) >= minKeptWords || keepCommonSuffix {
 			mergedEdits = append(mergedEdits, edit)
 			continue
 		}
@@ -56,13 +57,13 @@ func Diff(before, after string) []Edit {
 // align returns the edits that turn one list of tokens into another, keeping as many bytes unchanged as possible.
 func align(before, after []string) (edits []Edit) {
 	matches := matchTokens(before, after)
-	var cursor indexPair
+	var position indexPair // the index of the next unread token in each of the two lists
 	end := indexPair{len(before), len(after)}
-	for cursor != end {
+	for position != end {
 		// Each edit keeps a run of matching tokens, and then replaces everything up to the next match.
-		keptFrom := cursor.before
-		for len(matches) > 0 && matches[0] == cursor {
-			cursor = indexPair{cursor.before + 1, cursor.after + 1}
+		unchangedStart := position.before // where the unchanged tokens begin in the old text
+		for len(matches) > 0 && matches[0] == position {
+			position = indexPair{position.before + 1, position.after + 1}
 			matches = matches[1:]
 		}
 
@@ -71,11 +72,11 @@ func align(before, after []string) (edits []Edit) {
 			nextMatch = matches[0]
 		}
 		edits = append(edits, Edit{
-			Kept:    strings.Join(before[keptFrom:cursor.before], ""),
-			Removed: strings.Join(before[cursor.before:nextMatch.before], ""),
-			Added:   strings.Join(after[cursor.after:nextMatch.after], ""),
+			Kept:    strings.Join(before[unchangedStart:position.before], ""),
+			Removed: strings.Join(before[position.before:nextMatch.before], ""),
+			Added:   strings.Join(after[position.after:nextMatch.after], ""),
 		})
-		cursor = nextMatch
+		position = nextMatch
 	}
 
 	return edits

@@ -15,7 +15,7 @@ func Evolve(s *State, f decider.Fact) {
 		s.Created, s.Title = true, f.Words("title", e.JointDocumentCreated.Title)
 		s.Source = f.Words("source", e.JointDocumentCreated.Source)
 	case *eventv1.Event_PassageWritten:
-		s.foldWritten(e.PassageWritten, f)
+		s.applyPassageWritten(e.PassageWritten, f)
 	case *eventv1.Event_PassageMoved:
 		s.Change++ // the number of edits
 		oldIndex := s.passageIndex(e.PassageMoved.Passage)
@@ -24,13 +24,13 @@ func Evolve(s *State, f decider.Fact) {
 		newIndex := s.passageIndex(e.PassageMoved.After) + 1 // 0 if the passage moves to the start
 		s.Passages = slices.Insert(s.Passages, newIndex, passage)
 	case *eventv1.Event_PassageRemoved:
-		s.foldRemoved(e.PassageRemoved, f)
+		s.applyPassageRemoved(e.PassageRemoved, f)
 	case *eventv1.Event_PassageTabled: // a participant put the passage on the agenda
-		referral := e.PassageTabled
-		passage := s.passage(referral.Passage)
-		passage.Tabled = append(slices.Clone(passage.Tabled), AgendaReferral{
-			Item: referral.Item, By: referral.By, Seq: f.Seq,
-			Disputes: referral.Objection != nil, Objection: f.Words("objection", referral.Objection).By(referral.By),
+		request := e.PassageTabled            // "tabled" means put on the agenda
+		passage := s.passage(request.Passage) // the section of the document to discuss
+		passage.Tabled = append(slices.Clone(passage.Tabled), DiscussionRequest{
+			Item: request.Item, By: request.By, Seq: f.Seq,
+			Disputes: request.Objection != nil, Objection: f.Words("objection", request.Objection).By(request.By),
 		})
 	case *eventv1.Event_VersionPublished:
 		s.Versions = append(s.Versions, Version{At: at, Passages: e.VersionPublished.Passages})
@@ -40,14 +40,15 @@ func Evolve(s *State, f decider.Fact) {
 	}
 }
 
-// foldWritten adds a revision to a new or existing passage, and retires the revisions that it replaces.
-func (s *State) foldWritten(e *eventv1.PassageWritten, f decider.Fact) {
-	s.Change++ // the number of edits
+// applyPassageWritten adds a revision (type Text) to a new or existing passage of the document. The revisions that the
+// new revision replaces are no longer current.
+func (s *State) applyPassageWritten(e *eventv1.PassageWritten, f decider.Fact) {
+	s.Change++ // Change is an edit counter
 
 	revision := Text{
 		Passage: e.Passage, Words: f.Words("text", e.Text), Pieces: e.Pieces,
 		By: e.By, Seq: f.Seq, WrittenAt: f.Event.OccurredAt.AsTime(),
-		Item: e.Item, Stated: e.Stated, StatedIn: f.Words("stated_in", e.StatedIn),
+		Item: e.Item, Stated: e.Stated, StatedIn: f.Words("stated_in", e.StatedIn), // an imported status and its source
 	}
 	if len(e.Replaces) > 0 {
 		revision.Replaces = slices.Max(e.Replaces) // the latest of the replaced revisions
@@ -68,12 +69,12 @@ func (s *State) foldWritten(e *eventv1.PassageWritten, f decider.Fact) {
 	s.retireRevisions(e.Replaces, f.Seq)
 }
 
-// foldRemoved removes the listed revisions from their passage. They stay in s.Texts as history.
-func (s *State) foldRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
-	s.Change++ // the number of edits
+// applyPassageRemoved removes revisions from a passage of the document. Their content stays in the history, s.Texts.
+func (s *State) applyPassageRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
+	s.Change++ // Change is an edit counter
 	passage := s.passage(e.Passage)
-	removedRevisions := e.Texts
-	for _, number := range passage.Texts { // the passage's current revisions
+	removedRevisions := e.Texts            // revision numbers
+	for _, number := range passage.Texts { // the numbers of the passage's current revisions
 		if slices.Contains(removedRevisions, number) {
 			s.Texts[number-1].RemovedAt = f.Event.OccurredAt.AsTime()
 		}
@@ -82,11 +83,11 @@ func (s *State) foldRemoved(e *eventv1.PassageRemoved, f decider.Fact) {
 	s.retireRevisions(removedRevisions, f.Seq)
 }
 
-// retireRevisions records that the commit seq replaced or removed the revisions with the given numbers. It skips
-// revisions that an earlier commit already retired.
+// retireRevisions marks the revisions with the given numbers as no longer current. seq is the position in the event log
+// at which they were replaced or removed. It is stored in each revision's field Until, unless that is already set.
 func (s *State) retireRevisions(numbers []uint32, seq uint64) {
 	for _, number := range numbers {
-		if revision := &s.Texts[number-1]; revision.Until == 0 {
+		if revision := &s.Texts[number-1]; revision.Until == 0 { // Texts holds all revisions
 			revision.Until = seq
 		}
 	}

@@ -23,13 +23,14 @@ import (
 type State struct {
 	Created bool
 	Title   decider.Words
-	// Source cites the origin of a document that the group agreed on before using Tavolo. It is empty otherwise.
+	// Source is an encrypted citation that says where an imported document came from. It is empty if the group wrote
+	// the document in Tavolo.
 	Source decider.Words
-	// Change counts the edits to the draft. PublishVersion uses it to detect edits that the sender has not seen.
+	// Change is an edit counter: each edit of the draft adds 1. Publishing is refused if the sender saw another value.
 	Change uint32
 	// Passages lists the passages in document order. A removed passage stays in the list, without current texts.
 	Passages []Passage
-	// Texts lists every revision of every passage. Text number n is at index n-1.
+	// Texts is the revision history of the whole document, oldest first. Revision number n is at index n-1.
 	Texts []Text
 	// Versions lists the published versions. Version n is at index n-1.
 	Versions []Version
@@ -40,23 +41,24 @@ type Passage struct {
 	Number uint32
 	// Texts lists the current revisions by number: several after conflicting edits, none if the passage was removed.
 	Texts []uint32
-	// Tabled records each time that a participant put the passage on the agenda for discussion, oldest first.
-	Tabled []AgendaReferral
+	// Tabled lists the requests to discuss this passage, oldest first. ("To table" means to put on the agenda.)
+	Tabled []DiscussionRequest
 }
 
-// Text is one revision of a passage.
+// Text is an entry in the revision history of a joint document. Each edit of a passage (a section) creates a Text.
 type Text struct {
 	// Passage is the number of the passage that this revision belongs to.
 	Passage uint32
-	// Words holds, encrypted, only the words that the author added in this revision.
+	// Words is the encrypted text that the author typed in this revision. It excludes text kept from earlier revisions.
 	Words decider.Words
-	// Pieces lists the byte ranges that make up the full text. Each range is in Words or in an earlier revision.
+	// Pieces says how to assemble this revision's full text: concatenate these byte ranges. A range points either into
+	// the newly typed text (the field Words) or into the text of an earlier revision.
 	Pieces []*eventv1.PassagePiece
 	// By is the participant id of the author.
 	By string
 	// Seq is the log sequence of the commit that wrote the revision.
 	Seq uint64
-	// Replaces is the highest number among the revisions that this one replaced, or 0.
+	// Replaces is the number of the previous revision, or 0. If an edit replaced several revisions, it is the latest.
 	Replaces uint32
 	// Until is the log sequence of the commit that replaced or removed this revision, or 0 if it is current.
 	Until uint64
@@ -65,32 +67,35 @@ type Text struct {
 
 	// The remaining fields are set only in a document that was agreed before the group used Tavolo.
 
-	Item     string                // the id of the agenda item under which the passage was decided
-	Stated   eventv1.PassageStatus // the imported status of the passage, such as agreed
-	StatedIn decider.Words         // a citation of the source that reports the imported status
+	Item string // the id of the agenda item under which the passage was decided
+	// Stated is the status, such as "agreed", that an imported passage had before its import.
+	Stated eventv1.PassageStatus
+	// StatedIn is an encrypted citation. It says where the status of an imported passage is documented.
+	StatedIn decider.Words
 }
 
-// AgendaReferral records that a participant put a passage on the agenda for discussion.
-type AgendaReferral struct {
+// DiscussionRequest records that a participant put a passage (a section of the document) on the agenda.
+type DiscussionRequest struct {
 	Item string // id of the agenda item
-	By   string // participant id
-	// Disputes is true if the participant objects to the passage.
+	By   string // id of the participant who asked for the discussion
+	// Disputes is a flag. It is true if the participant also objects to the text that is to be discussed.
 	Disputes bool
 	// Objection is the participant's reason for objecting to the passage.
 	Objection decider.Words
-	// Seq is the log sequence of the commit that put the passage on the agenda.
+	// Seq is the position in the event log at which the request was recorded.
 	Seq uint64
 }
 
-// Group provides the data from other aggregates that commands for a joint document need.
+// Group describes the group of people that writes a joint document: its members, agenda items and votes. The command
+// handlers use it to validate commands.
 type Group struct {
-	// Takes reports whether the group takes commands from the participant, who must be a current member.
+	// Takes is the membership check. It reports whether the participant is a current member of the group.
 	Takes func(participant string) bool
-	// Organisation reports whether the participant is an organisation rather than a person.
+	// Organisation is a predicate. It returns true if the participant is an organisation, and false for a person.
 	Organisation func(participant string) bool
 	// Represents reports whether a participant is a delegate of an organisation.
 	Represents func(participant, organisation string) bool
-	// Withdrawn reports whether the proposer withdrew an agenda item.
+	// Withdrawn is a predicate on the group's agenda items. It returns true if the item's proposer withdrew the item.
 	Withdrawn func(item string) bool
 	// Decisions holds the state of each vote that the command refers to, by the vote's full id.
 	Decisions map[string]*decision.State
@@ -103,9 +108,9 @@ func (s *State) Clone() *State {
 	return &clone
 }
 
-// PredatesTavolo reports whether the group agreed on the document before it used Tavolo, and imported it afterwards.
-// Only an imported document has a Source.
-func (s *State) PredatesTavolo() bool { return s.Source.Sealed != nil }
+// IsImported reports whether the document was agreed outside Tavolo and imported later. Only an imported document has a
+// Source, which is an encrypted ("sealed") citation of its origin.
+func (s *State) IsImported() bool { return s.Source.Sealed != nil }
 
 // passageIndex returns the index in s.Passages of the passage with the given number, or -1.
 func (s *State) passageIndex(number uint32) int {

@@ -12,11 +12,11 @@ import (
 
 // Each word of a passage is stored only once, encrypted with a key of its author, so that erasing a person removes
 // exactly their words. A later revision is therefore a list of pieces: byte ranges in the words that its own author
-// added, and in those that earlier authors added. SplitRevision builds that list, and State.Wording turns it back into
+// added, and in those that earlier authors added. SplitRevision builds that list, and State.FullText turns it back into
 // text.
 
 const (
-	// MaxPassageLength is the maximum length of a passage's full text, including words from earlier revisions.
+	// MaxPassageLength is the maximum length of the full text of a passage (a section of the document).
 	MaxPassageLength = 20_000
 	// erasedMark is the placeholder that readers see instead of the words of an erased person.
 	erasedMark = "[…]"
@@ -25,89 +25,94 @@ const (
 	additionSeparator = " … "
 )
 
-// Wording is the decrypted full text of one revision of a passage.
-type Wording struct {
+// FullText is a section of a joint document at one revision, decrypted and ready to be shown.
+type FullText struct {
 	Text string
-	// Pieces divides Text into consecutive byte ranges, and says which revision stores each range. A piece with the
-	// revision number 0 is a placeholder for erased words.
+	// Pieces records where each part of Text is stored, in order. Each entry is a revision number and a byte range in
+	// that revision. The revision number 0 marks a placeholder for erased words.
 	Pieces []*eventv1.PassagePiece
-	// PartlyErased is true if some words were erased with their author, so that Text contains placeholders.
+	// PartlyErased is true if Text has placeholders because the personal data of one of its authors were erased.
 	PartlyErased bool
 }
 
-// SplitRevision prepares a new revision of a passage for storage, so that each word is stored only once, under its
-// author. It returns the words that this author added, and the pieces (byte ranges) that rebuild text from those words
-// and from earlier revisions.
+// SplitRevision separates the newly typed words in an edited text from the words kept from earlier revisions. Only the
+// new words, added, are stored with the new revision, so that erasing a person removes exactly what that person wrote.
+// pieces lists the byte ranges, in added and in earlier revisions, whose concatenation gives text.
 //
 // edited is the revision that the author started from, and history holds all revisions of the passage. For the first
 // revision, added is the whole text and pieces is nil.
-func SplitRevision(text string, edited Wording, history []Wording) (added string, pieces []*eventv1.PassagePiece) {
+func SplitRevision(text string, edited FullText, history []FullText) (added string, pieces []*eventv1.PassagePiece) {
 	if len(history) == 0 {
 		return text, nil
 	}
 
-	base := edited
-	if i := slices.IndexFunc(history, func(w Wording) bool { return w.Text == text }); i >= 0 {
-		base = history[i] // the author restored an earlier revision
+	diffBase := edited // the revision against which the new text is compared
+	if i := slices.IndexFunc(history, func(w FullText) bool { return w.Text == text }); i >= 0 {
+		diffBase = history[i] // the author restored an earlier revision
 	}
 
-	var s splitter
-	offset := 0 // in base.Text
-	for _, edit := range Diff(base.Text, text) {
-		s.reuse(base, offset, offset+len(edit.Kept))
+	var builder revisionBuilder
+	offset := 0 // in diffBase.Text
+	for _, edit := range Diff(diffBase.Text, text) {
+		builder.reuse(diffBase, offset, offset+len(edit.Kept))
 		offset += len(edit.Kept)
 
-		removedPieces := base.piecesBetween(offset, offset+len(edit.Removed))
-		removedPieces = slices.DeleteFunc(removedPieces, isPlaceholder) // a placeholder has no stored words
-		s.addInsertion(edit.Added, removedPieces, history)
+		removedPieces := diffBase.piecesBetween(offset, offset+len(edit.Removed))
+		removedPieces = slices.DeleteFunc(removedPieces, isPlaceholder) // a marker such as "[…]" is not stored text
+		builder.addInsertion(edit.Added, removedPieces, history)
 		offset += len(edit.Removed)
 	}
 
-	return s.added.String(), s.pieces
+	return builder.added.String(), builder.byteRanges
 }
 
-// splitter accumulates the added words and the pieces that SplitRevision returns.
-type splitter struct {
+// revisionBuilder builds the stored form of an edited text: the newly typed words, and byte ranges that refer to those
+// words or to earlier revisions.
+type revisionBuilder struct {
 	// added collects the words that the author inserted in this revision.
-	added  strings.Builder
-	pieces []*eventv1.PassagePiece
+	added      strings.Builder
+	byteRanges []*eventv1.PassagePiece // the ranges of stored text whose concatenation is the new revision's full text
 }
 
-// reuse adds earlier.Text[start:end] to the new revision by reference, so that the words are not stored again.
-func (s *splitter) reuse(earlier Wording, start, end int) {
+// reuse appends earlier.Text[start:end] to the new revision. It refers to the stored byte ranges (pieces) of that text
+// instead of storing the text again.
+func (s *revisionBuilder) reuse(earlier FullText, start, end int) {
 	for _, piece := range earlier.piecesBetween(start, end) {
 		pieceEnd := start + pieceLength(piece)
-		if isPlaceholder(piece) { // a marker for erased words, such as "[…]", is stored nowhere, so store it now
+		if isPlaceholder(piece) { // a marker such as "[…]" has no stored text to refer to, so add it as new text
 			s.addNewWords(earlier.Text[start:pieceEnd], nil)
 		} else {
-			s.pieces = append(s.pieces, piece)
+			s.byteRanges = append(s.byteRanges, piece)
 		}
 		start = pieceEnd
 	}
 }
 
-// addInsertion adds inserted words to the new revision. If an earlier revision contains the same phrase, the author
-// only moved or restored it. The phrase is then stored as a reference, so that it still belongs to its first author.
-func (s *splitter) addInsertion(words string, replaces []*eventv1.PassagePiece, history []Wording) {
+// addInsertion appends words that the author inserted. overwritten lists the byte ranges of the text that they
+// overwrite.
+//
+// If an earlier revision in history contains the same phrase, the author only moved or restored it. The phrase is then
+// stored as a reference, so that it still belongs to its first author.
+func (s *revisionBuilder) addInsertion(words string, overwritten []*eventv1.PassagePiece, history []FullText) {
 	phrase := strings.TrimFunc(words, func(r rune) bool { return !isInWord(r) })
-	sourceIndex := slices.IndexFunc(history, func(w Wording) bool { return strings.Contains(w.Text, phrase) })
-	isCopied := sourceIndex >= 0 && countWords(phrase) >= minSharedWords
+	revisionWithPhrase := slices.IndexFunc(history, func(w FullText) bool { return strings.Contains(w.Text, phrase) })
+	isCopied := revisionWithPhrase >= 0 && countWords(phrase) >= minSharedWords
 	if !isCopied {
-		s.addNewWords(words, replaces)
+		s.addNewWords(words, overwritten)
 		return
 	}
 
-	source := history[sourceIndex]
-	start := strings.Index(source.Text, phrase)
+	earlier := history[revisionWithPhrase]
+	start := strings.Index(earlier.Text, phrase)
 	leadingPunctuation, trailingPunctuation, _ := strings.Cut(words, phrase)
 	s.addNewWords(leadingPunctuation, nil)
-	s.reuse(source, start, start+len(phrase))
+	s.reuse(earlier, start, start+len(phrase))
 	s.addNewWords(trailingPunctuation, nil)
 }
 
-// addNewWords stores words that the current author wrote, and adds a piece that points to them. replaces points to the
-// older words that the author overwrote. Readers see those again if this author's data are erased.
-func (s *splitter) addNewWords(words string, replaces []*eventv1.PassagePiece) {
+// addNewWords stores words that the current author typed, and appends their byte range to the new revision. overwritten
+// locates the older text that the author typed over. Readers see that text again if this author's data are erased.
+func (s *revisionBuilder) addNewWords(words string, overwritten []*eventv1.PassagePiece) {
 	if words == "" {
 		return
 	}
@@ -117,11 +122,13 @@ func (s *splitter) addNewWords(words string, replaces []*eventv1.PassagePiece) {
 
 	start := s.added.Len()
 	s.added.WriteString(words)
-	s.pieces = append(s.pieces, &eventv1.PassagePiece{Start: uint32(start), End: uint32(s.added.Len()), Replaces: replaces})
+	s.byteRanges = append(s.byteRanges,
+		&eventv1.PassagePiece{Start: uint32(start), End: uint32(s.added.Len()), Replaces: overwritten})
 }
 
-// piecesBetween returns the pieces (byte ranges in stored revisions) that make up w.Text[start:end], trimmed to fit.
-func (w Wording) piecesBetween(start, end int) (pieces []*eventv1.PassagePiece) {
+// piecesBetween returns where w.Text[start:end] is stored. The result is a list of pieces. A piece is a revision number
+// (its field Text) and a byte range in the text that is stored with that revision.
+func (w FullText) piecesBetween(start, end int) (pieces []*eventv1.PassagePiece) {
 	pieceOffset := 0 // where the piece begins in w.Text
 	for _, piece := range w.Pieces {
 		overlapStart := max(start-pieceOffset, 0) // relative to the piece
@@ -138,39 +145,40 @@ func (w Wording) piecesBetween(start, end int) (pieces []*eventv1.PassagePiece) 
 
 func pieceLength(piece *eventv1.PassagePiece) int { return int(piece.End - piece.Start) }
 
-// isPlaceholder reports whether a piece of a passage is a marker for erased words, such as "[…]". No revision stores
-// such a marker, so its revision number (the field Text) is 0.
+// isPlaceholder reports whether a byte range (piece) stands for a marker of erased words, such as "[…]". Despite its
+// name, piece.Text is a revision number. It is 0 for a marker, because no revision stores markers.
 func isPlaceholder(piece *eventv1.PassagePiece) bool { return piece.Text == 0 }
 
-// Wording builds the full text of the revision with the given number. decrypt must return the words that a revision's
+// FullText builds the full text of the revision with the given number. decrypt must return the words that a revision's
 // author added, or "" if that author's data were erased.
 //
 // Erased words are shown as a placeholder. If they had replaced earlier words, those earlier words are shown in
 // brackets instead. If no word at all is left, the result is empty.
-func (s *State) Wording(number uint32, decrypt func(Text) string) Wording {
-	c := composer{state: s, decrypt: decrypt, substituted: map[insertedFragment]bool{}}
+func (s *State) FullText(number uint32, decrypt func(Text) string) FullText {
+	c := fullTextBuilder{state: s, decrypt: decrypt, substituted: map[insertedFragment]bool{}}
 	c.writeRevision(number)
 
-	wording := Wording{Pieces: c.pieces, Text: c.output.String(), PartlyErased: len(c.substituted) > 0}
+	wording := FullText{Pieces: c.sourceRanges, Text: c.output.String(), PartlyErased: len(c.substituted) > 0}
 	if wording.PartlyErased && countWords(wording.Text) == 0 {
-		return Wording{}
+		return FullText{}
 	}
 
 	return wording
 }
 
-// composer rebuilds the full text of a revision from its stored pieces; see State.Wording.
-type composer struct {
-	state *State
-	// decrypt returns the words that a revision added, or "" if their author's data were erased.
+// fullTextBuilder assembles the readable text of a document's section. Each edit stores only the newly typed words, so
+// the builder concatenates byte ranges from several revisions. See State.FullText.
+type fullTextBuilder struct {
+	state *State // the joint document, with all its revisions
+	// decrypt takes a revision (type Text) and returns what its author typed, or "" if the author's data were erased.
 	decrypt func(Text) string
 	// output is the text that has been composed so far.
-	output strings.Builder
-	pieces []*eventv1.PassagePiece
+	output       strings.Builder
+	sourceRanges []*eventv1.PassagePiece // for each part of the output, the revision and byte range that it came from
 	// substituted is the set of erased fragments that already have a substitute in the output. Later edits can cut a
 	// fragment into several pieces, but its substitute must appear only once.
 	substituted map[insertedFragment]bool
-	// inBrackets is true while the output is inside brackets. Brackets hold older words that stand in for erased ones.
+	// inBrackets is true between "[" and "]". If an edit was erased, the brackets show the text from before that edit.
 	inBrackets bool
 	// afterPlaceholder is true if the last output was a placeholder or a closing bracket.
 	afterPlaceholder bool
@@ -179,16 +187,16 @@ type composer struct {
 // insertedFragment identifies a run of words that an author inserted into a passage.
 type insertedFragment struct {
 	revision uint32 // the number of the revision that inserted the words
-	offset   uint32 // their byte offset among all words that the revision added
+	offset   uint32 // where the fragment begins, in bytes, in the text that is stored with its revision
 }
 
-// writeRevision writes the full text of a revision. A revision either lists pieces (byte ranges of its own and of
-// earlier revisions) or stores its whole text.
-func (c *composer) writeRevision(number uint32) {
-	revision := c.state.Text(number)
+// writeRevision appends the full text of the revision with the given number to the output. A revision either stores its
+// whole text, or lists pieces: byte ranges of its own text and of the text of earlier revisions.
+func (c *fullTextBuilder) writeRevision(number uint32) {
+	revision := c.state.Text(number) // Text looks up a revision
 	if len(revision.Pieces) > 0 {
 		for _, piece := range revision.Pieces {
-			sourceRevision := cmp.Or(piece.Text, number) // 0 means this revision
+			sourceRevision := cmp.Or(piece.Text, number) // piece.Text is a revision number; 0 means this revision
 			c.writePiece(sourceRevision, piece)
 		}
 		return
@@ -202,9 +210,10 @@ func (c *composer) writeRevision(number uint32) {
 	}
 }
 
-// writePiece writes a byte range of the words that sourceRevision added, or a substitute if those words were erased.
-func (c *composer) writePiece(sourceRevision uint32, piece *eventv1.PassagePiece) {
-	words := c.decrypt(c.state.Text(sourceRevision)) // empty if erased
+// writePiece appends a byte range (piece) of the text that is stored with the revision number sourceRevision. If that
+// text was erased with its author's data, it appends a substitute.
+func (c *fullTextBuilder) writePiece(sourceRevision uint32, piece *eventv1.PassagePiece) {
+	words := c.decrypt(c.state.Text(sourceRevision)) // Text looks up the revision; words is empty if erased
 	if int(piece.End) <= len(words) {
 		c.write(words[piece.Start:piece.End], sourceRevision, piece.Start)
 	} else {
@@ -212,33 +221,33 @@ func (c *composer) writePiece(sourceRevision uint32, piece *eventv1.PassagePiece
 	}
 }
 
-// writeErased writes a substitute for words that were erased with their author's data. The words began at offset in the
-// text that sourceRevision added. If they had replaced older words, the substitute is the older words in brackets.
-// Otherwise it is a placeholder.
-func (c *composer) writeErased(sourceRevision, offset uint32) {
+// writeErased appends a substitute for words that were erased with their author's data. The words were stored with the
+// revision number sourceRevision, at the given byte offset. If they had replaced older words, the substitute is the
+// older words in brackets. Otherwise it is a placeholder.
+func (c *fullTextBuilder) writeErased(sourceRevision, offset uint32) {
 	revision := c.state.Text(sourceRevision)
-	var insertion *eventv1.PassagePiece // the piece with the erased words; nil if the revision stores its whole text
+	var erasedRange *eventv1.PassagePiece // the byte range that contains offset; nil if the revision has no ranges
 	for _, piece := range revision.Pieces {
-		isNewInRevision := piece.Text == 0
-		if isNewInRevision && piece.Start <= offset && offset < piece.End {
-			insertion = piece
+		isOwnText := piece.Text == 0 // Text is the number of the source revision; 0 means this revision
+		if isOwnText && piece.Start <= offset && offset < piece.End {
+			erasedRange = piece
 		}
 	}
 
-	// Later edits can cut the insertion into several parts. Only the first part shows the older words.
-	key := insertedFragment{revision: sourceRevision, offset: insertion.GetStart()}
-	isFirstPart := !c.substituted[key]
-	c.substituted[key] = true
+	erasedFragment := insertedFragment{revision: sourceRevision, offset: erasedRange.GetStart()}
+	// Later edits can cut an erased fragment into several parts. Its substitute must be written only once.
+	needsSubstitute := !c.substituted[erasedFragment]
+	c.substituted[erasedFragment] = true
 
-	replacedWholeRevision := insertion == nil && revision.Replaces != 0
+	replacedWholeRevision := erasedRange == nil && revision.Replaces != 0
 	switch {
-	case isFirstPart && len(insertion.GetReplaces()) > 0:
+	case needsSubstitute && len(erasedRange.GetReplaces()) > 0:
 		c.writeBracketed(func() {
-			for _, olderPiece := range insertion.Replaces {
+			for _, olderPiece := range erasedRange.Replaces {
 				c.writePiece(olderPiece.Text, olderPiece)
 			}
 		})
-	case isFirstPart && replacedWholeRevision:
+	case needsSubstitute && replacedWholeRevision:
 		c.writeBracketed(func() { c.writeRevision(revision.Replaces) })
 	case c.inBrackets: // the older words were erased too
 		c.writeLiteral("…")
@@ -249,34 +258,35 @@ func (c *composer) writeErased(sourceRevision, offset uint32) {
 }
 
 // writeBracketed calls writeContent and puts brackets around its output. It does not nest brackets.
-func (c *composer) writeBracketed(writeContent func()) {
+func (c *fullTextBuilder) writeBracketed(writeContent func()) {
 	if c.inBrackets {
 		writeContent()
 		return
 	}
 
-	c.writeMarker("[")
+	c.writeMarker("[") // unlike writeLiteral, it adds a space before the bracket if needed
 	c.inBrackets = true
 	writeContent()
 	c.writeLiteral("]")
-	c.inBrackets, c.afterPlaceholder = false, true
+	c.inBrackets, c.afterPlaceholder = false, true // so that a space separates "]" from a following word
 }
 
 // writeMarker writes a placeholder or an opening bracket. It adds a space first if the output does not end in one.
-func (c *composer) writeMarker(mark string) {
+func (c *fullTextBuilder) writeMarker(mark string) {
 	if last, size := utf8.DecodeLastRuneInString(c.output.String()); size > 0 && !unicode.IsSpace(last) {
 		mark = " " + mark
 	}
 	c.writeLiteral(mark)
 }
 
-// writeLiteral writes text that no revision stores, such as a bracket. Its revision number and offset are 0.
-func (c *composer) writeLiteral(text string) { c.write(text, 0, 0) }
+// writeLiteral appends punctuation that no author wrote, such as a bracket. The zeros mean that it has no source.
+func (c *fullTextBuilder) writeLiteral(text string) { c.write(text, 0, 0) }
 
-// write appends words to the output. It also records where they are stored: at the byte offset in sourceRevision.
-func (c *composer) write(words string, sourceRevision, offset uint32) {
+// write appends words to the output. It also records their source: the number of the revision that stores them (in the
+// field PassagePiece.Text), and their byte range there, which begins at offset.
+func (c *fullTextBuilder) write(words string, sourceRevision, offset uint32) {
 	startsWithWord := strings.IndexFunc(words, isInWord) == 0
-	needsSpace := c.afterPlaceholder && startsWithWord
+	needsSpace := c.afterPlaceholder && startsWithWord // do not join a word to a marker such as "[…]"
 	c.afterPlaceholder = false
 	if needsSpace {
 		c.writeLiteral(" ")
@@ -284,5 +294,5 @@ func (c *composer) write(words string, sourceRevision, offset uint32) {
 
 	c.output.WriteString(words)
 	end := offset + uint32(len(words))
-	c.pieces = append(c.pieces, &eventv1.PassagePiece{Text: sourceRevision, Start: offset, End: end})
+	c.sourceRanges = append(c.sourceRanges, &eventv1.PassagePiece{Text: sourceRevision, Start: offset, End: end})
 }

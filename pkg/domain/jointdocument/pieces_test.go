@@ -17,8 +17,8 @@ type passageHistory struct {
 	added []string
 }
 
-func (h *passageHistory) wording(number int, erased ...string) jointdocument.Wording {
-	return h.state.Wording(uint32(number), func(text jointdocument.Text) string {
+func (h *passageHistory) wording(number int, erased ...string) jointdocument.FullText {
+	return h.state.FullText(uint32(number), func(text jointdocument.Text) string {
 		if slices.Contains(erased, text.By) {
 			return ""
 		}
@@ -28,8 +28,8 @@ func (h *passageHistory) wording(number int, erased ...string) jointdocument.Wor
 
 // write adds a text. whole stores it as earlier versions of Tavolo did.
 func (h *passageHistory) write(by, words string, whole bool, erased ...string) {
-	var history []jointdocument.Wording
-	var replaced jointdocument.Wording
+	var history []jointdocument.FullText
+	var replaced jointdocument.FullText
 	for i := range h.added {
 		replaced = h.wording(i+1, erased...)
 		history = append(history, replaced)

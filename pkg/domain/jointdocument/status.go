@@ -9,7 +9,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// StatusOf returns the status that the decision d gives a passage. It is open if d is nil, disputed or has no result.
+// StatusOf converts the result of the vote d into the status of the passage (a section of a joint document) that was
+// voted on, such as agreed or refused. The status is open if d is nil, is disputed or has no result.
 func StatusOf(d *decision.State) eventv1.PassageStatus {
 	if d == nil || d.Disputed {
 		return eventv1.PassageStatus_PASSAGE_STATUS_OPEN
@@ -35,103 +36,106 @@ func StatusOf(d *decision.State) eventv1.PassageStatus {
 // vote, because showing unanimity would reveal how each person voted.
 func allInFavour(d *decision.State) bool {
 	isSecret := d.Charter.GetSecret() || d.Box != nil // the vote's rules say so, or it has an encrypted ballot box
-	hasOtherVotes := d.Tally.GetAgainst() != 0 || d.Tally.GetAbstain() != 0
-	return !isSecret && d.Tally.GetFor() > 0 && !hasOtherVotes
+	anyAgainstOrAbstaining := d.Tally.GetAgainst() != 0 || d.Tally.GetAbstain() != 0
+	return !isSecret && d.Tally.GetFor() > 0 && !anyAgainstOrAbstaining
 }
 
-// objectionStands reports whether someone's reasoned objection to a decision remains. An objection ends when it is
-// withdrawn or integrated into the text, but not when it is dismissed.
+// objectionStands reports whether a decision still has an objection for which a reason was given. An objection ends if
+// it is withdrawn, if it is integrated into the text, or if the objector votes again in a later round. A dismissed
+// objection still counts.
 func objectionStands(d *decision.State) bool {
-	isOpenByObjector := map[string]bool{}
-	for _, act := range d.Acts { // the procedural steps, oldest first
+	hasOpenObjection := map[string]bool{} // by participant id
+	for _, act := range d.Acts {          // the procedural steps, oldest first
 		switch act.Kind {
 		case eventv1.ActKind_ACT_KIND_OBJECTION_RAISED:
 			replacedByLaterBallot := d.Superseded(act)
-			isOpenByObjector[act.Objector] = act.Reason != nil && !replacedByLaterBallot
+			hasOpenObjection[act.Objector] = act.Reason != nil && !replacedByLaterBallot
 		case eventv1.ActKind_ACT_KIND_OBJECTION_INTEGRATED, eventv1.ActKind_ACT_KIND_OBJECTION_WITHDRAWN:
-			isOpenByObjector[act.Objector] = false
+			hasOpenObjection[act.Objector] = false
 		}
 	}
 
-	return slices.Contains(slices.Collect(maps.Values(isOpenByObjector)), true) // any objection is open
+	return slices.Contains(slices.Collect(maps.Values(hasOpenObjection)), true) // any objection is open
 }
 
-// Items returns the ids of the agenda items under which the group discusses and decides a passage.
+// Items returns the ids of the agenda items under which the group discusses and decides a passage of the document.
 func (s *State) Items(p Passage) (items []string) {
-	for _, revision := range p.Texts { // in an imported document, a revision names the item that decided it
-		if item := s.Text(revision).Item; item != "" {
+	for _, revision := range p.Texts { // Texts lists the numbers of the current revisions
+		if item := s.Text(revision).Item; item != "" { // set only in an imported document
 			items = append(items, item)
 		}
 	}
 
-	for _, referral := range p.Tabled { // each time that someone put the passage on the agenda
-		items = append(items, referral.Item)
+	for _, request := range p.Tabled { // Tabled lists the requests to put the passage on the agenda
+		items = append(items, request.Item)
 	}
 
 	return items
 }
 
-// DecidedBy returns the full id of the latest finished vote on a passage's current revision. That vote determines the
-// passage's status. It returns "" if there is no such vote, or if the passage has conflicting revisions.
-func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (latestID string) {
-	if len(p.Texts) != 1 {
+// DecidedBy looks up the vote that determines a passage's status, and returns the vote's key in decisions (its full
+// id). That is the latest finished vote on the passage's current revision. It returns "" if there is no such vote, or
+// if the passage has conflicting revisions.
+func (s *State) DecidedBy(p Passage, decisions map[string]*decision.State) (voteID string) {
+	if len(p.Texts) != 1 { // Texts lists the numbers of the current revisions
 		return ""
 	}
 
-	revision := s.Text(p.Texts[0])
+	currentText := s.Text(p.Texts[0]) // Text looks up a revision by its number
 	agendaItems := s.Items(p)
 	var latestSeq uint64
 	for id, d := range decisions {
 		if !hasEnded(d) || !slices.Contains(agendaItems, d.Item) {
 			continue
 		}
-		// A vote is about this revision if it began after the revision was written. In an imported document, the
-		// revision instead names the agenda item that decided it.
-		startSeq := voteStartSeq(d)
-		isAboutRevision := startSeq > revision.Seq || d.Item == revision.Item
-		winsTie := startSeq == latestSeq && id > latestID // keeps the result independent of map order
+		startSeq := voteStartSeq(d) // the position in the event log at which voting opened
+		// A vote concerns the passage's current text if it opened after the last edit. It also does if the text was
+		// imported with the vote's agenda item.
+		concernsCurrentText := startSeq > currentText.Seq || d.Item == currentText.Item
+		winsTie := startSeq == latestSeq && id > voteID // keeps the result independent of map order
 		isLatest := startSeq > latestSeq || winsTie
-		if isAboutRevision && isLatest {
-			latestID, latestSeq = id, startSeq
+		if concernsCurrentText && isLatest {
+			voteID, latestSeq = id, startSeq
 		}
 	}
 
-	return latestID
+	return voteID
 }
 
 // Rejected reports whether the group voted a passage down, so that it is left out of published versions. It is always
 // false for a document that the group agreed on before it used Tavolo.
 func (s *State) Rejected(p Passage, decisions map[string]*decision.State) bool {
-	if s.PredatesTavolo() {
+	if s.IsImported() {
 		return false
 	}
-	latestVote := decisions[s.DecidedBy(p, decisions)]
+	latestVote := decisions[s.DecidedBy(p, decisions)] // DecidedBy returns the id of the deciding vote, or ""
 	return StatusOf(latestVote) == eventv1.PassageStatus_PASSAGE_STATUS_REFUSED
 }
 
-// Disputed reports whether a passage has an objection that no vote has settled yet. A participant objects by putting
-// the passage on the agenda. The objection also ends if its agenda item is withdrawn.
+// Disputed reports whether a passage has an objection that no vote has settled yet. An objection is attached to a
+// request to put the passage on the agenda. The objection also ends if that agenda item is withdrawn.
 func (s *State) Disputed(p Passage, decisions map[string]*decision.State, isWithdrawn func(item string) bool) bool {
 	agendaItems := s.Items(p)
 	var lastEditSeq uint64
-	for _, revision := range p.Texts {
+	for _, revision := range p.Texts { // Texts lists the numbers of the current revisions
 		lastEditSeq = max(lastEditSeq, s.Text(revision).Seq)
 	}
 
-	isOpenObjection := func(referral AgendaReferral) bool {
-		if !referral.Disputes || isWithdrawn(referral.Item) {
+	isOpenObjection := func(request DiscussionRequest) bool {
+		if !request.Disputes || isWithdrawn(request.Item) {
 			return false
 		}
 		for _, d := range decisions {
-			// A finished vote settles the objection if it began after the objection, or after the passage's last edit.
 			isFinishedVoteOnPassage := hasEnded(d) && slices.Contains(agendaItems, d.Item)
-			if isFinishedVoteOnPassage && voteStartSeq(d) > min(referral.Seq, lastEditSeq) {
+			// The vote settles the objection if it began after the objection or after the last edit, whichever was
+			// first.
+			if isFinishedVoteOnPassage && voteStartSeq(d) > min(request.Seq, lastEditSeq) {
 				return false
 			}
 		}
 		return true
 	}
-	return slices.ContainsFunc(p.Tabled, isOpenObjection) // Tabled lists who put the passage on the agenda
+	return slices.ContainsFunc(p.Tabled, isOpenObjection) // Tabled lists the requests to discuss the passage
 }
 
 // VotedOn returns the numbers of the passage revisions that the decision d is about, in document order. These are the
@@ -143,14 +147,15 @@ func (s *State) VotedOn(d *decision.State) (revisions []uint32) {
 	}
 
 	for _, passage := range s.Passages {
-		isOnAgendaItem := slices.ContainsFunc(passage.Tabled, func(r AgendaReferral) bool { return r.Item == d.Item })
-		if !isOnAgendaItem {
+		// Tabled lists the requests to put this section of the document on the agenda.
+		isDiscussed := slices.ContainsFunc(passage.Tabled, func(r DiscussionRequest) bool { return r.Item == d.Item })
+		if !isDiscussed {
 			continue
 		}
-		for i, revision := range s.Texts {
-			wasWritten := revision.Seq < startSeq
-			wasReplacedOrRemoved := revision.Until != 0 && revision.Until <= startSeq
-			if revision.Passage == passage.Number && wasWritten && !wasReplacedOrRemoved {
+		for i, revision := range s.Texts { // Texts holds all revisions
+			existedBeforeVote := revision.Seq < startSeq
+			wasReplacedOrRemoved := revision.Until != 0 && revision.Until <= startSeq // Until is a log position
+			if revision.Passage == passage.Number && existedBeforeVote && !wasReplacedOrRemoved {
 				revisions = append(revisions, uint32(i+1))
 			}
 		}

@@ -20,7 +20,7 @@ type Version struct {
 	Endorsements []Endorsement
 }
 
-// Endorsement says whether an organisation endorses a published version.
+// Endorsement says whether an organisation supports a published version of a joint document.
 type Endorsement struct {
 	*eventv1.EndorsementStated
 	At time.Time
@@ -28,7 +28,7 @@ type Endorsement struct {
 
 // publish handles the PublishVersion command, which publishes the draft as a new version.
 func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Message, error) {
-	if c.Change != s.Change { // Change counts edits, so the draft was edited after the sender read it
+	if c.Change != s.Change { // the edit counters differ, so the draft was edited after the sender read it
 		return nil, decider.Refuse("jointdocument/changed")
 	}
 
@@ -45,8 +45,8 @@ func (s *State) publish(c *commandv1.PublishVersion, group Group) ([]proto.Messa
 		return nil, decider.Refuse("jointdocument/empty")
 	case isUnchanged:
 		return nil, decider.Refuse("jointdocument/unchanged")
-	case len(c.EndorsedBy) > 0 && !s.PredatesTavolo(): // only an imported document can arrive with endorsements
-		return nil, decider.Refuse("jointdocument/without-source")
+	case len(c.EndorsedBy) > 0 && !s.IsImported(): // a new version cannot have endorsements yet, unless it is imported
+		return nil, decider.Refuse("jointdocument/without-source") // only an imported document cites a source
 	case slices.ContainsFunc(c.EndorsedBy, isNotOrganisation):
 		return nil, decider.Refuse("jointdocument/not-organisation")
 	}
@@ -82,6 +82,7 @@ func (s *State) passagesToPublish(keptAsDissent []uint32, group Group) (passages
 	return passages, nil
 }
 
+// samePassage reports whether two published passages have the same revision number (Text) and the same deciding vote.
 func samePassage(a, b *eventv1.PublishedPassage) bool {
 	return a.Text == b.Text && a.Decision == b.Decision
 }
@@ -103,9 +104,9 @@ func (s *State) endorse(c *commandv1.StateEndorsement, group Group) ([]proto.Mes
 		return nil, decider.Refuse("jointdocument/newer-version", "version", strconv.Itoa(len(s.Versions)))
 	}
 
-	previousAnswer := s.Versions[c.Version-1].Endorsement(c.Organisation)
-	nothingToWithdraw := isWithdrawal && previousAnswer == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED
-	if previousAnswer == c.Endorsement || nothingToWithdraw {
+	oldEndorsement := s.Versions[c.Version-1].Endorsement(c.Organisation)
+	nothingToWithdraw := isWithdrawal && oldEndorsement == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED
+	if oldEndorsement == c.Endorsement || nothingToWithdraw {
 		return nil, nil
 	}
 
@@ -148,18 +149,18 @@ func (s *State) Compare(earlier, later []uint32) (changes []Change) {
 		earlierRevisionByPassage[s.Text(revision).Passage] = revision
 	}
 
-	isInLater := map[uint32]bool{} // by passage
+	isInLaterVersion := map[uint32]bool{} // by passage number
 	for _, revision := range later {
 		passage := s.Text(revision).Passage
 		changes = append(changes, Change{Passage: passage, Before: earlierRevisionByPassage[passage], After: revision})
-		isInLater[passage] = true
+		isInLaterVersion[passage] = true
 	}
 
 	// Insert each removed passage after the passage that used to precede it.
 	insertAt := 0
 	for _, revision := range earlier {
 		passage := s.Text(revision).Passage
-		if isInLater[passage] {
+		if isInLaterVersion[passage] {
 			insertAt = slices.IndexFunc(changes, func(c Change) bool { return c.Passage == passage }) + 1
 		} else {
 			changes = slices.Insert(changes, insertAt, Change{Passage: passage, Before: revision})

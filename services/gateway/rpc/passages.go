@@ -32,10 +32,10 @@ func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *comman
 		return err
 	}
 
-	var replacedRevision jointdocument.Wording
-	var history []jointdocument.Wording
+	var replacedRevision jointdocument.FullText
+	var history []jointdocument.FullText
 	for _, revision := range list.Documents[0].History {
-		wording := jointdocument.Wording{Text: revision.Text.GetText(), Pieces: revision.Pieces}
+		wording := jointdocument.FullText{Text: revision.Text.GetText(), Pieces: revision.Pieces}
 		history = append(history, wording)
 		if slices.Contains(cmd.Replaces, revision.Text.GetNumber()) {
 			replacedRevision = wording

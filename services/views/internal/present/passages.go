@@ -9,8 +9,8 @@ import (
 // identifies the version. Text by authors whose personal data was erased is omitted.
 func PassageWording(
 	document *jointdocument.State, group *initiative.State, number uint32, decrypt Decrypt,
-) jointdocument.Wording {
-	return document.Wording(number, func(text jointdocument.Text) string {
+) jointdocument.FullText {
+	return document.FullText(number, func(text jointdocument.Text) string {
 		if group.IsErased(text.By) {
 			return ""
 		}

@@ -54,7 +54,7 @@ func ShownUntil(agg *aggregate.Aggregate) time.Time {
 		}
 	case aggregate.JointDocument:
 		// A published version waits for endorsements, unless the document was agreed before the group used Tavolo.
-		if versions := agg.JointDocument.Versions; len(versions) > 0 && !agg.JointDocument.PredatesTavolo() {
+		if versions := agg.JointDocument.Versions; len(versions) > 0 && !agg.JointDocument.IsImported() {
 			return versions[len(versions)-1].At.Add(FollowUpFor)
 		}
 	}
