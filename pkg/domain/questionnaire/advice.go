@@ -37,21 +37,22 @@ func compareConstituencies(a, b *eventv1.ConstituencyCount) int {
 	return cmp.Compare(a.Constituency, b.Constituency)
 }
 
-// Consulted returns the questionnaire's turnout: how many people of each constituency (stakeholder group) were asked,
-// and how many answered. It reveals no more than the published result. It returns nil if the questionnaire has a public
-// link, because nobody then knows who was asked.
+// Consulted returns a summary of who was consulted: how many people of each constituency (stakeholder group) were
+// asked, and how many answered. It reveals no more than the published result. It returns nil if the questionnaire has a
+// public link, because nobody then knows who was asked.
 func (s *State) Consulted(group Group) *eventv1.ConsultedSource {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LINK {
 		return nil
 	}
 
+	// A ConsultedSource holds the turnout. AskedBy and AnsweredBy are numbers of people by constituency.
 	turnout := &eventv1.ConsultedSource{Asked: s.AskedBy(), Answered: s.Closing.GetAnswered()}
 	if s.Named() { // not anonymous, so the respondents are known
-		respondents := s.OncePerPerson(group.Person).Respondents
+		respondents := s.OncePerPerson(group.Person).Respondents // ids, with duplicate accounts merged
 		turnout.Answered = uint32(len(respondents))
 		for _, respondent := range respondents {
 			if !IsOutside(respondent) { // only members of the group have a constituency
-				membership, _ := group.Roll(respondent)
+				membership, _ := group.Roll(respondent) // Roll looks a participant up in the member list
 				turnout.Respondents = append(turnout.Respondents, respondent)
 				turnout.AnsweredBy = AddPerson(turnout.AnsweredBy, membership)
 			}

@@ -14,7 +14,7 @@ var Areas = func() *territory.Partition {
 	builtInPartitions, err := territory.PartitionsWith()
 	areas, ok := builtInPartitions.Named(territory.Macro5)
 	if err != nil || !ok {
-		panic("questionnaire: failed to load the embedded list of Italy's geographic areas named " + territory.Macro5)
+		panic("questionnaire: cannot load the built-in grouping of Italy's regions into five areas: " + territory.Macro5)
 	}
 	return areas
 }()

@@ -13,11 +13,11 @@ import (
 type Group struct {
 	// Members lists the group's current members. Present lists the attendees of the questionnaire's meeting, if any.
 	Members, Present []string
-	// Takes reports whether the group takes answers from the participant, who must be a current member.
+	// Takes is the membership check. It reports whether the participant is a current member of the group.
 	Takes func(participant string) bool
-	// Person returns the id into which a duplicate participant was merged, or the same id if there was no merge.
+	// Person resolves a participant id to its canonical id. The two differ only if duplicate participants were merged.
 	Person func(participant string) string
-	// Roll looks up a participant's constituency and employment in the group's member list.
+	// Roll is a lookup function for the member list. It returns a participant's stakeholder group and employment.
 	Roll decision.Roll
 }
 
@@ -52,12 +52,12 @@ func (s *State) AskedBy() []*eventv1.ConstituencyCount {
 	return s.Terms.GetAsked()
 }
 
-// Asked returns the total number of people who were asked, or 0 if anyone with the link can answer.
+// Asked counts the people who were invited to answer. It returns 0 if anyone with the link can answer.
 func (s *State) Asked() (people uint32) {
 	if s.Terms.GetRespondents() == eventv1.Respondents_RESPONDENTS_LISTED { // recipients can be added after the opening
 		return uint32(s.recipientCount())
 	}
-	return totalPeople(s.AskedBy())
+	return totalPeople(s.AskedBy()) // AskedBy has one count for each stakeholder group
 }
 
 // countRecipients returns the number of recipients in each constituency. Organisations and people outside the group are

@@ -33,8 +33,8 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 		return nil, decider.Refuse("questionnaire/unknown")
 	}
 
-	toEvents := decider.Emitter(at)
-	events, err := toEvents(s.decideOpened(cmd, group, now))
+	wrapInEvent := decider.Emitter(at) // a function that wraps a payload in an event with this timestamp
+	events, err := wrapInEvent(s.dispatch(cmd, group, now))
 	if err != nil {
 		return nil, err
 	}
@@ -50,9 +50,10 @@ func Decide(s *State, cmd *commandv1.Command, group Group, now time.Time) ([]*ev
 	return events, nil
 }
 
-// decideOpened dispatches a command for an existing questionnaire to its handler. It returns the payload of one event,
-// or nil if nothing changes. cmd.Box holds data from the ballots service, which stores anonymous answers.
-func (s *State) decideOpened(cmd *commandv1.Command, group Group, now time.Time) (proto.Message, error) {
+// dispatch passes a command for an existing questionnaire to its handler. It returns the payload of one event, or nil
+// if nothing changes. The ballots service keeps anonymous answers in an encrypted store, called a box. cmd.Box holds
+// the data that this service attached to the command.
+func (s *State) dispatch(cmd *commandv1.Command, group Group, now time.Time) (proto.Message, error) {
 	switch c := cmd.Of.(type) {
 	case *commandv1.Command_SubmitAnswers:
 		return s.submit(c.SubmitAnswers, group, now)
@@ -104,8 +105,9 @@ func (s *State) moveClosingTime(closesAt *timestamppb.Timestamp, now time.Time) 
 
 // close handles the CloseQuestionnaire command, and records the publishable result.
 //
-// The ballots service keeps anonymous answers in an encrypted "box", and passes them in as anonymized. If they are
-// missing, close fails with decision/box-closed, and bus.Record resends the command through that service.
+// The ballots service keeps anonymous answers in an encrypted store, called a box. The parameter anonymized holds the
+// contents of that box, without the respondents' ids. If it is missing, close fails with decision/box-closed, and
+// bus.Record resends the command through the ballots service.
 func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Message, error) {
 	switch {
 	case s.Phase == Closed:
@@ -115,11 +117,11 @@ func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Me
 	case s.Named(): // not anonymous, so the answers are already in the state
 		answersByPerson := s.OncePerPerson(group.Person).Answers
 		return &eventv1.QuestionnaireClosed{Answered: uint32(len(answersByPerson))}, nil
-	case anonymized.GetBox() != s.Terms.Box.GetId():
+	case anonymized.GetBox() != s.Terms.Box.GetId(): // Terms holds the questionnaire's settings
 		return nil, decider.Refuse("decision/box-closed")
 	}
 
-	closed := &eventv1.QuestionnaireClosed{
+	closed := &eventv1.QuestionnaireClosed{ // Release counts the answers and hides the revealing counts
 		Answered: anonymized.Answered, WithCode: anonymized.WithCode, Results: s.Release(anonymized),
 		Rows: anonymized.Rows.GetSealed(), Roles: anonymized.Roles, Areas: anonymized.Areas,
 	}
@@ -131,6 +133,7 @@ func (s *State) close(anonymized *commandv1.DrawnAnswers, group Group) (proto.Me
 	case eventv1.Respondents_RESPONDENTS_GROUP:
 		closed.Asked = group.countByConstituency(group.Members)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
+		// Participants lists the recipients who are members. People is the number of the other recipients (s.Outside).
 		recipients := &eventv1.RecipientsAdded{Participants: s.Participants, People: uint32(len(s.Outside))}
 		closed.Asked = countRecipients(recipients, group)
 	}

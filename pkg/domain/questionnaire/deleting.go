@@ -49,7 +49,7 @@ func (s *State) PersonalKeys() [][]byte {
 		return nil
 	}
 
-	encryptedTexts := []*eventv1.Sealed{s.Rows.Sealed} // Rows is the table
+	encryptedTexts := []*eventv1.Sealed{s.Rows.Sealed} // starts with Rows, the CSV table of individual responses
 	for _, question := range slices.Sorted(maps.Keys(s.Texts)) {
 		for _, text := range s.Texts[question] {
 			encryptedTexts = append(encryptedTexts, text.Sealed)
@@ -74,8 +74,9 @@ func (s *State) foldDeletedText(e *eventv1.AnswerTextDeleted) {
 	}
 }
 
-// foldForgotten clears all free-text answers and the table of individual responses.
-func (s *State) foldForgotten() {
+// clearPersonalAnswers applies the AnswersForgotten event. It clears all free-text answers, and the table of individual
+// responses (Rows). An empty decider.Words value means no text.
+func (s *State) clearPersonalAnswers() {
 	s.Rows, s.Texts = decider.Words{}, nil
 	for respondent, answers := range s.Answers {
 		answers = slices.Clone(answers)

@@ -9,7 +9,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Evolve folds one event into the state.
+// Evolve applies one event to the state. Texts in events are encrypted, so the state keeps references to them, which
+// f.Words creates.
 func Evolve(s *State, f decider.Fact) {
 	at := f.Event.OccurredAt.AsTime()
 	switch e := f.Event.Fact.(type) {
@@ -19,13 +20,13 @@ func Evolve(s *State, f decider.Fact) {
 		s.Title, s.Purpose = f.Words("title", created.Title), f.Words("purpose", created.Purpose)
 		s.Sender, s.ReplyTo = f.Words("sender", created.Sender), f.Words("reply_to", created.ReplyTo)
 	case *eventv1.Event_QuestionsSet:
-		s.Questions = foldQuestions(f, e.QuestionsSet.Questions)
+		s.Questions = questionsFromEvent(f, e.QuestionsSet.Questions)
 	case *eventv1.Event_QuestionnaireOpened:
-		s.Phase, s.Terms = Open, e.QuestionnaireOpened
+		s.Phase, s.Terms = Open, e.QuestionnaireOpened // Terms holds the settings
 		s.OpenedAt, s.ClosesAt = at, e.QuestionnaireOpened.ClosesAt.AsTime()
 		s.Link = f.Words("link", e.QuestionnaireOpened.Link)
-		s.ClosedSeq = f.Seq // a fallback, because a non-anonymous questionnaire can expire without a closing event
-	case *eventv1.Event_AnswerBoxReplaced:
+		s.ClosedSeq = f.Seq // provisional: a non-anonymous questionnaire can expire without a closing event
+	case *eventv1.Event_AnswerBoxReplaced: // the box is the encrypted store for anonymous answers
 		s.BoxReplacedAt = at
 		s.Terms = proto.CloneOf(s.Terms)
 		s.Terms.Box = e.AnswerBoxReplaced.Box
@@ -44,9 +45,9 @@ func Evolve(s *State, f decider.Fact) {
 	case *eventv1.Event_AnswerTextDeleted:
 		s.foldDeletedText(e.AnswerTextDeleted)
 	case *eventv1.Event_AnswersForgotten:
-		s.foldForgotten()
+		s.clearPersonalAnswers()
 	case *eventv1.Event_RecipientsAdded:
-		s.foldRecipients(e.RecipientsAdded, f)
+		s.applyRecipientsAdded(e.RecipientsAdded, f)
 	case *eventv1.Event_AnswerCodesGiven:
 		if s.Codes == nil {
 			s.Codes = map[string]uint64{}
@@ -84,8 +85,8 @@ func (s *State) foldAnswers(e *eventv1.AnswersSubmitted, f decider.Fact) {
 
 	answers := make([]Answer, len(e.Answers))
 	for i, a := range e.Answers {
-		freeText := f.Words("text", a.Text).By(e.Respondent) // a reference to the encrypted text, with its author
-		answers[i] = Answer{Question: a.Question, Options: a.Options, Text: freeText, Number: a.Number}
+		freeTextRef := f.Words("text", a.Text).By(e.Respondent) // Words refers to encrypted text; By sets its author
+		answers[i] = Answer{Question: a.Question, Options: a.Options, Text: freeTextRef, Number: a.Number}
 	}
 	s.Answers[e.Respondent] = answers
 	s.submissions[e.Respondent] = submission{seq: f.Seq, unfinished: e.Unfinished}

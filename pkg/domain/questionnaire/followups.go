@@ -12,8 +12,10 @@ import (
 // of answers to a follow-up reveals how many people gave those earlier answers. It must therefore be withheld if the
 // earlier question's counts are hidden (docs/rules/asking.md, "What totals reveal").
 
-// Results returns the publishable results of a closed anonymous questionnaire. It applies protectFollowUps again,
-// because earlier versions of Tavolo stored results of follow-up questions that must be withheld.
+// Results returns the publishable results of a closed anonymous questionnaire, from its closing event (s.Closing).
+//
+// The number of answers to a follow-up question can reveal a hidden count of the question before it. Older versions of
+// Tavolo stored such numbers, so Results removes them on every read.
 func (s *State) Results() []*eventv1.QuestionResult {
 	return s.protectFollowUps(s.Closing.GetResults(), s.Closing.GetAnswered())
 }
@@ -43,19 +45,20 @@ func indexOfResult(results []*eventv1.QuestionResult, question string) int {
 }
 
 // protectFollowUp returns the publishable part of the result of the follow-up question q. Only people who gave certain
-// answers to an earlier question are asked q, so the counts of q reveal how many gave those answers. The counts are
-// kept only where earlier, the published result of the earlier question, already shows that.
-func (q *Question) protectFollowUp(result, earlier *eventv1.QuestionResult, respondents uint32) *eventv1.QuestionResult {
-	isPublishedInEarlier := map[string]bool{} // by constituency
-	for _, subtotal := range earlier.Constituencies {
-		isPublishedInEarlier[subtotal.Constituency] = true
+// answers to a parent question are asked q, so the counts of q reveal how many gave those answers. A count is therefore
+// kept only if the parent question's published result already has that information.
+func (q *Question) protectFollowUp(result, parent *eventv1.QuestionResult, respondents uint32) *eventv1.QuestionResult {
+	isPublishedInParent := map[string]bool{} // by stakeholder group: true if the parent question shows its counts
+	for _, subtotal := range parent.Constituencies {
+		isPublishedInParent[subtotal.Constituency] = true
 	}
 	result = proto.CloneOf(result)
 	result.Constituencies = slices.DeleteFunc(result.Constituencies, func(subtotal *eventv1.ConstituencyResult) bool {
-		return !isPublishedInEarlier[subtotal.Constituency]
+		return !isPublishedInParent[subtotal.Constituency]
 	})
 
-	revealsHiddenCount := result.Answered > 0 && !q.triggerCountsArePublic(earlier, respondents)
+	// The number of answers to a follow-up shows how many people chose the options that lead to it.
+	revealsHiddenCount := result.Answered > 0 && !q.audienceSizeIsPublic(parent, respondents)
 	isEmpty := result.Answered == 0 && len(result.Constituencies) == 0
 	if revealsHiddenCount || isEmpty {
 		return q.withheldResult()
@@ -64,18 +67,20 @@ func (q *Question) protectFollowUp(result, earlier *eventv1.QuestionResult, resp
 	return result
 }
 
-// triggerCountsArePublic reports whether readers already know exactly how many people chose each option that triggers
-// the follow-up question q. earlier is the published result of the question that has those options.
-func (q *Question) triggerCountsArePublic(earlier *eventv1.QuestionResult, respondents uint32) bool {
-	if earlier.Answered == 0 { // no overall counts were published, so the counts per constituency must cover everyone
-		var coveredRespondents uint32
-		for _, c := range earlier.Constituencies {
-			coveredRespondents += c.Answered
+// audienceSizeIsPublic reports whether readers already know exactly how many people were shown the follow-up question
+// q. People are shown q after choosing certain options in a parent question. parent is that question's published
+// result.
+func (q *Question) audienceSizeIsPublic(parent *eventv1.QuestionResult, respondents uint32) bool {
+	if parent.Answered == 0 { // the overall counts were withheld, so the counts per constituency must include everyone
+		var publishedRespondents uint32 // the sum over the stakeholder groups whose counts were published
+		for _, c := range parent.Constituencies {
+			publishedRespondents += c.Answered
 		}
-		return coveredRespondents > 0 && coveredRespondents == respondents
+		return publishedRespondents > 0 && publishedRespondents == respondents
 	}
 
-	triggers := q.AnyOf
-	isInexactTrigger := func(c *eventv1.OptionCount) bool { return isInexact(c) && slices.Contains(triggers, c.Option) }
-	return hasCounts(earlier) && !slices.ContainsFunc(earlier.Counts, isInexactTrigger)
+	leadingOptions := q.AnyOf // the options of the parent question that lead to q
+	// A count is inexact if it was replaced by "almost all" or "few or none".
+	hidesCount := func(c *eventv1.OptionCount) bool { return isInexact(c) && slices.Contains(leadingOptions, c.Option) }
+	return hasCounts(parent) && !slices.ContainsFunc(parent.Counts, hidesCount)
 }

@@ -12,11 +12,12 @@ import (
 // This file parses the spreadsheet in which a research team lists the organisations to survey. Its columns are the
 // name, e-mail address, region, number of residents, and whether the organisation serves a territory.
 
-// Listed is an organisation from an uploaded list of survey recipients.
+// Listed describes one organisation that is to receive a survey. It is read from a row of an uploaded spreadsheet.
 type Listed struct {
-	// Name and Region are the organisation's name and region. Address is its e-mail address, or empty.
+	// Name, Address and Region describe an organisation that is to receive a survey. Address is an e-mail address, or
+	// empty.
 	Name, Address, Region string
-	// Residents is the population of the area that the organisation serves.
+	// Residents is the population of the area that the surveyed organisation serves.
 	Residents uint32
 	// WithoutTerritory is true if the organisation serves no geographic area, so that it has no residents to count.
 	WithoutTerritory bool
@@ -36,13 +37,14 @@ const (
 	WrongRegion ListFault = "region"
 	// WrongResidents means that the number of residents is not a whole number.
 	WrongResidents ListFault = "residents"
-	// WrongTerritory means that the cell for "serves a territory" is neither yes nor no.
+	// WrongTerritory is the error for a spreadsheet cell that should say whether the organisation serves a geographic
+	// area, but contains neither yes nor no.
 	WrongTerritory ListFault = "territory"
 	// ResidentsMissing means that the organisation serves a territory but has no number of residents.
 	ResidentsMissing ListFault = "no-residents"
-	// NameHasAddress means that the name and the e-mail address are in the same cell.
+	// NameHasAddress is the error for a spreadsheet row whose name cell contains an e-mail address.
 	NameHasAddress ListFault = "name-address"
-	// UnknownCell means that, in a table without headings, the content of a cell matches no column.
+	// UnknownCell is the error for a spreadsheet cell whose meaning cannot be guessed. It occurs only without headings.
 	UnknownCell ListFault = "unknown"
 )
 
@@ -66,8 +68,8 @@ const (
 	addressColumn
 	regionColumn
 	residentsColumn
-	// territoryColumn says whether the organisation serves a territory.
-	territoryColumn
+	// servesAreaColumn is a yes/no column. "Yes" means that the organisation is responsible for a geographic area.
+	servesAreaColumn
 )
 
 // headingPrefixes lists the prefixes that identify the heading of each kind of column, in lower case and with letters
@@ -76,7 +78,7 @@ var headingPrefixes = []struct {
 	kind     columnKind
 	prefixes []string
 }{
-	{territoryColumn, []string{"territor", "haunterritorio", "serveunterritorio", "servesaterritory", "servesterritory"}},
+	{servesAreaColumn, []string{"territor", "haunterritorio", "serveunterritorio", "servesaterritory", "servesterritory"}},
 	{addressColumn, []string{
 		"email", "mail", "indirizzoemail", "indirizzomail", "indirizzodiposta", "posta", "pec", "indirizzo", "address",
 	}},
@@ -225,30 +227,30 @@ func readRow(row []string, columns []columnKind) (organisation Listed, fault Lis
 		}
 	}
 
-	parsed.WithoutTerritory = parsed.hasTerritory == "no"
-	if parsed.hasTerritory == "" { // the row does not say whether the organisation serves a geographic area
+	parsed.WithoutTerritory = parsed.servesAreaCell == "no"
+	if parsed.servesAreaCell == "" { // the row does not say whether the organisation serves a geographic area
 		parsed.WithoutTerritory = parsed.Residents == 0
 	}
 
 	organisation = parsed.Listed
-	lacksResidents := parsed.hasTerritory == "yes" && parsed.Residents == 0
+	populationIsMissing := parsed.servesAreaCell == "yes" && parsed.Residents == 0 // an area needs a population
 	switch {
 	case organisation.Name == "":
 		return organisation, NameMissing, ""
 	case strings.Contains(organisation.Name, "@"):
 		return organisation, NameHasAddress, ""
-	case fault == "" && lacksResidents:
+	case fault == "" && populationIsMissing:
 		return organisation, ResidentsMissing, ""
 	}
 
 	return organisation, fault, badCell
 }
 
-// listRow is an organisation whose row is being parsed.
+// listRow collects the values of one spreadsheet row, which describes an organisation, while its cells are parsed.
 type listRow struct {
-	Listed
-	// hasTerritory says whether the organisation serves a geographic area: "yes", "no", or "" if not stated.
-	hasTerritory string
+	Listed // the organisation's name, e-mail address, region and population
+	// servesAreaCell is the cell that says whether the organisation serves a geographic area: "yes", "no" or "".
+	servesAreaCell string
 }
 
 // set parses a cell into the field for its column. It returns the cell's error, or "" if it is valid.
@@ -270,8 +272,8 @@ func (r *listRow) set(kind columnKind, cell string) ListFault {
 		if r.Residents, ok = WholeNumber(cell, thousandsSeparators); !ok {
 			return WrongResidents
 		}
-	case territoryColumn:
-		if r.hasTerritory = yesOrNo(cell); r.hasTerritory == "" {
+	case servesAreaColumn:
+		if r.servesAreaCell = yesOrNo(cell); r.servesAreaCell == "" {
 			return WrongTerritory
 		}
 	default:
@@ -281,7 +283,8 @@ func (r *listRow) set(kind columnKind, cell string) ListFault {
 	return ""
 }
 
-// guessColumn guesses the kind of column from a cell's position and content, for a table without headings.
+// guessColumn guesses what a cell means, from its position and content. It is used if an uploaded spreadsheet of
+// organisations has no headings.
 func guessColumn(cellIndex int, cell string) columnKind {
 	_, isRegion := findRegion(cell)
 	switch {
@@ -289,9 +292,9 @@ func guessColumn(cellIndex int, cell string) columnKind {
 		return nameColumn
 	case strings.Contains(cell, "@"):
 		return addressColumn
-	case yesOrNo(cell) != "": // the only yes/no column says whether the organisation serves a territory
-		return territoryColumn
-	case !strings.ContainsFunc(cell, unicode.IsLetter): // presumably a number
+	case yesOrNo(cell) != "": // there is only one yes/no column: "Is it responsible for a geographic area?"
+		return servesAreaColumn
+	case !strings.ContainsFunc(cell, unicode.IsLetter): // presumably a number: the population of that area
 		return residentsColumn
 	case isRegion:
 		return regionColumn

@@ -51,7 +51,7 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 		created.Session = c.Session
 		opened.Asked = group.countByConstituency(group.Present)
 	case eventv1.Respondents_RESPONDENTS_LISTED:
-		recipients, err := new(State).newRecipients(c.Recipients, group) // the list starts empty
+		recipients, err := new(State).recipientsAddedEvent(c.Recipients, group) // the list starts empty
 		if err != nil {
 			return nil, err
 		}
@@ -74,50 +74,52 @@ func open(c *commandv1.OpenQuestionnaire, box *eventv1.Box, group Group, now tim
 	}
 
 	isAnonymous := c.Anonymity != eventv1.Anonymity_ANONYMITY_NAMED
-	namesUnknown := hasPublicLink || c.Recipients.GetPeople() > 0 // People counts unnamed outsiders
+	hasUnidentifiedPeople := hasPublicLink || c.Recipients.GetPeople() > 0 // People counts unnamed non-members
 	if isAnonymous {
 		if err := setUpAnonymity(opened, c, box); err != nil {
 			return nil, err
 		}
-	} else if namesUnknown {
+	} else if hasUnidentifiedPeople {
 		return nil, decider.Refuse("questionnaire/link-with-names")
 	}
 
 	return append(payloads, opened), nil
 }
 
-// setUpAnonymity checks that enough people are asked for the answers to stay anonymous. It then completes the event
-// opened with box, the encrypted store that will hold the answers.
-func setUpAnonymity(opened *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
-	keepsIndividualResponses := c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS // not only totals
+// setUpAnonymity checks that enough people are asked for the answers to stay anonymous. It then adds box, the encrypted
+// store that will hold the answers, to the opening event.
+func setUpAnonymity(openingEvent *eventv1.QuestionnaireOpened, c *commandv1.OpenQuestionnaire, box *eventv1.Box) error {
+	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
+	keepsIndividualResponses := c.Anonymity == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	isFreeText := func(q *commandv1.NewQuestion) bool { return q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT }
-	minAsked := FewestAsked
+	minRecipients := FewestAsked // the minimum number of people who must be invited to answer
 	if keepsIndividualResponses && slices.ContainsFunc(c.Questions, isFreeText) {
-		minAsked = FewestForTexts
+		minRecipients = FewestForTexts // a higher minimum
 	}
 
-	audienceIsKnown := opened.Link == nil // a public link reaches an unknown number of people
+	audienceIsKnown := openingEvent.Link == nil // a public link reaches an unknown number of people
 	switch {
 	case c.Anonymity == eventv1.Anonymity_ANONYMITY_UNSPECIFIED:
 		return decider.Refuse("command/malformed")
-	case audienceIsKnown && totalPeople(opened.Asked) < uint32(minAsked):
-		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(minAsked))
+	case audienceIsKnown && totalPeople(openingEvent.Asked) < uint32(minRecipients):
+		return decider.Refuse("questionnaire/too-few-asked", "fewest", strconv.Itoa(minRecipients))
 	case box == nil:
 		return decider.Refuse("decision/box-missing")
 	}
-	opened.Box = box
+	openingEvent.Box = box
 
-	// A survey may ask departments what role service users have there. In that case, EvidencedRoles tells them that
-	// their answers will be compared with their event logs.
-	asksAboutUsersRole := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
+	// Look for the national survey's question about the role that service users have in a department.
+	hasRoleQuestion := slices.ContainsFunc(c.Questions, func(q *commandv1.NewQuestion) bool {
 		return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
 	})
-	opened.EvidencedRoles = asksAboutUsersRole && len(c.Recipients.GetOrganisations()) > 0
+	// This flag warns the departments that their answers to that question will be compared with their event logs.
+	openingEvent.EvidencedRoles = hasRoleQuestion && len(c.Recipients.GetOrganisations()) > 0
 
 	return nil
 }
 
-// checkPeriod returns an error if a questionnaire would be open for longer than OpenFor.
+// checkPeriod returns an error if a questionnaire would stay open for longer than the maximum duration, OpenFor. The
+// error gives the allowed ("most") and the requested ("found") number of days.
 func checkPeriod(from, until time.Time) error {
 	if until.After(from.Add(OpenFor)) {
 		return decider.Refuse("questionnaire/open-too-long",
@@ -134,21 +136,21 @@ func newQuestionsSet(questions []*commandv1.NewQuestion) (*eventv1.QuestionsSet,
 		return nil, errQuestionCount
 	}
 
-	set := &eventv1.QuestionsSet{}
+	event := &eventv1.QuestionsSet{}
 	for _, q := range questions {
-		question, err := newQuestion(q, set.Questions)
+		question, err := newQuestion(q, event.Questions)
 		if err != nil {
 			return nil, err
 		}
-		set.Questions = append(set.Questions, question)
+		event.Questions = append(event.Questions, question)
 	}
 
 	isAnswerable := func(q *eventv1.Question) bool { return q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE }
-	if !slices.ContainsFunc(set.Questions, isAnswerable) {
+	if !slices.ContainsFunc(event.Questions, isAnswerable) {
 		return nil, errQuestionCount
 	}
 
-	return set, nil
+	return event, nil
 }
 
 // newQuestion validates a question and assigns codes to it and its options. earlier lists the preceding questions.
@@ -190,8 +192,8 @@ func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
 		return false
 	}
 	for _, option := range q.Options {
-		isCounterpart := func(o survey2025.Option) bool { return o.Code == option.SameAs }
-		if option.SameAs != "" && !slices.ContainsFunc(surveyQuestion.Options, isCounterpart) {
+		hasSameCode := func(o survey2025.Option) bool { return o.Code == option.SameAs } // SameAs is a national survey code
+		if option.SameAs != "" && !slices.ContainsFunc(surveyQuestion.Options, hasSameCode) {
 			return false
 		}
 	}
@@ -201,24 +203,25 @@ func hasValidSurveyCodes(q *commandv1.NewQuestion) bool {
 // addFollowUpCondition validates the optional condition in input and copies it to question. A question with a condition
 // is asked only of respondents who chose one of the trigger options in an earlier question.
 func addFollowUpCondition(question *eventv1.Question, input *commandv1.NewQuestion, earlier []*eventv1.Question) error {
-	earlierNumber, triggerOptions := input.AskedIf, input.AnyOf // questions are numbered from 1
-	if earlierNumber == 0 && len(triggerOptions) == 0 {
+	// AskedIf is the 1-based number of the question on which this one depends. AnyOf lists options of that question.
+	parentNumber, triggerOptions := input.AskedIf, input.AnyOf
+	if parentNumber == 0 && len(triggerOptions) == 0 {
 		return nil
 	}
-	if earlierNumber == 0 || int(earlierNumber) > len(earlier) || len(triggerOptions) == 0 {
+	if parentNumber == 0 || int(parentNumber) > len(earlier) || len(triggerOptions) == 0 {
 		return decider.Refuse("command/malformed")
 	}
 
-	earlierQuestion := earlier[earlierNumber-1]
+	parentQuestion := earlier[parentNumber-1]
 	for _, optionNumber := range triggerOptions {
 		code := strconv.Itoa(int(optionNumber))
-		if !hasOption(optionsWithoutTitles(earlierQuestion), code) {
+		if !hasOption(optionsWithoutTitles(parentQuestion), code) {
 			return decider.Refuse("command/malformed")
 		}
 		question.AnyOf = append(question.AnyOf, code)
 	}
 
-	question.AskedIf = earlierQuestion.Code
+	question.AskedIf = parentQuestion.Code
 	return nil
 }
 
@@ -228,7 +231,8 @@ func wholeDays(d time.Duration) int { return int((d + 24*time.Hour - 1) / (24 * 
 // replaceBox handles the ReplaceAnswerBox command. It gives an open anonymous questionnaire a new box (the encrypted
 // store for its answers) after the key of the old box was lost. A questionnaire that keeps only totals is refused.
 func (s *State) replaceBox(fromBallotsService *commandv1.BoxWork) (proto.Message, error) {
-	newBox := fromBallotsService.GetBox()
+	newBox := fromBallotsService.GetBox() // BoxWork is the data that the ballots service attaches to a command
+	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
 	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	switch {
 	case s.Phase != Open:

@@ -18,10 +18,11 @@ type Question struct {
 	// AskedIf makes this a follow-up question. It is the code of an earlier question, whose answer decides whether this
 	// question is shown. It is empty for a question that is always shown.
 	AskedIf string
-	// AnyOf lists the codes of the options that trigger this follow-up question. A respondent sees the question only
-	// after choosing one of these options in the earlier question, AskedIf.
+	// AnyOf is the condition of a follow-up question, as a list of option codes. The question is shown only to
+	// respondents who chose any of these options in an earlier question. The field AskedIf names that question.
 	AnyOf []string
-	// SameAs is the code of the same question in the national survey of 2025 (see package survey2025), or empty.
+	// SameAs is a question code from the national survey of 2025 (see package survey2025). It is set only if this
+	// question repeats that survey's question.
 	SameAs string
 	// Corrections lists the changes to the wording of the question and its options, oldest first.
 	Corrections []Correction
@@ -80,20 +81,21 @@ func hasOption(options []Option, code string) bool {
 	return slices.ContainsFunc(options, func(o Option) bool { return o.Code == code })
 }
 
-// foldQuestions converts the questions in the event f to their form in the state.
-func foldQuestions(f decider.Fact, questions []*eventv1.Question) (folded []Question) {
+// questionsFromEvent converts protobuf questions to Question values. f is the stored event that contains them. The
+// texts stay encrypted: f.Words returns a reference with which a text can be decrypted later.
+func questionsFromEvent(f decider.Fact, questions []*eventv1.Question) (converted []Question) {
 	for _, q := range questions {
-		folded = append(folded, Question{
-			Code: q.Code, Kind: q.Kind, Text: f.Words("text", q.Text), Options: foldOptions(f, q),
+		converted = append(converted, Question{
+			Code: q.Code, Kind: q.Kind, Text: f.Words("text", q.Text), Options: optionsFromEvent(f, q),
 			AskedIf: q.AskedIf, AnyOf: q.AnyOf, SameAs: q.SameAs,
 		})
 	}
-	return folded
+	return converted
 }
 
-// foldOptions returns a question's own options, followed by the built-in options of its kind: "none of these" or the
-// points of the scale. f is the event that contains the question.
-func foldOptions(f decider.Fact, q *eventv1.Question) (options []Option) {
+// optionsFromEvent returns a question's own options, followed by the built-in options of its kind: "none of these" or
+// the points of the scale. f is the stored event that contains q. f.Words returns a reference to an encrypted title.
+func optionsFromEvent(f decider.Fact, q *eventv1.Question) (options []Option) {
 	for _, o := range q.Options {
 		options = append(options, Option{Code: o.Code, Title: f.Words("title", o.Title), SameAs: o.SameAs})
 	}

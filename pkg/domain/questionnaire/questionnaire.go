@@ -19,26 +19,26 @@ import (
 )
 
 const (
-	// MostQuestions limits the questions, and MostOptions the options per question. They are high because each row of
-	// an imported LimeSurvey array becomes a question, and a list of countries has about 250 options.
+	// MostQuestions is the maximum number of questions, and MostOptions the maximum number of options each. Both are
+	// high, because each row of an imported LimeSurvey array becomes a question, and there are about 250 countries.
 	MostQuestions, MostOptions = 500, 300
 	// minOptions is the minimum number of options in a multiple-choice question.
 	minOptions = 2
-	// OpenFor is the maximum time for which a questionnaire can be open.
+	// OpenFor is an upper limit: a questionnaire can stay open for at most this duration.
 	OpenFor = 120 * 24 * time.Hour
-	// FewestAsked is the minimum number of people whom an anonymous questionnaire must ask.
+	// FewestAsked is a lower limit: an anonymous questionnaire must be sent to at least this many people.
 	FewestAsked = 5
-	// MostCharacters is the maximum length of one anonymous free-text answer.
+	// MostCharacters is an upper limit: an anonymous free-text answer can have at most this many characters.
 	MostCharacters = 2000
-	// MostTextBytes is the maximum total size of one respondent's anonymous free-text answers. A limit is needed
-	// because all encrypted responses to a questionnaire are padded to the same length.
+	// MostTextBytes is an upper limit: one respondent's anonymous free-text answers can total at most this many bytes.
+	// A limit is needed because all encrypted responses to a questionnaire are padded to the same length.
 	MostTextBytes = 8000
 	// scalePoints is the number of points on the scale of agreement.
 	scalePoints = 5
-	// FewestForTexts is the minimum number of people whom an anonymous questionnaire must ask if it both collects free
-	// text and stores a table of individual responses.
+	// FewestForTexts is the minimum number of recipients of an anonymous questionnaire that has free-text questions. It
+	// applies only if the questionnaire also stores a table of individual responses.
 	FewestForTexts = 20
-	// MostNumber is the largest valid answer to a numeric question.
+	// MostNumber is an upper limit: the answer to a numeric question can be at most this number.
 	MostNumber = 999_999_999
 	// NoneOfThese is the code of the implicit option "none of these" in every question that allows several choices.
 	NoneOfThese = "0"
@@ -49,7 +49,7 @@ type Phase int
 
 const (
 	Unknown Phase = iota
-	Open
+	Open          // the questionnaire was opened for answers, and has not been closed or cancelled
 	Closed
 	Cancelled
 )
@@ -62,20 +62,20 @@ type State struct {
 	Sender, Purpose, ReplyTo decider.Words
 	// RemindedAt lists the times at which facilitators requested a reminder.
 	RemindedAt []time.Time
-	// Item is the full id of the agenda item that the questionnaire prepares, or empty.
+	// Item is the full id of the agenda item for which the questionnaire collects opinions, or empty.
 	Item string
 	// Session is the full id of the meeting whose attendees can answer, or empty.
 	Session string
-	// Repeats is the full id of an earlier questionnaire whose questions this one asks again, or empty.
+	// Repeats is the full id of another questionnaire. It is set if this questionnaire is a rerun of that one.
 	Repeats   string
 	Questions []Question
-	// Terms is the opening event, with settings such as who can answer and how anonymous the answers are.
+	// Terms holds the questionnaire's settings, such as who can answer. They are kept in the form of the opening event.
 	Terms *eventv1.QuestionnaireOpened
 	// Link is the encrypted secret token in the public link to the questionnaire. It is empty if there is no such link.
 	Link decider.Words
-	// Participants lists the recipients who are members of the group. See recipients.go.
+	// Participants lists the ids of the group's members who were chosen to receive the questionnaire (recipients.go).
 	Participants []string
-	// Outside lists the recipients who are not members.
+	// Outside lists the questionnaire's external recipients: people and organisations that are not in the group.
 	Outside []Recipient
 	// Codes maps a respondent id to the log sequence at which that respondent's latest printed access code was issued.
 	Codes    map[string]uint64
@@ -90,7 +90,8 @@ type State struct {
 	submissions map[string]submission
 	// Closing is the closing event, which holds the published result. It is nil before the close.
 	Closing *eventv1.QuestionnaireClosed
-	// Rows is an encrypted CSV table with one row per anonymous respondent. Only evaluators may read it.
+	// Rows refers to an encrypted CSV table with one row per anonymous respondent. Only evaluators may read the table.
+	// (decider.Words is the type of any encrypted text.)
 	Rows decider.Words
 	// Texts holds the published anonymous free-text answers, by question code.
 	Texts map[string][]decider.Words
@@ -102,12 +103,13 @@ type State struct {
 	Themes map[string]*Themes
 	// BoxReplacedAt is when the store for anonymous answers was replaced because its key was lost, or zero.
 	BoxReplacedAt time.Time
-	// ClosedSeq is the log sequence of the commit that closed the questionnaire. Before the close it is the sequence of
-	// the opening commit. That value stays if a non-anonymous questionnaire simply passes its deadline.
+	// ClosedSeq is the position of the closing event in the event log. A non-anonymous questionnaire can expire without
+	// such an event, so the field starts with the position of the opening event as a fallback.
 	ClosedSeq uint64
-	// CancelledBecause is the reason for a cancellation. KeyLost is true if the cause was a lost encryption key.
+	// CancelledBecause is the reason for a cancellation.
 	CancelledBecause decider.Words
-	KeyLost          bool
+	// KeyLost is true if the questionnaire was cancelled because the key that decrypts its anonymous answers was lost.
+	KeyLost bool
 }
 
 // Clone returns a copy into which events can be folded without modifying the original.

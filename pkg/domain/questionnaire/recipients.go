@@ -17,7 +17,7 @@ import (
 // participant id. People and organisations outside the group (State.Outside) have no such id. They answer with a code,
 // and are identified by their position in the list (see OutsideID).
 
-// MostRecipients is the maximum number of people and organisations on a questionnaire's list of recipients.
+// MostRecipients is an upper limit: a questionnaire can be sent to at most this many listed people and organisations.
 const MostRecipients = 1000
 
 // outsidePrefix starts the id of a respondent who is not a member of the group. No participant id contains it.
@@ -43,18 +43,20 @@ func OutsideID(index int) string { return outsidePrefix + strconv.Itoa(index+1) 
 // IsOutside reports whether a respondent id belongs to a recipient outside the group, who needs a code to answer.
 func IsOutside(respondent string) bool { return strings.HasPrefix(respondent, outsidePrefix) }
 
-// OfOrganisations reports whether all recipients are organisations, whose answers need no privacy protection.
+// OfOrganisations reports whether the questionnaire is a survey of organisations, which means that no recipient is a
+// person. The answers of organisations need no privacy protection.
 func (s *State) OfOrganisations() bool {
-	isPerson := func(r Recipient) bool { return r.Organisation.Sealed == nil }
+	isPerson := func(r Recipient) bool { return r.Organisation.Sealed == nil } // has no (encrypted) organisation name
+	// Participants are the recipients who are members of the group, and Outside are all other recipients.
 	return len(s.Participants) == 0 && len(s.Outside) > 0 && !slices.ContainsFunc(s.Outside, isPerson)
 }
 
 // MayAnswer reports whether a respondent is among the people whom the questionnaire asks.
 func (s *State) MayAnswer(respondent string, group Group) bool {
-	isMember := group.Takes
+	isMember := group.Takes // Takes is the group's membership check
 	switch s.Terms.GetRespondents() {
 	case eventv1.Respondents_RESPONDENTS_LINK: // anyone with the public link, identified by participant id or device id
-		return respondent != "" && !IsOutside(respondent)
+		return respondent != "" && !IsOutside(respondent) // ids such as "#1" are reserved for listed recipients
 	case eventv1.Respondents_RESPONDENTS_LISTED: // a list of recipients, who may be from outside the group
 		if IsOutside(respondent) {
 			return s.hasOutsideRecipient(respondent)
@@ -76,16 +78,17 @@ func (s *State) hasOutsideRecipient(respondent string) bool {
 	return respondent == OutsideID(number-1) // rejects spellings such as "#01", which would allow a second answer
 }
 
-// newRecipients validates recipients and returns the event that adds them. It skips participants already on the list.
-func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1.RecipientsAdded, error) {
-	added := &eventv1.RecipientsAdded{People: c.GetPeople()} // the number of unnamed people from outside the group
+// recipientsAddedEvent validates recipients and returns the event that adds them. It skips members already on the list.
+func (s *State) recipientsAddedEvent(c *commandv1.NewRecipients, group Group) (*eventv1.RecipientsAdded, error) {
+	// The event starts with only People, the number of non-members who will answer with a printed code.
+	event := &eventv1.RecipientsAdded{People: c.GetPeople()}
 	for _, participant := range c.GetParticipants() {
-		if isMember := group.Takes(participant); !isMember {
+		if isMember := group.Takes(participant); !isMember { // Takes checks membership
 			return nil, decider.Refuse("questionnaire/not-a-participant")
 		}
-		isListed := group.containsPerson(s.Participants, participant) || group.containsPerson(added.Participants, participant)
+		isListed := group.containsPerson(s.Participants, participant) || group.containsPerson(event.Participants, participant)
 		if !isListed {
-			added.Participants = append(added.Participants, participant)
+			event.Participants = append(event.Participants, participant)
 		}
 	}
 
@@ -94,10 +97,10 @@ func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1
 		if err != nil {
 			return nil, err
 		}
-		added.Organisations = append(added.Organisations, organisation)
+		event.Organisations = append(event.Organisations, organisation)
 	}
 
-	addedCount := len(added.Participants) + len(added.Organisations) + int(added.People)
+	addedCount := len(event.Participants) + len(event.Organisations) + int(event.People)
 	if addedCount == 0 {
 		return nil, decider.Refuse("questionnaire/no-recipients")
 	}
@@ -106,7 +109,7 @@ func (s *State) newRecipients(c *commandv1.NewRecipients, group Group) (*eventv1
 			"most", strconv.Itoa(MostRecipients), "found", strconv.Itoa(total))
 	}
 
-	return added, nil
+	return event, nil
 }
 
 // newOrganisation validates a recipient organisation. Its region is stored unencrypted, so it must be the official name
@@ -132,17 +135,17 @@ func (s *State) recipientCount() int { return len(s.Participants) + len(s.Outsid
 
 // addRecipients handles the AddRecipients command, which extends the list of recipients of an open questionnaire.
 func (s *State) addRecipients(c *commandv1.AddRecipients, group Group, now time.Time) (proto.Message, error) {
-	addsUnnamedOutsiders := c.Recipients.GetPeople() > 0
+	addsUnnamedPeople := c.Recipients.GetPeople() > 0 // People is a number of non-members, without their names
 	switch {
 	case !s.isOpen(now):
 		return nil, decider.Refuse("questionnaire/not-open")
 	case s.Terms.Respondents != eventv1.Respondents_RESPONDENTS_LISTED:
 		return nil, decider.Refuse("questionnaire/no-list")
-	case s.Named() && addsUnnamedOutsiders: // a non-anonymous questionnaire needs every respondent's name
-		return nil, decider.Refuse("questionnaire/link-with-names")
+	case s.Named() && addsUnnamedPeople: // a non-anonymous questionnaire needs every respondent's name
+		return nil, decider.Refuse("questionnaire/link-with-names") // the same code as for a public link
 	}
 
-	return s.newRecipients(c.Recipients, group)
+	return s.recipientsAddedEvent(c.Recipients, group)
 }
 
 // giveCodes handles the GiveAnswerCodes command, which issues printed access codes for answering without signing in.
@@ -169,10 +172,11 @@ func (s *State) giveCodes(c *commandv1.GiveAnswerCodes, group Group, now time.Ti
 	return &eventv1.AnswerCodesGiven{Respondents: c.Respondents}, nil
 }
 
-// foldRecipients appends members, outside people and organisations to the list of recipients.
-func (s *State) foldRecipients(e *eventv1.RecipientsAdded, f decider.Fact) {
+// applyRecipientsAdded appends members of the group to s.Participants, and all other recipients to s.Outside. f.Words
+// returns a reference to an organisation's encrypted name.
+func (s *State) applyRecipientsAdded(e *eventv1.RecipientsAdded, f decider.Fact) {
 	s.Participants = append(s.Participants, e.Participants...)
-	unnamedOutsiders := make([]Recipient, e.People) // only their number is known, so each entry is empty
+	unnamedOutsiders := make([]Recipient, e.People) // People is only a count, so each entry is empty
 	s.Outside = append(s.Outside, unnamedOutsiders...)
 	for _, o := range e.Organisations {
 		s.Outside = append(s.Outside, Recipient{

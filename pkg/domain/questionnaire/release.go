@@ -17,12 +17,12 @@ const (
 	minAnswersToPublish = 5
 	// minAnswersForExactCounts is how many anonymous answers are needed to publish nearly unanimous counts exactly.
 	minAnswersForExactCounts = 10
-	// noPrivacyMinimum replaces minAnswersToPublish where no count needs to be hidden, so that one answer is enough.
-	noPrivacyMinimum = 1
+	// minAnswersWithoutPrivacy is how many answers a published result needs if the answers need no privacy protection.
+	minAnswersWithoutPrivacy = 1
 )
 
-// SealedAnswers holds one respondent's answers to an anonymous questionnaire. Despite the name, they are not encrypted:
-// the ballots service has decrypted them to close the questionnaire.
+// SealedAnswers holds one respondent's answers to an anonymous questionnaire, in plain text. They were stored encrypted
+// ("sealed") until the ballots service decrypted them to close the questionnaire.
 type SealedAnswers struct {
 	Respondent string
 	// Constituency is the respondent's current stakeholder group, or empty.
@@ -30,8 +30,8 @@ type SealedAnswers struct {
 	// WithCode is true if the respondent used a printed access code to submit the answers.
 	WithCode bool
 	Answers  []*commandv1.SecretAnswer
-	// Evidenced is the role that service users have in the responding department, according to its event log. AddRoles
-	// sets it, and only if the respondent is a department.
+	// Evidenced is a role code, such as "consultative". It is the role that service users have in the responding
+	// department, as shown by the department's event log. AddRoles sets it. It is empty for other respondents.
 	Evidenced string
 }
 
@@ -43,7 +43,8 @@ type SealedAnswers struct {
 func (s *State) AnonymizeAnswers(
 	submissions []SealedAnswers, isIncluded func(respondent string) bool,
 ) *commandv1.DrawnAnswers {
-	anonymized := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()} // the id of the store that held the answers
+	// DrawnAnswers holds answers without their respondents. Box is the id of the encrypted store that they came from.
+	anonymized := &commandv1.DrawnAnswers{Box: s.Terms.GetBox().GetId()}
 	var rows []Row
 	var respondents []string
 	answersByConstituency := map[string][]*commandv1.SecretAnswer{}
@@ -81,7 +82,8 @@ func (s *State) AnonymizeAnswers(
 		}
 	}
 
-	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS // not only totals
+	// There are two anonymous modes: ANONYMOUS keeps each response without a name, and TOTALS keeps only counts.
+	keepsIndividualResponses := s.Terms.GetAnonymity() == eventv1.Anonymity_ANONYMITY_ANONYMOUS
 	if keepsIndividualResponses && len(rows) >= s.minAnswers() {
 		anonymized.Rows = plaintext(s.responsesCSV(rows))
 	}
@@ -89,12 +91,13 @@ func (s *State) AnonymizeAnswers(
 	return anonymized
 }
 
-// splitSubmission separates a respondent's free texts from the other answers, which are choices and numbers. It returns
-// those other answers twice: as a table row and as a list. No result contains the respondent's id.
+// splitSubmission splits one respondent's answers into three results, none of which has the respondent's id. row has
+// the choices and numbers, for the table of individual responses. answers has the same choices and numbers, for the
+// totals. texts has the free texts.
 func splitSubmission(s SealedAnswers) (row Row, answers []*commandv1.SecretAnswer, texts []*commandv1.DrawnText) {
-	row = Row{Constituency: s.Constituency, Answers: map[string]Given{}, evidencedRole: s.Evidenced}
+	row = Row{Constituency: s.Constituency, Answers: map[string]Given{}, serviceUserRole: s.Evidenced} // see AddRoles
 	for _, a := range s.Answers {
-		if freeText := a.Words; freeText != "" {
+		if freeText := a.Words; freeText != "" { // Words is the text that the respondent typed
 			texts = append(texts, &commandv1.DrawnText{Question: a.Question, Text: plaintext(freeText)})
 			continue
 		}
@@ -123,7 +126,7 @@ func dropRareTexts(texts []*commandv1.DrawnText, minAnswers int) []*commandv1.Dr
 // minAnswers returns the number of answers that a question needs for its result to be published.
 func (s *State) minAnswers() int {
 	if s.OfOrganisations() { // the answers of organisations are not personal data
-		return noPrivacyMinimum
+		return minAnswersWithoutPrivacy
 	}
 	return minAnswersToPublish
 }
@@ -139,9 +142,9 @@ func compareMessages[M proto.Message](a, b M) int {
 
 // tally summarizes the answers to one question.
 type tally struct {
-	respondents uint32
-	byOption    map[string]uint32
-	numbers     []uint32
+	respondents    uint32
+	byOption       map[string]uint32
+	numericAnswers []uint32 // the answers themselves, if the question asks for a number
 }
 
 // tally counts the answers to q, and ignores answers to other questions.
@@ -156,26 +159,26 @@ func (q *Question) tally(answers []*commandv1.SecretAnswer) tally {
 			t.byOption[code]++
 		}
 		if a.Number != nil {
-			t.numbers = append(t.numbers, *a.Number)
+			t.numericAnswers = append(t.numericAnswers, *a.Number)
 		}
 	}
 
 	return t
 }
 
-// Release returns the publishable result of each question of an anonymous questionnaire. It hides the counts that could
-// reveal an individual's answer (docs/rules/asking.md).
+// Release counts the anonymized answers, and returns the result of each question in a form that may be published. It
+// hides the counts that could reveal an individual's answer (docs/rules/asking.md).
 func (s *State) Release(anonymized *commandv1.DrawnAnswers) (results []*eventv1.QuestionResult) {
 	for _, q := range s.Questions {
 		if q.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE { // a note is only read, not answered
 			results = append(results, s.questionResult(&q, anonymized))
 		}
 	}
-	return s.protectFollowUps(results, anonymized.Answered)
+	return s.protectFollowUps(results, anonymized.Answered) // a follow-up question could reveal a hidden count
 }
 
-// questionResult returns the publishable result of one question. Depending on the questionnaire's Breakdown setting, it
-// contains the overall counts, the counts per constituency (stakeholder group), or both.
+// questionResult counts the anonymized answers to one question, and returns the publishable result. Depending on the
+// Breakdown setting, the result has the overall counts, the counts per constituency (stakeholder group), or both.
 func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) *eventv1.QuestionResult {
 	var freeTexts []*eventv1.ReleasedText
 	for _, answer := range anonymized.Texts {
@@ -191,12 +194,11 @@ func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) 
 
 	constituencyResults := q.publishableByConstituency(anonymized)
 	switch s.Terms.GetBreakdown() {
-	case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST:
-		// Add the counts per constituency only if all constituencies can be published and the overall counts are exact.
-		// Otherwise readers could compute the hidden numbers by subtraction or addition.
-		totalIsExact := hasCounts(result) && !slices.ContainsFunc(result.Counts, isInexact)
+	case eventv1.Breakdown_BREAKDOWN_TOTAL_FIRST: // the overall counts, plus the constituencies if that is safe
+		totalIsExact := hasCounts(result) && !slices.ContainsFunc(result.Counts, isInexact) // no "almost all" or the like
 		allArePublishable := len(constituencyResults) == q.countConstituencies(anonymized)
 		addsInformation := len(constituencyResults) > 1 // a single constituency would only repeat the overall counts
+		// If any count is hidden, readers could compute it from the other counts by subtraction or addition.
 		if allArePublishable && totalIsExact && addsInformation {
 			result.Constituencies = constituencyResults
 		}
@@ -206,7 +208,7 @@ func (s *State) questionResult(q *Question, anonymized *commandv1.DrawnAnswers) 
 		}
 		result = q.withheldResult() // drop the overall counts
 		if len(constituencyResults) > 0 {
-			result.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS // the result has counts after all
+			result.Telling = eventv1.AnswerTelling_ANSWER_TELLING_COUNTS // Telling is the kind of result
 			result.Constituencies = constituencyResults
 		}
 	}
@@ -224,7 +226,7 @@ func isInexact(count *eventv1.OptionCount) bool {
 	return count.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
 }
 
-// withheldResult returns a result for the question that says only that too few people answered.
+// withheldResult returns a result without counts. Its kind (the field Telling) says that too few people answered.
 func (q *Question) withheldResult() *eventv1.QuestionResult {
 	return &eventv1.QuestionResult{Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW}
 }
@@ -239,14 +241,14 @@ func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionR
 
 	result := &eventv1.QuestionResult{
 		Question: q.Code, Telling: eventv1.AnswerTelling_ANSWER_TELLING_COUNTS, Answered: t.respondents,
-	}
-	needsPrivacy := minAnswers > noPrivacyMinimum
+	} // Telling is the kind of result
+	needsPrivacy := minAnswers > minAnswersWithoutPrivacy // callers pass 1 if no count needs to be hidden
 	protectSmallSample := needsPrivacy && t.respondents < minAnswersForExactCounts
 
 	if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-		result.Median = median(t.numbers)
+		result.Median = median(t.numericAnswers)
 		if !protectSmallSample {
-			result.LowerQuartile, result.UpperQuartile = Quantile(t.numbers, 1, 4), Quantile(t.numbers, 3, 4)
+			result.LowerQuartile, result.UpperQuartile = Quantile(t.numericAnswers, 1, 4), Quantile(t.numericAnswers, 3, 4)
 		}
 		return result
 	}
@@ -274,7 +276,8 @@ func (q *Question) publishableResult(t tally, minAnswers int) *eventv1.QuestionR
 	return result
 }
 
-// countConstituencies returns the number of constituencies in which at least one person answered the question.
+// countConstituencies returns the number of constituencies (stakeholder groups) in which at least one person answered
+// the question. DrawnAnswers holds all answers to the questionnaire, without their respondents.
 func (q *Question) countConstituencies(anonymized *commandv1.DrawnAnswers) (n int) {
 	for _, c := range anonymized.Constituencies {
 		if q.tally(c.Answers).respondents > 0 {
@@ -296,20 +299,20 @@ func (q *Question) publishableByConstituency(anonymized *commandv1.DrawnAnswers)
 
 		result := &eventv1.ConstituencyResult{Constituency: c.Constituency, Answered: answerTally.respondents}
 		if q.Kind == eventv1.QuestionKind_QUESTION_KIND_NUMBER {
-			result.Median = median(answerTally.numbers)
+			result.Median = median(answerTally.numericAnswers)
 		}
 
 		isSmallSample := answerTally.respondents < minAnswersForExactCounts
 		revealsIndividual := false
 		for _, o := range q.Options {
-			people := answerTally.byOption[o.Code]
-			almostAllChose := people >= answerTally.respondents-1
-			// If several choices are allowed, not ticking an option is an answer too, which a small sample can reveal.
-			revealsNonChoice := allowsSeveral && isSmallSample && people <= 1
-			if almostAllChose || revealsNonChoice {
+			timesChosen := answerTally.byOption[o.Code]
+			almostAllChose := timesChosen >= answerTally.respondents-1
+			// With checkboxes, a count of 0 or 1 in a small sample reveals that almost everyone left this box unticked.
+			revealsUntickedBox := allowsSeveral && isSmallSample && timesChosen <= 1
+			if almostAllChose || revealsUntickedBox {
 				revealsIndividual = true
 			}
-			result.Counts = append(result.Counts, &eventv1.OptionCount{Option: o.Code, People: people})
+			result.Counts = append(result.Counts, &eventv1.OptionCount{Option: o.Code, People: timesChosen})
 		}
 
 		if !revealsIndividual {

@@ -15,23 +15,24 @@ type submission struct {
 	unfinished bool
 }
 
-// HasBegun reports whether a respondent saved incomplete answers to continue later, and has not finished since.
-func (s *State) HasBegun(respondent string) bool { return s.submissions[respondent].unfinished }
+// HasDraft reports whether a respondent saved incomplete answers to continue later, and has not finished since.
+func (s *State) HasDraft(respondent string) bool { return s.submissions[respondent].unfinished }
 
-// HasAnswered reports whether a respondent gave non-anonymous answers. Unfinished answers count only after the end.
+// HasAnswered reports whether a respondent gave non-anonymous answers. A saved draft counts as an answer only after the
+// questionnaire has ended.
 func (s *State) HasAnswered(respondent string, now time.Time) bool {
-	hasAnswers, isUnfinished := len(s.Answers[respondent]) > 0, s.HasBegun(respondent)
+	hasAnswers, isUnfinished := len(s.Answers[respondent]) > 0, s.HasDraft(respondent)
 	return hasAnswers && (s.HasEnded(now) || !isUnfinished)
 }
 
-// Turnout returns the number of respondents who have answered, and the number who saved unfinished answers. After the
-// questionnaire has ended, an unfinished response is in both counts.
+// Turnout returns the number of respondents who have answered, and the number who saved an unfinished draft. When the
+// questionnaire ends, drafts are accepted as answers. From then on, a draft is included in both numbers.
 func (s *State) Turnout(now time.Time) (answered, unfinished uint32) {
 	for _, respondent := range s.Respondents {
 		if s.HasAnswered(respondent, now) {
 			answered++
 		}
-		if s.HasBegun(respondent) {
+		if s.HasDraft(respondent) {
 			unfinished++
 		}
 	}

@@ -15,16 +15,17 @@ import (
 // roleQuestionCode is the code of the question about the role of service users in the national survey of 2025.
 const roleQuestionCode = "role"
 
-// loggedRoleColumn is the heading of a column in the table of survey responses. The column shows the role that service
-// users have in each responding department, according to the department's event log.
-const loggedRoleColumn = "evidenced_role"
+// evidencedRoleColumn is the heading of a column in the table of survey responses. The column shows the role that
+// service users have in each responding department, as evidenced by the department's event log.
+const evidencedRoleColumn = "evidenced_role"
 
-// evidencedRoles lists the roles that service users can have according to an event log, in the order in which their
-// counts are hidden for privacy. The values copy constants of package role, to avoid an import cycle.
-var evidencedRoles = []string{"other", "none", "consultative", "decisive"}
+// serviceUserRoles lists the roles that service users can have in a department's decisions. If counts must be hidden
+// for privacy, the first roles are hidden first. The values copy constants of package role, to avoid an import cycle.
+var serviceUserRoles = []string{"other", "none", "consultative", "decisive"}
 
-// roleQuestion returns the single-choice question about the role of service users, or nil if there is none. SameAs
-// marks it as a copy of that question in the national survey.
+// roleQuestion returns the single-choice question "What role do service users have in strategic planning?", or nil if
+// the questionnaire does not ask it. The question comes from the national survey, and its field SameAs holds its code
+// there.
 func (s *State) roleQuestion() *Question {
 	i := slices.IndexFunc(s.Questions, func(q Question) bool {
 		return q.SameAs == roleQuestionCode && q.Kind == eventv1.QuestionKind_QUESTION_KIND_ONE
@@ -39,13 +40,13 @@ func (s *State) roleQuestion() *Question {
 // their answers about the role of service users are compared with their event logs. It returns nil unless the
 // respondents were told of this comparison in advance.
 func (s *State) DepartmentsToCompare() []string {
-	comparisonWasAnnounced := s.Terms.GetEvidencedRoles()
+	comparisonWasAnnounced := s.Terms.GetEvidencedRoles() // this setting tells respondents about the comparison
 	if !comparisonWasAnnounced || s.roleQuestion() == nil || !s.OfOrganisations() {
 		return nil
 	}
 
 	departments := map[string]bool{}
-	for _, organisation := range s.Outside {
+	for _, organisation := range s.Outside { // the recipients from outside the group
 		if organisation.Department != "" {
 			departments[organisation.Department] = true
 		}
@@ -62,7 +63,7 @@ func (s *State) DepartmentsToCompare() []string {
 func (s *State) AddRoles(answers []SealedAnswers, roleByDepartment map[string]string) {
 	recipientsByRole, roleByRespondent := map[string]int{}, map[string]string{}
 	seenDepartments := map[string]bool{}
-	for i, recipient := range s.Outside { // the surveyed organisations
+	for i, recipient := range s.Outside { // the recipients from outside the group, here the surveyed organisations
 		role := roleByDepartment[recipient.Department]
 		if seenDepartments[recipient.Department] { // a department that is listed twice gets its role only once
 			role = ""
@@ -76,7 +77,7 @@ func (s *State) AddRoles(answers []SealedAnswers, roleByDepartment map[string]st
 		return
 	}
 	for i := range answers {
-		answers[i].Evidenced = roleByRespondent[answers[i].Respondent]
+		answers[i].Evidenced = roleByRespondent[answers[i].Respondent] // the role that the event log gives evidence of
 	}
 }
 
@@ -98,30 +99,31 @@ func hasRareRole(departmentsByRole map[string]int) bool {
 func canShowRoles(rows []Row) bool {
 	countByRole := map[string]int{}
 	for _, row := range rows {
-		countByRole[row.evidencedRole]++
+		countByRole[row.serviceUserRole]++
 	}
 
 	someRowHasRole := countByRole[""] < len(rows)
 	return someRowHasRole && !hasRareRole(countByRole)
 }
 
-// countRoles builds a table that compares what departments say about the role of service users with what their event
-// logs show (the "evidenced" role). Each cell counts the departments with one answer and one evidenced role. An
-// evidenced role is omitted if its counts would reveal a department's answer.
+// countRoles cross-tabulates two views of the role, such as "consultative", that service users have in a department's
+// decisions. One view is the department's own answer. The other is computed from its event log (the "evidenced" role).
+// It returns the number of departments for each combination. It omits a computed role whose counts would reveal a
+// department's answer.
 func (s *State) countRoles(rows []Row) (counts []*eventv1.RoleCount) {
 	question := s.roleQuestion()
-	hasRole := func(r Row) bool { return r.evidencedRole != "" }
+	hasRole := func(r Row) bool { return r.serviceUserRole != "" } // the role of service users is known
 	if question == nil || !slices.ContainsFunc(rows, hasRole) {
 		return nil
 	}
 
-	omittedRoles := []string{""} // departments without an evidenced role are never shown
+	omittedRoles := []string{""} // "" stands for an unknown role, which is never shown
 	var shownRoles []string
-	for _, role := range evidencedRoles {
-		answers := question.tallyForRoles(rows, role)
-		if answers.exposesDepartment() {
+	for _, role := range serviceUserRoles {
+		roleTally := question.tallyForRoles(rows, role)
+		if roleTally.exposesDepartment() {
 			omittedRoles = append(omittedRoles, role)
-		} else if answers.respondents > 0 {
+		} else if roleTally.respondents > 0 {
 			shownRoles = append(shownRoles, role)
 		}
 	}
@@ -133,9 +135,9 @@ func (s *State) countRoles(rows []Row) (counts []*eventv1.RoleCount) {
 	}
 
 	for _, role := range shownRoles {
-		answers := question.tallyForRoles(rows, role)
+		tallied := question.tallyForRoles(rows, role)
 		for _, o := range question.Options {
-			counts = append(counts, &eventv1.RoleCount{Option: o.Code, Evidenced: role, Departments: answers.byOption[o.Code]})
+			counts = append(counts, &eventv1.RoleCount{Option: o.Code, Evidenced: role, Departments: tallied.byOption[o.Code]})
 		}
 	}
 
@@ -149,7 +151,7 @@ func (q *Question) tallyForRoles(rows []Row, roles ...string) tally {
 	for _, row := range rows {
 		for _, option := range q.Options {
 			choseOption := slices.Contains(row.Answers[q.Code].Options, option.Code)
-			if choseOption && slices.Contains(roles, row.evidencedRole) {
+			if choseOption && slices.Contains(roles, row.serviceUserRole) {
 				t.byOption[option.Code]++
 				t.respondents++
 			}

@@ -11,38 +11,41 @@ import (
 
 // This file handles questionnaires and focus groups that are known only from imported minutes.
 
-// MostSources is the maximum number of questionnaires and focus groups that the imported minutes of one meeting can
-// report for one agenda item.
+// MostSources is an upper limit for imported minutes. The minutes of one meeting can report at most this many
+// questionnaires and focus groups ("sources" of opinion) for one agenda item.
 const MostSources = 100
 
-// Stated is a questionnaire or focus group that was held outside Tavolo. Imported minutes state its results.
+// Stated is an imported consultation: a questionnaire or focus group that was held outside Tavolo. Its results are
+// known only as stated in the minutes of a meeting.
 type Stated struct {
-	// In is the full id of the meeting whose minutes report the questionnaire or focus group.
+	// In is a full meeting id. The results of this imported consultation are stated in that meeting's minutes.
 	In string
-	// At is the time of the meeting whose minutes report the questionnaire or focus group.
+	// At is the time of a meeting. The results of this imported consultation are stated in that meeting's minutes.
 	At time.Time
-	// People holds the turnout (who was asked and who answered), and identifies the questionnaire or focus group.
+	// People says who was asked and who answered in this imported consultation. It also identifies the consultation.
 	People *eventv1.ConsultedSource
-	// Result presents the results as a closed anonymous questionnaire. Times that the minutes omit are zero.
+	// Result holds the results of this imported consultation, in the form of a closed anonymous questionnaire. Times
+	// that the imported minutes omit are zero.
 	Result *State
 }
 
-// NewStated validates a questionnaire or focus group that imported minutes report, and converts it for storage in an
-// event. It removes the counts that could reveal an individual's answer.
+// NewStated validates an imported consultation: a questionnaire or focus group whose results are stated in the minutes
+// of a meeting. It returns the form that is stored in an event, without the counts that could reveal a person's answer.
 func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
-	source := &eventv1.StatedSource{People: c.People, Title: c.Title.GetSealed(), ClosedAt: c.ClosedAt}
+	// A StatedSource is a questionnaire or focus group as it is described in imported minutes.
+	consultation := &eventv1.StatedSource{People: c.People, Title: c.Title.GetSealed(), ClosedAt: c.ClosedAt}
 	if len(c.Questions) > 0 {
-		set, err := newQuestionsSet(c.Questions)
+		questionsEvent, err := newQuestionsSet(c.Questions)
 		if err != nil {
 			return nil, err
 		}
-		source.Questions = set.Questions
+		consultation.Questions = questionsEvent.Questions
 	}
 
-	for _, q := range source.Questions {
+	for _, q := range consultation.Questions {
 		question := &Question{Code: q.Code, Kind: q.Kind, Options: optionsWithoutTitles(q)}
 		if result := question.findPublishableTotal(c.Results); result != nil {
-			source.Results = append(source.Results, result)
+			consultation.Results = append(consultation.Results, result)
 		}
 	}
 
@@ -50,24 +53,25 @@ func NewStated(c *commandv1.NewSource) (*eventv1.StatedSource, error) {
 		if !isOptionalDate(reply.Due) || reply.Reply == eventv1.AnswerReply_ANSWER_REPLY_UNSPECIFIED {
 			return nil, decider.Refuse("command/malformed")
 		}
-		source.Reply = &eventv1.ReplyPublished{Reply: reply.Reply, Text: reply.Text.GetSealed(), Due: reply.Due}
-		source.RepliedAt = reply.At
+		consultation.Reply = &eventv1.ReplyPublished{Reply: reply.Reply, Text: reply.Text.GetSealed(), Due: reply.Due}
+		consultation.RepliedAt = reply.At
 	}
 
-	return source, nil
+	return consultation, nil
 }
 
-// FoldStated returns the questionnaires and focus groups that imported minutes report. f must be a SourcesStated event.
+// FoldStated reads the imported consultations (type Stated) from f, which must be a SourcesStated event. Each is a
+// questionnaire or focus group whose results are stated in the minutes of a meeting. Stated.In is that meeting's id.
 func FoldStated(f decider.Fact) (sources []Stated) {
 	e := f.Event.GetSourcesStated()
 	for _, source := range e.Sources {
+		turnout := source.People // how many people were asked, and how many answered
 		// Represent the source as a closed anonymous questionnaire that has totals only.
-		turnout := source.People
 		result := &State{
 			Phase:     Closed,
 			ClosedSeq: f.Seq,
 			Title:     f.Words("title", source.Title),
-			Questions: foldQuestions(f, source.Questions),
+			Questions: questionsFromEvent(f, source.Questions),
 			Terms:     &eventv1.QuestionnaireOpened{Anonymity: eventv1.Anonymity_ANONYMITY_TOTALS, Asked: turnout.Asked},
 			Closing:   &eventv1.QuestionnaireClosed{Answered: turnout.Answered, Results: source.Results},
 			Reply:     source.Reply,
@@ -86,17 +90,17 @@ func FoldStated(f decider.Fact) (sources []Stated) {
 	return sources
 }
 
-// ReleaseTotal makes a result that was counted elsewhere safe to publish: it hides the counts that could reveal a
-// person's answer. It returns nil if there are fewer than five answers. A result that is already safe stays the same.
-// For a numeric question, only the number of answers is kept.
+// ReleaseTotal takes the overall result of a question, for example from imported minutes, and returns a version that is
+// safe to publish. It hides the counts that could reveal a person's answer. It returns nil if there are fewer than five
+// answers. A result that is already safe stays the same. For a numeric question, only the number of answers is kept.
 func (q *Question) ReleaseTotal(total *eventv1.QuestionResult) *eventv1.QuestionResult {
 	respondents := total.GetAnswered()
 	if respondents < minAnswersToPublish {
 		return nil
 	}
 
-	// total may already say that "almost all" chose an option, without a number. Count such an option as chosen by
-	// everyone, so that a small sample is published as "almost all" again.
+	// The input may say only that "almost all" chose an option. Give that option the full number of respondents. A
+	// small sample is then published as "almost all" again.
 	countByOption := map[string]uint32{total.AlmostAll: respondents}
 	for _, count := range total.Counts {
 		countByOption[count.Option] = min(count.People, respondents)
@@ -120,7 +124,7 @@ func (q *Question) findPublishableTotal(totals []*eventv1.QuestionResult) *event
 // Total returns the overall result of a question of a closed questionnaire. It hides the counts that could reveal a
 // person's answer, even if the questionnaire is not anonymous.
 func (s *State) Total(q *Question) *eventv1.QuestionResult {
-	if !s.Named() { // anonymous, so the answers were counted at the close
+	if !s.Named() { // Named means not anonymous; anonymous answers were already counted at the close
 		return q.findPublishableTotal(s.Results())
 	}
 
@@ -131,8 +135,9 @@ func (s *State) Total(q *Question) *eventv1.QuestionResult {
 		}
 	}
 
-	exactResult := q.publishableResult(q.tally(answers), noPrivacyMinimum)
-	return q.ReleaseTotal(exactResult) // hides the revealing counts
+	exactResult := q.publishableResult(q.tally(answers), minAnswersWithoutPrivacy) // with this minimum, nothing is hidden
+
+	return q.ReleaseTotal(exactResult) // ReleaseTotal hides the revealing counts
 }
 
 // Outline returns a question that has codes but no wording. index is its position in the questionnaire, counted from 0.
@@ -145,5 +150,6 @@ func Outline(index int, kind eventv1.QuestionKind, optionCount int) *Question {
 	return &Question{Code: "q" + strconv.Itoa(index+1), Kind: kind, Options: optionsWithoutTitles(q)}
 }
 
-// optionsWithoutTitles returns all options of a question, including the built-in ones, with no readable titles.
-func optionsWithoutTitles(q *eventv1.Question) []Option { return foldOptions(decider.Fact{}, q) }
+// optionsWithoutTitles returns all options of a question, including the built-in ones, for callers that need only the
+// codes. It passes an empty event (Fact), so the encrypted titles in the result cannot be decrypted.
+func optionsWithoutTitles(q *eventv1.Question) []Option { return optionsFromEvent(decider.Fact{}, q) }

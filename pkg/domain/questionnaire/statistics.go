@@ -57,13 +57,13 @@ func Leik(counts []int) float64 {
 		return 0
 	}
 
-	cumulative, distance := 0, 0
+	peopleSoFar, totalDistance := 0, 0 // people up to the current rating; sum of all distances from the median
 	for _, n := range counts {
-		cumulative += n
-		distance += min(cumulative, people-cumulative)
+		peopleSoFar += n
+		totalDistance += min(peopleSoFar, people-peopleSoFar)
 	}
 
-	return 1 - 2*float64(distance)/float64(people*(len(counts)-1))
+	return 1 - 2*float64(totalDistance)/float64(people*(len(counts)-1))
 }
 
 // Consensus returns Tastle and Wierman's measure of consensus for the counts of a scale, from 0 to 1.
@@ -75,32 +75,32 @@ func Consensus(counts []int) float64 {
 		return 0
 	}
 
-	meanPoint := 0.0
-	for point, n := range counts {
-		meanPoint += float64(point*n) / float64(people)
+	meanRating := 0.0
+	for rating, n := range counts {
+		meanRating += float64(rating*n) / float64(people)
 	}
 
-	consensus, scaleWidth := 1.0, float64(len(counts)-1)
-	for point, n := range counts {
+	score, scaleWidth := 1.0, float64(len(counts)-1) // the score starts at full consensus, and disagreement lowers it
+	for rating, n := range counts {
 		if n > 0 {
 			share := float64(n) / float64(people)
-			distance := math.Abs(float64(point) - meanPoint)
-			consensus += share * math.Log2(1-distance/scaleWidth)
+			distance := math.Abs(float64(rating) - meanRating)
+			score += share * math.Log2(1-distance/scaleWidth)
 		}
 	}
 
-	return consensus
+	return score
 }
 
-// Status says whether respondents agreed with a statement that they rated on the scale of agreement.
+// Status is the verdict on a statement that respondents rated from "disagree" to "agree": agreed, refused or undecided.
 type Status string
 
 const (
-	// Agreed means that a large majority agrees with the statement.
+	// Agreed is the verdict on a statement in a questionnaire if at least 75% agree with it and at most 15% disagree.
 	Agreed Status = "agreed"
-	// Refused means that a large majority disagrees with the statement.
+	// Refused is the verdict on a statement in a questionnaire if at least 75% disagree with it and at most 15% agree.
 	Refused Status = "refused"
-	// Undecided means that neither agreement nor disagreement prevails.
+	// Undecided is the verdict on a statement in a questionnaire if neither side has a large majority: it stays open.
 	Undecided Status = "open"
 	// NotAssessed means that there are too few ratings.
 	NotAssessed Status = ""
@@ -115,8 +115,9 @@ func StatusOf(counts []int) Status {
 		return NotAssessed
 	}
 
+	// One side prevails if it has at least 75% of the respondents and the other side has at most 15%.
 	prevails := func(majority, minority int) bool { return 100*majority >= 75*people && 100*minority <= 15*people }
-	disagreeing, agreeing := counts[0]+counts[1], counts[3]+counts[4]
+	disagreeing, agreeing := counts[0]+counts[1], counts[3]+counts[4] // the two lowest and two highest of five ratings
 	switch {
 	case prevails(agreeing, disagreeing):
 		return Agreed

@@ -21,19 +21,20 @@ const NotAsked, NotAnswered = -8, -7
 type Row struct {
 	// Constituency is the respondent's stakeholder group, or empty.
 	Constituency string
-	// Answers holds the answers by question code. A question without an entry was not answered.
+	// Answers holds the answers that one respondent gave, by question code. An unanswered question has no entry.
 	Answers map[string]Given
-	// evidencedRole is the role of service users that the responding department's event log shows, or empty.
-	evidencedRole string
+	// serviceUserRole is set only if the respondent is a department. It is the role, such as "consultative", that
+	// service users have in the department's decisions, computed from its event log.
+	serviceUserRole string
 	// Shown is the set of the questions that the respondent was asked, by code. If it is nil, the respondent's answers
 	// determine which follow-up questions were asked.
 	Shown map[string]bool
 }
 
-// Given is a respondent's answer to one question: the chosen option codes or a number. Free text is not included.
+// Given is the answer that a respondent gave to one question: chosen options or a number. Free text is not included.
 type Given struct {
-	Options []string
-	Number  *uint32
+	Options []string // the codes of the options that the respondent chose
+	Number  *uint32  // the respondent's answer to a numeric question; nil for other questions
 }
 
 // wasAsked reports whether the respondent was asked the question.
@@ -41,7 +42,7 @@ func (r *Row) wasAsked(q *Question) bool {
 	if r.Shown != nil {
 		return r.Shown[q.Code]
 	}
-	earlierAnswer := r.Answers[q.AskedIf] // the answer on which q depends, if q is a follow-up question
+	earlierAnswer := r.Answers[q.AskedIf] // AskedIf is the code of the question on which q depends, or empty
 	return q.isAskedAfter(earlierAnswer.Options)
 }
 
@@ -49,8 +50,8 @@ func (r *Row) wasAsked(q *Question) bool {
 type Table struct {
 	// Question is the code of the question.
 	Question string
-	// Base is the number of respondents who answered the question. NotAsked counts those to whom it was not shown, and
-	// NotAnswered those who skipped it.
+	// Base is the denominator of the percentages: the number of respondents who answered the question. NotAsked counts
+	// the respondents who were not shown the question, and NotAnswered those who skipped it.
 	Base, NotAsked, NotAnswered int
 	// Options has one row for each of the question's options.
 	Options []TableLine
@@ -58,8 +59,9 @@ type Table struct {
 
 // TableLine is a row of a frequency table.
 type TableLine struct {
-	Option string
-	// People counts those who chose the option. Tenths is their share of all who answered, in tenths of a percent.
+	Option string // the code of the answer option that this row of the frequency table counts
+	// People is the number of respondents who chose the option. Tenths is their share of all who answered the question,
+	// in tenths of a percent: 344 means 34.4%.
 	People, Tenths int
 }
 
@@ -99,8 +101,8 @@ func Tables(questions []Question, rows []Row) (tables []Table) {
 		}
 
 		for _, o := range q.Options {
-			people := countByOption[o.Code]
-			line := TableLine{Option: o.Code, People: people, Tenths: TenthsOfPercent(people, table.Base)}
+			timesChosen := countByOption[o.Code]
+			line := TableLine{Option: o.Code, People: timesChosen, Tenths: TenthsOfPercent(timesChosen, table.Base)}
 			table.Options = append(table.Options, line)
 		}
 
@@ -165,26 +167,27 @@ func (r *Row) Value(questions []Question, c Column) int {
 // constituencyColumn is the heading of the optional first column in the table of individual responses.
 const constituencyColumn = "constituency"
 
-// NamesConstituency reports whether an anonymous response may be labelled with the given constituency (stakeholder
-// group). The questionnaire must have asked several constituencies, each with at least five people.
+// NamesConstituency reports whether it is safe to show the name of a constituency (stakeholder group) next to an
+// anonymous response. The questionnaire must have asked several constituencies, each with at least five people.
 func (s *State) NamesConstituency(code string) bool {
-	askedCounts := s.AskedBy()
+	groupSizes := s.AskedBy() // the number of people who were asked, by stakeholder group
 	isTooSmall := func(c *eventv1.ConstituencyCount) bool { return c.People < minAnswersToPublish }
-	if len(askedCounts) < 2 || slices.ContainsFunc(askedCounts, isTooSmall) {
+	if len(groupSizes) < 2 || slices.ContainsFunc(groupSizes, isTooSmall) {
 		return false
 	}
 	// A constituency that is not in these counts could identify a single person who joined later.
-	return slices.ContainsFunc(askedCounts, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == code })
+	return slices.ContainsFunc(groupSizes, func(c *eventv1.ConstituencyCount) bool { return c.Constituency == code })
 }
 
-// responsesCSV returns the table of individual responses as CSV, sorted by content. Two optional columns come first:
-// the respondent's constituency, and the role of service users in the responding department. Each is omitted if it
-// could identify a respondent.
+// responsesCSV returns the table of individual responses as CSV, sorted by content. Two optional columns come first.
+// One has the respondent's constituency (stakeholder group). The other has the role of service users in the responding
+// department, as evidenced by its event log. Each column is omitted if it could identify a respondent.
 func (s *State) responsesCSV(rows []Row) string {
+	// NamesConstituency reports whether it is safe to show the name of a stakeholder group.
 	mustHideConstituency := func(r Row) bool { return !s.NamesConstituency(r.Constituency) }
 	withConstituency := !slices.ContainsFunc(rows, mustHideConstituency)
 	withRoles := canShowRoles(rows)
-	leadingCells := func(constituency, role string) (line []string) {
+	optionalCells := func(constituency, role string) (line []string) {
 		if withConstituency {
 			line = append(line, constituency)
 		}
@@ -195,14 +198,14 @@ func (s *State) responsesCSV(rows []Row) string {
 	}
 
 	columns := Columns(s.Questions)
-	heading := leadingCells(constituencyColumn, loggedRoleColumn)
+	heading := optionalCells(constituencyColumn, evidencedRoleColumn)
 	for _, c := range columns {
 		heading = append(heading, c.Name())
 	}
 
 	var lines [][]string
 	for _, row := range rows {
-		line := leadingCells(row.Constituency, row.evidencedRole)
+		line := optionalCells(row.Constituency, row.serviceUserRole) // begins the CSV line with up to two cells
 		for _, c := range columns {
 			line = append(line, strconv.Itoa(row.Value(s.Questions, c)))
 		}
@@ -224,7 +227,7 @@ func ProtectRows(csvText string) (string, error) {
 		return csvText, nil
 	}
 
-	return formatResponses(records[0], records[1:]), nil
+	return formatResponses(records[0], records[1:]), nil // formatResponses checks and removes the column
 }
 
 // formatResponses formats a table of responses as CSV. It drops the constituency column if that could reveal a person's
@@ -255,7 +258,7 @@ func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
 		constituency := line[0]
 		sizeByConstituency[constituency]++
 		for i, value := range line {
-			isQuestionColumn := i > 0 && heading[i] != loggedRoleColumn
+			isQuestionColumn := i > 0 && heading[i] != evidencedRoleColumn
 			isMissing := value == strconv.Itoa(NotAsked) || value == strconv.Itoa(NotAnswered)
 			if isQuestionColumn && !isMissing {
 				countByAnswer[answer{constituency: constituency, column: heading[i], value: value}]++
@@ -271,11 +274,10 @@ func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
 
 	for a, count := range countByAnswer {
 		size := sizeByConstituency[a.constituency]
-		// A column such as "q1_2" is the checkbox for one option, and "0" means unticked. In a large constituency, it
-		// exposes nobody if almost everyone left a box unticked.
+		// A column such as "q1_2" is the checkbox for one option, and "0" means unticked.
 		isUntickedBox := a.value == "0" && strings.Contains(a.column, "_")
-		isHarmless := isUntickedBox && size >= minAnswersForExactCounts
-		if count >= size-1 && !isHarmless {
+		isSafeToPublish := isUntickedBox && size >= minAnswersForExactCounts // in a large group, this exposes nobody
+		if count >= size-1 && !isSafeToPublish {
 			return true
 		}
 	}
@@ -283,11 +285,11 @@ func constituencyRevealsAnswers(heading []string, lines [][]string) bool {
 	return false
 }
 
-// Unit is an organisation that a survey asked, with the data that are needed to compute the survey's coverage.
+// Unit is a survey unit: an organisation that was invited to answer. It has the data for computing the response rate.
 type Unit struct {
-	// Area is the code of the organisation's geographic area.
+	// Area is the code of the geographic area in which this survey unit (an invited organisation) lies.
 	Area     string
-	Answered bool
+	Answered bool // true if this survey unit (an invited organisation) responded
 	// WithoutTerritory is true if the organisation serves no geographic area, so that it has no residents to count.
 	WithoutTerritory bool
 	// Residents is the population of the area that the organisation serves.
@@ -296,14 +298,15 @@ type Unit struct {
 
 // Coverage holds the counts behind a survey's response rate and its population coverage.
 type Coverage struct {
-	// Answered is the number of organisations that responded, out of the Listed ones that were asked.
+	// Answered is the number of organisations that responded to a survey. Listed is the number that were invited.
 	Answered, Listed int
-	// Covered is the population served by the organisations that responded. Residents is the population served by all
-	// organisations that were asked.
+	// Covered and Residents are numbers of inhabitants. Covered counts only the areas of the organisations that
+	// responded. Residents counts the areas of all invited organisations.
 	Covered, Residents uint64
 }
 
-// CoverageOf computes the response rate and population coverage of the organisations that include accepts.
+// CoverageOf computes a survey's response rate and population coverage. It skips an organisation if include returns
+// false.
 func CoverageOf(organisations []Unit, include func(Unit) bool) (coverage Coverage) {
 	for _, organisation := range organisations {
 		if !include(organisation) {

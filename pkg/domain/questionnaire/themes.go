@@ -12,7 +12,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// MostThemes limits the themes of one set of texts, because each can become a question in a new questionnaire.
+// MostThemes is an upper limit: a set of free-text answers can be summarized in at most this many themes. The limit
+// exists because each theme can become a question in a new questionnaire.
 const MostThemes = 60
 
 // Themes holds the themes that two people identified in a set of free texts, and how well they agreed.
@@ -25,12 +26,13 @@ type Themes struct {
 type Theme struct {
 	// Text is the name of the theme.
 	Text decider.Words
-	// Texts is the number of free texts to which the theme was assigned.
+	// Texts is a count. It says how many free-text answers mention the theme.
 	Texts uint32
 }
 
-// NewThemes validates the themes that were found in a question's free-text answers. It returns the event that records
-// them, the most frequent first. The caller must check that the question has such answers.
+// NewThemes builds the ThemesRecorded event from the themes that were found in a question's free-text answers. It
+// validates the themes, and sorts them by the number of answers that mention them (the field Texts), highest first. The
+// caller must check that the question has free-text answers.
 func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded, error) {
 	if len(c.GetList()) == 0 || len(c.List) > MostThemes {
 		return nil, decider.Refuse("themes/how-many",
@@ -45,12 +47,13 @@ func NewThemes(c *commandv1.NewThemes, question string) (*eventv1.ThemesRecorded
 		recorded.Themes = append(recorded.Themes, &eventv1.Theme{Text: theme.Text.GetSealed(), Texts: theme.Texts})
 	}
 
-	mostFrequentFirst := func(a, b *eventv1.Theme) int { return cmp.Compare(b.Texts, a.Texts) } // Texts is a count
+	mostFrequentFirst := func(a, b *eventv1.Theme) int { return cmp.Compare(b.Texts, a.Texts) }
 	slices.SortStableFunc(recorded.Themes, mostFrequentFirst)
 	return recorded, nil
 }
 
-// FoldThemes returns the themes in the ThemesRecorded event f.
+// FoldThemes converts a stored ThemesRecorded event to a Themes value. A theme's Text is its encrypted name, to which
+// f.Words returns a reference. A theme's Texts is the number of answers that mention it.
 func FoldThemes(f decider.Fact) *Themes {
 	e := f.Event.GetThemesRecorded()
 	themes := &Themes{Agreement: e.Agreement}
@@ -62,13 +65,13 @@ func FoldThemes(f decider.Fact) *Themes {
 
 // recordThemes handles the RecordThemes command, which stores the themes found in a question's free-text answers.
 func (s *State) recordThemes(c *commandv1.RecordThemes, hasEnded bool) (proto.Message, error) {
-	isThisTextQuestion := func(q Question) bool {
+	matchesAndIsFreeText := func(q Question) bool {
 		return q.Code == c.Question && q.Kind == eventv1.QuestionKind_QUESTION_KIND_TEXT
 	}
 	switch {
 	case !hasEnded:
 		return nil, decider.Refuse("themes/too-early")
-	case !slices.ContainsFunc(s.Questions, isThisTextQuestion):
+	case !slices.ContainsFunc(s.Questions, matchesAndIsFreeText):
 		return nil, decider.Refuse("themes/no-texts")
 	}
 

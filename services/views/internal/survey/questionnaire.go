@@ -86,7 +86,7 @@ func recipientViews(
 			views = append(views, &apiv1.RecipientView{
 				Respondent: id, Organisation: decrypt(recipient.Organisation), Department: recipient.Department,
 				Region: recipient.Region, Residents: recipient.Residents, WithoutTerritory: recipient.WithoutTerritory,
-				HasCode: state.Codes[id] > 0, Answered: state.HasAnswered(id, now), Begun: state.HasBegun(id),
+				HasCode: state.Codes[id] > 0, Answered: state.HasAnswered(id, now), Begun: state.HasDraft(id),
 			})
 		}
 	}
