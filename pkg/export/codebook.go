@@ -76,6 +76,7 @@ func WriteR(w io.Writer, document *Document, lang string) error {
 	return err
 }
 
+// quoteR returns text as a string literal of the programming language R. Line breaks become spaces.
 func quoteR(text string) string {
 	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ").Replace(text) + `"`
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// CSV holds the options for writing a table as CSV.
+// CSV is a writer of tables in the CSV format. Its fields are the formatting options; see its method Write.
 type CSV struct {
 	// Spreadsheet selects semicolons, a byte order mark and decimal commas, as Italian spreadsheets expect. The
 	// default is RFC 4180 in UTF-8.

@@ -14,25 +14,27 @@ import (
 
 // This file exports the events of agenda items and decisions for researchers, as a table and in XES (IEEE 1849).
 
-// eventsTable builds the table "events", with one row for each event of a session, an agenda item or a decision.
+// eventsTable builds the table "events", with one row for each event of a session, an agenda item or a decision. The
+// column "act" names a step that followed a decision, such as an objection or a reversal.
 func (e *Evaluation) eventsTable() Table {
 	table := *NewTable("events", slices.Concat(
 		columns(Text, "workspace", "initiative", "item", "decision", "session"),
-		codeColumns(eventValues(), "event"), codeColumns(actValues(), "act"),
-		columns(Moment, "occurred_at", "recorded_at"), columns(Integer, "sequence"),
+		codeColumns(eventValues(), "event"), codeColumns(followUpLabels(), "act"),
+		columns(Moment, "occurred_at", "recorded_at"), columns(Integer, "sequence"), // a Moment is a timestamp
 	))
 	for _, name := range []string{"item", "decision", "session"} {
-		table.column(name).Longest = 0 // no length limit, because these ids also contain their parents' ids
+		table.column(name).Longest = 0 // remove the length limit, because these ids also contain their parents' ids
 	}
 
 	for _, department := range e.Events {
 		for _, event := range department.List {
-			var act any // what followed a decision, such as an objection or a reversal; nil for other events
+			var followUpCell any // the code of a step after a decision, such as an objection; nil for other events
+			// Coded converts the enum value to its code.
 			if _, code := catalogue.Coded(event.Act); code != "" {
-				act = code
+				followUpCell = code
 			}
 			table.Rows = append(table.Rows, []any{
-				department.Workspace, event.Initiative, event.Item, event.Decision, event.Session, event.Name, act,
+				department.Workspace, event.Initiative, event.Item, event.Decision, event.Session, event.Name, followUpCell,
 				timeOrZero(event.OccurredAt), timeOrZero(event.RecordedAt), int(event.Sequence),
 			})
 		}
@@ -50,9 +52,9 @@ var (
 			"proposal_amended", "voting_stopped", "voting_resumed", "voting_cancelled",
 			"consensus_claimed", "tally_reported", "voting_closed", "act_recorded", "minutes_contested", "dispute_settled")
 	})
-	// actValues returns the codes and labels of the acts that can follow a decision, such as an objection or a
-	// reversal.
-	actValues = sync.OnceValue(func() []Value { return labelledValues("act/", codesWithPrefix("act/")...) })
+	// followUpLabels returns the code and labels of each step that can follow a decision, such as an objection. The
+	// message catalogue calls such a step an "act".
+	followUpLabels = sync.OnceValue(func() []Value { return labelledValues("act/", codesWithPrefix("act/")...) })
 )
 
 // codesWithPrefix returns the keys of the message catalogue that start with prefix, with the prefix removed.
@@ -93,7 +95,7 @@ const xesName, xesTimestamp = "concept:name", "time:timestamp"
 // WriteXES writes the table "events" in XES, the XML format of process mining tools. Each agenda item becomes one trace
 // (a sequence of events). Events that belong to no agenda item, such as the opening of a session, are omitted.
 func WriteXES(w io.Writer, t *Table, lang string) error {
-	traces := buildTraces(t, lang)
+	agendaItemTraces := buildTraces(t, lang) // one sequence of events for each agenda item
 	if _, err := io.WriteString(w, xesHeader); err != nil {
 		return err
 	}
@@ -105,7 +107,7 @@ func WriteXES(w io.Writer, t *Table, lang string) error {
 	if err := encoder.EncodeElement(title, stringElement); err != nil {
 		return err
 	}
-	if err := encoder.Encode(traces); err != nil {
+	if err := encoder.Encode(agendaItemTraces); err != nil {
 		return err
 	}
 

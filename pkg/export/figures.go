@@ -16,9 +16,9 @@ func Thresholds(decision *apiv1.DecisionView) disclosure.Thresholds {
 	return disclosure.ThresholdsOf(decision.SmallCells)
 }
 
-// Figures returns the totals of a vote that may be published under the vote's own privacy thresholds. The result is
-// empty until the vote closes. It is also empty after a correction, because comparing the old and the new totals could
-// reveal a ballot.
+// Figures returns the publishable vote counts of a decision. It is publishableFigures with the decision's own privacy
+// thresholds. The result is empty until the vote closes. It is also empty after a correction, because comparing the old
+// and the new counts could reveal a ballot.
 func Figures(view *apiv1.DecisionView) disclosure.Figures {
 	return publishableFigures(view, Thresholds(view))
 }
@@ -33,13 +33,13 @@ func publishableFigures(decision *apiv1.DecisionView, thresholds disclosure.Thre
 	return Count(decision).FiguresUnder(thresholds)
 }
 
-// Count returns the unredacted totals of a vote, overall and by constituency (stakeholder group). Before voting opens,
-// it uses the planned electorate. Show the result only to people who may read the group's full record.
+// Count tallies a vote and returns the unredacted totals, overall and by constituency (stakeholder group). Before
+// voting opens, it uses the planned electorate. Show the result only to people who may read the group's full record.
 func Count(decision *apiv1.DecisionView) disclosure.Vote {
 	voters, tally := Voters(decision), decision.Tally
 	vote := disclosure.Vote{
-		Voters:         map[string]int{}, // by constituency
-		Parts:          countByConstituency(decision, voters),
+		Voters:         map[string]int{},                      // by constituency
+		Parts:          countByConstituency(decision, voters), // the subtotals
 		SimpleMajority: disclosure.IsSimpleMajority(decision.GetCharter().GetRule()),
 		All:            disclosure.Tally{For: int(tally.GetFor()), Against: int(tally.GetAgainst()), Abstain: int(tally.GetAbstain())},
 	}
@@ -51,8 +51,8 @@ func Count(decision *apiv1.DecisionView) disclosure.Vote {
 	return vote
 }
 
-// bindingStandings are the kinds of voting right (standing) whose ballots count towards the result.
-var bindingStandings = []eventv1.Standing{
+// bindingVotingRights lists the voting rights (the enum Standing) whose ballots count towards the result.
+var bindingVotingRights = []eventv1.Standing{
 	eventv1.Standing_STANDING_BINDING_VOTE, eventv1.Standing_STANDING_CONSENT, eventv1.Standing_STANDING_VETO,
 	eventv1.Standing_STANDING_DELEGATED,
 }
@@ -68,7 +68,7 @@ func Electors(decision *apiv1.DecisionView) []*eventv1.Elector {
 // Voters returns the electors who have a binding vote and are not recused.
 func Voters(decision *apiv1.DecisionView) (voters []*eventv1.Elector) {
 	for _, elector := range Electors(decision) {
-		if slices.Contains(bindingStandings, elector.Standing) && !elector.Recused {
+		if slices.Contains(bindingVotingRights, elector.Standing) && !elector.Recused {
 			voters = append(voters, elector)
 		}
 	}

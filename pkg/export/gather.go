@@ -14,8 +14,8 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// Asker is the part of the API that an export queries. An implementation must apply the permissions of the user who
-// requested the export.
+// Asker is an API client with the queries that an export needs. An implementation must apply the permissions of the
+// user who requested the export.
 type Asker interface {
 	ListRoleLedger(context.Context, *apiv1.ListRoleLedgerRequest) (*apiv1.ListRoleLedgerResponse, error)
 	GetTable3(context.Context, *apiv1.GetTable3Request) (*apiv1.GetTable3Response, error)
@@ -26,24 +26,27 @@ type Asker interface {
 	GetDecision(context.Context, *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error)
 }
 
-// Gather queries api for all the data of an evaluation export. The filter selects decisions by workspace (all if ""),
-// period, initiative, scope, area, stage and kind of session. Table 3, the comparison with the published survey,
-// describes whole departments. It is therefore left empty if the filter excludes some of their decisions.
+// Gather fetches all the data of an evaluation export through the API client api. The filter selects decisions by
+// workspace (all if ""), period, initiative, scope, area, stage and kind of session.
+//
+// The comparison with Table 3 of the published national survey describes whole departments. It is therefore left empty
+// if the filter excludes some of their decisions.
 func Gather(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest) (*Evaluation, error) {
-	return GatherFor(ctx, api, filter, "")
+	return GatherFor(ctx, api, filter, "") // "" means all tables
 }
 
-// GatherFor is like Gather, but collects only the data for the named table, or for all tables if table is "".
+// GatherFor fetches the data for one named table of an evaluation export through the API client api, or for all tables
+// if table is "". The filter selects the decisions; see Gather.
 func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerRequest, table string) (*Evaluation, error) {
 	period := filter.Period
 	evaluation := &Evaluation{
 		KnownAt: period.KnownAt, From: timeOrZero(period.From), To: timeOrZero(period.To),
-		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter),
+		Regional: len(period.Regions) > 0, Chosen: describeFilter(filter), // Chosen is the filter as text
 	}
 	if table == "decisions" { // this table is derived from the table "roles"
 		table = "roles"
 	}
-	g := &gatherer{Evaluation: evaluation, api: api, filter: filter, period: period, table: table}
+	loader := &exportLoader{Evaluation: evaluation, api: api, filter: filter, period: period, table: table}
 
 	var err error
 	if evaluation.Departments, err = api.ListRoleLedger(ctx, filter); err != nil {
@@ -51,16 +54,17 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	}
 	period.AsOf = evaluation.Departments.AsOf // pin all further requests to the same point in time
 
-	if err := g.gatherTable3(ctx); err != nil {
+	if err := loader.gatherSurveyComparison(ctx); err != nil { // the comparison with the published national survey
 		return nil, err
 	}
 
-	g.planDepartmentRequests(ctx)
+	loader.planDepartmentRequests(ctx)
 	steps := []func(context.Context) error{
-		g.gatherFindings, g.gatherEvents, g.gatherFigures, g.gatherHeadlines, g.gatherWorkspaces, g.gatherRoles,
+		loader.gatherFindings, loader.gatherEvents, loader.gatherStatistics,
+		loader.gatherSummaries, loader.gatherWorkspaces, loader.gatherRoles,
 	}
-	for _, gather := range steps {
-		if err := gather(ctx); err != nil {
+	for _, load := range steps {
+		if err := load(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -69,11 +73,11 @@ func GatherFor(ctx context.Context, api Asker, filter *apiv1.ListRoleLedgerReque
 	return evaluation, nil
 }
 
-// gatherer fills an Evaluation for one call of GatherFor.
-type gatherer struct {
+// exportLoader sends the API requests for one export, and stores the responses in the embedded Evaluation.
+type exportLoader struct {
 	*Evaluation
-	api    Asker
-	filter *apiv1.ListRoleLedgerRequest
+	api    Asker                        // the API client
+	filter *apiv1.ListRoleLedgerRequest // selects the decisions to export, for example by workspace, period and scope
 	period *apiv1.EvidencePeriod
 	// table is the name of the only table that is needed, or "" if all are.
 	table string
@@ -81,24 +85,27 @@ type gatherer struct {
 	// workspaceIDs are the departments in the export. Each is queried separately, because the size of a response is
 	// limited.
 	workspaceIDs []string
-	// departmentPeriod is period without its department and region filters, for requests about one department.
+	// departmentPeriod is a copy of the field period, used in requests about a single department. Its filters by
+	// department and by region are removed.
 	departmentPeriod *apiv1.EvidencePeriod
-	progress         *progress
+	progress         *progress // counts the finished API requests and reports them to the caller
 }
 
-// needs reports whether the export includes the named table.
-func (g *gatherer) needs(table string) bool { return g.table == "" || g.table == table }
+// includesTable reports whether the export includes the named table.
+func (g *exportLoader) includesTable(table string) bool { return g.table == "" || g.table == table }
 
-// isAboutServiceUsers reports whether the export is about service users (the default) and not another group.
-func (g *gatherer) isAboutServiceUsers() bool {
-	group := cmp.Or(g.departmentPeriod.Who, evidence.Strict)
-	return evidence.UserView(group)
+// isAboutServiceUsers reports whether the export describes the role of service users, and not of another stakeholder
+// group.
+func (g *exportLoader) isAboutServiceUsers() bool {
+	// Who is the id of the group to analyse. The default, Strict, is service users whom the department does not employ.
+	analysedGroup := cmp.Or(g.departmentPeriod.Who, evidence.Strict)
+	return evidence.UserView(analysedGroup) // true for the strict and the broad definition of service users
 }
 
 // perDepartment runs query in parallel for every department, and returns the responses in the order of g.workspaceIDs.
 // It returns nil if the export does not need the named table.
-func perDepartment[T any](g *gatherer, table string, query func(workspace string) (T, error)) ([]T, error) {
-	if !g.needs(table) {
+func perDepartment[T any](g *exportLoader, table string, query func(workspace string) (T, error)) ([]T, error) {
+	if !g.includesTable(table) {
 		return nil, nil
 	}
 
@@ -113,8 +120,9 @@ func perDepartment[T any](g *gatherer, table string, query func(workspace string
 }
 
 // planDepartmentRequests determines which departments to query, and starts reporting the progress of those requests.
-func (g *gatherer) planDepartmentRequests(ctx context.Context) {
-	// Each request names its own department, so its period must not filter by department or region.
+func (g *exportLoader) planDepartmentRequests(ctx context.Context) {
+	// An EvidencePeriod has filters by department and region as well as dates. Remove those filters, because each
+	// request names its own department.
 	g.departmentPeriod = proto.CloneOf(g.period)
 	g.departmentPeriod.Departments, g.departmentPeriod.Regions = nil, nil
 	for _, row := range g.Departments.Rows {
@@ -123,20 +131,21 @@ func (g *gatherer) planDepartmentRequests(ctx context.Context) {
 
 	requestCount := 0
 	for _, table := range []string{"findings", "events", "strength", "trends", "roles"} {
-		if g.needs(table) {
+		if g.includesTable(table) {
 			requestCount += len(g.workspaceIDs)
 		}
 	}
-	if slices.ContainsFunc(headlineTables, g.needs) { // these tables share one request per department
+	if slices.ContainsFunc(summaryTables, g.includesTable) { // these tables share one request per department
 		requestCount += len(g.workspaceIDs)
 	}
 	g.progress = startProgress(ctx, requestCount)
 }
 
-// gatherTable3 queries the comparison with Table 3 of the published survey. It stores an empty response if the table is
-// not needed, or if a filter excludes some decisions.
-func (g *gatherer) gatherTable3(ctx context.Context) (err error) {
-	if filterText := g.Chosen; filterText != "" || !g.needs("table3") {
+// gatherSurveyComparison fetches the comparison of the recorded decisions with Table 3 of the published national
+// survey. The comparison describes whole departments, so it stays empty if a filter excludes some decisions. It also
+// stays empty if the export does not include it.
+func (g *exportLoader) gatherSurveyComparison(ctx context.Context) (err error) {
+	if filterText := g.Chosen; filterText != "" || !g.includesTable("table3") { // Chosen describes the filter, if any
 		g.Table3 = &apiv1.GetTable3Response{Rules: g.Departments.Rules, AsOf: g.Departments.AsOf, Who: g.Departments.Who}
 		return nil
 	}
@@ -145,7 +154,7 @@ func (g *gatherer) gatherTable3(ctx context.Context) (err error) {
 }
 
 // gatherFindings queries each department for its findings (procedural irregularities), and merges the responses.
-func (g *gatherer) gatherFindings(ctx context.Context) error {
+func (g *exportLoader) gatherFindings(ctx context.Context) error {
 	responses, err := perDepartment(g, "findings", func(workspace string) (*apiv1.ListFindingsResponse, error) {
 		return g.api.ListFindings(ctx, &apiv1.ListFindingsRequest{
 			Workspace: workspace, Period: g.departmentPeriod, Initiative: g.filter.Initiative,
@@ -166,7 +175,7 @@ func (g *gatherer) gatherFindings(ctx context.Context) error {
 }
 
 // gatherEvents queries each department for the events of its sessions, agenda items and decisions.
-func (g *gatherer) gatherEvents(ctx context.Context) (err error) {
+func (g *exportLoader) gatherEvents(ctx context.Context) (err error) {
 	g.Events, err = perDepartment(g, "events", func(workspace string) (Events, error) {
 		req := &apiv1.ListEventsRequest{Workspace: workspace, Period: g.departmentPeriod, Initiative: g.filter.Initiative}
 		return listAllEvents(ctx, g.api, req)
@@ -174,28 +183,29 @@ func (g *gatherer) gatherEvents(ctx context.Context) (err error) {
 	return err
 }
 
-// gatherFigures queries each department for the statistics in the tables "strength" and "trends". It does nothing if
-// the API does not offer them, or if the export is about a group other than service users.
-func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
-	api, ok := g.api.(FigureAsker)
+// gatherStatistics fetches each department's statistics on the influence of service users, such as voting power. The
+// table "strength" has them for the whole period, and "trends" by quarter. It does nothing if the API client does not
+// offer them, or if the export is about a group other than service users.
+func (g *exportLoader) gatherStatistics(ctx context.Context) (err error) {
+	statisticsAPI, ok := g.api.(FigureAsker) // an optional interface with the queries for participation statistics
 	if !ok || !g.isAboutServiceUsers() {
 		return nil
 	}
 
 	// Clone the period for each request, because the gateway modifies it when the caller is an evaluator.
-	g.strengths, err = perDepartment(g, "strength", func(workspace string) (departmentFigures, error) {
-		figures, err := api.GetFigures(ctx, &apiv1.GetFiguresRequest{
+	g.influenceStats, err = perDepartment(g, "strength", func(workspace string) (departmentFigures, error) {
+		statistics, err := statisticsAPI.GetFigures(ctx, &apiv1.GetFiguresRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
 		})
-		return departmentFigures{workspace, figures}, err
+		return departmentFigures{workspace, statistics}, err
 	})
 	if err != nil {
 		return err
 	}
 
 	g.trendSeries, err = perDepartment(g, "trends", func(workspace string) (*apiv1.ListTrendsResponse, error) {
-		return api.ListTrends(ctx, &apiv1.ListTrendsRequest{
+		return statisticsAPI.ListTrends(ctx, &apiv1.ListTrendsRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
 			Step: apiv1.TrendStep_TREND_STEP_QUARTER,
@@ -205,15 +215,17 @@ func (g *gatherer) gatherFigures(ctx context.Context) (err error) {
 }
 
 // gatherWorkspaces queries the departments' names and regions as they were at the end of the period.
-func (g *gatherer) gatherWorkspaces(ctx context.Context) (err error) {
-	periodEnd := PlacedAt(g.period, g.period.AsOf.AsTime())
-	req := &apiv1.ListWorkspacesRequest{AsOf: periodEnd, KnownAt: g.period.KnownAt}
+func (g *exportLoader) gatherWorkspaces(ctx context.Context) (err error) {
+	// A department's region can change. PlacedAt returns the time at which to look it up, usually the end of the
+	// period.
+	lookupTime := PlacedAt(g.period, g.period.AsOf.AsTime())
+	req := &apiv1.ListWorkspacesRequest{AsOf: lookupTime, KnownAt: g.period.KnownAt}
 	g.Workspaces, err = g.api.ListWorkspaces(ctx, req)
 	return err
 }
 
 // gatherRoles queries each department for the role of service users in every decision.
-func (g *gatherer) gatherRoles(ctx context.Context) error {
+func (g *exportLoader) gatherRoles(ctx context.Context) error {
 	responses, err := perDepartment(g, "roles", func(workspace string) (*apiv1.ListRolesResponse, error) {
 		return g.api.ListRoles(ctx, &apiv1.ListRolesRequest{
 			Workspace: workspace, UsersOnly: true, Initiative: g.filter.Initiative,
@@ -233,9 +245,9 @@ func (g *gatherer) gatherRoles(ctx context.Context) error {
 	return nil
 }
 
-// PlacedAt returns the time at which to look up a department's region, which can change over time. It is the earliest
-// of period.To (if that is in the past), period.AsOf and period.KnownAt. It returns nil, meaning now, if none of them
-// applies.
+// PlacedAt returns the reference time for placing departments in regions. A department's region can change, so a report
+// uses the region that it had at this time. The time is the earliest of period.To (if that is in the past), period.AsOf
+// and period.KnownAt. It is nil, meaning now, if none of them applies.
 func PlacedAt(period *apiv1.EvidencePeriod, now time.Time) *timestamppb.Timestamp {
 	var candidates []time.Time
 	if period.To != nil && period.To.AsTime().Before(now) {
@@ -305,12 +317,13 @@ func describeFilter(filter *apiv1.ListRoleLedgerRequest) string {
 // fullID returns the id that identifies a decision within its workspace.
 func fullID(d *apiv1.DecisionRoles) string { return d.Initiative + ":" + d.Session + ":" + d.Id }
 
-// Votes fetches each decision of an evaluation and returns the totals that may be published, without any ballots. If
-// onProgress is not nil, it is called after each decision.
+// Votes fetches each decision of an evaluation through the API client api. It returns the data for a public export of
+// the votes: only the totals that may be published, and no ballots. If onProgress is not nil, it is called after each
+// decision.
 func Votes(ctx context.Context, api Asker, e *Evaluation, onProgress func()) (*Published, error) {
-	published := &Published{Departments: map[string]string{}}
+	publicVotes := &Published{Departments: map[string]string{}} // will hold the department names and the vote totals
 	for _, workspace := range e.Workspaces.GetWorkspaces() {
-		published.Departments[workspace.Id] = workspace.Name
+		publicVotes.Departments[workspace.Id] = workspace.Name
 	}
 
 	for _, decision := range e.Roles.Decisions {
@@ -323,35 +336,36 @@ func Votes(ctx context.Context, api Asker, e *Evaluation, onProgress func()) (*P
 		vote := VoteOf(decision, view)
 		if len(e.Departments.GetRows()) > 1 { // apply the strictest privacy threshold of all departments
 			thresholds := Thresholds(view).AtLeast(e.smallCellThreshold())
-			vote.Told = publishableFigures(view, thresholds) // the totals that the public may be told
-			vote.SmallCells = thresholds.Current()
+			vote.Told = publishableFigures(view, thresholds) // Told holds the publishable totals
+			vote.SmallCells = thresholds.Current()           // the smallest count of people that may be published
 		}
 
-		published.Votes = append(published.Votes, vote)
+		publicVotes.Votes = append(publicVotes.Votes, vote)
 		if onProgress != nil {
 			onProgress()
 		}
 	}
 
-	return published, nil
+	return publicVotes, nil
 }
 
-// VoteOf builds the publishable summary of a closed decision. It leaves Question empty.
+// VoteOf converts a closed decision to a Vote, the summary of the decision in a public export. It leaves Question
+// empty.
 func VoteOf(decision *apiv1.DecisionRoles, view *apiv1.DecisionView) Vote {
 	vote := Vote{
 		Workspace: decision.Workspace, Initiative: decision.Initiative,
 		Session: decision.Initiative + ":" + decision.Session, Decision: fullID(decision),
 		Rule: enumCode(view.Charter.GetRule().GetMethod()), Outcome: enumCode(decision.Outcome),
 		Opened: timeOrZero(view.OpenedAt), Closed: timeOrZero(decision.ClosedAt),
-		State: view.Summary.GetState(), Until: view.Summary.GetUntil(),
+		State: view.Summary.GetState(), NextDeadline: view.Summary.GetUntil(), // such as awaiting ratification, until a date
 
-		Told:           Figures(view),              // the totals that the public may be told
+		Told:           Figures(view),              // Told holds the publishable totals
 		SmallCells:     Thresholds(view).Current(), // the smallest count of people that may be published
 		AbstainUnknown: view.Tally.GetAbstainUnknown(),
 	}
 
 	for _, judgement := range decision.Roles {
-		if judgement.Who == evidence.Strict { // the role of service users, strictly defined
+		if judgement.Who == evidence.Strict { // Strict: service users whom the department does not employ
 			vote.Role, vote.Reason = judgement.Role, judgement.Reason
 		}
 	}
@@ -366,9 +380,10 @@ func timeOrZero(t *timestamppb.Timestamp) time.Time {
 	return t.AsTime()
 }
 
-// Open returns the open-data version of an evaluation: the role of service users in each decision, and the reason for
-// it. Flags and voting power are omitted, because they can reveal how a group voted. The other tables are omitted,
-// because they include decisions that are not public.
+// Open builds the open-data document, the part of an evaluation that anyone may read. For each decision, it says how
+// much influence service users had (their role, such as "consultative") and why. Flags and voting power are omitted,
+// because they can reveal how a group voted. The other tables are omitted, because they include decisions that are not
+// public.
 func (e *Evaluation) Open() *Document {
 	roles := e.rolesTable()
 	public := Table{Name: roles.Name, Labels: roles.Labels, Rows: make([][]any, len(roles.Rows))}

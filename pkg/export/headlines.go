@@ -18,42 +18,44 @@ import (
 // caution is a warning that the headline may mislead. A check is the same median computed in another way. Further
 // tables have the data from which others can recompute both (docs/rules/figures.md).
 
-// HeadlineAsker is an Asker that can also list headlines (each department's median role, with its warnings). If the
-// Asker does not implement it, the tables that need headlines stay empty.
-type HeadlineAsker interface {
+// SummaryClient is an API client that can also fetch a summary ("headline") of each department: the typical role of
+// service users in its decisions, with warnings. With any other client, the tables that need summaries stay empty.
+type SummaryClient interface {
 	Asker
 	ListHeadlines(context.Context, *apiv1.ListHeadlinesRequest) (*apiv1.ListHeadlinesResponse, error)
 }
 
-// headlineTables names the tables about each department's median role. Their data comes from ListHeadlines.
-var headlineTables = []string{"departments", "cautions", "checks", "votes", "proposals", "ballots"}
+// summaryTables names the exported tables whose data comes from the departments' summaries (the query ListHeadlines).
+var summaryTables = []string{"departments", "cautions", "checks", "votes", "proposals", "ballots"}
 
-// gatherHeadlines queries each department for its headline: the median role of its service users, with warnings and
-// cross-checks. It does nothing if no table needs them, if the API does not offer them, or if the export is about a
-// group other than service users.
-func (g *gatherer) gatherHeadlines(ctx context.Context) error {
-	api, ok := g.api.(HeadlineAsker)
-	isNeeded := slices.ContainsFunc(headlineTables, g.needs)
+// gatherSummaries fetches each department's summary, which the API calls a headline. A summary has the typical (median)
+// role of service users in decisions, with warnings and cross-checks. It does nothing if no table needs the summaries,
+// if the API client does not offer them, or if the export is about a group other than service users.
+func (g *exportLoader) gatherSummaries(ctx context.Context) error {
+	summaryAPI, ok := g.api.(SummaryClient) // an optional interface with the query for department summaries
+	isNeeded := slices.ContainsFunc(summaryTables, g.includesTable)
 	if !ok || !isNeeded || !g.isAboutServiceUsers() {
 		return nil
 	}
 
+	// Fetch one summary per department. Passing g.table, the requested table, means that the query is never skipped.
 	responses, err := perDepartment(g, g.table, func(workspace string) (*apiv1.ListHeadlinesResponse, error) {
-		return api.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
+		return summaryAPI.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
 			Workspace: workspace, Period: proto.CloneOf(g.departmentPeriod), Initiative: g.filter.Initiative,
 			Scope: g.filter.Scope, Area: g.filter.Area, Stage: g.filter.Stage, Kind: g.filter.Kind,
-			WithRows: g.needs("votes") || g.needs("proposals"), // also list the individual decisions and agenda items
+			WithRows: g.includesTable("votes") || g.includesTable("proposals"), // also list each decision and agenda item
 		})
 	})
 	for _, response := range responses {
-		g.Headlines = append(g.Headlines, response.GetHeadlines()...)
+		g.DepartmentSummaries = append(g.DepartmentSummaries, response.GetHeadlines()...)
 	}
 
 	return err
 }
 
-// sampleSizeColumns returns the columns that say how much data a department's statistics are based on, such as its
-// numbers of meetings and of service users.
+// sampleSizeColumns returns the columns that say how much data a department's statistics are based on. "held_here"
+// counts the decisions taken live in Tavolo, and "written_later" those entered afterwards. "cautions" counts warnings
+// that the statistics may mislead.
 func sampleSizeColumns() []Column {
 	return slices.Concat(
 		columns(Integer, "meetings", "service_users"), codeColumns(yesNoValues(), "service_users_incomplete"),
@@ -65,30 +67,34 @@ func sampleSizeColumns() []Column {
 // sampleSizeCells returns a department's cells for sampleSizeColumns, such as its numbers of meetings and of service
 // users. The cells are empty if there is no data about the department.
 func (e *Evaluation) sampleSizeCells(workspace string) []any {
-	i := slices.IndexFunc(e.Headlines, func(h *apiv1.Headline) bool { return h.Workspace == workspace })
+	i := slices.IndexFunc(e.DepartmentSummaries, func(h *apiv1.Headline) bool { return h.Workspace == workspace })
 	if i < 0 {
 		return make([]any, len(sampleSizeColumns()))
 	}
 
-	headline := e.Headlines[i] // the department's median role, with its sample size and warnings
-	sample := headline.Basis
-	var users any = int(sample.GetUsers())
-	isTooSmallToPublish := int(sample.GetUsers()) < e.smallCellThreshold() // a withheld number reads as 0
-	if e.WithoutPeople || isTooSmallToPublish {
-		users = Suppressed{}
+	summary := e.DepartmentSummaries[i] // the department's main result, with its sample size and warnings
+
+	sampleSizes := summary.Basis // the numbers of meetings, people and decisions on which the result is based
+
+	var userCountCell any = int(sampleSizes.GetUsers()) // a table cell: the number of service users, or Suppressed
+
+	isTooSmallToPublish := int(sampleSizes.GetUsers()) < e.smallCellThreshold() // a withheld number reads as 0
+	if e.HideUserCounts || isTooSmallToPublish {
+		userCountCell = Suppressed{}
 	}
 
 	var warningCodes []string
-	for _, caution := range headline.Cautions {
+	for _, caution := range summary.Cautions {
 		warningCodes = append(warningCodes, caution.Code)
 	}
 
-	liveDecisions, importedDecisions := int(sample.HeldHere), int(sample.WrittenLater)
+	// HeldHere counts the decisions taken live in Tavolo. WrittenLater counts those entered afterwards from minutes.
+	liveDecisions, importedDecisions := int(sampleSizes.HeldHere), int(sampleSizes.WrittenLater)
 	cells := []any{
-		int(sample.Meetings), users, yesOrNo(sample.UsersIncomplete), liveDecisions, importedDecisions,
-		len(warningCodes), strings.Join(slices.Compact(warningCodes), " "), int(sample.Groups),
+		int(sampleSizes.Meetings), userCountCell, yesOrNo(sampleSizes.UsersIncomplete), liveDecisions, importedDecisions,
+		len(warningCodes), strings.Join(slices.Compact(warningCodes), " "), int(sampleSizes.Groups),
 	}
-	return append(cells, countCells(headline.NewUsers)...)
+	return append(cells, countCells(summary.NewUsers)...)
 }
 
 // optionalCounts returns two cells with the numerator and the denominator of a share. If share is nil, both cells have
@@ -100,7 +106,8 @@ func optionalCounts(share *apiv1.TableShare, fallback any) []any {
 	return []any{int(share.N), int(share.Of)}
 }
 
-// cautionsTable builds the table "cautions", with one row for each warning that a department's median role may mislead.
+// cautionsTable builds the table "cautions", with one row for each warning about a department's statistics. A warning
+// gives a reason why the department's main result, the typical role of its service users, may be misleading.
 func (e *Evaluation) cautionsTable() Table {
 	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
 	var cautionValues []Value
@@ -115,7 +122,7 @@ func (e *Evaluation) cautionsTable() Table {
 		columns(Day, "answered_on"), columns(Text, "decisions", "items"),
 	))
 
-	for _, department := range e.Headlines {
+	for _, department := range e.DepartmentSummaries {
 		for _, caution := range department.Cautions {
 			row := []any{department.Workspace, caution.Code, caution.Subject}
 			row = append(row, optionalCounts(caution.Share, Suppressed{})...) // the API omits a share that it withholds
@@ -137,31 +144,31 @@ func timeCell(t *timestamppb.Timestamp) any {
 	return t.AsTime()
 }
 
-// checksTable builds the table "checks". Each row has a department's median role computed in an alternative way, for
-// example once per meeting.
+// checksTable builds the table "checks", which has robustness checks. A department's main result is the median role of
+// service users over its decisions. A check recomputes that median in another way, for example over meetings.
 func (e *Evaluation) checksTable() Table {
 	italian, english := headlinetext.Writer{Language: Italian}, headlinetext.Writer{Language: English}
-	var checkValues []Value
+	var checkKinds []Value // the code and the translated names of each kind of robustness check
 	for _, code := range evidence.CheckCodes {
 		const anyGroup = "…" // one check's name mentions a group
 		labels := Labels{italian.CheckName(string(code), anyGroup), english.CheckName(string(code), anyGroup)}
-		checkValues = append(checkValues, Value{string(code), labels})
+		checkKinds = append(checkKinds, Value{string(code), labels})
 	}
 
 	table := *NewTable("checks", slices.Concat(
-		columns(Text, "workspace"), codeColumns(checkValues, "check"), columns(Text, "initiative"),
+		columns(Text, "workspace"), codeColumns(checkKinds, "check"), columns(Text, "initiative"),
 		codeColumns(roleValues(), "role"), columns(Integer, "cases", "n_none", "n_consultative", "n_decisive", "n_other"),
 	))
 
-	for _, department := range e.Headlines {
+	for _, department := range e.DepartmentSummaries {
 		for _, check := range department.Checks {
 			row := []any{department.Workspace, check.Code, check.Initiative, nilIfEmpty(check.Roles.GetRole())}
-			counts := []uint32{check.Roles.GetCases()}
+			totalAndRoleCounts := []uint32{check.Roles.GetCases()} // the sample size, followed by one count for each role
 			for _, r := range []role.Role{role.None, role.Consultative, role.Decisive, role.Other} {
-				counts = append(counts, check.Roles.GetDistribution()[string(r)])
+				totalAndRoleCounts = append(totalAndRoleCounts, check.Roles.GetDistribution()[string(r)])
 			}
 
-			for _, n := range counts {
+			for _, n := range totalAndRoleCounts {
 				if check.Roles == nil { // the API withheld the result
 					row = append(row, Suppressed{})
 				} else {
@@ -175,10 +182,13 @@ func (e *Evaluation) checksTable() Table {
 	return table
 }
 
-// originValues returns the two ways in which a decision can enter Tavolo: held live, or imported later from minutes.
+// originValues returns the codes and translated labels for how a decision entered Tavolo. "held_here" means that it was
+// taken live in Tavolo, and "written_later" that it was entered afterwards from minutes.
 func originValues() []Value { return labelledValues("origin/", "held_here", "written_later") }
 
-// votesTable builds the table "votes", with one row for each decision on which a department's median role is based.
+// votesTable builds the table "votes", with one row for each decision behind a department's summary. "role" is the role
+// that service users had in the decision. "effect" says whether the decision was implemented. "traits" lists codes for
+// notable features, such as "vetoed".
 func (e *Evaluation) votesTable() Table {
 	implementationStates := labelledValues("effect/",
 		evidence.EffectNotAdopted, evidence.EffectUndated, evidence.EffectDueLater, evidence.EffectDone,
@@ -189,18 +199,18 @@ func (e *Evaluation) votesTable() Table {
 		codeColumns(originValues(), "origin"), codeColumns(implementationStates, "effect"),
 		columns(Text, "traits", "findings"),
 	))
-	table.column("traits").Words = labelledValues("trait/", evidence.TraitCodes...) // labels for this column's codes
+	table.column("traits").Words = labelledValues("trait/", evidence.TraitCodes...) // Words holds the codes' labels
 
-	for _, department := range e.Headlines {
+	for _, department := range e.DepartmentSummaries {
 		for _, vote := range department.Votes {
-			var power any
+			var votingPowerCell any // a table cell: the voting power of service users, or nil if it is undefined
 			if vote.Power != nil {
-				power = *vote.Power
+				votingPowerCell = *vote.Power
 			}
 			countsInStatistics := !role.Reason(vote.Reason).Excludes()
 			table.Rows = append(table.Rows, []any{
 				department.Workspace, vote.Decision, vote.Item, vote.ClosedAt.AsTime(), vote.Role, vote.Reason,
-				yesOrNo(countsInStatistics), power, enumCell(vote.Origin), vote.Effect,
+				yesOrNo(countsInStatistics), votingPowerCell, enumCell(vote.Origin), vote.Effect,
 				strings.Join(vote.Traits, " "), strings.Join(vote.Findings, " "),
 			})
 		}
@@ -220,7 +230,7 @@ func (e *Evaluation) proposalsTable() Table {
 
 	// Export only counts. With a row for each item, anyone who knows who proposed an item could learn whether that
 	// person is a service user.
-	for _, department := range e.Headlines {
+	for _, department := range e.DepartmentSummaries {
 		for _, byUser := range []bool{true, false} {
 			for _, result := range results {
 				itemCount := 0
@@ -239,21 +249,21 @@ func (e *Evaluation) proposalsTable() Table {
 	return table
 }
 
-// ballotsTable builds the table "ballots". For each time span, it says how often service users won a vote, and how
-// often they all abstained. Each rate is given as a band (low, middle or high), and its exact numbers may be
-// suppressed.
+// ballotsTable builds the table "ballots", which has rates computed from ballots and no individual ballots. For each
+// department and period, it says how often service users won a vote, and how often they all abstained. Each rate is
+// given as a band (low, middle or high), and its exact numbers may be suppressed.
 func (e *Evaluation) ballotsTable() Table {
 	measures := labelledValues("measure/", evidence.VotesWon, evidence.AllAbstained)
-	bands := labelledValues("band/", evidence.BandLow, evidence.BandMiddle, evidence.BandHigh)
+	rateLevels := labelledValues("band/", evidence.BandLow, evidence.BandMiddle, evidence.BandHigh)
 	table := *NewTable("ballots", slices.Concat(
 		columns(Text, "workspace"), codeColumns(measures, "measure"), columns(Moment, "span_from", "span_to"),
-		codeColumns(bands, "band"), columns(Integer, "n", "base"),
+		codeColumns(rateLevels, "band"), columns(Integer, "n", "base"),
 	))
 
-	for _, department := range e.Headlines {
-		for _, span := range department.Ballots {
-			row := []any{department.Workspace, span.Measure, timeCell(span.From), timeCell(span.To), span.Band}
-			table.Rows = append(table.Rows, append(row, optionalCounts(span.Share, Suppressed{})...))
+	for _, department := range e.DepartmentSummaries {
+		for _, rate := range department.Ballots {
+			row := []any{department.Workspace, rate.Measure, timeCell(rate.From), timeCell(rate.To), rate.Band}
+			table.Rows = append(table.Rows, append(row, optionalCounts(rate.Share, Suppressed{})...))
 		}
 	}
 

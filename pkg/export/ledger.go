@@ -24,25 +24,29 @@ import (
 // group may consist of a single person, so its role is shown only to people who may read the full record. The questions
 // of decisions are omitted, because they can contain names.
 
-// Evaluation holds the API responses from which the tables of an export are built.
+// Evaluation is the raw data of an export about the participation of service users. It holds the API responses from
+// which the exported tables are built.
 type Evaluation struct {
 	// Roles has the role that service users played in each decision, such as consultative or decisive. The roles of
 	// other groups are ignored.
 	Roles *apiv1.ListRolesResponse
 	// Workspaces provides the names and regions of the departments.
 	Workspaces *apiv1.ListWorkspacesResponse
-	// Departments has one row for each department, with the distribution of roles over its decisions.
+	// Departments has one row for each department. A row counts the decisions in which service users had each role,
+	// such as consultative or decisive. The API calls this list the role ledger.
 	Departments *apiv1.ListRoleLedgerResponse
-	// Table3 compares the departments with Table 3 of the published national survey.
+	// Table3 compares the recorded decisions with the results of the national survey of mental health departments. It
+	// is named after the table in which that survey published its results on the participation of service users.
 	Table3 *apiv1.GetTable3Response
 	// Findings are the procedural irregularities that were detected in the decisions.
 	Findings *apiv1.ListFindingsResponse
-	// Headlines has each department's median role, with the data behind it, cross-checks and warnings.
-	Headlines []*apiv1.Headline
-	// WithoutPeople hides each department's number of service users, even if it is large enough to be published.
-	WithoutPeople bool
-	// Chosen describes the filter that selected the decisions, for example "scope = area". It is "" if all decisions of
-	// the period are included.
+	// DepartmentSummaries has each department's main result (its "headline"): the typical role of service users in its
+	// decisions. It includes the data behind that result, cross-checks and warnings.
+	DepartmentSummaries []*apiv1.Headline
+	// HideUserCounts hides each department's number of service users, even if it is large enough to be published.
+	HideUserCounts bool
+	// Chosen is a text that says how the exported decisions were chosen, for example "scope = area". It is "" if no
+	// filter was applied, so that all decisions of the period are included.
 	Chosen string
 	// From and To limit the period; zero means no limit.
 	From, To time.Time
@@ -53,16 +57,17 @@ type Evaluation struct {
 	// Regional is true if the export is limited to some regions. Small counts of departments must then be suppressed;
 	// see HideSmall.
 	Regional bool
-	// strengths has each department's statistics on the influence of service users, such as their voting power.
-	strengths   []departmentFigures
-	trendSeries []*apiv1.ListTrendsResponse // quarterly statistics, one response for each department
+	// influenceStats has each department's statistics on the influence of service users, such as their voting power.
+	influenceStats []departmentFigures
+	trendSeries    []*apiv1.ListTrendsResponse // quarterly statistics, one response for each department
 	// workspacesByID is an index of Workspaces, built on first use.
 	workspacesByID map[string]*apiv1.WorkspaceView
 	// releasedPeople has the number of people affected by each finding, keyed by the finding's index. It has only the
 	// numbers that Release approved for publication.
 	releasedPeople map[int]int
-	// hiddenOptions is true for the rows of Table 3, keyed by "question/answer", that HideSmall suppressed.
-	hiddenOptions map[string]bool
+	// suppressedAnswers marks the rows of the comparison with the national survey whose counts are hidden, because they
+	// could identify a department. Its keys have the form "question/answer".
+	suppressedAnswers map[string]bool
 }
 
 // Document builds all the tables of the export.
@@ -79,9 +84,10 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 		name  string
 		build func() Table
 	}{
-		{"roles", roles}, {"departments", e.departmentsTable}, {"table3", e.table3Table}, {"findings", e.findingsTable},
-		{"decisions", decisions}, {"events", e.eventsTable}, {"strength", e.strengthTable}, {"trends", e.trendsTable},
-		{"cautions", e.cautionsTable}, {"checks", e.checksTable}, {"votes", e.votesTable}, {"proposals", e.proposalsTable},
+		{"roles", roles}, {"departments", e.departmentsTable}, {"table3", e.surveyComparisonTable},
+		{"findings", e.findingsTable}, {"decisions", decisions}, {"events", e.eventsTable},
+		{"strength", e.influenceTable}, {"trends", e.trendsTable}, {"cautions", e.cautionsTable},
+		{"checks", e.checksTable}, {"votes", e.votesTable}, {"proposals", e.proposalsTable},
 		{"ballots", e.ballotsTable},
 	}
 	for _, builder := range builders {
@@ -100,10 +106,10 @@ func (e *Evaluation) DocumentOf(tableName string) *Document {
 // dropColumnsAddedLater removes the columns after "session_kind" from the table of decisions. Published reports cite a
 // checksum of this table, which newer columns would change.
 func dropColumnsAddedLater(decisions *Table) {
-	columnCount := decisions.columnIndex("session_kind") + 1
-	decisions.Columns = decisions.Columns[:columnCount]
+	columnsToKeep := decisions.columnIndex("session_kind") + 1 // keep everything up to and including this column
+	decisions.Columns = decisions.Columns[:columnsToKeep]
 	for i, row := range decisions.Rows {
-		decisions.Rows[i] = row[:columnCount]
+		decisions.Rows[i] = row[:columnsToKeep]
 	}
 }
 
@@ -139,12 +145,13 @@ func reasonValues() []Value {
 // flagValues returns the flags that add detail to a role, such as "outvoted", with their labels.
 var flagValues = sync.OnceValue(func() []Value { return labelledValues("flag/", codesWithPrefix("flag/")...) })
 
-// table3Questions and table3Answers return the questions and the possible answers in Table 3 of the published survey.
 var (
-	table3Questions = sync.OnceValue(func() []Value {
+	// surveyQuestions returns the codes and labels of the questions in Table 3 of the published national survey.
+	surveyQuestions = sync.OnceValue(func() []Value {
 		return labelledValues("table3/", "role", "tools", "engages", "areas", "extent")
 	})
-	table3Answers = sync.OnceValue(func() []Value {
+	// surveyAnswers returns the codes and labels of the possible answers in Table 3 of the published national survey.
+	surveyAnswers = sync.OnceValue(func() []Value {
 		return slices.Concat(
 			roleValues(),
 			labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training"),
@@ -163,11 +170,11 @@ func columns(kind Kind, names ...string) (list []Column) {
 
 // codeColumns returns a Code column for each name. All of them allow the same values.
 func codeColumns(values []Value, names ...string) []Column {
-	list := columns(Code, names...)
-	for i := range list {
-		list[i].Values = values
+	newColumns := columns(Code, names...) // Code is the kind of column that allows only a fixed set of values
+	for i := range newColumns {
+		newColumns[i].Values = values
 	}
-	return list
+	return newColumns
 }
 
 // maxColumnBytes has the maximum width in bytes of short text columns, by column name. Columns with full ids, which
@@ -193,12 +200,16 @@ func (e *Evaluation) rolesTable() Table {
 }
 
 // newRolesTable returns the table "roles" without rows. roleRow must list its cells in the order of these columns.
+//
+// "who" says which definition of service users (strict or broad) a row uses. "prevent" and "initiate" are their power
+// to block and to pass a proposal. "until" is the deadline of the decision's next step.
 func newRolesTable() Table {
 	scopes := labelledValues("scope/", "strategic_planning", "area")
 	areas := labelledValues("area/", "rehabilitation", "care_pathways", "new_services", "staff_training", "other")
 	stages := labelledValues("stage/", "commission", "design", "deliver", "assess")
 	outcomes := labelledValues("outcome/", "adopted", "rejected", "no_decision")
-	userDefinitions := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
+	// There are two definitions of service users. The strict one excludes those whom the department employs.
+	strictAndBroad := []Value{{evidence.Strict, LabelsFor("view/strict")}, {evidence.Broad, LabelsFor("view/broad")}}
 	sessionKinds := labelledValues("session_kind/",
 		"meeting", "plenary", "working_group", "focus_group", "reflective_meeting", "assembly", "public_event")
 
@@ -208,39 +219,43 @@ func newRolesTable() Table {
 		codeColumns(scopes, "scope"), codeColumns(areas, "area"), codeColumns(stages, "stage"),
 		columns(Day, "closed_on"), codeColumns(outcomes, "outcome"),
 		// The role and the voting power of service users.
-		codeColumns(userDefinitions, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
+		codeColumns(strictAndBroad, "who"), codeColumns(roleValues(), "role", "role_at_decision"),
 		columns(Integer, "rule"), codeColumns(reasonValues(), "reason"), columns(Decimal, "power"), columns(Text, "flags"),
 		codeColumns(yesNoValues(), "counted", "can_prevent", "can_decide"), columns(Decimal, "prevent", "initiate"),
 		// More about the decision.
 		codeColumns(sessionKinds, "session_kind"), codeColumns(stateValues(), "state"), columns(Day, "until"),
 		codeColumns(originValues(), "origin"),
 	))
-	table.column("flags").Words = flagValues() // labels for the codes in this text column
-	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version)
+	table.column("flags").Words = flagValues() // Words holds the labels for the codes in a text column
+
+	table.column("rule").About = LabelsFor("about/rule-number", "version", role.Version) // the column's help text
 
 	return table
 }
 
-// roleRow returns a row of the table "roles", in the order of newRolesTable's columns. judgement is the role that
-// service users played in the decision.
-func roleRow(decision *apiv1.DecisionRoles, region string, judgement *apiv1.Judgement) []any {
-	flags := strings.Join(role.Observations(judgement.Flags, judgement.CanStop), " ")
-	countsInStatistics := !role.Reason(judgement.Reason).Excludes()
-	// Coleman's indexes: the probabilities that the group can block a proposal, and that it can pass one.
-	powerToBlock, powerToPass := judgement.Prevent, judgement.Initiate
-	canAlwaysBlock, canPassAlone := isCertainCell(powerToBlock), isCertainCell(powerToPass)
-	currentState, nextDeadline := summaryCells(decision.Summary)
+// roleRow returns a row of the table "roles", in the order of newRolesTable's columns. userRole describes the role that
+// service users played in the decision, with the reason for it and their voting power.
+func roleRow(decision *apiv1.DecisionRoles, region string, userRole *apiv1.Judgement) []any {
+	// Observations lists codes for remarks such as "outvoted". CanStop is true if the users can block a proposal alone.
+	flags := strings.Join(role.Observations(userRole.Flags, userRole.CanStop), " ")
+	countsInStatistics := !role.Reason(userRole.Reason).Excludes() // e.g. a decision without an outcome is excluded
+	// Coleman's voting power indexes. Prevent is the probability that service users can block a proposal, and Initiate
+	// the probability that they can pass it.
+	powerToBlock, powerToPass := userRole.Prevent, userRole.Initiate
+	canAlwaysBlock, canPassAlone := isCertainCell(powerToBlock), isCertainCell(powerToPass) // "yes" if the index is 1
+
+	stateCell, deadlineCell := summaryCells(decision.Summary) // such as "awaiting ratification", and its deadline
 
 	return []any{
 		decision.Workspace, region, decision.Initiative, decision.Session, decision.Id,
 		enumCell(decision.Scope), enumCell(decision.Area), enumCell(decision.Stage),
 		decision.ClosedAt.AsTime(), enumCell(decision.Outcome),
 
-		judgement.Who, judgement.Role, judgement.RoleAtDecision,
-		int(judgement.Rule), judgement.Reason, decimalCell(judgement.Power), flags,
+		userRole.Who, userRole.Role, userRole.RoleAtDecision,
+		int(userRole.Rule), userRole.Reason, decimalCell(userRole.Power), flags,
 		yesOrNo(countsInStatistics), canAlwaysBlock, canPassAlone, decimalCell(powerToBlock), decimalCell(powerToPass),
 
-		enumCell(decision.SessionKind), currentState, nextDeadline, enumCell(decision.Origin),
+		enumCell(decision.SessionKind), stateCell, deadlineCell, enumCell(decision.Origin),
 	}
 }
 
@@ -265,42 +280,42 @@ func isCertainCell(probability string) any {
 // decisionsTable pivots the table "roles" to one row for each decision. The columns for the strict and the broad
 // definition of service users are placed side by side, with the prefixes "strict_" and "broad_".
 func decisionsTable(roles Table) Table {
-	// Only the columns roleStart to roleEnd differ between the two rows of a decision. They follow the column "who",
-	// which names the row's definition. The columns before "who" and from roleEnd on describe the decision itself.
-	whoColumn := roles.columnIndex("who")
-	roleStart, roleEnd := whoColumn+1, roles.columnIndex("session_kind")
+	definitionColumn := roles.columnIndex("who") // says whether a row defines service users strictly or broadly
+	// A decision has two input rows, which differ only in "who" and in the columns from roleStart to before roleEnd.
+	roleStart, roleEnd := definitionColumn+1, roles.columnIndex("session_kind")
 
-	decisions := *NewTable("decisions", slices.Clone(roles.Columns[:whoColumn]))
-	for _, definition := range []string{"strict", "broad"} {
-		definitionLabels := LabelsFor("view/" + definition + "-short")
+	pivoted := *NewTable("decisions", slices.Clone(roles.Columns[:definitionColumn])) // starts with the shared columns
+	for _, strictOrBroad := range []string{"strict", "broad"} {
+		headingSuffix := LabelsFor("view/" + strictOrBroad + "-short") // a short label, to fit into column headings
 		for _, column := range roles.Columns[roleStart:roleEnd] {
-			column.Name = definition + "_" + column.Name
-			column.Labels = joinLabels(column.Labels, ", ", definitionLabels)
-			decisions.Columns = append(decisions.Columns, column)
+			column.Name = strictOrBroad + "_" + column.Name
+			column.Labels = joinLabels(column.Labels, ", ", headingSuffix)
+			pivoted.Columns = append(pivoted.Columns, column)
 		}
 	}
-	decisions.Columns = append(decisions.Columns, roles.Columns[roleEnd:]...)
+	pivoted.Columns = append(pivoted.Columns, roles.Columns[roleEnd:]...)
 
-	columnsPerDefinition := roleEnd - roleStart
+	roleColumnCount := roleEnd - roleStart // the number of columns that describe the role of service users
 	rowIndexByID := map[[4]any]int{}
 	for _, row := range roles.Rows {
 		id := [4]any{row[0], row[2], row[3], row[4]} // workspace, initiative, session, decision
 		rowIndex, ok := rowIndexByID[id]
 		if !ok {
-			rowIndex = len(decisions.Rows)
+			rowIndex = len(pivoted.Rows)
 			rowIndexByID[id] = rowIndex
-			emptyRoleCells := make([]any, 2*columnsPerDefinition)
-			decisions.Rows = append(decisions.Rows, slices.Concat(row[:whoColumn], emptyRoleCells, row[roleEnd:]))
+			emptyRoleCells := make([]any, 2*roleColumnCount)
+			pivoted.Rows = append(pivoted.Rows, slices.Concat(row[:definitionColumn], emptyRoleCells, row[roleEnd:]))
 		}
 
-		targetColumn := whoColumn // the strict_ columns start where "who" was, and the broad_ columns follow
-		if row[whoColumn] == evidence.Broad {
-			targetColumn += columnsPerDefinition
+		// The output has two blocks of role columns: first for the strict definition of service users, then the broad.
+		blockStart := definitionColumn
+		if row[definitionColumn] == evidence.Broad {
+			blockStart += roleColumnCount
 		}
-		copy(decisions.Rows[rowIndex][targetColumn:], row[roleStart:roleEnd])
+		copy(pivoted.Rows[rowIndex][blockStart:], row[roleStart:roleEnd])
 	}
 
-	return decisions
+	return pivoted
 }
 
 // workspace returns the department with the given id, or nil if there is none.
@@ -327,11 +342,10 @@ func enumCode(value fmt.Stringer) string {
 
 // enumCell returns the cell for an enumeration value: its code, or nil if it is unspecified.
 func enumCell(value fmt.Stringer) any {
-	// A value from a newer version of Tavolo has no name here, and prints as a number. Return that number, so that
-	// Table.Check rejects the table.
-	text := value.String()
-	if isUnknown := !strings.Contains(text, "_"); isUnknown {
-		return text
+	enumName := value.String() // such as "SCOPE_AREA"
+	// A value from a newer version of Tavolo prints as a number. Return that number, so that Table.Check rejects it.
+	if isUnknown := !strings.Contains(enumName, "_"); isUnknown {
+		return enumName
 	}
 	return nilIfEmpty(enumCode(value))
 }
@@ -347,7 +361,8 @@ func decimalCell(fraction string) any {
 }
 
 // departmentsTable builds the table "departments". Each row has the median role of service users in one department's
-// decisions, and the number of decisions with each role.
+// decisions, and the number of decisions with each role. "frequent" is the most frequent role. "missing" counts the
+// decisions with unknown participants. "distinct_name" tells departments with the same name apart.
 func (e *Evaluation) departmentsTable() Table {
 	table := *NewTable("departments", slices.Concat(
 		columns(Text, "workspace", "name", "region"),
@@ -369,7 +384,8 @@ func (e *Evaluation) departmentsTable() Table {
 			mostFrequent = department.Frequent[0] // in a tie, the highest role is first
 		}
 		count := func(r role.Role) any { return int(department.Distribution[string(r)]) }
-		// Decisions with unknown participants are "missing". Including them could move the median within these bounds.
+		// The role of service users is unknown in some decisions. If it were known, the department's median role would
+		// lie between these two bounds.
 		lowestMedian, highestMedian := nilIfEmpty(department.Lowest), nilIfEmpty(department.Highest)
 
 		row := []any{
@@ -392,29 +408,30 @@ func nilIfEmpty(code string) any {
 	return code
 }
 
-// table3Table builds the table "table3", with a row for each answer in Table 3 of a published national survey. A row
-// has the share of departments with that answer from three sources: the recorded decisions ("evidenced"), the published
-// survey, and the departments' own replies ("declared").
-func (e *Evaluation) table3Table() Table {
-	table := *NewTable("table3", slices.Concat(
+// surveyComparisonTable builds the table "table3", with a row for each answer in Table 3 of a published national
+// survey. A row gives the share of departments with that answer according to three sources: Evidenced is computed from
+// the recorded decisions, Published is the survey's result, and Declared comes from the departments' own replies.
+func (e *Evaluation) surveyComparisonTable() Table {
+	table := *NewTable("table3", slices.Concat( // named after Table 3 of the published national survey
 		columns(Text, "item", "option"), columns(Integer, "n", "base"),
 		columns(Decimal, "percent", "low", "high", "finite_low", "finite_high", "worst_low", "worst_high"),
 		columns(Integer, "published_n", "published_base"), columns(Decimal, "published_percent", "printed"),
 		columns(Integer, "missing"), columns(Decimal, "possible_low", "possible_high"),
 		columns(Integer, "declared_n", "declared_base"), columns(Decimal, "declared_percent"),
 	))
-	table.column("item").Words = table3Questions() // Words has the labels for a column's codes
-	table.column("option").Words = table3Answers()
+	table.column("item").Words = surveyQuestions() // Words has the labels for a column's codes
+	table.column("option").Words = surveyAnswers()
 
 	for _, option := range e.Table3.GetRows() {
 		row := []any{option.Item, option.Option}
-		if e.hiddenOptions[option.Item+"/"+option.Option] {
+		if e.suppressedAnswers[option.Item+"/"+option.Option] {
 			row = append(row, Suppressed{}, Suppressed{}, Suppressed{})
 		} else {
 			row = append(row, shareCells(option.Evidenced)...)
 		}
 
-		// Intervals around the evidenced share: for an unlimited population, for a finite one, and in the worst case.
+		// Add three uncertainty intervals for the computed share: for an unlimited population of departments, for a
+		// finite population, and for the worst case.
 		for _, interval := range []*apiv1.TableInterval{option.Sampled, option.Finite, option.WorstCase} {
 			row = append(row, decimalCell(interval.GetLow()), decimalCell(interval.GetHigh()))
 		}
@@ -422,11 +439,11 @@ func (e *Evaluation) table3Table() Table {
 		row = append(row, shareCells(option.Published)...)
 		row = append(row, decimalCell(option.Printed)) // the percentage exactly as the survey printed it
 
-		var departmentsWithoutData any
+		var missingCountCell any // a table cell: the number of departments without data, or nil
 		if option.Evidenced != nil {
-			departmentsWithoutData = int(option.Missing)
+			missingCountCell = int(option.Missing)
 		}
-		row = append(row, departmentsWithoutData)
+		row = append(row, missingCountCell)
 		// Possible is the range of the share if none or all of the departments without data had this answer.
 		row = append(row, decimalCell(option.Possible.GetLow()), decimalCell(option.Possible.GetHigh()))
 		table.Rows = append(table.Rows, append(row, shareCells(option.Declared)...))
@@ -445,7 +462,7 @@ func shareCells(share *apiv1.TableShare) []any {
 }
 
 // findingsTable builds the table "findings", with one row for each procedural irregularity. The number of people
-// affected is suppressed unless Release approved it.
+// affected is shown only if it has passed the privacy check in Evaluation.Release.
 func (e *Evaluation) findingsTable() Table {
 	table := *NewTable("findings", slices.Concat(
 		columns(Text, "workspace"), codeColumns(labelledValues("finding/", evidence.Codes...), "finding"),
@@ -494,7 +511,7 @@ func DepartmentName(w *apiv1.WorkspaceView) string {
 }
 
 // methodParagraphs returns the paragraphs of the codebook that explain how the data was selected, computed and
-// suppressed.
+// suppressed. Each paragraph is a Labels value, which is a text in Italian and in English.
 func (e *Evaluation) methodParagraphs() []Labels {
 	from, to := "…", "…"
 	if !e.From.IsZero() {
@@ -505,25 +522,26 @@ func (e *Evaluation) methodParagraphs() []Labels {
 	}
 
 	knownAt := cmp.Or(e.Departments.GetKnownAt(), e.Roles.KnownAt)
-	source := LabelsFor("codebook/read", "at", formatUTC(e.Roles.AsOf.AsTime()), "known", formatUTC(knownAt.AsTime()),
+	// The first paragraph says when the data was read, which period it covers, and which version of the rules applied.
+	provenance := LabelsFor("codebook/read", "at", formatUTC(e.Roles.AsOf.AsTime()), "known", formatUTC(knownAt.AsTime()),
 		"period", from+" – "+to, "rules", e.Roles.Rules)
-	if filter := e.Chosen; filter != "" {
-		source = joinLabels(source, " ", LabelsFor("codebook/filter", "filter", filter))
+	if filter := e.Chosen; filter != "" { // Chosen is the filter as text
+		provenance = joinLabels(provenance, " ", LabelsFor("codebook/filter", "filter", filter))
 	}
 
 	// The threshold is spelled out in words, so each language needs its own argument.
 	threshold := LabelsFor("number/" + strconv.Itoa(e.smallCellThreshold()))
-	suppression := Labels{
+	suppression := Labels{ // the paragraph about what the export does not show
 		It: LabelsFor("codebook/unseen", "number", threshold.It).It,
 		En: LabelsFor("codebook/unseen", "number", threshold.En).En,
 	}
 	paragraphs := []Labels{
-		source, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
+		provenance, LabelsFor("codebook/role"), LabelsFor("codebook/excluded"), LabelsFor("codebook/views"),
 		LabelsFor("codebook/percentages"), suppression,
 	}
 
 	// Name the departments whose figures were received from other installations.
-	if received := e.Table3.GetReceived(); len(received) > 0 {
+	if received := e.Table3.GetReceived(); len(received) > 0 { // Table3 is the comparison with the national survey
 		var names []string
 		for _, department := range received {
 			names = append(names, department.Name+" ("+department.AsOf.AsTime().Format(time.DateOnly)+")")
@@ -536,7 +554,7 @@ func (e *Evaluation) methodParagraphs() []Labels {
 
 // Table3Words returns the translated question and answer for a row of Table 3 of the published survey.
 func Table3Words(questionCode, answerCode, lang string) (question, answer string) {
-	return labelOrCode(table3Questions(), questionCode, lang), labelOrCode(table3Answers(), answerCode, lang)
+	return labelOrCode(surveyQuestions(), questionCode, lang), labelOrCode(surveyAnswers(), answerCode, lang)
 }
 
 // labelOrCode returns the label of a code, or the code itself if it is not among the values.

@@ -39,8 +39,8 @@ type dataPackage struct {
 	Created   string              `json:"created"`
 	Licenses  []map[string]string `json:"licenses"`
 	Resources []resource          `json:"resources"`
-	// Sealed is a custom property with the signed checkpoints of the event log, as text.
-	Sealed string `json:"tavolo:checkpoints,omitempty"`
+	// Checkpoints is a custom property with the signed checkpoints of the event log, as text.
+	Checkpoints string `json:"tavolo:checkpoints,omitempty"`
 }
 
 // resource describes one CSV file in datapackage.json.
@@ -85,7 +85,7 @@ func WritePackage(w io.Writer, document *Document, lang string) error {
 	descriptor := dataPackage{
 		Schema: packageProfileURL, Profile: "tabular-data-package", Name: strings.ReplaceAll(document.Name, "_", "-"),
 		Title: document.Title.In(lang), Created: formatUTC(document.At), Licenses: []map[string]string{licence},
-		Sealed: document.Sealed,
+		Checkpoints: document.Sealed,
 	}
 
 	bundle := &archive{w: w, modified: document.At}

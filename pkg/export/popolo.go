@@ -30,24 +30,26 @@ type Vote struct {
 	Opened, Closed time.Time
 	// State is the code of the decision's current state, for example that it awaits ratification.
 	State string
-	// Until is the deadline of the decision's next step, such as ratification, or "" if there is none.
-	Until string
+	// NextDeadline is the deadline of the decision's next step, such as ratification, or "" if there is none.
+	NextDeadline string
 	// Role is the role of service users (strictly defined) in the decision. Reason is the code that explains it.
 	Role, Reason string
-	// Told has the vote totals that may be published. Totals that could reveal someone's ballot are left out.
+	// Told holds the vote totals that the public may be told. Totals that could reveal someone's ballot are left out.
 	Told disclosure.Figures
 	// AbstainUnknown is true if the minutes do not give the number of abstentions. The export then omits that number.
 	AbstainUnknown bool
-	// SmallCells is the smallest number of people that may be published as a count. Zero means the default.
+	// SmallCells is the privacy threshold: a count of fewer people must not be published. Zero means the default.
 	SmallCells int
 }
 
-// Published holds the votes to be written to a Popolo file.
+// Published is the content of a public export of votes. WritePopolo writes it in Popolo, a JSON format for
+// parliamentary data.
 type Published struct {
 	// Departments maps workspace ids to the names of the departments.
 	Departments map[string]string
-	Votes       []Vote
-	// Sealed has the signed checkpoints of the event log as text. It is empty if there is no signature.
+	Votes       []Vote // the closed decisions to export, each with its publishable totals
+	// Sealed is a proof of integrity, not encrypted data: the signed checkpoints of the event log, as text. It is empty
+	// if there is no signature.
 	Sealed string
 }
 
@@ -56,7 +58,7 @@ type popoloFile struct {
 	Events        []popoloEvent        `json:"events"`
 	Motions       []popoloMotion       `json:"motions"`
 	VoteEvents    []popoloVoteEvent    `json:"vote_events"`
-	Sealed        string               `json:"tavolo:checkpoints,omitempty"`
+	Checkpoints   string               `json:"tavolo:checkpoints,omitempty"` // signed checkpoints of the event log
 }
 
 type popoloOrganization struct {
@@ -66,6 +68,7 @@ type popoloOrganization struct {
 	ParentID       string `json:"parent_id,omitempty"`
 }
 
+// popoloEvent is a meeting in Popolo, a JSON format for parliamentary data.
 type popoloEvent struct {
 	ID             string `json:"id"`
 	Name           string `json:"name"`
@@ -84,9 +87,9 @@ type popoloMotion struct {
 	Requirement          string   `json:"requirement,omitempty"`
 	Result               string   `json:"result"`
 	VoteEvents           []string `json:"vote_event_ids"`
-	// State and Until are extensions of Popolo; see Vote.State.
-	State string `json:"tavolo:state,omitempty"`
-	Until string `json:"tavolo:until,omitempty"`
+	// State and NextDeadline extend Popolo with the decision's current state and the deadline of its next step.
+	State        string `json:"tavolo:state,omitempty"`
+	NextDeadline string `json:"tavolo:until,omitempty"`
 }
 
 type popoloVoteEvent struct {
@@ -103,6 +106,7 @@ type popoloVoteEvent struct {
 	UserRole popoloRole `json:"tavolo:user_role"`
 }
 
+// popoloGroupResult says how one stakeholder group voted, in Popolo, a JSON format for parliamentary data.
 type popoloGroupResult struct {
 	GroupID string `json:"group_id"`
 	Result  string `json:"result"`
@@ -116,6 +120,7 @@ type popoloCount struct {
 	GroupID string `json:"group_id,omitempty"`
 }
 
+// popoloRole is the role of service users in a decision. It extends Popolo, a JSON format for parliamentary data.
 type popoloRole struct {
 	Role   string `json:"role"`
 	Reason string `json:"reason"`
@@ -132,7 +137,7 @@ func WritePopolo(w io.Writer, p *Published) error {
 		return cmp.Or(a.Closed.Compare(b.Closed), cmp.Compare(a.Workspace, b.Workspace), cmp.Compare(a.Decision, b.Decision))
 	})
 
-	file := popoloFile{Motions: []popoloMotion{}, VoteEvents: []popoloVoteEvent{}, Sealed: p.Sealed}
+	file := popoloFile{Motions: []popoloMotion{}, VoteEvents: []popoloVoteEvent{}, Checkpoints: p.Sealed}
 	organizations, sessions := map[string]popoloOrganization{}, map[string]popoloEvent{}
 	for _, vote := range votes {
 		workspace := vote.Workspace
@@ -153,7 +158,7 @@ func WritePopolo(w io.Writer, p *Published) error {
 		result := cmp.Or(popoloResults[vote.Outcome], vote.Outcome)
 		file.Motions = append(file.Motions, popoloMotion{
 			ID: id, OrganizationID: workspace, LegislativeSessionID: sessionID, Text: vote.Question, Date: closed,
-			Requirement: vote.Rule, Result: result, VoteEvents: []string{id}, State: vote.State, Until: vote.Until,
+			Requirement: vote.Rule, Result: result, VoteEvents: []string{id}, State: vote.State, NextDeadline: vote.NextDeadline,
 		})
 
 		event := popoloVoteEvent{
@@ -169,11 +174,12 @@ func WritePopolo(w io.Writer, p *Published) error {
 	return writeJSON(w, file)
 }
 
-// addTallies adds the publishable totals of a vote to e, overall and for each constituency (stakeholder group). It also
-// adds each constituency to organizations.
+// addTallies adds the publishable totals of a vote to e, a vote in the Popolo format for parliamentary data. It adds
+// the overall totals and those of each constituency (stakeholder group). It also adds each constituency to
+// organizations.
 func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popoloOrganization) {
-	overall, talliesByConstituency := vote.Told.Tally, vote.Told.Parts
-	if overall == nil { // the totals may not be published
+	overall, talliesByConstituency := vote.Told.Tally, vote.Told.Parts // Told: publishable totals; Parts: subtotals
+	if overall == nil {                                                // the totals may not be published
 		return
 	}
 
@@ -185,6 +191,7 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 			ID: groupID, Name: name, Classification: "constituency", ParentID: vote.Workspace,
 		}
 
+		// "split" means a tie within the group. legacyResult is the word that earlier versions of the export used.
 		result, legacyResult := "split", "split"
 		switch {
 		case tally.For > tally.Against:
@@ -197,7 +204,7 @@ func (e *popoloVoteEvent) addTallies(vote *Vote, organizations map[string]popolo
 		e.addCounts(groupID, tally)
 	}
 
-	if vote.AbstainUnknown {
+	if vote.AbstainUnknown { // the minutes do not give the number of abstentions
 		e.Counts = slices.DeleteFunc(e.Counts, func(c popoloCount) bool { return c.Option == "abstain" })
 	}
 }

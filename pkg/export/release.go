@@ -22,25 +22,28 @@ import (
 // Until Release is called, a document shows no counts of people.
 
 // defaultThreshold is the smallest count of people that may be published, unless a department sets its own.
-const defaultThreshold = disclosure.People
+const defaultThreshold = disclosure.People // Tavolo's general privacy threshold for counts of people
 
 // smallCellThreshold returns the smallest number of people that the export may show as a count. Each department
-// (workspace) has its own setting, and the highest applies. An older initiative can still require a higher threshold.
+// (workspace) has its own setting, and the highest applies. The result does not include the threshold of an individual
+// vote or finding, which can be higher.
 func (e *Evaluation) smallCellThreshold() int {
 	highest := 0
 	for _, workspace := range e.Workspaces.GetWorkspaces() {
 		isThisWorkspace := func(row *apiv1.LedgerRow) bool { return row.Key == workspace.Id }
 		if slices.ContainsFunc(e.Departments.GetRows(), isThisWorkspace) { // the department is part of the export
-			threshold := cmp.Or(int(workspace.SmallCells), defaultThreshold)
-			highest = max(highest, threshold)
+			minPeople := cmp.Or(int(workspace.SmallCells), defaultThreshold) // the smallest publishable count
+			highest = max(highest, minPeople)
 		}
 	}
 	return cmp.Or(highest, defaultThreshold)
 }
 
-// Release decides, for each finding (procedural irregularity), whether the export may show the number of people
-// affected. It records the shown numbers in store, so that later exports can be checked against them. It fails
-// (disclosure/difference or disclosure/other-table) if a comparison with earlier exports could identify people.
+// Release runs the privacy check on the findings (procedural irregularities) before they are exported. Each finding has
+// a number of people affected, and Release decides whether the export may show that number.
+//
+// store remembers the numbers that were shown. Release fails with disclosure/difference or disclosure/other-table if
+// comparing this export with an earlier one could identify people.
 func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
 	var findingIndexes []int // the finding that each table was made from
@@ -49,25 +52,26 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 			continue
 		}
 
-		// The store checks tables, so each finding becomes a table with a single count.
-		name := strings.Join([]string{
+		// The store accepts only named tables, so this finding needs a unique table name.
+		tableName := strings.Join([]string{
 			"finding", finding.Workspace, finding.Code, finding.Item, strings.Join(finding.Decisions, " "),
 			finding.At.AsTime().Format("2006-01-02T15:04:05.000Z"),
 		}, "/")
-		counts := disclosure.OneWay([]string{"people"}, []int{int(finding.People)})
-		findingThreshold := cmp.Or(int(finding.SmallCells), defaultThreshold)
-		threshold := max(findingThreshold, e.smallCellThreshold())
-		tables = append(tables, releases.Table{Name: name, Counts: counts, Threshold: threshold})
+		counts := disclosure.OneWay([]string{"people"}, []int{int(finding.People)}) // a table with a single count
+		// SmallCells is the smallest number of people that may be published for this finding.
+		findingMinPeople := cmp.Or(int(finding.SmallCells), defaultThreshold)
+		minPeople := max(findingMinPeople, e.smallCellThreshold()) // the stricter of two privacy thresholds
+		tables = append(tables, releases.Table{Name: tableName, Counts: counts, Threshold: minPeople})
 		findingIndexes = append(findingIndexes, i)
 	}
 
-	protectedTables, err := store.Publish(ctx, tables, defaultThreshold)
+	redactedTables, err := store.Publish(ctx, tables, defaultThreshold) // hides the small counts and records the rest
 	if err != nil {
 		return err
 	}
 
 	e.releasedPeople = map[int]int{}
-	for i, table := range protectedTables {
+	for i, table := range redactedTables {
 		if people, isShown := table.Shown("people"); isShown {
 			e.releasedPeople[findingIndexes[i]] = people
 		}
@@ -76,12 +80,12 @@ func (e *Evaluation) Release(ctx context.Context, store *releases.Store) error {
 	return nil
 }
 
-// Release records in store that each vote's totals by constituency (stakeholder group) have been published. Later
-// exports are checked against this record, because comparing two exports could reveal a ballot.
+// Release must be called before the votes are exported. It records each vote's totals by constituency (stakeholder
+// group) in store. Later exports are checked against this record, because comparing two exports could reveal a ballot.
 func (p *Published) Release(ctx context.Context, store *releases.Store) error {
 	var tables []releases.Table
 	for _, vote := range p.Votes {
-		talliesByGroup := vote.Told.Parts // Told has only the totals that may be published
+		talliesByGroup := vote.Told.Parts // Told holds the publishable totals, and Parts their breakdown
 		if talliesByGroup == nil {
 			continue
 		}
@@ -94,26 +98,28 @@ func (p *Published) Release(ctx context.Context, store *releases.Store) error {
 		}
 
 		tables = append(tables, releases.Table{
-			Name: "vote/" + vote.Workspace + "/" + vote.Decision, Threshold: vote.SmallCells,
-			AsIs:   true, // suppress nothing more, because disclosure.Vote has already removed the small counts
+			Name: "vote/" + vote.Workspace + "/" + vote.Decision, Threshold: vote.SmallCells, // the smallest publishable count
+			AsIs:   true, // record the counts unchanged, because disclosure.Vote has already removed the small ones
 			Counts: disclosure.TwoWay(groups, []string{"yes", "no", "abstain"}, counts),
 		})
 	}
 
-	_, err := store.Publish(ctx, tables, defaultThreshold)
+	_, err := store.Publish(ctx, tables, defaultThreshold) // only checks and records; the caller writes the export
 	return err
 }
 
-// Withhold removes the totals from every vote. Use it instead of Release if publications cannot be recorded.
+// Withhold removes the totals from every vote. Totals may be exported only after Published.Release has recorded them
+// for later privacy checks. Call Withhold instead if the caller cannot make that record.
 func (p *Published) Withhold() {
 	for i := range p.Votes {
-		p.Votes[i].Told = disclosure.Figures{} // Told holds the publishable totals
+		p.Votes[i].Told = disclosure.Figures{} // Told holds the totals that the public would be told
 	}
 }
 
-// findHiddenOptions decides which answers in Table 3 of the survey must be suppressed because too few departments gave
-// them. The keys of the result have the form "question/answer". Nothing is suppressed in a national export.
-func (e *Evaluation) findHiddenOptions() map[string]bool {
+// findAnswersToSuppress looks at the comparison with the national survey (e.Table3), which counts departments by
+// answer. It returns the answers whose counts are so small that they could identify a department. The keys of the
+// result have the form "question/answer". Nothing is suppressed in a national export.
+func (e *Evaluation) findAnswersToSuppress() map[string]bool {
 	hidden := map[string]bool{}
 	if !e.Regional {
 		return hidden
@@ -122,10 +128,10 @@ func (e *Evaluation) findHiddenOptions() map[string]bool {
 	answersByQuestion := map[string][]string{}
 	countsByQuestion := map[string][]int{}
 	for _, row := range e.Table3.GetRows() {
-		if row.Evidenced == nil { // the recorded decisions cannot answer this question
+		if row.Evidenced == nil { // Evidenced is the count from the recorded decisions, which cannot answer every question
 			continue
 		}
-		answersByQuestion[row.Item] = append(answersByQuestion[row.Item], row.Option)
+		answersByQuestion[row.Item] = append(answersByQuestion[row.Item], row.Option) // Item: question; Option: answer
 		countsByQuestion[row.Item] = append(countsByQuestion[row.Item], int(row.Evidenced.N))
 	}
 
@@ -151,14 +157,14 @@ func (e *Evaluation) findHiddenOptions() map[string]bool {
 	return hidden
 }
 
-// HideSmall removes the small counts of departments from e.Table3, so that no output format can show them. It does so
-// only if the export is limited to some regions.
+// HideSmall hides small counts of departments in the comparison with the national survey (e.Table3), because they could
+// identify a department. It removes the counts from the data, so that no output format can show them.
 func (e *Evaluation) HideSmall() {
-	e.hiddenOptions = e.findHiddenOptions()
+	e.suppressedAnswers = e.findAnswersToSuppress() // empty unless the export is limited to some regions
 	for _, row := range e.Table3.GetRows() {
-		if e.hiddenOptions[row.Item+"/"+row.Option] {
-			row.Evidenced = nil // the count and share of departments
-			// These intervals are computed from the count, and would reveal it.
+		if e.suppressedAnswers[row.Item+"/"+row.Option] {
+			row.Evidenced = nil // the count and share of departments, computed from the recorded decisions
+			// These four uncertainty intervals are computed from the count, and would reveal it.
 			row.Sampled, row.Finite, row.WorstCase, row.Possible = nil, nil, nil, nil
 		}
 	}

@@ -36,10 +36,10 @@ const recordVariable, recordValueLabels, recordLabelledVariables, recordExtensio
 
 // Print formats of SPSS.
 const (
-	formatA        = 1
-	formatF        = 5
-	formatDateTime = 22
-	formatSDate    = 39 // yyyy/mm/dd
+	spssTextFormat     = 1  // the code of the SPSS display format A, for text
+	spssNumberFormat   = 5  // the code of the SPSS display format F, for decimal numbers
+	spssDateTimeFormat = 22 // the code of the SPSS display format DATETIME
+	spssDateFormat     = 39 // the code of the SPSS display format SDATE: yyyy/mm/dd
 )
 
 // savEpoch is the Unix time of 14 October 1582. SPSS stores a time as the number of seconds since then.
@@ -166,16 +166,16 @@ func (s *savWriter) writeHeader(t *Table, lang string, createdAt time.Time, elem
 
 // format returns the variable's SPSS print format: one byte each for the type, the width and the decimals.
 func (v *savVariable) format() int32 {
-	formatType, width, decimals := int32(formatF), int32(8), int32(0)
+	formatType, width, decimals := int32(spssNumberFormat), int32(8), int32(0)
 	switch v.Kind {
 	case Text:
-		formatType, width = formatA, int32(v.width)
+		formatType, width = spssTextFormat, int32(v.width)
 	case Decimal:
 		width, decimals = 12, 4
 	case Day:
-		formatType, width = formatSDate, 10
+		formatType, width = spssDateFormat, 10
 	case Moment:
-		formatType, width = formatDateTime, 20
+		formatType, width = spssDateTimeFormat, 20
 	}
 
 	return formatType<<16 | width<<8 | decimals
@@ -185,7 +185,7 @@ func (v *savVariable) format() int32 {
 func (s *savWriter) writeVariable(v *savVariable, lang string) {
 	missing := v.missingValues()
 	label := truncate(v.Labels.In(lang), maxTextBytes)
-	printFormat, writeFormat := v.format(), v.format()
+	printFormat, writeFormat := v.format(), v.format() // SPSS wants one format for display and one for export
 	const hasLabel = 1
 	s.writeInts(recordVariable, int32(v.width), hasLabel, int32(len(missing)), printFormat, writeFormat)
 	s.writeText(v.shortName, 8)
@@ -232,24 +232,24 @@ func (v *savVariable) numericCode(i int) float64 {
 
 // writeValueLabels writes the labels for the coded values of a numeric variable, if it has any.
 func (s *savWriter) writeValueLabels(v *savVariable, lang string) {
-	type labelled struct {
+	type valueLabel struct {
 		value float64
 		label string
 	}
-	var labels []labelled
+	var valueLabels []valueLabel
 	for i, value := range v.Values {
-		labels = append(labels, labelled{v.numericCode(i), value.In(lang)})
+		valueLabels = append(valueLabels, valueLabel{v.numericCode(i), value.In(lang)})
 	}
 
 	if v.hasSuppressed {
-		labels = append(labels, labelled{savSuppressed, LabelsFor("workbook/suppressed").In(lang)})
+		valueLabels = append(valueLabels, valueLabel{savSuppressed, LabelsFor("workbook/suppressed").In(lang)})
 	}
-	if isText := v.width > 0; isText || len(labels) == 0 {
+	if isText := v.width > 0; isText || len(valueLabels) == 0 {
 		return
 	}
 
-	s.writeInts(recordValueLabels, int32(len(labels)))
-	for _, entry := range labels {
+	s.writeInts(recordValueLabels, int32(len(valueLabels)))
+	for _, entry := range valueLabels {
 		label := truncateAtWord(entry.label, maxLabelBytes)
 		s.writeFloat(entry.value)
 		s.WriteByte(byte(len(label)))

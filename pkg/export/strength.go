@@ -11,8 +11,8 @@ import (
 // department and by quarter. Shares are exported as counts, so that readers can compute sums and intervals over several
 // departments.
 
-// FigureAsker is an Asker that can also query participation statistics. If the Asker does not implement it, the tables
-// "strength" and "trends" stay empty.
+// FigureAsker is an API client that can also query participation statistics ("figures"), such as speaking time. With
+// any other client, the exported tables "strength" and "trends" stay empty.
 type FigureAsker interface {
 	Asker
 	GetFigures(context.Context, *apiv1.GetFiguresRequest) (*apiv1.GetFiguresResponse, error)
@@ -27,12 +27,12 @@ type departmentFigures struct {
 
 // shareColumns returns two columns for each named share: <name>_n for the numerator and <name>_of for the denominator.
 func shareColumns(names ...string) (columns []Column) {
-	numerator, denominator := LabelsFor("share/column-part"), LabelsFor("share/column-total")
+	numeratorLabel, denominatorLabel := LabelsFor("share/column-part"), LabelsFor("share/column-total")
 	for _, name := range names {
-		share := LabelsFor("share/" + name)
+		shareLabel := LabelsFor("share/" + name)
 		columns = append(columns,
-			Column{Name: name + "_n", Labels: joinLabels(share, ": ", numerator), Kind: Integer},
-			Column{Name: name + "_of", Labels: joinLabels(share, ": ", denominator), Kind: Integer},
+			Column{Name: name + "_n", Labels: joinLabels(shareLabel, ": ", numeratorLabel), Kind: Integer},
+			Column{Name: name + "_of", Labels: joinLabels(shareLabel, ": ", denominatorLabel), Kind: Integer},
 		)
 	}
 
@@ -48,8 +48,9 @@ func countCells(share *apiv1.TableShare) []any {
 	return optionalCounts(share, Suppressed{})
 }
 
-// nilIfWithheld returns nil if share is empty (its denominator is 0) because the reader may not see its data. The
-// export then marks the share as suppressed instead of leaving it blank. Any other share is returned unchanged.
+// nilIfWithheld distinguishes a hidden share from a share without data. The API sends both with the denominator (Of) 0,
+// and isWithheld is true for a hidden share. For a hidden share it returns nil, which the export marks as suppressed.
+// Any other share is returned unchanged.
 func nilIfWithheld(share *apiv1.TableShare, isWithheld bool) *apiv1.TableShare {
 	if isWithheld && share.GetOf() == 0 {
 		return nil
@@ -65,9 +66,9 @@ func statisticCell(value float64, sampleSize uint32) any {
 	return value
 }
 
-// strengthTable builds the table "strength", with each department's statistics on the influence of service users, such
-// as voting power and speaking time.
-func (e *Evaluation) strengthTable() Table {
+// influenceTable builds the table "strength", with each department's statistics on the influence of service users. For
+// example, "seconds" is their share of the speaking time, and "changed" the share of texts amended for them.
+func (e *Evaluation) influenceTable() Table {
 	table := *NewTable("strength", slices.Concat(
 		columns(Text, "workspace", "region"),
 		columns(Decimal, "median_power"), columns(Integer, "with_power", "without_power"),
@@ -75,12 +76,13 @@ func (e *Evaluation) strengthTable() Table {
 		shareColumns("answered", "implemented", "changed"), columns(Decimal, "gini", "median_days", "median_delay"),
 	))
 
-	for _, figures := range e.strengths {
+	for _, figures := range e.influenceStats {
 		region := e.workspace(figures.workspace).GetRegion()
-		// WithPower counts the decisions with a defined voting power, and WithoutPower those in which it was zero.
-		medianPower := statisticCell(figures.MedianPower, figures.WithPower)
-		row := []any{figures.workspace, region, medianPower, int(figures.WithPower), int(figures.WithoutPower)}
+		medianPowerCell := statisticCell(figures.MedianPower, figures.WithPower) // the median voting power of service users
+		// WithPower counts all decisions in which that power is defined. WithoutPower counts the subset where it is 0.
+		row := []any{figures.workspace, region, medianPowerCell, int(figures.WithPower), int(figures.WithoutPower)}
 
+		// ConditionalSuccess is how often service users got their way when most professionals voted the opposite way.
 		winsAgainstStaff := nilIfWithheld(figures.ConditionalSuccess, figures.SuccessWithheld)
 		shares := []*apiv1.TableShare{
 			winsAgainstStaff, figures.Seconds, figures.Turns, figures.Agenda, figures.Refused, figures.RefusedOthers,
@@ -90,16 +92,18 @@ func (e *Evaluation) strengthTable() Table {
 			row = append(row, countCells(share)...)
 		}
 
-		speakingInequality := statisticCell(figures.Gini, figures.Seconds.GetOf())
-		daysToAnswer := statisticCell(figures.MedianDays, figures.Answered.GetN())
-		daysLate := statisticCell(figures.MedianDelay, figures.WithDate)
-		table.Rows = append(table.Rows, append(row, speakingInequality, daysToAnswer, daysLate))
+		speakingGiniCell := statisticCell(figures.Gini, figures.Seconds.GetOf()) // Of is the total speaking time
+		daysToAnswerCell := statisticCell(figures.MedianDays, figures.Answered.GetN())
+		daysLateCell := statisticCell(figures.MedianDelay, figures.WithDate) // WithDate is the sample size
+		table.Rows = append(table.Rows, append(row, speakingGiniCell, daysToAnswerCell, daysLateCell))
 	}
 
 	return table
 }
 
 // trendsTable builds the table "trends", with role counts and participation statistics by department and quarter.
+// "included" is the number of decisions counted. "turns" and "agenda" are the service users' shares of the turns to
+// speak and of the decided agenda items.
 func (e *Evaluation) trendsTable() Table {
 	table := *NewTable("trends", slices.Concat(
 		columns(Text, "workspace", "quarter"),
@@ -119,6 +123,8 @@ func (e *Evaluation) trendsTable() Table {
 				row = append(row, int(roleShare.GetShare().GetN()))
 			}
 
+			// ConditionalSuccess is how often service users got their way when most professionals voted the opposite
+			// way.
 			winsAgainstStaff := nilIfWithheld(quarter.ConditionalSuccess.GetShare(), quarter.SuccessWithheld)
 			row = append(row, countCells(winsAgainstStaff)...)
 			for _, share := range []*apiv1.TrendShare{quarter.Answered, quarter.Implemented, quarter.Turns, quarter.Agenda} {

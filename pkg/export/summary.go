@@ -7,7 +7,8 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// stateValues returns the possible states of a decision with their labels.
+// stateValues returns each status that a decision can have, with its labels, for the column "state". The message
+// catalogue keeps these labels under the prefix "outcome/", because outcomes such as "adopted" are statuses too.
 func stateValues() []Value { return labelledValues("outcome/", decision.Statuses()...) }
 
 // summaryCells returns two cells: the state of a decision, and the deadline of the step that it awaits, such as

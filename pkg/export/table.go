@@ -46,14 +46,14 @@ type Kind int
 // for Day and Moment, and nil for a missing value.
 const (
 	Text Kind = iota
-	Code      // a code with labels, from the column's Values
+	Code      // a categorical column: each cell is one of the strings listed in Column.Values
 	Integer
 	Decimal
 	Day
 	Moment // a point in time, written in UTC
 )
 
-// Value is a code that a column can contain.
+// Value is one category of a categorical column: the code that the cells contain, and its translated labels.
 type Value struct {
 	Code string
 	Labels
@@ -71,8 +71,8 @@ type Column struct {
 	// Numeric is true if the codes in Values are integers. SPSS files then store those integers, and treat negative
 	// codes as missing values.
 	Numeric bool
-	// Words has the code labels for a Text column in which each cell is a space-separated list of codes. It is used
-	// only in exports that show labels. SPSS files and exports for programs keep the codes.
+	// Words maps codes to readable labels. It is set for a Text column whose cells are lists of codes, separated by
+	// spaces. Only exports that show labels use it. SPSS files and exports for programs keep the codes.
 	Words []Value
 	// About is an optional explanation in one or two sentences.
 	About Labels
@@ -105,8 +105,8 @@ type Document struct {
 	// At is the point in time that the data describes. It is also used as the files' timestamp, so that the same data
 	// always gives the same bytes.
 	At time.Time
-	// Sealed has the public key and the signed checkpoints of the event logs as text; see package history. It is empty
-	// if there is no signature.
+	// Sealed is a proof of integrity, not encrypted data: the public key and the signed checkpoints of the event logs,
+	// as text (see package history). It is empty if there is no signature.
 	Sealed string
 }
 

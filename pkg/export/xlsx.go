@@ -142,7 +142,7 @@ var earliestSheetDate = time.Date(1900, 3, 1, 0, 0, 0, 0, time.UTC)
 type workbook struct {
 	*excelize.File
 	headerStyle, wrapStyle int
-	dateStyles             [Moment + 1]int // indexed by Kind; only Day and Moment are used
+	dateStyles             [Moment + 1]int // style ids by column Kind; used for Day (date) and Moment (timestamp)
 	lang                   string
 	// rowWriters maps the name of a sheet to the function that writes the data rows of its table.
 	rowWriters map[string]func(io.Writer) error

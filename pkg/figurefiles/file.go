@@ -35,7 +35,8 @@ const (
 	maxNameLength = 200 // bytes
 )
 
-// File has the statistics of all departments of one sender. It completely replaces that sender's previous file.
+// File is the content of a signed statistics file that one Tavolo installation sends to another. It covers all
+// departments of the sending installation, and completely replaces that installation's previous file.
 type File struct {
 	// AsOf is the time at which the statistics were computed, by the sender's clock.
 	AsOf time.Time `json:"asOf"`
@@ -58,33 +59,35 @@ type Department struct {
 	Figures map[string]Figures `json:"figures"`
 }
 
-// Figures has the statistics of one department for one definition of service users.
+// Figures has the statistics of one department. A department has two sets: the strict set does not count the
+// department's employees as service users, and the broad set does.
 type Figures struct {
 	// Median is the median role of service users over all decisions. It is empty if there are too few decisions.
 	Median role.Role `json:"median,omitempty"`
-	// Table3 has the answers to Table 3 of the national survey, as derived from the recorded decisions.
+	// Table3 has the answers that the department would give to the national survey on the participation of service
+	// users, derived from its recorded decisions. The survey published these questions in its Table 3.
 	Table3 evidence.Answers `json:"table3"`
 }
 
 // NewFigures builds the statistics of one department from two API responses. row has the median role of its service
 // users. table has its answers to Table 3 of the national survey, and must cover only that department.
 func NewFigures(row *apiv1.LedgerRow, table *apiv1.GetTable3Response) Figures {
-	f := Figures{Table3: table3Answers(table)}
+	figures := Figures{Table3: surveyAnswers(table)} // Table3 holds the department's answers to the national survey
 	if hasEnoughDecisions := !row.TooFew; hasEnoughDecisions {
-		f.Median = role.Role(row.Role)
+		figures.Median = role.Role(row.Role)
 	}
-	return f
+	return figures
 }
 
-// table3Answers extracts a department's answers to the national survey from table, which counts the departments that
+// surveyAnswers extracts a department's answers to the national survey from table, which counts the departments that
 // gave each answer. table must cover only that department, so that every count is 0 or 1.
-func table3Answers(table *apiv1.GetTable3Response) evidence.Answers {
+func surveyAnswers(table *apiv1.GetTable3Response) evidence.Answers {
 	answers := evidence.Answers{
 		TooFew: table.TooFew > 0, // too few decisions for a median role
-		Silent: table.Silent > 0, // no session and no decision on strategic planning
+		Silent: table.Silent > 0, // inactive: it had no session and no decision on strategic planning
 	}
 	for _, row := range table.Rows {
-		if row.GetEvidenced().GetN() == 0 { // the recorded decisions do not give this answer
+		if row.GetEvidenced().GetN() == 0 { // Evidenced is the count derived from the recorded decisions
 			continue
 		}
 
@@ -93,7 +96,7 @@ func table3Answers(table *apiv1.GetTable3Response) evidence.Answers {
 			answers.Role = row.Option
 		case "tools":
 			answers.Tools = row.Option
-		case "engages":
+		case "engages": // whether service users took part in any session
 			answers.Engages = row.Option
 		case "areas":
 			answers.Areas = append(answers.Areas, row.Option)
@@ -107,7 +110,7 @@ func table3Answers(table *apiv1.GetTable3Response) evidence.Answers {
 func Sign(f File, key *history.Key) (string, error) {
 	content, err := json.MarshalIndent(f, "", " ")
 	if err != nil {
-		return "", fmt.Errorf("encode figures: %w", err)
+		return "", fmt.Errorf("encode department statistics as JSON: %w", err)
 	}
 	formatLine := formatPrefix + strconv.Itoa(formatVersion)
 	return key.SignText(formatLine + "\n" + key.Public() + "\n" + string(content) + "\n")
@@ -143,8 +146,9 @@ func Open(text string) (file File, err error) {
 	return file, nil
 }
 
-// valid reports whether f is well-formed. It must have a timestamp and list each department only once. Names must not
-// be too long, and every answer must be one that the survey offers.
+// valid reports whether a received statistics file is well-formed. It must have a timestamp and list each department
+// only once. Names must not be too long. Each department's statistics (Figures) include answers to the national survey
+// (Table3), and every answer must be an option of that survey.
 func (f File) valid() bool {
 	seen := map[string]bool{}
 	for _, department := range f.Departments {
@@ -165,7 +169,9 @@ func (f File) valid() bool {
 	return !f.AsOf.IsZero()
 }
 
-// validAnswers reports whether every answer is one that the national survey offers, and no area is listed twice.
+// validAnswers reports whether a department's answers are all options of the national survey, and list no area twice.
+// The survey asks about the role of service users ("role"), the use of participation tools such as focus groups
+// ("tools"), whether service users take part at all ("engages"), and in which subject areas ("areas").
 func validAnswers(answers evidence.Answers) bool {
 	isEmptyOrValid := func(question, code string) bool { return code == "" || evidence.IsAnswer(question, code) }
 	for i, area := range answers.Areas {

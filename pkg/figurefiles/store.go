@@ -42,12 +42,12 @@ func Receive(dir, text, senderKey string, now time.Time) (File, error) {
 		return file, decider.Refuse("figures/future", "found", file.AsOf.Format(time.RFC3339))
 	}
 
-	storedFiles, _, err := Received(dir)
+	earlierFiles, _, err := Received(dir) // loads the files that were received earlier
 	if err != nil {
 		return file, err
 	}
 
-	for _, earlier := range storedFiles {
+	for _, earlier := range earlierFiles {
 		if isSameSender := earlier.Key == file.Key; isSameSender {
 			if file.AsOf.Before(earlier.AsOf) {
 				return file, decider.Refuse("figures/outdated",
@@ -82,8 +82,9 @@ func senderPath(dir, key string) string {
 	return filepath.Join(dir, keyHash+fileSuffix)
 }
 
-// Received reads the statistics files in dir, one for each sender. It returns the valid files, and the paths of the
-// files that fail verification. Both are empty if dir does not exist.
+// Received loads the files of department statistics that other Tavolo installations have sent. dir holds one file for
+// each installation. It returns the valid files, and the paths of the files that fail verification. Both are empty if
+// dir does not exist.
 func Received(dir string) (files []File, damagedPaths []string, err error) {
 	paths, err := filepath.Glob(filepath.Join(dir, "*"+fileSuffix))
 	if err != nil {

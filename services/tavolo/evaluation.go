@@ -92,7 +92,7 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 			return err
 		}
 
-		evaluation.WithoutPeople = c.NoPeople
+		evaluation.HideUserCounts = c.NoPeople
 		if c.Format == "popolo" {
 			advanceProgressBar := t.ShowProgress("votes", len(evaluation.Roles.Decisions))
 			if votes, err = export.Votes(ctx, client.Queries, evaluation, advanceProgressBar); err != nil {

@@ -8,7 +8,7 @@ import (
 	"tavolo/services/gateway/access"
 )
 
-// Queries gives package export access to the API's queries. It implements export.FigureAsker and export.HeadlineAsker.
+// Queries gives package export access to the API's queries. It implements export.FigureAsker and export.SummaryClient.
 // Each query runs with the rights of the caller in its context.
 type Queries struct{ API *API }
 

@@ -17,7 +17,7 @@ import (
 // Queries lists the API queries that the commands for roles, reports and exports need.
 type Queries interface {
 	export.FigureAsker
-	export.HeadlineAsker
+	export.SummaryClient
 	SummariseRoles(context.Context, *apiv1.SummariseRolesRequest) (*apiv1.SummariseRolesResponse, error)
 	Why(context.Context, *apiv1.WhyRequest) (*apiv1.WhyResponse, error)
 }

@@ -21,7 +21,7 @@ import (
 
 // SummaryPage prints the first page of the participation report as plain text.
 type SummaryPage struct {
-	Queries   export.HeadlineAsker // the API queries that supply the page's data
+	Queries   export.SummaryClient // the API queries that supply the page's data
 	Server    string               // address of the server, for the link to the whole report
 	Workspace string               // empty means all workspaces that the caller may read
 	Period    *apiv1.EvidencePeriod

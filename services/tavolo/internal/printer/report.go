@@ -64,7 +64,7 @@ func (r Report) headlines() *apiv1.ListHeadlinesResponse {
 	list := &apiv1.ListHeadlinesResponse{
 		Rules: r.Departments.Rules, AsOf: r.Departments.AsOf, KnownAt: r.Departments.KnownAt, Who: r.Departments.Who,
 	}
-	for _, headline := range r.Headlines {
+	for _, headline := range r.DepartmentSummaries {
 		headline = proto.CloneOf(headline)
 		headline.Votes, headline.Proposals = nil, nil
 		list.Headlines = append(list.Headlines, headline)
@@ -84,7 +84,7 @@ func (r Report) Print(w io.Writer, allFindings bool) error {
 	if err := printDepartments(w, departments.Rows); err != nil {
 		return err
 	}
-	Headlines(w, r.Headlines) // prints a summary for each department
+	Headlines(w, r.DepartmentSummaries) // prints a summary for each department
 
 	if err := printTable3(w, r.Table3); err != nil { // the comparison with the national survey
 		return err
