@@ -29,22 +29,24 @@ const tickedValue = "Y"
 // column identifies a column of responses. LimeSurvey has three naming schemes for columns, so it holds all three
 // names.
 type column struct {
-	code         string // from the question codes that the author chose, such as age
-	numberedName string // from the ids of the survey, group and question, such as 7X1X3
-	idName       string // from the ids of the question and subquestion, such as Q3_S31
+	code         string // the column's name in the form of the author's own question code, such as "age"
+	numberedName string // the column's name in the form <survey id>X<group id>X<question id>, such as "7X1X3"
+	idName       string // the column's name in the form Q<question id>_S<subquestion id>, such as "Q3_S31"
 }
 
 // firstVersionWithIDs is the DBVersion of LimeSurvey 7, the first version that names response columns by ids, such as
 // Q3_S31. In older files, such a name can only be a question code that the author chose.
 const firstVersionWithIDs = 700
 
-// forSubquestion returns the response column of a subquestion. c is the column of its parent question.
+// forSubquestion returns the response column of a subquestion. c is the column of its parent question. LimeSurvey has
+// three naming schemes for columns. For subquestion "a" with id 31, they give "age_a", "7X1X3a" and "Q3_S31".
 func (c column) forSubquestion(subquestion record) column {
 	code, id := subquestion["title"], subquestion["qid"] // LimeSurvey calls a question's code its "title"
 	return column{code: c.code + "_" + code, numberedName: c.numberedName + code, idName: c.idName + "_S" + id}
 }
 
-// textField returns the response column of a question's extra text field. name is "other" or "comment".
+// textField returns the response column of a question's extra text field. name is "other" or "comment". LimeSurvey has
+// three naming schemes for columns, which give for example "age_other", "7X1X3other" and "Q3_Cother".
 func (c column) textField(name string) column {
 	return column{code: c.code + "_" + name, numberedName: c.numberedName + name, idName: c.idName + "_C" + name}
 }

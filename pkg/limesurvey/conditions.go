@@ -59,34 +59,35 @@ func (file *surveyFile) displayCondition(q record) string {
 // condition is supported only if it tests the options of a single earlier question. An unsupported condition produces a
 // Note, and its question is always asked.
 func (s *Survey) resolveConditions(file *surveyFile) {
-	for sourceIndex, source := range file.sortedQuestions() {
+	for index, original := range file.sortedQuestions() {
+		questionCode, expression := original["title"], file.displayCondition(original) // "title" holds the code
 		// One LimeSurvey question may have been imported as several questions, which all have its code as their Source.
-		sourceCode, expression := source["title"], file.displayCondition(source)
-		questionIndex := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Source == sourceCode })
+		questionIndex := slices.IndexFunc(s.Questions, func(q Question) bool { return q.Source == questionCode })
 		if isAlwaysTrue(expression) || questionIndex < 0 {
 			continue
 		}
 
 		earlierQuestions := s.Questions[:questionIndex]
-		askedIf, anyOf := s.parseCondition(expression, earlierQuestions)
-		if askedIf == "" {
-			note := Note{Question: sourceCode, At: sourceIndex + 1, Reason: UnknownCondition, Detail: expression}
+		parentQuestion, requiredOptions := s.parseCondition(expression, earlierQuestions)
+		if parentQuestion == "" {
+			// Warn about the unsupported condition. At is the question's 1-based position in the file.
+			note := Note{Question: questionCode, At: index + 1, Reason: UnknownCondition, Detail: expression}
 			s.Notes = append(s.Notes, note)
 			continue
 		}
 
 		for i := range s.Questions {
 			// Skip an "other" or comment field that already depends on its option.
-			if q := &s.Questions[i]; q.Source == sourceCode && q.AskedIf == "" {
-				q.AskedIf, q.AnyOf = askedIf, anyOf
+			if q := &s.Questions[i]; q.Source == questionCode && q.AskedIf == "" {
+				q.AskedIf, q.AnyOf = parentQuestion, requiredOptions
 			}
 		}
 	}
 }
 
 // parseCondition parses an expression of the form `q == "a" or q == "b"`, where q is one of the earlier questions. It
-// returns the code of that question and the option codes. For any other expression, askedIf is "".
-func (s *Survey) parseCondition(expression string, earlier []Question) (askedIf string, anyOf []string) {
+// returns the code of that question and the option codes. For any other expression, parentQuestion is "".
+func (s *Survey) parseCondition(expression string, earlier []Question) (parentQuestion string, options []string) {
 	for _, part := range orPattern.Split(expression, -1) {
 		match := comparisonPattern.FindStringSubmatch(strings.TrimSpace(part))
 		if match == nil {
@@ -95,28 +96,29 @@ func (s *Survey) parseCondition(expression string, earlier []Question) (askedIf 
 
 		columnName, value := match[1], match[2]
 		question, option := s.findOption(earlier, columnName, value)
-		isDifferentQuestion := askedIf != "" && question != askedIf
+		isDifferentQuestion := parentQuestion != "" && question != parentQuestion // all comparisons must test one question
 		if question == "" || isDifferentQuestion {
 			return "", nil
 		}
-		askedIf, anyOf = question, append(anyOf, option)
+		parentQuestion, options = question, append(options, option)
 	}
 
-	return askedIf, anyOf
+	return parentQuestion, options
 }
 
 // findOption returns the codes of the question and the option that the comparison `name == value` refers to. It returns
 // empty strings unless exactly one option matches.
 func (s *Survey) findOption(questions []Question, name, value string) (question, option string) {
-	isNamed := func(c column) bool {
+	// A response column has three alternative names, and an expression can use any of them.
+	matchesName := func(c column) bool {
 		matchesID := s.version >= firstVersionWithIDs && name == c.idName
 		return name == c.code || name == c.numberedName || matchesID
 	}
 
 	for _, q := range questions {
 		for _, o := range q.Options {
-			matchesSingleChoice := q.Kind == One && isNamed(q.column) && o.Code == value
-			matchesCheckbox := q.Kind == Several && isNamed(o.column) && value == tickedValue
+			matchesSingleChoice := q.Kind == One && matchesName(q.column) && o.Code == value
+			matchesCheckbox := q.Kind == Several && matchesName(o.column) && value == tickedValue
 			if !matchesSingleChoice && !matchesCheckbox {
 				continue
 			}

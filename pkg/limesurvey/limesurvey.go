@@ -47,7 +47,7 @@ const (
 	Several Kind = "several" // multiple choice
 	Number  Kind = "number"
 	Text    Kind = "text" // free text
-	Shown   Kind = "note" // an informational text that is only displayed and takes no answer
+	Shown   Kind = "note" // not a real question, but a note that is only shown to the respondent
 )
 
 // Question is one question in Tavolo's model. A single LimeSurvey question can become several.
@@ -59,14 +59,14 @@ type Question struct {
 	Options []Option
 	// AskedIf is the code of an earlier question on which this one depends, or "" if it is always asked.
 	AskedIf string
-	// AnyOf lists option codes of the earlier question that AskedIf names. This question is asked only if the
-	// respondent chose at least one of those options.
+	// AnyOf is the condition of a follow-up question, as a list of option codes. The question is asked only if the
+	// respondent chose any of these options in an earlier question. The field AskedIf names that question.
 	AnyOf []string
 	// Source is the code of the original LimeSurvey question. Several questions can have the same Source, for example
 	// the rows of an array question.
 	Source string
-	// Box is true if this question was made from the text box for "other" or for a comment in a LimeSurvey question.
-	Box bool
+	// IsExtraTextField is true if this question was made from the "other" or comment field of a LimeSurvey question.
+	IsExtraTextField bool
 	// column is the response column with the answers. Multiple-choice questions have a column per option instead.
 	column column
 }
@@ -88,7 +88,7 @@ type Note struct {
 	Detail string
 }
 
-// Reason says which kind of LimeSurvey feature was dropped or changed by the import.
+// Reason is the reason for an import warning (a Note), for example that a question's type is not supported.
 type Reason string
 
 const (
@@ -96,21 +96,21 @@ const (
 	UnknownType Reason = "type"
 	// UnknownCondition means that the display condition is not supported, so the question is always asked.
 	UnknownCondition Reason = "condition"
-	// LostFilter means that some rows or options were shown only after certain answers. The import drops that filter,
-	// so they are always shown.
-	LostFilter Reason = "filter"
-	// LostLimit means that a validation of the answer, such as "at most three", was dropped.
-	LostLimit Reason = "limit"
-	// LostOrder means that a random or alphabetical order became a fixed order.
-	LostOrder Reason = "order"
-	// LostExpression means that a computed part of a text was replaced by "[…]".
-	LostExpression Reason = "expression"
-	// LostContent means that a help text, picture, link, script or similar content was dropped.
-	LostContent Reason = "content"
-	// WholeNumbers means that the question accepted decimals, but Tavolo accepts only integers.
-	WholeNumbers Reason = "whole"
-	// LostInSurvey means that a survey-wide feature, such as further languages or quotas, was dropped.
-	LostInSurvey Reason = "survey"
+	// DroppedFilter means that some rows or options were shown only after certain answers. The import drops that
+	// filter, so they are always shown.
+	DroppedFilter Reason = "filter"
+	// DroppedValidation warns that the import dropped a rule for valid answers, such as "choose at most three".
+	DroppedValidation Reason = "limit"
+	// DroppedOrdering warns that the import replaced a random or alphabetical order with a fixed order.
+	DroppedOrdering Reason = "order"
+	// DroppedExpression means that a computed part of a text was replaced by "[…]".
+	DroppedExpression Reason = "expression"
+	// DroppedContent means that a help text, picture, link, script or similar content was dropped.
+	DroppedContent Reason = "content"
+	// DroppedDecimals warns that the question accepted decimals in LimeSurvey, but accepts only integers in Tavolo.
+	DroppedDecimals Reason = "whole"
+	// DroppedSurveySetting warns that the import dropped a survey-wide feature, such as further languages or quotas.
+	DroppedSurveySetting Reason = "survey"
 )
 
 var errUnreadable = decider.Refuse("limesurvey/unreadable")
@@ -128,7 +128,7 @@ func Read(data []byte) (*Survey, error) {
 	}
 
 	var survey *Survey
-	var responses []byte
+	var responsesXML []byte
 	for _, f := range archive.File {
 		name := strings.ToLower(f.Name)
 		isStructure, isResponses := strings.HasSuffix(name, ".lss"), strings.HasSuffix(name, "_responses.lsr")
@@ -145,7 +145,7 @@ func Read(data []byte) (*Survey, error) {
 		}
 
 		if isResponses {
-			responses = content
+			responsesXML = content
 		} else if survey, err = readStructure(content); err != nil {
 			return nil, err
 		}
@@ -154,8 +154,8 @@ func Read(data []byte) (*Survey, error) {
 	if survey == nil {
 		return nil, errUnreadable
 	}
-	if len(bytes.TrimSpace(responses)) > 0 {
-		err = survey.readAnswers(responses)
+	if len(bytes.TrimSpace(responsesXML)) > 0 {
+		err = survey.readAnswers(responsesXML)
 	}
 
 	return survey, err

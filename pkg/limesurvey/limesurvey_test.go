@@ -119,7 +119,7 @@ func checkQuestions(t *testing.T, survey *limesurvey.Survey) {
 	want := []limesurvey.Note{
 		{Question: "upload", At: 5, Reason: limesurvey.UnknownType, Detail: "|"},
 		{Question: "people", At: 3, Reason: limesurvey.UnknownCondition, Detail: "role.NAOK != 'no'"},
-		{Question: "people", At: 3, Reason: limesurvey.WholeNumbers},
+		{Question: "people", At: 3, Reason: limesurvey.DroppedDecimals},
 	}
 	if !slices.Equal(survey.Notes, want) {
 		t.Errorf("notes %v, want %v", survey.Notes, want)
@@ -252,7 +252,7 @@ func TestRead_OtherOptionAndConditionsOfGroups(t *testing.T) {
 			Question: "why", At: 5, Reason: limesurvey.UnknownCondition,
 			Detail: `((7X1X1.NAOK == "Y")) and role.NAOK == "A1"`,
 		},
-		{Question: "count", At: 4, Reason: limesurvey.WholeNumbers},
+		{Question: "count", At: 4, Reason: limesurvey.DroppedDecimals},
 	}
 	if !slices.Equal(survey.Notes, want) {
 		t.Errorf("notes %v, want %v", survey.Notes, want)
@@ -323,11 +323,11 @@ func TestRead_NamesEachLoss(t *testing.T) {
 	}
 
 	want := []limesurvey.Note{
-		{Question: "where", At: 1, Reason: limesurvey.LostFilter, Detail: "day: age > 3"},
-		{Question: "where", At: 1, Reason: limesurvey.LostLimit, Detail: "max_answers = 2"},
-		{Question: "where", At: 1, Reason: limesurvey.LostExpression, Detail: `{if(age < 18, "tu", "lei")}`},
-		{Question: "where", At: 1, Reason: limesurvey.LostContent, Detail: "<script>"},
-		{Reason: limesurvey.LostInSurvey, Detail: "mandatory"},
+		{Question: "where", At: 1, Reason: limesurvey.DroppedFilter, Detail: "day: age > 3"},
+		{Question: "where", At: 1, Reason: limesurvey.DroppedValidation, Detail: "max_answers = 2"},
+		{Question: "where", At: 1, Reason: limesurvey.DroppedExpression, Detail: `{if(age < 18, "tu", "lei")}`},
+		{Question: "where", At: 1, Reason: limesurvey.DroppedContent, Detail: "<script>"},
+		{Reason: limesurvey.DroppedSurveySetting, Detail: "mandatory"},
 	}
 	if !slices.Equal(survey.Notes, want) {
 		t.Errorf("notes = %v, want %v", survey.Notes, want)

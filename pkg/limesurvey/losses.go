@@ -10,19 +10,19 @@ import (
 // reason that the warning gives. They affect what respondents see or can answer. Other attributes affect only the
 // layout, and are dropped silently.
 var unsupportedAttributes = map[Reason][]string{
-	LostFilter: {"array_filter", "array_filter_exclude"},
-	LostLimit: {
+	DroppedFilter: {"array_filter", "array_filter_exclude"},
+	DroppedValidation: {
 		"min_answers", "max_answers", "exclude_all_others", "min_num_value", "max_num_value", "min_num_value_n",
 		"max_num_value_n", "min_num_value_sgqa", "max_num_value_sgqa", "equals_num_value", "num_value_equals_sgqa",
 		"em_validation_q", "em_validation_sq", "maximum_chars", "numbers_only", "other_numbers_only", "slider_min",
 		"slider_max", "time_limit", "other_comment_mandatory",
 	},
-	LostOrder:   {"random_group", "random_order", "alphasort", "answer_order", "subquestion_order"},
-	LostContent: {"prefix", "suffix", "location_mapservice"},
+	DroppedOrdering: {"random_group", "random_order", "alphasort", "answer_order", "subquestion_order"},
+	DroppedContent:  {"prefix", "suffix", "location_mapservice"},
 }
 
-// neutralValues are the values that turn a LimeSurvey question attribute off.
-var neutralValues = []string{"", "0", "N", "normal"}
+// offValues are the values that turn a LimeSurvey question attribute off.
+var offValues = []string{"", "0", "N", "normal"}
 
 // mediaPattern matches the HTML elements, such as images and links, that are lost in conversion to plain text.
 var mediaPattern = regexp.MustCompile(`(?i)<(script|img|video|audio|iframe|object|embed|a)[\s>]`)
@@ -35,7 +35,9 @@ func (s *Survey) addLossNotes(file *surveyFile) {
 		}
 
 		losses := file.losses(q)
-		for _, reason := range []Reason{LostFilter, LostLimit, WholeNumbers, LostOrder, LostExpression, LostContent} {
+		for _, reason := range []Reason{
+			DroppedFilter, DroppedValidation, DroppedDecimals, DroppedOrdering, DroppedExpression, DroppedContent,
+		} {
 			if details, isLost := losses[reason]; isLost {
 				slices.Sort(details)
 				detail := strings.Join(slices.Compact(details), ", ")
@@ -45,40 +47,40 @@ func (s *Survey) addLossNotes(file *surveyFile) {
 	}
 
 	if lost := file.surveyLosses(); len(lost) > 0 {
-		s.Notes = append(s.Notes, Note{Reason: LostInSurvey, Detail: strings.Join(lost, ", ")})
+		s.Notes = append(s.Notes, Note{Reason: DroppedSurveySetting, Detail: strings.Join(lost, ", ")})
 	}
 }
 
 // losses returns the features of the question q that Tavolo cannot import, grouped by Reason. The values are
 // LimeSurvey's names for those features.
 func (file *surveyFile) losses(q record) map[Reason][]string {
-	losses, attributes := map[Reason][]string{}, file.attributes(q["qid"])
+	droppedFeatures, attributes := map[Reason][]string{}, file.attributes(q["qid"])
 	addIf := func(isLost bool, reason Reason, details ...string) {
 		if isLost {
-			losses[reason] = append(losses[reason], details...)
+			droppedFeatures[reason] = append(droppedFeatures[reason], details...)
 		}
 	}
 
 	for reason, names := range unsupportedAttributes {
 		for _, name := range names {
-			isActive := !slices.Contains(neutralValues, attributes[name])
-			addIf(isActive, reason, name+" = "+attributes[name])
+			isTurnedOn := !slices.Contains(offValues, attributes[name])
+			addIf(isTurnedOn, reason, name+" = "+attributes[name])
 		}
 	}
 
-	hasDefault := func(row record) bool { return row["qid"] == q["qid"] }
-	addIf(slices.ContainsFunc(file.tables["defaultvalues"], hasDefault), LostContent, "defaultvalues")
-	addIf(strings.TrimSpace(q["preg"]) != "", LostLimit, "preg") // validation by regular expression
+	belongsToQuestion := func(row record) bool { return row["qid"] == q["qid"] }
+	addIf(slices.ContainsFunc(file.tables["defaultvalues"], belongsToQuestion), DroppedContent, "defaultvalues")
+	addIf(strings.TrimSpace(q["preg"]) != "", DroppedValidation, "preg") // validation by regular expression
 	acceptsDecimals := kindByType[q["type"]] == Number && attributes["num_value_int_only"] != "1"
-	addIf(acceptsDecimals, WholeNumbers) // Tavolo accepts only integers
-	addIf(plainText(file.rawText(q, "help")) != "", LostContent, "help")
-	addIf(strings.TrimSpace(file.rawText(q, "script")) != "", LostContent, "script")
+	addIf(acceptsDecimals, DroppedDecimals) // Tavolo accepts only integers
+	addIf(plainText(file.rawText(q, "help")) != "", DroppedContent, "help")
+	addIf(strings.TrimSpace(file.rawText(q, "script")) != "", DroppedContent, "script")
 
 	texts := []string{file.rawText(q, "question"), attributes["other_replace_text"]}
 	for _, subquestion := range file.subquestions(q) {
 		texts = append(texts, file.rawText(subquestion, "question"))
 		displayCondition := file.relevance(subquestion)
-		addIf(!isAlwaysTrue(displayCondition), LostFilter, subquestion["title"]+": "+displayCondition)
+		addIf(!isAlwaysTrue(displayCondition), DroppedFilter, subquestion["title"]+": "+displayCondition)
 	}
 	for _, option := range file.options(q["qid"]) {
 		texts = append(texts, option.Text)
@@ -88,13 +90,13 @@ func (file *surveyFile) losses(q record) map[Reason][]string {
 	for _, text := range texts {
 		withoutScripts := scriptPattern.ReplaceAllString(text, " ")
 		expression := expressionPattern.FindString(withoutScripts)
-		addIf(expression != "", LostExpression, expression)
+		addIf(expression != "", DroppedExpression, expression)
 		for _, element := range mediaPattern.FindAllStringSubmatch(text, -1) {
-			losses[LostContent] = append(losses[LostContent], "<"+strings.ToLower(element[1])+">")
+			droppedFeatures[DroppedContent] = append(droppedFeatures[DroppedContent], "<"+strings.ToLower(element[1])+">")
 		}
 	}
 
-	return losses
+	return droppedFeatures
 }
 
 // unsupportedSurveyFields lists the survey-wide settings that are not imported, as LimeSurvey {table, field} pairs.

@@ -81,7 +81,7 @@ func readStructure(data []byte) (*Survey, error) {
 	}
 
 	metadata := tables[headerTable][0]
-	survey := &Survey{version: parseInt(metadata["DBVersion"])}
+	survey := &Survey{version: parseInt(metadata["DBVersion"])}   // DBVersion is LimeSurvey's schema version
 	for _, settings := range tables["surveys_languagesettings"] { // prefer the title in the base language
 		if survey.Title == "" || settings["surveyls_language"] == file.language {
 			survey.Title = plainText(settings["surveyls_title"])
@@ -201,36 +201,37 @@ func (file *surveyFile) options(qid string) (options []Option) {
 }
 
 // addQuestion converts a LimeSurvey question and appends the result to survey. An array question becomes one question
-// for each row, and each "other" or comment field becomes an extra text question. An unsupported type becomes a Note.
+// for each row, and each "other" or comment field becomes an extra text question. A question of an unsupported type is
+// skipped, and a warning is added to survey.Notes. LimeSurvey keeps a question's code in the field "title".
 func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
-	limeType := q["type"]
-	kind, ok := kindByType[limeType]
+	typeCode := q["type"] // LimeSurvey's one-character question type, such as "L" for a list
+	kind, ok := kindByType[typeCode]
 	if !ok {
-		survey.Notes = append(survey.Notes, Note{Question: q["title"], At: position, Reason: UnknownType, Detail: limeType})
+		survey.Notes = append(survey.Notes, Note{Question: q["title"], At: position, Reason: UnknownType, Detail: typeCode})
 		return
 	}
 
 	question := file.newQuestion(q, kind)
 	subquestions := file.subquestions(q)
 	switch {
-	case kind == Several: // multiple choice: each subquestion is an option
+	case kind == Several: // several options can be chosen; each subquestion is an option
 		for _, subquestion := range subquestions {
 			option := Option{
 				Code: subquestion["title"], Text: file.text(subquestion), column: question.column.forSubquestion(subquestion),
 			}
 			question.Options = append(question.Options, option)
 		}
-	case strings.Contains(arrayTypes, limeType) && len(subquestions) > 0: // each subquestion is a row of the array
+	case strings.Contains(arrayTypes, typeCode) && len(subquestions) > 0: // each subquestion is a row of the array
 		for _, subquestion := range subquestions {
-			row := question
-			row.column = question.column.forSubquestion(subquestion)
-			row.Code, row.Text = row.column.code, strings.TrimSpace(question.Text+" "+file.text(subquestion))
-			survey.Questions = append(survey.Questions, row)
+			arrayRow := question // each row of the array becomes its own question, starting as a copy
+			arrayRow.column = question.column.forSubquestion(subquestion)
+			arrayRow.Code, arrayRow.Text = arrayRow.column.code, strings.TrimSpace(question.Text+" "+file.text(subquestion))
+			survey.Questions = append(survey.Questions, arrayRow)
 		}
 		return
 	}
 
-	hasOtherOption := q["other"] == limeYes && strings.Contains(otherTypes, limeType)
+	hasOtherOption := q["other"] == limeYes && strings.Contains(otherTypes, typeCode)
 	if hasOtherOption {
 		customText := plainText(file.attributes(q["qid"])["other_replace_text"])
 		text := cmp.Or(customText, file.translate(otherText))
@@ -238,7 +239,7 @@ func (file *surveyFile) addQuestion(survey *Survey, q record, position int) {
 	}
 
 	survey.Questions = append(survey.Questions, question)
-	survey.Questions = append(survey.Questions, file.textFieldQuestions(question, limeType)...)
+	survey.Questions = append(survey.Questions, file.textFieldQuestions(question, typeCode)...)
 }
 
 // newQuestion converts the LimeSurvey question q, without its subquestions and its option "Other".
@@ -265,15 +266,16 @@ const otherTypes = "L!MP"
 
 // textFieldQuestions returns a separate text question for each "other" or comment box of a choice question. A box that
 // belongs to an option is shown only when that option is chosen. limeType is LimeSurvey's one-character question type.
-func (file *surveyFile) textFieldQuestions(question Question, limeType string) (fields []Question) {
+func (file *surveyFile) textFieldQuestions(question Question, limeType string) (textQuestions []Question) {
 	add := func(c column, label string, requiredOptions ...string) {
-		field := Question{
-			Code: c.code, Source: question.Source, Kind: Text, Text: question.Text + " – " + label, Box: true, column: c,
+		textQuestion := Question{
+			Code: c.code, Source: question.Source, Kind: Text, Text: question.Text + " – " + label,
+			IsExtraTextField: true, column: c,
 		}
 		if len(requiredOptions) > 0 {
-			field.AskedIf, field.AnyOf = question.Code, requiredOptions
+			textQuestion.AskedIf, textQuestion.AnyOf = question.Code, requiredOptions
 		}
-		fields = append(fields, field)
+		textQuestions = append(textQuestions, textQuestion)
 	}
 
 	commentLabel := file.translate("Comment")
@@ -289,7 +291,7 @@ func (file *surveyFile) textFieldQuestions(question Question, limeType string) (
 		add(question.column.textField("comment"), commentLabel)
 	}
 
-	return fields
+	return textQuestions
 }
 
 var (

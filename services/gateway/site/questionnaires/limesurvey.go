@@ -307,7 +307,7 @@ func withoutEmpty(responses []limesurvey.Row) []limesurvey.Row {
 func commentFieldsLast(questions []limesurvey.Question) []limesurvey.Question {
 	var mainQuestions, commentFields []limesurvey.Question
 	for _, question := range questions {
-		if question.Box { // an extra text box
+		if question.IsExtraTextField { // an extra text box
 			commentFields = append(commentFields, question)
 		} else {
 			mainQuestions = append(mainQuestions, question)

@@ -82,15 +82,15 @@ func importNotes(loc doc.Locale, survey *limesurvey.Survey) (notes []string) {
 
 // lossMessageKeys maps each LimeSurvey feature that an import can lose to the translation key of its explanation.
 var lossMessageKeys = map[limesurvey.Reason]string{
-	limesurvey.UnknownType:      "page/ask-import-type",
-	limesurvey.UnknownCondition: "page/ask-import-condition",
-	limesurvey.LostFilter:       "page/ask-import-filter",
-	limesurvey.LostLimit:        "page/ask-import-limit",
-	limesurvey.LostOrder:        "page/ask-import-order",
-	limesurvey.LostExpression:   "page/ask-import-expression",
-	limesurvey.LostContent:      "page/ask-import-content",
-	limesurvey.WholeNumbers:     "page/ask-import-whole",
-	limesurvey.LostInSurvey:     "page/ask-import-survey",
+	limesurvey.UnknownType:          "page/ask-import-type",
+	limesurvey.UnknownCondition:     "page/ask-import-condition",
+	limesurvey.DroppedFilter:        "page/ask-import-filter",
+	limesurvey.DroppedValidation:    "page/ask-import-limit",
+	limesurvey.DroppedOrdering:      "page/ask-import-order",
+	limesurvey.DroppedExpression:    "page/ask-import-expression",
+	limesurvey.DroppedContent:       "page/ask-import-content",
+	limesurvey.DroppedDecimals:      "page/ask-import-whole",
+	limesurvey.DroppedSurveySetting: "page/ask-import-survey",
 }
 
 // nationalSurveyForm returns the values of the form for a new questionnaire, prefilled with the questions of the
