@@ -21,23 +21,23 @@ type Guard struct {
 	Methods map[string]*Method
 	// OperatorToken is the bearer token of the server's operator. If it is empty, operator access is disabled.
 	OperatorToken string
-	// Public is the server's public URL, or nil if none is configured. Proxies lists the reverse proxies whose
+	// PublicURL is the server's public URL, or nil if none is configured. Proxies lists the reverse proxies whose
 	// X-Forwarded-For header is trusted.
-	Public  *url.URL
-	Proxies []netip.Prefix
-	// Sockets reports which meetings are currently open in a user's browser.
-	Sockets sockets
+	PublicURL *url.URL
+	Proxies   []netip.Prefix
+	// OpenMeetings reports whether a user has a meeting open in a browser.
+	OpenMeetings meetingTracker
 	// OnTokenLookup is an optional hook that is called after a device token has been looked up.
 	OnTokenLookup func(token string, isKnownDevice bool)
 
-	callers       callerCache
-	accessLog     accessLog
-	recentLeaders recentLeaders
-	rightUses     rightUses
+	callers         callerCache
+	accessLog       accessLog
+	recentLeaders   recentLeaders
+	usedPermissions permissionsUsedToday // limits "permission was used" reports to one a day
 }
 
-// sockets is the part of live.Hub that this package uses.
-type sockets interface {
+// meetingTracker is the part of live.Hub that this package uses.
+type meetingTracker interface {
 	// HasSessionOpen reports whether the account has a WebSocket connection that is subscribed to the session
 	// (meeting).
 	HasSessionOpen(account, workspace, session string) bool

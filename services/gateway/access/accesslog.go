@@ -20,15 +20,15 @@ import (
 
 // Kinds of entry in the access log.
 const (
-	LogFigures  = "figures"
-	LogFindings = "findings"
-	LogGroup    = "group"
-	LogMeeting  = "meeting"
-	LogDecision = "decision"
-	LogFile     = "file"
-	// These kinds are logged only for administrators, because evaluators cannot open such pages.
-	LogPeople   = "people"
-	LogDocument = "document"
+	ReadOfStatistics = "figures"  // access log entry: someone read a workspace's statistics
+	ReadOfFindings   = "findings" // access log entry: someone read audit findings
+	ReadOfGroup      = "group"    // access log entry: someone read a group's pages
+	ReadOfMeeting    = "meeting"  // access log entry: someone read a meeting
+	ReadOfDecision   = "decision" // access log entry: someone read a decision
+	ReadOfExport     = "file"     // access log entry: someone downloaded an export file
+	// Only administrators cause the next two kinds of entry, because evaluators cannot open the pages.
+	ReadOfPeople   = "people"   // access log entry: an administrator read a list of people
+	ReadOfDocument = "document" // access log entry: an administrator read a file attached to a meeting
 )
 
 // ReadsAsAdministrator reports whether the caller can read the target initiative (a group) only because they administer
@@ -47,24 +47,25 @@ func (c Caller) ReadsAsAdministrator(target InitiativeRef) bool {
 type accessLog struct {
 	mu     sync.Mutex      // guards the fields below
 	day    string          // the current UTC date, as YYYY-MM-DD
-	logged map[string]bool // the accesses that were sent on that day, keyed by accessKey
+	logged map[string]bool // the accesses that were sent on that day, keyed by accessLogKey
 }
 
 // maxLoggedAccesses is the maximum number of entries that accessLog remembers. Beyond it accessLog forgets them all, so
 // some accesses are sent twice, which is harmless.
 const maxLoggedAccesses = 50_000
 
-// notLogged returns the entries that were not yet logged today for the account. It filters the slice in place.
-func (l *accessLog) notLogged(account string, entries []*peoplev1.Opened) []*peoplev1.Opened {
+// dropAlreadyLogged filters the access log entries in place, and returns those that were not yet logged today for the
+// account. It first resets the set of logged entries if the day has changed or the set is full.
+func (l *accessLog) dropAlreadyLogged(account string, entries []*peoplev1.Opened) []*peoplev1.Opened {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	today := time.Now().UTC().Format(time.DateOnly)
-	if l.day != today || len(l.logged) > maxLoggedAccesses { // start afresh
+	if l.day != today || len(l.logged) > maxLoggedAccesses { // reset the set
 		l.day, l.logged = today, map[string]bool{}
 	}
 
-	return slices.DeleteFunc(entries, func(entry *peoplev1.Opened) bool { return l.logged[accessKey(account, entry)] })
+	return slices.DeleteFunc(entries, func(entry *peoplev1.Opened) bool { return l.logged[accessLogKey(account, entry)] })
 }
 
 // markLogged records that the entries were sent to the people service.
@@ -72,22 +73,24 @@ func (l *accessLog) markLogged(account string, entries []*peoplev1.Opened) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, entry := range entries {
-		l.logged[accessKey(account, entry)] = true
+		l.logged[accessLogKey(account, entry)] = true
 	}
 }
 
-func accessKey(account string, entry *peoplev1.Opened) string {
+// accessLogKey returns the key that detects duplicate access log entries. entry.About is the id of what was read.
+func accessLogKey(account string, entry *peoplev1.Opened) string {
 	return strings.Join([]string{
 		account, entry.Workspace, entry.Initiative, entry.Kind, entry.About, strconv.FormatBool(entry.Administers),
 	}, "\n")
 }
 
-// LogRead writes a request to the access log, which tells a group which outsiders read its data. The outsiders are
-// evaluators (read-only reviewers) and administrators who are not members. Each method declares whether it logs them.
+// LogRead writes a request to the access log if the caller is an outsider: an evaluator (a read-only reviewer) or an
+// administrator who is not a member. The log lets a group see who read its data. Each method declares which of these
+// outsiders it logs.
 func (g *Guard) LogRead(ctx context.Context, req *Request) {
 	caller := req.sender
-	evaluatorKind, administratorKind := req.Method.LogEvaluator, req.Method.LogAdministrator // "" means do not log
-	isLoggedMethod := evaluatorKind != "" || administratorKind != ""
+	evaluatorLogKind, adminLogKind := req.Method.EvaluatorLogKind, req.Method.AdminLogKind // "" means do not log
+	isLoggedMethod := evaluatorLogKind != "" || adminLogKind != ""
 	if caller.Account == "" || !isLoggedMethod {
 		return
 	}
@@ -100,20 +103,20 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 		subjectID = message.GetSession()
 	}
 
-	var entries []*peoplev1.Opened
+	var entries []*peoplev1.Opened // Opened is the type of an access log entry
 	for _, target := range req.Targets {
 		entry := &peoplev1.Opened{Workspace: target.Workspace, Initiative: target.Initiative, About: subjectID}
 		switch {
-		case administratorKind != "" && caller.ReadsAsAdministrator(target):
-			entry.Kind, entry.Administers = administratorKind, true
-		case evaluatorKind == "" || target.Workspace == "" || !caller.Evaluates(target):
+		case adminLogKind != "" && caller.ReadsAsAdministrator(target):
+			entry.Kind, entry.Administers = adminLogKind, true
+		case evaluatorLogKind == "" || target.Workspace == "" || !caller.Evaluates(target):
 			continue // the method does not log evaluators, or the caller is not an evaluator here
-		case evaluatorKind == LogFigures: // statistics cover the whole workspace, so the entry names no group
-			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: LogFigures}
-		case evaluatorKind == LogFindings: // audit findings also cover the whole workspace
-			entry.Kind, entry.Initiative = LogFindings, ""
+		case evaluatorLogKind == ReadOfStatistics: // statistics cover the whole workspace, so the entry names no group
+			entry = &peoplev1.Opened{Workspace: target.Workspace, Kind: ReadOfStatistics}
+		case evaluatorLogKind == ReadOfFindings: // audit findings also cover the whole workspace
+			entry.Kind, entry.Initiative = ReadOfFindings, ""
 		default:
-			entry.Kind = evaluatorKind
+			entry.Kind = evaluatorLogKind
 		}
 		entries = append(entries, entry)
 	}
@@ -125,7 +128,7 @@ func (g *Guard) LogRead(ctx context.Context, req *Request) {
 // fails, it only logs a warning, because a full disk must not block reading. The entries are then sent again on the
 // next access.
 func (g *Guard) LogAccess(ctx context.Context, caller Caller, entries ...*peoplev1.Opened) {
-	entries = g.accessLog.notLogged(caller.Account, entries)
+	entries = g.accessLog.dropAlreadyLogged(caller.Account, entries)
 	if len(entries) == 0 {
 		return
 	}

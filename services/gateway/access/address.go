@@ -112,7 +112,7 @@ func BrowserOrigin(u *url.URL) string {
 // IsOwnHost reports whether the host of a request is this machine or the public address.
 func (g *Guard) IsOwnHost(host string) bool {
 	host = Hostname(host)
-	return IsLoopback(host) || (g.Public != nil && host == g.Public.Hostname())
+	return IsLoopback(host) || (g.PublicURL != nil && host == g.PublicURL.Hostname())
 }
 
 // IsLoopback reports whether a host, without port or brackets, is a loopback address.

@@ -75,12 +75,12 @@ func CallerFrom(ctx context.Context) Caller { return FromContext(ctx).Caller }
 // authenticate the caller.
 func (g *Guard) NewRequestContext(r *http.Request) *RequestContext {
 	reqCtx := &RequestContext{Remote: g.clientAddress(r), DeviceKind: deviceKind(r.Header.Get("User-Agent"))}
-	behindTLSProxy := g.Public != nil && g.Public.Scheme == "https" && Hostname(r.Host) == g.Public.Hostname()
+	behindTLSProxy := g.PublicURL != nil && g.PublicURL.Scheme == "https" && Hostname(r.Host) == g.PublicURL.Hostname()
 	reqCtx.Secure = r.TLS != nil || behindTLSProxy
 
 	switch {
-	case g.Public != nil:
-		reqCtx.Base = strings.TrimRight(g.Public.String(), "/")
+	case g.PublicURL != nil:
+		reqCtx.Base = strings.TrimRight(g.PublicURL.String(), "/")
 	case reqCtx.Secure:
 		reqCtx.Base = "https://" + r.Host
 	default:
@@ -101,7 +101,7 @@ func (g *Guard) NewRequestContext(r *http.Request) *RequestContext {
 // does not check whether they are valid.
 func ClaimsIdentity(r *http.Request) bool {
 	return FromContext(r.Context()).UnverifiedToken != "" || r.Header.Get("Authorization") != "" ||
-		r.Header.Get(headerPerson) != ""
+		r.Header.Get(headerPageAccount) != ""
 }
 
 // Authenticated is a middleware that authenticates the caller before calling next.
@@ -145,16 +145,16 @@ func (g *Guard) Authenticate(r *http.Request, reqCtx *RequestContext) (err error
 	}
 
 	// On a shared device, reject requests from a page that was rendered for another account.
-	pageAccount := r.Header.Get(headerPerson)
-	return reqCtx.ForPerson(pageAccount)
+	pageAccount := r.Header.Get(headerPageAccount)
+	return reqCtx.CheckPageAccount(pageAccount)
 }
 
 // authenticateToken authenticates a request by the bearer token in its Authorization header. The token is either a
 // program's API token or the server operator's token.
 func (g *Guard) authenticateToken(r *http.Request, authorization string) (Caller, error) {
 	token, isBearer := strings.CutPrefix(authorization, "Bearer ")
-	if isBearer && strings.HasPrefix(token, ProgramPrefix) {
-		return g.authenticateProgram(r, HashSecret(token))
+	if isBearer && strings.HasPrefix(token, APITokenPrefix) {
+		return g.authenticateAPIToken(r, HashSecret(token))
 	}
 	isOperator := isBearer && g.OperatorToken != "" && SameSecret(token, g.OperatorToken)
 	if !isOperator {
@@ -167,8 +167,8 @@ func (g *Guard) authenticateToken(r *http.Request, authorization string) (Caller
 // causedByPerson reports whether a person caused the request, as opposed to a page that refreshes itself.
 func (g *Guard) causedByPerson(r *http.Request) bool {
 	method := g.Methods[r.URL.Path]
-	mayBeAutomatic := method != nil && (method.ReadOnly() || method.Passive)
-	return r.Method == http.MethodPost && !mayBeAutomatic
+	mayBeBackgroundCall := method != nil && (method.ReadOnly() || method.CalledAutomatically)
+	return r.Method == http.MethodPost && !mayBeBackgroundCall
 }
 
 // CallerForToken asks the people service who is signed in with a device token. It bypasses the cache.
@@ -182,8 +182,8 @@ func (g *Guard) CallerForToken(ctx context.Context, token string) (Caller, error
 // devices are never cached.
 func (g *Guard) cachedCaller(r *http.Request, token string) (Caller, error) {
 	tokenHash, now := sha256.Sum256([]byte(token)), time.Now()
-	oldestAllowed := now.Add(-maxCallerAge(r.URL.Path))
-	caller, isCached, generation := g.callers.get(tokenHash, oldestAllowed)
+	cacheCutoff := now.Add(-callerCacheTTL(r.URL.Path))
+	caller, isCached, generation := g.callers.get(tokenHash, cacheCutoff)
 	if isCached {
 		return caller, nil
 	}
@@ -203,15 +203,15 @@ func (g *Guard) identify(
 	ctx context.Context, tokenHash []byte, isUserAction bool,
 ) (caller Caller, isPersonal bool, err error) {
 	identity, err := bus.Call(ctx, g.Conn, peoplecall.Identify, &peoplev1.IdentifyRequest{
-		Token: tokenHash, Acts: isUserAction,
+		Token: tokenHash, Acts: isUserAction, // Acts: a person caused the request
 	})
 	if err != nil {
 		return Caller{}, false, err
 	}
 
 	caller = Caller{
-		Device: identity.Device, Account: identity.Account, Administers: identity.Administers,
-		Memberships: identity.Memberships, RecentlyConfirmed: identity.LetIn,
+		Device: identity.Device, Account: identity.Account, Administers: identity.Administers, // server admin
+		Memberships: identity.Memberships, OnlyVouchedFor: identity.LetIn, // LetIn: a leader vouched for the user
 	}
 	return caller, identity.Personal, nil
 }

@@ -11,13 +11,13 @@ import (
 // req.Caller to a facilitator's rights for the rest of the request.
 func (g *Guard) Authorize(ctx context.Context, req *Request) error {
 	check := func() error {
-		if err := req.Permit(); err != nil {
+		if err := req.Permit(); err != nil { // checks the grant
 			return err
 		}
 		if req.Method.NeedsAccount && req.Caller.Account == "" {
 			return decider.Refuse("account/signed-out")
 		}
-		return g.checkSpeaker(ctx, req)
+		return g.checkOnBehalfRule(ctx, req)
 	}
 
 	err := check()

@@ -18,16 +18,16 @@ type Caller struct {
 	// Operator is true if the request carries the operator token. The operator has every grant, but is not a
 	// participant of any group.
 	Operator bool
-	// Program is the id of the limited API token that authenticated the request, or "" (see programs.go).
-	Program string
+	// APITokenID is the id of the limited API token that authenticated the request, or "" (see programs.go).
+	APITokenID string
 	// Device and Account are ids; Account is "" if the device is signed out.
 	Device, Account string
 	// Administers is true if the caller is an administrator of all workspaces.
 	Administers bool
 	Memberships []*apiv1.Membership
-	// RecentlyConfirmed is true if a facilitator or meeting leader vouched for this device's user within the last 24
-	// hours. Such a device has limited rights.
-	RecentlyConfirmed bool
+	// OnlyVouchedFor is true if the user did not prove their identity on this device. Instead, a facilitator or meeting
+	// leader vouched for them within the last 24 hours. Such a device has limited rights.
+	OnlyVouchedFor bool
 }
 
 // Audience determines how a document is redacted for a caller. Callers with the same Audience receive identical live
@@ -37,16 +37,16 @@ type Audience struct {
 	// Facilitates is true for facilitators. They may read participants' private data: consents, stakeholder groups, and
 	// names that are hidden from other members.
 	Facilitates bool
-	// Evaluates is true for evaluators. They see roles, reasons and statistics, with participants replaced by numbers.
-	// They see no names, contributions or individual votes (see evaluators.go).
-	Evaluates bool
-	// OnlyReads is true if the caller has read-only access. Such a caller sees a person's role in a decision only if
-	// that person has not refused consent to research.
-	OnlyReads bool
+	// IsEvaluator is true for read-only reviewers from outside the group. They see roles, reasons and statistics, with
+	// pseudonyms such as "persona 7". They see no names, contributions or individual votes (see evaluators.go).
+	IsEvaluator bool
+	// IsReadOnly is true if the caller has read-only access. Such a caller sees no per-person results (roles in
+	// decisions) of people who refused consent to research.
+	IsReadOnly bool
 }
 
 // Authenticated reports whether the caller is authenticated.
-func (c Caller) Authenticated() bool { return c.Operator || c.Account != "" || c.Program != "" }
+func (c Caller) Authenticated() bool { return c.Operator || c.Account != "" || c.APITokenID != "" }
 
 // GrantIn returns the caller's highest grant (permission level) in the target, which is an initiative or a whole
 // workspace.
@@ -85,7 +85,7 @@ func (c Caller) ParticipantIn(target InitiativeRef) string {
 
 // Equal reports whether two callers have the same account, device and rights.
 func (c Caller) Equal(other Caller) bool {
-	sameIdentity := c.Operator == other.Operator && c.Program == other.Program &&
+	sameIdentity := c.Operator == other.Operator && c.APITokenID == other.APITokenID &&
 		c.Device == other.Device && c.Account == other.Account
 	return sameIdentity && c.Administers == other.Administers &&
 		slices.EqualFunc(c.Memberships, other.Memberships, func(a, b *apiv1.Membership) bool { return proto.Equal(a, b) })
@@ -101,11 +101,12 @@ func (c Caller) AdministersWorkspace(workspace string) bool {
 	return c.GrantIn(InitiativeRef{Workspace: workspace}) >= apiv1.Grant_GRANT_ADMINISTER
 }
 
-// Audience returns the caller's Audience in an initiative, which determines how responses are redacted.
+// Audience returns the caller's access level in an initiative (a group): facilitator, evaluator or read-only. The level
+// determines how responses are redacted.
 func (c Caller) Audience(target InitiativeRef) Audience {
 	return Audience{
-		Facilitates: c.Facilitates(target), Evaluates: c.Evaluates(target),
-		OnlyReads: c.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART,
+		Facilitates: c.Facilitates(target), IsEvaluator: c.Evaluates(target),
+		IsReadOnly: c.GrantIn(target) < apiv1.Grant_GRANT_TAKE_PART,
 	}
 }
 
@@ -115,8 +116,8 @@ func (c Caller) Actor(target InitiativeRef) *eventv1.Actor {
 	switch {
 	case c.Operator:
 		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_OPERATOR}
-	case c.Program != "": // an API token; its only commands are imports of minutes
-		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: c.Program}
+	case c.APITokenID != "": // an API token; its only commands are imports of minutes
+		return &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_IMPORT, Token: c.APITokenID}
 	case c.Facilitates(target):
 		return &eventv1.Actor{Participant: c.ParticipantIn(target), Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	}
@@ -138,10 +139,10 @@ func (c Caller) ManagesScope(scope *feedv1.FeedScope) bool {
 	return true
 }
 
-// FormerParticipantIn returns the caller's former participant id in an initiative, or "" if there is none. A caller has
-// a former id if they joined twice and the two participants were merged.
+// FormerParticipantIn returns a participant id that the caller no longer uses in an initiative, or "". If a person
+// joins twice and the two participants are merged, the first id stays and the second id is retired.
 func (c Caller) FormerParticipantIn(target InitiativeRef) string {
-	return c.MembershipIn(target).GetSecond() // the id from the second time that they joined
+	return c.MembershipIn(target).GetSecond() // Second: the id of the duplicate, which the merge retired
 }
 
 // MembershipIn returns the caller's membership in an initiative, or nil.

@@ -33,8 +33,8 @@ const (
 	maxCachedCallers = 10_000
 )
 
-// maxCallerAge returns how long a cached caller stays valid for requests to the given URL path.
-func maxCallerAge(path string) time.Duration {
+// callerCacheTTL returns how long a cached caller stays valid for requests to the given URL path.
+func callerCacheTTL(path string) time.Duration {
 	switch path {
 	case apiv1connect.DecisionServiceCastBallotsProcedure, apiv1connect.DecisionServiceCastSecretBallotProcedure:
 		return ballotCallerTTL

@@ -62,12 +62,13 @@ var evaluatorFields = func() map[protoreflect.FullName]bool {
 	return fields
 }()
 
-// clearContributions removes the text of each contribution to a discussion, and records why the text is missing.
+// clearContributions removes the text of each contribution to a discussion, because evaluators (outside reviewers) may
+// not read it. It also records why the text is missing.
 func clearContributions(contributions []*apiv1.ContributionView) {
 	for _, c := range contributions {
 		if c.Text != "" || c.TextLeftOut { // TextLeftOut: there is a text, but it was omitted to save space
 			c.Text, c.TextLeftOut = "", false
-			c.WordsGone = apiv1.WordsGone_WORDS_GONE_OF_GROUP // tells clients that only the group may read the text
+			c.WordsGone = apiv1.WordsGone_WORDS_GONE_OF_GROUP // why the text is gone: only the group may read it
 		}
 	}
 }
@@ -77,8 +78,9 @@ func clearContributions(contributions []*apiv1.ContributionView) {
 // codes.
 func clearTextForEvaluator(message protoreflect.Message) {
 	for field := range message.Range {
-		isAPIText := field.Kind() == protoreflect.StringKind && strings.HasPrefix(string(field.FullName()), APIPackage+".")
-		if isAPIText && !evaluatorFields[field.FullName()] {
+		isAPIString := field.Kind() == protoreflect.StringKind &&
+			strings.HasPrefix(string(field.FullName()), APIPackage+".")
+		if isAPIString && !evaluatorFields[field.FullName()] {
 			message.Clear(field)
 		}
 	}
@@ -120,9 +122,10 @@ func hideVotes(decision *apiv1.DecisionView) {
 	}
 }
 
-// removeObjections removes the objections and the objectors' ids from a decision, because an objection reveals a vote.
+// removeObjections removes the objections and the objectors' ids from a decision, because an objection shows that the
+// person was against it.
 func removeObjections(decision *apiv1.DecisionView) {
-	// Acts are the recorded follow-ups to the decision.
+	// decision.Acts lists the recorded actions on the decision, such as objections.
 	decision.Acts = slices.DeleteFunc(decision.Acts, func(followUp *apiv1.ActView) bool {
 		return isObjection(followUp.Act.GetKind())
 	})
@@ -132,13 +135,13 @@ func removeObjections(decision *apiv1.DecisionView) {
 		}
 	}
 
-	if repeatedRound := decision.AskedAgain; repeatedRound != nil {
+	if repeatedRound := decision.AskedAgain; repeatedRound != nil { // the question was put to the group again
 		repeatedRound.Objections = nil
 	}
 }
 
-// removeDisputedBallots removes the old and new choices of disputed or corrected ballots. Each dispute and outcome
-// stays.
+// removeDisputedBallots removes the contents of disputed or corrected ballots, because they show how a person voted.
+// The disputes themselves and their outcomes are kept.
 func removeDisputedBallots(decision *apiv1.DecisionView) {
 	decision.CorrectedBallots = nil
 	for _, dispute := range decision.OpenDisputes {
@@ -156,19 +159,19 @@ func isObjection(kind eventv1.ActKind) bool {
 // group. It always removes the votes per option, which only group members may see. The feeds apply the same rule.
 func WithholdCounts(decision *apiv1.DecisionView) {
 	privacyThreshold := export.Thresholds(decision).Current()
-	mayShow := export.Count(decision).ForEvaluators(privacyThreshold) // which counts are safe to show
+	visibility := export.Count(decision).ForEvaluators(privacyThreshold) // flags: which counts to show
 
 	weightsUnknown := len(decision.Electors) == 0 // the view of a very long meeting omits the voters and their weights
 	if weightsUnknown || len(decision.CorrectedBallots) > 0 {
-		mayShow = disclosure.Counts{}
+		visibility = disclosure.Counts{}
 	}
 
 	// If a ballot was corrected, the totals before and after the correction would reveal it.
-	for _, correction := range decision.RecordCorrections {
+	for _, correction := range decision.RecordCorrections { // all corrections to the decision's minutes
 		correction.TallyBefore, correction.TallyAfter = nil, nil
 	}
 
-	if !mayShow.Total {
+	if !visibility.Total {
 		isClosedOptionVote := len(decision.Options) > 0 && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED
 		hasVotes := decision.Tally.GetFor()+decision.Tally.GetAgainst()+decision.Tally.GetAbstain() > 0
 		decision.CountsWithheld = isClosedOptionVote || hasVotes // true only if there was something to withhold
@@ -184,35 +187,38 @@ func WithholdCounts(decision *apiv1.DecisionView) {
 	}
 
 	if decision.Count != nil {
-		redactPassConditions(decision, mayShow)
+		redactPassConditions(decision, visibility)
 	}
 }
 
 // redactPassConditions filters the conditions that a vote had to meet to pass, each of which contains vote counts. It
 // keeps only the required majorities whose counts may be disclosed. decision.Count must not be nil.
-func redactPassConditions(decision *apiv1.DecisionView, mayShow disclosure.Counts) {
-	// The required majorities come first. The remaining conditions name individuals whose vote the rule requires.
-	conditions := decision.Count.Conditions
-	majorityCount := min(Thresholds(decision.Charter.GetRule()), len(conditions))
-	decision.Count.Conditions = slices.DeleteFunc(conditions[:majorityCount], func(c *apiv1.ConditionView) bool {
+func redactPassConditions(decision *apiv1.DecisionView, visibility disclosure.Counts) {
+	// The list starts with the majorities that the vote needs. Later entries are about individuals, so they are
+	// dropped.
+	passConditions := decision.Count.Conditions
+	majorityCount := min(MajorityCount(decision.Charter.GetRule()), len(passConditions))
+	decision.Count.Conditions = slices.DeleteFunc(passConditions[:majorityCount], func(c *apiv1.ConditionView) bool {
 		if isPerConstituency := len(c.Of) > 0; isPerConstituency {
-			return !mayShow.Sides // Sides means the counts per constituency
+			return !visibility.Sides // Sides: the counts per stakeholder group may be shown
 		}
-		return !mayShow.Total
+		return !visibility.Total
 	})
 }
 
-// disclosedFlags lists the flags that are safe to show with a person's or group's role in a decision. They depend only
-// on the voting rule, attendance or later events. All other flags reveal how people voted.
-var disclosedFlags = []string{"recused", "weak", "zero_power", "entitled_absent", "agenda_others", "quorum_critical",
-	"consensus_unverified", "capacity_incomplete", "power_estimated", role.PowerLater,
+// voteNeutralRoleFlags lists the annotations on a role in a decision that do not reveal how anyone voted. They depend
+// only on the voting rule, attendance or later events. For example, "weak" means little voting power, and
+// "agenda_others" means that someone else proposed the item.
+var voteNeutralRoleFlags = []string{"recused", "weak", "zero_power", "entitled_absent", "agenda_others",
+	"quorum_critical", "consensus_unverified", "capacity_incomplete", "power_estimated", role.PowerLater,
 	"overridden", "implementation_refused", "not_implemented", "superseded_by_electorate", role.RuleRewritten}
 
-// removeVoteClues redacts a judgement (the role that a person or group had in a decision), so that it does not reveal
-// how people voted. It removes whether the vote was pivotal, and all flags that are not in disclosedFlags.
-func removeVoteClues(j *apiv1.Judgement) {
+// hideVotesInRole redacts j, the assessed role of a person or group in a decision, so that it does not reveal how
+// people voted. It removes whether their vote decided the outcome (Pivotal), and all annotations (Flags) that depend on
+// votes.
+func hideVotesInRole(j *apiv1.Judgement) {
 	j.Pivotal, j.PivotalWithheld = "", true
-	j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return !slices.Contains(disclosedFlags, f) })
+	j.Flags = slices.DeleteFunc(j.Flags, func(f string) bool { return !slices.Contains(voteNeutralRoleFlags, f) })
 }
 
 // disclosedReason returns the reason for a role in the form that evaluators may see. It replaces "advice adopted" with
@@ -225,7 +231,7 @@ func disclosedReason(reason string) string {
 }
 
 // withholdPersonRoles filters the roles that people and groups had in one decision. If an objection was dismissed, it
-// keeps only the groups' roles, because the objector's role would stand out from the other individuals'.
+// keeps only the groups' roles. Otherwise a reader could tell who objected, because the objector has a distinct role.
 func withholdPersonRoles(roles []*apiv1.Judgement) []*apiv1.Judgement {
 	if !slices.ContainsFunc(roles, isDismissedObjector) {
 		return roles
@@ -238,14 +244,15 @@ func isDismissedObjector(j *apiv1.Judgement) bool {
 	return j.Participant != "" && j.Reason == string(role.ObjectionDismissed)
 }
 
-// removeSensitiveMeasures redacts the measures of a person's or group's influence on a decision. strength may be nil.
+// removeSensitiveMeasures redacts strength, the numbers that measure a person's or group's influence on a decision.
+// strength may be nil.
 func removeSensitiveMeasures(strength *apiv1.Strength, aboutPerson bool) {
 	if strength == nil {
 		return
 	}
-	strength.Margin, strength.Success = 0, "" // these depend on how people voted
+	strength.Margin, strength.Success = 0, "" // the vote margin and the success depend on how people voted
 	if aboutPerson {
-		// These measure voting power, which would reveal the person's stakeholder group.
+		// The power to block and the power to pass a proposal would reveal the person's stakeholder group.
 		strength.Prevent, strength.Initiate = "", ""
 	}
 }
@@ -253,49 +260,50 @@ func removeSensitiveMeasures(strength *apiv1.Strength, aboutPerson bool) {
 // RestrictRoles rewrites a request for people's roles in decisions according to the reader's rights. Read-only users
 // and evaluators get only the roles that were released for research.
 func RestrictRoles(reader *Reader, req *apiv1.ListRolesRequest) {
-	req.ForResearch = req.ForResearch || reader.OnlyReads || reader.Evaluates
+	req.ForResearch = req.ForResearch || reader.IsReadOnly || reader.IsEvaluator
 
 	filtersByPerson := req.Who != "" && !role.IsGroup(req.Who)
 	if filtersByPerson && !reader.Facilitates {
 		// Leave the filtering to RedactRoles, which does it after redacting. If the query filtered, the mere presence
 		// of a result could reveal something about the person.
-		reader.onlyPerson, req.Who = req.Who, ""
+		reader.personFilter, req.Who = req.Who, ""
 	}
 }
 
-// RestrictSession rewrites a GetSession request according to the reader's rights.
+// RestrictSession rewrites a request for a meeting according to the reader's rights.
 func RestrictSession(reader *Reader, req *apiv1.GetSessionRequest) {
-	// FewSeats asks for a shortened participant list, which includes the participant named in SeatOf. The client must
-	// not choose that participant. Facilitators get the full list anyway.
+	// With FewSeats, the response has a shortened attendance list, which always includes the participant SeatOf.
+	// Readers may ask only for themselves there. Facilitators get the full list anyway.
 	req.SeatOf = ""
 	if req.FewSeats && !reader.Facilitates {
 		req.SeatOf = reader.participant
 	}
 
 	// Always fetch the voter lists for evaluators, because the lists determine which vote counts may be disclosed.
-	req.WithoutLists = req.WithoutLists && !reader.Evaluates
+	req.WithoutLists = req.WithoutLists && !reader.IsEvaluator // WithoutLists: omit the voter lists
 }
 
-// RestrictFigures rewrites a statistics request from a non-facilitator, so that the response omits figures that could
-// reveal a person's vote or stakeholder group.
+// RestrictFigures rewrites a statistics request from a non-facilitator. It sets a flag in the request's filter
+// (Period), so that the response omits statistics that could reveal a person's vote or stakeholder group.
 func RestrictFigures(reader *Reader, req *apiv1.GetFiguresRequest) {
-	req.Period = reader.restrictPeriod(req.Period)
+	req.Period = reader.restrictStatisticsFilter(req.Period)
 }
 
 // RestrictTrends is like RestrictFigures, for trends.
 func RestrictTrends(reader *Reader, req *apiv1.ListTrendsRequest) {
-	req.Period = reader.restrictPeriod(req.Period)
+	req.Period = reader.restrictStatisticsFilter(req.Period)
 }
 
-// restrictPeriod restricts the filter of a statistics request (period, which may be nil) for all but facilitators.
-func (r Reader) restrictPeriod(period *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
+// restrictStatisticsFilter makes a statistics query omit everything that could reveal a vote, unless the reader is a
+// facilitator. filter may be nil.
+func (r Reader) restrictStatisticsFilter(filter *apiv1.EvidencePeriod) *apiv1.EvidencePeriod {
 	if r.Facilitates {
-		return period
+		return filter
 	}
 
-	period = cmp.Or(period, &apiv1.EvidencePeriod{})
-	period.ForEvaluators = true // omits statistics that could reveal a vote; despite the name, it applies to members too
-	return period
+	filter = cmp.Or(filter, &apiv1.EvidencePeriod{})
+	filter.ForEvaluators = true // turns on the omission, for members as well as evaluators
+	return filter
 }
 
 // keepRolesOfPerson filters the list down to the roles of one person, and drops the decisions that have no role left.
@@ -304,7 +312,7 @@ func keepRolesOfPerson(list *apiv1.ListRolesResponse, person string) {
 	for _, decision := range list.Decisions {
 		decision.Roles = slices.DeleteFunc(decision.Roles, func(j *apiv1.Judgement) bool {
 			isGroup := j.Participant == ""
-			matchesPerson := j.Participant == person || j.Who == person
+			matchesPerson := j.Participant == person || j.Who == person // Participant is the id, Who the displayed label
 			return isGroup || !matchesPerson
 		})
 	}
@@ -312,11 +320,11 @@ func keepRolesOfPerson(list *apiv1.ListRolesResponse, person string) {
 	list.Decisions = slices.DeleteFunc(list.Decisions, func(d *apiv1.DecisionRoles) bool { return len(d.Roles) == 0 })
 }
 
-// ProtectObjector checks a request to explain someone's role in a decision, so that evaluators cannot learn who
-// objected. If the decision has a dismissed objection, the objector's role would stand out. It then refuses an
-// evaluator's request about any individual, with role/persons-withheld.
+// ProtectObjector keeps evaluators (outside reviewers) from learning who objected to a decision. whyReq asks to explain
+// someone's role in the decision, and a person whose objection was overruled has a distinct role. So if the decision
+// has an overruled objection, evaluators may not ask about any individual, and get role/persons-withheld.
 func (g *Guard) ProtectObjector(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
-	if !req.Reader().Evaluates || role.IsGroup(whyReq.Who) {
+	if !req.Reader().IsEvaluator || role.IsGroup(whyReq.Who) {
 		return nil
 	}
 

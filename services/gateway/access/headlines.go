@@ -7,31 +7,31 @@ import (
 	apiv1 "tavolo/proto/tavolo/api/v1"
 )
 
-// RestrictHeadlines restricts a request for a report's key figures (headlines) to the reader's rights. Only
-// facilitators get figures that could reveal a vote. Ordinary members and API tokens do not get the rows behind the
-// figures.
+// RestrictHeadlines rewrites a request for the key figures of a report, so that it asks only for what the reader may
+// see. Only facilitators get figures that could reveal a vote. Ordinary members and API tokens do not get the
+// underlying rows.
 func RestrictHeadlines(reader *Reader, req *apiv1.ListHeadlinesRequest) {
-	req.Period = reader.restrictPeriod(req.Period)
-	usesAPIToken := reader.caller.Program != ""
+	req.Period = reader.restrictStatisticsFilter(req.Period)
+	usesAPIToken := reader.caller.APITokenID != ""
 	if reader.isPlainMember() || usesAPIToken {
 		req.WithRows = false
 	}
 }
 
-// cautionsForMembers lists the warnings about a report's key figures that ordinary members may see. The other warnings
-// depend on who proposed, voted or holds a veto, and members know those people by name.
-var cautionsForMembers = []evidence.CautionCode{
+// warningsVisibleToMembers lists the codes of the report warnings that ordinary members may see. The other warnings
+// depend on who proposed, voted or holds a veto. Members know who did, so they could infer that person's stakeholder
+// group.
+var warningsVisibleToMembers = []evidence.CautionCode{
 	evidence.NoRole, evidence.NotInvited, evidence.Deferred, evidence.MostlyNotDone, evidence.NoDueDate,
 	evidence.Reversed, evidence.FewUsers, evidence.LeftOut, evidence.OneMeeting, evidence.SameMeeting, evidence.Fragile,
 	evidence.TotalsOnly, evidence.ScopeChanged, evidence.Unrecorded,
 }
 
-// RedactHeadlines redacts a report's key figures (headlines) and the warnings about them (cautions). For ordinary
-// members it removes everything that could reveal a person's stakeholder group. For API tokens it removes the
-// references to individual decisions.
+// RedactHeadlines redacts the key figures of a report. For ordinary members it removes everything that could reveal a
+// person's stakeholder group. For API tokens it removes the references to individual decisions.
 func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
-	if usesAPIToken := r.caller.Program != ""; usesAPIToken {
-		withholdCautionDetails(list)
+	if usesAPIToken := r.caller.APITokenID != ""; usesAPIToken {
+		withholdWarningDetails(list)
 	}
 	if !r.isPlainMember() {
 		return
@@ -44,35 +44,35 @@ func (r Reader) RedactHeadlines(list *apiv1.ListHeadlinesResponse) {
 }
 
 // redactHeadlineForMember redacts one key figure of a report, so that members cannot infer who is a service user.
-func redactHeadlineForMember(headline *apiv1.Headline) {
-	headline.NewUsers, headline.SidesWithheld = nil, true  // meetings attended only by new service users
-	headline.Ballots, headline.BallotsWithheld = nil, true // how service users voted
+func redactHeadlineForMember(keyFigure *apiv1.Headline) {
+	keyFigure.NewUsers, keyFigure.SidesWithheld = nil, true  // the share of meetings where all service users were new
+	keyFigure.Ballots, keyFigure.BallotsWithheld = nil, true // how service users voted
 
-	// Checks are variants of the figure, and cautions are warnings about it. Hide the variant that counts only the
-	// agenda items that a service user marked as important, and the warnings about that variant.
+	// One variant of the figure counts only the agenda items that a service user marked as important. Hide that variant
+	// and the warnings (Cautions) about it.
 	const markedItemsVariant = string(evidence.OnlyMarked)
-	headline.Cautions = slices.DeleteFunc(headline.Cautions, func(c *apiv1.Caution) bool {
-		isSafeKind := slices.Contains(cautionsForMembers, evidence.CautionCode(c.Code))
-		return c.Subject == markedItemsVariant || !isSafeKind
+	keyFigure.Cautions = slices.DeleteFunc(keyFigure.Cautions, func(c *apiv1.Caution) bool {
+		membersMaySeeWarning := slices.Contains(warningsVisibleToMembers, evidence.CautionCode(c.Code))
+		return c.Subject == markedItemsVariant || !membersMaySeeWarning
 	})
-	for _, variant := range headline.Checks {
+	for _, variant := range keyFigure.Checks { // the figure, recomputed in other ways
 		if variant.Code == markedItemsVariant {
 			variant.Roles = nil
 		}
 	}
 
-	withholdUserCount(headline.Basis)
-	for _, groupBasis := range headline.Groups {
+	withholdUserCount(keyFigure.Basis) // Basis: the data behind the figure
+	for _, groupBasis := range keyFigure.Groups {
 		withholdUserCount(groupBasis)
 	}
 }
 
-// withholdCautionDetails removes the details from the warnings (cautions) about a report's key figures (headlines): the
-// decisions and agenda items concerned, and the department's written reply. The counts stay.
-func withholdCautionDetails(list *apiv1.ListHeadlinesResponse) {
-	for _, headline := range list.Headlines {
-		for _, caution := range headline.Cautions {
-			caution.Decisions, caution.Items, caution.Answer = nil, nil, ""
+// withholdWarningDetails removes the details from each warning in a report: the decisions and agenda items concerned,
+// and the department's written reply. The counts stay.
+func withholdWarningDetails(list *apiv1.ListHeadlinesResponse) {
+	for _, keyFigure := range list.Headlines {
+		for _, warning := range keyFigure.Cautions {
+			warning.Decisions, warning.Items, warning.Answer = nil, nil, ""
 		}
 	}
 }

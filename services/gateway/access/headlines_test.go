@@ -14,7 +14,7 @@ func TestProgramsReadCautionsWithoutDecisions(t *testing.T) {
 
 	req := &apiv1.ListHeadlinesRequest{Workspace: "dsm", WithRows: true}
 	program := access.Caller{
-		Program: "dashboard", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: apiv1.Grant_GRANT_READ}},
+		APITokenID: "dashboard", Memberships: []*apiv1.Membership{{Workspace: "dsm", Grant: apiv1.Grant_GRANT_READ}},
 	}
 	reader := (&access.Request{Caller: program, Targets: access.Targets(req)}).Reader()
 

@@ -49,7 +49,7 @@ func referencedSessions(message protoreflect.Message) (sessions []string) {
 // that the request refers to.
 func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 	target, participant := req.Target(), req.Participant()
-	isAllowedForLeaders := req.Method.LeaderMay != nil && req.Method.LeaderMay(req.Message)
+	isAllowedForLeaders := req.Method.AllowsTempLeader != nil && req.Method.AllowsTempLeader(req.Message)
 	if !isAllowedForLeaders {
 		return false
 	}
@@ -59,7 +59,7 @@ func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 		return false
 	}
 
-	ledSessions, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
+	ledByCaller, err := bus.Call(ctx, g.Conn, query.LedSessions, &apiv1.LeadsRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: participant,
 	})
 	if err != nil {
@@ -67,7 +67,7 @@ func (g *Guard) leadsSession(ctx context.Context, req *Request) bool {
 	}
 
 	requestedSessions := referencedSessions(req.Message.ProtoReflect())
-	return len(ledSessions.Sessions) > 0 && containsAll(ledSessions.Sessions, requestedSessions)
+	return len(ledByCaller.Sessions) > 0 && containsAll(ledByCaller.Sessions, requestedSessions)
 }
 
 // asFacilitator returns a copy of c whose grant in the target initiative is raised to facilitator.
@@ -91,11 +91,11 @@ const presenceTimeout = 3 * time.Minute
 // facilitator's rights. It is held in memory, so after a restart no leader is considered present.
 type recentLeaders struct {
 	mu          sync.Mutex
-	lastCommand map[leaderKey]time.Time
+	lastCommand map[accountInGroup]time.Time
 }
 
-// leaderKey identifies an account in the initiative where it acts as a leader.
-type leaderKey struct {
+// accountInGroup is a map key that combines an account id with an initiative (a group).
+type accountInGroup struct {
 	account string
 	target  InitiativeRef
 }
@@ -106,18 +106,18 @@ func (l *recentLeaders) recordCommand(account string, target InitiativeRef, now 
 	defer l.mu.Unlock()
 
 	if l.lastCommand == nil {
-		l.lastCommand = map[leaderKey]time.Time{}
+		l.lastCommand = map[accountInGroup]time.Time{}
 	}
 
-	maps.DeleteFunc(l.lastCommand, func(_ leaderKey, last time.Time) bool { return now.Sub(last) > presenceTimeout })
-	l.lastCommand[leaderKey{account: account, target: target}] = now
+	maps.DeleteFunc(l.lastCommand, func(_ accountInGroup, last time.Time) bool { return now.Sub(last) > presenceTimeout })
+	l.lastCommand[accountInGroup{account: account, target: target}] = now
 }
 
-// ledRecently reports whether the account sent a leader command in the target within presenceTimeout.
-func (l *recentLeaders) ledRecently(account string, target InitiativeRef, now time.Time) bool {
+// ledRecently reports whether the account acted as a meeting leader in the given group within the last presenceTimeout.
+func (l *recentLeaders) ledRecently(account string, group InitiativeRef, now time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	last, ok := l.lastCommand[leaderKey{account: account, target: target}]
+	last, ok := l.lastCommand[accountInGroup{account: account, target: group}]
 	return ok && now.Sub(last) <= presenceTimeout
 }
 
@@ -129,9 +129,9 @@ func (g *Guard) RecordLeaderActivity(req *Request) {
 	}
 }
 
-// RequireLeadersAbsent checks a participant's request to lead a meeting. It refuses the request while a facilitator or
-// the current leader is present. It also fills cmd.CanLead with the ids of the facilitators and the current leader,
-// because the client must not choose that list.
+// RequireLeadersAbsent refuses a participant's request to lead a meeting while a facilitator or the current leader is
+// present. As a side effect, it overwrites cmd.CanLead with the ids of those people, because the client must not choose
+// that list.
 func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *commandv1.AskToLead) error {
 	view, err := g.querySession(ctx, req)
 	if err != nil {
@@ -148,7 +148,7 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 
 	isBreakout := view.Session.GetPartOf() != "" // a working group within a larger meeting
 
-	cmd.CanLead = nil
+	cmd.CanLead = nil // will list the people who already have the right to lead
 	for _, member := range members.Grants {
 		isLeader := member.Participant != "" && member.Participant == view.GetLead().GetParticipant()
 		isFacilitator := member.Grant >= apiv1.Grant_GRANT_FACILITATE
@@ -172,9 +172,10 @@ func (g *Guard) RequireLeadersAbsent(ctx context.Context, req *Request, cmd *com
 	return nil
 }
 
-// isLeaderPresent reports whether the account recently acted as a leader and still has the meeting of cmd open in a
-// browser. Requiring both excludes a sleeping phone. A leader who returns can still cancel the request to take over.
+// isLeaderPresent reports whether the account recently acted as a leader and still has the meeting open in a browser.
+// An open page alone is not enough, because the phone may be asleep. If the leader was only away briefly, they can
+// still cancel cmd, another participant's request to lead the meeting.
 func (g *Guard) isLeaderPresent(account string, target InitiativeRef, cmd *commandv1.AskToLead) bool {
 	return g.recentLeaders.ledRecently(account, target, time.Now()) &&
-		g.Sockets.HasSessionOpen(account, cmd.Workspace, cmd.Session)
+		g.OpenMeetings.HasSessionOpen(account, cmd.Workspace, cmd.Session)
 }

@@ -74,7 +74,7 @@ func TestTemporaryLeaderLeadsOnlyTheirSession(t *testing.T) {
 }
 
 // A temporary leader can invite people to take part in the session, for one day.
-func TestTemporaryLeaderMayInviteToTheSession(t *testing.T) {
+func TestTemporaryAllowsTempLeaderInviteToTheSession(t *testing.T) {
 	t.Parallel()
 
 	server := Start(t)

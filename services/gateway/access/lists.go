@@ -9,10 +9,10 @@ import (
 // This file redacts a group's paginated lists by the same rules as RedactInitiative and RedactSession. If a reader may
 // not read a list, its number of entries is hidden too.
 
-// RedactTitles removes the title of the joint document (a text that the group writes together) if the reader has
-// read-only access.
+// RedactTitles redacts the titles for a page's breadcrumbs. Read-only users may not see the texts that a group writes
+// together (joint documents), so that title is removed for them.
 func (r Reader) RedactTitles(titles *apiv1.GroupTitles) {
-	if r.OnlyReads {
+	if r.IsReadOnly {
 		titles.Jointdocument = ""
 	}
 }
@@ -24,16 +24,17 @@ func (r Reader) RedactGroup(view *apiv1.GroupView) {
 	}
 }
 
-// RedactOrigin redacts the meeting in which a decision was taken. It removes the texts that evaluators may not read.
-func (r Reader) RedactOrigin(origin *apiv1.DecisionOrigin) {
-	if r.Evaluates && origin.Session != nil {
+// RedactDecisionMeeting redacts origin, which describes the meeting in which a decision was taken. It removes the texts
+// that evaluators (outside reviewers) may not read.
+func (r Reader) RedactDecisionMeeting(origin *apiv1.DecisionOrigin) {
+	if r.IsEvaluator && origin.Session != nil {
 		clearTextForEvaluator(origin.Session.ProtoReflect())
 	}
 }
 
 // RedactDecisionList redacts a group's list of decisions for evaluators, by removing restricted texts and vote totals.
 func (r Reader) RedactDecisionList(list *apiv1.ListGroupDecisionsResponse) {
-	if !r.Evaluates {
+	if !r.IsEvaluator {
 		return
 	}
 
@@ -45,11 +46,12 @@ func (r Reader) RedactDecisionList(list *apiv1.ListGroupDecisionsResponse) {
 
 // RedactMeetings removes the texts that evaluators may not read from a group's list of meetings.
 func (r Reader) RedactMeetings(list *apiv1.ListGroupMeetingsResponse) {
-	if !r.Evaluates {
+	if !r.IsEvaluator {
 		return
 	}
 
-	// Evaluators may not learn which meetings have attachments. Files is set only if the request filtered by that.
+	// Evaluators may not learn which meetings have attachments, so a list filtered by attachments is emptied. Only that
+	// filter fills in the attachment count (Files).
 	isFilteredByAttachments := slices.ContainsFunc(list.Meetings, func(m *apiv1.GroupMeeting) bool { return m.Files > 0 })
 	if isFilteredByAttachments {
 		list.Meetings = nil
@@ -60,7 +62,7 @@ func (r Reader) RedactMeetings(list *apiv1.ListGroupMeetingsResponse) {
 
 // RedactTasks empties a group's list of tasks if the reader is an evaluator.
 func (r Reader) RedactTasks(list *apiv1.ListGroupTasksResponse) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		list.Tasks, list.Extent = nil, &apiv1.ListExtent{Number: 1, Pages: 1} // pagination: page 1 of 1, no entries
 	}
 }
@@ -68,12 +70,12 @@ func (r Reader) RedactTasks(list *apiv1.ListGroupTasksResponse) {
 // RestrictDocuments rewrites a request for a group's documents, which are either questionnaires or jointly written
 // texts. Read-only users may not see the joint texts, so they always get the questionnaires.
 func RestrictDocuments(reader *Reader, req *apiv1.ListGroupDocumentsRequest) {
-	req.Questionnaires = req.Questionnaires || reader.OnlyReads
+	req.Questionnaires = req.Questionnaires || reader.IsReadOnly // true: list questionnaires, not joint texts
 }
 
 // RestrictSearch excludes from a search the texts that the reader may not read, because a match would reveal their
 // content.
 func RestrictSearch(reader *Reader, req *apiv1.SearchGroupRequest) {
-	req.TitlesOnly = req.TitlesOnly || reader.Evaluates
-	req.WithoutJointDocuments = req.WithoutJointDocuments || reader.OnlyReads
+	req.TitlesOnly = req.TitlesOnly || reader.IsEvaluator
+	req.WithoutJointDocuments = req.WithoutJointDocuments || reader.IsReadOnly
 }

@@ -20,7 +20,7 @@ type Method struct {
 	Procedure string
 	// Grant is the lowest grant that the method needs.
 	Grant apiv1.Grant
-	Rules
+	Rules // who else may call the method and for whom, and how calls are logged
 
 	allowsAnonymous bool // the method needs no authentication
 }
@@ -29,23 +29,24 @@ type Method struct {
 type Rules struct {
 	// NeedsAccount restricts the method to signed-in people. API tokens and signed-out devices are rejected.
 	NeedsAccount bool
-	// Speaker defines on whose behalf a participant may call the method. It is mandatory if ordinary participants may
+	// OnBehalf defines on whose behalf a participant may call the method. It is mandatory if ordinary participants may
 	// call the method (GRANT_TAKE_PART).
-	Speaker *SpeakerRule
-	// LeaderMay reports whether a participant who temporarily leads a meeting may send this message with a
+	OnBehalf *OnBehalfRule
+	// AllowsTempLeader reports whether a participant who temporarily leads a meeting may send this message with a
 	// facilitator's rights. A nil function means never.
-	LeaderMay func(message proto.Message) bool
-	// Token is the right that an API token needs to call the method. If it is unset, API tokens are rejected.
-	Token apiv1.TokenRight
-	// Passive marks a method that pages call automatically. Such a call does not count as user activity on the device.
-	Passive bool
-	// LogEvaluator and LogAdministrator are the kinds of access log entry, such as LogMeeting, to write when an
-	// evaluator or an administrator calls the method. An empty kind writes no entry.
-	LogEvaluator, LogAdministrator string
+	AllowsTempLeader func(message proto.Message) bool
+	// TokenRight is the right that an API token needs to call the method. If it is unset, API tokens are rejected.
+	TokenRight apiv1.TokenRight
+	// CalledAutomatically marks a method that pages call automatically. Such a call does not count as user activity on
+	// the device.
+	CalledAutomatically bool
+	// EvaluatorLogKind is the kind of access log entry, such as ReadOfMeeting, to write when an evaluator calls the
+	// method. AdminLogKind is the same for an administrator. An empty kind writes no entry.
+	EvaluatorLogKind, AdminLogKind string
 }
 
 // NewMethod builds a Method from its proto descriptor and its rules. It returns an error if the descriptor has no valid
-// access option, or if participants may call the method but the rules have no SpeakerRule.
+// access option, or if participants may call the method but the rules have no OnBehalfRule.
 func NewMethod(descriptor protoreflect.MethodDescriptor, rules Rules) (*Method, error) {
 	accessOption, _ := proto.GetExtension(descriptor.Options(), apiv1.E_Access).(*apiv1.Access)
 	procedure := "/" + string(descriptor.Parent().FullName()) + "/" + string(descriptor.Name())
@@ -58,8 +59,8 @@ func NewMethod(descriptor protoreflect.MethodDescriptor, rules Rules) (*Method, 
 	switch {
 	case method.allowsAnonymous == hasGrant: // both or neither
 		return nil, errors.New(`the proto option (tavolo.api.v1.access) must set exactly one of "grant" and "anyone"`)
-	case method.Grant == apiv1.Grant_GRANT_TAKE_PART && rules.Speaker == nil:
-		return nil, errors.New("a method that participants may call needs Rules.Speaker, to limit whom they may act for")
+	case method.Grant == apiv1.Grant_GRANT_TAKE_PART && rules.OnBehalf == nil:
+		return nil, errors.New("the method needs Rules.OnBehalf, which limits for whom a participant may call it")
 	}
 
 	return method, nil

@@ -8,17 +8,18 @@ import (
 // has signed in. Each page therefore sends the id of its account, so that it cannot act as the new person.
 
 const (
-	// headerPerson is the HTTP header with the account that a page was rendered for. Programs and older pages omit it.
-	headerPerson = "Tavolo-Person"
+	// headerPageAccount is the HTTP header in which a page sends the id of the account that it was rendered for. The
+	// header is optional, because API clients and older versions of the web client do not send it.
+	headerPageAccount = "Tavolo-Person"
 	// FieldPerson is the form field or query parameter in which a page sends the id of the account that it was rendered
 	// for. Forms without JavaScript and links to a person's own data use it.
 	FieldPerson = "person"
 )
 
-// ForPerson checks that a request comes from a page of the account that is now signed in, which matters on shared
-// devices. pageAccount is the account that the page was rendered for. If the two differ, it returns
+// CheckPageAccount checks that a request comes from a page of the account that is now signed in, which matters on
+// shared devices. pageAccount is the account that the page was rendered for. If the two differ, it returns
 // account/other-person.
-func (rc *RequestContext) ForPerson(pageAccount string) error {
+func (rc *RequestContext) CheckPageAccount(pageAccount string) error {
 	// A signed-out device passes here, and is left to the method's own authorization.
 	if pageAccount == "" || rc.Account == "" || pageAccount == rc.Account {
 		return nil

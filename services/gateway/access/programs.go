@@ -11,42 +11,42 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// ProgramPrefix is the prefix of every API token. It distinguishes API tokens from the operator token and from feed
+// APITokenPrefix is the prefix of every API token. It distinguishes API tokens from the operator token and from feed
 // subscription tokens.
-const ProgramPrefix = "tavolo_"
+const APITokenPrefix = "tavolo_"
 
-// ProgramFeeds lists the paths below /v1/feeds/ that an API token with TOKEN_RIGHT_FEEDS may read. Streaming feeds are
+// APITokenFeeds lists the paths below /v1/feeds/ that an API token with TOKEN_RIGHT_FEEDS may read. Streaming feeds are
 // excluded, because an open connection would keep working after the token is revoked.
-var ProgramFeeds = []string{"entries", "atom", "json", "calendar.ics"}
+var APITokenFeeds = []string{"entries", "atom", "json", "calendar.ics"}
 
-// programGrants maps each kind of API token to the grant (permission level) of its requests.
-var programGrants = map[apiv1.TokenRight]apiv1.Grant{
+// grantByTokenRight maps each kind of API token to the grant (permission level) of its requests.
+var grantByTokenRight = map[apiv1.TokenRight]apiv1.Grant{
 	apiv1.TokenRight_TOKEN_RIGHT_FIGURES: apiv1.Grant_GRANT_READ,
 	apiv1.TokenRight_TOKEN_RIGHT_MINUTES: apiv1.Grant_GRANT_FACILITATE,
 }
 
-// IdentifyProgram looks up an API token by its hash and returns its current rights. It fails with
+// LookUpAPIToken looks up an API token by its hash and returns its current rights. It fails with
 // account/token-unknown, token/withdrawn or token/expired.
-func (g *Guard) IdentifyProgram(ctx context.Context, hash []byte) (*apiv1.TokenView, error) {
+func (g *Guard) LookUpAPIToken(ctx context.Context, hash []byte) (*apiv1.TokenView, error) {
 	return bus.Call(ctx, g.Conn, peoplecall.IdentifyToken, &peoplev1.IdentifyTokenRequest{Secret: hash})
 }
 
-// authenticateProgram returns the Caller for the API token with the given hash. It fails with token/not-allowed if the
+// authenticateAPIToken returns the Caller for the API token with the given hash. It fails with token/not-allowed if the
 // token's right does not cover the requested method.
-func (g *Guard) authenticateProgram(r *http.Request, hash []byte) (Caller, error) {
-	token, err := g.IdentifyProgram(r.Context(), hash)
+func (g *Guard) authenticateAPIToken(r *http.Request, hash []byte) (Caller, error) {
+	token, err := g.LookUpAPIToken(r.Context(), hash)
 	if err != nil {
 		return Caller{}, err
 	}
 
 	method := g.Methods[r.URL.Path]
-	acceptsTokens := method != nil && method.Token != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED
-	if !acceptsTokens || method.Token != token.Right {
+	acceptsTokens := method != nil && method.TokenRight != apiv1.TokenRight_TOKEN_RIGHT_UNSPECIFIED
+	if !acceptsTokens || method.TokenRight != token.Right {
 		return Caller{}, decider.Refuse("token/not-allowed")
 	}
 
 	membership := &apiv1.Membership{
-		Workspace: token.Workspace, Initiative: token.Initiative, Grant: programGrants[token.Right],
+		Workspace: token.Workspace, Initiative: token.Initiative, Grant: grantByTokenRight[token.Right],
 	}
-	return Caller{Program: token.Id, Memberships: []*apiv1.Membership{membership}}, nil
+	return Caller{APITokenID: token.Id, Memberships: []*apiv1.Membership{membership}}, nil
 }

@@ -11,10 +11,9 @@ import (
 	feedv1 "tavolo/proto/tavolo/feed/v1"
 )
 
-// Thresholds returns the number of separate majorities that a vote needs to pass under the rule. A simple rule needs
-// one. A rule by constituencies needs one in each constituency, and optionally one overall. These majorities come first
-// in a decision's list of conditions.
-func Thresholds(rule *eventv1.Rule) int {
+// MajorityCount returns the number of separate majorities that a vote needs to pass under the rule. A simple rule needs
+// one. A rule by constituencies needs one in each constituency, and optionally one overall.
+func MajorityCount(rule *eventv1.Rule) int {
 	if rule.GetMethod() != eventv1.Method_METHOD_CONSTITUENCIES {
 		return 1
 	}
@@ -24,20 +23,20 @@ func Thresholds(rule *eventv1.Rule) int {
 	return len(rule.Constituencies)
 }
 
-// PublicRoles returns copies of the roles in a decision that may be published. A role may be published if it belongs to
-// a stakeholder group that is too large to identify a person. The copies omit the flags, because some flags reveal how
-// a group voted.
+// PublicRoles returns copies of the assessed roles (Judgements) in a decision that may be published. Only stakeholder
+// groups' roles are published, and only if the group is so large that no person can be identified. The copies omit the
+// flags, because some flags reveal how a group voted.
 func PublicRoles(decision *apiv1.DecisionView, roles []*apiv1.Judgement) (public []*apiv1.Judgement) {
 	for _, role := range roles {
-		// For service users ("users:…") two voters are enough, because the public page exists to show their role. Other
-		// groups ("constituency:…") must reach the decision's privacy threshold.
-		minSize := 2
+		// A group needs this many voters to be published. Two are enough for service users, because the public page is
+		// about their influence. Any other group must reach the decision's privacy threshold.
+		minGroupSize := 2
 		if strings.HasPrefix(role.Who, "constituency:") {
-			minSize = export.Thresholds(decision).Current()
+			minGroupSize = export.Thresholds(decision).Current()
 		}
 
 		isGroup := role.Participant == ""
-		if isGroup && groupSize(decision.Electors, role.Who) >= minSize {
+		if isGroup && groupSize(decision.Electors, role.Who) >= minGroupSize {
 			public = append(public, &apiv1.Judgement{Who: role.Who, Role: role.Role, Rule: role.Rule, Reason: role.Reason})
 		}
 	}
@@ -70,7 +69,7 @@ func groupSize(electors []*eventv1.Elector, group string) (size int) {
 func RedactPublicEntry(entry *feedv1.Entry) {
 	for _, role := range entry.GetRoles() {
 		role.Flags = slices.DeleteFunc(role.Flags, func(flag string) bool {
-			return slices.Contains(revealingGroupFlags, flag)
+			return slices.Contains(groupFlagsRevealingMembers, flag)
 		})
 	}
 }

@@ -3,10 +3,10 @@ package access
 // Reader is the recipient of a response, whose rights determine what is redacted. For live updates, which many people
 // share, only Audience is set.
 type Reader struct {
-	Audience
-	caller      Caller
-	participant string // the reader's participant id, or ""
-	onlyPerson  string // if set, RedactRoles keeps only this person's roles
+	Audience     // the recipient's access level: facilitator, evaluator or read-only
+	caller       Caller
+	participant  string // the reader's participant id, or ""
+	personFilter string // a participant id or pseudonym by which RedactRoles filters its list, or ""
 }
 
 // maySeePrivateData reports whether the reader may see a participant's private data, such as their consents and

@@ -39,13 +39,13 @@ func (r Reader) RedactWorkspaces(list *apiv1.ListWorkspacesResponse) {
 // RedactInitiative redacts the participants of an initiative (a group). If the reader is an evaluator (an outside
 // reviewer), it also removes tasks, attachments, contributions and vote totals.
 func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		view.Tasks = nil
 		for _, item := range view.Items {
 			item.Attachments, item.Contributions, item.Decisions = nil, nil, nil
 		}
 		for _, decision := range view.Decisions {
-			if decision.Summary != nil { // without the voter list it is unknown whether the totals reveal a vote
+			if decision.Summary != nil { // totals can reveal a vote, and this view has no voter list to check that
 				decision.Summary.Tally = nil
 			}
 		}
@@ -53,13 +53,13 @@ func (r Reader) RedactInitiative(view *apiv1.InitiativeView) {
 	}
 
 	r.redactPeople(view.Participants)
-	r.sortSides(view.Sides) // the original order would reveal a participant's stakeholder group
+	r.sortStakeholderGroups(view.Sides) // unsorted, the first group would be the first participant's group
 }
 
 // RedactSession redacts the view of a meeting: its participants, the queue of speakers, the speaking times, and the
 // agenda with its decisions.
 func (r Reader) RedactSession(view *apiv1.SessionView) {
-	if r.Evaluates { // an outside reviewer
+	if r.IsEvaluator { // an outside reviewer
 		view.Tasks, view.Documents = nil, nil
 		view.Waiting, view.Dates = nil, nil // pending requests to the facilitator, and the date poll
 		for _, item := range view.Items {
@@ -71,8 +71,8 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 
 	r.redactPeople(view.Seats) // the attendance list
 	r.redactHeadCounts(view)
-	r.redactNextSpeaker(view.Floor)
-	view.Talk = r.Talk(view) // the redacted speaking times
+	r.redactNextSpeaker(view.Floor) // the queue of speakers
+	view.Talk = r.SpeakingTimes(view)
 
 	for _, document := range view.Documents {
 		if !r.maySeePrivateData(document.By) {
@@ -94,11 +94,12 @@ func (r Reader) RedactSession(view *apiv1.SessionView) {
 // RedactQuestionnaires removes from each questionnaire what the reader may not see.
 func (r Reader) RedactQuestionnaires(list *apiv1.ListQuestionnairesResponse) {
 	for _, questionnaire := range list.Questionnaires {
-		// Roles contains data from each surveyed department, so the reader needs read access to all of them.
+		// Roles holds the statistics of every department that received the questionnaire. Only a reader with access to
+		// all those departments may see them.
 		if !EvaluatesAll(r.caller, questionnaire) {
 			questionnaire.Roles = nil
 		}
-		if r.Evaluates {
+		if r.IsEvaluator {
 			redactQuestionnaireResult(questionnaire)
 		}
 		if questionnaire.Phase != apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_OPEN {
@@ -116,7 +117,7 @@ func isPerson(recipient *apiv1.RecipientView) bool { return recipient.Organisati
 // RedactContributions redacts the contributions to a discussion. Evaluators see no texts. Only the author and
 // facilitators see the reason why a contribution was hidden.
 func (r Reader) RedactContributions(list *apiv1.ListContributionsResponse) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		clearContributions(list.Contributions)
 		clearTextForEvaluator(list.ProtoReflect())
 	}
@@ -127,14 +128,15 @@ func (r Reader) RedactContributions(list *apiv1.ListContributionsResponse) {
 // RedactDecision removes the voters' stakeholder groups from a decision. For evaluators it also removes restricted
 // texts and individual votes.
 func (r Reader) RedactDecision(view *apiv1.DecisionView) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		clearTextForEvaluator(view.ProtoReflect())
 	}
 
 	r.redactVoters(view)
 }
 
-// RedactOwnBallots hides the stakeholder groups of the people for whom the reader votes by proxy.
+// RedactOwnBallots redacts the list of the reader's ballots. That list also names the people for whom the reader votes
+// by proxy, so their stakeholder groups are hidden.
 func (r Reader) RedactOwnBallots(ballots *apiv1.GetOwnBallotsResponse) {
 	for _, decision := range ballots.Lines { // one element per open vote
 		r.redactElectors(decision.Electors)
@@ -147,9 +149,9 @@ func (r Reader) RedactRoles(list *apiv1.ListRolesResponse) {
 		r.redactDecisionRoles(decision)
 	}
 
-	if r.onlyPerson != "" {
+	if r.personFilter != "" {
 		// Filter only after redacting, so that searching for a redacted id finds nothing.
-		keepRolesOfPerson(list, r.onlyPerson)
+		keepRolesOfPerson(list, r.personFilter)
 	}
 }
 
@@ -161,20 +163,20 @@ func (r Reader) RedactRoleLedger(ledger *apiv1.ListRoleLedgerResponse) {
 }
 
 // RedactFindings removes from audit findings everything that reveals a person's stakeholder group. For evaluators it
-// also removes the number of objectors.
+// also removes the number of objectors, because that number shows how people voted.
 func (r Reader) RedactFindings(list *apiv1.ListFindingsResponse) {
 	r.redactGroupFindings(list)
 
 	for _, finding := range list.Findings {
-		if r.Evaluates && finding.Code == string(evidence.ObjectionDismissed) {
-			finding.People = 0
+		if r.IsEvaluator && finding.Code == string(evidence.ObjectionDismissed) {
+			finding.People = 0 // here, People is the number of objectors
 		}
 	}
 }
 
 // RedactEvents removes objections from a list of events if the reader is an evaluator.
 func (r Reader) RedactEvents(list *apiv1.ListEventsResponse) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		list.Events = slices.DeleteFunc(list.Events, func(e *apiv1.EventView) bool { return isObjection(e.Act) })
 	}
 }
@@ -184,8 +186,8 @@ func (r Reader) RedactEvents(list *apiv1.ListEventsResponse) {
 // facilitator could read any department's statistics by adding it as a recipient and answering for it.
 func EvaluatesAll(caller Caller, survey *apiv1.QuestionnaireView) bool {
 	for _, recipient := range survey.Recipients {
-		department := InitiativeRef{Workspace: recipient.Department}
-		if recipient.Department != "" && caller.GrantIn(department) < apiv1.Grant_GRANT_READ {
+		departmentWorkspace := InitiativeRef{Workspace: recipient.Department}
+		if recipient.Department != "" && caller.GrantIn(departmentWorkspace) < apiv1.Grant_GRANT_READ {
 			return false
 		}
 	}
@@ -196,7 +198,7 @@ func EvaluatesAll(caller Caller, survey *apiv1.QuestionnaireView) bool {
 // participant consented to show.
 func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
 	for _, person := range participants {
-		if r.Evaluates {
+		if r.IsEvaluator {
 			pseudonymize(person)
 			continue
 		}
@@ -215,9 +217,10 @@ func (r Reader) redactPeople(participants []*apiv1.ParticipantView) {
 // group depend on the participant's consents.
 func hidePrivateFields(person *apiv1.ParticipantView) {
 	const agreed, refused = true, false
+	// CapacityBesideName is the consent to show the person's stakeholder group next to their name.
 	agreedToShowGroup := HasConsent(person.Consents, initiative.CapacityBesideName, agreed)
 	// Only an explicit refusal hides the name here. The minutes are stricter, and also hide people not yet asked.
-	refusedName := HasConsent(person.Consents, initiative.NameInMinutes, refused)
+	refusedToShowName := HasConsent(person.Consents, initiative.NameInMinutes, refused)
 
 	person.Consents = nil
 	person.ForgottenBecause = "" // why the person's data was erased
@@ -229,7 +232,7 @@ func hidePrivateFields(person *apiv1.ParticipantView) {
 		person.Body, person.SpeaksFor = "", nil // for an organisation: its kind, and the groups that it represents
 	}
 
-	if refusedName {
+	if refusedToShowName {
 		person.Name = ""
 	}
 	if person.Name != "" {
@@ -248,28 +251,29 @@ func HasConsent(consents []*eventv1.ConsentStated, code string, wantGiven bool) 
 // Talk returns the meeting's speaking times, per person and per stakeholder group, redacted for the reader.
 // Facilitators get them unchanged. For others the group totals are rounded or removed, because exact totals could be
 // matched with the times per person to reveal who is in which group.
-func (r Reader) Talk(view *apiv1.SessionView) []*apiv1.TalkTime {
-	times := view.Talk
+func (r Reader) SpeakingTimes(view *apiv1.SessionView) []*apiv1.TalkTime {
+	speakingTimes := view.Talk // how long each person and each stakeholder group spoke
 	if r.Facilitates {
-		return times
+		return speakingTimes
 	}
 
-	minGroupSize := cmp.Or(view.SmallCells, disclosure.People) // the meeting's privacy threshold, or the default
+	// SmallCells is the meeting's minimum size for a group to be shown. disclosure.People is the default minimum.
+	minGroupSize := cmp.Or(view.SmallCells, disclosure.People)
 	isGroupTotal := func(talk *apiv1.TalkTime) bool { return strings.HasPrefix(talk.Who, "constituency:") }
 	isSmallGroup := func(talk *apiv1.TalkTime) bool { return isGroupTotal(talk) && talk.People < minGroupSize }
-	if slices.ContainsFunc(times, isSmallGroup) {
+	if slices.ContainsFunc(speakingTimes, isSmallGroup) {
 		// Remove all group totals, because a single missing total could be computed from the others.
-		return slices.DeleteFunc(times, isGroupTotal)
+		return slices.DeleteFunc(speakingTimes, isGroupTotal)
 	}
 
-	for _, talk := range times {
+	for _, talk := range speakingTimes {
 		if isGroupTotal(talk) {
 			talk.Seconds = (talk.Seconds + 30) / 60 * 60 // the nearest minute
 			talk.Contributions = 0
 		}
 	}
 
-	return times
+	return speakingTimes
 }
 
 // redactNextSpeaker removes the reason why the next speaker was suggested, if the reason is that their stakeholder
@@ -292,14 +296,14 @@ func (r Reader) redactHiddenReasons(contributions []*apiv1.ContributionView) {
 // redactVoters removes from a decision everything that reveals a voter's stakeholder group. For evaluators it also
 // removes individual votes.
 func (r Reader) redactVoters(decision *apiv1.DecisionView) {
-	if r.Evaluates {
+	if r.IsEvaluator {
 		hideVotes(decision)
 		removeDisputedBallots(decision)
 	}
 
-	r.sortSides(decision.Sides) // the original order would reveal a voter's stakeholder group
+	r.sortStakeholderGroups(decision.Sides) // unsorted, the first group would be the first voter's group
 	r.redactElectors(slices.Concat(decision.Electors, decision.PlannedElectors))
-	for _, quorum := range decision.QuorumsNow {
+	for _, quorum := range decision.QuorumsNow { // the current state of each quorum
 		// Hide the attendance per stakeholder group (constituency). It drops when someone leaves, which would reveal
 		// that person's group.
 		if quorum.Constituency != "" && !r.Facilitates {
@@ -326,7 +330,7 @@ func (r Reader) redactDecisionRoles(decision *apiv1.DecisionRoles) {
 	if decision == nil {
 		return
 	}
-	if r.Evaluates {
+	if r.IsEvaluator {
 		decision.Roles = withholdPersonRoles(decision.Roles)
 	}
 
@@ -335,12 +339,12 @@ func (r Reader) redactDecisionRoles(decision *apiv1.DecisionRoles) {
 	}
 }
 
-// RedactWhy redacts the explanation of why a person or group had a certain role in a decision. It removes everything
-// that reveals a person's stakeholder group or vote.
-func (r Reader) RedactWhy(explanation *apiv1.WhyResponse) {
-	if r.Evaluates {
+// RedactRoleExplanation redacts the explanation of why a person or group had a certain role in a decision. It removes
+// the details about a person's stakeholder group or vote that this reader may not see.
+func (r Reader) RedactRoleExplanation(explanation *apiv1.WhyResponse) {
+	if r.IsEvaluator {
 		aboutPerson := explanation.Judgement.GetParticipant() != ""
-		removeSensitiveMeasures(explanation.Strength, aboutPerson)
+		removeSensitiveMeasures(explanation.Strength, aboutPerson) // Strength: numbers that measure influence
 		if aboutPerson {
 			// Obstacles say why the person did not have a decisive role. They must not reveal that the person objected,
 			// or what they advised.
@@ -353,10 +357,10 @@ func (r Reader) RedactWhy(explanation *apiv1.WhyResponse) {
 		}
 	}
 
-	r.redactStrength(explanation)
+	r.redactInfluence(explanation)
 	r.redactJudgement(explanation.Judgement)
-	aboutGroup := role.IsGroup(explanation.Judgement.GetWho())
-	if aboutGroup && !r.Facilitates {
+	isGroupRole := role.IsGroup(explanation.Judgement.GetWho()) // Who is the id of a person or of a stakeholder group
+	if isGroupRole && !r.Facilitates {
 		redactGroupEvidence(explanation)
 	}
 }
@@ -367,8 +371,8 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 	if judgement == nil {
 		return
 	}
-	if r.Evaluates {
-		removeVoteClues(judgement)
+	if r.IsEvaluator {
+		hideVotesInRole(judgement)
 	}
 
 	if isGroup := judgement.Participant == ""; isGroup {
@@ -376,14 +380,14 @@ func (r Reader) redactJudgement(judgement *apiv1.Judgement) {
 	} else if !r.maySeePrivateData(judgement.Participant) {
 		// These measure voting power. When groups vote separately, people with equal power are in the same group.
 		judgement.Power, judgement.Shapley, judgement.Pivotal = "", "", ""
-		if r.Evaluates {
+		if r.IsEvaluator {
 			judgement.Who = pseudonym(judgement.Number)
 			judgement.Reason = disclosedReason(judgement.Reason)
-			return // keep the number, which is how evaluators tell people apart
+			return // keep Number (the 7 in "persona 7"), by which evaluators tell people apart
 		}
-		// Who holds a short id that can reveal the group ("u4" is a service user). Replace it with the opaque id.
+		// Who is the displayed id, which can reveal the group ("u4" is a service user). Use the opaque id instead.
 		judgement.Who = judgement.Participant
-		removeFlags(judgement, revealingPersonFlags...)
+		removeFlags(judgement, personFlagsRevealingGroup...)
 	}
 
 	judgement.Number = 0 // the pseudonym's number is not needed

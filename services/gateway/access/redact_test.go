@@ -15,7 +15,7 @@ import (
 var (
 	member      = Reader{participant: "me"}
 	facilitator = Reader{Audience: Audience{Facilitates: true}, participant: "me"}
-	evaluator   = Reader{Audience: Audience{Evaluates: true}}
+	evaluator   = Reader{Audience: Audience{IsEvaluator: true}}
 )
 
 // Participants must not infer another person's side from figures or ids. Facilitators see everything.
@@ -157,15 +157,15 @@ func TestRedactWhy_GroupPointsToNoMember(t *testing.T) {
 	want.Judgement.Flags, want.Judgement.PivotalWithheld = []string{"overridden"}, true
 	want.Judgement.Evidence, want.Proof = []uint64{1, 4, 5}, slices.Delete(want.Proof, 1, 3)
 	want.Strength = &apiv1.Strength{Prevent: "1/2"}
-	if member.RedactWhy(group); !proto.Equal(group, want) {
+	if member.RedactRoleExplanation(group); !proto.Equal(group, want) {
 		t.Errorf("a member reads about a group %v, want %v", group, want)
 	}
 
 	own, whole := explain("u1", "me"), explain("users:strict", "")
-	if member.RedactWhy(own); !proto.Equal(own, explain("u1", "me")) {
+	if member.RedactRoleExplanation(own); !proto.Equal(own, explain("u1", "me")) {
 		t.Errorf("a member reads about their own role %v, want everything", own)
 	}
-	if facilitator.RedactWhy(whole); !proto.Equal(whole, explain("users:strict", "")) {
+	if facilitator.RedactRoleExplanation(whole); !proto.Equal(whole, explain("users:strict", "")) {
 		t.Errorf("a facilitator reads about a group %v, want everything", whole)
 	}
 }

@@ -15,8 +15,8 @@ const APIPackage = "tavolo.api.v1"
 
 // Request is one call of an API method, together with its caller and the initiatives that it affects.
 type Request struct {
-	// Caller is the sender, with the rights that apply to this request. Authorize raises the rights of a temporary
-	// leader.
+	// Caller is the sender, with the rights that apply to this request. If the sender is a participant who leads the
+	// meeting, Authorize may replace Caller with a copy that has a facilitator's rights.
 	Caller  Caller
 	Method  *Method
 	Message proto.Message
@@ -32,24 +32,24 @@ func NewRequest(caller Caller, method *Method, message proto.Message) *Request {
 	return &Request{Caller: caller, sender: caller, Method: method, Message: message, Targets: Targets(message)}
 }
 
-// Target returns the first of the targets, or the zero value if there is none.
+// Target returns the first group or workspace that the request refers to, or the zero value if there is none.
 func (r *Request) Target() InitiativeRef { return firstTarget(r.Targets) }
 
 // Participant returns the caller's participant id in the request's first target, or "" if the caller is not a
 // participant there.
 func (r *Request) Participant() string { return r.Caller.ParticipantIn(r.Target()) }
 
-// Reader returns the Reader that redacts the response for the caller. If the request concerns several groups (targets),
-// the strictest redaction among them applies.
+// Reader returns the caller as the recipient of the response. Its methods remove what the caller may not see. If the
+// request concerns several groups, the caller gets the lowest access level that they have in any of them.
 func (r *Request) Reader() Reader {
-	audience := r.Caller.Audience(r.Target())
+	accessLevel := r.Caller.Audience(r.Target()) // the caller's access level, which the loop lowers
 	for _, target := range r.Targets {
-		audience.Facilitates = audience.Facilitates && r.Caller.Facilitates(target)
-		audience.Evaluates = audience.Evaluates || r.Caller.Evaluates(target)
-		audience.OnlyReads = audience.OnlyReads || r.Caller.Audience(target).OnlyReads
+		accessLevel.Facilitates = accessLevel.Facilitates && r.Caller.Facilitates(target) // a right: needed in every target
+		accessLevel.IsEvaluator = accessLevel.IsEvaluator || r.Caller.Evaluates(target)   // a limit: one target suffices
+		accessLevel.IsReadOnly = accessLevel.IsReadOnly || r.Caller.Audience(target).IsReadOnly
 	}
 
-	return Reader{Audience: audience, caller: r.Caller, participant: r.Participant()}
+	return Reader{Audience: accessLevel, caller: r.Caller, participant: r.Participant()}
 }
 
 // Permit returns an error unless the caller has at least the method's grant (permission level) in every workspace or

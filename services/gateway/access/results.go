@@ -9,16 +9,17 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// These values of QuestionView.Telling tell clients why a question shows no result.
+// QuestionView.Telling tells clients how to display a question's result. These two values display no result.
 const (
-	reasonNoResult      = eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED
-	reasonTooFewAnswers = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW
+	displayNoResult      = eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED // show no result, and give no reason
+	displayTooFewAnswers = eventv1.AnswerTelling_ANSWER_TELLING_TOO_FEW     // show no result, because too few answered
 )
 
 // redactQuestionnaireResult reduces a questionnaire to what evaluators may read: the questions, the group's reply, and
 // the answer counts if it is anonymous. Small counts are suppressed (see docs/rules/asking.md).
 func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
-	minCount := int(cmp.Or(questionnaire.SmallCells, disclosure.People)) // its own privacy threshold, or the default
+	// SmallCells is the smallest count that this questionnaire may show. disclosure.People is the default for it.
+	minCount := int(cmp.Or(questionnaire.SmallCells, disclosure.People))
 	onlyOrganisations := len(questionnaire.Recipients) > 0 && !slices.ContainsFunc(questionnaire.Recipients, isPerson)
 	if onlyOrganisations {
 		minCount = 0 // small counts of organisations expose no person
@@ -38,13 +39,13 @@ func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
 		switch {
 		// If respondents are named, a change in the counts would expose a respondent who withdraws.
 		case questionnaire.Anonymity == eventv1.Anonymity_ANONYMITY_NAMED:
-			withholdResult(question, reasonNoResult)
+			withholdResult(question, displayNoResult)
 		case !onlyOrganisations && revealsHiddenCount(question, questionnaire.Questions):
-			withholdResult(question, reasonTooFewAnswers)
-		case question.Answered == 0: // the question has only per-constituency results, or no result
+			withholdResult(question, displayTooFewAnswers)
+		case question.Answered == 0: // no overall result, but there may be results per stakeholder group
 			suppressSmallConstituencies(question, minCount)
 		case int(question.Answered) < minCount:
-			withholdResult(question, reasonTooFewAnswers)
+			withholdResult(question, displayTooFewAnswers)
 		default:
 			// Show only the overall result. With the results per constituency, a suppressed count could be computed.
 			question.Constituencies = nil
@@ -57,10 +58,10 @@ func redactQuestionnaireResult(questionnaire *apiv1.QuestionnaireView) {
 // That happens if the follow-up is asked only of people who chose an option whose count is suppressed. The parent
 // question must already have been redacted.
 func revealsHiddenCount(question *apiv1.QuestionView, questions []*apiv1.QuestionView) bool {
-	parentCode, triggeringOptions := question.AskedIf, question.AnyOf
+	parentCode, triggeringOptions := question.AskedIf, question.AnyOf // the condition for asking this question
 	parentIndex := slices.IndexFunc(questions, func(q *apiv1.QuestionView) bool { return q.Code == parentCode })
 	isFollowUp := parentCode != "" && parentIndex >= 0
-	hasResult := question.Telling != reasonNoResult
+	hasResult := question.Telling != displayNoResult // Telling says how the result is displayed
 	if !isFollowUp || !hasResult {
 		return false
 	}
@@ -70,15 +71,14 @@ func revealsHiddenCount(question *apiv1.QuestionView, questions []*apiv1.Questio
 		return true
 	}
 	return slices.ContainsFunc(parent.Options, func(o *apiv1.OptionResult) bool {
-		isSuppressed := o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
+		isSuppressed := o.Bound != eventv1.CountBound_COUNT_BOUND_UNSPECIFIED // a Bound replaces the exact count
 		return isSuppressed && slices.Contains(triggeringOptions, o.Code)
 	})
 }
 
-// withholdResult removes all results from a question. It stores reason in question.Telling, which tells clients why no
-// result is shown.
-func withholdResult(question *apiv1.QuestionView, reason eventv1.AnswerTelling) {
-	question.Telling = reason
+// withholdResult removes all results from a question. displayMode tells clients what to show instead.
+func withholdResult(question *apiv1.QuestionView, displayMode eventv1.AnswerTelling) {
+	question.Telling = displayMode
 	question.Answered, question.Constituencies = 0, nil
 	question.Median, question.LowerQuartile, question.UpperQuartile = 0, 0, 0
 	for _, option := range question.Options {
@@ -91,19 +91,19 @@ func withholdResult(question *apiv1.QuestionView, reason eventv1.AnswerTelling) 
 // they could be computed.
 func suppressSmallCounts(question *apiv1.QuestionView, threshold int) {
 	if question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_COUNTS {
-		return // the result shows no counts
+		return // Telling is the display mode of the result, and this mode shows no counts
 	}
 
 	var counts []int
 	for _, option := range question.Options {
-		counts = append(counts, int(option.People))
+		counts = append(counts, int(option.People)) // how many people chose the option
 	}
 
 	mustHide := countsToHide(question.Kind, counts, int(question.Answered), threshold)
 	for i, option := range question.Options {
 		showsExactCount := option.Bound == eventv1.CountBound_COUNT_BOUND_UNSPECIFIED
 		if mustHide[i] && showsExactCount {
-			option.People, option.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN
+			option.People, option.Bound = 0, eventv1.CountBound_COUNT_BOUND_HIDDEN // marks the count as hidden
 		}
 	}
 }
@@ -111,12 +111,12 @@ func suppressSmallCounts(question *apiv1.QuestionView, threshold int) {
 // suppressSmallConstituencies redacts a question's results per constituency (stakeholder group). It drops the
 // constituencies with fewer than threshold answers, and hides the small counts in the rest.
 func suppressSmallConstituencies(question *apiv1.QuestionView, threshold int) {
-	hadResults := len(question.Constituencies) > 0
+	hadGroupResults := len(question.Constituencies) > 0
 	question.Constituencies = slices.DeleteFunc(question.Constituencies, func(c *eventv1.ConstituencyResult) bool {
 		return int(c.Answered) < threshold
 	})
-	if hadResults && len(question.Constituencies) == 0 {
-		question.Telling = reasonTooFewAnswers // tells clients why there is no result
+	if hadGroupResults && len(question.Constituencies) == 0 {
+		question.Telling = displayTooFewAnswers // Telling is the display mode of the result
 	}
 
 	for _, result := range question.Constituencies {
@@ -144,14 +144,14 @@ func countsToHide(kind eventv1.QuestionKind, counts []int, respondents, threshol
 		return mustHide
 	}
 
-	// Build a table of the counts followed by their total. Protect hides the small cells, and further cells from which
-	// those could be computed.
-	blankLabels := make([]string, len(counts))
-	table := disclosure.OneWay(blankLabels, counts).Protect(threshold)
-	total := table.Cells[len(counts)]
+	blankLabels := make([]string, len(counts)) // OneWay needs a label per count
+	// Build a one-dimensional table of the counts and their total, and mark the cells that must be hidden.
+	protectedTable := disclosure.OneWay(blankLabels, counts).Protect(threshold)
+	total := protectedTable.Cells[len(counts)]
 	for i := range counts {
-		// Readers know the total. So if Protect had to hide the total, every count must be hidden instead.
-		mustHide[i] = table.Cells[i].Hidden || total.Hidden
+		// Protect hides small counts, and further cells that would allow computing them. Readers already know the
+		// total, so if Protect had to hide the total, every count must be hidden instead.
+		mustHide[i] = protectedTable.Cells[i].Hidden || total.Hidden
 	}
 
 	return mustHide

@@ -15,46 +15,47 @@ import (
 // /w/{workspace}/rights. The people service stores only that day, not how often or for what the right was used. Nothing
 // is recorded for ordinary participants.
 
-// rightUses is the set of access rights already used today, so that the people service hears of each only once a day.
-type rightUses struct {
+// permissionsUsedToday is the set of permissions that were already used today. It ensures that the gateway reports each
+// permission's use to the people service only once a day.
+type permissionsUsedToday struct {
 	mu        sync.Mutex // guards the fields below
-	day       string
-	usedToday map[rightUse]bool
+	day       string     // the current UTC date, as YYYY-MM-DD
+	usedToday map[permissionKey]bool
 }
 
-// rightUse identifies an account's access right by the workspace or initiative in which the right applies.
-type rightUse struct {
+// permissionKey identifies the permission that one account has in one workspace or initiative.
+type permissionKey struct {
 	account string
-	scope   InitiativeRef
+	scope   InitiativeRef // the workspace or group that the permission covers
 }
 
 // markUsed records that an access right was used on the given day, and reports whether this is its first use that day.
-func (u *rightUses) markUsed(use rightUse, day string) (isFirstUse bool) {
+func (u *permissionsUsedToday) markUsed(permission permissionKey, day string) (isFirstUse bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
 	if u.day != day {
-		u.day, u.usedToday = day, map[rightUse]bool{}
+		u.day, u.usedToday = day, map[permissionKey]bool{}
 	}
-	if u.usedToday[use] {
+	if u.usedToday[permission] {
 		return false
 	}
 
-	u.usedToday[use] = true
+	u.usedToday[permission] = true
 	return true
 }
 
-// forget marks a right as not yet used today, so that the next request reports its use again.
-func (u *rightUses) forget(use rightUse) {
+// markUnused removes a permission from the set, so that its next use is reported to the people service again.
+func (u *permissionsUsedToday) markUnused(permission permissionKey) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	delete(u.usedToday, use)
+	delete(u.usedToday, permission)
 }
 
-// accessRightScope returns where the caller holds the access right that lets them act in target: a whole workspace or
-// one initiative. Only workspace-wide rights and facilitators' rights are tracked, so ok is false for ordinary
-// participants, API tokens and callers without access.
-func (c Caller) accessRightScope(target InitiativeRef) (scope InitiativeRef, ok bool) {
+// trackedPermissionScope finds the permission that gives the caller access to target. It returns what that permission
+// covers: a whole workspace or one initiative. Last-used dates are tracked only for workspace-wide permissions and for
+// facilitators, so ok is false for ordinary participants, API tokens and callers without access.
+func (c Caller) trackedPermissionScope(target InitiativeRef) (scope InitiativeRef, ok bool) {
 	if c.Account == "" || target.Workspace == "" {
 		return scope, false
 	}
@@ -84,26 +85,27 @@ func (c Caller) accessRightScope(target InitiativeRef) (scope InitiativeRef, ok 
 	return InitiativeRef{Workspace: best.Workspace, Initiative: best.Initiative}, true
 }
 
-// RecordRightsUsed tells the people service, once a day, that the caller used their access rights for the request's
-// targets. If that fails, the request still succeeds, and the next request tries again.
+// RecordRightsUsed updates the last-used date of the permissions that authorized the request, so that administrators
+// can spot unused permissions. It writes at most once a day. If that fails, the request still succeeds, and the next
+// request tries again.
 func (g *Guard) RecordRightsUsed(ctx context.Context, req *Request) {
 	for _, target := range req.Targets {
-		scope, isTracked := req.sender.accessRightScope(target)
+		scope, isTracked := req.sender.trackedPermissionScope(target) // isTracked: its last-used date is stored
 		if !isTracked {
 			continue
 		}
-		use := rightUse{account: req.sender.Account, scope: scope}
+		permission := permissionKey{account: req.sender.Account, scope: scope}
 		today := time.Now().UTC().Format(time.DateOnly)
-		if isFirstUse := g.rightUses.markUsed(use, today); !isFirstUse {
+		if isFirstUse := g.usedPermissions.markUsed(permission, today); !isFirstUse {
 			continue
 		}
 
 		_, err := bus.Call(ctx, g.Conn, peoplecall.RecordRightUse, &peoplev1.RightUsedRequest{
-			Account: use.account, Workspace: scope.Workspace, Initiative: scope.Initiative,
+			Account: permission.account, Workspace: scope.Workspace, Initiative: scope.Initiative,
 		})
 		if err != nil {
-			g.rightUses.forget(use)
-			g.Logger.Warn("gateway: failed to record when an access right was last used", "error", err)
+			g.usedPermissions.markUnused(permission)
+			g.Logger.Warn("gateway: failed to store a permission's last-used date", "error", err)
 		}
 	}
 }

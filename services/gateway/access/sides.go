@@ -22,15 +22,17 @@ import (
 // isPlainMember reports whether the reader is neither a facilitator nor an evaluator. Such a reader sees what each
 // person did, but must not learn their stakeholder group.
 func (r Reader) isPlainMember() bool {
-	return !r.Facilitates && !r.Evaluates
+	return !r.Facilitates && !r.IsEvaluator
 }
 
-// These flags on a role judgement reveal which stakeholder group a person belongs to. The first list applies to the
-// role of a person, and the second to the role of a group. For example, when groups vote separately, a person's voting
-// power and quorum are those of their group.
+// These annotations on a role in a decision reveal which stakeholder group a person belongs to. For example, when
+// groups vote separately, a person has the voting power and the quorum of their group.
 var (
-	revealingPersonFlags = []string{"dual_capacity", "weak", "power_by_participation", "quorum_critical"}
-	revealingGroupFlags  = []string{"agenda_others", "recused"}
+	// A person's role has these flags if they are also an employee, have little voting power, had power only
+	// because others did not vote, or were needed for the quorum.
+	personFlagsRevealingGroup = []string{"dual_capacity", "weak", "power_by_participation", "quorum_critical"}
+	// A group's role has these flags if an outsider proposed the item, or if a member recused themselves.
+	groupFlagsRevealingMembers = []string{"agenda_others", "recused"}
 )
 
 func removeFlags(judgement *apiv1.Judgement, flags ...string) {
@@ -39,63 +41,64 @@ func removeFlags(judgement *apiv1.Judgement, flags ...string) {
 
 // redactGroupRole redacts the role that a stakeholder group had in a decision, so that it does not identify the group's
 // members. Facilitators see everything.
-func (r Reader) redactGroupRole(judgement *apiv1.Judgement) {
+func (r Reader) redactGroupRole(groupRole *apiv1.Judgement) {
 	if r.Facilitates {
 		return
 	}
 
-	// The evidence points to the ballots and contributions of the people in the group. Hide it from evaluators as well,
-	// because an evaluator can also be a member.
-	judgement.Evidence = nil
+	// Evidence lists the events behind the role, which include the ballots and contributions of the group's members.
+	// Hide it from evaluators as well, because an evaluator can also be a member.
+	groupRole.Evidence = nil
 	if r.isPlainMember() {
-		removeVoteClues(judgement)
-		removeFlags(judgement, revealingGroupFlags...)
+		hideVotesInRole(groupRole)
+		removeFlags(groupRole, groupFlagsRevealingMembers...)
 	}
 }
 
-// decisionEvents lists the event types that concern a decision as a whole. They are evidence for the role of every
-// stakeholder group, so they identify no individual.
-var decisionEvents = []string{
+// wholeDecisionEvents lists the event types that concern a decision as a whole. The explanations of all stakeholder
+// groups cite the same such events. Showing them therefore identifies no individual.
+var wholeDecisionEvents = []string{
 	"standing_rule_set", "charter_written", "voting_opened", "sources_consulted", "sources_stated", "tally_reported",
 	"consensus_claimed", "voting_closed", "lot_drawn", "decision_corrected", "ballot_corrected", "minutes_contested",
 }
 
 // redactGroupEvidence redacts the explanation of a stakeholder group's role in a decision, so that it identifies no
-// individual. The explanation cites commits of the event log (Proof). Only two kinds stay: commits about the decision
-// as a whole, and follow-up actions after the vote.
+// individual. explanation.Proof lists the cited commits of the event log. Only commits about the whole decision and
+// actions after the vote are kept. Their positions are added back to Evidence, which an earlier step has emptied.
 func redactGroupEvidence(explanation *apiv1.WhyResponse) {
-	var keptCommits []*apiv1.Proof
+	var keptCommits []*apiv1.Proof // a Proof describes one commit of the event log
 	votingClosed := false
 	for _, commit := range explanation.Proof {
 		hasEvent := func(event string) bool { return slices.Contains(commit.Events, event) }
 		votingClosed = votingClosed || hasEvent("voting_closed")
-		// An action recorded before voting closed is an individual's objection.
+		// Keep only the actions recorded after the vote. An earlier action is an individual's objection.
 		isFollowUp := votingClosed && hasEvent("act_recorded")
-		isAboutWholeDecision := slices.ContainsFunc(decisionEvents, hasEvent)
+		isAboutWholeDecision := slices.ContainsFunc(wholeDecisionEvents, hasEvent) // not about one person
 		if isFollowUp || isAboutWholeDecision {
 			commit.Ballots = nil
 			keptCommits = append(keptCommits, commit)
-			explanation.Judgement.Evidence = append(explanation.Judgement.Evidence, commit.Sequence)
+			explanation.Judgement.Evidence = append(explanation.Judgement.Evidence, commit.Sequence) // cite it again
 		}
 	}
 
 	explanation.Proof = keptCommits
 }
 
-// redactStrength limits the measures of influence (Strength) that an ordinary member sees in the explanation of a role.
-// Prevent and Initiate measure voting power. Margin is the number of ballots that would have changed the outcome.
-func (r Reader) redactStrength(explanation *apiv1.WhyResponse) {
-	strength, participant := explanation.Strength, explanation.Judgement.GetParticipant()
-	if strength == nil || !r.isPlainMember() || r.maySeePrivateData(participant) {
+// redactInfluence limits the measures of influence that an ordinary member sees for another person or a group. The
+// field Prevent is the power to block a proposal, and Initiate is the power to pass it. Margin is the number of ballots
+// that would have changed the outcome.
+func (r Reader) redactInfluence(explanation *apiv1.WhyResponse) {
+	influenceMeasures, participant := explanation.Strength, explanation.Judgement.GetParticipant()
+	if influenceMeasures == nil || !r.isPlainMember() || r.maySeePrivateData(participant) {
 		return
 	}
 
 	if isGroup := participant == ""; isGroup {
 		// Keep only the group's voting power, which follows from the voting rule.
-		explanation.Strength = &apiv1.Strength{Prevent: strength.Prevent, Initiate: strength.Initiate}
+		explanation.Strength = &apiv1.Strength{Prevent: influenceMeasures.Prevent, Initiate: influenceMeasures.Initiate}
 	} else {
 		// For another person, these measures would reveal their stakeholder group.
-		strength.Prevent, strength.Initiate, strength.Margin = "", "", 0
+		influenceMeasures.Prevent, influenceMeasures.Initiate, influenceMeasures.Margin = "", "", 0
 	}
 }
 
@@ -115,15 +118,15 @@ func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
 
 	var visible []*apiv1.FindingView
 	for _, finding := range list.Findings {
-		countsPeople, namesGroup := finding.People != 0, len(finding.Groups) > 0
-		isAboutGroup := countsPeople || namesGroup
+		hasHeadCount, hasGroupName := finding.People != 0, len(finding.Groups) > 0
+		isAboutGroup := hasHeadCount || hasGroupName
 		if isAboutGroup {
 			finding.Evidence = nil
 		}
 		if isAboutGroup && r.isPlainMember() {
 			finding.People = 0
-			isSafeForMembers := namesGroup && slices.Contains(memberVisibleFindings, evidence.Code(finding.Code))
-			if !isSafeForMembers {
+			membersMaySeeFinding := hasGroupName && slices.Contains(memberVisibleFindings, evidence.Code(finding.Code))
+			if !membersMaySeeFinding {
 				continue
 			}
 		}
@@ -133,8 +136,8 @@ func (r Reader) redactGroupFindings(list *apiv1.ListFindingsResponse) {
 	list.Findings = visible
 }
 
-// RestrictFindings makes an ordinary member's request return all audit findings individually. The options Counted and
-// Latest would return aggregated counts, which cannot be redacted afterwards.
+// RestrictFindings turns off aggregation (the options Counted and Latest) in an ordinary member's request for audit
+// findings. Individual findings can be redacted afterwards, but totals cannot.
 func RestrictFindings(reader *Reader, req *apiv1.ListFindingsRequest) {
 	if reader.isPlainMember() {
 		req.Counted, req.Latest = false, 0
@@ -151,11 +154,11 @@ func (r Reader) RedactFigures(figures *apiv1.GetFiguresResponse) {
 
 	disclosed := &apiv1.GetFiguresResponse{
 		AsOf: figures.AsOf, KnownAt: figures.KnownAt,
-		BallotsWithheld: true, SuccessWithheld: true, SidesWithheld: true,
-		// Voting power under the rules.
+		BallotsWithheld: true, SuccessWithheld: true, SidesWithheld: true, // tell clients that values are hidden
+		// Voting power under the rules. Gini measures how unequal the power is.
 		Gini: figures.Gini, MedianPower: figures.MedianPower, WithPower: figures.WithPower,
 		WithoutPower: figures.WithoutPower,
-		// Implementation of decisions.
+		// Implementation of decisions and their due dates.
 		Implemented: figures.Implemented, Overdue: figures.Overdue, ImplementationRefused: figures.ImplementationRefused,
 		MedianDelay: figures.MedianDelay, WithDate: figures.WithDate, DueLater: figures.DueLater,
 	}
@@ -176,24 +179,25 @@ func (r Reader) RedactTrends(trends *apiv1.ListTrendsResponse) {
 			point.Answered = nil                         // how often their advice got a response
 			point.Turns, point.Agenda = nil, nil         // their share of speaking turns and of agenda items
 			point.DaysToAdmission, point.Admitted = 0, 0 // how fast their proposals reached an agenda
+			// Tell clients that the success rate and the values per stakeholder group (side) are hidden.
 			point.SuccessWithheld, point.SidesWithheld = true, true
 		}
 	}
 }
 
-// hidesShortID reports whether the result of looking up a role (judgement) must be hidden from the reader. That is so
-// if the reader looked up another person by short id. A short id often reveals the stakeholder group ("u4" is a service
-// user), and the result would link it to the person.
-func (r Reader) hidesShortID(requestedID string, judgement *apiv1.Judgement) bool {
+// mustHideRoleLookup reports whether the reader looked up another person's role by short id, such as "u4", without the
+// right to do so. A short id often reveals the stakeholder group ("u" means service user). The result would link the
+// short id to the person.
+func (r Reader) mustHideRoleLookup(requestedID string, judgement *apiv1.Judgement) bool {
 	participant := judgement.GetParticipant()
-	isShortID := requestedID != "" && participant != "" && requestedID != participant
+	isShortID := requestedID != "" && participant != "" && requestedID != participant // found, but not by full id
 	return isShortID && !r.maySeePrivateData(participant)
 }
 
-// RequireOwnShortID checks a request to explain someone's role in a decision. Only facilitators may identify another
-// person by short id, because that id can reveal the stakeholder group ("u4" is a service user). Others get
-// role/not-judged, the same error as for an unknown id, so that the error reveals nothing.
-func (g *Guard) RequireOwnShortID(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
+// DenyOthersShortID refuses a request that identifies another person by short id, unless the caller is a facilitator. A
+// short id can reveal the stakeholder group ("u4" is a service user). whyReq asks to explain the role of the person or
+// group whyReq.Who. The error is role/not-judged, the same as for an unknown id, so that it reveals nothing.
+func (g *Guard) DenyOthersShortID(ctx context.Context, req *Request, whyReq *apiv1.WhyRequest) error {
 	reader := req.Reader()
 	if role.IsGroup(whyReq.Who) || reader.maySeePrivateData(whyReq.Who) {
 		return nil
@@ -204,7 +208,7 @@ func (g *Guard) RequireOwnShortID(ctx context.Context, req *Request, whyReq *api
 	if err != nil {
 		return err
 	}
-	if reader.hidesShortID(whyReq.Who, response.Judgement) {
+	if reader.mustHideRoleLookup(whyReq.Who, response.Judgement) {
 		return decider.Refuse("role/not-judged")
 	}
 
@@ -221,13 +225,13 @@ func (r Reader) redactHeadCounts(view *apiv1.SessionView) {
 		view.Sides = nil
 	}
 
-	r.sortSides(view.Sides)
+	r.sortStakeholderGroups(view.Sides)
 }
 
-// sortSides sorts the stakeholder groups (sides) by code, unless the reader is a facilitator. Their original order
-// follows the list of participants, so it would reveal the first participant's group.
-func (r Reader) sortSides(sides []*apiv1.SideView) {
+// sortStakeholderGroups sorts the groups by code, unless the reader is a facilitator. The groups are originally listed
+// in the order of the participants. So the first group would reveal where the first participant belongs.
+func (r Reader) sortStakeholderGroups(groups []*apiv1.SideView) {
 	if !r.Facilitates {
-		slices.SortFunc(sides, func(a, b *apiv1.SideView) int { return strings.Compare(a.Constituency, b.Constituency) })
+		slices.SortFunc(groups, func(a, b *apiv1.SideView) int { return strings.Compare(a.Constituency, b.Constituency) })
 	}
 }

@@ -16,124 +16,126 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// SpeakerRule ensures that participants speak and vote only for themselves. The speaker is the person on whose behalf a
-// request is made, and must normally be the caller. A facilitator may enter a request for another person; the gateway
-// then records who entered it.
-type SpeakerRule struct {
-	// Fields lists the paths of the request fields that contain the speaker's id, such as "ballots.participant".
+// OnBehalfRule says for whom a participant may send a request. Normally participants speak and vote only for
+// themselves. A facilitator may enter a request for another person; the gateway then records who entered it.
+type OnBehalfRule struct {
+	// Fields lists the paths of the request fields that say for whom the request is made, such as
+	// "ballots.participant".
 	Fields []string
-	// Represented returns the ids of the other participants whom the caller may act for, as their proxy or tutor. It
-	// may be nil.
-	Represented func(g *Guard, ctx context.Context, req *Request) ([]string, error)
-	// Secretary lets the meeting's secretary, while present, enter requests for other people as a facilitator can.
-	Secretary bool
-	// InPerson requires participants to send the request themselves. Neither a facilitator nor the operator may send it
+	// ListRepresented returns the ids of the other participants whom the caller may act for, for example as their
+	// voting proxy. It may be nil.
+	ListRepresented func(g *Guard, ctx context.Context, req *Request) ([]string, error)
+	// AllowsSecretary lets the meeting's secretary, while present, enter requests for other people as a facilitator
+	// can.
+	AllowsSecretary bool
+	// SelfOnly requires participants to send the request themselves. Neither a facilitator nor the operator may send it
 	// for them.
-	InPerson bool
-	// NotFacilitator stops facilitators and the secretary from sending the request for another person. The operator
-	// still may, in order to act for people without a device.
-	NotFacilitator bool
-	// Anonymous stores the command without its author. The author's capacity is omitted too, because "facilitator"
-	// would identify the person in a group with only one facilitator.
-	Anonymous bool
-	// Refusal is the error code to return when the rule is violated. The default is gateway/for-oneself.
-	Refusal string
-	// Check is an optional extra check. It is skipped if the rule lets the caller enter requests for anyone, as it
-	// normally does for facilitators.
-	Check func(g *Guard, ctx context.Context, req *Request) error
+	SelfOnly bool
+	// ExcludesFacilitators stops facilitators and the secretary from calling the method for another person. The
+	// server's operator still may, in order to act for people without a device.
+	ExcludesFacilitators bool
+	// OmitsAuthor is true if the command is stored without its author. Whether the author is a facilitator is omitted
+	// too, because a group may have only one facilitator.
+	OmitsAuthor bool
+	// ErrorCode is the error code to return when the rule is violated. The default is gateway/for-oneself.
+	ErrorCode string
+	// ExtraCheck is an optional further authorization check. It is skipped for callers who may call the method on
+	// anyone's behalf, which normally includes facilitators.
+	ExtraCheck func(g *Guard, ctx context.Context, req *Request) error
 }
 
-// checkSpeaker checks that the caller may act for each person on whose behalf the request is made (the speakers),
-// according to the method's SpeakerRule. It also records in the request who entered it.
-func (g *Guard) checkSpeaker(ctx context.Context, req *Request) (err error) {
-	rule := req.Method.Speaker
+// checkOnBehalfRule checks that the caller may act for each person on whose behalf the request is made. It also records
+// in the request who entered it.
+func (g *Guard) checkOnBehalfRule(ctx context.Context, req *Request) (err error) {
+	rule := req.Method.OnBehalf // says for whom a participant may call this method
 	if rule == nil {
 		return nil
 	}
 	// The operator may record what happened outside Tavolo for anyone, unless the rule requires the person themselves.
-	if req.Caller.Operator && !rule.InPerson {
+	if req.Caller.Operator && !rule.SelfOnly {
 		return nil
 	}
 
 	callerID := req.Participant()
-	speakerFields, otherIDs := findSpeakers(req)
+	personFields, otherIDs := resolvePersonFields(req)
 
 	// Facilitators may enter data for others, and for some methods the meeting's secretary may too.
 	mayEnterForOthers := req.Caller.Facilitates(req.Target())
 	actsForOthers := callerID != "" && len(otherIDs) > 0
-	if rule.Secretary && !mayEnterForOthers && actsForOthers {
+	if rule.AllowsSecretary && !mayEnterForOthers && actsForOthers {
 		if mayEnterForOthers, err = g.isSecretary(ctx, req); err != nil {
 			return err
 		}
 	}
 
-	if err := setEnteredBy(speakerFields, callerID, mayEnterForOthers); err != nil {
+	if err := setEnteredBy(personFields, callerID, mayEnterForOthers); err != nil {
 		return err
 	}
-	ruleForbidsEntryForOthers := rule.InPerson || rule.NotFacilitator
-	if mayEnterForOthers && !ruleForbidsEntryForOthers {
+	ruleBansFacilitators := rule.SelfOnly || rule.ExcludesFacilitators
+	if mayEnterForOthers && !ruleBansFacilitators {
 		return nil
 	}
 
-	// Otherwise the caller may act only for the people whom they represent as a proxy or tutor.
-	var represented []string
-	if rule.Represented != nil && actsForOthers {
-		if represented, err = rule.Represented(g, ctx, req); err != nil {
+	// An ordinary participant may act only for the people whom they represent, for example as a voting proxy.
+	var representedIDs []string
+	if rule.ListRepresented != nil && actsForOthers {
+		if representedIDs, err = rule.ListRepresented(g, ctx, req); err != nil {
 			return err
 		}
 	}
-	if !containsAll(represented, otherIDs) {
-		return decider.Refuse(cmp.Or(rule.Refusal, "gateway/for-oneself"))
+	if !containsAll(representedIDs, otherIDs) {
+		return decider.Refuse(cmp.Or(rule.ErrorCode, "gateway/for-oneself"))
 	}
 
-	if rule.Check != nil {
-		return rule.Check(g, ctx, req)
+	if rule.ExtraCheck != nil {
+		return rule.ExtraCheck(g, ctx, req)
 	}
 
 	return nil
 }
 
-// findSpeakers returns the request fields that name the people on whose behalf the request is made (the speakers).
-// otherIDs lists the ids in those fields that are not the caller's own.
-func findSpeakers(req *Request) (speakers []fieldRef, otherIDs []string) {
-	for _, path := range req.Method.Speaker.Fields {
+// resolvePersonFields returns the request fields that say on whose behalf the request is made. otherIDs lists the ids
+// in those fields that are not the caller's. If a field holds the caller's former id, it is rewritten to the current
+// id.
+func resolvePersonFields(req *Request) (personFields []fieldRef, otherIDs []string) {
+	for _, path := range req.Method.OnBehalf.Fields {
 		fields := fieldRefs(req.Message.ProtoReflect(), strings.Split(path, "."))
-		speakers = append(speakers, fields...)
+		personFields = append(personFields, fields...)
 	}
 
 	callerID, formerID := req.Participant(), req.Caller.FormerParticipantIn(req.Target())
-	for _, speaker := range speakers {
+	for _, personField := range personFields {
 		// If the caller joined twice and the duplicates were merged, an open page may still send the former id.
-		if speaker.isParticipant(formerID) {
-			speaker.message.Set(speaker.field, protoreflect.ValueOfString(callerID))
+		if personField.isParticipant(formerID) {
+			personField.message.Set(personField.field, protoreflect.ValueOfString(callerID))
 		}
-		if !speaker.isParticipant(callerID) {
-			otherIDs = append(otherIDs, speaker.value())
+		if !personField.isParticipant(callerID) {
+			otherIDs = append(otherIDs, personField.value())
 		}
 	}
 
-	return speakers, otherIDs
+	return personFields, otherIDs
 }
 
-// setEnteredBy records who typed in the data of a request. Each element of speakers is a field that names the person
-// whom the data belongs to. If the caller entered the data for another person, the sibling field entered_by gets the
-// caller's id. If the person or their proxy holder entered it, entered_by is cleared.
-func setEnteredBy(speakers []fieldRef, callerID string, mayEnterForOthers bool) error {
-	for _, speaker := range speakers {
-		enteredByField := speaker.message.Descriptor().Fields().ByName("entered_by")
+// setEnteredBy records who typed in the data of a request. Each of personFields names the person whom some data belongs
+// to. If the caller entered the data for another person, the sibling field entered_by gets the caller's id. If the
+// person or their proxy holder entered it, entered_by is cleared.
+func setEnteredBy(personFields []fieldRef, callerID string, mayEnterForOthers bool) error {
+	for _, personField := range personFields {
+		enteredByField := personField.message.Descriptor().Fields().ByName("entered_by")
 		if enteredByField == nil {
 			continue
 		}
 
 		enteredBy := ""
-		if mayEnterForOthers && !speaker.isParticipant(callerID) {
-			// Refuse a caller without a participant id, because the entry would look like the speaker's own.
-			if callerID == "" && speaker.value() != "" {
+		if mayEnterForOthers && !personField.isParticipant(callerID) {
+			// Refuse a caller without a participant id, because the entry would look like the person's own.
+			if callerID == "" && personField.value() != "" {
 				return decider.Refuse("gateway/without-seat")
 			}
 			enteredBy = callerID
 		}
-		speaker.message.Set(enteredByField, protoreflect.ValueOfString(enteredBy))
+		personField.message.Set(enteredByField, protoreflect.ValueOfString(enteredBy))
 	}
 
 	return nil
@@ -244,19 +246,19 @@ func (g *Guard) ProxyGivers(ctx context.Context, req *Request) (givers []string,
 	return givers, nil
 }
 
-// Tutees returns the ids of the participants who chose the caller as their tutor. The query waits until the views have
-// caught up with the event log, so that a former tutor loses access as soon as a new tutor is chosen.
+// Tutees returns the ids of the participants who chose the caller as their tutor (a member who supports them). The
+// query waits until the views have caught up with the event log, so that a former tutor loses access at once.
 func (g *Guard) Tutees(ctx context.Context, req *Request) ([]string, error) {
 	target := req.Target()
-	tutoring, err := bus.Call(ctx, g.Conn, query.GetTutoring, &apiv1.GetTutoringRequest{
+	tutorRelations, err := bus.Call(ctx, g.Conn, query.GetTutoring, &apiv1.GetTutoringRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, Participant: req.Participant(), CaughtUp: true,
 	})
 
-	return tutoring.ChosenBy, err // bus.Call never returns a nil response
+	return tutorRelations.ChosenBy, err // bus.Call never returns a nil response
 }
 
-// RequireNoOffices rejects a request to join a meeting if it also assigns an office, such as secretary. The check is
-// skipped for facilitators, who may assign offices.
+// RequireNoOffices rejects a request to join a meeting if it also assigns an office, such as secretary. Facilitators
+// may assign offices, so checkOnBehalfRule does not call this function for them.
 func (*Guard) RequireNoOffices(_ context.Context, req *Request, cmd *commandv1.SeatParticipants) error {
 	for _, attendee := range cmd.Seats {
 		if len(attendee.Offices) > 0 {

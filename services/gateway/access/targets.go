@@ -13,12 +13,12 @@ import (
 // idFields lists the request fields that hold ids of the form "initiative:rest".
 var idFields = []protoreflect.Name{"session", "item", "decision", "items", "questionnaire", "jointdocument"}
 
-// Targets returns the initiatives (groups) or workspaces in which a request needs permission. The request and its
-// nested messages can name an initiative directly, or as the prefix of an id such as "initiative:session". A message
-// that names no initiative targets its workspace, or the departments that it selects.
+// Targets returns the initiatives (groups) or workspaces in which a request needs permission. It finds initiatives in
+// the field "initiative" and in ids of the form "initiative:session", also in nested messages. If a message names no
+// initiative, the target is its workspace. For a statistics query, it can be each department in the query's filter.
 func Targets(req proto.Message) []InitiativeRef { return appendTargets(nil, req.ProtoReflect()) }
 
-// Target returns the first element of Targets(req), or the zero value if there is none.
+// Target returns the first group or workspace that a request refers to, or the zero value if there is none.
 func Target(req proto.Message) InitiativeRef { return firstTarget(Targets(req)) }
 
 func firstTarget(targets []InitiativeRef) InitiativeRef {
@@ -28,8 +28,8 @@ func firstTarget(targets []InitiativeRef) InitiativeRef {
 	return targets[0]
 }
 
-// appendTargets appends the initiatives and workspaces that message and its nested messages refer to. Only messages
-// with a workspace field contribute targets.
+// appendTargets appends to targets the groups (initiatives) and workspaces that a request message and its nested
+// messages refer to. A message without a workspace field adds nothing itself.
 func appendTargets(targets []InitiativeRef, message protoreflect.Message) []InitiativeRef {
 	if values := stringValues(message, "workspace"); len(values) > 0 {
 		workspace := values[0] // the field is never repeated
@@ -79,8 +79,8 @@ func directTargets(message protoreflect.Message, workspace string) (targets []In
 		}
 	}
 
-	// A statistics query without a workspace may list departments (workspaces) in its period filter. The response
-	// covers only those, so they are the targets.
+	// A statistics query without a workspace may list departments (workspaces) in its filter, the field Period. The
+	// caller then needs permission only in those departments.
 	statisticsQuery, isStatisticsQuery := message.Interface().(interface{ GetPeriod() *apiv1.EvidencePeriod })
 	if len(targets) == 0 && workspace == "" && isStatisticsQuery {
 		for _, department := range statisticsQuery.GetPeriod().GetDepartments() {
