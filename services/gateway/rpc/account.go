@@ -24,29 +24,29 @@ import (
 func (api *API) getMe(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.GetMeRequest,
 ) (*apiv1.MeView, error) {
-	return api.loadMe(ctx, reqCtx.Device, logPendingError)
+	return api.syncAndLoadMe(ctx, reqCtx.Device, logLedgerFailure)
 }
 
-// pendingErrorMode says whether loadMe logs or returns the error when it fails to record a pending enrolment or name
-// change in the ledger.
-type pendingErrorMode bool
+// ledgerFailureMode says what syncAndLoadMe does if a write to the event log fails: log the error (false) or return it
+// (true).
+type ledgerFailureMode bool
 
-// logPendingError and returnPendingError choose what loadMe does if it cannot write a pending change to the ledger: log
-// the error and go on, or return the error.
-const logPendingError, returnPendingError pendingErrorMode = false, true
+// logLedgerFailure and returnLedgerFailure choose what syncAndLoadMe does if it cannot write a pending change to the
+// ledger: log the error and go on, or return the error.
+const logLedgerFailure, returnLedgerFailure ledgerFailureMode = false, true
 
-// loadMe returns the account that is signed in on a device. It first writes the account's pending changes to the
-// ledger: enrolments and name changes that so far only the people service has stored.
-func (api *API) loadMe(ctx context.Context, device string, mode pendingErrorMode) (*apiv1.MeView, error) {
+// syncAndLoadMe returns the account that is signed in on a device. It first writes the account's pending changes to the
+// event log. These are enrolments and name changes that so far only the people service has stored.
+func (api *API) syncAndLoadMe(ctx context.Context, device string, mode ledgerFailureMode) (*apiv1.MeView, error) {
 	response, err := CallPeople(ctx, api, peoplecall.Me, &peoplev1.MeRequest{Device: device})
 	if err != nil {
 		return nil, err
 	}
 
-	pendingChanges := response.Owed
+	pendingChanges := response.Owed // Owed: changes that are not yet in the event log
 	for _, pending := range pendingChanges {
 		err := api.recordPending(ctx, pending)
-		if err != nil && mode == returnPendingError {
+		if err != nil && mode == returnLedgerFailure {
 			return nil, err
 		}
 		if err != nil {
@@ -98,12 +98,12 @@ func (api *API) becomeParticipant(
 		return nil, err
 	}
 
-	joinReq := &peoplev1.BecomeRequest{Account: reqCtx.Account, Seat: req}
+	joinReq := &peoplev1.BecomeRequest{Account: reqCtx.Account, Seat: req} // Seat: the new participant's details
 	if _, err := CallPeople(ctx, api, peoplecall.JoinAsParticipant, joinReq); err != nil {
 		return nil, err
 	}
 
-	return api.loadMe(ctx, reqCtx.Device, returnPendingError)
+	return api.syncAndLoadMe(ctx, reqCtx.Device, returnLedgerFailure)
 }
 
 // rename changes the name of the signed-in person, and records the new name in each initiative in which they
@@ -111,8 +111,8 @@ func (api *API) becomeParticipant(
 func (api *API) rename(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RenameRequest,
 ) (*apiv1.MeView, error) {
-	// loadMe writes pending changes to the ledger. Call it first, so that a pending enrolment gets the old name.
-	if _, err := api.loadMe(ctx, reqCtx.Device, returnPendingError); err != nil {
+	// Write any pending enrolment to the event log first, so that the log shows the name that the person joined with.
+	if _, err := api.syncAndLoadMe(ctx, reqCtx.Device, returnLedgerFailure); err != nil {
 		return nil, err
 	}
 
@@ -121,7 +121,7 @@ func (api *API) rename(
 		return nil, err
 	}
 
-	return api.loadMe(ctx, reqCtx.Device, returnPendingError)
+	return api.syncAndLoadMe(ctx, reqCtx.Device, returnLedgerFailure)
 }
 
 // setLanguage saves the chosen language in a cookie and, if the caller is signed in, in their account.
@@ -216,14 +216,14 @@ func (api *API) listDevices(
 	return CallPeople(ctx, api, peoplecall.ListDevices, &peoplev1.DevicesRequest{Account: account, Here: reqCtx.Device})
 }
 
-// trustDevice marks another device on the caller's account as trusted, after the caller confirmed that it is theirs.
-func (api *API) trustDevice(
+// approveDevice approves another device on the caller's account, after the caller confirmed that it is theirs.
+func (api *API) approveDevice(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowDeviceRequest,
 ) (*apiv1.MeView, error) {
-	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{
+	return changeAccount(ctx, api, peoplecall.ApproveDevice, &peoplev1.KnowRequest{ // "know" means approve
 		Account: reqCtx.Account,
 		Here:    reqCtx.Device, // the requesting device
-		Device:  req.Device,    // the device to trust
+		Device:  req.Device,    // the device to approve
 	})
 }
 

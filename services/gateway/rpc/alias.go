@@ -76,7 +76,7 @@ func (api *API) Alias(alias apidoc.Alias) (http.Handler, error) {
 // serveAlias builds a query from the URL of r, runs it, and writes the response as JSON. For ExportMinutes it writes
 // the minutes file itself.
 func (api *API) serveAlias(w http.ResponseWriter, r *http.Request, method *Method, pathFields []string) error {
-	message := method.request.New()
+	message := method.requestType.New()
 	if err := parseRequest(r, pathFields, message); err != nil {
 		return err
 	}

@@ -96,7 +96,7 @@ func CallWithCode[Req, Resp proto.Message](
 		return response, ctx.Err()
 	}
 
-	if !limits.byAddress.HasToken(clientAddress) || limits.total.Tokens() < 1 {
+	if !limits.wrongGuessesByIP.HasToken(clientAddress) || limits.total.Tokens() < 1 {
 		return response, decider.Refuse("account/too-many-tries")
 	}
 
@@ -110,7 +110,7 @@ func CallWithCode[Req, Resp proto.Message](
 	isWrongGuess := strings.HasPrefix(errorCode, "account/invitation-") || errorCode == "account/words-unknown" ||
 		errorCode == "ballots/code-unknown"
 	if isWrongGuess { // take one token from each limit
-		limits.byAddress.Allow(clientAddress)
+		limits.wrongGuessesByIP.Allow(clientAddress)
 		limits.total.Allow()
 	}
 
@@ -120,17 +120,19 @@ func CallWithCode[Req, Resp proto.Message](
 // codeLimits holds the rate limiters for wrong guesses of codes and recovery phrases.
 type codeLimits struct {
 	lookupSlot chan struct{} // a semaphore that serializes lookups, so that parallel guesses cannot exceed the limits
-	byAddress  *edge.Buckets
-	total      *rate.Limiter
+	// wrongGuessesByIP limits the wrong guesses of invitation codes and other secrets, with a token bucket per IP
+	// address.
+	wrongGuessesByIP *edge.Buckets
+	total            *rate.Limiter
 }
 
 // newCodeLimits returns the rate limiters for wrong guesses. They track at most maxAddresses IP addresses.
 func newCodeLimits(maxAddresses int) *codeLimits {
 	const secondsPerMinute = 60.0 // the limits are per minute, but the limiters take a rate per second
 	return &codeLimits{
-		lookupSlot: make(chan struct{}, 1),
-		byAddress:  edge.NewBuckets(maxWrongCodesPerAddress/secondsPerMinute, maxWrongCodesPerAddress, maxAddresses),
-		total:      rate.NewLimiter(maxWrongCodesInTotal/secondsPerMinute, maxWrongCodesInTotal),
+		lookupSlot:       make(chan struct{}, 1),
+		wrongGuessesByIP: edge.NewBuckets(maxWrongCodesPerAddress/secondsPerMinute, maxWrongCodesPerAddress, maxAddresses),
+		total:            rate.NewLimiter(maxWrongCodesInTotal/secondsPerMinute, maxWrongCodesInTotal),
 	}
 }
 

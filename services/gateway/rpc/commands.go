@@ -18,8 +18,8 @@ import (
 
 // This file contains the pipeline hooks of individual commands. The table in methods.go attaches them to their methods.
 
-// removesDraft reports whether cmd only removes a draft question. StrikeDecision has two uses: without a reason it
-// removes a draft, and with a reason it annuls a recorded decision, which has effects beyond the meeting.
+// removesDraft reports whether cmd only deletes a decision that is still a draft. That is the case if cmd gives no
+// reason. With a reason, the same command annuls a recorded decision.
 func removesDraft(cmd *commandv1.StrikeDecision) bool { return cmd.Reason == nil }
 
 // requireWebAddress returns the error command/url unless the attached link is an http or https URL, because other
@@ -58,11 +58,11 @@ func (*API) completeCharter(_ context.Context, _ *access.Request, cmd *commandv1
 	}
 
 	// If a tie is broken by drawing lots, generate the random seed (Lot) for the draw. The seed's hash is published
-	// before the vote, and the seed stays encrypted until it is needed.
+	// before the vote. The seed is stored encrypted until it is needed.
 	cmd.Lot, cmd.LotHash = nil, nil
 	if cmd.Charter.GetRule().GetTie() == eventv1.Tie_TIE_LOT {
 		seed := access.NewSecret(access.SecretBytes)
-		cmd.Lot, cmd.LotHash = ClearText(seed), access.HashSecret(seed)
+		cmd.Lot, cmd.LotHash = ClearText(seed), access.HashSecret(seed) // API.Send encrypts the text
 	}
 	return nil
 }
@@ -86,8 +86,9 @@ func (api *API) addPassageDecisions(ctx context.Context, _ *access.Request, cmd 
 	return nil
 }
 
-// addClosedDecisions sets cmd.Decisions to all closed decisions of the group. The ledger needs them, because a change
-// to the group's default voting rule can affect decisions that were imported from old minutes.
+// addClosedDecisions completes a command that sets the group's default voting rule (the "standing rule"). It sets
+// cmd.Decisions to all closed decisions of the group. The ledger applies the new rule to those that were imported from
+// old minutes without a rule.
 func (api *API) addClosedDecisions(ctx context.Context, _ *access.Request, cmd *commandv1.SetStandingRule) error {
 	group, err := bus.Call(ctx, api.Conn, query.GetInitiative,
 		&apiv1.GetInitiativeRequest{Workspace: cmd.Workspace, Initiative: cmd.Initiative})
@@ -147,14 +148,14 @@ func (api *API) assignParticipantIDs(ctx context.Context, _ *access.Request, cmd
 // in it. The command is already recorded at this point, so a failure is only logged.
 func (api *API) grantToFounder(ctx context.Context, req *access.Request) {
 	caller, workspace := req.Caller, req.Target().Workspace
-	// AdministersWorkspace is always true for a server-wide administrator, who should still get an explicit right.
-	isServerAdmin := caller.Administers
+	// A server administrator can manage every workspace anyway, but is still added to this one's administrators.
+	isServerAdmin := caller.Administers // administers all workspaces
 	alreadyHasRight := !isServerAdmin && caller.AdministersWorkspace(workspace)
 	if caller.Account == "" || alreadyHasRight {
 		return
 	}
 
-	grantReq := &peoplev1.BelongRequest{Account: caller.Account, Workspace: workspace}
+	grantReq := &peoplev1.BelongRequest{Account: caller.Account, Workspace: workspace} // adds the account as admin
 	if _, err := CallPeople(ctx, api, peoplecall.MakeAdmin, grantReq); err != nil {
 		api.warn(ctx, "gateway: failed to grant the administrator right to the workspace's founder", workspace, err)
 	}

@@ -32,7 +32,7 @@ func (api *API) Handler(method *Method) http.Handler {
 	case method.largeBody:
 		maxBodyBytes, timeout = api.Limits.ImportBody, api.Limits.ImportTimeout
 	case hasLists(method.Descriptor.Input()):
-		maxBodyBytes = api.Limits.ListBody
+		maxBodyBytes = api.Limits.MaxListBodyBytes
 	}
 
 	handler := connect.NewUnaryHandler(method.Procedure,
@@ -42,16 +42,16 @@ func (api *API) Handler(method *Method) http.Handler {
 		connect.WithSchema(method.Descriptor),
 		connect.WithIdempotency(idempotency),
 		connect.WithRequestInitializer(func(_ connect.Spec, message any) error {
-			message.(*envelope).Message = method.request.New().Interface()
+			message.(*envelope).Message = method.requestType.New().Interface()
 			return nil
 		}),
 		connect.WithReadMaxBytes(maxBodyBytes), // also limits the size after decompression
-		connect.WithCompressMinBytes(reply.CompressFrom),
+		connect.WithCompressMinBytes(reply.MinBytesToCompress),
 		connect.WithCodec(jsonCodec{"json"}), connect.WithCodec(jsonCodec{"json; charset=utf-8"}),
 		connect.WithCodec(binaryCodec{}),
 	)
 
-	return api.Edge.Body(method.ReadOnly(), maxBodyBytes, timeout, handler)
+	return api.Edge.RequireValidBody(method.ReadOnly(), maxBodyBytes, timeout, handler)
 }
 
 // serveConnect authorizes and executes one decoded Connect request, and sets the response headers and cookie. The id of

@@ -30,7 +30,7 @@ func TestEveryMethodReachesItsService(t *testing.T) {
 
 	var imports, reads, calls int
 	server := StartWith(t, gateway.Options{
-		Read: func(context.Context, *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
+		ExtractMinutes: func(context.Context, *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error) {
 			reads++
 			return &apiv1.ReadDocumentResponse{}, nil
 		},
@@ -79,9 +79,9 @@ func callInBinary(t *testing.T, server *Server, method *rpc.Method) {
 		"questionnaire": "orari:q", "jointdocument": "orari:t", "name": "a.yaml",
 	}
 	headers := []string{"Content-Type", "application/proto"}
-	if method.Speaker != nil && method.Speaker.InPerson { // programs of the operator may not call it
+	if method.OnBehalf != nil && method.OnBehalf.SelfOnly { // programs of the operator may not call it
 		headers = append(headers, server.SignIn("me", Member(TakePart, "me"))...)
-		values[method.Speaker.Fields[0]] = "me"
+		values[method.OnBehalf.Fields[0]] = "me"
 	}
 
 	req := newMessage(t, method.Descriptor.Input())

@@ -33,7 +33,7 @@ func bindMethods(table map[protoreflect.FullName]*methodConfig) (methods []*Meth
 	}
 
 	for requestType := range unusedConfigs {
-		err = errors.Join(err, fmt.Errorf("gateway: rpc/methods.go lists request type %s, which no RPC takes", requestType))
+		err = errors.Join(err, fmt.Errorf("gateway: no RPC matches the entry %s in rpc/methods.go", requestType))
 	}
 
 	return methods, err
@@ -62,11 +62,13 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 	if isCommand && config == nil {
 		emptyRequest := (&commandv1.Command{}).ProtoReflect().NewField(field).Message()
 		emptyReceipt := (&commandv1.Receipt{}).ProtoReflect()
-		config = &methodConfig{steps: steps{request: emptyRequest.Type(), response: emptyReceipt.Type()}}
+		config = &methodConfig{
+			methodPipeline: methodPipeline{requestType: emptyRequest.Type(), responseType: emptyReceipt.Type()},
+		}
 	}
 	hasRedaction := config != nil && config.redact != nil
 	if !isCommand && !hasRedaction {
-		return nil, errors.New("the method table declares no redaction function for this method")
+		return nil, errors.New("the RPC needs an entry in rpc/methods.go with a redaction function for its response")
 	}
 
 	method, err := access.NewMethod(descriptor, config.Rules)
@@ -74,15 +76,15 @@ func bind(descriptor protoreflect.MethodDescriptor, config *methodConfig) (*Meth
 		return nil, err
 	}
 
-	wantResponse := config.response.Descriptor().FullName()
+	wantResponse := config.responseType.Descriptor().FullName()
 	switch {
 	case descriptor.Output().FullName() != wantResponse:
-		return nil, fmt.Errorf("the response must be a %s as in the method table", wantResponse)
+		return nil, fmt.Errorf("the response must be of type %s, as the RPC's entry in rpc/methods.go says", wantResponse)
 	case isCommand && method.ReadOnly(), config.isQuery && !method.ReadOnly():
-		return nil, errors.New("idempotency_level must be NO_SIDE_EFFECTS for queries, but not for commands")
+		return nil, errors.New("a query must set idempotency_level = NO_SIDE_EFFECTS, and a command must not set it")
 	}
 
-	return &Method{Method: method, steps: config.steps, commandField: field}, nil
+	return &Method{Method: method, methodPipeline: config.methodPipeline, commandField: field}, nil
 }
 
 // commandFields returns the oneof of tavolo.command.v1.Command, which has one field for each type of command.

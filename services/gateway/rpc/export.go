@@ -58,9 +58,9 @@ func (q Queries) ListRoles(ctx context.Context, req *apiv1.ListRolesRequest) (*a
 	return ListRoles.Call(ctx, q.API, req)
 }
 
-// GetDecision returns a decision for an export file. Unlike the API method, it keeps each voter's stakeholder group,
-// because export files only count voters per group and contain no names. For evaluators (outside readers), it removes
-// the counts and ballots that could reveal how a person voted.
+// GetDecision returns a decision for an export file. The API method hides each voter's stakeholder group, but this
+// method does not. That is safe, because export files contain only totals per group and no names. For evaluators
+// (outside readers), it removes the counts and ballots that could reveal how a person voted.
 func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest) (*apiv1.DecisionView, error) {
 	request := q.API.newRequest(ctx, req)
 	if err := request.Permit(); err != nil {
@@ -68,13 +68,13 @@ func (q Queries) GetDecision(ctx context.Context, req *apiv1.GetDecisionRequest)
 	}
 
 	decision, err := GetDecision.Unredacted(ctx, q.API, req)
-	if err != nil || !request.Reader().Evaluates {
+	if err != nil || !request.Reader().IsEvaluator {
 		return decision, err
 	}
 
 	tallies := export.Count(decision)
 	privacyThreshold := export.Thresholds(decision).Current()
-	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides
+	mayShowTallyPerGroup := tallies.ForEvaluators(privacyThreshold).Sides // Sides is a flag: show results per group
 	access.WithholdCounts(decision)
 	if !mayShowTallyPerGroup {
 		decision.Ballots = nil

@@ -27,6 +27,7 @@ func (api *API) requestOwnErasure(
 func (api *API) cancelOwnErasure(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.StayRequest,
 ) (*apiv1.MeView, error) {
+	// A StayRequest means "keep my account after all".
 	return changeAccount(ctx, api, peoplecall.CancelErasure, &peoplev1.StayRequest{Account: reqCtx.Account})
 }
 
@@ -36,8 +37,8 @@ func (api *API) forgetPerson(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ForgetPersonRequest,
 ) (*apiv1.ForgetPersonResponse, error) {
 	// AtOnce skips the grace period in which the participant can object, so only the server's operator may set it.
-	misusesAtOnce := req.AtOnce && !reqCtx.Operator
-	if !reqCtx.AdministersWorkspace(req.Workspace) || misusesAtOnce {
+	skipsGraceUnauthorized := req.AtOnce && !reqCtx.Operator
+	if !reqCtx.AdministersWorkspace(req.Workspace) || skipsGraceUnauthorized {
 		return nil, access.NotPermitted(apiv1connect.AccountServiceForgetPersonProcedure)
 	}
 	if err := api.checkPasskey(ctx, reqCtx.Caller, req.Workspace); err != nil {
@@ -57,7 +58,7 @@ func (api *API) forgetPerson(
 		return nil, decider.Refuse("initiative/forgotten")
 	}
 
-	erasure, err := CallPeople(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{
+	erasure, err := CallPeople(ctx, api, peoplecall.RequestErasure, &peoplev1.AskToForgetRequest{ // forget = erase
 		Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant, Reason: req.Reason,
 		AtOnce: req.AtOnce, Actor: reqCtx.Actor(access.Target(req)),
 	})

@@ -23,8 +23,9 @@ import (
 const (
 	// defaultInvitationHours is the default lifetime of an invitation: a week.
 	defaultInvitationHours = 7 * 24
-	// leaderInvitationHours is the maximum lifetime of an invitation that a meeting's temporary leader creates.
-	leaderInvitationHours = 24
+	// tempLeaderInvitationHours is the maximum lifetime of an invitation whose creator is not a facilitator, but only
+	// chairs one meeting.
+	tempLeaderInvitationHours = 24
 )
 
 // EnterLink returns the URL of an invitation. The secret is in the URL fragment, so browsers never send it to a server
@@ -49,7 +50,7 @@ func (api *API) invite(
 		return nil, decider.Refuse("account/grant-beyond-own")
 	}
 	if !reqCtx.Facilitates(target) { // the caller only leads this one meeting, in place of a facilitator
-		invitation.Hours = min(invitation.Hours, leaderInvitationHours)
+		invitation.Hours = min(invitation.Hours, tempLeaderInvitationHours)
 	}
 	if err := api.checkInvitation(ctx, reqCtx.Caller, invitation); err != nil {
 		return nil, err
@@ -82,14 +83,14 @@ func (api *API) invite(
 // invitation to a whole workspace also requires the caller to pass the passkey check.
 func (api *API) checkInvitation(ctx context.Context, caller access.Caller, invitation *apiv1.InviteRequest) error {
 	// A read-only invitation to a whole workspace may cover more workspaces, if the caller facilitates each of them.
-	extraWorkspaces := invitation.Also
+	extraWorkspaces := invitation.Also // Also lists further workspaces that the invitation opens
 	isForWholeWorkspace := invitation.Initiative == ""
-	mayCoverExtra := isForWholeWorkspace && invitation.Grant == apiv1.Grant_GRANT_READ
+	allowsExtraWorkspaces := isForWholeWorkspace && invitation.Grant == apiv1.Grant_GRANT_READ
 	for _, workspace := range extraWorkspaces {
-		if !mayCoverExtra || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
+		if !allowsExtraWorkspaces || !caller.Facilitates(access.InitiativeRef{Workspace: workspace}) {
 			return decider.Refuse("account/grant-beyond-own")
 		}
-		if err := api.requireInViews(ctx, workspace, ""); err != nil {
+		if err := api.requireExistsNoWait(ctx, workspace, ""); err != nil {
 			return err
 		}
 	}
@@ -214,7 +215,7 @@ func (api *API) enter(
 		return nil, err
 	}
 
-	me, err = api.loadMe(ctx, signIn.Device, returnPendingError)
+	me, err = api.syncAndLoadMe(ctx, signIn.Device, returnLedgerFailure)
 	if err == nil && signIn.TokenIsNew {
 		reqCtx.SetToken(newDeviceToken)
 	}
@@ -225,8 +226,8 @@ func (api *API) enter(
 // hasMemberNamed reports whether the invitation's group already has a member with this name. It ignores members who
 // refused to have their name shown, and returns false for read-only invitations.
 //
-// A visitor cannot use this to guess names unnoticed: after a wrong guess, the visitor is enrolled under that name,
-// which the whole group sees.
+// Probing for names would be noticed. If no member has the name, the visitor is enrolled under it, and the whole group
+// sees that.
 func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest, name string) (bool, error) {
 	invitation, err := api.findInvitation(ctx, lookup)
 	if err != nil {
@@ -237,14 +238,14 @@ func (api *API) hasMemberNamed(ctx context.Context, lookup *peoplev1.LookRequest
 	}
 
 	target := access.InitiativeRef{Workspace: invitation.Workspace, Initiative: invitation.Initiative}
-	group, err := api.queryMembers(ctx, target)
+	group, err := api.queryGroup(ctx, target)
 	if err != nil {
 		return false, err
 	}
 
 	return slices.ContainsFunc(group.Participants, func(p *apiv1.ParticipantView) bool {
 		isDuplicateOrErased := p.MergedInto != "" || p.Forgotten
-		hidesName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // false: explicitly refused
-		return !isDuplicateOrErased && !hidesName && initiative.SameName(p.Name, name)
+		refusedToShowName := access.HasConsent(p.Consents, initiative.NameInMinutes, false) // true if consent was refused
+		return !isDuplicateOrErased && !refusedToShowName && initiative.SameName(p.Name, name)
 	}), nil
 }

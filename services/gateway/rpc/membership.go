@@ -23,7 +23,7 @@ import (
 // of the person's accounts have already lost access. It sets Sessions to the group's unfinished meetings, because the
 // departure affects them.
 func (api *API) prepareEndMembership(ctx context.Context, req *access.Request, cmd *commandv1.EndMembership) error {
-	group, err := api.queryMembers(ctx, req.Target())
+	group, err := api.queryGroup(ctx, req.Target())
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (api *API) checkMayReadmit(ctx context.Context, req *access.Request, cmd *c
 		return nil
 	}
 
-	group, err := api.queryMembers(ctx, req.Target())
+	group, err := api.queryGroup(ctx, req.Target())
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (api *API) restoreAccess(ctx context.Context, req *access.Request) {
 // GRANT_UNSPECIFIED revokes their access. Department-wide rights are not changed.
 func (api *API) setAccess(ctx context.Context, req *access.Request, participant string, grant apiv1.Grant) error {
 	target := req.Target()
-	group, err := api.queryMembers(ctx, target)
+	group, err := api.queryGroup(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -170,7 +170,7 @@ func (api *API) syncMembership(
 	}
 
 	target := access.Target(change)
-	group, err := api.queryMembers(ctx, target)
+	group, err := api.queryGroup(ctx, target)
 	if err != nil {
 		return err
 	}

@@ -20,19 +20,19 @@ import (
 // here is one participant identity in a group. The gateway first records the merge in the ledger and then sends it to
 // the people service. If the process crashes in between, the second account cannot vote until the request is repeated.
 
-// queryMembers fetches an initiative (a group) with its participants and recent sessions.
-func (api *API) queryMembers(ctx context.Context, target access.InitiativeRef) (*apiv1.InitiativeView, error) {
-	return api.queryMembersAfter(ctx, target, 0)
+// queryGroup fetches an initiative (a group) with its participants and recent sessions.
+func (api *API) queryGroup(ctx context.Context, target access.InitiativeRef) (*apiv1.InitiativeView, error) {
+	return api.queryGroupAfter(ctx, target, 0)
 }
 
-// queryMembersAfter fetches an initiative (a group) with its participants and recent sessions. It first waits until the
+// queryGroupAfter fetches an initiative (a group) with its participants and recent sessions. It first waits until the
 // read models have applied the event log up to minSequence.
-func (api *API) queryMembersAfter(
+func (api *API) queryGroupAfter(
 	ctx context.Context, target access.InitiativeRef, minSequence uint64,
 ) (*apiv1.InitiativeView, error) {
 	return bus.Call(ctx, api.Conn, query.GetInitiative, &apiv1.GetInitiativeRequest{
 		Workspace: target.Workspace, Initiative: target.Initiative, WithoutLists: true, AtLeastSequence: minSequence,
-		Recent: true,
+		Recent: true, // WithoutLists omits who has yet to vote, but keeps the participants
 	})
 }
 
@@ -60,13 +60,14 @@ func (api *API) mergeParticipants(
 	return &apiv1.MergeSeatsResponse{}, api.merge(ctx, target, reqCtx.Actor(target), req.Participant, req.With)
 }
 
-// merge records that participant and duplicate are the same person. Normally the person must confirm a merge
-// afterwards. That is not needed for verifiedIDs, the participant ids that the person has already proved to be theirs.
+// merge records that participant and duplicate are the same person. Normally the person must confirm the merge
+// afterwards. verifiedIDs lists the participant ids that the person has already proved to own; these need no
+// confirmation. The command calls a participant a "seat", and the duplicate "With".
 func (api *API) merge(
 	ctx context.Context, target access.InitiativeRef, actor *eventv1.Actor, participant, duplicate string,
 	verifiedIDs ...string,
 ) error {
-	group, err := api.queryMembers(ctx, target)
+	group, err := api.queryGroup(ctx, target)
 	if err != nil {
 		return err
 	}
@@ -80,9 +81,9 @@ func (api *API) merge(
 	return api.recordMerges(ctx, target, cmd, verifiedIDs)
 }
 
-// splitParticipants records that req.Participant and req.From are different people. Participants may use it only to
-// undo a merge that involves themselves. A facilitator may use it on any two participants, even on two who were never
-// merged but have similar names.
+// splitParticipants records that two participants ("seats" in the API) are different people. Their ids are
+// req.Participant and req.From. Participants may only undo a merge that involves themselves. A facilitator may split
+// any two participants, even two who were never merged but have similar names.
 func (api *API) splitParticipants(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.SplitSeatsRequest,
 ) (*apiv1.MergeSeatsResponse, error) {
@@ -91,7 +92,7 @@ func (api *API) splitParticipants(
 	}
 
 	target := access.Target(req)
-	group, err := api.queryMembers(ctx, target)
+	group, err := api.queryGroup(ctx, target)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +103,7 @@ func (api *API) splitParticipants(
 	isMerged := resolveMerged(group, req.Participant) == resolveMerged(group, req.From)
 	undoesOwnMerge := includesCaller && isMerged
 	if !reqCtx.Facilitates(target) && !undoesOwnMerge {
-		return nil, decider.Refuse("gateway/for-oneself")
+		return nil, decider.Refuse("gateway/for-oneself") // "you may do this only for yourself"
 	}
 
 	cmd := newCommand(ctx, reqCtx.Actor(target))
@@ -125,7 +126,7 @@ func (api *API) recordMerges(
 		return err
 	}
 
-	group, err := api.queryMembersAfter(ctx, target, receipt.Sequence)
+	group, err := api.queryGroupAfter(ctx, target, receipt.Sequence)
 	if err != nil {
 		return err
 	}
@@ -144,13 +145,13 @@ func (api *API) recordMerges(
 	return err
 }
 
-// confirmMerge records that the caller agrees with a facilitator's merge of two participants: both are indeed the
-// caller. The API calls a participant a "seat".
+// confirmMerge handles a caller who joined a group twice, and whose two participants a facilitator has merged. It
+// records that the caller agrees with the merge. The API calls this "knowing a seat".
 func (api *API) confirmMerge(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.KnowSeatRequest,
 ) (*apiv1.MeView, error) {
 	return changeAccount(ctx, api, peoplecall.ConfirmSeat, &peoplev1.KnowSeatRequest{
-		Account: reqCtx.Account, Here: reqCtx.Device, Seat: req,
+		Account: reqCtx.Account, Here: reqCtx.Device, Seat: req, // the requesting device, and the merge to confirm
 	})
 }
 
@@ -164,7 +165,7 @@ func (api *API) mergeTemporaryParticipants(
 ) {
 	for _, duplicate := range temporary {
 		isParticipant := duplicate.Initiative != "" && duplicate.Participant != ""
-		isAlreadyMerged := duplicate.Second != ""
+		isAlreadyMerged := duplicate.Second != "" // Second holds the participant id that an earlier merge retired
 		if !isParticipant || isAlreadyMerged {
 			continue
 		}
@@ -188,17 +189,18 @@ func (api *API) mergeTemporaryParticipants(
 	}
 }
 
-// mergeIntoOriginal merges a duplicate participant into the same person's original participant. confirmer is the
-// meeting leader who vouched for the person's identity, or nil if the person proved it themselves.
+// mergeIntoOriginal handles a person who joined a group twice, by merging their duplicate participant into the
+// original. vouchedBy is the facilitator or chair who confirmed the person's identity, or nil if the person proved it
+// by signing in.
 func (api *API) mergeIntoOriginal(
-	ctx context.Context, confirmer *eventv1.Actor, duplicate *apiv1.Membership, originalID string,
+	ctx context.Context, vouchedBy *eventv1.Actor, duplicate *apiv1.Membership, originalID string,
 ) error {
 	target := access.InitiativeRef{Workspace: duplicate.Workspace, Initiative: duplicate.Initiative}
-	if confirmer != nil {
-		return api.merge(ctx, target, confirmer, originalID, duplicate.Participant)
+	if vouchedBy != nil {
+		return api.merge(ctx, target, vouchedBy, originalID, duplicate.Participant)
 	}
 
-	// The person proved that they own both participants, so they need not confirm the merge.
+	// The person was signed in to both accounts, so they need not confirm the merge.
 	verifiedIDs := []string{duplicate.Participant, originalID}
 	return api.merge(ctx, target, participantActor(originalID), originalID, duplicate.Participant, verifiedIDs...)
 }

@@ -15,276 +15,326 @@ import (
 
 // Queries.
 var (
-	ListWorkspaces = view(query.ListWorkspaces, access.Reader.RedactWorkspaces)
-	GetRetention   = view(query.GetRetention, coveredByGrant, logEvaluator("")) // retention is not personal data
-	GetInitiative  = view(query.GetInitiative, access.Reader.RedactInitiative, logBoth(access.LogGroup))
-	GetTutoring    = view(query.GetTutoring, ownData, speaker("participant"), inPerson)
-	GetSignals     = view(query.GetSignals, ownData, speaker("participant"), inPerson, orTutor)
+	ListWorkspaces = apiQuery(query.ListWorkspaces, access.Reader.RedactWorkspaces)
+	// GetRetention returns how long personal data is kept. It shows no personal data, so "" turns off access logging.
+	GetRetention  = apiQuery(query.GetRetention, noRedaction, logEvaluator(""))
+	GetInitiative = apiQuery(query.GetInitiative, access.Reader.RedactInitiative, logOutsiders(access.ReadOfGroup))
+	// GetTutoring returns the caller's tutor (a member chosen for support), and whom the caller tutors.
+	GetTutoring = apiQuery(query.GetTutoring, ownDataOnly, onBehalfOf("participant"), selfOnly)
+	// GetSignals returns signs that a participant has trouble taking part. Only they and their tutor may read them.
+	GetSignals = apiQuery(query.GetSignals, ownDataOnly, onBehalfOf("participant"), selfOnly, allowTutor)
 
-	GetSession = view(query.GetSession, access.Reader.RedactSession, logBoth(access.LogMeeting)).
-			restricted(access.RestrictSession)
-	ListWorkingGroups = view(query.ListWorkingGroups, coveredByGrant, noSpeaker)
-	ListContributions = view(query.ListContributions, access.Reader.RedactContributions, logBoth(access.LogMeeting))
-	ExportMinutes     = view(query.ExportMinutes, coveredByGrant, logAdministrator(access.LogMeeting)).
-				prepared((*API).restrictMinutes)
+	GetSession = apiQuery(query.GetSession, access.Reader.RedactSession, logOutsiders(access.ReadOfMeeting)).
+			restrictedBy(access.RestrictSession)
+	// ListWorkingGroups returns the breakout groups of a meeting.
+	ListWorkingGroups = apiQuery(query.ListWorkingGroups, noRedaction, allowParticipants)
+	ListContributions = apiQuery(query.ListContributions, access.Reader.RedactContributions,
+		logOutsiders(access.ReadOfMeeting))
+	ExportMinutes = apiQuery(query.ExportMinutes, noRedaction, logAdministrator(access.ReadOfMeeting)).
+			preparedBy((*API).restrictMinutes)
 
-	GetDecision     = view(query.GetDecision, access.Reader.RedactDecision, logBoth(access.LogDecision))
-	GetOwnBallots   = view(query.GetOwnBallots, access.Reader.RedactOwnBallots, speaker("participant"), inPerson)
-	GetBallotPapers = view(query.GetBallotPapers, coveredByGrant, noSpeaker)
-	Power           = view(query.Power, coveredByGrant).sentBy((*API).queryPower).prepared((*API).checkPlannedVote)
+	GetDecision   = apiQuery(query.GetDecision, access.Reader.RedactDecision, logOutsiders(access.ReadOfDecision))
+	GetOwnBallots = apiQuery(query.GetOwnBallots, access.Reader.RedactOwnBallots, onBehalfOf("participant"), selfOnly)
+	// GetBallotPapers returns the key of a vote with blind signatures, and who has taken a ballot paper.
+	GetBallotPapers = apiQuery(query.GetBallotPapers, noRedaction, allowParticipants)
+	// Power computes each voter's voting power under a rule.
+	Power = apiQuery(query.Power, noRedaction).fetchedBy((*API).queryPower).preparedBy((*API).checkPlannedVote)
 
-	ListRoles = view(query.ListRoles, access.Reader.RedactRoles).restricted(access.RestrictRoles)
-	Why       = view(query.Why, access.Reader.RedactWhy, logEvaluator(access.LogDecision)).
-			prepared((*API).checkRoleExplanation)
-	SummariseRoles = view(query.SummariseRoles, coveredByGrant)
-	ListRoleLedger = view(query.ListRoleLedger, access.Reader.RedactRoleLedger)
-	ListFindings   = view(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.LogFindings)).
-			restricted(access.RestrictFindings)
-	ListEvents    = view(query.ListEvents, access.Reader.RedactEvents)
-	ListRevisions = view(query.ListRevisions, coveredByGrant)
+	ListRoles = apiQuery(query.ListRoles, access.Reader.RedactRoles).restrictedBy(access.RestrictRoles)
+	// Why explains why a person or group had a certain role in a decision.
+	Why = apiQuery(query.Why, access.Reader.RedactRoleExplanation, logEvaluator(access.ReadOfDecision)).
+		preparedBy((*API).checkRoleExplanation)
+	// SummariseRoles returns the median level of influence (role) over many decisions.
+	SummariseRoles = apiQuery(query.SummariseRoles, noRedaction)
+	// ListRoleLedger returns a table of who had how much influence (which role) in each decision.
+	ListRoleLedger = apiQuery(query.ListRoleLedger, access.Reader.RedactRoleLedger)
+	ListFindings   = apiQuery(query.ListFindings, access.Reader.RedactFindings, logEvaluator(access.ReadOfFindings)).
+			restrictedBy(access.RestrictFindings)
+	ListEvents    = apiQuery(query.ListEvents, access.Reader.RedactEvents)
+	ListRevisions = apiQuery(query.ListRevisions, noRedaction)
 
-	ListHeadlines = view(query.ListHeadlines, access.Reader.RedactHeadlines, forFiguresToken).
-			restricted(access.RestrictHeadlines)
-	GetOwnMark = view(query.GetOwnMark, ownData, speaker("participant"), inPerson)
+	// ListHeadlines returns a report's key figures. API tokens for statistics may call it.
+	ListHeadlines = apiQuery(query.ListHeadlines, access.Reader.RedactHeadlines, allowStatisticsToken).
+			restrictedBy(access.RestrictHeadlines)
+	// GetOwnMark reports whether the caller marked an agenda item as important.
+	GetOwnMark = apiQuery(query.GetOwnMark, ownDataOnly, onBehalfOf("participant"), selfOnly)
 
-	GetTable3     = view(query.GetTable3, coveredByGrant, forFiguresToken)
-	GetFigures    = view(query.GetFigures, access.Reader.RedactFigures, forFiguresToken).restricted(access.RestrictFigures)
-	ListTrends    = view(query.ListTrends, access.Reader.RedactTrends, forFiguresToken).restricted(access.RestrictTrends)
-	ListShares    = view(query.ListShares, coveredByGrant, forFiguresToken)
-	CompareShares = view(query.CompareShares, coveredByGrant, forFiguresToken)
-	CompareRoles  = view(query.CompareRoles, coveredByGrant, forFiguresToken)
+	// GetTable3 returns statistics in the layout of Table 3 of the national survey.
+	GetTable3 = apiQuery(query.GetTable3, noRedaction, allowStatisticsToken)
+	// GetFigures returns statistics about participation in one or more departments.
+	GetFigures = apiQuery(query.GetFigures, access.Reader.RedactFigures, allowStatisticsToken).
+			restrictedBy(access.RestrictFigures)
+	// ListTrends returns participation statistics per month or quarter.
+	ListTrends = apiQuery(query.ListTrends, access.Reader.RedactTrends, allowStatisticsToken).
+			restrictedBy(access.RestrictTrends)
+	// ListShares returns how often each role in decisions occurs, by region, subject area and quarter.
+	ListShares = apiQuery(query.ListShares, noRedaction, allowStatisticsToken)
+	// CompareShares tests whether the difference between two proportions can be due to chance.
+	CompareShares = apiQuery(query.CompareShares, noRedaction, allowStatisticsToken)
+	// CompareRoles compares the levels of influence (roles) in two sets of decisions.
+	CompareRoles = apiQuery(query.CompareRoles, noRedaction, allowStatisticsToken)
 
-	ListQuestionnaires = view(query.ListQuestionnaires, access.Reader.RedactQuestionnaires).
-				prepared((*API).restrictToCaller)
-	GetMeetingInfluence = view(query.GetMeetingInfluence, coveredByGrant, noSpeaker)
-	ListInfluence       = view(query.ListInfluence, coveredByGrant)
-	ListJointDocuments  = view(query.ListJointDocuments, coveredByGrant, noSpeaker)
+	ListQuestionnaires = apiQuery(query.ListQuestionnaires, access.Reader.RedactQuestionnaires).
+				preparedBy((*API).restrictToCaller)
+	// GetMeetingInfluence reports whether a meeting's participants are surveyed about their influence.
+	GetMeetingInfluence = apiQuery(query.GetMeetingInfluence, noRedaction, allowParticipants)
+	// ListInfluence returns a department's results of the survey on perceived influence, per period.
+	ListInfluence      = apiQuery(query.ListInfluence, noRedaction)
+	ListJointDocuments = apiQuery(query.ListJointDocuments, noRedaction, allowParticipants)
 )
 
 // A group's paginated lists, and search.
 var (
-	GetTitles          = view(query.GetTitles, access.Reader.RedactTitles, logEvaluator(""))
-	GetGroup           = view(query.GetGroup, access.Reader.RedactGroup, logBoth(access.LogGroup))
-	GetDecisionOrigin  = view(query.GetDecisionOrigin, access.Reader.RedactOrigin, logBoth(access.LogDecision))
-	ListGroupDecisions = view(query.ListGroupDecisions, access.Reader.RedactDecisionList, logBoth(access.LogGroup))
-	ListGroupMeetings  = view(query.ListGroupMeetings, access.Reader.RedactMeetings, logBoth(access.LogGroup))
-	ListGroupItems     = view(query.ListGroupItems, coveredByGrant, logBoth(access.LogGroup))
-	ListGroupTasks     = view(query.ListGroupTasks, access.Reader.RedactTasks, logBoth(access.LogGroup))
-	ListGroupDocuments = view(query.ListGroupDocuments, coveredByGrant, logBoth(access.LogGroup)).
-				restricted(access.RestrictDocuments)
-	SearchGroup = view(query.SearchGroup, coveredByGrant, logBoth(access.LogGroup)).restricted(access.RestrictSearch)
+	// GetTitles returns the titles for breadcrumbs. logEvaluator("") keeps it out of the access log.
+	GetTitles = apiQuery(query.GetTitles, access.Reader.RedactTitles, logEvaluator(""))
+	GetGroup  = apiQuery(query.GetGroup, access.Reader.RedactGroup, logOutsiders(access.ReadOfGroup))
+	// GetDecisionOrigin returns the meeting in which a decision was taken.
+	GetDecisionOrigin = apiQuery(query.GetDecisionOrigin, access.Reader.RedactDecisionMeeting,
+		logOutsiders(access.ReadOfDecision))
+	ListGroupDecisions = apiQuery(query.ListGroupDecisions, access.Reader.RedactDecisionList,
+		logOutsiders(access.ReadOfGroup))
+	ListGroupMeetings  = apiQuery(query.ListGroupMeetings, access.Reader.RedactMeetings, logOutsiders(access.ReadOfGroup))
+	ListGroupItems     = apiQuery(query.ListGroupItems, noRedaction, logOutsiders(access.ReadOfGroup))
+	ListGroupTasks     = apiQuery(query.ListGroupTasks, access.Reader.RedactTasks, logOutsiders(access.ReadOfGroup))
+	ListGroupDocuments = apiQuery(query.ListGroupDocuments, noRedaction, logOutsiders(access.ReadOfGroup)).
+				restrictedBy(access.RestrictDocuments)
+	SearchGroup = apiQuery(query.SearchGroup, noRedaction, logOutsiders(access.ReadOfGroup)).
+			restrictedBy(access.RestrictSearch)
 
-	ListUnloggedDecisions = view(query.ListUnloggedDecisions, coveredByGrant, logBoth(access.LogGroup))
+	// ListUnloggedDecisions returns members' reports of decisions that were taken without being recorded in Tavolo.
+	ListUnloggedDecisions = apiQuery(query.ListUnloggedDecisions, noRedaction, logOutsiders(access.ReadOfGroup))
 )
 
 // Queries of the start page, and for preparing and leading a meeting.
 var (
-	GetHome       = view(query.GetHome, ownData, logEvaluator("")).prepared((*API).setHomeRights)
-	GetHomeChange = view(query.GetHomeChange, coveredByGrant, logEvaluator(""))
-	ListProposals = view(query.ListProposals, access.Reader.RedactProposals, noSpeaker, logAdministrator(access.LogGroup))
-	ListVoteRules = view(query.ListVoteRules, coveredByGrant, forLeader)
+	// GetHome returns the caller's start page. logEvaluator("") keeps it out of the access log.
+	GetHome = apiQuery(query.GetHome, ownDataOnly, logEvaluator("")).preparedBy((*API).setHomeRights)
+	// GetHomeChange returns when a group's data for the start page last changed. It writes no access log entry.
+	GetHomeChange = apiQuery(query.GetHomeChange, noRedaction, logEvaluator(""))
+	// ListProposals returns the items that can be put on a meeting's agenda.
+	ListProposals = apiQuery(query.ListProposals, access.Reader.RedactProposals, allowParticipants,
+		logAdministrator(access.ReadOfGroup))
+	// ListVoteRules returns the common voting rules. A participant who chairs the meeting may call it too.
+	ListVoteRules = apiQuery(query.ListVoteRules, noRedaction, allowTempLeader)
 )
 
-// Queries that pages and downloads use, but that are not part of the API. They are never redacted. The comment on each
-// line says why the caller may read the response.
+// Queries that pages and downloads use, but that are not part of the API. They are never redacted. Each comment
+// says why the caller may read the response.
 var (
-	Dates             = internal(query.Dates)             // the caller has the secret link
-	AwaitedAnswers    = internal(query.AwaitedAnswers)    // it returns only the caller's own data
-	OwnAnswers        = internal(query.OwnAnswers)        // it is looked up by the respondent's own id, device or code
-	PersonalRecord    = internal(query.PersonalRecord)    // it returns only the caller's own data
-	OwnMeetings       = internal(query.OwnMeetings)       // it returns only the caller's own data
-	PublicDecisions   = internal(query.PublicDecisions)   // it returns only published data
-	PublicMeetings    = internal(query.PublicMeetings)    // it returns only published data
-	LedSessions       = internal(query.LedSessions)       // it returns only the caller's own data
-	QuestionnaireRows = internal(query.QuestionnaireRows) // the caller may call ListRoleLedger for the department
+	// Dates returns the poll on a meeting date. The caller must have the secret link to the poll.
+	Dates = privateQuery(query.Dates)
+	// AwaitedAnswers returns the questionnaires that the caller has yet to answer.
+	AwaitedAnswers = privateQuery(query.AwaitedAnswers)
+	// OwnAnswers returns a respondent's answers. It finds them by the respondent's own id, device or code.
+	OwnAnswers = privateQuery(query.OwnAnswers)
+	// PersonalRecord returns everything that a group has recorded about the caller.
+	PersonalRecord  = privateQuery(query.PersonalRecord)
+	OwnMeetings     = privateQuery(query.OwnMeetings)     // returns only the caller's own data
+	PublicDecisions = privateQuery(query.PublicDecisions) // returns only published data
+	PublicMeetings  = privateQuery(query.PublicMeetings)  // returns only published data
+	// LedSessions returns the meetings that the caller chairs in place of a facilitator.
+	LedSessions = privateQuery(query.LedSessions)
+	// QuestionnaireRows returns responses without names. The caller needs the same rights as for ListRoleLedger.
+	QuestionnaireRows = privateQuery(query.QuestionnaireRows)
 
-	// The caller may call GetSession and is not an evaluator, or uploaded the document.
-	Document = internal(query.Document)
+	// Document returns the decryption key of a meeting's attachment. The caller must be the uploader, or a reader of
+	// the meeting who is not an evaluator.
+	Document = privateQuery(query.Document)
 )
 
 // Commands of workspaces and initiatives.
 var (
 	_ = command[*commandv1.FoundWorkspace](afterCommit((*API).grantToFounder))
 	_ = command[*commandv1.OpenInitiative](afterCommit((*API).grantToFounder))
-	_ = command[*commandv1.EnrolParticipants]().prepared((*API).assignParticipantIDs)
-	_ = command[*commandv1.SetStandingRule]().prepared((*API).addClosedDecisions)
-	_ = command[*commandv1.DeclareCapacity](speaker("participant"))
-	_ = command[*commandv1.NameParticipant](speaker("participant"))
-	_ = command[*commandv1.StateConsents](speaker("participant", "consents.participant"))
-	_ = command[*commandv1.ReportUnloggedDecision](speaker("by"))
-	_ = command[*commandv1.ChooseTutor](speaker("participant"), inPerson)
-	_ = command[*commandv1.EndMembership](speaker("participant"), afterCommit((*API).withdrawAccess)).
-		prepared((*API).prepareEndMembership)
-	_ = command[*commandv1.ResumeMembership](afterCommit((*API).restoreAccess)).prepared((*API).checkMayReadmit)
-	_ = command[*commandv1.TakeTask](speaker("participant"))
-	_ = command[*commandv1.EndTask](noSpeaker) // the ledger checks who owns the task
+	_ = command[*commandv1.EnrolParticipants]().preparedBy((*API).assignParticipantIDs)
+	_ = command[*commandv1.SetStandingRule]().preparedBy((*API).addClosedDecisions)
+	_ = command[*commandv1.DeclareCapacity](onBehalfOf("participant"))
+	_ = command[*commandv1.NameParticipant](onBehalfOf("participant"))
+	_ = command[*commandv1.StateConsents](onBehalfOf("participant", "consents.participant"))
+	_ = command[*commandv1.ReportUnloggedDecision](onBehalfOf("by"))
+	_ = command[*commandv1.ChooseTutor](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.EndMembership](onBehalfOf("participant"), afterCommit((*API).withdrawAccess)).
+		preparedBy((*API).prepareEndMembership)
+	_ = command[*commandv1.ResumeMembership](afterCommit((*API).restoreAccess)).preparedBy((*API).checkMayReadmit)
+	_ = command[*commandv1.TakeTask](onBehalfOf("participant"))
+	_ = command[*commandv1.EndTask](allowParticipants) // the ledger checks who owns the task
 )
 
 // Commands of sessions.
 var (
-	_ = command[*commandv1.OpenSession](forLeader)
-	_ = command[*commandv1.TakeBackOpening](forLeader)
-	_ = command[*commandv1.CloseSession](forLeader)
-	_ = command[*commandv1.SeatParticipants](speaker("seats.participant"), forLeader).
-		checked((*access.Guard).RequireNoOffices)
-	_ = command[*commandv1.UnseatParticipant](speaker("participant"), forLeader)
-	_ = command[*commandv1.SetAgenda](forLeader)
-	_ = command[*commandv1.SetCurrentItem](forLeader)
-	_ = command[*commandv1.ChooseWorkingGroup](speaker("participant"))
-	_ = command[*commandv1.PauseSession](anonymousAttendee, forLeader)
-	_ = command[*commandv1.ResumeSession](forLeader)
-	_ = command[*commandv1.AskClarity](anonymousAttendee)
-	_ = command[*commandv1.GiveClarity](forLeader)
-	_ = command[*commandv1.BeginWriting](forLeader)
-	_ = command[*commandv1.WriteNote](anonymousAttendee)
-	_ = command[*commandv1.EndWriting](forLeader)
-	_ = command[*commandv1.CallTutor](speaker("participant"), inPerson, orTutor)
-	_ = command[*commandv1.BeginCircle](forLeader)
-	_ = command[*commandv1.AnswerCircle](speaker("participant"), forLeader)
-	_ = command[*commandv1.TakeTemperature](forLeader)
-	_ = command[*commandv1.AskToLead](speaker("participant"), inPerson).checked((*access.Guard).RequireLeadersAbsent)
-	_ = command[*commandv1.AgreeToLead](speaker("participant"), inPerson)
-	_ = command[*commandv1.HandOverLead](forLeader)
-	_ = command[*commandv1.ApproveMinutes](speaker("participant"))
-	_ = command[*commandv1.AdoptMinutes](forLeader)
-	_ = command[*commandv1.WithdrawDocument](noSpeaker, afterCommit((*API).removeFiles)) // the ledger checks the owner
+	_ = command[*commandv1.OpenSession](allowTempLeader)
+	_ = command[*commandv1.TakeBackOpening](allowTempLeader)
+	_ = command[*commandv1.CloseSession](allowTempLeader)
+	_ = command[*commandv1.SeatParticipants](onBehalfOf("seats.participant"), allowTempLeader).
+		withAccessCheck((*access.Guard).RequireNoOffices)
+	_ = command[*commandv1.UnseatParticipant](onBehalfOf("participant"), allowTempLeader)
+	_ = command[*commandv1.SetAgenda](allowTempLeader)
+	_ = command[*commandv1.SetCurrentItem](allowTempLeader)
+	_ = command[*commandv1.ChooseWorkingGroup](onBehalfOf("participant"))
+	_ = command[*commandv1.PauseSession](allowAnonymousAttendees, allowTempLeader)
+	_ = command[*commandv1.ResumeSession](allowTempLeader)
+	_ = command[*commandv1.AskClarity](allowAnonymousAttendees)
+	_ = command[*commandv1.GiveClarity](allowTempLeader)
+	_ = command[*commandv1.BeginWriting](allowTempLeader)
+	_ = command[*commandv1.WriteNote](allowAnonymousAttendees)
+	_ = command[*commandv1.EndWriting](allowTempLeader)
+	_ = command[*commandv1.CallTutor](onBehalfOf("participant"), selfOnly, allowTutor)
+	_ = command[*commandv1.BeginCircle](allowTempLeader)
+	_ = command[*commandv1.AnswerCircle](onBehalfOf("participant"), allowTempLeader)
+	_ = command[*commandv1.TakeTemperature](allowTempLeader)
+	_ = command[*commandv1.AskToLead](onBehalfOf("participant"), selfOnly).
+		withAccessCheck((*access.Guard).RequireLeadersAbsent)
+	_ = command[*commandv1.AgreeToLead](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.HandOverLead](allowTempLeader)
+	_ = command[*commandv1.ApproveMinutes](onBehalfOf("participant"))
+	_ = command[*commandv1.AdoptMinutes](allowTempLeader)
+	// The ledger checks who owns the document.
+	_ = command[*commandv1.WithdrawDocument](allowParticipants, afterCommit((*API).removeFiles))
 	_ = command[*commandv1.ForgetDocument](afterCommit((*API).removeFiles))
-	_ = command[*commandv1.AskDates]().prepared((*API).setDatesLink)
+	_ = command[*commandv1.AskDates]().preparedBy((*API).setDatesLink)
 )
 
 // Commands of agenda items.
 var (
-	_ = command[*commandv1.ProposeItem](speaker("proposed_by"))
-	_ = command[*commandv1.AdmitItem](forLeader)
-	_ = command[*commandv1.WithdrawItem](noSpeaker).checked((*access.Guard).RequireProposer)
-	_ = command[*commandv1.LinkAttachment](speaker("by")).prepared((*API).requireWebAddress)
-	_ = command[*commandv1.MarkItem](speaker("participant"), inPerson)
-	_ = command[*commandv1.RaiseHand](speaker("participant"))
-	_ = command[*commandv1.LowerHand](speaker("participant"), forLeader)
-	_ = command[*commandv1.GiveFloor](forLeader)
-	_ = command[*commandv1.ReturnFloor](speaker("participant"), orSecretary, forLeader)
-	_ = command[*commandv1.RecordContributions](speaker("contributions.by"), orSecretary, forLeader)
-	_ = command[*commandv1.WordContribution](speaker("by"), orSecretary, forLeader) // the ledger checks the author
-	_ = command[*commandv1.WithdrawContribution](speaker("by"), notFacilitator, refusedAs("gateway/words-of-speaker"))
+	_ = command[*commandv1.ProposeItem](onBehalfOf("proposed_by"))
+	_ = command[*commandv1.AdmitItem](allowTempLeader)
+	_ = command[*commandv1.WithdrawItem](allowParticipants).withAccessCheck((*access.Guard).RequireProposer)
+	_ = command[*commandv1.LinkAttachment](onBehalfOf("by")).preparedBy((*API).requireWebAddress)
+	_ = command[*commandv1.MarkItem](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.RaiseHand](onBehalfOf("participant"))
+	_ = command[*commandv1.LowerHand](onBehalfOf("participant"), allowTempLeader)
+	_ = command[*commandv1.GiveFloor](allowTempLeader)
+	_ = command[*commandv1.ReturnFloor](onBehalfOf("participant"), allowSecretary, allowTempLeader)
+	_ = command[*commandv1.RecordContributions](onBehalfOf("contributions.by"), allowSecretary, allowTempLeader)
+	// The ledger checks who wrote the contribution.
+	_ = command[*commandv1.WordContribution](onBehalfOf("by"), allowSecretary, allowTempLeader)
+	_ = command[*commandv1.WithdrawContribution](onBehalfOf("by"), denyFacilitator,
+		denyWithCode("gateway/words-of-speaker"))
 )
 
 // Commands of decisions.
 var (
-	_ = command[*commandv1.PoseDecision](forLeader)
-	_ = command[*commandv1.AmendProposal](forLeader)
-	_ = command[*commandv1.WriteCharter](forLeader).prepared((*API).completeCharter)
-	_ = command[*commandv1.OpenVoting](forLeader)
-	_ = command[*commandv1.BeginRound](forLeader)
-	_ = command[*commandv1.NotePresence](forLeader)
-	_ = command[*commandv1.GiveProxy](speaker("participant"), inPerson)
-	_ = command[*commandv1.TakeBackProxy](speaker("participant"), inPerson)
-	_ = command[*commandv1.CastBallots](speaker("ballots.participant"), orProxy, forLeader).prepared((*API).protectBallot)
-	_ = command[*commandv1.CastSecretBallot](speaker("participant"), inPerson, orProxy).
-		prepared((*API).protectSecretBallot)
-	_ = command[*commandv1.TakeBallotPaper](speaker("participant"), inPerson, orProxy)
-	_ = command[*commandv1.UnlockBox](forLeader)
-	_ = command[*commandv1.GiveAdvice](speaker("advice.participant"), forLeader)
-	_ = command[*commandv1.ClaimConsensus](forLeader)
-	_ = command[*commandv1.CloseVoting](forLeader)
-	_ = command[*commandv1.CancelVoting](forLeader)
-	_ = command[*commandv1.StrikeDecision]().forLeaderIf(removesDraft)
-	_ = command[*commandv1.RecordAct](speaker("act.by"), forLeader).checked((*access.Guard).RequireObjector)
-	_ = command[*commandv1.AnswerConfirmation](noSpeaker) // the ledger checks who may answer for the management
+	_ = command[*commandv1.PoseDecision](allowTempLeader)
+	_ = command[*commandv1.AmendProposal](allowTempLeader)
+	_ = command[*commandv1.WriteCharter](allowTempLeader).preparedBy((*API).completeCharter)
+	_ = command[*commandv1.OpenVoting](allowTempLeader)
+	_ = command[*commandv1.BeginRound](allowTempLeader)
+	_ = command[*commandv1.NotePresence](allowTempLeader)
+	_ = command[*commandv1.GiveProxy](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.TakeBackProxy](onBehalfOf("participant"), selfOnly)
+	_ = command[*commandv1.CastBallots](onBehalfOf("ballots.participant"), allowProxy, allowTempLeader).
+		preparedBy((*API).protectBallot)
+	_ = command[*commandv1.CastSecretBallot](onBehalfOf("participant"), selfOnly, allowProxy).
+		preparedBy((*API).protectSecretBallot)
+	_ = command[*commandv1.TakeBallotPaper](onBehalfOf("participant"), selfOnly, allowProxy)
+	_ = command[*commandv1.UnlockBox](allowTempLeader)
+	_ = command[*commandv1.GiveAdvice](onBehalfOf("advice.participant"), allowTempLeader)
+	_ = command[*commandv1.ClaimConsensus](allowTempLeader)
+	_ = command[*commandv1.CloseVoting](allowTempLeader)
+	_ = command[*commandv1.CancelVoting](allowTempLeader)
+	_ = command[*commandv1.StrikeDecision]().allowTempLeaderIf(removesDraft)
+	_ = command[*commandv1.RecordAct](onBehalfOf("act.by"), allowTempLeader).
+		withAccessCheck((*access.Guard).RequireObjector)
+	_ = command[*commandv1.AnswerConfirmation](allowParticipants) // the ledger checks who may answer for the management
 
-	_ = command[*commandv1.ContestMinutes](speaker("by")).prepared((*API).protectBallotClaim)
-	_ = command[*commandv1.SettleDispute]().prepared((*API).protectOwnDispute)
-	_ = command[*commandv1.AnswerBallotClaim](speaker("by"), inPerson, refusedAs("decision/claim-not-yours-to-answer")).
-		prepared(requireProvenIdentity)
-	_ = command[*commandv1.AnswerSettlement](speaker("by"), inPerson, refusedAs("decision/not-your-dispute")).
-		prepared(requireProvenIdentity)
-	_ = command[*commandv1.WithdrawDispute](speaker("by"), inPerson, refusedAs("decision/not-your-dispute")).
-		prepared(requireProvenIdentity)
+	_ = command[*commandv1.ContestMinutes](onBehalfOf("by")).preparedBy((*API).guardBallotDispute)
+	_ = command[*commandv1.SettleDispute]().preparedBy((*API).guardOwnSettlement)
+	_ = command[*commandv1.AnswerBallotClaim](onBehalfOf("by"), selfOnly,
+		denyWithCode("decision/claim-not-yours-to-answer")).
+		preparedBy(requireProvenIdentity)
+	_ = command[*commandv1.AnswerSettlement](onBehalfOf("by"), selfOnly, denyWithCode("decision/not-your-dispute")).
+		preparedBy(requireProvenIdentity)
+	_ = command[*commandv1.WithdrawDispute](onBehalfOf("by"), selfOnly, denyWithCode("decision/not-your-dispute")).
+		preparedBy(requireProvenIdentity)
 )
 
 // Commands of questionnaires and joint documents.
 var (
-	_ = command[*commandv1.OpenQuestionnaire]().prepared((*API).setQuestionnaireLink)
-	_ = command[*commandv1.SubmitAnswers](speaker("respondent", "answers.by"), inPerson)
-	_ = command[*commandv1.SubmitSecretAnswers](speaker("respondent"), inPerson)
-	_ = command[*commandv1.SubmitInfluence](speaker("participant"), inPerson)
+	_ = command[*commandv1.OpenQuestionnaire]().preparedBy((*API).setQuestionnaireLink)
+	_ = command[*commandv1.SubmitAnswers](onBehalfOf("respondent", "answers.by"), selfOnly)
+	_ = command[*commandv1.SubmitSecretAnswers](onBehalfOf("respondent"), selfOnly)
+	_ = command[*commandv1.SubmitInfluence](onBehalfOf("participant"), selfOnly)
 
-	_ = command[*commandv1.WritePassage](speaker("by")).prepared((*API).splitPassage)
-	_ = command[*commandv1.MovePassage](speaker("by"))
-	_ = command[*commandv1.RemovePassage](speaker("by"))
-	_ = command[*commandv1.TablePassage](speaker("by"))
-	_ = command[*commandv1.PublishVersion]().prepared((*API).addPassageDecisions)
-	_ = command[*commandv1.StateEndorsement](speaker("by"), inPerson) // only a delegate answers for an organisation
+	_ = command[*commandv1.WritePassage](onBehalfOf("by")).preparedBy((*API).splitPassage)
+	_ = command[*commandv1.MovePassage](onBehalfOf("by"))
+	_ = command[*commandv1.RemovePassage](onBehalfOf("by"))
+	_ = command[*commandv1.TablePassage](onBehalfOf("by"))
+	_ = command[*commandv1.PublishVersion]().preparedBy((*API).addPassageDecisions)
+	_ = command[*commandv1.StateEndorsement](onBehalfOf("by"), selfOnly) // only a delegate answers for an organisation
 )
 
 // Accounts and devices.
 var (
-	GetMe       = handled((*API).getMe, ownData, passive)
-	ListDevices = handled((*API).listDevices, ownData)
+	GetMe       = apiHandler((*API).getMe, ownDataOnly, calledAutomatically)
+	ListDevices = apiHandler((*API).listDevices, ownDataOnly)
 
-	SetLanguage  = handled((*API).setLanguage, ownData)
-	SwitchPerson = handled((*API).switchPerson, ownData)
+	SetLanguage = apiHandler((*API).setLanguage, ownDataOnly)
+	// SwitchPerson changes the active account on a shared device.
+	SwitchPerson = apiHandler((*API).switchPerson, ownDataOnly)
 
-	_ = handled((*API).lookAtInvitation, ownData)
-	_ = handled((*API).enter, ownData)
-	_ = handled((*API).becomeParticipant, ownData, signedIn)
-	_ = handled((*API).rename, ownData, signedIn)
-	_ = handled((*API).signOut, ownData)
-	_ = handled((*API).createRecoveryPhrase, ownData, signedIn)
-	_ = handled((*API).recoverAccount, ownData)
-	_ = handled((*API).requestRecovery, ownData)
-	_ = handled((*API).confirmRecovery, coveredByGrant, forLeader)
-	_ = handled((*API).trustDevice, ownData, signedIn)
-	_ = handled((*API).mergeParticipants, coveredByGrant)
-	_ = handled((*API).splitParticipants, ownData)
-	_ = handled((*API).confirmMerge, ownData, signedIn)
-	_ = handled((*API).getNotificationSettings, ownData, signedIn)
-	_ = handled((*API).addNotificationChannel, ownData, signedIn)
-	_ = handled((*API).removeNotificationChannel, ownData, signedIn)
-	_ = handled((*API).requestOwnErasure, ownData, signedIn)
-	_ = handled((*API).cancelOwnErasure, ownData, signedIn)
-	_ = handled((*API).forgetPerson, coveredByGrant)
-	_ = handled((*API).beginPasskey, ownData)
-	_ = handled((*API).usePasskey, ownData)
-	_ = handled((*API).listPasskeys, ownData)
-	_ = handled((*API).removePasskey, ownData)
-	_ = handled((*API).requirePasskeys, ownData)
-	_ = handled((*API).beginLogin, ownData)
-	_ = handled((*API).finishLogin, ownData)
-	_ = handled((*API).removeLogin, ownData, signedIn)
+	_ = apiHandler((*API).lookAtInvitation, ownDataOnly)
+	_ = apiHandler((*API).enter, ownDataOnly)
+	_ = apiHandler((*API).becomeParticipant, ownDataOnly, signedIn)
+	_ = apiHandler((*API).rename, ownDataOnly, signedIn)
+	_ = apiHandler((*API).signOut, ownDataOnly)
+	_ = apiHandler((*API).createRecoveryPhrase, ownDataOnly, signedIn)
+	_ = apiHandler((*API).recoverAccount, ownDataOnly)
+	_ = apiHandler((*API).requestRecovery, ownDataOnly)
+	_ = apiHandler((*API).confirmRecovery, noRedaction, allowTempLeader)
+	_ = apiHandler((*API).approveDevice, ownDataOnly, signedIn)
+	_ = apiHandler((*API).mergeParticipants, noRedaction)
+	_ = apiHandler((*API).splitParticipants, ownDataOnly)
+	_ = apiHandler((*API).confirmMerge, ownDataOnly, signedIn)
+	_ = apiHandler((*API).getNotificationSettings, ownDataOnly, signedIn)
+	_ = apiHandler((*API).addNotificationChannel, ownDataOnly, signedIn)
+	_ = apiHandler((*API).removeNotificationChannel, ownDataOnly, signedIn)
+	_ = apiHandler((*API).requestOwnErasure, ownDataOnly, signedIn)
+	_ = apiHandler((*API).cancelOwnErasure, ownDataOnly, signedIn)
+	_ = apiHandler((*API).forgetPerson, noRedaction)
+	_ = apiHandler((*API).beginPasskey, ownDataOnly)
+	_ = apiHandler((*API).usePasskey, ownDataOnly)
+	_ = apiHandler((*API).listPasskeys, ownDataOnly)
+	_ = apiHandler((*API).removePasskey, ownDataOnly)
+	_ = apiHandler((*API).setPasskeyPolicy, ownDataOnly)
+	_ = apiHandler((*API).beginLogin, ownDataOnly)
+	_ = apiHandler((*API).finishLogin, ownDataOnly)
+	_ = apiHandler((*API).removeLogin, ownDataOnly, signedIn)
 )
 
 // Invitations, rights and the tokens of programs.
 var (
-	Invite           = handled((*API).invite, coveredByGrant).forLeaderIf(invitesToSession)
-	ListInvitations  = handled(toPeople(peoplecall.ListInvitations), coveredByGrant)
-	RevokeInvitation = handled(toPeople(peoplecall.RevokeInvitation), coveredByGrant)
-	ListRights       = handled(toPeople(peoplecall.ListRights), coveredByGrant)
-	WithdrawRight    = handled((*API).withdrawRight, coveredByGrant)
-	RenewRight       = handled((*API).renewRight, coveredByGrant)
-	CreateToken      = handled((*API).createToken, coveredByGrant)
-	ListTokens       = handled(toPeople(peoplecall.ListTokens), coveredByGrant)
-	WithdrawToken    = handled(toPeople(peoplecall.WithdrawToken), coveredByGrant)
+	// Invite creates an invitation. A participant who chairs a meeting may invite people only to that meeting.
+	Invite           = apiHandler((*API).invite, noRedaction).allowTempLeaderIf(invitesToSession)
+	ListInvitations  = apiHandler(viaPeopleService(peoplecall.ListInvitations), noRedaction)
+	RevokeInvitation = apiHandler(viaPeopleService(peoplecall.RevokeInvitation), noRedaction)
+	ListRights       = apiHandler(viaPeopleService(peoplecall.ListRights), noRedaction)
+	WithdrawRight    = apiHandler((*API).withdrawRight, noRedaction)
+	// RenewRight sets the expiry date of another person's permission.
+	RenewRight    = apiHandler((*API).renewRight, noRedaction)
+	CreateToken   = apiHandler((*API).createToken, noRedaction)
+	ListTokens    = apiHandler(viaPeopleService(peoplecall.ListTokens), noRedaction)
+	WithdrawToken = apiHandler(viaPeopleService(peoplecall.WithdrawToken), noRedaction)
 
-	_ = handled(toPeople(peoplecall.ListGrants), coveredByGrant, logAdministrator(access.LogPeople))
-	_ = handled((*API).setGrant, coveredByGrant, logAdministrator(access.LogPeople))
+	_ = apiHandler(viaPeopleService(peoplecall.ListGrants), noRedaction, logAdministrator(access.ReadOfPeople))
+	_ = apiHandler((*API).setGrant, noRedaction, logAdministrator(access.ReadOfPeople))
 )
 
 // Subscriptions to feeds. Each handler also checks that the caller manages the scope.
 var (
-	_ = handled((*API).createSubscription, coveredByGrant)
-	_ = handled((*API).listSubscriptions, access.Reader.RedactSubscriptions)
-	_ = handled((*API).revokeSubscription, coveredByGrant)
-	_ = handled((*API).addWebhook, coveredByGrant)
-	_ = handled((*API).testWebhook, coveredByGrant)
-	_ = handled((*API).enableWebhook, coveredByGrant)
-	_ = handled((*API).endWebhook, coveredByGrant)
-	_ = handled((*API).listDeadLetters, coveredByGrant)
-	_ = handled((*API).replayDeadLetters, coveredByGrant)
-	_ = handled((*API).listEntries, coveredByGrant)
+	_ = apiHandler((*API).createSubscription, noRedaction)
+	_ = apiHandler((*API).listSubscriptions, access.Reader.RedactSubscriptions)
+	_ = apiHandler((*API).revokeSubscription, noRedaction)
+	_ = apiHandler((*API).addWebhook, noRedaction)
+	_ = apiHandler((*API).testWebhook, noRedaction)
+	_ = apiHandler((*API).enableWebhook, noRedaction)
+	_ = apiHandler((*API).endWebhook, noRedaction)
+	_ = apiHandler((*API).listDeadLetters, noRedaction)
+	_ = apiHandler((*API).replayDeadLetters, noRedaction)
+	_ = apiHandler((*API).listEntries, noRedaction)
 )
 
 // Minutes of past meetings.
 var (
-	_ = handled((*API).importMinutes, coveredByGrant, withFile, forMinutesToken)
-	_ = handled((*API).readDocument, coveredByGrant, withFile)
+	_ = apiHandler((*API).importMinutes, noRedaction, withFile, allowMinutesToken)
+	_ = apiHandler((*API).readDocument, noRedaction, withFile)
 )

@@ -56,8 +56,8 @@ func TestMethodWithoutRedactionStopsTheStart(t *testing.T) {
 func TestRowWithWrongResponseStopsTheStart(t *testing.T) {
 	t.Parallel()
 	for _, method := range allMethods(t) {
-		wrong := &methodConfig{method.Rules, method.steps}
-		wrong.response = wrong.request
+		wrong := &methodConfig{method.Rules, method.methodPipeline}
+		wrong.responseType = wrong.requestType
 		wantStartError(t, method.Descriptor, wrong, "the response must be")
 	}
 }
@@ -87,7 +87,7 @@ func TestEveryMethodDeclaresItsAccess(t *testing.T) {
 func TestLeaderMethodsNeedNoAdministrator(t *testing.T) {
 	t.Parallel()
 	for _, method := range allMethods(t) {
-		if method.LeaderMay != nil && method.Grant > apiv1.Grant_GRANT_FACILITATE {
+		if method.AllowsTempLeader != nil && method.Grant > apiv1.Grant_GRANT_FACILITATE {
 			t.Errorf("%s is for leaders and needs %v, want at most GRANT_FACILITATE", method.Procedure, method.Grant)
 		}
 	}
@@ -97,16 +97,16 @@ func TestEveryParticipantMethodHasASpeakerRule(t *testing.T) {
 	t.Parallel()
 
 	for _, method := range allMethods(t) {
-		if method.Speaker == nil {
+		if method.OnBehalf == nil {
 			continue
 		}
 		if method.Grant != apiv1.Grant_GRANT_TAKE_PART {
 			t.Errorf("%s has a speaker rule and needs %v, want GRANT_TAKE_PART", method.Procedure, method.Grant)
 		}
 
-		wantStartError(t, method.Descriptor, &methodConfig{steps: method.steps}, "needs Rules.Speaker")
+		wantStartError(t, method.Descriptor, &methodConfig{methodPipeline: method.methodPipeline}, "needs Rules.OnBehalf")
 
-		for _, path := range method.Speaker.Fields {
+		for _, path := range method.OnBehalf.Fields {
 			if !isStringField(method.Descriptor.Input(), path) {
 				t.Errorf("%s names its speaker in %s, want the path of a string field", method.Procedure, path)
 			}

@@ -17,10 +17,10 @@ type ImportPermit func(workspace, initiative string, commands ...*commandv1.Comm
 func (api *API) readDocument(
 	ctx context.Context, _ *access.RequestContext, req *apiv1.ReadDocumentRequest,
 ) (*apiv1.ReadDocumentResponse, error) {
-	if api.Read == nil {
+	if api.ExtractMinutes == nil {
 		return nil, decider.Refuse("gateway/no-import")
 	}
-	return api.Read(ctx, req)
+	return api.ExtractMinutes(ctx, req)
 }
 
 // importMinutes imports a minutes file. The target initiative is known only after the file is parsed, so the importer

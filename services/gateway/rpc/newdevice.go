@@ -25,11 +25,11 @@ import (
 // meeting leader recently vouched for the device, or if a facilitator merged the account and its owner has not yet
 // confirmed the merge.
 func hasUnprovenIdentity(req *access.Request) bool {
-	return req.Caller.RecentlyConfirmed || req.Caller.MembershipIn(req.Target()).GetUnconfirmed()
+	return req.Caller.OnlyVouchedFor || req.Caller.MembershipIn(req.Target()).GetUnconfirmed()
 }
 
-// requireProvenIdentity is a pipeline hook that returns gateway/device-new if the caller's identity rests only on
-// another person's word (see hasUnprovenIdentity).
+// requireProvenIdentity is a pipeline hook that rejects a caller who has not proved their identity, but was only
+// vouched for by someone else. The error is gateway/device-new, because this typically happens on a new device.
 func requireProvenIdentity[Command proto.Message](_ *API, _ context.Context, req *access.Request, _ Command) error {
 	if hasUnprovenIdentity(req) {
 		return decider.Refuse("gateway/device-new")
@@ -37,18 +37,19 @@ func requireProvenIdentity[Command proto.Message](_ *API, _ context.Context, req
 	return nil
 }
 
-// protectBallotClaim guards against impersonation when someone disputes the minutes. Disputing how a ballot was
-// recorded requires a proven identity (see hasUnprovenIdentity). Other disputes do not.
-func (api *API) protectBallotClaim(ctx context.Context, req *access.Request, cmd *commandv1.ContestMinutes) error {
+// guardBallotDispute prevents impersonation in a command that disputes the minutes. If the dispute is about how a
+// ballot was recorded, the caller needs a proven identity (see hasUnprovenIdentity). Other disputes need no proof.
+func (api *API) guardBallotDispute(ctx context.Context, req *access.Request, cmd *commandv1.ContestMinutes) error {
 	if cmd.Ballot == nil {
 		return nil
 	}
 	return requireProvenIdentity(api, ctx, req, cmd)
 }
 
-// protectOwnDispute guards against impersonation when someone settles a dispute about the minutes. The caller needs a
-// proven identity (see hasUnprovenIdentity), unless the command says that another participant raised the dispute.
-func (api *API) protectOwnDispute(ctx context.Context, req *access.Request, cmd *commandv1.SettleDispute) error {
+// guardOwnSettlement keeps an impostor from settling a dispute that the account's real owner raised. The caller
+// therefore needs a proven identity (see hasUnprovenIdentity), unless the command says that another participant raised
+// the dispute.
+func (api *API) guardOwnSettlement(ctx context.Context, req *access.Request, cmd *commandv1.SettleDispute) error {
 	raisedBySomeoneElse := cmd.ContestedBy != "" && cmd.ContestedBy != req.Participant()
 	if raisedBySomeoneElse {
 		return nil

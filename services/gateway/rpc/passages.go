@@ -32,7 +32,7 @@ func (api *API) splitPassage(ctx context.Context, _ *access.Request, cmd *comman
 		return err
 	}
 
-	var replacedRevision jointdocument.FullText
+	var replacedRevision jointdocument.FullText // the text of the revision that this edit replaces
 	var history []jointdocument.FullText
 	for _, revision := range list.Documents[0].History {
 		wording := jointdocument.FullText{Text: revision.Text.GetText(), Pieces: revision.Pieces}

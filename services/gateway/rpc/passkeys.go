@@ -41,9 +41,9 @@ func (api *API) usePasskey(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.UsePasskeyRequest,
 ) (*apiv1.MeView, error) {
 	newDeviceToken := NewToken()
-	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{
-		Said:    req, // the browser's response
-		Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx),
+	signIn, err := CallWithCode(ctx, api, peoplecall.UsePasskey, &peoplev1.UsePasskeyRequest{ // a rate-limited call
+		Said:    req,                                                             // the browser's response
+		Account: reqCtx.Account, Here: reqCtx.Device, Origin: pageOrigin(reqCtx), // Here: the requesting device
 		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
@@ -114,11 +114,11 @@ func (api *API) removePasskey(
 	return api.listPasskeys(ctx, reqCtx, nil)
 }
 
-// requirePasskeys turns a workspace's passkey requirement on or off, and returns the caller's passkeys.
-func (api *API) requirePasskeys(
+// setPasskeyPolicy turns a workspace's passkey requirement on or off, and returns the caller's passkeys.
+func (api *API) setPasskeyPolicy(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.RequirePasskeysRequest,
 ) (*apiv1.ListPasskeysResponse, error) {
-	// Despite its name, CheckPasskey also stores the new setting (Required), once the caller has passed the check.
+	// This call checks the caller's passkey. Because Required is set, it then stores that value as the new policy.
 	_, err := CallPeople(ctx, api, peoplecall.CheckPasskey, &peoplev1.CheckPasskeyRequest{
 		Account: reqCtx.Account, Here: reqCtx.Device, Workspace: req.Workspace, Required: proto.Bool(req.Required),
 	})

@@ -23,9 +23,8 @@ import (
 // yet in the ledger. The gateway sends them as commands of the person concerned. The command ids are derived from the
 // id of the pending entry, so a retry after a crash does not record them twice.
 
-// recordPending writes a pending change to the ledger: an enrolment or a new name that so far only the people service
-// has stored. It then tells the people service that the change is no longer pending (in its messages, "owed" and
-// "paid").
+// recordPending writes a pending change to the event log. The change is an enrolment or a new name that so far only the
+// people service has stored. recordPending then tells the people service that the change is no longer pending.
 func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error {
 	pendingID, err := uuid.Parse(pending.Id)
 	if err != nil {
@@ -44,7 +43,7 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 		return err
 	}
 
-	_, err = CallPeople(ctx, api, peoplecall.ConfirmRecorded, &peoplev1.PaidRequest{Owed: pending})
+	_, err = CallPeople(ctx, api, peoplecall.ConfirmRecorded, &peoplev1.PaidRequest{Owed: pending}) // marks it as done
 
 	return err
 }
@@ -54,23 +53,23 @@ func (api *API) recordPending(ctx context.Context, pending *peoplev1.Owed) error
 func pendingCommands(pendingID uuid.UUID, pending *peoplev1.Owed) []*commandv1.Command {
 	// The command ids are hashes of pendingID and a fixed label, so that a retry is idempotent. Never change the
 	// labels.
-	mainCommand := &commandv1.Command{Id: derivedID(pendingID, "seat or name")}
+	enrolOrRename := &commandv1.Command{Id: derivedID(pendingID, "seat or name")} // "seat" means enrolment
 	name := &commandv1.Text{Form: &commandv1.Text_Clear{Clear: pending.Name}}
 	if pending.Ref == "" { // only an enrolment has a short id (Ref), so this is a name change
-		mainCommand.Of = &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
+		enrolOrRename.Of = &commandv1.Command_NameParticipant{NameParticipant: &commandv1.NameParticipant{
 			Workspace: pending.Workspace, Initiative: pending.Initiative, Participant: pending.Participant, Name: name,
 		}}
-		return []*commandv1.Command{mainCommand}
+		return []*commandv1.Command{enrolOrRename}
 	}
 
-	mainCommand.Of = &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{
+	enrolOrRename.Of = &commandv1.Command_EnrolParticipants{EnrolParticipants: &commandv1.EnrolParticipants{
 		Workspace: pending.Workspace, Initiative: pending.Initiative, Enrolments: []*commandv1.Enrolment{{
 			Participant: pending.Participant, Ref: ClearText(pending.Ref), Name: name, Constituency: pending.Constituency,
 			EmployedByDepartment: pending.EmployedByDepartment,
 		}},
 	}}
 
-	var consents []*eventv1.ConsentStated
+	var consents []*eventv1.ConsentStated // each consent was given, refused, or not yet asked for
 	for _, code := range slices.Concat(pending.ConsentsGiven, pending.ConsentsRefused, pending.ConsentsUnasked) {
 		consents = append(consents, &eventv1.ConsentStated{
 			Participant: pending.Participant, Consent: code, Version: pending.ConsentsVersion,
@@ -78,7 +77,7 @@ func pendingCommands(pendingID uuid.UUID, pending *peoplev1.Owed) []*commandv1.C
 		})
 	}
 	if len(consents) == 0 {
-		return []*commandv1.Command{mainCommand}
+		return []*commandv1.Command{enrolOrRename}
 	}
 
 	consentsCommand := &commandv1.Command{Id: derivedID(pendingID, "consents")}
@@ -86,7 +85,7 @@ func pendingCommands(pendingID uuid.UUID, pending *peoplev1.Owed) []*commandv1.C
 		Workspace: pending.Workspace, Initiative: pending.Initiative, Participant: pending.Participant, Consents: consents,
 	}}
 
-	return []*commandv1.Command{mainCommand, consentsCommand}
+	return []*commandv1.Command{enrolOrRename, consentsCommand}
 }
 
 // derivedID returns a deterministic UUIDv7. It keeps the timestamp of id, and replaces the random bits with a hash of

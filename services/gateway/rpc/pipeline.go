@@ -37,7 +37,7 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 		}
 	}
 
-	if method.logging == logBeforeSending {
+	if method.accessLogTiming == logBeforeSending {
 		api.logAccess(ctx, req)
 	}
 
@@ -52,11 +52,11 @@ func (api *API) run(ctx context.Context, method *Method, req *access.Request, co
 		return nil, err
 	}
 
-	if method.logging == logAfterSuccess {
+	if method.accessLogTiming == logAfterSuccess {
 		api.logAccess(ctx, req)
 	}
-	if method.finish != nil {
-		method.finish(api, ctx, req)
+	if method.afterCommit != nil {
+		method.afterCommit(api, ctx, req)
 	}
 
 	return response, nil
@@ -67,7 +67,7 @@ func (api *API) sendCommand(
 	ctx context.Context, method *Method, req *access.Request, id string,
 ) (*commandv1.Receipt, error) {
 	cmd := &commandv1.Command{Id: id, Actor: req.Caller.Actor(req.Target()), Correlation: bus.Correlation(ctx)}
-	if method.Speaker != nil && method.Speaker.Anonymous {
+	if method.OnBehalf != nil && method.OnBehalf.OmitsAuthor {
 		cmd.Actor = participantActor("") // an anonymous command does not record who sent it
 	}
 	body := protoreflect.ValueOfMessage(req.Message.ProtoReflect())
@@ -93,8 +93,8 @@ func (api *API) sendCommand(
 func (api *API) sendAndRedact(
 	ctx context.Context, method *Method, reader access.Reader, message proto.Message, beforeRedact func(proto.Message),
 ) (proto.Message, error) {
-	if method.restrict != nil {
-		method.restrict(&reader, message) // narrows the request to what the reader may see
+	if method.restrictRequest != nil {
+		method.restrictRequest(&reader, message) // narrows the request to what the reader may see
 	}
 
 	response, err := method.send(api, ctx, message)

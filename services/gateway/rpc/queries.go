@@ -19,7 +19,7 @@ func (api *API) checkRoleExplanation(ctx context.Context, req *access.Request, w
 	if err := api.Guard.ProtectObjector(ctx, req, whyReq); err != nil {
 		return err
 	}
-	return api.Guard.RequireOwnShortID(ctx, req, whyReq)
+	return api.Guard.DenyOthersShortID(ctx, req, whyReq)
 }
 
 // restrictToCaller replaces the participant in the request with the caller's own id, so that a caller cannot find out
@@ -36,12 +36,12 @@ func (api *API) checkPlannedVote(ctx context.Context, req *access.Request, power
 		return nil
 	}
 
-	// A temporary leader may not ask about a rule that gives a named person a special right: a veto, a required vote in
-	// favour, a casting vote or the sole decision. The power of each stakeholder group would reveal that person's
+	// The caller is not a facilitator. So refuse a voting rule that gives a named person a veto, a required vote in
+	// favour, a casting vote or the sole decision. The computed power per stakeholder group would reveal that person's
 	// group.
-	rule := powerReq.Planned.Charter.GetRule()
-	hasIndividualRights := len(rule.GetVeto()) > 0 || len(rule.GetRequiresFor()) > 0 ||
-		rule.GetChair() != "" || rule.GetHolder() != ""
+	votingRule := powerReq.Planned.Charter.GetRule()
+	hasIndividualRights := len(votingRule.GetVeto()) > 0 || len(votingRule.GetRequiresFor()) > 0 ||
+		votingRule.GetChair() != "" || votingRule.GetHolder() != ""
 	if hasIndividualRights {
 		return access.NotPermitted(req.Method.Procedure)
 	}
@@ -67,11 +67,11 @@ func (*API) setHomeRights(_ context.Context, req *access.Request, home *apiv1.Ge
 	return nil
 }
 
-// queryPower fetches the voting power of each voter. It always requests the compact form (Once), in which voters with
-// equal figures refer to the first such voter. The full form for two thousand voters would exceed the NATS message
-// limit. queryPower expands the result, unless the client asked for the compact form.
+// queryPower fetches the voting power of each voter. It always requests the compact form, which lists equal figures
+// only once (the flag Once). The full form for two thousand voters would exceed the NATS message limit. queryPower
+// expands the result, unless the client asked for the compact form.
 func (api *API) queryPower(ctx context.Context, req *apiv1.PowerRequest) (*apiv1.PowerResponse, error) {
-	if req.Once {
+	if req.Once { // the client wants the compact form
 		return bus.Call(ctx, api.Conn, query.Power, req)
 	}
 
@@ -82,13 +82,13 @@ func (api *API) queryPower(ctx context.Context, req *apiv1.PowerRequest) (*apiv1
 		return nil, err
 	}
 
-	voters := response.Seats
+	voters := response.Seats // a seat is one voter with their voting power
 	for _, voter := range voters {
 		// SameAs is the 1-based position of an earlier voter with the same figures. Copy all of those figures.
 		if position := int(voter.SameAs); position > 0 && position <= len(voters) {
-			source := voters[position-1]
-			voter.Power, voter.Shapley, voter.PowerAmongBlocs = source.Power, source.Shapley, source.PowerAmongBlocs
-			voter.Prevent, voter.Initiate, voter.Estimated = source.Prevent, source.Initiate, source.Estimated
+			original := voters[position-1]
+			voter.Power, voter.Shapley, voter.PowerAmongBlocs = original.Power, original.Shapley, original.PowerAmongBlocs
+			voter.Prevent, voter.Initiate, voter.Estimated = original.Prevent, original.Initiate, original.Estimated
 			voter.SameAs = 0
 		}
 	}
@@ -139,14 +139,14 @@ func (api *API) findInViews(
 // requireExists returns workspace/unknown or initiative/unknown if the workspace or the initiative does not exist. An
 // empty initiative is not checked.
 func (api *API) requireExists(ctx context.Context, workspace, initiative string) error {
-	lookup := func() error { return api.requireInViews(ctx, workspace, initiative) }
+	lookup := func() error { return api.requireExistsNoWait(ctx, workspace, initiative) }
 	return api.retryAfterViewsCatchUp(ctx, workspace, lookup)
 }
 
-// requireInViews returns workspace/unknown or initiative/unknown if the read models do not contain the workspace or the
-// initiative. An empty initiativeID is not checked. Unlike requireExists, it does not wait for the read models to catch
-// up.
-func (api *API) requireInViews(ctx context.Context, workspaceID, initiativeID string) error {
+// requireExistsNoWait returns workspace/unknown or initiative/unknown if the read models do not contain the workspace
+// or the initiative. An empty initiativeID is not checked. Unlike requireExists, it does not wait for the read models
+// to catch up.
+func (api *API) requireExistsNoWait(ctx context.Context, workspaceID, initiativeID string) error {
 	workspace, initiative, err := api.findInViews(ctx, workspaceID, initiativeID)
 	switch {
 	case err != nil:

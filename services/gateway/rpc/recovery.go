@@ -30,8 +30,9 @@ const (
 	pixelsPerModule = 8
 )
 
-// createRecoveryPhrase generates a recovery phrase (a "way back" in the API) for the caller's account, and stores its
-// hash. It returns the phrase as words, as a link and as a QR code.
+// createRecoveryPhrase generates a recovery phrase for the caller's account and stores its hash. It tries again if the
+// phrase is already in use. It returns the phrase as words, as a link and as a QR code. "WayBack" in the names below
+// means recovery phrase.
 func (api *API) createRecoveryPhrase(
 	ctx context.Context, reqCtx *access.RequestContext, _ *apiv1.MakeWayBackRequest,
 ) (*apiv1.WayBack, error) {
@@ -40,32 +41,32 @@ func (api *API) createRecoveryPhrase(
 	}
 
 	return retryWhileTaken(func() (*apiv1.WayBack, error) {
-		words, err := wayback.New()
+		words, err := wayback.New() // picks the random words of a recovery phrase
 		if err != nil {
 			return nil, fmt.Errorf("gateway: generate recovery phrase: %w", err)
 		}
 
-		secret := wayback.Secret(words)
+		secret := wayback.Secret(words) // the recovery phrase as one canonical string
 		_, err = CallPeople(ctx, api, peoplecall.SetRecoveryWords, &peoplev1.KeepWayBackRequest{
-			Account: reqCtx.Account, Here: reqCtx.Device, Secret: access.HashSecret(secret),
+			Account: reqCtx.Account, Here: reqCtx.Device, Secret: access.HashSecret(secret), // Here: this device
 		})
 		if err != nil {
 			return nil, err
 		}
 
-		phrase := &apiv1.WayBack{Link: EnterLink(reqCtx.Base, recoveryPrefix+secret)}
+		recoveryKit := &apiv1.WayBack{Link: EnterLink(reqCtx.Base, recoveryPrefix+secret)} // words, link and QR code
 		for _, word := range words {
-			phrase.Words = append(phrase.Words, &apiv1.WayBackWord{It: word.It, En: word.En}) // Italian and English
+			recoveryKit.Words = append(recoveryKit.Words, &apiv1.WayBackWord{It: word.It, En: word.En}) // Italian and English
 		}
 
-		code, err := qr.Encode(phrase.Link, qr.M)
+		code, err := qr.Encode(recoveryKit.Link, qr.M)
 		if err != nil {
 			return nil, fmt.Errorf("gateway: encode QR code: %w", err)
 		}
 		code.Scale = pixelsPerModule
-		phrase.Picture = code.PNG()
+		recoveryKit.Picture = code.PNG()
 
-		return phrase, nil
+		return recoveryKit, nil
 	})
 }
 
@@ -74,12 +75,12 @@ func (api *API) recoverAccount(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ComeBackRequest,
 ) (*apiv1.MeView, error) {
 	var secret string
-	shortcut, isShortcut := strings.CutPrefix(req.Words, IconPrefix)
+	shortcutSecret, isShortcut := strings.CutPrefix(req.Words, IconPrefix) // a shortcut sends its secret in Words
 	if isShortcut {
-		_, secret, _ = strings.Cut(shortcut, ".") // shortcut is language.secret
+		_, secret, _ = strings.Cut(shortcutSecret, ".") // the format is language.secret
 	} else {
 		phrase := strings.TrimPrefix(strings.TrimSpace(req.Words), recoveryPrefix) // a phrase from a link has the prefix
-		words, err := wayback.Read(phrase)
+		words, err := wayback.Read(phrase)                                         // parses the recovery phrase
 		if err != nil {
 			return nil, err
 		}
@@ -87,7 +88,7 @@ func (api *API) recoverAccount(
 	}
 
 	newDeviceToken := NewToken()
-	signIn, err := CallWithCode(ctx, api, peoplecall.Recover, &peoplev1.ComeBackRequest{
+	signIn, err := CallWithCode(ctx, api, peoplecall.Recover, &peoplev1.ComeBackRequest{ // a rate-limited sign-in
 		Secret: access.HashSecret(secret), Icon: isShortcut, Shared: req.Shared,
 		Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken), Kind: reqCtx.DeviceKind,
 	})
@@ -107,26 +108,28 @@ func (api *API) completeSignIn(
 		reqCtx.SetToken(newDeviceToken)
 	}
 
-	me, err := api.loadMe(ctx, signIn.Device, logPendingError)
-	temporaryMemberships := signIn.LeftBehind
+	me, err := api.syncAndLoadMe(ctx, signIn.Device, logLedgerFailure)
+	temporaryMemberships := signIn.LeftBehind // the memberships of the account that the device used before
 	if err != nil || len(temporaryMemberships) == 0 {
 		return me, err
 	}
 
-	// Nobody had to vouch for the person, so the confirmer is nil. Reload the account, because merging changes it.
+	// Pass nil, because no meeting leader had to confirm who the person is. The merge changes the account, so reload
+	// it.
 	api.mergeTemporaryParticipants(ctx, nil, me.Memberships, temporaryMemberships)
 
-	return api.loadMe(ctx, signIn.Device, logPendingError)
+	return api.syncAndLoadMe(ctx, signIn.Device, logLedgerFailure)
 }
 
-// requestRecovery starts account recovery without a phrase. The device then waits until a leader of the group
-// confirms the person's identity.
+// requestRecovery starts account recovery for a person who has no recovery phrase. The request ("ask back" in the API)
+// carries the secret of a group's invitation. The device then waits until a leader of the group confirms the person's
+// identity.
 func (api *API) requestRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.AskBackRequest,
 ) (*apiv1.MeView, error) {
-	lookup, newDeviceToken := invitationLookup(req.Secret), NewToken()
-	pendingSignIn, err := callWithInvitation(ctx, api, lookup, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
-		Invitation: lookup, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
+	invitation, newDeviceToken := invitationLookup(req.Secret), NewToken()
+	pendingSignIn, err := callWithInvitation(ctx, api, invitation, peoplecall.RequestRecovery, &peoplev1.AskBackRequest{
+		Invitation: invitation, Name: req.Name, Token: reqCtx.TokenHash(), NewToken: access.HashSecret(newDeviceToken),
 		Kind: reqCtx.DeviceKind,
 	})
 	if err != nil {
@@ -137,16 +140,16 @@ func (api *API) requestRecovery(
 		reqCtx.SetToken(newDeviceToken)
 	}
 
-	return api.loadMe(ctx, pendingSignIn.Device, logPendingError)
+	return api.syncAndLoadMe(ctx, pendingSignIn.Device, logLedgerFailure)
 }
 
-// confirmRecovery completes an account recovery in which a meeting leader vouches for the person's identity. It does a
-// dry run first, then records the confirmation in the ledger, and only then signs the device in. This order ensures
-// that no sign-in goes unrecorded.
+// confirmRecovery completes an account recovery (a "return" in the API) in which a meeting leader vouches for the
+// person's identity. It does a dry run first, then records the confirmation in the ledger, and only then signs the
+// device in. This order ensures that no sign-in goes unrecorded.
 func (api *API) confirmRecovery(
 	ctx context.Context, reqCtx *access.RequestContext, req *apiv1.ConfirmReturnRequest,
 ) (*apiv1.ConfirmReturnResponse, error) {
-	dryRun := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req, OnlyLook: true}
+	dryRun := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req, OnlyLook: true} // OnlyLook: only validate req
 	if _, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, dryRun); err != nil {
 		return nil, err
 	}
@@ -166,14 +169,14 @@ func (api *API) confirmRecovery(
 		}
 	}
 
-	confirmation := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req}
-	signIn, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, confirmation)
+	confirmation := &peoplev1.ConfirmRequest{By: reqCtx.Account, Said: req}               // Said: the leader's request
+	recoveryResult, err := CallPeople(ctx, api, peoplecall.ConfirmRecovery, confirmation) // signs the waiting device in
 	if err != nil {
 		return nil, err
 	}
 
 	// While locked out, the person may have joined the group again with a temporary account. Merge that duplicate.
-	temporaryMemberships := signIn.LeftBehind
+	temporaryMemberships := recoveryResult.LeftBehind // the memberships of the account that the device used before
 	originalMembership := &apiv1.Membership{
 		Workspace: req.Workspace, Initiative: req.Initiative, Participant: req.Participant,
 	}

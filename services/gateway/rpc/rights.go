@@ -76,8 +76,8 @@ func (api *API) createToken(
 
 	// The token's workspace and initiative must exist.
 	var err error
-	if req.Initiative == "" {
-		err = api.requireInViews(ctx, req.Workspace, req.Initiative)
+	if req.Initiative == "" { // a token for a whole workspace, so only the workspace is checked
+		err = api.requireExistsNoWait(ctx, req.Workspace, req.Initiative)
 	} else { // also waits for the read models, in case the initiative was only just created
 		err = api.requireExists(ctx, req.Workspace, req.Initiative)
 	}
@@ -85,7 +85,7 @@ func (api *API) createToken(
 		return nil, err
 	}
 
-	secret := access.ProgramPrefix + NewToken()
+	secret := access.APITokenPrefix + NewToken()
 	token, err := CallPeople(ctx, api, peoplecall.StoreToken, &peoplev1.KeepTokenRequest{
 		Token: req, Secret: access.HashSecret(secret),
 	})

@@ -27,15 +27,15 @@ type Config struct {
 	Limits  edge.Limits
 	Replies *reply.Replies
 	Guard   *access.Guard
-	Edge    *edge.Edge
+	Edge    *edge.Edge // the HTTP middleware that enforces size, rate and time limits
 	// Methods lists the API methods, as returned by the package-level function Methods.
 	Methods []*Method
 	// Version is the version of the program, for the API reference.
 	Version string
-	// Import records a minutes file, and Read extracts draft minutes from a document. If either is nil, its API method
-	// fails with gateway/no-import.
+	// Import records a minutes file. If it is nil, its API method fails with gateway/no-import.
 	Import func(ctx context.Context, req *apiv1.ImportMinutesRequest, permit ImportPermit) (*commandv1.Receipt, error)
-	Read   func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
+	// ExtractMinutes extracts draft minutes from a document. If it is nil, ReadDocument fails with gateway/no-import.
+	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
 	// BlindVotes tells the web client to offer secret votes in which ballots are authorized by blind signatures.
 	BlindVotes bool
 }
