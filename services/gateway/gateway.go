@@ -75,25 +75,26 @@ type Options struct {
 	// Import records the contents of a minutes file in the event log. If it is nil, ImportMinutes fails with
 	// gateway/no-import.
 	Import func(ctx context.Context, req *apiv1.ImportMinutesRequest, permit ImportPermit) (*commandv1.Receipt, error)
-	// Read extracts draft minutes from an uploaded document. If it is nil, ReadDocument fails with gateway/no-import.
-	Read func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
-	// Sentence returns the translated message for an error code, given a language (it, en or it-x-facile) and the
+	// ExtractMinutes extracts draft minutes from an uploaded document. If it is nil, ReadDocument fails with
+	// gateway/no-import.
+	ExtractMinutes func(ctx context.Context, req *apiv1.ReadDocumentRequest) (*apiv1.ReadDocumentResponse, error)
+	// Sentence translates an error code into a message for users. It takes the language (it, en or it-x-facile) and the
 	// error's arguments. If it returns "", the code itself is shown.
 	Sentence func(code, lang string, args map[string]string) string
-	// Releases remembers which counts of people were already published in export files. If it is nil, exports contain
-	// no counts of people.
-	Releases *releases.Store
-	// Checkpoint returns a signed checkpoint (size and root hash) of a workspace's event log. If since is not 0, it
-	// adds a proof that the first `since` commits have not changed. If Checkpoint is nil, checkpoints are not
-	// available.
+	// PublishedCounts remembers which counts of people were already published in export files. If it is nil, exports
+	// contain no counts of people.
+	PublishedCounts *releases.Store
+	// Checkpoint returns the signed size and root hash of a workspace's event log, wrapped in a history.Standing. since
+	// is an earlier size of the log. If it is not 0, the result also proves that the log has only grown from there. If
+	// Checkpoint is nil, checkpoints are not available.
 	Checkpoint func(ctx context.Context, workspace string, since uint64) (*history.Standing, error)
-	// History writes the hashes of all commits of a workspace, for verifying a checkpoint. If it is nil, that file is
-	// not available.
-	History func(ctx context.Context, workspace string, w io.Writer) error
+	// WriteCommitHashes writes the hashes of all commits of a workspace, for verifying a checkpoint. If it is nil, the
+	// hashes cannot be downloaded.
+	WriteCommitHashes func(ctx context.Context, workspace string, w io.Writer) error
 	// Warn returns a non-fatal problem for /readyz to report, such as a disk that is filling up. It may be nil.
 	Warn func() error
-	// Upkeep returns the server's health for /status and /metrics. If it is nil, both respond with 404.
-	Upkeep func() upkeep.State
+	// Health returns the server's health for /status and /metrics. If it is nil, both respond with 404.
+	Health func() upkeep.State
 	// MetricsToken is a bearer token that gives access to /metrics and nothing else. If it is empty, /metrics is
 	// disabled.
 	MetricsToken string
@@ -109,9 +110,9 @@ type Options struct {
 	Web http.Handler
 	// Style is the URL of the style sheet for pages without JavaScript. If it is empty, those pages are unstyled.
 	Style string
-	// Client is the version of the web client. Every response carries it in the header Tavolo-Client, so that an open
-	// page notices an update. If it is empty, the header is omitted.
-	Client string
+	// ClientVersion is the version of the web client. Every response carries it in the header Tavolo-Client, so that an
+	// open page notices an update. If it is empty, the header is omitted.
+	ClientVersion string
 	// Version is the version of the program, for /version and the API reference.
 	Version string
 	// Logger receives messages for the operator. If nil, slog's default is used.
@@ -130,8 +131,8 @@ type Limits struct {
 // DefaultLimits apply unless Options.Limits is set.
 var DefaultLimits = Limits{Edge: edge.DefaultLimits, Live: live.DefaultLimits}
 
-// ImportPermit is a callback that authorizes the import of a minutes file. The file is converted into commands. The
-// callback checks that the sender may import into the group (initiative) and may send each of those commands.
+// ImportPermit is the type of a function that authorizes the import of a minutes file. The file is converted into
+// commands. The function checks that the sender may import into the group and may send each of those commands.
 type ImportPermit = rpc.ImportPermit
 
 // Gateway is the running service.
@@ -178,7 +179,7 @@ func Start(options Options) (*Gateway, error) {
 	}
 
 	var err error
-	if g.listener, err = listen(options, g.guard.Public); err != nil {
+	if g.listener, err = listen(options, g.guard.PublicURL); err != nil {
 		return nil, err
 	}
 
@@ -216,14 +217,14 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 	g.replies = &reply.Replies{Sentence: options.Sentence, Logger: options.Logger}
 	g.guard = &access.Guard{
 		Conn: options.Conn, Logger: options.Logger, Replies: g.replies, OperatorToken: options.OperatorToken,
-		Methods: map[string]*access.Method{}, Public: publicURL, Proxies: proxies,
+		Methods: map[string]*access.Method{}, PublicURL: publicURL, Proxies: proxies,
 	}
 	for _, method := range methods {
 		g.guard.Methods[method.Procedure] = method.Method
 	}
 
 	g.edge = edge.New(edge.Config{
-		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, Client: options.Client,
+		Limits: limits, Replies: g.replies, Guard: g.guard, Logger: options.Logger, ClientVersion: options.ClientVersion,
 	})
 	// The edge depends on the replies and the guard, so they can call back into it only through hooks.
 	g.replies.OnRefusal = g.edge.LogProxyFault
@@ -231,7 +232,7 @@ func (g *Gateway) buildAPI(limits edge.Limits) error {
 
 	g.api = rpc.New(rpc.Config{
 		Conn: options.Conn, Logger: options.Logger, Limits: limits, Replies: g.replies, Guard: g.guard, Edge: g.edge,
-		Methods: methods, Version: options.Version, Import: options.Import, Read: options.Read,
+		Methods: methods, Version: options.Version, Import: options.Import, ExtractMinutes: options.ExtractMinutes,
 		BlindVotes: options.BlindVotes,
 	})
 
@@ -247,12 +248,13 @@ func (g *Gateway) startServing(limits Limits) (err error) {
 	if err != nil {
 		return err
 	}
-	g.guard.Sockets = g.hub
+	g.guard.OpenMeetings = g.hub
 	g.api.SetFreshness = g.hub.SetFreshness // the hub knows how far the read models lag behind the event log
 
 	g.files, err = files.New(files.Config{
 		Ctx: g.ctx, Conn: options.Conn, Logger: options.Logger, Replies: g.replies, Guard: g.guard, Edge: g.edge, API: g.api,
-		Documents: options.Documents, Releases: options.Releases, Checkpoint: options.Checkpoint, History: options.History,
+		Documents: options.Documents, Releases: options.PublishedCounts, Checkpoint: options.Checkpoint,
+		History: options.WriteCommitHashes,
 	})
 	if err != nil {
 		return err

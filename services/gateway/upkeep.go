@@ -26,7 +26,7 @@ func (g *Gateway) metricsHandler() reply.Handler {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		token, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 		switch {
-		case g.options.Upkeep == nil || g.options.MetricsToken == "":
+		case g.options.Health == nil || g.options.MetricsToken == "":
 			return decider.Refuse("gateway/not-found")
 		case !access.SameSecret(token, g.options.MetricsToken):
 			return decider.Refuse("account/token-unknown")
@@ -41,7 +41,7 @@ func (g *Gateway) metricsHandler() reply.Handler {
 func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error) {
 	caller := access.CallerFrom(r.Context())
 	switch {
-	case g.options.Upkeep == nil: // health reporting is not configured
+	case g.options.Health == nil: // health reporting is not configured
 		return zero, decider.Refuse("gateway/not-found")
 	case !caller.Authenticated():
 		return zero, decider.Refuse("account/signed-out")
@@ -52,35 +52,36 @@ func (g *Gateway) healthForAdmin(r *http.Request) (zero upkeep.State, err error)
 	return g.health(r.Context()), nil
 }
 
-// health returns the server's health. It takes the report from Options.Upkeep, and adds the WebSocket usage, how far
+// health returns the server's health. It takes the report from Options.Health, and adds the WebSocket usage, how far
 // the read models (views) lag behind the event log, and whether the ledger can write.
 func (g *Gateway) health(ctx context.Context) upkeep.State {
 	ctx, cancel := healthCheckContext(ctx)
 	defer cancel()
 
-	state := g.options.Upkeep()
-	state.Pages = g.hub.Usage() // open browser pages, as a fraction of the limit
+	report := g.options.Health()
+	report.Pages = g.hub.Usage() // open browser pages, as a fraction of the limit
 
-	// state.Refused holds only one error. A failure of the views takes precedence, because then nothing can be read.
-	progress, err := g.viewProgress(ctx)
+	progress, err := g.viewProgress(ctx) // how far the read models have processed the event log
 	if err != nil {
-		state.Refused = g.replies.RefusalFor(ctx, err)
+		// Refused holds the one error to report. This error takes precedence, because nothing can be read without
+		// views.
+		report.Refused = g.replies.RefusalFor(ctx, err)
 	}
 
 	for _, workspace := range progress.GetStandings() { // one entry per workspace
 		clockLag := time.Duration(workspace.ClockBehindSeconds) * time.Second
-		state.ClockBehind = max(state.ClockBehind, clockLag)
-		if workspace.CurrentUntil != nil { // set only while the views lag
-			viewLag := state.At.Sub(workspace.CurrentUntil.AsTime())
-			state.ViewsBehind = max(state.ViewsBehind, viewLag, time.Second) // never 0, which would mean up to date
+		report.ClockBehind = max(report.ClockBehind, clockLag)
+		if workspace.CurrentUntil != nil { // the time up to which the views are complete; nil if up to date
+			viewLag := report.At.Sub(workspace.CurrentUntil.AsTime())          // At is the time of this report
+			report.ViewsBehind = max(report.ViewsBehind, viewLag, time.Second) // never 0, which would mean up to date
 		}
 	}
 
-	if err := g.checkLedger(ctx); err != nil && state.Refused == nil {
-		state.Refused = g.replies.RefusalFor(ctx, err)
+	if err := g.checkLedger(ctx); err != nil && report.Refused == nil {
+		report.Refused = g.replies.RefusalFor(ctx, err)
 	}
 
-	return state
+	return report
 }
 
 // healthCheckContext returns a context with a new correlation id that expires after readyTimeout.
@@ -89,7 +90,8 @@ func healthCheckContext(ctx context.Context) (context.Context, context.CancelFun
 	return context.WithTimeout(bus.WithCorrelation(ctx, correlationID), readyTimeout)
 }
 
-// viewProgress asks the views how far they have processed the event log of each workspace.
+// viewProgress asks the read models how far they have processed the event log. The response has one entry (a
+// "standing") per workspace.
 func (g *Gateway) viewProgress(ctx context.Context) (*apiv1.StandingResponse, error) {
 	return bus.Call(ctx, g.options.Conn, query.Progress, &apiv1.StandingRequest{})
 }
@@ -124,12 +126,13 @@ func (g *Gateway) serveReadiness(w http.ResponseWriter, r *http.Request) error {
 	lang := reply.Language(r.Header)
 	if g.options.Warn != nil {
 		if err := g.options.Warn(); err != nil {
-			warning := g.replies.RefusalFor(r.Context(), err)
-			response["warning"] = g.replies.SentenceFor(warning, lang)
+			problem := g.replies.RefusalFor(r.Context(), err)
+			response["warning"] = g.replies.SentenceFor(problem, lang)
 		}
 	}
 
 	for _, workspace := range progress.Standings { // one entry per workspace
+		// Unverified holds the error that stopped a view. CurrentUntil is set only while the views lag.
 		viewHasStopped, viewLags := workspace.Unverified != "", workspace.CurrentUntil != nil
 		if viewHasStopped || viewLags {
 			return decider.Refuse("gateway/views-behind")

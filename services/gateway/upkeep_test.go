@@ -87,7 +87,7 @@ func TestOnlyServerAdministratorsReadTheStatus(t *testing.T) {
 
 	const token = "a-token-that-reads-figures"
 	server := StartWith(t, gateway.Options{
-		MetricsToken: token, Upkeep: func() upkeep.State { return upkeep.State{At: time.Now()} },
+		MetricsToken: token, Health: func() upkeep.State { return upkeep.State{At: time.Now()} },
 	})
 	setProgress(server, clockBehind)
 

@@ -10,25 +10,28 @@ import (
 	"tavolo/services/gateway/site/admin"
 )
 
-// DateQuestion is the page that asks visitors for today's date when the server's clock may be wrong.
-type DateQuestion = admin.ClockCheckPage
+// ClockCheckPage is the page that asks visitors for today's date when the server's clock may be wrong.
+type ClockCheckPage = admin.ClockCheckPage
 
 // AskForDate starts a placeholder HTTP server on the gateway's address, for use while the system clock looks wrong.
 // Browsers get a page that asks for today's date, and programs get the temporary error clock/unconfirmed. The caller
 // must close the returned server before starting the real gateway. Options.Conn is not needed.
-func AskForDate(options Options, question *DateQuestion) (*http.Server, error) {
+func AskForDate(options Options, question *ClockCheckPage) (*http.Server, error) {
 	g := &Gateway{options: options}
 	if err := g.buildAPI(DefaultLimits.Edge); err != nil {
 		return nil, err
 	}
 
-	listener, err := listen(options, g.guard.Public)
+	listener, err := listen(options, g.guard.PublicURL)
 	if err != nil {
 		return nil, err
 	}
 
-	pages := &site.Site{Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style}
-	questionPage := pages.Handler(site.NoAuthPageRoute, question.Serve, nil) // nil: default error page
+	// This minimal Site renders only the page that asks for the date.
+	minimalSite := &site.Site{
+		Limits: DefaultLimits.Edge, Replies: g.replies, Guard: g.guard, Edge: g.edge, Style: options.Style,
+	}
+	questionPage := minimalSite.Handler(site.NoAuthPageRoute, question.Serve, nil) // nil: default error page
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /livez", reportAlive)

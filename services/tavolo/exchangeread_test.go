@@ -186,7 +186,7 @@ func readableRoutes() []string {
 	}
 	new(files.Files).ExportRoutes(collect)
 	new(files.Files).PublicFeedRoutes(collect)
-	for _, feed := range access.ProgramFeeds {
+	for _, feed := range access.APITokenFeeds {
 		patterns = append(patterns, "/v1/feeds/"+feed)
 	}
 

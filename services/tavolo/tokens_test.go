@@ -60,7 +60,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 	for right, token := range tokens {
 		for _, m := range apiMethods() {
 			_, code, body := server.request(http.MethodPost, m.Procedure, token.Secret, `{"workspace":"dsm-esempio"}`)
-			allowed := m.Token == right
+			allowed := m.TokenRight == right
 			if refused := code == "token/not-allowed" || strings.Contains(body, "token/not-allowed"); refused == allowed {
 				t.Errorf("%v, %s: want allowed = %v, got %s %s", right, m.Procedure, allowed, code, body)
 			}
@@ -76,7 +76,7 @@ func TestProgramTokensAllowOneThingOnly(t *testing.T) {
 			}
 		}
 
-		for _, feed := range access.ProgramFeeds {
+		for _, feed := range access.APITokenFeeds {
 			status, _, body := server.request(http.MethodGet, "/v1/feeds/"+feed, token.Secret, "")
 			if (status == http.StatusOK) != (right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS) {
 				t.Errorf("%v reads the feed %s: %d %.200s; want 200 for the right to feeds only", right, feed, status, body)

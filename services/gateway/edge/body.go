@@ -13,9 +13,9 @@ import (
 	"tavolo/pkg/decider"
 )
 
-// Body returns a handler that checks the method and the content type of an API request, reads its body within the given
-// size and time, and then calls next. If allowGet is set, GET requests are passed on unchanged.
-func (e *Edge) Body(allowGet bool, maxBytes int, timeout time.Duration, next http.Handler) http.Handler {
+// RequireValidBody returns a handler that checks the method and the content type of an API request, reads its body
+// within the given size and time, and then calls next. If allowGet is set, GET requests are passed on unchanged.
+func (e *Edge) RequireValidBody(allowGet bool, maxBytes int, timeout time.Duration, next http.Handler) http.Handler {
 	return e.Replies.Serve(func(w http.ResponseWriter, r *http.Request) error {
 		switch {
 		case r.Method == http.MethodGet && allowGet:
@@ -68,7 +68,7 @@ func tooLarge(size, limit int64) error {
 	limitKiB := limit / kib
 	sizeKiB := (size + kib - 1) / kib // rounded up
 	return decider.Refuse("gateway/too-large",
-		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limitKiB), "size", fmt.Sprint(sizeKiB))
+		"bytes", fmt.Sprint(limit), "most", fmt.Sprint(limitKiB), "size", fmt.Sprint(sizeKiB)) // most: the limit in KiB
 }
 
 // acceptedType reports whether the API accepts a content type. Connect also supports gRPC, which Tavolo does not serve.

@@ -51,7 +51,7 @@ var gzippedByETag, _ = lru.New[string, []byte](maxGzippedBodies) // fails only f
 func (w *responseWriter) Compress(body []byte) []byte {
 	header := w.Header()
 	mediaType, _, _ := strings.Cut(header.Get("Content-Type"), ";")
-	if len(body) < reply.CompressFrom || !slices.Contains(compressedTypes, mediaType) {
+	if len(body) < reply.MinBytesToCompress || !slices.Contains(compressedTypes, mediaType) {
 		return body
 	}
 
@@ -105,16 +105,16 @@ func acceptsGzip(r *http.Request) bool {
 
 // mayRevealSecret reports whether compressing a response could leak a secret through its length (the BREACH attack).
 func mayRevealSecret(r *http.Request, body []byte) bool {
-	// Responses to forms and the list of people show secrets next to text that users typed.
+	// Two kinds of page show secrets next to text that users typed: any response to a form, and the page /people.
 	isFormResponse := r.Method != http.MethodGet && r.Method != http.MethodHead
 	if isFormResponse || strings.HasSuffix(r.URL.Path, "/people") {
 		return true
 	}
 
-	// Another site can make a signed-in browser request a page with text of its choice in the query string.
-	fetchSite := r.Header.Get("Sec-Fetch-Site") // "none" means that the user opened the URL directly
+	fetchSite := r.Header.Get("Sec-Fetch-Site") // who initiated the request; "none" means that the user did
 	mayBeCrossSite := fetchSite != "same-origin" && fetchSite != "none"
 	mayBeSignedIn := r.Header.Get("Cookie") != ""
+	// Another site can make a signed-in browser request a page with text of its choice in the query string.
 	if mayBeSignedIn && mayBeCrossSite && hasFreeText(r) {
 		return true
 	}

@@ -42,7 +42,7 @@ func TestPagesAndFeedsAreCompressedWithoutSecrets(t *testing.T) {
 			request.Header.Set(name, value)
 		}
 
-		recorder, body := httptest.NewRecorder(), c.text+strings.Repeat(" decisione", reply.CompressFrom)
+		recorder, body := httptest.NewRecorder(), c.text+strings.Repeat(" decisione", reply.MinBytesToCompress)
 		writer := &responseWriter{ResponseWriter: recorder, request: request}
 		reply.WriteBytes(writer, http.StatusOK, c.contentType, []byte(body))
 

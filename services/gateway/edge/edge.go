@@ -15,7 +15,7 @@ type Config struct {
 	Replies *reply.Replies
 	Guard   *access.Guard
 	Logger  *slog.Logger
-	// Client is the version of the web client, which is sent as a header in every response. If it is empty, the header
-	// is omitted.
-	Client string
+	// ClientVersion is the version of the web client, which is sent as a header in every response. If it is empty, the
+	// header is omitted.
+	ClientVersion string
 }

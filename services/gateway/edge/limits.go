@@ -20,9 +20,9 @@ import (
 
 // deviceLimit holds the rate and concurrency limits of one device.
 type deviceLimit struct {
-	allRequests     *rate.Limiter
-	dynamicRequests *rate.Limiter // a stricter limit, from which static files are exempt
-	slots           chan struct{} // a slot for each request in progress
+	overallLimiter   *rate.Limiter
+	nonStaticLimiter *rate.Limiter // counts all requests except static files, and allows a smaller burst
+	slots            chan struct{} // a slot for each request in progress
 }
 
 // findDevice returns the limits of a known device, or nil.
@@ -43,9 +43,9 @@ func (e *Edge) UpdateDeviceLimits(token string, isValid bool) {
 		e.devices.Remove(token)
 	case !e.devices.Contains(token):
 		e.devices.ContainsOrAdd(token, &deviceLimit{ // checks again, in case a concurrent request has added the token
-			allRequests:     rate.NewLimiter(perSecond, e.Limits.DeviceBurst),
-			dynamicRequests: rate.NewLimiter(perSecond, e.Limits.DeviceQueryBurst),
-			slots:           make(chan struct{}, e.Limits.DeviceConcurrency),
+			overallLimiter:   rate.NewLimiter(perSecond, e.Limits.DeviceBurst),
+			nonStaticLimiter: rate.NewLimiter(perSecond, e.Limits.DeviceQueryBurst),
+			slots:            make(chan struct{}, e.Limits.DeviceConcurrency),
 		})
 	}
 }
@@ -54,7 +54,7 @@ func (e *Edge) UpdateDeviceLimits(token string, isValid bool) {
 // reports whether the request is allowed.
 func (e *Edge) withinRate(reqCtx *access.RequestContext) bool {
 	if device := e.findDevice(reqCtx.UnverifiedToken); device != nil {
-		return device.allRequests.Allow()
+		return device.overallLimiter.Allow()
 	}
 	return e.addressBuckets.Allow(reqCtx.Remote)
 }
@@ -104,9 +104,9 @@ func acquireSlot(ctx context.Context, slots chan struct{}, timeout time.Duration
 func (e *Edge) acquireSlots(ctx context.Context, isDynamic bool) (release func(), err error) {
 	device := e.findDevice(access.FromContext(ctx).UnverifiedToken)
 	if device == nil { // an unknown device is limited by IP address elsewhere, so give it limits that never block
-		device = &deviceLimit{dynamicRequests: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
+		device = &deviceLimit{nonStaticLimiter: rate.NewLimiter(rate.Inf, 0), slots: make(chan struct{}, 1)}
 	}
-	if isDynamic && !device.dynamicRequests.Allow() {
+	if isDynamic && !device.nonStaticLimiter.Allow() {
 		return nil, decider.Refuse("gateway/too-fast")
 	}
 	if !acquireSlot(ctx, device.slots, e.Limits.DeviceWaitTimeout) {

@@ -17,8 +17,8 @@ import (
 // proxyFaultInterval limits how often the same cause is logged, because many clients that retry would fill the log.
 const proxyFaultInterval = time.Minute
 
-// proxyFaults records when each cause was last logged.
-type proxyFaults struct {
+// proxyWarningThrottle limits the warnings about a misconfigured reverse proxy. It records when each was last logged.
+type proxyWarningThrottle struct {
 	mu         sync.Mutex
 	lastLogged map[string]time.Time
 }
@@ -28,7 +28,7 @@ type proxyFaults struct {
 func (e *Edge) LogProxyFault(r *http.Request, err error) {
 	code := decider.CodeOf(err)
 	cause, remedy := e.diagnoseProxyFault(r, code)
-	if cause != "" && e.proxyFaults.shouldLog(cause) {
+	if cause != "" && e.proxyWarnings.shouldLog(cause) {
 		e.Logger.Warn("gateway: refusing requests because of their origin or host",
 			"code", code, "cause", cause, "remedy", remedy)
 	}
@@ -36,7 +36,7 @@ func (e *Edge) LogProxyFault(r *http.Request, err error) {
 
 // shouldLog throttles the log to one line per cause and proxyFaultInterval. It reports whether the cause may be logged
 // now, and if so records the time.
-func (p *proxyFaults) shouldLog(cause string) bool {
+func (p *proxyWarningThrottle) shouldLog(cause string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
@@ -52,8 +52,8 @@ func (p *proxyFaults) shouldLog(cause string) bool {
 // if the refusal has nothing to do with a proxy or the public URL.
 func (e *Edge) diagnoseProxyFault(r *http.Request, code string) (cause, remedy string) {
 	publicURL := "--public-url" // without a configured URL, the remedies name the flag instead
-	if e.Guard.Public != nil {
-		publicURL = e.Guard.Public.String()
+	if e.Guard.PublicURL != nil {
+		publicURL = e.Guard.PublicURL.String()
 	}
 
 	origin, err := url.Parse(r.Header.Get("Origin"))
@@ -66,7 +66,7 @@ func (e *Edge) diagnoseProxyFault(r *http.Request, code string) (cause, remedy s
 	case code == "gateway/not-a-socket" && r.Header.Get("Sec-Websocket-Key") != "":
 		return "a WebSocket request came without the header Upgrade",
 			"forward WebSockets in the proxy (nginx: proxy_http_version 1.1, Upgrade and Connection as in the manual)"
-	case code == "gateway/wrong-host" && e.Guard.Public == nil:
+	case code == "gateway/wrong-host" && e.Guard.PublicURL == nil:
 		return "requests are addressed to another machine than this one",
 			"start Tavolo with --public-url and the address that people type"
 	case code == "gateway/wrong-host":
@@ -79,7 +79,7 @@ func (e *Edge) diagnoseProxyFault(r *http.Request, code string) (cause, remedy s
 	case pageHost == "":
 		return "a browser's request does not say which page it comes from",
 			"configure the proxy to forward the headers Origin and Sec-Fetch-Site"
-	case pageHost == requestHost && origin.Port() != hostPort(r.Host):
+	case pageHost == requestHost && origin.Port() != portOf(r.Host):
 		return "the header Host has another port than the page",
 			"configure the proxy to forward Host with its port (nginx: proxy_set_header Host $http_host), " +
 				"and name the port in --public-url"
@@ -96,4 +96,4 @@ func (e *Edge) diagnoseProxyFault(r *http.Request, code string) (cause, remedy s
 	}
 }
 
-func hostPort(host string) string { return (&url.URL{Host: host}).Port() }
+func portOf(host string) string { return (&url.URL{Host: host}).Port() }

@@ -26,9 +26,9 @@ type Limits struct {
 	// Body and ImportBody limit the size of a request in bytes, also after decompression. ImportBody is for
 	// ImportMinutes and ReadDocument, which carry a file of up to 12 MiB as base64 in JSON.
 	Body, ImportBody int
-	// ListBody is the size limit in bytes for requests that list people. An assembly of 2,000 people needs up to 400
-	// KiB.
-	ListBody int
+	// MaxListBodyBytes is the size limit in bytes for requests that list people. An assembly of 2,000 people needs up
+	// to 400 KiB.
+	MaxListBodyBytes int
 	// HeaderTimeout limits the time to send the headers (slowloris);
 	// BodyTimeout and ImportTimeout limit the time for a body.
 	HeaderTimeout, BodyTimeout, ImportTimeout time.Duration
@@ -36,19 +36,19 @@ type Limits struct {
 	// may vote in the same second. Waiting limits the number of waiting requests.
 	InFlight, Waiting int
 	WaitTimeout       time.Duration
-	// DevicePerSecond and DeviceBurst are the rate limit for all requests of one signed-in device. Loading a page takes
-	// about forty requests, nearly all for static files.
+	// DevicePerSecond is the sustained number of requests per second that one signed-in device may send.
+	DevicePerSecond float64
+	// DeviceBurst is the burst for all requests of a device. A page takes about forty, nearly all for static files.
 	//
 	// DeviceQueryBurst is the burst for requests other than static files: about ten for a page, plus the commands that
-	// a phone queued while offline. A device that sends 200 requests a second exceeds it within a second.
+	// a phone queued while offline. At 200 requests a second, this burst is used up in under a second.
 	//
 	// DeviceConcurrency limits a device's concurrent requests to the number of connections that a browser opens.
 	// Further requests wait for up to DeviceWaitTimeout.
-	DevicePerSecond                                  float64
 	DeviceBurst, DeviceQueryBurst, DeviceConcurrency int
 	DeviceWaitTimeout                                time.Duration
-	// PerSecond and Burst limit all other requests of one remote address. They are high, because all programs of a
-	// machine share the address.
+	// PerSecond and Burst are the rate limit per IP address, for requests that do not come from a signed-in device.
+	// They are high, because all programs of a machine share the address.
 	PerSecond float64
 	Burst     int
 	// Addresses is the maximum number of IP addresses whose rate limits are kept in memory. The same maximum applies to
@@ -58,7 +58,7 @@ type Limits struct {
 
 // DefaultLimits are the limits outside tests.
 var DefaultLimits = Limits{
-	Body: 64 << 10, ListBody: 1 << 20, ImportBody: 16 << 20,
+	Body: 64 << 10, MaxListBodyBytes: 1 << 20, ImportBody: 16 << 20,
 	HeaderTimeout: 5 * time.Second, BodyTimeout: 10 * time.Second, ImportTimeout: time.Minute,
 	InFlight: 256, Waiting: 2000, WaitTimeout: 2 * time.Second,
 	DevicePerSecond: 50, DeviceBurst: 600, DeviceQueryBurst: 140, DeviceConcurrency: 6,
@@ -92,30 +92,31 @@ var securityHeaders = http.Header{
 	"Vary":                         {"Accept-Language"},
 }
 
-// headerClient is the response header with the version of the web client (Config.Client).
+// headerClient is the response header with the version of the web client (Config.ClientVersion).
 const headerClient = "Tavolo-Client"
 
 // strictTransport is the Strict-Transport-Security value: one year, without includeSubDomains. Subdomains are excluded
 // because a health department often runs Tavolo on its main domain while its subdomains still use plain HTTP.
 const strictTransport = "max-age=31536000"
 
-// Edge checks and limits requests.
+// Edge is the outermost HTTP middleware. It checks each request's host and origin, and enforces the limits on rate,
+// size and time.
 type Edge struct {
 	Config
 	queue          requestQueue
 	devices        *lru.Cache[string, *deviceLimit] // recently active devices, by token
 	addressBuckets *Buckets
 	crossOrigin    *http.CrossOriginProtection
-	proxyFaults    proxyFaults
+	proxyWarnings  proxyWarningThrottle // limits the log warnings about a misconfigured reverse proxy
 }
 
 // New returns an Edge that enforces config.Limits. It panics if Limits.Addresses is not positive.
 func New(config Config) *Edge {
 	crossOrigin := http.NewCrossOriginProtection()
 	// Trust the public origin explicitly, because it would not match Host if a proxy drops the port from that header.
-	if publicURL := config.Guard.Public; publicURL != nil {
+	if publicURL := config.Guard.PublicURL; publicURL != nil {
 		if err := crossOrigin.AddTrustedOrigin(access.BrowserOrigin(publicURL)); err != nil {
-			panic("gateway: trust public origin: " + err.Error()) // unreachable: the URL was parsed
+			panic("gateway: failed to add the public URL to the trusted origins: " + err.Error()) // unreachable
 		}
 	}
 
@@ -133,7 +134,7 @@ func New(config Config) *Edge {
 		devices:        devices,
 		addressBuckets: NewBuckets(limits.PerSecond, limits.Burst, limits.Addresses),
 		crossOrigin:    crossOrigin,
-		proxyFaults:    proxyFaults{lastLogged: map[string]time.Time{}},
+		proxyWarnings:  proxyWarningThrottle{lastLogged: map[string]time.Time{}},
 	}
 }
 
@@ -161,8 +162,8 @@ func (e *Edge) Wrap(next http.Handler) http.Handler {
 		w := &responseWriter{ResponseWriter: rw, request: r}
 		maps.Copy(w.Header(), securityHeaders)
 
-		if e.Client != "" {
-			w.Header().Set(headerClient, e.Client)
+		if e.ClientVersion != "" {
+			w.Header().Set(headerClient, e.ClientVersion)
 		}
 
 		reqCtx := e.Guard.NewRequestContext(r)
@@ -242,19 +243,24 @@ func (e *Edge) recoverPanic(w *responseWriter, r *http.Request) {
 }
 
 // Limited limits how many requests next handles at once. Further requests wait in a queue.
-func (e *Edge) Limited(next http.Handler) http.Handler { return e.LimitedOr(e.Replies.Refuse, next) }
-
-// LimitedOr is like Limited, but calls refuse to write a refusal.
-func (e *Edge) LimitedOr(refuse func(http.ResponseWriter, *http.Request, error), next http.Handler) http.Handler {
-	const isDynamic = true
-	return e.limitConcurrency(refuse, isDynamic, next)
+func (e *Edge) Limited(next http.Handler) http.Handler {
+	return e.LimitedWithRefusal(e.Replies.Refuse, next)
 }
 
-// LimitedStatic is like Limited, for the static files of the web client. They are exempt from a device's stricter rate
-// limit, because a page loads about forty of them.
+// LimitedWithRefusal limits how many requests next handles at once. If a request is over the limit, refuse writes the
+// error response.
+func (e *Edge) LimitedWithRefusal(
+	refuse func(http.ResponseWriter, *http.Request, error), next http.Handler,
+) http.Handler {
+	const useStricterRate = true
+	return e.limitConcurrency(refuse, useStricterRate, next)
+}
+
+// LimitedStatic limits how many requests for static files next handles at once. It does not apply the stricter of a
+// device's two rate limits, because a page loads about forty static files.
 func (e *Edge) LimitedStatic(next http.Handler) http.Handler {
-	const isDynamic = false
-	return e.limitConcurrency(e.Replies.Refuse, isDynamic, next)
+	const useStricterRate = false
+	return e.limitConcurrency(e.Replies.Refuse, useStricterRate, next)
 }
 
 // limitConcurrency returns a handler that waits for a free slot and then calls next. If the request gets no slot, it

@@ -90,7 +90,7 @@ func (fl *Files) ServeDocument(w http.ResponseWriter, r *http.Request) error {
 
 	if caller.ReadsAsAdministrator(groupRef) { // an administrator who is not a member of the group
 		fl.Guard.LogAccess(ctx, caller, &peoplev1.Opened{
-			Workspace: workspace, Initiative: initiative, Kind: access.LogDocument, About: sessionID, Administers: true,
+			Workspace: workspace, Initiative: initiative, Kind: access.ReadOfDocument, About: sessionID, Administers: true,
 		})
 	}
 
@@ -248,7 +248,7 @@ func (fl *Files) readDocumentForm(w http.ResponseWriter, r *http.Request) (form 
 
 		switch part.FormName() {
 		case access.FieldPerson: // the account that the form was rendered for; it must still be signed in
-			if err := access.FromContext(r.Context()).ForPerson(string(value)); err != nil {
+			if err := access.FromContext(r.Context()).CheckPageAccount(string(value)); err != nil {
 				return form, err
 			}
 		case "command":

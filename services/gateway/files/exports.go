@@ -226,7 +226,7 @@ func (fl *Files) logEvaluatorDownload(ctx context.Context, req *apiv1.ListRoleLe
 	for _, department := range access.Targets(req) {
 		if caller.Account != "" && caller.Evaluates(department) {
 			accessLogEntries = append(accessLogEntries,
-				&peoplev1.Opened{Workspace: department.Workspace, Kind: access.LogFile, About: fileName})
+				&peoplev1.Opened{Workspace: department.Workspace, Kind: access.ReadOfExport, About: fileName})
 		}
 	}
 

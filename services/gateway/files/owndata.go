@@ -41,7 +41,7 @@ func (fl *Files) OwnData(asHTML bool) reply.Handler {
 		}
 		// On a shared device, another user may have signed in since the download link was rendered.
 		linkAccount := r.URL.Query().Get(access.FieldPerson)
-		if err := reqCtx.ForPerson(linkAccount); err != nil {
+		if err := reqCtx.CheckPageAccount(linkAccount); err != nil {
 			return err
 		}
 

@@ -21,23 +21,22 @@ import (
 type apiTokenScopeKey struct{}
 
 // withAPITokenScope authorizes a feed request that carries an API token, and stores the token's department in the
-// request's context. A request with a subscription token is returned unchanged. Package access calls the holder of an
-// API token a "program".
+// request's context. A request with a subscription token is returned unchanged.
 //
-// Refusals: those of access.Guard.IdentifyProgram, and token/not-allowed.
+// Refusals: those of access.Guard.LookUpAPIToken, and token/not-allowed.
 func (fl *Files) withAPITokenScope(r *http.Request, tokenHash []byte) (*http.Request, error) {
-	if token, err := readFeedToken(r); err != nil || !strings.HasPrefix(token, access.ProgramPrefix) {
+	if token, err := readFeedToken(r); err != nil || !strings.HasPrefix(token, access.APITokenPrefix) {
 		return r, err
 	}
 
-	apiToken, err := fl.Guard.IdentifyProgram(r.Context(), tokenHash) // a "program" is the holder of an API token
+	apiToken, err := fl.Guard.LookUpAPIToken(r.Context(), tokenHash)
 	if err != nil {
 		return r, err
 	}
 
 	feedName := strings.TrimPrefix(r.URL.Path, "/v1/feeds/")
 	mayReadFeed := apiToken.Right == apiv1.TokenRight_TOKEN_RIGHT_FEEDS &&
-		slices.Contains(access.ProgramFeeds, feedName) // the feeds that API tokens may read
+		slices.Contains(access.APITokenFeeds, feedName) // the feeds that API tokens may read
 	if !mayReadFeed {
 		return r, decider.Refuse("token/not-allowed")
 	}

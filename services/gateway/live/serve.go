@@ -78,7 +78,7 @@ func (h *Hub) sameOrigin(r *http.Request, reqCtx *access.RequestContext) bool {
 	if len(origins) > 1 {
 		return false
 	}
-	publicURL := h.Guard.Public
+	publicURL := h.Guard.PublicURL
 	if publicURL != nil && strings.EqualFold(origins[0], access.BrowserOrigin(publicURL)) {
 		return true
 	}

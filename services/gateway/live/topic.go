@@ -496,7 +496,7 @@ func (t *topic) newMessage(kind string, sequence uint64, data json.RawMessage) *
 	// Never compress for facilitators, to prevent an attack like CRIME. A facilitator's query result contains both
 	// confidential data (each person's stakeholder group) and text that participants type. A participant could type
 	// guesses and learn from the compressed size which guess is right.
-	message.shouldCompress = message.size >= reply.CompressFrom && !t.key.audience.Facilitates
+	message.shouldCompress = message.size >= reply.MinBytesToCompress && !t.key.audience.Facilitates
 	return message
 }
 

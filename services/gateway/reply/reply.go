@@ -7,7 +7,8 @@ import (
 	"net/http"
 )
 
-// Replies writes error responses. Its fields must be set before the first request.
+// Replies is the gateway's error writer: it turns Go errors into translated HTTP error responses. Its fields must be
+// set before the first request.
 type Replies struct {
 	// Sentence returns the translated message for an error code and its arguments, or "" if there is no translation.
 	Sentence func(code, lang string, args map[string]string) string

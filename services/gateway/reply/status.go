@@ -113,9 +113,9 @@ var connectStatuses = map[string]connectStatus{
 	"feeds/replay-too-many":          {connect.CodeInvalidArgument, 0},
 }
 
-// internalAreas lists the error code prefixes of internal services and storage. A client can do nothing about such an
-// error except retry, so these codes map to connect.CodeUnknown unless connectStatuses lists them.
-var internalAreas = []string{"bus", "clerk", "eventlog", "people", "projection", "sqlite", "vault"}
+// internalCodePrefixes lists the error code prefixes of internal services and storage. A client can do nothing about
+// such an error except retry, so these codes map to connect.CodeUnknown unless connectStatuses lists them.
+var internalCodePrefixes = []string{"bus", "clerk", "eventlog", "people", "projection", "sqlite", "vault"}
 
 // statusForCode returns the Connect code and HTTP status for an error code of the form "area/name". Codes that are not
 // in connectStatuses are classified by their area and name. The default is FailedPrecondition: the request is valid,
@@ -125,18 +125,20 @@ func statusForCode(code string) connectStatus {
 		return listed
 	}
 
-	area, name, _ := strings.Cut(code, "/")
-	isMalformed := strings.HasSuffix(name, "malformed")
-	lacksField := strings.Contains(name, "-without-") || strings.HasSuffix(name, "-missing")
-	isInputArea := slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, area) // these validate input
+	prefix, codeName, _ := strings.Cut(code, "/")
+	isMalformed := strings.HasSuffix(codeName, "malformed")
+	// Codes such as "initiative/standing-rule-without-source" report a missing field.
+	reportsMissingField := strings.Contains(codeName, "-without-") || strings.HasSuffix(codeName, "-missing")
+	// Error codes with these prefixes come from input validation.
+	isValidationError := slices.Contains([]string{"command", "query", "id", "minutes", "gateway"}, prefix)
 	switch {
-	case name == "conflict":
+	case codeName == "conflict":
 		return connectStatus{code: connect.CodeAborted}
-	case slices.Contains(internalAreas, area) && !isMalformed: // a failure of the server, not of the request
+	case slices.Contains(internalCodePrefixes, prefix) && !isMalformed: // a failure of the server, not of the request
 		return connectStatus{code: connect.CodeUnknown}
-	case name == "unknown": // for example, session/unknown
+	case codeName == "unknown": // for example, session/unknown
 		return connectStatus{code: connect.CodeNotFound}
-	case isInputArea, lacksField, isMalformed:
+	case isValidationError, reportsMissingField, isMalformed:
 		return connectStatus{code: connect.CodeInvalidArgument}
 	default:
 		return connectStatus{code: connect.CodeFailedPrecondition}
@@ -145,11 +147,11 @@ func statusForCode(code string) connectStatus {
 
 // IsTemporary reports whether an error code describes a temporary failure, so that the same request may succeed later.
 func IsTemporary(code string) bool {
-	switch mapped := statusForCode(code); mapped.code {
+	switch status := statusForCode(code); status.code {
 	case connect.CodeUnavailable, connect.CodeDeadlineExceeded, connect.CodeUnknown, connect.CodeAborted:
 		return true
 	case connect.CodeResourceExhausted: // a rate limit passes, but a request that is too large stays too large
-		return mapped.httpOverride != http.StatusRequestEntityTooLarge
+		return status.httpOverride != http.StatusRequestEntityTooLarge
 	default:
 		return false
 	}
@@ -172,9 +174,9 @@ var httpStatusByConnectCode = map[connect.Code]int{
 
 // Status returns the HTTP status for an error code in a non-Connect response.
 func Status(code string) int {
-	mapped := statusForCode(code)
-	if mapped.httpOverride != 0 {
-		return mapped.httpOverride
+	status := statusForCode(code)
+	if status.httpOverride != 0 {
+		return status.httpOverride
 	}
-	return httpStatusByConnectCode[mapped.code]
+	return httpStatusByConnectCode[status.code]
 }

@@ -97,5 +97,5 @@ func SetAttachment(w http.ResponseWriter, id, extension string) {
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+"."+extension+`"`)
 }
 
-// CompressFrom is the minimum size in bytes of a compressed response. Smaller responses are not worth compressing.
-const CompressFrom = 1 << 10
+// MinBytesToCompress is the size of the smallest response body that is worth compressing.
+const MinBytesToCompress = 1 << 10

@@ -129,8 +129,8 @@ func (r *Request) CheckSameAccount(form url.Values) error {
 	}
 
 	reqCtx := access.FromContext(r.Context())
-	reqCtx.PageAccount = form.Get(access.FieldPerson) // the account that the form was rendered for
-	return reqCtx.ForPerson(reqCtx.PageAccount)       // fails if another account is signed in now
+	reqCtx.PageAccount = form.Get(access.FieldPerson)  // the account that the form was rendered for
+	return reqCtx.CheckPageAccount(reqCtx.PageAccount) // fails if another account is signed in now
 }
 
 // SetInput stores form input that a handler parsed itself, without ReadForm or ReadUpload, so that the page can show

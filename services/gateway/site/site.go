@@ -128,5 +128,5 @@ func (s *Site) Handler(kind Kind, handle Handler, refuse func(*Request, error)) 
 	refuseOverLimit := func(w http.ResponseWriter, httpRequest *http.Request, err error) {
 		refuse(&Request{Request: httpRequest, Site: s, Writer: w}, err)
 	}
-	return s.Edge.LimitedOr(refuseOverLimit, serve)
+	return s.Edge.LimitedWithRefusal(refuseOverLimit, serve)
 }

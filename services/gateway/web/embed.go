@@ -59,8 +59,8 @@ const (
 	noStore = "private, no-store"
 )
 
-// file is a file of the client with its encodings.
-type file struct {
+// staticFile is a file of the browser app, such as a script, in plain and compressed forms.
+type staticFile struct {
 	contentType string
 	// plain, brotli and gzip return the content on demand, because keeping all files in memory would take 3 MiB. If an
 	// encoding is unavailable or saves nothing, its function is nil or returns nil.
@@ -68,7 +68,7 @@ type file struct {
 }
 
 type handler struct {
-	files map[string]file // by path below dist
+	files map[string]staticFile // by path below dist
 }
 
 // Handler serves the embedded client.
@@ -139,7 +139,7 @@ func newHandler(client fs.FS) http.Handler {
 	_, isBuilt := files["index.html"]
 	if err != nil || !isBuilt {
 		placeholder := newFile("index.html", func() []byte { return []byte(notBuiltPage) })
-		files = map[string]file{"index.html": placeholder}
+		files = map[string]staticFile{"index.html": placeholder}
 	}
 
 	h := &handler{files: files}
@@ -156,8 +156,8 @@ func newHandler(client fs.FS) http.Handler {
 
 // indexFiles returns the client's files, keyed by path. A file named x.br is not listed itself, but becomes the brotli
 // encoding of the file x.
-func indexFiles(client fs.FS) (map[string]file, error) {
-	files := map[string]file{}
+func indexFiles(client fs.FS) (map[string]staticFile, error) {
+	files := map[string]staticFile{}
 	err := fs.WalkDir(client, ".", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -184,7 +184,7 @@ func indexFiles(client fs.FS) (map[string]file, error) {
 
 // newFile returns a file whose gzip encoding is computed on first use. The gzip encoding is nil if it is not smaller
 // than the original, as with fonts.
-func newFile(name string, plain func() []byte) file {
+func newFile(name string, plain func() []byte) staticFile {
 	typeOverrides := map[string]string{
 		".js": "text/javascript; charset=utf-8", ".woff2": "font/woff2", ".svg": "image/svg+xml",
 	}
@@ -199,7 +199,7 @@ func newFile(name string, plain func() []byte) file {
 		return nil
 	})
 
-	return file{contentType: contentType, plain: plain, gzip: gzipOnce}
+	return staticFile{contentType: contentType, plain: plain, gzip: gzipOnce}
 }
 
 func gzipped(data []byte, level int) []byte {
@@ -210,23 +210,24 @@ func gzipped(data []byte, level int) []byte {
 	return buffer.Bytes()
 }
 
-type responsesKey struct{}
+// embeddedResponsesKey is the context key for the API responses that are embedded in an HTML page.
+type embeddedResponsesKey struct{}
 
 // WithResponses returns a copy of r that tells the handler to embed the given API responses, keyed by procedure path,
 // in the HTML page. Such a page is marked as not cacheable.
 func WithResponses(r *http.Request, responses map[string]json.RawMessage) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), responsesKey{}, responses))
+	return r.WithContext(context.WithValue(r.Context(), embeddedResponsesKey{}, responses))
 }
 
 // EmbeddedResponses returns the responses from WithResponses, or nil.
 func EmbeddedResponses(r *http.Request) map[string]json.RawMessage {
-	responses, _ := r.Context().Value(responsesKey{}).(map[string]json.RawMessage)
+	responses, _ := r.Context().Value(embeddedResponsesKey{}).(map[string]json.RawMessage)
 	return responses
 }
 
 // withResponses returns a copy of the HTML page with the API responses embedded as a JSON script block, which saves the
 // client from requesting them. json.Marshal escapes "<", so the data cannot close the block.
-func (f file) withResponses(responses map[string]json.RawMessage) (file, error) {
+func (f staticFile) withResponses(responses map[string]json.RawMessage) (staticFile, error) {
 	data, err := json.Marshal(responses)
 	if err != nil {
 		return f, err
@@ -237,7 +238,7 @@ func (f file) withResponses(responses map[string]json.RawMessage) (file, error) 
 	scriptBlock := `<script type="application/json" id="answers" data-at="` + now + `">` + string(data) + "</script>\n"
 	page := bytes.Replace(f.plain(), []byte(bodyEndTag), []byte(scriptBlock+bodyEndTag), 1)
 
-	return file{
+	return staticFile{
 		contentType: f.contentType,
 		plain:       func() []byte { return page },
 		gzip:        func() []byte { return gzipped(page, gzip.DefaultCompression) },
@@ -264,7 +265,7 @@ func (h *handler) servePage(w http.ResponseWriter, r *http.Request, screen strin
 }
 
 // screenPage returns a screen's HTML page in the user's language, or else in the default language, or else index.html.
-func (h *handler) screenPage(r *http.Request, screen string) file {
+func (h *handler) screenPage(r *http.Request, screen string) staticFile {
 	lang := reply.Language(r.Header)
 	if cookie, err := r.Cookie(languageCookie); err == nil {
 		lang = cookie.Value
@@ -299,7 +300,7 @@ func (h *handler) serveAsset(w http.ResponseWriter, r *http.Request) {
 }
 
 // send writes a file in the best encoding that the client accepts.
-func send(w http.ResponseWriter, r *http.Request, content file, status int) {
+func send(w http.ResponseWriter, r *http.Request, content staticFile, status int) {
 	w.Header().Add("Vary", "Accept-Encoding")
 	w.Header().Set("Content-Type", content.contentType)
 
@@ -318,7 +319,7 @@ func send(w http.ResponseWriter, r *http.Request, content file, status int) {
 
 // bestEncoding returns the file's content in the best encoding that the Accept-Encoding header allows: brotli, then
 // gzip, then uncompressed (encoding "").
-func (f file) bestEncoding(acceptEncoding string) (data []byte, encoding string) {
+func (f staticFile) bestEncoding(acceptEncoding string) (data []byte, encoding string) {
 	if f.brotli != nil && accepts(acceptEncoding, "br") {
 		if data := f.brotli(); data != nil {
 			return data, "br"

@@ -230,7 +230,7 @@ func allGETRoutes() []string {
 	new(files.Files).ExportRoutes(collect)
 	new(files.Files).PublicFeedRoutes(collect)
 	new(files.Files).CheckpointRoutes(collect)
-	for _, feed := range access.ProgramFeeds {
+	for _, feed := range access.APITokenFeeds {
 		patterns = append(patterns, "/v1/feeds/"+feed)
 	}
 

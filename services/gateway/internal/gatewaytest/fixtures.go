@@ -131,7 +131,7 @@ func StartForReports(t testing.TB) *Server {
 	}
 	t.Cleanup(func() { _ = store.Close() })
 
-	s := StartWith(t, gateway.Options{Releases: store})
+	s := StartWith(t, gateway.Options{PublishedCounts: store})
 	s.SetReportFixtures()
 
 	return s

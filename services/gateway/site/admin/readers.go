@@ -83,22 +83,22 @@ func (in EvaluatorsInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened)
 	group, workspacePath := in.Initiatives[entry.Initiative], "/w/"+in.Workspace.GetId()
 	title, href := "", ""
 	switch entry.Kind { // entry.About is the id of the viewed meeting or decision, or the file's name
-	case access.LogGroup:
+	case access.ReadOfGroup:
 		title = group.GetInitiative().GetTitle()
-	case access.LogMeeting:
+	case access.ReadOfMeeting:
 		for _, session := range group.GetSessions() {
 			if session.Id == entry.About {
 				title = cmp.Or(session.Title, loc.Date(doc.SessionStart(session)))
 				href = workspacePath + "/s/" + session.Id + "/minutes"
 			}
 		}
-	case access.LogDecision:
+	case access.ReadOfDecision:
 		for _, decision := range group.GetDecisions() {
 			if decision.Id == entry.About {
 				title, href = feedv1.Wording(decision), workspacePath+"/d/"+entry.About+"/page"
 			}
 		}
-	case access.LogFile:
+	case access.ReadOfExport:
 		title = entry.About
 	}
 
@@ -113,10 +113,10 @@ func (in EvaluatorsInput) describeAccess(loc doc.Locale, entry *peoplev1.Opened)
 
 // accessTextKeys maps each kind of access log entry to the catalogue key of its description.
 var accessTextKeys = map[string]string{
-	access.LogFigures: "page/opened-figures", access.LogFindings: "page/opened-findings",
-	access.LogGroup: "page/opened-group", access.LogMeeting: "page/opened-meeting",
-	access.LogDecision: "page/opened-decision", access.LogFile: "page/opened-file",
-	access.LogPeople: "page/opened-people", access.LogDocument: "page/opened-document",
+	access.ReadOfStatistics: "page/opened-figures", access.ReadOfFindings: "page/opened-findings",
+	access.ReadOfGroup: "page/opened-group", access.ReadOfMeeting: "page/opened-meeting",
+	access.ReadOfDecision: "page/opened-decision", access.ReadOfExport: "page/opened-file",
+	access.ReadOfPeople: "page/opened-people", access.ReadOfDocument: "page/opened-document",
 }
 
 // showEvaluators serves the list of a department's evaluators and the pages that they opened. The caller must be a

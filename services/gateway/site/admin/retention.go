@@ -168,7 +168,7 @@ func (in DataInput) adminAccessLog(loc doc.Locale) []doc.Block {
 		line := doc.Line{administrator}.Add(", "+loc.Moment(entry.At)+": ", viewedPageText...)
 		groupTitle := in.Initiatives[entry.Initiative].GetInitiative().GetTitle()
 		// Add the group's title, unless the entry is about the group itself and so already shows it.
-		if groupTitle != "" && entry.Kind != access.LogGroup {
+		if groupTitle != "" && entry.Kind != access.ReadOfGroup {
 			line = line.Add(" – ", doc.OwnWords(groupTitle)...)
 		}
 		lines = append(lines, line)

@@ -304,7 +304,7 @@ func loadDecisionToJudge(
 	}
 	counts = countParticipation(decision, group.GetParticipants(), spoke, sample.UserDefinition)
 
-	evaluator := access.Reader{Audience: access.Audience{Evaluates: true}}
+	evaluator := access.Reader{Audience: access.Audience{IsEvaluator: true}}
 	evaluator.RedactDecision(decision)
 	evaluator.RedactInitiative(group)
 

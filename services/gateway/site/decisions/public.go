@@ -56,7 +56,7 @@ func (b Builder) mayShowConditionCounts(index int, condition *apiv1.ConditionVie
 	// The list has the vote thresholds first, then the minimum number of supporters if the rule has one. Any further
 	// conditions require the support of named individuals, and are never public.
 	rule := b.Decision.Charter.GetRule()
-	thresholdCount := access.Thresholds(rule)
+	thresholdCount := access.MajorityCount(rule)
 	isThreshold := index < thresholdCount
 	isMinSupporters := index == thresholdCount && rule.GetMinMembersFor() > 0
 	isAboutIndividuals := !isThreshold && !isMinSupporters

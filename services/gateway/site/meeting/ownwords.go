@@ -70,7 +70,7 @@ func showOwnContributions(r *site.Request) error {
 		return decider.Refuse("account/signed-out")
 	}
 	// On a shared device, refuse a link that was rendered for another account.
-	if err := r.AccessContext().ForPerson(r.URL.Query().Get(access.FieldPerson)); err != nil {
+	if err := r.AccessContext().CheckPageAccount(r.URL.Query().Get(access.FieldPerson)); err != nil {
 		return err
 	}
 

@@ -41,7 +41,7 @@ func loadInput(r *site.Request) (input Input, err error) {
 	}
 	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
 	var unprivileged access.Reader
-	input.Session.Talk = unprivileged.Talk(input.Session)
+	input.Session.Talk = unprivileged.SpeakingTimes(input.Session)
 	if err := site.LoadOmitted(r, input.Session); err != nil { // the view of a very long session is incomplete
 		return input, err
 	}

@@ -169,7 +169,7 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 		steps = im.addSteps(steps, people.pseudonyms)
 	}
 
-	apiTokenID := access.CallerFrom(ctx).Program
+	apiTokenID := access.CallerFrom(ctx).APITokenID
 	batch := newBatch(steps, apiTokenID)
 	if err := permit(workspace, file.Minutes.Initiative.ID, batch.Commands...); err != nil {
 		return nil, err

@@ -100,7 +100,7 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	}
 	defer filelock.Release(lock) // the services lock the folder again when they start
 
-	dateQuestion := &gateway.DateQuestion{Now: o.now, Logger: o.Logger}
+	dateQuestion := &gateway.ClockCheckPage{Now: o.now, Logger: o.Logger}
 	// A single-machine installation serves a page that asks visitors for today's date, until the gateway starts. A
 	// cluster machine serves nothing, so that the proxy sends visitors to the other gateway.
 	asksVisitors := o.embedsNATS() && o.runs(bus.Gateway)

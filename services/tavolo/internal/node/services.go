@@ -296,7 +296,7 @@ func (o Options) baseGatewayOptions() gateway.Options {
 	return gateway.Options{
 		Version: o.Version, Logger: o.Logger, MaxPages: o.MaxPages, BlindVotes: o.BlindVotes, Limits: o.Limits,
 		Listen: o.Listen, PublicURL: o.PublicURL, TrustedProxies: o.Proxies, TLSCert: o.TLSCert, TLSKey: o.TLSKey,
-		Web: web.Handler(), Style: web.Style(), Client: web.Script(), Sentence: catalogue.Sentence,
+		Web: web.Handler(), Style: web.Style(), ClientVersion: web.Script(), Sentence: catalogue.Sentence,
 	}
 }
 
@@ -305,7 +305,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	o := n.options
 	gatewayOptions := o.baseGatewayOptions()
 	gatewayOptions.Conn = nc
-	gatewayOptions.Read = docreader.Read // extracts the text of uploaded documents
+	gatewayOptions.ExtractMinutes = docreader.Read // extracts the text of uploaded documents
 	gatewayOptions.Import = importer.Importer{Conn: nc}.ImportUpload
 
 	if gatewayOptions.OperatorToken, err = o.operatorToken(); err != nil {
@@ -317,18 +317,18 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 	if gatewayOptions.ReadersURL, err = feedReadersURL(o, n.Server); err != nil {
 		return err
 	}
-	if gatewayOptions.Releases, err = n.openDisclosureStore(); err != nil {
+	if gatewayOptions.PublishedCounts, err = n.openDisclosureStore(); err != nil {
 		return err
 	}
 
 	gatewayOptions.Documents = documents.Open(o.path(datadir.FilesFolder), n.diskCheck())
-	gatewayOptions.Upkeep = n.startMonitor().State // for the status page
+	gatewayOptions.Health = n.startMonitor().State // for the status page
 	if n.disk != nil {
 		gatewayOptions.Warn = n.disk.CheckLow
 	}
 	if n.signer != nil {
 		gatewayOptions.Checkpoint = n.signer.ProveCurrent
-		gatewayOptions.History = n.signer.WriteHistory
+		gatewayOptions.WriteCommitHashes = n.signer.WriteHistory
 	}
 
 	o.closeDatePage() // frees the port, if a page there is asking visitors to confirm the date
