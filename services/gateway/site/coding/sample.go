@@ -187,7 +187,7 @@ func decisionPage(
 		loc.Section("charter", "page/charter", builder.Charter()), // the voting rules
 		loc.Section("electorate", "page/electorate", electorateSummary),
 		loc.Section("did", "page/coding-did", participation.facts(loc, sample.UserDefinition)...), // what they did
-		loc.Section("follow-up", "page/follow-up", builder.Acts()...),
+		loc.Section("follow-up", "page/follow-up", builder.FollowUpActions()...),
 	)
 
 	page.Judge = &JudgementForm{

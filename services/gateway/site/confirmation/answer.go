@@ -21,16 +21,16 @@ const (
 	member      viewerRole = iota // may only read the page
 	confirmer                     // the group member who may confirm or reject the decision for the management
 	linkHolder                    // may confirm or reject the decision through the secret link, without an account
-	facilitator                   // may record the management's answer if it was given outside Tavolo
+	facilitator                   // may enter a confirmation or rejection that managers gave outside Tavolo
 )
 
 // confirmationRequest is a decision that needs the management's confirmation, together with its group and the role of
 // the person viewing it.
 type confirmationRequest struct {
-	workspace string
-	decision  *apiv1.DecisionView
-	group     *apiv1.InitiativeView
-	viewer    viewerRole
+	workspace  string
+	decision   *apiv1.DecisionView
+	group      *apiv1.InitiativeView
+	viewerRole viewerRole
 }
 
 // awaitsAnswer reports whether the decision is still waiting for the management's confirmation.
@@ -54,8 +54,8 @@ const answerYes, answerNo = "yes", "no"
 
 // answerPage is the template data for the page on which the management confirms or rejects a decision.
 type answerPage struct {
-	Kind, Title, Problem string
-	Blocks, After        []doc.Block
+	Kind, Title, Problem string      // the label above the heading, the heading, and an error message
+	Blocks, After        []doc.Block // the content above the form, and the content below it
 	// Form is nil if the reader cannot answer.
 	Form *answerForm
 }
@@ -74,14 +74,15 @@ func (p answerPage) Render(w io.Writer, frame doc.Frame) error {
 // has the answer form only if the decision awaits confirmation and the viewer may answer.
 func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) answerPage {
 	people := doc.NewGroupPeople(loc, req.group.GetParticipants())
-	isOutsider := req.viewer == linkHolder // came through the secret link, without an account
-	people.Anonymous = isOutsider
-	details := decisions.Builder{People: people, Decision: req.decision}
+	cameBySecretLink := req.viewerRole == linkHolder // such a visitor is not signed in, and may see no names
+	people.Anonymous = cameBySecretLink
+	builder := decisions.Builder{People: people, Decision: req.decision}
 
 	page := answerPage{
-		Kind: loc.Say("page/confirm-answer"), Title: feedv1.Wording(req.decision), Blocks: req.decisionSummary(details),
+		Kind: loc.Say("page/confirm-answer"), Title: feedv1.Wording(req.decision), Blocks: req.decisionSummary(builder),
 	}
-	if !isOutsider {
+	if !cameBySecretLink {
+		// Put a link to the decision's history below the form.
 		page.After = linkBlock(loc, "page/confirm-history", doc.DecisionAddress(req.workspace, req.decision.Id))
 	}
 
@@ -90,13 +91,14 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 		page.Blocks = append(page.Blocks, loc.Notice("page/confirm-not-awaited", "state", loc.DecisionState(req.decision)))
 		return page
 	}
-	if !req.awaitsAnswer() || req.viewer == member {
-		page.Blocks = append(page.Blocks, details.LastWord()...) // the state of the confirmation, without a form
+	if !req.awaitsAnswer() || req.viewerRole == member {
+		page.Blocks = append(page.Blocks, builder.ConfirmationStatus()...) // without a form
 		return page
 	}
 
-	if req.viewer == facilitator { // records an answer that the management gave elsewhere
-		page.Blocks = slices.Concat(page.Blocks, details.LastWord(), linkBlock(loc, "page/request", req.path()+"/request"))
+	if req.viewerRole == facilitator { // records an answer that the management gave elsewhere
+		page.Blocks = slices.Concat(page.Blocks, builder.ConfirmationStatus(),
+			linkBlock(loc, "page/request", req.path()+"/request"))
 		form.Question, form.Effect = loc.Say("page/confirm-record"), loc.Say("page/confirm-record-effect")
 	} else {
 		page.Kind = loc.Say("page/confirm-asks")
@@ -109,9 +111,9 @@ func buildAnswerPage(loc doc.Locale, req confirmationRequest, form answerForm) a
 }
 
 // decisionSummary renders what the group decided, on which day, and with which vote totals.
-func (req confirmationRequest) decisionSummary(details decisions.Builder) (blocks []doc.Block) {
-	pageTitle := feedv1.Wording(req.decision)
-	if proposal := req.decision.Proposal; proposal != "" && proposal != pageTitle {
+func (req confirmationRequest) decisionSummary(builder decisions.Builder) (blocks []doc.Block) {
+	decisionText := feedv1.Wording(req.decision) // the decision's text is the page's title
+	if proposal := req.decision.Proposal; proposal != "" && proposal != decisionText {
 		blocks = append(blocks, doc.Paragraph(doc.OwnWords(proposal)))
 	}
 
@@ -123,12 +125,12 @@ func (req confirmationRequest) decisionSummary(details decisions.Builder) (block
 	}
 
 	if len(winningOptions) > 0 {
-		blocks = append(blocks, doc.Facts(details.FactLines("page/confirm-chosen", winningOptions)))
+		blocks = append(blocks, doc.Facts(builder.FactLines("page/confirm-chosen", winningOptions)))
 	}
 
-	voteText := details.Say("page/confirm-voted", "day", details.Date(req.decision.ClosedAt)) + " " + details.Totals()
-	if req.viewer == linkHolder { // the page header shows the group's name only to members
-		groupTitle := doc.OwnWords(req.group.GetInitiative().GetTitle())
+	voteText := builder.Say("page/confirm-voted", "day", builder.Date(req.decision.ClosedAt)) + " " + builder.Totals()
+	if req.viewerRole == linkHolder { // the page header shows the group's name only to members
+		groupTitle := doc.OwnWords(req.group.GetInitiative().GetTitle()) // marks the text as user-written
 		return append(blocks, doc.Paragraph(groupTitle.Add(". "+voteText)))
 	}
 	return append(blocks, doc.Paragraph(doc.Plain(voteText)))

@@ -43,9 +43,9 @@ func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
 	isAppointed := confirmerID != "" && confirmerID == caller.ParticipantIn(group)
 	switch {
 	case isAppointed && caller.GrantIn(group) >= apiv1.Grant_GRANT_TAKE_PART:
-		request.viewer = confirmer
+		request.viewerRole = confirmer
 	case caller.Facilitates(group):
-		request.viewer = facilitator
+		request.viewerRole = facilitator
 	}
 
 	request.group, err = site.LoadInitiative(r, request.decision.Id)
@@ -54,34 +54,36 @@ func loadAsMember(r *site.Request) (request confirmationRequest, err error) {
 
 // loadByLink loads the decision for a visitor who has the secret confirmation link. An unknown decision and a wrong
 // secret both give the error gateway/confirm-link, so that the response does not reveal which decisions exist.
-func loadByLink(r *site.Request) (request confirmationRequest, err error) {
-	request.workspace, request.viewer = r.Workspace(), linkHolder
-	request.decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, decisionQuery(r))
+func loadByLink(r *site.Request) (confirmation confirmationRequest, err error) {
+	confirmation.workspace, confirmation.viewerRole = r.Workspace(), linkHolder // a visitor without an account
+	confirmation.decision, err = rpc.GetDecision.Unredacted(r.Context(), r.API, decisionQuery(r))
 	if err != nil && r.IsTemporary(err) {
-		return request, err
+		return confirmation, err
 	}
-	secretMatches := err == nil && decision.IsLinkSecret(r.PathValue("link"), request.decision.Confirmation.GetLinkHash())
+	secretMatches := err == nil &&
+		decision.IsLinkSecret(r.PathValue("link"), confirmation.decision.Confirmation.GetLinkHash())
 	if !secretMatches {
-		return request, decider.Refuse("gateway/confirm-link")
+		return confirmation, decider.Refuse("gateway/confirm-link")
 	}
 
-	access.WithholdCounts(request.decision) // removes counts that could reveal how someone voted
-	request.group, err = site.LoadUnredactedInitiative(r, request.workspace, request.decision.Id)
-	return request, err
+	access.WithholdCounts(confirmation.decision) // removes counts that could reveal how someone voted
+	confirmation.group, err = site.LoadUnredactedInitiative(r, confirmation.workspace, confirmation.decision.Id)
+	return confirmation, err
 }
 
-// show serves the page on which the management confirms or rejects the decision.
-func (load requestLoader) show(r *site.Request) error {
-	request, err := load(r)
+// show serves the page on which the management confirms or rejects a decision. The receiver is the function that
+// authorizes the visitor and loads the decision.
+func (loadConfirmation requestLoader) show(r *site.Request) error {
+	confirmation, err := loadConfirmation(r)
 	if err != nil {
 		return err
 	}
-	return r.Show(http.StatusOK, buildAnswerPage(r.Locale(), request, answerForm{Command: site.NewFormID()}))
+	return r.Show(http.StatusOK, buildAnswerPage(r.Locale(), confirmation, answerForm{Command: site.NewFormID()}))
 }
 
 // handleAnswer handles the form in which the management confirms or rejects a decision. If the answer cannot be
 // recorded, it shows the filled-in form again with an error message.
-func (load requestLoader) handleAnswer(r *site.Request) error {
+func (loadConfirmation requestLoader) handleAnswer(r *site.Request) error {
 	values, err := r.ReadForm(site.TextForm)
 	if err != nil {
 		return err
@@ -90,7 +92,7 @@ func (load requestLoader) handleAnswer(r *site.Request) error {
 	reason := strings.TrimSpace(strings.ReplaceAll(values.Get("reason"), "\r\n", "\n"))
 	form := answerForm{Command: values.Get("command"), Answer: values.Get("answer"), Reason: reason}
 
-	request, err := load(r)
+	confirmation, err := loadConfirmation(r)
 	if err != nil && r.IsTemporary(err) {
 		return r.OfferRetry(r.Refusal(err), unsentPage(r, form))
 	}
@@ -99,7 +101,7 @@ func (load requestLoader) handleAnswer(r *site.Request) error {
 	}
 
 	showProblem := func(status int, problem string) error {
-		page := buildAnswerPage(r.Locale(), request, form)
+		page := buildAnswerPage(r.Locale(), confirmation, form)
 		page.Problem = problem
 		return r.Show(status, page)
 	}
@@ -113,11 +115,11 @@ func (load requestLoader) handleAnswer(r *site.Request) error {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/confirm-lacks-answer"))
 	}
 
-	receipt, err := sendAnswer(r, request, form, commandID)
+	receipt, err := sendAnswer(r, confirmation, form, commandID)
 	if err != nil {
 		refusal := r.Refusal(err)
-		message := r.ReportRefusal(refusal) // also sets the error code header
-		return showProblem(reply.Status(refusal.Code), message)
+		errorMessage := r.ReportRefusal(refusal) // translates the error, and sets the error code header
+		return showProblem(reply.Status(refusal.Code), errorMessage)
 	}
 
 	return r.RedirectAfter(receipt, r.URL.Path)
@@ -138,7 +140,7 @@ func sendAnswer(r *site.Request, req confirmationRequest, form answerForm, comma
 	if form.Reason != "" {
 		answer.Reason = rpc.ClearText(form.Reason)
 	}
-	if req.viewer != linkHolder {
+	if req.viewerRole != linkHolder {
 		return r.API.Command(r.Context(), answer, commandID)
 	}
 

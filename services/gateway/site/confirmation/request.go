@@ -23,16 +23,16 @@ import (
 // create a secret link for the management, appoint the member who answers, and set a missing deadline.
 
 var (
-	// actCreateLink creates a secret link through which the management can answer.
-	actCreateLink = forms.DeclareAct("confirm-link", forms.TextKeys{
+	// actionCreateLink creates a secret link through which the management can answer.
+	actionCreateLink = forms.DeclareAct("confirm-link", forms.TextKeys{
 		Title: "page/request-link", Explanation: "page/request-link-what", Button: "page/request-link-yes",
 	})
-	// actAppointConfirmer appoints the group member who answers for the management.
-	actAppointConfirmer = forms.DeclareAct("confirm-name", forms.TextKeys{
+	// actionAppointConfirmer names the member who may confirm or reject the decision on the management's behalf.
+	actionAppointConfirmer = forms.DeclareAct("confirm-name", forms.TextKeys{
 		Title: "page/request-member", Explanation: "page/request-member-what", Button: "page/request-member-yes",
 	})
-	// actSetDeadline sets the deadline for the management's answer.
-	actSetDeadline = forms.DeclareAct("confirm-day", forms.TextKeys{
+	// actionSetDeadline sets the deadline for the management's answer.
+	actionSetDeadline = forms.DeclareAct("confirm-day", forms.TextKeys{
 		Title: "page/request-day", Button: "page/request-day-yes",
 	})
 )
@@ -48,18 +48,21 @@ type linkSecrets struct {
 	decisionID string
 }
 
-// maxLinks is the number of distinct link secrets per decision. After that many links, the secrets start over.
+// maxLinks is the number of distinct confirmation links that a decision can have. Link number 1000 reuses the secret of
+// link number 0.
 const maxLinks = 1000
 
-// secret returns the secret of the decision's link with the given number.
+// secret returns the secret part of a URL through which managers can confirm the decision. The decision's first such
+// URL has the number 0, the URL that replaces it has the number 1, and so on.
 func (l linkSecrets) secret(number int) string {
 	mac := hmac.New(sha256.New, l.key)
 	mac.Write([]byte("confirm\n" + l.decisionID + "\n" + strconv.Itoa(number)))
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:access.SecretBytes])
 }
 
-// currentAndNext searches the decision's numbered link secrets for the one with the given hash. It returns that secret
-// and the following one, which a new link will use. If no secret matches, it returns "" and the first secret.
+// currentAndNext returns the secret in the decision's current confirmation URL, and the secret for the next URL. It
+// finds the current secret by trying each number until the secret matches hash. If no secret matches, it returns "" and
+// secret number 0.
 func (l linkSecrets) currentAndNext(hash []byte) (current, next string) {
 	for number := 0; len(hash) > 0 && number < maxLinks; number++ {
 		if secret := l.secret(number); decision.IsLinkSecret(secret, hash) { // the hash matches
@@ -69,8 +72,8 @@ func (l linkSecrets) currentAndNext(hash []byte) (current, next string) {
 	return "", l.secret(0)
 }
 
-// buildRequestPage builds the page on which a facilitator asks the management to confirm a decision. linkURL is the
-// current confirmation link, or "" if there is none or it cannot be displayed.
+// buildRequestPage builds the page on which a facilitator asks the department's managers to confirm a group's decision.
+// linkURL is the current confirmation link, or "" if there is none or it cannot be displayed.
 func buildRequestPage(
 	loc doc.Locale, reader forms.Viewer, request confirmationRequest, linkURL string, today time.Time,
 ) forms.Page {
@@ -79,7 +82,7 @@ func buildRequestPage(
 	page := forms.Page{
 		Kind: loc.Say("page/request"), Title: feedv1.Wording(request.decision), Problem: reader.Problem,
 		Links:  doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(request.workspace, request.decision.Id))},
-		Blocks: decisions.Builder{People: people, Decision: request.decision}.LastWord(), // the confirmation's state
+		Blocks: decisions.Builder{People: people, Decision: request.decision}.ConfirmationStatus(),
 	}
 	if !request.awaitsAnswer() || !reader.Facilitates {
 		return page.NoteIfEmpty(loc)
@@ -90,9 +93,9 @@ func buildRequestPage(
 		page.Blocks = append(page.Blocks, loc.Paragraph("page/request-link-send"), loc.Copyable("link", linkURL))
 	}
 
-	// Add three forms: create a secret link, appoint a member to answer for the management, and set a deadline.
-	addForm := func(action string) *forms.Form { return page.AddForm(loc, reader, action, "", "", "") }
-	linkForm := addForm(actCreateLink)
+	// Add three forms: create a secret link, name the member who confirms, and set a deadline. Each form starts empty.
+	addEmptyForm := func(action string) *forms.Form { return page.AddForm(loc, reader, action, "", "", "") }
+	linkForm := addEmptyForm(actionCreateLink)
 	if len(confirmation.LinkHash) > 0 { // a link already exists
 		linkForm.Explanation, linkForm.Button = loc.Say("page/request-link-again"), loc.Say("page/request-link-again-yes")
 	}
@@ -101,15 +104,16 @@ func buildRequestPage(
 	for _, person := range doc.Members(request.group.GetParticipants()) {
 		memberOptions = append(memberOptions, forms.Option{Value: person.Participant, Text: people.Name(person.Participant)})
 	}
-	addForm(actAppointConfirmer).Choice = &forms.ChoiceField{Label: loc.Say("page/who"), Options: memberOptions}
+	addEmptyForm(actionAppointConfirmer).Choice = &forms.ChoiceField{Label: loc.Say("page/who"), Options: memberOptions}
 
 	if confirmation.Due == "" { // no deadline yet
-		deadlines := &forms.ChoiceField{Label: loc.Say("page/request-day-label")}
+		deadlineField := &forms.ChoiceField{Label: loc.Say("page/request-day-label")}
 		for _, daysAhead := range deadlineDayChoices {
 			day := today.AddDate(0, 0, daysAhead)
-			deadlines.Options = append(deadlines.Options, forms.Option{Value: day.Format(time.DateOnly), Text: loc.Day(day)})
+			deadlineField.Options = append(deadlineField.Options,
+				forms.Option{Value: day.Format(time.DateOnly), Text: loc.Day(day)})
 		}
-		addForm(actSetDeadline).Choice = deadlines
+		addEmptyForm(actionSetDeadline).Choice = deadlineField
 	}
 
 	return page
@@ -118,14 +122,14 @@ func buildRequestPage(
 // loadRequestFormPage returns the page and the form handlers with which a facilitator asks the management to confirm a
 // decision.
 func loadRequestFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
-	request, err := loadAsMember(r)
+	confirmation, err := loadAsMember(r)
 	if err != nil {
 		return site.FormPage{}, err
 	}
 
-	fullID := request.workspace + "/" + request.decision.Id
+	fullID := confirmation.workspace + "/" + confirmation.decision.Id
 	secrets := linkSecrets{key: r.CodeKey, decisionID: fullID}
-	currentSecret, nextSecret := secrets.currentAndNext(request.decision.Confirmation.GetLinkHash())
+	currentSecret, nextSecret := secrets.currentAndNext(confirmation.decision.Confirmation.GetLinkHash())
 	linkURL := ""
 	if currentSecret != "" {
 		linkURL = r.AccessContext().Base + "/confirm/" + fullID + "/" + currentSecret
@@ -133,22 +137,22 @@ func loadRequestFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 
 	return site.FormPage{
 		Page: func(reader forms.Viewer) forms.Page {
-			return buildRequestPage(r.Locale(), reader, request, linkURL, time.Now().In(doc.Rome))
+			return buildRequestPage(r.Locale(), reader, confirmation, linkURL, time.Now().In(doc.Rome))
 		},
 		Check: func(form forms.Submission) string {
-			if form.Act == actAppointConfirmer && form.Subject == "" {
+			if form.Act == actionAppointConfirmer && form.Subject == "" {
 				return r.Say("page/request-lacks-member")
 			}
 			return ""
 		},
 		Command: func(form forms.Submission) proto.Message {
-			command := &commandv1.RequestConfirmation{Workspace: reader.Workspace, Decision: request.decision.Id}
+			command := &commandv1.RequestConfirmation{Workspace: reader.Workspace, Decision: confirmation.decision.Id}
 			switch form.Act {
-			case actCreateLink:
+			case actionCreateLink:
 				command.LinkHash = access.HashSecret(nextSecret)
-			case actAppointConfirmer:
+			case actionAppointConfirmer:
 				command.Confirmer = form.Subject
-			case actSetDeadline:
+			case actionSetDeadline:
 				command.Due = form.Subject
 			default:
 				return nil

@@ -12,42 +12,48 @@ import (
 
 // The form actions on the page that changes or disputes a decision.
 var (
-	actReword = forms.DeclareAct("reword", forms.TextKeys{
+	actionReword = forms.DeclareAct("reword", forms.TextKeys{
 		Title: "page/do-reword", TextLabel: "page/do-reword-text", Button: "page/do-reword-yes", IfEmpty: "page/lacks-text",
 	})
-	actDiscardQuestion = forms.DeclareAct("throw-away", forms.TextKeys{
+	actionDiscardQuestion = forms.DeclareAct("throw-away", forms.TextKeys{ // deletes a question before voting opens
 		Title: "page/do-throw-away", Explanation: "page/do-throw-away-what", Button: "page/do-throw-away-yes",
 	})
-	actCancelVote = forms.DeclareAct("cancel", forms.TextKeys{
+	actionCancelVote = forms.DeclareAct("cancel", forms.TextKeys{
 		Title: "page/do-cancel", Explanation: "page/do-cancel-what", TextLabel: "page/do-cancel-text",
 		Button: "page/do-cancel-yes", IfEmpty: "page/lacks-reason",
 	})
-	actDisputeMinutes = forms.DeclareAct("contest", forms.TextKeys{
+	actionDisputeMinutes = forms.DeclareAct("contest", forms.TextKeys{ // a participant says that the minutes are wrong
 		Title: "page/do-contest", Explanation: "page/do-contest-what", TextLabel: "page/do-contest-text",
 		Button: "page/do-contest-yes", IfEmpty: "page/lacks-wrong",
 	})
-	actProposeSettlement = forms.DeclareAct("settle", forms.TextKeys{
+	actionProposeSettlement = forms.DeclareAct("settle", forms.TextKeys{
 		Title: "page/do-settle", Explanation: "page/do-settle-what", TextLabel: "page/do-settle-text",
 		Button: "page/do-settle-yes", IfEmpty: "page/lacks-text",
 	})
-	actAcceptSettlement  = forms.DeclareAct("agree", forms.TextKeys{Title: "page/do-agree", Button: "page/do-agree-yes"})
-	actDeclineSettlement = forms.DeclareAct("decline", forms.TextKeys{
+	actionAcceptSettlement = forms.DeclareAct("agree", forms.TextKeys{
+		Title: "page/do-agree", Button: "page/do-agree-yes",
+	})
+	actionDeclineSettlement = forms.DeclareAct("decline", forms.TextKeys{ // rejects a proposal for ending a dispute
 		Title: "page/do-decline", TextLabel: "page/do-decline-text", Button: "page/do-decline-yes",
 		IfEmpty: "page/lacks-wrong",
 	})
-	actWithdrawDispute = forms.DeclareAct("take-back", forms.TextKeys{
+	actionWithdrawDispute = forms.DeclareAct("take-back", forms.TextKeys{ // drops one's own complaint about the minutes
 		Title: "page/do-take-back", Explanation: "page/do-take-back-what", Button: "page/do-take-back-yes",
 	})
-	actClaimMiscount = forms.DeclareAct("claim", forms.TextKeys{
+	actionClaimMiscount = forms.DeclareAct("claim", forms.TextKeys{ // a voter says that their vote was counted wrongly
 		Title: "page/do-claim", Explanation: "page/do-claim-what", Button: "page/do-claim-yes",
 	})
-	actConfirmMiscount = forms.DeclareAct("claim-right", forms.TextKeys{
+	actionAcceptMiscountClaim = forms.DeclareAct("claim-right", forms.TextKeys{ // agrees that a vote was counted wrongly
 		Title: "page/do-confirm", Explanation: "page/do-confirm-what", Button: "page/do-confirm-yes",
 	})
-	actDenyMiscount = forms.DeclareAct("claim-wrong", forms.TextKeys{Title: "page/do-deny", Button: "page/do-deny-yes"})
+	// actionRejectMiscountClaim denies a voter's claim that their vote was counted wrongly.
+	actionRejectMiscountClaim = forms.DeclareAct("claim-wrong", forms.TextKeys{
+		Title: "page/do-deny", Button: "page/do-deny-yes",
+	})
 )
 
-// changeForm holds the arguments of forms.Viewer.Form for one form that changes or disputes a decision.
+// changeForm describes one HTML form that changes or disputes a decision: what the form does, what it applies to, a
+// text to quote in it, and the initial content of its text field.
 type changeForm struct {
 	action, subject, quote, initialText string
 	placeholders                        []any // alternating names and values for the title and the button
@@ -63,69 +69,71 @@ func changePage(
 		Kind: loc.Say("page/change-decision"), Title: feedv1.Wording(decision), Problem: reader.Problem,
 		Links: doc.Line{loc.Link("page/to-decision", doc.DecisionAddress(reader.Workspace, decision.Id))},
 	}
-	offer := func(form changeForm) {
+	addForm := func(form changeForm) {
 		page.AddForm(loc, reader, form.action, form.subject, form.quote, form.initialText, form.placeholders...)
 	}
 
 	if reader.Leads { // the reader leads the meeting
 		switch decision.Phase {
 		case apiv1.DecisionPhase_DECISION_PHASE_POSED: // voting has not opened yet
-			offer(changeForm{action: actReword, initialText: decision.Question})
-			offer(changeForm{action: actDiscardQuestion})
+			addForm(changeForm{action: actionReword, initialText: decision.Question})
+			addForm(changeForm{action: actionDiscardQuestion})
 		case apiv1.DecisionPhase_DECISION_PHASE_OPEN:
-			offer(changeForm{action: actCancelVote})
+			addForm(changeForm{action: actionCancelVote})
 		}
 	}
 
 	hasOwnDispute := false
 	for _, dispute := range decision.OpenDisputes {
 		hasOwnDispute = hasOwnDispute || dispute.By == reader.Me
-		builder.offerDisputeForms(offer, reader, dispute)
+		builder.addDisputeForms(addForm, reader, dispute)
 	}
 
 	isParticipant := reader.Me != ""
 	if isParticipant && !hasOwnDispute && decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		builder.offerMiscountClaims(offer, reader.Me)
-		offer(changeForm{action: actDisputeMinutes})
+		builder.addMiscountClaimForms(addForm, reader.Me)
+		addForm(changeForm{action: actionDisputeMinutes})
 	}
 
 	return page.NoteIfEmpty(loc)
 }
 
-// offerDisputeForms calls offer with each form that the reader may use to respond to an open dispute about the minutes.
-func (b Builder) offerDisputeForms(offer func(changeForm), reader forms.Viewer, dispute *apiv1.OpenDisputeView) {
+// addDisputeForms calls addForm for each form that the reader may use to respond to an open dispute about the minutes.
+func (b Builder) addDisputeForms(addForm func(changeForm), reader forms.Viewer, dispute *apiv1.OpenDisputeView) {
 	complaint := doc.PlainText(b.Quote(dispute.By, dispute.Text))
 	placeholders := []any{"who", b.Name(dispute.By)}
 	switch {
 	case reader.Me != "" && dispute.By == reader.Me: // the reader raised the dispute
 		if dispute.ProposedAt != nil && !dispute.Declined { // a proposed settlement awaits an answer
-			settlement := doc.PlainText(b.Quote(dispute.ProposedBy, dispute.Proposal))
-			offer(changeForm{action: actAcceptSettlement, quote: settlement})
-			offer(changeForm{action: actDeclineSettlement})
+			proposedSettlementText := doc.PlainText(b.Quote(dispute.ProposedBy, dispute.Proposal))
+			addForm(changeForm{action: actionAcceptSettlement, quote: proposedSettlementText})
+			addForm(changeForm{action: actionDeclineSettlement})
 		}
-		offer(changeForm{action: actWithdrawDispute, quote: complaint})
+		addForm(changeForm{action: actionWithdrawDispute, quote: complaint})
 	case reader.Facilitates:
-		offer(changeForm{action: actProposeSettlement, subject: dispute.By, quote: complaint, placeholders: placeholders})
+		addForm(changeForm{action: actionProposeSettlement, subject: dispute.By, quote: complaint,
+			placeholders: placeholders})
 	}
 
 	if mayAnswerMiscountClaim(reader, dispute) {
 		claim := b.miscountClaimText(dispute)
 		placeholders = append(placeholders, "choice", b.ballotText(dispute.Ballot.Choice, dispute.Ballot.Selection))
-		offer(changeForm{action: actConfirmMiscount, subject: dispute.By, quote: claim, placeholders: placeholders})
-		offer(changeForm{action: actDenyMiscount, subject: dispute.By, placeholders: placeholders})
+		addForm(changeForm{action: actionAcceptMiscountClaim, subject: dispute.By, quote: claim,
+			placeholders: placeholders})
+		addForm(changeForm{action: actionRejectMiscountClaim, subject: dispute.By, placeholders: placeholders})
 	}
 }
 
-// offerMiscountClaims calls offer with the forms in which a voter can claim that their yes/no ballot was miscounted.
-// There is one form for each choice other than the counted choice.
-func (b Builder) offerMiscountClaims(offer func(changeForm), voterID string) {
+// addMiscountClaimForms adds the forms in which a voter can claim that their yes/no ballot was miscounted. There is one
+// form for each choice other than the counted choice.
+func (b Builder) addMiscountClaimForms(addForm func(changeForm), voterID string) {
 	for _, ballot := range b.Decision.Ballots {
 		if ballot.Participant != voterID || ballot.Choice == eventv1.Choice_CHOICE_UNSPECIFIED {
 			continue
 		}
 		for _, formValue := range choiceValues {
 			if claimed := choiceByFormValue[formValue]; claimed != ballot.Choice {
-				offer(changeForm{action: actClaimMiscount, subject: formValue, placeholders: []any{
+				addForm(changeForm{action: actionClaimMiscount, subject: formValue, placeholders: []any{
 					"choice", choiceName(b.Locale, b.Decision, claimed),
 					"counted", choiceName(b.Locale, b.Decision, ballot.Choice),
 				}})
@@ -138,12 +146,12 @@ func (b Builder) offerMiscountClaims(offer func(changeForm), voterID string) {
 // The reader must be one of the voters who were asked. If the correction would not change the outcome, a facilitator
 // may also answer.
 func mayAnswerMiscountClaim(reader forms.Viewer, dispute *apiv1.OpenDisputeView) bool {
-	claim := dispute.Ballot
-	if claim == nil || reader.Me == "" || dispute.By == reader.Me {
+	ballotClaim := dispute.Ballot // nil unless the dispute is about a miscounted vote
+	if ballotClaim == nil || reader.Me == "" || dispute.By == reader.Me {
 		return false
 	}
-	if slices.Contains(claim.Asked, reader.Me) {
+	if slices.Contains(ballotClaim.Asked, reader.Me) {
 		return true
 	}
-	return reader.Facilitates && !claim.ChangesOutcome
+	return reader.Facilitates && !ballotClaim.ChangesOutcome
 }

@@ -26,7 +26,8 @@ type BallotPage struct {
 	DecisionAddress       string
 	// Problem is the error message for the submitted ballot, or "".
 	Problem string
-	// Deadline is a sentence that says when voting ends, or that it was stopped or cancelled.
+	// Deadline is the note below the ballots. It normally says when voting ends. After a stop or a cancellation, it
+	// reports that instead.
 	Deadline string
 	// NewRoundNotes explain why there is a new round of voting and what changed in the proposal.
 	NewRoundNotes []doc.Line
@@ -59,11 +60,12 @@ type BallotForm struct {
 	Status string
 	// Notes explain how to fill in the ballot, and who will be able to see the vote.
 	Notes []string
-	// Command is a hidden UUID from which the command id is derived, so that a repeated submission counts once.
+	// Command is the UUID in the form's hidden field "command". It ensures that a form sent twice counts once.
 	Command string
 	// Secret is true for a secret vote. The form submits it, so that ballotRetryPage can say who will see the vote.
 	Secret bool
-	// Consent is true if the proposal passes unless someone objects. The choices then have different labels.
+	// Consent is true for the voting method "consent", in which a proposal passes unless someone objects. The choices
+	// then have different labels.
 	Consent bool
 	// Round numbers the rounds of a decision by consent, in which everyone is asked again after an objection.
 	Round   uint32
@@ -123,7 +125,7 @@ func ballotPage(loc doc.Locale, input BallotInput) BallotPage {
 	page := BallotPage{
 		Question: feedv1.Wording(decision), Proposal: decision.Proposal,
 		DecisionAddress: doc.DecisionAddress(input.Workspace, decision.Id), Problem: input.Problem,
-		RuleSummary: builder.RuleAndFinalDecider(), RemovedMembersWarning: builder.Removals(),
+		RuleSummary: builder.RuleAndFinalDecider(), RemovedMembersWarning: builder.RemovedMembersWarning(),
 	}
 	if page.Proposal == page.Question { // do not show the same text twice
 		page.Proposal = ""
@@ -195,8 +197,8 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 
 	form.Consent, form.Round = usesConsentRule(decision), decision.ConsentRound
 	for _, value := range choiceValues {
-		vote := choiceByFormValue[value]
-		radio := Choice{Value: value, Text: choiceName(people.Locale, decision, vote), Chosen: ownBallot.Choice == vote}
+		choice := choiceByFormValue[value]
+		radio := Choice{Value: value, Text: choiceName(people.Locale, decision, choice), Chosen: ownBallot.Choice == choice}
 		if form.Consent {
 			radio.Hint = people.Say("page/means-" + value)
 		}
@@ -209,17 +211,17 @@ func newBallotForm(people doc.People, input BallotInput, ownBallot *apiv1.OwnBal
 // ballotStatus returns a sentence that says whether the voter's ballot has been recorded. canVote reports whether the
 // ballot can be cast on this page now.
 func ballotStatus(loc doc.Locale, decision *apiv1.DecisionView, ownBallot *apiv1.OwnBallot) (status string, canVote bool) {
-	// In a blind vote, voters first collect anonymous ballot papers, and vote after the ballot box is unlocked.
-	blindVote := decision.GetBox().GetBlind()
-	isBoxLocked := blindVote != nil && !blindVote.Unlocked
-	mayCastNow := ownBallot.Open
+	// With blind signatures, voters first collect anonymous ballot papers. They can cast them only in a second stage.
+	blindSignatureVote := decision.GetBox().GetBlind()
+	isBeforeCastingStage := blindSignatureVote != nil && !blindSignatureVote.Unlocked
+	mayCastNow := ownBallot.Open // Open: the voter can still cast or change this ballot
 
 	switch {
 	case ownBallot.PaperTaken: // the server cannot know whether the anonymous paper was cast
 		return loc.Say("page/paper-taken"), false
 	case decision.Reworded: // the proposal's text changed, so voting pauses until the next round
 		return loc.Say("page/reworded"), false
-	case mayCastNow && isBoxLocked:
+	case mayCastNow && isBeforeCastingStage:
 		return loc.Say("page/box-locked"), false
 	case ownBallot.Receipt != "": // a secret ballot was cast; its choice is never shown
 		return loc.Say("page/in-box"), mayCastNow
@@ -272,10 +274,10 @@ func hasVoted(ballot *apiv1.OwnBallot) bool {
 	return ballot.Choice != eventv1.Choice_CHOICE_UNSPECIFIED || ballot.Selection != nil || ballot.Receipt != ""
 }
 
-// SubmittedBallot contains the raw fields of a submitted ballot form. Command is the form's hidden UUID. Consent is the
-// round number of a decision by consent, or "" for other voting methods.
+// SubmittedBallot contains the raw fields of a submitted ballot form. FormID is the form's hidden UUID. ConsentRound is
+// the round number of a decision by consent, or "" for other voting methods.
 type SubmittedBallot struct {
-	Command, Participant, Choice, Consent string
+	FormID, Participant, Choice, ConsentRound string
 	// Secret is true if the form says that the vote is secret. It only selects texts; it does not affect the vote.
 	Secret bool
 }
@@ -295,26 +297,26 @@ func parseConsentRound(field string) uint32 {
 // form is invalid.
 func ballotRetryPage(loc doc.Locale, workspace, decisionID string, sent SubmittedBallot) (page BallotPage, ok bool) {
 	_, isValidChoice := choiceByFormValue[sent.Choice]
-	_, isValidCommand := forms.CommandID(sent.Command, sent.Participant, sent.Choice)
+	_, isValidCommand := forms.CommandID(sent.FormID, sent.Participant, sent.Choice)
 	if !isValidChoice || !isValidCommand {
 		return BallotPage{}, false
 	}
 
-	// The labels and hints depend on the voting method, so make a stub decision from what the form reveals.
-	stub := &apiv1.DecisionView{Id: decisionID, Charter: &eventv1.Charter{Boxed: sent.Secret}}
-	usesConsent := sent.Consent != ""
+	// The labels and hints depend on the kind of vote, so build a minimal decision from the form's hidden fields.
+	minimalDecision := &apiv1.DecisionView{Id: decisionID, Charter: &eventv1.Charter{Boxed: sent.Secret}}
+	usesConsent := sent.ConsentRound != ""
 	if usesConsent {
-		stub.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
+		minimalDecision.Charter.Rule = &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}
 	}
 
 	form := BallotForm{
-		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.Command,
-		Consent: usesConsent, Round: parseConsentRound(sent.Consent), Button: loc.Say("page/send-again"),
-		Secret: sent.Secret, Notes: ballotHints(loc, stub),
+		Participant: sent.Participant, Open: true, Title: loc.Say("page/not-sent-choice"), Command: sent.FormID,
+		Consent: usesConsent, Round: parseConsentRound(sent.ConsentRound), Button: loc.Say("page/send-again"),
+		Secret: sent.Secret, Notes: ballotHints(loc, minimalDecision),
 	}
 	for _, value := range choiceValues {
 		form.Choices = append(form.Choices, Choice{
-			Value: value, Text: choiceName(loc, stub, choiceByFormValue[value]), Chosen: value == sent.Choice,
+			Value: value, Text: choiceName(loc, minimalDecision, choiceByFormValue[value]), Chosen: value == sent.Choice,
 		})
 	}
 

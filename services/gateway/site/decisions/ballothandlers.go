@@ -148,8 +148,8 @@ func showBallotError(r *site.Request, err error) {
 		}
 
 		submitted := SubmittedBallot{
-			Command: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
-			Consent: form.Get("consent"), Secret: form.Has("secret"),
+			FormID: form.Get("command"), Participant: form.Get("participant"), Choice: form.Get("choice"),
+			ConsentRound: form.Get("consent"), Secret: form.Has("secret"),
 		}
 		if retryPage, ok := ballotRetryPage(r.Locale(), r.Workspace(), r.PathValue("decision"), submitted); ok {
 			if writeErr := r.OfferRetry(refusal, retryPage); writeErr == nil {

@@ -14,13 +14,13 @@ import (
 // Charter renders the rules that were fixed before the vote, such as the voting method, the threshold, the quorum and
 // who must ratify the result.
 func (b Builder) Charter() doc.Block {
-	charter, rule := b.Decision.Charter, b.Decision.Charter.GetRule()
+	voteSettings, rule := b.Decision.Charter, b.Decision.Charter.GetRule() // rule says how votes are counted
 	if rule == nil {
 		return b.Empty("page/no-rule")
 	}
 
 	ballotSecrecy := b.Say("page/ballots-open")
-	if charter.Secret {
+	if voteSettings.Secret {
 		ballotSecrecy = b.Say("page/ballots-secret")
 	}
 
@@ -34,29 +34,30 @@ func (b Builder) Charter() doc.Block {
 		secrecyWarning = b.Say("page/comparable")
 	}
 
-	ratificationKind := cmp.Or(b.Label(charter.Ratification), b.Say("ratification/none"))
-	usualRuleSource := b.quoteWithoutAuthor(b.Decision.GetStandingRule().GetSource())
+	ratificationKind := cmp.Or(b.Label(voteSettings.Ratification), b.Say("ratification/none"))
+	// A standing rule is the group's default voting rule. Its Source is free text that says where the rule comes from.
+	standingRuleOrigin := b.quoteWithoutAuthor(b.Decision.GetStandingRule().GetSource())
 
 	return doc.Facts( // omits the facts that have no value
 		b.Fact("page/method", b.Label(rule.Method)),
 		b.FactLines("page/options", b.optionTitles()),
 		b.FactLines("page/conditions", b.optionConditions(rule)),
-		b.FactLines("page/standing-rule", doc.OptionalLine(usualRuleSource)),
-		b.Fact("page/who-votes", b.Label(charter.GetElectorate().GetRule())),
+		b.FactLines("page/standing-rule", doc.OptionalLine(standingRuleOrigin)),
+		b.Fact("page/who-votes", b.Label(voteSettings.GetElectorate().GetRule())),
 		b.Fact("page/holder", b.optionalName(rule.Holder)), // who decides alone
 		b.FactLines("page/threshold", b.thresholdLines(rule)),
 		b.FactLines("page/conditions", b.extraConditions(rule)),
 		b.FactLines("page/quorum", b.requiredQuorum(rule)),
 		b.Fact("page/tie", b.tieRuleText(rule)),
 		b.FactLines("page/ratification", []doc.Line{b.ratificationLine(ratificationKind)}),
-		b.Fact("page/precommitted", b.optionalName(charter.PrecommittedBy)), // who promised to follow the result
+		b.Fact("page/precommitted", b.optionalName(voteSettings.PrecommittedBy)), // who promised to follow the result
 		b.Fact("page/ballots", ballotSecrecy),
 		b.Fact("page/comparable-name", secrecyWarning),
 		b.FactLines("page/codes", plainLines(printedCodeNotes)),
-		b.Fact("page/role-promised", b.Label(charter.RolePromised)), // to service users
-		b.Fact("page/role-asked", b.Label(charter.RoleAsked)),       // by service users
-		b.Fact("page/implementer", b.optionalName(charter.Implementer)),
-		b.Fact("page/due", b.FormatDay(charter.Due)),
+		b.Fact("page/role-promised", b.Label(voteSettings.RolePromised)), // to service users
+		b.Fact("page/role-asked", b.Label(voteSettings.RoleAsked)),       // by service users
+		b.Fact("page/implementer", b.optionalName(voteSettings.Implementer)),
+		b.Fact("page/due", b.FormatDay(voteSettings.Due)),
 	)
 }
 
@@ -87,14 +88,14 @@ func usesThreshold(rule *eventv1.Rule) bool {
 // groups that votes separately, and one line for the overall threshold if the rule has one.
 func (b Builder) thresholdLines(rule *eventv1.Rule) (lines []doc.Line) {
 	for _, bloc := range rule.Constituencies {
-		groupNames := b.Constituencies(bloc.Of)
+		namesOfGroupsInBloc := b.Constituencies(bloc.Of)
 		thresholdText := ruletext.Threshold(string(b.Locale), bloc.Threshold, bloc.Base)
-		lines = append(lines, doc.Plain(groupNames+": "+thresholdText))
+		lines = append(lines, doc.Plain(namesOfGroupsInBloc+": "+thresholdText))
 	}
 
 	isPlainMajority := rule.Method == eventv1.Method_METHOD_MAJORITY
-	hasBlocsAndOverallThreshold := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil
-	if isPlainMajority || hasBlocsAndOverallThreshold {
+	alsoHasOverallThreshold := rule.Method == eventv1.Method_METHOD_CONSTITUENCIES && rule.Threshold != nil
+	if isPlainMajority || alsoHasOverallThreshold {
 		lines = append(lines, doc.Plain(ruletext.Threshold(string(b.Locale), rule.Threshold, rule.Base)))
 	}
 
@@ -116,9 +117,10 @@ func (b Builder) requiredQuorum(rule *eventv1.Rule) (lines []doc.Line) {
 	}
 
 	lines = append(lines, b.quorumLines(rule.Quorum)...)
-	describesSecondCall := len(lines) > 0 && rule.SecondCall != nil
-	lines = b.addRequiredAttendance(rule, lines)
-	if !describesSecondCall {
+	// Describe a repeated vote only if there is a quorum to miss. A bloc's minimum attendance is no such quorum.
+	describesRepeatedVote := len(lines) > 0 && rule.SecondCall != nil
+	lines = b.completeQuorumLines(rule, lines)
+	if !describesRepeatedVote {
 		return lines
 	}
 
@@ -146,13 +148,13 @@ func plainLines(sentences []string) (lines []doc.Line) {
 	return lines
 }
 
-// addRequiredAttendance appends a line for each bloc of stakeholder groups that has a minimum attendance. If the result
-// would be empty, it returns a sentence saying that no quorum applies.
-func (b Builder) addRequiredAttendance(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
+// completeQuorumLines returns lines plus the minimum attendance of each bloc, which is a set of stakeholder groups that
+// vote together. If there is no line at all, it returns the sentence that no quorum applies.
+func (b Builder) completeQuorumLines(rule *eventv1.Rule, lines []doc.Line) []doc.Line {
 	for _, bloc := range rule.Constituencies {
 		if bloc.MinPresent > 0 && len(bloc.Of) > 0 {
-			groupNames := b.Constituencies(bloc.Of)
-			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), groupNames, bloc.MinPresent)))
+			namesOfGroupsInBloc := b.Constituencies(bloc.Of)
+			lines = append(lines, doc.Plain(ruletext.Present(string(b.Locale), namesOfGroupsInBloc, bloc.MinPresent)))
 		}
 	}
 
@@ -182,8 +184,9 @@ func (b Builder) tieRuleText(rule *eventv1.Rule) string {
 	return text
 }
 
-// Acts lists the decision's follow-up actions, such as objections, ratification and implementation, oldest first.
-func (b Builder) Acts() []doc.Block {
+// FollowUpActions lists what was done about the decision, oldest first: for example objections, ratification and
+// implementation.
+func (b Builder) FollowUpActions() []doc.Block {
 	var items []doc.Line
 	for _, followUp := range b.Decision.Acts {
 		if b.Anonymous && slices.Contains(objectionKinds, followUp.Act.GetKind()) {
@@ -215,46 +218,46 @@ func (b Builder) followUpLine(view *apiv1.ActView) doc.Line {
 // followUpDetails describes who took a follow-up action on the decision, with what effect and why. Each sentence starts
 // with a space, so that the result can be appended to a line.
 func (b Builder) followUpDetails(view *apiv1.ActView) (line doc.Line) {
-	action := view.Act
+	followUp := view.Act // for example a ratification or an objection
 	addSentence := func(text string) { line = line.Add(" " + text) }
 	if !b.Anonymous {
-		if action.GetBy() != "" {
-			addSentence(b.Say("page/act-by", "who", b.Name(action.By)))
+		if followUp.GetBy() != "" {
+			addSentence(b.Say("page/act-by", "who", b.Name(followUp.By)))
 		}
-		if action.GetObjector() != "" {
-			addSentence(b.Say("page/act-objector", "who", b.Name(action.Objector)))
+		if followUp.GetObjector() != "" {
+			addSentence(b.Say("page/act-objector", "who", b.Name(followUp.Objector)))
 		}
-		if action.GetOwner() != "" { // the person who must implement the decision
-			addSentence(b.Say("page/act-owner", "who", b.Name(action.Owner)))
+		if followUp.GetOwner() != "" { // the person who must implement the decision
+			addSentence(b.Say("page/act-owner", "who", b.Name(followUp.Owner)))
 		}
 	}
 
-	if action.GetByElectorate() { // the original voters took the action together
+	if followUp.GetByElectorate() { // the original voters took the action together
 		addSentence(b.Say("page/by-electorate"))
 	}
 
-	switch action.GetKind() {
+	switch followUp.GetKind() {
 	case eventv1.ActKind_ACT_KIND_FINAL_ACT: // an authority's formal ruling, which may differ from the vote
-		if action.SameAsOutcome {
+		if followUp.SameAsOutcome {
 			addSentence(b.Say("page/act-same"))
 		} else {
 			addSentence(b.Say("page/act-other"))
 		}
 	case eventv1.ActKind_ACT_KIND_OBJECTION_DISMISSED:
-		if action.AllowedByRule {
+		if followUp.AllowedByRule {
 			addSentence(b.Say("page/act-allowed"))
 		} else {
 			addSentence(b.Say("page/act-not-allowed"))
 		}
 	}
 
-	if action.GetDue() != "" {
-		addSentence(b.Say("page/act-due", "day", b.FormatDay(action.Due)))
+	if followUp.GetDue() != "" {
+		addSentence(b.Say("page/act-due", "day", b.FormatDay(followUp.Due)))
 	}
 
-	reasonAuthor := action.GetBy()
-	if action.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
-		reasonAuthor = action.GetObjector() // By may be a proxy holder or facilitator who only entered the objection
+	reasonAuthor := followUp.GetBy()
+	if followUp.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED {
+		reasonAuthor = followUp.GetObjector() // By may be a proxy holder or facilitator who only entered the objection
 	}
 	if quotedReason := b.Quote(reasonAuthor, view.Reason); quotedReason != nil {
 		line = line.Add(" "+b.Say("page/because")+" ", quotedReason...)

@@ -19,7 +19,7 @@ import (
 type Input struct {
 	Workspace string
 	Decision  *apiv1.DecisionView
-	// Initiative is the working group that takes the decision, with its title and participants.
+	// Initiative describes the working group that takes the decision. The API calls a group an initiative.
 	Initiative *apiv1.InitiativeView
 	// Origin says who proposed the agenda item and in which meeting it was discussed.
 	Origin *apiv1.DecisionOrigin
@@ -146,15 +146,15 @@ func (b Builder) topNotices() (blocks []doc.Block) {
 	managementReason := b.quoteWithoutAuthor(view.Confirmation.GetReason())
 	if managementReason != nil && !view.Confirmation.Confirmed {
 		line := append(doc.Strong(b.Say("page/refusal-reason")+" "), managementReason...)
-		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "panel stop"}})
+		blocks = append(blocks, doc.Block{Para: &doc.Para{Line: line, Class: "panel stop"}}) // CSS for a warning box
 	}
 
 	blocks = append(blocks, b.DisputeWarnings()...)
-	if b.Anonymous { // a public page says only that it omits individuals
+	if b.Anonymous { // a public page: instead of the rest, say that individuals are left out
 		return append(blocks, b.Note("page/public-what"))
 	}
 
-	if removedMembersWarning := b.Removals(); removedMembersWarning != "" {
+	if removedMembersWarning := b.RemovedMembersWarning(); removedMembersWarning != "" {
 		blocks = append(blocks, doc.Notice(removedMembersWarning))
 	}
 	if len(view.RecordCorrections) > 0 {
@@ -184,7 +184,7 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 	}
 
 	isReader := func(j *apiv1.Judgement) bool { return readerID != "" && j.Participant == readerID }
-	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict }
+	isServiceUsers := func(j *apiv1.Judgement) bool { return j.Who == evidence.Strict } // the id of service users
 	addFirstMatch("page/your-role", isReader)
 	addFirstMatch("page/group-users-role", isServiceUsers)
 
@@ -194,25 +194,25 @@ func (b Builder) sidePanelRoles(readerID string) (roles []sidePanelRole) {
 // detailSections returns the collapsible sections below a decision's timeline: votes, roles, sources and corrections,
 // evaluators' questions, and technical ids. Empty sections are omitted.
 func (b Builder) detailSections(input Input) (folds []doc.Collapsible) {
-	addFold := func(titleKey string, blocks ...doc.Block) {
+	addCollapsible := func(titleKey string, blocks ...doc.Block) {
 		if len(blocks) > 0 {
 			doc.SetLevels(blocks, 3) // sections start at <h3>
 			folds = append(folds, doc.Collapsible{Title: b.Say(titleKey), Blocks: blocks})
 		}
 	}
 
-	addFold("page/details-votes",
+	addCollapsible("page/details-votes",
 		b.Section("outcome", "page/outcome", b.Outcome()...),
 		b.Section("charter", "page/charter", b.Charter()), // the voting rules
 		b.Section("electorate", "page/electorate", b.Electorate()...))
 	if len(b.Roles) > 0 {
-		addFold("page/details-roles", b.GroupRoles("")...) // without a row for the reader
+		addCollapsible("page/details-roles", b.GroupRoles("")...) // without a row for the reader
 	}
-	addFold("page/details-record", slices.Concat(
+	addCollapsible("page/details-record", slices.Concat(
 		b.overviewWithMinutesLink(input), b.sourcesSection(input.Workspace), b.objectionsSection(), b.correctionsSection(),
 	)...)
-	addFold("page/details-inquiries", b.inquiriesSection()...)
-	addFold("page/details-codes", b.technicalIDs(input))
+	addCollapsible("page/details-inquiries", b.inquiriesSection()...)
+	addCollapsible("page/details-codes", b.technicalIDs(input))
 
 	return folds
 }
@@ -248,8 +248,8 @@ func (b Builder) Overview(input Input) doc.Block {
 func (b Builder) overviewWithMinutesLink(input Input) []doc.Block {
 	blocks := []doc.Block{b.Overview(input)}
 	if !input.Public {
-		minutes := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes"
-		blocks = append(blocks, doc.Block{Link: &doc.Piece{Text: b.Say("page/to-minutes"), Href: minutes}})
+		minutesURL := doc.SessionAddress(input.Workspace, doc.SessionOf(b.Decision.Id)) + "/minutes"
+		blocks = append(blocks, doc.Block{Link: &doc.Piece{Text: b.Say("page/to-minutes"), Href: minutesURL}})
 	}
 
 	return blocks
@@ -284,11 +284,13 @@ func (b Builder) technicalIDs(input Input) doc.Block {
 	)
 }
 
-// setMainAction sets the page's primary button, which depends on the decision's state and the reader's permissions.
+// setMainAction sets the page's primary button. Depending on the decision's state and the reader's permissions, the
+// button leads to voting, to confirming the decision for the department's managers, or to proposing the topic again.
 func (p *Page) setMainAction(loc doc.Locale, input Input) {
 	view := input.Decision
 	basePath := decisionPath(input.Workspace, view.Id)
-	isParticipant := input.Me != ""
+	isParticipant := input.Me != "" // Me is the reader's participant id
+	// A vote is Stopped if its meeting ended before the vote was closed.
 	acceptsBallots := view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !view.Stopped
 	awaitsManagement := view.Summary.GetWaitsFor() == decision.NextStepConfirmation
 	managementRefused := decision.Status(feedv1.State(view)) == decision.StatusRefused
@@ -347,7 +349,8 @@ func isUnanswered(inquiry *apiv1.InquiryView) bool { return inquiry.AnsweredAt =
 type Builder struct {
 	doc.People
 	Decision *apiv1.DecisionView
-	// Roles lists how much influence each person and stakeholder group had on the decision.
+	// Roles has an entry for each person and stakeholder group. An entry (a Judgement) states their role in the
+	// decision, such as "decisive" or "consultative".
 	Roles []*apiv1.Judgement
 }
 

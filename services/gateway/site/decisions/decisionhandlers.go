@@ -52,19 +52,21 @@ func showDecisionByShortURL(r *site.Request) error {
 
 // pageQueries contains the API requests that a decision's page needs.
 type pageQueries struct {
-	group    *apiv1.GetGroupRequest
-	decision *apiv1.GetDecisionRequest
-	origin   *apiv1.GetDecisionOriginRequest
-	roles    *apiv1.ListRolesRequest
+	getGroup    *apiv1.GetGroupRequest
+	getDecision *apiv1.GetDecisionRequest
+	getOrigin   *apiv1.GetDecisionOriginRequest
+	listRoles   *apiv1.ListRolesRequest
 }
 
 func newPageQueries(r *site.Request) pageQueries {
 	workspace, decisionID := r.Workspace(), r.PathValue("decision")
 	return pageQueries{
-		group:    &apiv1.GetGroupRequest{Workspace: workspace, Initiative: r.InitiativeOf(decisionID).Initiative},
-		decision: &apiv1.GetDecisionRequest{Workspace: workspace, Decision: decisionID, AtLeastSequence: r.MinSequence()},
-		origin:   &apiv1.GetDecisionOriginRequest{Workspace: workspace, Decision: decisionID},
-		roles:    &apiv1.ListRolesRequest{Workspace: workspace, Session: doc.SessionOf(decisionID), Decision: decisionID},
+		getGroup: &apiv1.GetGroupRequest{Workspace: workspace, Initiative: r.InitiativeOf(decisionID).Initiative},
+		getDecision: &apiv1.GetDecisionRequest{
+			Workspace: workspace, Decision: decisionID, AtLeastSequence: r.MinSequence(),
+		},
+		getOrigin: &apiv1.GetDecisionOriginRequest{Workspace: workspace, Decision: decisionID},
+		listRoles: &apiv1.ListRolesRequest{Workspace: workspace, Session: doc.SessionOf(decisionID), Decision: decisionID},
 	}
 }
 
@@ -72,19 +74,19 @@ func newPageQueries(r *site.Request) pageQueries {
 // the decision.
 func loadForMember(r *site.Request) (input Input, err error) {
 	ctx, queries := r.Context(), newPageQueries(r)
-	if input.Decision, err = rpc.GetDecision.Call(ctx, r.API, queries.decision); err != nil {
+	if input.Decision, err = rpc.GetDecision.Call(ctx, r.API, queries.getDecision); err != nil {
 		return input, err
 	}
 
 	reader, readerErr := site.LoadViewer(r)
-	group, groupErr := rpc.GetGroup.Call(ctx, r.API, queries.group)
-	origin, originErr := rpc.GetDecisionOrigin.Call(ctx, r.API, queries.origin)
-	roles, rolesErr := rpc.ListRoles.Call(ctx, r.API, queries.roles)
+	group, groupErr := rpc.GetGroup.Call(ctx, r.API, queries.getGroup)
+	origin, originErr := rpc.GetDecisionOrigin.Call(ctx, r.API, queries.getOrigin)
+	roles, rolesErr := rpc.ListRoles.Call(ctx, r.API, queries.listRoles)
 	if err := cmp.Or(readerErr, groupErr, originErr, rolesErr); err != nil {
 		return input, err
 	}
 
-	groupRef := r.InitiativeOf(queries.group.Initiative)
+	groupRef := r.InitiativeOf(queries.getGroup.Initiative)
 	input.Workspace, input.Initiative, input.Origin = r.Workspace(), group.Group, origin
 	input.Roles, input.RoleRulesVersion = rolesOfFirstDecision(roles), roles.Rules
 	input.Me, input.Leads = r.Caller().ParticipantIn(groupRef), reader.Leads
@@ -96,7 +98,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 
 	// The vote was cancelled, so look for a replacement in which this participant can vote.
 	ownBallots, err := rpc.GetOwnBallots.Call(ctx, r.API, &apiv1.GetOwnBallotsRequest{
-		Workspace: r.Workspace(), Session: queries.roles.Session, Participant: input.Me,
+		Workspace: r.Workspace(), Session: queries.listRoles.Session, Participant: input.Me,
 	})
 	if err != nil {
 		return input, err
@@ -110,7 +112,7 @@ func loadForMember(r *site.Request) (input Input, err error) {
 // not-found error unless the decision's group is public.
 func loadForPublic(r *site.Request) (Input, error) {
 	ctx, queries := r.Context(), newPageQueries(r)
-	group, err := rpc.GetGroup.Unredacted(ctx, r.API, queries.group)
+	group, err := rpc.GetGroup.Unredacted(ctx, r.API, queries.getGroup)
 	if err != nil {
 		return Input{}, err
 	}
@@ -119,9 +121,9 @@ func loadForPublic(r *site.Request) (Input, error) {
 	}
 
 	// The data is unredacted. Input.Public makes the page hide names and small counts.
-	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.decision)
-	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.origin)
-	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, queries.roles)
+	decision, decisionErr := rpc.GetDecision.Unredacted(ctx, r.API, queries.getDecision)
+	origin, originErr := rpc.GetDecisionOrigin.Unredacted(ctx, r.API, queries.getOrigin)
+	roles, rolesErr := rpc.ListRoles.Unredacted(ctx, r.API, queries.listRoles)
 
 	return Input{
 		Workspace: r.Workspace(), Public: true, Initiative: group.Group, Decision: decision, Origin: origin,
@@ -192,31 +194,31 @@ func changeCommand(reader forms.Viewer, decision *apiv1.DecisionView, form forms
 	workspace, id, text := reader.Workspace, decision.Id, rpc.ClearText(form.Text)
 
 	switch form.Act {
-	case actReword:
+	case actionReword:
 		return &commandv1.PoseDecision{Workspace: workspace, Decision: id, Item: decision.Item, Question: text, Reword: true}
-	case actDiscardQuestion:
+	case actionDiscardQuestion:
 		return &commandv1.StrikeDecision{Workspace: workspace, Decision: id}
-	case actCancelVote:
+	case actionCancelVote:
 		return &commandv1.CancelVoting{Workspace: workspace, Decision: id, Reason: text}
-	case actDisputeMinutes:
+	case actionDisputeMinutes:
 		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Text: text}
-	case actClaimMiscount:
-		claim := &eventv1.BallotClaim{Choice: choiceByFormValue[form.Subject]}
-		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Ballot: claim}
-	case actConfirmMiscount, actDenyMiscount:
+	case actionClaimMiscount:
+		claimedVote := &eventv1.BallotClaim{Choice: choiceByFormValue[form.Subject]} // what the voter says they voted
+		return &commandv1.ContestMinutes{Workspace: workspace, Decision: id, By: reader.Me, Ballot: claimedVote}
+	case actionAcceptMiscountClaim, actionRejectMiscountClaim:
 		return &commandv1.AnswerBallotClaim{
 			Workspace: workspace, Decision: id, By: reader.Me, ClaimedBy: form.Subject,
-			Agreed: form.Act == actConfirmMiscount,
+			Agreed: form.Act == actionAcceptMiscountClaim,
 		}
-	case actProposeSettlement:
+	case actionProposeSettlement:
 		return &commandv1.SettleDispute{
 			Workspace: workspace, Decision: id, By: reader.Me, ContestedBy: form.Subject, Text: text,
 		}
-	case actAcceptSettlement, actDeclineSettlement:
+	case actionAcceptSettlement, actionDeclineSettlement:
 		return &commandv1.AnswerSettlement{
-			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actAcceptSettlement, Text: text,
+			Workspace: workspace, Decision: id, By: reader.Me, Agreed: form.Act == actionAcceptSettlement, Text: text,
 		}
-	case actWithdrawDispute:
+	case actionWithdrawDispute:
 		return &commandv1.WithdrawDispute{Workspace: workspace, Decision: id, By: reader.Me}
 	}
 

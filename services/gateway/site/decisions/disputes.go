@@ -9,9 +9,10 @@ import (
 // DisputeWarnings returns the notices for the top of a decision's page: open disputes about its minutes, corrected
 // ballots, ended disputes, and the number of corrections. Public pages omit the disputes' texts, which mention people.
 func (b Builder) DisputeWarnings() (blocks []doc.Block) {
-	if b.Decision.Contested { // a dispute is open
+	if b.Decision.Contested { // someone currently disputes the minutes
 		openDisputes := b.Decision.OpenDisputes
-		if len(openDisputes) == 0 && b.Decision.ContestedBy != "" { // fall back to the fields for the oldest dispute
+		// Without that list, use ContestedBy and Contest: the author and the text of the oldest open dispute.
+		if len(openDisputes) == 0 && b.Decision.ContestedBy != "" {
 			openDisputes = []*apiv1.OpenDisputeView{{By: b.Decision.ContestedBy, Text: b.Decision.Contest}}
 		}
 
@@ -40,8 +41,8 @@ func (b Builder) DisputeWarnings() (blocks []doc.Block) {
 func (b Builder) endedDisputeNotes() (notes []doc.Block) {
 	for _, dispute := range b.Decision.Disputes {
 		line := b.attributedQuote("page/was-contested", dispute.By, dispute.Text)
-		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK { // a withdrawn dispute has no settlement
-			settlement := b.Quote(dispute.SettledBy, dispute.How)
+		if dispute.End != eventv1.DisputeEnd_DISPUTE_END_TAKEN_BACK { // the complaint was not withdrawn, but settled
+			settlement := b.Quote(dispute.SettledBy, dispute.How) // How is the text of the settlement
 			line = line.Add(" "+b.Say("page/was-settled")+" ", settlement...)
 		}
 		if ending := b.Label(dispute.End); ending != "" {

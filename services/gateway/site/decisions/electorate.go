@@ -10,16 +10,16 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// Electorate renders a table with the number of voters in each stakeholder group. Group members also get the list of
-// voters. Public pages hide counts that are too small to publish.
+// Electorate renders a table with the number of voters in each stakeholder group, such as service users or families. A
+// second table lists the voters by name. Public pages omit that list, and hide counts that are too small to publish.
 func (b Builder) Electorate() []doc.Block {
 	if len(export.Electors(b.Decision)) == 0 {
 		return []doc.Block{b.Empty("page/no-electorate")}
 	}
 
-	voters := export.Voters(b.Decision) // the electors without advisers and recused people
+	voters := export.Voters(b.Decision) // the electorate, minus advisers and recused people
 	table := b.Table("page/electorate-caption", "page/constituency", "page/with-vote")
-	if b.Anonymous {
+	if b.Anonymous { // a public page
 		return b.fillPublicElectorate(table, voters)
 	}
 
@@ -90,15 +90,15 @@ func (b Builder) votingRightText(elector *eventv1.Elector) string {
 		return b.Say("page/recused")
 	}
 
-	text := cmp.Or(b.Label(elector.Standing), b.Say("standing/none"))
+	description := cmp.Or(b.Label(elector.Standing), b.Say("standing/none")) // Standing: the kind of voting right
 	if elector.Proxy.GetTo() != "" {
-		text += ". " + b.Say("page/proxy-to", "who", b.Name(elector.Proxy.To))
+		description += ". " + b.Say("page/proxy-to", "who", b.Name(elector.Proxy.To))
 	}
 	if elector.Weight > 1 {
-		text += ". " + b.Say("page/weight", "n", elector.Weight)
+		description += ". " + b.Say("page/weight", "n", elector.Weight)
 	}
 
-	return text
+	return description
 }
 
 // electorBallotText describes how a person voted or advised. While voting is open, or if the choice was redacted, it
@@ -173,8 +173,9 @@ func MergeSmall(groups []*apiv1.SideView) (rows []headCountRow) {
 		return rows
 	}
 
-	isStillIdentifying := merged.People <= maxIdentifyingSize || len(merged.Codes) == 1
-	if isStillIdentifying && len(rows) > 0 { // add the merged groups to the smallest other row
+	// The merged row still identifies its members if it has very few people, or contains only one group.
+	isMergedRowTooSmall := merged.People <= maxIdentifyingSize || len(merged.Codes) == 1
+	if isMergedRowTooSmall && len(rows) > 0 { // add the merged groups to the smallest other row
 		smallest := &rows[0]
 		for i := range rows {
 			if rows[i].People < smallest.People {

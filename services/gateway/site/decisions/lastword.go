@@ -37,14 +37,14 @@ func (b Builder) RuleAndFinalDecider() string {
 // must each agree.
 func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 	if rule.Method == eventv1.Method_METHOD_CONSTITUENCIES {
-		var mustAgree []string
+		var requiredGroupNames []string            // the stakeholder groups whose approval a proposal needs
 		for _, bloc := range rule.Constituencies { // a bloc is one or more stakeholder groups that vote together
-			mustAgree = append(mustAgree, b.Constituencies(bloc.Of))
+			requiredGroupNames = append(requiredGroupNames, b.Constituencies(bloc.Of))
 		}
 		if rule.Threshold != nil { // there is an overall threshold too
-			mustAgree = append(mustAgree, b.Say("page/all-together"))
+			requiredGroupNames = append(requiredGroupNames, b.Say("page/all-together"))
 		}
-		return b.Say("page/needs-sides", "who", strings.Join(mustAgree, "; "))
+		return b.Say("page/needs-sides", "who", strings.Join(requiredGroupNames, "; "))
 	}
 
 	if share := rule.Threshold.GetFraction(); share != nil {
@@ -56,27 +56,30 @@ func (b Builder) ruleSummary(rule *eventv1.Rule) string {
 // managementLabel names the managers who must confirm the decision. It uses their title from the decision's rules, or
 // else "the management", and adds the confirmer's name if confirmerID is set. Public pages get only "the management".
 func (b Builder) managementLabel(confirmerID string) string {
-	if b.Anonymous {
+	if b.Anonymous { // a public page
 		return b.Say("page/management")
 	}
 
-	title := cmp.Or(typed.Own(b.Decision.Ratifier), b.Say("page/management")) // Own isolates right-to-left text
+	// Ratifier is a job title that a user typed. typed.Own makes such text safe to embed in a sentence.
+	managerTitle := cmp.Or(typed.Own(b.Decision.Ratifier), b.Say("page/management"))
 	if confirmerID == "" {
-		return title
+		return managerTitle
 	}
 
-	return title + " (" + b.Name(confirmerID) + ")"
+	return managerTitle + " (" + b.Name(confirmerID) + ")"
 }
 
-// Removals returns a warning of how many people were removed from the group shortly before the vote, or "" if none.
-func (b Builder) Removals() string {
+// RemovedMembersWarning says how many people were removed from the group shortly before the vote. It returns "" if
+// nobody was removed.
+func (b Builder) RemovedMembersWarning() string {
 	if len(b.Decision.Removed) == 0 {
 		return ""
 	}
 	return b.Say("page/removed-before", "n", len(b.Decision.Removed))
 }
 
-// Totals formats the vote totals. It returns "" if there are no votes in favour, or if the totals were redacted.
+// Totals formats the vote totals of an adopted decision. It returns "" if no votes in favour are known, for example
+// because the totals were redacted.
 func (b Builder) Totals() string {
 	if tally := b.Decision.Summary.GetTally(); tally.GetFor() > 0 {
 		return b.tallyText(tally)
@@ -91,9 +94,9 @@ var answerOriginKeys = map[apiv1.AnswerOrigin]string{
 	apiv1.AnswerOrigin_ANSWER_ORIGIN_RECORDED:  "page/answer-recorded",
 }
 
-// LastWord renders the management's final say on the decision: who must answer and by when, or what the answer was. It
-// returns nil if no answer is pending or recorded.
-func (b Builder) LastWord() []doc.Block {
+// ConfirmationStatus renders whether the management has confirmed the decision: who must answer and by when, or what
+// the answer was. It returns nil if no answer is pending or recorded.
+func (b Builder) ConfirmationStatus() []doc.Block {
 	confirmation, summary := b.Decision.Confirmation, b.Decision.Summary
 
 	if summary.GetWaitsFor() == decision.NextStepConfirmation { // the management has not answered yet
@@ -110,12 +113,12 @@ func (b Builder) LastWord() []doc.Block {
 		return nil
 	}
 
-	verdictKey := "page/answer-refused"
+	translationKey := "page/answer-refused" // "the management refused the decision"
 	if confirmation.Confirmed {
-		verdictKey = "page/answer-confirmed"
+		translationKey = "page/answer-confirmed"
 	}
 
-	blocks := []doc.Block{b.Notice(verdictKey, "day", b.Date(confirmation.AnsweredAt))}
+	blocks := []doc.Block{b.Notice(translationKey, "day", b.Date(confirmation.AnsweredAt))}
 	if reason := b.quoteWithoutAuthor(confirmation.Reason); reason != nil {
 		blocks = append(blocks, doc.Paragraph(b.Labelled("page/because", reason...)))
 	}

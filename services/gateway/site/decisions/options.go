@@ -24,13 +24,13 @@ const noneOfThese = "none"
 type BallotOption struct {
 	ID, Text string
 	// Marks lists the ranks or points that the voter can give the option. It is empty if the option is only ticked.
-	Marks []Mark
+	Marks []dropDownEntry
 	// Chosen reports that the recorded ballot selects the option.
 	Chosen bool
 }
 
-// Mark is one entry in an option's drop-down list on a ballot: a rank or a number of points.
-type Mark struct {
+// dropDownEntry is one entry in an option's drop-down list on a ballot: a rank or a number of points.
+type dropDownEntry struct {
 	Value, Text string
 	Chosen      bool
 }
@@ -108,12 +108,13 @@ func ballotOptions(loc doc.Locale, decision *apiv1.DecisionView, recorded *event
 }
 
 // numberDropDown returns the entries of a drop-down list from 0 (shown as a dash) to highest, or nil if highest is 0.
-func numberDropDown(highest, selected uint32) (entries []Mark) {
+func numberDropDown(highest, selected uint32) (entries []dropDownEntry) {
 	if highest == 0 {
 		return nil
 	}
 	for number := uint32(0); number <= highest; number++ {
-		entries = append(entries, Mark{Value: doc.Itoa(number), Text: doc.Itoa(number), Chosen: number == selected})
+		entries = append(entries,
+			dropDownEntry{Value: doc.Itoa(number), Text: doc.Itoa(number), Chosen: number == selected})
 	}
 	entries[0].Text = "–"
 	return entries
@@ -158,15 +159,14 @@ func parseSelection(decision *apiv1.DecisionView, form url.Values) (selection *e
 }
 
 // Result formats the result of the vote. For a decision among options it lists the winners, with their votes if those
-// may be shown. For a yes/no proposal it gives the outcome.
+// may be shown. For a yes/no proposal it gives the outcome. A later state is appended, as in "Option A – in progress".
 func (b Builder) Result() doc.Line {
-	// WithLaterState appends what has happened since the vote, such as "in progress".
 	switch {
 	case slices.ContainsFunc(b.Decision.Options, isWinner):
 		return b.WithLaterState(b.winnersLine(), b.Decision)
 	case len(b.Decision.Options) > 0 && b.Decision.Outcome == eventv1.Outcome_OUTCOME_REJECTED:
 		return doc.Strong(b.Say("page/chosen-nothing"))
-	case b.LaterState(b.Decision) != "": // distinguish the vote's result from what happened afterwards
+	case b.LaterState(b.Decision) != "": // the proposal was adopted, and its state has changed since
 		return b.WithLaterState(doc.Strong(b.Say("page/group-said-yes")), b.Decision)
 	}
 
@@ -219,7 +219,7 @@ func (b Builder) TiedOptions() doc.Line {
 		return nil
 	}
 
-	return b.Labelled("page/level", doc.OwnWords(b.List(tiedTitles))...) // "These are tied: A and B"
+	return b.Labelled("page/level", doc.OwnWords(b.List(tiedTitles))...) // in English: "These are tied: A and B"
 }
 
 // optionResults renders the result of a vote among options: any tie or random tie-break, and a table of the votes.
@@ -233,10 +233,10 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 		return blocks
 	}
 
-	// Some participants only advise. Their non-binding votes are counted in a separate column.
-	hasVotes := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
+	// The table has one column for binding votes, and one for the non-binding votes of advisers.
+	hasBindingVotes := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Votes > 0 })
 	hasAdvice := slices.ContainsFunc(b.Decision.Options, func(o *apiv1.OptionView) bool { return o.Advised > 0 })
-	hasOnlyAdvice := hasAdvice && !hasVotes
+	hasOnlyAdvice := hasAdvice && !hasBindingVotes
 	table := b.Table("page/options-caption", "page/option")
 	if !hasOnlyAdvice {
 		table.Columns = append(table.Columns, b.Say(votesHeadingKey(b.Decision.Charter.GetRule())))
@@ -246,7 +246,7 @@ func (b Builder) optionResults() (blocks []doc.Block) {
 	}
 
 	for _, option := range b.Decision.Options {
-		title := doc.OwnWords(optionTitle(b.Locale, option))
+		title := doc.OwnWords(optionTitle(b.Locale, option)) // marks the text as user-written
 		if isWinner(option) {
 			title = title.Add(" – " + b.Say("page/option-won"))
 		}
@@ -300,8 +300,8 @@ func (b Builder) lotExplanation() (blocks []doc.Block) {
 				tiedTitles = append(tiedTitles, optionTitle(b.Locale, option))
 			}
 		}
-		tiedList := doc.OwnWords(b.List(tiedTitles))
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/lot-among", tiedList...)))
+		tiedOptionsLine := doc.OwnWords(b.List(tiedTitles)) // marks the text as user-written
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/lot-among", tiedOptionsLine...)))
 	}
 
 	if draw.Seed != "" {

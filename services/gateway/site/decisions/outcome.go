@@ -86,23 +86,23 @@ func (b Builder) quorumResults(count *apiv1.CountView) (lines []doc.Line) {
 		if byWeight {
 			textKey = "page/quorum-weight-was"
 		}
-		text := b.Say(textKey, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
+		attendanceText := b.Say(textKey, "there", count.QuorumPresent, "needed", count.QuorumNeeded)
 
-		weightsCouldRevealAbsentees := byWeight && b.Anonymous
-		if weightsCouldRevealAbsentees || !b.mayShowAttendance(count.QuorumPresent, b.visibleCounts().Voters) {
-			text = b.Say("page/few") // says that the figures are hidden
+		mustHideWeights := byWeight && b.Anonymous // a public sum of vote weights could reveal who was absent
+		if mustHideWeights || !b.mayShowAttendance(count.QuorumPresent, b.visibleCounts().Voters) {
+			attendanceText = b.Say("page/few") // says that the figures are hidden
 		}
 
-		lines = append(lines, doc.Plain(text+verdictText(count.QuorumPresent, count.QuorumNeeded)))
+		lines = append(lines, doc.Plain(attendanceText+verdictText(count.QuorumPresent, count.QuorumNeeded)))
 	}
 
 	for _, quorum := range count.Quorums { // the quorums of single stakeholder groups
 		groupName := b.Constituency(quorum.Constituency)
-		text := b.Say("page/quorum-was-of", "who", groupName, "there", quorum.Present, "needed", quorum.Needed)
+		attendanceText := b.Say("page/quorum-was-of", "who", groupName, "there", quorum.Present, "needed", quorum.Needed)
 		if !b.mayShowAttendance(quorum.Present, b.combinedHeadCount(quorum.Constituency)) {
-			text = b.Say("page/quorum-of", "who", groupName, "needed", quorum.Needed)
+			attendanceText = b.Say("page/quorum-of", "who", groupName, "needed", quorum.Needed)
 		}
-		lines = append(lines, doc.Plain(text+verdictText(quorum.Present, quorum.Needed)))
+		lines = append(lines, doc.Plain(attendanceText+verdictText(quorum.Present, quorum.Needed)))
 	}
 
 	if len(lines) == 0 {
@@ -154,21 +154,22 @@ func lacksStakeholderAgreement(view *apiv1.DecisionView) bool {
 func (b Builder) OutcomeReason() string {
 	view := b.Decision
 	reason := b.Label(view.OutcomeReason)
-	if view.Undecided != "" { // a more specific code for why nothing was decided
+	if view.Undecided != "" { // Undecided is a more specific reason code, for a vote without a result
 		reason = b.Say("outcome_reason/" + view.Undecided)
 	}
-	// Public pages omit this reason. It would reveal that a majority was in favour, even if the totals are hidden.
+	// If a stakeholder group blocked the proposal, say so. Public (Anonymous) pages must not, because that would
+	// reveal that a majority was in favour, even if the totals are hidden.
 	if reason == "" && !b.Anonymous && lacksStakeholderAgreement(view) {
 		reason = b.Say("page/side-missing")
 	}
 
-	isSecondCall := view.Charter.GetRule().GetCall() == decision.SecondCall // a repeat after a missed quorum
-	if isSecondCall && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
-		secondCallNote := b.Say("outcome_reason/second_call")
+	isRepeatedVote := view.Charter.GetRule().GetCall() == decision.SecondCall // a repeat after a missed quorum
+	if isRepeatedVote && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED {
+		repeatedVoteNote := b.Say("outcome_reason/second_call") // says that the vote was repeated after a missed quorum
 		if reason == "" {
-			return secondCallNote
+			return repeatedVoteNote
 		}
-		return secondCallNote + ". " + reason
+		return repeatedVoteNote + ". " + reason
 	}
 
 	return reason

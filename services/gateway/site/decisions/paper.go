@@ -18,7 +18,7 @@ import (
 // CodeVotingPage is the template data for voting with a printed code. The page has three steps: entering the code,
 // filling in the ballot, and the receipt.
 type CodeVotingPage struct {
-	Kind, Title, Problem string
+	Kind, Title, Problem string // the label above the heading, the heading, and an error message
 	// Code is the code that the voter typed. It is passed in the form and never in a URL.
 	Code string
 	// WorkspaceAndDecision contains both ids, separated by a space.
@@ -44,8 +44,8 @@ func codeEntryPage(loc doc.Locale, code, problem string) CodeVotingPage {
 
 // codeBallotPage builds the ballot page for a voter who has entered a valid printed code.
 func codeBallotPage(loc doc.Locale, code string, input BallotInput) CodeVotingPage {
-	// Build the ordinary voting page with one open ballot for the code's holder, and reuse its parts.
 	decision := input.Decision
+	// Build the ordinary voting page with one open ballot for the code's holder, and reuse its parts.
 	input.OwnBallots = []*apiv1.OwnBallot{{Decision: decision.Id, Participant: input.Me, Open: true}}
 	ordinaryPage := ballotPage(loc, input)
 
@@ -73,7 +73,7 @@ func formatReceipt(receipt string) string { return doc.GroupByFour(receipt[:min(
 type CodesPage struct {
 	Title, Problem string
 	Links          doc.Line
-	Command        string
+	Command        string // the UUID in the form's hidden field; a form that is sent twice runs only once
 	// CanIssue is true if the reader may create codes now.
 	CanIssue        bool
 	People          []CodeRecipient
@@ -122,10 +122,10 @@ func codesPage(loc doc.Locale, input CodesInput) CodesPage {
 		Command: input.NewCommandID(), Address: input.Address, IssuedCodeNotes: describePaperCodes(people, decision),
 	}
 
-	hasEncryptedBallots := decision.Charter.GetBoxed() // codes exist only for such secret votes
+	hasEncryptedBallots := decision.Charter.GetBoxed() // Boxed: a secret vote with an encrypted ballot box
 	isBeforeVoting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_POSED
 	isDuringVoting := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN && !decision.Stopped
-	if input.Leads && hasEncryptedBallots {
+	if input.Leads && hasEncryptedBallots { // other votes have no printed codes
 		page.CanIssue = isBeforeVoting || isDuringVoting
 	}
 

@@ -97,9 +97,9 @@ func issueOrRevokeCodes(r *site.Request) error {
 	return r.Show(http.StatusOK, codesPage(r.Locale(), input))
 }
 
-// loadBallotOfCode loads the vote and the voter that a printed voting code belongs to. It also reports whether the code
-// was already used. The code is the only authorization; it does not matter who is signed in on the device.
-func loadBallotOfCode(r *site.Request, code string) (input BallotInput, isUsed bool, err error) {
+// loadInputForPaperCode loads the vote and the voter that a printed voting code belongs to. It also reports whether the
+// code was already used. The code is the only authorization; it does not matter who is signed in on the device.
+func loadInputForPaperCode(r *site.Request, code string) (input BallotInput, isUsed bool, err error) {
 	issuedCode, err := site.LookUpCode(r, code)
 	if err != nil {
 		return input, false, err
@@ -128,37 +128,37 @@ func voteWithCode(r *site.Request) error {
 		return err
 	}
 
-	code := typed.Line(form.Get("code"))   // trims it and removes control characters
-	isCasting := form.Get("command") != "" // only the form of step 2 has a command id
-	input, isUsed, loadErr := loadBallotOfCode(r, code)
+	votingCode := typed.Line(form.Get("code"))    // trims it and removes control characters
+	isSubmittingVote := form.Get("command") != "" // false if the voter has only entered their code
+	ballotInput, isUsed, loadErr := loadInputForPaperCode(r, votingCode)
 	// Codes expire when voting closes. A voter who resubmits a counted ballot should still get the receipt.
-	if isCasting && decider.CodeOf(loadErr) == "ballots/code-unknown" {
-		if receipt := receiptOfResubmission(r, form, code); receipt != "" {
+	if isSubmittingVote && decider.CodeOf(loadErr) == "ballots/code-unknown" {
+		if receipt := receiptOfResubmission(r, form, votingCode); receipt != "" {
 			return r.Show(http.StatusOK, receiptPage(r.Locale(), receipt))
 		}
 	}
 
 	showCodeFormWithError := func(err error) error {
 		return r.ShowFormError(err, site.StatusFromErrorCode, func(status int, problem string) error {
-			return r.Show(status, codeEntryPage(r.Locale(), code, problem))
+			return r.Show(status, codeEntryPage(r.Locale(), votingCode, problem))
 		})
 	}
 	showBallotForm := func(status int, problem string) error {
-		input.Problem = problem
-		return r.Show(status, codeBallotPage(r.Locale(), code, input))
+		ballotInput.Problem = problem
+		return r.Show(status, codeBallotPage(r.Locale(), votingCode, ballotInput))
 	}
 
 	switch {
 	case loadErr != nil:
 		return showCodeFormWithError(loadErr)
-	case !isCasting && isUsed:
+	case !isSubmittingVote && isUsed:
 		return showCodeFormWithError(decider.Refuse("ballots/code-used"))
-	case !isCasting:
+	case !isSubmittingVote:
 		return showBallotForm(http.StatusOK, "")
 	}
 
-	ballot, _, hasChosen := parseBallot(input.Decision, form)
-	commandID, isValidForm := paperCommandID(form, code)
+	ballot, _, hasChosen := parseBallot(ballotInput.Decision, form)
+	commandID, isValidForm := paperCommandID(form, votingCode)
 	switch {
 	case !hasChosen:
 		return showBallotForm(http.StatusUnprocessableEntity, r.Say("page/choose"))
@@ -166,7 +166,7 @@ func voteWithCode(r *site.Request) error {
 		return showBallotForm(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
 
-	receipt, err := castWithCode(r, commandID, code, secretBallotCommand(input, input.Me, ballot))
+	receipt, err := castWithCode(r, commandID, votingCode, secretBallotCommand(ballotInput, ballotInput.Me, ballot))
 	switch decider.CodeOf(err) {
 	case "decision/own-ballot": // the voter has already voted without the code
 		return showCodeFormWithError(decider.Refuse("ballots/voted-otherwise"))
@@ -206,15 +206,15 @@ func castWithCode(r *site.Request, commandID, code string, ballot *commandv1.Cas
 	return ballotReceipt, err
 }
 
-// receiptOfResubmission returns the receipt of a ballot that was already counted, or "" if it was not. It is used when
-// a form is resubmitted after voting closed, and its code has therefore expired.
+// receiptOfResubmission returns the receipt of a ballot that was already counted, or "" if it was not counted. code is
+// the voter's printed voting code. Such codes expire when voting closes, but a voter may resubmit the form after that.
 func receiptOfResubmission(r *site.Request, form url.Values, code string) string {
 	commandID, isValidForm := paperCommandID(form, code)
 	if !isValidForm {
 		return ""
 	}
 
-	workspace, decisionID, _ := strings.Cut(form.Get("of"), " ") // this hidden field identifies the vote
+	workspace, decisionID, _ := strings.Cut(form.Get("of"), " ") // this hidden field has both ids
 	// Repeating the command id returns the original receipt, so the ballot can be empty.
 	emptyBallot := &commandv1.CastSecretBallot{Workspace: workspace, Decision: decisionID}
 	receipt, err := castWithCode(r, commandID, code, emptyBallot)

@@ -17,8 +17,8 @@ func usesConsentRule(view *apiv1.DecisionView) bool {
 	return decision.ByObjection(view.Charter.GetRule())
 }
 
-// quoteWithoutAuthor returns a user-written text for display, without checking any author's consent. It returns nil if
-// the text is empty or the page is public.
+// quoteWithoutAuthor formats a user-written text whose author is not recorded, so that nobody's consent to being quoted
+// is needed. It returns nil if the text is empty or the page is public.
 func (b Builder) quoteWithoutAuthor(text string) doc.Line { return b.Quote("", text) }
 
 func fractionText(f *eventv1.Fraction) string {

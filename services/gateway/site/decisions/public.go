@@ -12,10 +12,10 @@ import (
 // This file decides which figures a public page may show. The page must reveal nothing about an individual, not even
 // through the counts of a small group (see "Small cells" in the role rules).
 
-// visibleCounts returns the counts of voters and votes that this page may show. Group members see all counts. A public
-// page gets only the counts that feeds and open data also publish.
+// visibleCounts returns the counts of voters and votes that this page may show, in total and by stakeholder group. A
+// signed-in member sees all counts. A public page gets only the counts that feeds and open data also publish.
 func (b Builder) visibleCounts() disclosure.Figures {
-	if b.Anonymous {
+	if b.Anonymous { // a public page
 		return export.Figures(b.Decision)
 	}
 
@@ -27,7 +27,7 @@ func (b Builder) visibleCounts() disclosure.Figures {
 
 	return disclosure.Figures{
 		Voters: &totalVoters, Sizes: votersByGroup, Tally: &count.All,
-		Parts: map[string]disclosure.Tally{}, // the tallies per group; nil would mean that they are withheld
+		Parts: map[string]disclosure.Tally{}, // the tally of each stakeholder group; nil would mean "hidden"
 	}
 }
 
@@ -36,8 +36,12 @@ func (b Builder) isTooSmallToPublish(n int) bool {
 	return n > 0 && n < export.Thresholds(b.Decision).Current()
 }
 
-// mayShowConditionCounts reports whether the page may show the vote counts for one of the conditions that a proposal
-// had to meet. index is the condition's position in the list of conditions. Only public pages hide counts.
+// mayShowConditionCounts reports whether the page may show the vote counts for one condition that a proposal had to
+// meet. Only public (Anonymous) pages hide counts.
+//
+// index is the condition's position in the list of conditions. That list has the vote thresholds first, then an
+// optional minimum number of supporters. The remaining conditions each need a named person's support, and are never
+// public.
 func (b Builder) mayShowConditionCounts(index int, condition *apiv1.ConditionView) bool {
 	if !b.Anonymous {
 		return true
@@ -50,25 +54,25 @@ func (b Builder) mayShowConditionCounts(index int, condition *apiv1.ConditionVie
 		for _, code := range groupCodes {
 			votersInGroups += visibleCounts.Sizes[code]
 		}
-		voterCount, isTallyPublic = &votersInGroups, visibleCounts.Parts != nil // Parts has the tallies per group
+		voterCount, isTallyPublic = &votersInGroups, visibleCounts.Parts != nil // Parts: the tallies by stakeholder group
 	}
 
-	// The list has the vote thresholds first, then the minimum number of supporters if the rule has one. Any further
-	// conditions require the support of named individuals, and are never public.
 	rule := b.Decision.Charter.GetRule()
 	thresholdCount := access.MajorityCount(rule)
-	isThreshold := index < thresholdCount
-	isMinSupporters := index == thresholdCount && rule.GetMinMembersFor() > 0
-	isAboutIndividuals := !isThreshold && !isMinSupporters
-	if !isTallyPublic || isAboutIndividuals {
+	// A condition's position tells its kind: first come the thresholds, then the minimum number of supporters.
+	isThresholdCondition := index < thresholdCount
+	isMinSupportersCondition := index == thresholdCount && rule.GetMinMembersFor() > 0
+	needsNamedPerson := !isThresholdCondition && !isMinSupportersCondition // the only remaining kind of condition
+	if !isTallyPublic || needsNamedPerson {
 		return false
 	}
 
-	// Base is the total that the threshold is a share of. If it equals the votes cast, it is public already.
-	if isThreshold && uint64(condition.Base) == condition.For+condition.Against {
+	// Base is the number of votes against which the threshold is measured. If it is For + Against, it is public
+	// already.
+	if isThresholdCondition && uint64(condition.Base) == condition.For+condition.Against {
 		return true
 	}
-	// Readers could subtract the base from the number of voters, so the difference must be publishable too.
+	// Readers could work out how many voters are not in Base, so that number must not be too small to publish.
 	return voterCount != nil && !b.isTooSmallToPublish(*voterCount-int(condition.Base))
 }
 

@@ -9,18 +9,18 @@ import (
 // newRoundNotes explains why everyone is asked to vote again: who objected in the previous round, and what changed in
 // the proposal. It returns nil in the first round and on public pages.
 func (b Builder) newRoundNotes() (blocks []doc.Block) {
-	newRound := b.Decision.AskedAgain
-	if newRound == nil || b.Anonymous {
+	repeatedRound := b.Decision.AskedAgain // nil in the first round of voting
+	if repeatedRound == nil || b.Anonymous {
 		return nil
 	}
 
-	noticeKey := "page/again-same"
-	if newRound.Before != "" { // the previous text, which is set only if the text changed
-		noticeKey = "page/again-changed"
+	translationKey := "page/again-same" // "Everyone answers again. The text is the same."
+	if repeatedRound.Before != "" {     // the previous text, which is set only if the text changed
+		translationKey = "page/again-changed"
 	}
 
-	blocks = append(blocks, b.Notice(noticeKey))
-	for _, objection := range newRound.Objections {
+	blocks = append(blocks, b.Notice(translationKey))
+	for _, objection := range repeatedRound.Objections {
 		line := b.Plain("page/again-because", "who", b.Name(objection.By))
 		if quotedReason := b.Quote(objection.By, objection.Reason); quotedReason != nil {
 			line = line.Add(" ", quotedReason...)
@@ -28,11 +28,11 @@ func (b Builder) newRoundNotes() (blocks []doc.Block) {
 		blocks = append(blocks, doc.Paragraph(line))
 	}
 
-	if newRound.Removed != "" {
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-before", doc.OwnWords(newRound.Removed)...)))
+	if repeatedRound.Removed != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-before", doc.OwnWords(repeatedRound.Removed)...)))
 	}
-	if newRound.Added != "" {
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-now", doc.OwnWords(newRound.Added)...)))
+	if repeatedRound.Added != "" {
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/again-now", doc.OwnWords(repeatedRound.Added)...)))
 	}
 
 	return blocks

@@ -19,7 +19,7 @@ func (b Builder) GroupRoles(readerID string) []doc.Block {
 		case "": // the role of a stakeholder group
 			rows = append(rows, b.roleRow(doc.Plain(b.Subject(judgement)), judgement))
 		case readerID:
-			readerLabel := doc.Strong(b.Say("page/me", "who", b.Name(readerID)))
+			readerLabel := doc.Strong(b.Say("page/me", "who", b.Name(readerID))) // for example "Anna (my role)"
 			rows = append(rows, b.roleRow(readerLabel, judgement))
 		}
 	}

@@ -56,13 +56,13 @@ func (b Builder) sourcesSection(workspace string) []doc.Block {
 	var lines []doc.Line
 	for _, source := range b.Decision.Sources {
 		if b.Anonymous {
-			untitled := &apiv1.ItemSource{FocusGroup: source.FocusGroup}
-			lines = append(lines, SourceName(b.Locale, untitled, ""))
+			sourceWithoutTitle := &apiv1.ItemSource{FocusGroup: source.FocusGroup}
+			lines = append(lines, SourceName(b.Locale, sourceWithoutTitle, ""))
 			continue
 		}
 		link := SourceName(b.Locale, source, SourceAddress(workspace, source))
-		respondents := RespondentCount(b.Locale, source, source.Answered, source.Asked)
-		lines = append(lines, link.Add(" – "+respondents))
+		respondentCountText := RespondentCount(b.Locale, source, source.Answered, source.Asked)
+		lines = append(lines, link.Add(" – "+respondentCountText))
 	}
 
 	if len(lines) == 0 {

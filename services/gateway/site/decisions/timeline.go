@@ -27,17 +27,17 @@ func newStep(title string, details ...doc.Line) timelineStep {
 	return timelineStep{Title: title, Details: slices.DeleteFunc(details, isEmpty), Icon: "check"}
 }
 
-// timeline returns the history of the decision, from its proposal to its current state, which is highlighted. While the
-// management's answer is pending, a future step for the implementation may follow.
+// timeline returns the history of the decision, from its proposal to its current state, which is highlighted. If
+// managers still have to confirm the decision, a future step for the implementation may follow.
 func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 	steps := slices.Concat(b.originSteps(origin), b.amendmentSteps(), []timelineStep{b.voteStep()}, b.followUpSteps())
 	if pending, ok := b.pendingStep(); ok {
 		steps = append(steps, pending)
 	}
 
-	state := feedv1.State(b.Decision)
-	if badge := b.Status(state); badge != nil {
-		if state == string(decision.StatusStruck) { // removal from the minutes has no step yet
+	statusCode := feedv1.State(b.Decision) // for example "adopted" or "reversed"
+	if badge := b.Status(statusCode); badge != nil {
+		if statusCode == string(decision.StatusStruck) { // the decision was deleted from the minutes; add a step for that
 			steps = append(steps, newStep(badge.Text))
 		}
 		currentStep := &steps[len(steps)-1]
@@ -45,11 +45,11 @@ func (b Builder) timeline(origin *apiv1.DecisionOrigin) []timelineStep {
 		currentStep.Class, currentStep.Icon = "now "+badge.Tone, badge.Icon
 	}
 
-	charter := b.Decision.Charter
-	awaitsManagement := b.Decision.Summary.GetWaitsFor() == decision.NextStepConfirmation
-	hasImplementationPlan := charter.GetImplementer() != "" || charter.GetDue() != ""
-	if awaitsManagement && hasImplementationPlan {
-		futureStep := newStep(b.Say("page/step-then"), b.ownerAndDeadline(charter.Implementer, charter.Due))
+	voteSettings := b.Decision.Charter // the settings that were fixed before the vote
+	awaitsConfirmation := b.Decision.Summary.GetWaitsFor() == decision.NextStepConfirmation
+	hasImplementationPlan := voteSettings.GetImplementer() != "" || voteSettings.GetDue() != ""
+	if awaitsConfirmation && hasImplementationPlan {
+		futureStep := newStep(b.Say("page/step-then"), b.ownerAndDeadline(voteSettings.Implementer, voteSettings.Due))
 		futureStep.Class, futureStep.Icon = "later", ""
 		steps = append(steps, futureStep)
 	}
@@ -65,11 +65,11 @@ func (b Builder) originSteps(origin *apiv1.DecisionOrigin) (steps []timelineStep
 
 	if origin.GetSpeakers() > 0 {
 		meetingDate := b.Date(doc.SessionStart(origin.Session))
-		detail := meetingDate
+		stepText := meetingDate
 		if !b.Anonymous { // public pages omit the number of speakers
-			detail = b.Say("page/step-speakers", "n", origin.Speakers, "day", meetingDate)
+			stepText = b.Say("page/step-speakers", "n", origin.Speakers, "day", meetingDate)
 		}
-		steps = append(steps, newStep(b.Say("page/step-discussed"), doc.Plain(detail)))
+		steps = append(steps, newStep(b.Say("page/step-discussed"), doc.Plain(stepText)))
 	}
 
 	return steps
@@ -87,14 +87,14 @@ func (b Builder) dateAndAuthor(at *timestamppb.Timestamp, authorID string) doc.L
 // and no texts, because the number of changes would reveal the number of objections.
 func (b Builder) amendmentSteps() (steps []timelineStep) {
 	wasAmended := b.Decision.Summary.GetAmended()
-	if b.Anonymous {
+	if b.Anonymous { // a public page
 		if wasAmended {
 			return []timelineStep{newStep(b.Say("page/step-changed"))}
 		}
 		return nil
 	}
 
-	previousText := ""
+	previousText := "" // the proposal's text before each amendment
 	if wasAmended {
 		previousText = b.Decision.Question
 	}
@@ -103,13 +103,14 @@ func (b Builder) amendmentSteps() (steps []timelineStep) {
 		var previousTextLine doc.Line
 		replacesText := previousText != "" && previousText != amendment.Text
 		if replacesText {
-			previousTextLine = b.Labelled("page/step-before", doc.OwnWords(previousText)...)
+			previousTextLine = b.Labelled("page/step-before", doc.OwnWords(previousText)...) // "It used to say: …"
 		}
 		previousText = amendment.Text
 
 		switch {
 		case amendment.Objector != "": // the change resolves an objection
-			steps = append(steps, newStep(b.Say("page/step-objection"), b.objectionBehind(amendment), previousTextLine))
+			steps = append(steps, newStep(b.Say("page/step-objection"), b.quoteResolvedObjection(amendment),
+				previousTextLine))
 		case i == 0 && !replacesText: // the initial text of the proposal is not a change, so it gets no step
 		default:
 			steps = append(steps, newStep(b.Say("page/step-changed"), doc.Plain(b.Date(amendment.At)), previousTextLine))
@@ -119,9 +120,9 @@ func (b Builder) amendmentSteps() (steps []timelineStep) {
 	return steps
 }
 
-// objectionBehind quotes the objection that an amendment resolves, or returns nil if there is none. If the objector
-// objected several times, it quotes the last objection up to the amendment.
-func (b Builder) objectionBehind(amendment *apiv1.AmendmentView) (quotation doc.Line) {
+// quoteResolvedObjection quotes the objection that an amendment resolves, or returns nil if there is none. It searches
+// the decision's follow-up actions (Acts) for the objector's latest objection that is not newer than the amendment.
+func (b Builder) quoteResolvedObjection(amendment *apiv1.AmendmentView) (quotation doc.Line) {
 	for _, followUp := range b.Decision.Acts {
 		isObjection := followUp.Act.GetKind() == eventv1.ActKind_ACT_KIND_OBJECTION_RAISED
 		if isObjection && followUp.Act.Objector == amendment.Objector && followUp.Sequence <= amendment.Sequence {
@@ -153,27 +154,28 @@ func (b Builder) voteStep() timelineStep {
 		title = b.Say(titleKey, "for", tally.For, "against", tally.Against)
 	}
 
-	// If one threshold applied to all voters, say how many votes were needed. Consent has no such number.
-	detail := b.Date(view.ClosedAt) + "."
+	stepText := b.Date(view.ClosedAt) + "."
 	conditions := view.Count.GetConditions()
+	// An empty Of means that the threshold counts all voters. A decision by consent has no threshold.
 	hasSingleThreshold := len(conditions) == 1 && len(conditions[0].Of) == 0 && !usesConsentRule(view)
-	if hasYesNoVotes && hasSingleThreshold && !b.Anonymous {
-		detail += " " + b.Say("page/step-needed", "n", conditions[0].Needed)
+	if hasYesNoVotes && hasSingleThreshold && !b.Anonymous { // say how many votes were needed
+		stepText += " " + b.Say("page/step-needed", "n", conditions[0].Needed)
 	}
 
-	return newStep(title, doc.Plain(detail), doc.Plain(b.OutcomeReason()))
+	return newStep(title, doc.Plain(stepText), doc.Plain(b.OutcomeReason()))
 }
 
-// followUpSteps returns a timeline step for each action after the vote, such as a ratification, except objections.
+// followUpSteps returns a timeline step for each follow-up action (Act) after the vote, such as a ratification or the
+// assignment of the implementation to a person. It leaves out objections.
 func (b Builder) followUpSteps() (steps []timelineStep) {
 	awaitsImplementation := b.Decision.Summary.GetWaitsFor() == decision.NextStepImplementation
 	for i, followUp := range b.Decision.Acts {
 		kind := followUp.Act.GetKind()
-		isFinalAssignment := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && i == len(b.Decision.Acts)-1
+		isAssignmentAtEnd := kind == eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE && i == len(b.Decision.Acts)-1
 		switch {
 		case slices.Contains(objectionKinds, kind):
 			continue
-		case isFinalAssignment && awaitsImplementation && followUp.Reason == "":
+		case isAssignmentAtEnd && awaitsImplementation && followUp.Reason == "": // it has no comment to show
 			continue // the timeline's pending step already says who must implement the decision, and by when
 		case b.isManagementAnswer(followUp):
 			steps = append(steps, b.managementAnswerStep(followUp.At))
@@ -189,21 +191,24 @@ func (b Builder) followUpSteps() (steps []timelineStep) {
 // isManagementAnswer reports whether a follow-up action records the management's confirmation or refusal of the
 // decision. The action has no link to that answer, so the two are matched by time and verdict.
 func (b Builder) isManagementAnswer(followUp *apiv1.ActView) bool {
-	answer := b.Decision.Confirmation
-	if followUp.Act.GetKind() != eventv1.ActKind_ACT_KIND_FINAL_ACT || answer.GetAnsweredAt() == nil {
+	confirmation := b.Decision.Confirmation
+	// A final act is an authority's formal ruling on the decision.
+	if followUp.Act.GetKind() != eventv1.ActKind_ACT_KIND_FINAL_ACT || confirmation.GetAnsweredAt() == nil {
 		return false
 	}
-	return answer.AnsweredAt.AsTime().Equal(followUp.At.AsTime()) && answer.Confirmed == followUp.Act.SameAsOutcome
+	// SameAsOutcome means that the ruling agrees with the group's vote, which is what a confirmation does.
+	return confirmation.AnsweredAt.AsTime().Equal(followUp.At.AsTime()) &&
+		confirmation.Confirmed == followUp.Act.SameAsOutcome
 }
 
 // managementAnswerStep returns the timeline step for the management's confirmation or refusal of the decision.
 func (b Builder) managementAnswerStep(answeredAt *timestamppb.Timestamp) timelineStep {
-	answer := b.Decision.Confirmation
+	confirmation := b.Decision.Confirmation
 	whenAndHow := doc.Plain(b.Date(answeredAt) + ". " + b.managementAnswerNote())
-	if !answer.Confirmed { // the reason for a refusal is shown at the top of the page
+	if !confirmation.Confirmed { // the reason for a refusal is shown at the top of the page
 		return newStep(b.Say("outcome/refused"), whenAndHow)
 	}
-	return newStep(b.Say("page/step-confirmed"), whenAndHow, b.quoteWithoutAuthor(answer.Reason))
+	return newStep(b.Say("page/step-confirmed"), whenAndHow, b.quoteWithoutAuthor(confirmation.Reason))
 }
 
 // pendingStep returns the timeline step that a closed decision is waiting for: the management's answer or the
@@ -213,8 +218,8 @@ func (b Builder) pendingStep() (step timelineStep, ok bool) {
 	switch summary.GetWaitsFor() {
 	case decision.NextStepConfirmation:
 		deadline := b.ownerAndDeadline("", summary.Until)
-		whoAnswers := b.Say("page/step-answers", "who", b.managementLabel(b.Decision.Confirmation.GetConfirmer()))
-		return newStep(b.Say("page/step-management"), deadline, doc.Plain(whoAnswers)), true
+		confirmerSentence := b.Say("page/step-answers", "who", b.managementLabel(b.Decision.Confirmation.GetConfirmer()))
+		return newStep(b.Say("page/step-management"), deadline, doc.Plain(confirmerSentence)), true
 	case decision.NextStepImplementation:
 		return newStep(b.Say("page/step-implementation"), b.ownerAndDeadline(implementer(b.Decision), summary.Until)), true
 	}

@@ -20,31 +20,33 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// showRoleExplanations serves the explanation of a role in a decision. The parameter ?who= selects the person or group.
-// By default the page explains the roles of the reader and of service users.
+// showRoleExplanations serves the page that explains why someone had their role in a decision, such as "decisive" or
+// "consultative". The parameter ?who= selects the person or stakeholder group. By default the page explains the roles
+// of the reader and of service users.
 func showRoleExplanations(r *site.Request) error {
 	input, err := loadForMember(r)
 	if err != nil {
 		return err
 	}
 
-	var subjectIDs []string
+	var roleHolderIDs []string
 	if requested := r.URL.Query().Get("who"); requested != "" {
-		subjectIDs = []string{requested}
+		roleHolderIDs = []string{requested}
 	} else {
-		for _, judgement := range rolesInDisplayOrder(input.Roles) {
-			isServiceUsers := judgement.Who == evidence.Strict
-			isReader := judgement.Participant != "" && judgement.Participant == input.Me
+		for _, assignedRole := range rolesInDisplayOrder(input.Roles) {
+			isServiceUsers := assignedRole.Who == evidence.Strict // Strict is the id of the stakeholder group "service users"
+			isReader := assignedRole.Participant != "" && assignedRole.Participant == input.Me
 			if isServiceUsers || isReader {
-				subjectIDs = append(subjectIDs, subjectID(judgement))
+				roleHolderIDs = append(roleHolderIDs, roleHolderID(assignedRole))
 			}
 		}
-		slices.Reverse(subjectIDs) // the reader comes first
+		slices.Reverse(roleHolderIDs) // the reader comes first
 	}
 
 	var explanations []*apiv1.WhyResponse
-	for _, who := range subjectIDs {
-		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: who}
+	for _, holderID := range roleHolderIDs {
+		// Ask why this person or stakeholder group had their role.
+		request := &apiv1.WhyRequest{Workspace: input.Workspace, Decision: input.Decision.Id, Who: holderID}
 		explanation, err := rpc.Why.Call(r.Context(), r.API, request)
 		if err != nil {
 			return err
@@ -55,9 +57,10 @@ func showRoleExplanations(r *site.Request) error {
 	return r.Show(http.StatusOK, roleExplanationsPage(r.Locale(), input, explanations))
 }
 
-// subjectID returns the id for ?who= in the URL that explains a person's or a stakeholder group's role. A person is
-// identified by their pseudonym, because their short id in judgement.Who (such as "u4") often reveals their group.
-func subjectID(judgement *apiv1.Judgement) string {
+// roleHolderID returns the id of the person or stakeholder group whose role the judgement states, for use in URLs. For
+// a person it returns the participant id, a pseudonym. It avoids their short id in judgement.Who, such as "u4", because
+// that often reveals their stakeholder group.
+func roleHolderID(judgement *apiv1.Judgement) string {
 	if judgement.Participant != "" {
 		return judgement.Participant
 	}
@@ -69,8 +72,9 @@ func subjectID(judgement *apiv1.Judgement) string {
 func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.WhyResponse) doc.Document {
 	b := newBuilder(loc, input)
 	page := doc.Document{Title: loc.Plain("page/to-why")}
-	wording, state := doc.OwnWords(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
-	page.Add(doc.Paragraph(wording.Add(" – ", state...)))
+	// Introduce the page with the decision's user-written text and its current state.
+	decisionText, state := doc.OwnWords(feedv1.Wording(b.Decision)), doc.Strong(b.DecisionState(b.Decision))
+	page.Add(doc.Paragraph(decisionText.Add(" – ", state...)))
 
 	var evidenceTables []doc.Block
 	for i, explanation := range explanations {
@@ -81,7 +85,7 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 
 	var roleLinks []doc.Line
 	for _, judgement := range slices.DeleteFunc(rolesInDisplayOrder(b.Roles), b.isFormerMemberWithoutRole) {
-		query := url.Values{"who": {subjectID(judgement)}}
+		query := url.Values{"who": {roleHolderID(judgement)}}
 		address := decisionPath(input.Workspace, b.Decision.Id) + "/why?" + query.Encode()
 		link := doc.Line{{Text: b.Subject(judgement), Href: address}}
 		roleLinks = append(roleLinks, link.Add(": ", b.RoleName(judgement.Role)...))
@@ -96,20 +100,20 @@ func roleExplanationsPage(loc doc.Locale, input Input, explanations []*apiv1.Why
 	return page
 }
 
-// roleExplanation renders why a person or group had their role in a decision: the reason, what prevented a decisive
-// role, the relevant figures, and the events that prove it.
+// roleExplanation renders why a person or group had their role in a decision. It gives the reason, what kept them from
+// deciding the outcome, the relevant figures, and the events that prove the role.
 func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
-	judgement := response.Judgement
+	assignedRole := response.Judgement // the role that the person or group had
 	blocks := []doc.Block{
-		{Para: &doc.Para{Line: b.RoleName(judgement.Role), Class: "lead"}},
-		doc.Paragraph(doc.Plain(b.detailedRoleReason(judgement))),
+		{Para: &doc.Para{Line: b.RoleName(assignedRole.Role), Class: "lead"}},
+		doc.Paragraph(doc.Plain(b.detailedRoleReason(assignedRole))),
 	}
-	// A standing rule is the group's usual way of deciding. Own isolates right-to-left text.
+	// Cite the source of the group's default voting rule. typed.Own makes user-written text safe to embed.
 	if source := response.StandingRule.GetSource(); source != "" {
 		blocks = append(blocks, b.Paragraph("page/why-standing", "source", typed.Own(source)))
 	}
 
-	var remedies []doc.Line
+	var remedies []doc.Line // for each obstacle to a decisive role, what would remove it
 	for _, obstacle := range response.Obstacles {
 		remedies = append(remedies, b.Plain("remedy/"+obstacle.Remedy))
 	}
@@ -121,7 +125,7 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 	}
 
 	for _, calculation := range response.Calculations {
-		text := b.votesNeededText(calculation, b.Subject(judgement))
+		text := b.votesNeededText(calculation, b.Subject(assignedRole))
 		blocks = append(blocks, doc.Paragraph(doc.Plain(text)))
 	}
 	if response.RuleRecordedAfter { // after voting had opened
@@ -139,22 +143,24 @@ func (b Builder) roleExplanation(response *apiv1.WhyResponse) []doc.Block {
 
 // votesNeededText compares the votes of the stakeholder group named groupName with the number that the rule required.
 func (b Builder) votesNeededText(calc *apiv1.Calculation, groupName string) string {
-	totalVotes, otherGroup := calc.All, calc.Constituency
+	// calc.Constituency is another stakeholder group that has enough votes on its own, or "" if there is none.
+	totalVotes, otherGroupCode := calc.All, calc.Constituency
 	if totalVotes == 1 { // one person decides alone
-		deciderGroupName := groupName
-		if otherGroup != "" {
-			deciderGroupName = b.Constituency(otherGroup)
+		soleVoterGroupName := groupName // the stakeholder group of the person who decides alone
+		if otherGroupCode != "" {
+			soleVoterGroupName = b.Constituency(otherGroupCode)
 		}
-		return b.Say("page/why-votes-alone", "side", deciderGroupName)
+		return b.Say("page/why-votes-alone", "side", soleVoterGroupName)
 	}
 
 	text := b.Say("page/why-votes-needed", "whose", groupName, "votes", calc.Votes, "all", totalVotes, "needed", calc.Needed)
 	if countedGroups := calc.Of; len(countedGroups) > 0 { // the threshold counts only these groups' votes
 		text = b.Say("page/why-votes-of", "sides", b.Constituencies(countedGroups)) + " " + text
 	}
-	// Say how many people of the other group would have enough votes on their own.
+	// Say how few members of that other stakeholder group could reach the threshold, and with how many votes.
 	if headCount, theirVotes := calc.People, calc.Have; headCount > 0 {
-		text += " " + b.Say("page/why-votes-others", "n", headCount, "have", theirVotes, "side", b.Constituency(otherGroup))
+		text += " " + b.Say("page/why-votes-others", "n", headCount, "have", theirVotes,
+			"side", b.Constituency(otherGroupCode))
 	}
 
 	return text
@@ -163,7 +169,7 @@ func (b Builder) votesNeededText(calc *apiv1.Calculation, groupName string) stri
 // influenceFigures returns a sentence for each available measure of a person's or group's influence on the decision,
 // such as voting power, the margin of the vote and speaking time.
 func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line) {
-	judgement, figures := response.Judgement, response.Strength
+	judgement, strength := response.Judgement, response.Strength // the role, and measures of influence
 	addIf := func(applies bool, key string, pairs ...any) {
 		if applies {
 			lines = append(lines, b.Plain(key, pairs...))
@@ -180,11 +186,11 @@ func (b Builder) influenceFigures(response *apiv1.WhyResponse) (lines []doc.Line
 	addIf(judgement.Pivotal == "true", "page/why-pivotal")
 	addIf(judgement.Pivotal == "false", "page/why-not-pivotal")
 	addIf(judgement.PivotalWithheld, "page/why-pivotal-withheld")
-	addIf(figures.GetMargin() > 0, "page/why-margin", "n", figures.GetMargin())
-	addIf(figures.GetSecondsAll() > 0, "page/why-spoke",
-		"time", b.Duration(figures.GetSeconds()), "all", b.Duration(figures.GetSecondsAll()))
-	addIf(figures.GetAdviceGiven() > 0, "page/why-advice",
-		"given", figures.GetAdviceGiven(), "answered", figures.GetAdviceAnswered())
+	addIf(strength.GetMargin() > 0, "page/why-margin", "n", strength.GetMargin())
+	addIf(strength.GetSecondsAll() > 0, "page/why-spoke",
+		"time", b.Duration(strength.GetSeconds()), "all", b.Duration(strength.GetSecondsAll()))
+	addIf(strength.GetAdviceGiven() > 0, "page/why-advice",
+		"given", strength.GetAdviceGiven(), "answered", strength.GetAdviceAnswered())
 
 	return lines
 }

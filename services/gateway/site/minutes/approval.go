@@ -16,10 +16,10 @@ import (
 // attendee can approve the minutes individually, or the group can adopt them at the start of its next meeting.
 
 var (
-	actApprove = forms.DeclareAct("approve-minutes", forms.TextKeys{
+	actionApproveMinutes = forms.DeclareAct("approve-minutes", forms.TextKeys{ // one attendee approves the minutes
 		Title: "page/approve-title", Explanation: "page/approve-what", Button: "page/approve",
 	})
-	actAdopt = forms.DeclareAct("adopt-minutes", forms.TextKeys{
+	actionAdoptMinutes = forms.DeclareAct("adopt-minutes", forms.TextKeys{ // the next meeting approves them as a group
 		Title: "page/adopt-title", Explanation: "page/adopt-what", Button: "page/adopt",
 	})
 )
@@ -88,8 +88,9 @@ func mayApprove(reader forms.Viewer, view *apiv1.SessionView) bool {
 	return attended && isDraft && !slices.Contains(view.ApprovedBy, reader.Me)
 }
 
-// mayAdoptPreviousMinutes reports whether the reader may record that this session approved the previous meeting's
-// minutes. The reader must lead the session, the session must have begun, and those minutes must be a draft.
+// mayAdoptPreviousMinutes reports whether the reader may record that this meeting adopted (jointly approved) the
+// minutes of the previous meeting. The reader must chair this meeting, this meeting must have begun, and the previous
+// minutes must still be a draft.
 func mayAdoptPreviousMinutes(reader forms.Viewer, view *apiv1.SessionView) bool {
 	isDraft := view.GetPreviousMinutes().GetApproval().GetState() == apiv1.MinutesState_MINUTES_STATE_DRAFT
 	return reader.Leads && isDraft && view.GetSession().GetOpenedAt() != nil
@@ -110,14 +111,14 @@ func approvalPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) 
 	}
 	const noSubject, noQuote, noInitialValue = "", "", ""
 	if mayApprove(reader, view) { // an attendee approves this session's minutes individually
-		page.AddForm(loc, reader, actApprove, noSubject, noQuote, noInitialValue)
+		page.AddForm(loc, reader, actionApproveMinutes, noSubject, noQuote, noInitialValue)
 	}
 	// The leader records that this session approved ("adopted") the minutes of the previous one.
 	if mayAdoptPreviousMinutes(reader, view) {
 		previous := view.PreviousMinutes
-		address := sessionPath(reader.Workspace, previous) + "/minutes"
-		page.Links = append(page.Links, loc.Link("page/previous-minutes-read", address))
-		page.AddForm(loc, reader, actAdopt, previous.Id, previous.Title, noInitialValue,
+		previousMinutesPath := sessionPath(reader.Workspace, previous) + "/minutes"
+		page.Links = append(page.Links, loc.Link("page/previous-minutes-read", previousMinutesPath))
+		page.AddForm(loc, reader, actionAdoptMinutes, previous.Id, previous.Title, noInitialValue,
 			"day", loc.Date(previous.OpenedAt))
 	}
 
@@ -133,9 +134,9 @@ func loadApprovalFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, 
 		Page: func(reader forms.Viewer) forms.Page { return approvalPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
-			case actApprove:
+			case actionApproveMinutes:
 				return &commandv1.ApproveMinutes{Workspace: workspace, Session: sessionID, Participant: reader.Me}
-			case actAdopt: // this session approves the minutes of the earlier session form.Subject
+			case actionAdoptMinutes: // this session approves the minutes of the earlier session form.Subject
 				return &commandv1.AdoptMinutes{Workspace: workspace, Session: form.Subject, InSession: sessionID}
 			}
 			return nil

@@ -57,9 +57,9 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 		line = line.Add(b.Say("page/no-words"))
 	}
 
-	repliesTo := contribution.Answers // the number of the original contribution, or 0
+	repliedToNumber := contribution.Answers // the number of the contribution that this one replies to, or 0
 	for _, original := range allOnItem {
-		if repliesTo > 0 && original.Number == repliesTo {
+		if repliedToNumber > 0 && original.Number == repliedToNumber {
 			text := b.Say("page/answers", "n", original.Number, "who", b.Name(original.By))
 			if replyKind := b.Label(contribution.Reply); replyKind != "" {
 				text += " " + replyKind + "."
@@ -87,23 +87,24 @@ func (b builder) contributionLine(contribution *apiv1.ContributionView, allOnIte
 // decisionSection returns the section about a decision. It has the same content as the decision's own page, plus the
 // role of each person.
 func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
-	details := decisions.Builder{People: b.People, Decision: decision}
-	details.Roles = b.roles(decision)
+	renderer := decisions.Builder{People: b.People, Decision: decision}
+	renderer.Roles = b.roles(decision)
 
 	idWithinSession := strings.TrimPrefix(decision.Id, doc.SessionOf(decision.Id)+":")
 	sectionID := "decision-" + idWithinSession
+	// The title is "Decision: " and the decision's user-written text.
 	title := append(doc.Plain(b.Say("page/decision")+": "), doc.OwnWords(feedv1.Wording(decision))...)
-	state := strings.TrimSpace(details.State() + " " + b.LaterState(decision))
-	managementAnswer := details.LastWord()
+	state := strings.TrimSpace(renderer.State() + " " + b.LaterState(decision))
+	confirmationBlocks := renderer.ConfirmationStatus()
 	blocks := slices.Concat(
 		[]doc.Block{doc.Facts(b.Fact("page/state", state))},
-		managementAnswer, details.DisputeWarnings(), b.unclearOpeningNote(decision),
+		confirmationBlocks, renderer.DisputeWarnings(), b.prematureVoteNote(decision),
 	)
-	if warning := details.Removals(); warning != "" { // members were removed from the group shortly before the vote
+	if warning := renderer.RemovedMembersWarning(); warning != "" {
 		blocks = append(blocks, doc.Note(warning))
 	}
 	if decision.Proposal != "" {
-		blocks = append(blocks, details.Proposal(sectionID+"-proposal"))
+		blocks = append(blocks, renderer.Proposal(sectionID+"-proposal"))
 	}
 
 	for _, amendment := range decision.Amendments {
@@ -117,15 +118,15 @@ func (b builder) decisionSection(decision *apiv1.DecisionView) doc.Block {
 		blocks = append(blocks, doc.Note(note))
 	}
 
-	const noReaderID = "" // the minutes are the same for every reader
-	roles := append(details.GroupRoles(noReaderID), details.PersonRoles()...)
-	electorate := b.shortenTables(sectionID+"-electorate", details.Electorate()...)
+	const noHighlightedPerson = "" // the minutes are the same for every reader
+	roleTables := append(renderer.GroupRoles(noHighlightedPerson), renderer.PersonRoles()...)
+	electorate := b.shortenTables(sectionID+"-electorate", renderer.Electorate()...)
 	blocks = append(blocks,
-		b.Section(sectionID+"-outcome", "page/outcome", details.Outcome()...),
-		b.Section(sectionID+"-charter", "page/charter", details.Charter()), // the rules of the vote
+		b.Section(sectionID+"-outcome", "page/outcome", renderer.Outcome()...),
+		b.Section(sectionID+"-charter", "page/charter", renderer.Charter()), // the rules of the vote
 		b.Section(sectionID+"-electorate", "page/electorate", electorate...),
-		b.Section(sectionID+"-roles", "page/roles", b.shortenTables(sectionID+"-roles", roles...)...),
-		b.Section(sectionID+"-follow-up", "page/follow-up", details.Acts()...),
+		b.Section(sectionID+"-roles", "page/roles", b.shortenTables(sectionID+"-roles", roleTables...)...),
+		b.Section(sectionID+"-follow-up", "page/follow-up", renderer.FollowUpActions()...),
 	)
 
 	return doc.NewSection(sectionID, title, blocks...)

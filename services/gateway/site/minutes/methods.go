@@ -5,15 +5,16 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// methods returns the section that lists the facilitation methods in order of use, or nil if none was used. These are
-// not votes. For check-in and check-out rounds, the minutes say only that they took place.
-func (b builder) methods() []doc.Block {
+// activities returns the section that lists a meeting's activities other than votes, such as a round of turns, silent
+// writing or a break. It returns nil if there were none. For check-in and check-out rounds, the minutes say only that
+// they took place.
+func (b builder) activities() []doc.Block {
 	var lines []doc.Line
-	// The API calls a facilitation method, such as a round of turns or silent writing, a "form".
-	for _, method := range b.input.Session.GetForms() {
-		text := doc.FormatClock(method.At) + ". " + b.methodText(method)
+	// In the API and the translation keys, such an activity is called a "form".
+	for _, activity := range b.input.Session.GetForms() {
+		text := doc.FormatClock(activity.At) + ". " + b.activityText(activity)
 		for _, item := range b.input.Session.GetItems() {
-			if item.Id == method.Item && method.Item != "" {
+			if item.Id == activity.Item && activity.Item != "" {
 				text += " " + b.Say("page/form-on", "title", item.Title)
 			}
 		}
@@ -22,44 +23,46 @@ func (b builder) methods() []doc.Block {
 	return b.OptionalList("forms", "page/forms", lines)
 }
 
-// methodText returns the sentence that describes one use of a facilitation method, such as a round of turns.
-func (b builder) methodText(method *apiv1.FormView) string {
-	switch method.Kind {
+// activityText returns the sentence that describes one activity in a meeting, such as a round of turns. The API and the
+// translation keys call such an activity a "form".
+func (b builder) activityText(activity *apiv1.FormView) string {
+	switch activity.Kind {
 	case "round":
-		return b.Say("page/form-round", "spoke", method.Spoke, "passed", method.Passed)
+		return b.Say("page/form-round", "spoke", activity.Spoke, "passed", activity.Passed)
 	case "writing":
-		return b.Say("page/form-writing", "n", method.Notes)
+		return b.Say("page/form-writing", "n", activity.Notes)
 	case "thumbs":
-		return b.Say("page/form-thumbs", "up", method.Up, "between", method.Between, "down", method.Down)
+		return b.Say("page/form-thumbs", "up", activity.Up, "between", activity.Between, "down", activity.Down)
 	case "break":
-		if method.Until != nil {
-			return b.Say("page/form-break", "until", doc.FormatClock(method.Until))
+		if activity.Until != nil {
+			return b.Say("page/form-break", "until", doc.FormatClock(activity.Until))
 		}
 		return b.Say("page/form-break-on")
 	case "check_in":
 		return b.Say("page/form-arriving")
 	case "check_out":
 		return b.Say("page/form-leaving")
-	default: // "unclear": a participant asked for an explanation
+	default: // the kind "unclear": a participant asked for an explanation of the agenda item
 		return b.Say("page/form-unclear")
 	}
 }
 
-// unclearOpeningNote returns a note if a vote opened too early: a participant had said "this is unclear" about its
-// agenda item, and had not been answered yet.
-func (b builder) unclearOpeningNote(decision *apiv1.DecisionView) []doc.Block {
+// prematureVoteNote returns a note if a vote opened while a participant was still waiting for an explanation of its
+// agenda item. A request for an explanation has the kind "unclear".
+func (b builder) prematureVoteNote(decision *apiv1.DecisionView) []doc.Block {
 	if decision.OpenedAt == nil {
 		return nil
 	}
 
 	openedAt := decision.OpenedAt.AsTime()
-	for _, activity := range b.input.Session.GetForms() { // the facilitation methods used, including such requests
+	for _, activity := range b.input.Session.GetForms() { // "forms" are a meeting's activities other than votes
 		if activity.Kind != "unclear" || activity.Item != decision.Item {
 			continue
 		}
-		askedByOpening := !activity.At.AsTime().After(openedAt)
-		unansweredAtOpening := activity.Until == nil || activity.Until.AsTime().After(openedAt)
-		if askedByOpening && unansweredAtOpening {
+		wasAskedBeforeVote := !activity.At.AsTime().After(openedAt)
+		// Until is the time at which the request was answered, or nil.
+		wasStillUnanswered := activity.Until == nil || activity.Until.AsTime().After(openedAt)
+		if wasAskedBeforeVote && wasStillUnanswered {
 			return []doc.Block{b.Note("page/opened-unclear")}
 		}
 	}

@@ -21,7 +21,7 @@ type Input struct {
 	Initiative *apiv1.InitiativeView
 	// Sources are the questionnaires that collected opinions on the agenda items.
 	Sources []*apiv1.QuestionnaireView
-	// Roles says how much influence each person and group had on each decision of the session.
+	// Roles lists, for each decision of the session, the role that each person and group had, such as "decisive".
 	Roles []*apiv1.DecisionRoles
 	// ExpandDetails expands the section with all contributions and votes, which is otherwise collapsed.
 	ExpandDetails bool
@@ -39,34 +39,35 @@ func buildMinutes(loc doc.Locale, input Input) doc.Document {
 	session := input.Session.GetSession()
 	people := doc.NewPeople(loc, input.Initiative.GetParticipants())
 	people.Unnamed = input.Initiative.GetMinutesWithoutNames()
-	sections := builder{People: people, input: input}
+	minutesBuilder := builder{People: people, input: input}
 	document := doc.Document{
 		Kind: loc.Say("page/minutes"), Title: doc.OwnWords(session.GetTitle()),
-		Actions: sections.reviewLinks(), MoreActions: append(sections.downloads(), sections.formLinks()...),
+		Actions:     minutesBuilder.reviewLinks(),
+		MoreActions: append(minutesBuilder.downloads(), minutesBuilder.formLinks()...),
 	}
 	if session.GetTitle() == "" {
 		document.Title = loc.Plain("page/session")
 	}
 
-	document.Add(sections.keyFacts())
-	document.Add(sections.statusNotices()...)
+	document.Add(minutesBuilder.keyFacts())
+	document.Add(minutesBuilder.statusNotices()...)
 
 	phase := session.GetPhase()
 	if phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED || phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF {
 		// The session has not taken place, so there is nothing to summarise.
-		document.Blocks = slices.Concat(document.Blocks, sections.tasks(), sections.details())
+		document.Blocks = slices.Concat(document.Blocks, minutesBuilder.tasks(), minutesBuilder.details())
 	} else {
-		title := loc.Say("page/minutes-rest")
+		detailsTitle := loc.Say("page/minutes-rest") // "Everything that was said and voted"
 		collapsibleDetails := &doc.Collapsible{
-			Title: title, Blocks: sections.details(),
+			Title: detailsTitle, Blocks: minutesBuilder.details(),
 			Open:      input.ExpandDetails || phase == apiv1.SessionPhase_SESSION_PHASE_OPEN,
-			Unprinted: loc.Say("page/minutes-unprinted", "what", title), // printed in place of collapsed details
+			Unprinted: loc.Say("page/minutes-unprinted", "what", detailsTitle), // printed in place of collapsed details
 		}
-		document.Blocks = slices.Concat(document.Blocks, sections.summary(), []doc.Block{{Fold: collapsibleDetails}})
+		document.Blocks = slices.Concat(document.Blocks, minutesBuilder.summary(), []doc.Block{{Fold: collapsibleDetails}})
 	}
 
 	if input.Checkpoint != nil && session.GetClosedAt() != nil {
-		document.Add(sections.checkpoint())
+		document.Add(minutesBuilder.checkpoint())
 	}
 
 	doc.SetLevels(document.Blocks, 2) // section headings start at <h2>
@@ -106,7 +107,7 @@ func (b builder) details() []doc.Block {
 		blocks = append(blocks, doc.NewSection("item-"+number, title, b.itemBlocks(item)...))
 	}
 
-	blocks = slices.Concat(blocks, b.methods(), b.documents())
+	blocks = slices.Concat(blocks, b.activities(), b.documents())
 	if table := b.speakingTime(); table != nil {
 		blocks = append(blocks, b.Section("talk", "page/talk", b.shortenTables("talk", doc.Block{Table: table})...))
 	}
@@ -116,6 +117,7 @@ func (b builder) details() []doc.Block {
 
 // checkpoint returns the section with the signed state of the event log, as a QR code and as text.
 func (b builder) checkpoint() doc.Block {
+	// Drawn takes an image that is embedded in the page as a data URL.
 	qrCode := &doc.Picture{Drawn: template.URL(b.input.Checkpoint.QR), Alt: b.Say("page/checkpoint-picture")}
 	text := b.Copyable("checkpoint-text", b.input.Checkpoint.Text)
 	collapsedText := &doc.Collapsible{Title: b.Say("page/checkpoint-text"), Blocks: []doc.Block{text}}
@@ -144,18 +146,19 @@ func (b builder) downloads() doc.Line {
 
 // reviewLinks returns the links with which the reader corrects their own contributions and approves the minutes.
 func (b builder) reviewLinks() (links doc.Line) {
-	reader := b.input.Reader
+	viewer := b.input.Reader
 	sessionURL := sessionPath(b.input.Workspace, b.input.Session.GetSession())
 
+	// Users may edit what they said, or typed for someone else. Data administrators may erase any contribution.
 	mayEdit := func(contribution *apiv1.ContributionView) bool {
-		spokeOrTyped := contribution.By == reader.Me || contribution.EnteredBy == reader.Me
-		return reader.AdministersData || (reader.Me != "" && spokeOrTyped)
+		isAuthorOrTypist := contribution.By == viewer.Me || contribution.EnteredBy == viewer.Me
+		return viewer.AdministersData || (viewer.Me != "" && isAuthorOrTypist)
 	}
 	hasEditableContribution := func(item *apiv1.ItemView) bool { return slices.ContainsFunc(item.Contributions, mayEdit) }
 	if slices.ContainsFunc(b.input.Session.GetItems(), hasEditableContribution) {
 		links = append(links, b.Link("page/to-words", sessionURL+"/words"))
 	}
-	if mayApprove(reader, b.input.Session) || mayAdoptPreviousMinutes(reader, b.input.Session) {
+	if mayApprove(viewer, b.input.Session) || mayAdoptPreviousMinutes(viewer, b.input.Session) {
 		links = append(links, b.Link("page/approval", sessionURL+"/approval"))
 	}
 
@@ -165,23 +168,23 @@ func (b builder) reviewLinks() (links doc.Line) {
 // formLinks returns the links to the forms for marking important items, changing the leader, managing documents and
 // changing the session. It omits the forms that the reader may not use.
 func (b builder) formLinks() (links doc.Line) {
-	reader, session := b.input.Reader, b.input.Session.GetSession()
+	viewer, session := b.input.Reader, b.input.Session.GetSession()
 	sessionURL := sessionPath(b.input.Workspace, session)
 
 	isOver := session.GetClosedAt() != nil || session.GetPhase() == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF
-	isParticipant := reader.Me != ""
+	isParticipant := viewer.Me != ""
 	if !isOver && isParticipant {
 		links = append(links, b.Link("page/important", sessionURL+"/important"))
 	}
-	if !isOver && (isParticipant || reader.Facilitates) {
+	if !isOver && (isParticipant || viewer.Facilitates) {
 		links = append(links, b.Link("page/to-lead", sessionURL+"/lead"))
 	}
-	if isParticipant || reader.Facilitates {
+	if isParticipant || viewer.Facilitates {
 		links = append(links, b.Link("page/to-documents", sessionURL+"/documents"))
 	}
-	if reader.Leads && session.GetClosedAt() != nil {
+	if viewer.Leads && session.GetClosedAt() != nil {
 		links = append(links, b.Link("page/do-reopen", sessionURL+"/change"))
-	} else if reader.Leads {
+	} else if viewer.Leads {
 		links = append(links, b.Link("page/to-change-session", sessionURL+"/change"))
 	}
 
@@ -268,15 +271,16 @@ func (b builder) attendance() []doc.Block {
 func (b builder) leadChanges() []doc.Block {
 	var lines []doc.Line
 	for _, change := range b.input.Session.GetLead().GetChanges() {
-		who, clock := b.Name(change.Participant), doc.FormatClock(change.At)
+		leaderName, timeText := b.Name(change.Participant), doc.FormatClock(change.At)
 		switch {
 		case change.Participant == "": // the usual facilitator took the lead back
-			lines = append(lines, b.Plain("page/led-usual", "at", clock))
+			lines = append(lines, b.Plain("page/led-usual", "at", timeText))
 		case change.Agreed > 0: // the attendees chose the new leader
 			lines = append(lines,
-				b.Plain("page/led-agreed", "at", clock, "who", who, "agreed", change.Agreed, "present", change.Present))
+				b.Plain("page/led-agreed", "at", timeText, "who", leaderName,
+					"agreed", change.Agreed, "present", change.Present))
 		default: // the lead was handed over
-			lines = append(lines, b.Plain("page/led-handed", "at", clock, "who", who))
+			lines = append(lines, b.Plain("page/led-handed", "at", timeText, "who", leaderName))
 		}
 	}
 
@@ -308,7 +312,7 @@ func (b builder) attendeeLine(participant *apiv1.ParticipantView) doc.Line {
 func (b builder) agenda() []doc.Block {
 	var items []doc.Line
 	for _, item := range b.input.Session.GetItems() {
-		line := doc.OwnWords(item.Title)
+		line := doc.OwnWords(item.Title) // marks the text as user-written
 		if item.ProposedBy != "" {
 			line = line.Add(" – " + b.Say("page/proposed-by", "who", b.Name(item.ProposedBy)))
 		}
@@ -332,17 +336,18 @@ func (b builder) agenda() []doc.Block {
 // speakingTime returns the table of speaking times by person and by constituency, or nil if no time was measured.
 func (b builder) speakingTime() *doc.Table {
 	table := b.Table("page/talk-caption", "page/who", "page/time", "page/contributions")
-	anyMeasured := false
-	for _, talk := range b.input.Session.GetTalk() {
-		anyMeasured = anyMeasured || talk.Seconds > 0
-		speaker := b.Subject(&apiv1.Judgement{Who: talk.Who}) // the display name if talk.Who is a constituency
-		if isParticipant := b.ByID[talk.Who] != nil; isParticipant {
-			speaker = b.Name(talk.Who)
+	hasSpeakingTime := false
+	for _, entry := range b.input.Session.GetTalk() {
+		hasSpeakingTime = hasSpeakingTime || entry.Seconds > 0
+		// Who is the id of a stakeholder group or of a person. Subject names a group, but takes the id in a Judgement.
+		speakerName := b.Subject(&apiv1.Judgement{Who: entry.Who})
+		if isParticipant := b.ByID[entry.Who] != nil; isParticipant {
+			speakerName = b.Name(entry.Who)
 		}
-		table.AddRow(doc.Plain(speaker), doc.Plain(b.Duration(talk.Seconds)), doc.Number(talk.Contributions))
+		table.AddRow(doc.Plain(speakerName), doc.Plain(b.Duration(entry.Seconds)), doc.Number(entry.Contributions))
 	}
 
-	if !anyMeasured {
+	if !hasSpeakingTime {
 		return nil
 	}
 
@@ -357,17 +362,17 @@ func (b builder) approval() (blocks []doc.Block) {
 		blocks = append(blocks, b.Paragraph("page/approved-by", "n", len(approvers), "all", b.attendeeCount(), "who", names))
 	}
 
-	var contested []doc.Line
+	var contestedDecisions []doc.Line
 	for _, item := range b.input.Session.GetItems() {
 		for _, decision := range item.Decisions {
 			if decision.Contested {
-				contested = append(contested, doc.OwnWords(feedv1.Wording(decision)))
+				contestedDecisions = append(contestedDecisions, doc.OwnWords(feedv1.Wording(decision)))
 			}
 		}
 	}
 
-	if len(contested) > 0 {
-		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contested))
+	if len(contestedDecisions) > 0 {
+		blocks = append(blocks, b.Notice("page/contested-list"), doc.Bullets(contestedDecisions))
 	}
 
 	// The last note says up to which entry of the event log the minutes go.
@@ -376,8 +381,8 @@ func (b builder) approval() (blocks []doc.Block) {
 
 // megabytes formats a size in MB, at least 0.1.
 func megabytes(loc doc.Locale, bytes uint32) string {
-	size := max(0.1, float64(bytes)/(1<<20))
-	return loc.Say("page/document-size", "mb", loc.LocalizeDecimal(fmt.Sprintf("%.1f", size)))
+	mebibytes := max(0.1, float64(bytes)/(1<<20))
+	return loc.Say("page/document-size", "mb", loc.LocalizeDecimal(fmt.Sprintf("%.1f", mebibytes)))
 }
 
 // documents returns the section with the documents of the session; nil if there are none.

@@ -31,7 +31,7 @@ var Routes = []site.Route{
 // loadInput loads the data for the minutes of the session that the URL path names.
 func loadInput(r *site.Request) (input Input, err error) {
 	ctx, group := r.Context(), r.InitiativeOf(r.PathValue("session"))
-	if r.Caller().Evaluates(group) { // outside evaluators may not see names, contributions or votes
+	if r.Caller().Evaluates(group) { // the caller is an outside evaluator, who may not see names, words or votes
 		return input, decider.Refuse("evidence/minutes-of-the-group")
 	}
 
@@ -42,7 +42,7 @@ func loadInput(r *site.Request) (input Input, err error) {
 	// Minutes are printed and passed on, so they show only the speaking times that every reader may see.
 	var unprivileged access.Reader
 	input.Session.Talk = unprivileged.SpeakingTimes(input.Session)
-	if err := site.LoadOmitted(r, input.Session); err != nil { // the view of a very long session is incomplete
+	if err := site.LoadOmitted(r, input.Session); err != nil { // adds what the view of a very long session leaves out
 		return input, err
 	}
 
@@ -60,7 +60,7 @@ func loadInput(r *site.Request) (input Input, err error) {
 		return input, err
 	}
 
-	if input.Sources, err = loadSources(r, input.Session); err != nil {
+	if input.Sources, err = loadQuestionnaires(r, input.Session); err != nil {
 		return input, err
 	}
 
@@ -72,8 +72,11 @@ func loadInput(r *site.Request) (input Input, err error) {
 	return input, err
 }
 
-// loadSources returns the questionnaires that collected opinions on a session's agenda items, the latest first.
-func loadSources(r *site.Request, session *apiv1.SessionView) (questionnaires []*apiv1.QuestionnaireView, err error) {
+// loadQuestionnaires returns the questionnaires that collected opinions on a session's agenda items, the latest first.
+// It skips the permission check (Unredacted), so the caller must choose which results to show.
+func loadQuestionnaires(
+	r *site.Request, session *apiv1.SessionView,
+) (questionnaires []*apiv1.QuestionnaireView, err error) {
 	for _, item := range session.Items {
 		for _, source := range item.Sources {
 			isLoaded := func(view *apiv1.QuestionnaireView) bool { return view.Id == source.Questionnaire }

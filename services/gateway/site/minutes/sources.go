@@ -20,8 +20,8 @@ func (b builder) sources(item *apiv1.ItemView) []doc.Block {
 }
 
 // questionnaireSources returns the blocks about the questionnaires in Tavolo on an agenda item, with their results and
-// the group's replies. It omits results and replies that came after the session ended. Because minutes are passed on,
-// it shows fewer numbers than the questionnaire's own page.
+// the group's replies. It omits results and replies that came after the session ended. It shows only each question's
+// most frequent answer, because people outside the group may read the minutes.
 func (b builder) questionnaireSources(item *apiv1.ItemView) (blocks []doc.Block) {
 	sessionEnd := b.input.Session.GetSession().GetClosedAt()
 	isAfterSession := func(instant *timestamppb.Timestamp) bool {
@@ -36,17 +36,17 @@ func (b builder) questionnaireSources(item *apiv1.ItemView) (blocks []doc.Block)
 			continue
 		}
 
-		state := b.Say("page/ask-answered", "n", questionnaire.Answered)
+		statusText := b.Say("page/ask-answered", "n", questionnaire.Answered)
 		if sessionEnd == nil {
-			state = strings.Join(questionnaires.StateNotes(b.Locale, questionnaire), " ")
+			statusText = strings.Join(questionnaires.StateNotes(b.Locale, questionnaire), " ")
 		}
 
 		href := doc.QuestionnaireAddress(b.input.Workspace, questionnaire.Id)
 		title := doc.Piece{Text: questionnaire.Title, Verbatim: true, Href: href}
-		blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", title).Add(" – "+state)))
+		blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", title).Add(" – "+statusText)))
 		if questionnaire.Phase == apiv1.QuestionnairePhase_QUESTIONNAIRE_PHASE_CLOSED {
 			withReply := !isAfterSession(questionnaire.Reply.GetAt())
-			blocks = append(blocks, sourceResult(b.Locale, questionnaire, withReply)...)
+			blocks = append(blocks, questionnaireResults(b.Locale, questionnaire, withReply)...)
 		}
 	}
 
@@ -57,13 +57,14 @@ func (b builder) questionnaireSources(item *apiv1.ItemView) (blocks []doc.Block)
 // results from imported minutes, and focus groups.
 func (b builder) externalSources(item *apiv1.ItemView) (blocks []doc.Block) {
 	for _, source := range item.Sources {
-		if imported := source.Stated; imported != nil {
+		if imported := source.Stated; imported != nil { // Stated holds results that were copied from imported minutes
 			const noLink = ""
 			name := decisions.SourceName(b.Locale, source, noLink)
 			respondents := decisions.RespondentCount(b.Locale, source, imported.Answered, imported.Asked)
 			blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", name...).Add(" – "+respondents)))
-			withReply := b.isByLastDayOfSession(imported.Reply.GetAt()) // imported minutes give only the day of a reply
-			blocks = append(blocks, sourceResult(b.Locale, imported, withReply)...)
+			// Omit a reply that came after the meeting. Compare days, because imported minutes give no time.
+			isReplyInTime := b.isByLastDayOfSession(imported.Reply.GetAt())
+			blocks = append(blocks, questionnaireResults(b.Locale, imported, isReplyInTime)...)
 		} else if source.FocusGroup {
 			name := decisions.SourceName(b.Locale, source, decisions.SourceAddress(b.input.Workspace, source))
 			blocks = append(blocks, doc.Paragraph(b.Labelled("page/ask-source", name...)))
@@ -83,9 +84,9 @@ func (b builder) isByLastDayOfSession(instant *timestamppb.Timestamp) bool {
 	return instant.AsTime().Before(end.AsTime()) || b.Date(instant) == b.Date(end)
 }
 
-// sourceResult lists the most frequent answer to each question of a questionnaire. If withReply is set, the group's
-// reply to the results follows.
-func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool) (blocks []doc.Block) {
+// questionnaireResults lists the most frequent answer to each question of a questionnaire. If withReply is set, the
+// group's reply to the results follows.
+func questionnaireResults(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool) (blocks []doc.Block) {
 	var results []doc.Line
 	for _, question := range view.Questions {
 		if question.Kind != eventv1.QuestionKind_QUESTION_KIND_NOTE {
@@ -110,13 +111,14 @@ func sourceResult(loc doc.Locale, view *apiv1.QuestionnaireView, withReply bool)
 // exposes no respondent.
 func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 	const minPeople = disclosure.People // a smaller group of respondents could be identified
+	// Telling says how much of the result may be disclosed. Answered is 0 if there is no total that may be shown.
 	hasDisclosureLevel := question.Telling != eventv1.AnswerTelling_ANSWER_TELLING_UNSPECIFIED
 	switch {
 	case question.Answered == 0 && !hasDisclosureLevel: // the result comes from imported minutes that give no counts
 		return nil
 	case question.Answered == 0 && len(question.Constituencies) > 0: // there are results only by stakeholder group
 		return doc.Plain(" – " + loc.Say("page/ask-only-constituencies"))
-	case question.Answered < minPeople: // Answered is 0 if the result is not released
+	case question.Answered < minPeople: // too few answers, or the result is not released
 		return doc.Plain(" – " + loc.Say("page/ask-too-few"))
 	}
 
@@ -126,8 +128,8 @@ func mostChosen(loc doc.Locale, question *apiv1.QuestionView) doc.Line {
 	}
 
 	line := append(doc.Plain(" – "+loc.Say("page/ask-most-chosen")+" "), topOptions...)
-	enoughOtherAnswers := question.Answered >= minPeople+topCount
-	if topCount >= minPeople && enoughOtherAnswers {
+	isRemainderLargeEnough := question.Answered >= minPeople+topCount // those who did not choose the top option
+	if topCount >= minPeople && isRemainderLargeEnough {
 		line = line.Add(" (" + loc.Say("page/ask-people", "n", topCount, "all", question.Answered) + ")")
 	}
 

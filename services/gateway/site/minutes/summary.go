@@ -82,8 +82,8 @@ func (b builder) usersRole(decision *apiv1.DecisionView) string {
 	return ""
 }
 
-// tasks returns the section that lists who does what by when. Before the session has begun, it lists the open tasks
-// from earlier sessions, and returns nil if there are none.
+// tasks returns the section that lists who does what by when. Until a session ends, its view also contains the open
+// tasks from earlier sessions. It returns nil if the session has not begun and there are no tasks.
 func (b builder) tasks() []doc.Block {
 	var lines []doc.Line
 	for _, task := range b.input.Session.GetTasks() {
@@ -96,7 +96,7 @@ func (b builder) tasks() []doc.Block {
 			assignee = b.assigneeName(task.Participant)
 		}
 
-		line := doc.Strong(assignee).Add(": ", doc.OwnWords(task.Text)...)
+		line := doc.Strong(assignee).Add(": ", doc.OwnWords(task.Text)...) // the task's user-written text
 		if task.Due != "" {
 			line = line.Add(" – " + b.Say("page/task-due", "day", b.FormatDay(task.Due)))
 		}
@@ -114,14 +114,14 @@ func (b builder) tasks() []doc.Block {
 }
 
 // assigneeName returns the name to show for the person who has a task. If the person's name is withheld, it returns
-// "Someone not named here". The usual alias, such as "Participant 3", would not tell readers who has the task.
+// "Someone not named here" instead of the usual alias, because "Participant 3" means nothing to readers.
 func (b builder) assigneeName(participantID string) string {
 	name, participant := b.Name(participantID), b.ByID[participantID]
 	if participant == nil || participant.Forgotten { // unknown or erased, so name is already a placeholder
 		return name
 	}
 
-	hasAlias := participant.Ref != "" // an alias is derived from this short id
+	hasAlias := participant.Ref != "" // an alias such as "Participant 3" is built from Ref
 	if hasAlias && name == b.Alias(participant) {
 		return b.Say("page/unnamed")
 	}
@@ -134,9 +134,9 @@ func (b builder) emptyItemText(item *apiv1.ItemView) string {
 		return b.Say("page/reached", "time", doc.FormatClock(item.ReachedAt))
 	}
 
-	// Not every meeting records which items it reached. Without that record, the item may have been discussed.
-	wasReached := func(other *apiv1.ItemView) bool { return other.ReachedAt != nil }
-	recordsProgress := slices.ContainsFunc(b.input.Session.GetItems(), wasReached)
+	hasStartTime := func(agendaItem *apiv1.ItemView) bool { return agendaItem.ReachedAt != nil }
+	recordsProgress := slices.ContainsFunc(b.input.Session.GetItems(), hasStartTime)
+	// Say "not reached" only if the meeting recorded when it started other items. Not every meeting does that.
 	if hasEnded := b.input.Session.GetSession().GetClosedAt() != nil; hasEnded && recordsProgress {
 		return b.Say("page/not-reached")
 	}
@@ -153,11 +153,11 @@ func (b builder) openQuestions() (lines []doc.Line) {
 		}
 
 		for _, decision := range item.Decisions {
-			wasAskedAgain := slices.ContainsFunc(item.Decisions, func(later *apiv1.DecisionView) bool {
+			wasVoteRepeated := slices.ContainsFunc(item.Decisions, func(later *apiv1.DecisionView) bool {
 				return later.Repeats == decision.Id
 			})
 			isStruckFromRecord := decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_STRUCK
-			if hasResult(decision) || wasAskedAgain || isStruckFromRecord {
+			if hasResult(decision) || wasVoteRepeated || isStruckFromRecord {
 				continue
 			}
 			lines = append(lines, b.undecidedLine(decision))
@@ -169,17 +169,17 @@ func (b builder) openQuestions() (lines []doc.Line) {
 
 // undecidedLine returns the line for a decision without a result: its subject, its state, and any tied options.
 func (b builder) undecidedLine(decision *apiv1.DecisionView) doc.Line {
-	details := decisions.Builder{People: b.People, Decision: decision}
-	state := details.State()
+	renderer := decisions.Builder{People: b.People, Decision: decision}
+	state := renderer.State()
 	if decision.Phase == apiv1.DecisionPhase_DECISION_PHASE_CLOSED { // say why the vote gave no result
 		state = b.Label(decision.Outcome) + "."
-		if reason := details.OutcomeReason(); reason != "" {
+		if reason := renderer.OutcomeReason(); reason != "" {
 			state += " " + reason + "."
 		}
 	}
 
 	line := decisionSubject(decision).Add(" – " + state)
-	if tied := details.TiedOptions(); tied != nil {
+	if tied := renderer.TiedOptions(); tied != nil {
 		line = line.Add(" ", tied...).Add(".")
 	}
 	return line
@@ -187,19 +187,19 @@ func (b builder) undecidedLine(decision *apiv1.DecisionView) doc.Line {
 
 // nextSession returns the paragraph about the group's earliest announced session after this one.
 func (b builder) nextSession() doc.Block {
-	thisStart := doc.SessionStart(b.input.Session.GetSession())
+	currentSessionStart := doc.SessionStart(b.input.Session.GetSession())
 	var next *apiv1.SessionSummary
 	for _, session := range b.input.Initiative.GetSessions() {
-		// Forgotten means that the planned time is long past, but nobody opened the session.
-		isPlanned := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && !session.Forgotten
-		if !isPlanned || session.StartsAt == nil {
+		// PREPARED sessions have not begun. Skip those that nobody opened long after their planned time (Forgotten).
+		isStillExpected := session.Phase == apiv1.SessionPhase_SESSION_PHASE_PREPARED && !session.Forgotten
+		if !isStillExpected || session.StartsAt == nil {
 			continue
 		}
 
 		start := session.StartsAt.AsTime()
-		isAfterThis := thisStart == nil || start.After(thisStart.AsTime())
+		isAfterCurrentSession := currentSessionStart == nil || start.After(currentSessionStart.AsTime())
 		isEarliestSoFar := next == nil || start.Before(next.StartsAt.AsTime())
-		if isAfterThis && isEarliestSoFar {
+		if isAfterCurrentSession && isEarliestSoFar {
 			next = session
 		}
 	}
