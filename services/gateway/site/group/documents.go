@@ -16,13 +16,13 @@ const maxDocumentsOnTab = 4
 // important documents, such as house rules, usually stay on the first page.
 const jointDocumentsPerPage = 50
 
-// maxLongStandingDocuments limits how many of a group's longest-used documents are pinned above the paginated list.
-const maxLongStandingDocuments = 10
+// maxPinnedDocuments limits how many of a group's most revised documents are pinned above the paginated list.
+const maxPinnedDocuments = 10
 
 // loadQuestionnaires returns one page of the group's questionnaires.
 func (req groupRequest) loadQuestionnaires(page *apiv1.ListPage) (*apiv1.ListGroupDocumentsResponse, error) {
 	return rpc.ListGroupDocuments.Call(req.http.Context(), req.http.API, &apiv1.ListGroupDocumentsRequest{
-		Workspace: req.Workspace, Initiative: req.initiative, Questionnaires: true, Page: page,
+		Workspace: req.Workspace, Initiative: req.groupID, Questionnaires: true, Page: page,
 	})
 }
 
@@ -32,7 +32,7 @@ func (req groupRequest) loadJointDocuments(page *apiv1.ListPage) (*apiv1.ListGro
 	if !req.canParticipate {
 		return nil, nil
 	}
-	request := &apiv1.ListGroupDocumentsRequest{Workspace: req.Workspace, Initiative: req.initiative, Page: page}
+	request := &apiv1.ListGroupDocumentsRequest{Workspace: req.Workspace, Initiative: req.groupID, Page: page}
 	return rpc.ListGroupDocuments.Call(req.http.Context(), req.http.API, request)
 }
 
@@ -60,40 +60,40 @@ func buildDocumentsTab(req groupRequest) (doc.Page, error) {
 }
 
 // jointDocumentsSection lists the documents that the group wrote together. Facilitators also get a link for adding one.
-func (s scope) jointDocumentsSection(jointDocuments *apiv1.ListGroupDocumentsResponse) section {
-	list := section{
+func (s pageState) jointDocumentsSection(jointDocuments *apiv1.ListGroupDocumentsResponse) section {
+	listSection := section{
 		Title: s.Say("page/group-texts"), Rows: mapRows(jointDocuments.Documents, s.jointDocumentRow),
 		Empty: s.Say("page/group-no-texts"),
 	}
 	if jointDocuments.Extent.GetPages() > 1 {
-		list.SeeAll = s.pageLink("page/group-all", "/documents/texts")
+		listSection.SeeAll = s.pageLink("page/group-all", "/documents/texts")
 	}
 	if s.Facilitates {
-		list.Links = []link{s.pageLink("page/group-new-text", "/texts")}
+		listSection.Links = []link{s.pageLink("page/group-new-text", "/texts")}
 	}
-	return list
+	return listSection
 }
 
 // questionnairesSection lists the latest questionnaires. Facilitators also get links for adding a questionnaire or a
 // focus group.
-func (s scope) questionnairesSection(questionnaires *apiv1.ListGroupDocumentsResponse) section {
-	list := section{
+func (s pageState) questionnairesSection(questionnaires *apiv1.ListGroupDocumentsResponse) section {
+	listSection := section{
 		Title: s.Say("page/group-questionnaires"), Rows: mapRows(questionnaires.Documents, s.questionnaireRow),
 		Empty: s.Say("page/group-no-questionnaires"),
 	}
 	if questionnaires.Extent.GetPages() > 1 {
-		list.SeeAll = s.pageLink("page/group-all", "/documents/questionnaires")
+		listSection.SeeAll = s.pageLink("page/group-all", "/documents/questionnaires")
 	}
 	if s.Facilitates {
-		addFocusGroup := s.pageLink("page/group-sources", "/questions")
-		list.Links = []link{s.pageLink("page/group-new-questionnaire", "/questions/new"), addFocusGroup}
+		focusGroupLink := s.pageLink("page/group-sources", "/questions") // "Link a focus group"; that form is at /questions
+		listSection.Links = []link{s.pageLink("page/group-new-questionnaire", "/questions/new"), focusGroupLink}
 	}
-	return list
+	return listSection
 }
 
 // archiveSection returns the section that links to the minutes and to the attached files of all meetings. Each link
 // shows its number of meetings.
-func (s scope) archiveSection(heldCount, withFilesCount uint32) section {
+func (s pageState) archiveSection(heldCount, withFilesCount uint32) section {
 	row := func(titleKey, path string, meetingCount uint32) doc.Row {
 		countText := s.Say("page/group-meetings-n", "n", meetingCount)
 		return doc.Row{Title: s.Say(titleKey), Href: s.address(path), Icon: "doc", Note: countText}
@@ -109,7 +109,7 @@ func (s scope) archiveSection(heldCount, withFilesCount uint32) section {
 
 // jointDocumentRow returns a row that links to the latest published version of a joint document, or to its draft if no
 // version is published.
-func (s scope) jointDocumentRow(document *apiv1.GroupDocument) doc.Row {
+func (s pageState) jointDocumentRow(document *apiv1.GroupDocument) doc.Row {
 	row := doc.Row{
 		Title: s.displayTitle(document.Title), Href: "/w/" + s.Workspace + "/t/" + document.Id, Icon: "pen",
 		Note: s.Say("page/group-draft"),
@@ -126,17 +126,17 @@ var questionnaireStateKeys = map[string]string{
 	"open": "page/group-asking-open", "closed": "page/group-asking-closed", "cancelled": "page/group-asking-cancelled",
 }
 
-func (s scope) questionnaireRow(questionnaire *apiv1.GroupDocument) doc.Row {
+func (s pageState) questionnaireRow(questionnaire *apiv1.GroupDocument) doc.Row {
 	return doc.Row{
 		Title: s.displayTitle(questionnaire.Title), Href: doc.QuestionnaireAddress(s.Workspace, questionnaire.Id),
 		Icon: "ask", Note: s.Date(questionnaire.At) + " · " + s.Say(questionnaireStateKeys[questionnaire.State]),
 	}
 }
 
-// buildJointDocumentList builds the paginated list of all joint documents. It checks the permission first, so that a
-// read-only user gets a refusal instead of an empty list.
+// buildJointDocumentList builds the paginated list of the documents that the group wrote together. A user who may read
+// the group but not take part may not see these documents, and gets a permission error instead of an empty list.
 func buildJointDocumentList(req groupRequest) (doc.Page, error) {
-	listRequest := &apiv1.ListJointDocumentsRequest{Workspace: req.Workspace, Initiative: req.initiative}
+	listRequest := &apiv1.ListJointDocumentsRequest{Workspace: req.Workspace, Initiative: req.groupID}
 	if err := req.http.API.Permit(req.http.Context(), listRequest); err != nil {
 		return nil, err
 	}
@@ -149,38 +149,38 @@ func buildJointDocumentList(req groupRequest) (doc.Page, error) {
 	}
 
 	rows := mapRows(jointDocuments.GetDocuments(), req.jointDocumentRow)
-	list := req.pagedSection(rows, jointDocuments.GetExtent(), "page/group-no-texts")
-	page := listPage{Title: req.Say("page/group-texts"), Sections: []section{list}}
+	listSection := req.pagedSection(rows, jointDocuments.GetExtent(), "page/group-no-texts")
+	page := listPage{Title: req.Say("page/group-texts"), Sections: []section{listSection}}
 	isFirstOfSeveralPages := requested.Number <= 1 && jointDocuments.GetExtent().GetPages() > 1
 	if !isFirstOfSeveralPages {
 		return page, nil
 	}
 
-	// Pin the longest-used documents above the list, because they may be on a later page.
-	candidates, err := req.loadJointDocuments(&apiv1.ListPage{Size: maxRankedDocuments, Year: requested.Year})
-	page.Sections = req.withLongStandingFirst(list, candidates.GetDocuments())
+	// Load more than one page, so that often-revised old documents can be repeated at the top of the first page.
+	recentDocuments, err := req.loadJointDocuments(&apiv1.ListPage{Size: maxRankedDocuments, Year: requested.Year})
+	page.Sections = req.withPinnedDocuments(listSection, recentDocuments.GetDocuments())
 	return page, err
 }
 
-// withLongStandingFirst returns two sections: the published documents that the group has used longest, and then list.
-// This keeps old but important documents, such as house rules, on the first page. If no document is published, it
-// returns only list.
-func (s scope) withLongStandingFirst(list section, latestFirst []*apiv1.GroupDocument) []section {
-	published, _ := rankDocuments(latestFirst)
-	if len(published) == 0 {
-		return []section{list}
+// withPinnedDocuments puts a section of pinned documents before fullList. It pins the published documents with the most
+// versions, so that old but important documents, such as house rules, stay on the first page. If no document is
+// published, it returns only fullList.
+func (s pageState) withPinnedDocuments(fullList section, latestFirst []*apiv1.GroupDocument) []section {
+	publishedDocuments, _ := sortPublishedAndDrafts(latestFirst) // the most revised first; ignore the drafts
+	if len(publishedDocuments) == 0 {
+		return []section{fullList}
 	}
 
-	rows := mapRows(published[:min(len(published), maxLongStandingDocuments)], s.jointDocumentRow)
-	list.Title = s.Say("page/group-texts-all")
-	return []section{{Title: s.Say("page/group-texts-long-standing"), Rows: rows}, list}
+	pinnedRows := mapRows(publishedDocuments[:min(len(publishedDocuments), maxPinnedDocuments)], s.jointDocumentRow)
+	fullList.Title = s.Say("page/group-texts-all")
+	return []section{{Title: s.Say("page/group-texts-long-standing"), Rows: pinnedRows}, fullList}
 }
 
-// rankDocuments splits a group's documents into published ones and drafts. Published documents are sorted by their
-// number of versions, highest first, and then by age, oldest first. Drafts keep their order.
+// sortPublishedAndDrafts splits a group's documents into published ones and drafts. Published documents are sorted by
+// their number of versions, highest first, and then by age, oldest first. Drafts keep their order.
 //
 // This ranking tends to put the group's house rules first, because they are usually written early and revised often.
-func rankDocuments(latestFirst []*apiv1.GroupDocument) (published, drafts []*apiv1.GroupDocument) {
+func sortPublishedAndDrafts(latestFirst []*apiv1.GroupDocument) (published, drafts []*apiv1.GroupDocument) {
 	for _, document := range latestFirst {
 		if document.Version == 0 {
 			drafts = append(drafts, document)
@@ -198,8 +198,8 @@ func rankDocuments(latestFirst []*apiv1.GroupDocument) (published, drafts []*api
 func buildQuestionnaireList(req groupRequest) (doc.Page, error) {
 	questionnaires, err := req.loadQuestionnaires(req.requestedPage())
 	rows := mapRows(questionnaires.GetDocuments(), req.questionnaireRow)
-	list := req.pagedSection(rows, questionnaires.GetExtent(), "page/group-no-questionnaires")
-	return listPage{Title: req.Say("page/group-questionnaires"), Sections: []section{list}}, err
+	listSection := req.pagedSection(rows, questionnaires.GetExtent(), "page/group-no-questionnaires")
+	return listPage{Title: req.Say("page/group-questionnaires"), Sections: []section{listSection}}, err
 }
 
 // buildMinutesList builds the paginated list of past meetings, in which each row links to the meeting's minutes.
@@ -211,8 +211,8 @@ func buildMinutesList(req groupRequest) (doc.Page, error) {
 		return row
 	})
 
-	list := req.pagedSection(rows, heldMeetings.GetExtent(), "page/group-no-past")
-	return listPage{Title: req.Say("page/group-minutes"), Sections: []section{list}}, err
+	listSection := req.pagedSection(rows, heldMeetings.GetExtent(), "page/group-no-past")
+	return listPage{Title: req.Say("page/group-minutes"), Sections: []section{listSection}}, err
 }
 
 // buildMeetingsWithFiles builds the paginated list of the meetings that have attached photos or PDFs.
@@ -225,6 +225,6 @@ func buildMeetingsWithFiles(req groupRequest) (doc.Page, error) {
 		return row
 	})
 
-	list := req.pagedSection(rows, meetingsWithFiles.GetExtent(), "page/group-no-files")
-	return listPage{Title: req.Say("page/group-files"), Sections: []section{list}}, err
+	listSection := req.pagedSection(rows, meetingsWithFiles.GetExtent(), "page/group-no-files")
+	return listPage{Title: req.Say("page/group-files"), Sections: []section{listSection}}, err
 }

@@ -16,9 +16,9 @@ func TestOldHouseRulesStandAboveALongListOfDocuments(t *testing.T) {
 		[]*apiv1.GroupDocument{houseRules, letter, letter, letter, {Title: "Bozza"}},
 	)
 
-	sections := scope{Locale: "it"}.withLongStandingFirst(section{}, latestFirst)
-	if len(sections) != 2 || len(sections[0].Rows) != maxLongStandingDocuments {
-		t.Fatalf("sections = %v, want %d documents and then the list", sections, maxLongStandingDocuments)
+	sections := pageState{Locale: "it"}.withPinnedDocuments(section{}, latestFirst)
+	if len(sections) != 2 || len(sections[0].Rows) != maxPinnedDocuments {
+		t.Fatalf("sections = %v, want %d documents and then the list", sections, maxPinnedDocuments)
 	}
 	if got := sections[0].Rows[3].Title; got != houseRules.Title {
 		t.Errorf("fourth document = %q, want %q", got, houseRules.Title)

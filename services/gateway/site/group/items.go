@@ -15,7 +15,7 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-var actProposeItem = forms.DeclareAct("item-propose", forms.TextKeys{
+var actionProposeItem = forms.DeclareAct("item-propose", forms.TextKeys{
 	Title: "page/group-propose", TextLabel: "page/propose-text", TextHint: "page/propose-hint", Button: "page/propose-send",
 	IfEmpty: "page/propose-missing",
 })
@@ -35,7 +35,7 @@ func buildAgendaItemList(req groupRequest) (doc.Page, error) {
 	onlyItemID := req.http.URL.Query().Get("item")
 	people, peopleErr := req.loadPeople()
 	items, itemsErr := rpc.ListGroupItems.Call(req.http.Context(), req.http.API, &apiv1.ListGroupItemsRequest{
-		Workspace: req.Workspace, Initiative: req.initiative, Page: req.requestedPage(),
+		Workspace: req.Workspace, Initiative: req.groupID, Page: req.requestedPage(),
 		AtLeastSequence: req.http.MinSequence(), Item: onlyItemID,
 	})
 	if err := cmp.Or(peopleErr, itemsErr); err != nil {
@@ -43,13 +43,13 @@ func buildAgendaItemList(req groupRequest) (doc.Page, error) {
 	}
 
 	rows := mapRows(items.Items, func(item *apiv1.GroupItem) doc.Row { return req.itemRow(people, item) })
-	list := req.pagedSection(rows, items.Extent, "page/group-no-items")
+	listSection := req.pagedSection(rows, items.Extent, "page/group-no-items") // Extent has the number of pages
 	if onlyItemID != "" {
-		list.Years = nil // a single item needs no year filter
-		list.Links = []link{req.pageLink("page/group-all", "/items")}
+		listSection.Years = nil // a single item needs no year filter
+		listSection.Links = []link{req.pageLink("page/group-all", "/items")}
 	}
 
-	page := listPage{Title: req.Say("page/group-items"), Sections: []section{list}}
+	page := listPage{Title: req.Say("page/group-items"), Sections: []section{listSection}}
 	if req.canParticipate {
 		page.PrimaryButton = req.pageLink("page/group-propose", "/items/new")
 	}
@@ -58,7 +58,7 @@ func buildAgendaItemList(req groupRequest) (doc.Page, error) {
 }
 
 // itemRow returns the row of an agenda item. If a meeting discussed the item, the row links to that meeting's minutes.
-func (s scope) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
+func (s pageState) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 	item := entry.Item
 	row := doc.Row{Title: s.displayTitle(item.Title), Note: s.Date(entry.ProposedAt)}
 	if item.ProposedBy != "" {
@@ -85,7 +85,7 @@ func (s scope) itemRow(people doc.People, entry *apiv1.GroupItem) doc.Row {
 // loadNewItemFormPage returns the page on which a member proposes an agenda item.
 func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
-	itemIDPrefix := req.initiative + ":"
+	itemIDPrefix := req.groupID + ":"
 	// Show the form only to users who may propose an item in this group.
 	permissionErr := r.API.Permit(r.Context(), &commandv1.ProposeItem{Workspace: req.Workspace, Item: itemIDPrefix})
 
@@ -103,10 +103,11 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 		},
 		Command: func(form forms.Submission) proto.Message {
 			commandID, valid := form.ID()
-			if form.Act != actProposeItem || !valid {
+			if form.Act != actionProposeItem || !valid {
 				return nil
 			}
-			purpose := eventv1.ItemPurpose(eventv1.ItemPurpose_value[form.Subject]) // Subject has the enum value's name
+			// This form submits the selected purpose in the generic field Subject, as the name of an enum value.
+			purpose := eventv1.ItemPurpose(eventv1.ItemPurpose_value[form.Subject])
 			return &commandv1.ProposeItem{
 				Workspace: req.Workspace, Item: itemIDPrefix + site.NewID("a", commandID), ProposedBy: req.Me,
 				Title: rpc.ClearText(typed.Line(form.Text)), Minutes: parseNumber(form.Time), Purpose: purpose,
@@ -117,22 +118,24 @@ func loadNewItemFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 }
 
 // proposalPage builds the form for proposing an agenda item, with its optional purpose and duration.
-func (s scope) proposalPage() forms.Page {
-	// The form reuses two generic fields: "who" (Subject) for the purpose, and "when" (Time) for the duration.
-	input := s.formValues(actProposeItem, forms.Submission{})
+func (s pageState) proposalPage() forms.Page {
+	// If the form was just refused, fill it with the submitted values again.
+	previousInput := s.formValues(actionProposeItem, forms.Submission{})
+	// All forms share the same field names. The field "who" arrives as Subject, and here it carries the purpose.
 	purposeField := forms.ExtraField{Name: "who", Field: forms.Field{Label: s.Say("page/propose-purpose")}}
 	for enumNumber := range int32(len(eventv1.ItemPurpose_name)) {
 		purpose := eventv1.ItemPurpose(enumNumber)
 		label := cmp.Or(s.Label(purpose), s.Say("page/propose-unsaid")) // the unspecified purpose has no label
-		option := forms.Option{Value: purpose.String(), Text: label, Chosen: purpose.String() == input.Subject}
+		option := forms.Option{Value: purpose.String(), Text: label, Chosen: purpose.String() == previousInput.Subject}
 		purposeField.Options = append(purposeField.Options, option)
 	}
+	// The shared field "when" arrives as Time, and here it carries the duration in minutes.
 	durationField := forms.ExtraField{Name: "when", Type: "number", Field: forms.Field{
-		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: input.Time,
+		Label: s.Say("page/propose-minutes"), Hint: s.Say("page/propose-minutes-hint"), Value: previousInput.Time,
 	}}
 
 	page := s.formPage("page/group-propose")
-	form := s.addUntitledForm(&page, actProposeItem, input.Subject)
+	form := s.addUntitledForm(&page, actionProposeItem, previousInput.Subject)
 	form.Details = []forms.ExtraField{purposeField, durationField}
 
 	return page

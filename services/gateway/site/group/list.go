@@ -73,12 +73,12 @@ func yearOptions(pageURL *url.URL, extent *apiv1.ListExtent) (options []forms.Op
 
 // displayTitle prepares a user-written title for display. If the title is empty, for example because it was erased,
 // displayTitle returns a placeholder that says so.
-func (s scope) displayTitle(title string) string {
+func (s pageState) displayTitle(title string) string {
 	return cmp.Or(isolateDirection(title), s.Say("page/group-text-gone"))
 }
 
 // isolateDirection wraps user-written right-to-left text in a Unicode isolate, so that it cannot reorder the words
-// around it. Other text is returned unchanged.
+// around it. Other text is returned unchanged. It is a descriptive name for typed.Own, which does the work.
 func isolateDirection(text string) string { return typed.Own(text) }
 
 func mapRows[Entry any](entries []Entry, toRow func(Entry) doc.Row) []doc.Row {

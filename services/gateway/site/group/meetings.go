@@ -21,7 +21,7 @@ func (req groupRequest) loadMeetings(
 	selection apiv1.MeetingSelection, page *apiv1.ListPage,
 ) (*apiv1.ListGroupMeetingsResponse, error) {
 	return rpc.ListGroupMeetings.Call(req.http.Context(), req.http.API, &apiv1.ListGroupMeetingsRequest{
-		Workspace: req.Workspace, Initiative: req.initiative, Selection: selection, Page: page,
+		Workspace: req.Workspace, Initiative: req.groupID, Selection: selection, Page: page,
 	})
 }
 
@@ -60,22 +60,23 @@ func buildMeetingsTab(req groupRequest) (doc.Page, error) {
 }
 
 // upcomingSection lists the upcoming meetings, with a link to the calendar file of the next one.
-func (s scope) upcomingSection(upcoming *apiv1.ListGroupMeetingsResponse) section {
-	list := section{
+func (s pageState) upcomingSection(upcoming *apiv1.ListGroupMeetingsResponse) section {
+	listSection := section{
 		Title: s.Say("page/group-ahead"), Rows: mapRows(upcoming.Meetings, s.upcomingMeetingRow),
 		Empty: s.Say("page/group-no-meeting"),
 	}
 	if upcoming.Extent.GetPages() > 1 {
-		list.SeeAll = s.pageLink("page/group-all", "/meetings/ahead")
+		listSection.SeeAll = s.pageLink("page/group-all", "/meetings/ahead")
 	}
 
 	if len(upcoming.Meetings) > 0 && upcoming.Meetings[0].Session.StartsAt != nil {
 		calendarURL := "/v1/workspaces/" + s.Workspace + "/sessions/" + upcoming.Meetings[0].Session.Id + ".ics"
-		list.Links = append(list.Links, link{Text: s.Say("page/group-calendar"), Href: calendarURL, Icon: "calendar"})
+		listSection.Links = append(listSection.Links,
+			link{Text: s.Say("page/group-calendar"), Href: calendarURL, Icon: "calendar"})
 	}
-	list.Links = append(list.Links, s.pageLink("page/group-items", "/items"))
+	listSection.Links = append(listSection.Links, s.pageLink("page/group-items", "/items"))
 
-	return list
+	return listSection
 }
 
 func buildUpcomingMeetingList(req groupRequest) (doc.Page, error) {
@@ -91,7 +92,7 @@ func buildUpcomingMeetingList(req groupRequest) (doc.Page, error) {
 
 // meetingRow returns a row with the title and the date of a meeting. If the date is not fixed yet, the row has a
 // generic calendar icon instead of the date.
-func (s scope) meetingRow(session *apiv1.SessionSummary) doc.Row {
+func (s pageState) meetingRow(session *apiv1.SessionSummary) doc.Row {
 	row := doc.Row{
 		Title: s.meetingTitle(session.Title), Href: doc.SessionAddress(s.Workspace, session.Id),
 		Day: s.CalendarIcon(doc.SessionStart(session)), // a calendar leaf that shows the day and month
@@ -103,7 +104,7 @@ func (s scope) meetingRow(session *apiv1.SessionSummary) doc.Row {
 }
 
 // upcomingMeetingRow returns the list row of a meeting that is planned or in progress.
-func (s scope) upcomingMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
+func (s pageState) upcomingMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
 	session := meeting.Session
 	row := s.meetingRow(session)
 	row.Note = s.startText(session)
@@ -127,7 +128,7 @@ var minutesStateKeys = map[apiv1.MinutesState]string{
 
 // pastMeetingRow returns the row of a meeting that has ended or was called off. For an ended meeting it shows the
 // number of decisions and whether the minutes are approved.
-func (s scope) pastMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
+func (s pageState) pastMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
 	session := meeting.Session
 	row := s.meetingRow(session)
 	row.Note = s.Date(doc.SessionStart(session))
@@ -147,7 +148,7 @@ func (s scope) pastMeetingRow(meeting *apiv1.GroupMeeting) doc.Row {
 
 // startText returns the weekday, date and time at which an upcoming meeting starts. If the meeting has no date yet, it
 // returns a text that says so.
-func (s scope) startText(session *apiv1.SessionSummary) string {
+func (s pageState) startText(session *apiv1.SessionSummary) string {
 	start := doc.SessionStart(session)
 	switch {
 	case session.DatesOpen: // a poll for the date is still running
@@ -167,7 +168,7 @@ func (s scope) startText(session *apiv1.SessionSummary) string {
 }
 
 // meetingTitle returns a meeting's title for display, or "Meeting" if it has none, as can happen in imported minutes.
-func (s scope) meetingTitle(title string) string {
+func (s pageState) meetingTitle(title string) string {
 	if title == "" {
 		return s.Say("page/session")
 	}

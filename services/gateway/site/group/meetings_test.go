@@ -8,7 +8,7 @@ import (
 
 func TestMeetingRow_NamesUntitledMeeting(t *testing.T) {
 	t.Parallel()
-	row := scope{Locale: "en"}.meetingRow(&apiv1.SessionSummary{Id: "garden:s1"})
+	row := pageState{Locale: "en"}.meetingRow(&apiv1.SessionSummary{Id: "garden:s1"})
 	if got, want := row.Title, "Meeting"; got != want {
 		t.Errorf("title = %q, want %q", got, want)
 	}

@@ -36,7 +36,7 @@ func splitMembers(group *apiv1.InitiativeView) (people, organisations []*apiv1.P
 
 // peoplePage builds one page of the people tab. It lists the current user first and then the other people by name.
 // Organisations follow on the last page.
-func (s scope) peoplePage(group *apiv1.InitiativeView, pageURL *url.URL, pageNumber uint32) listPage {
+func (s pageState) peoplePage(group *apiv1.InitiativeView, pageURL *url.URL, pageNumber uint32) listPage {
 	names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
 	people, organisations := splitMembers(group)
 	sortKey := func(member *apiv1.ParticipantView) string {
@@ -70,7 +70,7 @@ func (s scope) peoplePage(group *apiv1.InitiativeView, pageURL *url.URL, pageNum
 
 // memberRow returns the row of one member. It shows the member's stakeholder group (constituency) only if the views
 // service disclosed it to the current user.
-func (s scope) memberRow(people doc.People, member *apiv1.ParticipantView) doc.Row {
+func (s pageState) memberRow(people doc.People, member *apiv1.ParticipantView) doc.Row {
 	row := doc.Row{Title: people.Name(member.Participant), Icon: "person"}
 
 	// Show the name's initial instead of the icon, unless the name is replaced by an alias such as "Participant 3".
@@ -100,7 +100,7 @@ var constituencyOrder = []string{"user", "family", "psw", "professional"}
 
 // headCountText formats the total number of members, followed by the number in each stakeholder group. Members who
 // declared no stakeholder group come last.
-func (s scope) headCountText(total int, stakeholderGroups []*apiv1.SideView) string {
+func (s pageState) headCountText(total int, stakeholderGroups []*apiv1.SideView) string {
 	rank := func(group *apiv1.SideView) int {
 		if group.Constituency == "" {
 			return len(constituencyOrder) + 1
@@ -120,15 +120,15 @@ func (s scope) headCountText(total int, stakeholderGroups []*apiv1.SideView) str
 }
 
 // peopleLinks returns the links below the list of people that the current user may follow.
-func (s scope) peopleLinks() (links []link) {
+func (s pageState) peopleLinks() (links []link) {
 	if s.Facilitates {
 		links = append(links, link{Text: s.Say("page/group-invite"), Href: s.address("/settings") + "#invite"})
 	}
 	links = append(links, s.pageLink("page/group-memberships", "/membership"))
-	if s.canParticipate {
+	if s.canParticipate { // the page /readers lists the outside evaluators and what they have read
 		links = append(links, link{Text: s.Say("page/group-evaluators"), Href: "/w/" + s.Workspace + "/readers"})
 	}
-	if s.isMember() {
+	if s.isMember() { // a link for leaving the group
 		links = append(links, s.pageLink("page/leave", "/membership/"+s.Me))
 	}
 	return links

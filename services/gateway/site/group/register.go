@@ -27,7 +27,7 @@ type decisionsTab struct {
 // decisionsTabRow is a decision in the list, with the role that service users had in it.
 type decisionsTabRow struct {
 	doc.Row
-	Role doc.Line // for example "decisive"; nil if no role was determined
+	Role doc.Line // the role of service users, such as "decisive"; nil if no role was determined
 }
 
 var decisionsTabTemplate = doc.NewTemplate(templates, "section.html", "register.html")
@@ -37,7 +37,7 @@ func (p decisionsTab) Render(w io.Writer, frame doc.Frame) error {
 }
 
 func (req groupRequest) loadDecisions(request *apiv1.ListGroupDecisionsRequest) (*apiv1.ListGroupDecisionsResponse, error) {
-	request.Workspace, request.Initiative = req.Workspace, req.initiative
+	request.Workspace, request.Initiative = req.Workspace, req.groupID
 	return rpc.ListGroupDecisions.Call(req.http.Context(), req.http.API, request)
 }
 
@@ -54,15 +54,15 @@ func buildDecisionsTab(req groupRequest) (doc.Page, error) {
 	page := req.newDecisionsTab(req.http.URL, request, list)
 	if request.Words != "" { // offer to search the minutes, tasks and documents for the same words
 		searchURL := req.address("/search") + encryptedSearchQuery(req.http)
-		searchLink := link{Text: req.Say("page/register-elsewhere"), Href: searchURL, Icon: "search"}
-		page.Links = append([]link{searchLink}, page.Links...)
+		widerSearchLink := link{Text: req.Say("page/register-elsewhere"), Href: searchURL, Icon: "search"}
+		page.Links = append([]link{widerSearchLink}, page.Links...)
 	}
 
 	return page, nil
 }
 
 // newDecisionsTab builds the decisions tab from one page of decisions. request has the active filters.
-func (s scope) newDecisionsTab(
+func (s pageState) newDecisionsTab(
 	pageURL *url.URL, request *apiv1.ListGroupDecisionsRequest, list *apiv1.ListGroupDecisionsResponse,
 ) decisionsTab {
 	total := list.Extent.GetTotal()
@@ -72,7 +72,7 @@ func (s scope) newDecisionsTab(
 		Links: []link{s.pageLink("page/unlogged", "/unlogged")},
 	}
 	if page.Years == nil && total > 0 { // all decisions are from one year, but this tab always shows the year filter
-		onlyYear := doc.Itoa(list.Extent.GetLastYear())
+		onlyYear := doc.Itoa(list.Extent.GetLastYear()) // the first and the last year are the same here
 		page.Years = []forms.Option{{Value: onlyYear, Text: onlyYear}}
 	}
 
@@ -84,8 +84,9 @@ func (s scope) newDecisionsTab(
 	}
 
 	for _, status := range decision.Statuses() {
-		state := string(status)
-		page.States = append(page.States, forms.Option{Value: state, Text: s.Say("outcome/" + state), Chosen: state == request.State})
+		code := string(status)
+		page.States = append(page.States,
+			forms.Option{Value: code, Text: s.Say("outcome/" + code), Chosen: code == request.State})
 	}
 
 	for _, entry := range list.Decisions {
@@ -101,7 +102,7 @@ func (s scope) newDecisionsTab(
 
 // decisionRow returns the row of a decision. For a choice among several options, the row also names the winning or tied
 // options.
-func (s scope) decisionRow(entry *apiv1.GroupDecision) doc.Row {
+func (s pageState) decisionRow(entry *apiv1.GroupDecision) doc.Row {
 	summary := entry.Decision
 	row := doc.Row{
 		Title: s.displayTitle(feedv1.Wording(summary)), Href: doc.DecisionAddress(s.Workspace, summary.Id),

@@ -20,7 +20,7 @@ const allYears, lastTwelveMonths = "all", ""
 // the decisions by their role: decisive, consultative, none or other. The page covers the year in the query parameter
 // "year", or the last twelve months by default.
 func buildRolesPage(req groupRequest) (doc.Page, error) {
-	filter := &apiv1.ListRolesRequest{Workspace: req.Workspace, Initiative: req.initiative, UsersOnly: true}
+	filter := &apiv1.ListRolesRequest{Workspace: req.Workspace, Initiative: req.groupID, UsersOnly: true}
 	period := req.http.URL.Query().Get("year")
 	if year := int(parseNumber(period)); year > 0 && year < 9999 {
 		start := time.Date(year, time.January, 1, 0, 0, 0, 0, doc.Rome)
@@ -30,8 +30,8 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 		filter.From = timestamppb.New(time.Now().AddDate(-1, 0, 0))
 	}
 
-	// This query is needed only for its Extent: the first and the last year in which the group took decisions.
-	decisions, err := req.loadDecisions(&apiv1.ListGroupDecisionsRequest{Page: &apiv1.ListPage{Size: 1}})
+	// Request a single decision. Only the response's Extent is used: the first and the last year with decisions.
+	yearRangeResponse, err := req.loadDecisions(&apiv1.ListGroupDecisionsRequest{Page: &apiv1.ListPage{Size: 1}})
 	if err != nil {
 		return nil, err
 	}
@@ -44,9 +44,10 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 		return nil, err
 	}
 
-	categories := req.areaAndStage(view.GetGroup().GetInitiative())
-	page := doc.Document{Kind: categories, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
-	page.Add(doc.Paragraph(req.periodLinks(period, decisions.Extent)))
+	categoryLabel := req.areaAndStage(view.GetGroup().GetInitiative())
+	// Kind is the label above the heading. The page begins with a help text that explains the four roles.
+	page := doc.Document{Kind: categoryLabel, Title: req.Plain("page/group-users-role"), Blocks: req.RoleMeanings()}
+	page.Add(doc.Paragraph(req.periodLinks(period, yearRangeResponse.Extent)))
 	for i, summary := range roles.Summaries { // one summary for each definition of "service users", strict or broad
 		heading := doc.Plain(req.Users(summary.Who))
 		page.Add(doc.NewSection("users-"+doc.Itoa(i), heading, req.roleSummary(summary)...))
@@ -58,7 +59,7 @@ func buildRolesPage(req groupRequest) (doc.Page, error) {
 
 // areaAndStage formats the two categories under which evaluators classify a group: its subject area and its stage. It
 // omits a category that is not set.
-func (s scope) areaAndStage(group *apiv1.InitiativeSummary) string {
+func (s pageState) areaAndStage(group *apiv1.InitiativeSummary) string {
 	area := cmp.Or(s.Label(group.GetArea()), s.Label(group.GetScope()))
 	stage := s.Label(group.GetStage())
 	if area == "" || stage == "" {
@@ -89,8 +90,9 @@ func (req groupRequest) periodLinks(selectedPeriod string, extent *apiv1.ListExt
 
 // roleSummary returns the typical role of service users, a chart of their roles, and the reasons why some decisions
 // were not counted.
-func (s scope) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
-	// If there are too few decisions, summary.Role falls back to "other". So "other" counts only if a decision had it.
+func (s pageState) roleSummary(summary *apiv1.RoleSummary) (blocks []doc.Block) {
+	// summary.Role is the typical role of service users. It is also "other" if there were too few decisions to tell.
+	// Accept "other" only if at least one decision really had that role.
 	hasTypicalRole := summary.Role != "" && (summary.Role != "other" || summary.Distribution["other"] > 0)
 	if hasTypicalRole {
 		blocks = append(blocks, doc.Paragraph(s.Labelled("page/group-typical-role", s.RoleName(summary.Role)...)))

@@ -51,20 +51,19 @@ var Routes = []site.Route{
 //go:embed *.html
 var templates embed.FS
 
-// groupRequest is an HTTP request for one of a group's pages. The embedded scope has the group's id and the user's
-// permissions.
+// groupRequest is an HTTP request for one of a group's pages, together with the group's id and the user's permissions.
 type groupRequest struct {
-	scope
+	pageState
 	http *site.Request
 }
 
-// scope holds what every page of a group needs: the group's id, the user's language and permissions, and the time. Page
-// builders take a scope instead of an HTTP request, so that tests need no server.
-type scope struct {
+// pageState holds what every page of a group needs: the group's id, the user's language and permissions, and the
+// time. Page builders take this struct instead of an HTTP request, so that tests need no server.
+type pageState struct {
 	doc.Locale
 	forms.Viewer
-	initiative string // the group's id
-	now        time.Time
+	groupID string
+	now     time.Time
 	// canParticipate is true for members, and for facilitators even if they are not members.
 	canParticipate bool
 	// isEvaluator is true for an outside evaluator, who may not see names, tasks or files.
@@ -72,13 +71,13 @@ type scope struct {
 }
 
 // isMember reports whether the current user is a member of the group.
-func (s scope) isMember() bool { return s.Me != "" }
+func (s pageState) isMember() bool { return s.Me != "" }
 
 // newGroupRequest returns the request for a page of the group that the URL path names.
 func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 	groupRef := r.InitiativeOf(r.PathValue("initiative"))
-	return groupRequest{http: r, scope: scope{
-		Locale: r.Locale(), Viewer: reader, initiative: groupRef.Initiative, now: time.Now(),
+	return groupRequest{http: r, pageState: pageState{
+		Locale: r.Locale(), Viewer: reader, groupID: groupRef.Initiative, now: time.Now(),
 		canParticipate: r.Caller().GrantIn(groupRef) >= apiv1.Grant_GRANT_TAKE_PART,
 		isEvaluator:    r.Caller().Evaluates(groupRef),
 	}}
@@ -87,12 +86,12 @@ func newGroupRequest(r *site.Request, reader forms.Viewer) groupRequest {
 // pageRoute returns the route of a read-only page of a group. path is relative to the group's address.
 func pageRoute(path string, build func(groupRequest) (doc.Page, error)) site.Route {
 	return site.Route{Path: groupPattern + path, Get: site.SignedIn(func(r *site.Request) error {
-		reader, err := site.LoadViewer(r) // the user's permissions in the group
+		viewer, err := site.LoadViewer(r) // the user who views the page, with their permissions
 		if err != nil {
 			return redirectFormerMember(r, err)
 		}
 
-		page, err := build(newGroupRequest(r, reader))
+		page, err := build(newGroupRequest(r, viewer))
 		if err != nil {
 			return redirectFormerMember(r, err)
 		}
@@ -118,18 +117,18 @@ func isForbidden(r *site.Request, err error) bool {
 }
 
 // address returns the URL of one of the group's pages. path is relative to the group's URL.
-func (s scope) address(path string) string {
-	return doc.InitiativeAddress(s.Workspace, s.initiative, path)
+func (s pageState) address(path string) string {
+	return doc.InitiativeAddress(s.Workspace, s.groupID, path)
 }
 
 // pageLink returns a link to one of the group's pages. textKey is the catalogue key of the link's text.
-func (s scope) pageLink(textKey, path string) link {
+func (s pageState) pageLink(textKey, path string) link {
 	return link{Text: s.Say(textKey), Href: s.address(path)}
 }
 
 func (req groupRequest) loadGroup() (*apiv1.GroupView, error) {
 	return rpc.GetGroup.Call(req.http.Context(), req.http.API, &apiv1.GetGroupRequest{
-		Workspace: req.Workspace, Initiative: req.initiative, AtLeastSequence: req.http.MinSequence(),
+		Workspace: req.Workspace, Initiative: req.groupID, AtLeastSequence: req.http.MinSequence(),
 	})
 }
 

@@ -24,7 +24,7 @@ const (
 
 // searchPage is the template data of the search form and its results.
 type searchPage struct {
-	Words, Hint string // the search text, and the help text that is shown before the first search
+	Words, Hint string // what the user typed in the search box, and the help shown before the first search
 	Sections    []section
 }
 
@@ -36,7 +36,7 @@ func (p searchPage) Render(w io.Writer, frame doc.Frame) error {
 
 // searchedGroup is a group that a search covers.
 type searchedGroup struct {
-	scope
+	pageState
 	title      string // labels the group's results; "" if this is the only group searched
 	department string // the name of the group's department
 }
@@ -66,9 +66,9 @@ func showSearch(r *site.Request) error {
 		return err
 	}
 
-	wordsQuery := encryptedSearchQuery(r)
+	encryptedQuery := encryptedSearchQuery(r)
 	if isSingleGroup := r.PathValue("initiative") != ""; isSingleGroup {
-		results.Links = append(results.Links, link{Text: r.Say("page/search-everywhere"), Href: "/search" + wordsQuery})
+		results.Links = append(results.Links, link{Text: r.Say("page/search-everywhere"), Href: "/search" + encryptedQuery})
 	}
 	page.Hint, page.Sections = "", []section{results}
 
@@ -77,7 +77,7 @@ func showSearch(r *site.Request) error {
 		page.Sections = append(page.Sections, section{
 			Title: r.Say("page/search-others"),
 			Rows: mapRows(remaining, func(group searchedGroup) doc.Row {
-				return doc.Row{Title: group.title, Note: group.department, Href: group.address("/search") + wordsQuery}
+				return doc.Row{Title: group.title, Note: group.department, Href: group.address("/search") + encryptedQuery}
 			}),
 		})
 	}
@@ -88,12 +88,12 @@ func showSearch(r *site.Request) error {
 // groupsToSearch returns the group named in the URL path. If the path names no group, it returns all groups that the
 // caller may read, starting with those in which the caller is a member.
 func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
-	newScope := func(workspace, initiative string) scope {
-		return scope{Locale: r.Locale(), Viewer: forms.Viewer{Workspace: workspace}, initiative: initiative}
+	newPageState := func(workspace, initiative string) pageState {
+		return pageState{Locale: r.Locale(), Viewer: forms.Viewer{Workspace: workspace}, groupID: initiative}
 	}
 	if groupID := r.PathValue("initiative"); groupID != "" {
 		permissionErr := r.API.Permit(r.Context(), &apiv1.SearchGroupRequest{Workspace: r.Workspace(), Initiative: groupID})
-		return []searchedGroup{{scope: newScope(r.Workspace(), groupID)}}, permissionErr
+		return []searchedGroup{{pageState: newPageState(r.Workspace(), groupID)}}, permissionErr
 	}
 
 	// The API calls a department a workspace, and a group an initiative.
@@ -105,7 +105,7 @@ func groupsToSearch(r *site.Request) ([]searchedGroup, error) {
 	var memberGroups, otherGroups []searchedGroup
 	for _, department := range list.GetWorkspaces() {
 		for _, initiative := range department.Initiatives {
-			group := searchedGroup{scope: newScope(department.Id, initiative.Id)}
+			group := searchedGroup{pageState: newPageState(department.Id, initiative.Id)}
 			group.title = group.displayTitle(initiative.Title)
 			group.department = isolateDirection(export.DepartmentName(department))
 			if r.Caller().MembershipIn(access.InitiativeRef{Workspace: department.Id, Initiative: initiative.Id}) != nil {
@@ -136,7 +136,7 @@ func search(r *site.Request, groups []searchedGroup, words string) (section, err
 	hasMore := false
 	for _, group := range groups {
 		response, err := rpc.SearchGroup.Call(r.Context(), r.API, &apiv1.SearchGroupRequest{
-			Workspace: group.Workspace, Initiative: group.initiative, Words: words, Most: uint32(pageEnd),
+			Workspace: group.Workspace, Initiative: group.groupID, Words: words, Most: uint32(pageEnd),
 		})
 		if err != nil {
 			return section{}, err
@@ -151,17 +151,18 @@ func search(r *site.Request, groups []searchedGroup, words string) (section, err
 
 	hasMore = hasMore || len(results) > pageEnd
 	onPage := results[min(pageStart, len(results)):min(pageEnd, len(results))]
-	list := section{
+	resultsSection := section{
 		Title: r.Say("page/search-results", "words", words), Empty: r.Say("page/search-nothing"),
 		Rows: mapRows(onPage, searchResult.row),
 	}
 	if hasMore && pageNumber == maxResultPages {
-		list.Rows = append(list.Rows, doc.Row{Title: r.Say("page/search-too-many")})
+		resultsSection.Rows = append(resultsSection.Rows, doc.Row{Title: r.Say("page/search-too-many")})
 	} else if hasMore {
-		list.Links = append(list.Links, link{Text: r.Say("page/search-older"), Href: doc.PageAddress(r.URL, pageNumber+1)})
+		resultsSection.Links = append(resultsSection.Links,
+			link{Text: r.Say("page/search-older"), Href: doc.PageAddress(r.URL, pageNumber+1)})
 	}
 
-	return list, nil
+	return resultsSection, nil
 }
 
 // resultKindKeys maps the kind of a search hit to the catalogue key of its label.

@@ -31,7 +31,7 @@ type startPage struct {
 // nextMeeting is the template data of the panel about the group's next meeting.
 type nextMeeting struct {
 	Heading, When, Details string
-	Day                    *doc.CalendarIcon // a calendar icon with the meeting's date; nil if it has no date
+	Day                    *doc.CalendarIcon // shows the meeting's date; nil if no date is set
 	// PrimaryButton opens the meeting or creates one. If its Href is "", the panel has no such button.
 	PrimaryButton link
 	Links         []link
@@ -49,9 +49,9 @@ func (p startPage) Render(w io.Writer, frame doc.Frame) error {
 	return frame.Write(w, startTemplate, doc.Head{Title: p.Title}, p)
 }
 
-// startInput holds the query results from which the start tab is built.
+// startInput holds the query results for a group's home page, which is its first tab.
 type startInput struct {
-	group          *apiv1.GroupView
+	groupResponse  *apiv1.GroupView
 	upcoming       []*apiv1.GroupMeeting
 	decisions      []*apiv1.GroupDecision
 	tasks          []*apiv1.TaskView
@@ -74,15 +74,15 @@ func buildStartTab(req groupRequest) (doc.Page, error) {
 	}
 
 	return req.newStartPage(startInput{
-		group: group, upcoming: upcoming.Meetings, decisions: decisions.Decisions, tasks: tasks.Tasks,
+		groupResponse: group, upcoming: upcoming.Meetings, decisions: decisions.Decisions, tasks: tasks.Tasks,
 		jointDocuments: documents.GetDocuments(),
 	}), nil
 }
 
 // newStartPage builds a group's start tab: the next meeting, the latest decisions, open tasks and joint documents.
 // Outside evaluators do not see the tasks.
-func (s scope) newStartPage(input startInput) startPage {
-	group := input.group.GetGroup()
+func (s pageState) newStartPage(input startInput) startPage {
+	group := input.groupResponse.GetGroup()
 	people, _ := splitMembers(group)
 	page := startPage{
 		Title:         s.displayTitle(group.GetInitiative().GetTitle()),
@@ -92,7 +92,7 @@ func (s scope) newStartPage(input startInput) startPage {
 			Title: s.Say("page/group-latest-decisions"), SeeAll: s.pageLink("page/group-all-decisions", "/decisions"),
 			Rows: mapRows(input.decisions, s.decisionRow), Empty: s.Say("page/register-none-yet"),
 		},
-		Roles: s.serviceUserRoleBox(input.group.UsersRoles),
+		Roles: s.serviceUserRoleBox(input.groupResponse.UsersRoles),
 	}
 	if s.Facilitates {
 		page.Settings = link{Text: s.Say("page/group-settings"), Href: s.address("/settings"), Icon: "gear"}
@@ -110,35 +110,35 @@ func (s scope) newStartPage(input startInput) startPage {
 		})
 	}
 
-	if documents := s.longStandingDocuments(input.jointDocuments); len(documents.Links) > 0 {
+	if documents := s.topDocumentsSection(input.jointDocuments); len(documents.Links) > 0 {
 		page.SideSections = append(page.SideSections, documents)
 	}
 
 	return page
 }
 
-// longStandingDocuments returns the section with the joint documents that the group has used longest. The section has
-// no links if the group has no joint documents.
-func (s scope) longStandingDocuments(latestFirst []*apiv1.GroupDocument) section {
-	published, drafts := rankDocuments(latestFirst)
+// topDocumentsSection returns the section of a group's home page that links to a few documents that the group wrote
+// together. The most revised documents come first, and drafts last. The section has no links if there are no documents.
+func (s pageState) topDocumentsSection(latestFirst []*apiv1.GroupDocument) section {
+	published, drafts := sortPublishedAndDrafts(latestFirst)
 	documents := slices.Concat(published, drafts)
 
-	list := section{Title: s.Say("page/group-texts")}
+	listSection := section{Title: s.Say("page/group-texts")}
 	if len(documents) > maxStartTabDocuments {
 		documents = documents[:maxStartTabDocuments]
-		list.SeeAll = s.pageLink("page/group-all", "/documents/texts")
+		listSection.SeeAll = s.pageLink("page/group-all", "/documents/texts")
 	}
 	for _, document := range documents {
 		row := s.jointDocumentRow(document)
-		list.Links = append(list.Links, link{Text: row.Title, Href: row.Href, Icon: row.Icon})
+		listSection.Links = append(listSection.Links, link{Text: row.Title, Href: row.Href, Icon: row.Icon})
 	}
 
-	return list
+	return listSection
 }
 
 // nextMeetingPanel builds the panel about the first upcoming meeting. If no meeting is planned, facilitators get a
 // button for creating a meeting.
-func (s scope) nextMeetingPanel(upcoming []*apiv1.GroupMeeting) nextMeeting {
+func (s pageState) nextMeetingPanel(upcoming []*apiv1.GroupMeeting) nextMeeting {
 	panel := nextMeeting{Heading: s.Say("page/group-next-meeting"), Details: s.Say("page/group-no-meeting")}
 	if s.canParticipate {
 		panel.Links = []link{s.pageLink("page/group-propose", "/items/new")}
@@ -171,7 +171,7 @@ func (s scope) nextMeetingPanel(upcoming []*apiv1.GroupMeeting) nextMeeting {
 
 // serviceUserRoleBox builds the box that says in how many decisions of the last twelve months service users had a
 // decisive role. It returns nil if there were no decisions.
-func (s scope) serviceUserRoleBox(decisionsByRole map[string]uint32) *roleSummaryBox {
+func (s pageState) serviceUserRoleBox(decisionsByRole map[string]uint32) *roleSummaryBox {
 	var total uint32
 	for _, count := range decisionsByRole {
 		total += count
@@ -186,7 +186,7 @@ func (s scope) serviceUserRoleBox(decisionsByRole map[string]uint32) *roleSummar
 }
 
 // roleChart returns a stacked bar of the number of decisions for each role, with the numbers in its legend.
-func (s scope) roleChart(decisionsByRole map[string]uint32) doc.Block {
+func (s pageState) roleChart(decisionsByRole map[string]uint32) doc.Block {
 	var segments []doc.BarSegment
 	for _, role := range doc.RoleOrder {
 		if count := decisionsByRole[role]; count > 0 {

@@ -14,7 +14,7 @@ func TestStartListsRevisedAndOldDocumentsFirst(t *testing.T) {
 		{Title: "Appello", Version: 1}, {Title: "Il nostro patto", Version: 2}, {Title: "Programma", Version: 1},
 		{Title: "Lettera", Version: 1}, {Title: "Vecchia bozza"},
 	}
-	list := scope{Locale: "it"}.longStandingDocuments(latestFirst)
+	list := pageState{Locale: "it"}.topDocumentsSection(latestFirst)
 
 	var got []string
 	for _, link := range list.Links {
@@ -34,7 +34,7 @@ func TestStartListsTheLatestDrafts(t *testing.T) {
 	latestFirst := []*apiv1.GroupDocument{{Title: "2026"}, {Title: "2025"}, {Title: "Patto", Version: 1}, {Title: "2017"}}
 
 	var got []string
-	for _, link := range (scope{Locale: "it"}).longStandingDocuments(latestFirst).Links {
+	for _, link := range (pageState{Locale: "it"}).topDocumentsSection(latestFirst).Links {
 		got = append(got, link.Text)
 	}
 	if want := []string{"Patto", "2026", "2025"}; !slices.Equal(got, want) {

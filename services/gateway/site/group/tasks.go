@@ -19,30 +19,30 @@ import (
 
 // The actions that the forms on a task's page can perform.
 var (
-	actSaveTask = forms.DeclareAct("task-write", forms.TextKeys{
+	actionSaveTask = forms.DeclareAct("task-write", forms.TextKeys{ // creates or edits a task
 		Title: "page/task-write", TextLabel: "page/task-text", TextHint: "page/task-text-hint", Button: "page/task-save",
 		IfEmpty: "page/task-missing",
 	})
-	actTakeTask     = declareButtonAct("task-take", "page/task-take")
-	actFinishTask   = declareButtonAct("task-done", "page/task-done")
-	actGiveTaskBack = declareButtonAct("task-back", "page/task-back")
-	actDropTask     = declareButtonAct("task-drop", "page/task-drop")
-	actReopenTask   = declareButtonAct("task-again", "page/task-again")
+	actionTakeTask     = declareButtonAction("task-take", "page/task-take") // assigns the task to the user
+	actionFinishTask   = declareButtonAction("task-done", "page/task-done")
+	actionGiveTaskBack = declareButtonAction("task-back", "page/task-back") // the assignee gives the task up
+	actionDropTask     = declareButtonAction("task-drop", "page/task-drop")
+	actionReopenTask   = declareButtonAction("task-again", "page/task-again") // reopens a task that has ended
 )
 
-// declareButtonAct declares an action whose form has only a button. key is the catalogue key of the button's text.
-func declareButtonAct(act, key string) string {
-	return forms.DeclareAct(act, forms.TextKeys{Title: key, Button: key})
+// declareButtonAction declares an action whose form has only a button. key is the catalogue key of the button's text.
+func declareButtonAction(action, key string) string {
+	return forms.DeclareAct(action, forms.TextKeys{Title: key, Button: key})
 }
 
 // taskEndByAction maps each form action that ends or releases a task to the reason in the EndTask command.
 var taskEndByAction = map[string]eventv1.TaskEnd{
-	actFinishTask: eventv1.TaskEnd_TASK_END_DONE, actGiveTaskBack: eventv1.TaskEnd_TASK_END_GIVEN_BACK,
-	actDropTask: eventv1.TaskEnd_TASK_END_DROPPED,
+	actionFinishTask: eventv1.TaskEnd_TASK_END_DONE, actionGiveTaskBack: eventv1.TaskEnd_TASK_END_GIVEN_BACK,
+	actionDropTask: eventv1.TaskEnd_TASK_END_DROPPED,
 }
 
 // today returns the date in Italy, as yyyy-mm-dd.
-func (s scope) today() string { return s.now.In(doc.Rome).Format(time.DateOnly) }
+func (s pageState) today() string { return s.now.In(doc.Rome).Format(time.DateOnly) }
 
 // hasEnded reports whether a task is done or dropped. A task that was handed back is still open.
 func hasEnded(task *apiv1.TaskView) bool {
@@ -50,7 +50,7 @@ func hasEnded(task *apiv1.TaskView) bool {
 }
 
 func (req groupRequest) loadTasks(request *apiv1.ListGroupTasksRequest) (*apiv1.ListGroupTasksResponse, error) {
-	request.Workspace, request.Initiative, request.AtLeastSequence = req.Workspace, req.initiative, req.http.MinSequence()
+	request.Workspace, request.Initiative, request.AtLeastSequence = req.Workspace, req.groupID, req.http.MinSequence()
 	return rpc.ListGroupTasks.Call(req.http.Context(), req.http.API, request)
 }
 
@@ -73,7 +73,7 @@ func buildTaskList(req groupRequest) (doc.Page, error) {
 	list.Years = nil // open tasks have no year filter
 	list.Links = []link{{Text: req.Say("page/group-ended-tasks"), Href: req.address("/tasks") + "?ended"}}
 	if req.isMember() {
-		calendarURL := "/v1/workspaces/" + req.Workspace + "/initiatives/" + req.initiative + "/tasks.ics"
+		calendarURL := "/v1/workspaces/" + req.Workspace + "/initiatives/" + req.groupID + "/tasks.ics"
 		list.Links = append(list.Links, link{Text: req.Say("page/tasks-calendar"), Href: calendarURL, Icon: "calendar"})
 	}
 
@@ -85,12 +85,12 @@ func buildTaskList(req groupRequest) (doc.Page, error) {
 	return page, nil
 }
 
-func (s scope) taskRows(people doc.People, tasks []*apiv1.TaskView) []doc.Row {
+func (s pageState) taskRows(people doc.People, tasks []*apiv1.TaskView) []doc.Row {
 	return mapRows(tasks, func(task *apiv1.TaskView) doc.Row { return s.taskRow(people, task) })
 }
 
 // taskRow returns the row of a task, with its assignee, its status, and its due date or the date on which it ended.
-func (s scope) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
+func (s pageState) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 	row := doc.Row{Title: s.displayTitle(task.Text), Href: s.address("/tasks/" + doc.Itoa(task.Number))}
 	switch assignee := task.Participant; assignee {
 	case "":
@@ -123,7 +123,7 @@ func (s scope) taskRow(people doc.People, task *apiv1.TaskView) doc.Row {
 // only to themselves.
 func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
-	view, err := req.loadGroup()
+	groupResponse, err := req.loadGroup()
 	if err != nil {
 		return site.FormPage{}, err
 	}
@@ -137,7 +137,7 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 			req.Viewer = reader // has the error and the input of a refused form
 			page := req.formPage("page/task-add")
 			if req.canParticipate {
-				page.Forms = []forms.Form{req.taskForm(view.Group, newTask)}
+				page.Forms = []forms.Form{req.taskForm(groupResponse.Group, newTask)}
 				page.Forms[0].Title = "" // the page's title is enough
 			}
 			return page.NoteIfEmpty(req.Locale)
@@ -151,7 +151,7 @@ func loadNewTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	req := newGroupRequest(r, reader)
 	taskNumber := parseNumber(r.PathValue("task"))
-	view, groupErr := req.loadGroup()
+	groupResponse, groupErr := req.loadGroup()
 	response, taskErr := req.loadTasks(&apiv1.ListGroupTasksRequest{Task: taskNumber})
 	if err := cmp.Or(groupErr, taskErr); err != nil {
 		return site.FormPage{}, err
@@ -164,14 +164,14 @@ func loadTaskFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 	return site.FormPage{
 		Page: func(reader forms.Viewer) forms.Page {
 			req.Viewer = reader // has the error and the input of a refused form
-			return req.taskPage(view.Group, task)
+			return req.taskPage(groupResponse.Group, task)
 		},
 		Command: func(form forms.Submission) proto.Message { return req.taskCommand(task, form) },
 	}, nil
 }
 
 // taskPage builds the page of one task, with a form for each action that the current user may perform on it.
-func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
+func (s pageState) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Page {
 	row := s.taskRow(doc.NewGroupPeople(s.Locale, group.GetParticipants()), task)
 	page := forms.Page{Kind: s.Say("page/search-task"), Title: row.Title, Problem: s.Problem, Notes: []string{row.Note}}
 	if row.Status != nil {
@@ -189,11 +189,11 @@ func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 		}
 	}
 
-	addButtonIf(isOpen && !isAssigned && s.isMember(), actTakeTask)
-	addButtonIf(isOpen && isAssigned && mayManage, actFinishTask)
-	addButtonIf(isOpen && isAssignedToMe, actGiveTaskBack)
-	addButtonIf(isOpen && s.Facilitates, actDropTask)
-	addButtonIf(!isOpen && mayManage, actReopenTask)
+	addButtonIf(isOpen && !isAssigned && s.isMember(), actionTakeTask)
+	addButtonIf(isOpen && isAssigned && mayManage, actionFinishTask)
+	addButtonIf(isOpen && isAssignedToMe, actionGiveTaskBack)
+	addButtonIf(isOpen && s.Facilitates, actionDropTask)
+	addButtonIf(!isOpen && mayManage, actionReopenTask)
 	if isOpen && mayManage {
 		page.Forms = append(page.Forms, s.taskForm(group, task))
 	}
@@ -202,10 +202,11 @@ func (s scope) taskPage(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 }
 
 // taskForm returns the form for creating or editing a task. Only facilitators get the field for choosing the assignee.
-func (s scope) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
-	input := s.formValues(actSaveTask, forms.Submission{Subject: task.Participant, Time: task.Due})
+func (s pageState) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms.Form {
+	// All forms share the same fields. Here Subject carries the assignee, and Time carries the due date.
+	input := s.formValues(actionSaveTask, forms.Submission{Subject: task.Participant, Time: task.Due})
 	assigneeID, dueDate := input.Subject, input.Time
-	form := s.Form(s.Locale, actSaveTask, assigneeID, noQuote, task.Text)
+	form := s.Form(s.Locale, actionSaveTask, assigneeID, noQuote, task.Text)
 
 	if s.Facilitates {
 		names := doc.NewGroupPeople(s.Locale, group.GetParticipants())
@@ -226,22 +227,22 @@ func (s scope) taskForm(group *apiv1.InitiativeView, task *apiv1.TaskView) forms
 }
 
 // taskCommand returns the command for a submitted task form, or nil if the form's action is unknown.
-func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
+func (s pageState) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Message {
 	if reason, endsTask := taskEndByAction[form.Act]; endsTask {
-		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, End: reason}
+		return &commandv1.EndTask{Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, End: reason}
 	}
 
-	// Despite its name, the TakeTask command also creates, edits and reopens a task.
+	// One command, TakeTask, serves for all other actions: creating, editing, assigning and reopening a task.
 	command := &commandv1.TakeTask{
-		Workspace: s.Workspace, Initiative: s.initiative, Number: task.Number, Participant: task.Participant, Due: task.Due,
+		Workspace: s.Workspace, Initiative: s.groupID, Number: task.Number, Participant: task.Participant, Due: task.Due,
 	}
 	switch form.Act {
-	case actReopenTask: // send the fields unchanged
-	case actTakeTask:
+	case actionReopenTask: // send the fields unchanged
+	case actionTakeTask:
 		command.Participant = s.Me
-	case actSaveTask:
-		command.Participant, command.Due = form.Subject, form.Time
-		if text := typed.Line(form.Text); text != task.Text { // without a Text, the task keeps its current text
+	case actionSaveTask:
+		command.Participant, command.Due = form.Subject, form.Time // the form's generic fields carry assignee and date
+		if text := typed.Line(form.Text); text != task.Text {      // without a Text, the task keeps its current text
 			command.Text = rpc.ClearText(text)
 		}
 	default:
@@ -252,7 +253,7 @@ func (s scope) taskCommand(task *apiv1.TaskView, form forms.Submission) proto.Me
 }
 
 // formPage returns an empty page for a form. If the last submission was refused, the page shows the error message.
-func (s scope) formPage(titleKey string) forms.Page {
+func (s pageState) formPage(titleKey string) forms.Page {
 	return forms.Page{Title: s.Say(titleKey), Problem: s.Problem}
 }
 
@@ -260,7 +261,7 @@ func (s scope) formPage(titleKey string) forms.Page {
 const noSubject, noQuote, noInitialValue = "", "", ""
 
 // addUntitledForm adds the form of an action to page, without a heading of its own, and returns the form.
-func (s scope) addUntitledForm(page *forms.Page, act, subject string) *forms.Form {
+func (s pageState) addUntitledForm(page *forms.Page, act, subject string) *forms.Form {
 	form := page.AddForm(s.Locale, s.Viewer, act, subject, noQuote, noInitialValue)
 	form.Title = ""
 	return form
@@ -268,7 +269,7 @@ func (s scope) addUntitledForm(page *forms.Page, act, subject string) *forms.For
 
 // formValues returns the values with which to fill the form of an action. If that form was just refused, these are the
 // values that the user submitted. Otherwise they are the initial values.
-func (s scope) formValues(act string, initial forms.Submission) forms.Submission {
+func (s pageState) formValues(act string, initial forms.Submission) forms.Submission {
 	if s.Problem != "" && s.RejectedInput.Act == act {
 		return s.RejectedInput
 	}

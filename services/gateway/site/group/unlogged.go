@@ -16,7 +16,8 @@ import (
 // An unlogged decision is a decision that was taken outside the group's meetings and is therefore missing from Tavolo.
 // Any member can report one.
 
-var actReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKeys{
+// actionReportMissingDecision reports a decision that is missing from Tavolo's event log ("unlogged").
+var actionReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKeys{
 	Title: "page/unlogged-report", TextLabel: "page/unlogged-text", TextHint: "page/unlogged-text-hint",
 	Button: "page/unlogged-send", IfEmpty: "page/unlogged-missing",
 })
@@ -25,7 +26,7 @@ var actReportMissingDecision = forms.DeclareAct("unlogged-report", forms.TextKey
 func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {
 	people, peopleErr := req.loadPeople()
 	reports, reportsErr := rpc.ListUnloggedDecisions.Call(req.http.Context(), req.http.API, &apiv1.ListUnloggedDecisionsRequest{
-		Workspace: req.Workspace, Initiative: req.initiative, Page: req.requestedPage(),
+		Workspace: req.Workspace, Initiative: req.groupID, Page: req.requestedPage(),
 		AtLeastSequence: req.http.MinSequence(),
 	})
 	if err := cmp.Or(peopleErr, reportsErr); err != nil {
@@ -52,26 +53,27 @@ func buildMissingDecisionReports(req groupRequest) (doc.Page, error) {
 	return page, nil
 }
 
-// loadReportFormPage returns the page on which a member reports a decision that is missing from Tavolo.
-func loadReportFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
-	req := newGroupRequest(r, reader)
-	command := &commandv1.ReportUnloggedDecision{Workspace: req.Workspace, Initiative: req.initiative, By: req.Me}
+// loadReportFormPage returns the page on which a member reports a decision that is missing from Tavolo's event log. The
+// API calls such a decision "unlogged". If the user may not send such a report, it also returns a permission error.
+func loadReportFormPage(r *site.Request, viewer forms.Viewer) (site.FormPage, error) {
+	req := newGroupRequest(r, viewer)
+	command := &commandv1.ReportUnloggedDecision{Workspace: req.Workspace, Initiative: req.groupID, By: req.Me}
 	permissionErr := r.API.Permit(r.Context(), command) // show the form only to users who may send its command
 
 	return site.FormPage{
-		Page: func(reader forms.Viewer) forms.Page {
-			req.Viewer = reader // has the error and the input of a refused form
+		Page: func(viewer forms.Viewer) forms.Page {
+			req.Viewer = viewer // has the error and the input of a refused form
 			dayField := forms.Field{
 				Label: req.Say("page/unlogged-day"), Hint: req.Say("page/unlogged-day-hint"),
-				Value: reader.RejectedInput.Time,
+				Value: viewer.RejectedInput.Time,
 			}
-			page := req.formPage("page/unlogged-report")
-			form := req.addUntitledForm(&page, actReportMissingDecision, noSubject)
+			page := req.formPage("page/unlogged-report") // the title of the form for reporting a missing decision
+			form := req.addUntitledForm(&page, actionReportMissingDecision, noSubject)
 			form.Details = []forms.ExtraField{{Name: "when", Type: "date", Field: dayField}}
 			return page
 		},
 		Command: func(form forms.Submission) proto.Message {
-			if form.Act != actReportMissingDecision {
+			if form.Act != actionReportMissingDecision {
 				return nil
 			}
 			command.Text, command.TakenOn = rpc.ClearText(form.Text), form.Time
