@@ -14,24 +14,26 @@ import (
 	"tavolo/services/gateway/site/forms"
 )
 
-var actWriteBeforehand = forms.DeclareAct("write-beforehand", forms.TextKeys{
+// actionWriteInAdvance is the form action with which a member comments on an agenda item before it is discussed.
+var actionWriteInAdvance = forms.DeclareAct("write-beforehand", forms.TextKeys{
 	Title: "page/beforehand-write", TextLabel: "page/beforehand-text", TextHint: "page/beforehand-readers",
 	Button: "page/beforehand-send", IfEmpty: "page/lacks-text",
 })
 
-// loadBeforehandFormPage returns the page on which a member writes a statement on an agenda item before the meeting
+// loadAdvanceFormPage returns the page on which a member writes a statement on an agenda item before the meeting
 // discusses that item (docs/rules/ownership.md). The query parameter "item" preselects the agenda item.
-func loadBeforehandFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
+func loadAdvanceFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, error) {
 	view, err := site.LoadSession(r)
 
 	return site.FormPage{
 		Page: func(reader forms.Viewer) forms.Page {
-			return beforehandPage(r.Locale(), reader, view, r.URL.Query().Get("item"))
+			return advancePage(r.Locale(), reader, view, r.URL.Query().Get("item"))
 		},
 		Command: func(form forms.Submission) proto.Message {
-			if form.Act != actWriteBeforehand || reader.Me == "" {
+			if form.Act != actionWriteInAdvance || reader.Me == "" { // another form, or the user is not a member
 				return nil
 			}
+			// The form's Subject is the id of the selected agenda item.
 			return &commandv1.RecordContributions{
 				Workspace: reader.Workspace, Item: form.Subject, Session: view.GetSession().GetId(),
 				Contributions: []*commandv1.Contribution{{
@@ -43,9 +45,9 @@ func loadBeforehandFormPage(r *site.Request, reader forms.Viewer) (site.FormPage
 	}, err
 }
 
-// beforehandPage shows the contributions that the user has written in advance. It also has a form for writing on any
-// agenda item that the meeting has not started to discuss.
-func beforehandPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, selectedItem string) forms.Page {
+// advancePage shows the contributions that the user has written in advance of a meeting. It also has a form for writing
+// on any agenda item that the meeting has not started to discuss.
+func advancePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView, selectedItem string) forms.Page {
 	sessionURL := "/w/" + reader.Workspace + "/s/" + view.GetSession().GetId()
 	page := forms.Page{
 		Kind: loc.Say("page/beforehand"), Title: view.GetSession().GetTitle(), Problem: reader.Problem,
@@ -53,12 +55,13 @@ func beforehandPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView
 	}
 
 	if written := advanceContributionLines(loc, reader.Me, view); len(written) > 0 {
+		// The page /words lets users correct or withdraw their contributions.
 		correctionLink := doc.Paragraph(doc.Line{loc.Link("page/beforehand-correct", sessionURL+"/words")})
 		page.Blocks = []doc.Block{loc.Section("written", "page/beforehand-written", doc.Bullets(written), correctionLink)}
 		doc.SetLevels(page.Blocks, 2) // section headings start at <h2>
 	}
 
-	wasRefused := reader.Problem != "" && reader.RejectedInput.Act == actWriteBeforehand
+	wasRefused := reader.Problem != "" && reader.RejectedInput.Act == actionWriteInAdvance
 	if wasRefused { // keep the selection of the refused form
 		selectedItem = reader.RejectedInput.Subject
 	}
@@ -68,7 +71,7 @@ func beforehandPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView
 	case reader.Me == "": // the user is not a member
 		page.Notes = []string{loc.Say("page/beforehand-members")}
 	case len(itemOptions) > 0:
-		form := page.AddForm(loc, reader, actWriteBeforehand, selectedItem, noQuote, noInitialValue)
+		form := page.AddForm(loc, reader, actionWriteInAdvance, selectedItem, noQuote, noInitialValue)
 		form.Explanation = loc.Say("page/beforehand-what")
 		form.Choice = &forms.ChoiceField{Label: loc.Say("page/beforehand-item"), Options: itemOptions}
 	default:
@@ -112,7 +115,7 @@ func advanceContributionLines(loc doc.Locale, participant string, view *apiv1.Se
 				continue
 			}
 
-			text := doc.OwnWords(contribution.Text) // shown verbatim
+			text := doc.OwnWords(contribution.Text) // marks the text as user-written
 			if contribution.WordsGone == apiv1.WordsGone_WORDS_GONE_WITHHELD {
 				text = loc.Plain("page/beforehand-withheld")
 			} else if placeholder := loc.MissingWords(contribution.WordsGone); placeholder != "" {

@@ -15,19 +15,20 @@ import (
 
 // The actions that change the date or the phase of a session.
 var (
-	actReschedule = forms.DeclareAct("move", forms.TextKeys{
+	actionReschedule = forms.DeclareAct("move", forms.TextKeys{
 		Title: "page/do-move", Explanation: "page/do-move-what", TimeLabel: "page/do-move-when", Button: "page/do-move-yes",
 	})
-	actCallOff = forms.DeclareAct("call-off", forms.TextKeys{
+	actionCallOff = forms.DeclareAct("call-off", forms.TextKeys{
 		Title: "page/do-call-off", TextLabel: "page/do-call-off-text", TextHint: "page/do-call-off-hint",
 		Button: "page/do-call-off-yes",
 	})
-	actReopen = forms.DeclareAct("reopen", forms.TextKeys{
+	actionReopenMeeting = forms.DeclareAct("reopen", forms.TextKeys{ // for a meeting that was ended by mistake
 		Title: "page/do-reopen", Explanation: "page/do-reopen-what", Button: "page/do-reopen-yes",
 	})
-	actReinstate = forms.DeclareAct("announce",
+	// actionUndoCallOff announces a meeting again after it was called off.
+	actionUndoCallOff = forms.DeclareAct("announce",
 		forms.TextKeys{Title: "page/do-announce", Button: "page/do-announce-yes"})
-	actUndoOpening = forms.DeclareAct("not-begun", forms.TextKeys{
+	actionUndoStart = forms.DeclareAct("not-begun", forms.TextKeys{ // for a meeting that was started by mistake
 		Title: "page/do-not-begun", Explanation: "page/do-not-begun-what", Button: "page/do-not-begun-yes",
 	})
 )
@@ -37,7 +38,8 @@ var (
 func changePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) forms.Page {
 	session := view.GetSession()
 	page := newSessionPage(loc, "page/change-session", reader, session)
-	addForm := func(act, initialValue string) { page.AddForm(loc, reader, act, noSubject, noQuote, initialValue) }
+	// addForm adds the form for an action to the page.
+	addForm := func(action, value string) { page.AddForm(loc, reader, action, noSubject, noQuote, value) }
 
 	anyVoteOpened := slices.ContainsFunc(view.GetItems(), func(item *apiv1.ItemView) bool {
 		return slices.ContainsFunc(item.Decisions, func(vote *apiv1.DecisionView) bool { return vote.OpenedAt != nil })
@@ -50,14 +52,14 @@ func changePage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) fo
 		if session.StartsAt != nil {
 			currentStart = session.StartsAt.AsTime().In(doc.Rome).Format(forms.MomentLayout)
 		}
-		addForm(actReschedule, currentStart)
-		addForm(actCallOff, noInitialValue)
+		addForm(actionReschedule, currentStart)
+		addForm(actionCallOff, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CALLED_OFF && reader.Facilitates:
-		addForm(actReinstate, noInitialValue)
+		addForm(actionUndoCallOff, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_CLOSED && reader.Facilitates:
-		addForm(actReopen, noInitialValue)
+		addForm(actionReopenMeeting, noInitialValue)
 	case phase == apiv1.SessionPhase_SESSION_PHASE_OPEN && reader.Leads && !anyVoteOpened:
-		addForm(actUndoOpening, noInitialValue)
+		addForm(actionUndoStart, noInitialValue)
 	}
 
 	return page.NoteIfEmpty(loc)
@@ -72,17 +74,17 @@ func loadSessionFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, e
 		Page: func(reader forms.Viewer) forms.Page { return changePage(r.Locale(), reader, view) },
 		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
-			case actReschedule: // DescribeSession replaces all fields, so repeat the unchanged ones
+			case actionReschedule: // DescribeSession replaces all fields, so repeat the unchanged ones
 				start, _ := form.Instant() // an invalid time is refused before the command is sent
 				return &commandv1.DescribeSession{
 					Workspace: workspace, Session: session.GetId(), Title: rpc.ClearText(session.GetTitle()), Kind: session.GetKind(),
 					StartsAt: start, Minutes: session.GetMinutes(), Place: rpc.ClearText(session.GetPlace()),
 				}
-			case actCallOff:
+			case actionCallOff:
 				return &commandv1.CallOffSession{Workspace: workspace, Session: session.GetId(), Reason: rpc.ClearText(form.Text)}
-			case actReopen, actReinstate:
+			case actionReopenMeeting, actionUndoCallOff:
 				return &commandv1.ReopenSession{Workspace: workspace, Session: session.GetId()}
-			case actUndoOpening:
+			case actionUndoStart:
 				return &commandv1.TakeBackOpening{Workspace: workspace, Session: session.GetId()}
 			}
 			return nil

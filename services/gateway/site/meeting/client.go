@@ -52,7 +52,8 @@ func embeddedResponses(ctx context.Context, r *site.Request) map[string]json.Raw
 	if me, err := rpc.GetMe.Call(ctx, r.API, &apiv1.GetMeRequest{}); err == nil {
 		add(apiv1connect.AccountServiceGetMeProcedure, me)
 	}
-	request := &apiv1.GetSessionRequest{ // without the lists of voters and, in a large meeting, most attendees
+	// Keep the response small. WithoutLists omits the voters, and FewSeats omits most attendees of a large meeting.
+	request := &apiv1.GetSessionRequest{
 		Workspace: r.Workspace(), Session: r.PathValue("session"), WithoutLists: true, FewSeats: true,
 	}
 	if session, err := rpc.GetSession.Call(ctx, r.API, request); err == nil {

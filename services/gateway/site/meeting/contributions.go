@@ -16,14 +16,14 @@ import (
 
 // The actions that correct, withdraw or erase the text of a contribution.
 var (
-	actCorrectContribution = forms.DeclareAct("correct", forms.TextKeys{
+	actionCorrectWords = forms.DeclareAct("correct", forms.TextKeys{
 		Title: "page/do-correct", Explanation: "page/do-correct-what", TextLabel: "page/do-correct-text",
 		Button: "page/do-correct-yes", IfEmpty: "page/lacks-text",
 	})
-	actWithdrawContribution = forms.DeclareAct("withdraw", forms.TextKeys{
+	actionWithdrawWords = forms.DeclareAct("withdraw", forms.TextKeys{ // the author retracts what they said
 		Title: "page/do-withdraw", Explanation: "page/do-withdraw-what", Button: "page/do-withdraw-yes",
 	})
-	actEraseContribution = forms.DeclareAct("forget", forms.TextKeys{
+	actionEraseWords = forms.DeclareAct("forget", forms.TextKeys{
 		Title: "page/do-forget", Explanation: "page/do-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
@@ -40,17 +40,18 @@ func contributionsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionV
 		for _, contribution := range item.Contributions {
 			isMine := reader.Me != "" && contribution.By == reader.Me
 			typedForOther := reader.Me != "" && contribution.EnteredBy == reader.Me && !isMine
-			// The user may correct what they typed for another person until anyone approves the minutes.
+			// Users may always correct their own words. What they typed for others is fixed after the first approval.
 			mayCorrect := isMine || (typedForOther && !minutesHaveApproval)
-			subject := item.Id + " " + doc.Itoa(contribution.Number)
+			target := item.Id + " " + doc.Itoa(contribution.Number) // tells the server which contribution a form is for
 			titleArgs := []any{"item", item.Title, "n", contribution.Number}
 
 			if reader.AdministersData && !isMine && hasStoredText(contribution) {
-				page.AddForm(loc, reader, actEraseContribution, subject, contribution.Text, noInitialValue, titleArgs...)
+				page.AddForm(loc, reader, actionEraseWords, target, contribution.Text, noInitialValue, titleArgs...)
 			}
 
 			if mayCorrect && contribution.Text != "" {
-				form := page.AddForm(loc, reader, actCorrectContribution, subject,
+				// The form quotes no text, because its text field is prefilled with the current wording.
+				form := page.AddForm(loc, reader, actionCorrectWords, target,
 					noQuote, contribution.Text, titleArgs...)
 				if typedForOther {
 					form.Explanation = loc.Say("page/do-correct-typing", "who", people.Name(contribution.By))
@@ -58,8 +59,8 @@ func contributionsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionV
 			}
 
 			if isMine && hasStoredText(contribution) {
-				quote := contribution.HiddenReason
-				form := page.AddForm(loc, reader, actWithdrawContribution, subject, quote, noInitialValue, titleArgs...)
+				hiddenReason := contribution.HiddenReason // why a facilitator hid the text; shown with the form
+				form := page.AddForm(loc, reader, actionWithdrawWords, target, hiddenReason, noInitialValue, titleArgs...)
 				if whyTextIsMissing := people.MissingWords(contribution.WordsGone); whyTextIsMissing != "" {
 					form.Explanation = whyTextIsMissing + " " + form.Explanation
 				}
@@ -96,15 +97,15 @@ func loadContributionFormPage(r *site.Request, reader forms.Viewer) (site.FormPa
 
 			text := rpc.ClearText(form.Text)
 			switch form.Act {
-			case actCorrectContribution:
+			case actionCorrectWords:
 				return &commandv1.WordContribution{ // sets the contribution's wording
 					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, By: speaker, Text: text,
 				}
-			case actEraseContribution:
+			case actionEraseWords:
 				return &commandv1.ForgetContribution{
 					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, Reason: text,
 				}
-			case actWithdrawContribution:
+			case actionWithdrawWords:
 				return &commandv1.WithdrawContribution{
 					Workspace: workspace, Item: itemID, Session: sessionID, Number: number, By: speaker,
 				}

@@ -29,9 +29,9 @@ type DatePollInput struct {
 	// DuplicateName is set if an earlier answer from this shared device has the name that was just submitted. The page
 	// then asks whether the user is that same person.
 	DuplicateName string
-	// JustRecorded reports that the visitor has just sent or withdrawn an answer.
-	JustRecorded bool
-	Now          time.Time
+	// JustAnsweredOrWithdrew reports that the visitor has just sent or withdrawn an answer.
+	JustAnsweredOrWithdrew bool
+	Now                    time.Time
 }
 
 // SubmittedAvailability is a submitted answer to a date poll.
@@ -43,20 +43,20 @@ type SubmittedAvailability struct {
 
 // The values of the form field "do", which says which button of the date poll was pressed.
 const (
-	actAnswer            = "answer"
-	actWithdrawAnswer    = "take-back"
-	actNextPerson        = "next" // clears the page, so that another person can answer on the same device
-	actConfirmSamePerson = "same" // confirms that an earlier answer under the same name may be replaced
+	actionSubmitAnswer      = "answer"
+	actionWithdrawAnswer    = "take-back"
+	actionNextPerson        = "next" // clears the page, so that another person can answer on the same device
+	actionConfirmSamePerson = "same" // "I am the person who already answered under this name"
 )
 
 // DatePollPage is the template data of the page for finding a date.
 type DatePollPage struct {
 	Kind, Title string   // the label above the heading, and the meeting's title
-	Facts       []string // the meeting's place and duration
+	Facts       []string // short lines below the title: the meeting's place and its duration
 	// Status is a sentence about the state of the poll or of the user's answer. Problem is an error message.
 	Status, Problem string
 	Open            bool   // people can still answer
-	FormID, Name    string // the values of the hidden field "command" and of the name field
+	FormID, Name    string // a hidden UUID that makes resubmitting safe, and the name field's value
 	// ShowNameField shows the name field. NoDaySuits checks the box "I cannot come on any of these days".
 	ShowNameField, NoDaySuits bool
 	Days                      []DayCheckbox
@@ -121,9 +121,9 @@ func (d *DatePollPage) addAnswerForm(loc doc.Locale, input DatePollInput) {
 	case input.OwnAnswer != nil:
 		d.Status = loc.Say("page/dates-yours", "who", input.OwnAnswer.Name)
 		d.Button = loc.Say("page/dates-change")
-	case input.JustRecorded && input.SharedDevice: // invite the next person to answer
+	case input.JustAnsweredOrWithdrew && input.SharedDevice: // invite the next person to answer
 		d.Status = loc.Say("page/dates-next")
-	case input.JustRecorded: // the visitor has just withdrawn their answer
+	case input.JustAnsweredOrWithdrew: // a change was recorded and no answer is left, so it was a withdrawal
 		d.Status = loc.Say("page/dates-gone")
 	}
 
@@ -136,8 +136,8 @@ func (d *DatePollPage) addAnswerForm(loc doc.Locale, input DatePollInput) {
 	}
 }
 
-// addDayCheckboxes adds a checkbox for each proposed day that is still in the future. It checks the days of the
-// visitor's stored answer or, if a submitted answer was just refused, the days of that answer.
+// addDayCheckboxes adds a checkbox for each proposed day that is still in the future. The days in the visitor's stored
+// answer are preselected. If a submitted answer was just refused, its days are preselected instead.
 func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
 	chosenDays := dateValues(input.OwnAnswer.GetCan()) // the days on which the visitor can attend
 	d.NoDaySuits = input.OwnAnswer != nil && len(chosenDays) == 0
@@ -151,7 +151,7 @@ func (d *DatePollPage) addDayCheckboxes(loc doc.Locale, input DatePollInput) {
 		}
 		checkbox := DayCheckbox{Value: dateValue(day.StartsAt), Text: startText(loc, day.StartsAt, input.Now)}
 		checkbox.Chosen = slices.Contains(chosenDays, checkbox.Value)
-		if day.Asked > 0 { // for example, 3 of the 5 people who answered for this day can come
+		if day.Asked > 0 { // Asked people answered for this day, and Can of them are able to come
 			checkbox.AvailabilityText = loc.Say("page/dates-can", "can", day.Can, "asked", day.Asked)
 		}
 		d.Days = append(d.Days, checkbox)

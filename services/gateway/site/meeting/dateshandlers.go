@@ -84,9 +84,9 @@ func (v *datePollVisit) ownAnswer() *apiv1.DatesAnswerView {
 	}
 
 	for _, answer := range slices.Backward(v.response.Dates.Answers) {
-		storedID := answer.Answer
-		isFromMember := v.memberID != "" && storedID == v.memberID
-		if isFromMember || storedID == v.answerID(answer.Name) { // answerID depends on the device's id
+		storedAnswerID := answer.Answer // the field Answer holds the answer's id
+		isFromMember := v.memberID != "" && storedAnswerID == v.memberID
+		if isFromMember || storedAnswerID == v.answerID(answer.Name) { // answerID depends on the device's id
 			return answer
 		}
 	}
@@ -96,13 +96,13 @@ func (v *datePollVisit) ownAnswer() *apiv1.DatesAnswerView {
 
 // setCookie saves the device id in a cookie, with a suffix if several people share the device.
 func (v *datePollVisit) setCookie(r *site.Request) {
-	value := v.deviceID
+	cookieValue := v.deviceID
 	if v.isSharedDevice {
-		value += sharedSuffix
+		cookieValue += sharedSuffix
 	}
 
 	http.SetCookie(r.Writer, &http.Cookie{
-		Name: datePollCookie, Value: value, Path: "/when", MaxAge: datePollCookieSeconds, HttpOnly: true,
+		Name: datePollCookie, Value: cookieValue, Path: "/when", MaxAge: datePollCookieSeconds, HttpOnly: true,
 		SameSite: http.SameSiteLaxMode, Secure: r.AccessContext().Secure,
 	})
 }
@@ -163,12 +163,12 @@ func participantName(r *site.Request, group access.InitiativeRef, id string) str
 }
 
 func showDatePoll(r *site.Request) error {
-	visit, err := loadDatePoll(r, r.MinSequence())
+	poll, err := loadDatePoll(r, r.MinSequence())
 	if err != nil {
 		return err
 	}
-	justRecorded := r.URL.Query().Has("at") // the redirect after a successful POST adds this parameter
-	return visit.show(r, http.StatusOK, DatePollInput{OwnAnswer: visit.ownAnswer(), JustRecorded: justRecorded})
+	justPosted := r.URL.Query().Has("at") // the redirect after a successful POST adds this parameter
+	return poll.show(r, http.StatusOK, DatePollInput{OwnAnswer: poll.ownAnswer(), JustAnsweredOrWithdrew: justPosted})
 }
 
 // answerDatePoll handles the form of a date poll. Depending on the button, it records an answer, withdraws it, or
@@ -180,47 +180,48 @@ func answerDatePoll(r *site.Request) error {
 		return err
 	}
 	const anySequence = 0 // do not wait for a particular commit
-	visit, err := loadDatePoll(r, anySequence)
+	poll, err := loadDatePoll(r, anySequence)
 	if err != nil {
 		return err
 	}
 
-	act, ownAnswer := form.Get("do"), visit.ownAnswer()
+	action, ownAnswer := form.Get("do"), poll.ownAnswer()
 	submitted := &SubmittedAvailability{Name: typed.Line(form.Get("name")), Days: form["can"], NoDaySuits: form.Get("none") != ""}
 	showProblem := func(status int, problem string) error {
-		return visit.show(r, status, DatePollInput{OwnAnswer: visit.ownAnswer(), RefusedAnswer: submitted, Problem: problem})
+		return poll.show(r, status, DatePollInput{OwnAnswer: poll.ownAnswer(), RefusedAnswer: submitted, Problem: problem})
 	}
 
 	command := r.NewCommand("", &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}) // its id is set below
-	// idInput is hashed into the command id, so that a different answer becomes a different command.
-	idInput := act
+	// The command id is derived from the form's content, so that changing the content makes a new command.
+	formContent := action // replaced below if the form contains an answer
 	switch {
-	case act == actNextPerson:
-		visit.isSharedDevice = true
-		visit.setCookie(r)
+	case action == actionNextPerson:
+		poll.isSharedDevice = true
+		poll.setCookie(r)
 		return r.Redirect(r.URL.EscapedPath())
-	case act == actWithdrawAnswer && ownAnswer == nil:
+	case action == actionWithdrawAnswer && ownAnswer == nil:
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
-	case act == actWithdrawAnswer:
+	case action == actionWithdrawAnswer:
 		command.Of = &commandv1.Command_TakeBackDatesAnswer{TakeBackDatesAnswer: &commandv1.TakeBackDatesAnswer{
-			Workspace: visit.workspace, Session: visit.session, Answer: ownAnswer.Answer,
+			Workspace: poll.workspace, Session: poll.session, Answer: ownAnswer.Answer,
 		}}
 	default:
-		answer, problemKey := visit.parseAnswer(submitted)
+		answer, problemKey := poll.parseAnswer(submitted)
 		if problemKey != "" {
 			return showProblem(http.StatusUnprocessableEntity, r.Say(problemKey))
 		}
-		// On a shared device, ask before overwriting an answer under the same name.
-		earlier := visit.answerNamed(submitted.Name)
-		if earlier != nil && visit.isSharedDevice && act != actConfirmSamePerson {
-			return visit.show(r, http.StatusConflict, DatePollInput{RefusedAnswer: submitted, DuplicateName: earlier.Name})
+		sameNameAnswer := poll.answerNamed(submitted.Name)
+		// On a shared device, ask before overwriting that answer.
+		if sameNameAnswer != nil && poll.isSharedDevice && action != actionConfirmSamePerson {
+			return poll.show(r, http.StatusConflict,
+				DatePollInput{RefusedAnswer: submitted, DuplicateName: sameNameAnswer.Name})
 		}
 		command.Of = &commandv1.Command_AnswerDates{AnswerDates: answer}
-		idInput = strings.Join(append([]string{submitted.Name}, submitted.Days...), "\n")
+		formContent = strings.Join(append([]string{submitted.Name}, submitted.Days...), "\n")
 	}
 
 	var valid bool
-	command.Id, valid = forms.CommandID(form.Get("command"), "dates", idInput)
+	command.Id, valid = forms.CommandID(form.Get("command"), "dates", formContent)
 	if !valid {
 		return showProblem(http.StatusUnprocessableEntity, r.Say("page/stale"))
 	}
@@ -228,11 +229,11 @@ func answerDatePoll(r *site.Request) error {
 		return err
 	}
 
-	receipt, err := r.API.Send(r.Context(), visit.workspace, command)
+	receipt, err := r.API.Send(r.Context(), poll.workspace, command)
 	if err != nil {
 		return r.ShowFormError(err, http.StatusUnprocessableEntity, func(status int, problem string) error {
 			if reloaded, err := loadDatePoll(r, anySequence); err == nil { // the proposed days may have changed meanwhile
-				visit = reloaded
+				poll = reloaded
 			}
 			return showProblem(status, problem)
 		})
@@ -250,7 +251,7 @@ func (v *datePollVisit) parseAnswer(submitted *SubmittedAvailability) (answer *c
 		if err != nil {
 			return nil, "page/stale"
 		}
-		answer.Can = append(answer.Can, timestamppb.New(day))
+		answer.Can = append(answer.Can, timestamppb.New(day)) // Can lists the days on which the person can come
 	}
 
 	ownAnswer := v.ownAnswer()
@@ -259,11 +260,11 @@ func (v *datePollVisit) parseAnswer(submitted *SubmittedAvailability) (answer *c
 		return nil, "page/dates-lacks"
 	case len(submitted.Days) > 0 && submitted.NoDaySuits:
 		return nil, "page/dates-both"
-	case ownAnswer != nil && submitted.Name == "": // replace the visitor's earlier answer, by reusing its id
-		answer.Answer = ownAnswer.Answer
+	case ownAnswer != nil && submitted.Name == "": // replace the visitor's earlier answer
+		answer.Answer = ownAnswer.Answer // the field Answer holds the answer's id
 	case submitted.Name == "":
 		return nil, "page/dates-lacks-name"
-	case typed.Over(submitted.Name, maxNameLength) > 0: // Over counts the excess characters
+	case typed.Over(submitted.Name, maxNameLength) > 0: // the name is too long
 		return nil, "page/dates-name-long"
 	default:
 		answer.Answer = v.answerID(submitted.Name)

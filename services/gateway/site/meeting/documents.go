@@ -20,21 +20,21 @@ const documentTypes = "image/jpeg,image/png,application/pdf"
 
 // The actions that add, withdraw, hide, unhide or erase a document.
 var (
-	actAddDocument = forms.DeclareAct("document-add", forms.TextKeys{
+	actionAddDocument = forms.DeclareAct("document-add", forms.TextKeys{ // uploads a picture or a PDF
 		Title: "page/document-add", TextLabel: "page/document-title", Button: "page/document-add-yes",
 		IfEmpty: "page/lacks-text",
 	})
-	actWithdrawDocument = forms.DeclareAct("document-withdraw", forms.TextKeys{
+	actionWithdrawDocument = forms.DeclareAct("document-withdraw", forms.TextKeys{
 		Title: "page/document-withdraw", Explanation: "page/document-withdraw-what", Button: "page/document-withdraw-yes",
 	})
-	actHideDocument = forms.DeclareAct("document-hide", forms.TextKeys{
+	actionHideDocument = forms.DeclareAct("document-hide", forms.TextKeys{ // a facilitator hides it, reversibly
 		Title: "page/document-hide", Explanation: "page/document-hide-what", TextLabel: "page/document-hide-text",
 		Button: "page/document-hide-yes", IfEmpty: "page/lacks-reason",
 	})
-	actUnhideDocument = forms.DeclareAct("document-show", forms.TextKeys{
+	actionUnhideDocument = forms.DeclareAct("document-show", forms.TextKeys{
 		Title: "page/document-show", Button: "page/document-show-yes",
 	})
-	actEraseDocument = forms.DeclareAct("document-forget", forms.TextKeys{
+	actionEraseDocument = forms.DeclareAct("document-forget", forms.TextKeys{ // the API calls erasing "forgetting"
 		Title: "page/document-forget", Explanation: "page/document-forget-what", TextLabel: "page/do-forget-text",
 		Button: "page/do-forget-yes", IfEmpty: "page/lacks-reason",
 	})
@@ -46,8 +46,8 @@ func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView)
 	page := newSessionPage(loc, "page/documents", reader, view.GetSession())
 
 	if mayUpload(reader) {
-		maxMebibytes := strconv.Itoa(session.DocumentBytesMost >> 20)
-		form := page.AddForm(loc, reader, actAddDocument, noSubject, noQuote, noInitialValue)
+		maxMebibytes := strconv.Itoa(session.DocumentBytesMost >> 20) // DocumentBytesMost is the size limit in bytes
+		form := page.AddForm(loc, reader, actionAddDocument, noSubject, noQuote, noInitialValue)
 		form.File = &forms.Field{
 			Label: loc.Say("page/document-file"), Hint: loc.Say("page/document-file-hint", "most", maxMebibytes),
 		}
@@ -56,7 +56,7 @@ func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView)
 	}
 
 	for _, document := range view.GetDocuments() {
-		switch document.Gone { // why the document is unavailable
+		switch document.Gone { // why the document is unavailable; texts and documents share this enum
 		case apiv1.WordsGone_WORDS_GONE_WITHDRAWN, apiv1.WordsGone_WORDS_GONE_FORGOTTEN:
 			continue
 		case apiv1.WordsGone_WORDS_GONE_UNSPECIFIED: // it is available
@@ -69,28 +69,32 @@ func documentsPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView)
 	return page.NoteIfEmpty(loc)
 }
 
-// mayUpload reports whether the user may upload documents. Members and facilitators may.
+// mayUpload reports whether the user may upload documents. Facilitators may, and so may members, who are the users with
+// a participant id in Me.
 func mayUpload(reader forms.Viewer) bool { return reader.Me != "" || reader.Facilitates }
 
 // addDocumentForms adds a form for each action that the user may perform on a document. Uploaders can withdraw their
 // own documents, administrators can erase other people's documents, and facilitators can hide and unhide any document.
 func addDocumentForms(page *forms.Page, loc doc.Locale, reader forms.Viewer, document *apiv1.DocumentView) {
 	number := doc.Itoa(document.Number)
-	addForm := func(act, quote string) { page.AddForm(loc, reader, act, number, quote, noInitialValue, "n", number) }
+	// addForm adds the form for an action on this document. quote is a text to show with the form.
+	addForm := func(action, quote string) {
+		page.AddForm(loc, reader, action, number, quote, noInitialValue, "n", number)
+	}
 
 	isMine := reader.Me != "" && document.By == reader.Me
-	isFacilitatorsOwn := reader.Facilitates && document.By == "" // uploaded by a facilitator who is not a member
-	if isMine || isFacilitatorsOwn {
-		addForm(actWithdrawDocument, document.Title)
+	isFacilitatorUpload := reader.Facilitates && document.By == "" // By is "" if a non-member uploaded it
+	if isMine || isFacilitatorUpload {
+		addForm(actionWithdrawDocument, document.Title)
 	}
 	if reader.AdministersData && document.By != reader.Me {
-		addForm(actEraseDocument, document.Title)
+		addForm(actionEraseDocument, document.Title)
 	}
 
 	if isHidden := document.Gone == apiv1.WordsGone_WORDS_GONE_HIDDEN; reader.Facilitates && isHidden {
-		addForm(actUnhideDocument, document.HiddenReason)
+		addForm(actionUnhideDocument, document.HiddenReason)
 	} else if reader.Facilitates {
-		addForm(actHideDocument, document.Title)
+		addForm(actionHideDocument, document.Title)
 	}
 }
 
@@ -109,14 +113,14 @@ func loadDocumentFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, 
 
 			number, reason := uint32(parsed), rpc.ClearText(form.Text)
 			switch form.Act {
-			case actWithdrawDocument:
+			case actionWithdrawDocument:
 				return &commandv1.WithdrawDocument{Workspace: workspace, Session: sessionID, Number: number}
-			case actEraseDocument:
+			case actionEraseDocument:
 				return &commandv1.ForgetDocument{Workspace: workspace, Session: sessionID, Number: number, Reason: reason}
-			case actHideDocument, actUnhideDocument:
+			case actionHideDocument, actionUnhideDocument:
 				return &commandv1.HideDocument{
 					Workspace: workspace, Session: sessionID, Number: number, Reason: reason,
-					Show: form.Act == actUnhideDocument,
+					Show: form.Act == actionUnhideDocument,
 				}
 			}
 			return nil
@@ -144,8 +148,8 @@ func addDocument(r *site.Request) error {
 		return uploadErr
 	}
 
-	reader.Problem = r.ReportRefusal(refusal) // sets the error code header and returns the translated message
-	reader.RejectedInput = forms.Submission{Command: upload.FormID, Act: actAddDocument, Text: upload.Title}
+	reader.Problem = r.ReportRefusal(refusal) // the error message to show; this also sets the error code header
+	reader.RejectedInput = forms.Submission{Command: upload.FormID, Act: actionAddDocument, Text: upload.Title}
 
 	return r.Show(reply.Status(refusal.Code), documentsPage(r.Locale(), reader, view))
 }

@@ -14,9 +14,9 @@ import (
 )
 
 var (
-	actMarkImportant = forms.DeclareAct("mark",
+	actionMarkImportant = forms.DeclareAct("mark",
 		forms.TextKeys{Title: "page/important-item", Button: "page/important-mark"})
-	actUnmarkImportant = forms.DeclareAct("unmark", forms.TextKeys{
+	actionUnmarkImportant = forms.DeclareAct("unmark", forms.TextKeys{ // removes an agenda item's mark "important to me"
 		Title: "page/important-item", Explanation: "page/important-marked", Button: "page/important-unmark",
 	})
 )
@@ -36,14 +36,14 @@ func loadMarkFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 
 	isMarked := map[string]bool{} // by item id; has an entry for each item on the page
 	for _, item := range items {
-		request := &apiv1.GetOwnMarkRequest{
+		request := &apiv1.GetOwnMarkRequest{ // asks whether the user has marked this item as important
 			Workspace: reader.Workspace, Item: item.Id, Participant: reader.Me, AtLeastSequence: r.MinSequence(),
 		}
-		mark, err := rpc.GetOwnMark.Call(r.Context(), r.API, request)
+		importanceMark, err := rpc.GetOwnMark.Call(r.Context(), r.API, request)
 		if err != nil {
 			return site.FormPage{}, err
 		}
-		isMarked[item.Id] = mark.Important
+		isMarked[item.Id] = importanceMark.Important
 	}
 
 	return site.FormPage{
@@ -52,12 +52,13 @@ func loadMarkFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 		},
 		Command: func(form forms.Submission) proto.Message {
 			_, isOffered := isMarked[form.Subject]
-			isKnownAction := form.Act == actMarkImportant || form.Act == actUnmarkImportant
+			isKnownAction := form.Act == actionMarkImportant || form.Act == actionUnmarkImportant
 			if !isOffered || !isKnownAction {
 				return nil
 			}
 			return &commandv1.MarkItem{
-				Workspace: reader.Workspace, Item: form.Subject, Participant: reader.Me, Important: form.Act == actMarkImportant,
+				Workspace: reader.Workspace, Item: form.Subject, Participant: reader.Me,
+				Important: form.Act == actionMarkImportant,
 			}
 		},
 	}, nil
@@ -71,9 +72,9 @@ func importantItemsPage(
 	page := newSessionPage(loc, "page/important", reader, session)
 	page.Notes = []string{loc.Say("page/important-what")}
 	for _, item := range items {
-		act := actMarkImportant
+		act := actionMarkImportant
 		if isMarked[item.Id] {
-			act = actUnmarkImportant
+			act = actionUnmarkImportant
 		}
 		page.AddForm(loc, reader, act, item.Id, noQuote, noInitialValue, "title", item.Title)
 	}

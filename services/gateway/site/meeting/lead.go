@@ -14,9 +14,9 @@ import (
 
 // The actions that change who leads a session.
 const (
-	actHandOver    = "hand-over"
-	actAskToLead   = "ask"
-	actAgreeToLead = "agree"
+	actionHandOverLead  = "hand-over" // changes who chairs the meeting
+	actionAskToLead     = "ask"
+	actionSupportLeader = "agree" // supports a person's request to chair the meeting
 )
 
 // leadPage builds the page that shows who leads (chairs) a session. A facilitator or the current leader can hand the
@@ -45,7 +45,7 @@ func leadPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) form
 	isPresent := people.ByID[reader.Me].GetPresent()
 	isOwnRequest := func(request *apiv1.LeadAsk) bool { return request.Participant == reader.Me }
 	if isPresent && !slices.ContainsFunc(view.GetLead().GetAsks(), isOwnRequest) {
-		form := buttonForm(reader, actAskToLead, reader.Me, loc.Say("page/lead-ask"))
+		form := buttonForm(reader, actionAskToLead, reader.Me, loc.Say("page/lead-ask"))
 		form.Explanation = loc.Say("page/lead-ask-what")
 		if isWorkingGroup := view.GetSession().GetPartOf() != ""; isWorkingGroup {
 			form.Explanation = loc.Say("page/groups-lead-what")
@@ -56,17 +56,17 @@ func leadPage(loc doc.Locale, reader forms.Viewer, view *apiv1.SessionView) form
 	return page
 }
 
-// leadRequestForms returns a form for each request to lead the session that the user can respond to.
+// leadRequestForms returns a form for each request to chair the meeting (a LeadAsk) that the user can respond to.
 func leadRequestForms(people doc.People, reader forms.Viewer, requests []*apiv1.LeadAsk) (result []forms.Form) {
 	for _, request := range requests {
 		var form forms.Form
 		switch {
-		case reader.Facilitates: // the facilitator takes the lead back
-			form = buttonForm(reader, actHandOver, noSubject, people.Say("page/lead-here"))
+		case reader.Facilitates: // the facilitator takes over: a handover to nobody returns the lead to them
+			form = buttonForm(reader, actionHandOverLead, noSubject, people.Say("page/lead-here"))
 		case slices.Contains(request.Agreed, reader.Me): // the user withdraws their support
-			form = buttonForm(reader, actAgreeToLead, noSubject, people.Say("page/lead-back"))
-		case slices.Contains(request.Among, reader.Me): // the user is among those who may support the request
-			form = buttonForm(reader, actAgreeToLead, request.Participant, people.Say("page/lead-agree"))
+			form = buttonForm(reader, actionSupportLeader, noSubject, people.Say("page/lead-back"))
+		case slices.Contains(request.Among, reader.Me): // Among lists the attendees who may support the request
+			form = buttonForm(reader, actionSupportLeader, request.Participant, people.Say("page/lead-agree"))
 		default:
 			continue
 		}
@@ -81,13 +81,13 @@ func leadRequestForms(people doc.People, reader forms.Viewer, requests []*apiv1.
 func handOverForms(people doc.People, reader forms.Viewer, view *apiv1.SessionView) (result []forms.Form) {
 	leader := view.GetLead().GetParticipant() // "" while the usual facilitator leads
 	if hasRequests := len(view.GetLead().GetAsks()) > 0; leader != "" && !hasRequests {
-		result = append(result, buttonForm(reader, actHandOver, noSubject, people.Say("page/lead-give-back")))
+		result = append(result, buttonForm(reader, actionHandOverLead, noSubject, people.Say("page/lead-give-back")))
 	}
 
 	for _, attendee := range view.GetSeats() {
 		if attendee.Present && attendee.Participant != reader.Me && attendee.Participant != leader {
 			buttonText := people.Say("page/lead-to", "who", people.Name(attendee.Participant))
-			result = append(result, buttonForm(reader, actHandOver, attendee.Participant, buttonText))
+			result = append(result, buttonForm(reader, actionHandOverLead, attendee.Participant, buttonText))
 		}
 	}
 	return result
@@ -108,11 +108,11 @@ func loadLeadFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, erro
 		Page: func(reader forms.Viewer) forms.Page { return leadPage(r.Locale(), reader, view) },
 		Command: func(form forms.Submission) proto.Message {
 			switch form.Act {
-			case actHandOver:
+			case actionHandOverLead:
 				return &commandv1.HandOverLead{Workspace: workspace, Session: sessionID, Participant: form.Subject}
-			case actAskToLead:
+			case actionAskToLead:
 				return &commandv1.AskToLead{Workspace: workspace, Session: sessionID, Participant: reader.Me}
-			case actAgreeToLead:
+			case actionSupportLeader:
 				return &commandv1.AgreeToLead{Workspace: workspace, Session: sessionID, Participant: reader.Me, With: form.Subject}
 			}
 			return nil

@@ -12,15 +12,17 @@ import (
 	"tavolo/services/gateway/site/doc"
 )
 
-// ContributedSession is a session to which the current user contributed text or documents.
-type ContributedSession struct {
-	Workspace, Session, Title string
+// ownContributions says whether the current user contributed text or documents to one session.
+type ownContributions struct {
+	Workspace, Session, Title string // the ids of the department and the session, and the session's title
 	HasText, HasDocuments     bool
 }
 
 // ownContributionsPage builds the page that lists, for each group, the sessions to which the user contributed. Each
 // session links to the pages on which the user can correct or withdraw their contributions.
-func ownContributionsPage(loc doc.Locale, groupTitles []string, meetingsByGroup map[string][]ContributedSession) doc.Document {
+func ownContributionsPage(
+	loc doc.Locale, groupTitles []string, meetingsByGroup map[string][]ownContributions,
+) doc.Document {
 	document := doc.Document{
 		Kind: "Tavolo", Title: loc.Plain("page/own-words"), Blocks: []doc.Block{loc.Paragraph("page/own-words-what")},
 	}
@@ -44,7 +46,7 @@ func ownContributionsPage(loc doc.Locale, groupTitles []string, meetingsByGroup 
 }
 
 // line returns the session's title, followed by links to the user's texts and documents in that session.
-func (s ContributedSession) line(loc doc.Locale) doc.Line {
+func (s ownContributions) line(loc doc.Locale) doc.Line {
 	title := doc.Piece{Text: s.Title, Verbatim: true}
 	if s.Title == "" {
 		title = doc.Piece{Text: loc.Say("page/session")}
@@ -75,12 +77,13 @@ func showOwnContributions(r *site.Request) error {
 	}
 
 	var groupTitles []string
-	meetingsByGroup := map[string][]ContributedSession{}
+	meetingsByGroup := map[string][]ownContributions{}
 	for _, membership := range r.Caller().Memberships {
 		if membership.Participant == "" { // the caller has access to the group but does not take part in it
 			continue
 		}
 
+		// An OfOneRequest asks for the events about one participant.
 		response, err := rpc.OwnMeetings.Unredacted(r.Context(), r.API, &apiv1.OfOneRequest{
 			Workspace: membership.Workspace, Initiative: membership.Initiative, Participant: membership.Participant,
 		})
@@ -92,20 +95,20 @@ func showOwnContributions(r *site.Request) error {
 		if !slices.Contains(groupTitles, groupTitle) {
 			groupTitles = append(groupTitles, groupTitle)
 		}
-		meetings := contributedSessions(membership.Workspace, response)
+		meetings := contributionsBySession(membership.Workspace, response)
 		meetingsByGroup[groupTitle] = append(meetingsByGroup[groupTitle], meetings...)
 	}
 
 	return r.Show(http.StatusOK, ownContributionsPage(r.Locale(), groupTitles, meetingsByGroup))
 }
 
-// contributedSessions returns the sessions to which a participant contributed, the latest first. response lists the
-// participant's events, and the events of one session must be adjacent.
-func contributedSessions(workspace string, response *apiv1.OfOneResponse) (meetings []ContributedSession) {
+// contributionsBySession returns an entry for each session to which a participant contributed, the latest first.
+// response lists the events about that one participant. The events of a session must be adjacent.
+func contributionsBySession(workspace string, response *apiv1.OfOneResponse) (meetings []ownContributions) {
 	for _, entry := range slices.Backward(response.Entries) {
-		isNewSession := len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id
+		isNewSession := len(meetings) == 0 || meetings[len(meetings)-1].Session != entry.Id // Id is a session id
 		if isNewSession {
-			meetings = append(meetings, ContributedSession{Workspace: workspace, Session: entry.Id, Title: entry.Title})
+			meetings = append(meetings, ownContributions{Workspace: workspace, Session: entry.Id, Title: entry.Title})
 		}
 
 		meeting := &meetings[len(meetings)-1]

@@ -20,7 +20,7 @@ var Routes = []site.Route{
 	site.FormPageRoute("/w/{workspace}/s/{session}/change", loadSessionFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/lead", loadLeadFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/words", loadContributionFormPage),
-	site.FormPageRoute("/w/{workspace}/s/{session}/beforehand", loadBeforehandFormPage),
+	site.FormPageRoute("/w/{workspace}/s/{session}/beforehand", loadAdvanceFormPage),
 	site.FormPageRoute("/w/{workspace}/s/{session}/important", loadMarkFormPage),
 	{Path: "/me/words", Get: showOwnContributions},
 	{Path: "/when/{workspace}/{session}/{link}", Get: showDatePoll, Post: answerDatePoll},
