@@ -10,14 +10,14 @@ import (
 )
 
 var (
-	actLeave = forms.DeclareAct("leave-group", forms.TextKeys{
+	actionLeaveGroup = forms.DeclareAct("leave-group", forms.TextKeys{ // the user ends their own membership
 		Title: "page/leave-title", Explanation: "page/leave-what", Button: "page/leave",
 	})
-	actRemove = forms.DeclareAct("remove-member", forms.TextKeys{
+	actionRemove = forms.DeclareAct("remove-member", forms.TextKeys{
 		Title: "page/remove-title", Explanation: "page/remove-what", Button: "page/remove",
 		TextLabel: "page/remove-reason", TextHint: "page/remove-reason-hint", IfEmpty: "page/lacks-reason",
 	})
-	actReadmit = forms.DeclareAct("resume-member", forms.TextKeys{
+	actionResumeMembership = forms.DeclareAct("resume-member", forms.TextKeys{ // lets a former member rejoin the group
 		Title: "page/resume-title", Explanation: "page/resume-what", Button: "page/resume",
 	})
 )
@@ -132,7 +132,8 @@ func memberPage(
 	})
 
 	addForm := func(action string) { page.AddForm(loc, reader, action, "", "", "") }
-	isRetryingRemoval := reader.RejectedInput.Text != "" // a rejected form contained a reason, which must not be lost
+	// If a removal was just rejected, its form must be shown again, so that the typed reason is not lost.
+	hasTypedReason := reader.RejectedInput.Text != ""
 
 	switch {
 	case person.MembershipEnd != nil:
@@ -141,7 +142,7 @@ func memberPage(
 		// A facilitator cannot undo an administrator's decision.
 		mayReadmit := reader.AdministersData || (reader.Facilitates && !endedByAdministrator)
 		if mayReadmit {
-			addForm(actReadmit)
+			addForm(actionResumeMembership)
 		}
 	case person.Participant == reader.Me:
 		if reader.Facilitates {
@@ -150,11 +151,11 @@ func memberPage(
 		if hasOpenVote {
 			page.Blocks = append(page.Blocks, loc.Notice("page/leave-during-vote"))
 		}
-		addForm(actLeave)
-	case reader.Facilitates && hasOpenVote && !isRetryingRemoval: // nobody can be removed during a vote
+		addForm(actionLeaveGroup)
+	case reader.Facilitates && hasOpenVote && !hasTypedReason: // nobody can be removed during a vote
 		page.Blocks = []doc.Block{loc.Notice("page/remove-during-vote")}
 	case reader.Facilitates:
-		addForm(actRemove)
+		addForm(actionRemove)
 	default:
 		return page.NoteIfEmpty(loc)
 	}

@@ -55,7 +55,7 @@ func showMemberships(r *site.Request) error {
 // showOwnMembershipEnd tells a former member how their membership ended. The caller may no longer read the group, so
 // the query skips the permission check. The page shows only the group's title and the caller's own membership.
 func showOwnMembershipEnd(r *site.Request, participant string) error {
-	group, err := rpc.GetInitiative.Unredacted(r.Context(), r.API, groupQuery(r))
+	group, err := rpc.GetInitiative.Unredacted(r.Context(), r.API, groupQuery(r)) // "initiative" means group
 	if err != nil {
 		return err
 	}
@@ -81,12 +81,12 @@ func loadMemberFormPage(r *site.Request, reader forms.Viewer) (site.FormPage, er
 		Command: func(form forms.Submission) proto.Message {
 			command := &commandv1.EndMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
 			switch form.Act {
-			case actLeave:
+			case actionLeaveGroup:
 				return command
-			case actRemove:
+			case actionRemove:
 				command.Reason = rpc.ClearText(form.Text)
 				return command
-			case actReadmit:
+			case actionResumeMembership:
 				return &commandv1.ResumeMembership{Workspace: workspace, Initiative: initiative, Participant: person.Participant}
 			}
 			return nil
