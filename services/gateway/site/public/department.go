@@ -55,7 +55,7 @@ type option struct {
 type decisionRow struct {
 	Title, Href  string
 	DateAndGroup string
-	// Chosen lists the winning or tied options of a vote among several options.
+	// Chosen is the result of a vote among several options. It names the winners or, after a tie, the tied options.
 	Chosen doc.Line
 	Status *doc.Status
 	// Role is the role that service users had in the decision. It is empty if only one service user took part, because
@@ -143,14 +143,14 @@ func groupTitle(department *apiv1.WorkspaceView, id string) string {
 
 // newDecisionRow builds the entry for one decision on a department's public page.
 func newDecisionRow(loc doc.Locale, department *apiv1.WorkspaceView, entry *apiv1.GroupDecision) decisionRow {
-	listed := entry.Decision
+	summary := entry.Decision
 	row := decisionRow{
-		Title: cmp.Or(listed.Summary.GetWording(), listed.Id), Href: doc.DecisionAddress(department.Id, listed.Id),
-		DateAndGroup: loc.Date(entry.At) + " · " + groupTitle(department, listed.Id),
-		Status:       loc.Status(feedv1.State(listed)),
+		Title: cmp.Or(summary.Summary.GetWording(), summary.Id), Href: doc.DecisionAddress(department.Id, summary.Id),
+		DateAndGroup: loc.Date(entry.At) + " · " + groupTitle(department, summary.Id),
+		Status:       loc.Status(feedv1.State(summary)),
 	}
-	if len(listed.Winners)+len(listed.Tied) > 0 { // a vote among several options
-		row.Chosen = loc.ListedOutcome(listed)
+	if len(summary.Winners)+len(summary.Tied) > 0 { // a vote among several options
+		row.Chosen = loc.ListedOutcome(summary)
 	}
 	if entry.UsersRole != "" {
 		row.Role = loc.RoleName(entry.UsersRole)

@@ -24,16 +24,16 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 		},
 	}
 
-	copyable, paragraph := loc.Copyable, loc.Paragraph
+	codeBlock, paragraph := loc.Copyable, loc.Paragraph
 	curl := func(id, path, flags string) doc.Block {
-		return copyable(id, "curl "+flags+`-H "Authorization: Bearer $TOKEN" "`+base+path+`"`)
+		return codeBlock(id, "curl "+flags+`-H "Authorization: Bearer $TOKEN" "`+base+path+`"`)
 	}
 
 	apiBlocks := slices.Concat([]doc.Block{
-		copyable("token", "TOKEN=..."), paragraph("page/feeds-token"),
+		codeBlock("token", "TOKEN=..."), paragraph("page/feeds-token"),
 		paragraph("page/feeds-entries"), curl("entries", "/v1/feeds/entries?after=0", ""),
 		paragraph("page/feeds-events"), curl("events", "/v1/feeds/events", "-N "),
-		paragraph("page/feeds-live"), copyable("live", "{\"after\":\"0\"}"),
+		paragraph("page/feeds-live"), codeBlock("live", "{\"after\":\"0\"}"),
 	}, natsInstructions(loc, natsURL), []doc.Block{paragraph("page/feeds-webhooks"), curl("keys", "/v1/feeds/keys", "")})
 
 	publicBlocks := append([]doc.Block{paragraph("page/feeds-free")}, publicFeedSections(loc, base, "/public")...)
@@ -48,7 +48,8 @@ func feedsPage(loc doc.Locale, base, natsURL string) doc.Document {
 			doc.Numbered(loc.Lines("page/feeds-step-1", "page/feeds-step-2", "page/feeds-step-3")),
 			doc.Paragraph(doc.Line{loc.Link("page/feeds-code-give", "/following")})),
 		loc.Section("reader", "page/feeds-reader-code", paragraph("page/feeds-reader-how"),
-			copyable("atom", base+"/v1/feeds/atom"), copyable("json", base+"/v1/feeds/json"), paragraph("page/feeds-basic")),
+			codeBlock("atom", base+"/v1/feeds/atom"), codeBlock("json", base+"/v1/feeds/json"),
+			paragraph("page/feeds-basic")),
 		loc.Section("program", "page/feeds-program", apiBlocks...),
 		loc.Section("promises", "page/feeds-promises", doc.Bullets(guarantees)),
 	)
@@ -64,12 +65,13 @@ func natsInstructions(loc doc.Locale, natsURL string) []doc.Block {
 		return []doc.Block{loc.Paragraph("page/feeds-nats-closed")}
 	}
 
-	// The user name is arbitrary, but must not be a service's. The "=" allows a token that begins with a dash.
-	connect := "nats --server " + natsURL + ` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
+	// Any user name will do except the name of a Tavolo service. The form --password=X also works if X begins with "-".
+	shellCommand := "nats --server " + natsURL +
+		` --user association --password="$TOKEN" --inbox-prefix "feed.$ID" --timeout 40s`
 	// The server replies for up to 30 s, and then sends an empty message.
-	request := ` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`
+	requestArgs := ` request "ask.$ID" '{"after":"0"}' --wait-for-empty --reply-timeout 40s`
 	return []doc.Block{
-		loc.Paragraph("page/feeds-nats"), loc.Copyable("nats-id", "ID=..."), loc.Copyable("nats", connect+request),
+		loc.Paragraph("page/feeds-nats"), loc.Copyable("nats-id", "ID=..."), loc.Copyable("nats", shellCommand+requestArgs),
 		loc.Paragraph("page/feeds-nats-again"),
 	}
 }

@@ -21,8 +21,8 @@ func departmentsPage(loc doc.Locale, departments []*apiv1.WorkspaceView) doc.Doc
 
 	var lines []doc.Line
 	for _, department := range departments {
-		isUserText := department.Name != "" // otherwise the id is shown
-		name := doc.Line{{Text: departmentName(department), Verbatim: isUserText, Href: "/public/" + department.Id}}
+		hasName := department.Name != "" // without a name, the department's id is shown
+		name := doc.Line{{Text: departmentName(department), Verbatim: hasName, Href: "/public/" + department.Id}}
 		lines = append(lines, name.Add(" – "+loc.Say("page/open-public-groups", "n", len(department.Initiatives))))
 	}
 

@@ -38,11 +38,12 @@ func serveManifest(r *site.Request) error {
 	// On iOS an installed app does not share the browser's cookies, so its start URL carries a sign-in secret.
 	if visit := r.AccessContext(); visit.Account != "" && isIOS(r.UserAgent()) {
 		secret := access.NewSecret(access.TokenBytes)
-		registration, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
+		// MakeIcon stores the hash of the secret with which the home screen icon signs in. Made reports success.
+		response, err := rpc.CallPeople(r.Context(), r.API, peoplecall.MakeIcon, &peoplev1.MakeIconRequest{
 			Account: visit.Account, Device: visit.Device, Secret: access.HashSecret(secret),
 		})
 		// If the secret could not be stored, the installed app asks for the account's recovery phrase instead.
-		if err == nil && registration.Made {
+		if err == nil && response.Made {
 			startURL = "/enter#" + rpc.IconPrefix + cookieLanguage(r) + "." + secret
 		}
 	}

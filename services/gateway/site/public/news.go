@@ -15,8 +15,8 @@ import (
 
 // The values of the form field "do" on the page behind the link in a notification email.
 const (
-	actConfirmSubscription = "news-confirm"
-	actUnsubscribe         = "news-stop"
+	actionConfirmSubscription = "news-confirm" // the recipient confirms that they want the notification emails
+	actionUnsubscribe         = "news-stop"
 )
 
 // subscriptionPage builds the page behind the link in a notification email, where the recipient confirms their address
@@ -33,11 +33,11 @@ func subscriptionPage(loc doc.Locale, linkValid, addressConfirmed, justUnsubscri
 		page.Notes = []string{loc.Say("page/news-gone")}
 	case !addressConfirmed:
 		page.Notes = []string{loc.Say("page/news-confirm")}
-		addButton(actConfirmSubscription, "page/news-confirm-yes")
-		addButton(actUnsubscribe, "page/news-confirm-no")
+		addButton(actionConfirmSubscription, "page/news-confirm-yes")
+		addButton(actionUnsubscribe, "page/news-confirm-no")
 	default:
 		page.Notes = []string{loc.Say("page/news-on")}
-		addButton(actUnsubscribe, "page/news-stop-yes")
+		addButton(actionUnsubscribe, "page/news-stop-yes")
 	}
 
 	return page
@@ -59,8 +59,8 @@ func handleSubscriptionLink(r *site.Request) error {
 
 		// Search the raw body, because a mail program may send it either urlencoded or as multipart.
 		isOneClickUnsubscribe := bytes.Contains(body, []byte(oneClickUnsubscribe))
-		request.Stop = form.Get("do") == actUnsubscribe || isOneClickUnsubscribe
-		request.Confirm = !request.Stop && form.Get("do") == actConfirmSubscription
+		request.Stop = form.Get("do") == actionUnsubscribe || isOneClickUnsubscribe
+		request.Confirm = !request.Stop && form.Get("do") == actionConfirmSubscription
 	}
 
 	link, err := rpc.CallPeople(r.Context(), r.API, peoplecall.NewsLink, request)
