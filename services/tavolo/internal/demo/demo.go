@@ -21,24 +21,23 @@ import (
 	peoplev1 "tavolo/proto/tavolo/people/v1"
 )
 
-// The ids of the department and its group.
 const (
-	Workspace  = "dsm-valle"
-	Initiative = "casa"
+	Workspace  = "dsm-valle" // the id of the invented demo department
+	Initiative = "casa"      // the id of that department's only group
 )
 
 //go:embed year.yaml
 var yearFile []byte
 
-// year is the content of year.yaml. It names people by their first names.
-type year struct {
-	Department, Region, Group string
+// scenario is the invented history of the demo group, as read from year.yaml. It names people by their first names.
+type scenario struct {
+	Department, Region, Group string // the display names of the demo department, its region and its group
 	// People maps each constituency (stakeholder group) to the first names of its members.
 	People   map[string][]string
 	Meetings []meeting
-	// Next is the agenda of the upcoming meeting.
-	Next          []item
-	Tasks         []task
+	// Next lists the agenda items of the demo group's next meeting.
+	Next          []agendaItem
+	Tasks         []task // what members agreed to do at the last meeting
 	Questionnaire questionnaire
 	HouseRules    houseRules `yaml:"houseRules"`
 }
@@ -47,16 +46,16 @@ type year struct {
 type meeting struct {
 	WeeksAgo int `yaml:"weeksAgo"`
 	Absent   []string
-	Items    []item
+	Items    []agendaItem
 }
 
-// item is an agenda item in year.yaml, with its discussion and its vote. By is the name of the person who proposed it.
-type item struct {
+// agendaItem is a topic in year.yaml, with its discussion and its vote. By is the name of the person who proposed it.
+type agendaItem struct {
 	Title, By string
 	Words     map[string]string // what each person said, by name
 	Question  string            // the text that is put to the vote
-	// Amended is the text that replaces Question after a member raises Objection. If it is set, the group decides by
-	// consent instead of by majority.
+	// Amended is the reworded question after a member has objected. If it is set, the demo shows a decision by consent
+	// (passed when nobody objects) instead of a majority vote.
 	Amended   string
 	Objection struct{ By, Text string }
 	// Against lists the people who vote against. Everyone else who is present votes in favour.
@@ -66,7 +65,7 @@ type item struct {
 	// Done reports that the decision has been carried out.
 	Done       bool
 	DueInWeeks int `yaml:"dueInWeeks"` // from today
-	// AdoptsHouseRules reports that the vote on this item adopts the document in year.HouseRules.
+	// AdoptsHouseRules marks the item whose vote adopts the group's code of conduct, a jointly written document.
 	AdoptsHouseRules bool `yaml:"adoptsHouseRules"`
 }
 
@@ -76,16 +75,17 @@ type task struct {
 	InWeeks  int `yaml:"inWeeks"`
 }
 
-// questionnaire is the open questionnaire in year.yaml. Answered lists the people who have already answered it.
+// questionnaire is a sample questionnaire that is still accepting answers when the demo starts.
 type questionnaire struct {
 	Title     string
 	Questions []struct {
 		Text    string
 		Options []string
 	}
-	Answered []string
+	Answered []string // the first names of the people who have already answered
 }
 
+// houseRules is the demo group's code of conduct. Each passage is written by one member.
 type houseRules struct {
 	Title    string
 	Passages []struct{ By, Text string }
@@ -94,13 +94,13 @@ type houseRules struct {
 // Record creates the demo department by sending the commands for a year of meetings that ends at now. If the department
 // already exists, Record records nothing.
 func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
-	s := script{today: now}
-	if err := yaml.Unmarshal(yearFile, &s.year); err != nil {
+	builder := commandBuilder{today: now}
+	if err := yaml.Unmarshal(yearFile, &builder.scenario); err != nil {
 		return err
 	}
 
-	// Get a pseudonym for each person from the people service.
-	names := s.names()
+	// Enrol everyone with the people service, which returns a pseudonym for each person.
+	names := builder.names() // the first names of the invented people
 	request := &peoplev1.EnrolRequest{Workspace: Workspace, Initiative: Initiative}
 	for i := range names {
 		request.Refs = append(request.Refs, shortID(i))
@@ -110,18 +110,18 @@ func Record(ctx context.Context, nc *nats.Conn, now time.Time) error {
 		return err
 	}
 
-	s.pseudonyms = map[string]string{}
+	builder.pseudonyms = map[string]string{}
 	for i, name := range names {
-		s.pseudonyms[name] = enrolled.Participants[i]
+		builder.pseudonyms[name] = enrolled.Participants[i]
 	}
 
-	for _, command := range s.buildCommands() {
+	for _, command := range builder.buildCommands() {
 		err := send(ctx, nc, command)
 		if decider.CodeOf(err) == "workspace/already-founded" { // an earlier run created the department
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("%T: %w", command.Of, err)
+			return fmt.Errorf("%T: %w", command.Of, err) // %T names the type of the command that failed
 		}
 	}
 

@@ -17,9 +17,9 @@ import (
 	"tavolo/services/tavolo/internal/importer"
 )
 
-// script converts the content of year.yaml into the commands that the group's members would have sent during that year.
-type script struct {
-	year
+// commandBuilder converts the demo scenario into the commands that the group's members would have sent during a year.
+type commandBuilder struct {
+	scenario
 	today      time.Time
 	pseudonyms map[string]string // by name
 
@@ -46,7 +46,7 @@ func shortID(position int) string { return "t" + strconv.Itoa(position+1) }
 
 // names returns the names of all people in alphabetical order, so that a person's position does not reveal their
 // stakeholder group.
-func (y year) names() []string {
+func (y scenario) names() []string {
 	var names []string
 	for _, members := range y.People {
 		names = append(names, members...)
@@ -55,51 +55,54 @@ func (y year) names() []string {
 	return names
 }
 
-// buildCommands returns the commands of the whole year, in the order in which they must be sent.
-func (s *script) buildCommands() []*commandv1.Command {
-	s.createGroup()
-	for i, meeting := range s.Meetings {
-		s.holdMeeting(i, meeting)
+// buildCommands returns the commands that create the demo group and its year of meetings, in the order of sending.
+func (b *commandBuilder) buildCommands() []*commandv1.Command {
+	b.createGroup()
+	for i, meeting := range b.Meetings {
+		b.holdMeeting(i, meeting)
 	}
 
-	s.clock = s.today.Add(-week)
-	s.assignTasks()
-	nextWeek := s.meetingTime(-1)
-	s.prepareMeeting(len(s.Meetings), nextWeek, s.Next)
-	s.openQuestionnaire()
+	b.clock = b.today.Add(-week)
+	b.assignTasks()
+	nextWeek := b.meetingTime(-1) // -1 weeks ago is one week from now
+	b.prepareMeeting(len(b.Meetings), nextWeek, b.Next)
+	b.openQuestionnaire()
 
-	return s.commands
+	return b.commands
 }
 
 // addAs appends a command that the named person sends, and advances the clock. If name is "", the facilitator sends the
 // command.
-func (s *script) addAs(name string, body proto.Message) {
+func (b *commandBuilder) addAs(name string, body proto.Message) {
 	command := commandv1.NewCommand(body)
 	command.Actor = &eventv1.Actor{Capacity: eventv1.Capacity_CAPACITY_FACILITATOR}
 	if name != "" {
-		command.Actor = &eventv1.Actor{Participant: s.pseudonyms[name], Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
+		command.Actor = &eventv1.Actor{Participant: b.pseudonyms[name], Capacity: eventv1.Capacity_CAPACITY_PARTICIPANT}
 	}
 
-	command.OccurredAt = timestamppb.New(s.clock)
-	s.clock = s.clock.Add(commandInterval)
-	s.commands = append(s.commands, command)
+	command.OccurredAt = timestamppb.New(b.clock)
+	b.clock = b.clock.Add(commandInterval)
+	b.commands = append(b.commands, command)
 }
 
-func (s *script) addAsFacilitator(bodies ...proto.Message) {
+func (b *commandBuilder) addAsFacilitator(bodies ...proto.Message) {
 	for _, body := range bodies {
-		s.addAs("", body)
+		b.addAs("", body)
 	}
 }
 
 // meetingTime returns the usual start time of a meeting on the day weeksAgo weeks before today. A negative argument
 // gives a time in the future.
-func (s *script) meetingTime(weeksAgo int) time.Time {
-	midnight := s.today.Truncate(24 * time.Hour)
+func (b *commandBuilder) meetingTime(weeksAgo int) time.Time {
+	midnight := b.today.Truncate(24 * time.Hour)
 	return midnight.Add(meetingHour*time.Hour - time.Duration(weeksAgo)*week)
 }
 
-// dateInWeeks returns the date that is the given number of weeks after today, as yyyy-mm-dd.
-func (s *script) dateInWeeks(weeks int) string { return s.meetingTime(-weeks).Format(time.DateOnly) }
+// dateInWeeks returns the date that is the given number of weeks after today, as yyyy-mm-dd. It negates weeks because
+// meetingTime counts weeks into the past.
+func (b *commandBuilder) dateInWeeks(weeks int) string {
+	return b.meetingTime(-weeks).Format(time.DateOnly)
+}
 
 func sessionID(meetingIndex int) string { return fmt.Sprint(Initiative, ":s", meetingIndex+1) }
 
@@ -109,11 +112,11 @@ func meetingTitle(startsAt time.Time) string {
 
 // createGroup adds the commands that create the department and its public group, enrol all people, and record their
 // consent to being named and quoted in the minutes.
-func (s *script) createGroup() {
+func (b *commandBuilder) createGroup() {
 	var enrolments []*commandv1.Enrolment
-	for i, name := range s.names() {
-		enrolment := &commandv1.Enrolment{Participant: s.pseudonyms[name], Ref: text(shortID(i)), Name: text(name)}
-		for constituency, people := range s.People {
+	for i, name := range b.names() {
+		enrolment := &commandv1.Enrolment{Participant: b.pseudonyms[name], Ref: text(shortID(i)), Name: text(name)}
+		for constituency, people := range b.People {
 			if slices.Contains(people, name) {
 				enrolment.Constituency = constituency
 			}
@@ -121,20 +124,20 @@ func (s *script) createGroup() {
 		enrolments = append(enrolments, enrolment)
 	}
 
-	s.clock = s.meetingTime(s.Meetings[0].WeeksAgo + 2) // two weeks before the first meeting
-	s.addAsFacilitator(
-		&commandv1.FoundWorkspace{Workspace: Workspace, Name: text(s.Department), Region: s.Region},
+	b.clock = b.meetingTime(b.Meetings[0].WeeksAgo + 2) // two weeks before the first meeting
+	b.addAsFacilitator(
+		&commandv1.FoundWorkspace{Workspace: Workspace, Name: text(b.Department), Region: b.Region},
 		&commandv1.OpenInitiative{
-			Workspace: Workspace, Initiative: Initiative, Title: text(s.Group),
+			Workspace: Workspace, Initiative: Initiative, Title: text(b.Group),
 			Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_REHABILITATION, Stage: eventv1.Stage_STAGE_DELIVER,
 		},
 		&commandv1.EnrolParticipants{Workspace: Workspace, Initiative: Initiative, Enrolments: enrolments},
 		&commandv1.SetPublication{Workspace: Workspace, Initiative: Initiative, Public: true},
 	)
 
-	for _, name := range s.names() {
-		s.addAs(name, &commandv1.StateConsents{
-			Workspace: Workspace, Initiative: Initiative, Participant: s.pseudonyms[name],
+	for _, name := range b.names() {
+		b.addAs(name, &commandv1.StateConsents{
+			Workspace: Workspace, Initiative: Initiative, Participant: b.pseudonyms[name],
 			Consents: []*eventv1.ConsentStated{
 				{Consent: initiative.NameInMinutes, Version: 1, Given: true},
 				{Consent: initiative.WordsInMinutes, Version: 1, Given: true},
@@ -145,21 +148,21 @@ func (s *script) createGroup() {
 
 // prepareMeeting adds the commands that propose and admit the agenda items, and that schedule the meeting. meetingIndex
 // counts the meetings from 0. It returns the ids of the items.
-func (s *script) prepareMeeting(meetingIndex int, startsAt time.Time, items []item) (ids []string) {
+func (b *commandBuilder) prepareMeeting(meetingIndex int, startsAt time.Time, items []agendaItem) (ids []string) {
 	for _, item := range items {
-		s.itemCount++
-		id := fmt.Sprint(Initiative, ":p", s.itemCount)
+		b.itemCount++
+		id := fmt.Sprint(Initiative, ":p", b.itemCount)
 		ids = append(ids, id)
 
-		s.addAs(item.By, &commandv1.ProposeItem{
-			Workspace: Workspace, Item: id, Title: text(item.Title), ProposedBy: s.pseudonyms[item.By], Minutes: 20,
+		b.addAs(item.By, &commandv1.ProposeItem{
+			Workspace: Workspace, Item: id, Title: text(item.Title), ProposedBy: b.pseudonyms[item.By], Minutes: 20,
 		})
-		s.addAsFacilitator(&commandv1.AdmitItem{
+		b.addAsFacilitator(&commandv1.AdmitItem{
 			Workspace: Workspace, Item: id, Reason: text("Riguarda tutta la casa."),
 		})
 	}
 
-	s.addAsFacilitator(
+	b.addAsFacilitator(
 		&commandv1.PrepareSession{
 			Workspace: Workspace, Session: sessionID(meetingIndex), Kind: eventv1.SessionKind_SESSION_KIND_MEETING,
 			Title: text(meetingTitle(startsAt)), Place: text("Sala comune"), StartsAt: timestamppb.New(startsAt), Minutes: 90,
@@ -172,19 +175,19 @@ func (s *script) prepareMeeting(meetingIndex int, startsAt time.Time, items []it
 
 // holdMeeting adds the commands of one past meeting: its preparation a week earlier, the discussion and the vote on
 // each item, and the follow-up of each decision.
-func (s *script) holdMeeting(meetingIndex int, m meeting) {
-	session, startsAt := sessionID(meetingIndex), s.meetingTime(m.WeeksAgo)
-	s.clock = startsAt.Add(-week)
-	itemIDs := s.prepareMeeting(meetingIndex, startsAt, m.Items)
+func (b *commandBuilder) holdMeeting(meetingIndex int, m meeting) {
+	session, startsAt := sessionID(meetingIndex), b.meetingTime(m.WeeksAgo)
+	b.clock = startsAt.Add(-week)
+	itemIDs := b.prepareMeeting(meetingIndex, startsAt, m.Items)
 
 	var attendance []*eventv1.ParticipantSeated
-	present := slices.DeleteFunc(s.names(), func(name string) bool { return slices.Contains(m.Absent, name) })
+	present := slices.DeleteFunc(b.names(), func(name string) bool { return slices.Contains(m.Absent, name) })
 	for _, name := range present {
-		attendance = append(attendance, &eventv1.ParticipantSeated{Participant: s.pseudonyms[name]})
+		attendance = append(attendance, &eventv1.ParticipantSeated{Participant: b.pseudonyms[name]})
 	}
 
-	s.clock = startsAt
-	s.addAsFacilitator(
+	b.clock = startsAt
+	b.addAsFacilitator(
 		&commandv1.OpenSession{Workspace: Workspace, Session: session},
 		&commandv1.SeatParticipants{Workspace: Workspace, Session: session, Seats: attendance},
 	)
@@ -192,37 +195,37 @@ func (s *script) holdMeeting(meetingIndex int, m meeting) {
 	decisionID := func(i int) string { return fmt.Sprint(session, ":d", i+1) }
 	for i, item := range m.Items {
 		if item.AdoptsHouseRules {
-			s.writeHouseRules(itemIDs[i])
+			b.writeHouseRules(itemIDs[i])
 		}
 
-		s.discuss(session, itemIDs[i], item)
-		s.vote(decisionID(i), itemIDs[i], item, present)
+		b.discuss(session, itemIDs[i], item)
+		b.vote(decisionID(i), itemIDs[i], item, present)
 		if item.AdoptsHouseRules {
-			s.publishHouseRules(decisionID(i))
+			b.publishHouseRules(decisionID(i))
 		}
 	}
-	s.addAsFacilitator(&commandv1.CloseSession{Workspace: Workspace, Session: session})
+	b.addAsFacilitator(&commandv1.CloseSession{Workspace: Workspace, Session: session})
 	// Approve the previous meeting's minutes. This follows CloseSession so that the approval gets this meeting's date.
 	if meetingIndex > 0 {
-		s.addAsFacilitator(&commandv1.AdoptMinutes{
+		b.addAsFacilitator(&commandv1.AdoptMinutes{
 			Workspace: Workspace, Session: sessionID(meetingIndex - 1), InSession: session,
 		})
 	}
 
 	for i, item := range m.Items {
-		s.followUp(decisionID(i), item, m.WeeksAgo)
+		b.followUp(decisionID(i), item, m.WeeksAgo)
 	}
 }
 
 // discuss adds one contribution for each speaker on an agenda item, starting with the person who proposed the item.
-func (s *script) discuss(session, itemID string, item item) {
-	speakers := slices.Sorted(maps.Keys(item.Words))
+func (b *commandBuilder) discuss(session, itemID string, item agendaItem) {
+	speakers := slices.Sorted(maps.Keys(item.Words)) // Words maps a speaker's name to what they said
 	otherSpeakers := slices.DeleteFunc(speakers, func(name string) bool { return name == item.By })
 	proposerFirst := append([]string{item.By}, otherSpeakers...)
 	for _, name := range proposerFirst {
-		s.addAs(name, &commandv1.RecordContributions{
+		b.addAs(name, &commandv1.RecordContributions{
 			Workspace: Workspace, Session: session, Item: itemID, Contributions: []*commandv1.Contribution{{
-				By: s.pseudonyms[name], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT,
+				By: b.pseudonyms[name], Kind: eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT,
 				Seconds: 90, Text: text(item.Words[name]),
 			}},
 		})
@@ -230,8 +233,8 @@ func (s *script) discuss(session, itemID string, item item) {
 }
 
 // vote adds the commands of a complete vote on an agenda item, from posing the question to closing the vote.
-func (s *script) vote(decision, itemID string, item item, voters []string) {
-	s.addAsFacilitator(&commandv1.PoseDecision{
+func (b *commandBuilder) vote(decision, itemID string, item agendaItem, voters []string) {
+	b.addAsFacilitator(&commandv1.PoseDecision{
 		Workspace: Workspace, Decision: decision, Item: itemID, Question: text(item.Question),
 	})
 
@@ -249,119 +252,120 @@ func (s *script) vote(decision, itemID string, item item, voters []string) {
 		charter.Charter.Rule.Method = eventv1.Method_METHOD_CONSENT
 	}
 
-	s.addAsFacilitator(charter, &commandv1.OpenVoting{Workspace: Workspace, Decision: decision})
+	b.addAsFacilitator(charter, &commandv1.OpenVoting{Workspace: Workspace, Decision: decision})
 	if item.Amended != "" {
-		s.amend(decision, item)
+		b.amend(decision, item)
 	}
 
 	for _, name := range voters {
-		ballot := &eventv1.BallotCast{Participant: s.pseudonyms[name], Choice: eventv1.Choice_CHOICE_FOR}
+		ballot := &eventv1.BallotCast{Participant: b.pseudonyms[name], Choice: eventv1.Choice_CHOICE_FOR}
 		if slices.Contains(item.Against, name) {
 			ballot.Choice = eventv1.Choice_CHOICE_AGAINST
 		}
-		s.addAs(name, &commandv1.CastBallots{
+		b.addAs(name, &commandv1.CastBallots{
 			Workspace: Workspace, Decision: decision, Ballots: []*eventv1.BallotCast{ballot},
 		})
 	}
 
-	s.addAsFacilitator(&commandv1.CloseVoting{Workspace: Workspace, Decision: decision})
+	b.addAsFacilitator(&commandv1.CloseVoting{Workspace: Workspace, Decision: decision})
 }
 
 // amend adds an objection, the amendment that resolves the objection, and a new round in which everyone is asked for
 // consent again.
-func (s *script) amend(decision string, item item) {
-	objector := s.pseudonyms[item.Objection.By]
-	s.addAs(item.Objection.By, &commandv1.RecordAct{
+func (b *commandBuilder) amend(decision string, item agendaItem) {
+	objector := b.pseudonyms[item.Objection.By]
+	b.addAs(item.Objection.By, &commandv1.RecordAct{
 		Workspace: Workspace, Decision: decision, Reason: text(item.Objection.Text),
 		Act: &eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_OBJECTION_RAISED, By: objector, Objector: objector},
 	})
-	s.addAsFacilitator(
+	b.addAsFacilitator(
 		&commandv1.AmendProposal{Workspace: Workspace, Decision: decision, Text: text(item.Amended), Objector: objector},
 		&commandv1.BeginRound{Workspace: Workspace, Decision: decision, Round: eventv1.Round_ROUND_CONSENT},
 	)
 }
 
-// followUp records a decision's deadline, if it has one. If the item is marked as done, followUp also records that the
-// decision was carried out three weeks after the meeting.
-func (s *script) followUp(decision string, item item, meetingWeeksAgo int) {
-	record := func(act *eventv1.ActRecorded) {
-		s.addAsFacilitator(&commandv1.RecordAct{Workspace: Workspace, Decision: decision, Act: act})
+// followUp adds the demo commands that set a decision's deadline, if it has one. If the agenda item is marked as done,
+// followUp also records that the decision was carried out three weeks after the meeting.
+func (b *commandBuilder) followUp(decision string, item agendaItem, meetingWeeksAgo int) {
+	record := func(act *eventv1.ActRecorded) { // adds a command that records a follow-up step
+		b.addAsFacilitator(&commandv1.RecordAct{Workspace: Workspace, Decision: decision, Act: act})
 	}
 	setDeadline := func(day string) {
-		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Owner: s.pseudonyms[item.By], Due: day})
+		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, Owner: b.pseudonyms[item.By], Due: day})
 	}
 
 	switch {
 	case item.Done:
-		setDeadline(s.dateInWeeks(4 - meetingWeeksAgo)) // four weeks after the meeting
-		s.clock = s.meetingTime(meetingWeeksAgo - 3)
+		setDeadline(b.dateInWeeks(4 - meetingWeeksAgo)) // four weeks after the meeting
+		b.clock = b.meetingTime(meetingWeeksAgo - 3)    // three weeks after the meeting
 		record(&eventv1.ActRecorded{Kind: eventv1.ActKind_ACT_KIND_IMPLEMENTED})
 	case item.DueInWeeks > 0:
-		setDeadline(s.dateInWeeks(item.DueInWeeks))
+		setDeadline(b.dateInWeeks(item.DueInWeeks))
 	}
 }
 
-// writeHouseRules adds the commands that draft the house rules as a joint document, and that submit each passage for a
-// vote under the given agenda item.
-func (s *script) writeHouseRules(itemID string) {
-	s.addAsFacilitator(&commandv1.CreateJointDocument{
-		Workspace: Workspace, Jointdocument: houseRulesID, Title: text(s.HouseRules.Title),
+// writeHouseRules adds the commands that draft the demo group's code of conduct as a jointly written document. Each
+// passage is then put on the agenda, under the given agenda item.
+func (b *commandBuilder) writeHouseRules(itemID string) {
+	b.addAsFacilitator(&commandv1.CreateJointDocument{
+		Workspace: Workspace, Jointdocument: houseRulesID, Title: text(b.HouseRules.Title),
 	})
-	for i, passage := range s.HouseRules.Passages {
-		author := s.pseudonyms[passage.By]
-		s.addAs(passage.By, &commandv1.WritePassage{
+	for i, passage := range b.HouseRules.Passages {
+		author := b.pseudonyms[passage.By]
+		b.addAs(passage.By, &commandv1.WritePassage{
 			Workspace: Workspace, Jointdocument: houseRulesID, Text: text(passage.Text), By: author,
 		})
-		s.addAs(passage.By, &commandv1.TablePassage{ // puts the passage on the agenda
+		b.addAs(passage.By, &commandv1.TablePassage{ // "to table" is to put on the agenda
 			Workspace: Workspace, Jointdocument: houseRulesID, Passage: uint32(i + 1), Item: itemID, By: author,
 		})
 	}
 }
 
-// publishHouseRules adds the command that publishes the house rules as adopted by the given decision.
-func (s *script) publishHouseRules(decision string) {
-	lastChange := uint32(len(s.HouseRules.Passages)) // each passage was one change to the document
-	s.addAsFacilitator(&commandv1.PublishVersion{
+// publishHouseRules adds the command that publishes the demo group's code of conduct, which the given decision adopted.
+// The published version includes all edits to the document up to lastChange.
+func (b *commandBuilder) publishHouseRules(decision string) {
+	lastChange := uint32(len(b.HouseRules.Passages)) // changes count from 1, and each passage was one change
+	b.addAsFacilitator(&commandv1.PublishVersion{
 		Workspace: Workspace, Jointdocument: houseRulesID, Change: lastChange, Decisions: []string{decision},
 	})
 }
 
 // assignTasks adds the commands with which people take on the open tasks of the last meeting.
-func (s *script) assignTasks() {
-	for _, task := range s.Tasks {
-		s.addAs(task.By, &commandv1.TakeTask{
-			Workspace: Workspace, Initiative: Initiative, Text: text(task.Text), Participant: s.pseudonyms[task.By],
-			Due: s.dateInWeeks(task.InWeeks), Session: sessionID(len(s.Meetings) - 1),
+func (b *commandBuilder) assignTasks() {
+	for _, task := range b.Tasks {
+		b.addAs(task.By, &commandv1.TakeTask{
+			Workspace: Workspace, Initiative: Initiative, Text: text(task.Text), Participant: b.pseudonyms[task.By],
+			Due: b.dateInWeeks(task.InWeeks), Session: sessionID(len(b.Meetings) - 1),
 		})
 	}
 }
 
 // openQuestionnaire adds the commands that open the questionnaire, and the answers of the people who have already
 // responded. The answers are not anonymous.
-func (s *script) openQuestionnaire() {
+func (b *commandBuilder) openQuestionnaire() {
 	const id = Initiative + ":pranzo"
 	open := &commandv1.OpenQuestionnaire{
-		Workspace: Workspace, Questionnaire: id, Title: text(s.Questionnaire.Title),
+		Workspace: Workspace, Questionnaire: id, Title: text(b.Questionnaire.Title),
 		Anonymity: eventv1.Anonymity_ANONYMITY_NAMED, Respondents: eventv1.Respondents_RESPONDENTS_GROUP,
-		ClosesAt: timestamppb.New(s.meetingTime(-2)), // in two weeks
+		ClosesAt: timestamppb.New(b.meetingTime(-2)), // -2 weeks ago is two weeks from now
 	}
-	for _, question := range s.Questionnaire.Questions {
+	for _, question := range b.Questionnaire.Questions {
 		newQuestion := &commandv1.NewQuestion{Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: text(question.Text)}
 		for _, option := range question.Options {
 			newQuestion.Options = append(newQuestion.Options, &commandv1.NewOption{Title: text(option)})
 		}
 		open.Questions = append(open.Questions, newQuestion)
 	}
-	s.addAsFacilitator(open)
+	b.addAsFacilitator(open)
 
-	for i, name := range s.Questionnaire.Answered {
-		answers := &commandv1.SubmitAnswers{Workspace: Workspace, Questionnaire: id, Respondent: s.pseudonyms[name]}
-		for j, question := range s.Questionnaire.Questions {
+	for i, name := range b.Questionnaire.Answered {
+		answers := &commandv1.SubmitAnswers{Workspace: Workspace, Questionnaire: id, Respondent: b.pseudonyms[name]}
+		for j, question := range b.Questionnaire.Questions {
 			option := strconv.Itoa(i%len(question.Options) + 1) // respondents choose the options in rotation
 			answers.Answers = append(answers.Answers, &commandv1.GivenAnswer{
-				Question: fmt.Sprint("q", j+1), Options: []string{option}, By: s.pseudonyms[name],
+				Question: fmt.Sprint("q", j+1), Options: []string{option}, By: b.pseudonyms[name],
 			})
 		}
-		s.addAs(name, answers)
+		b.addAs(name, answers)
 	}
 }

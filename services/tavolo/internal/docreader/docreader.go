@@ -32,8 +32,8 @@ const (
 // RunChild when it receives that argument.
 const Subcommand = "read-document"
 
-// readSlots is a semaphore that limits the number of child processes.
-var readSlots = make(chan struct{}, maxChildProcesses)
+// childProcessSlots is a semaphore that limits the number of child processes.
+var childProcessSlots = make(chan struct{}, maxChildProcesses)
 
 // Read parses an uploaded document in a child process, and returns the draft minutes that it extracts. No part of the
 // document is stored or logged, even if parsing fails.
@@ -43,8 +43,8 @@ func Read(ctx context.Context, request *apiv1.ReadDocumentRequest) (*apiv1.ReadD
 	}
 
 	select {
-	case readSlots <- struct{}{}:
-		defer func() { <-readSlots }()
+	case childProcessSlots <- struct{}{}:
+		defer func() { <-childProcessSlots }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -102,7 +102,8 @@ func explainFailure(runErr, contextErr error, stderr string) error {
 	return decider.Refuse("draft/broken")
 }
 
-// RunChild limits the memory of this process, reads one request from stdin and writes the response to stdout.
+// RunChild is the main function of the child process. It limits the process's memory, reads one document from stdin,
+// parses it and writes the result to stdout.
 func RunChild(stdin io.Reader, stdout io.Writer) error {
 	limitMemory(maxChildMemory)
 
@@ -116,8 +117,8 @@ func RunChild(stdin io.Reader, stdout io.Writer) error {
 		return err
 	}
 
-	response, err := draft.Answer(request) // parses the document
-	if encodedRefusal := draft.Said(err); encodedRefusal != "" {
+	response, err := draft.Answer(request)                       // Answer parses the document into draft minutes
+	if encodedRefusal := draft.Said(err); encodedRefusal != "" { // Said encodes why the document was rejected
 		return terminal.Refusal(encodedRefusal) // printed to stderr, where the parent process decodes it
 	}
 	if err != nil {
