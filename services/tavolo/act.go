@@ -9,17 +9,17 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// actCmd implements `tavolo act`, which sends one API command to a running server as the operator. The server checks
-// permissions as for any client, so it rejects commands that only a participant may send.
-type actCmd struct {
-	// Act is the name of the API command to send.
+// sendCommandCmd implements `tavolo act`, which sends one API command to a running server as the operator. The server
+// checks permissions as for any client, so it rejects commands that only a participant may send.
+type sendCommandCmd struct {
+	// Act is the name of the API command to send, for example "CancelVoting".
 	Act    string   `arg:""`
 	Fields []string `arg:"" optional:"" name:"field=value" help:"help/act/fields"`
-	operatorFlags
+	serverAccessFlags
 }
 
-func (c *actCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	receipt, err := c.server().Act(ctx, c.Act, c.Fields)
+func (c *sendCommandCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+	receipt, err := c.server().SendCommand(ctx, c.Act, c.Fields) // c.Act is the name of the API command
 	switch {
 	case err != nil:
 		return err
@@ -32,27 +32,26 @@ func (c *actCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 }
 
-// explainCmd implements `tavolo explain-copy`. Every restore from a backup is recorded in the event log, and this
-// command adds the operator's explanation to such an entry.
-type explainCmd struct {
+// explainRestoreCmd implements `tavolo explain-copy`, where "copy" means a backup. Every restore from a backup leaves
+// an entry in the event log. This command adds the operator's explanation to that entry.
+type explainRestoreCmd struct {
 	Workspace string `arg:"" help:"help/shared/workspace"`
-	// Because says what happened to the events that the restore entry reports as missing: none are missing ("mistake"),
-	// they were recorded again, or they are lost.
+	// Because is the operator's explanation of the events that a restore from a backup seems to have lost: nothing is
+	// missing ("mistake"), the events were "recorded-again", or they are "lost".
 	Because string `arg:"" enum:"mistake,recorded-again,lost"`
-	// Entry is the number of the restore entry to explain. 0 means the latest.
+	// Entry is the number of the event log entry that reports a restore from a backup. 0 means the latest restore.
 	Entry uint64
-	operatorFlags
+	serverAccessFlags
 }
 
-// restoreExplanations maps the arguments of `tavolo explain-copy` to the explanations that are recorded in the event
-// log.
+// restoreExplanations maps the words with which the operator explains a restore from a backup to their enum values.
 var restoreExplanations = map[string]eventv1.RestoreExplanation{
 	"mistake":        eventv1.RestoreExplanation_RESTORE_EXPLANATION_NOTHING_MISSING,
 	"recorded-again": eventv1.RestoreExplanation_RESTORE_EXPLANATION_RECORDED_AGAIN,
 	"lost":           eventv1.RestoreExplanation_RESTORE_EXPLANATION_LOST,
 }
 
-func (c *explainCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+func (c *explainRestoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	explanation := restoreExplanations[c.Because]
 	command := &commandv1.ExplainRestore{Workspace: c.Workspace, Entry: c.Entry, Explanation: explanation}
 	receipt := &commandv1.Receipt{}

@@ -11,14 +11,14 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// dataOfFlag defines --data-of, which gives the data folders of services that run separately.
-type dataOfFlag struct {
-	// DirsByServices holds the values of --data-of. For example, "people,ballots" may map to "/srv/people".
+// serviceDirsFlag defines --data-of, which gives the data folders of services that run separately.
+type serviceDirsFlag struct {
+	// DirsByServices maps a list of services to their data folder, for example "people,ballots" to "/srv/people".
 	DirsByServices map[string]string `name:"data-of" help:"help/layout/data-of" placeholder:"SERVICES=DIR"`
 }
 
 // layout returns the data folder of every service. Services that --data-of does not name use dataDir.
-func (f dataOfFlag) layout(dataDir string) (layout backups.Layout, err error) {
+func (f serviceDirsFlag) layout(dataDir string) (layout backups.Layout, err error) {
 	layout = backups.Layout{DataDir: dataDir, DirsByService: map[string]string{}}
 	for serviceList, dir := range f.DirsByServices {
 		for service := range strings.SplitSeq(serviceList, ",") {
@@ -36,14 +36,14 @@ func (f dataOfFlag) layout(dataDir string) (layout backups.Layout, err error) {
 
 // layoutFlags describe an installation whose services run separately.
 type layoutFlags struct {
-	dataOfFlag
+	serviceDirsFlag
 	NATS        string `name:"nats" help:"help/layout/nats" placeholder:"URL"`
 	NATSSecrets string `name:"nats-secrets" help:"help/layout/nats-secrets" type:"path"`
 }
 
 // layout returns where the installation stores its data: the services' data folders, and any external NATS server.
 func (f layoutFlags) layout(dataDir string) (backups.Layout, error) {
-	layout, err := f.dataOfFlag.layout(dataDir)
+	layout, err := f.serviceDirsFlag.layout(dataDir) // fills in the data folders
 	layout.NATS, layout.NATSSecrets = f.NATS, f.NATSSecrets
 	return layout, err
 }
@@ -96,7 +96,7 @@ func (c *restoreCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 
 	restore := backups.Restore{
 		Layout: layout, DataBackupDir: c.From, KeysDir: c.KeysFrom, Name: c.Backup, WithoutAnswers: c.WithoutAnswers,
-		IsInstalled: readInstallation()["TAVOLO_DATA"] == c.Data,
+		IsInstalled: readServiceEnvironment()["TAVOLO_DATA"] == c.Data,
 	}
 	if c.Drill { // only test that the backup can be restored
 		return restore.Drill(ctx, t, version)

@@ -25,7 +25,8 @@ type benchCmd struct {
 	Dir    string `type:"path"`
 	// Only selects a single benchmark.
 	Only string `enum:"all,append,projection,ledger,votes,rooms,screens,line,feeds,power,process,survey,people,years" default:"all"`
-	// Year is a data folder with a year of sample data. If it is set, only the evaluators' pages are measured.
+	// Year is the path of a data folder that holds a year of sample data. If it is set, the command measures only the
+	// report pages, on that data.
 	Year string `type:"existingdir" placeholder:"DIR"`
 	// Page limits the page benchmarks to pages whose name contains this text.
 	Page    string `placeholder:"TEXT"`
@@ -90,7 +91,7 @@ func unlimitedOptions(dir string, progress io.Writer) node.Options {
 	options := localOptions(dir, progress, node.AllServices...)
 	options.Limits = &limits
 	// Allow a RAM disk. Temporary would allow it too, but disables the signed checkpoints that the minutes pages show.
-	options.InMemory = true
+	options.AllowRAMDisk = true
 	return options
 }
 
@@ -122,7 +123,7 @@ func (benchProgram) RecordHistory(
 // Evaluate runs the queries of an export for all departments.
 func (benchProgram) Evaluate(ctx context.Context, nc *nats.Conn) (*export.Evaluation, error) {
 	defaultScope := &scopeFlags{Who: evidence.Strict} // the narrow definition of "service users"
-	return defaultScope.evaluate(ctx, apiclient.OverNATS(nc))
+	return defaultScope.queryReportData(ctx, apiclient.OverNATS(nc))
 }
 
 // benchNode adapts node.Node to the interface bench.Node.

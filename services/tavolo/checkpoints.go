@@ -20,48 +20,50 @@ import (
 // --earlier it also checks that the event log only grew since an earlier export.
 type verifyCmd struct {
 	File string `arg:""`
-	// Earlier is a file with an older checkpoint, which the event log in File must continue.
+	// Earlier is the path of an older export. The event log in the newer export must begin with the same commits.
 	Earlier string `placeholder:"FILE"`
-	// Key is the public key to trust. If it is empty, the key in the earlier file is used, or else the key in File.
+	// Key is the public key that must have signed the checkpoints. By default it is read from the exported files,
+	// preferably from the older export (--earlier).
 	Key string `placeholder:"tavolo+…"`
 }
 
 // Run verifies the signed checkpoints of the event log in c.File, and prints what they prove.
 func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
-	var earlier history.Found
+	var earlierExport history.Found // stays empty without --earlier
 	if c.Earlier != "" {
-		if earlier, err = readCheckpoints(c.Earlier, c.Key); err != nil {
+		if earlierExport, err = readCheckpoints(c.Earlier, c.Key); err != nil {
 			return err
 		}
 	}
 
-	trustedKey := cmp.Or(c.Key, earlier.Key)
-	current, err := readCheckpoints(c.File, trustedKey)
+	trustedKey := cmp.Or(c.Key, earlierExport.Key)
+	currentExport, err := readCheckpoints(c.File, trustedKey)
 	if err != nil {
 		return err
 	}
 
-	workspace := current.Checkpoint.Workspace
-	commits, signedAt := countCommits(current.Checkpoint.Size), terminal.Minute(current.Checkpoint.At)
+	workspace := currentExport.Checkpoint.Workspace
+	commits, signedAt := countCommits(currentExport.Checkpoint.Size), terminal.Minute(currentExport.Checkpoint.At)
 	switch {
 	case c.Earlier != "":
-		lastEarlier, err := checkContinues(current, earlier)
+		earlierCheckpoint, err := checkContinues(currentExport, earlierExport)
 		if err != nil {
 			return err
 		}
 		_ = t.Say("cli/verify-continues", "workspace", workspace, "commits", commits, "time", signedAt,
-			"earlier_commits", countCommits(lastEarlier.Size), "earlier_time", terminal.Minute(lastEarlier.At))
-	case current.Whole(): // the file has the hashes of all commits
+			"earlier_commits", countCommits(earlierCheckpoint.Size),
+			"earlier_time", terminal.Minute(earlierCheckpoint.At))
+	case currentExport.Whole(): // the file has the hashes of all commits
 		_ = t.Say("cli/verify-complete", "workspace", workspace, "commits", commits, "time", signedAt)
 	default: // the file has only checkpoints
-		for _, checkpoint := range current.All {
+		for _, checkpoint := range currentExport.All {
 			_ = t.Say("cli/verify-genuine", "time", terminal.Minute(checkpoint.At),
 				"workspace", checkpoint.Workspace, "commits", countCommits(checkpoint.Size))
 		}
 		_ = t.Say("cli/verify-keep-file", "file", datadir.ShellQuote(c.File))
 	}
 
-	for _, restore := range current.Restores { // the times that the log was restored from a backup
+	for _, restore := range currentExport.Restores { // the times that the log was restored from a backup
 		_ = t.Say("cli/verify-restored", "time", terminal.Minute(restore.At), "commits", countCommits(restore.Kept))
 		if restore.Explanation != "" {
 			_ = t.Say("cli/verify-explanation", "explanation", terminal.Sentence("restore_explanation/"+restore.Explanation))
@@ -69,22 +71,22 @@ func (c *verifyCmd) Run(t *terminal.Terminal) (err error) {
 	}
 
 	if trustedKey == "" { // the key came from the file itself, so the user must check it
-		return t.Say("cli/verify-compare-key", "key", current.Key)
+		return t.Say("cli/verify-compare-key", "key", currentExport.Key)
 	}
 	return nil
 }
 
-// checkContinues returns an error unless the event log in the current file begins with the commits that the earlier
-// file's checkpoints cover. It returns the earlier checkpoint that covers the most commits.
-func checkContinues(current, earlier history.Found) (history.Signed, error) {
-	earlierCheckpoints := earlier.Of(current.Checkpoint.Workspace)
+// checkContinues checks that the event log only grew between two exports. BeginsWith does the check: the current log
+// must begin with the commits that each earlier checkpoint signed. The result is the last earlier checkpoint.
+func checkContinues(currentExport, earlierExport history.Found) (history.Signed, error) {
+	earlierCheckpoints := earlierExport.Of(currentExport.Checkpoint.Workspace) // Of filters by workspace
 	if len(earlierCheckpoints) == 0 {
-		// The files are from different workspaces. Begins is called only to obtain the error for that.
-		return history.Signed{}, current.Begins(earlier.Checkpoint.Checkpoint)
+		// The exports are from different workspaces. Begins, the form of BeginsWith for one checkpoint, reports that.
+		return history.Signed{}, currentExport.Begins(earlierExport.Checkpoint.Checkpoint)
 	}
 
 	bySize := func(a, b history.Signed) int { return cmp.Compare(a.Size, b.Size) }
-	return slices.MaxFunc(earlierCheckpoints, bySize), current.BeginsWith(earlierCheckpoints)
+	return slices.MaxFunc(earlierCheckpoints, bySize), currentExport.BeginsWith(earlierCheckpoints)
 }
 
 // countCommits formats n with the translated noun, as in "3 commits".
@@ -106,9 +108,9 @@ func readCheckpoints(path, publicKey string) (history.Found, error) {
 	return checkpoints, err
 }
 
-// maxWitnessBytes limits the size of the checkpoint histories that `tavolo witness` downloads or reads. It is enough
+// maxHistoryBytes limits the size of the checkpoint histories that `tavolo witness` downloads or reads. It is enough
 // for the hashes of five million commits.
-const maxWitnessBytes = 256 << 20
+const maxHistoryBytes = 256 << 20
 
 // witnessCmd implements `tavolo witness`. Another department (the witness) stores this department's signed checkpoints,
 // so that a later rewrite of the event log can be proved. One file is transferred between them by any means, such as a
@@ -116,18 +118,20 @@ const maxWitnessBytes = 256 << 20
 //
 //	tavolo witness write FILE   here, each night   ──file──►   tavolo witness keep FILE   there, each night
 type witnessCmd struct {
-	Write witnessWriteCmd `cmd:""`
-	Keep  witnessKeepCmd  `cmd:""`
-	List  witnessListCmd  `cmd:""`
+	Write witnessWriteCmd     `cmd:""` // exports this server's checkpoints
+	Keep  storeCheckpointsCmd `cmd:""` // stores the checkpoints that another department sent
+	List  listCheckpointsCmd  `cmd:""` // lists the stored checkpoints of other departments
 }
 
 // witnessWriteCmd implements `tavolo witness write`. It writes a ZIP file with the checkpoint history of every
 // workspace, for another department to store.
 type witnessWriteCmd struct {
 	File string `arg:"" type:"path"`
-	operatorFlags
+	serverAccessFlags
 }
 
+// Run writes a ZIP file with each workspace's signed checkpoints and commit hashes. Another department stores that file
+// as a witness, so that a later rewrite of the event log can be proved.
 func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	workspaces, err := c.server().ListWorkspaces(ctx)
 	if err != nil {
@@ -137,7 +141,8 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var zipBytes strings.Builder
 	archive := zip.NewWriter(&zipBytes)
 	for _, workspace := range workspaces {
-		historyText, err := c.server().Download(ctx, "/v1/workspaces/"+workspace.Id+"/export/history.txt", maxWitnessBytes)
+		historyText, err := c.server().Download(ctx,
+			"/v1/workspaces/"+workspace.Id+"/export/history.txt", maxHistoryBytes)
 		if err != nil {
 			return err
 		}
@@ -161,9 +166,10 @@ func (c *witnessWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	return t.Say("cli/witness-written", "file", c.File, "workspaces", terminal.Count("cli/n-workspaces", len(workspaces)))
 }
 
-// witnessKeepCmd stores another department's checkpoints, after checking that they continue the ones stored before.
-type witnessKeepCmd struct {
-	File string `arg:""`
+// storeCheckpointsCmd implements `tavolo witness keep`. It stores another department's signed checkpoints, after
+// checking that they continue the checkpoints stored before.
+type storeCheckpointsCmd struct {
+	File string `arg:""` // the path of the ZIP file that the other department sent
 	Data string `help:"help/shared/own-data" default:"./tavolo-data" type:"path"`
 	// AfterRestore accepts a history that does not continue the stored one, because the other department restored a
 	// backup.
@@ -171,7 +177,7 @@ type witnessKeepCmd struct {
 }
 
 // Run stores the checkpoint histories that another department sent. It fails if a history contradicts the stored one.
-func (c *witnessKeepCmd) Run(t *terminal.Terminal) error {
+func (c *storeCheckpointsCmd) Run(t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
 	}
@@ -181,29 +187,31 @@ func (c *witnessKeepCmd) Run(t *terminal.Terminal) error {
 		return err
 	}
 
-	witnessDir := filepath.Join(c.Data, datadir.WitnessFolder)
+	checkpointsDir := filepath.Join(c.Data, datadir.WitnessFolder) // holds other departments' signed checkpoints
 	var divergedErr error
 	for _, received := range histories {
-		stored, extended, err := history.Keep(witnessDir, received, c.AfterRestore)
-		conflictingFile := stored.Other // a received history that contradicts the stored checkpoints, saved as evidence
+		// Keep verifies and stores the checkpoints. Other is the path of a saved file that contradicts them, or "".
+		storedLog, hasNewCheckpoint, err := history.Keep(checkpointsDir, received, c.AfterRestore)
+		conflictingFile := storedLog.Other
 		var refusal *decider.Refusal
 		switch {
 		case conflictingFile != "" && errors.As(err, &refusal):
-			t.Warn("cli/witness-diverged", "workspace", stored.Workspace, "reason", terminal.Explain(refusal))
+			t.Warn("cli/witness-diverged", "workspace", storedLog.Workspace, "reason", terminal.Explain(refusal))
 			t.Warn("cli/witness-how-to-prove",
-				"file", datadir.ShellQuote(conflictingFile), "earlier", datadir.ShellQuote(stored.File))
+				"file", datadir.ShellQuote(conflictingFile), "earlier", datadir.ShellQuote(storedLog.File))
 			divergedErr = terminal.Refuse("cli/witness-refused") // continue with the other workspaces
 		case err != nil:
 			return err
-		case extended:
-			_ = t.Say("cli/witness-extended", "workspace", stored.Workspace,
-				"commits", countCommits(stored.Newest.Size), "time", terminal.Minute(stored.Newest.At))
+		case hasNewCheckpoint:
+			_ = t.Say("cli/witness-extended", "workspace", storedLog.Workspace,
+				"commits", countCommits(storedLog.Newest.Size), "time", terminal.Minute(storedLog.Newest.At))
 		default:
-			_ = t.Say("cli/witness-unchanged", "workspace", stored.Workspace, "time", terminal.Minute(stored.Newest.At))
+			_ = t.Say("cli/witness-unchanged", "workspace", storedLog.Workspace,
+				"time", terminal.Minute(storedLog.Newest.At))
 		}
 	}
 
-	return errors.Join(divergedErr, localfile.InheritOwner(witnessDir, c.Data))
+	return errors.Join(divergedErr, localfile.InheritOwner(checkpointsDir, c.Data))
 }
 
 // readHistories reads a file that `tavolo witness write` created, and returns the checkpoint history of each workspace
@@ -214,7 +222,7 @@ func readHistories(path string) ([][]byte, error) {
 		return nil, err
 	}
 
-	histories, err := history.Parts(data, maxWitnessBytes) // unpacks the ZIP file
+	histories, err := history.Parts(data, maxHistoryBytes) // unzips; the second argument is a size limit
 	if err == nil && len(histories) == 0 {
 		return nil, decider.Refuse(history.CodeNoCheckpoint, "file", path)
 	}
@@ -222,26 +230,26 @@ func readHistories(path string) ([][]byte, error) {
 	return histories, err
 }
 
-// witnessListCmd implements `tavolo witness list`, which lists the checkpoints that are stored for other departments.
-type witnessListCmd struct {
-	Data string `default:"./tavolo-data" type:"path"`
+// listCheckpointsCmd implements `tavolo witness list`, which lists the checkpoints stored for other departments.
+type listCheckpointsCmd struct {
+	Data string `default:"./tavolo-data" type:"path"` // the path of the data folder
 }
 
-// Run lists the event logs of other departments whose checkpoints this installation stores as their witness.
-func (c *witnessListCmd) Run(t *terminal.Terminal) error {
-	witnessedLogs, err := history.ReadKept(filepath.Join(c.Data, datadir.WitnessFolder))
+// Run prints one line for each event log whose signed checkpoints another department has deposited here.
+func (c *listCheckpointsCmd) Run(t *terminal.Terminal) error {
+	otherLogs, err := history.ReadKept(filepath.Join(c.Data, datadir.WitnessFolder)) // other departments' checkpoints
 	if err != nil {
 		return err
 	}
 
-	if len(witnessedLogs) == 0 {
+	if len(otherLogs) == 0 {
 		return t.Say("cli/witness-none")
 	}
 
-	for _, witnessed := range witnessedLogs {
-		_ = t.Say("cli/witness-line", "workspace", witnessed.Workspace,
-			"commits", countCommits(witnessed.Newest.Size), "time", terminal.Minute(witnessed.Newest.At), "file", witnessed.File)
-		if conflictingFile := witnessed.Other; conflictingFile != "" { // it contradicts the stored checkpoints
+	for _, log := range otherLogs {
+		_ = t.Say("cli/witness-line", "workspace", log.Workspace,
+			"commits", countCommits(log.Newest.Size), "time", terminal.Minute(log.Newest.At), "file", log.File)
+		if conflictingFile := log.Other; conflictingFile != "" { // Other: a file that contradicts the checkpoints
 			_ = t.Say("cli/witness-line-diverged", "file", conflictingFile)
 		}
 	}

@@ -13,12 +13,12 @@ import (
 // doctorCmd implements `tavolo doctor`, which checks a running or stopped installation and prints advice for each
 // problem.
 type doctorCmd struct {
-	operatorFlags
-	dataOfFlag
+	serverAccessFlags
+	serviceDirsFlag
 }
 
 // levelLabelKeys maps the severity of a finding to the catalogue key of its label.
-var levelLabelKeys = map[doctor.Level]string{
+var levelLabelKeys = map[doctor.Severity]string{
 	doctor.Fine:    "cli/doctor-mark-fine",
 	doctor.Advice:  "cli/doctor-mark-advice",
 	doctor.Problem: "cli/doctor-mark-problem",
@@ -33,16 +33,16 @@ func (c *doctorCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	server := c.server()
 	server.DataDir = layout.DirOf(bus.Gateway) // has the server's address and the operator's token
 
-	examiner := doctor.Doctor{
+	checker := doctor.Doctor{
 		Layout: layout, Server: server, SMTPUser: serviceVariable(c.Data, "TAVOLO_SMTP_USER"),
 		SMTPPassword: serviceVariable(c.Data, "TAVOLO_SMTP_PASSWORD"),
 	}
-	findings := examiner.Examine(ctx)
+	findings := checker.Examine(ctx)
 
 	problemCount, table := 0, terminal.NewTable(t.Out)
 	for _, finding := range findings {
-		_, _ = fmt.Fprintf(table, "%s\t%s\n", terminal.Text(levelLabelKeys[finding.Level]), finding.Text)
-		if finding.Level == doctor.Problem {
+		_, _ = fmt.Fprintf(table, "%s\t%s\n", terminal.Text(levelLabelKeys[finding.Severity]), finding.Text)
+		if finding.Severity == doctor.Problem {
 			problemCount++
 		}
 	}

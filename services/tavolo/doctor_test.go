@@ -51,7 +51,7 @@ func TestDoctor_FindsFaultsOfAnInstallation(t *testing.T) {
 		"the address was "+only.url(), "responds with 404", "554", "on the same disk as the data")
 
 	only.front.stop()
-	if err := monitor.LastRun.WriteTime(only.front.data, time.Now().AddDate(-1, 0, 0)); err != nil {
+	if err := monitor.LastServerRun.WriteTime(only.front.data, time.Now().AddDate(-1, 0, 0)); err != nil {
 		t.Fatal(err)
 	}
 	expectTexts(t, "doctor", only.expect(terminal.ExitFailed, "journalctl", "doctor"), "--confirm-date")

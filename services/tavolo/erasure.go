@@ -19,22 +19,23 @@ import (
 // period, it previews what that period would delete. It sets the period only if --basis gives the legal basis.
 type retentionCmd struct {
 	Workspace string `arg:"" help:"help/shared/workspace"`
-	// What is the kind of personal data whose retention period is previewed or set.
+	// What selects the kind of personal data: "words" (what people said or wrote), "documents" or "people".
 	What   string `arg:"" optional:"" enum:",words,documents,people" default:""`
 	Months uint32
 	// Basis is the legal basis for the period. Without it, the command only previews.
 	Basis string
-	operatorFlags
+	serverAccessFlags
 }
 
-// Run previews a retention period, or sets it if a legal basis is given. Unless it previews, it prints all periods.
+// Run prints how long each kind of personal data is kept. If a kind of data (c.What) and a legal basis are given, Run
+// first sets that kind's period. Given a kind but no legal basis, it only previews what the period would delete.
 func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	enumName := "PERSONAL_DATA_" + strings.ToUpper(c.What)
 	kind := eventv1.PersonalData(eventv1.PersonalData_value[enumName]) // unspecified if no kind of data was given
 	request := &apiv1.GetRetentionRequest{Workspace: c.Workspace, Data: kind, Months: c.Months}
 
 	if c.What != "" && c.Basis != "" {
-		setPeriod := &commandv1.StateRetention{
+		setPeriod := &commandv1.StateRetention{ // the command that sets a retention period
 			Workspace: c.Workspace, Data: kind, Months: c.Months, Basis: importer.ClearText(c.Basis),
 		}
 		receipt := &commandv1.Receipt{}
@@ -53,7 +54,7 @@ func (c *retentionCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	if preview := retention.Tried; preview != nil {
+	if preview := retention.Tried; preview != nil { // Tried: what the requested period would delete
 		return t.Say("cli/retention-preview", "due", preview.Due, "time", terminal.Minute(preview.BeginsAt.AsTime()))
 	}
 
@@ -86,7 +87,7 @@ type forgetCmd struct {
 	Person     string `arg:""`
 	Reason     string `required:""`
 	AtOnce     bool   `name:"at-once"` // erase now, without the period in which the person can cancel
-	operatorFlags
+	serverAccessFlags
 }
 
 // erasureTimeout is how long the command waits for the erasure to finish.

@@ -29,11 +29,11 @@ type reportCmd struct {
 }
 
 func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
-	wantsSummaryPage := c.Format == "table" && !c.Full && !c.All
+	wantsSummaryPage := c.Format == "table" && !c.Full && !c.All // --full and --all ask for the detailed tables
 	if wantsSummaryPage {
 		return c.withClient(ctx, t, func(client apiclient.Client) error {
-			page := printer.SummaryPage{
-				Queries: client.Queries, Server: c.Server, Workspace: c.Workspace, Period: c.period(),
+			page := printer.SummaryPagePrinter{
+				Queries: client.Queries, Server: c.Server, Workspace: c.Workspace, Period: c.reportFilter(),
 				From: c.From.urlValue(), To: c.To.urlValue(), AsOf: c.AsOf.urlValue(), KnownAt: c.KnownAt.urlValue(),
 			}
 			return page.Print(ctx, t.Out)
@@ -61,13 +61,13 @@ func (c *reportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 // gather queries the data for the full report. If the report covers exactly one department, it includes that
 // department's detailed figures.
 func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report printer.Report, err error) {
-	report.Evaluation, err = c.evaluate(ctx, client)
+	report.Evaluation, err = c.queryReportData(ctx, client)
 	if err != nil || len(report.Departments.Rows) != 1 {
 		return report, err
 	}
 
 	departmentID := report.Departments.Rows[0].Key
-	request := &apiv1.GetFiguresRequest{Workspace: departmentID, Period: c.period()}
+	request := &apiv1.GetFiguresRequest{Workspace: departmentID, Period: c.reportFilter()}
 	request.Period.AsOf = report.Departments.AsOf // both queries must describe the same moment
 	report.Figures, err = client.GetFigures(ctx, request)
 	return report, err
@@ -77,6 +77,7 @@ func (c *reportCmd) gather(ctx context.Context, client apiclient.Client) (report
 type exportCmd struct {
 	scopeFlags
 	Format string `enum:"sav,xlsx,csv,csv-it,zip,popolo" required:""`
+	// Table names the table to export. For example, "table3" is the comparison with Table 3 of a national survey.
 	Table  string `enum:"roles,departments,table3,findings,decisions,strength,trends,cautions,checks,votes,proposals,ballots" default:"roles"`
 	Labels bool   `negatable:"" default:"true"` // write words instead of codes in xlsx and csv-it files
 	// NoPeople omits all counts of people.
@@ -88,7 +89,7 @@ func (c *exportCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	var evaluation *export.Evaluation
 	var votes *export.Published // set only for Popolo, a JSON standard for votes
 	err := c.withClient(ctx, t, func(client apiclient.Client) (err error) {
-		if evaluation, err = c.evaluate(ctx, client); err != nil {
+		if evaluation, err = c.queryReportData(ctx, client); err != nil {
 			return err
 		}
 
@@ -154,41 +155,40 @@ func (c *exportCmd) write(w io.Writer, evaluation *export.Evaluation, votes *exp
 	}
 }
 
-// applyDisclosureControl decides which counts of people an export may contain, because comparing it with earlier
-// exports could identify a person. It records the newly published counts in the data folder.
+// applyDisclosureControl removes from an export the counts of people that could identify someone when they are compared
+// with earlier exports. It records the remaining counts in the data folder. votes is nil unless the format is "popolo".
 func (c *exportCmd) applyDisclosureControl(
 	ctx context.Context, t *terminal.Terminal, evaluation *export.Evaluation, votes *export.Published,
 ) error {
-	// Only the table of findings and the votes (format "popolo") contain counts of people.
-	exportsAllTables := c.Format == "xlsx" || c.Format == "zip"
+	// Counts of people appear in two places: in the table "findings", and in the vote totals of the format "popolo".
+	exportsAllTables := c.Format == "xlsx" || c.Format == "zip" // these formats ignore --table
 	containsCountsOfPeople := exportsAllTables || c.Format == "popolo" || c.Table == "findings"
 	if !containsCountsOfPeople {
 		return nil
 	}
 
-	// The API does not tell what a remote server has already published, so withhold all counts in that case.
-	// Findings show no counts unless Release allows them, but votes must have their totals removed.
-	isRemote := c.Server != "" && !localfile.Exists(c.Data)
-	if isRemote || c.NoPeople {
+	// The counts that were already published are known only on the server's machine. Elsewhere, omit all counts.
+	isServerElsewhere := c.Server != "" && !localfile.Exists(c.Data)
+	if isServerElsewhere || c.NoPeople {
 		if votes != nil {
-			votes.Withhold()
+			votes.Withhold() // removes the vote totals; findings have no counts until Release is called
 		}
-		if !c.NoPeople {
+		if !c.NoPeople { // the user did not ask to omit the counts
 			t.Warn("cli/export-without-people", "folder", c.Data)
 		}
 		return nil
 	}
 
-	publishedCounts, err := releases.Open(c.Data)
+	disclosureStore, err := releases.Open(c.Data) // the database of the counts that earlier exports published
 	if err != nil {
 		return err
 	}
 
-	if votes != nil { // a file of votes contains no findings
-		err = votes.Release(ctx, publishedCounts)
+	if votes != nil { // Release checks the counts against earlier exports; a file of votes has no findings
+		err = votes.Release(ctx, disclosureStore)
 	} else {
-		err = evaluation.Release(ctx, publishedCounts)
+		err = evaluation.Release(ctx, disclosureStore)
 	}
 
-	return errors.Join(err, publishedCounts.Close())
+	return errors.Join(err, disclosureStore.Close())
 }

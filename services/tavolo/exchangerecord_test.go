@@ -44,7 +44,7 @@ func prepareGroup(t *testing.T) *preparedGroup {
 	notices, mailServer := openInbox(t)
 	options := node.Options{
 		Clock: func() time.Time { return now }, Limits: withoutRateLimits(), CheckpointInterval: time.Hour,
-		Mail: mailServer, NewsInterval: 50 * time.Millisecond,
+		Mail: mailServer, NoticeCheckInterval: 50 * time.Millisecond,
 	}
 	meeting := startMeeting(t, options, bench.MeetingSize{People: 9, Items: 1})
 	operator := meeting.operator()

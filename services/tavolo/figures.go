@@ -26,7 +26,7 @@ type figuresWriteCmd struct {
 	File string `arg:"" type:"path"`
 	// Without lists the ids of the departments to leave out.
 	Without []string `placeholder:"ID"`
-	operatorFlags
+	serverAccessFlags
 }
 
 func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
@@ -40,12 +40,12 @@ func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	figures, err := c.server().CollectFigures(ctx, c.Without) // the statistics of all departments not in --without
+	statistics, err := c.server().CollectFigures(ctx, c.Without) // c.Without: ids of departments to leave out
 	if err != nil {
 		return err
 	}
 
-	signedFile, err := figurefiles.Sign(figures, signingKey)
+	signedFile, err := figurefiles.Sign(statistics, signingKey)
 	if err != nil {
 		return err
 	}
@@ -54,7 +54,7 @@ func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	workspaceCount := terminal.Count("cli/n-workspaces", len(figures.Departments))
+	workspaceCount := terminal.Count("cli/n-workspaces", len(statistics.Departments))
 	return t.Say("cli/figures-written", "file", c.File, "workspaces", workspaceCount, "key", signingKey.Public())
 }
 
@@ -62,37 +62,39 @@ func (c *figuresWriteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 type figuresReadCmd struct {
 	File string `arg:"" type:"path"`
 	Key  string `required:"" placeholder:"tavolo+…"`
-	Data string `help:"help/shared/own-data" default:"./tavolo-data" type:"path"`
+	Data string `help:"help/shared/own-data" default:"./tavolo-data" type:"path"` // the path of the data folder
 }
 
+// Run verifies the signature on a file with another server's participation statistics. It stores the file in the data
+// folder, so that regional and national reports include that server's departments.
 func (c *figuresReadCmd) Run(t *terminal.Terminal) error {
 	if err := localfile.RequireDataFolder(c.Data); err != nil {
 		return err
 	}
 
-	// An oversized file is cut off, and then fails the signature check.
+	// An oversized file is cut off, and then fails the signature check in Receive, which also stores the file.
 	signedFile, err := localfile.ReadAtMost(c.File, figurefiles.MaxBytes)
 	if err != nil {
 		return err
 	}
 
-	figuresDir := filepath.Join(c.Data, datadir.FiguresFolder)
-	figures, err := figurefiles.Receive(figuresDir, string(signedFile), c.Key, time.Now()) // verifies and stores it
+	statisticsDir := filepath.Join(c.Data, datadir.FiguresFolder) // holds other servers' participation statistics
+	statistics, err := figurefiles.Receive(statisticsDir, string(signedFile), c.Key, time.Now())
 	if err != nil {
 		return err
 	}
 
-	for _, department := range figures.Departments {
+	for _, department := range statistics.Departments {
 		isHostedHere := localfile.Exists(filepath.Join(c.Data, "views", department.ID+".db"))
 		if isHostedHere {
 			_ = t.Say("cli/figures-own-department", "workspace", department.ID)
 		} else {
-			_ = t.Say("cli/figures-received", "workspace", department.ID, "time", terminal.Minute(figures.AsOf))
+			_ = t.Say("cli/figures-received", "workspace", department.ID, "time", terminal.Minute(statistics.AsOf))
 		}
 	}
-	if len(figures.Departments) == 0 {
+	if len(statistics.Departments) == 0 {
 		_ = t.Say("cli/figures-empty")
 	}
 
-	return localfile.InheritOwner(figuresDir, c.Data)
+	return localfile.InheritOwner(statisticsDir, c.Data)
 }

@@ -21,15 +21,15 @@ import (
 
 // Flags that several commands share.
 
-// operatorFlags select the running server that a command calls with the operator's token.
-type operatorFlags struct {
+// serverAccessFlags select a running server, and the token of its operator (the person who administers the machine).
+type serverAccessFlags struct {
 	Server string `help:"help/operator/running-server" placeholder:"URL"`
-	Data   string `help:"help/operator/data" default:"./tavolo-data" type:"path"`
+	Data   string `help:"help/operator/data" default:"./tavolo-data" type:"path"` // the path of the data folder
 	Token  string `help:"help/operator/token"`
 }
 
 // server returns a client for the running server that the flags select.
-func (f operatorFlags) server() apiclient.Server {
+func (f serverAccessFlags) server() apiclient.Server {
 	return apiclient.Server{URL: f.Server, Token: f.Token, DataDir: f.Data}
 }
 
@@ -52,10 +52,10 @@ func (f sourceFlags) usesServer() bool {
 		return true
 	}
 
-	// The systemd service's folder cannot be opened while the service runs, or if its event log is stored elsewhere.
-	serviceSettings := readInstallation()
+	serviceSettings := readServiceEnvironment() // the environment variables of the installed systemd service
 	isServiceFolder := f.Data == serviceSettings["TAVOLO_DATA"]
 	hasExternalNATS := serviceSettings["TAVOLO_NATS"] != ""
+	// The systemd service's folder cannot be opened while the service runs, or if its event log is stored elsewhere.
 	return isServiceFolder && (hasExternalNATS || apiclient.IsListening(f.Data))
 }
 
@@ -99,14 +99,16 @@ func localOptions(dir string, stderr io.Writer, services ...string) node.Options
 // scopeFlags select the period and the departments of a report or an export.
 type scopeFlags struct {
 	sourceFlags
-	Workspace string      `help:"help/scope/workspace"`
-	Region    []string    `help:"help/scope/region"`
-	Who       string      `help:"help/scope/who" enum:"users:strict,users:broad" default:"users:strict"`
-	From      *dateOrTime `help:"help/scope/from"`
-	To        *dateOrTime `help:"help/scope/to"`
-	AsOf      *dateOrTime `help:"help/shared/as-of"`
-	KnownAt   *dateOrTime `help:"help/shared/known-at"`
-	Origin    string      `help:"help/scope/origin" enum:"all,held-here,written-later" default:"all"`
+	Workspace string   `help:"help/scope/workspace"`
+	Region    []string `help:"help/scope/region"`
+	// Who selects the definition of "service users" that the report uses: the strict or the broad one.
+	Who     string      `help:"help/scope/who" enum:"users:strict,users:broad" default:"users:strict"`
+	From    *dateOrTime `help:"help/scope/from"`
+	To      *dateOrTime `help:"help/scope/to"`
+	AsOf    *dateOrTime `help:"help/shared/as-of"`
+	KnownAt *dateOrTime `help:"help/shared/known-at"`
+	// Origin selects votes that were held in Tavolo ("held-here"), or decisions entered afterwards ("written-later").
+	Origin string `help:"help/scope/origin" enum:"all,held-here,written-later" default:"all"`
 }
 
 // originsByName maps the values of --origin to the API's filter. The filter selects either the meetings held in Tavolo
@@ -115,20 +117,21 @@ var originsByName = map[string]apiv1.Origin{
 	"held-here": apiv1.Origin_ORIGIN_HELD_HERE, "written-later": apiv1.Origin_ORIGIN_WRITTEN_LATER,
 }
 
-// period converts the flags to the API's filter for reports. Dates are interpreted in UTC, as in the exports and report
-// pages.
-func (f *scopeFlags) period() *apiv1.EvidencePeriod {
+// reportFilter converts the flags to the API's filter for reports. Despite its name, an EvidencePeriod also selects
+// regions and the definition of service users (Who). Dates are interpreted in UTC, as in exports and report pages.
+func (f *scopeFlags) reportFilter() *apiv1.EvidencePeriod {
 	return &apiv1.EvidencePeriod{
 		Regions: f.Region, Who: f.Who, From: f.From.start(time.UTC), To: f.To.end(time.UTC),
 		AsOf: f.AsOf.timestamp(), KnownAt: f.KnownAt.timestamp(), Origin: originsByName[f.Origin],
 		CaughtUp:      true, // wait until the whole event log has been projected
-		OtherMachines: true, // include the figures received from other servers
+		OtherMachines: true, // also count the departments that run on other servers
 	}
 }
 
-// evaluate queries everything that a report or an export contains.
-func (f *scopeFlags) evaluate(ctx context.Context, client apiclient.Client) (*export.Evaluation, error) {
-	return export.Gather(ctx, client.Queries, &apiv1.ListRoleLedgerRequest{Workspace: f.Workspace, Period: f.period()})
+// queryReportData fetches all data for a report or an export. The "role ledger" request only supplies the filter.
+func (f *scopeFlags) queryReportData(ctx context.Context, client apiclient.Client) (*export.Evaluation, error) {
+	return export.Gather(ctx, client.Queries,
+		&apiv1.ListRoleLedgerRequest{Workspace: f.Workspace, Period: f.reportFilter()})
 }
 
 // dateOrTime is a date or a date-time on the command line. A date means the end of that day, so that --as-of 2026-03-19

@@ -24,7 +24,7 @@ type importCmd struct {
 	SamePerson []string `placeholder:"ID"`
 	// Replace lets the files replace recorded meetings that have the same ids but another date or title.
 	Replace bool
-	// Because is the reason for correcting decisions that are already recorded.
+	// Because is the value of --because: the user's reason for correcting decisions that are already recorded.
 	Because string `placeholder:"REASON"`
 	sourceFlags
 }
@@ -40,9 +40,9 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	if err := importer.CheckSessionIDs(files); err != nil && !c.Replace {
 		return err
 	}
-	for i := range files {
+	for i := range files { // attach the user's confirmations (Answers) to each file
 		files[i].Answers = minutes.Answers{SamePerson: c.SamePerson, Replace: c.Replace}
-		files[i].Reason = c.Because
+		files[i].Reason = c.Because // the reason for correcting recorded decisions
 	}
 
 	var summary importer.Summary
@@ -54,6 +54,7 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
+	// The reason for a correction comes from the flag --because, or from the text of a minutes file.
 	hasCorrectionReason := c.Because != "" || slices.ContainsFunc(files, importer.File.ExplainsCorrection)
 	if summary.Corrected > 0 && !hasCorrectionReason {
 		t.Warn("cli/import-no-reason")
@@ -66,7 +67,7 @@ func (c *importCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	}
 
 	// An import does not overwrite contributions that were corrected, withdrawn or hidden in Tavolo.
-	if notOverwritten := summary.WordsKept; notOverwritten > 0 {
+	if notOverwritten := summary.SkippedTexts; notOverwritten > 0 {
 		_, err = fmt.Fprintln(t.Out, terminal.Sentence("minutes/words-kept", "n", notOverwritten))
 	}
 	return err

@@ -21,19 +21,19 @@ const settingsFiles = "/etc/default/tavolo:/etc/tavolo/machine.env"
 // defaultDataDir is the default data folder on a machine without the Debian package.
 const defaultDataDir = "./tavolo-data"
 
-// installation holds the environment variables of the installed systemd service, by name. It is nil if the Debian
-// package is not installed.
-type installation map[string]string
+// serviceEnvironment maps the names of the installed systemd service's environment variables to their values. It is nil
+// if the Debian package is not installed.
+type serviceEnvironment map[string]string
 
-// readInstallation reads the installed service's environment variables from settingsFiles, or from the files listed in
-// TAVOLO_SETTINGS. It skips unreadable files, and returns nil if none of the files exists.
-func readInstallation() installation {
+// readServiceEnvironment reads the installed service's environment variables from settingsFiles, or from the files
+// listed in TAVOLO_SETTINGS. It skips unreadable files, and returns nil if none of the files exists.
+func readServiceEnvironment() serviceEnvironment {
 	files := strings.Split(cmp.Or(os.Getenv("TAVOLO_SETTINGS"), settingsFiles), ":")
 	if !slices.ContainsFunc(files, localfile.Exists) {
 		return nil
 	}
 
-	settings := installation{ // the defaults of the systemd units
+	settings := serviceEnvironment{ // the defaults of the systemd units
 		"TAVOLO_DATA":          "/var/lib/tavolo",
 		"TAVOLO_RECORD_BACKUP": "/var/backups/tavolo",
 		"TAVOLO_KEYS_BACKUP":   "/var/backups/tavolo-keys",
@@ -54,7 +54,7 @@ func readInstallation() installation {
 // serviceVariable returns an environment variable. If it is not set and dataDir belongs to the installed service, it
 // returns the value from that service's settings.
 func serviceVariable(dataDir, name string) string {
-	if installed := readInstallation(); installed["TAVOLO_DATA"] == dataDir {
+	if installed := readServiceEnvironment(); installed["TAVOLO_DATA"] == dataDir {
 		return cmp.Or(os.Getenv(name), installed[name])
 	}
 	return os.Getenv(name)
@@ -70,9 +70,9 @@ func unquote(value string) string {
 	return value
 }
 
-// installedVariables maps a flag to the variable of the installed service that supplies its default. A key is either a
-// flag name, which applies to all commands, or "command flag".
-var installedVariables = map[string]string{
+// envVarByFlag maps a flag to the environment variable that supplies its default in the systemd service. A key such as
+// "data" applies to all commands. A key such as "backup to" applies only to that command's flag.
+var envVarByFlag = map[string]string{
 	"data": "TAVOLO_DATA", "data-of": "TAVOLO_DATA_OF", "nats": "TAVOLO_NATS", "nats-secrets": "TAVOLO_NATS_SECRETS",
 	"backup to": "TAVOLO_RECORD_BACKUP", "backup keys-to": "TAVOLO_KEYS_BACKUP",
 	"restore from": "TAVOLO_RECORD_BACKUP", "restore keys-from": "TAVOLO_KEYS_BACKUP",
@@ -80,25 +80,25 @@ var installedVariables = map[string]string{
 
 // resolve is a kong.ResolverFunc. It takes a flag's value from the installed service's settings, if neither the command
 // line nor the environment sets the flag.
-func (i installation) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
-	if !i.appliesTo(ctx) || slices.ContainsFunc(flag.Envs, isSetInEnvironment) {
+func (env serviceEnvironment) resolve(ctx *kong.Context, _ *kong.Path, flag *kong.Flag) (any, error) {
+	if !env.appliesTo(ctx) || slices.ContainsFunc(flag.Envs, isSetInEnvironment) {
 		return nil, nil
 	}
 
 	commandAndFlag := ctx.Selected().Name + " " + flag.Name // for example "backup keys-to"
-	variable := cmp.Or(installedVariables[flag.Name], installedVariables[commandAndFlag])
-	if value := i[variable]; value != "" {
+	variable := cmp.Or(envVarByFlag[flag.Name], envVarByFlag[commandAndFlag])
+	if value := env[variable]; value != "" {
 		return value, nil
 	}
 	return nil, nil
 }
 
-// appliesTo reports whether a command should use the installed service's settings. It should if it needs a data folder,
-// the user has chosen none, and ./tavolo-data does not exist. `tavolo serve` never uses them, because a server started
-// by hand is not the installed service.
-func (i installation) appliesTo(ctx *kong.Context) bool {
+// appliesTo reports whether a command should use the installed service's settings. That is the case if the command
+// needs a data folder, the user has not chosen a folder, and ./tavolo-data does not exist. `tavolo serve` never uses
+// these settings, because a server started by hand is not the installed service.
+func (env serviceEnvironment) appliesTo(ctx *kong.Context) bool {
 	command := ctx.Selected()
-	if i == nil || command == nil || command.Name == "serve" {
+	if env == nil || command == nil || command.Name == "serve" {
 		return false
 	}
 

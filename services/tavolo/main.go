@@ -23,34 +23,35 @@ import (
 
 // commands defines the command line. The help shows the groups in this order.
 type commands struct {
-	Serve   serveCmd   `cmd:"" group:"help/group/everyday"`
-	Doctor  doctorCmd  `cmd:"" group:"help/group/everyday"`
-	Invite  inviteCmd  `cmd:"" group:"help/group/everyday"`
-	User    userCmd    `cmd:"" group:"help/group/everyday"`
-	Reset   resetCmd   `cmd:"" group:"help/group/everyday"`
-	Backup  backupCmd  `cmd:"" group:"help/group/everyday"`
-	Restore restoreCmd `cmd:"" group:"help/group/everyday"`
+	Serve   serveCmd          `cmd:"" group:"help/group/everyday"`
+	Doctor  doctorCmd         `cmd:"" group:"help/group/everyday"`
+	Invite  inviteCmd         `cmd:"" group:"help/group/everyday"`
+	User    userCmd           `cmd:"" group:"help/group/everyday"`
+	Reset   recoverAccountCmd `cmd:"" group:"help/group/everyday"`
+	Backup  backupCmd         `cmd:"" group:"help/group/everyday"`
+	Restore restoreCmd        `cmd:"" group:"help/group/everyday"`
 
-	Import importCmd `cmd:"" group:"help/group/minutes"`
-	Audit  auditCmd  `cmd:"" group:"help/group/minutes"`
-	Act    actCmd    `cmd:"" group:"help/group/minutes"`
+	Import importCmd      `cmd:"" group:"help/group/minutes"`
+	Audit  auditCmd       `cmd:"" group:"help/group/minutes"`
+	Act    sendCommandCmd `cmd:"" group:"help/group/minutes"` // sends one API command as the operator
 
 	Roles   rolesCmd   `cmd:"" group:"help/group/evaluate"`
-	Why     whyCmd     `cmd:"" group:"help/group/evaluate"`
+	Why     whyCmd     `cmd:"" group:"help/group/evaluate"` // explains someone's role in a decision
 	Report  reportCmd  `cmd:"" group:"help/group/evaluate"`
 	Export  exportCmd  `cmd:"" group:"help/group/evaluate"`
 	Power   powerCmd   `cmd:"" group:"help/group/evaluate"`
 	Rules   rulesCmd   `cmd:"" group:"help/group/evaluate"`
-	Figures figuresCmd `cmd:"" group:"help/group/evaluate"`
+	Figures figuresCmd `cmd:"" group:"help/group/evaluate"` // exchanges statistics between servers
 
 	Forget    forgetCmd    `cmd:"" group:"help/group/personal-data"`
 	Retention retentionCmd `cmd:"" group:"help/group/personal-data"`
 	IDs       idsCmd       `cmd:"" name:"ids" group:"help/group/personal-data"`
 
 	Verify  verifyCmd  `cmd:"" group:"help/group/evidence"`
-	Witness witnessCmd `cmd:"" group:"help/group/evidence"`
-	Explain explainCmd `cmd:"" name:"explain-copy" group:"help/group/evidence"`
-	Replay  replayCmd  `cmd:"" group:"help/group/evidence"`
+	Witness witnessCmd `cmd:"" group:"help/group/evidence"` // exchanges log checkpoints between departments
+	// ExplainRestore records why the event log was restored from a backup copy.
+	ExplainRestore explainRestoreCmd `cmd:"" name:"explain-copy" group:"help/group/evidence"`
+	Replay         replayCmd         `cmd:"" group:"help/group/evidence"`
 
 	Token      tokenCmd      `cmd:"" group:"help/group/setup"`
 	Cluster    clusterCmd    `cmd:"" group:"help/group/setup"`
@@ -117,7 +118,7 @@ func newParser(t *terminal.Terminal, exit func(int)) (*kong.Kong, error) {
 	parser, err := kong.New(&commands{},
 		kong.Name("tavolo"),
 		kong.DefaultEnvars("TAVOLO"),
-		kong.Resolvers(kong.ResolverFunc(readInstallation().resolve)),
+		kong.Resolvers(kong.ResolverFunc(readServiceEnvironment().resolve)),
 		kong.Writers(t.Out, t.Err),
 		kong.Exit(exit),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, WrapUpperBound: 100}),

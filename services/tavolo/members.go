@@ -23,7 +23,7 @@ type userCmd struct {
 	// SignOut is the short id of the device to sign out, or "all".
 	SignOut        string `name:"sign-out" placeholder:"DEVICE"`
 	RemovePasskeys bool   `name:"remove-passkeys"`
-	operatorFlags
+	serverAccessFlags
 }
 
 // Run lists the members. Given a member's name, it manages that member's devices or passkeys instead.
@@ -159,11 +159,11 @@ func shortDeviceID(id string) string { return id[max(0, len(id)-6):] }
 type inviteCmd struct {
 	Workspace  string `arg:"" help:"help/shared/workspace"`
 	Initiative string `help:"help/shared/initiative" placeholder:"ID"`
-	// May is the permission that the invitation grants.
+	// May is the value of --may: what the invited person may do, for example "read" or "facilitate".
 	May   string `enum:"read,take-part,facilitate,administer" default:"facilitate"`
 	Uses  uint32 `default:"1"`
 	Hours uint32 `default:"24"`
-	operatorFlags
+	serverAccessFlags
 }
 
 // grantsByName maps the command line's names for permissions to the API's values.
@@ -188,39 +188,42 @@ func (c *inviteCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 		"link", invitation.Link, "code", invitation.Code, "server", baseURL)
 }
 
-// resetCmd implements `tavolo reset`, which restores access for a person who lost their phone when no facilitator can
-// do it. The person requests recovery on the new phone, and the operator confirms who they are.
-type resetCmd struct {
+// recoverAccountCmd implements `tavolo reset`. A person who lost their phone requests account recovery on a new phone.
+// If no facilitator can confirm who they are, the operator confirms it with this command.
+type recoverAccountCmd struct {
 	Workspace  string `arg:"" help:"help/shared/workspace"`
 	Initiative string `arg:""`
 	Name       string `arg:""`
-	operatorFlags
+	serverAccessFlags
 }
 
 // Run confirms a person's pending account recovery request, so that they can sign in on their new device.
-func (c *resetCmd) Run(ctx context.Context, t *terminal.Terminal) error {
+func (c *recoverAccountCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	list, err := listMembers(ctx, c.server(), c.Workspace, c.Initiative)
 	if err != nil {
 		return err
 	}
 
-	participants := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool {
+	participants := slices.DeleteFunc(list.Grants, func(member *apiv1.GrantLine) bool { // Grants lists the members
 		isParticipant := member.Participant != "" // only participants have a pseudonym
 		return !isParticipant || !sameName(member.Name, c.Name)
 	})
-	recoveries := slices.DeleteFunc(list.Returning, func(r *apiv1.Returning) bool { return !sameName(r.Name, c.Name) })
+	// list.Returning holds the pending requests to recover an account on a new device.
+	recoveryRequests := slices.DeleteFunc(list.Returning, func(recovery *apiv1.Returning) bool {
+		return !sameName(recovery.Name, c.Name)
+	})
 
 	switch name := strconv.Quote(c.Name); {
 	case len(participants) == 0:
 		return terminal.Refuse("cli/reset-no-seat", "name", name, "workspace", c.Workspace, "initiative", c.Initiative)
-	case len(recoveries) == 0:
+	case len(recoveryRequests) == 0:
 		return terminal.Refuse("cli/reset-no-request", "name", name)
-	case len(participants) > 1 || len(recoveries) > 1:
+	case len(participants) > 1 || len(recoveryRequests) > 1:
 		return terminal.Refuse("cli/user-ambiguous", "name", name)
 	}
 
-	request := &apiv1.ConfirmReturnRequest{
-		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: recoveries[0].ReturnId,
+	request := &apiv1.ConfirmReturnRequest{ // the API calls an account recovery a "return"
+		Workspace: c.Workspace, Initiative: c.Initiative, ReturnId: recoveryRequests[0].ReturnId,
 		Participant: participants[0].Participant,
 	}
 	err = c.server().Call(ctx, apiv1connect.AccountServiceConfirmReturnProcedure, request, &apiv1.ConfirmReturnResponse{})

@@ -13,13 +13,14 @@ import (
 // server or cluster.
 type natsConfigCmd struct {
 	Dir string `arg:"" type:"path"`
-	// ReadersApart also configures a separate NATS server for feed readers.
-	ReadersApart bool     `name:"readers-apart"`
-	Nodes        []string `name:"node" placeholder:"NAME=HOST"`
-	Replicas     int      `default:"1"`
-	NATS         string   `name:"nats" placeholder:"URL"`
+	// SeparateFeedServer also configures a second NATS server, from which outside programs read the public feeds.
+	SeparateFeedServer bool     `name:"readers-apart"`
+	Nodes              []string `name:"node" placeholder:"NAME=HOST"`
+	Replicas           int      `default:"1"`
+	NATS               string   `name:"nats" placeholder:"URL"`
 }
 
+// Run writes the configuration for one NATS server or a cluster, or raises the replica count of a running cluster.
 func (c *natsConfigCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	const maxReplicas = 5 // JetStream's limit
 	switch {
@@ -28,9 +29,9 @@ func (c *natsConfigCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	case c.NATS != "": // the URL of a running cluster, whose streams get more replicas
 		return natsconfig.RaiseReplicas(ctx, t, c.Dir, c.NATS, c.Replicas)
 	case len(c.Nodes) > 0:
-		return natsconfig.WriteCluster(t, c.Dir, c.Nodes, c.ReadersApart)
+		return natsconfig.WriteCluster(t, c.Dir, c.Nodes, c.SeparateFeedServer)
 	default:
-		return natsconfig.WriteServer(t, c.Dir, c.Replicas, c.ReadersApart)
+		return natsconfig.WriteServer(t, c.Dir, c.Replicas, c.SeparateFeedServer)
 	}
 }
 
@@ -43,13 +44,13 @@ type clusterCmd struct {
 }
 
 func (c *clusterCmd) Run(t *terminal.Terminal) (err error) {
-	machines := natsconfig.Machines{Dir: c.Dir, Nodes: c.Nodes, PublicURL: c.PublicURL}
+	plan := natsconfig.ClusterPlan{Dir: c.Dir, Nodes: c.Nodes, PublicURL: c.PublicURL}
 	if c.KeysFrom != "" { // reuse the checkpoint signing key from a key backup
-		if machines.SigningKey, err = backups.SigningKey(c.KeysFrom); err != nil {
+		if plan.SigningKey, err = backups.SigningKey(c.KeysFrom); err != nil {
 			return err
 		}
 	}
-	return machines.Write(t)
+	return plan.Write(t)
 }
 
 // natsServerCmd implements `tavolo nats-server`, which runs only the built-in NATS server.

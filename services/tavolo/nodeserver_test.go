@@ -44,7 +44,7 @@ type nodeServer struct {
 
 func startWithRoom(t *testing.T) *nodeServer {
 	t.Helper()
-	server := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", Loopback: true})
+	server := startServer(t, node.Options{FeedsNATS: "127.0.0.1:0", AllowLoopback: true})
 
 	room, err := bench.OpenExampleMeeting(t.Context(), benchNode{server.node})
 	if err != nil {

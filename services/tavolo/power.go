@@ -14,10 +14,10 @@ type powerCmd struct {
 	File      string `arg:"" optional:""`
 	Weights   []int64
 	Threshold int64  // the total weight that a proposal needs to pass
-	Options   int    // the number of options in a vote among options
+	Options   int    // how many alternatives the voters choose from; 0 for a yes/no vote
 	Method    string `enum:"one,approval,dots,ranked" default:"approval"`
 	Voters    int
-	// Side is the size of the bloc of voters whose power is computed in a vote among options.
+	// Side is a number of voters who all vote alike. With --options, the command computes the power of this bloc.
 	Side   int
 	Format string `help:"help/shared/format" enum:"table,json" default:"table"`
 }
@@ -32,8 +32,8 @@ func (c *powerCmd) Run(t *terminal.Terminal) error {
 	case len(c.Weights) > 0:
 		return printer.WeightedPower(t.Out, c.Weights, c.Threshold, asJSON)
 	case c.Options > 0:
-		choice := printer.Choice{Method: c.Method, Options: c.Options, Voters: c.Voters, Side: c.Side}
-		return printer.ChoicePower(t.Out, choice, asJSON)
+		vote := printer.MultiOptionVote{Method: c.Method, OptionCount: c.Options, Voters: c.Voters, BlocSize: c.Side}
+		return printer.MultiOptionPower(t.Out, vote, asJSON)
 	case c.File == "":
 		return terminal.Refuse("cli/power-no-input")
 	}

@@ -62,7 +62,7 @@ func testFirstPages(t *testing.T, queries apiclient.Queries) {
 	} {
 		var page strings.Builder
 		period := &apiv1.EvidencePeriod{Who: evidence.Strict, CaughtUp: true}
-		if err := (printer.SummaryPage{Queries: queries, Workspace: workspace, Period: period}).Print(t.Context(), &page); err != nil {
+		if err := (printer.SummaryPagePrinter{Queries: queries, Workspace: workspace, Period: period}).Print(t.Context(), &page); err != nil {
 			t.Fatalf("print first page of %s: %v", workspace, err)
 		}
 		if !strings.Contains(page.String(), want) {

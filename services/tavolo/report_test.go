@@ -33,7 +33,7 @@ func TestRoles_ReadDaysInItalianTime(t *testing.T) {
 		t.Errorf("start of a period from a moment = %v, want %v", request.From.AsTime(), at.Time)
 	}
 
-	period := (&scopeFlags{From: &from, To: &to}).period()
+	period := (&scopeFlags{From: &from, To: &to}).reportFilter()
 	if got, want := limits(period.From, period.To), "2026-03-05T00:00:00Z 2026-07-06T00:00:00Z"; got != want {
 		t.Errorf("period of files and reports = %s, want %s", got, want)
 	}

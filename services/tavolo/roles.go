@@ -82,13 +82,14 @@ func (c *rolesCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 	return printer.Roles(t.Out, c.Format, roles)
 }
 
-// summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions. A
-// table that is not limited to one session or decision is followed by each department's result, with its cautions.
+// summarise prints the median role (none, consultative or decisive) that service users had in the selected decisions.
+// In table format it also prints each department's result, with warnings about its reliability. It omits these results
+// if a single session or decision is selected.
 func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 	request := c.request()
-	userDefinition := cmp.Or(c.Who, evidence.Strict)
-	if !evidence.UserView(userDefinition) { // it must be the strict or the broad definition of "service users"
-		return terminal.Refuse("cli/roles-summary-not-users", "who", strconv.Quote(userDefinition))
+	userGroup := cmp.Or(c.Who, evidence.Strict)
+	if !evidence.UserView(userGroup) { // --who must be "users:strict" or "users:broad"
+		return terminal.Refuse("cli/roles-summary-not-users", "who", strconv.Quote(userGroup))
 	}
 	showsDepartments := c.Format == "table" && c.Session == "" && c.Decision == ""
 
@@ -100,10 +101,10 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 			return err
 		}
 
-		departmentResults, err = client.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{
+		departmentResults, err = client.ListHeadlines(ctx, &apiv1.ListHeadlinesRequest{ // one headline per department
 			Workspace: c.Workspace, Initiative: c.Initiative,
 			Period: &apiv1.EvidencePeriod{
-				Who: userDefinition, From: request.From, To: request.To, AsOf: request.AsOf, KnownAt: request.KnownAt,
+				Who: userGroup, From: request.From, To: request.To, AsOf: request.AsOf, KnownAt: request.KnownAt,
 			},
 		})
 		return err
@@ -112,15 +113,15 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 		return err
 	}
 
-	if c.Who != "" && c.Format == "table" { // hide the other definition of "users", which would show as zero
-		isOtherDefinition := func(row *apiv1.RoleSummary) bool { return row.Who != userDefinition }
-		summary.Summaries = slices.DeleteFunc(summary.Summaries, isOtherDefinition)
+	if c.Who != "" && c.Format == "table" { // keep only the requested group; the other group would show as zero
+		isOtherGroup := func(row *apiv1.RoleSummary) bool { return row.Who != userGroup }
+		summary.Summaries = slices.DeleteFunc(summary.Summaries, isOtherGroup)
 	}
 	if err := printer.RoleSummary(t.Out, c.Format, summary); err != nil {
 		return err
 	}
 	if len(departmentResults.GetHeadlines()) > 0 {
-		printer.Headlines(t.Out, departmentResults.Headlines)
+		printer.PrintDepartmentSummaries(t.Out, departmentResults.Headlines)
 	}
 
 	return nil
@@ -129,11 +130,11 @@ func (c *rolesCmd) summarise(ctx context.Context, t *terminal.Terminal) error {
 // whyCmd implements `tavolo why`, which explains why a person or a group had a role in a decision.
 type whyCmd struct {
 	Decision string `arg:""`
-	Who      string `arg:""`
+	Who      string `arg:""` // a person's short id, or a stakeholder group such as users:strict
 	sourceFlags
 	Workspace string
 	AsOf      *dateOrTime `help:"help/shared/as-of"`
-	KnownAt   *dateOrTime `help:"help/shared/known-at"`
+	KnownAt   *dateOrTime `help:"help/shared/known-at"` // ignore events that were recorded after this time
 	Format    string      `help:"help/shared/format" enum:"table,json" default:"table"`
 }
 
@@ -164,6 +165,7 @@ func (c *whyCmd) Run(ctx context.Context, t *terminal.Terminal) error {
 // findDecision looks the decision up by its full id (initiative:session:decision), or by the last part alone if that is
 // unique.
 func (c *whyCmd) findDecision(ctx context.Context, client apiclient.Client) (*apiv1.DecisionRoles, error) {
+	// Ask for the roles of only one group, because just the ids are needed. CaughtUp waits for up-to-date read models.
 	request := &apiv1.ListRolesRequest{Workspace: c.Workspace, Who: evidence.Strict, CaughtUp: true}
 	isFullID := strings.Count(c.Decision, ":") == 2
 	if isFullID {
@@ -200,8 +202,8 @@ func (c *whyCmd) findDecision(ctx context.Context, client apiclient.Client) (*ap
 // temporary event log is deleted afterwards, so the user cannot query it again.
 const auditTimeout = 2 * time.Minute
 
-// auditCmd implements `tavolo audit`, which determines the roles in minutes files without an installation. It imports
-// the files into a temporary event log.
+// auditCmd implements `tavolo audit`. It reads minutes files and reports whether each participant was decisive, was
+// consulted or had no part in each decision. It needs no installation, because it uses a temporary event log.
 type auditCmd struct {
 	Files  []string    `arg:"" name:"file" help:"help/shared/minutes-files"`
 	AsOf   *dateOrTime `help:"help/shared/as-of"`

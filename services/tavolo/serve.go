@@ -26,38 +26,40 @@ import (
 
 // serveCmd implements `tavolo serve`, which runs the server.
 type serveCmd struct {
-	Data               string   `default:"./tavolo-data" type:"path"`
-	Listen             string   `default:"127.0.0.1:8420"`
-	PublicURL          string   `name:"public-url" placeholder:"URL"`
-	Proxies            []string `name:"trusted-proxy" placeholder:"CIDR"`
-	OutboundProxy      string   `name:"outbound-proxy" placeholder:"URL"`
-	TLSCert            string   `name:"tls-cert" type:"path"`
-	TLSKey             string   `name:"tls-key" type:"path"`
-	Services           []string
-	FeedsNATS          string   `name:"feeds-nats" placeholder:"HOST:PORT"`
-	FeedsNATSURL       string   `name:"feeds-nats-url" placeholder:"URL"`
-	Partitions         []string `name:"partition" placeholder:"FILE"`
-	NATS               string   `name:"nats"`
-	NATSReaders        string   `name:"nats-readers" placeholder:"URL"`
-	NATSSecrets        string   `name:"nats-secrets" type:"path"`
-	SMTP               string   `name:"smtp" placeholder:"URL"`
-	SMTPFrom           string   `name:"smtp-from" placeholder:"ADDRESS"`
-	SMTPLogin          string   `name:"smtp-login" type:"path"`
-	AlertTo            string   `name:"alert-to" placeholder:"ADDRESS"`
-	ErasureListCopy    string   `name:"forgotten" placeholder:"FILE" type:"path"`
-	ConfirmDate        string   `name:"confirm-date" placeholder:"YYYY-MM-DD"`
+	Data           string   `default:"./tavolo-data" type:"path"`
+	Listen         string   `default:"127.0.0.1:8420"`
+	PublicURL      string   `name:"public-url" placeholder:"URL"`
+	Proxies        []string `name:"trusted-proxy" placeholder:"CIDR"`
+	OutboundProxy  string   `name:"outbound-proxy" placeholder:"URL"`
+	TLSCert        string   `name:"tls-cert" type:"path"`
+	TLSKey         string   `name:"tls-key" type:"path"`
+	Services       []string
+	FeedsNATS      string   `name:"feeds-nats" placeholder:"HOST:PORT"`
+	FeedsNATSURL   string   `name:"feeds-nats-url" placeholder:"URL"`
+	PartitionFiles []string `name:"partition" placeholder:"FILE"` // files that group regions into larger areas
+	NATS           string   `name:"nats"`
+	NATSReaders    string   `name:"nats-readers" placeholder:"URL"`
+	NATSSecrets    string   `name:"nats-secrets" type:"path"`
+	SMTP           string   `name:"smtp" placeholder:"URL"`
+	SMTPFrom       string   `name:"smtp-from" placeholder:"ADDRESS"`
+	SMTPLogin      string   `name:"smtp-login" type:"path"`
+	AlertTo        string   `name:"alert-to" placeholder:"ADDRESS"`
+	// ErasureListCopy is the path of a second copy of the list of people who were erased ("forgotten").
+	ErasureListCopy string `name:"forgotten" placeholder:"FILE" type:"path"`
+	// ConfirmDate is today's date. The operator passes it to confirm that a clock that has jumped ahead is correct.
+	ConfirmDate        string `name:"confirm-date" placeholder:"YYYY-MM-DD"`
 	Demo               bool
-	DemoWithoutYear    bool                   `hidden:""` // for tests, which need only the example minutes
+	DemoWithoutYear    bool                   `hidden:""` // for tests: --demo skips its year of generated meetings
 	WebhookReceivers   []string               `name:"webhook-receiver" placeholder:"ADDRESS:PORT"`
 	AllowLoopback      bool                   `name:"webhooks-to-this-machine" hidden:""`
 	NewsInterval       time.Duration          `name:"news-every" hidden:""`
-	CheckpointInterval time.Duration          `name:"keep-every" hidden:""`
+	CheckpointInterval time.Duration          `name:"keep-every" hidden:""` // how often the event log is signed
 	RetryImmediately   bool                   `name:"webhooks-again-at-once" hidden:""`
 	MaxConnectedPages  int                    `name:"max-pages" default:"4096"`
-	BlindVotes         bool                   `name:"blind-votes"`
+	BlindVotes         bool                   `name:"blind-votes"` // allows secret votes that use blind signatures
 	Standby            standbyFlags           `embed:"" group:"help/group/standby"`
 	Login              loginFlags             `embed:"" group:"help/group/login"`
-	Accept             datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"help/group/losses"`
+	AcceptedLosses     datadir.AcceptedLosses `embed:"" prefix:"accept-" group:"help/group/losses"`
 	InMemory           bool                   `name:"data-in-memory" hidden:""`
 	// ClockBehind sets the services' clock back by this duration, for tests.
 	ClockBehind time.Duration `name:"clock-behind" hidden:""`
@@ -155,7 +157,7 @@ func (c *serveCmd) saveSettings(t *terminal.Terminal, n *node.Node, logger *slog
 	settings, hostChanged := settings.WithURLHistory(previous, time.Now())
 
 	if hostChanged {
-		warning := upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.MovedAt}.Warning()
+		warning := upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.HostChangedAt}.Warning()
 		_, _ = fmt.Fprintln(t.Err, terminal.Explain(warning))
 	}
 	if err := settings.Write(c.Data); err != nil {

@@ -32,14 +32,14 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	}
 
 	options = node.Options{
-		Dir: c.Data, Services: c.Services, Version: version, Accept: c.Accept,
+		Dir: c.Data, Services: c.Services, Version: version, Accept: c.AcceptedLosses,
 		SaveLastRun: true, ConfirmedDate: c.ConfirmDate,
 		Logger: slog.New(slog.NewTextHandler(stderr, nil)),
 		NATS:   c.NATS, NATSReaders: c.NATSReaders, FeedsNATS: c.FeedsNATS, FeedsNATSURL: c.FeedsNATSURL,
 		Listen: c.Listen, PublicURL: c.PublicURL, Proxies: c.Proxies, TLSCert: c.TLSCert, TLSKey: c.TLSKey,
 		MaxPages: c.MaxConnectedPages, BlindVotes: c.BlindVotes, AlertTo: c.AlertTo, ErasureListCopy: c.ErasureListCopy,
-		InMemory: c.InMemory, Loopback: c.AllowLoopback, RetryImmediately: c.RetryImmediately,
-		NewsInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval,
+		AllowRAMDisk: c.InMemory, AllowLoopback: c.AllowLoopback, RetryImmediately: c.RetryImmediately,
+		NoticeCheckInterval: c.NewsInterval, CheckpointInterval: c.CheckpointInterval,
 	}
 	if len(c.Services) == 0 {
 		options.Services = node.AllServices
@@ -69,7 +69,7 @@ func (c *serveCmd) nodeOptions(stderr io.Writer) (options node.Options, err erro
 	if options.Login, err = c.Login.provider(c.PublicURL, c.AllowLoopback); err != nil {
 		return options, err
 	}
-	if options.Partitions, err = readPartitions(c.Partitions); err != nil {
+	if options.Partitions, err = readPartitions(c.PartitionFiles); err != nil {
 		return options, err
 	}
 	if c.NATS != "" {
@@ -203,7 +203,7 @@ func readPartitions(files []string) (territory.Partitions, error) {
 type standbyFlags struct {
 	Peer     string `name:"standby" placeholder:"HOST:PORT"`
 	Listen   string `name:"standby-listen" default:"0.0.0.0:8430" placeholder:"HOST:PORT"`
-	Key      string `name:"standby-key" type:"path"`
+	KeyFile  string `name:"standby-key" type:"path"`
 	TakeOver bool   `name:"standby-take-over"`
 }
 
@@ -217,7 +217,7 @@ func (f standbyFlags) check(options node.Options) error {
 		return terminal.Refuse("cli/standby-wrong-services")
 	case options.Secrets[bus.Standby] == "":
 		return terminal.Refuse("cli/standby-needs-secret")
-	case f.Key == "":
+	case f.KeyFile == "":
 		return terminal.Refuse("cli/standby-needs-key")
 	}
 	return nil
@@ -246,13 +246,13 @@ func (f loginFlags) provider(publicURL string, allowLoopback bool) (*people.Logi
 		if err != nil || address.Port() == 0 {
 			return nil, terminal.Refuse("cli/login-address-invalid", "value", strconv.Quote(rawAddress))
 		}
-		login.Internal = append(login.Internal, address) // private-network addresses that the provider may have
+		login.Internal = append(login.Internal, address) // Internal: private addresses allowed for the provider
 	}
 
-	isIssuerMalformed, _ := outside.Check(f.Issuer, allowLoopback, login.Internal...)
+	isIssuerURLMalformed, _ := outside.Check(f.Issuer, allowLoopback, login.Internal...) // validates the URL
 	lacksFlag := login.Client == "" || f.SecretFile == "" || login.Label == ""
 	lacksRedirectURL := publicURL == "" && !allowLoopback
-	if isIssuerMalformed || lacksFlag || lacksRedirectURL {
+	if isIssuerURLMalformed || lacksFlag || lacksRedirectURL {
 		return nil, terminal.Refuse("cli/login-incomplete")
 	}
 

@@ -108,7 +108,7 @@ func TestServe_ReportsMistypedConfirmDate(t *testing.T) {
 	t.Parallel()
 
 	data := t.TempDir()
-	if err := monitor.LastRun.WriteTime(data, time.Now().AddDate(-1, 0, 0)); err != nil {
+	if err := monitor.LastServerRun.WriteTime(data, time.Now().AddDate(-1, 0, 0)); err != nil {
 		t.Fatal(err)
 	}
 
@@ -122,7 +122,7 @@ func TestCommands_OnlyReadWhileDateIsInDoubt(t *testing.T) {
 
 	data := filepath.Join(t.TempDir(), "data")
 	expectCommand(t, 0, "", "import", "--data", data, "../../examples/1-apertura-del-sabato.yaml")
-	if err := monitor.LastRun.WriteTime(data, time.Now().AddDate(-1, 0, 0)); err != nil {
+	if err := monitor.LastServerRun.WriteTime(data, time.Now().AddDate(-1, 0, 0)); err != nil {
 		t.Fatal(err)
 	}
 

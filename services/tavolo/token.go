@@ -18,12 +18,12 @@ import (
 type tokenCmd struct {
 	Workspace string `arg:"" help:"help/shared/workspace"`
 	Name      string `arg:"" optional:""`
-	// May is the permission of a new token.
+	// May is the value of --may: what a new token may access, namely statistics ("figures"), feeds or minutes.
 	May      string    `enum:"figures,feeds,minutes" default:"figures"`
 	Group    string    `placeholder:"ID"`
 	Until    time.Time `format:"2006-01-02" placeholder:"DAY"`
 	Withdraw string    `placeholder:"ID"` // the id of the token to revoke
-	operatorFlags
+	serverAccessFlags
 }
 
 // Run creates an API token if a name is given. Otherwise it lists the tokens, after revoking the one in --withdraw.
@@ -63,6 +63,7 @@ func (c *tokenCmd) create(ctx context.Context, t *terminal.Terminal) error {
 		expiry = time.Date(c.Until.Year(), c.Until.Month(), c.Until.Day(), 23, 59, 59, 0, time.Local)
 	}
 
+	// c.May is the name of a permission. For example, "feeds" becomes TOKEN_RIGHT_FEEDS.
 	permission := apiv1.TokenRight(apiv1.TokenRight_value["TOKEN_RIGHT_"+strings.ToUpper(c.May)])
 	request := &apiv1.CreateTokenRequest{
 		Workspace: c.Workspace, Initiative: c.Group, Name: c.Name, ExpiresAt: timestamppb.New(expiry), Right: permission,

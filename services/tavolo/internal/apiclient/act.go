@@ -19,9 +19,9 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// Act sends the API command with the given name, which is matched case-insensitively. fields are the command's
+// SendCommand sends the API command with the given name, which is matched case-insensitively. fields are the command's
 // arguments, each written as name=value.
-func (s Server) Act(ctx context.Context, name string, fields []string) (*commandv1.Receipt, error) {
+func (s Server) SendCommand(ctx context.Context, name string, fields []string) (*commandv1.Receipt, error) {
 	var knownNames []string
 	for _, method := range commandMethods() {
 		if !strings.EqualFold(string(method.Name()), name) {

@@ -21,7 +21,7 @@ import (
 func AwaitRoles(
 	ctx context.Context, list func() (*apiv1.ListRolesResponse, error),
 ) (*apiv1.ListRolesResponse, error) {
-	var incomplete *apiv1.ListRolesResponse
+	var lastPartialResponse *apiv1.ListRolesResponse // the latest response in which some voting power is still missing
 	for {
 		response, err := list()
 		code := decider.CodeOf(err)
@@ -30,14 +30,14 @@ func AwaitRoles(
 		case err == nil && !isPowerPending(response):
 			return response, nil
 		case err == nil:
-			incomplete = response
+			lastPartialResponse = response
 		case !isRetryable:
 			return nil, err
 		}
 
 		switch {
-		case incomplete != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
-			return incomplete, nil
+		case lastPartialResponse != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
+			return lastPartialResponse, nil
 		case ctx.Err() != nil:
 			return nil, cmp.Or(err, ctx.Err())
 		}

@@ -39,28 +39,28 @@ func (s Server) CollectFigures(ctx context.Context, excluded []string) (file fig
 		ForEvaluators: true, // withhold figures that could reveal a person's vote
 	}
 	for _, userDefinition := range []string{evidence.Strict, evidence.Broad} {
-		period.Who = userDefinition
-		departmentRoles := &apiv1.ListRoleLedgerResponse{}
+		period.Who = userDefinition                   // who counts as a service user
+		roleLedger := &apiv1.ListRoleLedgerResponse{} // per department, service users' role in decisions
 		request := &apiv1.ListRoleLedgerRequest{Period: period}
-		if err := s.Call(ctx, apiv1connect.EvidenceServiceListRoleLedgerProcedure, request, departmentRoles); err != nil {
+		if err := s.Call(ctx, apiv1connect.EvidenceServiceListRoleLedgerProcedure, request, roleLedger); err != nil {
 			return file, err
 		}
 
-		period.AsOf = departmentRoles.AsOf // pin all later queries to the same instant
-		file.AsOf, file.Rules = departmentRoles.AsOf.AsTime(), departmentRoles.Rules
+		period.AsOf = roleLedger.AsOf // pin all later queries to the same instant
+		file.AsOf, file.Rules = roleLedger.AsOf.AsTime(), roleLedger.Rules
 
-		for _, row := range departmentRoles.Rows {
+		for _, row := range roleLedger.Rows {
 			workspace := row.Key
-			table := &apiv1.GetTable3Response{} // the department's results for the questions of the national survey
+			surveyTable := &apiv1.GetTable3Response{} // the department's figures for Table 3 of a national survey
 			request := &apiv1.GetTable3Request{Workspace: workspace, Period: period}
-			if err := s.Call(ctx, apiv1connect.EvidenceServiceGetTable3Procedure, request, table); err != nil {
+			if err := s.Call(ctx, apiv1connect.EvidenceServiceGetTable3Procedure, request, surveyTable); err != nil {
 				return file, err
 			}
 
 			if figures[workspace] == nil {
 				figures[workspace] = map[string]figurefiles.Figures{}
 			}
-			figures[workspace][userDefinition] = figurefiles.NewFigures(row, table)
+			figures[workspace][userDefinition] = figurefiles.NewFigures(row, surveyTable)
 		}
 	}
 

@@ -95,6 +95,7 @@ func (q natsQueries) SummariseRoles(
 	return bus.Call(ctx, q.nc, query.SummariseRoles, req)
 }
 
+// Why asks why a person or a group was decisive, was consulted or had no part in a decision.
 func (q natsQueries) Why(ctx context.Context, req *apiv1.WhyRequest) (*apiv1.WhyResponse, error) {
 	return bus.Call(ctx, q.nc, query.Why, req)
 }

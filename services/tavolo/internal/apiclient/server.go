@@ -58,7 +58,7 @@ func (b bearerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return b.next.RoundTrip(r)
 }
 
-// Server is an HTTP client with which the operator calls a running Tavolo server.
+// Server holds the address of a running Tavolo server and the token for it. Its methods send HTTP requests there.
 type Server struct {
 	// URL is the server's base URL. If it is empty, the client calls the server that runs on DataDir.
 	URL string
@@ -93,7 +93,7 @@ func (s Server) token() (string, error) {
 	return token, err
 }
 
-// baseURL returns the address of requests, without a final slash.
+// baseURL returns the server's URL without a trailing slash, for example "http://127.0.0.1:8420".
 func (s Server) baseURL() string {
 	if s.URL == "" {
 		return s.localURL()
@@ -224,6 +224,7 @@ func (s Server) CheckReady(ctx context.Context) (warning string, err error) {
 	case response.StatusCode == http.StatusOK:
 		return state.Warning, nil
 	case state.Message != "":
+		// The server's message already says, in the user's language, why it is not ready. Append its error code.
 		return "", fmt.Errorf("%s (%s)", state.Message, response.Header.Get("Tavolo-Code"))
 	default:
 		return "", terminal.Fail("cli/server-error", "response", response.Status)

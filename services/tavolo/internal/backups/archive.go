@@ -18,7 +18,7 @@ import (
 // archive is one half of a backup: either the data (the event log and other stores) or the keys.
 type archive struct {
 	store *backup.Store // holds the content of the files
-	list  backup.List   // names the files
+	info  backup.List   // the backup's name, time and file list
 }
 
 // addEntry adds a file or a whole subfolder of the data folder to the archive. entryPath is relative to the data
@@ -41,8 +41,9 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 			return err
 		}
 
-		// Skip SQLite's journals, and the key-encryption keys (KEKs), which copyKeys adds after the key databases.
+		// Skip SQLite's journal files.
 		isJournal := strings.HasSuffix(path, "-wal") || strings.HasSuffix(path, "-shm")
+		// Also skip the key-encryption keys (KEKs). copyKeys adds them after the key databases.
 		isKEK := entryPath == datadir.KeysFolder && strings.HasPrefix(dirEntry.Name(), filepath.Base(datadir.KEKFile))
 		if !dirEntry.Type().IsRegular() || isJournal || isKEK {
 			return nil
@@ -64,7 +65,7 @@ func (a *archive) addEntry(ctx context.Context, layout Layout, entryPath string)
 			return nil
 		}
 
-		a.list.Files = append(a.list.Files, file)
+		a.info.Files = append(a.info.Files, file)
 		return err
 	})
 }
@@ -84,16 +85,16 @@ func copyFile(ctx context.Context, from, to string) error {
 	return os.WriteFile(to, content, 0o600)
 }
 
-// formatCounts returns the number of commits and of workspaces in the archive as texts, such as "3 commits".
-func (a *archive) formatCounts() (commits, workspaces string) {
-	commitCount := int(a.list.Commits())
-	return terminal.Count("cli/n-commits", commitCount), terminal.Count("cli/n-workspaces", len(a.list.Logs))
+// countsAsText returns the number of commits and of workspaces in the archive as texts, such as "3 commits".
+func (a *archive) countsAsText() (commits, workspaces string) {
+	commitCount := int(a.info.Commits())
+	return terminal.Count("cli/n-commits", commitCount), terminal.Count("cli/n-workspaces", len(a.info.Logs))
 }
 
-// hasTextKeys reports whether the archive contains the keys that decrypt names and texts. If services run separately,
-// only the people service's folder has these keys.
-func (a *archive) hasTextKeys() bool { return a.has(datadir.KeysPart) }
+// hasDecryptionKeys reports whether the archive contains the keys that decrypt names and texts. If services run
+// separately, only the people service's folder has these keys.
+func (a *archive) hasDecryptionKeys() bool { return a.has(datadir.KeysPart) }
 
 func (a *archive) has(path string) bool {
-	return slices.ContainsFunc(a.list.Files, func(file backup.File) bool { return file.Path == path })
+	return slices.ContainsFunc(a.info.Files, func(file backup.File) bool { return file.Path == path })
 }

@@ -99,8 +99,8 @@ func (b Backup) checkFolders(ctx context.Context, t *terminal.Terminal) error {
 		exists := func(entry string) bool { return localfile.Exists(filepath.Join(dir, entry)) }
 		hasData := slices.ContainsFunc(includedEntries(), exists)
 		// The folder of a service that runs separately may contain nothing but its lock file.
-		isSeparateService := len(b.DirsByService) > 0 && exists(datadir.LockFile)
-		if !hasData && !isSeparateService {
+		isLockedServiceDir := len(b.DirsByService) > 0 && exists(datadir.LockFile)
+		if !hasData && !isLockedServiceDir {
 			return terminal.Refuse("cli/no-data-folder", "folder", dir)
 		}
 		if overlap(b.DataBackupDir, b.KeysDir) || overlap(dir, b.DataBackupDir) || overlap(dir, b.KeysDir) {
@@ -132,48 +132,49 @@ func (b Backup) ownerSource(destination string) string {
 // the backup has a key for every text in it.
 func (b Backup) write(ctx context.Context, t *terminal.Terminal) (err error) {
 	startedAt := time.Now().UTC()
-	data := &archive{list: backup.List{Name: backup.Name(startedAt), TakenAt: startedAt}}
-	keys := &archive{list: data.list} // both halves have the same name and time
+	dataArchive := &archive{info: backup.List{Name: backup.Name(startedAt), TakenAt: startedAt}}
+	keyArchive := &archive{info: dataArchive.info} // the key backup has the data backup's name and time
 
-	if data.store, err = backup.Make(b.DataBackupDir); err != nil {
+	if dataArchive.store, err = backup.Make(b.DataBackupDir); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, data.store.Close()) }()
+	defer func() { err = errors.Join(err, dataArchive.store.Close()) }()
 
-	if keys.store, err = backup.Make(b.KeysDir); err != nil {
+	if keyArchive.store, err = backup.Make(b.KeysDir); err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, keys.store.Close()) }()
-	keys.store.Erase = true // overwrite key files before deleting them
+	defer func() { err = errors.Join(err, keyArchive.store.Close()) }()
+	keyArchive.store.Erase = true // overwrite key files before deleting them
 
 	earlierBackups, err := b.checkDestinations(t)
 	if err != nil {
 		return err
 	}
-	data.list.Rank = backup.NextRank(startedAt, earlierBackups) // orders backups even if the clock is wrong
-	keys.list.Rank = data.list.Rank
+	dataArchive.info.Rank = backup.NextRank(startedAt, earlierBackups) // orders backups even if the clock is wrong
+	keyArchive.info.Rank = dataArchive.info.Rank
 
-	finishProgress := b.showProgress(t, data.store, keys.store)
-	if err := b.copyData(ctx, data); err != nil {
+	finishProgress := b.showProgress(t, dataArchive.store, keyArchive.store)
+	if err := b.copyData(ctx, dataArchive); err != nil {
 		return err
 	}
-	if err := b.copyKeys(ctx, keys); err != nil {
+	if err := b.copyKeys(ctx, keyArchive); err != nil {
 		return err
 	}
 
 	// Finish the keys first, so that a backup of the data never exists without its keys.
-	if err := errors.Join(keys.store.Finish(keys.list), data.store.Finish(data.list)); err != nil {
+	if err := errors.Join(keyArchive.store.Finish(keyArchive.info),
+		dataArchive.store.Finish(dataArchive.info)); err != nil {
 		return err
 	}
 	finishProgress()
 
-	b.reportSuccess(t, data, keys)
+	b.reportSuccess(t, dataArchive, keyArchive)
 	if b.Keep <= 0 { // retain all backups
 		return nil
 	}
 
-	prunedCount, dataErr := data.store.Prune(b.Keep)
-	_, keysErr := keys.store.Prune(b.Keep)
+	prunedCount, dataErr := dataArchive.store.Prune(b.Keep)
+	_, keysErr := keyArchive.store.Prune(b.Keep)
 	if err = errors.Join(dataErr, keysErr); err == nil && prunedCount > 0 {
 		_ = t.Say("cli/backup-pruned", "n", prunedCount)
 	}
@@ -201,10 +202,10 @@ func (b Backup) copyData(ctx context.Context, data *archive) (err error) {
 
 	addLogFile := func(path string, content []byte) error {
 		file, err := data.store.AddBytes(filepath.Join(datadir.LogFolder, path), content)
-		data.list.Files = append(data.list.Files, file)
+		data.info.Files = append(data.info.Files, file)
 		return err
 	}
-	if data.list.Logs, err = b.CopyLogs(ctx, addLogFile); err != nil {
+	if data.info.Logs, err = b.CopyLogs(ctx, addLogFile); err != nil {
 		return err
 	}
 
@@ -258,20 +259,20 @@ func (b Backup) copyKeys(ctx context.Context, keys *archive) error {
 
 	retiredKEKs, err := filepath.Glob(filepath.Join(b.DirOf(bus.People), datadir.KEKFile+"-*"))
 	for _, path := range retiredKEKs {
-		entry := filepath.Join(datadir.KeysFolder, filepath.Base(path))
-		err = errors.Join(err, keys.addEntry(ctx, b.Layout, entry))
+		kekPath := filepath.Join(datadir.KeysFolder, filepath.Base(path)) // relative to the data folder
+		err = errors.Join(err, keys.addEntry(ctx, b.Layout, kekPath))
 	}
 
 	return err
 }
 
-// reportSuccess prints the size of the backup, and warns about services that the backup does not cover. It also saves
-// the time of the backup for the status page, unless the backup lacks the event log or the keys that decrypt texts. For
-// such a partial backup, a later test restore (drill) saves the time.
-func (b Backup) reportSuccess(t *terminal.Terminal, data, keys *archive) {
-	name := data.list.Name
-	sizeMB := megabytes(data.list.Size() + keys.list.Size())
-	addedMB := megabytes(data.store.Written + keys.store.Written)
+// reportSuccess prints the size of the backup, and warns about services that the backup does not cover. If the backup
+// has both the event log and the decryption keys, reportSuccess saves its time for the status page. Otherwise a later
+// test restore saves the time.
+func (b Backup) reportSuccess(t *terminal.Terminal, dataArchive, keyArchive *archive) {
+	name := dataArchive.info.Name
+	sizeMB := megabytes(dataArchive.info.Size() + keyArchive.info.Size())
+	addedMB := megabytes(dataArchive.store.Written + keyArchive.store.Written)
 
 	hasExternalNATS := b.NATS != ""
 	hasEventLog := hasExternalNATS || localfile.Exists(filepath.Join(b.DataDir, datadir.LogFolder, "jetstream"))
@@ -281,27 +282,27 @@ func (b Backup) reportSuccess(t *terminal.Terminal, data, keys *archive) {
 		return
 	}
 
-	commits, workspaces := data.formatCounts()
-	_ = t.Say("cli/backup-done", "name", name, "commits", commits, "workspaces", workspaces,
+	commitsText, workspacesText := dataArchive.countsAsText()
+	_ = t.Say("cli/backup-done", "name", name, "commits", commitsText, "workspaces", workspacesText,
 		"size", sizeMB, "added", addedMB)
-	if !b.DrillFollows { // a drill prints the same notice about files that are never backed up
-		_ = t.Say("cli/backup-never-has")
+	if !b.DrillFollows { // otherwise the test restore prints the notice
+		_ = t.Say("cli/backup-never-has") // a notice about the files that are never backed up
 	}
 
-	if !keys.hasTextKeys() {
+	if !keyArchive.hasDecryptionKeys() {
 		_ = t.Say("cli/backup-keys-elsewhere")
 		return
 	}
-	if hasExternalNATS && !keys.has(signingKeyPath) {
+	if hasExternalNATS && !keyArchive.has(signingKeyPath) {
 		t.Warn("cli/backup-lacks-service", "service", bus.Gateway)
 	}
-	if hasExternalNATS && !data.has(datadir.FeedsPart) {
+	if hasExternalNATS && !dataArchive.has(datadir.FeedsPart) {
 		t.Warn("cli/backup-lacks-service", "service", bus.Feeds)
 	}
 
 	err := errors.Join(
-		monitor.LastBackup.WriteTime(b.statusDir(), data.list.TakenAt),
-		monitor.BackupFolders{Record: b.DataBackupDir, Keys: b.KeysDir}.Write(b.statusDir()),
+		monitor.LastBackup.WriteTime(b.statusDir(), dataArchive.info.TakenAt),
+		monitor.BackupFolders{DataBackupDir: b.DataBackupDir, KeysDir: b.KeysDir}.Write(b.statusDir()),
 	)
 	if err != nil {
 		t.Warn("cli/backup-not-noted", "error", err)

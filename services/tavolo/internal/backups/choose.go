@@ -11,97 +11,96 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// selectArchives chooses the two halves to restore: the data backup named r.Name (by default the newest), and the
-// newest key backup. It fails if the keys are older than the data.
-func (r Restore) selectArchives() (data, keys *archive, err error) {
-	data, keys = &archive{store: backup.Read(r.DataBackupDir)}, &archive{store: backup.Read(r.KeysDir)}
-	dataLists, err := readLists(r.DataBackupDir, kindData)
+// selectArchives chooses the data backup and the key backup to restore. It takes the data backup named r.Name, or by
+// default the newest. It always takes the newest key backup, and fails if those keys are older than the data.
+func (r Restore) selectArchives() (dataArchive, keyArchive *archive, err error) {
+	dataArchive, keyArchive = &archive{store: backup.Read(r.DataBackupDir)}, &archive{store: backup.Read(r.KeysDir)}
+	dataBackups, err := listBackups(r.DataBackupDir, kindData)
 	if err != nil {
 		return nil, nil, err
 	}
-	keysLists, err := readLists(r.KeysDir, kindKeys)
+	keyBackups, err := listBackups(r.KeysDir, kindKeys)
 	if err != nil {
 		return nil, nil, err
 	}
 
 	chosenIndex := 0 // the newest
 	if r.Name != "" {
-		chosenIndex = indexByName(dataLists, r.Name)
+		chosenIndex = indexByName(dataBackups, r.Name)
 	}
 	if chosenIndex < 0 {
 		return nil, nil, terminal.Refuse("cli/restore-backup-unknown",
-			"name", strconv.Quote(r.Name), "folder", r.DataBackupDir, "names", joinNames(dataLists))
+			"name", strconv.Quote(r.Name), "folder", r.DataBackupDir, "names", joinNames(dataBackups))
 	}
 
-	data.list = dataLists[chosenIndex]
-	sameInstallationKeys := keysOfInstallation(keysLists, data.list)
-	keys.list = newestKeys(sameInstallationKeys, dataLists)
-	if keysAreOlder(keys.list, dataLists, chosenIndex) {
+	dataArchive.info = dataBackups[chosenIndex]
+	ownKeyBackups := keysOfInstallation(keyBackups, dataArchive.info)
+	keyArchive.info = newestKeyBackup(ownKeyBackups, dataBackups)
+	if keysAreOlder(keyArchive.info, dataBackups, chosenIndex) {
 		return nil, nil, decider.Refuse("backup/keys-older",
-			"folder", r.KeysDir, "keys", keys.list.Name, "backup", data.list.Name)
+			"folder", r.KeysDir, "keys", keyArchive.info.Name, "backup", dataArchive.info.Name)
 	}
 
 	if r.WithoutAnswers { // omit the anonymous answers to open questionnaires
-		data.list.Files = slices.DeleteFunc(data.list.Files, func(file backup.File) bool {
+		dataArchive.info.Files = slices.DeleteFunc(dataArchive.info.Files, func(file backup.File) bool {
 			return strings.HasPrefix(file.Path, datadir.AnswersFolder+"/")
 		})
 	}
 
-	return data, keys, nil
+	return dataArchive, keyArchive, nil
 }
 
-// readLists returns the file lists of the data backups or the key backups in dir, newest first. It fails if dir has no
-// backup.
-func readLists(dir string, want backupKind) ([]backup.List, error) {
-	lists, err := backup.Read(dir).Lists()
+// listBackups describes the data backups or the key backups in dir, newest first. It fails if dir has no backup.
+func listBackups(dir string, want backupKind) ([]backup.List, error) {
+	backups, err := backup.Read(dir).Lists()
 	if err != nil {
 		return nil, err
 	}
-	if len(lists) == 0 {
+	if len(backups) == 0 {
 		return nil, decider.Refuse("backup/none", "folder", dir)
 	}
 
-	return listsOfKind(dir, lists, want)
+	return backupsOfKind(dir, backups, want)
 }
 
-// newestKeys returns the newest key backup. Both lists are sorted newest first.
-func newestKeys(keysLists, dataLists []backup.List) backup.List {
-	for _, keys := range keysLists {
-		// Backups from earlier versions have no Rank (a sort key), so a wrong clock may have sorted an old one first.
-		// Detect that by the position of the data backup that was made together with it.
-		isSortedReliably := keys.Rank > 0
-		isPairedWithOlderData := indexByName(dataLists, keys.Name) > 0
+// newestKeyBackup returns the newest key backup. Each backup.List describes one backup. Both slices are newest first.
+func newestKeyBackup(keyBackups, dataBackups []backup.List) backup.List {
+	for _, keyBackup := range keyBackups {
+		// A backup from an earlier version has no Rank. A wrong clock may have sorted it first although it is old. Skip
+		// such a key backup if the data backup with the same name is not the newest.
+		isSortedReliably := keyBackup.Rank > 0                                // Rank is a reliable sort key
+		isPairedWithOlderData := indexByName(dataBackups, keyBackup.Name) > 0 // index 0 is the newest data backup
 		if isSortedReliably || !isPairedWithOlderData {
-			return keys
+			return keyBackup
 		}
 	}
-	return keysLists[0]
+	return keyBackups[0]
 }
 
-// keysAreOlder reports whether the key backup was made before the data backup dataLists[chosen]. dataLists is
-// sorted newest first.
-func keysAreOlder(keys backup.List, dataLists []backup.List, chosen int) bool {
-	// The two halves of a backup have the same name, so use the position of the keys' other half if it still exists.
-	if pairedIndex := indexByName(dataLists, keys.Name); pairedIndex >= 0 {
+// keysAreOlder reports whether keyBackup was made before dataBackups[chosen]. Each backup.List describes one backup,
+// and dataBackups is sorted newest first.
+func keysAreOlder(keyBackup backup.List, dataBackups []backup.List, chosen int) bool {
+	// One run makes a key backup and a data backup with the same name. If that data backup exists, compare positions.
+	if pairedIndex := indexByName(dataBackups, keyBackup.Name); pairedIndex >= 0 {
 		return pairedIndex > chosen
 	}
 
-	data := dataLists[chosen]
-	if keys.Rank > 0 && data.Rank > 0 { // Rank orders backups; earlier versions have only the time in Name
-		return keys.Rank < data.Rank
+	dataBackup := dataBackups[chosen]
+	if keyBackup.Rank > 0 && dataBackup.Rank > 0 { // Rank orders backups; earlier versions have only the time in Name
+		return keyBackup.Rank < dataBackup.Rank
 	}
-	return keys.Name < data.Name
+	return keyBackup.Name < dataBackup.Name
 }
 
 // indexByName returns the index of the backup with the given name, or -1.
-func indexByName(lists []backup.List, name string) int {
-	return slices.IndexFunc(lists, func(list backup.List) bool { return list.Name == name })
+func indexByName(backups []backup.List, name string) int {
+	return slices.IndexFunc(backups, func(b backup.List) bool { return b.Name == name })
 }
 
-func joinNames(lists []backup.List) string {
+func joinNames(backups []backup.List) string {
 	var names []string
-	for _, list := range lists {
-		names = append(names, list.Name)
+	for _, b := range backups {
+		names = append(names, b.Name)
 	}
 	return strings.Join(names, ", ")
 }

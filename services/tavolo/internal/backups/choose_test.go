@@ -60,8 +60,8 @@ func TestBackupWithWrongYearIsSuperseded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if data.list.Name == wrong || keys.list.Name == wrong {
-		t.Errorf("record %s and keys %s were chosen, want those made after %s", data.list.Name, keys.list.Name, wrong)
+	if data.info.Name == wrong || keys.info.Name == wrong {
+		t.Errorf("record %s and keys %s were chosen, want those made after %s", data.info.Name, keys.info.Name, wrong)
 	}
 }
 
@@ -75,9 +75,9 @@ func TestBackupsWithoutRankAreOrderedByRecord(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if data.list.Name != want || keys.list.Name != newest {
+		if data.info.Name != want || keys.info.Name != newest {
 			t.Errorf("--backup %q: record %s and keys %s, want %s and %s",
-				name, data.list.Name, keys.list.Name, want, newest)
+				name, data.info.Name, keys.info.Name, want, newest)
 		}
 	}
 
@@ -179,8 +179,8 @@ func TestRestore_SkipsKeysOfAnotherInstallation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if keys.list.Name != own {
-		t.Errorf("keys = %s, want %s", keys.list.Name, own)
+	if keys.info.Name != own {
+		t.Errorf("keys = %s, want %s", keys.info.Name, own)
 	}
 }
 

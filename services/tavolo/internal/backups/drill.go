@@ -31,8 +31,8 @@ import (
 const (
 	// DrillPrefix begins the name of the temporary folder into which a drill (a test restore) extracts a backup.
 	DrillPrefix = ".drill-"
-	// maxDrillTime is the age after which a drill's temporary folder is assumed to be left over from a killed process.
-	maxDrillTime = 24 * time.Hour
+	// abandonedFolderAge is the age at which a test restore's temporary folder counts as left by a killed process.
+	abandonedFolderAge = 24 * time.Hour
 )
 
 // Drill tests that the backup can be restored. It extracts the backup into a temporary folder, starts the services on
@@ -41,12 +41,12 @@ const (
 func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string) (err error) {
 	defer func() { err = explainPermission(err, r.DataBackupDir, r.KeysDir, r.DataDir) }()
 
-	data, keys, err := r.selectArchives()
+	dataArchive, keyArchive, err := r.selectArchives()
 	if err != nil {
 		return err
 	}
 
-	if !keys.hasTextKeys() {
+	if !keyArchive.hasDecryptionKeys() {
 		return decider.Refuse("backup/without-keys", "folder", r.KeysDir)
 	}
 
@@ -57,7 +57,7 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 	defer func() { err = errors.Join(err, removeRestored(drillDir)) }()
 
 	startedAt := time.Now()
-	if err := extract(data, keys, drillDir); err != nil {
+	if err := extract(dataArchive, keyArchive, drillDir); err != nil {
 		return err
 	}
 
@@ -68,21 +68,21 @@ func (r Restore) Drill(ctx context.Context, t *terminal.Terminal, version string
 		if err := apiclient.AwaitViews(ctx, nc); err != nil {
 			return err
 		}
-		decryptedAName, err = r.testDecryption(ctx, nc, data.list)
+		decryptedAName, err = r.testDecryption(ctx, nc, dataArchive.info)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 
-	if err := r.recordDrill(data.list, startedAt); err != nil {
+	if err := r.recordDrill(dataArchive.info, startedAt); err != nil {
 		t.Warn("cli/drill-not-noted", "error", err)
 	}
 
-	commits, workspaces := data.formatCounts()
+	commitsText, workspacesText := dataArchive.countsAsText()
 	seconds := int(time.Since(startedAt).Seconds() + 1) // rounded up
-	_ = t.Say("cli/drill-done", "time", terminal.Minute(data.list.TakenAt),
-		"commits", commits, "workspaces", workspaces, "seconds", seconds)
+	_ = t.Say("cli/drill-done", "time", terminal.Minute(dataArchive.info.TakenAt),
+		"commits", commitsText, "workspaces", workspacesText, "seconds", seconds)
 	if decryptedAName {
 		_ = t.Say("cli/drill-name-decrypted")
 	} else {
@@ -117,6 +117,7 @@ func (r Restore) testDecryption(ctx context.Context, nc *nats.Conn, data backup.
 			if len(names) == 0 {
 				continue
 			}
+			// The people service's Open call decrypts the texts that are passed in Words.
 			decrypted, err := bus.Call(ctx, nc, peoplecall.Open, &peoplev1.OpenRequest{Workspace: workspace, Words: names})
 			if err != nil {
 				return false, err
@@ -148,18 +149,18 @@ func encryptedNames(commit *eventv1.Commit) (names []*peoplev1.SealedWords) {
 }
 
 // recordDrill saves the time of a successful drill (test restore) in the data folder, for the status page.
-func (r Restore) recordDrill(data backup.List, startedAt time.Time) error {
+func (r Restore) recordDrill(testedBackup backup.List, startedAt time.Time) error {
 	dir := r.statusDir()
 	if !localfile.Exists(filepath.Join(dir, datadir.KeysFolder)) { // no installation here, so no status page
 		return nil
 	}
 
-	// If the gateway and the key database are in different folders, they may be backed up separately. Neither backup
-	// is then complete enough to record its own time, so the drill records it.
-	hasKeyDatabase := localfile.Exists(filepath.Join(dir, datadir.KeysPart))
-	testedNewestBackup := r.Name == ""
+	// A backup normally saves its own time, but only if it has both the event log and the keys. If the key database is
+	// in another folder, the two may be backed up separately. Then save the backup's time here.
+	hasKeyDatabase := localfile.Exists(filepath.Join(dir, datadir.KeysPart)) // KeysPart is the path of keys.db
+	testedNewestBackup := r.Name == ""                                       // without a name, the newest backup is used
 	if !hasKeyDatabase && testedNewestBackup {
-		if err := monitor.LastBackup.WriteTime(dir, data.TakenAt); err != nil {
+		if err := monitor.LastBackup.WriteTime(dir, testedBackup.TakenAt); err != nil {
 			return err
 		}
 	}
@@ -181,7 +182,7 @@ func createDrillFolder(dataDir string) (string, error) {
 	}
 
 	for _, dir := range leftovers {
-		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > maxDrillTime {
+		if info, err := os.Stat(dir); err == nil && time.Since(info.ModTime()) > abandonedFolderAge {
 			if err := removeRestored(dir); err != nil {
 				return "", err
 			}

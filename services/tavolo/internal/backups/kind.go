@@ -19,73 +19,75 @@ import (
 type backupKind int
 
 const (
-	kindUnknown backupKind = iota // no files
-	kindData
-	kindKeys
+	kindUnknown backupKind = iota // the backup has no files from which to infer its kind
+	kindData                      // a backup of the event log and the other stores
+	kindKeys                      // a backup of the encryption keys
 )
 
-// listKind infers from its first file whether a list describes a data backup or a key backup.
-func listKind(list backup.List) backupKind {
+// kindOf tells a data backup from a key backup by the path of the backup's first file.
+func kindOf(b backup.List) backupKind {
 	switch {
-	case len(list.Files) == 0:
+	case len(b.Files) == 0:
 		return kindUnknown
-	case strings.HasPrefix(list.Files[0].Path, datadir.KeysFolder+"/"):
+	case strings.HasPrefix(b.Files[0].Path, datadir.KeysFolder+"/"):
 		return kindKeys
 	}
 	return kindData
 }
 
-// listsOfKind returns the backups that are of the wanted kind (data or keys) or empty. If most backups in dir are of
-// the other kind, it returns an error, because the operator has swapped the data and key folders.
-func listsOfKind(dir string, lists []backup.List, want backupKind) ([]backup.List, error) {
-	matching := slices.DeleteFunc(slices.Clone(lists), func(list backup.List) bool {
-		return listKind(list) != want && listKind(list) != kindUnknown
+// backupsOfKind drops the backups that are not of the wanted kind (data or keys). Backups without files are kept. If
+// most backups in dir are of the wrong kind, it fails, because the operator has swapped the data and key folders.
+func backupsOfKind(dir string, backups []backup.List, want backupKind) ([]backup.List, error) {
+	matching := slices.DeleteFunc(slices.Clone(backups), func(b backup.List) bool {
+		return kindOf(b) != want && kindOf(b) != kindUnknown
 	})
 
-	otherKindCount := len(lists) - len(matching)
+	otherKindCount := len(backups) - len(matching)
 	switch {
 	case otherKindCount <= len(matching): // tolerate some, because earlier versions accepted swapped folders
 		return matching, nil
 	case want == kindData:
-		return nil, decider.Refuse("backup/has-keys", "folder", dir)
+		return nil, decider.Refuse("backup/has-keys", "folder", dir) // the folder for data holds key backups
 	}
-	return nil, decider.Refuse("backup/has-record", "folder", dir)
+	return nil, decider.Refuse("backup/has-record", "folder", dir) // the folder for keys holds data backups
 }
 
 // checkDestinations returns the backups that already exist in the two destination folders. It fails if the folders are
 // swapped or belong to another installation.
 func (b Backup) checkDestinations(t *terminal.Terminal) ([]backup.List, error) {
-	dataLists, dataErr := backup.Read(b.DataBackupDir).Lists()
-	keysLists, keysErr := backup.Read(b.KeysDir).Lists()
+	backupsInDataDir, dataErr := backup.Read(b.DataBackupDir).Lists() // one List describes one backup
+	backupsInKeysDir, keysErr := backup.Read(b.KeysDir).Lists()
 	if err := errors.Join(dataErr, keysErr); err != nil {
 		return nil, err
 	}
 
-	earlierData, err := listsOfKind(b.DataBackupDir, dataLists, kindData)
+	dataBackups, err := backupsOfKind(b.DataBackupDir, backupsInDataDir, kindData)
 	if err != nil {
 		return nil, err
 	}
-	earlierKeys, err := listsOfKind(b.KeysDir, keysLists, kindKeys)
+	keyBackups, err := backupsOfKind(b.KeysDir, backupsInKeysDir, kindKeys)
 	if err != nil {
 		return nil, err
 	}
 
-	// Refuse a backup without the database of encryption keys. A restore would choose it over older, complete backups.
-	lastBackupHadKeys := len(earlierKeys) > 0 && (&archive{list: earlierKeys[0]}).hasTextKeys()
-	expectsKeyDatabase := len(b.DirsByService) > 0 || lastBackupHadKeys
+	// If the last backup had the database of encryption keys, this backup needs it too. Otherwise a restore would
+	// choose this incomplete backup over older, complete backups.
+	lastBackupHadKeyDB := len(keyBackups) > 0 && (&archive{info: keyBackups[0]}).hasDecryptionKeys()
+	expectsKeyDatabase := len(b.DirsByService) > 0 || lastBackupHadKeyDB // DirsByService: separate folders
 	peopleDir := b.DirOf(bus.People)
 	if expectsKeyDatabase && !localfile.Exists(filepath.Join(peopleDir, datadir.KeysPart)) {
 		return nil, decider.Refuse("backup/keys-elsewhere", "folder", peopleDir)
 	}
 
-	if err := b.checkSameInstallation(earlierData, earlierKeys); err != nil {
+	if err := b.checkSameInstallation(dataBackups, keyBackups); err != nil {
 		return nil, err
 	}
 
-	dataFolderHasKeyBackups := len(earlierData) < len(dataLists)
+	// If backupsOfKind dropped anything from the folder for data, that folder also holds key backups.
+	dataFolderHasKeyBackups := len(dataBackups) < len(backupsInDataDir)
 	if dataFolderHasKeyBackups { // a risk, because that folder may be archived for years
 		t.Warn("cli/backup-keys-in-record", "folder", b.DataBackupDir)
 	}
 
-	return slices.Concat(dataLists, keysLists), nil
+	return slices.Concat(backupsInDataDir, backupsInKeysDir), nil
 }

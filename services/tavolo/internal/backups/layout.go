@@ -56,5 +56,6 @@ func (l Layout) dirForFile(path string) string {
 	return l.DirOf(bus.Gateway)
 }
 
-// statusDir returns the folder in which the status page looks for the last backup and drill.
+// statusDir returns the folder that stores the times of the last backup and test restore. It is the gateway's folder,
+// because the gateway shows these times on the status page.
 func (l Layout) statusDir() string { return l.DirOf(bus.Gateway) }

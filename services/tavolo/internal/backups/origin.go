@@ -41,9 +41,9 @@ func installationID(keys backup.List) string {
 
 // checkSameInstallation returns the error backup/other-installation if the destination folders already hold non-empty
 // backups from a different installation.
-func (b Backup) checkSameInstallation(dataLists, keysLists []backup.List) error {
-	hasData := slices.ContainsFunc(dataLists, func(list backup.List) bool { return list.Commits() > 0 })
-	if !hasData || len(keysLists) == 0 || installationID(keysLists[0]) == "" {
+func (b Backup) checkSameInstallation(dataBackups, keyBackups []backup.List) error {
+	hasData := slices.ContainsFunc(dataBackups, func(list backup.List) bool { return list.Commits() > 0 })
+	if !hasData || len(keyBackups) == 0 || installationID(keyBackups[0]) == "" {
 		return nil
 	}
 
@@ -53,23 +53,23 @@ func (b Backup) checkSameInstallation(dataLists, keysLists []backup.List) error 
 	}
 
 	hash := sha256.Sum256(signingKey) // an installation is identified by the hash of its signing key
-	if hex.EncodeToString(hash[:]) != installationID(keysLists[0]) {
+	if hex.EncodeToString(hash[:]) != installationID(keyBackups[0]) {
 		return decider.Refuse("backup/other-installation", "folder", b.DataBackupDir, "keys", b.KeysDir)
 	}
 	return nil
 }
 
-// keysOfInstallation filters out the key backups that are known to come from another installation than the data backup.
-// Earlier versions let two installations back up to the same folders.
-func keysOfInstallation(keysLists []backup.List, data backup.List) []backup.List {
-	pairedIndex := indexByName(keysLists, data.Name) // the key backup that was made together with the data backup
-	if pairedIndex < 0 || installationID(keysLists[pairedIndex]) == "" {
-		return keysLists
+// keysOfInstallation returns the key backups that come from the same installation as dataBackup. Key backups of unknown
+// origin are included. Earlier versions let two installations back up to the same folders.
+func keysOfInstallation(keyBackups []backup.List, dataBackup backup.List) []backup.List {
+	pairedIndex := indexByName(keyBackups, dataBackup.Name) // the key backup that was made together with the data backup
+	if pairedIndex < 0 || installationID(keyBackups[pairedIndex]) == "" {
+		return keyBackups
 	}
 
-	wantedID := installationID(keysLists[pairedIndex])
-	return slices.DeleteFunc(slices.Clone(keysLists), func(keys backup.List) bool {
-		return installationID(keys) != wantedID && installationID(keys) != ""
+	ownInstallationID := installationID(keyBackups[pairedIndex])
+	return slices.DeleteFunc(slices.Clone(keyBackups), func(keys backup.List) bool {
+		return installationID(keys) != ownInstallationID && installationID(keys) != ""
 	})
 }
 

@@ -48,13 +48,13 @@ func (r Restore) restoreToExternalNATS(
 		return err
 	}
 
-	if len(data.list.Logs) > 0 {
-		serverOnlyCommits, err := r.appendLogs(ctx, filepath.Join(extractedDir, datadir.LogFolder), secrets)
+	if len(data.info.Logs) > 0 {
+		commitsBeyondBackup, err := r.appendLogs(ctx, filepath.Join(extractedDir, datadir.LogFolder), secrets)
 		if err != nil {
 			return err
 		}
-		if serverOnlyCommits > 0 {
-			_ = t.Say("cli/restore-server-newer", "commits", terminal.Count("cli/n-commits", int(serverOnlyCommits)))
+		if commitsBeyondBackup > 0 {
+			_ = t.Say("cli/restore-server-newer", "commits", terminal.Count("cli/n-commits", int(commitsBeyondBackup)))
 		}
 	}
 
@@ -73,8 +73,8 @@ func (r Restore) restoreToExternalNATS(
 func checkSigningKey(extractedDir string, secrets map[string]string) error {
 	restoredKey, err := os.ReadFile(filepath.Join(extractedDir, signingKeyPath))
 	configuredKey := secrets[natsconfig.SigningKey]
-	hasBothKeys := err == nil && configuredKey != ""
-	if hasBothKeys && configuredKey != strings.TrimSpace(string(restoredKey)) {
+	canCompareKeys := err == nil && configuredKey != "" // the backup has a signing key, and so has the secrets file
+	if canCompareKeys && configuredKey != strings.TrimSpace(string(restoredKey)) {
 		return decider.Refuse("backup/other-signing-key")
 	}
 	return nil
@@ -84,7 +84,7 @@ func checkSigningKey(extractedDir string, secrets map[string]string) error {
 // number of commits that the server already had beyond the end of the backup.
 func (r Restore) appendLogs(
 	ctx context.Context, storeDir string, secrets map[string]string,
-) (serverOnlyCommits uint64, err error) {
+) (commitsBeyondBackup uint64, err error) {
 	if err := r.checkServicesStopped(secrets); err != nil {
 		return 0, err
 	}
@@ -119,9 +119,9 @@ func (r Restore) appendLogs(
 
 	deadline := time.Now().Add(clusterStartTimeout)
 	for {
-		serverOnlyCommits, err = target.Restore(ctx, source)
+		commitsBeyondBackup, err = target.Restore(ctx, source)
 		if !isTooFewServers(err) {
-			return serverOnlyCommits, err
+			return commitsBeyondBackup, err
 		}
 		if time.Now().After(deadline) {
 			return 0, decider.Refuse("backup/servers-missing")
@@ -163,7 +163,7 @@ func (r Restore) fillFolder(dir string, manifest *datadir.Manifest, archives ...
 	defer removeRestored(stagingDir)
 
 	for _, source := range archives {
-		list := source.list
+		list := source.info
 		list.Files = slices.DeleteFunc(slices.Clone(list.Files), func(file backup.File) bool {
 			belongsElsewhere := r.dirForFile(file.Path) != dir
 			return belongsElsewhere || strings.HasPrefix(file.Path, datadir.LogFolder+"/")
@@ -192,14 +192,16 @@ func (r Restore) fillFolder(dir string, manifest *datadir.Manifest, archives ...
 
 // SigningKey returns the checkpoint signing key from the newest key backup in keysDir.
 func SigningKey(keysDir string) (string, error) {
-	lists, err := readLists(keysDir, kindKeys)
+	keyBackups, err := listBackups(keysDir, kindKeys)
 	if err != nil {
 		return "", err
 	}
 
-	newest := lists[0]
-	newest.Files = slices.DeleteFunc(newest.Files, func(file backup.File) bool { return file.Path != signingKeyPath })
-	if len(newest.Files) == 0 {
+	newestBackup := keyBackups[0]
+	newestBackup.Files = slices.DeleteFunc(newestBackup.Files, func(file backup.File) bool {
+		return file.Path != signingKeyPath
+	})
+	if len(newestBackup.Files) == 0 {
 		return "", terminal.Refuse("cli/cluster-no-signing-key", "folder", keysDir)
 	}
 
@@ -209,7 +211,7 @@ func SigningKey(keysDir string) (string, error) {
 	}
 	defer removeRestored(tempDir)
 
-	if err := backup.Read(keysDir).Restore(newest, tempDir); err != nil {
+	if err := backup.Read(keysDir).Restore(newestBackup, tempDir); err != nil {
 		return "", err
 	}
 	key, err := os.ReadFile(filepath.Join(tempDir, signingKeyPath))

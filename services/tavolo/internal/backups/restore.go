@@ -49,7 +49,7 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return terminal.Refuse("cli/restore-needs-nats")
 	}
 
-	data, keys, err := r.selectArchives()
+	dataArchive, keyArchive, err := r.selectArchives()
 	if err != nil {
 		return err
 	}
@@ -66,12 +66,12 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 	}
 	defer removeRestored(stagingDir)
 
-	if err := extract(data, keys, stagingDir); err != nil {
+	if err := extract(dataArchive, keyArchive, stagingDir); err != nil {
 		return err
 	}
 
 	if r.NATS != "" {
-		err = r.restoreToExternalNATS(ctx, t, data, keys, stagingDir)
+		err = r.restoreToExternalNATS(ctx, t, dataArchive, keyArchive, stagingDir)
 	} else {
 		err = moveEntries(stagingDir, r.DataDir)
 	}
@@ -79,28 +79,28 @@ func (r Restore) Run(ctx context.Context, t *terminal.Terminal) (err error) {
 		return err
 	}
 
-	commits, workspaces := data.formatCounts()
-	_ = t.Say("cli/restore-done", "time", terminal.Minute(data.list.TakenAt), "folder", strings.Join(r.Dirs(), ", "),
-		"commits", commits, "workspaces", workspaces)
+	commitsText, workspacesText := dataArchive.countsAsText()
+	_ = t.Say("cli/restore-done", "time", terminal.Minute(dataArchive.info.TakenAt),
+		"folder", strings.Join(r.Dirs(), ", "), "commits", commitsText, "workspaces", workspacesText)
 	_ = t.Say("cli/backup-never-has")
 	_ = t.Say("cli/restore-later-erasures")
-	if !keys.hasTextKeys() {
+	if !keyArchive.hasDecryptionKeys() {
 		t.Warn("cli/restore-without-keys")
 	} else if err := r.recordNewestBackup(); err != nil {
 		t.Warn("cli/restore-not-noted", "error", err)
 	}
 
-	return r.printNextStep(t, data.list)
+	return r.printNextStep(t, dataArchive.info)
 }
 
 // recordNewestBackup writes the time of the newest backup into the restored data folder. Without it, the status page
 // and `tavolo doctor` would say that no backup exists.
 func (r Restore) recordNewestBackup() error {
-	lists, err := readLists(r.DataBackupDir, kindData)
+	dataBackups, err := listBackups(r.DataBackupDir, kindData)
 	if err != nil {
 		return err
 	}
-	return monitor.LastBackup.WriteTime(r.statusDir(), lists[0].TakenAt)
+	return monitor.LastBackup.WriteTime(r.statusDir(), dataBackups[0].TakenAt)
 }
 
 // prepareFolder creates the destination folder if needed, and removes the leftovers of a killed restore. It fails if
@@ -133,13 +133,14 @@ func prepareFolder(dir string) error {
 
 // extract writes the files of both archives into dir and verifies them. It also writes a manifest, so that the next
 // start checks the folder against the backup.
-func extract(data, keys *archive, dir string) error {
-	if err := errors.Join(data.store.Restore(data.list, dir), keys.store.Restore(keys.list, dir)); err != nil {
+func extract(dataArchive, keyArchive *archive, dir string) error {
+	if err := errors.Join(dataArchive.store.Restore(dataArchive.info, dir),
+		keyArchive.store.Restore(keyArchive.info, dir)); err != nil {
 		return err
 	}
 
 	// The keys may be much newer than the data, so check that they still decrypt the questionnaire answers.
-	if keys.hasTextKeys() {
+	if keyArchive.hasDecryptionKeys() {
 		kek, err := people.ReadKEK(filepath.Join(dir, datadir.KeysFolder))
 		if err != nil {
 			return err
@@ -149,26 +150,26 @@ func extract(data, keys *archive, dir string) error {
 		}
 	}
 
-	if len(data.list.Logs) == 0 { // the backup has no event log
+	if len(dataArchive.info.Logs) == 0 { // the backup has no event log
 		return nil
 	}
 
 	manifestPath := filepath.Join(dir, datadir.LogFolder, datadir.ManifestFile)
-	manifest := datadir.Manifest{Stopped: true, Logs: data.list.Logs, Parts: datadir.ExistingParts(dir)}
+	manifest := datadir.Manifest{Stopped: true, Logs: dataArchive.info.Logs, Parts: datadir.ExistingParts(dir)}
 	if backedUpManifest := datadir.ReadManifest(manifestPath); backedUpManifest != nil {
-		manifest.Unreadable = backedUpManifest.Unreadable // key losses that the operator has already accepted
+		manifest.Unreadable = backedUpManifest.Unreadable // commits whose lost keys the operator has accepted
 	}
 	if err := manifest.Write(manifestPath); err != nil {
 		return err
 	}
 
-	// Scan the extracted folder, and compare it with the manifest.
-	contents, err := datadir.Survey(dir, people.HasEncryptedTexts)
+	// Check that the extracted folder has everything that the manifest lists.
+	contents, err := datadir.Survey(dir, people.HasEncryptedTexts) // Survey scans the folder
 	if err != nil {
 		return err
 	}
 
-	_, err = contents.Verify(dir, &manifest, datadir.AcceptedLosses{LostKeys: !keys.hasTextKeys()})
+	_, err = contents.Verify(dir, &manifest, datadir.AcceptedLosses{LostKeys: !keyArchive.hasDecryptionKeys()})
 	return err
 }
 
@@ -184,10 +185,10 @@ func moveEntries(sourceDir, targetDir string) error {
 	}
 
 	// Move the event log last. If the move is interrupted, the server then sees that the folder is incomplete.
-	logIndex := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == datadir.LogFolder })
-	if logIndex >= 0 {
+	logFolderPosition := slices.IndexFunc(entries, func(e fs.DirEntry) bool { return e.Name() == datadir.LogFolder })
+	if logFolderPosition >= 0 {
 		last := len(entries) - 1
-		entries[logIndex], entries[last] = entries[last], entries[logIndex]
+		entries[logFolderPosition], entries[last] = entries[last], entries[logFolderPosition]
 	}
 
 	for _, entry := range entries {
@@ -199,8 +200,8 @@ func moveEntries(sourceDir, targetDir string) error {
 	return nil
 }
 
-// printNextStep prints the command that starts Tavolo on the restored folder. If the folder's checkpoints cover commits
-// that the backup lacks, the command includes the flag with which the operator accepts that loss.
+// printNextStep prints the command that starts Tavolo on the restored folder. Checkpoints that were signed before the
+// restore may show that the backup lacks the latest commits. The command then has a flag that accepts this loss.
 func (r Restore) printNextStep(t *terminal.Terminal, restored backup.List) error {
 	checkpoints, err := history.ReadLast(filepath.Join(r.DirOf(bus.Gateway), datadir.CheckpointsFolder))
 	if err != nil {
@@ -209,7 +210,7 @@ func (r Restore) printNextStep(t *terminal.Terminal, restored backup.List) error
 
 	hasLostCommits := false
 	if checkpoints != nil {
-		for workspace, checkpoint := range checkpoints.Of {
+		for workspace, checkpoint := range checkpoints.Of { // each workspace's last signed checkpoint
 			if restoredCommits := restored.Logs[workspace]; checkpoint.Size > restoredCommits {
 				hasLostCommits = true
 			}
@@ -217,7 +218,7 @@ func (r Restore) printNextStep(t *terminal.Terminal, restored backup.List) error
 	}
 
 	hasExternalNATS := r.NATS != ""
-	if r.IsInstalled && hasExternalNATS {
+	if r.IsInstalled && hasExternalNATS { // IsInstalled: the folder belongs to the systemd service
 		_ = t.Say("cli/restore-second-machine")
 	}
 

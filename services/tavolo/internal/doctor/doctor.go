@@ -32,24 +32,24 @@ const (
 	probeTimeout = 10 * time.Second
 )
 
-// Level says how urgent a finding is.
-type Level int
+// Severity says how urgent a finding is.
+type Severity int
 
 // The severity levels of a finding.
 const (
-	Fine    Level = iota
-	Advice        // the installation works, but could be safer
-	Problem       // the operator has to act
+	Fine    Severity = iota // lowest severity: the check passed
+	Advice                  // medium severity: the installation works, but could be safer
+	Problem                 // highest severity: the operator has to act
 )
 
 // Finding is the result of one check, with its remedy, in the terminal's language.
 type Finding struct {
-	Level Level
-	Text  string
+	Severity Severity
+	Text     string
 }
 
 // singleFinding returns a list with a single finding.
-func singleFinding(level Level, text string) []Finding { return []Finding{{level, text}} }
+func singleFinding(level Severity, text string) []Finding { return []Finding{{level, text}} }
 
 // explain returns an error's message in the terminal's language, without the "tavolo: " prefix.
 func explain(err error) string {
@@ -59,7 +59,7 @@ func explain(err error) string {
 	return strings.TrimPrefix(err.Error(), "tavolo: ")
 }
 
-// Doctor describes the installation to check.
+// Doctor runs diagnostic checks on an installation. Its fields say where the data folders and the server are.
 type Doctor struct {
 	backups.Layout
 	Server apiclient.Server
@@ -90,14 +90,14 @@ func (d Doctor) Examine(ctx context.Context) []Finding {
 		findings = singleFinding(Problem, explain(terminal.Refuse("cli/no-data-folder", "folder", dir)))
 	}
 
-	slices.SortStableFunc(findings, func(a, b Finding) int { return cmp.Compare(a.Level, b.Level) })
+	slices.SortStableFunc(findings, func(a, b Finding) int { return cmp.Compare(a.Severity, b.Severity) })
 	return findings
 }
 
 // checkServer returns the findings of the server's status page. If the server does not respond, it reports that, and
 // adds the problems that the data folder reveals, such as a missing backup.
 func (d Doctor) checkServer(ctx context.Context) (findings []Finding) {
-	var status struct{ Todo, Advice, Fine []string } // Todo lists the problems
+	var status struct{ Todo, Advice, Fine []string } // messages about problems, advice and passed checks
 	body, err := d.Server.Download(ctx, "/v1/status", maxStatusBytes)
 	if err == nil {
 		err = json.Unmarshal(body, &status)
@@ -108,9 +108,9 @@ func (d Doctor) checkServer(ctx context.Context) (findings []Finding) {
 		status.Todo = []string{terminal.Text("cli/doctor-no-status", "reason", reason)}
 
 		localMonitor := monitor.Monitor{Dir: d.DirOf(bus.Gateway), Logger: slog.New(slog.DiscardHandler)}
-		healthChecks := localMonitor.State().Matters()
+		healthChecks := localMonitor.State().Matters() // a "matter" is the result of one health check
 		for _, check := range healthChecks {
-			if check.Todo {
+			if check.Todo { // the check failed; Says is its message
 				status.Todo = append(status.Todo, terminal.Explain(check.Says))
 			} else if check.IsOnlyReminder() {
 				status.Advice = append(status.Advice, terminal.Explain(check.Says))
@@ -118,10 +118,11 @@ func (d Doctor) checkServer(ctx context.Context) (findings []Finding) {
 		}
 	}
 
-	textsByLevel := [][]string{Fine: status.Fine, Advice: status.Advice, Problem: status.Todo}
-	for level, texts := range textsByLevel {
+	// The status page calls a problem a "todo".
+	textsBySeverity := [][]string{Fine: status.Fine, Advice: status.Advice, Problem: status.Todo}
+	for level, texts := range textsBySeverity {
 		for _, text := range texts {
-			findings = append(findings, Finding{Level(level), text})
+			findings = append(findings, Finding{Severity(level), text})
 		}
 	}
 
@@ -165,7 +166,7 @@ func (d Doctor) checkClock() []Finding {
 		return singleFinding(Problem, explain(err))
 	}
 
-	if lastRun := monitor.LastRun.ReadTime(dir); lastRun.After(now.Add(time.Hour)) {
+	if lastRun := monitor.LastServerRun.ReadTime(dir); lastRun.After(now.Add(time.Hour)) {
 		return singleFinding(Problem, terminal.Text("cli/doctor-clock-behind",
 			"now", terminal.Minute(now), "last", terminal.Minute(lastRun), "today", now.Format(time.DateOnly)))
 	}
@@ -180,22 +181,22 @@ func (d Doctor) checkClock() []Finding {
 // hold a usable backup, have free space, and be on separate disks. The status page does not check this.
 func (d Doctor) checkBackups() (findings []Finding) {
 	folders := monitor.ReadBackupFolders(d.DirOf(bus.Gateway))
-	if folders.Record == "" { // no backup was made yet
+	if folders.DataBackupDir == "" { // no backup was made yet
 		return nil
 	}
 
-	restore := backups.Restore{Layout: d.Layout, DataBackupDir: folders.Record, KeysDir: folders.Keys}
+	restore := backups.Restore{Layout: d.Layout, DataBackupDir: folders.DataBackupDir, KeysDir: folders.KeysDir}
 	if err := restore.Check(); err != nil {
 		return singleFinding(Problem, explain(err))
 	}
 
-	for _, dir := range []string{folders.Record, folders.Keys} {
+	for _, dir := range []string{folders.DataBackupDir, folders.KeysDir} {
 		findings = append(findings, checkSpace(dir))
 		if datadir.SameDisk(dir, d.DataDir) {
 			findings = append(findings, Finding{Problem, terminal.Text("cli/doctor-backup-beside-data", "folder", dir)})
 		}
 	}
-	if datadir.SameDisk(folders.Record, folders.Keys) {
+	if datadir.SameDisk(folders.DataBackupDir, folders.KeysDir) {
 		findings = append(findings, Finding{Advice, terminal.Text("cli/doctor-backup-one-disk")})
 	}
 

@@ -19,21 +19,22 @@ import (
 	"tavolo/pkg/eventlog"
 )
 
-// Finding is an id or a code in the event log that contains a word, and so may reveal a name or a topic.
+// Finding is an identifier in the event log that might reveal a name or a topic, such as "meeting-about-anna".
 type Finding struct {
 	Workspace, Kind, ID string
 	Since               time.Time // when it was first recorded
-	// Commits is how often the id occurs in the event log. One commit can contain a code several times.
-	Commits int
+	// Occurrences is how often the identifier appears in the event log. One commit can contain it several times.
+	Occurrences int
 }
 
-// Result is what a scan found, and how much it read.
+// Result lists the revealing identifiers that Scan found in the event log, and counts what Scan read.
 type Result struct {
 	Findings            []*Finding
 	Workspaces, Commits int
 }
 
-// Scan reads the whole event log of every workspace, and returns the ids and codes that contain words.
+// Scan reads every workspace's event log and returns the identifiers that contain readable words. Identifiers are not
+// encrypted, so one such as "meeting-about-anna" can reveal a name.
 func Scan(ctx context.Context, nc *nats.Conn) (result Result, err error) {
 	log, err := eventlog.New(nc)
 	if err != nil {
@@ -62,7 +63,8 @@ func Scan(ctx context.Context, nc *nats.Conn) (result Result, err error) {
 	return result, nil
 }
 
-// scanWorkspace reads one workspace's event log and adds a Finding for each id or code that contains a word.
+// scanWorkspace reads one workspace's event log and adds a Finding for each identifier that contains a readable word.
+// Identifiers are not encrypted, so such a word might reveal personal data.
 func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace string) error {
 	byKindAndID := map[[2]string]*Finding{}
 	for record, err := range log.Read(ctx, workspace, 1, 0) { // from the first commit to the last
@@ -77,12 +79,12 @@ func (r *Result) scanWorkspace(ctx context.Context, log *eventlog.Log, workspace
 				byKindAndID[key] = &Finding{Workspace: workspace, Kind: kind, ID: id, Since: commit.RecordedAt.AsTime()}
 				r.Findings = append(r.Findings, byKindAndID[key])
 			}
-			byKindAndID[key].Commits++
+			byKindAndID[key].Occurrences++
 		}
 
 		r.Commits++
 		lastSegment := commit.AggregateId[strings.LastIndexByte(commit.AggregateId, ':')+1:]
-		if containsWord := aggregate.MayTell(lastSegment); containsWord {
+		if containsWord := aggregate.MayTell(lastSegment); containsWord { // a word might reveal a name
 			addFinding(commit.Aggregate, commit.AggregateId)
 		}
 		for _, event := range commit.Events {
@@ -100,8 +102,8 @@ var builtInCodes = sync.OnceValue(func() []string {
 		"consent/"+initiative.NameInMinutes, "consent/"+initiative.WordsInMinutes, "consent/research")
 })
 
-// findCustomCodes walks an event and calls add for each user-defined code that contains a word. It checks the codes of
-// mandates, constituencies (stakeholder groups) and consents, except the built-in ones.
+// findCustomCodes walks an event and calls add for each user-defined code that might reveal personal data. It checks
+// the unencrypted codes of mandates, constituencies (stakeholder groups) and consents, except the built-in codes.
 func findCustomCodes(message protoreflect.Message, add func(kind, code string)) {
 	message.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		fieldName := string(field.Name())
@@ -111,7 +113,7 @@ func findCustomCodes(message protoreflect.Message, add func(kind, code string)) 
 		case isCode && field.Kind() == protoreflect.StringKind && !field.IsList():
 			code := value.String()
 			isCustom := !slices.Contains(builtInCodes(), fieldName+"/"+code)
-			if isCustom && aggregate.MayTell(code) { // MayTell: the code contains a word
+			if isCustom && aggregate.MayTell(code) { // MayTell: the code contains a word, which might be a name
 				add(fieldName, code)
 			}
 		case field.Message() == nil || field.IsMap(): // other scalars and maps are not searched

@@ -100,12 +100,13 @@ func CheckSessionIDs(files []File) error {
 // fileError is an error about a position in a minutes file. Calling it returns its message in the given language.
 type fileError func(lang string) string
 
-func (e fileError) Error() string { return e(catalogue.English) }
+// Error returns the English message. A fileError is a function that returns its message in a given language.
+func (messageIn fileError) Error() string { return messageIn(catalogue.English) }
 
-// forAPI converts the error to a refusal with the message in English and Italian.
-func (e fileError) forAPI() error {
-	refusal := decider.Refuse("minutes/refused", "problems", e(catalogue.English))
-	return refusal.Telling("problems@it", e(catalogue.Italian)) // Telling adds an argument that is not logged
+// forAPI converts the error to an API error that carries the message in both English and Italian.
+func (messageIn fileError) forAPI() error {
+	refusal := decider.Refuse("minutes/refused", "problems", messageIn(catalogue.English))
+	return refusal.Telling("problems@it", messageIn(catalogue.Italian)) // Telling adds an argument that is not logged
 }
 
 // refuseUnanswered returns an error that asks the author of a minutes file to answer the given questions first.

@@ -36,7 +36,8 @@ const maxAttempts = 3
 // Importer records minutes files over NATS.
 type Importer struct {
 	Conn *nats.Conn
-	// addSteps inserts commands that a minutes file cannot express, for sample data. It may be nil.
+	// addSteps, if not nil, adds steps to an import. A step is one command. Sample data uses addSteps for commands that
+	// a minutes file cannot express.
 	addSteps func(steps []minutes.Step, pseudonyms map[string]string) []minutes.Step
 }
 
@@ -111,7 +112,7 @@ func (im Importer) importWithRetry(
 	ctx context.Context, file File, permit gateway.ImportPermit,
 ) (*commandv1.Receipt, error) {
 	for attempt := 1; ; attempt++ {
-		receipt, err := im.importOnce(ctx, file, permit)
+		receipt, err := im.attemptImport(ctx, file, permit)
 		if !isConflict(err) || attempt == maxAttempts {
 			return receipt, err
 		}
@@ -126,40 +127,43 @@ func isConflict(err error) bool {
 	return code == "eventlog/conflict" || slices.Contains(alreadyCreated, path.Base(code))
 }
 
-// importOnce compares a file with what is already recorded, and sends the commands for the differences as one batch. If
-// nothing differs, it returns a receipt without commits.
-func (im Importer) importOnce(ctx context.Context, file File, permit gateway.ImportPermit) (*commandv1.Receipt, error) {
+// attemptImport compares a file with what is already recorded, and sends the commands for the differences as one batch.
+// If nothing differs, it returns a receipt without commits.
+func (im Importer) attemptImport(
+	ctx context.Context, file File, permit gateway.ImportPermit,
+) (*commandv1.Receipt, error) {
 	workspace := file.Minutes.Department.ID
-	request := recordedRequest(file.Minutes)
-	recorded, sequence, err := im.queryRecorded(ctx, request)
+	request := existingDataRequest(file.Minutes)
+	existing, sequence, err := im.queryExistingData(ctx, request)
 	if err != nil {
 		return nil, err
 	}
 
 	// The author must first resolve ambiguities, such as whether two names are the same person.
-	if questions := minutes.Questions(file.Minutes, recorded, file.Answers); len(questions) > 0 {
+	if questions := minutes.Questions(file.Minutes, existing, file.Answers); len(questions) > 0 {
 		return nil, refuseUnanswered(questions)
 	}
 
-	people, err := im.enrol(ctx, file.Minutes, recorded)
+	people, err := im.enrol(ctx, file.Minutes, existing)
 	if err != nil {
 		return nil, err
 	}
 
-	// Query again, for more data, if the file mentions erased members or has a new default voting rule.
-	hasNewDefaultRule := recorded.IsMissingDefaultRuleOf(file.Minutes)
+	// Query again if the file mentions erased members, whose short ids the query then needs (KnownAs). Also query
+	// again, including the decisions, if the file has a default voting rule that is not recorded yet.
+	hasNewDefaultRule := existing.IsMissingDefaultRuleOf(file.Minutes)
 	request.KnownAs, request.WithDecisions = people.erasedShortIDs, hasNewDefaultRule
 	if len(people.erasedShortIDs) > 0 || hasNewDefaultRule {
-		if recorded, sequence, err = im.queryRecorded(ctx, request); err != nil {
+		if existing, sequence, err = im.queryExistingData(ctx, request); err != nil {
 			return nil, err
 		}
 	}
 
-	steps := minutes.Steps(file.Minutes, recorded, people.pseudonyms)
+	steps := minutes.Steps(file.Minutes, existing, people.pseudonyms)
 	minutes.SetCorrectionReason(steps, file.Reason)
 
 	var ignoredTextCount *uint32 // texts of the file that are ignored because they were edited in Tavolo
-	if n := minutes.CountIgnoredTexts(file.Minutes, recorded); n > 0 {
+	if n := minutes.CountIgnoredTexts(file.Minutes, existing); n > 0 {
 		ignoredTextCount = proto.Uint32(uint32(n))
 	}
 	if len(steps) == 0 {
@@ -183,13 +187,13 @@ func (im Importer) importOnce(ctx context.Context, file File, permit gateway.Imp
 		return nil, addPosition(err, file, steps, people.shortIDs)
 	}
 
-	receipt.Correction = proto.Bool(recorded.Session != nil) // the session was already recorded
-	receipt.WordsKept = ignoredTextCount
+	receipt.Correction = proto.Bool(existing.Session != nil) // the session was already recorded
+	receipt.WordsKept = ignoredTextCount                     // texts that keep their version from Tavolo
 	return receipt, nil
 }
 
-// recordedRequest returns the query for what is already recorded about a file's initiative, session and agenda items.
-func recordedRequest(file *minutes.File) *apiv1.RecordedRequest {
+// existingDataRequest builds the query for what the event log has on a file's initiative, session and agenda items.
+func existingDataRequest(file *minutes.File) *apiv1.RecordedRequest {
 	request := &apiv1.RecordedRequest{
 		Workspace: file.Department.ID, Initiative: file.Initiative.ID, Session: file.Session.ID, CaughtUp: true,
 	}
@@ -200,8 +204,9 @@ func recordedRequest(file *minutes.File) *apiv1.RecordedRequest {
 	return request
 }
 
-// queryRecorded returns the recorded data that request selects, and the log sequence at which it was read.
-func (im Importer) queryRecorded(
+// queryExistingData returns what the event log already contains about the meeting that request names. It also returns
+// the log sequence at which the data was read.
+func (im Importer) queryExistingData(
 	ctx context.Context, request *apiv1.RecordedRequest,
 ) (recorded *minutes.Recorded, sequence uint64, err error) {
 	response, err := bus.Call(ctx, im.Conn, query.Recorded, request)

@@ -9,21 +9,22 @@ import (
 )
 
 const (
-	// parallelGroups is how many groups of files are recorded concurrently, so that the others proceed while one waits
-	// for the disk or a service.
-	parallelGroups = 4
+	// maxParallelImports is how many minutes files are imported at the same time. While one import waits for the disk
+	// or a service, the others can proceed.
+	maxParallelImports = 4
 	// progressBarMinimum is the smallest number of files for which a progress bar is shown.
 	progressBarMinimum = 20
 )
 
 // Summary counts the results of an import.
 type Summary struct {
-	Recorded, Corrected, Unchanged int // sessions
-	WordsKept                      int // contribution texts that were not imported, because they were edited in Tavolo
+	Recorded, Corrected, Unchanged int // the numbers of meetings that were new, corrected and unchanged
+	SkippedTexts                   int // contribution texts that were not imported, because they were edited in Tavolo
 }
 
+// add counts the result of importing one minutes file.
 func (s *Summary) add(receipt *commandv1.Receipt) {
-	s.WordsKept += int(receipt.GetWordsKept())
+	s.SkippedTexts += int(receipt.GetWordsKept()) // "words kept" are texts that the import did not overwrite
 	switch {
 	case receipt.Commits == 0:
 		s.Unchanged++
@@ -34,7 +35,7 @@ func (s *Summary) add(receipt *commandv1.Receipt) {
 	}
 }
 
-// ImportFunc records one file, in a data folder or through a server.
+// ImportFunc imports one minutes file, either directly into a data folder or through a running server.
 type ImportFunc func(context.Context, File) (*commandv1.Receipt, error)
 
 // ImportAll records files and returns a summary. The files of one initiative are recorded in order, and different
@@ -110,7 +111,7 @@ func recordGroups[T any](
 	}
 
 	var workers sync.WaitGroup
-	slots := make(chan struct{}, parallelGroups)
+	slots := make(chan struct{}, maxParallelImports)
 	for _, group := range groups {
 		if isPrerequisite(group[0]) {
 			recordInOrder(group[:1])

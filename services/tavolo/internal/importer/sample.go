@@ -43,8 +43,8 @@ func (im Importer) ImportYear(ctx context.Context, t *terminal.Terminal, year sa
 // each meeting.
 func (im Importer) importInitiative(ctx context.Context, initiative sample.Initiative, advance func()) error {
 	for _, meeting := range initiative.Meetings {
-		// Agenda items that were proposed ahead of the meeting are recorded separately, because a minutes file has no
-		// field for that.
+		// meeting.Ahead lists the agenda items that were proposed before the meeting. Record them separately, because a
+		// minutes file has no field for such proposals.
 		if err := im.recordProposals(ctx, initiative, meeting.Ahead); err != nil {
 			return err
 		}
@@ -59,7 +59,7 @@ func (im Importer) importInitiative(ctx context.Context, initiative sample.Initi
 			return err
 		}
 
-		im.addSteps = meeting.Weave // inserts the meeting's other events that the file format lacks
+		im.addSteps = meeting.Weave // Weave adds commands for generated events that a minutes file cannot express
 		if _, err := im.importWithRetry(ctx, file, PermitAll); err != nil {
 			return err
 		}

@@ -18,21 +18,21 @@ const alertRepeatInterval = 7 * 24 * time.Hour
 // problem.
 type alertLog map[string]time.Time
 
-// due returns the problems that should be e-mailed now. It also returns the updated log, which the caller stores after
-// sending them. The updated log omits solved problems, so that a problem that comes back is reported at once.
+// due returns the failed health checks (each an upkeep.Matter) that should be e-mailed now. It also returns the updated
+// log, which the caller stores after sending. That log omits solved problems, so a recurrence is reported at once.
 func (l alertLog) due(state upkeep.State) (problems []upkeep.Matter, updated alertLog) {
 	updated = alertLog{}
-	for _, problem := range state.Todo() { // the failed health checks
-		check := problem.Of  // the name of the check that found the problem
-		if check == "mail" { // e-mail is broken, so an alert about it could not be sent
+	for _, problem := range state.Todo() { // Todo returns the health checks that failed
+		checkName := problem.Of  // the failed health check, for example "disk" or "backup"
+		if checkName == "mail" { // e-mail is broken, so an alert about it could not be sent
 			continue
 		}
 
-		lastSent := l[check] // zero for a new problem
-		updated[check] = lastSent
+		lastSent := l[checkName] // zero for a new problem
+		updated[checkName] = lastSent
 		if state.At.Sub(lastSent) >= alertRepeatInterval {
 			problems = append(problems, problem)
-			updated[check] = state.At
+			updated[checkName] = state.At
 		}
 	}
 
@@ -52,9 +52,9 @@ func (l alertLog) String() string {
 func parseAlertLog(text string) alertLog {
 	log := alertLog{}
 	for line := range strings.Lines(text) {
-		check, timestamp, _ := strings.Cut(strings.TrimSpace(line), " ")
+		healthCheckName, timestamp, _ := strings.Cut(strings.TrimSpace(line), " ") // "disk 2026-03-19T08:00:00Z"
 		if reportedAt, err := time.Parse(time.RFC3339, timestamp); err == nil {
-			log[check] = reportedAt
+			log[healthCheckName] = reportedAt
 		}
 	}
 
@@ -64,8 +64,8 @@ func parseAlertLog(text string) alertLog {
 // SendAlerts e-mails the operator about problems such as a failed backup or a nearly full disk. It skips problems that
 // were reported recently. If sending fails, the next call tries again.
 func (m *Monitor) SendAlerts(recipient, publicURL string) {
-	storedLog := sentAlerts.read(m.Dir)
-	problems, updatedLog := parseAlertLog(storedLog).due(m.State())
+	storedAlertLog := sentAlerts.read(m.Dir) // when each problem was last e-mailed
+	problems, updatedLog := parseAlertLog(storedAlertLog).due(m.State())
 
 	if len(problems) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -78,7 +78,7 @@ func (m *Monitor) SendAlerts(recipient, publicURL string) {
 		}
 	}
 
-	if text := updatedLog.String(); strings.TrimSpace(text) != storedLog {
+	if text := updatedLog.String(); strings.TrimSpace(text) != storedAlertLog {
 		if err := sentAlerts.write(m.Dir, text); err != nil {
 			m.Logger.Warn("serve: failed to store which alerts were sent; they may be sent again", "error", err)
 		}

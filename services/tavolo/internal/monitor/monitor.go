@@ -27,7 +27,7 @@ import (
 // clusterTimeout limits each request for the state of the standby machine or of the NATS cluster.
 const clusterTimeout = time.Second
 
-// Monitor collects the state of one machine.
+// Monitor collects health data about one machine for the status page, such as free disk space and the last backup.
 type Monitor struct {
 	Dir               string             // the data folder
 	Disk              *datadir.DiskSpace // nil if the event log is not on this machine
@@ -37,7 +37,7 @@ type Monitor struct {
 	CertificateExpiry time.Time          // zero without a TLS certificate
 	Logger            *slog.Logger
 
-	noReplicas atomic.Bool // set by CheckReplicas if the cluster's event log has only one replica
+	hasSingleCopy atomic.Bool // set by CheckReplicas if only one server of the cluster stores the event log
 }
 
 // State returns the current state of the machine.
@@ -49,28 +49,28 @@ func (m *Monitor) State() upkeep.State {
 		BackupFailed:  LastFailedBackup.ReadTime(m.Dir),
 		BackupSkipped: SkippedBackup.ReadTime(m.Dir),
 		ClockJumped:   !IgnoredClockJump.ReadTime(m.Dir).IsZero(),
-		LastURLChange: upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.MovedAt},
+		LastURLChange: upkeep.URLChange{FormerURL: settings.FormerURL, At: settings.HostChangedAt},
 		Drill:         LastDrill.ReadTime(m.Dir), // the last test restore
 		Certificate:   m.CertificateExpiry,
-		SingleCopy:    m.noReplicas.Load(),
-		Mail:          upkeep.Mail{Set: m.Mail != nil},
-		Witness:       m.witnessState(), // checkpoints of other departments' logs that are stored here
+		SingleCopy:    m.hasSingleCopy.Load(),
+		Mail:          upkeep.Mail{Set: m.Mail != nil}, // Set: a mail server is configured
+		Witness:       m.witnessState(),                // checkpoints of other departments' logs that are stored here
 	}
 
 	if m.Cluster != nil {
 		state.Standby = m.standbyState()
-		state.ServerAway = !m.allServersAvailable()
+		state.ServerAway = !m.allServersAvailable() // a server of the cluster is unreachable or lagging
 	}
 
 	// The key file is written at the first start, so its modification time gives the installation's age.
 	if info, err := os.Stat(filepath.Join(m.Dir, datadir.KEKFile)); err == nil {
-		state.Since = info.ModTime()
+		state.Since = info.ModTime() // when the installation was created
 	}
 
 	if m.Disk != nil {
 		state.Disk.Low = m.Disk.CheckLow()
 		if free, total, err := datadir.DiskUsage(m.Dir); err == nil {
-			state.Disk.Free, state.Disk.Whole = free, total
+			state.Disk.Free, state.Disk.Whole = free, total                   // Whole is the size of the disk
 			state.Disk.Lasts = m.readFreeSpaceHistory().Lasts(state.At, free) // the predicted time until the disk is full
 		}
 	}
@@ -109,26 +109,27 @@ func (m *Monitor) allServersAvailable() bool {
 // witnessState summarizes the signed checkpoints that other departments have deposited on this machine. This machine
 // acts as their witness: the checkpoints reveal if a department later rewrites its event log.
 func (m *Monitor) witnessState() (summary upkeep.Witness) {
-	witnessedLogs, err := history.ReadKept(filepath.Join(m.Dir, datadir.WitnessFolder))
+	otherLogs, err := history.ReadKept(filepath.Join(m.Dir, datadir.WitnessFolder)) // other departments' checkpoints
 	if err != nil {
-		m.Logger.Warn("serve: failed to read the checkpoints stored for other departments", "error", err)
+		m.Logger.Warn("serve: failed to read the event log checkpoints that other departments sent here", "error", err)
 	}
 
-	summary.Kept = len(witnessedLogs)
-	for _, log := range witnessedLogs {
-		if wasRewritten := log.Other != ""; wasRewritten {
-			summary.Broken++
+	summary.Kept = len(otherLogs) // the number of other departments' logs
+	for _, log := range otherLogs {
+		if wasRewritten := log.Other != ""; wasRewritten { // Other: a received file that contradicts the checkpoints
+			summary.Broken++ // the number of rewritten logs
 		}
 		lastCheckpointAt := log.Newest.At
 		if summary.Oldest.IsZero() || lastCheckpointAt.Before(summary.Oldest) {
-			summary.Oldest = lastCheckpointAt // of the log that was updated least recently
+			summary.Oldest = lastCheckpointAt // the last checkpoint of the log that was updated least recently
 		}
 	}
 
 	return summary
 }
 
-// deliveryState converts the delivery status of e-mail or push notifications for the status page.
+// deliveryState converts the delivery status of e-mail or push notifications for the status page. upkeep.Mail serves
+// for both. Set means that delivery is configured, and Answer holds the status codes of a rejection.
 func deliveryState(deliveries people.Deliveries) upkeep.Mail {
 	return upkeep.Mail{Set: true, Sent: deliveries.Sent, Failed: deliveries.Failed, Answer: deliveries.RejectionCodes}
 }
@@ -136,8 +137,8 @@ func deliveryState(deliveries people.Deliveries) upkeep.Mail {
 // CheckReplicas checks whether the cluster stores the event log on only one server, and saves the result for State. A
 // failed check counts as no problem, because the ledger service already reports an unreachable server.
 func (m *Monitor) CheckReplicas(connect func(user string) (*nats.Conn, error)) {
-	single, err := lacksReplicas(connect)
-	m.noReplicas.Store(err == nil && single)
+	hasSingleCopy, err := lacksReplicas(connect)
+	m.hasSingleCopy.Store(err == nil && hasSingleCopy)
 }
 
 // lacksReplicas opens a new connection and reports whether the NATS cluster stores the event log without replicas.
@@ -168,15 +169,15 @@ func (m *Monitor) RecordFreeSpace() {
 	}
 
 	if extended, isFirstToday := m.readFreeSpaceHistory().With(time.Now(), free); isFirstToday {
-		if err := freeSpaceHistory.write(m.Dir, extended.String()); err != nil {
+		if err := freeSpaceFile.write(m.Dir, extended.String()); err != nil {
 			m.Logger.Debug("serve: failed to write the history of free disk space", "error", err)
 		}
 	}
 }
 
-// readFreeSpaceHistory returns the stored daily measurements of free disk space.
+// readFreeSpaceHistory returns the stored daily measurements of free disk space, which package upkeep calls "rooms".
 func (m *Monitor) readFreeSpaceHistory() upkeep.Rooms {
-	return upkeep.ReadRooms(freeSpaceHistory.read(m.Dir))
+	return upkeep.ReadRooms(freeSpaceFile.read(m.Dir))
 }
 
 // CertificateExpiry returns when the TLS certificate in a file expires, or zero without one.

@@ -22,21 +22,21 @@ const (
 	LastFailedBackup StatusFile = "backup-failed"
 	// LastDrill holds the time of the last successful test restore.
 	LastDrill StatusFile = "drill"
-	// LastRun holds the time at which a server last ran in the folder. It is updated every hour.
-	LastRun StatusFile = "running"
+	// LastServerRun holds the time at which a server last ran in the folder. It is updated every hour.
+	LastServerRun StatusFile = "running"
 
-	// SkippedBackup holds when a backup was last skipped because this machine was the standby.
+	// SkippedBackup names the file with the last time that a backup was skipped because this machine was the standby.
 	SkippedBackup StatusFile = "backup-skipped"
-	// IgnoredClockJump exists while the server ignores a jump of the system clock. It holds the time that the clock
-	// jumped to.
+	// IgnoredClockJump names the file that records a jump of the system clock while the server ignores that jump. The
+	// file contains the time that the clock jumped to.
 	IgnoredClockJump StatusFile = "clock-jump"
 	// SettingsFile holds the Settings, as JSON.
 	SettingsFile StatusFile = "settings"
 
 	// backupFolders holds the BackupFolders, as JSON.
 	backupFolders StatusFile = "backup-folders"
-	// freeSpaceHistory holds the free disk space of recent days.
-	freeSpaceHistory StatusFile = "disk"
+	// freeSpaceFile names the file that lists the free disk space of recent days.
+	freeSpaceFile StatusFile = "disk"
 	// sentAlerts holds when each problem was last e-mailed to the operator.
 	sentAlerts StatusFile = "alerts"
 )
@@ -51,8 +51,8 @@ func (file StatusFile) WriteTime(dataDir string, at time.Time) error {
 
 // ReadTime returns the time that WriteTime stored, or zero if there is none.
 func (file StatusFile) ReadTime(dataDir string) time.Time {
-	at, _ := time.Parse(time.RFC3339, file.read(dataDir))
-	return at
+	storedTime, _ := time.Parse(time.RFC3339, file.read(dataDir))
+	return storedTime
 }
 
 // write atomically replaces the status file.

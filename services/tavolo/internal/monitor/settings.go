@@ -19,9 +19,9 @@ type Settings struct {
 
 	// UsedURL is the most recent non-empty PublicURL. It is kept while the server runs without a public URL.
 	UsedURL string `json:"used_url,omitempty"`
-	// FormerURL is the public URL before the last change of host name, and MovedAt is the time of that change.
-	FormerURL string    `json:"former_url,omitempty"`
-	MovedAt   time.Time `json:"moved_at,omitzero"`
+	// FormerURL is the public URL before the last change of host name. HostChangedAt is the time of that change.
+	FormerURL     string    `json:"former_url,omitempty"`
+	HostChangedAt time.Time `json:"moved_at,omitzero"`
 }
 
 // ReadSettings returns the settings stored in a data folder, or the zero value if there are none.
@@ -38,15 +38,15 @@ func (s Settings) Write(dataDir string) error { return SettingsFile.writeJSON(da
 // passkeys to the host name.
 func (s Settings) WithURLHistory(previous Settings, now time.Time) (_ Settings, moved bool) {
 	s.UsedURL = s.PublicURL // the most recent non-empty URL
-	s.FormerURL, s.MovedAt = previous.FormerURL, previous.MovedAt
+	s.FormerURL, s.HostChangedAt = previous.FormerURL, previous.HostChangedAt
 
 	switch host := hostname(s.PublicURL); {
 	case host == "": // no public URL in this run
 		s.UsedURL = previous.UsedURL
 	case host == hostname(previous.FormerURL): // changed back to the former host name
-		s.FormerURL, s.MovedAt = "", time.Time{}
+		s.FormerURL, s.HostChangedAt = "", time.Time{}
 	case previous.UsedURL != "" && host != hostname(previous.UsedURL):
-		s.FormerURL, s.MovedAt = previous.UsedURL, now
+		s.FormerURL, s.HostChangedAt = previous.UsedURL, now
 		moved = true
 	}
 
@@ -63,8 +63,8 @@ func hostname(address string) string {
 
 // BackupFolders are the destinations of the last backup of a data folder.
 type BackupFolders struct {
-	Record string `json:"record"` // the folder of the data backup
-	Keys   string `json:"keys"`   // the folder of the key backup
+	DataBackupDir string `json:"record"` // the folder of the data backup
+	KeysDir       string `json:"keys"`   // the folder of the key backup
 }
 
 // ReadBackupFolders returns the backup destinations stored in a data folder, or the zero value if there are none.

@@ -56,8 +56,8 @@ func parseServers(options []string) (servers []bus.ClusterServer, err error) {
 }
 
 // WriteCluster writes the configuration of a NATS cluster into dir: one folder per server, and the secrets for Tavolo's
-// services. It then prints the commands that start them. separateReaders requests an extra NATS server for feed
-// readers; a cluster does not support that, so it is an error.
+// services. It then prints the commands that start them. It fails if dir is already configured. It also fails if
+// separateReaders is set, because a cluster cannot have an extra NATS server for feed readers.
 func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateReaders bool) error {
 	secrets, err := newSecrets(dir, len(nodes))
 	if err != nil {
@@ -66,7 +66,7 @@ func WriteCluster(t *terminal.Terminal, dir string, nodes []string, separateRead
 
 	alreadyConfigured := localfile.Exists(filepath.Join(dir, secretsFile))
 	if separateReaders || alreadyConfigured {
-		return terminal.Refuse("cli/cluster-needs-new-folder")
+		return terminal.Refuse("cli/cluster-needs-new-folder") // the message names both causes
 	}
 
 	servers, err := parseServers(nodes)

@@ -18,7 +18,7 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// Keys in the secrets file for the values that all gateways of a cluster must share. Only Machines.Write sets them.
+// Keys in the secrets file for the values that all gateways of a cluster must share. Only ClusterPlan.Write sets them.
 const (
 	OperatorToken = "operator-token"
 	SigningKey    = "signing"
@@ -45,8 +45,8 @@ var secretsByFile = map[string][]string{
 //go:embed machine/*
 var machineFiles embed.FS
 
-// Machines describes a cluster. Every machine runs a NATS server. The first two machines also run Tavolo's services.
-type Machines struct {
+// ClusterPlan describes a cluster. Every machine runs a NATS server. The first two machines also run Tavolo's services.
+type ClusterPlan struct {
 	Dir       string   // gets a folder for each machine; must be empty or missing
 	Nodes     []string // the NATS servers, each as name=host or name=host:port
 	PublicURL string
@@ -55,20 +55,20 @@ type Machines struct {
 	SigningKey string
 }
 
-// machine is the template data for one machine's configuration files.
-type machine struct {
+// machineConfig is the template data for one machine's configuration files. On a machine that runs no Tavolo services,
+// only Name, PublicURL and PublicHost are set.
+type machineConfig struct {
 	Name, PublicURL, PublicHost string
-	// The remaining fields are empty on a machine without services.
-	NATS        string   // URLs of all NATS servers, this machine's first
-	Gateway     string   // host:port of this machine's gateway
-	Standby     string   // host:port at which this machine listens for replication
-	PeerStandby string   // host:port at which the other machine listens for replication
-	Gateways    []string // host:port of the gateways on both machines
+	NATS                        string   // the comma-separated URLs of all NATS servers, starting with this machine's
+	Gateway                     string   // host:port of this machine's gateway
+	Standby                     string   // host:port at which this machine listens for replication
+	PeerStandby                 string   // host:port at which the other machine listens for replication
+	Gateways                    []string // host:port of the gateways on both machines
 }
 
-// Write writes one installation folder for each machine, and prints how to install them.
-func (m Machines) Write(t *terminal.Terminal) error {
-	servers, err := parseServers(m.Nodes)
+// Write writes one installation folder for each machine of the cluster, and prints how to install them.
+func (p ClusterPlan) Write(t *terminal.Terminal) error {
+	servers, err := parseServers(p.Nodes) // one NATS server per machine
 	if err != nil {
 		return err
 	}
@@ -76,27 +76,27 @@ func (m Machines) Write(t *terminal.Terminal) error {
 		return terminal.Refuse("cli/cluster-same-host")
 	}
 
-	publicURL, err := url.Parse(m.PublicURL)
-	if err != nil || !isHTTPOrigin(m.PublicURL, publicURL) {
+	publicURL, err := url.Parse(p.PublicURL)
+	if err != nil || !isHTTPOrigin(p.PublicURL, publicURL) {
 		return terminal.Refuse("cli/cluster-url-invalid")
 	}
-	if entries, _ := os.ReadDir(m.Dir); len(entries) > 0 {
-		return terminal.Refuse("cli/cluster-folder-not-empty", "folder", m.Dir)
+	if entries, _ := os.ReadDir(p.Dir); len(entries) > 0 {
+		return terminal.Refuse("cli/cluster-folder-not-empty", "folder", p.Dir)
 	}
 
-	secrets, err := m.writeSharedFiles(servers)
+	secrets, err := p.writeSharedFiles(servers)
 	if err != nil {
 		return err
 	}
 
 	for i, server := range servers {
-		if err := m.writeMachine(describeMachine(servers, i, publicURL), secrets); err != nil {
+		if err := p.writeMachine(describeMachine(servers, i, publicURL), secrets); err != nil {
 			return err
 		}
-		_ = t.Say("cli/cluster-install", "host", server.Host, "folder", filepath.Join(m.Dir, server.Name))
+		_ = t.Say("cli/cluster-install", "host", server.Host, "folder", filepath.Join(p.Dir, server.Name))
 	}
 
-	return t.Say("cli/cluster-next-steps", "first", servers[0].Host, "second", servers[1].Host, "folder", m.Dir)
+	return t.Say("cli/cluster-next-steps", "first", servers[0].Host, "second", servers[1].Host, "folder", p.Dir)
 }
 
 // isHTTPOrigin reports whether a URL has the form http(s)://host[:port]. Trailing slashes are allowed.
@@ -106,31 +106,32 @@ func isHTTPOrigin(raw string, parsed *url.URL) bool {
 	return isHTTP && parsed.Hostname() != "" && strings.TrimRight(raw, "/") == origin
 }
 
-// writeSharedFiles writes the secrets, the standby's key and the files of the NATS servers, and returns the secrets.
-func (m Machines) writeSharedFiles(servers []bus.ClusterServer) (map[string]string, error) {
-	secrets, err := newSecrets(m.Dir, len(servers))
+// writeSharedFiles generates the cluster's secrets, including the operator's token and the checkpoint signing key. It
+// writes them to p.Dir, together with the NATS servers' configuration, and returns them.
+func (p ClusterPlan) writeSharedFiles(servers []bus.ClusterServer) (map[string]string, error) {
+	secrets, err := newSecrets(p.Dir, len(servers))
 	if err != nil {
 		return nil, err
 	}
 
 	secrets[OperatorToken] = rand.Text() + rand.Text()
-	secrets[SigningKey] = m.SigningKey
-	if m.SigningKey == "" {
+	secrets[SigningKey] = p.SigningKey
+	if p.SigningKey == "" {
 		if secrets[SigningKey], err = history.NewKey(); err != nil {
 			return nil, err
 		}
 	}
 
-	return secrets, writeClusterFiles(m.Dir, servers, secrets, natsFolder)
+	return secrets, writeClusterFiles(p.Dir, servers, secrets, natsFolder) // also generates the standby's TLS key
 }
 
 // describeMachine returns the template data for servers[index]. Only the first two machines run Tavolo's services.
-func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL) machine {
-	data := machine{
+func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL) machineConfig {
+	config := machineConfig{
 		Name: servers[index].Name, PublicURL: publicURL.Scheme + "://" + publicURL.Host, PublicHost: publicURL.Host,
 	}
 	if runsServices := index < 2; !runsServices {
-		return data
+		return config
 	}
 
 	var urls []string
@@ -138,26 +139,26 @@ func describeMachine(servers []bus.ClusterServer, index int, publicURL *url.URL)
 	for _, server := range ownServerFirst {
 		urls = append(urls, "tls://"+server.Address())
 	}
-	data.NATS = strings.Join(urls, ",")
+	config.NATS = strings.Join(urls, ",")
 
 	for _, server := range servers[:2] {
-		data.Gateways = append(data.Gateways, net.JoinHostPort(server.Host, gatewayPort))
+		config.Gateways = append(config.Gateways, net.JoinHostPort(server.Host, gatewayPort))
 	}
-	data.Gateway = data.Gateways[index]
-	data.Standby = net.JoinHostPort(servers[index].Host, standbyPort)
+	config.Gateway = config.Gateways[index]
+	config.Standby = net.JoinHostPort(servers[index].Host, standbyPort)
 	peer := servers[1-index] // the other of the first two machines
-	data.PeerStandby = net.JoinHostPort(peer.Host, standbyPort)
+	config.PeerStandby = net.JoinHostPort(peer.Host, standbyPort)
 
-	return data
+	return config
 }
 
 // writeMachine writes the systemd units, the settings and the installation script into a machine's folder.
-func (m Machines) writeMachine(data machine, secrets map[string]string) error {
-	folder := filepath.Join(m.Dir, data.Name)
+func (p ClusterPlan) writeMachine(config machineConfig, secrets map[string]string) error {
+	folder := filepath.Join(p.Dir, config.Name)
 	names := []string{"install.sh", "tavolo-nats.service"}
-	if runsServices := data.Gateway != ""; runsServices {
+	if runsServices := config.Gateway != ""; runsServices { // only machines with services have a gateway
 		names = append(names, "machine.env", "tavolo-single.service", "tavolo.conf", "tavolo-backup.conf", "haproxy.cfg")
-		if err := m.writeServiceSecrets(folder, secrets); err != nil {
+		if err := p.writeServiceSecrets(folder, secrets); err != nil {
 			return err
 		}
 	}
@@ -169,7 +170,7 @@ func (m Machines) writeMachine(data machine, secrets map[string]string) error {
 
 	for _, name := range names {
 		var text bytes.Buffer
-		renderErr := templates.ExecuteTemplate(&text, name, data)
+		renderErr := templates.ExecuteTemplate(&text, name, config)
 		writeErr := os.WriteFile(filepath.Join(folder, name), text.Bytes(), 0o600)
 		if err := errors.Join(renderErr, writeErr); err != nil {
 			return err
@@ -180,7 +181,7 @@ func (m Machines) writeMachine(data machine, secrets map[string]string) error {
 }
 
 // writeServiceSecrets writes the secrets file of each Tavolo process, and the standby's key, into a machine's folder.
-func (m Machines) writeServiceSecrets(folder string, secrets map[string]string) error {
+func (p ClusterPlan) writeServiceSecrets(folder string, secrets map[string]string) error {
 	for file, names := range secretsByFile {
 		selected := map[string]string{}
 		for _, name := range names {
@@ -191,7 +192,7 @@ func (m Machines) writeServiceSecrets(folder string, secrets map[string]string) 
 		}
 	}
 
-	key, err := os.ReadFile(filepath.Join(m.Dir, standbyKeyFile))
+	key, err := os.ReadFile(filepath.Join(p.Dir, standbyKeyFile))
 	if err != nil {
 		return err
 	}

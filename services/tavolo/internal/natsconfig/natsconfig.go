@@ -94,9 +94,9 @@ func WriteServer(t *terminal.Terminal, dir string, replicas int, separateReaders
 		return err
 	}
 
-	readersPath := filepath.Join(dir, "readers-server.conf")
+	feedServerConfigPath := filepath.Join(dir, "readers-server.conf") // for the NATS server that feed readers use
 	if separateReaders {
-		if err := writeConfig(readersPath, secrets, bus.WriteReadersConfig); err != nil {
+		if err := writeConfig(feedServerConfigPath, secrets, bus.WriteReadersConfig); err != nil {
 			return err
 		}
 		delete(secrets, bus.Issuer) // without the issuer key, the main server admits no feed readers
@@ -112,7 +112,7 @@ func WriteServer(t *terminal.Terminal, dir string, replicas int, separateReaders
 	_, _ = fmt.Fprintf(t.Out, "nats-server -c %s -a 127.0.0.1 -sd %s\n", configPath, filepath.Join(dir, "log"))
 	readersFlag := ""
 	if separateReaders {
-		_, _ = fmt.Fprintf(t.Out, "nats-server -c %s -a 127.0.0.1 -p 4223\n", readersPath)
+		_, _ = fmt.Fprintf(t.Out, "nats-server -c %s -a 127.0.0.1 -p 4223\n", feedServerConfigPath)
 		readersFlag = " --nats-readers nats://127.0.0.1:4223"
 	}
 

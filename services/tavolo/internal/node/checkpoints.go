@@ -31,16 +31,17 @@ func (n *Node) createSigner(log *eventlog.Log) (err error) {
 	return err
 }
 
-// createExternalSigner creates the checkpoint signer for an event log on an external NATS server. The signing key and
-// the checkpoints stay in the gateway's data folder, out of reach of the NATS server's operator.
-func (n *Node) createExternalSigner(ctx context.Context) error {
+// createSignerForExternalLog creates the checkpoint signer for an event log on an external NATS server. The signing key
+// and the checkpoints stay in the gateway's data folder, out of reach of the NATS server's operator.
+func (n *Node) createSignerForExternalLog(ctx context.Context) error {
 	o := n.options
 	log, err := n.openLog(bus.Operator)
 	if err != nil {
 		return err
 	}
 
-	// The server's files are not accessible, so read the whole log over NATS and compare it with the last checkpoints.
+	// The NATS server's files are not accessible, so SurveyServer reads the whole log over NATS. It compares the log
+	// with the last checkpoints. Missing commits are an error, unless the operator has accepted that loss (LostLog).
 	n.contents, err = datadir.SurveyServer(ctx, log, o.path(datadir.CheckpointsFolder), o.Accept.LostLog)
 	if err != nil {
 		return err
@@ -80,7 +81,7 @@ func (o Options) isNewGateway() bool {
 // restore has lost commits. A CLI command, which runs no gateway, leaves that step to the server's next start.
 func (n *Node) signCheckpoints(ctx context.Context) error {
 	if n.options.runs(bus.Gateway) {
-		if err := n.recordLosses(ctx); err != nil {
+		if err := n.recordRestores(ctx); err != nil {
 			return err
 		}
 	}
@@ -89,15 +90,16 @@ func (n *Node) signCheckpoints(ctx context.Context) error {
 	return nil
 }
 
-// recordLosses appends a permanent "restored from a backup" entry to each event log that is shorter than its last
-// signed checkpoint. It must run before anything else is appended.
-func (n *Node) recordLosses(ctx context.Context) error {
+// recordRestores finds the event logs that lost commits, because they are shorter than their last signed checkpoint. It
+// appends a permanent "restored from a backup" entry to each. It must run before anything else is appended.
+func (n *Node) recordRestores(ctx context.Context) error {
 	nc, err := n.Dial(bus.Operator)
 	if err != nil {
 		return err
 	}
 
 	return n.signer.ReportLosses(func(workspace string, restoredCommits uint64, lastCheckpoint history.Signed) error {
+		// This command appends the "restored" entry. Kept is the number of commits that the backup contained.
 		report := &commandv1.ReportRestore{Workspace: workspace, Kept: restoredCommits, Checkpoint: lastCheckpoint.Text}
 		batch := &commandv1.CommandBatch{Commands: []*commandv1.Command{{
 			Id:    uuid.Must(uuid.NewV7()).String(),
@@ -106,7 +108,7 @@ func (n *Node) recordLosses(ctx context.Context) error {
 		}}}
 
 		_, err := bus.Call(ctx, nc, ledgercall.Commands(workspace), batch)
-		isWholeLogLost := decider.CodeOf(err) == "workspace/unknown" // then there is no log to append to
+		isWholeLogLost := decider.CodeOf(err) == "workspace/unknown" // nothing to append to, so only warn below
 		if err != nil && !isWholeLogLost {
 			return err
 		}

@@ -30,8 +30,8 @@ const (
 	// smallClockJump is the longest forward jump of the clock that is accepted without confirmation, because a machine
 	// may be off for a weekend.
 	smallClockJump = 2 * 24 * time.Hour
-	// maxClockJump is the longest forward jump of the clock that a time service or a visitor can confirm. It covers a
-	// summer break. A longer jump needs the operator.
+	// maxClockJump is the longest forward jump of the clock that can be accepted without the operator. NTP or a user of
+	// the web site must then confirm the date. 60 days cover a summer break.
 	maxClockJump = 60 * 24 * time.Hour
 	// saveLastRunInterval is how often a server writes the current time to its data folder, so that the next start can
 	// detect a clock jump.
@@ -54,26 +54,26 @@ func (o Options) dateIsConfirmed() bool { return o.ConfirmedDate == o.now().Form
 // unconfirmedJump returns how far the clock has jumped ahead since a server last ran in the data folder. It returns 0
 // if the jump is small, or if the operator or a time service has confirmed the date.
 func (o Options) unconfirmedJump() time.Duration {
-	lastRun := monitor.LastRun.ReadTime(o.Dir)
-	jump := o.now().Sub(lastRun)
-	hasTimeService := o.Clock == nil && monitor.ClockIsSynchronized() // it controls only the system clock
-	confirmedByTimeService := hasTimeService && jump <= maxClockJump
+	lastRun := monitor.LastServerRun.ReadTime(o.Dir)
+	clockJump := o.now().Sub(lastRun)
+	hasTimeService := o.Clock == nil && monitor.ClockIsSynchronized()     // NTP, which cannot control o.Clock
+	confirmedByTimeService := hasTimeService && clockJump <= maxClockJump // trust NTP for a clock jump of up to 60 days
 
 	hasNoEarlierRun := o.Temporary || lastRun.IsZero()
 	isConfirmed := o.dateIsConfirmed() || confirmedByTimeService
-	if hasNoEarlierRun || isConfirmed || jump <= smallClockJump {
+	if hasNoEarlierRun || isConfirmed || clockJump <= smallClockJump {
 		return 0
 	}
-	return jump
+	return clockJump
 }
 
 // todayAndLastRun returns today's date and the date on which a server last ran in the data folder, as yyyy-mm-dd.
 func (o Options) todayAndLastRun() (today, lastRunDay string) {
-	return o.now().Format(time.DateOnly), monitor.LastRun.ReadTime(o.Dir).Local().Format(time.DateOnly)
+	return o.now().Format(time.DateOnly), monitor.LastServerRun.ReadTime(o.Dir).Local().Format(time.DateOnly)
 }
 
-// CheckDate returns the error clock/far-ahead if the clock has jumped ahead since the last run and the date is not
-// confirmed.
+// CheckDate returns the error clock/far-ahead if the clock has jumped ahead since the server last ran. It accepts the
+// jump if the operator (with --confirm-date) or a time service such as NTP has confirmed the date.
 func (o Options) CheckDate() error {
 	if o.unconfirmedJump() == 0 {
 		return nil
@@ -101,12 +101,12 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	defer filelock.Release(lock) // the services lock the folder again when they start
 
 	dateQuestion := &gateway.ClockCheckPage{Now: o.now, Logger: o.Logger}
-	// A single-machine installation serves a page that asks visitors for today's date, until the gateway starts. A
-	// cluster machine serves nothing, so that the proxy sends visitors to the other gateway.
-	asksVisitors := o.embedsNATS() && o.runs(bus.Gateway)
-	if asksVisitors {
+	// The clock may be wrong, so a single-machine installation (with embedded NATS) shows a page that asks users for
+	// today's date. A cluster machine serves nothing, so that the proxy sends users to the other gateway.
+	servesDatePage := o.embedsNATS() && o.runs(bus.Gateway)
+	if servesDatePage {
 		if dateQuestion.Devices, err = people.DeviceTokens(ctx, o.path(datadir.KeysFolder)); err != nil {
-			o.Logger.Warn("serve: failed to load the signed-in devices for the page on which users confirm the date; "+
+			o.Logger.Warn("serve: the clock jumped ahead; failed to load the devices that may confirm the date; "+
 				"if the system date is correct, restart with --confirm-date", "error", err)
 		}
 		if o.datePage, err = gateway.AskForDate(o.baseGatewayOptions(), dateQuestion); err != nil {
@@ -117,7 +117,7 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 
 	today, lastRunDay := o.todayAndLastRun()
 	_ = t.Say("cli/serve-awaits-clock", "today", today, "last", lastRunDay)
-	if asksVisitors {
+	if servesDatePage {
 		_ = t.Say("cli/serve-asks-date", "address", o.BaseURL(o.Listen))
 	}
 
@@ -137,11 +137,11 @@ func (o *Options) AwaitDate(ctx context.Context, t *terminal.Terminal) error {
 	return nil
 }
 
-// awaitsConfirmation reports whether the clock has an unconfirmed jump ahead that is short enough for a time service or
-// a visitor to confirm.
+// awaitsConfirmation reports whether start-up should wait for NTP or a user to confirm today's date. That is the case
+// after the clock has jumped ahead, unless the jump exceeds maxClockJump.
 func (o Options) awaitsConfirmation() bool {
-	jump := o.unconfirmedJump()
-	return jump > 0 && jump <= maxClockJump
+	clockJump := o.unconfirmedJump() // how far the clock has jumped ahead since the server last ran
+	return clockJump > 0 && clockJump <= maxClockJump
 }
 
 // closeDatePage stops the temporary HTTP server that asks visitors to confirm the date after a clock jump. This frees
@@ -160,27 +160,28 @@ func (o Options) closeDatePage() {
 
 // safeClock returns the clock that the services should use, which is normally o.Clock.
 //
-// The exception is a CLI command that runs after an unconfirmed clock jump. Its clock is frozen at the time of the
-// server's last run, so that nothing expires. writeErr is then the error with which the ledger must reject all writes.
+// The exception is a CLI command that runs after the system clock has jumped ahead, while nobody has confirmed the
+// date. Its clock is frozen at the server's last run, so that nothing expires. The ledger must then reject all writes
+// with writeErr.
 func (o Options) safeClock() (clock func() time.Time, writeErr error) {
-	isServer := o.SaveLastRun // only `tavolo serve` sets this option
-	jumpErr := o.CheckDate()
-	if jumpErr == nil || isServer {
+	isServer := o.SaveLastRun     // only `tavolo serve` sets this option
+	clockJumpErr := o.CheckDate() // not nil if the clock has jumped ahead and nobody has confirmed the date
+	if clockJumpErr == nil || isServer {
 		return o.Clock, nil
 	}
 
-	lastRun := monitor.LastRun.ReadTime(o.Dir)
-	return func() time.Time { return lastRun }, jumpErr
+	lastRun := monitor.LastServerRun.ReadTime(o.Dir)
+	return func() time.Time { return lastRun }, clockJumpErr
 }
 
 // saveLastRun writes the current time to the data folder, so that the next start can detect a clock jump.
 func (o Options) saveLastRun() {
 	now := o.now()
-	clockIsBehind := now.Before(monitor.LastRun.ReadTime(o.Dir))
+	clockIsBehind := now.Before(monitor.LastServerRun.ReadTime(o.Dir))
 	if clockIsBehind && !o.dateIsConfirmed() {
 		return // keep the later time, or correcting the clock would look like a jump ahead
 	}
-	if err := monitor.LastRun.WriteTime(o.Dir, now); err != nil {
+	if err := monitor.LastServerRun.WriteTime(o.Dir, now); err != nil {
 		o.Logger.Debug("serve: failed to save the current time for detecting clock jumps", "error", err)
 	}
 }
@@ -205,11 +206,11 @@ func (o Options) GuardedClock() func() time.Time {
 		systemTime: time.Now, uptime: monitor.Uptime, synchronized: monitor.ClockIsSynchronized, report: o.reportJump,
 	}
 
-	trustedNow := time.Now().Round(0) // without the monotonic reading
+	trustedNow := time.Now().Round(0) // the date was checked at start-up; Round(0) drops the monotonic reading
 
 	// If the system clock is behind the last run, start from the last run, so that correcting the clock does not look
 	// like a jump.
-	if lastRun := monitor.LastRun.ReadTime(o.Dir); lastRun.After(trustedNow) {
+	if lastRun := monitor.LastServerRun.ReadTime(o.Dir); lastRun.After(trustedNow) {
 		trustedNow = lastRun.Local()
 	}
 	guard.bootTime = trustedNow.Add(-monitor.Uptime()) // the guard expects the time to be bootTime plus the uptime
@@ -229,7 +230,7 @@ func (o Options) reportJump(jumpedTo time.Time) {
 			"clock", jumpedTo.Format(time.DateOnly))
 	}
 	if err := monitor.IgnoredClockJump.WriteTime(o.Dir, jumpedTo); err != nil {
-		o.Logger.Warn("serve: failed to write the clock jump to the status file", "error", err)
+		o.Logger.Warn("serve: failed to save for the status page whether the system clock has jumped", "error", err)
 	}
 }
 

@@ -13,13 +13,14 @@ import (
 // erasureReader returns the participants of an initiative whose erasure is recorded in the event log.
 type erasureReader = func(ctx context.Context, workspace, initiative string) (participants []string, err error)
 
-// newErasureReader returns the function with which the people service completes its list of erased people at start-up.
-// It returns nil if the list needs no completing, or if this process cannot read the event log.
+// newErasureReader returns a function that reads from the event log who was erased. At start-up, the people service
+// uses it to add missing entries to its own list of erased people. The result is nil if no entry can be missing, or if
+// this process cannot read the event log.
 func (n *Node) newErasureReader(ctx context.Context) (erasureReader, error) {
-	if n.options.Temporary || n.tookOver() { // a standby that takes over has the former leader's complete list
+	if n.options.Temporary || n.tookOver() { // a throwaway folder, or a former standby with the leader's complete list
 		return nil, nil
 	}
-	if n.leadership != nil { // the NATS cluster may still be electing stream leaders
+	if n.leadership != nil { // this machine has just become the leader; wait until the event log is readable
 		eventlog.AwaitStreams(ctx, n.leadership.spareConns[bus.Reader], nil)
 	}
 

@@ -61,27 +61,28 @@ func lockFolder(o Options) (*os.File, error) {
 // unless the operator has accepted that loss.
 func (n *Node) checkFolder() (err error) {
 	o := n.options
-	hasOwnLog := localfile.Exists(o.path(datadir.LogFolder, "jetstream"))
-	logIsOnExternalNATS := !hasOwnLog && localfile.Exists(o.path(datadir.OutsideFile))
+	hasLocalEventLog := localfile.Exists(o.path(datadir.LogFolder, "jetstream")) // the embedded NATS server's files
+	// OutsideFile exists if this folder was used with an external NATS server.
+	logIsOnExternalNATS := !hasLocalEventLog && localfile.Exists(o.path(datadir.OutsideFile))
 	if logIsOnExternalNATS && !o.Accept.LostLog {
 		return decider.Refuse("folder/log-outside", "folder", o.Dir) // starting would create an empty event log
 	}
 
-	acceptedLosses := o.Accept
-	if !o.runs(bus.People) { // the command reads only the event log, so other parts may be missing
+	acceptedLosses := o.Accept // the kinds of data loss that the operator accepts with --accept-… flags
+	if !o.runs(bus.People) {   // without the people service, only the event log is read; the rest may be missing
 		acceptedLosses = datadir.AcceptedLosses{
 			LostLog:  acceptedLosses.LostLog,
 			LostKeys: true, LostAccounts: true, LostFeeds: true, LostReleases: true, LostFiles: true,
 		}
 	}
 
-	if n.contents, err = datadir.Survey(o.Dir, people.HasEncryptedTexts); err != nil {
+	if n.contents, err = datadir.Survey(o.Dir, people.HasEncryptedTexts); err != nil { // Survey scans the folder
 		return fmt.Errorf("%s: %w", terminal.Text("cli/folder-unreadable"), err)
 	}
 
 	n.manifest = datadir.ReadManifest(o.path(datadir.LogFolder, datadir.ManifestFile))
-	missingParts, err := n.contents.Verify(o.Dir, n.manifest, acceptedLosses)
-	for _, part := range missingParts { // these parts do not prevent the start
+	missingOptionalStores, err := n.contents.Verify(o.Dir, n.manifest, acceptedLosses)
+	for _, part := range missingOptionalStores { // missing databases or folders that do not prevent the start
 		o.Logger.Warn("serve: a database or folder is missing from the data folder and will be created empty; "+
 			"to keep its data, stop the server and restore it from a backup", "part", part)
 	}
@@ -104,7 +105,7 @@ func (n *Node) checkStoredData(ctx context.Context) error {
 		return err
 	}
 	if !n.options.embedsNATS() && n.options.runs(bus.Gateway) {
-		return n.createExternalSigner(ctx)
+		return n.createSignerForExternalLog(ctx)
 	}
 
 	return nil
@@ -121,7 +122,7 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 
 	manifestPath := o.path(datadir.LogFolder, datadir.ManifestFile)
 	if !o.embedsNATS() {
-		manifestPath = o.path(datadir.OutsideFile) // the manifest for a log on an external NATS server
+		manifestPath = o.path(datadir.OutsideFile) // the manifest has this name if the log is on an external server
 		n.manifest = datadir.ReadManifest(manifestPath)
 		if err := n.checkExternalLog(ctx, log); err != nil {
 			return err
@@ -133,7 +134,8 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 		readLastSequences = nil // the manifest need not store the last sequences, because the signed checkpoints do
 	}
 
-	// For each workspace, the sequence up to which the operator has accepted that keys are lost.
+	// keysLostUpTo maps a workspace to a commit sequence. Texts up to that commit may be unreadable, because their keys
+	// are lost. The operator has accepted that loss.
 	var keysLostUpTo map[string]uint64
 	if n.manifest != nil {
 		keysLostUpTo = n.manifest.Unreadable
@@ -147,7 +149,7 @@ func (n *Node) checkLogAndKeys(ctx context.Context) error {
 	manifestWriter := &datadir.ManifestWriter{
 		Lasts: readLastSequences, Dir: o.Dir, Path: manifestPath, Unreadable: keysLostUpTo, Logger: o.Logger,
 	}
-	n.stopOnClose(func() { manifestWriter.Update(true) }) // true marks a clean shutdown
+	n.stopOnClose(func() { manifestWriter.Update(true) }) // true records a clean shutdown in the manifest
 	n.runPeriodically(o.CheckpointInterval, func() { manifestWriter.Update(false) })
 
 	return nil
@@ -159,11 +161,11 @@ func (n *Node) openLogReader() (*eventlog.Log, datadir.LastSequences, error) {
 	switch o := n.options; {
 	case o.embedsNATS() || o.Secrets[bus.Reader] != "":
 		log, err := n.openLog(bus.Reader)
-		return log, log.Lasts, err
+		return log, log.Lasts, err // Lasts gets the last sequences from NATS's list of streams
 	case o.Secrets[bus.Ledger] != "":
 		// A process that runs only the ledger must check too, or it could append to a server that has lost a log.
 		log, err := n.openLog(bus.Ledger)
-		return log, log.LastsByName, err // the ledger's NATS user lacks a permission that log.Lasts needs
+		return log, log.LastsByName, err // asks for each stream by name; this user may not list the streams' state
 	}
 	return nil, nil, nil
 }
@@ -179,8 +181,8 @@ func (n *Node) openLog(user string) (*eventlog.Log, error) {
 // checkExternalLog returns an error if the external NATS server has lost an event log that this data folder was used
 // with, unless the operator has accepted that loss.
 func (n *Node) checkExternalLog(ctx context.Context, log *eventlog.Log) error {
-	// Read the last sequence of each workspace's event log. Listing the streams instead would miss a stream whose
-	// leader is being elected.
+	// LastsByName asks for each workspace's stream by name, and returns its last sequence. Unlike a listing of all
+	// streams, it does not miss a stream whose leader is being elected.
 	lastSeqByWorkspace, err := log.LastsByName(ctx)
 	if err != nil || n.options.Accept.LostLog {
 		return err
@@ -202,16 +204,17 @@ func (n *Node) checkExternalLog(ctx context.Context, log *eventlog.Log) error {
 // checkFolderIsNew returns an error if this data folder was used with an event log before. It is called when the
 // external NATS server has no event log, so an earlier log must have been lost.
 func (n *Node) checkFolderIsNew(ctx context.Context) (err error) {
+	// With an external NATS server, the log folder has a manifest if a backup was restored into this data folder.
 	restoredManifest := datadir.ReadManifest(n.options.path(datadir.LogFolder, datadir.ManifestFile))
 	hadEventLog := len(restoredManifest.Workspaces()) > 0
-	if !hadEventLog && n.people != nil { // keys that have encrypted a text also prove that a log existed
+	if !hadEventLog && n.people != nil { // texts are encrypted for the log, so a used key proves that a log existed
 		if hadEventLog, err = n.people.HasEncryptedTexts(ctx); err != nil {
 			return err
 		}
 	}
 
 	if hadEventLog {
-		return decider.Refuse("folder/outside-log-empty", "folder", n.options.Dir)
+		return decider.Refuse("folder/outside-log-empty", "folder", n.options.Dir) // "outside" means the external server
 	}
 	return nil
 }

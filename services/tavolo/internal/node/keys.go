@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// textSearchStep is how many commits are read at a time when searching backwards for the last encrypted text in an
-	// event log. Commits with ballots contain no text.
-	textSearchStep = 200
+	// commitsPerBatch is how many commits are read at a time when searching an event log backwards for an encrypted
+	// text. The search can be long, because the many commits that only record ballots contain no text.
+	commitsPerBatch = 200
 	// textSearchLimit is how many commits the start-up check reads, from the end of an event log, to find an encrypted
 	// text.
 	textSearchLimit = 2000
@@ -25,8 +25,8 @@ const (
 	parallelLogReads = 8
 )
 
-// latestKeys identifies the keys of the most recent encrypted texts in a workspace's event log.
-type latestKeys struct {
+// newestTextKeys identifies the keys of the most recent encrypted texts in a workspace's event log.
+type newestTextKeys struct {
 	sequence uint64   // the sequence of the log's last commit
 	keyIDs   [][]byte // the key ids in the last commit that contains texts
 }
@@ -44,13 +44,13 @@ func (n *Node) checkKeys(
 		return nil, err
 	}
 
-	latest := make([]latestKeys, len(workspaces))
+	newestKeys := make([]newestTextKeys, len(workspaces)) // per workspace, the keys of the newest encrypted texts
 	var readers sync.WaitGroup
 	semaphore := make(chan struct{}, parallelLogReads)
 	for i, workspace := range workspaces {
 		semaphore <- struct{}{}
 		readers.Go(func() {
-			latest[i] = n.findLatestKeys(ctx, log, workspace, acceptedUpTo[workspace])
+			newestKeys[i] = n.findNewestTextKeys(ctx, log, workspace, acceptedUpTo[workspace])
 			<-semaphore
 		})
 	}
@@ -58,18 +58,18 @@ func (n *Node) checkKeys(
 
 	acceptedUpTo = maps.Collect(maps.All(acceptedUpTo)) // a copy that is not nil
 	for i, workspace := range workspaces {
-		if len(latest[i].keyIDs) == 0 {
+		if len(newestKeys[i].keyIDs) == 0 {
 			continue
 		}
 
-		keysAreMissing, err := n.people.LacksKeys(ctx, latest[i].keyIDs)
+		keysAreMissing, err := n.people.LacksKeys(ctx, newestKeys[i].keyIDs)
 		switch {
 		case err != nil:
 			return nil, err
 		case keysAreMissing && !n.options.Accept.LostKeys:
 			return nil, decider.Refuse("folder/keys-older", "workspace", workspace)
 		case keysAreMissing: // the operator accepts the loss, so later starts skip these commits
-			acceptedUpTo[workspace] = latest[i].sequence
+			acceptedUpTo[workspace] = newestKeys[i].sequence
 		}
 	}
 
@@ -80,40 +80,42 @@ func (n *Node) checkKeys(
 	return acceptedUpTo, nil
 }
 
-// findLatestKeys searches a workspace's event log backwards for the most recent encrypted texts, and returns their key
-// ids. It ignores commits up to sequence skipUpTo. If the log cannot be read, it returns no keys; the views service
-// reports that problem later.
-func (n *Node) findLatestKeys(ctx context.Context, log *eventlog.Log, workspace string, skipUpTo uint64) latestKeys {
-	// If no commits are skipped, try the last commits that the start-up scan has cached, newest first.
+// findNewestTextKeys returns the ids of the keys that encrypted the newest texts in a workspace's event log. The caller
+// checks that the key store has them. The search goes backwards and stops at sequence skipUpTo. If the log cannot be
+// read, it returns no keys; the views service reports that problem later.
+func (n *Node) findNewestTextKeys(
+	ctx context.Context, log *eventlog.Log, workspace string, skipUpTo uint64,
+) newestTextKeys {
+	// Tails holds the last commits of each log, newest first, from the start-up scan. Try them unless some are skipped.
 	if ids := firstKeyIDs(n.contents.Tails[workspace]); len(ids) > 0 && skipUpTo == 0 {
 		commitCount := n.contents.Trees[workspace].Size()
-		return latestKeys{sequence: commitCount, keyIDs: ids}
+		return newestTextKeys{sequence: commitCount, keyIDs: ids}
 	}
 
 	lastSeq, err := log.Last(ctx, workspace)
 	if err != nil {
-		return latestKeys{}
+		return newestTextKeys{}
 	}
 
-	latest := latestKeys{sequence: lastSeq}
-	for to := lastSeq; to > skipUpTo && lastSeq-to < textSearchLimit; {
-		batchSize := min(textSearchStep, to-skipUpTo)
-		from := to - batchSize + 1
-		for record, err := range log.Read(ctx, workspace, from, to) {
+	result := newestTextKeys{sequence: lastSeq}
+	for batchEnd := lastSeq; batchEnd > skipUpTo && lastSeq-batchEnd < textSearchLimit; {
+		batchSize := min(commitsPerBatch, batchEnd-skipUpTo) // do not read into the skipped commits
+		batchStart := batchEnd - batchSize + 1
+		for record, err := range log.Read(ctx, workspace, batchStart, batchEnd) {
 			if err != nil {
-				return latestKeys{}
+				return newestTextKeys{}
 			}
 			if ids := appendKeyIDs(nil, record.Commit.ProtoReflect()); len(ids) > 0 {
-				latest.keyIDs = ids // a batch is read oldest first, so the newest commit wins
+				result.keyIDs = ids // a batch is read oldest first, so the newest commit wins
 			}
 		}
-		if len(latest.keyIDs) > 0 {
+		if len(result.keyIDs) > 0 {
 			break
 		}
-		to = from - 1
+		batchEnd = batchStart - 1
 	}
 
-	return latest
+	return result
 }
 
 // firstKeyIDs decodes commits in order, and returns the key ids from the first commit that contains encrypted texts.

@@ -98,8 +98,8 @@ func With(ctx context.Context, options Options, use func(*nats.Conn) error) erro
 	return errors.Join(err, n.Close())
 }
 
-// openBus starts the embedded NATS server, unless an external one is configured. In both cases it sets n.connect, and
-// the seed that signs the NATS credentials of feed readers.
+// openBus starts the embedded NATS server, unless an external one is configured. In both cases it sets n.connect and
+// n.issuerSeed. That seed is the private key that signs NATS credentials for outside programs that read public feeds.
 func (n *Node) openBus() (err error) {
 	o := n.options
 	if !o.embedsNATS() {
@@ -108,7 +108,7 @@ func (n *Node) openBus() (err error) {
 	}
 
 	n.Server, err = bus.Start(bus.Options{
-		StoreDir: o.path(datadir.LogFolder), Temporary: o.Temporary || o.InMemory,
+		StoreDir: o.path(datadir.LogFolder), Temporary: o.Temporary || o.AllowRAMDisk,
 		Readers: o.FeedsNATS, ReadersCert: o.TLSCert, ReadersKey: o.TLSKey, // the TLS listener for outside feed readers
 	})
 	if err != nil {
@@ -116,7 +116,7 @@ func (n *Node) openBus() (err error) {
 	}
 
 	n.stopOnClose(n.Server.Shutdown)
-	n.connect, n.issuerSeed = n.Server.Connect, n.Server.Password(bus.Issuer)
+	n.connect, n.issuerSeed = n.Server.Connect, n.Server.Password(bus.Issuer) // the seed is stored like a password
 	return nil
 }
 

@@ -84,11 +84,11 @@ type Options struct {
 
 	// The remaining options are for tests.
 
-	InMemory           bool          // allows a data folder on a RAM disk, with all checks
-	Loopback           bool          // allows webhooks, push messages and a login provider on this machine
-	RetryImmediately   bool          // retries webhooks without the usual backoff
-	NewsInterval       time.Duration // how often the people service checks for notices to send
-	CheckpointInterval time.Duration // how often checkpoints are signed and the manifest is written
+	AllowRAMDisk        bool          // allows a data folder on a RAM disk; the start-up checks still run
+	AllowLoopback       bool          // allows localhost URLs for webhooks, push messages and the login provider
+	RetryImmediately    bool          // retries webhooks without the usual backoff
+	NoticeCheckInterval time.Duration // how often the people service checks for notices to send
+	CheckpointInterval  time.Duration // how often checkpoints are signed and the manifest is written
 
 	Limits *gateway.Limits // overrides the gateway's rate limits if it is not nil
 

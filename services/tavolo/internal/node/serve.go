@@ -74,8 +74,8 @@ const (
 	logCacheTime = 10 * time.Second
 )
 
-// releaseMemoryAfterStart returns the memory that start-up used to the operating system, after a delay. It does so a
-// second time once NATS has dropped its caches.
+// releaseMemoryAfterStart schedules two calls of debug.FreeOSMemory. The first frees the memory that start-up used. The
+// second follows when NATS has dropped its caches.
 var releaseMemoryAfterStart = sync.OnceFunc(func() {
 	time.AfterFunc(MemoryReleaseDelay, debug.FreeOSMemory)
 	time.AfterFunc(logCacheTime+MemoryReleaseDelay, debug.FreeOSMemory)

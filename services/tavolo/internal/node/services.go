@@ -43,26 +43,26 @@ const (
 	stopTimeout = 5 * time.Second
 )
 
-// startServices starts the configured services in dependency order. Between two of them, it runs the start-up checks of
-// the event log and the keys.
+// startServices starts the configured services in dependency order. It runs the start-up checks of the event log and
+// the keys right after the service that lastBeforeChecks names.
 func (n *Node) startServices(ctx context.Context) error {
 	order := []string{bus.People, bus.Ledger, bus.Views, bus.Ballots, bus.Clerk, bus.Feeds, bus.Gateway}
-	checkAfter := bus.People // the key store is open, and nothing writes to the log yet
+	lastBeforeChecks := bus.People // once this service runs, the key store is open and nothing writes to the log yet
 	if n.tookOver() {
 		// The checks wait for every workspace's log. After a failover, run them later, so that voting resumes first.
 		// That is safe, because this machine has a complete copy of the former leader's keys.
-		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds}
-		checkAfter = bus.Views
+		order = []string{bus.People, bus.Ballots, bus.Views, bus.Clerk, bus.Feeds} // a standby has no ledger or gateway
+		lastBeforeChecks = bus.Views
 	}
 
 	for _, serviceName := range order {
 		if n.options.runs(serviceName) {
 			if err := n.startService(ctx, serviceName); err != nil {
-				return fmt.Errorf("%s: %w", serviceName, err)
+				return fmt.Errorf("%s: %w", serviceName, err) // tells the operator which service failed to start
 			}
 		}
 
-		if serviceName == checkAfter && !n.options.Temporary {
+		if serviceName == lastBeforeChecks && !n.options.Temporary {
 			if err := n.checkStoredData(ctx); err != nil {
 				return err
 			}
@@ -81,7 +81,7 @@ func (n *Node) startServices(ctx context.Context) error {
 // startService connects to NATS as the service's user, and starts the service.
 func (n *Node) startService(ctx context.Context, service string) error {
 	o := n.options
-	lacksBallotBoxPassword := !o.embedsNATS() && o.Secrets[bus.Box] == ""
+	lacksBallotBoxPassword := !o.embedsNATS() && o.Secrets[bus.Box] == "" // Box: the NATS user for secret ballots
 	if service == bus.Ballots && lacksBallotBoxPassword {
 		o.Logger.Info("serve: secret voting is disabled because the NATS secrets file has no password for the ballot box; " +
 			"run tavolo nats-config")
@@ -118,7 +118,7 @@ func (n *Node) startService(ctx context.Context, service string) error {
 // startPeople starts the people service. On the leader of a leader-standby pair, it also starts answering requests
 // about the standby's state.
 func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
-	readErasures, err := n.newErasureReader(ctx)
+	erasureReaderFunc, err := n.newErasureReader(ctx)
 	if err != nil {
 		return err
 	}
@@ -128,8 +128,8 @@ func (n *Node) startPeople(ctx context.Context, nc *nats.Conn) error {
 	n.people, err = people.Start(people.Options{
 		Conn: nc, Dir: o.path(datadir.KeysFolder), Logger: o.Logger, Now: clock, Mirror: n.mirror(),
 		PublicURL: cmp.Or(o.PublicURL, "http://"+o.Listen), Mail: o.Mail, Login: o.Login,
-		Loopback: o.Loopback, NewsInterval: o.NewsInterval, ErasureListCopy: o.ErasureListCopy,
-		RecordedErasures: readErasures, OutboundProxy: o.OutboundProxy,
+		Loopback: o.AllowLoopback, NewsInterval: o.NoticeCheckInterval, ErasureListCopy: o.ErasureListCopy,
+		RecordedErasures: erasureReaderFunc, OutboundProxy: o.OutboundProxy,
 	})
 	if err != nil {
 		return err
@@ -240,12 +240,12 @@ func (n *Node) startBallots(ctx context.Context, nc *nats.Conn) error {
 // startClerk starts the clerk service, which does scheduled work such as closing votes at their deadline.
 func (n *Node) startClerk(ctx context.Context, nc *nats.Conn) error {
 	o := n.options
-	service, err := clerk.Start(ctx, clerk.Options{Conn: nc, Clock: o.Clock, Logger: o.Logger, Replicas: o.replicas()})
+	scheduler, err := clerk.Start(ctx, clerk.Options{Conn: nc, Clock: o.Clock, Logger: o.Logger, Replicas: o.replicas()})
 	if err != nil {
 		return err
 	}
 
-	n.stopOnClose(service.Stop)
+	n.stopOnClose(scheduler.Stop)
 	return nil
 }
 
@@ -254,13 +254,14 @@ func (n *Node) startFeeds(ctx context.Context, nc *nats.Conn) (err error) {
 	o := n.options
 	feedOptions := feeds.Options{
 		Conn: nc, IssuerSeed: n.issuerSeed, Dir: o.path("feeds"), PublicURL: o.PublicURL, Version: o.Version,
-		Loopback: o.Loopback, AllowedInternalAddrs: o.Receivers, Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(),
+		Loopback: o.AllowLoopback, AllowedInternalAddrs: o.Receivers, // local and private addresses for webhooks
+		Clock: o.Clock, Logger: o.Logger, Mirror: n.mirror(),
 	}
 	if o.RetryImmediately {
 		feedOptions.Retry = func(int) time.Duration { return time.Millisecond }
 	}
 
-	if n.issuerSeed != "" { // readers can get NATS credentials, so the feeds are also published over NATS
+	if n.issuerSeed != "" { // this key signs NATS credentials for readers, so publish the feeds over NATS too
 		if feedOptions.ExternalConn, err = n.dialFeedPublisher(); err != nil {
 			return err
 		}
@@ -283,6 +284,7 @@ func (n *Node) dialFeedPublisher() (*nats.Conn, error) {
 		return n.Dial(bus.Herald)
 	}
 
+	// bus.Herald is the name of the NATS user that publishes the feeds.
 	nc, err := bus.DialCluster(o.NATSReaders, bus.Herald, o.Secrets[bus.Herald], o.Secrets[bus.CA])
 	if err == nil {
 		n.conns = append(n.conns, nc)
@@ -331,7 +333,7 @@ func (n *Node) startGateway(nc *nats.Conn) (err error) {
 		gatewayOptions.WriteCommitHashes = n.signer.WriteHistory
 	}
 
-	o.closeDatePage() // frees the port, if a page there is asking visitors to confirm the date
+	o.closeDatePage() // after a clock jump, a temporary "confirm the date" page may still occupy the port
 	if n.Gateway, err = gateway.Start(gatewayOptions); err != nil {
 		return err
 	}
@@ -373,13 +375,13 @@ func (n *Node) openDisclosureStore() (*releases.Store, error) {
 		return nil, nil
 	}
 
-	store, err := releases.Open(n.options.Dir)
+	disclosureStore, err := releases.Open(n.options.Dir) // a "release" is a count of people that an export published
 	if err != nil {
 		return nil, err
 	}
 
-	n.onClose(store.Close)
-	return store, nil
+	n.onClose(disclosureStore.Close)
+	return disclosureStore, nil
 }
 
 // startMonitor starts the periodic checks that feed the status page and the operator's alerts.

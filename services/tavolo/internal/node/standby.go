@@ -47,7 +47,7 @@ const (
 type Standby struct {
 	Peer     string // address of the other machine
 	Listen   string // address of this machine
-	Key      string // file with the TLS key that both machines share
+	KeyFile  string // the path of the TLS key that both machines share
 	TakeOver bool   // become the leader even if the other machine has newer data
 }
 
@@ -64,7 +64,7 @@ type leadership struct {
 // Serve acts as the standby until this machine acquires the lease, and then runs the services until ctx ends. If it
 // loses the lease, it re-executes the process.
 func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) error {
-	tlsConfig, err := standby.ReadKey(s.Key)
+	tlsConfig, err := standby.ReadKey(s.KeyFile)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 		return err
 	}
 
-	n, err := start(ctx, o, leadership)
+	runningNode, err := start(ctx, o, leadership) // starts the services
 	if err != nil {
 		if ctx.Err() != nil {
 			return err
@@ -107,14 +107,14 @@ func (s Standby) Serve(ctx context.Context, t *terminal.Terminal, o Options) err
 	case <-ctx.Done():
 	}
 
-	return errors.Join(n.Close(), leadership.release())
+	return errors.Join(runningNode.Close(), leadership.release())
 }
 
 // abandonLease gives up the leader's lease after the services failed to start with startErr. It returns the error to
-// show the operator.
+// show the operator, which is normally startErr.
 //
-// That error is normally startErr, which may advise accepting a data loss. If the other machine may still have the
-// data, following that advice would overwrite its copy, so abandonLease returns a different error.
+// However, startErr may tell the operator to restart with an --accept-… flag, which gives up lost data. That would
+// overwrite a good copy on the other machine. If such a copy may exist, abandonLease returns a different error.
 func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedTakeover bool) error {
 	ctx, cancel := context.WithTimeout(context.Background(), leaseReturnTimeout)
 	defer cancel()
@@ -126,10 +126,10 @@ func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedT
 
 	cause := decider.CodeOf(startErr)
 	tookOverFromPeer := l.lease.Inherited()
-	standbyCanRecover := l.lease.WasLeaderWithStandby() && slices.Contains(recoverableFromStandbyCodes, cause)
+	standbyCanRecover := l.lease.WasLeaderWithStandby() && slices.Contains(damagedFileErrorCodes, cause)
 	switch {
 	case l.lease.WasVacant() && strings.HasPrefix(cause, "folder/keys-"):
-		// No machine has led yet, and this one lacks keys, so the other machine should have been started first.
+		// This is the pair's first leader, but it lacks keys. The operator should have started the other machine first.
 		return decider.Refuse("standby/started-first", "cause", cause)
 	case tookOverFromPeer, standbyCanRecover && !isForcedTakeover:
 		return decider.Refuse("standby/take-over-refused", "cause", cause)
@@ -137,9 +137,9 @@ func (l *leadership) abandonLease(logger *slog.Logger, startErr error, isForcedT
 	return startErr
 }
 
-// recoverableFromStandbyCodes lists the error codes for missing or damaged files. The standby machine has copies of all
+// damagedFileErrorCodes lists the error codes for missing or damaged files. The standby machine has copies of all
 // these files.
-var recoverableFromStandbyCodes = []string{
+var damagedFileErrorCodes = []string{
 	"folder/accounts-missing", "folder/feeds-missing", "folder/keys-missing", "folder/keys-older",
 	"people/kek-damaged", "people/kek-missing", "people/kek-wrong", "people/keys-missing",
 	"feeds/key-damaged", "feeds/key-missing", "sqlite/damaged", "sqlite/log-damaged",
@@ -153,13 +153,14 @@ func (l *leadership) release() error {
 }
 
 // isPermanent reports whether a start failed because of a problem in the data folder, so that retrying cannot succeed.
+// It looks at the prefix of the error code. For example, "people/kek-missing" and "feeds/key-damaged" are about files.
 func isPermanent(err error) bool {
 	codePrefix, _, _ := strings.Cut(decider.CodeOf(err), "/")
 	return slices.Contains([]string{"folder", "people", "feeds", "sqlite", "vault"}, codePrefix)
 }
 
-// awaitLeadership runs this machine as the standby until it acquires the lease. Meanwhile it stores the leader's file
-// copies and follows the event log.
+// awaitLeadership runs this machine as the standby until it acquires the lease. Meanwhile it replicates the leader's
+// files and follows the event log.
 func (s Standby) awaitLeadership(
 	ctx context.Context, t *terminal.Terminal, o Options, tlsConfig *tls.Config,
 ) (*leadership, error) {
@@ -172,9 +173,9 @@ func (s Standby) awaitLeadership(
 	// Keep the time of the last run current. Otherwise a restart after months as the standby would look like a clock
 	// jump.
 	o.saveLastRun()
-	standbyCtx, stopSavingTime := context.WithCancel(ctx)
-	defer stopSavingTime()
-	go o.saveLastRunRegularly(standbyCtx)
+	timeSaverCtx, stopTimeSaver := context.WithCancel(ctx)
+	defer stopTimeSaver()
+	go o.saveLastRunRegularly(timeSaverCtx)
 
 	machineID, isNewMachine, err := standby.ID(o.Dir)
 	if err != nil {
@@ -186,7 +187,7 @@ func (s Standby) awaitLeadership(
 		return nil, err
 	}
 
-	prepared, err := prepareLeadership(ctx, o)
+	futureLeadership, err := prepareLeadership(ctx, o)
 	if err != nil {
 		return nil, err
 	}
@@ -201,6 +202,7 @@ func (s Standby) awaitLeadership(
 
 	// Acquire, below, calls becomeStandby once, as soon as it knows whether the other machine is the leader.
 	becomeStandby := func(peerIsLeader bool) error {
+		// If the folder is new to the pair but has a key database (KeysPart), it holds another installation's accounts.
 		hasOwnAccounts := isNewMachine && localfile.Exists(o.path(datadir.KeysPart))
 		if peerIsLeader && hasOwnAccounts && !s.TakeOver { // the leader's copy would overwrite these accounts
 			return decider.Refuse("standby/own-accounts", "folder", o.Dir)
@@ -214,24 +216,25 @@ func (s Standby) awaitLeadership(
 		if peerIsLeader {
 			_ = t.Say("cli/standby-ready", "peer", s.Peer)
 		}
-		if peerIsLeader && !s.TakeOver && prepared.views != nil {
-			prepared.views.StandBy() // lets the views rebuild themselves if the event log was restored
+		if peerIsLeader && !s.TakeOver && futureLeadership.views != nil {
+			futureLeadership.views.StandBy() // lets the views rebuild themselves if the event log was restored
 		}
 
 		return nil
 	}
 
-	// The follower stops before each attempt to take the lease, and resumes if the attempt fails.
+	// The candidate competes for the lease. Prepare stops the replication before each attempt, and Resume restarts it
+	// after a failed attempt. Silent reports whether the leader has stopped sending replication messages.
 	candidate := standby.Candidate{
 		Conn: nc, Root: o.Dir, ID: machineID, Replicas: o.replicas(), TakeOver: s.TakeOver, Logger: o.Logger,
 		Begin: becomeStandby, Prepare: follower.Stop, Resume: startFollower, Silent: follower.Silent,
 	}
-	if prepared.lease, err = candidate.Acquire(ctx); err != nil {
+	if futureLeadership.lease, err = candidate.Acquire(ctx); err != nil {
 		return nil, err
 	}
 
-	prepared.leader = standby.NewLeader(prepared.lease, o.Dir, s.Peer, tlsConfig, o.Logger)
-	return prepared, nil
+	futureLeadership.leader = standby.NewLeader(futureLeadership.lease, o.Dir, s.Peer, tlsConfig, o.Logger)
+	return futureLeadership, nil
 }
 
 // prepareLeadership opens the services' NATS connections and starts projecting the event log into the views, so that a
@@ -293,13 +296,14 @@ func dialWithRetry(ctx context.Context, o Options, user string) (*nats.Conn, err
 	}
 }
 
-// awaitStreams waits until JetStream has elected a leader for every stream that the remaining services need.
+// awaitStreams waits until the JetStream streams that the services need are available. After a failover, a stream is
+// unavailable until the NATS cluster has elected a leader for it. Voting was started earlier and does not wait.
 func (l *leadership) awaitStreams(ctx context.Context, logger *slog.Logger) {
 	if l.lease.Inherited() { // this machine took over from the other one
-		logger.Info("serve: voting has resumed after failover; other services wait for JetStream leader elections")
+		logger.Info("serve: voting has resumed after failover; the other services start when NATS streams are available")
 	}
 
-	// Besides the event logs, the services need the streams of the ballot box and of the clerk's timers.
+	// Wait for the event logs, the secret ballots (BOX) and the scheduled jobs (TIMERS), each on its user's connection.
 	connByStream := map[string]*nats.Conn{"BOX": l.spareConns[bus.Box], "TIMERS": l.spareConns[bus.Clerk]}
 	eventlog.AwaitStreams(ctx, l.spareConns[bus.Reader], connByStream)
 }

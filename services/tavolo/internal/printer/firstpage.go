@@ -19,19 +19,19 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// SummaryPage prints the first page of the participation report as plain text.
-type SummaryPage struct {
+// SummaryPagePrinter prints the first page of the participation report as plain text.
+type SummaryPagePrinter struct {
 	Queries   export.SummaryClient // the API queries that supply the page's data
 	Server    string               // address of the server, for the link to the whole report
 	Workspace string               // empty means all workspaces that the caller may read
 	Period    *apiv1.EvidencePeriod
-	// From, To, AsOf and KnownAt repeat the times in Period, formatted for the link to the full report. Each may be
-	// empty.
+	// From and To limit the report's period. Events that happened after AsOf or were recorded after KnownAt are
+	// ignored. All four repeat the times in Period, formatted for the link to the full report. Each may be empty.
 	From, To, AsOf, KnownAt string
 }
 
 // Print prints the report's summary page, followed by the URL of the full report.
-func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
+func (p SummaryPagePrinter) Print(ctx context.Context, w io.Writer) error {
 	overview, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{Workspace: p.Workspace, Period: p.Period})
 	if err != nil {
 		return err
@@ -52,7 +52,7 @@ func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
 
 	var page doc.Document
 	path := "/report"
-	remoteDepartments := overview.Received // their figures come from other servers
+	remoteDepartments := overview.Received // departments that run their own server and send their statistics here
 	hasOneDepartment := len(overview.Rows) == 1 && len(remoteDepartments) == 0 && len(p.Period.Regions) == 0
 	if p.Workspace != "" || hasOneDepartment {
 		if len(overview.Rows) > 0 {
@@ -77,8 +77,8 @@ func (p SummaryPage) Print(ctx context.Context, w io.Writer) error {
 	return err
 }
 
-// departmentPage queries the remaining data for one department, and builds its summary page.
-func (p SummaryPage) departmentPage(
+// departmentPage builds the summary page of one department. It queries the data that input does not have yet.
+func (p SummaryPagePrinter) departmentPage(
 	ctx context.Context, workspace string, input report.Input,
 ) (page doc.Document, err error) {
 	period := p.Period
@@ -87,7 +87,8 @@ func (p SummaryPage) departmentPage(
 		return page, err
 	}
 
-	// The response has the department's self-assessment only if the request names the workspace, so query again.
+	// ListHeadlines returns a department's main results. It includes the department's self-assessment only if the
+	// request names the workspace, so query again.
 	if p.Workspace == "" {
 		input.MainResults, err = p.Queries.ListHeadlines(ctx,
 			&apiv1.ListHeadlinesRequest{Workspace: workspace, Period: period})
@@ -104,13 +105,14 @@ func (p SummaryPage) departmentPage(
 		return page, err
 	}
 
-	// Table 3 compares the department with the national survey. Regional means that it covers only part of the country.
-	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
+	// Compare the department with Table 3 of a national survey. Regional: the selection is not the whole country.
+	surveyComparison, err := p.Queries.GetTable3(ctx,
+		&apiv1.GetTable3Request{Workspace: workspace, Period: period, Regional: true})
 	if err != nil {
 		return page, err
 	}
 
-	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // a department's region can change over time
+	regionAsOf := export.PlacedAt(period, period.AsOf.AsTime()) // the time at which to look up the department's region
 	list, err := p.Queries.ListWorkspaces(ctx, &apiv1.ListWorkspacesRequest{AsOf: regionAsOf, KnownAt: period.KnownAt})
 	if err != nil {
 		return page, err
@@ -124,11 +126,12 @@ func (p SummaryPage) departmentPage(
 		}
 	}
 
-	return report.FirstPage(doc.Locale(terminal.Language()), input, table3), nil
+	return report.FirstPage(doc.Locale(terminal.Language()), input, surveyComparison), nil
 }
 
-// territoryPage queries the remaining data for some regions or the whole country, and builds their summary page.
-func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (page doc.Document, err error) {
+// territoryPage builds the summary page of some regions or the whole country. It queries their totals, the comparison
+// with the national survey, and the numbers of findings.
+func (p SummaryPagePrinter) territoryPage(ctx context.Context, input report.Input) (page doc.Document, err error) {
 	period := p.Period
 	totals, err := p.Queries.ListRoleLedger(ctx, &apiv1.ListRoleLedgerRequest{
 		Level: apiv1.LedgerLevel_LEDGER_LEVEL_NATION, Period: period,
@@ -140,21 +143,24 @@ func (p SummaryPage) territoryPage(ctx context.Context, input report.Input) (pag
 		input.OverallRoles = totals.Rows[0] // the page shows the whole territory in place of a department
 	}
 
-	// Table 3 is the comparison with the national survey. It must count the same departments as the totals.
-	totalsIncludeOtherServers := totals.ReceivedLeftOut == 0
-	period.OtherMachines = totalsIncludeOtherServers
-	table3, err := p.Queries.GetTable3(ctx, &apiv1.GetTable3Request{Period: period, Regional: len(period.Regions) > 0})
+	// The comparison with Table 3 of a national survey must count the same departments as the totals.
+	totalsIncludeOtherServers := totals.ReceivedLeftOut == 0 // no department on another server was left out
+	period.OtherMachines = totalsIncludeOtherServers         // whether to count the departments on other servers
+	surveyComparison, err := p.Queries.GetTable3(ctx,
+		&apiv1.GetTable3Request{Period: period, Regional: len(period.Regions) > 0})
 	if err != nil {
 		return page, err
 	}
 
-	findings, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Period: period, Counted: true})
+	// Findings are observations that an auditor should check. Counted requests only their number per department.
+	findingCounts, err := p.Queries.ListFindings(ctx, &apiv1.ListFindingsRequest{Period: period, Counted: true})
 	if err != nil {
 		return page, err
 	}
 
 	return report.TerritoryFirstPage(doc.Locale(terminal.Language()), report.TerritoryInput{
-		Input: input, Name: territoryName(period.Regions), SurveyComparison: table3, Counts: findings.Counts,
+		Input: input, Name: territoryName(period.Regions), SurveyComparison: surveyComparison,
+		Counts:            findingCounts.Counts,
 		RemoteDepartments: totals.Received, OmittedRemoteCount: totals.ReceivedLeftOut,
 	}), nil
 }
@@ -186,7 +192,7 @@ func territoryName(regions []string) string {
 }
 
 // queryString returns the report's options as a URL query with a leading "?", or "" if there are none.
-func (p SummaryPage) queryString() string {
+func (p SummaryPagePrinter) queryString() string {
 	values := url.Values{}
 	for name, value := range map[string]string{"from": p.From, "to": p.To, "asOf": p.AsOf, "knownAt": p.KnownAt} {
 		if value != "" {
@@ -194,8 +200,8 @@ func (p SummaryPage) queryString() string {
 		}
 	}
 
-	// Request the current calculation method. Otherwise the server would treat a link that has both asOf and knownAt as
-	// an old link, and calculate its figures as an older release did.
+	// A link with both asOf and knownAt must always show the same numbers. If it names no calculation method, the
+	// server uses the method of an older release. So name the current method.
 	if p.AsOf != "" && p.KnownAt != "" {
 		values.Set("figures", files.CurrentMethodVersion)
 	}

@@ -35,7 +35,7 @@ func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) e
 	threshold = cmp.Or(threshold, total/2+1)
 	game.Quotas = []int64{threshold}
 
-	indices, err := power.All(game)
+	powerIndices, err := power.All(game)
 	var invalid *power.Error
 	if errors.As(err, &invalid) {
 		return terminal.Refusal("tavolo: " + invalid.Text + ".")
@@ -43,13 +43,13 @@ func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) e
 	if err != nil {
 		return err
 	}
-	normalised := power.Normalised(indices)
+	powerShares := power.Normalised(powerIndices) // each voter's Banzhaf index, scaled so that all sum to 1
 
 	if asJSON {
 		document := weightedPowerJSON{Threshold: threshold}
-		for i, index := range indices {
+		for i, index := range powerIndices {
 			document.Seats = append(document.Seats, voterPowerJSON{
-				Weight: weights[i], Power: index.Banzhaf.RatString(), Normalised: normalised[i].RatString(),
+				Weight: weights[i], Power: index.Banzhaf.RatString(), Normalised: powerShares[i].RatString(),
 				Shapley: index.Shapley.RatString(), Prevent: index.Prevent().RatString(), Initiate: index.Initiate().RatString(),
 			})
 		}
@@ -59,9 +59,9 @@ func WeightedPower(w io.Writer, weights []int64, threshold int64, asJSON bool) e
 	printSentence(w, "power/explained", "threshold", threshold, "total", total)
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
 	printRow(table, terminal.Text("cli/power-columns"))
-	for i, index := range indices {
-		printRow(table, fmt.Sprint(weights[i]), index.Banzhaf.RatString(), percent(index.Banzhaf), percent(normalised[i]),
-			percent(index.Shapley), percent(index.Prevent()), percent(index.Initiate()), "")
+	for i, index := range powerIndices {
+		printRow(table, fmt.Sprint(weights[i]), index.Banzhaf.RatString(), percent(index.Banzhaf),
+			percent(powerShares[i]), percent(index.Shapley), percent(index.Prevent()), percent(index.Initiate()), "")
 	}
 
 	return table.Flush()
@@ -80,7 +80,7 @@ type voterPowerJSON struct {
 	Normalised string `json:"normalised"` // the Banzhaf index, scaled so that all voters sum to 1
 	Shapley    string `json:"shapley"`    // the Shapley-Shubik index
 	Prevent    string `json:"prevent"`    // Coleman's power to block a proposal
-	Initiate   string `json:"initiate"`   // Coleman's power to make a proposal pass
+	Initiate   string `json:"initiate"`   // Coleman's "power to initiate action": to make a proposal pass
 }
 
 // CharterPower writes each voter's voting power in each decision of a minutes file. The power follows from the
@@ -99,10 +99,10 @@ func CharterPower(w io.Writer, fileName string, file *minutes.File, asJSON bool)
 		}
 		hasCharter = true
 
-		votingPower, err := role.LookAhead(charter.Rule, charter.Electors)
+		votingPower, err := role.LookAhead(charter.Rule, charter.Electors) // computes the power before anyone votes
 		var refusal *decider.Refusal
 		if errors.As(err, &refusal) {
-			line, column := file.Place(charter.Path)
+			line, column := file.Place(charter.Path) // the position of the voting rule in the file
 			message := fmt.Sprintf("%s:%d:%d %s: %s", fileName, line, column, charter.Path, terminal.Explain(refusal))
 			return terminal.Refusal(message)
 		}
@@ -140,20 +140,20 @@ func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) e
 
 	table := terminal.NewTable(w)
 	anyEstimated := false
-	individualVoters := response.Seats
-	for _, party := range slices.Concat(individualVoters, response.Groups) {
-		share := fractionInPercent(party.Power)
-		if party.Estimated {
+	individualVoters := response.Seats // the API calls a single voter a "seat"
+	for _, voterOrGroup := range slices.Concat(individualVoters, response.Groups) {
+		share := fractionInPercent(voterOrGroup.Power)
+		if voterOrGroup.Estimated {
 			anyEstimated = true
 			share = "~ " + share
 		}
 
 		// PowerAmongBlocs is the power if each of the other stakeholder groups votes as a bloc.
-		amongBlocs := ""
-		if party.PowerAmongBlocs != "" {
-			amongBlocs = terminal.Sentence("power/among-blocs", "power", fractionInPercent(party.PowerAmongBlocs))
+		blocText := "" // a sentence about that power, if the power is known
+		if voterOrGroup.PowerAmongBlocs != "" {
+			blocText = terminal.Sentence("power/among-blocs", "power", fractionInPercent(voterOrGroup.PowerAmongBlocs))
 		}
-		printRow(table, "  "+party.Who, party.Power, share, amongBlocs)
+		printRow(table, "  "+voterOrGroup.Who, voterOrGroup.Power, share, blocText)
 	}
 	if err := table.Flush(); err != nil {
 		return err
@@ -163,13 +163,13 @@ func printPower(w io.Writer, decisionID string, response *apiv1.PowerResponse) e
 	}
 
 	for _, group := range response.Groups {
-		if role.IsStrictUsers(group.Who) { // the group of service users
+		if role.IsStrictUsers(group.Who) { // service users; the "hundred" arguments are percentages
 			printSentence(w, "power/users", "voters", group.Voters,
 				"hundred", outOfHundred(group.Power), "hundred_blocs", outOfHundred(group.PowerAmongBlocs))
 		}
 	}
 
-	if len(response.Proposals) > 0 {
+	if len(response.Proposals) > 0 { // Proposals are suggested changes to the voting rule
 		printSentence(w, "power/proposals")
 	}
 	for _, ruleChange := range response.Proposals {
@@ -209,31 +209,31 @@ var choiceMethods = map[string]options.Method{
 // estimateSeed is the fixed seed for Monte Carlo estimates, so that the same input always gives the same result.
 const estimateSeed = 20260101
 
-// Choice is a vote among several options.
-type Choice struct {
-	Method  string `json:"method"`
-	Options int    `json:"options"`
-	Voters  int    `json:"voters"`
-	Side    int    `json:"side"` // the number of voters whose joint power is computed
+// MultiOptionVote describes a vote in which the voters choose among several options, and a bloc of those voters.
+type MultiOptionVote struct {
+	Method      string `json:"method"`
+	OptionCount int    `json:"options"`
+	Voters      int    `json:"voters"`
+	BlocSize    int    `json:"side"` // how many of the voters vote alike; their joint power is computed
 }
 
-// ChoicePower writes the voting power of a bloc of voters in a vote among several options. If the exact power is
+// MultiOptionPower writes the voting power of a bloc of voters in a vote among several options. If the exact power is
 // unavailable, it writes a Monte Carlo estimate.
-func ChoicePower(w io.Writer, choice Choice, asJSON bool) error {
-	rule := options.Rule{Method: choiceMethods[choice.Method], Options: choice.Options}
+func MultiOptionPower(w io.Writer, vote MultiOptionVote, asJSON bool) error {
+	rule := options.Rule{Method: choiceMethods[vote.Method], Options: vote.OptionCount}
 	if rule.Method == options.Dots { // dot voting: one dot per option, at most half of them on a single option
-		rule.Dots, rule.DotsOnOne = choice.Options, max(1, choice.Options/2)
+		rule.Dots, rule.DotsOnOne = vote.OptionCount, max(1, vote.OptionCount/2)
 	}
 	if err := rule.Validate(); err != nil {
 		return err
 	}
-	blocSize := choice.Side
-	if blocSize < 1 || blocSize > choice.Voters {
+	blocSize := vote.BlocSize
+	if blocSize < 1 || blocSize > vote.Voters {
 		return terminal.Refusal(terminal.Sentence("power/side"))
 	}
 
 	random := rand.New(rand.NewPCG(estimateSeed, 0))
-	result := options.PowerOf(rule, choice.Voters, blocSize, random.Uint64)
+	result := options.PowerOf(rule, vote.Voters, blocSize, random.Uint64)
 	messageKey, exactPower := "power/options-estimated", ""
 	if result.Exact != nil {
 		messageKey, exactPower = "power/options", result.Exact.RatString()
@@ -241,15 +241,15 @@ func ChoicePower(w io.Writer, choice Choice, asJSON bool) error {
 
 	if asJSON {
 		return terminal.WriteJSON(w, struct {
-			Choice
+			MultiOptionVote
 			Power string  `json:"power,omitempty"`
 			Share float64 `json:"share"`
 			Error float64 `json:"standard_error,omitempty"`
-		}{choice, exactPower, result.Share, result.Error})
+		}{vote, exactPower, result.Share, result.Error})
 	}
 
 	roundedPercent := int(result.Share*100 + 0.5)
 	_, err := fmt.Fprintln(w, terminal.Sentence(messageKey,
-		"side", blocSize, "voters", choice.Voters, "options", choice.Options, "hundred", roundedPercent))
+		"side", blocSize, "voters", vote.Voters, "options", vote.OptionCount, "hundred", roundedPercent))
 	return err
 }

@@ -26,19 +26,20 @@ const examplesShown = 3
 // Report holds the query results for the full participation report.
 type Report struct {
 	*export.Evaluation
-	Figures *apiv1.GetFiguresResponse // nil unless the report is about one department
+	Figures *apiv1.GetFiguresResponse // participation indicators; nil unless the report is about one department
 }
 
 // WriteDocument writes all parts of the report as a single JSON object.
 func (r Report) WriteDocument(w io.Writer) error {
-	messages := map[string]proto.Message{"departments": r.Departments, "table3": r.Table3, "findings": r.Findings}
-	messages["headlines"] = r.headlines()
+	// The keys become the fields of the JSON object. "table3" is the comparison with Table 3 of a national survey.
+	responsesByKey := map[string]proto.Message{"departments": r.Departments, "table3": r.Table3, "findings": r.Findings}
+	responsesByKey["headlines"] = r.departmentSummaries()
 	if r.Figures != nil {
-		messages["figures"] = r.Figures
+		responsesByKey["figures"] = r.Figures
 	}
 
 	document := map[string]json.RawMessage{}
-	for name, message := range messages {
+	for name, message := range responsesByKey {
 		var encoded bytes.Buffer
 		if err := WriteMessage(&encoded, message); err != nil {
 			return err
@@ -55,12 +56,12 @@ func (r Report) WriteMessages(w io.Writer) error {
 	if r.Figures != nil {
 		err = errors.Join(err, WriteMessage(w, r.Figures))
 	}
-	return errors.Join(err, WriteMessage(w, r.headlines()))
+	return errors.Join(err, WriteMessage(w, r.departmentSummaries()))
 }
 
-// headlines returns the "headline" of each department, which is the summary of its results, in one response. It omits
-// the rows for single votes and proposals, which only exports need.
-func (r Report) headlines() *apiv1.ListHeadlinesResponse {
+// departmentSummaries returns the summary of each department's results, which the API calls a "headline". It omits the
+// rows for single votes and proposals, which only exports need.
+func (r Report) departmentSummaries() *apiv1.ListHeadlinesResponse {
 	list := &apiv1.ListHeadlinesResponse{
 		Rules: r.Departments.Rules, AsOf: r.Departments.AsOf, KnownAt: r.Departments.KnownAt, Who: r.Departments.Who,
 	}
@@ -76,7 +77,7 @@ func (r Report) headlines() *apiv1.ListHeadlinesResponse {
 // Print prints the tables of the report, with every finding or with examples of each kind.
 func (r Report) Print(w io.Writer, allFindings bool) error {
 	departments := r.Departments
-	userDefinition, rulesVersion := departments.Who, departments.Rules
+	userDefinition, rulesVersion := departments.Who, departments.Rules // Who: who counts as a service user
 	asOf := departments.AsOf.AsTime().Format(time.RFC3339)
 	knownAt := terminal.Sentence("cli/known-at", "when", departments.KnownAt.AsTime().Format(time.RFC3339))
 	_, _ = fmt.Fprintf(w, "%s, %s, %s, %s\n", userDefinition, rulesVersion, asOf, knownAt)
@@ -84,14 +85,14 @@ func (r Report) Print(w io.Writer, allFindings bool) error {
 	if err := printDepartments(w, departments.Rows); err != nil {
 		return err
 	}
-	Headlines(w, r.DepartmentSummaries) // prints a summary for each department
+	PrintDepartmentSummaries(w, r.DepartmentSummaries)
 
 	if err := printTable3(w, r.Table3); err != nil { // the comparison with the national survey
 		return err
 	}
 
 	printFindings(w, r.Findings.Findings, allFindings)
-	if r.Figures == nil {
+	if r.Figures == nil { // only a report on one department has participation indicators
 		return nil
 	}
 
@@ -113,9 +114,9 @@ func printDepartments(w io.Writer, rows []*apiv1.LedgerRow) error {
 	return table.Flush()
 }
 
-// Headlines prints a summary for each department: the evidence behind the overall role of its service users, and any
-// cautions about that result.
-func Headlines(w io.Writer, headlines []*apiv1.Headline) {
+// PrintDepartmentSummaries prints, for each department, the evidence behind the overall role of its service users and
+// any cautions about that result.
+func PrintDepartmentSummaries(w io.Writer, headlines []*apiv1.Headline) {
 	printHeading(w, "report/cautions")
 
 	sentences := headlinetext.Writer{Language: terminal.Language()}
@@ -159,8 +160,8 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 	table := terminal.NewTable(w)
 	lastQuestion := ""
 	for _, row := range table3.Rows {
-		measured, surveyed := row.Evidenced, row.Published // shares of the departments
-		if measured == nil {                               // the recorded data cannot answer this survey question
+		measured, surveyed := row.Evidenced, row.Published // Evidenced: from Tavolo's data; Published: from the survey
+		if measured == nil {                               // Tavolo's data cannot answer this survey question
 			continue
 		}
 
@@ -170,22 +171,22 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 			printRow(table, "  "+question)
 		}
 
-		confidenceInterval := row.Sampled.Low + "–" + row.Sampled.High
-		finiteInterval := "-" // the same interval, corrected for a finite population
+		confidenceInterval := row.Sampled.Low + "–" + row.Sampled.High // the Wilson interval of the measured share
+		finiteInterval := "-"                                          // the interval corrected for a finite population
 		if row.Finite != nil {
 			finiteInterval = row.Finite.Low + "–" + row.Finite.High
 		}
-		printRow(table, "    "+answer, shareCounts(measured), sharePercent(measured),
+		printRow(table, "    "+answer, formatFraction(measured), sharePercent(measured),
 			confidenceInterval, finiteInterval, sharePercent(surveyed), "")
 	}
 	if err := table.Flush(); err != nil {
 		return err
 	}
 
-	if table3.Silent > 0 { // departments without relevant meetings or decisions in the period
+	if table3.Silent > 0 { // Silent counts departments without relevant meetings or decisions in the period
 		printSentence(w, "report/silent", "n", table3.Silent)
 	}
-	for _, department := range table3.Received { // departments whose figures come from other servers
+	for _, department := range table3.Received { // departments that sent their statistics from their own server
 		day := department.AsOf.AsTime().Format(time.DateOnly)
 		printRow(w, "  "+terminal.Text("cli/report-received", "name", department.Name, "day", day))
 	}
@@ -194,8 +195,10 @@ func printTable3(w io.Writer, table3 *apiv1.GetTable3Response) error {
 	return nil
 }
 
-// shareCounts formats a share as "3/8".
-func shareCounts(share *apiv1.TableShare) string { return fmt.Sprint(share.GetN(), "/", share.GetOf()) }
+// formatFraction formats a share as "3/8". N is the numerator, and Of is the denominator.
+func formatFraction(share *apiv1.TableShare) string {
+	return fmt.Sprint(share.GetN(), "/", share.GetOf())
+}
 
 // sharePercent formats a share as a percentage, or as "-%" if it is undefined.
 func sharePercent(share *apiv1.TableShare) string { return cmp.Or(share.GetPercent(), "-") + "%" }
@@ -251,27 +254,27 @@ func printFigures(w io.Writer, figures *apiv1.GetFiguresResponse) error {
 		case share.Of == 0: // the denominator
 			printRow(table, label(code), "", terminal.Sentence("figure/unknown"))
 		default:
-			printRow(table, label(code), shareCounts(share), sharePercent(share))
+			printRow(table, label(code), formatFraction(share), sharePercent(share))
 		}
 	}
 
-	// Conditional success is how often service users won a vote in which most professionals voted the other way.
+	// "Conditional success" is the share of votes that service users won when most professionals voted against them.
 	switch {
-	case figures.Enough: // there are enough such votes
+	case figures.Enough: // at least five such votes took place
 		printShare("conditional-success", figures.ConditionalSuccess)
 	case figures.SuccessWithheld:
 		printShare("conditional-success", nil)
 	default:
 		printRow(table, label("conditional-success"), "", terminal.Sentence("figure/not-enough"))
 	}
-	printShare("agenda", figures.Agenda)
-	printShare("refused", figures.Refused)
+	printShare("agenda", figures.Agenda)   // decided agenda items that service users proposed
+	printShare("refused", figures.Refused) // their agenda items that were refused
 	printShare("turns", figures.Turns)
-	if figures.Voice != nil { // share of speaking time, relative to the share of people
+	if figures.Voice != nil { // their share of the speaking time, divided by their share of the people
 		printRow(table, label("voice"), fmt.Sprintf("%.2f", *figures.Voice), "")
 	}
-	printShare("answered", figures.Answered)
-	printShare("changed", figures.Changed)
+	printShare("answered", figures.Answered) // their advice and proposals that got a response
+	printShare("changed", figures.Changed)   // adopted decisions whose text changed because of their input
 	printShare("implemented", figures.Implemented)
 
 	return table.Flush()

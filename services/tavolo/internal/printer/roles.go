@@ -26,22 +26,22 @@ const maxFractionLength = 24
 // Roles writes the role (decisive, consultative or none) that each person and group had in each decision. format is
 // "table", "json" or "csv".
 func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
-	document := minutes.AnswerOf(list) // converts the response to the published output format
+	output := minutes.AnswerOf(list) // an "answer" is the response in the published JSON and CSV format
 	switch format {
 	case "json":
-		return document.WriteJSON(w)
+		return output.WriteJSON(w)
 	case "csv":
-		return document.WriteCSV(w)
+		return output.WriteCSV(w)
 	}
 
 	var usedReasons []string
-	for i, decision := range document.Decisions {
+	for i, decision := range output.Decisions {
 		if i > 0 {
 			_, _ = fmt.Fprintln(w)
 		}
 
-		details := list.Decisions[i]
-		printDecisionHeading(w, details, string(decision.Outcome), decision.ClosedAt)
+		apiDecision := list.Decisions[i] // the same decision as the API returned it, with more fields
+		printDecisionHeading(w, apiDecision, string(decision.Outcome), decision.ClosedAt)
 		// Warn if the minutes state another outcome than the one computed from the votes.
 		if statedOutcome := decision.StatedOutcome; statedOutcome != "" && statedOutcome != decision.Outcome {
 			printSentence(w, "cli/stated-otherwise", "outcome", terminal.Sentence("outcome/"+string(statedOutcome)))
@@ -63,13 +63,13 @@ func Roles(w io.Writer, format string, list *apiv1.ListRolesResponse) error {
 	if err := printReasons(w, usedReasons); err != nil {
 		return err
 	}
-	if len(document.Decisions) == 0 {
+	if len(output.Decisions) == 0 {
 		printSentence(w, "cli/no-decisions")
 	}
 
-	footer := document.Rules + ", " + document.AsOf.Format(time.RFC3339)
-	if document.KnownAt != nil { // events that were recorded after this time are left out
-		footer += ", " + terminal.Sentence("cli/known-at", "when", document.KnownAt.Format(time.RFC3339))
+	footer := output.Rules + ", " + output.AsOf.Format(time.RFC3339)
+	if output.KnownAt != nil { // events that were recorded after this time are left out
+		footer += ", " + terminal.Sentence("cli/known-at", "when", output.KnownAt.Format(time.RFC3339))
 	}
 
 	_, err := fmt.Fprintf(w, "\n%s\n", footer)

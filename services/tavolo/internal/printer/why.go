@@ -15,43 +15,43 @@ import (
 	"tavolo/services/tavolo/internal/terminal"
 )
 
-// whyJSON is the published JSON format of `tavolo why`, which explains why a person or a group had a role in a
-// decision.
-type whyJSON struct {
+// roleExplanationJSON is the published JSON format of `tavolo why`. It explains why a person or a group was decisive,
+// was consulted or had no part in a decision.
+type roleExplanationJSON struct {
 	minutes.AnswerRole
 	// RuleSays is the text of the rule that determined the role.
-	RuleSays  string         `json:"rule_says"`
-	Proof     []proofJSON    `json:"proof"`
-	Obstacles []obstacleJSON `json:"obstacles"`
-	// DecisiveWithout is true if only the listed Obstacles kept the person or group from having a decisive role.
+	RuleSays  string                 `json:"rule_says"`
+	Proof     []supportingCommitJSON `json:"proof"`
+	Obstacles []obstacleJSON         `json:"obstacles"` // the rules that kept the person or group from being decisive
+	// DecisiveWithout is true if the person or group would have been decisive without the listed Obstacles.
 	DecisiveWithout bool            `json:"decisive_without"`
-	Strength        *apiv1.Strength `json:"strength,omitempty"`
+	Strength        *apiv1.Strength `json:"strength,omitempty"` // statistics on their votes and speaking time
 }
 
-// proofJSON identifies a commit whose events support the role.
-type proofJSON struct {
+// supportingCommitJSON identifies a commit that is evidence for how a person or group took part in a decision.
+type supportingCommitJSON struct {
 	Sequence   uint64    `json:"sequence"`
 	Events     []string  `json:"events"`
 	OccurredAt time.Time `json:"occurred_at"`
 	RecordedAt time.Time `json:"recorded_at"`
 }
 
-// obstacleJSON describes a rule that prevented a decisive role, and what would have removed that obstacle.
+// obstacleJSON describes a rule that kept a person or group from being decisive in a decision, and its remedy.
 type obstacleJSON struct {
 	Rule   uint32 `json:"rule"`
-	Reason string `json:"reason"`
-	Remedy string `json:"remedy"`
+	Reason string `json:"reason"` // a code for why the person or group was not decisive
+	Remedy string `json:"remedy"` // a code for what would have had to be different
 }
 
-// WhyJSON writes the explanation of a role as JSON.
+// WhyJSON writes, as JSON, why a person or a group was decisive, was consulted or had no part in a decision.
 func WhyJSON(w io.Writer, why *apiv1.WhyResponse) error {
-	document := whyJSON{
+	document := roleExplanationJSON{
 		AnswerRole: minutes.RoleOf(why.Judgement), RuleSays: why.RuleSays, DecisiveWithout: why.DecisiveWithout,
-		Strength: why.Strength, Proof: []proofJSON{}, Obstacles: []obstacleJSON{},
+		Strength: why.Strength, Proof: []supportingCommitJSON{}, Obstacles: []obstacleJSON{},
 	}
 	for _, commit := range why.Proof {
 		document.Proof = append(document.Proof,
-			proofJSON{commit.Sequence, commit.Events, commit.OccurredAt.AsTime(), commit.RecordedAt.AsTime()})
+			supportingCommitJSON{commit.Sequence, commit.Events, commit.OccurredAt.AsTime(), commit.RecordedAt.AsTime()})
 	}
 	for _, obstacle := range why.Obstacles {
 		document.Obstacles = append(document.Obstacles, obstacleJSON{obstacle.Rule, obstacle.Reason, obstacle.Remedy})
@@ -99,13 +99,13 @@ func Why(w io.Writer, decisionID string, why *apiv1.WhyResponse) error {
 	return table.Flush()
 }
 
-// printCalculations prints, for each threshold of the voting rule, how many votes the group had and how many were
-// needed.
-func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
+// printCalculations prints one line for each threshold of the voting rule. The line gives the votes of the person or
+// group whose role is being explained, the total of all votes, and the votes needed.
+func printCalculations(w io.Writer, explanation *apiv1.WhyResponse) {
 	groupLabel := func(code string) string { return terminal.Sentence("constituency/" + cmp.Or(code, "undeclared")) }
 
-	for _, calculation := range why.Calculations {
-		totalVotes := fmt.Sprint(calculation.All)
+	for _, calculation := range explanation.Calculations {
+		totalVotes := fmt.Sprint(calculation.All)                    // all votes that count towards this threshold
 		if countedGroups := calculation.Of; len(countedGroups) > 0 { // only the votes of these groups count
 			var labels []string
 			for _, code := range countedGroups {
@@ -124,7 +124,8 @@ func printCalculations(w io.Writer, why *apiv1.WhyResponse) {
 	}
 }
 
-// printObstacles prints the rules that prevented a decisive role, each with its remedy.
+// printObstacles prints the rules that kept a person or group from being decisive in a decision. Each line has the
+// rule's number (such as R3), a reason code, and what would have had to be different.
 func printObstacles(w io.Writer, why *apiv1.WhyResponse) {
 	if len(why.Obstacles) == 0 {
 		return
@@ -134,7 +135,7 @@ func printObstacles(w io.Writer, why *apiv1.WhyResponse) {
 	for _, obstacle := range why.Obstacles {
 		_, _ = fmt.Fprintf(w, "  R%d %s: %s\n", obstacle.Rule, obstacle.Reason, terminal.Sentence("remedy/"+obstacle.Remedy))
 	}
-	if why.DecisiveWithout { // without these obstacles, the role would have been decisive
+	if why.DecisiveWithout { // without these obstacles, the person or group would have been decisive
 		printSentence(w, "why/otherwise-decisive")
 	}
 }
