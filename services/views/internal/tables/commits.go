@@ -17,8 +17,8 @@ import (
 	eventv1 "tavolo/proto/tavolo/event/v1"
 )
 
-// Latest is a log sequence that is higher than that of any commit. As an upper limit, it selects all commits.
-const Latest = math.MaxInt64
+// NoSeqLimit is higher than the log sequence of any commit. As an upper limit, it selects all commits.
+const NoSeqLimit = math.MaxInt64
 
 // EventFilter selects the events to apply when an aggregate is replayed. It is called for each event in log order, with
 // the sequence of the event's commit. A nil filter selects all events.
@@ -29,15 +29,16 @@ func Until(asOf time.Time) EventFilter {
 	return func(_ uint64, event *eventv1.Event) bool { return !event.OccurredAt.AsTime().After(asOf) }
 }
 
-// Folded is the state of an aggregate after replaying its events.
-type Folded struct {
+// ReplayedAggregate is the state of an aggregate after replaying its events.
+type ReplayedAggregate struct {
 	*aggregate.Aggregate
-	Charters *evidence.Charters // for a decision: the history of its voting rule
+	RuleHistory *evidence.Charters // for a decision: the versions of its voting rule ("charter")
 }
 
-// NewFolded returns the empty state of an aggregate before its first commit.
-func NewFolded(key aggregate.Key) Folded {
-	return Folded{Aggregate: aggregate.ToRead(key), Charters: &evidence.Charters{}}
+// NewReplayedAggregate returns an empty, read-only aggregate with an empty history of voting rules, ready for replaying
+// commits.
+func NewReplayedAggregate(key aggregate.Key) ReplayedAggregate {
+	return ReplayedAggregate{Aggregate: aggregate.ToRead(key), RuleHistory: &evidence.Charters{}}
 }
 
 // RowID returns the id of an aggregate's row, by which other tables refer to it. It returns sql.ErrNoRows for an

@@ -15,22 +15,23 @@ import (
 const (
 	day = 24 * time.Hour
 
-	// MinutesFor is how long after a meeting home pages show its unapproved minutes and its decisions.
-	MinutesFor = 60 * day
-	// FollowUpFor is how long home pages show that a confirmation, implementation or endorsement is outstanding. The
-	// period starts at the step's deadline. If there is no deadline, it starts when the step became outstanding.
-	FollowUpFor = 180 * day
-	// ProposalFor is how long home pages show the status of a person's proposal. It must not exceed MinutesFor, because
-	// that status depends on the meeting that discussed the proposal.
-	ProposalFor = MinutesFor
-	// ActFor is how long home pages show a decision again after a follow-up, such as the management's answer.
-	ActFor = 30 * day
-	// CorrectedFor is how long home pages show that a ballot was corrected.
-	CorrectedFor = 30 * day
-	// CancelledFor is how long home pages show that a vote was cancelled.
-	CancelledFor = 7 * day
-	// ResultFor is how long home pages show the result of a questionnaire.
-	ResultFor = 14 * day
+	// MeetingDisplayPeriod is how long after a meeting home pages show its unapproved minutes and its decisions.
+	MeetingDisplayPeriod = 60 * day
+	// PendingStepDisplayPeriod is how long home pages show that a confirmation, implementation or endorsement is
+	// outstanding. The period starts at the step's deadline. If there is no deadline, it starts when the step became
+	// outstanding.
+	PendingStepDisplayPeriod = 180 * day
+	// ProposalDisplayPeriod is how long home pages show the status of a person's proposal. It must not exceed
+	// MeetingDisplayPeriod, because that status depends on the meeting that discussed the proposal.
+	ProposalDisplayPeriod = MeetingDisplayPeriod
+	// FollowUpDisplayPeriod is how long home pages show a decision again after a follow-up, such as its implementation.
+	FollowUpDisplayPeriod = 30 * day
+	// CorrectionDisplayPeriod is how long home pages show that a ballot was corrected.
+	CorrectionDisplayPeriod = 30 * day
+	// CancellationDisplayPeriod is how long home pages show that a vote was cancelled.
+	CancellationDisplayPeriod = 7 * day
+	// ResultDisplayPeriod is how long home pages show the result of a questionnaire.
+	ResultDisplayPeriod = 14 * day
 )
 
 // untilFurtherNotice is a time so far ahead that it is never reached.
@@ -46,26 +47,27 @@ func ShownUntil(agg *aggregate.Aggregate) time.Time {
 		return decisionShownUntil(agg.Decision)
 	case aggregate.Item:
 		if proposal := agg.Item; proposal.ProposedBy != "" && proposal.Phase != item.Withdrawn {
-			return LastAnswer(proposal).Add(ProposalFor) // counted from its last change of status
+			return LastStatusChange(proposal).Add(ProposalDisplayPeriod)
 		}
 	case aggregate.Questionnaire:
 		if state := agg.Questionnaire; state.Phase != questionnaire.Cancelled {
-			return state.ClosesAt.Add(ResultFor)
+			return state.ClosesAt.Add(ResultDisplayPeriod)
 		}
 	case aggregate.JointDocument:
 		// A published version waits for endorsements, unless the document was agreed before the group used Tavolo.
 		if versions := agg.JointDocument.Versions; len(versions) > 0 && !agg.JointDocument.IsImported() {
-			return versions[len(versions)-1].At.Add(FollowUpFor)
+			return versions[len(versions)-1].At.Add(PendingStepDisplayPeriod)
 		}
 	}
 
 	return time.Time{}
 }
 
+// sessionShownUntil returns the time at which a meeting disappears from the members' home pages.
 func sessionShownUntil(meeting *session.State) time.Time {
 	switch meeting.Phase {
 	case session.Closed:
-		return meeting.ClosedAt.Add(MinutesFor)
+		return meeting.ClosedAt.Add(MeetingDisplayPeriod)
 	case session.CalledOff:
 		return meeting.StartsAt
 	}
@@ -79,46 +81,46 @@ func decisionShownUntil(vote *decision.State) time.Time {
 	case vote.Phase == decision.Open, vote.Disputed, vote.InquiryOpen():
 		return untilFurtherNotice
 	case vote.Phase == decision.Cancelled:
-		return vote.CancelledAt.Add(CancelledFor)
+		return vote.CancelledAt.Add(CancellationDisplayPeriod)
 	case vote.Phase != decision.Closed:
 		return time.Time{}
 	}
 
-	// A closed decision is shown while any of these periods lasts.
-	until := vote.ClosedAt.Add(MinutesFor)
-	until = latest(until, FollowedUpUntil(vote))        // while a follow-up, such as the implementation, is outstanding
-	until = latest(until, LastChange(vote).Add(ActFor)) // after the last follow-up
+	// A closed decision stays on home pages until the latest of the following times.
+	shownUntil := vote.ClosedAt.Add(MeetingDisplayPeriod)
+	shownUntil = latest(shownUntil, PendingStepShownUntil(vote))                 // while a step is pending
+	shownUntil = latest(shownUntil, LastChange(vote).Add(FollowUpDisplayPeriod)) // after the last follow-up
 	if n := len(vote.CorrectedBallots); n > 0 {
-		until = latest(until, vote.CorrectedBallots[n-1].At.Add(CorrectedFor))
+		shownUntil = latest(shownUntil, vote.CorrectedBallots[n-1].At.Add(CorrectionDisplayPeriod))
 	}
 
-	return until
+	return shownUntil
 }
 
-// FollowedUpUntil returns when home pages stop showing a decision's outstanding follow-up, which is the management's
-// answer or the implementation. It returns the zero time if no follow-up is outstanding.
-func FollowedUpUntil(vote *decision.State) time.Time {
+// PendingStepShownUntil returns the time until which home pages show that a decision awaits the management's answer or
+// its implementation. It returns the zero time if the decision awaits neither.
+func PendingStepShownUntil(vote *decision.State) time.Time {
 	summary := vote.Summary()
 	if summary.WaitsFor == "" { // no step is outstanding
 		return time.Time{}
 	}
 
 	deadline, _ := decision.DueEnd(summary.Until) // zero without a deadline
-	return latest(vote.ClosedAt, deadline).Add(FollowUpFor)
+	return latest(vote.ClosedAt, deadline).Add(PendingStepDisplayPeriod)
 }
 
 // LastChange returns the time of a closed decision's last follow-up act, such as its implementation. If there is none,
 // it returns the time at which the vote closed.
 func LastChange(vote *decision.State) time.Time {
-	last := vote.ClosedAt
+	lastChangeAt := vote.ClosedAt
 	for _, act := range vote.Acts {
-		last = latest(last, act.At)
+		lastChangeAt = latest(lastChangeAt, act.At)
 	}
-	return last
+	return lastChangeAt
 }
 
-// LastAnswer returns when an agenda item was last proposed, admitted or refused.
-func LastAnswer(proposal *item.State) time.Time {
+// LastStatusChange returns when an agenda item was last proposed, admitted or refused.
+func LastStatusChange(proposal *item.State) time.Time {
 	return latest(proposal.ProposedAt, latest(proposal.AdmittedAt, proposal.RefusedAt))
 }
 

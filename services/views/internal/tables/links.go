@@ -17,35 +17,35 @@ import (
 // others of its initiative.
 type Relation string
 
-// The relations. Each comment reads "from the aggregate to the target".
+// The relations. Each name reads "<aggregate>To<target>". A group is an initiative.
 const (
-	DiscussedIn Relation = "discussed" // from an item to each session in which it has contributions
-	SpokenBy    Relation = "spoken"    // from an item to each pair of speaker and session (see Speech)
-	FiledBy     Relation = "filed"     // from a session to each participant who uploaded a document
-	ProposedIn  Relation = "proposed"  // from an item to its initiative, until it is admitted, refused or withdrawn
-	AcceptedIn  Relation = "accepted"  // from an admitted item to its initiative
-	DealtWith   Relation = "dealt"     // from a closed session to each agenda item; At is the closing time
-	RefusedIn   Relation = "refused"   // from an item to its initiative; At is the time of its last refusal
-	LedBy       Relation = "led"       // from a session to the participant who leads it
-	PartOf      Relation = "part"      // from a working group's session to its plenary session
-	HeldIn      Relation = "held"      // from a closed plenary session to its initiative; At is the opening time
-	ApprovedIn  Relation = "approved"  // from a session to the later session that approved its minutes
-	ContestedIn Relation = "contested" // from a disputed decision to its initiative
-	AsksAbout   Relation = "about"     // from a questionnaire to its agenda item
-	AsksIn      Relation = "asks"      // from a questionnaire to the session whose participants answer it
-	OpenIn      Relation = "open"      // from an open questionnaire to its initiative
-	TabledOn    Relation = "tabled"    // from a joint document to each item under which a passage is discussed
+	ItemToSession            Relation = "discussed" // the agenda item was discussed in the session
+	ItemToSpeaker            Relation = "spoken"    // someone spoke on the item; see SpeakerSessionKey
+	SessionToUploader        Relation = "filed"     // the participant uploaded a document to the session
+	ProposedItemToGroup      Relation = "proposed"  // the item is not yet admitted, refused or withdrawn
+	AdmittedItemToGroup      Relation = "accepted"  // the agenda item was admitted for discussion
+	ClosedSessionToItem      Relation = "dealt"     // the item was on the agenda; Link.At is the closing time
+	RefusedItemToGroup       Relation = "refused"   // Link.At is the time of the item's last refusal
+	SessionToLeader          Relation = "led"       // the participant leads the session
+	BreakoutToPlenary        Relation = "part"      // the working group's session is part of the plenary
+	ClosedSessionToGroup     Relation = "held"      // only for plenary sessions; Link.At is the opening time
+	SessionToLaterSession    Relation = "approved"  // the later session approved the minutes
+	DisputedDecisionToGroup  Relation = "contested" // someone disputes how the decision was recorded
+	QuestionnaireToItem      Relation = "about"     // the questionnaire is about the agenda item
+	QuestionnaireToSession   Relation = "asks"      // the session's participants answer the questionnaire
+	OpenQuestionnaireToGroup Relation = "open"      // the questionnaire still accepts answers
+	DocumentToItem           Relation = "tabled"    // a passage is discussed under the agenda item
 )
 
 // Link is a reference from an aggregate to a target, as stored in the "link" table.
 type Link struct {
 	Relation Relation
-	Target   string // the id of an aggregate or of a participant, or the result of Speech
+	Target   string // an aggregate's id, a participant's id, or "<participant> <session id>"
 	At       int64  // unix ms; 0 unless the relation has a time
 }
 
-// Speech returns the target of a SpokenBy link: the speaker and the session, separated by a space.
-func Speech(participant, sessionID string) string { return participant + " " + sessionID }
+// SpeakerSessionKey returns the key under which the "link" table records that a participant spoke in a session.
+func SpeakerSessionKey(participant, sessionID string) string { return participant + " " + sessionID }
 
 // Links returns an aggregate's references to other aggregates and to people, without duplicates. They are stored as an
 // index, so that queries can find, for example, the agenda items that were discussed in a session.
@@ -63,51 +63,51 @@ func Links(agg *aggregate.Aggregate) []Link {
 	initiativeID := InitiativeID(agg.ID)
 	switch agg.Kind {
 	case aggregate.Item:
-		for sessionID := range agg.Item.SaidSeq { // has a key for each session with contributions
-			add(DiscussedIn, sessionID)
+		for sessionID := range agg.Item.SaidSeq { // its keys are the sessions in which people spoke on the item
+			add(ItemToSession, sessionID)
 		}
 		for _, c := range agg.Item.Contributions {
-			add(SpokenBy, Speech(c.By, c.Session))
+			add(ItemToSpeaker, SpeakerSessionKey(c.By, c.Session))
 		}
 		switch agg.Item.Phase {
 		case item.Proposed:
-			add(ProposedIn, initiativeID)
+			add(ProposedItemToGroup, initiativeID)
 		case item.Admitted:
-			add(AcceptedIn, initiativeID)
+			add(AdmittedItemToGroup, initiativeID)
 		}
 		if !agg.Item.RefusedAt.IsZero() {
-			addWithTime(RefusedIn, initiativeID, agg.Item.RefusedAt)
+			addWithTime(RefusedItemToGroup, initiativeID, agg.Item.RefusedAt)
 		}
 	case aggregate.Session:
 		meeting := agg.Session
-		add(LedBy, meeting.Lead)
+		add(SessionToLeader, meeting.Lead)
 		for _, document := range meeting.Documents {
-			add(FiledBy, document.By)
+			add(SessionToUploader, document.By)
 		}
-		add(PartOf, meeting.PartOf)
-		add(ApprovedIn, meeting.Adoption.BySession) // the later session that approved the minutes
+		add(BreakoutToPlenary, meeting.PartOf)
+		add(SessionToLaterSession, meeting.Adoption.BySession) // Adoption is the approval of the minutes
 		if meeting.Phase == session.Closed {
 			if meeting.PartOf == "" { // a plenary session, not a working group's
-				addWithTime(HeldIn, initiativeID, meeting.OpenedAt)
+				addWithTime(ClosedSessionToGroup, initiativeID, meeting.OpenedAt)
 			}
 			for _, itemID := range meeting.Items {
-				addWithTime(DealtWith, itemID, meeting.ClosedAt)
+				addWithTime(ClosedSessionToItem, itemID, meeting.ClosedAt)
 			}
 		}
 	case aggregate.Decision:
 		if vote := agg.Decision; vote.Disputed && vote.Phase != decision.Struck {
-			add(ContestedIn, initiativeID)
+			add(DisputedDecisionToGroup, initiativeID)
 		}
 	case aggregate.Questionnaire:
-		add(AsksAbout, agg.Questionnaire.Item)
-		add(AsksIn, agg.Questionnaire.Session)
+		add(QuestionnaireToItem, agg.Questionnaire.Item)
+		add(QuestionnaireToSession, agg.Questionnaire.Session)
 		if agg.Questionnaire.Phase == questionnaire.Open {
-			add(OpenIn, initiativeID)
+			add(OpenQuestionnaireToGroup, initiativeID)
 		}
 	case aggregate.JointDocument:
 		for _, passage := range agg.JointDocument.Passages {
 			for _, agendaEntry := range passage.Tabled { // "tabled" means put on the agenda
-				add(TabledOn, agendaEntry.Item)
+				add(DocumentToItem, agendaEntry.Item)
 			}
 		}
 	}

@@ -14,12 +14,13 @@ type Reads struct {
 	scans []string // the names of the statements that scanned a whole table
 }
 
-type readsKey struct{}
+// readsContextKey is the context key under which CountReads stores a *Reads.
+type readsContextKey struct{}
 
 // CountReads returns a context under which SQL statements add their row counts and full table scans to reads. This
 // about doubles the cost of each statement.
 func CountReads(ctx context.Context, reads *Reads) context.Context {
-	return context.WithValue(ctx, readsKey{}, reads)
+	return context.WithValue(ctx, readsContextKey{}, reads)
 }
 
 // Totals returns the number of rows that the statements returned, and the names of the statements that scanned a whole
@@ -33,7 +34,7 @@ func (r *Reads) Totals() (rows int64, scans []string) {
 // noteRead records that the statement returned the given number of rows. It does nothing unless ctx comes from
 // CountReads.
 func (s Statement) noteRead(ctx context.Context, db Querier, rows int64) {
-	reads, isCounting := ctx.Value(readsKey{}).(*Reads)
+	reads, isCounting := ctx.Value(readsContextKey{}).(*Reads)
 	if !isCounting {
 		return
 	}
@@ -61,10 +62,10 @@ func (s Statement) scansTable(ctx context.Context, db Querier) bool {
 	var step string
 	for plan.Next() && plan.Scan(&id, &parent, &unused, &step) == nil {
 		source, isScan := strings.CutPrefix(step, "SCAN ")
-		// Constants, subqueries and virtual tables such as json_each are not stored tables.
 		isSubquery := strings.HasPrefix(source, "(")
-		isComputed := source == "CONSTANT ROW" || isSubquery || strings.Contains(source, "VIRTUAL TABLE")
-		if isScan && !isComputed {
+		// SQLite's plan also says "SCAN" for constants, subqueries and virtual tables such as json_each.
+		isNotStoredTable := source == "CONSTANT ROW" || isSubquery || strings.Contains(source, "VIRTUAL TABLE")
+		if isScan && !isNotStoredTable {
 			return true
 		}
 	}

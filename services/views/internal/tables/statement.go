@@ -116,17 +116,18 @@ func (w *Where) AddIf(applies bool, condition string, arg any) {
 // String returns the WHERE clause.
 func (w *Where) String() string { return " WHERE " + strings.Join(w.conditions, " AND ") }
 
-// Facets is a request that can filter initiatives by their scope, area and stage. A zero value matches all.
-type Facets interface {
+// ClassificationFilter is implemented by requests that filter initiatives by their purpose (scope), topic (area) and
+// stage of work. A getter returns 0 if the request does not filter by that attribute.
+type ClassificationFilter interface {
 	GetScope() eventv1.Scope
 	GetArea() eventv1.Area
 	GetStage() eventv1.Stage
 }
 
-// JoinLabel returns an SQL join that adds an initiative's classification (scope, area and stage) to a query, under the
-// alias g. It selects the classification that was valid at the log sequence seq, or the current one if latest is set.
-// initiative and seq are SQL expressions.
-func JoinLabel(initiative, seq string, latest bool) string {
+// JoinClassification returns an SQL join that adds the columns g.scope, g.area and g.stage to a query: an initiative's
+// purpose, topic and stage of work. The table "label" holds their history. The join selects the values at the log
+// sequence seq, or the current values if latest is set. initiative and seq are SQL expressions.
+func JoinClassification(initiative, seq string, latest bool) string {
 	if latest {
 		seq = strconv.FormatInt(math.MaxInt64-1, 10) // only the current row has until = MaxInt64
 	}
@@ -140,8 +141,9 @@ func (w *Where) AddOrigin(origin apiv1.Origin) {
 	w.AddIf(origin != apiv1.Origin_ORIGIN_UNSPECIFIED, "d.held_here = ?", heldInTavolo)
 }
 
-// AddFacets adds the request's filters on scope, area and stage. The query must include the join from JoinLabel.
-func (w *Where) AddFacets(req Facets) {
+// AddClassification adds the request's filters on an initiative's purpose (scope), topic (area) and stage of work. The
+// query must include JoinClassification, which defines the alias g.
+func (w *Where) AddClassification(req ClassificationFilter) {
 	w.AddIf(req.GetScope() != 0, "g.scope = ?", int32(req.GetScope()))
 	w.AddIf(req.GetArea() != 0, "g.area = ?", int32(req.GetArea()))
 	w.AddIf(req.GetStage() != 0, "g.stage = ?", int32(req.GetStage()))

@@ -28,15 +28,16 @@ var Schema string
 // version are rebuilt, as after a change of the schema.
 const foldVersion = 12
 
-// ViewName is the name of the single projection that every workspace has.
-const ViewName = "record"
+// ProjectionName is the name under which a workspace's only projection stores its position in the event log.
+const ProjectionName = "record"
 
 // Path returns the path of a database file. name is usually the id of the workspace.
 func Path(dir, name string) string { return filepath.Join(dir, name+".db") }
 
-// Open opens a database, and creates it if it does not exist.
+// Open opens the SQLite database with a workspace's read model, and creates it if it does not exist.
 func Open(dir, name string) (*sqlite.DB, error) {
-	// The version is part of the schema, so that a database of another version is detected as a schema mismatch.
+	// foldVersion is the version of the projection code. An SQL view makes it part of the schema, so that a database
+	// from another version is detected as a schema mismatch.
 	versionSQL := "CREATE VIEW fold AS SELECT " + strconv.Itoa(foldVersion) + " AS version;\n"
 	return sqlite.Open(Path(dir, name), sqlite.Options{Schema: Schema + versionSQL})
 }
@@ -57,7 +58,7 @@ func Remove(dir, name string) error {
 // none.
 func Position(ctx context.Context, db Querier, workspace string) (seq uint64, err error) {
 	const query = `SELECT seq FROM projection_position WHERE view = ? AND workspace = ?`
-	err = SQL("read log position of the tables", query, ViewName, workspace).Scan(ctx, db, &seq)
+	err = SQL("read log position of the tables", query, ProjectionName, workspace).Scan(ctx, db, &seq)
 	return seq, err
 }
 
@@ -68,7 +69,7 @@ type GroupRole struct {
 	Reason role.Reason
 }
 
-// MonthNumber returns the number of months from January of the year 0 to the given time, in UTC, as in tally.month.
+// MonthNumber returns the number of months from January of the year 0 to the given time, in UTC.
 func MonthNumber(unixMilli int64) int64 {
 	t := time.UnixMilli(unixMilli).UTC()
 	return int64(t.Year())*12 + int64(t.Month()) - 1
