@@ -12,21 +12,23 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// markAffected marks the decisions whose stored rows a commit may make outdated, so that they are recomputed at the end
-// of the batch. It also records who joined the initiative, and when its first vote opened. agg is the commit's
-// aggregate, with the commit applied.
-func (b *batch) markAffected(ctx context.Context, rowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit) error {
+// markAffectedDecisions marks the decisions whose stored rows a commit may make outdated, so that they are recomputed
+// at the end of the batch. It also records who joined the initiative, and when its first vote opened. agg is the
+// commit's aggregate, with the commit applied.
+func (b *batch) markAffectedDecisions(
+	ctx context.Context, rowID int64, agg *aggregate.Aggregate, commit *eventv1.Commit,
+) error {
 	switch agg.Kind {
 	case aggregate.Initiative:
 		// Merging two participant ids into one person, or undoing that, changes the turnout of open votes.
 		if slices.ContainsFunc(commit.Events, mergesOrSplitsPeople) {
-			if err := b.markDirty(ctx, `initiative = ? AND phase = ?`, agg.ID, int(decision.Open)); err != nil {
+			if err := b.markOutdated(ctx, `initiative = ? AND phase = ?`, agg.ID, int(decision.Open)); err != nil {
 				return err
 			}
 		}
-		return b.writeEnrolments(ctx, agg.ID, agg.Seq, commit)
+		return b.writeMembershipChanges(ctx, agg.ID, agg.Seq, commit)
 	case aggregate.Decision:
-		b.dirty[rowID] = true
+		b.outdatedDecisions[rowID] = true
 		return b.trackFirstVote(ctx, tables.InitiativeID(agg.ID), commit)
 	case aggregate.Session:
 		return b.markAffectedBySession(ctx, rowID, agg, commit)
@@ -43,27 +45,28 @@ func mergesOrSplitsPeople(event *eventv1.Event) bool {
 }
 
 // markAffectedBySession marks the decisions of a session for recomputation if a commit to the session may change them.
-// It also records attendees who declare a new constituency (stakeholder group).
+// It also stores a membership change for each attendee who now represents a different stakeholder group.
 func (b *batch) markAffectedBySession(
 	ctx context.Context, rowID int64, meeting *aggregate.Aggregate, commit *eventv1.Commit,
 ) error {
-	if err := b.writeEnrolments(ctx, tables.InitiativeID(meeting.ID), meeting.Seq, commit); err != nil {
+	if err := b.writeMembershipChanges(ctx, tables.InitiativeID(meeting.ID), meeting.Seq, commit); err != nil {
 		return err
 	}
 
 	switch {
-	case b.created[rowID]: // all decisions of a new session are in this batch, and so already dirty
+	case b.created[rowID]: // all decisions of a new session are in this batch, and so already marked
 		return nil
-	case slices.ContainsFunc(commit.Events, affectsRoles): // for example, the attendance has changed
-		return b.markDirty(ctx, `session = ?`, meeting.ID)
+	case slices.ContainsFunc(commit.Events, mayChangeDecisionRoles): // for example, the attendance has changed
+		return b.markOutdated(ctx, `session = ?`, meeting.ID)
 	default: // each decision's row has a copy of the session's kind, which may have changed
-		return b.markDirty(ctx, `session = ? AND kind <> ?`, meeting.ID, int32(meeting.Session.Kind))
+		return b.markOutdated(ctx, `session = ? AND kind <> ?`, meeting.ID, int32(meeting.Session.Kind))
 	}
 }
 
-// affectsRoles reports whether an event of a session may change which role people had in the session's decisions. For
-// example, attendance does. The switch lists the irrelevant events, so that a new kind of event is relevant by default.
-func affectsRoles(event *eventv1.Event) bool {
+// mayChangeDecisionRoles reports whether an event of a session may change which role people had in the session's
+// decisions. For example, attendance does. The switch lists the irrelevant events, so that a new kind of event is
+// relevant by default.
+func mayChangeDecisionRoles(event *eventv1.Event) bool {
 	switch event.Fact.(type) {
 	case *eventv1.Event_SessionDescribed, *eventv1.Event_CurrentItemSet, *eventv1.Event_SessionPaused,
 		*eventv1.Event_SessionResumed, *eventv1.Event_MinutesApproved, *eventv1.Event_VoteBegun,
@@ -84,35 +87,36 @@ func affectsRoles(event *eventv1.Event) bool {
 func (b *batch) markAffectedByItem(
 	ctx context.Context, itemRowID int64, agendaItem *aggregate.Aggregate, commit *eventv1.Commit,
 ) error {
-	// A contribution (a speaking turn) affects only the decisions of its own session and those that closed after it.
-	// Marking only these keeps the cost low for an item that has been discussed for years.
-	markSince := func(since time.Time, sessionID string) error {
+	// markOutdatedSince marks the item's decisions in one session, and those that closed at or after since. A
+	// contribution (a speaking turn) affects no others. This keeps the cost low for an item discussed for years.
+	markOutdatedSince := func(since time.Time, sessionID string) error {
 		if sessionID == "" {
 			return nil
 		}
-		return b.markDirty(ctx, `item = ? AND (closed_at >= ? OR session = ?)`, itemRowID, unixMilli(since), sessionID)
+		return b.markOutdated(ctx, `item = ? AND (closed_at >= ? OR session = ?)`,
+			itemRowID, unixMilli(since), sessionID)
 	}
 
 	for _, event := range commit.Events {
 		var err error
 		switch fact := event.Fact.(type) {
 		case *eventv1.Event_ContributionRecorded:
-			err = markSince(event.OccurredAt.AsTime(), fact.ContributionRecorded.Session)
+			err = markOutdatedSince(event.OccurredAt.AsTime(), fact.ContributionRecorded.Session)
 		case *eventv1.Event_ContributionsCorrected:
-			err = markSince(event.OccurredAt.AsTime(), fact.ContributionsCorrected.Session)
+			err = markOutdatedSince(event.OccurredAt.AsTime(), fact.ContributionsCorrected.Session)
 		case *eventv1.Event_ContributionWorded:
+			edit := fact.ContributionWorded // an edit of a contribution's text or kind
 			// An edit matters only if it changes the contribution's kind, for example from statement to advice.
-			edit := fact.ContributionWorded
 			contributions := agendaItem.Item.ContributionsIn(edit.Session)
 			i := slices.IndexFunc(contributions, func(c item.Contribution) bool {
-				kindChangedByThisCommit := c.SortedSeq == agendaItem.Seq
+				kindChangedByThisCommit := c.SortedSeq == agendaItem.Seq // SortedSeq: the last change of c's kind
 				return c.Number == edit.Number && kindChangedByThisCommit
 			})
 			if i >= 0 {
-				err = markSince(contributions[i].At, contributions[i].Session)
+				err = markOutdatedSince(contributions[i].At, contributions[i].Session)
 			}
 		case *eventv1.Event_ItemDescribed:
-			err = b.markDirty(ctx, `item = ?`, itemRowID)
+			err = b.markOutdated(ctx, `item = ?`, itemRowID)
 		}
 		if err != nil {
 			return err
@@ -122,14 +126,14 @@ func (b *batch) markAffectedByItem(
 	return nil
 }
 
-// markDirty marks the decisions that match an SQL condition on the "decision" table, so that their rows are recomputed
-// at the end of the batch.
-func (b *batch) markDirty(ctx context.Context, condition string, args ...any) error {
+// markOutdated marks the decisions that match an SQL condition on the "decision" table, so that their rows are
+// recomputed at the end of the batch.
+func (b *batch) markOutdated(ctx context.Context, condition string, args ...any) error {
 	var rowID int64
 	query := tables.SQL("find affected decisions", `SELECT aggregate FROM decision WHERE `+condition, args...)
 
 	return query.Each(ctx, b.tx, []any{&rowID}, func() error {
-		b.dirty[rowID] = true
+		b.outdatedDecisions[rowID] = true
 		return nil
 	})
 }

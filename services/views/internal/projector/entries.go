@@ -42,7 +42,7 @@ func (b *batch) writeFeedEntry(
 // writeDecisionEntry stores an entry of the public feed for the commit at seq, and publishes the entry if the
 // decision's initiative (group) is public. A decision's first entry always has the kind RECORDED.
 func (b *batch) writeDecisionEntry(
-	ctx context.Context, decisionRowID int64, vote *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
+	ctx context.Context, decisionRowID int64, agg *aggregate.Aggregate, kind feedv1.EntryKind, seq int64,
 ) error {
 	if kind == noEntry {
 		return nil
@@ -54,7 +54,7 @@ func (b *batch) writeDecisionEntry(
 		return err
 	}
 
-	isClosed := vote.Decision.Phase == decision.Closed
+	isClosed := agg.Decision.Phase == decision.Closed
 	if earlierEntries == 0 {
 		if !isClosed { // the feed reports nothing about a decision before its vote first closes
 			return nil
@@ -62,13 +62,13 @@ func (b *batch) writeDecisionEntry(
 		kind = feedv1.EntryKind_ENTRY_KIND_RECORDED
 	}
 
-	groupKey, _ := vote.InitiativeKey()
+	groupKey, _ := agg.InitiativeKey()
 	groupRowID, group, err := b.load(ctx, groupKey)
 	if err != nil {
 		return err
 	}
 
-	// The column "stands" says whether the decision is closed. "released" and "about" stay 0 until publication.
+	// The column "stands" stores isClosed. The columns "released" and "about" are 0 while the entry is unpublished.
 	err = tables.SQL("store feed entry", `INSERT INTO entry (seq, decision, initiative, kind, stands, released, about)
 		VALUES (?, ?, ?, ?, ?, 0, 0)`, seq, decisionRowID, groupRowID, int(kind), isClosed).Exec(ctx, b.tx)
 	if err != nil || !group.Initiative.Public {
@@ -127,7 +127,8 @@ func ActEntryKind(act *eventv1.ActRecorded) feedv1.EntryKind {
 	return noEntry
 }
 
-// publishInitiativeEntries publishes each decision's latest feed entry, after commitSeq made their initiative public.
+// publishInitiativeEntries publishes the latest feed entry of each decision in an initiative. commitSeq is the commit
+// that made the initiative public.
 func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, commitSeq int64) error {
 	query := tables.SQL("list decisions with feed entries",
 		`SELECT DISTINCT decision FROM entry WHERE initiative = ?`, initiativeRowID)
@@ -149,18 +150,18 @@ func (b *batch) publishInitiativeEntries(ctx context.Context, initiativeRowID, c
 // publishLatestEntry publishes a decision's latest feed entry, unless that entry is published already. commitSeq is the
 // commit that causes the publication.
 func (b *batch) publishLatestEntry(ctx context.Context, decisionRowID, commitSeq int64) error {
-	// "stands" says whether the decision is closed. "released" is the commit that published the entry, or 0. "about" is
-	// the decision's first published entry.
+	// The query returns the entry's sequence, whether the decision is closed ("stands"), the commit that published the
+	// entry ("released", or 0), and the sequence of the decision's first published entry ("about", or 0).
 	query := tables.SQL("read latest feed entry", `SELECT seq, stands, released,
 			(SELECT coalesce(min(about), 0) FROM entry WHERE decision = e.decision AND released > 0)
 		FROM entry e WHERE decision = ? ORDER BY seq DESC LIMIT 1`, decisionRowID)
-	var entrySeq, publishedBySeq, firstPublishedSeq int64
+	var entrySeq, publicationSeq, firstPublishedSeq int64
 	var isClosed bool
-	if err := query.Scan(ctx, b.tx, &entrySeq, &isClosed, &publishedBySeq, &firstPublishedSeq); err != nil {
+	if err := query.Scan(ctx, b.tx, &entrySeq, &isClosed, &publicationSeq, &firstPublishedSeq); err != nil {
 		return err
 	}
-	isPublished := publishedBySeq > 0
-	// A decision that was struck or reopened before any entry was published stays out of the feed.
+	isPublished := publicationSeq > 0
+	// The decision is no longer closed if it was deleted or reopened. It then must not appear for the first time.
 	staysUnpublished := firstPublishedSeq == 0 && !isClosed
 	if isPublished || staysUnpublished {
 		return nil

@@ -15,14 +15,14 @@ import (
 
 // homeChanges collects what a batch changes on the members' home pages.
 type homeChanges struct {
-	rows     map[int64]homeRow // by row id of the aggregate
-	lastSeqs map[string]uint64 // by initiative id: the sequence of the last commit that affects home pages
+	rows                map[int64]homeRow // by row id of the aggregate
+	lastSeqByInitiative map[string]uint64 // by initiative id: the sequence of the last commit that affects home pages
 }
 
 // homeRow is a row of the "home" table. It says until when an aggregate is shown on the members' home pages.
 type homeRow struct {
 	initiative string
-	until      int64 // unix ms until which the aggregate is shown; 0 deletes the row
+	shownUntil int64 // when home pages stop showing the aggregate, in unix ms; 0 deletes the row
 }
 
 // track records how a commit changes the members' home pages. It notes until when the aggregate is shown there, and
@@ -33,35 +33,36 @@ func (c *homeChanges) track(rowID int64, agg *aggregate.Aggregate, commit *event
 		return
 	}
 	if c.rows == nil {
-		c.rows, c.lastSeqs = map[int64]homeRow{}, map[string]uint64{}
+		c.rows, c.lastSeqByInitiative = map[int64]homeRow{}, map[string]uint64{}
 	}
 
-	c.rows[rowID] = homeRow{initiative: initiativeKey.ID, until: unixMilli(tables.ShownUntil(agg))}
-	c.lastSeqs[initiativeKey.ID] = agg.Seq
+	c.rows[rowID] = homeRow{initiative: initiativeKey.ID, shownUntil: unixMilli(tables.ShownUntil(agg))}
+	c.lastSeqByInitiative[initiativeKey.ID] = agg.Seq
 }
 
-// changesHome reports whether an event can change the home page of anyone other than its author. The other events are
-// ignored, so that open home pages do not reload after each of them.
+// changesHome reports whether an event can change the home page of anyone other than its author. Open home pages reload
+// only after such an event.
 func changesHome(event *eventv1.Event) bool {
 	switch event.Fact.(type) {
 	case *eventv1.Event_ContributionRecorded, *eventv1.Event_ContributionWorded, *eventv1.Event_FloorGiven,
 		*eventv1.Event_FloorReturned, *eventv1.Event_AnswersSubmitted, *eventv1.Event_DatesAnswered,
-		*eventv1.Event_PresenceNoted:
+		*eventv1.Event_PresenceNoted: // speaking turns and their edits, answers, and attendance
 		return false
-	case *eventv1.Event_TutorChosen, *eventv1.Event_TutorCalled: // private to a person and their tutor
+	case *eventv1.Event_TutorChosen, *eventv1.Event_TutorCalled: // private to a member and their personal supporter
 		return false
 	}
 
 	return !isHighVolume(event)
 }
 
-// writeHome stores until when home pages show each changed aggregate, and each initiative's last relevant commit.
-func (b *batch) writeHome(ctx context.Context) error {
-	for _, rowID := range slices.Sorted(maps.Keys(b.home.rows)) {
-		row := b.home.rows[rowID]
+// writeHomePages updates the tables behind the home pages. It stores a display deadline for each changed aggregate. For
+// each initiative, it stores the last commit that affected its home pages.
+func (b *batch) writeHomePages(ctx context.Context) error {
+	for _, rowID := range slices.Sorted(maps.Keys(b.homePages.rows)) {
+		row := b.homePages.rows[rowID]
 		statement := tables.SQL("store home page row", `INSERT INTO home (aggregate, initiative, until) VALUES (?, ?, ?)
-			ON CONFLICT DO UPDATE SET until = excluded.until`, rowID, row.initiative, row.until)
-		if row.until == 0 { // the aggregate is no longer shown
+			ON CONFLICT DO UPDATE SET until = excluded.until`, rowID, row.initiative, row.shownUntil)
+		if row.shownUntil == 0 { // the aggregate is no longer shown
 			statement = tables.SQL("delete home page row", `DELETE FROM home WHERE aggregate = ?`, rowID)
 		}
 
@@ -71,8 +72,8 @@ func (b *batch) writeHome(ctx context.Context) error {
 	}
 
 	const upsert = `INSERT INTO home_change (initiative, seq) VALUES (?, ?) ON CONFLICT DO UPDATE SET seq = excluded.seq`
-	for _, initiativeID := range slices.Sorted(maps.Keys(b.home.lastSeqs)) {
-		seq := int64(b.home.lastSeqs[initiativeID])
+	for _, initiativeID := range slices.Sorted(maps.Keys(b.homePages.lastSeqByInitiative)) {
+		seq := int64(b.homePages.lastSeqByInitiative[initiativeID])
 		if err := tables.SQL("store last home page change", upsert, initiativeID, seq).Exec(ctx, b.tx); err != nil {
 			return err
 		}

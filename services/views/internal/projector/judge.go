@@ -27,116 +27,117 @@ import (
 //
 //	gather the facts ──► derive the roles, on all processors ──► write in order, while others are still being derived
 
-// dirtyDecision is a decision whose stored rows must be recomputed.
-type dirtyDecision struct {
-	// The inputs, which gatherFacts sets.
+// outdatedDecision is a decision whose stored rows are outdated. It holds the inputs and results of recomputing them.
+type outdatedDecision struct {
+	// The inputs of computeRows.
 	rowID, itemRowID    int64 // the row ids of the decision and of its agenda item
 	hasNoStoredRoles    bool
 	powerCache          *power.Memo
-	vote                tables.Folded
+	agg                 tables.ReplayedAggregate
 	withAttendance      *decision.State // the decision, updated with the current attendance if voting is open
 	agendaItem, meeting *aggregate.Aggregate
-	recentChanges       evidence.RecentChanges
+	recentChanges       evidence.RecentChanges // to the voting rule and the membership, just before the vote
 
-	once    sync.Once // runs derive in a worker or in the writer, whichever comes first
-	derived bool      // derive has finished without a panic
-	err     error     // the error of derive
+	once       sync.Once // computes the rows once, in a worker or in the writing goroutine
+	isComputed bool      // computeRows has finished without a panic
+	err        error     // the error of computeRows
 
-	// The results, which derive sets.
-	listing        present.StoredListing // what lists show about the decision
-	judgements     []role.Judgement      // each party's role in the decision; empty unless it is closed
-	rulesVersion   string                // version of the role rules
-	roles, summary []byte                // the encoded judgements, and the encoded summary for reports
-	lastEventAt    int64                 // unix ms of the latest event that can affect the roles
+	// The outputs of computeRows.
+	listing                      present.StoredListing // what lists show about the decision
+	roles                        []role.Judgement      // each party's role in the decision; empty unless it is closed
+	rulesVersion                 string                // version of the role rules
+	encodedRoles, encodedSummary []byte                // roles and the summary for reports, serialized
+	lastEventAt                  int64                 // unix ms of the latest event that can affect the roles
 }
 
-// writeDirtyDecisions recomputes and writes the rows of all decisions that the batch may have changed. For a closed
-// decision, that includes the role that each party had in it.
-func (b *batch) writeDirtyDecisions(ctx context.Context) error {
-	decisions := make([]*dirtyDecision, 0, len(b.dirty))
-	for _, rowID := range slices.Sorted(maps.Keys(b.dirty)) {
-		dirty, err := b.gatherFacts(ctx, rowID)
+// writeOutdatedDecisions recomputes and writes the rows of all decisions that the batch may have changed. For a closed
+// decision, the rows include each person's and stakeholder group's role in it, such as "was consulted".
+func (b *batch) writeOutdatedDecisions(ctx context.Context) error {
+	decisions := make([]*outdatedDecision, 0, len(b.outdatedDecisions))
+	for _, rowID := range slices.Sorted(maps.Keys(b.outdatedDecisions)) {
+		outdated, err := b.loadOutdatedDecision(ctx, rowID)
 		if err != nil {
 			return err
 		}
-		decisions = append(decisions, dirty)
+		decisions = append(decisions, outdated)
 	}
 
-	stopWorkers := deriveConcurrently(decisions)
+	stopWorkers := computeConcurrently(decisions)
 	defer stopWorkers()
 
-	roleCounts := countChanges{}
-	for _, dirty := range decisions {
-		dirty.once.Do(dirty.derive) // waits if a worker has already started on this decision
-		if !dirty.derived {         // a worker panicked; repeat the panic here, where it is handled
-			dirty.derive()
+	countDeltas := roleCountDeltas{}
+	for _, outdated := range decisions {
+		outdated.once.Do(outdated.computeRows) // waits if a worker has already started on this decision
+		if !outdated.isComputed {              // a worker panicked; repeat the panic here, where it is handled
+			outdated.computeRows()
 		}
-		if dirty.err != nil {
-			return dirty.err
+		if outdated.err != nil {
+			return outdated.err
 		}
 
-		if err := b.writeDecision(ctx, dirty, roleCounts); err != nil {
+		if err := b.writeDecision(ctx, outdated, countDeltas); err != nil {
 			return err
 		}
 
-		// Remember decisions without roles, to save a query when they next change. maxFolds bounds the map.
-		if len(dirty.judgements) == 0 && len(b.withoutRoles) < maxFolds {
-			b.withoutRoles[dirty.rowID] = true
+		// Remember decisions without roles, to save a query when they next change. The map has a size limit.
+		if len(outdated.roles) == 0 && len(b.decisionsWithoutRoles) < maxCachedAggregates {
+			b.decisionsWithoutRoles[outdated.rowID] = true
 		} else {
-			delete(b.withoutRoles, dirty.rowID)
+			delete(b.decisionsWithoutRoles, outdated.rowID)
 		}
 	}
 
-	return roleCounts.write(ctx, b.tx)
+	return countDeltas.write(ctx, b.tx)
 }
 
-// deriveConcurrently starts worker goroutines that compute the rows of the decisions, while the caller writes the
+// computeConcurrently starts worker goroutines that compute the rows of the decisions, while the caller writes the
 // finished ones in order. The returned function stops the workers and waits for them.
-func deriveConcurrently(decisions []*dirtyDecision) (stop func()) {
+func computeConcurrently(decisions []*outdatedDecision) (stop func()) {
 	var workers sync.WaitGroup
-	var lastTaken atomic.Int64                                    // an index; the caller itself takes index 0
+	var lastClaimedIndex atomic.Int64                             // into decisions; workers start at 1
 	workerCount := min(runtime.GOMAXPROCS(0), len(decisions)) - 1 // the caller occupies one processor
 	for range workerCount {
 		workers.Go(func() {
-			for i := lastTaken.Add(1); i < int64(len(decisions)); i = lastTaken.Add(1) {
-				decisions[i].deriveInWorker()
+			for i := lastClaimedIndex.Add(1); i < int64(len(decisions)); i = lastClaimedIndex.Add(1) {
+				decisions[i].computeInWorker()
 			}
 		})
 	}
 
 	return func() {
-		lastTaken.Store(int64(len(decisions))) // leaves no index to take
+		lastClaimedIndex.Store(int64(len(decisions))) // leaves no index to take
 		workers.Wait()
 	}
 }
 
-// gatherFacts loads what is needed to recompute a decision's rows: the decision, its agenda item and its session.
-func (b *batch) gatherFacts(ctx context.Context, rowID int64) (*dirtyDecision, error) {
-	vote, err := b.foldDecision(ctx, rowID)
+// loadOutdatedDecision loads what is needed to recompute a decision's rows: the decision, its agenda item and its
+// session.
+func (b *batch) loadOutdatedDecision(ctx context.Context, rowID int64) (*outdatedDecision, error) {
+	vote, err := b.currentDecision(ctx, rowID)
 	if err != nil {
 		return nil, err
 	}
 
 	initiativeID, sessionID, _ := decision.Split(vote.ID)
-	emptyItem := aggregate.ToRead(aggregate.Key{Kind: aggregate.Item})
-	dirty := &dirtyDecision{
-		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.withoutRoles[rowID],
-		vote: vote, withAttendance: vote.Decision, agendaItem: emptyItem,
+	emptyItem := aggregate.ToRead(aggregate.Key{Kind: aggregate.Item}) // ToRead creates an empty aggregate
+	outdated := &outdatedDecision{
+		rowID: rowID, powerCache: b.powerCache, hasNoStoredRoles: b.created[rowID] || b.decisionsWithoutRoles[rowID],
+		agg: vote, withAttendance: vote.Decision, agendaItem: emptyItem,
 	}
 
-	if vote.Decision.Item != "" { // a decision that was struck from the record has no item
+	if vote.Decision.Item != "" { // a deleted ("struck") decision has no agenda item
 		itemRowID, agendaItem, err := b.load(ctx, aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item})
 		if err != nil {
 			return nil, err
 		}
-		dirty.itemRowID, dirty.agendaItem = itemRowID, agendaItem.Aggregate
+		outdated.itemRowID, outdated.agendaItem = itemRowID, agendaItem.Aggregate
 	}
 
 	_, meeting, err := b.load(ctx, aggregate.Key{Kind: aggregate.Session, ID: sessionID})
 	if err != nil {
 		return nil, err
 	}
-	dirty.meeting = meeting.Aggregate
+	outdated.meeting = meeting.Aggregate
 
 	switch {
 	case vote.Decision.Phase == decision.Open && meeting.Session != nil:
@@ -144,91 +145,92 @@ func (b *batch) gatherFacts(ctx context.Context, rowID int64) (*dirtyDecision, e
 		if err != nil {
 			return nil, err
 		}
-		attendance := aggregate.RoomOf(group.Aggregate, dirty.meeting)
-		dirty.withAttendance = vote.WithRoom(attendance).Decision
+		attendance := aggregate.RoomOf(group.Aggregate, outdated.meeting) // a "room" says who is present
+		outdated.withAttendance = vote.WithRoom(attendance).Decision
 	case vote.Decision.Phase == decision.Closed:
-		dirty.recentChanges, err = b.recentChanges(ctx, initiativeID, vote)
+		outdated.recentChanges, err = b.changesBeforeVote(ctx, initiativeID, vote)
 	}
 
-	return dirty, err
+	return outdated, err
 }
 
-// foldDecision returns the current state of a decision, from the cache or by replaying its commits.
-func (b *batch) foldDecision(ctx context.Context, rowID int64) (tables.Folded, error) {
-	if vote, cached := b.folds.Get(rowID); cached {
+// currentDecision returns the current state of a decision, from the cache or by replaying its commits.
+func (b *batch) currentDecision(ctx context.Context, rowID int64) (tables.ReplayedAggregate, error) {
+	if vote, cached := b.aggregateCache.Get(rowID); cached {
 		return vote, nil
 	}
 
 	key := aggregate.Key{Kind: aggregate.Decision}
 	err := tables.SQL("read id of decision", `SELECT key FROM aggregate WHERE id = ?`, rowID).Scan(ctx, b.tx, &key.ID)
 	if err != nil {
-		return tables.Folded{}, err
+		return tables.ReplayedAggregate{}, err
 	}
 
-	return b.fold(ctx, rowID, key)
+	return b.currentState(ctx, rowID, key)
 }
 
-// recentChanges returns the changes to the voting rule and the membership in the 48 hours before a vote opened. If the
-// cache shows that nobody joined in that time, it skips the membership query.
-func (b *batch) recentChanges(
-	ctx context.Context, initiativeID string, vote tables.Folded,
+// changesBeforeVote returns the changes to the voting rule and the membership in the 48 hours before a vote opened. It
+// adds a shortcut to RecentChanges: if nobody has joined since that period began, it skips the membership query.
+func (b *batch) changesBeforeVote(
+	ctx context.Context, initiativeID string, vote tables.ReplayedAggregate,
 ) (evidence.RecentChanges, error) {
 	openedAt := vote.Decision.OpenedAt
 	lastEnrolmentAt, err := b.lastEnrolment(ctx, initiativeID)
-	nobodyJoinedRecently := lastEnrolmentAt < openedAt.Add(-evidence.Shortly).UnixNano()
+	nobodyJoinedRecently := lastEnrolmentAt < openedAt.Add(-evidence.Shortly).UnixNano() // Shortly is 48 hours
 	if err != nil || nobodyJoinedRecently {
-		return evidence.RecentChanges{Rule: vote.Charters.Changed(openedAt)}, err
+		return evidence.RecentChanges{Rule: vote.RuleHistory.Changed(openedAt)}, err
 	}
 
 	firstVoteTime := func() (int64, error) { return b.firstVote(ctx, initiativeID) }
 	return RecentChanges(ctx, b.tx, vote, firstVoteTime)
 }
 
-// derive computes what is stored about a decision: its list entry, the role that each party had in it, and its summary
-// for reports. It uses no database and modifies no aggregate, so it can run in any goroutine.
-func (d *dirtyDecision) derive() {
-	vote := d.vote.Decision
+// computeRows computes what is stored about a decision: its list entry, each person's and stakeholder group's role in
+// it, and its summary for reports. It uses no database and modifies no aggregate, so it can run in any goroutine.
+func (d *outdatedDecision) computeRows() {
+	vote := d.agg.Decision
 	d.lastEventAt = d.lastRelevantEvent()
 	d.listing, d.err = present.Listing{
-		Summary:  present.DecisionSummary(d.vote.ID, d.withAttendance),
+		Summary:  present.DecisionSummary(d.agg.ID, d.withAttendance),
 		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
 	}.Encode()
 
 	if vote.Phase == decision.Closed {
 		roleFacts := role.NewCase(vote, d.agendaItem.Item, d.meeting.Session, vote.ClosedAt)
-		roleFacts.Games = d.powerCache // reuses the voting power computed for earlier votes
-		// Skip voting power that is slow to compute, because it would hold up the projection. Queries compute it later.
+		roleFacts.Games = d.powerCache // Games caches the voting power computed for earlier votes
+		// Hurried skips slow voting-power calculations, which would hold up the projection. Queries run them later.
 		roleFacts.Hurried = true
-		d.judgements, d.rulesVersion = role.Judge(roleFacts), roleFacts.Version()
+		d.roles, d.rulesVersion = role.Judge(roleFacts), roleFacts.Version()
 
-		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.judgements)}
+		roles := &apiv1.DecisionRoles{Roles: present.Judgements(d.roles)}
 		encoded, err := proto.MarshalOptions{Deterministic: true}.Marshal(roles)
-		d.roles = encoded
+		d.encodedRoles = encoded
 		d.err = errors.Join(d.err, err)
 
-		reportSummary := evidence.OfDecision(d.vote.Aggregate, d.agendaItem.Item, d.meeting.Session, roleFacts,
-			d.judgements, d.recentChanges)
-		d.summary = reportSummary.Append(nil)
+		// OfDecision extracts the facts that reports need.
+		reportSummary := evidence.OfDecision(d.agg.Aggregate, d.agendaItem.Item, d.meeting.Session, roleFacts,
+			d.roles, d.recentChanges)
+		d.encodedSummary = reportSummary.Append(nil) // Append serializes
 	} else {
-		d.summary = evidence.OfUndecided(d.vote.Aggregate).Append(nil)
+		d.encodedSummary = evidence.OfUndecided(d.agg.Aggregate).Append(nil) // the summary of a vote that is not closed
 	}
 
-	d.derived = true
+	d.isComputed = true
 }
 
-// deriveInWorker calls derive in a worker goroutine. It swallows a panic, which would otherwise end the program.
-// writeDirtyDecisions then calls derive again, so that the panic recurs in the projection's goroutine, which handles
-// it.
-func (d *dirtyDecision) deriveInWorker() {
+// computeInWorker calls computeRows in a worker goroutine. It swallows a panic, which would otherwise end the program.
+// writeOutdatedDecisions then calls computeRows again, so that the panic recurs in the projection's goroutine, which
+// handles it.
+func (d *outdatedDecision) computeInWorker() {
 	defer func() { _ = recover() }()
-	d.once.Do(d.derive)
+	d.once.Do(d.computeRows)
 }
 
-// lastRelevantEvent returns the time of the latest event that can affect the parties' roles in the decision, in unix
-// ms. A query about an earlier time must recompute the roles instead of using the stored ones.
-func (d *dirtyDecision) lastRelevantEvent() int64 {
-	vote := d.vote.Decision
-	last := max(unixMilli(vote.ClosedAt), unixMilli(vote.OpenedAt), unixMilli(vote.PosedAt))
+// lastRelevantEvent returns the time of the latest event that can affect anyone's role in the decision, in unix ms. A
+// query about an earlier time must recompute the roles instead of using the stored ones.
+func (d *outdatedDecision) lastRelevantEvent() int64 {
+	vote := d.agg.Decision
+	last := max(unixMilli(vote.ClosedAt), unixMilli(vote.OpenedAt), unixMilli(vote.PosedAt)) // posed: created
 	for _, act := range vote.Acts {
 		last = max(last, unixMilli(act.At))
 	}
@@ -238,7 +240,7 @@ func (d *dirtyDecision) lastRelevantEvent() int64 {
 		for _, c := range agendaItem.Contributions {
 			isInLaterSession := c.Session != d.meeting.ID && c.At.After(vote.ClosedAt)
 			if !isInLaterSession {
-				// SortedAt is when the contribution was reclassified, for example as advice.
+				// SortedAt is when the contribution's kind last changed, for example from statement to advice.
 				last = max(last, unixMilli(c.At), unixMilli(c.SortedAt))
 			}
 		}
@@ -283,54 +285,54 @@ const upsertDecision = `INSERT INTO decision (
 		question = excluded.question, question_commit = excluded.question_commit, titles = excluded.titles,
 		summary = excluded.summary, asked = excluded.asked, held_here = excluded.held_here`
 
-// writeDecision writes the recomputed rows of one decision: the decision itself, the parties' roles in it, and its
-// summary for reports. It adds the resulting changes of the monthly role counts to counts, which the caller writes
-// later.
-func (b *batch) writeDecision(ctx context.Context, dirty *dirtyDecision, counts countChanges) (err error) {
-	var oldRoles groupRoleRows
-	if !dirty.hasNoStoredRoles {
-		if oldRoles, err = b.readGroupRoleRows(ctx, dirty.rowID); err != nil {
+// writeDecision writes the recomputed rows of one decision: the decision itself, who had which role in it (the table
+// "judged"), and its summary for reports. It adds the resulting changes of the monthly role counts to counts, which the
+// caller writes later.
+func (b *batch) writeDecision(ctx context.Context, d *outdatedDecision, counts roleCountDeltas) (err error) {
+	var oldRoles decisionGroupRoles
+	if !d.hasNoStoredRoles {
+		if oldRoles, err = b.readGroupRoleRows(ctx, d.rowID); err != nil {
 			return err
 		}
 	}
 
-	vote, listing := dirty.vote.Decision, dirty.listing
-	initiativeID, sessionID, localID := decision.Split(dirty.vote.ID)
-	newRoles := groupRoleRows{
-		groupRoleColumns: groupRoleColumns{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)},
-		groups:           groupRoles(dirty.judgements),
+	vote, listing := d.agg.Decision, d.listing // the decision's state, and its encoded list entry
+	initiativeID, sessionID, localID := decision.Split(d.agg.ID)
+	newRoles := decisionGroupRoles{
+		decisionAttributes: decisionAttributes{initiative: initiativeID, closedAt: unixMilli(vote.ClosedAt)},
+		roleByGroup:        groupRoles(d.roles),
 	}
-	if dirty.meeting.Session != nil {
-		newRoles.sessionKind = int32(dirty.meeting.Session.Kind)
+	if d.meeting.Session != nil {
+		newRoles.sessionKind = int32(d.meeting.Session.Kind)
 	}
 
 	err = tables.SQL("store decision", upsertDecision,
-		dirty.rowID, initiativeID, sessionID, localID, dirty.itemRowID, int(vote.Phase),
+		d.rowID, initiativeID, sessionID, localID, d.itemRowID, int(vote.Phase),
 		int32(vote.Final()), int32(vote.StatedOutcome), // the outcome as counted, and as imported minutes state it
-		newRoles.closedAt, dirty.lastEventAt, implementationDeadline(vote), newRoles.sessionKind,
-		int64(vote.FirstSeq), dirty.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
+		newRoles.closedAt, d.lastEventAt, implementationDeadline(vote), newRoles.sessionKind,
+		int64(vote.FirstSeq), d.rulesVersion, unixMilli(vote.PosedAt), unixMilli(vote.OpenedAt),
 		listing.Question, listing.QuestionCommit, listing.Titles, listing.Summary,
-		evidence.AskedUsers(vote), // which service users a questionnaire consulted before the vote
+		evidence.AskedUsers(vote), // whether a questionnaire consulted service users before the vote
 		vote.HeldHere(),           // held live in Tavolo, not imported
 	).Exec(ctx, b.tx)
 	if err != nil {
 		return err
 	}
 
-	if len(dirty.judgements) > 0 {
+	if len(d.roles) > 0 {
 		const upsert = `INSERT INTO judged (decision, roles) VALUES (?, ?) ON CONFLICT DO UPDATE SET roles = excluded.roles`
-		err = tables.SQL("store roles", upsert, dirty.rowID, dirty.roles).Exec(ctx, b.tx)
-	} else if !dirty.hasNoStoredRoles {
-		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, dirty.rowID).Exec(ctx, b.tx)
+		err = tables.SQL("store roles", upsert, d.rowID, d.encodedRoles).Exec(ctx, b.tx)
+	} else if !d.hasNoStoredRoles {
+		err = tables.SQL("delete roles", `DELETE FROM judged WHERE decision = ?`, d.rowID).Exec(ctx, b.tx)
 	}
 	if err != nil {
 		return err
 	}
 
-	summaryRow := summaryKey{initiative: initiativeID, rowID: dirty.rowID, key: dirty.vote.Key}
-	if err := b.writeSummary(ctx, summaryRow, dirty.lastEventAt, dirty.summary); err != nil {
+	summaryID := summaryKey{initiative: initiativeID, rowID: d.rowID, key: d.agg.Key}
+	if err := b.writeSummary(ctx, summaryID, d.lastEventAt, d.encodedSummary); err != nil {
 		return err
 	}
 
-	return b.updateGroupRoleRows(ctx, dirty.rowID, oldRoles, newRoles, counts)
+	return b.updateGroupRoleRows(ctx, d.rowID, oldRoles, newRoles, counts)
 }

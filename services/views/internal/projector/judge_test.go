@@ -6,8 +6,8 @@ import "testing"
 func TestDeriveAhead_RecoversFromPanic(t *testing.T) {
 	t.Parallel()
 
-	dirty := &dirtyDecision{} // without the facts of gather, derive panics
-	if dirty.deriveInWorker(); dirty.derived {
+	dirty := &outdatedDecision{} // without its inputs, computeRows panics
+	if dirty.computeInWorker(); dirty.isComputed {
 		t.Error("deriveAhead: got derived rows, want none")
 	}
 
@@ -16,5 +16,5 @@ func TestDeriveAhead_RecoversFromPanic(t *testing.T) {
 			t.Error("derive: got no panic, want the one that the worker met")
 		}
 	}()
-	dirty.derive()
+	dirty.computeRows()
 }

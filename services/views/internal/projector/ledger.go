@@ -18,23 +18,24 @@ import (
 // of each group in each closed decision. The "tally" table counts these rows by month, so that a median over a million
 // decisions does not have to read each decision.
 
-// groupRoleColumns has the columns of the "ledger" table that are the same for all groups in one decision.
-type groupRoleColumns struct {
+// decisionAttributes holds the attributes of a decision that are stored with each stakeholder group's role in it.
+type decisionAttributes struct {
 	initiative  string
 	closedAt    int64 // unix ms
 	sessionKind int32
 }
 
-// groupRoleRows holds each stakeholder group's role in one decision. The zero value is a decision without roles.
-type groupRoleRows struct {
-	groupRoleColumns
-	groups map[string]tables.GroupRole // by the group's id (role.Party.Who)
+// decisionGroupRoles holds each stakeholder group's role in one decision. The zero value is a decision without roles.
+type decisionGroupRoles struct {
+	decisionAttributes                             // the initiative, the closing time and the kind of session
+	roleByGroup        map[string]tables.GroupRole // by the group's id (role.Party.Who)
 }
 
-// hasSameRow reports whether a stakeholder group's row is the same in c and in other.
-func (c groupRoleRows) hasSameRow(group string, other groupRoleRows) bool {
-	otherRole, exists := other.groups[group]
-	return exists && otherRole == c.groups[group] && other.groupRoleColumns == c.groupRoleColumns
+// hasSameRow reports whether c and other would store the same database row for a stakeholder group. The row consists of
+// the group's role and the decision's attributes.
+func (c decisionGroupRoles) hasSameRow(group string, other decisionGroupRoles) bool {
+	otherRole, exists := other.roleByGroup[group]
+	return exists && otherRole == c.roleByGroup[group] && other.decisionAttributes == c.decisionAttributes
 }
 
 // groupRoles returns each stakeholder group's role in a decision, with its reason, by the group's id. It leaves out the
@@ -52,7 +53,7 @@ func groupRoles(judgements []role.Judgement) map[string]tables.GroupRole {
 
 // readGroupRoleRows returns the stakeholder groups' roles in a decision, as they are currently stored. It reads the
 // "decision" and "judged" tables, so it must be called before these are updated.
-func (b *batch) readGroupRoleRows(ctx context.Context, decisionRowID int64) (rows groupRoleRows, err error) {
+func (b *batch) readGroupRoleRows(ctx context.Context, decisionRowID int64) (rows decisionGroupRoles, err error) {
 	query := tables.SQL("read stored roles", `SELECT d.initiative, d.closed_at, d.kind, j.roles
 		FROM decision d JOIN judged j ON j.decision = d.aggregate WHERE d.aggregate = ?`, decisionRowID)
 	var encoded []byte
@@ -66,23 +67,22 @@ func (b *batch) readGroupRoleRows(ctx context.Context, decisionRowID int64) (row
 		return rows, err
 	}
 
-	rows.groups = map[string]tables.GroupRole{}
+	rows.roleByGroup = map[string]tables.GroupRole{}
 	for _, j := range storedRoles.Roles {
 		if role.IsGroup(j.Who) {
-			rows.groups[j.Who] = tables.GroupRole{Role: role.Role(j.Role), Reason: role.Reason(j.Reason)}
+			rows.roleByGroup[j.Who] = tables.GroupRole{Role: role.Role(j.Role), Reason: role.Reason(j.Reason)}
 		}
 	}
 
 	return rows, nil
 }
 
-// updateGroupRoleRows replaces a decision's rows in the "ledger" table, which has one row for each stakeholder group's
-// role. It deletes the old rows and inserts the new ones, except those that are unchanged. It adds the differences to
-// counts.
+// updateGroupRoleRows stores each stakeholder group's role in a decision, in the table "ledger". It writes only the
+// rows that differ between before and after. In counts, it notes -1 for each deleted row and +1 for each inserted row.
 func (b *batch) updateGroupRoleRows(
-	ctx context.Context, rowID int64, before, after groupRoleRows, counts countChanges,
+	ctx context.Context, rowID int64, before, after decisionGroupRoles, counts roleCountDeltas,
 ) error {
-	for _, group := range slices.Sorted(maps.Keys(before.groups)) {
+	for _, group := range slices.Sorted(maps.Keys(before.roleByGroup)) {
 		if before.hasSameRow(group, after) {
 			continue
 		}
@@ -96,9 +96,9 @@ func (b *batch) updateGroupRoleRows(
 
 	const columnsPerRow = 7
 	var values []any
-	for _, group := range slices.Sorted(maps.Keys(after.groups)) {
+	for _, group := range slices.Sorted(maps.Keys(after.roleByGroup)) {
 		if !after.hasSameRow(group, before) {
-			newRole := after.groups[group]
+			newRole := after.roleByGroup[group] // the group's role in the decision after the update
 			values = append(values, group, after.closedAt, rowID, after.initiative, after.sessionKind,
 				string(newRole.Role), string(newRole.Reason))
 			counts.add(group, after, 1)
@@ -113,36 +113,38 @@ func (b *batch) updateGroupRoleRows(
 	return tables.SQL("store groups' roles", insert, values...).Exec(ctx, b.tx)
 }
 
-// countKey is the primary key of the "tally" table, which counts the roles of groups by month.
-type countKey struct {
+// roleCountKey identifies one counter: the number of decisions in a month in which a stakeholder group had a given
+// role.
+type roleCountKey struct {
 	group, initiative string
 	month             int64 // see tables.MonthNumber
 	sessionKind       int32
 	tables.GroupRole
 }
 
-// countChanges holds the amounts by which a batch changes the monthly role counts in the "tally" table.
-type countChanges map[countKey]int64
+// roleCountDeltas holds the amount to add to each counter at the end of a batch. A counter says in how many of a
+// month's decisions a stakeholder group had a given role.
+type roleCountDeltas map[roleCountKey]int64
 
 // allInitiatives is the initiative id under which the "tally" table stores the totals of the whole workspace, so that
 // queries need not add up the initiatives.
 const allInitiatives = ""
 
-// add adds delta to the monthly count of the role that a stakeholder group had in one decision. It does so twice: for
-// the decision's initiative, and for the whole workspace.
-func (c countChanges) add(group string, rows groupRoleRows, delta int64) {
-	month := tables.MonthNumber(rows.closedAt)
-	for _, initiativeID := range []string{rows.initiative, allInitiatives} {
-		key := countKey{
-			group: group, initiative: initiativeID, month: month, sessionKind: rows.sessionKind,
-			GroupRole: rows.groups[group],
+// add counts one decision (delta 1), or removes it from the count (delta -1), under its month and the stakeholder
+// group's role in it. It updates two counters: the initiative's and the whole workspace's.
+func (c roleCountDeltas) add(group string, vote decisionGroupRoles, delta int64) {
+	month := tables.MonthNumber(vote.closedAt)
+	for _, initiativeID := range []string{vote.initiative, allInitiatives} {
+		key := roleCountKey{
+			group: group, initiative: initiativeID, month: month, sessionKind: vote.sessionKind,
+			GroupRole: vote.roleByGroup[group],
 		}
 		c[key] += delta
 	}
 }
 
 // write applies the changes to the monthly role counts in the "tally" table. It deletes rows whose count drops to 0.
-func (c countChanges) write(ctx context.Context, tx *sql.Tx) error {
+func (c roleCountDeltas) write(ctx context.Context, tx *sql.Tx) error {
 	const upsert = `INSERT INTO tally (who, initiative, month, kind, role, reason, n) VALUES (?, ?, ?, ?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET n = n + excluded.n`
 	const removeZero = `DELETE FROM tally

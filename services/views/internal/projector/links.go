@@ -10,8 +10,8 @@ import (
 
 // linkChange holds a changed aggregate and the references to other aggregates (links) that it had before the batch.
 type linkChange struct {
-	agg    *aggregate.Aggregate
-	before []tables.Link
+	agg      *aggregate.Aggregate
+	oldLinks []tables.Link
 }
 
 // trackLinks remembers an aggregate's links (its references to other aggregates) as they were before the batch, so that
@@ -19,7 +19,7 @@ type linkChange struct {
 func (b *batch) trackLinks(rowID int64, agg *aggregate.Aggregate) {
 	change, tracked := b.linkChanges[rowID]
 	if !tracked {
-		change.before = tables.Links(agg)
+		change.oldLinks = tables.Links(agg)
 	}
 
 	change.agg = agg // a different object if the aggregate was evicted and reloaded during the batch
@@ -30,7 +30,7 @@ func (b *batch) trackLinks(rowID int64, agg *aggregate.Aggregate) {
 // were added or removed, which is usually none.
 func (b *batch) writeLinks(ctx context.Context) error {
 	for rowID, change := range b.linkChanges {
-		// write runs statement for each link that is in links but not in except.
+		// write runs query for each link that is in links but not in except.
 		write := func(operation, query string, links, except []tables.Link) error {
 			for _, link := range links {
 				if slices.Contains(except, link) {
@@ -46,11 +46,11 @@ func (b *batch) writeLinks(ctx context.Context) error {
 
 		const remove = `DELETE FROM link WHERE relation = ? AND target = ? AND at = ? AND aggregate = ?`
 		const insert = `INSERT INTO link (relation, target, at, aggregate) VALUES (?, ?, ?, ?)`
-		after := tables.Links(change.agg)
-		if err := write("delete link", remove, change.before, after); err != nil {
+		newLinks := tables.Links(change.agg)
+		if err := write("delete link", remove, change.oldLinks, newLinks); err != nil {
 			return err
 		}
-		if err := write("store link", insert, after, change.before); err != nil {
+		if err := write("store link", insert, newLinks, change.oldLinks); err != nil {
 			return err
 		}
 	}

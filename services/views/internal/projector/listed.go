@@ -17,37 +17,40 @@ import (
 // This file maintains the "listed" table, which has one row with the date and the state of each aggregate. Package
 // lists reads its paged lists from that table, and package search uses it to find out what has changed.
 
-// listedChange identifies the last commit in a batch that may change how an aggregate appears in lists.
-type listedChange struct {
+// outdatedListEntry marks an aggregate's entry in the paginated lists as outdated. seq and occurredAt describe the last
+// commit that changed the aggregate.
+type outdatedListEntry struct {
 	key        aggregate.Key
 	seq        uint64
 	occurredAt time.Time
 }
 
-// trackListed marks an aggregate's list entry as outdated. It ignores high-volume events such as ballots and raised
-// hands, because they change nothing that lists show.
-func (b *batch) trackListed(rowID int64, key aggregate.Key, seq uint64, commit *eventv1.Commit) {
+// markListEntryOutdated marks an aggregate's entry in its group's paginated lists (of decisions, meetings and so on) as
+// outdated. It ignores high-volume events such as ballots and raised hands, because they change nothing that lists
+// show.
+func (b *batch) markListEntryOutdated(rowID int64, key aggregate.Key, seq uint64, commit *eventv1.Commit) {
 	for _, event := range commit.Events {
 		if !isHighVolume(event) {
-			b.listed[rowID] = listedChange{key: key, seq: seq, occurredAt: event.OccurredAt.AsTime()}
+			b.outdatedEntries[rowID] = outdatedListEntry{key: key, seq: seq, occurredAt: event.OccurredAt.AsTime()}
 		}
 	}
 }
 
-// writeListed rewrites the list entries that this batch has made outdated.
-func (b *batch) writeListed(ctx context.Context) error {
-	for _, rowID := range slices.Sorted(maps.Keys(b.listed)) {
-		change := b.listed[rowID]
-		agg, err := b.fold(ctx, rowID, change.key)
+// writeListEntries rewrites the outdated rows of the table "listed", which backs the paginated lists of a group's
+// decisions, meetings, agenda items and documents.
+func (b *batch) writeListEntries(ctx context.Context) error {
+	for _, rowID := range slices.Sorted(maps.Keys(b.outdatedEntries)) {
+		outdated := b.outdatedEntries[rowID]
+		agg, err := b.currentState(ctx, rowID, outdated.key)
 		if err != nil {
 			return err
 		}
 
-		row := newListedRow(agg.Aggregate, change.occurredAt)
+		row := newListEntry(agg.Aggregate, outdated.occurredAt)
 		err = tables.SQL("store list entry", `INSERT OR REPLACE INTO listed
 			(aggregate, initiative, kind, key, at, state, until, files, seq) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 			rowID, tables.InitiativeID(agg.ID), string(agg.Kind), agg.ID, unixMilli(row.date), row.state,
-			unixMilli(row.overdueAt), row.fileCount, int64(change.seq)).Exec(ctx, b.tx)
+			unixMilli(row.overdueAt), row.fileCount, int64(outdated.seq)).Exec(ctx, b.tx)
 		if err != nil {
 			return err
 		}
@@ -56,8 +59,8 @@ func (b *batch) writeListed(ctx context.Context) error {
 	return nil
 }
 
-// listedRow describes how an aggregate appears in lists. It has the columns that depend on the aggregate's state.
-type listedRow struct {
+// listEntry describes how an aggregate appears in a paginated list, such as a group's list of decisions.
+type listEntry struct {
 	date      time.Time // the date by which lists are sorted
 	overdueAt time.Time // when the implementation of a decision becomes overdue; otherwise zero
 	state     string    // a status code, such as "open" or "closed"
@@ -74,57 +77,58 @@ var (
 	}
 )
 
-// newListedRow returns the date and the status with which an aggregate appears in lists. changedAt is the time of the
+// newListEntry returns the date and the status with which an aggregate appears in lists. changedAt is the time of the
 // aggregate's last change. It is used if the aggregate has no date of its own.
-func newListedRow(agg *aggregate.Aggregate, changedAt time.Time) listedRow {
+func newListEntry(agg *aggregate.Aggregate, changedAt time.Time) listEntry {
 	switch agg.Kind {
 	case aggregate.Decision:
-		return decisionRow(agg.Decision, changedAt)
+		return decisionListEntry(agg.Decision, changedAt)
 	case aggregate.Session:
-		return sessionRow(agg.Session)
+		return sessionListEntry(agg.Session)
 	case aggregate.Item:
-		return listedRow{date: agg.Item.ProposedAt}
+		return listEntry{date: agg.Item.ProposedAt}
 	case aggregate.Questionnaire:
-		return listedRow{date: agg.Questionnaire.OpenedAt, state: questionnaireStates[agg.Questionnaire.Phase]}
+		return listEntry{date: agg.Questionnaire.OpenedAt, state: questionnaireStates[agg.Questionnaire.Phase]}
 	case aggregate.JointDocument:
 		if versions := agg.JointDocument.Versions; len(versions) > 0 {
-			return listedRow{date: versions[len(versions)-1].At, state: "published"}
+			return listEntry{date: versions[len(versions)-1].At, state: "published"}
 		}
-		return listedRow{date: changedAt, state: "draft"}
+		return listEntry{date: changedAt, state: "draft"}
 	}
 
-	return listedRow{date: changedAt}
+	return listEntry{date: changedAt}
 }
 
-// decisionRow returns the list entry of a decision. changedAt is used if the decision has no date of its own.
-func decisionRow(vote *decision.State, changedAt time.Time) listedRow {
+// decisionListEntry returns the list entry of a decision. changedAt is used if the decision has no date of its own.
+func decisionListEntry(vote *decision.State, changedAt time.Time) listEntry {
 	summary := vote.Summary()
 	date := firstNonZero(vote.ClosedAt, vote.OpenedAt, vote.PosedAt, changedAt)
-	row := listedRow{date: date, state: string(summary.Status)}
+	entry := listEntry{date: date, state: string(summary.Status)}
 	// While the decision waits to be implemented, summary.Until is the due date.
 	if due, err := decision.DueEnd(summary.Until); err == nil && summary.WaitsFor == decision.NextStepImplementation {
-		row.overdueAt = due
+		entry.overdueAt = due
 	}
 
-	return row
+	return entry
 }
 
-// sessionRow returns the list entry of a session. Its file count leaves out withdrawn, hidden and erased documents.
-func sessionRow(meeting *session.State) listedRow {
+// sessionListEntry returns the list entry of a session. Its file count leaves out withdrawn, hidden and erased
+// documents.
+func sessionListEntry(meeting *session.State) listEntry {
 	date := firstNonZero(meeting.OpenedAt, meeting.StartsAt, meeting.PreparedAt)
-	row := listedRow{date: date, state: sessionStates[meeting.Phase]}
+	entry := listEntry{date: date, state: sessionStates[meeting.Phase]}
 	if meeting.Phase == session.Prepared && meeting.StartsAt.IsZero() {
-		row.state = tables.SessionUndated
+		entry.state = tables.SessionUndated
 	}
 
 	for _, file := range meeting.Documents {
 		isRemoved := file.Withdrawn || file.Hidden || file.Forgotten
 		if !isRemoved {
-			row.fileCount++
+			entry.fileCount++
 		}
 	}
 
-	return row
+	return entry
 }
 
 // firstNonZero returns the first argument that is not the zero time, or the zero time if there is none.

@@ -17,7 +17,7 @@ import (
 // evaluators' reports are assembled without replaying the log. Parts are written in the same transaction as the commits
 // that change them.
 
-// initiativeProgress holds an initiative's latest commit and the time of its first vote, for the "pulse" table.
+// initiativeProgress holds the latest commit of an initiative (a group), and the time of its first vote.
 type initiativeProgress struct {
 	seq         int64 // the sequence of the latest commit
 	lastEventAt int64 // when the latest event occurred, in unix ms
@@ -48,10 +48,11 @@ func (s timeSpan) including(commit *eventv1.Commit) timeSpan {
 	return s
 }
 
-// changedSpan returns the time range of the events that have changed a report summary in this batch, or emptySpan.
-func (b *batch) changedSpan(summary summaryKey) timeSpan {
-	if events, changed := b.summaries[summary]; changed {
-		return events
+// changedSpan returns when the first and the last of this batch's events for a summary occurred. It returns emptySpan
+// if no event of the batch affects the summary.
+func (b *batch) changedSpan(key summaryKey) timeSpan {
+	if span, changed := b.newEventSpans[key]; changed {
+		return span
 	}
 
 	return emptySpan
@@ -59,21 +60,21 @@ func (b *batch) changedSpan(summary summaryKey) timeSpan {
 
 // trackChangedSummaries marks the summaries that a commit makes outdated, so that they are rewritten at the end of the
 // batch. Reports are computed from these summaries: one per aggregate, and one per discussion of an agenda item in a
-// session. The function also records the commit as its initiative's latest.
-func (b *batch) trackChangedSummaries(summary summaryKey, seq uint64, commit *eventv1.Commit) {
-	progress := b.progress[summary.initiative]
+// session. The function also records the commit as its initiative's latest, in b.progress.
+func (b *batch) trackChangedSummaries(id summaryKey, seq uint64, commit *eventv1.Commit) {
+	progress := b.progress[id.initiative]
 	progress.seq = int64(seq)
 	commitSpan := emptySpan.including(commit)
 	progress.lastEventAt = max(progress.lastEventAt, commitSpan.last)
-	b.progress[summary.initiative] = progress
+	b.progress[id.initiative] = progress
 
 	const wholeAggregate = ""
 	markChanged := func(sessionID string) {
-		summary.sessionID = sessionID
-		b.summaries[summary] = b.changedSpan(summary).including(commit)
+		id.sessionID = sessionID // changes only this function's copy of the key
+		b.newEventSpans[id] = b.changedSpan(id).including(commit)
 	}
 
-	switch summary.key.Kind {
+	switch id.key.Kind {
 	case aggregate.Initiative, aggregate.Decision, aggregate.Questionnaire:
 		markChanged(wholeAggregate)
 	case aggregate.Session:
@@ -84,22 +85,23 @@ func (b *batch) trackChangedSummaries(summary summaryKey, seq uint64, commit *ev
 		for _, event := range commit.Events {
 			switch fact := event.Fact.(type) {
 			case *eventv1.Event_ItemProposed, *eventv1.Event_ItemAdmitted, *eventv1.Event_ItemRefused,
-				*eventv1.Event_ItemWithdrawn, *eventv1.Event_SourcesStated, *eventv1.Event_ItemMarked:
+				*eventv1.Event_ItemWithdrawn, *eventv1.Event_SourcesStated, // minutes cite a consultation
+				*eventv1.Event_ItemMarked: // a member marks the item as important
 				markChanged(wholeAggregate)
 			case *eventv1.Event_ContributionRecorded:
 				markChanged(fact.ContributionRecorded.Session)
 			case *eventv1.Event_ContributionsCorrected:
 				markChanged(fact.ContributionsCorrected.Session)
-			case *eventv1.Event_ContributionWorded:
+			case *eventv1.Event_ContributionWorded: // a contribution was edited
 				markChanged(fact.ContributionWorded.Session)
 			}
 		}
 	}
 }
 
-// changesSessionSummary reports whether an event can change the summary of its session that reports use.
+// changesSessionSummary reports whether an event can change what statistical reports say about its session.
 func changesSessionSummary(event *eventv1.Event) bool {
-	return affectsRoles(event) || event.GetSessionDescribed() != nil || event.GetDateChosen() != nil
+	return mayChangeDecisionRoles(event) || event.GetSessionDescribed() != nil || event.GetDateChosen() != nil
 }
 
 // trackFirstVote updates the time of the initiative's first vote if the commit opens a vote that is earlier than any
@@ -125,9 +127,10 @@ func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit 
 		b.progress[initiativeID] = progress
 		b.firstVotes[initiativeID] = progress.firstVoteAt
 
-		// Reports point out people who joined shortly before a vote, except those who joined before the first vote. So
-		// the later votes must be recomputed.
-		if err := b.markDirty(ctx, `initiative = ? AND opened_at >= ?`, initiativeID, openedAt.UnixMilli()); err != nil {
+		// Reports point out newcomers who joined shortly before a vote. Only people who joined after the first vote
+		// count as newcomers. The time of the first vote has changed, so recompute all later votes.
+		if err := b.markOutdated(ctx, `initiative = ? AND opened_at >= ?`,
+			initiativeID, openedAt.UnixMilli()); err != nil {
 			return err
 		}
 	}
@@ -137,14 +140,14 @@ func (b *batch) trackFirstVote(ctx context.Context, initiativeID string, commit 
 
 // firstVote returns when an initiative's first vote opened, in unix ns, or 0 if it has had no vote. The result is
 // cached, and includes the votes of this batch that are not written yet.
-func (b *batch) firstVote(ctx context.Context, initiativeID string) (unixNano int64, err error) {
-	unixNano, cached := b.firstVotes[initiativeID]
+func (b *batch) firstVote(ctx context.Context, initiativeID string) (firstVoteAt int64, err error) {
+	firstVoteAt, cached := b.firstVotes[initiativeID]
 	if !cached {
-		unixNano, err = FirstVote(ctx, b.tx, initiativeID)
-		b.firstVotes[initiativeID] = unixNano // harmless after an error, because a failed batch clears all caches
+		firstVoteAt, err = FirstVote(ctx, b.tx, initiativeID)
+		b.firstVotes[initiativeID] = firstVoteAt // harmless after an error, because a failed batch clears all caches
 	}
 
-	return unixNano, err
+	return firstVoteAt, err
 }
 
 // FirstVote returns the time at which an initiative's first vote opened, in unix ns, or 0 if it has had no vote.
@@ -154,7 +157,8 @@ func FirstVote(ctx context.Context, db tables.Querier, initiativeID string) (uni
 	return unixNano, err
 }
 
-// writeProgress stores each changed initiative's latest commit and the time of its first vote in the "pulse" table.
+// writeProgress stores each changed initiative's latest commit and the time of its first vote. They are kept in the
+// table "pulse", where voted_at is the time of the first vote.
 func (b *batch) writeProgress(ctx context.Context) error {
 	const upsert = `INSERT INTO pulse (initiative, seq, last_at, voted_at) VALUES (?, ?, ?, ?)
 		ON CONFLICT DO UPDATE SET seq = excluded.seq, last_at = max(last_at, excluded.last_at),
@@ -170,10 +174,10 @@ func (b *batch) writeProgress(ctx context.Context) error {
 	return nil
 }
 
-// writeSummaries rewrites the report summaries that this batch has made outdated. It skips decisions, because their
-// summaries need the roles and are written by writeDecision.
+// writeSummaries rewrites the outdated summaries of aggregates, from which statistical reports are computed. It skips
+// decisions, because their summaries need the roles and are written by writeDecision.
 func (b *batch) writeSummaries(ctx context.Context) error {
-	outdated := slices.SortedFunc(maps.Keys(b.summaries), func(x, y summaryKey) int {
+	outdated := slices.SortedFunc(maps.Keys(b.newEventSpans), func(x, y summaryKey) int {
 		return cmp.Or(cmp.Compare(x.rowID, y.rowID), cmp.Compare(x.sessionID, y.sessionID))
 	})
 
@@ -182,13 +186,13 @@ func (b *batch) writeSummaries(ctx context.Context) error {
 			continue
 		}
 
-		agg, err := b.fold(ctx, summary.rowID, summary.key)
+		agg, err := b.currentState(ctx, summary.rowID, summary.key)
 		if err != nil {
 			return err
 		}
-		const noForeignEvent = 0 // these summaries depend on no other aggregate
-		encoded := Part(agg.Aggregate, summary.sessionID).Append(nil)
-		if err := b.writeSummary(ctx, summary, noForeignEvent, encoded); err != nil {
+		const noDependency = 0                                                        // no other aggregate affects them
+		encodedSummary := ReportSummary(agg.Aggregate, summary.sessionID).Append(nil) // Append serializes
+		if err := b.writeSummary(ctx, summary, noDependency, encodedSummary); err != nil {
 			return err
 		}
 	}
@@ -196,9 +200,9 @@ func (b *batch) writeSummaries(ctx context.Context) error {
 	return nil
 }
 
-// Part returns the summary of an aggregate from which reports are computed. The aggregate must not be a decision. For
-// an agenda item, a non-empty sessionID selects the summary of its discussion in that session.
-func Part(agg *aggregate.Aggregate, sessionID string) evidence.Part {
+// ReportSummary returns the facts about an aggregate that statistical reports need. The aggregate must not be a
+// decision. For an agenda item, a non-empty sessionID selects the summary of its discussion in that session.
+func ReportSummary(agg *aggregate.Aggregate, sessionID string) evidence.Part {
 	switch {
 	case agg.Kind == aggregate.Initiative:
 		return evidence.OfInitiative(agg)
@@ -206,17 +210,17 @@ func Part(agg *aggregate.Aggregate, sessionID string) evidence.Part {
 		return evidence.OfSession(agg)
 	case agg.Kind == aggregate.Questionnaire:
 		return evidence.OfQuestionnaire(agg)
-	case sessionID != "": // the discussion of an agenda item in one session
+	case sessionID != "": // "talk" is the discussion of an agenda item in one session
 		return evidence.OfTalk(agg, sessionID)
 	}
 
 	return evidence.OfItem(agg)
 }
 
-// writeSummary stores the encoded summary of an aggregate, from which reports are computed, in the "part" table. A
-// summary may depend on events of other aggregates. lastForeignEvent is the time of the latest such event in unix ms,
-// or 0 if there is none.
-func (b *batch) writeSummary(ctx context.Context, summary summaryKey, lastForeignEvent int64, body []byte) error {
+// writeSummary stores the encoded summary of an aggregate, from which reports are computed. The table of summaries is
+// called "part". A summary may depend on events of other aggregates. lastDependencyAt (the column "beside_at") is the
+// time of the latest such event in unix ms, or 0 if there is none.
+func (b *batch) writeSummary(ctx context.Context, summary summaryKey, lastDependencyAt int64, body []byte) error {
 	if body == nil { // the column is NOT NULL
 		body = []byte{}
 	}
@@ -226,6 +230,6 @@ func (b *batch) writeSummary(ctx context.Context, summary summaryKey, lastForeig
 		`INSERT INTO part (initiative, aggregate, session, since, last_at, beside_at, body)
 		VALUES (?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO UPDATE SET since = min(since, excluded.since),
 			last_at = max(last_at, excluded.last_at), beside_at = excluded.beside_at, body = excluded.body`,
-		summary.initiative, summary.rowID, summary.sessionID, newSpan.first, newSpan.last, lastForeignEvent, body,
+		summary.initiative, summary.rowID, summary.sessionID, newSpan.first, newSpan.last, lastDependencyAt, body,
 	).Exec(ctx, b.tx)
 }

@@ -22,101 +22,102 @@ import (
 )
 
 const (
-	// maxFolds is the maximum number of folds (aggregate states) that a Projector caches between batches.
-	maxFolds = 2048
-	// IdleFolds is the number of aggregate states that stay cached after startup. It is enough for a running meeting.
-	IdleFolds = 64
+	// maxCachedAggregates is the maximum number of aggregate states that a Projector caches between batches.
+	maxCachedAggregates = 2048
+	// IdleCacheSize is how many aggregate states stay cached once the projector has caught up with the log at startup.
+	// It is enough for a running meeting.
+	IdleCacheSize = 64
 )
 
 // Projector projects the log of one workspace. Only one transaction uses it at a time.
 type Projector struct {
-	// Changed has the ids of the initiatives that the last batch changed.
-	Changed []string
-	// Urgent is true for the initiatives in Changed whose clients must be notified at once. The notification for the
-	// others, which had only high-volume events such as ballots, can be delayed.
-	Urgent map[string]bool
-	// DestroyedKeys has the ids of the encryption keys to destroy, whose texts the last batch corrected or withdrew.
-	DestroyedKeys [][]byte
+	// ChangedInitiatives has the ids of the initiatives that the last batch changed.
+	ChangedInitiatives []string
+	// IsUrgent says, by the id of a changed initiative, whether its clients must be notified at once. The notification
+	// can be delayed if the initiative had only high-volume events such as ballots.
+	IsUrgent map[string]bool
+	// KeysToDestroy has ids of encryption keys. The last batch corrected or withdrew the texts that they encrypt.
+	KeysToDestroy [][]byte
 
-	folds          *lru.Cache[int64, tables.Folded] // the current states of aggregates, by row id
+	aggregateCache *lru.Cache[int64, tables.ReplayedAggregate] // the current states of aggregates, by row id
 	rowIDs         *lru.Cache[aggregate.Key, int64]
 	firstVotes     map[string]int64 // by initiative id: when its first vote opened, in unix ns
 	lastEnrolments map[string]int64 // by initiative id: when someone last joined or changed constituency, in unix ns
-	// declarations caches the constituency (stakeholder group) that each person last declared.
-	declarations *lru.Cache[member, declaration]
+	// constituencyCache caches the constituency (stakeholder group) that each person last declared.
+	constituencyCache *lru.Cache[member, affiliation]
 	// powerCache caches voting power, because a group usually votes by the same rule with the same people.
 	powerCache *power.Memo
-	// withoutRoles has the row ids of decisions that are known to have no stored roles, such as open votes. Without it,
-	// every ballot would cause a query and a delete for the decision's roles.
-	withoutRoles map[int64]bool
-	// pendingCommitColumns buffers the column values of commits that are applied but not yet inserted into the table
-	// record, so that writeCommits can insert many with one statement.
+	// decisionsWithoutRoles has the row ids of decisions that are known to have no stored roles, such as open votes.
+	// Without it, every ballot would cause a query and a delete for the decision's roles.
+	decisionsWithoutRoles map[int64]bool
+	// pendingCommitColumns buffers the column values of commits that are applied but not yet stored, so that
+	// writeCommits can insert many commits with one statement.
 	pendingCommitColumns []any
 }
 
 // New returns a projector with empty caches.
 func New() *Projector {
 	return &Projector{
-		folds:        tables.NewCache[int64, tables.Folded](maxFolds),
-		rowIDs:       tables.NewCache[aggregate.Key, int64](4 * maxFolds),
-		declarations: tables.NewCache[member, declaration](4 * maxFolds),
-		firstVotes:   map[string]int64{}, lastEnrolments: map[string]int64{}, withoutRoles: map[int64]bool{},
-		powerCache: &power.Memo{},
+		aggregateCache:    tables.NewCache[int64, tables.ReplayedAggregate](maxCachedAggregates),
+		rowIDs:            tables.NewCache[aggregate.Key, int64](4 * maxCachedAggregates),
+		constituencyCache: tables.NewCache[member, affiliation](4 * maxCachedAggregates),
+		firstVotes:        map[string]int64{}, lastEnrolments: map[string]int64{},
+		decisionsWithoutRoles: map[int64]bool{}, powerCache: &power.Memo{},
 	}
 }
 
 // View returns the callbacks through which package projection runs the projector.
 func (p *Projector) View() projection.View {
-	return projection.View{Name: tables.ViewName, Apply: p.apply, Undone: p.clearCaches}
+	return projection.View{Name: tables.ProjectionName, Apply: p.apply, Undone: p.clearCaches}
 }
 
 // Shrink evicts all cached aggregate states except the n most recently used. This is safe even during a batch, because
 // an evicted state is replayed from its stored commits when it is needed again.
 func (p *Projector) Shrink(n int) {
-	p.folds.Resize(n)
-	p.folds.Resize(maxFolds) // lets the cache grow again
+	p.aggregateCache.Resize(n)
+	p.aggregateCache.Resize(maxCachedAggregates) // lets the cache grow again
 }
 
 // clearCaches empties the caches that mirror the database. It must be called after a transaction has failed, because
 // they still contain that transaction's changes.
 func (p *Projector) clearCaches() {
-	p.folds.Purge()
+	p.aggregateCache.Purge()
 	p.rowIDs.Purge()
-	p.declarations.Purge()
+	p.constituencyCache.Purge()
 	clear(p.firstVotes)
 	clear(p.lastEnrolments)
-	clear(p.withoutRoles)
+	clear(p.decisionsWithoutRoles)
 }
 
 // batch holds the state of one transaction of a Projector. It collects what the commits have changed, so that each
 // affected row is written only once, at the end. Its int64 map keys are the row ids of aggregates.
 type batch struct {
 	*Projector
-	tx          *sql.Tx
-	created     map[int64]bool                // aggregates whose first commit is in the batch
-	dirty       map[int64]bool                // decisions whose rows and roles must be recomputed
-	linkChanges map[int64]linkChange          // aggregates whose references to other aggregates may have changed
-	summaries   map[summaryKey]timeSpan       // outdated report summaries, with the time range of their new events
-	progress    map[string]initiativeProgress // the latest commit and the first vote, by initiative id
-	listed      map[int64]listedChange        // aggregates whose list entries are outdated
-	home        homeChanges                   // changes to the members' home pages
+	tx                *sql.Tx
+	created           map[int64]bool                // aggregates whose first commit is in the batch
+	outdatedDecisions map[int64]bool                // decisions whose rows and roles must be recomputed
+	linkChanges       map[int64]linkChange          // aggregates whose references to other aggregates may have changed
+	newEventSpans     map[summaryKey]timeSpan       // by summary for reports: the time range of its new events
+	progress          map[string]initiativeProgress // the latest commit and the first vote, by initiative id
+	outdatedEntries   map[int64]outdatedListEntry   // aggregates whose list entries are outdated
+	homePages         homeChanges                   // changes to the members' home pages
 }
 
 // apply projects a batch of commits into the tables, within tx.
 func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commits []eventlog.Recorded) (err error) {
-	p.Changed, p.Urgent, p.DestroyedKeys = nil, map[string]bool{}, nil
+	p.ChangedInitiatives, p.IsUrgent, p.KeysToDestroy = nil, map[string]bool{}, nil
 	p.pendingCommitColumns = p.pendingCommitColumns[:0]
 	b := &batch{
-		Projector: p, tx: tx, created: map[int64]bool{}, dirty: map[int64]bool{},
-		linkChanges: map[int64]linkChange{}, summaries: map[summaryKey]timeSpan{},
-		progress: map[string]initiativeProgress{}, listed: map[int64]listedChange{},
+		Projector: p, tx: tx, created: map[int64]bool{}, outdatedDecisions: map[int64]bool{},
+		linkChanges: map[int64]linkChange{}, newEventSpans: map[summaryKey]timeSpan{},
+		progress: map[string]initiativeProgress{}, outdatedEntries: map[int64]outdatedListEntry{},
 	}
 
 	// The SQLite driver starts a goroutine for each statement whose context can be cancelled, and that costs more than
 	// most statements. So statements get a context without cancellation, and the loop checks callerCtx itself.
 	ctx := context.WithoutCancel(callerCtx)
 	var rowID int64
-	var agg tables.Folded
+	var agg tables.ReplayedAggregate
 	for _, recorded := range commits {
 		if err := callerCtx.Err(); err != nil {
 			return err
@@ -138,19 +139,22 @@ func (p *Projector) apply(callerCtx context.Context, tx *sql.Tx, _ string, commi
 	if err := b.writeCommits(ctx); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeProgress(ctx), b.writeSummaries(ctx), b.writeLinks(ctx), b.writeHome(ctx)); err != nil {
+	if err := errors.Join(b.writeProgress(ctx), b.writeSummaries(ctx), b.writeLinks(ctx),
+		b.writeHomePages(ctx)); err != nil {
 		return err
 	}
-	if err := b.writeListed(ctx); err != nil {
+	if err := b.writeListEntries(ctx); err != nil {
 		return err
 	}
 
-	return b.writeDirtyDecisions(ctx)
+	return b.writeOutdatedDecisions(ctx)
 }
 
 // project applies one commit to its aggregate, agg. It then writes the rows that depend on the commit, or marks them to
 // be written at the end of the batch.
-func (b *batch) project(ctx context.Context, rowID int64, agg tables.Folded, recorded eventlog.Recorded) error {
+func (b *batch) project(
+	ctx context.Context, rowID int64, agg tables.ReplayedAggregate, recorded eventlog.Recorded,
+) error {
 	seq, commit := recorded.Seq, recorded.Commit
 	b.pendingCommitColumns = append(b.pendingCommitColumns, rowID, int64(seq), recorded.Data) // for writeCommits
 	b.trackLinks(rowID, agg.Aggregate)
@@ -159,7 +163,7 @@ func (b *batch) project(ctx context.Context, rowID int64, agg tables.Folded, rec
 	}
 
 	for _, event := range commit.Events {
-		agg.Charters.Note(seq, event) // keeps the history of a decision's voting rule
+		agg.RuleHistory.Note(seq, event) // keeps the history of a decision's voting rule
 		if err := b.writeKeysToDestroy(ctx, event); err != nil {
 			return err
 		}
@@ -168,42 +172,43 @@ func (b *batch) project(ctx context.Context, rowID int64, agg tables.Folded, rec
 	if initiativeKey, ok := agg.InitiativeKey(); ok {
 		b.trackChangedInitiative(initiativeKey.ID, commit)
 		b.trackChangedSummaries(summaryKey{initiative: initiativeKey.ID, rowID: rowID, key: agg.Key}, seq, commit)
-		b.trackListed(rowID, agg.Key, seq, commit)
+		b.markListEntryOutdated(rowID, agg.Key, seq, commit)
 	}
 
-	b.home.track(rowID, agg.Aggregate, commit)
-	if err := b.markAffected(ctx, rowID, agg.Aggregate, commit); err != nil {
+	b.homePages.track(rowID, agg.Aggregate, commit)
+	if err := b.markAffectedDecisions(ctx, rowID, agg.Aggregate, commit); err != nil {
 		return err
 	}
 	if err := b.writeFeedEntry(ctx, rowID, agg.Aggregate, recorded); err != nil {
 		return err
 	}
 
-	return errors.Join(b.writeFacet(ctx, rowID, agg.Aggregate), b.writeLabel(ctx, agg.Aggregate))
+	return errors.Join(b.writeFilterAttributes(ctx, rowID, agg.Aggregate), b.writeClassification(ctx, agg.Aggregate))
 }
 
-// writeKeysToDestroy notes the encryption keys of the texts that an event corrects or withdraws, for later destruction.
+// writeKeysToDestroy notes the encryption keys of the texts that an event corrects or withdraws. They are destroyed
+// later. Despite its name, the table "destroyed" also holds keys that still await destruction.
 func (b *batch) writeKeysToDestroy(ctx context.Context, event *eventv1.Event) error {
 	const insert = `INSERT OR IGNORE INTO destroyed (key_id) VALUES (?)`
 	for _, keyID := range event.DestroyedKeys() {
 		if err := tables.SQL("store id of encryption key to destroy", insert, keyID).Exec(ctx, b.tx); err != nil {
 			return err
 		}
-		b.DestroyedKeys = append(b.DestroyedKeys, keyID)
+		b.KeysToDestroy = append(b.KeysToDestroy, keyID)
 	}
 
 	return nil
 }
 
-// trackChangedInitiative adds an initiative to b.Changed, and decides whether its clients must be notified at once. The
-// notification can wait if the commit has a high-volume event, such as a ballot, and adds nothing to the public feed.
+// trackChangedInitiative notes that a commit changed an initiative, and whether its clients must be notified at once.
 func (b *batch) trackChangedInitiative(initiativeID string, commit *eventv1.Commit) {
-	if !slices.Contains(b.Changed, initiativeID) {
-		b.Changed = append(b.Changed, initiativeID)
+	if !slices.Contains(b.ChangedInitiatives, initiativeID) {
+		b.ChangedInitiatives = append(b.ChangedInitiatives, initiativeID)
 	}
-	if !b.Urgent[initiativeID] {
+	if !b.IsUrgent[initiativeID] { // one urgent commit makes the whole batch urgent
+		// A high-volume event, such as a ballot, can wait unless the commit also adds to the public feed.
 		canWait := slices.ContainsFunc(commit.Events, isHighVolume) && entryKind(commit) == noEntry
-		b.Urgent[initiativeID] = !canWait
+		b.IsUrgent[initiativeID] = !canWait
 	}
 }
 
@@ -224,9 +229,10 @@ func isHighVolume(event *eventv1.Event) bool {
 var commitInserts = [...]struct {
 	commits   int
 	statement string
-}{{50, insertCommits(50)}, {10, insertCommits(10)}, {1, insertCommits(1)}}
+}{{50, insertCommitsSQL(50)}, {10, insertCommitsSQL(10)}, {1, insertCommitsSQL(1)}}
 
-func insertCommits(n int) string {
+// insertCommitsSQL returns an SQL statement that inserts n commits into "record", the table of commits.
+func insertCommitsSQL(n int) string {
 	return `INSERT INTO record (aggregate, seq, body) VALUES ` + tables.Repeat("(?, ?, ?)", n)
 }
 
@@ -254,7 +260,7 @@ func (b *batch) writeCommits(ctx context.Context) error {
 // aggregate is inserted, with the commit's sequence as its row id.
 func (b *batch) loadOrCreate(
 	ctx context.Context, key aggregate.Key, recorded eventlog.Recorded,
-) (int64, tables.Folded, error) {
+) (int64, tables.ReplayedAggregate, error) {
 	isFirstCommit := recorded.Commit.GetVersion() == 1
 	if !isFirstCommit || b.rowIDs.Contains(key) { // otherwise the aggregate is new, and the lookup can be skipped
 		if rowID, agg, err := b.load(ctx, key); !errors.Is(err, sql.ErrNoRows) {
@@ -262,10 +268,10 @@ func (b *batch) loadOrCreate(
 		}
 	}
 
-	rowID, agg := int64(recorded.Seq), tables.NewFolded(key)
+	rowID, agg := int64(recorded.Seq), tables.NewReplayedAggregate(key) // the first commit's sequence is the id
 	b.created[rowID] = true
 	b.rowIDs.Add(key, rowID)
-	b.folds.Add(rowID, agg)
+	b.aggregateCache.Add(rowID, agg)
 
 	const insert = `INSERT INTO aggregate (id, kind, key) VALUES (?, ?, ?)`
 	return rowID, agg, tables.SQL("store aggregate", insert, rowID, string(key.Kind), key.ID).Exec(ctx, b.tx)
@@ -273,7 +279,7 @@ func (b *batch) loadOrCreate(
 
 // load returns the row id and the current state of an aggregate. It returns sql.ErrNoRows if the aggregate does not
 // exist.
-func (b *batch) load(ctx context.Context, key aggregate.Key) (rowID int64, agg tables.Folded, err error) {
+func (b *batch) load(ctx context.Context, key aggregate.Key) (rowID int64, agg tables.ReplayedAggregate, err error) {
 	rowID, cached := b.rowIDs.Get(key)
 	if !cached {
 		if rowID, err = tables.RowID(ctx, b.tx, key); err != nil {
@@ -282,30 +288,31 @@ func (b *batch) load(ctx context.Context, key aggregate.Key) (rowID int64, agg t
 		b.rowIDs.Add(key, rowID)
 	}
 
-	agg, err = b.fold(ctx, rowID, key)
+	agg, err = b.currentState(ctx, rowID, key)
 	return rowID, agg, err
 }
 
-// fold returns the current state of an aggregate from the cache, or else replays its stored commits and caches the
-// result.
-func (b *batch) fold(ctx context.Context, rowID int64, key aggregate.Key) (tables.Folded, error) {
-	if agg, cached := b.folds.Get(rowID); cached {
+// currentState returns the current state of an aggregate from the cache, or else replays its stored commits and caches
+// the result.
+func (b *batch) currentState(ctx context.Context, rowID int64, key aggregate.Key) (tables.ReplayedAggregate, error) {
+	if agg, cached := b.aggregateCache.Get(rowID); cached {
 		return agg, nil
 	}
 
-	agg := tables.NewFolded(key)
+	agg := tables.NewReplayedAggregate(key)
 	if err := b.writeCommits(ctx); err != nil { // the replay must see the buffered commits too
 		return agg, err
 	}
 
-	// This filter accepts every event. It only serves to collect the history of a decision's voting rule.
+	// tables.Fold replays the commits and calls a filter for each event. This filter accepts every event, and only
+	// collects the history of a decision's voting rule.
 	noteRuleChanges := func(seq uint64, event *eventv1.Event) bool {
-		agg.Charters.Note(seq, event)
+		agg.RuleHistory.Note(seq, event)
 		return true
 	}
-	err := tables.Fold(ctx, b.tx, rowID, agg.Aggregate, tables.Latest, noteRuleChanges)
+	err := tables.Fold(ctx, b.tx, rowID, agg.Aggregate, tables.NoSeqLimit, noteRuleChanges)
 	if err == nil {
-		b.folds.Add(rowID, agg)
+		b.aggregateCache.Add(rowID, agg)
 	}
 
 	return agg, err
@@ -320,12 +327,13 @@ func unixMilli(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// writeFacet stores the attributes of an initiative or a session by which reports filter decisions, so that queries
-// need not replay each session. It does nothing for other aggregates.
-func (b *batch) writeFacet(ctx context.Context, rowID int64, agg *aggregate.Aggregate) error {
-	var scope, area, stage, sessionKind int32
+// writeFilterAttributes stores the attributes of an initiative or a session by which reports filter decisions, so that
+// queries need not replay each session. It does nothing for other aggregates. The attributes go into the table "facet".
+func (b *batch) writeFilterAttributes(ctx context.Context, rowID int64, agg *aggregate.Aggregate) error {
+	var scope, area, stage, sessionKind int32 // enums: an initiative's purpose, topic and stage, and a session's kind
 	var openedAt int64
 	var strictAttended, broadAttended string
+	// A "strict" user is a service user in the narrow sense. "Broad" also covers family members and peer workers.
 	var hasStrictUser, hasBroadUser, hasUndeclared bool
 
 	switch agg.Kind {
@@ -333,15 +341,14 @@ func (b *batch) writeFacet(ctx context.Context, rowID int64, agg *aggregate.Aggr
 		scope, area, stage = int32(agg.Initiative.Scope), int32(agg.Initiative.Area), int32(agg.Initiative.Stage)
 	case aggregate.Session:
 		sessionKind, openedAt = int32(agg.Session.Kind), unixMilli(agg.Session.OpenedAt)
-		// Note whether service users attended. The broad definition includes family members and peer workers, and the
-		// strict one does not.
+		// Note whether service users attended, under each of the two definitions.
 		strictAttended = evidence.UsersAttended(agg.Session, evidence.Strict)
 		broadAttended = evidence.UsersAttended(agg.Session, evidence.Broad)
 
-		// Citations of version 1 of the figures count everyone on the attendance list, even if absent. hasUndeclared
-		// means that the list cannot tell whether it has service users.
+		// Citations of version 1 of the statistics count everyone on the attendance list, even if absent. hasUndeclared
+		// (the column "unsaid") means that the list cannot tell whether it has service users.
 		hasUndeclared = evidence.UserAttendanceUnknown(agg.Session)
-		for _, seat := range agg.Session.Seats {
+		for _, seat := range agg.Session.Seats { // InView checks whether the person counts as a service user
 			hasStrictUser = hasStrictUser || evidence.InView(evidence.Strict, seat.Capacity)
 			hasBroadUser = hasBroadUser || evidence.InView(evidence.Broad, seat.Capacity)
 		}
