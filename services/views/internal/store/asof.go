@@ -26,13 +26,16 @@ type History struct {
 	AsOf time.Time
 
 	ws         *Workspace
-	aggregates map[aggregate.Key]tables.Folded // Aggregate is nil for a key that does not exist
-	keyByRow   map[int64]aggregate.Key         // has only the preloaded aggregates
+	aggregates map[aggregate.Key]tables.ReplayedAggregate // Aggregate is nil for a key that does not exist
+	keyByRow   map[int64]aggregate.Key                    // has only the preloaded aggregates
 }
 
 // AsOf returns a view of the workspace that ignores the events that occurred after asOf.
 func (w *Workspace) AsOf(asOf time.Time) *History {
-	return &History{AsOf: asOf, ws: w, aggregates: map[aggregate.Key]tables.Folded{}, keyByRow: map[int64]aggregate.Key{}}
+	return &History{
+		AsOf: asOf, ws: w, aggregates: map[aggregate.Key]tables.ReplayedAggregate{},
+		keyByRow: map[int64]aggregate.Key{},
+	}
 }
 
 // maxPreloaded is the number of aggregates that one query preloads, not counting the items and sessions that they refer
@@ -76,22 +79,22 @@ func (h *History) preload(ctx context.Context, rowIDs []int64) error {
 			UNION SELECT s.id FROM parent p JOIN aggregate s ON s.kind = 'session' AND s.key = p.session) n
 		JOIN aggregate a ON a.id = n.id JOIN record r ON r.aggregate = a.id ORDER BY a.id, r.seq`, string(rowIDsJSON))
 
-	var agg tables.Folded
+	var agg tables.ReplayedAggregate
 	var rowID, previousRowID, seq int64
 	var kind, key, body sql.RawBytes
-	untilAsOf := tables.Until(h.AsOf)
+	skipLaterEvents := tables.Until(h.AsOf)
 
 	return query.Each(ctx, h.ws.DB, []any{&rowID, &kind, &key, &seq, &body}, func() error {
 		if rowID != previousRowID { // the first commit of the next aggregate
 			previousRowID = rowID
-			agg = tables.NewFolded(aggregate.Key{Kind: aggregate.Kind(kind), ID: string(key)})
+			agg = tables.NewReplayedAggregate(aggregate.Key{Kind: aggregate.Kind(kind), ID: string(key)})
 			h.aggregates[agg.Key] = agg
 			h.keyByRow[rowID] = agg.Key
 		}
 
-		commit, err := tables.Apply(agg.Aggregate, uint64(seq), body, untilAsOf)
+		commit, err := tables.Apply(agg.Aggregate, uint64(seq), body, skipLaterEvents)
 		for _, event := range commit.GetEvents() {
-			agg.Charters.Note(uint64(seq), event) // keeps the history of a decision's voting rule
+			agg.RuleHistory.Note(uint64(seq), event) // keeps the history of a decision's voting rule
 		}
 		return err
 	})
@@ -104,9 +107,9 @@ func (h *History) Find(ctx context.Context, kind aggregate.Kind, id string) (*ag
 		return agg.Aggregate, nil
 	}
 
-	agg, err := h.ws.Fold(ctx, key, tables.Latest, tables.Until(h.AsOf))
+	agg, err := h.ws.Fold(ctx, key, tables.NoSeqLimit, tables.Until(h.AsOf))
 	if err == nil {
-		h.aggregates[key] = tables.Folded{Aggregate: agg}
+		h.aggregates[key] = tables.ReplayedAggregate{Aggregate: agg}
 	}
 
 	return agg, err
@@ -139,18 +142,18 @@ func (h *History) itemAndSession(ctx context.Context, vote *aggregate.Aggregate)
 	return agendaItem.Item, meeting.Session, cmp.Or(itemErr, sessionErr)
 }
 
-// Part returns the summary of one aggregate (an evidence.Part) from which statistical reports are computed, as of
-// h.AsOf. For an agenda item, a non-empty sessionID selects its discussion in that session. Part must be called from
-// the callback of History.Each, which preloads the aggregate.
-func (h *History) Part(ctx context.Context, rowID int64, sessionID string) (evidence.Part, error) {
+// ReportSummary returns the facts about one aggregate that statistical reports need, as of h.AsOf. For an agenda item,
+// a non-empty sessionID selects its discussion in that session. ReportSummary must be called from the callback of
+// History.Each, which preloads the aggregate.
+func (h *History) ReportSummary(ctx context.Context, rowID int64, sessionID string) (evidence.Part, error) {
 	agg := h.aggregates[h.keyByRow[rowID]]
 	switch {
 	case agg.Aggregate == nil || agg.Seq == 0: // the aggregate has no commits
 		return evidence.Part{}, nil
 	case agg.Kind != aggregate.Decision:
-		return projector.Part(agg.Aggregate, sessionID), nil
+		return projector.ReportSummary(agg.Aggregate, sessionID), nil
 	case agg.Decision.Phase != decision.Closed:
-		return evidence.OfUndecided(agg.Aggregate), nil
+		return evidence.OfUndecided(agg.Aggregate), nil // the summary of a vote that is not closed
 	}
 
 	agendaItem, meeting, err := h.itemAndSession(ctx, agg.Aggregate)
@@ -158,14 +161,14 @@ func (h *History) Part(ctx context.Context, rowID int64, sessionID string) (evid
 		return evidence.Part{}, err
 	}
 
+	readFirstVoteTime := func() (int64, error) { return projector.FirstVote(ctx, h.ws.DB, tables.InitiativeID(agg.ID)) }
 	// Reports point out changes to the voting rule or the membership shortly before the vote.
-	firstVoteTime := func() (int64, error) { return projector.FirstVote(ctx, h.ws.DB, tables.InitiativeID(agg.ID)) }
-	recentChanges, err := projector.RecentChanges(ctx, h.ws.DB, agg, firstVoteTime)
+	recentChanges, err := projector.RecentChanges(ctx, h.ws.DB, agg, readFirstVoteTime)
 	if err != nil {
 		return evidence.Part{}, err
 	}
 
-	roleFacts := role.NewCase(agg.Decision, agendaItem, meeting, h.AsOf)
-	roles := role.Judge(roleFacts) // each party's role in the decision, such as "was consulted"
+	roleFacts := role.NewCase(agg.Decision, agendaItem, meeting, h.AsOf) // a Case is the input for deriving roles
+	roles := role.Judge(roleFacts)                                       // derives who had which role in the decision
 	return evidence.OfDecision(agg.Aggregate, agendaItem, meeting, roleFacts, roles, recentChanges), nil
 }

@@ -18,9 +18,9 @@ const (
 	// maxRequestTexts and maxRequestBytes limit one request to the people service. A response is no longer than its
 	// request, and both must stay well below bus.MaxPayload.
 	maxRequestTexts, maxRequestBytes = 5000, 4 << 20
-	// maxScreenBytes limits the total text in an unpaginated response.
-	maxScreenBytes = 4 << 20
-	// truncatedLength is the number of characters to which texts are cut once a response exceeds maxScreenBytes.
+	// maxResponseTextBytes is the total size of the texts in a response beyond which further texts are truncated.
+	maxResponseTextBytes = 4 << 20
+	// truncatedLength is the number of characters to which texts are cut once a response exceeds maxResponseTextBytes.
 	truncatedLength = 200
 )
 
@@ -29,14 +29,14 @@ const (
 // through a Decrypter, which omits texts that their authors do not consent to show (see isWithheld).
 type Decrypter struct {
 	ws           *Workspace
-	consents     *initiative.State // the group, which records who consents to having their texts shown; may be nil
+	group        *initiative.State // records who consents to having their texts shown; may be nil
 	forGroup     bool              // only members of the group read the response
 	unrestricted bool              // show texts even if they are hidden or lack their author's consent
 	maxBytes     int               // the total size beyond which further texts are truncated; 0 means no limit
 
-	positions      map[textKey]int         // the index of each text in sealed and decrypted
-	sealed         []*peoplev1.SealedWords // the encrypted texts, in the order in which they were added
-	decrypted      []string                // the texts decrypted so far, in the order of sealed
+	positions      map[textKey]int         // the index of each text in encrypted and decrypted
+	encrypted      []*peoplev1.SealedWords // the encrypted texts, in the order in which they were added
+	decrypted      []string                // the plain texts so far; decrypted[i] belongs to encrypted[i]
 	decryptedBytes int
 }
 
@@ -53,22 +53,22 @@ func (w *Workspace) Decrypter() *Decrypter { return &Decrypter{ws: w, positions:
 
 // WithConsents makes the decrypter show a text only if its author has consented to that in the given group.
 func (d *Decrypter) WithConsents(group *initiative.State) *Decrypter {
-	d.consents = group
+	d.group = group
 	return d
 }
 
-// ForGroup is like WithConsents, for a response that only group members read. It also shows the texts of people who
-// have not been asked for consent yet, because the group has already heard them speak. Minutes, files and feeds omit
-// those texts.
+// ForGroup configures d for a response that only group members read, and returns d. It hides a text only if the author
+// has explicitly refused consent. Authors who were not asked yet are shown, because the group has already heard them
+// speak. Minutes, files and feeds omit their texts.
 func (d *Decrypter) ForGroup(group *initiative.State) *Decrypter {
 	d.forGroup = true
 	return d.WithConsents(group)
 }
 
-// ForScreen is like ForGroup, but also shortens texts once the response exceeds maxScreenBytes. It is meant for
-// responses that are not paginated.
-func (d *Decrypter) ForScreen(group *initiative.State) *Decrypter {
-	d.maxBytes = maxScreenBytes
+// ForGroupWithLimit configures d for an unpaginated response that only group members read, and returns d. It hides the
+// texts of authors who refused consent, and shortens texts once the response exceeds maxResponseTextBytes.
+func (d *Decrypter) ForGroupWithLimit(group *initiative.State) *Decrypter {
+	d.maxBytes = maxResponseTextBytes
 	return d.ForGroup(group)
 }
 
@@ -82,11 +82,11 @@ func (d *Decrypter) Unrestricted() *Decrypter {
 // Build builds a response whose texts are decrypted in bulk. It calls build twice. In the first call, the decrypt
 // function only collects the texts and returns "". In the second call, it returns the decrypted texts.
 func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) error {
-	collect := func(text decider.Words) string {
+	queueForDecryption := func(text decider.Words) string { // Words is an encrypted text
 		d.Add(text)
 		return ""
 	}
-	build(collect)
+	build(queueForDecryption)
 	if err := d.Fetch(ctx); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (d *Decrypter) Build(ctx context.Context, build func(present.Decrypt)) erro
 // isWithheld reports whether a text must not be shown, because its author does not consent or the facilitator has
 // hidden it. If the decrypter has no consents, every text that has an author is withheld.
 func (d *Decrypter) isWithheld(text decider.Words) bool {
-	author := text.Of
+	author := text.Of // Of is the participant id of the text's author
 	switch {
 	case d.unrestricted:
 		return false
@@ -106,12 +106,13 @@ func (d *Decrypter) isWithheld(text decider.Words) bool {
 		return true
 	case author == "": // a text without an author needs no consent
 		return false
-	case d.consents == nil:
+	case d.group == nil:
 		return true
-	case d.forGroup: // withheld only after an explicit refusal
-		return d.consents.SaysNo(author, initiative.WordsInMinutes)
-	default: // also withheld if the author has not been asked yet
-		return d.consents.Refuses(author, initiative.WordsInMinutes)
+		// WordsInMinutes is the consent to being quoted.
+	case d.forGroup: // SaysNo is true only after an explicit refusal
+		return d.group.SaysNo(author, initiative.WordsInMinutes)
+	default: // Refuses is also true if the author has not been asked yet
+		return d.group.Refuses(author, initiative.WordsInMinutes)
 	}
 }
 
@@ -123,8 +124,9 @@ func (d *Decrypter) Add(texts ...decider.Words) {
 		}
 		key := newTextKey(text)
 		if _, isQueued := d.positions[key]; !isQueued {
-			d.positions[key] = len(d.sealed)
-			d.sealed = append(d.sealed, &peoplev1.SealedWords{Commit: text.Commit, Field: text.Field, Sealed: text.Sealed})
+			d.positions[key] = len(d.encrypted)
+			d.encrypted = append(d.encrypted,
+				&peoplev1.SealedWords{Commit: text.Commit, Field: text.Field, Sealed: text.Sealed})
 		}
 	}
 }
@@ -132,12 +134,12 @@ func (d *Decrypter) Add(texts ...decider.Words) {
 // Fetch asks the people service, which holds the keys, to decrypt ("open") the texts that were added since the last
 // call.
 func (d *Decrypter) Fetch(ctx context.Context) error {
-	for len(d.decrypted) < len(d.sealed) {
-		pending := d.sealed[len(d.decrypted):]
+	for len(d.decrypted) < len(d.encrypted) {
+		pending := d.encrypted[len(d.decrypted):]
 		batch := pending[:countFitting(pending)]
 		req := &peoplev1.OpenRequest{Workspace: d.ws.ID, Words: batch}
 
-		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req)
+		resp, err := bus.Call(ctx, d.ws.Reader.Store.Conn, peoplecall.Open, req) // Open decrypts the texts
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func TestAConsentThatIsWithdrawnTakesEffectWhereverWordsAreShown(t *testing.T) {
 			t.Errorf("%s: got withheld %v, want %v", what, got, want)
 		}
 	}
-	forFiles, forGroup := &Decrypter{consents: group}, &Decrypter{consents: group, forGroup: true}
+	forFiles, forGroup := &Decrypter{group: group}, &Decrypter{group: group, forGroup: true}
 
 	given(&eventv1.InitiativeOpened{}, &eventv1.ParticipantEnrolled{Participant: "u1"},
 		&eventv1.ConsentStated{Participant: "u1", Consent: initiative.WordsInMinutes, Given: true})

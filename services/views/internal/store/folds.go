@@ -27,8 +27,8 @@ const (
 	// maxSmallAggregateBytes is the total size of commits up to which an aggregate counts as small. It keeps the cache
 	// of a workspace below 256 MB.
 	maxSmallAggregateBytes = 128 << 10
-	// maxLargeAggregates is the number of larger aggregates that are cached, for all workspaces together. Examples are
-	// an item that was discussed for a whole day, and a session with thousands of people.
+	// maxLargeAggregates is how many aggregates above maxSmallAggregateBytes are cached, for all workspaces together.
+	// Examples are an item that was discussed for a whole day, and a session with thousands of people.
 	maxLargeAggregates = 16
 )
 
@@ -38,7 +38,7 @@ type sizedAggregate struct {
 	bytes int
 }
 
-// largeAggregateKey identifies an aggregate across workspaces.
+// largeAggregateKey is the key of the cache for aggregates with many commits, which all workspaces share.
 type largeAggregateKey struct {
 	workspace string
 	rowID     int64
@@ -56,7 +56,7 @@ func (w *Workspace) Locate(ctx context.Context, key aggregate.Key) (id, lastSeq 
 	}
 
 	cacheKey := string(key.Kind) + " " + key.ID
-	row, err := cachedLookup(w, &w.database.rowsByKey, cacheKey, readRow)
+	row, err := cachedLookup(w, &w.database.locationCache, cacheKey, readRow)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, 0, nil
 	}
@@ -91,7 +91,7 @@ func (w *Workspace) Loader(ctx context.Context) aggregate.Load {
 	return func(key aggregate.Key) (*aggregate.Aggregate, error) {
 		agg, err := w.Find(ctx, key.Kind, key.ID)
 		if agg == nil {
-			agg = aggregate.ToRead(key)
+			agg = aggregate.ToRead(key) // ToRead creates an empty, read-only aggregate
 		}
 		return agg, err
 	}
@@ -192,8 +192,8 @@ func (w *Workspace) GetWithInitiative(
 	return agg, group, err
 }
 
-// GetDecision returns a decision and its initiative. The decision reflects the current attendance of its session,
-// including the people who arrived or left after the decision's last commit.
+// GetDecision returns a decision (vote) and its initiative (group). The decision reflects the current attendance of its
+// session, including the people who arrived or left after the decision's last commit.
 func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *aggregate.Aggregate, err error) {
 	if vote, group, err = w.GetWithInitiative(ctx, aggregate.Decision, id); err != nil {
 		return nil, nil, err
@@ -205,7 +205,7 @@ func (w *Workspace) GetDecision(ctx context.Context, id string) (vote, group *ag
 		return nil, nil, err
 	}
 
-	attendance := aggregate.RoomOf(group, meeting)
+	attendance := aggregate.RoomOf(group, meeting) // a "room" says who is present
 	return vote.WithRoom(attendance), group, nil
 }
 
@@ -215,9 +215,9 @@ func (w *Workspace) loadCached(
 	ctx context.Context, rowID int64, key aggregate.Key, lastSeq int64,
 ) (*aggregate.Aggregate, error) {
 	smallCache, largeCache := w.database.aggregates, w.Reader.Store.largeAggregates
-	largeKey := largeAggregateKey{workspace: w.ID, rowID: rowID}
-	cached, isLarge := largeCache.Get(largeKey)
-	if !isLarge {
+	largeCacheKey := largeAggregateKey{workspace: w.ID, rowID: rowID}
+	cached, isInLargeCache := largeCache.Get(largeCacheKey) // each aggregate is in at most one of the two caches
+	if !isInLargeCache {
 		cached, _ = smallCache.Get(rowID)
 	}
 
@@ -235,13 +235,13 @@ func (w *Workspace) loadCached(
 		_, err := tables.Apply(agg.Aggregate, seq, body, nil) // nil: apply all events
 		return err
 	}
-	if err := tables.EachCommit(ctx, w.DB, rowID, int64(agg.Seq), tables.Latest, applyCommit); err != nil {
+	if err := tables.EachCommit(ctx, w.DB, rowID, int64(agg.Seq), tables.NoSeqLimit, applyCommit); err != nil {
 		return nil, err
 	}
 
 	if agg.bytes > maxSmallAggregateBytes {
 		smallCache.Remove(rowID)
-		largeCache.Add(largeKey, agg)
+		largeCache.Add(largeCacheKey, agg)
 	} else {
 		smallCache.Add(rowID, agg)
 	}

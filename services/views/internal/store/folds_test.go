@@ -23,7 +23,7 @@ func mustGet(t *testing.T, server *viewstest.Server, kind aggregate.Kind, id str
 func TestCachedFold_KeepsAggregateThatBecameLarge(t *testing.T) {
 	t.Parallel()
 
-	server := viewstest.Assembly(t, 4)
+	server := viewstest.LargeMeeting(t, 4)
 	mustGet(t, server, aggregate.Item, "csm:i1")
 	sealed := &eventv1.Sealed{KeyId: make([]byte, 16), Version: 1, Ciphertext: make([]byte, 2000)}
 
@@ -42,13 +42,13 @@ func TestCachedFold_KeepsAggregateThatBecameLarge(t *testing.T) {
 func TestCachedFold_AddsNewBallotsToCopy(t *testing.T) {
 	t.Parallel()
 
-	server := viewstest.Assembly(t, 4)
+	server := viewstest.LargeMeeting(t, 4)
 	key := aggregate.Key{Kind: aggregate.Decision, ID: "csm:s1:d2"}
 	before := mustGet(t, server, key.Kind, key.ID)
 	server.Do(viewstest.Cast(key.ID, viewstest.Ballot(before.Decision.Awaited()[0], viewstest.No)))
 	after := mustGet(t, server, key.Kind, key.ID)
 
-	whole, err := server.CatchUp("dsm").Fold(t.Context(), key, tables.Latest, nil)
+	whole, err := server.CatchUp("dsm").Fold(t.Context(), key, tables.NoSeqLimit, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -52,7 +52,7 @@ func AtSequence[Req sequenceRequest, Resp any](
 func CaughtUp[Req workspaceRequest, Resp any](
 	s *Store, handle func(context.Context, *Workspace, Req) (Resp, error),
 ) handler[Req, Resp] {
-	return WithWorkspace(s, func(Req) Freshness { return Freshness{CaughtUp: true} }, handle)
+	return WithWorkspace(s, func(Req) Freshness { return Freshness{WaitForLogEnd: true} }, handle)
 }
 
 // WithWorkspace turns a query function that takes a Workspace into a bus handler. The handler first waits until the

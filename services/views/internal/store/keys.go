@@ -22,8 +22,8 @@ const (
 	// destroyTimeout is how long the announcement of a change waits for the change's keys to be destroyed. After that,
 	// the request is retried in the background.
 	destroyTimeout = 2 * time.Second
-	// maxDestroyedKeys is the maximum number of keys in one request.
-	maxDestroyedKeys = 5000
+	// maxKeysPerRequest is the maximum number of encryption keys that one request asks to destroy.
+	maxKeysPerRequest = 5000
 )
 
 // pendingKeys holds the ids of encryption keys whose destruction the people service has not confirmed yet.
@@ -52,7 +52,7 @@ func (s *Store) destroyKeys(ctx context.Context, workspaceID string, pending *pe
 	defer pending.mu.Unlock()
 
 	for len(pending.keys) > 0 {
-		batch := pending.keys[:min(len(pending.keys), maxDestroyedKeys)]
+		batch := pending.keys[:min(len(pending.keys), maxKeysPerRequest)]
 		if _, err := bus.Call(ctx, s.Conn, peoplecall.Destroy, &peoplev1.DestroyRequest{Keys: batch}); err != nil {
 			if s.ctx.Err() == nil {
 				s.Logger.Warn("views: failed to destroy the encryption keys of withdrawn texts; will retry",

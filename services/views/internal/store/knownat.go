@@ -31,51 +31,51 @@ import (
 // In contrast, asof.go selects events by the time at which they occurred, and works on either set of tables.
 
 const (
-	// maxTableSets is how many point-in-time databases are kept. The least recently used one is removed first.
-	maxTableSets = 128
-	// minimumAge is how far in the past a query's known_at time must lie before the query is answered. A commit gets
-	// its timestamp shortly before it is stored, so the log may still lack commits with a more recent timestamp.
-	minimumAge = 2 * time.Second
-	// maxInstants is the size of the cache that maps a known_at time to the last commit recorded by then.
-	maxInstants = 4096
+	// maxPastDatabases is how many point-in-time databases are kept. The least recently used one is removed first.
+	maxPastDatabases = 128
+	// commitStorageDelay is how long a commit may take to be stored after it gets its timestamp. A query about a more
+	// recent time must wait, because the log may still lack commits from that time.
+	commitStorageDelay = 2 * time.Second
+	// lastCommitCacheSize is the size of the cache that maps a point in time to the last commit recorded by then.
+	lastCommitCacheSize = 4096
 )
 
-// pastTables manages the point-in-time databases that answer queries about an earlier state of the event log. Their
-// files are temporary, and are deleted at each start.
-type pastTables struct {
+// pastDatabasePool manages the point-in-time databases that answer queries about an earlier state of the event log.
+// Their files are temporary, and are deleted at each start.
+type pastDatabasePool struct {
 	dir         string
-	buildSlots  chan struct{}               // a semaphore that limits how many databases are built at once
-	lastCommits *lru.Cache[instant, uint64] // the sequence of the last commit that was recorded by each instant
+	buildSlots  chan struct{}                     // a semaphore that limits how many databases are built at once
+	lastCommits *lru.Cache[lastCommitKey, uint64] // the last commit that was recorded by a given time
 
-	mu   sync.Mutex // guards sets, and the fields readers and lastUsed of each set
-	sets map[cutoff]*tableSet
+	mu       sync.Mutex // guards byLogEnd, and the fields readers and lastUsed of its values
+	byLogEnd map[logPosition]*pastDatabase
 }
 
-// instant is the cache key for a point in time in one workspace's event log.
-type instant struct {
+// lastCommitKey is the key of a cache that maps a workspace and a point in time to the last commit recorded by then.
+type lastCommitKey struct {
 	workspace string
 	unixNano  int64
 }
 
-// cutoff is a position in a workspace's event log. It identifies the point-in-time database that ends with that commit.
-type cutoff struct {
+// logPosition identifies a point-in-time database by the last commit of the workspace's event log that it contains.
+type logPosition struct {
 	workspace string
 	seq       uint64
 }
 
-func (c cutoff) fileName() string { return c.workspace + "-" + strconv.FormatUint(c.seq, 10) }
+func (c logPosition) fileName() string { return c.workspace + "-" + strconv.FormatUint(c.seq, 10) }
 
-// tableSet is a point-in-time database: the read model of one workspace as it was at a cutoff in the event log.
-type tableSet struct {
-	cutoff
-	built    chan struct{} // closed when database or err is set
-	database *database
-	err      error
-	readers  int // the number of queries that are using the database
-	lastUsed time.Time
+// pastDatabase is a point-in-time database: the read model of one workspace as it was after an earlier commit.
+type pastDatabase struct {
+	logPosition               // the last commit that the database contains
+	built       chan struct{} // closed when database or err is set
+	database    *database     // the SQLite tables and their caches
+	err         error
+	readers     int // the number of queries that are using the database
+	lastUsed    time.Time
 }
 
-func (t *tableSet) isBuilt() bool {
+func (t *pastDatabase) isBuilt() bool {
 	select {
 	case <-t.built:
 		return true
@@ -84,11 +84,12 @@ func (t *tableSet) isBuilt() bool {
 	}
 }
 
-func newPastTables(dir string) *pastTables {
-	return &pastTables{
-		dir: dir, sets: map[cutoff]*tableSet{},
+// newPastDatabasePool returns an empty pool of point-in-time databases, which keeps their files in dir.
+func newPastDatabasePool(dir string) *pastDatabasePool {
+	return &pastDatabasePool{
+		dir: dir, byLogEnd: map[logPosition]*pastDatabase{},
 		buildSlots:  make(chan struct{}, runtime.GOMAXPROCS(0)),
-		lastCommits: tables.NewCache[instant, uint64](maxInstants),
+		lastCommits: tables.NewCache[lastCommitKey, uint64](lastCommitCacheSize),
 	}
 }
 
@@ -103,15 +104,15 @@ func (s *Store) AsKnownAt(
 	}
 
 	reader = &Reader{Store: s, past: map[string]*Workspace{}}
-	if reader.knownAt, err = s.awaitMinimumAge(ctx, knownAt.AsTime()); err != nil {
+	if reader.knownAt, err = s.awaitCompleteLog(ctx, knownAt.AsTime()); err != nil {
 		return nil, nil, err
 	}
 
 	// Each workspace gets a separate database that ends with its last commit up to that time.
 	pastDatabases, err := s.acquireAll(ctx, workspaceID, reader.knownAt)
 	release = func() {
-		for _, set := range pastDatabases {
-			s.pastTables.release(set)
+		for _, pastDB := range pastDatabases {
+			s.pastDatabases.release(pastDB)
 		}
 	}
 	if err != nil {
@@ -119,24 +120,24 @@ func (s *Store) AsKnownAt(
 		return nil, nil, err
 	}
 
-	for _, set := range pastDatabases {
-		ws := reader.workspace(set.workspace, set.database)
-		ws.cutoff = set.seq
+	for _, pastDB := range pastDatabases {
+		ws := reader.workspace(pastDB.workspace, pastDB.database)
+		ws.cutoff = pastDB.seq
 		reader.past[ws.ID] = ws
 	}
 
 	return reader, release, nil
 }
 
-// awaitMinimumAge makes sure that the log is complete up to knownAt, and returns the time to query. It waits until
-// knownAt is at least minimumAge old, because a commit is stored shortly after its timestamp.
-func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Time, error) {
+// awaitCompleteLog waits until the log is complete up to the time knownAt, and returns the time to query. A commit is
+// stored shortly after its timestamp, so the log is complete only once commitStorageDelay has passed.
+func (s *Store) awaitCompleteLog(ctx context.Context, knownAt time.Time) (time.Time, error) {
 	now := s.Now()
-	if knownAt.Sub(now) > minimumAge { // too far in the future to wait for: use the latest time that is old enough
-		return now.Add(-minimumAge), nil
+	if knownAt.Sub(now) > commitStorageDelay { // too far ahead to wait for: use the latest time that is complete
+		return now.Add(-commitStorageDelay), nil
 	}
 
-	if delay := knownAt.Add(minimumAge).Sub(now); delay > 0 {
+	if delay := knownAt.Add(commitStorageDelay).Sub(now); delay > 0 {
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():
@@ -150,7 +151,9 @@ func (s *Store) awaitMinimumAge(ctx context.Context, knownAt time.Time) (time.Ti
 // acquireAll returns a point-in-time database for the given workspace, or for each workspace if workspaceID is empty.
 // It builds missing databases concurrently and waits for them. The caller must release the returned databases, even if
 // there is an error.
-func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time.Time) (sets []*tableSet, err error) {
+func (s *Store) acquireAll(
+	ctx context.Context, workspaceID string, knownAt time.Time,
+) (databases []*pastDatabase, err error) {
 	workspaces, err := s.Current().Workspaces(ctx, workspaceID, Freshness{})
 	if err != nil {
 		return nil, err
@@ -159,25 +162,25 @@ func (s *Store) acquireAll(ctx context.Context, workspaceID string, knownAt time
 	for _, ws := range workspaces {
 		seq, err := s.lastCommitRecordedBy(ctx, ws.ID, knownAt)
 		if err != nil {
-			return sets, err
+			return databases, err
 		}
 		if seq > 0 { // 0: the workspace did not exist yet at knownAt
-			sets = append(sets, s.acquire(cutoff{workspace: ws.ID, seq: seq}))
+			databases = append(databases, s.acquire(logPosition{workspace: ws.ID, seq: seq}))
 		}
 	}
 
-	for _, set := range sets {
+	for _, pastDB := range databases {
 		select {
-		case <-set.built:
+		case <-pastDB.built:
 		case <-ctx.Done():
-			return sets, decider.Refuse("evidence/being-prepared")
+			return databases, decider.Refuse("evidence/being-prepared")
 		}
-		if set.err != nil {
-			return sets, set.err
+		if pastDB.err != nil {
+			return databases, pastDB.err
 		}
 	}
 
-	return sets, nil
+	return databases, nil
 }
 
 // pastWorkspaces returns the workspace with the given id as it was at r.knownAt, or all workspaces if id is empty.
@@ -187,20 +190,20 @@ func (r *Reader) pastWorkspaces(id string) ([]*Workspace, error) {
 		return slices.SortedFunc(maps.Values(r.past), byID), nil
 	}
 	if r.past[id] == nil {
-		return nil, decider.Refuse(CodeNothingKnown, "when", r.knownAt.UTC().Format(time.RFC3339))
+		return nil, decider.Refuse(CodeWorkspaceNotYetCreated, "when", r.knownAt.UTC().Format(time.RFC3339))
 	}
 
 	return []*Workspace{r.past[id]}, nil
 }
 
-// CodeNothingKnown is the refusal code for a workspace that did not exist yet at the requested known_at time.
-const CodeNothingKnown = "evidence/nothing-known"
+// CodeWorkspaceNotYetCreated is the error code for a query about a time at which the workspace did not exist yet.
+const CodeWorkspaceNotYetCreated = "evidence/nothing-known"
 
 // lastCommitRecordedBy returns the sequence of the last commit that was recorded in a workspace by knownAt, or 0 if
 // there is none. It uses a binary search, because recording times never decrease along the log.
 func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, knownAt time.Time) (uint64, error) {
-	cacheKey := instant{workspace: workspaceID, unixNano: knownAt.UnixNano()}
-	if seq, cached := s.pastTables.lastCommits.Get(cacheKey); cached {
+	cacheKey := lastCommitKey{workspace: workspaceID, unixNano: knownAt.UnixNano()}
+	if seq, cached := s.pastDatabases.lastCommits.Get(cacheKey); cached {
 		return seq, nil
 	}
 
@@ -223,7 +226,7 @@ func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, kn
 	// Search returns the number of commits up to knownAt, which equals the sequence of the last of them.
 	seq := uint64(sort.Search(int(commitCount), isRecordedLater))
 	if err == nil {
-		s.pastTables.lastCommits.Add(cacheKey, seq)
+		s.pastDatabases.lastCommits.Add(cacheKey, seq)
 	}
 
 	return seq, err
@@ -231,18 +234,18 @@ func (s *Store) lastCommitRecordedBy(ctx context.Context, workspaceID string, kn
 
 // acquire returns the point-in-time database that ends at the given log position. If the database does not exist yet,
 // acquire starts to build it in the background. The database is kept at least until the caller releases it.
-func (s *Store) acquire(position cutoff) *tableSet {
-	past := s.pastTables
-	past.mu.Lock()
-	defer past.mu.Unlock()
+func (s *Store) acquire(position logPosition) *pastDatabase {
+	pool := s.pastDatabases
+	pool.mu.Lock()
+	defer pool.mu.Unlock()
 
-	pastDB := past.sets[position]
+	pastDB := pool.byLogEnd[position]
 	if pastDB == nil {
-		pastDB = &tableSet{cutoff: position, built: make(chan struct{})}
-		past.sets[position] = pastDB
+		pastDB = &pastDatabase{logPosition: position, built: make(chan struct{})}
+		pool.byLogEnd[position] = pastDB
 		s.Go(func(ctx context.Context) {
-			past.buildSlots <- struct{}{}
-			defer func() { <-past.buildSlots }()
+			pool.buildSlots <- struct{}{}
+			defer func() { <-pool.buildSlots }()
 			pastDB.database, pastDB.err = s.buildTables(ctx, position)
 			close(pastDB.built)
 		})
@@ -254,63 +257,65 @@ func (s *Store) acquire(position cutoff) *tableSet {
 }
 
 // release ends one query's use of a point-in-time database, and then cleans up the databases that no query uses. It
-// forgets those whose build failed, and deletes the least recently used ones while there are more than maxTableSets.
-func (p *pastTables) release(released *tableSet) {
+// forgets those whose build failed, and deletes the least recently used ones while there are more than
+// maxPastDatabases.
+func (p *pastDatabasePool) release(released *pastDatabase) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	released.readers--
 
-	var unused []*tableSet
-	for key, set := range p.sets {
+	var unused []*pastDatabase
+	for key, pastDB := range p.byLogEnd {
 		switch {
-		case set.readers > 0 || !set.isBuilt():
+		case pastDB.readers > 0 || !pastDB.isBuilt():
 			continue
-		case set.err != nil: // the next request tries again
-			delete(p.sets, key)
+		case pastDB.err != nil: // the next request tries again
+			delete(p.byLogEnd, key)
 		default:
-			unused = append(unused, set)
+			unused = append(unused, pastDB)
 		}
 	}
 
-	slices.SortFunc(unused, func(a, b *tableSet) int { return a.lastUsed.Compare(b.lastUsed) })
-	for _, set := range unused {
-		if len(p.sets) > maxTableSets {
-			_ = set.database.db.Close() // errors do not matter, because the data can be rebuilt from the log
-			_ = tables.Remove(p.dir, set.fileName())
-			delete(p.sets, set.cutoff)
+	slices.SortFunc(unused, func(a, b *pastDatabase) int { return a.lastUsed.Compare(b.lastUsed) })
+	for _, pastDB := range unused {
+		if len(p.byLogEnd) > maxPastDatabases {
+			_ = pastDB.database.db.Close() // errors do not matter, because the data can be rebuilt from the log
+			_ = tables.Remove(p.dir, pastDB.fileName())
+			delete(p.byLogEnd, pastDB.logPosition)
 		}
 	}
 }
 
 // close closes and deletes all point-in-time databases. It must run after the last request.
-func (p *pastTables) close() (errs error) {
+func (p *pastDatabasePool) close() (errs error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	for _, set := range p.sets {
-		if set.isBuilt() && set.err == nil {
-			errs = errors.Join(errs, set.database.db.Close())
+	for _, pastDB := range p.byLogEnd {
+		if pastDB.isBuilt() && pastDB.err == nil {
+			errs = errors.Join(errs, pastDB.database.db.Close())
 		}
 	}
-	clear(p.sets)
+	clear(p.byLogEnd)
 
 	return errors.Join(errs, os.RemoveAll(p.dir))
 }
 
-// buildTables builds a point-in-time database: the tables of a workspace up to the log position end. If the current
+// buildTables builds a point-in-time database: the tables of a workspace up to a log position. If the current
 // tables end exactly at that position, it copies them. Otherwise it replays the log.
-func (s *Store) buildTables(ctx context.Context, end cutoff) (*database, error) {
-	db, err := s.copyTables(ctx, end)
+func (s *Store) buildTables(ctx context.Context, position logPosition) (*database, error) {
+	db, err := s.copyTables(ctx, position)
 	if err != nil {
 		return nil, err
 	}
 
 	if db == nil { // the current tables end at another position
-		dir, name := s.pastTables.dir, end.fileName()
+		dir, name := s.pastDatabases.dir, position.fileName() // the location of the new database file
 		if db, err = tables.Open(dir, name); err != nil {
 			return nil, err
 		}
-		if err := projection.RebuildTo(ctx, s.log, end.workspace, db, projector.New().View(), end.seq); err != nil {
+		if err := projection.RebuildTo(ctx, s.log, position.workspace, db,
+			projector.New().View(), position.seq); err != nil {
 			return nil, errors.Join(err, db.Close(), tables.Remove(dir, name))
 		}
 	}
@@ -320,13 +325,13 @@ func (s *Store) buildTables(ctx context.Context, end cutoff) (*database, error) 
 
 // copyTables returns a copy of a workspace's current tables if they end exactly at the given log position. Otherwise it
 // returns nil without an error.
-func (s *Store) copyTables(ctx context.Context, position cutoff) (*sqlite.DB, error) {
+func (s *Store) copyTables(ctx context.Context, position logPosition) (*sqlite.DB, error) {
 	currentSeq, _ := s.database(position.workspace).runner.Position(position.workspace)
 	if currentSeq != position.seq {
 		return nil, nil
 	}
 
-	dir, name := s.pastTables.dir, position.fileName()
+	dir, name := s.pastDatabases.dir, position.fileName()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create directory for point-in-time databases: %w", err)
 	}

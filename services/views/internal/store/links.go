@@ -22,7 +22,7 @@ func (w *Workspace) FindAll(ctx context.Context, kind aggregate.Kind, ids ...str
 }
 
 // Linked returns the aggregates that have a link of the given relation to any of the targets, in order of creation. For
-// example, DiscussedIn and a session id return the agenda items that were discussed in that session.
+// example, ItemToSession and a session id return the agenda items that were discussed in that session.
 func (w *Workspace) Linked(
 	ctx context.Context, relation tables.Relation, targets ...string,
 ) ([]*aggregate.Aggregate, error) {
@@ -35,8 +35,8 @@ func (w *Workspace) Linked(
 	return w.listWhere(ctx, condition, string(relation), jsonList(targets))
 }
 
-// LinkedDuring returns the aggregates that have a link of the given relation to target, in order of creation. It
-// considers only links whose timestamp lies between from and to, inclusive.
+// LinkedDuring returns the aggregates that point to target through relation, in order of creation. For example, it
+// finds a group's closed meetings. It considers only links whose time lies between from and to, inclusive.
 func (w *Workspace) LinkedDuring(
 	ctx context.Context, relation tables.Relation, target string, from, to time.Time,
 ) ([]*aggregate.Aggregate, error) {
@@ -70,8 +70,8 @@ func (w *Workspace) Questionnaires(
 	const condition = `id IN (SELECT aggregate FROM link WHERE relation = ? AND target = ?
 		UNION ALL SELECT aggregate FROM link WHERE relation = ? AND target IN (SELECT value FROM json_each(?))
 		UNION ALL SELECT id FROM aggregate WHERE kind = 'questionnaire' AND key IN (SELECT value FROM json_each(?)))`
-	return w.listWhere(ctx, condition,
-		string(tables.AsksIn), sessionID, string(tables.AsksAbout), jsonList(itemIDs), jsonList(ids))
+	return w.listWhere(ctx, condition, string(tables.QuestionnaireToSession), sessionID,
+		string(tables.QuestionnaireToItem), jsonList(itemIDs), jsonList(ids))
 }
 
 // Union concatenates lists of aggregates and keeps only the first occurrence of each aggregate.

@@ -11,14 +11,14 @@ package store
 func cachedLookup[Result any](
 	w *Workspace, cache *resultCache, key string, read func() (result Result, mayCache bool, err error),
 ) (Result, error) {
-	seqBefore, isExact := w.exactSequence()
-	if result, isCached := cache.get(seqBefore, key); isCached && isExact {
+	seqBefore, isStable := w.stableSequence()
+	if result, isCached := cache.get(seqBefore, key); isCached && isStable {
 		return result.(Result), nil
 	}
 
 	result, mayCache, err := read()
-	seqAfter, isStillExact := w.exactSequence()
-	tablesUnchanged := isStillExact && seqAfter == seqBefore
+	seqAfter, isStillStable := w.stableSequence() // stable: no commit is being written
+	tablesUnchanged := isStillStable && seqAfter == seqBefore
 	if err == nil && mayCache && tablesUnchanged {
 		cache.put(seqBefore, key, result)
 	}
@@ -26,9 +26,9 @@ func cachedLookup[Result any](
 	return result, err
 }
 
-// exactSequence returns the sequence of the last commit that an SQL statement would see now. If isExact is false, the
-// statement might see other commits, so its result must not be cached.
-func (w *Workspace) exactSequence() (seq uint64, isExact bool) {
+// stableSequence returns the sequence of the last commit in the tables, for use as a cache version. isStable is false
+// while later commits are being written, and for point-in-time databases. Results must not be cached then.
+func (w *Workspace) stableSequence() (seq uint64, isStable bool) {
 	switch {
 	case w.Reader.IsPast(): // lookups in the tables of an earlier time are not worth caching
 		return 0, false

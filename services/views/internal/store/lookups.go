@@ -21,7 +21,7 @@ func (w *Workspace) Listings(ctx context.Context, initiativeID string) ([]presen
 	return w.listings(ctx, `initiative = ?`, initiativeID)
 }
 
-// SessionListings is like Listings, for the decisions of the given sessions.
+// SessionListings returns a short summary of each decision in the given sessions, for display in lists.
 func (w *Workspace) SessionListings(ctx context.Context, sessionIDs []string) ([]present.Listing, error) {
 	return w.listings(ctx, `session IN (SELECT value FROM json_each(?))`, jsonList(sessionIDs))
 }
@@ -33,7 +33,7 @@ func (w *Workspace) listings(ctx context.Context, condition, arg string) (listin
 		WHERE `+condition+` AND phase NOT IN (?, ?) ORDER BY posed_at, first_seq`,
 		arg, int(decision.Unknown), int(decision.Struck))
 
-	var row present.StoredListing
+	var row present.StoredListing // the encoded summary of one decision
 	columns := []any{&row.Question, &row.QuestionCommit, &row.Titles, &row.Summary}
 	err = query.Each(ctx, w.DB, columns, func() error {
 		listing, err := row.Decode()
@@ -44,14 +44,14 @@ func (w *Workspace) listings(ctx context.Context, condition, arg string) (listin
 	return listings, err
 }
 
-// SmallCells returns the privacy threshold of an initiative (a group): counts of people below the threshold must be
-// hidden. It returns 0 if the default threshold applies.
-func (w *Workspace) SmallCells(ctx context.Context, initiativeID string) (uint32, error) {
+// PrivacyThreshold returns the smallest count of people that may be shown for a group (an initiative). Lower counts
+// must be hidden. It returns 0 if the default threshold applies.
+func (w *Workspace) PrivacyThreshold(ctx context.Context, initiativeID string) (uint32, error) {
 	workspace, err := w.Find(ctx, aggregate.Workspace, w.ID)
 	if err != nil || workspace == nil {
 		return 0, err
 	}
-	if len(workspace.Workspace.SmallCells) == 0 { // the workspace has never set a threshold
+	if len(workspace.Workspace.SmallCells) == 0 { // SmallCells is the history of thresholds; none was ever set
 		return 0, nil
 	}
 
@@ -60,8 +60,8 @@ func (w *Workspace) SmallCells(ctx context.Context, initiativeID string) (uint32
 		return 0, err
 	}
 
+	createdSeq := group.Initiative.BegunSeq // the log sequence at which the group was created
 	// A group keeps the highest threshold that the workspace has had since the group was created.
-	createdSeq := group.Initiative.BegunSeq
 	threshold := workspace.Workspace.ThresholdsSince(createdSeq).Current()
 	if threshold == disclosure.People { // the default
 		return 0, nil
@@ -71,19 +71,19 @@ func (w *Workspace) SmallCells(ctx context.Context, initiativeID string) (uint32
 }
 
 // RulesVersion returns the version of the role rules that reports about the given workspaces cite. These rules derive
-// each party's role in a decision. Each decision stores the oldest version that yields its roles, and the result is the
-// highest of those versions. So the cited version changes only when a newer rule affects a decision.
+// who had which role in a decision. Each decision stores the lowest version that it needs. The result is the maximum
+// over all decisions, so it changes only when a newer rule affects a decision.
 func RulesVersion(ctx context.Context, workspaces ...*Workspace) (string, error) {
 	version := role.FirstVersion
 	for _, ws := range workspaces {
-		newest, err := Cached(ws, "rules", func() (newest sql.NullString, err error) {
-			err = tables.SQL("read version of role rules", `SELECT max(rules) FROM decision`).Scan(ctx, ws.DB, &newest)
-			return newest, err
+		highest, err := Cached(ws, "rules", func() (highest sql.NullString, err error) { // the newest rules version
+			err = tables.SQL("read version of role rules", `SELECT max(rules) FROM decision`).Scan(ctx, ws.DB, &highest)
+			return highest, err
 		})
 		if err != nil {
 			return "", err
 		}
-		version = max(version, newest.String)
+		version = max(version, highest.String)
 	}
 
 	return version, nil

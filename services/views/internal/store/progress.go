@@ -15,23 +15,24 @@ import (
 // behind for a while, they are reported as outdated, whatever the cause: a stopped projection, a full disk, or a log
 // that does not respond.
 
-// outdatedAfter is how long the tables may lag before they are reported as outdated. They lag briefly after every
+// maxLag is how long the tables may lag before they are reported as outdated. They lag briefly after every
 // commit, and longer after an import.
-const outdatedAfter = 5 * time.Second
+const maxLag = 5 * time.Second
 
 // lag describes tables that are behind their log.
 type lag struct {
-	currentUntil time.Time // when the first commit that the tables lack was recorded
-	noticedAt    time.Time // when the store noticed the lag
+	oldestUnappliedAt time.Time // the timestamp of the oldest commit that is not projected yet
+	noticedAt         time.Time // when the store noticed the lag
 }
 
 // pollProgress records for each workspace whether its tables lag behind its event log, and since when. It also logs an
 // error, once, if the system clock is behind the time of the last commit.
 func (s *Store) pollProgress() {
-	ctx, cancel := context.WithTimeout(s.ctx, outdatedAfter)
+	ctx, cancel := context.WithTimeout(s.ctx, maxLag) // a slower log counts as lagging
 	defer cancel()
 
-	lastSeqByWorkspace, err := s.log.Lasts(ctx) // if the log cannot be read, all workspaces count as lagging
+	// Lasts returns the last sequence of each log. If it fails, all workspaces count as lagging.
+	lastSeqByWorkspace, err := s.log.Lasts(ctx)
 	now := time.Now()
 	for id, d := range s.allDatabases() {
 		appliedSeq, errorCode := d.runner.Position(id)
@@ -39,8 +40,8 @@ func (s *Store) pollProgress() {
 		if isUpToDate {
 			d.lag.Store(nil)
 		} else if d.lag.Load() == nil { // the lag is new
-			firstMissingAt := s.recordingTime(ctx, id, appliedSeq+1, now)
-			d.lag.Store(&lag{currentUntil: firstMissingAt, noticedAt: now})
+			oldestUnappliedAt := s.recordingTime(ctx, id, appliedSeq+1, now)
+			d.lag.Store(&lag{oldestUnappliedAt: oldestUnappliedAt, noticedAt: now})
 		}
 	}
 
@@ -64,8 +65,8 @@ func (s *Store) recordingTime(ctx context.Context, id string, seq uint64, fallba
 	return fallback
 }
 
-// Progress reports how far the tables have followed the event log (the API calls this a Standing). If the tables are
-// outdated, the result also has the time up to which they are complete.
+// Progress reports how much of the event log has been applied to the tables. The API calls this report a Standing. If
+// the tables are outdated, the result also has the time up to which they are complete.
 func (w *Workspace) Progress() *apiv1.Standing {
 	if w.Reader.IsPast() {
 		return &apiv1.Standing{Workspace: w.ID, Sequence: w.cutoff}
@@ -73,21 +74,22 @@ func (w *Workspace) Progress() *apiv1.Standing {
 
 	clockLag := w.Reader.Store.steadyClock.Behind()
 	appliedSeq, errorCode := w.database.runner.Position(w.ID) // errorCode is set if the projection has stopped
-	progress := &apiv1.Standing{
+	progress := &apiv1.Standing{                              // a progress report; Unverified is the error code
 		Workspace: w.ID, Sequence: appliedSeq, Unverified: errorCode, ClockBehindSeconds: int64(clockLag / time.Second),
 	}
-	if l := w.database.lag.Load(); l != nil && time.Since(l.noticedAt) > outdatedAfter {
-		progress.CurrentUntil = timestamppb.New(l.currentUntil)
+	if l := w.database.lag.Load(); l != nil && time.Since(l.noticedAt) > maxLag {
+		progress.CurrentUntil = timestamppb.New(l.oldestUnappliedAt)
 	}
 
 	return progress
 }
 
-// Endpoints returns the endpoint of the Progress query. That query reports how far the tables of each workspace have
-// followed the event log (the API calls this a Standing).
+// Endpoints returns the endpoint of the Progress query. For each workspace, that query reports how much of the event
+// log has been applied to the tables.
 func Endpoints(s *Store) []bus.Endpoint {
+	// The API calls a workspace's progress report a Standing.
 	listProgress := func(context.Context, *apiv1.StandingRequest) (*apiv1.StandingResponse, error) {
-		resp := &apiv1.StandingResponse{}
+		resp := &apiv1.StandingResponse{} // one progress report for each workspace
 		for _, ws := range s.Workspaces() {
 			resp.Standings = append(resp.Standings, ws.Progress())
 		}

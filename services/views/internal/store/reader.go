@@ -15,8 +15,8 @@ import (
 	"tavolo/services/views/internal/tables"
 )
 
-// Reader gives access to the workspaces at one point in the log: either their current tables, or tables with only the
-// commits recorded by an earlier time (see AsKnownAt).
+// Reader gives queries access to the tables of all workspaces. It reads either the current tables, or a reconstruction
+// of the tables at a past time (see AsKnownAt).
 type Reader struct {
 	Store *Store
 
@@ -30,7 +30,7 @@ func (s *Store) Current() *Reader { return &Reader{Store: s} }
 // IsPast reports whether the reader sees the tables of an earlier time instead of the current tables.
 func (r *Reader) IsPast() bool { return r.past != nil }
 
-// Now returns the current time or, for the tables of an earlier time, that earlier time.
+// Now returns the current time. A reader of a past state returns the time of that state instead.
 func (r *Reader) Now() time.Time {
 	if r.IsPast() {
 		return r.knownAt
@@ -53,8 +53,8 @@ func (r *Reader) AsOf(requested *timestamppb.Timestamp) time.Time {
 
 // Freshness says how far the projection must have read the log before a query may read the tables.
 type Freshness struct {
-	AtLeast  uint64 // the log sequence that the tables must have reached
-	CaughtUp bool   // wait for the end of the log instead of AtLeast
+	AtLeast       uint64 // the log sequence that the tables must have reached
+	WaitForLogEnd bool   // wait until the whole log is projected; AtLeast is then ignored
 }
 
 // Workspace returns the workspace with the given id, once its tables have reached the log position in freshness.
@@ -115,7 +115,7 @@ func (s *Store) Workspaces() (workspaces []*Workspace) {
 	return workspaces
 }
 
-// Workspace gives one query access to the tables of one workspace.
+// Workspace is a handle for reading the tables of one workspace. Each query gets its own handle.
 type Workspace struct {
 	ID     string
 	Reader *Reader
@@ -134,7 +134,7 @@ func (r *Reader) workspace(id string, d *database) *Workspace {
 // waitFor blocks until the tables have reached the log position that freshness demands.
 func (w *Workspace) waitFor(ctx context.Context, freshness Freshness) (err error) {
 	requiredSeq := freshness.AtLeast
-	if freshness.CaughtUp { // the whole log is required
+	if freshness.WaitForLogEnd {
 		if requiredSeq, err = w.Reader.Store.log.Last(ctx, w.ID); err != nil {
 			return err
 		}
@@ -165,7 +165,7 @@ func (w *Workspace) Sequence() uint64 {
 	return seq
 }
 
-// Now returns the current time or, for the tables of an earlier time, that earlier time.
+// Now returns the current time. A workspace in a past state returns the time of that state instead.
 func (w *Workspace) Now() time.Time { return w.Reader.Now() }
 
 // Current returns the same workspace with its current tables. Even a query about the past needs the current tables,

@@ -29,7 +29,7 @@ func (w *Workspace) Excerpt(ctx context.Context, sessions []*aggregate.Aggregate
 	}
 
 	agendaItems, agendaErr := w.FindAll(ctx, aggregate.Item, itemIDs...)
-	discussedItems, discussedErr := w.Linked(ctx, tables.DiscussedIn, sessionIDs...)
+	discussedItems, discussedErr := w.Linked(ctx, tables.ItemToSession, sessionIDs...)
 	decisions, decisionsErr := w.listWhere(ctx,
 		`id IN (SELECT aggregate FROM decision WHERE session IN (SELECT value FROM json_each(?)))`, jsonList(sessionIDs))
 

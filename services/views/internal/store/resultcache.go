@@ -43,8 +43,7 @@ func Cached[Result any](ws *Workspace, key string, read func() (Result, error)) 
 		return read()
 	}
 
-	// By the time that read runs, the tables may contain commits after seq. A newer result is then cached under seq,
-	// which is harmless.
+	// More commits may arrive before read is called. A newer result is then cached under seq, which is harmless.
 	seq := ws.Sequence()
 	if result, found := ws.database.results.get(seq, key); found {
 		return result.(Result), nil

@@ -46,9 +46,9 @@ const (
 	// startTimeout is how long, at startup, a workspace that is catching up with its log may delay the opening of the
 	// next workspace.
 	startTimeout = time.Minute
-	// opensPerProcessor is how many workspaces are opened concurrently per processor. It exceeds one because opening a
-	// workspace whose tables are up to date mostly waits for the disk and the log.
-	opensPerProcessor = 2
+	// workspacesPerProcessor is how many workspaces are opened concurrently per processor. It exceeds one because
+	// opening a workspace whose tables are up to date mostly waits for the disk and the log.
+	workspacesPerProcessor = 2
 )
 
 // Options of the views.
@@ -58,9 +58,9 @@ type Options struct {
 	// Dir is the folder with one SQLite database per workspace. If it is deleted, the next start rebuilds it from the
 	// log.
 	Dir string
-	// Figures is the folder with the statistics received from other Tavolo installations (package figurefiles). It is
-	// empty if there is no such folder.
-	Figures string
+	// StatisticsDir is the folder with the statistics received from other Tavolo installations (package figurefiles).
+	// It is empty if there is no such folder.
+	StatisticsDir string
 	// Clock returns the current time. If it is nil, the system clock is used.
 	Clock   func() time.Time
 	Version string // the program version that the service reports on the bus
@@ -88,8 +88,8 @@ type Store struct {
 	standingBy  atomic.Bool // set by StandBy: this is a standby machine
 
 	largeAggregates *lru.Cache[largeAggregateKey, sizedAggregate]
-	pastTables      *pastTables
-	clockWarned     bool // whether pollProgress has logged that the clock is behind
+	pastDatabases   *pastDatabasePool // temporary databases for queries about a past time
+	clockWarned     bool              // whether pollProgress has logged that the clock is behind
 
 	mu        sync.RWMutex // guards databases
 	databases map[string]*database
@@ -106,7 +106,7 @@ type database struct {
 	projector       *projector.Projector
 	keysToDestroy   pendingKeys         // encryption keys of withdrawn texts that are not destroyed yet
 	results         resultCache         // the results of Cached
-	rowsByKey       resultCache         // the results of Locate
+	locationCache   resultCache         // each aggregate's row id and last sequence, by its kind and id
 	rowLists        resultCache         // the results of findRows
 	writingUpTo     atomic.Uint64       // the sequence of the last commit that the projector has begun to write
 	lag             atomic.Pointer[lag] // nil while the tables are current
@@ -123,7 +123,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	}
 
 	// pastDir holds temporary databases for queries about an earlier time. Those of the previous run are deleted.
-	pastDir := filepath.Join(options.Dir, "known")
+	pastDir := filepath.Join(options.Dir, "known") // named after the query parameter known_at
 	if err := errors.Join(os.MkdirAll(options.Dir, 0o700), os.RemoveAll(pastDir)); err != nil {
 		return nil, fmt.Errorf("views: prepare database directory: %w", err)
 	}
@@ -136,7 +136,7 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	s := &Store{
 		Options: options, Now: steadyClock.Now, log: log, steadyClock: steadyClock, databases: map[string]*database{},
 		largeAggregates: tables.NewCache[largeAggregateKey, sizedAggregate](maxLargeAggregates),
-		pastTables:      newPastTables(pastDir),
+		pastDatabases:   newPastDatabasePool(pastDir),
 	}
 	s.ctx, s.cancel = context.WithCancel(context.WithoutCancel(ctx))
 
@@ -148,7 +148,8 @@ func Open(ctx context.Context, options Options) (*Store, error) {
 	return s, nil
 }
 
-// Activate makes the store notify clients of changes from now on. It must be called before the first query is answered.
+// Activate makes the store notify clients of changes from now on, and destroys the encryption keys of withdrawn texts.
+// It must be called before the first query is answered.
 func (s *Store) Activate(ctx context.Context) {
 	s.serving.Store(true)
 
@@ -158,13 +159,14 @@ func (s *Store) Activate(ctx context.Context) {
 	}
 }
 
-// StandBy tells the store that it runs on a standby machine, and that the active machine has accepted the current log.
-// Until Activate is called, the store then rebuilds the tables of any workspace whose log was replaced by a restore.
+// StandBy tells the store that it runs on a standby machine. The store then trusts the event log even if a restore from
+// a backup replaced it, because the active machine already uses that log. Until Activate is called, the store rebuilds
+// the tables of such a workspace.
 func (s *Store) StandBy() { s.standingBy.Store(true) }
 
-// AnnounceMissed announces the changes that were projected before Activate was called.
-func (s *Store) AnnounceMissed() {
-	const canWait = false
+// AnnounceHeldBack sends the change notifications that the store held back during startup, until Activate was called.
+func (s *Store) AnnounceHeldBack() {
+	const canWait = false // the gateway must not debounce these notifications
 	s.unannounced.Range(func(subject, seq any) bool {
 		s.publishChange(subject.(string), seq.(uint64), canWait)
 		return true
@@ -190,7 +192,7 @@ func (s *Store) Close() error {
 	}
 	clear(s.databases)
 
-	return errors.Join(errs, s.pastTables.close())
+	return errors.Join(errs, s.pastDatabases.close())
 }
 
 // database returns the database of a workspace, or nil if the workspace is not projected yet.
@@ -256,15 +258,15 @@ func (s *Store) rebuildRestored() error {
 			continue
 		}
 
-		s.Logger.Warn("views: rebuilding a workspace's read model from the event log", "workspace", workspaceID,
-			"because", projection.CodeRewritten)
+		s.Logger.Warn("views: a workspace's event log was replaced by a restore; rebuilding its read model",
+			"workspace", workspaceID, "because", projection.CodeRewritten)
 		delete(s.databases, workspaceID)
 		outdated.runner.Stop()
 		if err := errors.Join(outdated.db.Close(), tables.Remove(s.Dir, workspaceID)); err != nil {
 			return err
 		}
 
-		rebuilt, err := s.follow(workspaceID)
+		rebuilt, err := s.startProjection(workspaceID)
 		if err != nil {
 			return err
 		}
@@ -282,19 +284,19 @@ func (s *Store) followAll(ctx context.Context) error {
 		return err
 	}
 
-	slots := make(chan struct{}, opensPerProcessor*runtime.GOMAXPROCS(0)) // a semaphore
+	slots := make(chan struct{}, workspacesPerProcessor*runtime.GOMAXPROCS(0)) // a semaphore
 	errs := make([]error, len(workspaceIDs))
-	var opening sync.WaitGroup
+	var pendingOpens sync.WaitGroup
 	for i, workspaceID := range workspaceIDs {
 		select {
 		case slots <- struct{}{}:
 		case <-ctx.Done():
-			opening.Wait()
+			pendingOpens.Wait()
 			return ctx.Err()
 		}
 
-		opening.Go(func() {
-			opened, err := s.follow(workspaceID)
+		pendingOpens.Go(func() {
+			db, err := s.startProjection(workspaceID)
 			if err != nil {
 				errs[i] = err
 				<-slots
@@ -302,23 +304,24 @@ func (s *Store) followAll(ctx context.Context) error {
 			}
 
 			s.mu.Lock()
-			s.databases[workspaceID] = opened
+			s.databases[workspaceID] = db
 			s.mu.Unlock()
 
 			// Keep the slot until the workspace has caught up. followAll may return before that.
 			s.tasks.Go(func() {
 				defer func() { <-slots }()
-				s.waitForCatchUp(workspaceID, opened)
+				s.waitForCatchUp(workspaceID, db)
 			})
 		})
 	}
-	opening.Wait()
+	pendingOpens.Wait()
 
 	return errors.Join(errs...)
 }
 
 // waitForCatchUp waits up to startTimeout until the projection of a workspace has reached the end of its log. It then
-// frees most of the aggregates that the projector has cached on the way.
+// frees most of the aggregates that the projector has cached on the way. It ignores errors, because a projection that
+// stops logs its own error.
 func (s *Store) waitForCatchUp(workspaceID string, d *database) {
 	ctx, cancel := context.WithTimeout(s.ctx, startTimeout)
 	defer cancel()
@@ -327,8 +330,8 @@ func (s *Store) waitForCatchUp(workspaceID string, d *database) {
 	if err != nil {
 		return
 	}
-	if err := d.runner.Wait(ctx, workspaceID, lastSeq); err == nil { // a stopped projection has logged its own error
-		d.projector.Shrink(projector.IdleFolds)
+	if err := d.runner.Wait(ctx, workspaceID, lastSeq); err == nil {
+		d.projector.Shrink(projector.IdleCacheSize)
 	}
 }
 
@@ -352,18 +355,18 @@ func (s *Store) followNew(ctx context.Context) ([]string, error) {
 			return nil, err
 		}
 
-		d, err := s.follow(id)
+		db, err := s.startProjection(id)
 		if err != nil {
 			return nil, err
 		}
-		s.databases[id] = d
+		s.databases[id] = db
 	}
 
 	return workspaceIDs, nil
 }
 
-// follow opens the tables of a workspace and starts their projection.
-func (s *Store) follow(workspaceID string) (*database, error) {
+// startProjection opens the tables of a workspace and starts their projection.
+func (s *Store) startProjection(workspaceID string) (*database, error) {
 	db, err := s.openOrRecreate(workspaceID)
 	if err != nil {
 		return nil, err
@@ -418,24 +421,24 @@ func (s *Store) openOrRecreate(workspaceID string) (*sqlite.DB, error) {
 	return tables.Open(s.Dir, workspaceID)
 }
 
-// projectionView returns the callbacks that project the log into d: the projector's own callbacks, extended with the
-// store's work before and after each transaction.
+// projectionView returns the callbacks (a projection.View) that project the log into d. They wrap the projector's own
+// callbacks with the store's work before and after each transaction.
 func (s *Store) projectionView(d *database) projection.View {
 	view := d.projector.View()
-	applyToTables := view.Apply
+	projectBatch := view.Apply // writes a batch of commits to the tables
 
 	view.Apply = func(ctx context.Context, tx *sql.Tx, id string, batch []eventlog.Recorded) error {
 		for _, recorded := range batch {
 			recordedAt := recorded.Commit.GetRecordedAt().AsTime()
-			s.steadyClock.Saw(recordedAt) // the store's clock must never be behind a commit
-			d.writingUpTo.Store(recorded.Seq)
+			s.steadyClock.Saw(recordedAt)     // advances the clock, which must never be behind a commit
+			d.writingUpTo.Store(recorded.Seq) // suspends the lookup cache during the write
 		}
-		return applyToTables(ctx, tx, id, batch)
+		return projectBatch(ctx, tx, id, batch)
 	}
 
 	view.After = func(id string, seq uint64) {
-		// Destroy the encryption keys of texts that the batch withdrew, before clients hear of the change.
-		keysToDestroy := d.projector.DestroyedKeys
+		// Erase the texts that these commits corrected or withdrew by destroying their keys. Then notify clients.
+		keysToDestroy := d.projector.KeysToDestroy
 		d.keysToDestroy.add(keysToDestroy)
 		if len(keysToDestroy) > 0 && s.serving.Load() {
 			s.destroyKeysWithTimeout(s.ctx, id, &d.keysToDestroy)
@@ -449,10 +452,10 @@ func (s *Store) projectionView(d *database) projection.View {
 // announce publishes a change notification for each initiative (group) that the projector's last transaction changed.
 // Before Activate is called, it holds the notifications back.
 func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64) {
-	for _, initiativeID := range p.Changed {
+	for _, initiativeID := range p.ChangedInitiatives {
 		subject := announce.Changed(workspaceID, initiativeID)
 		if s.serving.Load() {
-			canWait := !p.Urgent[initiativeID]
+			canWait := !p.IsUrgent[initiativeID]
 			s.publishChange(subject, seq, canWait)
 		} else {
 			s.unannounced.Store(subject, seq)
@@ -460,7 +463,8 @@ func (s *Store) announce(workspaceID string, p *projector.Projector, seq uint64)
 	}
 }
 
-// AnnounceNonUrgent tells clients to reload an initiative soon, although no commit has changed it.
+// AnnounceNonUrgent tells clients to reload an initiative soon. It is for results that change without a new commit,
+// such as voting power that was computed in the background.
 func (s *Store) AnnounceNonUrgent(workspaceID, initiativeID string) {
 	seq, _ := s.database(workspaceID).runner.Position(workspaceID)
 	const canWait = true
