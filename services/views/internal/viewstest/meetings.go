@@ -14,17 +14,17 @@ import (
 
 // Sample meetings in the workspace "dsm": the initiative csm, its session csm:s1 and its item csm:i1.
 
-// Shorthands for values that most tests use. D1 is the id of the first decision in the test session.
+// Shorthands for values that most tests use.
 const (
-	D1      = "csm:s1:d1"
-	Yes     = eventv1.Choice_CHOICE_FOR
-	No      = eventv1.Choice_CHOICE_AGAINST
-	Binding = eventv1.Standing_STANDING_BINDING_VOTE
+	FirstDecisionID = "csm:s1:d1" // decision d1 of session s1 in the test group csm
+	Yes             = eventv1.Choice_CHOICE_FOR
+	No              = eventv1.Choice_CHOICE_AGAINST
+	BindingVote     = eventv1.Standing_STANDING_BINDING_VOTE // a Standing is a person's voting right
 )
 
 // Meeting returns a test server with a session in progress. Its attendees are two service users (u2 has left), a
 // professional, and a person without a constituency.
-func Meeting(t testing.TB, features ...Feature) *Server {
+func Meeting(t testing.TB, features ...EndpointsFunc) *Server {
 	s := New(t, features...)
 	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
 		&commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm", Enrolments: []*commandv1.Enrolment{
@@ -43,20 +43,22 @@ func Meeting(t testing.TB, features ...Feature) *Server {
 	return s
 }
 
-// Electorate returns a test server with an open session and one agenda item. The electors are members of the group.
-func Electorate(t testing.TB, electors []*eventv1.Elector, features ...Feature) *Server {
+// MeetingWithVoters returns a test server with an open session and one agenda item. It creates ("founds") the workspace
+// "dsm" with the group "csm", whose members are the electors.
+func MeetingWithVoters(t testing.TB, electors []*eventv1.Elector, features ...EndpointsFunc) *Server {
 	s := New(t, features...)
 	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"},
 		&commandv1.OpenInitiative{
 			Workspace: "dsm", Initiative: "csm", Scope: eventv1.Scope_SCOPE_AREA, Area: eventv1.Area_AREA_STAFF_TRAINING,
 		},
-		enrol(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
+		enrolCommand(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"}, &commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"})
 
 	return s
 }
 
-func enrol(electors []*eventv1.Elector) *commandv1.EnrolParticipants {
+// enrolCommand returns the command that adds the electors to the test group "csm" in the workspace "dsm".
+func enrolCommand(electors []*eventv1.Elector) *commandv1.EnrolParticipants {
 	command := &commandv1.EnrolParticipants{Workspace: "dsm", Initiative: "csm"}
 	for _, e := range electors {
 		command.Enrolments = append(command.Enrolments, &commandv1.Enrolment{
@@ -67,25 +69,26 @@ func enrol(electors []*eventv1.Elector) *commandv1.EnrolParticipants {
 	return command
 }
 
-// Assembly returns a test server with a meeting of the given number of voters. The vote d1 is closed. The vote d2 is
-// open, and half of the voters have cast a ballot in it.
-func Assembly(t testing.TB, voterCount int, features ...Feature) *Server {
-	attendance := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"}
+// LargeMeeting returns a test server with a meeting of the given number of voters. The vote d1 is closed. The vote d2
+// is open, and half of the voters have cast a ballot in it.
+func LargeMeeting(t testing.TB, voterCount int, features ...EndpointsFunc) *Server {
+	recordAttendance := &commandv1.SeatParticipants{Workspace: "dsm", Session: "csm:s1"} // marks people as present
 	var electors []*eventv1.Elector
 	var ballots []*eventv1.BallotCast
 	for i := range voterCount {
 		id := fmt.Sprintf("p-%08x", i*2654435761%(1<<32)) // Knuth's multiplicative hash scatters the ids like real ones
-		attendance.Seats = append(attendance.Seats, &eventv1.ParticipantSeated{Participant: id})
+		recordAttendance.Seats = append(recordAttendance.Seats, &eventv1.ParticipantSeated{Participant: id})
 		electors = append(electors, Voter(id, []string{"user", "family", "professional"}[i%3]))
 		ballots = append(ballots, Ballot(id, Yes))
 	}
 
 	s := New(t, features...)
+	// FoundWorkspace is the command that creates a workspace.
 	s.Do(&commandv1.FoundWorkspace{Workspace: "dsm"}, &commandv1.OpenInitiative{Workspace: "dsm", Initiative: "csm"},
-		enrol(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
+		enrolCommand(electors), &commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:i1"},
 		&commandv1.SetAgenda{Workspace: "dsm", Session: "csm:s1", Items: []string{"csm:i1"}},
-		attendance, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
+		recordAttendance, &commandv1.OpenSession{Workspace: "dsm", Session: "csm:s1"})
 	s.Decide("d1", Majority(), electors, nil) // everyone votes in favour
 	s.OpenVote("csm:s1:d2", Majority(), electors...)
 	s.Do(Cast("csm:s1:d2", ballots[:voterCount/2]...))
@@ -126,7 +129,7 @@ func (s *Server) Decide(
 // Voter returns an elector who is present and has one binding vote.
 func Voter(participant, constituency string) *eventv1.Elector {
 	return &eventv1.Elector{
-		Participant: participant, Constituency: constituency, Standing: Binding, Weight: 1, Present: true,
+		Participant: participant, Constituency: constituency, Standing: BindingVote, Weight: 1, Present: true,
 	}
 }
 
@@ -163,7 +166,8 @@ func (s *Server) Questionnaire(id string, kind eventv1.QuestionKind) *commandv1.
 	}
 }
 
-// Sealed returns a fake encrypted text. Its key id is key, padded or cut to 16 bytes.
+// Sealed returns a stand-in for an encrypted ("sealed") text. Its ciphertext is an arbitrary placeholder. Its key id is
+// key, padded or cut to 16 bytes.
 func Sealed(key string) *commandv1.Text {
 	keyID := (key + "----------------")[:16]
 	sealed := &eventv1.Sealed{KeyId: []byte(keyID), Version: 1, Ciphertext: []byte("zz-words")}

@@ -27,9 +27,9 @@ func (s *Server) Import(text string) {
 	file, err := minutes.Parse("test.yaml", []byte(text))
 	must(s.t, err)
 
-	ledger := newRecorder(s.t, s.Log, file.Department.ID)
+	commandRecorder := newRecorder(s.t, s.Log, file.Department.ID)
 	for _, step := range importSteps(file) {
-		if _, err := ledger.record(step.Command, importTime); err != nil {
+		if _, err := commandRecorder.execute(step.Command, importTime); err != nil {
 			s.t.Fatalf("import %s: %v", step.Path, err)
 		}
 	}
@@ -54,7 +54,8 @@ items:
 	const majority = "{method: majority}"
 	const votesInFavour = "binding_vote, ballot: for"
 	const bothMustAgree = "{method: constituencies, constituencies: [{of: [user]}, {of: [professional]}]}"
-	kinds := map[rune]struct{ rule, users, acts string }{
+	// YAML fragments for each letter: the voting rule, how service users take part, and what happens afterwards.
+	yamlByLetter := map[rune]struct{ rule, users, acts string }{
 		'D': {rule: bothMustAgree, users: votesInFavour},
 		'R': {rule: bothMustAgree, users: votesInFavour, acts: "{kind: reversed, by: dir, at: 2026-03-20T10:00:00Z}"},
 		'C': {rule: majority, users: "consulted, advice: against"},
@@ -67,15 +68,15 @@ items:
     decision: {id: d%[1]d, charter: {rule: %[2]s}, acts: [%[3]s], electorate: [
       {participant: u1, standing: %[4]s}, {participant: u2, standing: %[4]s},
       {participant: p1, standing: %[5]s}, {participant: p2, standing: %[5]s}]}
-`, i, kinds[letter].rule, kinds[letter].acts, kinds[letter].users, votesInFavour)
+`, i, yamlByLetter[letter].rule, yamlByLetter[letter].acts, yamlByLetter[letter].users, votesInFavour)
 	}
 
 	return text
 }
 
-// Departments returns a test server with four departments of one session each. See Minutes for the letters that
-// describe their decisions.
-func Departments(t testing.TB, features ...Feature) *Server {
+// Departments returns a test server with four departments of one session each. Each letter adds one decision: D
+// (service users decide too), C (they are consulted), N (they are informed), X (deferred) or R (reversed).
+func Departments(t testing.TB, features ...EndpointsFunc) *Server {
 	s := New(t, features...)
 	s.Import(Minutes("dsm-a", "Emilia-Romagna", "meeting", "DDC"))
 	s.Import(Minutes("dsm-b", "Toscana", "focus_group", "CCNX"))

@@ -20,7 +20,7 @@ var randomPeople = []minutes.Participant{
 	{ID: "p2", Constituency: "professional"}, {ID: "p3", Constituency: "professional"},
 }
 
-// randomSession records one session of the initiative "i", which may exist already.
+// randomSession is a generator of random events for one session of the test group, whose id is "i".
 type randomSession struct {
 	*recorder
 	t                 *rapid.T
@@ -30,14 +30,14 @@ type randomSession struct {
 
 // RecordRandom writes several random sessions to a new workspace, with recurring items and corrections.
 func RecordRandom(t *rapid.T, log *eventlog.Log, workspace string) {
-	ledger := newRecorder(t, log, workspace)
-	for i := range rapid.IntRange(1, 5).Draw(t, "sessions") {
+	commandRecorder := newRecorder(t, log, workspace)
+	for sessionIndex := range rapid.IntRange(1, 5).Draw(t, "sessions") {
 		file := randomMinutes(t, workspace)
 		s := randomSession{
-			recorder: ledger, t: t, sessionID: "i:" + file.Session.ID, itemID: "i:" + file.Items[0].ID,
+			recorder: commandRecorder, t: t, sessionID: "i:" + file.Session.ID, itemID: "i:" + file.Items[0].ID,
 			openedAt: file.Session.OpenedAt,
 		}
-		decisionMayExist := i > 0 // session ids are drawn at random, so they can repeat
+		decisionMayExist := sessionIndex > 0 // an earlier iteration may have picked the same random session id
 		s.importMinutes(file, decisionMayExist)
 		s.changeLater()
 		s.decideByConsent()
@@ -52,7 +52,7 @@ func randomMinutes(t *rapid.T, workspace string) *minutes.File {
 	for _, person := range randomPeople {
 		vote.Electorate = append(vote.Electorate, minutes.Elector{
 			Participant: person.ID, Standing: "binding_vote", Weight: 1, Present: true,
-			Ballot: draw[minutes.Choice](t, "ballot", "for", "against", "abstain", ""),
+			Ballot: pickOne[minutes.Choice](t, "ballot", "for", "against", "abstain", ""),
 		})
 	}
 	if rapid.Bool().Draw(t, "reversed") {
@@ -60,10 +60,11 @@ func randomMinutes(t *rapid.T, workspace string) *minutes.File {
 	}
 
 	agendaItem := minutes.Item{
-		ID: draw(t, "item", "a", "b"), ProposedBy: draw(t, "proposer", "", "u1", "p1"), Decisions: []minutes.Decision{vote},
+		ID: pickOne(t, "item", "a", "b"), ProposedBy: pickOne(t, "proposer", "", "u1", "p1"),
+		Decisions: []minutes.Decision{vote},
 	}
 	for range rapid.IntRange(0, 2).Draw(t, "contributions") {
-		advice := minutes.Contribution{By: draw(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
+		advice := minutes.Contribution{By: pickOne(t, "by", randomPeople...).ID, Kind: "advice", Seconds: 10}
 		agendaItem.Contributions = append(agendaItem.Contributions, advice)
 	}
 
@@ -71,30 +72,30 @@ func randomMinutes(t *rapid.T, workspace string) *minutes.File {
 		Format: minutes.Format, Department: minutes.Department{ID: workspace}, Initiative: minutes.Initiative{ID: "i"},
 		Participants: randomPeople, Items: []minutes.Item{agendaItem},
 		Session: minutes.Session{
-			ID: draw(t, "session", "s0", "s1", "s2", "s3"), OpenedAt: openedAt, ClosedAt: openedAt.Add(time.Hour),
+			ID: pickOne(t, "session", "s0", "s1", "s2", "s3"), OpenedAt: openedAt, ClosedAt: openedAt.Add(time.Hour),
 		},
 	}
 }
 
-func draw[T any](t *rapid.T, label string, values ...T) T {
+func pickOne[T any](t *rapid.T, label string, values ...T) T {
 	return rapid.SampledFrom(values).Draw(t, label)
 }
 
-// try executes commands as if they occurred at occurredAt. The zero time means the time of the import. Commands that
-// are refused are ignored.
-func (s randomSession) try(occurredAt time.Time, bodies ...proto.Message) {
+// tryCommands executes commands as if they occurred at occurredAt, and ignores those that are refused. If occurredAt is
+// zero, they occur at the fixed test time importTime.
+func (s randomSession) tryCommands(occurredAt time.Time, bodies ...proto.Message) {
 	for _, body := range bodies {
 		command := decidertest.Command(body)
 		command.Actor, command.OccurredAt = nil, present.Time(occurredAt)
-		_, _ = s.record(command, importTime)
+		_, _ = s.execute(command, importTime)
 	}
 }
 
-// importMinutes imports a minutes file, and adds a speaking turn and a break before the session closes. If
-// sendCorrection is set, it also sends the decision as a correction, because importing an existing decision again is
-// refused.
+// importMinutes imports a minutes file, and adds a speaking turn and a break before the session closes. The import
+// cannot overwrite a decision that exists already. If sendCorrection is set, it therefore also sends the decision as a
+// correction.
 func (s randomSession) importMinutes(file *minutes.File, sendCorrection bool) {
-	ws, speaker := s.workspace, draw(s.t, "speaker", randomPeople...).ID
+	ws, speaker := s.workspace, pickOne(s.t, "speaker", randomPeople...).ID
 	turnCommands := []proto.Message{
 		&commandv1.SetCurrentItem{Workspace: ws, Session: s.sessionID, Item: s.itemID},
 		&commandv1.RaiseHand{Workspace: ws, Item: s.itemID, Session: s.sessionID, Participant: speaker},
@@ -109,38 +110,40 @@ func (s randomSession) importMinutes(file *minutes.File, sendCorrection bool) {
 		case *commandv1.Command_CloseSession:
 			for _, body := range turnCommands {
 				minute := rapid.IntRange(0, 90).Draw(s.t, "minute")
-				s.try(s.openedAt.Add(time.Duration(minute)*time.Minute), body)
+				s.tryCommands(s.openedAt.Add(time.Duration(minute)*time.Minute), body)
 			}
 		case *commandv1.Command_PoseDecision, *commandv1.Command_WriteCharter, *commandv1.Command_OpenVoting,
 			*commandv1.Command_CastBallots, *commandv1.Command_CloseVoting, *commandv1.Command_RecordAct:
 			correction.Steps = append(correction.Steps, step.Command)
 		}
-		_, _ = s.record(step.Command, importTime)
+		_, _ = s.execute(step.Command, importTime)
 	}
 
 	if sendCorrection {
-		s.try(s.openedAt, correction)
+		s.tryCommands(s.openedAt, correction)
 	}
 }
 
-// changeLater makes random later changes to the session. It may strike the decision from the record, make the
-// initiative public or private, and change the kind of one contribution.
+// changeLater makes random later changes to the session. It may delete ("strike") the decision and make the initiative
+// public or private, both at the default test time. It also picks a new kind for one contribution.
 func (s randomSession) changeLater() {
 	t, ws := s.t, s.workspace
 	if rapid.IntRange(0, 3).Draw(t, "struck") == 0 {
-		s.try(time.Time{}, &commandv1.StrikeDecision{Workspace: ws, Decision: s.sessionID + ":d", Reason: Sealed("r")})
+		s.tryCommands(time.Time{},
+			&commandv1.StrikeDecision{Workspace: ws, Decision: s.sessionID + ":d", Reason: Sealed("r")})
 	}
 	if rapid.Bool().Draw(t, "publishes") {
-		s.try(time.Time{}, &commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public")})
+		s.tryCommands(time.Time{},
+			&commandv1.SetPublication{Workspace: ws, Initiative: "i", Public: rapid.Bool().Draw(t, "public")})
 	}
 
 	agendaItem, _ := s.load(aggregate.Key{Kind: aggregate.Item, ID: s.itemID})
 	if len(agendaItem.Item.Contributions) > 0 {
-		c := draw(t, "contribution", agendaItem.Item.Contributions...)
+		c := pickOne(t, "contribution", agendaItem.Item.Contributions...)
 		editedAt := s.openedAt.AddDate(0, 0, rapid.IntRange(0, 90).Draw(t, "days later"))
-		newKind := draw(t, "kind",
+		newKind := pickOne(t, "kind",
 			eventv1.ContributionKind_CONTRIBUTION_KIND_STATEMENT, eventv1.ContributionKind_CONTRIBUTION_KIND_ADVICE)
-		s.try(editedAt, &commandv1.WordContribution{
+		s.tryCommands(editedAt, &commandv1.WordContribution{ // the command that edits a contribution
 			Workspace: ws, Item: s.itemID, Session: c.Session, Number: c.Number, By: c.By, Kind: newKind,
 		})
 	}
@@ -153,12 +156,12 @@ func (s randomSession) decideByConsent() {
 	emptyText := &commandv1.Text{Form: &commandv1.Text_Sealed{Sealed: &eventv1.Sealed{}}}
 	randomBallots := func() *commandv1.CastBallots {
 		return &commandv1.CastBallots{Workspace: ws, Decision: id, Ballots: []*eventv1.BallotCast{
-			Ballot("u1", draw(s.t, "choice", Yes, No)), Ballot("p1", draw(s.t, "choice", Yes, No)),
+			Ballot("u1", pickOne(s.t, "choice", Yes, No)), Ballot("p1", pickOne(s.t, "choice", Yes, No)),
 		}}
 	}
 
 	const mustConsent = eventv1.Standing_STANDING_CONSENT
-	s.try(s.openedAt, &commandv1.PoseDecision{Workspace: ws, Decision: id, Item: s.itemID},
+	s.tryCommands(s.openedAt, &commandv1.PoseDecision{Workspace: ws, Decision: id, Item: s.itemID},
 		&commandv1.WriteCharter{
 			Workspace: ws, Decision: id,
 			Charter: &eventv1.Charter{Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_CONSENT}, Due: "2026-06-01"},
@@ -174,6 +177,6 @@ func (s randomSession) decideByConsent() {
 		&commandv1.CloseVoting{Workspace: ws, Decision: id})
 
 	if rapid.IntRange(0, 3).Draw(s.t, "struck") == 0 {
-		s.try(s.openedAt, &commandv1.StrikeDecision{Workspace: ws, Decision: id, Reason: emptyText})
+		s.tryCommands(s.openedAt, &commandv1.StrikeDecision{Workspace: ws, Decision: id, Reason: emptyText})
 	}
 }

@@ -33,9 +33,9 @@ import (
 	"tavolo/services/views/internal/store"
 )
 
-// Feature returns the query endpoints of one package, such as meeting.Endpoints. A test passes the features that its
-// server must serve.
-type Feature = func(*store.Store) []bus.Endpoint
+// EndpointsFunc returns the query endpoints of one package, such as meeting.Endpoints. A test passes one for each
+// package that its server must serve.
+type EndpointsFunc = func(*store.Store) []bus.Endpoint
 
 // Server is a test fixture with an event log and a store that projects it. Tests append commits directly, without the
 // ledger service.
@@ -43,18 +43,18 @@ type Server struct {
 	Bus   *bus.Server
 	Log   *eventlog.Log
 	Store *store.Store
-	// Seq and Now are the sequence and the time of the last commit of Do.
+	// Seq and Now are the log sequence and the time of the last command that the test executed with Server.Do.
 	Seq uint64
 	Now time.Time
 
 	t        testing.TB
-	features []Feature
+	features []EndpointsFunc
 	handlers map[string]bus.Handler
 	recorder *recorder // of the workspace "dsm"
 }
 
 // New starts a server with the empty workspace "dsm".
-func New(t testing.TB, features ...Feature) *Server {
+func New(t testing.TB, features ...EndpointsFunc) *Server {
 	t.Helper()
 	s := &Server{t: t, features: features, Now: decidertest.Now}
 	var err error
@@ -113,13 +113,13 @@ func (s *Server) OpenStore(dir string) {
 	}
 }
 
-// UseRecordTime makes queries use s.Now, the time of the last test commit, as the current time.
-func (s *Server) UseRecordTime() { s.Store.Now = func() time.Time { return s.Now } }
+// UseLastCommitTime makes queries use s.Now, the time of the last test commit, as the current time.
+func (s *Server) UseLastCommitTime() { s.Store.Now = func() time.Time { return s.Now } }
 
 // CatchUp waits until all workspaces have caught up with their logs, and returns the workspace with the given id.
 func (s *Server) CatchUp(id string) *store.Workspace {
 	s.t.Helper()
-	workspaces, err := s.Store.Current().Workspaces(s.t.Context(), "", store.Freshness{CaughtUp: true})
+	workspaces, err := s.Store.Current().Workspaces(s.t.Context(), "", store.Freshness{WaitForLogEnd: true})
 	must(s.t, err)
 	return workspaces[slices.IndexFunc(workspaces, func(ws *store.Workspace) bool { return ws.ID == id })]
 }
@@ -192,7 +192,7 @@ func (s *Server) Do(bodies ...proto.Message) {
 		}
 
 		var err error
-		s.Seq, err = s.recorder.record(command, s.Now)
+		s.Seq, err = s.recorder.execute(command, s.Now)
 		if err != nil || s.Seq == 0 {
 			s.t.Fatalf("command %v: produced no events (error: %v), want at least one", command, err)
 		}
@@ -221,9 +221,9 @@ func (r *recorder) load(key aggregate.Key) (*aggregate.Aggregate, error) {
 	return r.aggregates[key], nil
 }
 
-// record executes a command and appends its events to the log. It returns the sequence of the new commit, or 0 if the
+// execute executes a command and appends its events to the log. It returns the sequence of the new commit, or 0 if the
 // command is refused or produces no events.
-func (r *recorder) record(command *commandv1.Command, now time.Time) (seq uint64, refusal error) {
+func (r *recorder) execute(command *commandv1.Command, now time.Time) (seq uint64, refusal error) {
 	_, key, err := aggregate.TargetOf(command)
 	must(r.t, err)
 
