@@ -65,25 +65,25 @@ func getOwnBallots(
 		return nil, err
 	}
 
-	now, attendance := ws.Now(), aggregate.RoomOf(group, meeting)
+	now, attendance := ws.Now(), aggregate.RoomOf(group, meeting) // a "room" says who is present
 	for _, agg := range decisions {
-		vote := agg.WithRoom(attendance).Decision // reflects who has arrived or left during the vote
+		vote := agg.WithRoom(attendance).Decision // the decision's state, updated with the current attendance
 		electors := representedElectors(vote, req.Participant)
 		if vote.Phase == decision.Open {
-			// Lines are the entries of the electorate for which the participant votes.
-			ownEntries := &apiv1.OwnLines{Decision: agg.ID, Electors: electors}
-			ownEntries.Ballots, ownEntries.Advice = ballotViews(vote, electors)
-			resp.Lines = append(resp.Lines, ownEntries)
+			// A "line" is a voter's entry in the electorate. Own lines are the participant's and those held by proxy.
+			ownLines := &apiv1.OwnLines{Decision: agg.ID, Electors: electors}
+			ownLines.Ballots, ownLines.Advice = ballotViews(vote, electors)
+			resp.Lines = append(resp.Lines, ownLines)
 		}
 
-		hasOpenBox := vote.Box != nil && vote.Phase == decision.Open // only secret votes have a ballot box
-		if vote.Charter.GetSecret() && !hasOpenBox {
+		isOpenSecretVote := vote.Box != nil && vote.Phase == decision.Open // only secret votes have a ballot box
+		if vote.Charter.GetSecret() && !isOpenSecretVote {
 			continue
 		}
 
 		var secretBallots []*apiv1.OwnBallot
 		for _, elector := range electors {
-			if ballot := ownBallot(vote, elector, req.Participant, now); ballot != nil {
+			if ballot := ownOrProxyBallot(vote, elector, req.Participant, now); ballot != nil {
 				ballot.Decision = agg.ID
 				resp.Ballots = append(resp.Ballots, ballot)
 				if vote.Box != nil && decision.Binding(elector.Standing) {
@@ -117,13 +117,13 @@ func representedElectors(vote *decision.State, participant string) (electors []*
 	return electors
 }
 
-// ownBallot returns an elector's ballot as the caller may see it. The caller must be that elector or hold their proxy.
-// If the caller was only consulted, it returns their advisory ballot. It returns nil for any other elector without a
-// vote.
-func ownBallot(vote *decision.State, elector *eventv1.Elector, caller string, now time.Time) *apiv1.OwnBallot {
+// ownOrProxyBallot returns an elector's ballot as the caller may see it. The caller must be that elector or hold their
+// proxy. If the caller has only an advisory vote, it returns their advisory ballot. It returns nil for any other
+// elector without a vote.
+func ownOrProxyBallot(vote *decision.State, elector *eventv1.Elector, caller string, now time.Time) *apiv1.OwnBallot {
 	id := elector.Participant
 	isCaller := id == caller
-	if isCaller && elector.Standing == eventv1.Standing_STANDING_CONSULTED { // the caller's advisory ballot
+	if isCaller && elector.Standing == eventv1.Standing_STANDING_CONSULTED { // Standing is the voting right
 		return &apiv1.OwnBallot{Participant: id, Choice: vote.Advice[id].Choice, Selection: vote.Advice[id].Selection}
 	}
 	if !isVoter(elector) {
@@ -138,11 +138,11 @@ func ownBallot(vote *decision.State, elector *eventv1.Elector, caller string, no
 	view := &apiv1.OwnBallot{
 		Participant: id, Choice: ballot.Choice, Selection: ballot.Selection, EnteredBy: ballot.EnteredBy,
 		Origin: ballot.Origin, Open: vote.MayVote(id, now),
-		CastAs:     ballot.As,         // set if the ballot was cast under a duplicate id of the same person
-		PaperTaken: vote.HasPaper(id), // an anonymous voting token was issued
+		CastAs:     ballot.As,         // the id used for casting, if it was a duplicate id of the same person
+		PaperTaken: vote.HasPaper(id), // the voter has taken their anonymous voting token ("paper")
 	}
 	if isCaller {
-		// If the caller joined twice and the two ids were merged, also show the ballot that was set aside.
+		// If the caller voted under two ids that were later merged, also show the ballot that does not count.
 		if uncounted, exists := vote.OtherBallot(id); exists {
 			view.OtherChoice, view.OtherSelection = uncounted.Choice, uncounted.Selection
 		}
@@ -170,19 +170,20 @@ func addReceipts(ctx context.Context, ws *store.Workspace, decisionID string, ba
 	return turnout != nil
 }
 
-// boxView returns the public facts about the ballot box of a secret vote, such as the receipts after the count. It
-// returns nil if the vote has no ballot box, or ended without a count.
-func boxView(vote *decision.State) *apiv1.BoxView {
-	publishedCount := vote.Opened // nil until the box is opened and counted
-	endedWithoutCount := vote.Phase != decision.Open && publishedCount == nil
+// ballotBoxView returns the public facts about the ballot box of a secret vote, such as the receipts after the count.
+// It returns nil if the vote has no ballot box, or ended without a count.
+func ballotBoxView(vote *decision.State) *apiv1.BoxView {
+	// Opened is the result of counting the secret ballots. It is nil before the count.
+	countResult := vote.Opened
+	endedWithoutCount := vote.Phase != decision.Open && countResult == nil // for example, it was cancelled
 	if vote.Box == nil || endedWithoutCount {
 		return nil
 	}
 
-	receipts := publishedCount.GetReceipts()
-	view := &apiv1.BoxView{
-		Ballots: uint32(len(receipts)), TookPart: publishedCount.GetTookPart(),
-		Telling: publishedCount.GetTelling(), // how much of the count is public
+	receipts := countResult.GetReceipts()
+	view := &apiv1.BoxView{ // the public state of the ballot box; TookPart lists who voted
+		Ballots: uint32(len(receipts)), TookPart: countResult.GetTookPart(),
+		Telling: countResult.GetTelling(), // Telling says how much of the result is published
 	}
 	for _, receipt := range receipts {
 		view.Receipts = append(view.Receipts, hex.EncodeToString(receipt))
@@ -194,17 +195,18 @@ func boxView(vote *decision.State) *apiv1.BoxView {
 	return view
 }
 
-// AddBoxes completes the views of secret votes with data about their ballot boxes. It omits data that cannot be read.
-func AddBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.DecisionView) {
+// AddBallotBoxes completes the views of secret votes. It adds the number of ballots cast so far, and the ids of similar
+// votes that pose a privacy risk (Comparable). It omits data that cannot be read.
+func AddBallotBoxes(ctx context.Context, ws *store.Workspace, views ...*apiv1.DecisionView) {
 	for _, view := range views {
 		// While a secret vote is open, only the ballots service knows how many ballots were cast.
 		if view.GetBox() != nil && view.Phase == apiv1.DecisionPhase_DECISION_PHASE_OPEN {
 			view.Box.Ballots = ws.Turnout(ctx, view.Id).GetBallots()
 		}
 
-		// List the secret votes with nearly the same voters, because comparing results could reveal individual choices.
-		isSecretVoteInTavolo := view.GetCharter().GetBoxed()
+		isSecretVoteInTavolo := view.GetCharter().GetBoxed() // Boxed: the vote uses Tavolo's secret ballot box
 		if isSecretVoteInTavolo {
+			// List secret votes with nearly the same voters. Comparing their results could reveal individual choices.
 			view.Comparable, _ = comparableVotes(ctx, ws, view)
 		}
 	}

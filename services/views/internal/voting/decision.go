@@ -23,40 +23,43 @@ import (
 type Detail int
 
 const (
-	// Complete omits nothing.
+	// Complete includes every part of a decision's view, even the lists of electors and ballots.
 	Complete Detail = iota
 	// WithoutLists omits the lists of electors and ballots, which grow with the number of people.
 	WithoutLists
-	// Brief is like WithoutLists, but also omits the history, the voters by constituency and the current quorums.
+	// Brief omits the lists of electors and ballots, the history, the voters by constituency and the current quorums.
 	Brief
 )
 
-// Decision holds everything that the view of a decision needs, except the decrypted texts. Prepare creates it.
-type Decision struct {
+// ViewInput holds everything that the view of a decision needs, except the decrypted texts. Prepare creates it.
+type ViewInput struct {
 	*aggregate.Aggregate
-	group     *initiative.State
-	documents []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
-	count     *apiv1.CountView       // the quorums and thresholds of the count; nil if the vote was not counted
-	now       time.Time
+	group       *initiative.State      // the initiative (group) that takes the decision
+	documents   []*aggregate.Aggregate // includes every joint document that is discussed under the agenda item
+	countResult *apiv1.CountView       // which quorums and majorities the vote reached; nil if it was not counted
+	now         time.Time
 }
 
-// Prepare counts the votes of a decision, and returns the input for Decision.View. Counting is a separate step because
+// Prepare counts the votes of a decision, and returns the input for its view. Counting is a separate step because
 // it is expensive, and View runs twice: once to collect the encrypted texts, and once with the decrypted ones.
 func Prepare(
 	vote *aggregate.Aggregate, group *initiative.State, documents []*aggregate.Aggregate, now time.Time,
-) Decision {
-	return Decision{Aggregate: vote, group: group, documents: documents, count: countView(vote.Decision), now: now}
+) ViewInput {
+	return ViewInput{
+		Aggregate: vote, group: group, documents: documents, countResult: countResultView(vote.Decision), now: now,
+	}
 }
 
 // View returns the API view of the decision. seq is the log sequence that the view reflects. For a secret vote, the
-// caller must complete the view with AddBoxes.
-func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv1.DecisionView {
+// caller must then call AddBallotBoxes, which adds data such as the number of ballots so far.
+func (d ViewInput) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv1.DecisionView {
 	vote := d.Decision
 	view := &apiv1.DecisionView{
 		Id: d.ID, Item: vote.Item, Sequence: seq, Shortened: detail != Complete, Phase: apiv1.DecisionPhase(vote.Phase),
 		Question: decrypt(vote.Question), Proposal: d.votedText(decrypt), Options: present.Options(vote, decrypt),
 		Reworded: vote.Phase == decision.Open && vote.Reworded, Repeats: vote.Repeats,
-		Summary: present.WithTally(present.Summary(vote, d.now, decrypt), vote), Removed: vote.RemovedMembers,
+		Summary:      present.WithTally(present.Summary(vote, d.now, decrypt), vote),
+		Removed:      vote.RemovedMembers,                                      // people expelled from the group shortly before the vote
 		Confirmation: present.DetailedConfirmationView(vote, d.group, decrypt), // the management's answer
 
 		// The terms of the vote (Charter), the privacy thresholds (SmallCells), and the group's default voting rule.
@@ -68,15 +71,16 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 		CancelledAt: present.Time(vote.CancelledAt), CancelledBecause: decrypt(vote.CancelledBecause),
 
 		Outcome: vote.Final(), OutcomeReason: vote.OutcomeReason, StatedOutcome: vote.StatedOutcome, Tally: vote.Tally,
-		Undecided: vote.NoDecisionReason(), Count: d.count, Corrections: uint32(vote.Corrections),
-		Unnamed: vote.Unnamed(),                       // voters whom imported minutes count but do not name
-		Lot:     lotView(vote),                        // the random draw that breaks a tie
-		Box:     boxView(vote), KeyLost: vote.KeyLost, // the ballot box of a secret vote, and whether its key was lost
+		Undecided: vote.NoDecisionReason(), Count: d.countResult, Corrections: uint32(vote.Corrections),
+		Unnamed: vote.Unnamed(),                             // voters whom imported minutes count but do not name
+		Lot:     lotView(vote),                              // the random draw that breaks a tie
+		Box:     ballotBoxView(vote), KeyLost: vote.KeyLost, // a secret vote's ballot box, and whether its key was lost
+		// Whether someone disputes how the decision was recorded, who does, and their objection.
 		Contested: vote.Disputed, ContestedBy: vote.DisputedBy, Contest: decrypt(vote.Dispute),
 	}
 
 	if detail != Brief {
-		view.Sides, view.QuorumsNow = votersByConstituency(vote), quorumViews(vote)
+		view.Sides, view.QuorumsNow = votersByConstituency(vote), quorumViews(vote) // a side is a stakeholder group
 		addHistory(view, vote, decrypt)
 	}
 
@@ -91,10 +95,10 @@ func (d Decision) View(detail Detail, seq uint64, decrypt present.Decrypt) *apiv
 	return view
 }
 
-// votedText returns the text that people vote on. Usually that is the decision's proposal. A yes/no vote without a
-// proposal is about the passages of jointly written documents that were put on its agenda item. Words of people whose
-// data was erased are omitted.
-func (d Decision) votedText(decrypt present.Decrypt) string {
+// votedText returns the text that people vote on. Usually that is the decision's proposal. A yes/no vote may have no
+// proposal. The text then consists of the document passages that are discussed under the vote's agenda item. Words of
+// people whose data was erased are omitted.
+func (d ViewInput) votedText(decrypt present.Decrypt) string {
 	hasProposal := d.Decision.Proposal.Sealed != nil
 	if hasProposal || len(d.Decision.Options) > 0 {
 		return decrypt(d.Decision.Proposal)
@@ -116,8 +120,8 @@ func (d Decision) votedText(decrypt present.Decrypt) string {
 // its texts.
 const bytesPerEntry = 100
 
-// Size estimates by how many bytes, at most, the decision's view at this level of detail is larger than its Brief view.
-func (d Decision) Size(detail Detail) (size int) {
+// Size estimates how many bytes this level of detail adds to the decision's Brief view. The estimate is an upper bound.
+func (d ViewInput) Size(detail Detail) (size int) {
 	vote := d.Decision
 	encryptedSize := func(text decider.Words) int { return len(text.Sealed.GetCiphertext()) }
 
@@ -129,7 +133,7 @@ func (d Decision) Size(detail Detail) (size int) {
 	}
 	for _, dispute := range slices.Concat(vote.Disputes, vote.Settled) {
 		size += encryptedSize(dispute.Proposal) + encryptedSize(dispute.Answer)
-		size += encryptedSize(dispute.Text) + encryptedSize(dispute.How) + bytesPerEntry
+		size += encryptedSize(dispute.Text) + encryptedSize(dispute.How) + bytesPerEntry // How: the settlement's text
 	}
 
 	if detail == Complete {
@@ -206,10 +210,10 @@ func quorumViews(vote *decision.State) (views []*apiv1.QuorumNowView) {
 	return views
 }
 
-// countView returns the quorums and thresholds of a closed vote, with the numbers that met or missed them. It returns
-// nil if the vote was not counted.
-func countView(vote *decision.State) *apiv1.CountView {
-	count := vote.Count()
+// countResultView returns which quorums and majorities a closed vote required, with the numbers that met or missed
+// them. It returns nil if the vote was not counted.
+func countResultView(vote *decision.State) *apiv1.CountView {
+	count := vote.Count() // the result of applying the voting rule to the ballots
 	if count == nil {
 		return nil
 	}
@@ -224,18 +228,18 @@ func countView(vote *decision.State) *apiv1.CountView {
 		})
 	}
 
+	isSecret := vote.Secret != nil && vote.Charter.GetSecret() // only totals are known, and the vote was secret
 	// In a secret vote, hide the numbers by constituency (stakeholder group) if they could reveal individual choices.
 	// Whether each threshold was passed stays visible, because the outcome largely reveals that anyway.
-	isSecret := vote.Secret != nil && vote.Charter.GetSecret()
 	hideConstituencies := isSecret && !mayPublishConstituencyTotals(vote)
-	for _, threshold := range count.Conditions {
-		condition := &apiv1.ConditionView{Of: threshold.Of, Passed: threshold.Passed}
-		coversAllVoters := len(threshold.Of) == 0 // Of lists the constituencies to which the threshold applies
+	for _, condition := range count.Conditions { // a condition is a required majority
+		result := &apiv1.ConditionView{Of: condition.Of, Passed: condition.Passed} // Of: the constituencies
+		coversAllVoters := len(condition.Of) == 0                                  // no constituency is named
 		if coversAllVoters || !hideConstituencies {
-			condition.For, condition.Against, condition.Abstain = threshold.For, threshold.Against, threshold.Abstain
-			condition.Base, condition.Needed = threshold.Base, threshold.Needed
+			result.For, result.Against, result.Abstain = condition.For, condition.Against, condition.Abstain
+			result.Base, result.Needed = condition.Base, condition.Needed
 		}
-		view.Conditions = append(view.Conditions, condition)
+		view.Conditions = append(view.Conditions, result)
 	}
 
 	return view
@@ -244,7 +248,8 @@ func countView(vote *decision.State) *apiv1.CountView {
 // mayPublishConstituencyTotals reports whether a secret vote's totals by constituency (stakeholder group) can be shown
 // without revealing individual choices.
 func mayPublishConstituencyTotals(vote *decision.State) bool {
-	return role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable() // the check needs no agenda item or session
+	// Publishable checks that each constituency had enough voters and was not unanimous. It needs no item or session.
+	return role.NewCase(vote, nil, nil, vote.ClosedAt).Publishable()
 }
 
 // clampToUint32 converts n to uint32, capping it at the maximum. Real numbers of people or votes are far below that.
@@ -257,9 +262,9 @@ func lotView(vote *decision.State) *apiv1.LotView {
 		return nil
 	}
 
-	lot := vote.Lot
+	tieBreakDraw := vote.Lot
 	return &apiv1.LotView{
-		Hash: hex.EncodeToString(lot.Hash), Seed: lot.Shown, Awaited: vote.AwaitsLot(),
-		Among: lot.Among, // the tied options
+		Hash: hex.EncodeToString(tieBreakDraw.Hash), Seed: tieBreakDraw.Shown, Awaited: vote.AwaitsLot(),
+		Among: tieBreakDraw.Among, // the tied options
 	}
 }

@@ -18,7 +18,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 	for _, a := range vote.Amendments {
 		view.Amendments = append(view.Amendments, &apiv1.AmendmentView{
 			Text: decrypt(a.Text), Objector: a.Objector, At: present.Time(a.At), Sequence: a.Seq,
-			TakesUp: a.TakesUp, // the number of the contribution that the amendment incorporates
+			TakesUp: a.TakesUp, // TakesUp: the number of the contribution that the amendment adopts
 		})
 	}
 
@@ -39,6 +39,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 	for _, c := range vote.CorrectedBallots {
 		view.CorrectedBallots = append(view.CorrectedBallots, &apiv1.CorrectedBallotView{
 			Participant: c.Participant, Agreed: c.Agreed, At: present.Time(c.At), Sequence: c.Seq,
+			// Counted is the choice before the correction. CountedBefore and CountedAfter are the vote's results.
 			Counted: c.Before.Choice, CountedSelection: c.Before.Selection, Choice: c.After.Choice, Selection: c.After.Selection,
 			OutcomeBefore: c.CountedBefore.GetOutcome(), Outcome: c.CountedAfter.GetOutcome(),
 			TallyBefore: c.CountedBefore.GetTally(), Tally: c.CountedAfter.GetTally(),
@@ -46,7 +47,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 		})
 	}
 
-	view.AskedAgain = consentRoundView(vote, decrypt)
+	view.AskedAgain = consentRoundView(vote, decrypt) // why a further round of consent was needed
 	for i, inquiry := range vote.Inquiries {
 		view.Inquiries = append(view.Inquiries, &apiv1.InquiryView{
 			Number: uint32(i + 1), Text: decrypt(inquiry.Text), AskedAt: present.Time(inquiry.AskedAt),
@@ -61,7 +62,7 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 		})
 	}
 
-	for _, act := range vote.Acts {
+	for _, act := range vote.Acts { // follow-up acts; Words is the encrypted reason
 		view.Acts = append(view.Acts, &apiv1.ActView{
 			Act: act.ActRecorded, At: present.Time(act.At), Reason: decrypt(act.Words), Sequence: act.Seq,
 		})
@@ -71,17 +72,18 @@ func addHistory(view *apiv1.DecisionView, vote *decision.State, decrypt present.
 // ballotClaimView returns the details of a dispute in which a voter claims that their ballot was recorded wrongly,
 // including whether correcting it would change the outcome. It returns nil for any other dispute.
 func ballotClaimView(vote *decision.State, dispute decision.Dispute) *apiv1.BallotClaimView {
-	if !vote.Answerable(dispute) { // not a claim about a recorded ballot of a closed vote
+	if !vote.Answerable(dispute) { // Answerable: it disputes a recorded ballot of a closed vote
 		return nil
 	}
 
-	claim := dispute.Claim // the ballot that the voter says they cast
-	recorded := vote.Ballots[dispute.By]
+	claim := dispute.Claim                     // the ballot that the voter says they cast
+	recordedBallot := vote.Ballots[dispute.By] // By is the voter who raised the dispute
 	recount := vote.Recount(dispute.By, claim)
 	return &apiv1.BallotClaimView{
-		Counted: recorded.Choice, CountedSelection: recorded.Selection, Choice: claim.Choice, Selection: claim.Selection,
+		Counted: recordedBallot.Choice, CountedSelection: recordedBallot.Selection,
+		Choice: claim.Choice, Selection: claim.Selection,
 		ChangesOutcome: recount.Changes, Outcome: recount.Result.Outcome,
-		// Other participants must confirm the claim: who may answer, how many must agree, and their answers so far.
+		// Others must confirm the claim. Asked lists who may answer, and Needed is how many of them must agree.
 		Asked: recount.Asked, Needed: uint32(recount.Needed), Agreed: claim.Agreed, Disagreed: claim.Disagreed,
 	}
 }
@@ -89,13 +91,13 @@ func ballotClaimView(vote *decision.State, dispute decision.Dispute) *apiv1.Ball
 // consentRoundView explains why a decision by consent needs another round: it returns the objections of the previous
 // round, and how the proposal was changed. It returns nil before the second round.
 func consentRoundView(vote *decision.State, decrypt present.Decrypt) *apiv1.AskedAgainView {
-	previousRound := vote.AskedAgain()
+	previousRound := vote.AskedAgain() // a recap of the previous round of consent; nil in the first round
 	if previousRound == nil {
 		return nil
 	}
 
-	view := &apiv1.AskedAgainView{}
-	if previousRound.Changed { // the proposal was amended
+	view := &apiv1.AskedAgainView{} // tells voters why they are asked for their consent again
+	if previousRound.Changed {      // the proposal was amended
 		view.Before = decrypt(previousRound.Before)
 		view.Removed, view.Added = diffWords(view.Before, decrypt(vote.Proposal))
 	}
@@ -125,8 +127,9 @@ func diffWords(oldText, newText string) (removed, added string) {
 // correctionViews returns the corrections that were made to a decision after the vote, each with the old and the new
 // values of the fields that it changed.
 func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*apiv1.CorrectionView) {
-	for i, correction := range vote.Corrected {
-		// Was is the state before a correction. The state after it is the next correction's Was, or the current state.
+	for i, correction := range vote.Corrected { // Corrected lists the corrections, the oldest first
+		// Each correction stores only the state before it (Was). Take the state after it from the next correction.
+		// After the last correction, use the current state.
 		before, after := correction.Was, vote
 		if i+1 < len(vote.Corrected) {
 			after = vote.Corrected[i+1].Was
@@ -134,8 +137,8 @@ func correctionViews(vote *decision.State, decrypt present.Decrypt) (views []*ap
 
 		view := &apiv1.CorrectionView{
 			RecordedAt: timestamppb.New(correction.At), By: correction.Actor.GetParticipant(),
-			Capacity: correction.Actor.GetCapacity(), Reason: decrypt(correction.Because),
-			WithoutReason: correction.Because.Sealed == nil,
+			Capacity: correction.Actor.GetCapacity(), // the author's role, such as facilitator
+			Reason:   decrypt(correction.Because), WithoutReason: correction.Because.Sealed == nil,
 		}
 		view.QuestionBefore, view.QuestionAfter = ifChanged(decrypt(before.Question), decrypt(after.Question))
 		view.OutcomeBefore, view.OutcomeAfter = ifChanged(before.Outcome, after.Outcome)

@@ -69,9 +69,9 @@ func listJointDocuments(
 // determine the status of each passage.
 type discussedDocument struct {
 	*jointdocument.State
-	group          *initiative.State
-	decisions      map[string]*decision.State // by id
-	withdrawnItems map[string]bool            // by item id; items that are not withdrawn are present too, as false
+	group             *initiative.State
+	decisions         map[string]*decision.State // by id
+	isWithdrawnByItem map[string]bool            // has the id of every agenda item about the document
 }
 
 // readDiscussions loads the agenda items and decisions that concern the passages of a joint document.
@@ -79,7 +79,8 @@ func readDiscussions(
 	ctx context.Context, ws *store.Workspace, state *jointdocument.State, group *aggregate.Aggregate,
 ) (*discussedDocument, error) {
 	document := &discussedDocument{
-		State: state, group: group.Initiative, decisions: map[string]*decision.State{}, withdrawnItems: map[string]bool{},
+		State: state, group: group.Initiative, decisions: map[string]*decision.State{},
+		isWithdrawnByItem: map[string]bool{},
 	}
 	for _, passage := range state.Passages {
 		for _, itemID := range state.Items(passage) {
@@ -87,7 +88,7 @@ func readDiscussions(
 			if err != nil {
 				return nil, err
 			}
-			document.withdrawnItems[itemID] = agendaItem.Item.Phase == item.Withdrawn
+			document.isWithdrawnByItem[itemID] = agendaItem.Item.Phase == item.Withdrawn
 		}
 	}
 
@@ -98,7 +99,7 @@ func readDiscussions(
 		}
 	}
 
-	allItemIDs := slices.Collect(maps.Keys(document.withdrawnItems)) // the map has the other items too, as false
+	allItemIDs := slices.Collect(maps.Keys(document.isWithdrawnByItem)) // the map has a key for every item
 	itemDecisions, itemErr := ws.DecisionsOn(ctx, allItemIDs...)
 	publishedDecisions, publishedErr := ws.FindAll(ctx, aggregate.Decision, publishedDecisionIDs...)
 	for _, vote := range slices.Concat(itemDecisions, publishedDecisions) {
@@ -112,8 +113,8 @@ func readDiscussions(
 func documentView(id string, state *jointdocument.State, decrypt present.Decrypt) *apiv1.JointDocumentView {
 	view := &apiv1.JointDocumentView{
 		Id: id, Title: decrypt(state.Title), Source: decrypt(state.Source),
-		Change:  state.Change,           // the number of the last edit
-		Changed: len(state.Draft()) > 0, // whether the draft has unpublished changes
+		Change:  state.Change,           // Change is the number of the last edit
+		Changed: len(state.Draft()) > 0, // Changed says whether the draft has unpublished edits
 	}
 	if latestVersion := uint32(len(state.Versions)); latestVersion > 0 {
 		view.Changed = !slices.Equal(revisionNumbers(state, draftVersion), revisionNumbers(state, latestVersion))
@@ -132,18 +133,18 @@ func documentView(id string, state *jointdocument.State, decrypt present.Decrypt
 	return view
 }
 
-// revisionNumbers returns the numbers of the passage revisions ("texts") that make up one version of a joint document,
-// in document order. Published versions count from 1, and draftVersion selects the draft.
+// revisionNumbers returns the numbers of the passage revisions that make up one version of a joint document, in
+// document order. Published versions count from 1, and draftVersion selects the draft.
 func revisionNumbers(state *jointdocument.State, version uint32) (numbers []uint32) {
 	if version == draftVersion {
 		for _, passage := range state.Draft() {
-			numbers = append(numbers, passage.Texts...)
+			numbers = append(numbers, passage.Texts...) // Texts are the passage's revision numbers
 		}
 		return numbers
 	}
 
 	for _, passage := range state.Versions[version-1].Passages {
-		numbers = append(numbers, passage.Text)
+		numbers = append(numbers, passage.Text) // Text is the published revision's number
 	}
 
 	return numbers
@@ -159,7 +160,8 @@ func (d *discussedDocument) addPassages(
 	if req.Version == draftVersion {
 		view.Decisions = slices.Sorted(maps.Keys(d.decisions))
 		view.Passages, view.Removed = d.draftPassages(decrypt), d.removedPassages(decrypt)
-		view.Changed = view.Changed && d.differsFromLastVersion() // rejected passages are not unpublished changes
+		// Clear Changed if the draft differs from the published version only by passages that were voted down.
+		view.Changed = view.Changed && d.differsFromLastVersion()
 	} else {
 		for _, passage := range d.Versions[req.Version-1].Passages {
 			view.Passages = append(view.Passages, d.passageView([]uint32{passage.Text}, passage.Decision, decrypt))
@@ -171,7 +173,8 @@ func (d *discussedDocument) addPassages(
 	}
 }
 
-// differsFromLastVersion reports whether the draft differs from the last published version, or none is published.
+// differsFromLastVersion reports whether a joint document's draft has other passage revisions than its last published
+// version. It returns true if no version is published.
 func (d *discussedDocument) differsFromLastVersion() bool {
 	if len(d.Versions) == 0 {
 		return true
@@ -180,7 +183,7 @@ func (d *discussedDocument) differsFromLastVersion() bool {
 	publishedRevisions := revisionNumbers(d.State, uint32(len(d.Versions)))
 	var draftRevisions []uint32
 	for _, passage := range d.Draft() {
-		// A passage that was voted down and left out of the published version is not a difference.
+		// Skip a passage that a vote rejected and that the published version omits. Texts are revision numbers.
 		wasLeftOut := d.Rejected(passage, d.decisions) && !slices.Contains(publishedRevisions, passage.Texts[0])
 		if !wasLeftOut {
 			draftRevisions = append(draftRevisions, passage.Texts...)
@@ -190,20 +193,21 @@ func (d *discussedDocument) differsFromLastVersion() bool {
 	return !slices.Equal(draftRevisions, publishedRevisions)
 }
 
-// draftPassages returns the passages of the current draft, each with the agenda items under which it is discussed.
+// draftPassages returns the passages (sections) of a joint document's current draft, each with the agenda items under
+// which it is discussed.
 func (d *discussedDocument) draftPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {
-	isWithdrawn := func(itemID string) bool { return d.withdrawnItems[itemID] }
+	isWithdrawn := func(itemID string) bool { return d.isWithdrawnByItem[itemID] }
 	for _, passage := range d.Draft() {
 		decisionID := d.DecidedBy(passage, d.decisions)
-		view := d.passageView(passage.Texts, decisionID, decrypt)
+		view := d.passageView(passage.Texts, decisionID, decrypt) // Texts: the revision numbers of this section
 		view.Disputed = d.Disputed(passage, d.decisions, isWithdrawn)
 		if view.Disputed {
 			view.Status = eventv1.PassageStatus_PASSAGE_STATUS_OPEN
 		}
 
-		for _, agendaEntry := range passage.Tabled {
+		for _, agendaEntry := range passage.Tabled { // "tabled" means put on an agenda
 			view.Items = append(view.Items, &apiv1.PassageItem{
-				Item: agendaEntry.Item, By: agendaEntry.By, Disputes: agendaEntry.Disputes,
+				Item: agendaEntry.Item, By: agendaEntry.By, Disputes: agendaEntry.Disputes, // Disputes: it is opposed
 				Objection: decrypt(agendaEntry.Objection), Withdrawn: isWithdrawn(agendaEntry.Item),
 			})
 		}
@@ -228,7 +232,8 @@ func (d *discussedDocument) markChanges(
 		switch {
 		case view == nil:
 			view = &apiv1.PassageView{Passage: change.Passage, Change: apiv1.PassageChange_PASSAGE_CHANGE_REMOVED}
-		case view.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED: // marked for a conflicting revision
+			// After conflicting edits, a passage has several revisions (view.Texts). Mark it only for the first.
+		case view.Change != apiv1.PassageChange_PASSAGE_CHANGE_UNSPECIFIED:
 			continue
 		case change.Before == 0: // Before and After are revision numbers; 0 means absent
 			view.Change = apiv1.PassageChange_PASSAGE_CHANGE_NEW
@@ -254,10 +259,10 @@ func (d *discussedDocument) passageView(
 ) *apiv1.PassageView {
 	view := &apiv1.PassageView{Decision: decisionID, Status: jointdocument.StatusOf(d.decisions[decisionID])}
 	for _, number := range numbers {
-		revision := d.Text(number)
+		revision := d.Text(number) // Text looks up a revision of a passage
 		view.Passage = revision.Passage
 		view.Texts = append(view.Texts, d.textView(number, decrypt))
-		// An imported passage keeps the status that its source states. StatedIn cites that source.
+		// An imported passage has a fixed status (Stated), copied from another document. StatedIn cites that document.
 		if revision.Stated != eventv1.PassageStatus_PASSAGE_STATUS_UNSPECIFIED {
 			view.Status, view.StatedIn, view.Decision = revision.Stated, decrypt(revision.StatedIn), ""
 		}
@@ -275,12 +280,12 @@ func (d *discussedDocument) textView(number uint32, decrypt present.Decrypt) *ap
 // removedPassages returns the passages that were removed from the draft, each with its last revision.
 func (d *discussedDocument) removedPassages(decrypt present.Decrypt) (views []*apiv1.PassageView) {
 	lastRevisionByPassage := map[uint32]uint32{}
-	for i, revision := range d.Texts {
+	for i, revision := range d.Texts { // the document's Texts are the revisions of all passages
 		lastRevisionByPassage[revision.Passage] = uint32(i + 1) // revisions are numbered from 1
 	}
 
 	for _, passage := range d.Passages {
-		if len(passage.Texts) == 0 { // a removed passage has no current revision
+		if len(passage.Texts) == 0 { // a passage's Texts are its current revision numbers; none if removed
 			const noDecision = ""
 			views = append(views, d.passageView([]uint32{lastRevisionByPassage[passage.Number]}, noDecision, decrypt))
 		}

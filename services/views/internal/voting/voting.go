@@ -37,26 +37,26 @@ func getDecision(ctx context.Context, ws *store.Workspace, req *apiv1.GetDecisio
 	}
 
 	// The vote may be about passages of jointly written documents that were put ("tabled") on its agenda item.
-	documents, err := ws.Linked(ctx, tables.TabledOn, vote.Decision.Item)
+	documents, err := ws.Linked(ctx, tables.DocumentToItem, vote.Decision.Item)
 	if err != nil {
 		return nil, err
 	}
 
-	sources, err := consultedSources(ctx, ws, vote)
+	sources, err := priorConsultations(ctx, ws, vote)
 	if err != nil {
 		return nil, err
 	}
 
 	var view *apiv1.DecisionView
-	prepared := Prepare(vote, group.Initiative, documents, ws.Now())
-	err = ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		view = prepared.View(Complete, seq, decrypt)
+	viewInput := Prepare(vote, group.Initiative, documents, ws.Now())
+	err = ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		view = viewInput.View(Complete, seq, decrypt)
 		for _, source := range sources {
 			view.Sources = append(view.Sources, source.view(decrypt))
 		}
 	})
 
-	AddBoxes(ctx, ws, view) // adds the ballot box data of a secret vote
+	AddBallotBoxes(ctx, ws, view) // adds the ballot box data of a secret vote
 	return view, err
 }
 
@@ -77,11 +77,11 @@ func getBallotPapers(
 	}
 
 	resp := &apiv1.GetBallotPapersResponse{
-		Box: vote.Box.Id, Modulus: vote.Box.PaperKey.Modulus, WithoutPaper: vote.WithoutPaper(),
-		Cast: vote.Opened.GetPapers(), // empty until the ballot box is opened and counted
+		Box: vote.Box.Id, Modulus: vote.Box.PaperKey.Modulus, WithoutPaper: vote.WithoutPaper(), // who has no token yet
+		Cast: vote.Opened.GetPapers(), // the tokens that were used; empty until the ballots are counted (Opened)
 	}
 	for _, paper := range vote.Papers {
-		resp.Taken = append(resp.Taken, vote.CanonicalID(paper.Participant))
+		resp.Taken = append(resp.Taken, vote.CanonicalID(paper.Participant)) // Taken lists who took a token
 	}
 
 	return resp, nil
@@ -99,24 +99,24 @@ func getLot(ctx context.Context, ws *store.Workspace, req *apiv1.LotRequest) (*a
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) { resp.Seed = decrypt(vote.Decision.Lot.Seed) })
 }
 
-// consultedSource is a questionnaire or focus group that was held in preparation for a decision (docs/rules/asking.md).
-// Its title is still encrypted.
-type consultedSource struct {
+// consultation is a questionnaire or focus group that was held in preparation for a decision (docs/rules/asking.md).
+type consultation struct {
 	*eventv1.ConsultedSource
-	title decider.Words
-	// sessionID is the session of the focus group, or the session whose imported minutes mention the source.
+	title decider.Words // the encrypted title of the questionnaire or focus group
+	// sessionID is the session of the focus group. For a consultation known only from imported minutes, it is the
+	// session of those minutes.
 	sessionID string
 }
 
-// consultedSources returns the questionnaires and focus groups on a decision's agenda item that were closed before its
-// vote opened.
-func consultedSources(
+// priorConsultations returns the questionnaires and focus groups on a decision's agenda item that were closed before
+// its vote opened.
+func priorConsultations(
 	ctx context.Context, ws *store.Workspace, vote *aggregate.Aggregate,
-) (sources []consultedSource, err error) {
+) (sources []consultation, err error) {
 	_, sessionID, _ := decision.Split(vote.ID)
 	for _, source := range vote.Decision.Sources {
-		// The title is stored in the questionnaire, in the agenda item (for imported minutes), or in the focus group's
-		// session.
+		// key identifies the aggregate that stores the consultation's title: the questionnaire, the agenda item (for
+		// imported minutes), or the focus group's session.
 		key := aggregate.Key{Kind: aggregate.Questionnaire, ID: source.Questionnaire}
 		if source.FromMinutes {
 			key = aggregate.Key{Kind: aggregate.Item, ID: vote.Decision.Item}
@@ -125,30 +125,31 @@ func consultedSources(
 		}
 
 		load := ws.Loader(ctx)
-		titleOwner, err := load(key)
+		aggregateWithTitle, err := load(key)
 		if err != nil {
 			return nil, err
 		}
 
-		consulted := consultedSource{ConsultedSource: source, title: titleOwner.Title(), sessionID: source.Session}
+		entry := consultation{ConsultedSource: source, title: aggregateWithTitle.Title(), sessionID: source.Session}
 		if source.FromMinutes {
-			consulted.title, consulted.sessionID = decider.Words{}, sessionID
-			// Find the source in the imported minutes. People identifies a source; In is the minutes' session.
-			for _, reported := range titleOwner.Item.StatedSources(sessionID) {
+			entry.title, entry.sessionID = decider.Words{}, sessionID
+			// Find the consultation among those that imported minutes report. reported.People holds the consultation's
+			// id, and reported.In is the session of the minutes.
+			for _, reported := range aggregateWithTitle.Item.StatedSources(sessionID) {
 				if decision.SourceID(reported.People) == decision.SourceID(source) {
-					consulted.title, consulted.sessionID = reported.Result.Title, reported.In
+					entry.title, entry.sessionID = reported.Result.Title, reported.In
 				}
 			}
 		}
-		sources = append(sources, consulted)
+		sources = append(sources, entry)
 	}
 
 	return sources, nil
 }
 
 // view converts the questionnaire or focus group to its API message.
-func (s consultedSource) view(decrypt present.Decrypt) *apiv1.ItemSource {
-	isFocusGroup := s.Session != ""
+func (s consultation) view(decrypt present.Decrypt) *apiv1.ItemSource {
+	isFocusGroup := s.Session != "" // a focus group is a session; a questionnaire leaves Session empty
 	view := &apiv1.ItemSource{
 		Session: s.sessionID, FocusGroup: isFocusGroup, Title: decrypt(s.title), Answered: s.Answered,
 	}

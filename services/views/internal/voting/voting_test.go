@@ -30,12 +30,12 @@ import (
 )
 
 const (
-	d1, yes, no = viewstest.D1, viewstest.Yes, viewstest.No
-	binding     = viewstest.Binding
+	d1, yes, no = viewstest.FirstDecisionID, viewstest.Yes, viewstest.No
+	binding     = viewstest.BindingVote
 	hidden      = eventv1.Choice_CHOICE_UNSPECIFIED
 )
 
-var features = []viewstest.Feature{
+var features = []viewstest.EndpointsFunc{
 	voting.Endpoints, meeting.Endpoints, func(s *store.Store) []bus.Endpoint { return roles.New(s).Endpoints() },
 }
 
@@ -169,7 +169,7 @@ func TestOpenVoteShowsVotersButNotTheirChoices(t *testing.T) {
 func TestABallotCannotBeCastAfterTheDeadline(t *testing.T) {
 	t.Parallel()
 	server := viewstest.Meeting(t, features...)
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	server.Do(pose(d1), writeCharter(d1, &eventv1.Charter{Rule: majorityWithQuorum}, voters()...),
 		&commandv1.OpenVoting{Workspace: "dsm", Decision: d1, ClosesAt: timestamppb.New(server.Now.Add(time.Hour))})
 
