@@ -22,17 +22,17 @@ type decisionLister struct{ index *search.Index }
 func (r decisionLister) list(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDecisionsRequest,
 ) (*apiv1.ListGroupDecisionsResponse, error) {
-	selected, err := r.selectDecisions(ctx, ws, req)
+	filter, err := r.selectDecisions(ctx, ws, req)
 	if err != nil {
 		return nil, err
 	}
 
-	page, err := selected.read(ctx, ws, req.Page)
+	page, err := filter.read(ctx, ws, req.Page)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListGroupDecisionsResponse{Extent: page.extent}
+	resp := &apiv1.ListGroupDecisionsResponse{Extent: page.pagination}
 	for _, row := range page.rows {
 		usersRole, err := serviceUsersRole(ctx, ws, row)
 		if err != nil {
@@ -42,7 +42,7 @@ func (r decisionLister) list(
 	}
 
 	now := ws.Now()
-	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			listing := encryptedListing(row)
 			listing.Summary.Awaited = nil // who has yet to vote depends on attendance, which lists do not load
@@ -52,7 +52,8 @@ func (r decisionLister) list(
 }
 
 // serviceUsersRole returns the role that service users had in a decision, such as "decisive", or "" if none is stored.
-func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listedRow) (role string, err error) {
+// The table "ledger" stores the role of each stakeholder group (the column "who") in each decision.
+func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listEntry) (role string, err error) {
 	const serviceUsers = evidence.Strict // in the narrow sense, without relatives and employees
 	const query = `SELECT coalesce((SELECT role FROM ledger WHERE who = ? AND closed_at = ? AND decision = ?), '')`
 	statement := tables.SQL("read role of service users", query, serviceUsers, row.Decision.ClosedAt.UnixMilli(), row.rowID)
@@ -61,11 +62,11 @@ func serviceUsersRole(ctx context.Context, ws *store.Workspace, row listedRow) (
 }
 
 // encryptedListing returns the list entry of a decision, with its texts still encrypted.
-func encryptedListing(row listedRow) present.Listing {
-	vote := row.Decision
+func encryptedListing(row listEntry) present.Listing {
+	state := row.Decision // the decision's current state
 	return present.Listing{
-		Summary:  present.DecisionSummary(row.ID, vote),
-		Question: vote.Question, Amendment: vote.Summary().Amendment, Titles: present.SealedTitles(vote),
+		Summary:  present.DecisionSummary(row.ID, state),
+		Question: state.Question, Amendment: state.Summary().Amendment, Titles: present.SealedTitles(state),
 	}
 }
 
@@ -73,31 +74,31 @@ func encryptedListing(row listedRow) present.Listing {
 // selects all decisions except those that were struck from the record.
 func (r decisionLister) selectDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDecisionsRequest,
-) (selection, error) {
-	selected := selection{initiative: req.Initiative, kind: aggregate.Decision}
+) (listFilter, error) {
+	filter := listFilter{initiative: req.Initiative, kind: aggregate.Decision}
+	nowMillis := ws.Now().UnixMilli()
 	// The state "overdue" is not stored, because it depends on the current time. It is derived from the column "until",
 	// which holds a decision's deadline in Unix milliseconds, or 0 if there is no deadline.
-	now := ws.Now().UnixMilli()
 	switch decision.Status(req.State) {
 	case "":
-		selected.where("state <> ?", string(decision.StatusStruck))
+		filter.where("state <> ?", string(decision.StatusStruck))
 	case decision.StatusOverdue:
-		selected.where("until BETWEEN 1 AND ?", now)
+		filter.where("until BETWEEN 1 AND ?", nowMillis)
 	default:
-		selected.where("state = ? AND until NOT BETWEEN 1 AND ?", req.State, now)
+		filter.where("state = ? AND until NOT BETWEEN 1 AND ?", req.State, nowMillis)
 	}
 
 	if strings.TrimSpace(req.Words) == "" {
-		return selected, nil
+		return filter, nil
 	}
 
 	rowIDs, err := r.index.Decisions(ctx, ws, req.Initiative, req.Words)
 	if err != nil {
-		return selected, err
+		return filter, err
 	}
 
-	err = selected.whereIn("aggregate", rowIDs)
-	return selected, err
+	err = filter.whereIn("aggregate", rowIDs)
+	return filter, err
 }
 
 // getDecisionOrigin returns where a decision came from: its session, who proposed its agenda item and when, and how
@@ -132,7 +133,7 @@ func getDecisionOrigin(
 		origin.Speakers = uint32(len(speakers))
 	}
 
-	return origin, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return origin, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		origin.Session = meeting.SessionSummary(session, ws.Now(), decrypt)
 	})
 }

@@ -32,7 +32,7 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 		bus.Handle(query.ListGroupItems, store.AtSequence(s, listItems)),
 		bus.Handle(query.ListGroupTasks, store.AtSequence(s, listTasks)),
 		bus.Handle(query.ListGroupDocuments, store.AtSequence(s, listDocuments)),
-		bus.Handle(query.ListUnloggedDecisions, store.AtSequence(s, listUnlogged)),
+		bus.Handle(query.ListUnloggedDecisions, store.AtSequence(s, listOutsideDecisions)),
 		bus.Handle(query.SearchGroup, store.AtSequence(s, index.Search)),
 	}
 }
@@ -51,7 +51,7 @@ func getGroup(ctx context.Context, ws *store.Workspace, req *apiv1.GetGroupReque
 		return nil, err
 	}
 
-	return view, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return view, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		view.Group = meeting.Outline(group, decrypt)
 		view.Group.Sequence = seq
 	})
@@ -64,8 +64,9 @@ func countRecentRoles(ctx context.Context, ws *store.Workspace, initiativeID str
 	var role string
 	var count uint32
 
-	// In the index, role comes before closed_at. The IN list of all roles lets SQLite seek to the date range for each
-	// role instead of scanning earlier years. evidence.Strict means service users in the narrow sense.
+	// The table "ledger" has each stakeholder group's role in each decision. evidence.Strict is the id of the group
+	// "service users, without relatives and employees". The IN list of all roles lets SQLite seek to the date range
+	// for each role instead of scanning earlier years, because the index has role before closed_at.
 	statement := tables.SQL("count recent roles", `SELECT role, count(*) FROM ledger INDEXED BY ledger_by_role
 		WHERE who = ? AND initiative = ? AND role IN ('decisive', 'consultative', 'none', 'other')
 			AND closed_at > ? AND closed_at <= ? GROUP BY role`,

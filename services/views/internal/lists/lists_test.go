@@ -19,7 +19,7 @@ func TestRegister_SelectsByPageYearAndState(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Meeting(t, Endpoints)
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	electors, firstYear := []*eventv1.Elector{viewstest.Voter("u1", "user")}, uint32(server.Now.Year())
 	for n, choice := range []eventv1.Choice{viewstest.Yes, viewstest.No, viewstest.Yes, viewstest.Yes, viewstest.Yes} {
 		if n == 2 { // 00:30 on New Year's Day in Italy
@@ -66,7 +66,7 @@ func TestMeetingsAhead_ListUndatedOnesLast(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Meeting(t, Endpoints)
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	server.Do(
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:dated", StartsAt: timestamppb.New(server.Now.AddDate(0, 0, 7))},
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:undated"})

@@ -22,26 +22,26 @@ const lateStartGrace = 12 * time.Hour
 
 // selectMeetings returns the conditions and the order for the requested kind of meeting list. By default it selects the
 // meetings that have ended or were called off.
-func selectMeetings(req *apiv1.ListGroupMeetingsRequest, now time.Time) selection {
-	selected := selection{initiative: req.Initiative, kind: aggregate.Session}
+func selectMeetings(req *apiv1.ListGroupMeetingsRequest, now time.Time) listFilter {
+	filter := listFilter{initiative: req.Initiative, kind: aggregate.Session}
 	switch req.Selection {
 	case apiv1.MeetingSelection_MEETING_SELECTION_AHEAD:
-		selected.where("state IN (?, ?, ?)", tables.SessionOpen, tables.SessionPrepared, tables.SessionUndated)
+		filter.where("state IN (?, ?, ?)", tables.SessionOpen, tables.SessionPrepared, tables.SessionUndated)
+		cutoffMillis := now.Add(-lateStartGrace).Truncate(time.Hour).UnixMilli() // earlier start times have passed
 		// Open meetings come first, then planned meetings by date, then those without a date or whose date has passed.
 		// In SQL, false sorts before true.
-		passedBefore := now.Add(-lateStartGrace).Truncate(time.Hour).UnixMilli()
-		isNotOpen := fmt.Sprintf("state <> '%s'", tables.SessionOpen)
-		isUndatedOrPassed := fmt.Sprintf("state = '%s' OR at < %d", tables.SessionUndated, passedBefore)
-		selected.order = isNotOpen + ", " + isUndatedOrPassed + ", at, aggregate"
+		notOpenSQL := fmt.Sprintf("state <> '%s'", tables.SessionOpen)
+		undatedOrPassedSQL := fmt.Sprintf("state = '%s' OR at < %d", tables.SessionUndated, cutoffMillis)
+		filter.order = notOpenSQL + ", " + undatedOrPassedSQL + ", at, aggregate"
 	case apiv1.MeetingSelection_MEETING_SELECTION_HELD:
-		selected.where("state = ?", tables.SessionClosed)
+		filter.where("state = ?", tables.SessionClosed)
 	case apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES:
-		selected.where("files > 0")
+		filter.where("files > 0")
 	default:
-		selected.where("state IN (?, ?)", tables.SessionClosed, tables.SessionCalledOff)
+		filter.where("state IN (?, ?)", tables.SessionClosed, tables.SessionCalledOff)
 	}
 
-	return selected
+	return filter
 }
 
 // listMeetings returns one page of a group's meetings, each with its number of decisions and the approval state of its
@@ -55,12 +55,12 @@ func listMeetings(
 		return nil, err
 	}
 
-	contestedDecisions, err := ws.Linked(ctx, tables.ContestedIn, req.Initiative)
+	contestedDecisions, err := ws.Linked(ctx, tables.DisputedDecisionToGroup, req.Initiative)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListGroupMeetingsResponse{Extent: page.extent}
+	resp := &apiv1.ListGroupMeetingsResponse{Extent: page.pagination}
 	for _, row := range page.rows {
 		entry := &apiv1.GroupMeeting{Items: uint32(len(row.Session.Items))}
 		if req.Selection == apiv1.MeetingSelection_MEETING_SELECTION_WITH_FILES {
@@ -76,7 +76,7 @@ func listMeetings(
 		resp.Meetings = append(resp.Meetings, entry)
 	}
 
-	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			hasContestedDecision := slices.ContainsFunc(contestedDecisions, func(vote *aggregate.Aggregate) bool {
 				return strings.HasPrefix(vote.ID, row.ID+":") // a decision's id starts with its session's id
@@ -91,18 +91,18 @@ func listMeetings(
 func listItems(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupItemsRequest,
 ) (*apiv1.ListGroupItemsResponse, error) {
-	selected := selection{initiative: req.Initiative, kind: aggregate.Item}
+	filter := listFilter{initiative: req.Initiative, kind: aggregate.Item}
 	if req.Item != "" { // the column "aggregate" holds a row id, so look that up by the item's id
-		selected.where("aggregate = (SELECT id FROM aggregate a WHERE a.kind = ? AND a.key = ?)",
+		filter.where("aggregate = (SELECT id FROM aggregate a WHERE a.kind = ? AND a.key = ?)",
 			string(aggregate.Item), req.Item)
 	}
 
-	page, err := selected.read(ctx, ws, req.Page)
+	page, err := filter.read(ctx, ws, req.Page)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListGroupItemsResponse{Extent: page.extent}
+	resp := &apiv1.ListGroupItemsResponse{Extent: page.pagination}
 	for _, row := range page.rows {
 		entry := &apiv1.GroupItem{ProposedAt: present.Time(row.at)}
 		if entry.Session, err = lastSession(ctx, ws, row); err != nil {
@@ -111,7 +111,7 @@ func listItems(
 		resp.Items = append(resp.Items, entry)
 	}
 
-	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		for i, row := range page.rows {
 			resp.Items[i].Item = &apiv1.ItemView{
 				Id: row.ID, Title: decrypt(row.Item.Title), ProposedBy: row.Item.ProposedBy,
@@ -123,7 +123,7 @@ func listItems(
 
 // lastSession returns the id of the session in which an agenda item received its latest contribution. If the item has
 // no contributions, it returns the session of the item's latest decision, or "" if there is none.
-func lastSession(ctx context.Context, ws *store.Workspace, item listedRow) (sessionID string, err error) {
+func lastSession(ctx context.Context, ws *store.Workspace, item listEntry) (sessionID string, err error) {
 	if contributions := item.Item.Contributions; len(contributions) > 0 {
 		return contributions[len(contributions)-1].Session, nil
 	}
@@ -137,18 +137,18 @@ func lastSession(ctx context.Context, ws *store.Workspace, item listedRow) (sess
 func listDocuments(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListGroupDocumentsRequest,
 ) (*apiv1.ListGroupDocumentsResponse, error) {
-	selected := selection{initiative: req.Initiative, kind: aggregate.JointDocument}
+	filter := listFilter{initiative: req.Initiative, kind: aggregate.JointDocument}
 	if req.Questionnaires {
-		selected.kind = aggregate.Questionnaire
+		filter.kind = aggregate.Questionnaire
 	}
 
-	page, err := selected.read(ctx, ws, req.Page)
+	page, err := filter.read(ctx, ws, req.Page)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.ListGroupDocumentsResponse{Extent: page.extent}
-	return resp, ws.Decrypter().ForScreen(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	resp := &apiv1.ListGroupDocumentsResponse{Extent: page.pagination}
+	return resp, ws.Decrypter().ForGroupWithLimit(page.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		resp.Documents = nil // Build calls this function twice
 		for _, row := range page.rows {
 			entry := &apiv1.GroupDocument{Id: row.ID, State: row.state, At: present.Time(row.at)}

@@ -28,7 +28,7 @@ func yearInItaly(t time.Time) uint32 { return uint32(t.In(italy).Year()) }
 
 // pageBounds returns the pagination data, the offset and the size of the requested page in a list of total entries. A
 // page number beyond the end selects the last page.
-func pageBounds(page *apiv1.ListPage, total int) (extent *apiv1.ListExtent, offset, size int) {
+func pageBounds(page *apiv1.ListPage, total int) (pagination *apiv1.ListExtent, offset, size int) {
 	size = int(min(cmp.Or(page.GetSize(), defaultPageSize), maxPageSize))
 	pageCount := uint32(max(1, (total+size-1)/size))
 	pageNumber := min(max(1, page.GetNumber()), pageCount)
@@ -50,15 +50,15 @@ func paginate[Entry any](entries []Entry, page *apiv1.ListPage, date func(Entry)
 		return page.GetYear() != 0 && year != page.GetYear()
 	})
 
-	extent, offset, size := pageBounds(page, len(entries))
-	extent.FirstYear, extent.LastYear = firstYear, lastYear
+	pagination, offset, size := pageBounds(page, len(entries))
+	pagination.FirstYear, pagination.LastYear = firstYear, lastYear
 
-	return entries[offset:min(offset+size, len(entries))], extent
+	return entries[offset:min(offset+size, len(entries))], pagination
 }
 
-// selection describes a query on the table "listed", which has one row for each decision, session, item and document of
-// a group.
-type selection struct {
+// listFilter filters and sorts one of a group's paginated lists, such as its decisions. It becomes an SQL query on the
+// table "listed", which holds the entries of all these lists.
+type listFilter struct {
 	initiative string
 	kind       aggregate.Kind
 	// condition is appended to the WHERE clause. It is "" or starts with " AND ", and has a placeholder for each
@@ -69,13 +69,13 @@ type selection struct {
 	order string
 }
 
-// where adds an SQL condition, with the arguments for its placeholders, to the selection.
-func (s *selection) where(condition string, args ...any) {
-	s.condition, s.args = s.condition+" AND "+condition, append(s.args, args...)
+// where adds an SQL condition, with the arguments for its placeholders, to the filter.
+func (f *listFilter) where(condition string, args ...any) {
+	f.condition, f.args = f.condition+" AND "+condition, append(f.args, args...)
 }
 
-// listedRow is a row of the table "listed", together with the current state of the aggregate that the row describes.
-type listedRow struct {
+// listEntry is one entry of a paginated list, such as a decision or a meeting, with its aggregate's current state.
+type listEntry struct {
 	*aggregate.Aggregate
 	rowID int64
 	// at is the date by which the entry is sorted and assigned to a year.
@@ -86,53 +86,57 @@ type listedRow struct {
 
 // listPage is a page of rows, with the group that they belong to.
 type listPage struct {
-	group  *aggregate.Aggregate
-	rows   []listedRow
-	extent *apiv1.ListExtent
+	group      *aggregate.Aggregate
+	rows       []listEntry
+	pagination *apiv1.ListExtent // the page number, and the numbers of pages and entries
 }
 
-// read returns the requested page of the selected rows, with their aggregates loaded. The first and last year in the
-// result describe the whole list, regardless of the selection's conditions.
-func (s selection) read(ctx context.Context, ws *store.Workspace, page *apiv1.ListPage) (result listPage, err error) {
-	if result.group, err = ws.Get(ctx, aggregate.Initiative, s.initiative); err != nil {
+// read returns the requested page of the list, with each entry's aggregate loaded. The result also has the years of the
+// oldest and the newest entry. These two years ignore the filter's conditions.
+func (f listFilter) read(ctx context.Context, ws *store.Workspace, page *apiv1.ListPage) (result listPage, err error) {
+	if result.group, err = ws.Get(ctx, aggregate.Initiative, f.initiative); err != nil {
 		return result, err
 	}
 
 	if year := int(min(page.GetYear(), 9999)); year != 0 {
 		start := time.Date(year, time.January, 1, 0, 0, 0, 0, italy)
-		s.where("at >= ? AND at < ?", start.UnixMilli(), start.AddDate(1, 0, 0).UnixMilli())
+		f.where("at >= ? AND at < ?", start.UnixMilli(), start.AddDate(1, 0, 0).UnixMilli())
 	}
-	from := ` FROM listed INDEXED BY listed_by_date WHERE initiative = ? AND kind = ?`
-	listArgs := []any{s.initiative, string(s.kind)}
+	fromSQL := ` FROM listed INDEXED BY listed_by_date WHERE initiative = ? AND kind = ?` // all lists share a table
+	listArgs := []any{f.initiative, string(f.kind)}
 
 	var total int
 	var oldest, newest int64 // Unix milliseconds; 0 for an empty list
-	extentQuery := `SELECT (SELECT coalesce(min(at), 0)` + from + `), (SELECT coalesce(max(at), 0)` + from + `),
-		(SELECT count(*)` + from + s.condition + `)`
-	extentArgs := slices.Concat(listArgs, listArgs, listArgs, s.args) // listArgs once for each subquery
-	statement := tables.SQL("read size and date range of list", extentQuery, extentArgs...)
+	datesAndCountSQL := `SELECT (SELECT coalesce(min(at), 0)` + fromSQL +
+		`), (SELECT coalesce(max(at), 0)` + fromSQL + `),
+		(SELECT count(*)` + fromSQL + f.condition + `)`
+	datesAndCountArgs := slices.Concat(listArgs, listArgs, listArgs, f.args) // listArgs once per subquery
+	statement := tables.SQL("read size and date range of list", datesAndCountSQL, datesAndCountArgs...)
 	if err := statement.Scan(ctx, ws.DB, &oldest, &newest, &total); err != nil {
 		return result, err
 	}
 
-	extent, offset, size := pageBounds(page, total)
-	result.extent = extent
+	pageInfo, offset, size := pageBounds(page, total)
+	result.pagination = pageInfo
 	if newest != 0 {
-		extent.FirstYear, extent.LastYear = yearInItaly(time.UnixMilli(oldest)), yearInItaly(time.UnixMilli(newest))
+		pageInfo.FirstYear, pageInfo.LastYear = yearInItaly(time.UnixMilli(oldest)), yearInItaly(time.UnixMilli(newest))
 	}
 
-	order := cmp.Or(s.order, "at DESC, aggregate DESC")
-	pageQuery := `SELECT aggregate, key, at, state, files` + from + s.condition + ` ORDER BY ` + order + ` LIMIT ? OFFSET ?`
-	pageArgs := slices.Concat(listArgs, s.args, []any{size, offset})
-	result.rows, err = loadRows(ctx, ws, s.kind, tables.SQL("read page of list", pageQuery, pageArgs...))
+	order := cmp.Or(f.order, "at DESC, aggregate DESC")
+	pageQuery := `SELECT aggregate, key, at, state, files` + fromSQL + f.condition +
+		` ORDER BY ` + order + ` LIMIT ? OFFSET ?`
+	pageArgs := slices.Concat(listArgs, f.args, []any{size, offset})
+	result.rows, err = loadRows(ctx, ws, f.kind, tables.SQL("read page of list", pageQuery, pageArgs...))
 
 	return result, err
 }
 
 // loadRows runs a query on the table "listed" and loads the aggregate of each resulting row.
-func loadRows(ctx context.Context, ws *store.Workspace, kind aggregate.Kind, query tables.Statement) ([]listedRow, error) {
+func loadRows(
+	ctx context.Context, ws *store.Workspace, kind aggregate.Kind, query tables.Statement,
+) ([]listEntry, error) {
 	var buf struct { // Select scans each row into buf and then copies it
-		listedRow
+		listEntry
 		aggregateID string
 		unixMilli   int64
 	}
@@ -142,13 +146,13 @@ func loadRows(ctx context.Context, ws *store.Workspace, kind aggregate.Kind, que
 		return nil, err
 	}
 
-	rows := make([]listedRow, len(scanned))
+	rows := make([]listEntry, len(scanned))
 	for i, row := range scanned {
 		row.at = time.UnixMilli(row.unixMilli)
 		if row.Aggregate, err = ws.Get(ctx, kind, row.aggregateID); err != nil {
 			return nil, err
 		}
-		rows[i] = row.listedRow
+		rows[i] = row.listEntry
 	}
 
 	return rows, nil

@@ -33,7 +33,7 @@ func (r decisionLister) listPublic(
 		return nil, err
 	}
 
-	extent, offset, size := pageBounds(req.Page, total)
+	pagination, offset, size := pageBounds(req.Page, total)
 	statement := tables.SQL("read page of public decisions", `SELECT aggregate, key, at, state, files FROM listed
 		WHERE aggregate IN (SELECT aggregate`+fromAndWhere+` ORDER BY at DESC, aggregate DESC LIMIT ? OFFSET ?)
 		ORDER BY at DESC, aggregate DESC`, append(args, size, offset)...)
@@ -42,7 +42,7 @@ func (r decisionLister) listPublic(
 		return nil, err
 	}
 
-	resp := &apiv1.ListGroupDecisionsResponse{Extent: extent}
+	resp := &apiv1.ListGroupDecisionsResponse{Extent: pagination}
 	for _, row := range rows {
 		usersRole, err := publicRole(ctx, ws, row)
 		if err != nil {
@@ -69,7 +69,7 @@ func (r decisionLister) publicClauses(
 	}
 
 	publicGroupIDs, matchingRowIDs := []string{}, []int64{}
-	hasWords := strings.TrimSpace(req.Words) != ""
+	hasSearchQuery := strings.TrimSpace(req.Words) != ""
 	for _, group := range groups {
 		isFilteredOut := req.Initiative != "" && req.Initiative != group.ID
 		if !group.Initiative.Public || isFilteredOut {
@@ -77,7 +77,7 @@ func (r decisionLister) publicClauses(
 		}
 
 		publicGroupIDs = append(publicGroupIDs, group.ID)
-		if hasWords {
+		if hasSearchQuery {
 			rowIDs, err := r.index.Decisions(ctx, ws, group.ID, req.Words)
 			if err != nil {
 				return "", nil, err
@@ -86,37 +86,37 @@ func (r decisionLister) publicClauses(
 		}
 	}
 
-	selected, err := r.selectDecisions(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: req.State})
+	filter, err := r.selectDecisions(ctx, ws, &apiv1.ListGroupDecisionsRequest{State: req.State})
 	if err != nil {
 		return "", nil, err
 	}
 
 	// Only closed votes are public. The state "no_decision" also covers decisions that were withdrawn or deferred
 	// before a vote closed, so for that state the decision's phase has to be checked too.
-	selected.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
+	filter.where(`state NOT IN ('preparing', 'voting', 'struck') AND (state <> 'no_decision' OR EXISTS (
 		SELECT 1 FROM decision d WHERE d.aggregate = listed.aggregate AND d.phase = ?))`, int(decision.Closed))
-	err = selected.whereIn("initiative", publicGroupIDs)
-	if hasWords && err == nil {
-		err = selected.whereIn("aggregate", matchingRowIDs)
+	err = filter.whereIn("initiative", publicGroupIDs)
+	if hasSearchQuery && err == nil {
+		err = filter.whereIn("aggregate", matchingRowIDs)
 	}
 
-	return ` FROM listed INDEXED BY listed_by_date WHERE kind = 'decision'` + selected.condition, selected.args, err
+	return ` FROM listed INDEXED BY listed_by_date WHERE kind = 'decision'` + filter.condition, filter.args, err
 }
 
 // whereIn adds the condition that column equals one of values, which must be a slice.
-func (s *selection) whereIn(column string, values any) error {
+func (f *listFilter) whereIn(column string, values any) error {
 	list, err := json.Marshal(values)
 	if err != nil {
 		return fmt.Errorf("encode values of %s: %w", column, err)
 	}
 
-	s.where(column+" IN (SELECT value FROM json_each(?))", string(list))
+	f.where(column+" IN (SELECT value FROM json_each(?))", string(list))
 	return nil
 }
 
 // publicRole returns the role that service users had in a decision. If only one service user was involved, it returns
 // "", because the role would then disclose information about that individual.
-func publicRole(ctx context.Context, ws *store.Workspace, row listedRow) (string, error) {
+func publicRole(ctx context.Context, ws *store.Workspace, row listEntry) (string, error) {
 	_, sessionID, _ := decision.Split(row.ID)
 	meeting, err := ws.Get(ctx, aggregate.Session, sessionID)
 	if err != nil {
@@ -135,10 +135,11 @@ func publicRole(ctx context.Context, ws *store.Workspace, row listedRow) (string
 }
 
 // publicSummary returns a decision's summary with only the fields that may be published.
-func publicSummary(row listedRow, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {
-	full := encryptedListing(row).Decrypt(now, decrypt)
+func publicSummary(row listEntry, now time.Time, decrypt present.Decrypt) *apiv1.DecisionSummary {
+	unredacted := encryptedListing(row).Decrypt(now, decrypt)
 	return &apiv1.DecisionSummary{
-		Id: full.Id, Phase: full.Phase, Outcome: full.Outcome, Summary: full.Summary, Options: full.Options,
-		Winners: full.Winners, WinnerTitles: full.WinnerTitles, Tied: full.Tied, TiedTitles: full.TiedTitles,
+		Id: unredacted.Id, Phase: unredacted.Phase, Outcome: unredacted.Outcome, Summary: unredacted.Summary,
+		Options: unredacted.Options, Winners: unredacted.Winners, WinnerTitles: unredacted.WinnerTitles,
+		Tied: unredacted.Tied, TiedTitles: unredacted.TiedTitles,
 	}
 }

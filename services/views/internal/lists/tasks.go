@@ -52,13 +52,14 @@ func listTasks(
 		return task.EndedAt
 	})
 
-	return resp, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		resp.Tasks = meeting.TaskViews(group.Initiative, tasks, decrypt)
 	})
 }
 
-// listUnlogged returns one page of the members' reports about decisions taken outside Tavolo, the latest first.
-func listUnlogged(
+// listOutsideDecisions returns one page of the reports in which members say that a decision was taken outside Tavolo.
+// The latest report comes first.
+func listOutsideDecisions(
 	ctx context.Context, ws *store.Workspace, req *apiv1.ListUnloggedDecisionsRequest,
 ) (*apiv1.ListUnloggedDecisionsResponse, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
@@ -66,14 +67,14 @@ func listUnlogged(
 		return nil, err
 	}
 
-	reports := slices.Clone(group.Initiative.Unlogged)
+	reports := slices.Clone(group.Initiative.Unlogged) // members' reports of decisions taken outside Tavolo
 	slices.Reverse(reports)
 
 	resp := &apiv1.ListUnloggedDecisionsResponse{}
 	reports, resp.Extent = paginate(reports, req.Page, func(report initiative.Unlogged) time.Time { return report.At })
 
-	return resp, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		resp.Reports = nil // Build calls this function twice
+	return resp, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		resp.Reports = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, report := range reports {
 			resp.Reports = append(resp.Reports, &apiv1.UnloggedView{
 				By: report.By, Text: decrypt(report.Text), TakenOn: report.TakenOn, At: present.Time(report.At),
