@@ -24,9 +24,9 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 				return err
 			}
 		case decision.Cancelled:
-			isRecent := p.isWithin(tables.CancelledFor, vote.CancelledAt)
+			isRecent := p.isWithin(tables.CancellationDisplayPeriod, vote.CancelledAt)
 			if p.participant != "" && isRecent {
-				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, wording(vote), vote.CancelledAt)
+				p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE_CANCELLED, agg.ID, titleOf(vote), vote.CancelledAt)
 			}
 		case decision.Closed:
 			isFromLastMeeting := lastMeeting != nil && strings.HasPrefix(agg.ID, lastMeeting.ID+":")
@@ -39,8 +39,8 @@ func (p *groupPage) addDecisions(ctx context.Context) error {
 	return nil
 }
 
-// wording returns the title of a decision in lists: its amended text if it was amended, and otherwise its question.
-func wording(vote *decision.State) decider.Words {
+// titleOf returns the encrypted title of a decision: its amended text if it was amended, and otherwise its question.
+func titleOf(vote *decision.State) decider.Words {
 	if amendment := vote.Summary().Amendment; amendment.Sealed != nil { // Sealed is the encrypted text
 		return amendment
 	}
@@ -50,36 +50,36 @@ func wording(vote *decision.State) decider.Words {
 // addOpenVote adds a to-do entry if the person has yet to vote. If the meeting ended while the vote was open, a
 // facilitator gets an entry to count the ballots instead.
 func (p *groupPage) addOpenVote(ctx context.Context, id string) error {
-	agg, _, err := p.ws.GetDecision(ctx, id) // its electorate includes people who arrived after the vote's last event
+	agg, _, err := p.ws.GetDecision(ctx, id) // also adds late arrivals to the list of voters
 	if err != nil {
 		return err
 	}
 
 	switch vote := agg.Decision; {
 	case vote.Stopped && p.facilitates: // the end of the meeting stopped the vote
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, wording(vote), noDeadline)
-	case p.owesBallot(ctx, agg):
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE, id, wording(vote), vote.ClosesAt)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_COUNT, id, titleOf(vote), noDeadline)
+	case p.hasYetToVote(ctx, agg):
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_VOTE, id, titleOf(vote), vote.ClosesAt)
 	}
 
 	return nil
 }
 
-// owesBallot reports whether the person may vote and has not voted yet. A ballot cast by their proxy does not count as
-// their own. For a secret vote it returns false if the ballots service does not respond, so that no one is asked to
+// hasYetToVote reports whether the person may vote and has not voted yet. A ballot cast by their proxy does not count
+// as their own. For a secret vote it returns false if the ballots service does not respond, so that no one is asked to
 // vote twice.
-func (p *groupPage) owesBallot(ctx context.Context, agg *aggregate.Aggregate) bool {
+func (p *groupPage) hasYetToVote(ctx context.Context, agg *aggregate.Aggregate) bool {
 	vote := agg.Decision
 	if p.participant == "" || !vote.MayVote(p.participant, p.now) {
 		return false
 	}
-	if vote.HasPaper(p.participant) { // the person was issued an anonymous voting token, which counts as having voted
+	if vote.HasPaper(p.participant) { // a "paper" is an anonymous voting token; taking it counts as having voted
 		return false
 	}
 
-	if isSecret := vote.Box != nil; isSecret {
-		turnout := p.ws.Turnout(ctx, agg.ID, p.participant) // nil if the ballots service does not respond
-		hasReceipt := strings.Join(turnout.GetReceipts(), "") != ""
+	if isSecret := vote.Box != nil; isSecret { // only secret votes have a ballot box
+		turnout := p.ws.Turnout(ctx, agg.ID, p.participant)         // nil if the ballots service does not respond
+		hasReceipt := strings.Join(turnout.GetReceipts(), "") != "" // the receipt is "" until the person votes
 		return turnout != nil && !hasReceipt
 	}
 
@@ -94,32 +94,32 @@ func (p *groupPage) addClosedDecision(agg *aggregate.Aggregate, isFromLastMeetin
 	vote, summary := agg.Decision, agg.Decision.Summary()
 	if corrections := vote.CorrectedBallots; len(corrections) > 0 {
 		correctedAt := corrections[len(corrections)-1].At
-		if p.isWithin(tables.CorrectedFor, correctedAt) { // a recently corrected ballot gets a separate news entry
-			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, wording(vote), correctedAt)
+		if p.isWithin(tables.CorrectionDisplayPeriod, correctedAt) { // gets its own news entry
+			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CORRECTED, agg.ID, titleOf(vote), correctedAt)
 		}
 	}
 
 	implementer, _ := vote.Implementation()
-	awaitsFollowUp := p.now.Before(tables.FollowedUpUntil(vote))
-	awaitsConfirmation := awaitsFollowUp && summary.WaitsFor == decision.NextStepConfirmation // by the management
-	awaitsImplementation := awaitsFollowUp && summary.WaitsFor == decision.NextStepImplementation
+	hasPendingStep := p.now.Before(tables.PendingStepShownUntil(vote))
+	awaitsConfirmation := hasPendingStep && summary.WaitsFor == decision.NextStepConfirmation // by the management
+	awaitsImplementation := hasPendingStep && summary.WaitsFor == decision.NextStepImplementation
 	changedAt := tables.LastChange(vote)
-	hasRecentFollowUp := changedAt.After(vote.ClosedAt) && p.isWithin(tables.ActFor, changedAt)
+	hasRecentFollowUp := changedAt.After(vote.ClosedAt) && p.isWithin(tables.FollowUpDisplayPeriod, changedAt)
 	switch {
 	case awaitsConfirmation && p.isMe(confirmerOf(vote)):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, wording(vote), summary.Until)
-	case awaitsConfirmation && p.facilitates && p.lacksRecipient(vote.Confirmation()):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, wording(vote), summary.Until)
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_CONFIRMATION, agg.ID, titleOf(vote), summary.Until)
+	case awaitsConfirmation && p.facilitates && p.nobodyCanConfirm(vote.Confirmation()):
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_REQUEST, agg.ID, titleOf(vote), summary.Until)
 	case awaitsImplementation && p.isMe(implementer):
-		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, wording(vote), summary.Until)
-	case awaitsFollowUp || hasRecentFollowUp || isFromLastMeeting:
+		p.addTodoUntil(apiv1.HomeEntryKind_HOME_ENTRY_KIND_IMPLEMENTATION, agg.ID, titleOf(vote), summary.Until)
+	case hasPendingStep || hasRecentFollowUp || isFromLastMeeting:
 		p.addDecidedNews(agg)
 	}
 }
 
-// lacksRecipient reports whether nobody can answer a request to confirm a decision. Answering needs either a secret
+// nobodyCanConfirm reports whether nobody can answer a request to confirm a decision. Answering needs either a secret
 // link, or a current member who is named as the confirmer.
-func (p *groupPage) lacksRecipient(request *decision.Confirmation) bool {
+func (p *groupPage) nobodyCanConfirm(request *decision.Confirmation) bool {
 	if hasLink := len(request.LinkHash) > 0; hasLink {
 		return false
 	}
@@ -140,38 +140,40 @@ func (p *groupPage) addDecidedNews(agg *aggregate.Aggregate) {
 	result := &apiv1.DecisionSummary{
 		Outcome: vote.Final(), Options: uint32(len(vote.Options)), Winners: present.Winners(vote), Tied: vote.Tied,
 	}
-	p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) {
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
 		result.Summary = present.Summary(vote, p.now, decrypt)
 		encryptedTitles := present.SealedTitles(vote) // of the winning options, followed by the tied options
 		result.WinnerTitles, result.TiedTitles = encryptedTitles.Decrypt(len(result.Winners), decrypt)
 	})
 
-	entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg.ID, wording(vote), tables.LastChange(vote))
+	entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED, agg.ID, titleOf(vote), tables.LastChange(vote))
 	entry.Decision = result
 }
 
-// addDisputes adds to-do entries for disputes about the minutes of a decision. Participants get an entry if a dispute
-// awaits their answer. Facilitators get an entry for an open dispute or inquiry.
+// addDisputes adds to-do entries for objections to how a decision was recorded (disputes), and for evaluators'
+// questions about the decision (inquiries). Participants get an entry if a dispute awaits their answer. Facilitators
+// get an entry for an open dispute or inquiry.
 func (p *groupPage) addDisputes(agg *aggregate.Aggregate) {
 	vote := agg.Decision
 	if p.facilitates && vote.InquiryOpen() { // an evaluator's question about the decision is unanswered
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, wording(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_INQUIRY, agg.ID, titleOf(vote), noDeadline)
 	}
 	if !vote.Disputed {
 		return
 	}
 
-	// When a settlement is proposed, the dispute's author has until LapsesAt to answer. Otherwise LapsesAt is zero.
+	// LapsesAt is the author's deadline for answering a proposed settlement. It is zero if none was proposed.
 	awaitsMyAnswer := func(d decision.Dispute) bool { return p.isMe(d.By) && !d.LapsesAt().IsZero() }
 	myDisputeIndex := slices.IndexFunc(vote.Disputes, awaitsMyAnswer)
-	witnesses := present.DecisionSummary(agg.ID, vote).ClaimAsks // asked whether another voter's ballot was misrecorded
+	// ClaimAsks lists the people who are asked to confirm a voter's claim that their ballot was recorded wrongly.
+	askedToConfirm := present.DecisionSummary(agg.ID, vote).ClaimAsks
 	switch {
-	case slices.ContainsFunc(witnesses, p.isMe):
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, wording(vote), noDeadline)
+	case slices.ContainsFunc(askedToConfirm, p.isMe):
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_BALLOT_CLAIM, agg.ID, titleOf(vote), noDeadline)
 	case myDisputeIndex >= 0:
 		deadline := vote.Disputes[myDisputeIndex].LapsesAt()
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, wording(vote), deadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_SETTLEMENT, agg.ID, titleOf(vote), deadline)
 	case p.facilitates:
-		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, wording(vote), noDeadline)
+		p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DISPUTE, agg.ID, titleOf(vote), noDeadline)
 	}
 }

@@ -24,11 +24,12 @@ type groupPage struct {
 
 	todos, news []*apiv1.HomeEntry
 	meetings    []*apiv1.HomeMeeting
-	// textSetters copy the decrypted texts into the entries and meetings, once all texts have been collected.
-	textSetters []func(present.Decrypt)
+	// textFillers are callbacks that fill in the decrypted texts of the entries and meetings. They run at the end, so
+	// that all texts are decrypted in bulk.
+	textFillers []func(present.Decrypt)
 }
 
-// addGroup adds the to-do items, news and meetings of one group to a person's home page.
+// addGroup adds the to-do entries, news and meetings of one group (an initiative) to a person's home page.
 func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) error {
 	// Read the sequence of the last change first, so that the page is at least as new as that sequence.
 	lastChangeSeq, err := lastChange(ctx, member.ws, member.initiative)
@@ -51,20 +52,20 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 	}
 	if p.participant != "" {
 		p.addTasks()
-		p.addEndorsements()
+		p.addEndorsements() // documents that the person's organisation has yet to approve
 		p.addProposals()
 		if err := p.addQuestionnaires(ctx); err != nil {
 			return err
 		}
 	}
 
-	err = member.ws.Decrypter().ForScreen(p.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
-		for _, setText := range p.textSetters {
+	err = member.ws.Decrypter().ForGroupWithLimit(p.group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+		for _, setText := range p.textFillers {
 			setText(decrypt)
 		}
 	})
 
-	view.Waiting = append(view.Waiting, p.todos...)
+	view.Waiting = append(view.Waiting, p.todos...) // Waiting is the to-do list
 	view.News = append(view.News, p.news...)
 	view.Meetings = append(view.Meetings, p.meetings...)
 	view.Groups = append(view.Groups, &apiv1.HomeGroup{
@@ -75,15 +76,15 @@ func addGroup(ctx context.Context, view *apiv1.HomeView, member membership) erro
 	return err
 }
 
-// load loads the group and its recent aggregates. The table "home" says until when a home page may show each aggregate.
+// load loads the group and its recent aggregates. An aggregate is recent until its expiry time in the table "home".
 func (p *groupPage) load(ctx context.Context) (err error) {
 	if p.group, err = p.ws.Get(ctx, aggregate.Initiative, p.initiative); err != nil {
 		return err
 	}
 
+	var key aggregate.Key // Select scans each row into key
 	// The unary + keeps SQLite from choosing an index for the ORDER BY.
-	var key aggregate.Key
-	statement := tables.SQL("list current aggregates", `SELECT kind, key
+	statement := tables.SQL("list recent aggregates", `SELECT kind, key
 		FROM home JOIN aggregate ON aggregate.id = home.aggregate
 		WHERE initiative = ? AND until > ? ORDER BY +home.aggregate`, p.initiative, p.now.UnixMilli())
 	keys, err := tables.Select(ctx, p.ws.DB, statement, &key, &key.Kind, &key.ID)
@@ -109,11 +110,12 @@ func (p *groupPage) isMe(participant string) bool {
 	return p.participant != "" && participant != "" && p.group.Initiative.CanonicalID(participant) == p.participant
 }
 
-// newEntry returns an entry about the aggregate with the given id. Its title is decrypted later. at may be zero.
+// newEntry returns an entry about the aggregate with the given id. title is encrypted, and is decrypted later. at may
+// be zero.
 func (p *groupPage) newEntry(kind apiv1.HomeEntryKind, id string, title decider.Words, at time.Time) *apiv1.HomeEntry {
 	entry := &apiv1.HomeEntry{Kind: kind, Workspace: p.ws.ID, Id: id, At: present.Time(at)}
-	p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) {
-		entry.Title = decision.ShortenAmendment(decrypt(title))
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) {
+		entry.Title = decision.ShortenAmendment(decrypt(title)) // shortens any text to one line
 	})
 	return entry
 }

@@ -21,7 +21,7 @@ const (
 	// maxSupervisedGroups limits the groups that an administrator sees on the home page without being a member. If
 	// there are more such groups, the page shows none of them.
 	maxSupervisedGroups = 12
-	// maxNews limits the news on a home page. After this many entries, further news about decisions is dropped.
+	// maxNews is a soft limit on the news entries of a home page. Beyond it, only the results of votes are dropped.
 	maxNews = 10
 )
 
@@ -29,13 +29,15 @@ const (
 func Endpoints(s *store.Store) []bus.Endpoint {
 	return []bus.Endpoint{
 		bus.Handle(query.GetHome, store.WithReader(s, getHome)),
-		bus.Handle(query.GetHomeChange, store.AtSequence(s, getChange)),
+		bus.Handle(query.GetHomeChange, store.AtSequence(s, getLastHomeChange)),
 	}
 }
 
-// getChange returns the last commit that affected the home pages of a group's members, so that a client can tell
-// whether to reload.
-func getChange(ctx context.Context, ws *store.Workspace, req *apiv1.GetHomeChangeRequest) (*apiv1.HomeChange, error) {
+// getLastHomeChange returns the sequence of the last commit that affected a group's home pages (Changed), so that a
+// client can tell whether to reload. It also returns the log position of the response itself (Sequence).
+func getLastHomeChange(
+	ctx context.Context, ws *store.Workspace, req *apiv1.GetHomeChangeRequest,
+) (*apiv1.HomeChange, error) {
 	seq := ws.Sequence()
 	lastChangeSeq, err := lastChange(ctx, ws, req.Initiative)
 	return &apiv1.HomeChange{Changed: lastChangeSeq, Sequence: seq}, err
@@ -84,8 +86,8 @@ func dueTime(entry *apiv1.HomeEntry) time.Time {
 	return entry.At.AsTime()
 }
 
-// limitNews drops the decisions that follow the first maxNews entries. It keeps all other kinds of news, because they
-// concern the person directly.
+// limitNews shortens the news list of a home page. It keeps the first maxNews entries. After those, it drops the
+// results of votes but keeps all other entries, because they concern the person directly.
 func limitNews(latestFirst []*apiv1.HomeEntry) (news []*apiv1.HomeEntry) {
 	for _, entry := range latestFirst {
 		if len(news) < maxNews || entry.Kind != apiv1.HomeEntryKind_HOME_ENTRY_KIND_DECIDED {

@@ -19,7 +19,7 @@ import (
 func newServer(t *testing.T) *viewstest.Server {
 	server := viewstest.Meeting(t, Endpoints)
 	server.ServePeople("text")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	return server
 }
 
@@ -43,7 +43,7 @@ func TestWhatWaitsIsOrderedByDeadlineAndEndsWhenDone(t *testing.T) {
 
 	server := newServer(t)
 	inDays := func(n int) time.Time { return server.Now.AddDate(0, 0, n) }
-	server.OpenVote(viewstest.D1, viewstest.Majority(), viewstest.Voter("u1", "user"), viewstest.Voter("p1", ""))
+	server.OpenVote(viewstest.FirstDecisionID, viewstest.Majority(), viewstest.Voter("u1", "user"), viewstest.Voter("p1", ""))
 	server.Do(
 		server.Questionnaire("csm:q", eventv1.QuestionKind_QUESTION_KIND_TEXT), // closes in seven days
 		&commandv1.TakeTask{
@@ -54,8 +54,8 @@ func TestWhatWaitsIsOrderedByDeadlineAndEndsWhenDone(t *testing.T) {
 		[]string{"VOTE csm:s1:d1", "TASK csm", "QUESTIONNAIRE csm:q"})
 	viewstest.Equal(t, "for a member without vote and task", waitsFor(server, "f1"), []string{"QUESTIONNAIRE csm:q"})
 
-	server.Do(viewstest.As("u1", viewstest.Cast(viewstest.D1, viewstest.Ballot("u1", viewstest.Yes))),
-		&commandv1.CloseVoting{Workspace: "dsm", Decision: viewstest.D1},
+	server.Do(viewstest.As("u1", viewstest.Cast(viewstest.FirstDecisionID, viewstest.Ballot("u1", viewstest.Yes))),
+		&commandv1.CloseVoting{Workspace: "dsm", Decision: viewstest.FirstDecisionID},
 		&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.PrepareSession{Workspace: "dsm", Session: "csm:s2", StartsAt: timestamppb.New(inDays(5))})
 	viewstest.Equal(t, "after the meeting", waitsFor(server, "u1"),
@@ -73,19 +73,19 @@ func TestTheManagementsRefusalIsNewsLongAfterTheMeeting(t *testing.T) {
 	server := newServer(t)
 	charter := &eventv1.Charter{Rule: viewstest.Majority(), Ratification: eventv1.Ratification_RATIFICATION_MERIT}
 	server.Do(
-		&commandv1.PoseDecision{Workspace: "dsm", Decision: viewstest.D1, Item: "csm:i1", Question: viewstest.Sealed("q")},
-		&commandv1.WriteCharter{Workspace: "dsm", Decision: viewstest.D1, Charter: charter},
+		&commandv1.PoseDecision{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Item: "csm:i1", Question: viewstest.Sealed("q")},
+		&commandv1.WriteCharter{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Charter: charter},
 		&commandv1.OpenVoting{
-			Workspace: "dsm", Decision: viewstest.D1, Electors: []*eventv1.Elector{viewstest.Voter("u1", "user")},
+			Workspace: "dsm", Decision: viewstest.FirstDecisionID, Electors: []*eventv1.Elector{viewstest.Voter("u1", "user")},
 		},
-		viewstest.As("u1", viewstest.Cast(viewstest.D1, viewstest.Ballot("u1", viewstest.Yes))),
-		&commandv1.CloseVoting{Workspace: "dsm", Decision: viewstest.D1},
+		viewstest.As("u1", viewstest.Cast(viewstest.FirstDecisionID, viewstest.Ballot("u1", viewstest.Yes))),
+		&commandv1.CloseVoting{Workspace: "dsm", Decision: viewstest.FirstDecisionID},
 		&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"})
 
 	states := func() (states []string) {
 		server.CatchUp("dsm")
 		for _, entry := range viewstest.Call(server, query.GetHome, member("u1", apiv1.Grant_GRANT_TAKE_PART)).News {
-			if entry.Id == viewstest.D1 {
+			if entry.Id == viewstest.FirstDecisionID {
 				states = append(states, entry.Decision.GetSummary().GetState())
 			}
 		}
@@ -93,7 +93,7 @@ func TestTheManagementsRefusalIsNewsLongAfterTheMeeting(t *testing.T) {
 	}
 
 	server.Now = server.Now.AddDate(0, 0, 90)
-	server.Do(&commandv1.AnswerConfirmation{Workspace: "dsm", Decision: viewstest.D1, Reason: viewstest.Sealed("no")})
+	server.Do(&commandv1.AnswerConfirmation{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Reason: viewstest.Sealed("no")})
 	viewstest.Equal(t, "after the answer", states(), []string{"refused"})
 
 	server.Now = server.Now.AddDate(0, 0, 31)

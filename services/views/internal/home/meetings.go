@@ -39,7 +39,7 @@ func (p *groupPage) addMeetings() {
 	}
 
 	if last := p.lastMeeting(); last != nil && p.owesApproval(last.Session) {
-		var deadline time.Time // the next meeting begins by approving these minutes
+		var deadline time.Time // the minutes must be approved by the start of the next meeting
 		if next != nil && next.StartsAt.After(p.now) {
 			deadline = next.StartsAt
 		}
@@ -47,19 +47,20 @@ func (p *groupPage) addMeetings() {
 	}
 }
 
+// addMeeting adds a meeting to the home page's list of meetings.
 func (p *groupPage) addMeeting(agg *aggregate.Aggregate) {
 	meeting := agg.Session
 	summary := &apiv1.SessionSummary{
 		Id: agg.ID, Phase: apiv1.SessionPhase(meeting.Phase), DatesOpen: meeting.DatesOpen(),
 		StartsAt: present.Time(meeting.StartsAt), OpenedAt: present.Time(meeting.OpenedAt),
 	}
-	p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) {
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) { // runs once the texts are decrypted
 		summary.Title, summary.Place = decrypt(meeting.Title), decrypt(meeting.Place)
 	})
 
 	p.meetings = append(p.meetings, &apiv1.HomeMeeting{
 		Workspace: p.ws.ID, Session: summary,
-		// Before a meeting, participants can write comments on its agenda items.
+		// TakesWords: the person can comment on the agenda items in advance.
 		TakesWords: p.participant != "" && meeting.Phase == session.Prepared && len(meeting.Items) > 0,
 	})
 }
@@ -72,17 +73,17 @@ func (p *groupPage) addDatePoll(agg *aggregate.Aggregate) {
 		return
 	}
 
-	poll := meeting.Dates
-	// A signed-in member's answer has their participant id as its id (the field Answer).
-	isOwn := func(answer session.DatesAnswer) bool { return p.isMe(answer.Answer) }
-	firstFutureDay := slices.IndexFunc(poll.Days, func(day session.Day) bool { return day.StartsAt.After(p.now) })
-	if firstFutureDay < 0 || slices.ContainsFunc(poll.Answers, isOwn) {
+	datePoll := meeting.Dates // the proposed days, and who is available on them
+	// The field Answer is the id of the answer. For a signed-in member, it equals their participant id.
+	isMyAnswer := func(answer session.DatesAnswer) bool { return p.isMe(answer.Answer) }
+	firstFutureDay := slices.IndexFunc(datePoll.Days, func(day session.Day) bool { return day.StartsAt.After(p.now) })
+	if firstFutureDay < 0 || slices.ContainsFunc(datePoll.Answers, isMyAnswer) {
 		return
 	}
 
-	deadline := poll.Days[firstFutureDay].StartsAt
+	deadline := datePoll.Days[firstFutureDay].StartsAt
 	entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_DATES, agg.ID, meeting.Title, deadline)
-	p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) { entry.Link = decrypt(poll.Link) })
+	p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) { entry.Link = decrypt(datePoll.Link) })
 }
 
 // lastMeeting returns the meeting that ended last, or nil if none ended recently. It ignores the breakout sessions of

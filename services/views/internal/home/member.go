@@ -35,13 +35,13 @@ func (p *groupPage) addTasks() {
 // organisation that the person represents.
 func (p *groupPage) addEndorsements() {
 	group := p.group.Initiative
-	// The person is either a delegate of an organisation, or takes part as the organisation itself.
-	candidates := append(slices.Collect(maps.Keys(group.Delegations)), p.participant)
-	organisationIndex := slices.IndexFunc(candidates, func(id string) bool { return group.Represents(p.participant, id) })
-	if organisationIndex < 0 {
+	// The person may represent any organisation that has delegates, or may take part as an organisation.
+	possibleOrganisations := append(slices.Collect(maps.Keys(group.Delegations)), p.participant)
+	i := slices.IndexFunc(possibleOrganisations, func(id string) bool { return group.Represents(p.participant, id) })
+	if i < 0 {
 		return
 	}
-	organisation := candidates[organisationIndex]
+	organisation := possibleOrganisations[i]
 
 	for _, agg := range p.recentByKind[aggregate.JointDocument] {
 		document := agg.JointDocument
@@ -50,16 +50,17 @@ func (p *groupPage) addEndorsements() {
 			continue
 		}
 
-		answer := document.Versions[latestVersion-1].Endorsement(organisation)
-		if answer == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
+		endorsement := document.Versions[latestVersion-1].Endorsement(organisation)
+		if endorsement == eventv1.Endorsement_ENDORSEMENT_UNSPECIFIED {
 			entry := p.addTodo(apiv1.HomeEntryKind_HOME_ENTRY_KIND_ENDORSEMENT, agg.ID, document.Title, noDeadline)
 			entry.Number = uint32(latestVersion)
 		}
 	}
 }
 
-// addProposals adds news about the person's latest proposals: whether they are waiting, accepted or refused. It omits
-// proposals that were on the agenda of a closed meeting, because their decisions are news instead.
+// addProposals adds news about the agenda items that the person proposed most recently: whether they are waiting,
+// accepted or refused. It omits items that a meeting has already covered, because the news reports the decisions on
+// those items.
 func (p *groupPage) addProposals() {
 	var discussedIDs []string
 	for _, agg := range p.recentByKind[aggregate.Session] {
@@ -73,8 +74,8 @@ func (p *groupPage) addProposals() {
 	})
 	latestProposals := ownProposals[max(len(ownProposals)-maxProposals, 0):]
 	for _, agg := range latestProposals {
-		proposal := agg.Item
-		changedAt := tables.LastAnswer(proposal) // when it was last proposed, accepted or refused
+		proposal := agg.Item                           // an agenda item that the person proposed
+		changedAt := tables.LastStatusChange(proposal) // when it was last proposed, accepted or refused
 		switch proposal.Phase {
 		case item.Proposed:
 			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_WAITS, agg.ID, proposal.Title, changedAt)
@@ -82,27 +83,29 @@ func (p *groupPage) addProposals() {
 			p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_ACCEPTED, agg.ID, proposal.Title, changedAt)
 		case item.Refused:
 			entry := p.addNews(apiv1.HomeEntryKind_HOME_ENTRY_KIND_PROPOSAL_REFUSED, agg.ID, proposal.Title, changedAt)
-			p.textSetters = append(p.textSetters, func(decrypt present.Decrypt) { entry.Reason = decrypt(proposal.Reason) })
+			p.textFillers = append(p.textFillers, func(decrypt present.Decrypt) { // runs once the texts are decrypted
+				entry.Reason = decrypt(proposal.Reason)
+			})
 		}
 	}
 }
 
-// addQuestionnaires adds the questionnaires that the person is asked to answer. An open, unanswered questionnaire is a
-// to-do entry; the others are news.
+// addQuestionnaires adds the questionnaires that the person is asked to answer. An open, unanswered questionnaire
+// becomes a to-do entry. An answered or ended questionnaire becomes a news entry.
 func (p *groupPage) addQuestionnaires(ctx context.Context) error {
 	for _, agg := range p.recentByKind[aggregate.Questionnaire] {
-		state := agg.OncePerPerson(p.group.Initiative).Questionnaire // merged participants count as one respondent
+		state := agg.OncePerPerson(p.group.Initiative).Questionnaire // counts a person with two ids once
 		// meeting stays nil unless the questionnaire asks the attendees of a meeting.
 		var meeting *session.State
 		if state.Session != "" {
-			loaded, err := p.ws.Get(ctx, aggregate.Session, state.Session)
+			sessionAggregate, err := p.ws.Get(ctx, aggregate.Session, state.Session)
 			if err != nil {
 				return err
 			}
-			meeting = loaded.Session
+			meeting = sessionAggregate.Session
 		}
 
-		audience := aggregate.GroupOf(p.group.Initiative, meeting, state.OpenedAt)
+		audience := aggregate.GroupOf(p.group.Initiative, meeting, state.OpenedAt) // GroupOf: who can be asked
 		isAnsweredByLink := state.Terms.Respondents == eventv1.Respondents_RESPONDENTS_LINK
 		switch {
 		case isAnsweredByLink || !state.MayAnswer(p.participant, audience):
@@ -122,9 +125,9 @@ func (p *groupPage) addQuestionnaires(ctx context.Context) error {
 // hasAnswered reports whether the person has answered a questionnaire. For an anonymous questionnaire it asks the
 // ballots service, and returns false if that does not respond.
 func (p *groupPage) hasAnswered(ctx context.Context, id string, state *questionnaire.State) bool {
-	if state.Named() { // not anonymous
+	if state.Named() { // the answers carry names, so the event log shows who answered
 		return state.HasAnswered(p.participant, p.now)
 	}
-	receipts := p.ws.Turnout(ctx, id, p.participant).GetReceipts()
-	return strings.Join(receipts, "") != "" // the person's receipt is "" if they have not answered
+	receipts := p.ws.Turnout(ctx, id, p.participant).GetReceipts() // at most one: the person's proof of taking part
+	return strings.Join(receipts, "") != ""                        // false if the receipt is missing or empty
 }
