@@ -24,7 +24,7 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 	if err != nil {
 		return nil, err
 	}
-	uploadSessions, err := ws.Linked(ctx, tables.FiledBy, req.Participant) // where they uploaded a document, in any group
+	uploadSessions, err := ws.Linked(ctx, tables.SessionToUploader, req.Participant) // in any group
 	if err != nil {
 		return nil, err
 	}
@@ -40,10 +40,10 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 		return nil, err
 	}
 
-	resp := &apiv1.OfOneResponse{}
+	resp := &apiv1.OfOneResponse{} // "OfOne" means "about one person"
 	return resp, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Title = decrypt(group.Initiative.Title)
-		resp.Entries = nil // Build calls this function twice
+		resp.Entries = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, meeting := range meetings {
 			addEntry := func(event string) {
 				resp.Entries = append(resp.Entries, &apiv1.OfOneEntry{
@@ -64,16 +64,17 @@ func listOwnMeetings(ctx context.Context, ws *store.Workspace, req *apiv1.OfOneR
 
 // sessionsSpokenIn returns the sorted ids of the sessions of an initiative in which a participant has contributions.
 func sessionsSpokenIn(ctx context.Context, ws *store.Workspace, participant, initiativeID string) ([]string, error) {
-	// The target of a SpokenBy link is "<participant> <session id>", and a session id starts with "<initiative>:".
-	// The range selects all targets with that prefix, because ';' follows ':' in ASCII.
-	rangeStart, rangeEnd := tables.Speech(participant, initiativeID+":"), tables.Speech(participant, initiativeID+";")
+	// The "link" table indexes who spoke where under the key "<participant> <session id>". A session id starts with
+	// "<initiative>:". The range selects all keys with that prefix, because ';' follows ':' in ASCII.
+	from, to := tables.SpeakerSessionKey(participant, initiativeID+":"),
+		tables.SpeakerSessionKey(participant, initiativeID+";")
 	statement := tables.SQL("list own sessions",
 		`SELECT DISTINCT target FROM link WHERE relation = ? AND target >= ? AND target < ? ORDER BY target`,
-		string(tables.SpokenBy), rangeStart, rangeEnd)
+		string(tables.ItemToSpeaker), from, to)
 
 	var target string
-	ids, err := tables.Select(ctx, ws.DB, statement, &target, &target)
-	participantPrefix := tables.Speech(participant, "")
+	ids, err := tables.Select(ctx, ws.DB, statement, &target, &target) // target is the row buffer and its only column
+	participantPrefix := tables.SpeakerSessionKey(participant, "")     // "<participant> "
 	for i := range ids {
 		ids[i] = strings.TrimPrefix(ids[i], participantPrefix) // leaves the session id
 	}

@@ -35,16 +35,17 @@ func Endpoints(s *store.Store) []bus.Endpoint {
 	}
 }
 
-// listTextKeys returns the ids of the encryption keys of all texts that belong to a participant in an initiative. The
-// clerk service needs them to erase the person.
+// listTextKeys returns the ids of the encryption keys of all texts ("words") that belong to a participant in an
+// initiative. The background service that erases people (the clerk) destroys these keys.
 func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRequest) (*apiv1.WordsOfResponse, error) {
 	group, err := ws.Get(ctx, aggregate.Initiative, req.Initiative)
 	if err != nil {
 		return nil, err
 	}
 
-	resp := &apiv1.WordsOfResponse{Forgotten: group.Initiative.IsErased(req.Participant)}
-	if req.OnlyKnown { // the caller asks only whether the person was erased
+	resp := &apiv1.WordsOfResponse{Forgotten: group.Initiative.IsErased(req.Participant)} // Forgotten means erased
+
+	if req.OnlyKnown { // OnlyKnown: return only whether the person was erased, and no keys
 		return resp, nil
 	}
 
@@ -58,13 +59,14 @@ func listTextKeys(ctx context.Context, ws *store.Workspace, req *apiv1.WordsOfRe
 type personalEntry struct {
 	*apiv1.OfOneEntry
 	seq     uint64
-	subject *aggregate.Aggregate // the aggregate of the event, in its current state
+	agg     *aggregate.Aggregate // the aggregate that the event belongs to, in its current state
 	texts   []decider.Words
 	answers []*eventv1.NamedAnswer // the person's answers, if the event submits a questionnaire
 }
 
 // getPersonalRecord returns, in log order, the events of an initiative that a participant caused or that mention them.
-// It is used to export a person's data, so it removes all data about other people.
+// It is used to export a person's data, so it removes all data about other people. The API's names for this export
+// start with "OfOne", meaning "about one person".
 func getPersonalRecord(
 	ctx context.Context, ws *store.Workspace, req *apiv1.OfOneRequest,
 ) (*apiv1.OfOneResponse, error) {
@@ -92,17 +94,17 @@ func getPersonalRecord(
 	}
 	slices.SortStableFunc(entries, func(a, b personalEntry) int { return cmp.Compare(a.seq, b.seq) })
 
-	resp := &apiv1.OfOneResponse{}
+	resp := &apiv1.OfOneResponse{} // the export of one person's data
 	return resp, ws.Decrypter().Unrestricted().Build(ctx, func(decrypt present.Decrypt) {
 		resp.Title = decrypt(group.Initiative.Title)
-		resp.Entries = nil // Build calls this function twice
+		resp.Entries = nil // Build runs this twice: to collect the encrypted texts, then to fill them in
 		for _, entry := range entries {
-			entry.Title = decrypt(entry.subject.Title())
-			if vote := entry.subject.Decision; vote != nil && vote.Summary().Amendment.Sealed != nil {
+			entry.Title = decrypt(entry.agg.Title())
+			if vote := entry.agg.Decision; vote != nil && vote.Summary().Amendment.Sealed != nil {
 				entry.Title = decrypt(vote.Summary().Amendment) // an amendment replaces the original question
 			}
 
-			entry.Texts = answerTexts(entry.subject.Questionnaire, entry.answers, decrypt)
+			entry.Texts = answerTexts(entry.agg.Questionnaire, entry.answers, decrypt)
 			for _, text := range entry.texts {
 				entry.Texts = append(entry.Texts, &apiv1.OfOneText{Field: text.Field, Text: decrypt(text)})
 			}
@@ -114,11 +116,12 @@ func getPersonalRecord(
 // personalEntries returns the events of one aggregate that involve a participant. isOtherMember is true for the ids of
 // all other members. Those ids are removed from the events.
 func (s stream) personalEntries(participant string, isOtherMember map[string]bool) (entries []personalEntry, err error) {
-	subject := aggregate.ToRead(s.key)                        // starts empty; the loop replays the commits into it
+	agg := aggregate.ToRead(s.key)                            // ToRead returns an empty aggregate, which the loop fills
 	ownKeyIDs := aggregate.TextKeyIDs(participant, s.commits) // the encryption keys of the participant's texts
 	for i, commit := range s.commits {
 		for _, event := range commit.Events {
-			// OfOne returns the event without data about other people, and the encrypted texts that the person may see.
+			// OfOne ("about one person") removes other people's data from the event. texts are the encrypted texts that
+			// the participant may see. involved is false if the event does not concern the participant.
 			redactedEvent, texts, involved := aggregate.OfOne(participant, commit, event, ownKeyIDs, isOtherMember)
 			if !involved {
 				continue
@@ -129,16 +132,16 @@ func (s stream) personalEntries(participant string, isOtherMember map[string]boo
 				return nil, err
 			}
 
-			entry := &apiv1.OfOneEntry{
+			entry := &apiv1.OfOneEntry{ // one event in a person's data export; Facts is the event as JSON
 				At: event.OccurredAt, Event: event.Name(), Kind: string(s.key.Kind), Id: s.key.ID, Facts: string(encoded),
 			}
 			entries = append(entries, personalEntry{
-				OfOneEntry: entry, seq: s.seqs[i], subject: subject,
+				OfOneEntry: entry, seq: s.seqs[i], agg: agg,
 				texts: texts, answers: event.GetAnswersSubmitted().GetAnswers(),
 			})
 		}
 
-		if err := subject.Apply(s.seqs[i], commit); err != nil {
+		if err := agg.Apply(s.seqs[i], commit); err != nil {
 			return nil, err
 		}
 	}
@@ -146,12 +149,13 @@ func (s stream) personalEntries(participant string, isOtherMember map[string]boo
 	return entries, nil
 }
 
-// answerTexts returns the text of each question that a person answered, followed by their answer. A point on a scale
-// and "none of these" are returned as codes, which the client translates.
+// answerTexts lists a person's questionnaire answers for their data export: each question, followed by the answer. A
+// point on a scale (the field "degree") and "none of these" are returned as codes, which the client translates.
 func answerTexts(
 	state *questionnaire.State, answers []*eventv1.NamedAnswer, decrypt present.Decrypt,
 ) (texts []*apiv1.OfOneText) {
-	add := func(field, text string) { texts = append(texts, &apiv1.OfOneText{Field: field, Text: text}) }
+	// An OfOneText is one labelled text in a person's data export.
+	addText := func(field, text string) { texts = append(texts, &apiv1.OfOneText{Field: field, Text: text}) }
 	for _, answer := range answers {
 		i := slices.IndexFunc(state.Questions, func(q questionnaire.Question) bool { return q.Code == answer.Question })
 		if i < 0 {
@@ -159,21 +163,21 @@ func answerTexts(
 		}
 
 		question := state.Questions[i]
-		add("question", decrypt(question.Text))
+		addText("question", decrypt(question.Text))
 		for _, option := range question.Options {
 			switch {
 			case !slices.Contains(answer.Options, option.Code):
 				continue
 			case option.Title.Sealed != nil: // the option has its own (encrypted) title
-				add("option", decrypt(option.Title))
+				addText("option", decrypt(option.Title))
 			case option.Code == questionnaire.NoneOfThese:
-				add("none", option.Code)
+				addText("none", option.Code)
 			default: // a point on a scale
-				add("degree", option.Code)
+				addText("degree", option.Code)
 			}
 		}
 		if answer.Number != nil {
-			add("number", strconv.Itoa(int(*answer.Number)))
+			addText("number", strconv.Itoa(int(*answer.Number)))
 		}
 	}
 

@@ -22,41 +22,41 @@ import (
 // even if it is old, so that old minutes are not erased right after their import.
 
 const (
-	wordsData     = eventv1.PersonalData_PERSONAL_DATA_WORDS     // the texts of contributions and questionnaire answers
+	textData      = eventv1.PersonalData_PERSONAL_DATA_WORDS     // the texts of contributions and questionnaire answers
 	documentsData = eventv1.PersonalData_PERSONAL_DATA_DOCUMENTS // the files attached to sessions
-	peopleData    = eventv1.PersonalData_PERSONAL_DATA_PEOPLE    // the members themselves
+	identityData  = eventv1.PersonalData_PERSONAL_DATA_PEOPLE    // the identities of members, such as their names
 
-	// maxOverdue limits the contributions, and separately the documents, that one response lists for erasure.
-	maxOverdue = 1000
+	// maxListedPerKind limits a response to this many expired contributions and this many expired documents.
+	maxListedPerKind = 1000
 	// defaultLegalBasis is cited for an erasure if the department's own legal basis can no longer be decrypted. It is
 	// the principle of storage limitation.
 	defaultLegalBasis = "GDPR, art. 5(1)(e)"
 )
 
-// datum is one piece of personal data that can expire: a contribution, a document, a person, or the answers to a
-// questionnaire.
-type datum struct {
-	kind        eventv1.PersonalData
-	owner       aggregate.Key // the item, session, initiative or questionnaire
-	sessionID   string        // for a contribution: its session
-	number      uint32        // the number of a contribution or a document
-	participant string
-	// occurredAt is the time from which the retention period runs. For a person, it is their last activity.
-	occurredAt time.Time
+// expiringData is one piece of personal data that is erased after a retention period: a contribution, a document, a
+// member's identity, or the answers to a questionnaire.
+type expiringData struct {
+	kind        eventv1.PersonalData // texts, documents or identities; each has its own retention period
+	owner       aggregate.Key        // the agenda item, session, initiative or questionnaire that contains the data
+	sessionID   string               // the session in which a contribution was made; "" for other data
+	number      uint32               // the number of a contribution or a document
+	participant string               // the id of the member whose identity this is; "" for other data
+	// periodStart is when the retention period starts. For a member's identity, that is their last activity.
+	periodStart time.Time
 	// recordedAt is when a contribution was entered into the log. It is zero for other data.
 	recordedAt time.Time
 }
 
-// isOverdue reports whether the data is older than a retention period of the given number of months. Data that was
-// entered only recently is not overdue until workspace.RetentionWarning has passed.
-func (d datum) isOverdue(months uint32, now time.Time) bool {
-	isOlderThanPeriod := d.occurredAt.Before(now.AddDate(0, -int(months), 0))
+// isOverdue reports whether the data is older than a retention period of the given number of months. Recently recorded
+// data first gets a grace period, which is as long as the notice period workspace.RetentionWarning.
+func (d expiringData) isOverdue(months uint32, now time.Time) bool {
+	isOlderThanPeriod := d.periodStart.Before(now.AddDate(0, -int(months), 0))
 	gracePeriodIsOver := d.recordedAt.Before(now.Add(-workspace.RetentionWarning))
 	return isOlderThanPeriod && gracePeriodIsOver
 }
 
 // listPersonalData returns all personal data of a workspace that has not been erased.
-func listPersonalData(ctx context.Context, ws *store.Workspace) (data []datum, err error) {
+func listPersonalData(ctx context.Context, ws *store.Workspace) (data []expiringData, err error) {
 	type member struct{ initiative, participant string }
 	lastActive := map[member]time.Time{}
 
@@ -88,8 +88,8 @@ func listPersonalData(ctx context.Context, ws *store.Workspace) (data []datum, e
 		aggregate.Initiative, aggregate.Session, aggregate.Item, aggregate.Questionnaire)
 
 	for i, d := range data {
-		if d.kind == peopleData { // a person's retention period runs from their last activity
-			data[i].occurredAt = lastActive[member{initiative: d.owner.ID, participant: d.participant}]
+		if d.kind == identityData { // a person's retention period runs from their last activity
+			data[i].periodStart = lastActive[member{initiative: d.owner.ID, participant: d.participant}]
 		}
 	}
 
@@ -98,32 +98,34 @@ func listPersonalData(ctx context.Context, ws *store.Workspace) (data []datum, e
 
 // personalData returns the personal data in one aggregate. recordedAt has the recording time of each of its commits, by
 // log sequence.
-func personalData(agg *aggregate.Aggregate, recordedAt map[uint64]time.Time) (data []datum) {
+func personalData(agg *aggregate.Aggregate, recordedAt map[uint64]time.Time) (data []expiringData) {
 	switch agg.Kind {
 	case aggregate.Item:
 		for _, contribution := range agg.Item.Contributions {
 			if contribution.Text != nil {
-				data = append(data, datum{
-					kind: wordsData, owner: agg.Key, sessionID: contribution.Session, number: contribution.Number,
-					occurredAt: contribution.At, recordedAt: recordedAt[contribution.Seq],
+				data = append(data, expiringData{
+					kind: textData, owner: agg.Key, sessionID: contribution.Session, number: contribution.Number,
+					periodStart: contribution.At, recordedAt: recordedAt[contribution.Seq],
 				})
 			}
 		}
 	case aggregate.Questionnaire:
 		if len(agg.Questionnaire.PersonalKeys()) > 0 { // it stores encrypted answers of individuals
-			data = append(data, datum{kind: wordsData, owner: agg.Key, occurredAt: agg.Questionnaire.ClosesAt})
+			data = append(data, expiringData{kind: textData, owner: agg.Key, periodStart: agg.Questionnaire.ClosesAt})
 		}
 	case aggregate.Session:
 		for _, doc := range agg.Session.Documents {
 			if !doc.Withdrawn {
-				data = append(data, datum{kind: documentsData, owner: agg.Key, number: doc.Number, occurredAt: doc.At})
+				data = append(data, expiringData{
+					kind: documentsData, owner: agg.Key, number: doc.Number, periodStart: doc.At,
+				})
 			}
 		}
 	case aggregate.Initiative:
 		for _, member := range agg.Initiative.Members {
 			isErased, isOrganisation := member.Forgotten, member.Body != ""
 			if !isErased && !isOrganisation {
-				data = append(data, datum{kind: peopleData, owner: agg.Key, participant: member.Participant})
+				data = append(data, expiringData{kind: identityData, owner: agg.Key, participant: member.Participant})
 			}
 		}
 	}
@@ -144,8 +146,8 @@ func activePeople(commit *eventv1.Commit, event *eventv1.Event) []string {
 	return slices.DeleteFunc(participants, func(id string) bool { return id == "" })
 }
 
-// getRetention returns a department's retention periods, each with the amount of data that it will erase. The request
-// can also propose a new period. The response's field Tried then previews how much data that period would erase.
+// getRetention returns a department's retention rules, each with the amount of data that it will erase. The request can
+// also propose a new retention period, to preview how much data that period would erase.
 func getRetention(
 	ctx context.Context, reader *store.Reader, req *apiv1.GetRetentionRequest,
 ) (*apiv1.RetentionView, error) {
@@ -166,34 +168,36 @@ func getRetention(
 	periods, now := department.Workspace.Retention, ws.Now()
 	view := &apiv1.RetentionView{}
 	for _, kind := range workspace.Retained() {
-		period := periods[kind]
+		retention := periods[kind]
 		view.Rules = append(view.Rules, &apiv1.RetentionRule{
-			Data: kind, Months: period.Months, BeginsAt: present.Time(period.BeginsAt),
-			Gone: period.Gone, GoneAt: present.Time(period.GoneAt), // how much was erased so far, and when last
+			Data: kind, Months: retention.Months, BeginsAt: present.Time(retention.BeginsAt), // Data: the kind of data
+			Gone: retention.Gone, GoneAt: present.Time(retention.GoneAt), // how much was erased so far, and when last
 		})
 		if req.Data == kind && req.Months > 0 {
-			beginsAt := timestamppb.New(now.Add(workspace.RetentionWarning)) // a new period starts after a notice time
-			view.Tried = &apiv1.RetentionRule{Data: kind, Months: req.Months, BeginsAt: beginsAt}
+			// A new retention period takes effect only after a notice period, called RetentionWarning.
+			beginsAt := timestamppb.New(now.Add(workspace.RetentionWarning))
+			view.Tried = &apiv1.RetentionRule{Data: kind, Months: req.Months, BeginsAt: beginsAt} // the preview
 		}
 	}
 
 	if !req.WithoutCounts {
-		allRules := append(slices.Clone(view.Rules), view.Tried)
-		if err := countDue(ctx, ws, allRules, now); err != nil {
+		allRules := append(slices.Clone(view.Rules), view.Tried) // Tried: the proposed rule to preview, or nil
+		if err := setDueCounts(ctx, ws, allRules, now); err != nil {
 			return nil, err
 		}
 	}
 
 	return view, ws.Decrypter().Build(ctx, func(decrypt present.Decrypt) {
 		for _, rule := range view.Rules {
-			rule.Basis = decrypt(periods[rule.Data].Basis)
+			rule.Basis = decrypt(periods[rule.Data].Basis) // the legal basis
 		}
 	})
 }
 
-// countDue sets the field Due of each retention rule to the amount of data that the rule would erase now. For a rule
-// that is not in force yet, it counts as of the rule's first day. It skips nil rules and rules without a period.
-func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
+// setDueCounts counts the pieces of data that each retention rule would erase now, and stores the count in rule.Due.
+// For a rule that is not in force yet, it counts as of the rule's first day. It skips nil rules and rules without a
+// period.
+func setDueCounts(ctx context.Context, ws *store.Workspace, rules []*apiv1.RetentionRule, now time.Time) error {
 	rules = slices.DeleteFunc(rules, func(rule *apiv1.RetentionRule) bool { return rule.GetMonths() == 0 })
 	if len(rules) == 0 {
 		return nil
@@ -211,7 +215,7 @@ func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.Retention
 		}
 
 		for _, d := range data {
-			if d.kind == rule.Data && d.isOverdue(rule.Months, erasureTime) {
+			if d.kind == rule.Data && d.isOverdue(rule.Months, erasureTime) { // rule.Data is a kind of data
 				rule.Due++
 			}
 		}
@@ -220,7 +224,9 @@ func countDue(ctx context.Context, ws *store.Workspace, rules []*apiv1.Retention
 	return nil
 }
 
-// listOverdue returns the personal data whose retention period has passed, for the clerk service to erase.
+// listOverdue returns the personal data whose retention period has passed, so that the background service (the clerk)
+// can erase it. In the response, Words are contributions, Seats are group memberships, and Basis is the legal basis for
+// each kind of data.
 func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueRequest) (*apiv1.OverdueResponse, error) {
 	department, err := ws.Get(ctx, aggregate.Workspace, ws.ID)
 	if err != nil {
@@ -234,7 +240,7 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 		// Only kinds of data whose retention period is in force can expire. Data older than cutoff has expired.
 		if cutoff, inForce := periods[kind].Cutoff(now); inForce {
 			expiringKinds = append(expiringKinds, kind)
-			if kind == peopleData {
+			if kind == identityData {
 				resp.UnusedSince = timestamppb.New(cutoff) // the clerk keeps people who have used Tavolo since then
 			}
 		}
@@ -256,12 +262,12 @@ func listOverdue(ctx context.Context, ws *store.Workspace, _ *apiv1.OverdueReque
 		switch {
 		case d.owner.Kind == aggregate.Questionnaire:
 			resp.Questionnaires = append(resp.Questionnaires, d.owner.ID)
-		case d.kind == wordsData && len(resp.Words) < maxOverdue:
+		case d.kind == textData && len(resp.Words) < maxListedPerKind:
 			resp.Words = append(resp.Words, &apiv1.OverdueWords{Item: d.owner.ID, Session: d.sessionID, Number: d.number})
-		case d.kind == documentsData && len(resp.Documents) < maxOverdue:
+		case d.kind == documentsData && len(resp.Documents) < maxListedPerKind:
 			resp.Documents = append(resp.Documents, &apiv1.OverdueDocument{Session: d.owner.ID, Number: d.number})
-		// People have no limit, because the clerk erases a person only if all their memberships are listed.
-		case d.kind == peopleData:
+		// This list is never cut short, because a person is erased only if all their memberships are in it.
+		case d.kind == identityData:
 			resp.Seats = append(resp.Seats, &apiv1.OverdueSeat{Initiative: d.owner.ID, Participant: d.participant})
 		}
 	}

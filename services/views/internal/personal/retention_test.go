@@ -15,7 +15,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{Endpoints}
+var features = []viewstest.EndpointsFunc{Endpoints}
 
 // The person responsible for data protection can read beforehand how much will be erased. The clerk gets nothing
 // until that day, and then exactly that much.
@@ -43,7 +43,7 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	old := server.Now
 	server.Now = server.Now.AddDate(0, 8, 0)
 	server.Do(speak("x1"))
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 
 	getRetention := func(req *apiv1.GetRetentionRequest) *apiv1.RetentionView {
 		t.Helper()
@@ -63,7 +63,7 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	}
 
 	// x1 spoke recently.
-	for data, want := range map[eventv1.PersonalData]uint32{wordsData: 1, documentsData: 1, peopleData: 4} {
+	for data, want := range map[eventv1.PersonalData]uint32{textData: 1, documentsData: 1, identityData: 4} {
 		tried := getRetention(&apiv1.GetRetentionRequest{Data: data, Months: 6}).Tried
 		if tried.GetDue() != want || tried.GetBeginsAt().AsTime().Sub(server.Now) != workspace.RetentionWarning {
 			t.Errorf("trial for %v: got %v, want %d due after the warning period", data, tried, want)
@@ -85,12 +85,12 @@ func TestOverdueDataMatchesThePreview(t *testing.T) {
 	viewstest.Equal(t, "overdue documents", got.Documents, []*apiv1.OverdueDocument{{Session: "csm:s1", Number: 1}})
 	if len(got.Seats) != 4 ||
 		slices.ContainsFunc(got.Seats, func(s *apiv1.OverdueSeat) bool { return s.Participant == "x1" }) ||
-		got.Basis[int32(peopleData)] != "Registro dei trattamenti, n. 7" {
+		got.Basis[int32(identityData)] != "Registro dei trattamenti, n. 7" {
 		t.Errorf("overdue people: got %v on the basis %q, want all four but x1 on the stated basis", got.Seats, got.Basis)
 	}
 
-	server.Do(&commandv1.ReportRetention{Workspace: "dsm", Data: wordsData, Count: 1})
-	if rule := getRetention(&apiv1.GetRetentionRequest{}).Rules[0]; rule.Data != wordsData || rule.Gone != 1 ||
+	server.Do(&commandv1.ReportRetention{Workspace: "dsm", Data: textData, Count: 1})
+	if rule := getRetention(&apiv1.GetRetentionRequest{}).Rules[0]; rule.Data != textData || rule.Gone != 1 ||
 		rule.GoneAt == nil {
 		t.Errorf("rule after the erasure: got %v, want one erased text and its time", rule)
 	}
@@ -102,10 +102,10 @@ func TestOverdueDataIncludesAnswers(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("Registro dei trattamenti, n. 7")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	questionnaire := server.Questionnaire("csm:q1", eventv1.QuestionKind_QUESTION_KIND_TEXT)
 	questionnaire.ClosesAt = timestamppb.New(server.Now.AddDate(0, 2, 0))
-	server.Do(&commandv1.StateRetention{Workspace: "dsm", Data: wordsData, Months: 6, Basis: viewstest.Sealed("basis")},
+	server.Do(&commandv1.StateRetention{Workspace: "dsm", Data: textData, Months: 6, Basis: viewstest.Sealed("basis")},
 		questionnaire, &commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 			{Question: "q1", Text: viewstest.Sealed("own"), By: "u1"},
 		}})
