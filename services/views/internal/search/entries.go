@@ -24,11 +24,11 @@ const (
 // entry is one searchable object, such as a decision or a task. It is immutable once it is in the index.
 type entry struct {
 	kind, id string
-	// rowID is the row id of the aggregate that contains the object.
+	// rowID is the row id of the aggregate that this entry was built from. For a task, that is its initiative.
 	rowID int64
 	// date is the time by which results are sorted.
 	date  time.Time
-	texts []text
+	texts []indexedText
 	// isDiscussion is set if the entry holds what people said about one agenda item in one meeting.
 	isDiscussion bool
 	// document is set if the entry is a jointly written document. Its texts then include old wordings that have been
@@ -36,17 +36,17 @@ type entry struct {
 	document *jointdocument.State
 }
 
-// text is an encrypted text together with the hashed stems of its words.
-type text struct {
+// indexedText is an encrypted text together with the hashed stems of its words.
+type indexedText struct {
 	encrypted decider.Words
 	terms     termSet
-	// headlineOnly makes only the beginning of the text searchable: the part that a decision's one-line summary shows.
-	headlineOnly bool
+	// onlyStartSearchable limits the search to the start of the text, because lists shorten the text to one line.
+	onlyStartSearchable bool
 }
 
 // decryptWith decrypts the text and returns its searchable part.
-func (t text) decryptWith(decrypt present.Decrypt) string {
-	if t.headlineOnly {
+func (t indexedText) decryptWith(decrypt present.Decrypt) string {
+	if t.onlyStartSearchable {
 		return decision.ShortenAmendment(decrypt(t.encrypted))
 	}
 	return decrypt(t.encrypted)
@@ -56,7 +56,7 @@ func (t text) decryptWith(decrypt present.Decrypt) string {
 func (e *entry) add(texts ...decider.Words) *entry {
 	for _, sealed := range texts {
 		if sealed.Sealed != nil {
-			e.texts = append(e.texts, text{encrypted: sealed})
+			e.texts = append(e.texts, indexedText{encrypted: sealed})
 		}
 	}
 	return e
@@ -98,7 +98,7 @@ func newEntries(agg *aggregate.Aggregate, listedAt time.Time) (entries []*entry)
 // the public or to evaluators.
 func (e *entry) addDecision(vote *decision.State) *entry {
 	if amendment := vote.Summary().Amendment; amendment.Sealed != nil {
-		e.texts = append(e.texts, text{encrypted: amendment, headlineOnly: true})
+		e.texts = append(e.texts, indexedText{encrypted: amendment, onlyStartSearchable: true})
 	} else {
 		e.add(vote.Question)
 	}

@@ -53,17 +53,18 @@ func (x *Index) entries(ctx context.Context, ws *store.Workspace, initiativeID s
 	return group.latestFirst, err
 }
 
-// update indexes the aggregates that have changed since the last call.
+// update indexes the aggregates that have changed since the last call. It finds them in the table "listed", which has
+// each aggregate's date and last commit. It skips questionnaires, because they are not searchable.
 func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiativeID string) error {
 	var row struct {
-		id, listedAtMillis, seq int64
-		key                     aggregate.Key
+		id, dateMillis, seq int64
+		key                 aggregate.Key
 	}
 	statement := tables.SQL("list changed texts",
 		`SELECT aggregate, at, seq, kind, key FROM listed WHERE initiative = ? AND seq > ? AND kind <> ? ORDER BY seq`,
 		initiativeID, g.lastSeq, string(aggregate.Questionnaire))
 	rows, err := tables.Select(ctx, ws.DB, statement, &row,
-		&row.id, &row.listedAtMillis, &row.seq, &row.key.Kind, &row.key.ID)
+		&row.id, &row.dateMillis, &row.seq, &row.key.Kind, &row.key.ID)
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -71,12 +72,12 @@ func (g *groupIndex) update(ctx context.Context, ws *store.Workspace, initiative
 	changed := map[int64][]*entry{}
 	for _, row := range rows {
 		// Fold replays the aggregate without caching it, because indexing a whole group would flood the cache.
-		agg, err := ws.Fold(ctx, row.key, tables.Latest, nil)
+		agg, err := ws.Fold(ctx, row.key, tables.NoSeqLimit, nil)
 		if err != nil {
 			return err
 		}
 
-		changed[row.id] = newEntries(agg, time.UnixMilli(row.listedAtMillis))
+		changed[row.id] = newEntries(agg, time.UnixMilli(row.dateMillis))
 		for _, e := range changed[row.id] {
 			e.rowID = row.id
 		}
@@ -109,12 +110,12 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 		keyID        string // each text has its own encryption key
 		headlineOnly bool
 	}
-	idOf := func(t text) textID { return textID{string(t.encrypted.Sealed.KeyId), t.headlineOnly} }
-	knownTerms := map[textID]termSet{}
+	idOf := func(t indexedText) textID { return textID{string(t.encrypted.Sealed.KeyId), t.onlyStartSearchable} }
+	knownTerms := map[textID]termSet{} // the hashed word stems of the texts that are already indexed
 
 	// Index texts regardless of consent, which an author can give at any time. Each search checks the current consent.
 	decrypter := ws.Decrypter().Unrestricted()
-	var unindexed []*text
+	var unindexed []*indexedText
 
 	for id, entries := range changed {
 		for _, oldEntry := range g.byAggregate[id] {
@@ -138,9 +139,9 @@ func (g *groupIndex) addTerms(ctx context.Context, ws *store.Workspace, changed 
 		return err
 	}
 
-	stems := stemmer{}
+	wordStemmer := stemmer{}
 	for _, t := range unindexed {
-		t.terms = stems.termsOf(t.decryptWith(decrypter.Text))
+		t.terms = wordStemmer.termsOf(t.decryptWith(decrypter.Text))
 	}
 
 	return nil

@@ -23,8 +23,8 @@ import (
 )
 
 const (
-	maxQueryCharacters         = 200
-	defaultResults, maxResults = 10, 200
+	maxQueryCharacters                 = 200
+	defaultResultCount, maxResultCount = 10, 200
 )
 
 // searcher holds the state of one search in one group.
@@ -35,7 +35,7 @@ type searcher struct {
 	candidates []*entry
 }
 
-// match is an entry that contains all the search words in texts that are currently readable.
+// match is a search hit: an object, such as a decision, whose visible texts contain all the search words.
 type match struct {
 	*entry
 	// matchedText is the entry's first text that contains a search word.
@@ -72,19 +72,20 @@ func (x *Index) startSearch(
 }
 
 // allWordsIn reports whether every search word occurs in at least one of the texts.
-func (s *searcher) allWordsIn(texts []text) bool {
+func (s *searcher) allWordsIn(texts []indexedText) bool {
 	for _, w := range s.queryWords {
-		if !slices.ContainsFunc(texts, func(t text) bool { return t.terms.containsWord(w) }) {
+		if !slices.ContainsFunc(texts, func(t indexedText) bool { return t.terms.containsWord(w) }) {
 			return false
 		}
 	}
 	return true
 }
 
-// relevantTexts returns the entry's texts that contain at least one search word and may be shown.
-func (s *searcher) relevantTexts(e *entry) (texts []text) {
+// relevantTexts returns the texts of an index entry that contain at least one search word. It omits texts whose author
+// was erased or does not consent to being quoted.
+func (s *searcher) relevantTexts(e *entry) (texts []indexedText) {
 	for _, t := range e.texts {
-		author := t.encrypted.Of
+		author := t.encrypted.Of // Of is the participant id of the text's author
 		if !s.isWithheld(e, author) && slices.ContainsFunc(s.queryWords, t.terms.containsWord) {
 			texts = append(texts, t)
 		}
@@ -98,13 +99,14 @@ func (s *searcher) isWithheld(e *entry, author string) bool {
 	if author == "" { // the text belongs to the whole group
 		return false
 	}
+	// WordsInMinutes is the author's consent to being quoted in the minutes.
 	refusesQuotation := e.isDiscussion && s.group.Refuses(author, initiative.WordsInMinutes)
 	return s.group.IsErased(author) || refusesQuotation
 }
 
-// confirm rechecks the index's candidates against their decrypted texts, because authors may have been erased or have
-// withdrawn their consent. It returns the candidates that still contain all the search words.
-func (s *searcher) confirm(ctx context.Context, candidates []*entry) (matches []match, err error) {
+// recheckCandidates rechecks the index's candidates against their decrypted texts, because authors may have been erased
+// or have withdrawn their consent. It returns the candidates that still contain all the search words.
+func (s *searcher) recheckCandidates(ctx context.Context, candidates []*entry) (matches []match, err error) {
 	textsByCandidate := make([][]readableText, len(candidates))
 	err = s.ws.Decrypter().ForGroup(s.group).Build(ctx, func(decrypt present.Decrypt) {
 		for i, e := range candidates {
@@ -120,11 +122,11 @@ func (s *searcher) confirm(ctx context.Context, candidates []*entry) (matches []
 	}
 
 	for i, e := range candidates {
-		var readableTerms []text
+		var visibleTexts []indexedText
 		for _, t := range textsByCandidate[i] {
-			readableTerms = append(readableTerms, text{terms: t.terms})
+			visibleTexts = append(visibleTexts, indexedText{terms: t.terms})
 		}
-		if s.allWordsIn(readableTerms) {
+		if s.allWordsIn(visibleTexts) {
 			matches = append(matches, match{entry: e, matchedText: textsByCandidate[i][0].plaintext})
 		}
 	}
@@ -156,10 +158,10 @@ func (s *searcher) readDocument(document *jointdocument.State, decrypt present.D
 		plainTexts = append(plainTexts, present.PassageWording(document, s.group, number, decrypt).Text)
 	}
 
-	stems := stemmer{}
+	wordStemmer := stemmer{}
 	for _, plainText := range plainTexts {
-		passage := readableText{plaintext: plainText, terms: stems.termsOf(plainText)}
-		if hasAllWords := s.allWordsIn([]text{{terms: passage.terms}}); hasAllWords {
+		passage := readableText{plaintext: plainText, terms: wordStemmer.termsOf(plainText)}
+		if hasAllWords := s.allWordsIn([]indexedText{{terms: passage.terms}}); hasAllWords {
 			return []readableText{passage} // this passage alone makes the best excerpt
 		}
 		if slices.ContainsFunc(s.queryWords, passage.terms.containsWord) {
@@ -175,12 +177,12 @@ func (s *searcher) readDocument(document *jointdocument.State, decrypt present.D
 func (s *searcher) firstMatches(ctx context.Context, n int) (matches []match, err error) {
 	seen := map[[2]string]bool{}
 	for batch := range slices.Chunk(s.candidates, n) {
-		confirmed, err := s.confirm(ctx, batch)
+		batchMatches, err := s.recheckCandidates(ctx, batch)
 		if err != nil {
 			return nil, err
 		}
 
-		for _, m := range confirmed {
+		for _, m := range batchMatches {
 			if key := [2]string{m.kind, m.id}; !seen[key] {
 				seen[key] = true
 				matches = append(matches, m)
@@ -201,7 +203,7 @@ func (x *Index) Decisions(ctx context.Context, ws *store.Workspace, initiativeID
 		return nil, err
 	}
 
-	matches, err := s.confirm(ctx, s.candidates)
+	matches, err := s.recheckCandidates(ctx, s.candidates)
 	rowIDs := make([]int64, len(matches))
 	for i, m := range matches {
 		rowIDs[i] = m.rowID
@@ -229,8 +231,8 @@ func (x *Index) Search(
 		return nil, err
 	}
 
-	requestedLimit := cmp.Or(req.Most, defaultResults)
-	limit := int(min(requestedLimit, maxResults))
+	requestedLimit := cmp.Or(req.Most, defaultResultCount)
+	limit := int(min(requestedLimit, maxResultCount))
 	matches, err := s.firstMatches(ctx, limit+1) // the extra match shows whether there are more
 	if err != nil {
 		return nil, err

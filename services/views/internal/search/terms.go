@@ -34,13 +34,13 @@ func stemWord(word string) wordTerms {
 		return term(maphash.String(termSeed, languagePrefix+env.Current()))
 	}
 
-	root := normalized
-	if len(root) >= minLengthToTrimVowel && strings.ContainsAny(root[len(root)-1:], "aeio") {
-		root = root[:len(root)-1]
+	trimmedWord := normalized
+	if len(trimmedWord) >= minLengthToTrimVowel && strings.ContainsAny(trimmedWord[len(trimmedWord)-1:], "aeio") {
+		trimmedWord = trimmedWord[:len(trimmedWord)-1]
 	}
 
-	rootHash := term(maphash.String(termSeed, "root:"+root))
-	return wordTerms{hashStem("it:", italian.Stem), hashStem("en:", english.Stem), rootHash}
+	trimmedHash := term(maphash.String(termSeed, "root:"+trimmedWord)) // the word without its final vowel
+	return wordTerms{hashStem("it:", italian.Stem), hashStem("en:", english.Stem), trimmedHash}
 }
 
 // minLengthToTrimVowel is the length from which a word is also indexed without its final vowel.

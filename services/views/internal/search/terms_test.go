@@ -29,7 +29,7 @@ func TestTerms_IgnoreCaseAccentsApostrophesAndEndings(t *testing.T) {
 		{"la", "il lago", false},
 	} {
 		s := searcher{queryWords: parseQuery(c.query)}
-		if got := s.allWordsIn([]text{{terms: stemmer{}.termsOf(c.text)}}); got != c.want {
+		if got := s.allWordsIn([]indexedText{{terms: stemmer{}.termsOf(c.text)}}); got != c.want {
 			t.Errorf("%q finds %q = %v, want %v", c.query, c.text, got, c.want)
 		}
 	}
