@@ -46,12 +46,12 @@ func (c *queryCounter) waitForIdle(ctx context.Context, timeout time.Duration) {
 	if c.running > 0 && c.idle == nil {
 		c.idle = make(chan struct{})
 	}
-	idle := c.idle
+	allQueriesDone := c.idle // closed when no query is running any more
 	c.mu.Unlock()
 
-	if idle != nil { // some query is running
+	if allQueriesDone != nil { // some query is running
 		select {
-		case <-idle:
+		case <-allQueriesDone:
 		case <-time.After(timeout):
 		case <-ctx.Done():
 		}

@@ -25,9 +25,9 @@ func withQueryLog(logger *slog.Logger, endpoint bus.Endpoint) bus.Handler {
 		countingCtx := tables.CountReads(ctx, &reads)
 		response, err := endpoint.Handler(countingCtx, data)
 
-		rows, scans := reads.Totals()
-		logger.Debug(QueryLogMessage,
-			"query", endpoint.Method.Subject, "correlation", bus.Correlation(ctx), "rows", rows, "scans", scans)
+		rowCount, scanningStatements := reads.Totals()
+		logger.Debug(QueryLogMessage, "query", endpoint.Method.Subject, "correlation", bus.Correlation(ctx),
+			"rows", rowCount, "scans", scanningStatements)
 		return response, err
 	}
 }

@@ -25,7 +25,7 @@ type ReplayReport struct {
 	Difference string
 }
 
-// ReplayedWorkspace is the part of the report about one workspace.
+// ReplayedWorkspace says how many commits of one workspace were replayed. It is an entry of a ReplayReport.
 type ReplayedWorkspace struct {
 	Workspace string
 	Commits   uint64

@@ -66,7 +66,7 @@ func allResponses(t *testing.T, server *viewstest.Server, electors []*eventv1.El
 	// These queries need more than requestAboutMeeting fills in.
 	specialRequests := map[string]proto.Message{
 		query.SummariseRoles.Subject: &apiv1.SummariseRolesRequest{Decisions: &apiv1.ListRolesRequest{Workspace: "dsm"}},
-		query.Why.Subject:            &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.D1, Who: "u1"},
+		query.Why.Subject:            &apiv1.WhyRequest{Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "u1"},
 		query.Power.Subject:          &apiv1.PowerRequest{Rule: viewstest.Majority(), Electors: electors},
 		// a third person
 		query.PersonalRecord.Subject: &apiv1.OfOneRequest{Workspace: "dsm", Initiative: "csm", Participant: "u2"},
@@ -128,7 +128,7 @@ func requestAboutMeeting(requestType protoreflect.MessageType, period *apiv1.Evi
 	}
 
 	for name, id := range map[protoreflect.Name]string{
-		"workspace": "dsm", "initiative": "csm", "session": "csm:s1", "item": "csm:i1", "decision": viewstest.D1,
+		"workspace": "dsm", "initiative": "csm", "session": "csm:s1", "item": "csm:i1", "decision": viewstest.FirstDecisionID,
 		"participant": "u1",
 	} {
 		if field := fields.ByName(name); field != nil {

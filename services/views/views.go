@@ -34,7 +34,7 @@ import (
 // Options configure the views service.
 type Options = store.Options
 
-// Views is the running service.
+// Views is the running views service, which builds the read model from the event log and answers queries.
 type Views struct {
 	store       *store.Store
 	stopServing func()
@@ -66,8 +66,8 @@ func Follow(ctx context.Context, options Options) (*Views, error) {
 	return &Views{store: s}, nil
 }
 
-// StandBy tells the service that it runs on a standby machine. Until Serve is called, the service then rebuilds the
-// tables of any workspace whose event log was replaced by a restore from a backup.
+// StandBy tells the service that it runs on a standby machine. If a restore from a backup replaces a workspace's event
+// log, the service then rebuilds that workspace's tables. It stops doing so once Serve is called.
 func (v *Views) StandBy() { v.store.StandBy() }
 
 // Serve starts to answer queries, until Stop is called. It fails unless every method of query.Service has a handler.
@@ -112,7 +112,7 @@ func (v *Views) serve(ctx context.Context, r routes) (err error) {
 	if v.stopServing, err = bus.ServeEndpoints(v.store.Conn, bus.Views, v.store.Version, r.endpoints...); err != nil {
 		return err
 	}
-	v.store.AnnounceMissed() // tells clients about the changes that were projected before Activate
+	v.store.AnnounceHeldBack() // tells clients about the changes that were projected before Activate
 
 	v.store.Go(func(ctx context.Context) {
 		yieldToQueries := func() { runningQueries.waitForIdle(ctx, maxWarmUpDelay) }

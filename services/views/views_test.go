@@ -20,7 +20,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return newRoutes(s).endpoints }}
+var features = []viewstest.EndpointsFunc{func(s *store.Store) []bus.Endpoint { return newRoutes(s).endpoints }}
 
 func TestStartFailsIfAQueryHasNoHandler(t *testing.T) {
 	t.Parallel()

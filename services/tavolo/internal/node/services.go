@@ -195,7 +195,7 @@ func (n *Node) startViews(ctx context.Context, nc *nats.Conn) error {
 func (o Options) viewsOptions(conn, logReaderConn *nats.Conn) views.Options {
 	return views.Options{
 		Conn: conn, Reader: logReaderConn, Dir: o.path("views"), Clock: o.Clock, Version: o.Version, Logger: o.Logger,
-		Partitions: o.Partitions, Figures: o.path(datadir.FiguresFolder),
+		Partitions: o.Partitions, StatisticsDir: o.path(datadir.FiguresFolder),
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{Endpoints}
+var features = []viewstest.EndpointsFunc{Endpoints}
 
 // pseudonyms returns electors named by constituency: zz-user-1, zz-user-2 …
 func pseudonyms(sizes map[string]int) (electors []*eventv1.Elector) {
@@ -73,7 +73,7 @@ func TestFeedEntries_FollowPublicDecisions(t *testing.T) {
 	t.Parallel()
 
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 2, "user": 3})
-	server := viewstest.Electorate(t, electors, features...)
+	server := viewstest.MeetingWithVoters(t, electors, features...)
 	server.Decide("before", viewstest.Majority(), electors, nil)
 	server.Do(act("before", eventv1.ActKind_ACT_KIND_IMPLEMENTATION_DUE, false))
 	server.Decide("struck", viewstest.Majority(), electors, nil)
@@ -114,7 +114,7 @@ func TestFeedEntriesIgnoreLaterCommits(t *testing.T) {
 	t.Parallel()
 
 	electors := pseudonyms(map[string]int{"director": 1, "professional": 3, "user": 6})
-	server := viewstest.Electorate(t, electors, features...)
+	server := viewstest.MeetingWithVoters(t, electors, features...)
 	server.Do(viewstest.Publish(true))
 	server.Decide("d", viewstest.Majority(), electors, nil)
 
@@ -206,7 +206,7 @@ func TestFeedEntriesOmitFiguresOfFewPeople(t *testing.T) {
 				e.Weight = max(1, c.weights[e.Participant])
 			}
 
-			server := viewstest.Electorate(t, electors, features...)
+			server := viewstest.MeetingWithVoters(t, electors, features...)
 			server.Do(viewstest.Publish(true))
 			server.Decide("d", viewstest.Majority(), electors, c.choices)
 			entry := releasedEntries(server)[0]
@@ -252,7 +252,7 @@ func TestFeedEntriesRevealNoIndividuals(t *testing.T) {
 	var encodings []string
 
 	for _, against := range []string{"zz-user-1", "zz-user-6"} {
-		server := viewstest.Electorate(t, electors, features...)
+		server := viewstest.MeetingWithVoters(t, electors, features...)
 		server.Do(viewstest.Publish(true))
 		server.Decide("d", rule, electors, map[string]eventv1.Choice{against: eventv1.Choice_CHOICE_AGAINST})
 		server.Do(act("d", eventv1.ActKind_ACT_KIND_IMPLEMENTATION_REFUSED, false),

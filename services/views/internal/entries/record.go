@@ -67,7 +67,7 @@ func (rr *snapshotReader) stateAt(
 		if err != nil {
 			return current, err
 		}
-		cached = cachedAggregate{current, tables.Latest}
+		cached = cachedAggregate{current, tables.NoSeqLimit}
 	}
 
 	// A newer state serves as well, unless the fields changed after seq. In that case, replay the aggregate up to seq.

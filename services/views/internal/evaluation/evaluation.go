@@ -122,7 +122,7 @@ type department struct {
 
 // requestWithFilters is any request that has the same filters as ListRoleLedgerRequest.
 type requestWithFilters interface {
-	tables.Facets
+	tables.ClassificationFilter
 	GetWorkspace() string
 	GetPeriod() *apiv1.EvidencePeriod
 	GetInitiative() string
@@ -173,7 +173,7 @@ func (q *Queries) newSelection(
 		s.to = options.To.AsTime()
 	}
 
-	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{CaughtUp: options.CaughtUp})
+	workspaces, err := reader.Workspaces(ctx, req.Workspace, store.Freshness{WaitForLogEnd: options.CaughtUp})
 	if err != nil {
 		return nil, err
 	}

@@ -45,7 +45,7 @@ const decisionCorrected, decisionStruck, sessionCorrected = "decision_corrected"
 
 // eventsFreshness returns how up to date the projected tables must be before req is answered.
 func eventsFreshness(req *apiv1.ListEventsRequest) store.Freshness {
-	return store.Freshness{CaughtUp: req.Period.GetCaughtUp()}
+	return store.Freshness{WaitForLogEnd: req.Period.GetCaughtUp()}
 }
 
 // listEvents returns one page of the events in the requested period, ordered by sequence. It includes only events about

@@ -87,7 +87,7 @@ func findingViews(
 	privacyThresholds := map[string]uint32{} // by initiative; smaller counts of people must be hidden
 	for _, f := range findings {
 		if _, cached := privacyThresholds[f.Initiative]; !cached {
-			if privacyThresholds[f.Initiative], err = ws.SmallCells(ctx, f.Initiative); err != nil {
+			if privacyThresholds[f.Initiative], err = ws.PrivacyThreshold(ctx, f.Initiative); err != nil {
 				return nil, err
 			}
 		}

@@ -321,12 +321,12 @@ func (s *selection) decisionRoles(ctx context.Context, d department) (rolePerDec
 	where.AddIf(s.Session != "", "d.session = ?", s.Session)
 	where.AddIf(!s.from.IsZero(), "d.closed_at >= ?", s.from.UnixMilli())
 	where.AddIf(!s.to.IsZero(), "d.closed_at < ?", s.to.UnixMilli())
-	where.AddFacets(s) // scope, subject area and stage
+	where.AddClassification(s) // scope, subject area and stage
 	where.AddOrigin(s.Period.GetOrigin())
 	where.AddIf(s.Kind != 0, "f.kind = ?", int32(s.Kind))
 
 	// Join the initiative's scope and subject area (alias g) to each decision (alias d).
-	joins := tables.JoinLabel("d.initiative", "d.first_seq", s.usesLatestClassification())
+	joins := tables.JoinClassification("d.initiative", "d.first_seq", s.usesLatestClassification())
 	if s.Kind != 0 {
 		joins += " LEFT JOIN facet f ON f.key = d.session" // adds the kind of session
 	}

@@ -22,7 +22,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{
+var features = []viewstest.EndpointsFunc{
 	func(s *store.Store) []bus.Endpoint { return New(s, roles.New(s)).Endpoints() },
 	func(s *store.Store) []bus.Endpoint { return roles.New(s).Endpoints() },
 }

@@ -182,7 +182,7 @@ func readFactsPerAggregate(
 
 	history := ws.AsOf(asOf)
 	err = history.Each(ctx, outdatedIDs, func(i int) error {
-		aggregateFacts, err := history.Part(ctx, outdatedIDs[i], outdatedSessions[i])
+		aggregateFacts, err := history.ReportSummary(ctx, outdatedIDs[i], outdatedSessions[i])
 		allFacts = append(allFacts, aggregateFacts)
 		return err
 	})

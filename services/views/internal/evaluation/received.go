@@ -29,7 +29,7 @@ type remoteDepartment struct {
 func (s *selection) remoteDepartments(isFiltered bool) (departments []remoteDepartment, omittedCount int, err error) {
 	localStore := s.reader.Store
 	includeOtherServers := s.Period.GetOtherMachines() && s.Workspace == ""
-	statisticsDir := localStore.Figures // the folder with the statistics files received from other servers
+	statisticsDir := localStore.StatisticsDir // the folder with the statistics files received from other servers
 	if !includeOtherServers || statisticsDir == "" {
 		return nil, 0, nil
 	}

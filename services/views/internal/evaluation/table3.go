@@ -97,7 +97,8 @@ func (s *selection) surveyAnswers(ctx context.Context, d department) (answers ev
 
 	// The table "facet" has one row per meeting.
 	meetingKindsQuery := tables.SQL("list kinds of meetings", `SELECT DISTINCT f.kind, `+s.usersAttendedSQL()+`,
-			coalesce(g.area, 0) FROM facet f`+tables.JoinLabel("f.initiative", "f.aggregate", s.usesLatestClassification())+`
+			coalesce(g.area, 0) FROM facet f`+
+		tables.JoinClassification("f.initiative", "f.aggregate", s.usesLatestClassification())+`
 		WHERE f.opened_at > 0 AND f.opened_at BETWEEN ? AND ?`, firstMilli, lastMilli)
 	var kind eventv1.SessionKind
 	var area eventv1.Area

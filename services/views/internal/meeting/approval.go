@@ -38,7 +38,7 @@ func summaryWithApproval(
 // minutes of an earlier meeting, which is stored in r.previousSession. It also sets r.contestedSessionIDs to the
 // meetings that have a contested decision.
 func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Workspace) error {
-	contestedDecisions, err := ws.Linked(ctx, tables.ContestedIn, r.group.ID) // Linked looks aggregates up in an index
+	contestedDecisions, err := ws.Linked(ctx, tables.DisputedDecisionToGroup, r.group.ID) // an index lookup
 	if err != nil {
 		return err
 	}
@@ -51,10 +51,10 @@ func (r *sessionRecord) loadMinutesApproval(ctx context.Context, ws *store.Works
 
 	// If this meeting has already approved an earlier meeting's minutes, use that meeting. Otherwise use the last
 	// meeting that closed before this one.
-	earlierMeetings, err := ws.Linked(ctx, tables.ApprovedIn, r.meeting.ID)
+	earlierMeetings, err := ws.Linked(ctx, tables.SessionToLaterSession, r.meeting.ID)
 	if err == nil && len(earlierMeetings) == 0 && r.meeting.Session.ReviewsPreviousMinutes() {
 		start := cmp.Or(r.meeting.Session.OpenedAt, r.now)
-		earlierMeetings, err = ws.LastLinked(ctx, tables.HeldIn, r.group.ID, start)
+		earlierMeetings, err = ws.LastLinked(ctx, tables.ClosedSessionToGroup, r.group.ID, start)
 	}
 
 	for _, earlier := range earlierMeetings {

@@ -44,7 +44,7 @@ func benchmarkSession(ctx context.Context, b *testing.B, server *viewstest.Serve
 func BenchmarkRoom(b *testing.B) {
 	for _, voters := range []int{100, 1000, 10_000} {
 		b.Run(fmt.Sprint(voters), func(b *testing.B) {
-			server := viewstest.Assembly(b, voters, features...)
+			server := viewstest.LargeMeeting(b, voters, features...)
 			req := &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: server.Seq, WithoutLists: true}
 			for name, callerSeq := range map[string]uint64{"whole": 0, "seats-known": server.Seq} {
 				b.Run(name, func(b *testing.B) {

@@ -21,8 +21,8 @@ func listWorkingGroups(
 		return nil, err
 	}
 
-	workingGroups, workingGroupsErr := ws.Linked(ctx, tables.PartOf, plenary.ID)
-	items, itemsErr := ws.Linked(ctx, tables.DiscussedIn, plenary.ID)
+	workingGroups, workingGroupsErr := ws.Linked(ctx, tables.BreakoutToPlenary, plenary.ID)
+	items, itemsErr := ws.Linked(ctx, tables.ItemToSession, plenary.ID)
 	if err := cmp.Or(workingGroupsErr, itemsErr); err != nil {
 		return nil, err
 	}

@@ -13,7 +13,7 @@ func TestLargeRoomFirstShowsOwnSeatAndLead(t *testing.T) {
 	t.Parallel()
 
 	const people = maxFullListAttendees + 1
-	server := viewstest.Assembly(t, people, features...)
+	server := viewstest.LargeMeeting(t, people, features...)
 	seats := server.Session().Seats
 	own, lead := seats[0].Participant, seats[1].Participant
 	server.Do(&commandv1.HandOverLead{Workspace: "dsm", Session: "csm:s1", Participant: lead})

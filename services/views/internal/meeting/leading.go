@@ -19,7 +19,7 @@ import (
 
 // listLedSessions returns the sessions that a participant currently leads.
 func listLedSessions(ctx context.Context, ws *store.Workspace, req *apiv1.LeadsRequest) (*apiv1.LeadsResponse, error) {
-	ledSessions, err := ws.Linked(ctx, tables.LedBy, req.Participant)
+	ledSessions, err := ws.Linked(ctx, tables.SessionToLeader, req.Participant)
 	resp := &apiv1.LeadsResponse{Sequence: ws.Sequence()} // will list the sessions that the participant leads
 	for _, meeting := range ledSessions {
 		if tables.InitiativeID(meeting.ID) == req.Initiative {

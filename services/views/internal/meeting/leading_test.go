@@ -57,7 +57,7 @@ func TestWhoeverLeadsSeesWhoHasNoVoteAndWhomTheyWroteDownWrongly(t *testing.T) {
 	t.Parallel()
 
 	server := viewstest.Meeting(t, features...)
-	const id, withoutVote = viewstest.D1, "WITHOUT_VOTE csm:i1" + viewstest.D1 + " x1"
+	const id, withoutVote = viewstest.FirstDecisionID, "WITHOUT_VOTE csm:i1" + viewstest.FirstDecisionID + " x1"
 	server.OpenVote(id, &eventv1.Rule{Method: eventv1.Method_METHOD_MAJORITY}, viewstest.Voter("u1", ""),
 		viewstest.Voter("p1", ""))
 	viewstest.Equal(t, "waiting with u2 gone and x1 not an elector", waiting(server), []string{withoutVote})

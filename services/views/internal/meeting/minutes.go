@@ -55,7 +55,7 @@ func getRecorded(
 	ctx context.Context, reader *store.Reader, req *apiv1.RecordedRequest,
 ) (*apiv1.RecordedResponse, error) {
 	existing := &minutes.Recorded{}
-	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{CaughtUp: req.CaughtUp})
+	ws, err := reader.Workspace(ctx, req.Workspace, store.Freshness{WaitForLogEnd: req.CaughtUp})
 	if decider.CodeOf(err) == "workspace/unknown" {
 		encoded, err := json.Marshal(existing)
 		return &apiv1.RecordedResponse{Recorded: encoded}, err
@@ -174,7 +174,8 @@ func minutesItems(
 	if meetingState.ClosedAt.After(end) {
 		end = meetingState.ClosedAt
 	}
-	refused, err := ws.LinkedDuring(ctx, tables.RefusedIn, tables.InitiativeID(meeting.ID), meetingState.PreparedAt, end)
+	refused, err := ws.LinkedDuring(ctx, tables.RefusedItemToGroup, tables.InitiativeID(meeting.ID),
+		meetingState.PreparedAt, end)
 	if err != nil {
 		return nil, err
 	}

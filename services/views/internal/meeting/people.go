@@ -265,7 +265,7 @@ func duplicateAttendees(
 
 // tutoringFreshness returns how up to date the tables must be to answer a query about a participant's support person.
 func tutoringFreshness(req *apiv1.GetTutoringRequest) store.Freshness {
-	return store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
+	return store.Freshness{AtLeast: req.AtLeastSequence, WaitForLogEnd: req.CaughtUp}
 }
 
 // getTutoring returns a participant's tutor (support person), and the people who chose the participant as their tutor.

@@ -35,7 +35,7 @@ func listProposals(
 	var errs [5]error
 	onAgenda, errs[0] = ws.FindAll(ctx, aggregate.Item, meeting.Session.Items...)
 	waiting, errs[1] = ws.UndecidedProposals(ctx, group.ID)
-	accepted, errs[2] = ws.AcceptedItems(ctx, group.ID)
+	accepted, errs[2] = ws.AdmittedItems(ctx, group.ID)
 	discussed, errs[3] = ws.DiscussedItems(ctx, group.ID, maxEarlierItems)
 	refused, errs[4] = ws.RefusedItems(ctx, group.ID, maxEarlierItems)
 	if err := cmp.Or(errs[:]...); err != nil {
@@ -47,7 +47,7 @@ func listProposals(
 
 	view := &apiv1.ProposalsView{Sequence: seq}
 	authors := authorsOf(slices.Concat(onAgenda, waiting, accepted, discussed, refused))
-	return view, ws.Decrypter().ForScreen(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
+	return view, ws.Decrypter().ForGroupWithLimit(group.Initiative).Build(ctx, func(decrypt present.Decrypt) {
 		viewsUnlessOnAgenda := func(items []*aggregate.Aggregate) (views []*apiv1.ItemView) {
 			for _, agg := range items {
 				if !slices.Contains(meeting.Session.Items, agg.ID) {

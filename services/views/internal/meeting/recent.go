@@ -48,7 +48,7 @@ func readWholeHistory(ctx context.Context, ws *store.Workspace, group *aggregate
 func readRecentHistory(
 	ctx context.Context, ws *store.Workspace, group *aggregate.Aggregate, extraIDs []string,
 ) (history groupHistory, err error) {
-	recentSince := ws.Now().Add(-tables.MinutesFor) // MinutesFor: how long home pages show a meeting's minutes
+	recentSince := ws.Now().Add(-tables.MeetingDisplayPeriod) // how long home pages show a meeting's minutes
 	mixedIDs, err := recentIDs(ctx, ws, group.ID, recentSince)
 	if err != nil {
 		return history, err
@@ -105,7 +105,7 @@ func readRecentHistory(
 func recentIDs(ctx context.Context, ws *store.Workspace, initiativeID string, since time.Time) ([]string, error) {
 	sessions, sessionsErr := ws.LastSessions(ctx, initiativeID, recentSessionCount)
 	proposed, proposedErr := ws.UndecidedProposals(ctx, initiativeID)
-	accepted, acceptedErr := ws.AcceptedItems(ctx, initiativeID)
+	accepted, acceptedErr := ws.AdmittedItems(ctx, initiativeID)
 
 	// The table "home" has what home pages show. "listed" orders the sessions by time, and "facet" has their kind. The
 	// unary plus keeps SQLite from using the index that would read all decisions of the initiative.

@@ -16,7 +16,7 @@ func TestRecentInitiativeOmitsOnlyTheFinishedPast(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("text")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	server.Decide("d1", viewstest.Majority(), []*eventv1.Elector{viewstest.Voter("u1", "")}, nil)
 	server.Do(&commandv1.CloseSession{Workspace: "dsm", Session: "csm:s1"},
 		&commandv1.ProposeItem{Workspace: "dsm", Item: "csm:waiting", ProposedBy: "u1"},

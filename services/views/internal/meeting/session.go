@@ -59,13 +59,13 @@ func readSession(ctx context.Context, ws *store.Workspace, id string) (*sessionR
 	}
 
 	var errs [7]error // one for each read below
-	r.privacyThreshold, errs[0] = ws.SmallCells(ctx, r.group.ID)
+	r.privacyThreshold, errs[0] = ws.PrivacyThreshold(ctx, r.group.ID)
 	r.decisions, errs[1] = ws.List(ctx, aggregate.Decision, id)
-	r.jointDocuments, errs[2] = ws.Linked(ctx, tables.TabledOn, r.meeting.Session.Items...)
+	r.jointDocuments, errs[2] = ws.Linked(ctx, tables.DocumentToItem, r.meeting.Session.Items...)
 	r.sources, errs[3] = survey.ReadSources(ctx, ws, id, r.items)
 	if r.meeting.Session.Phase != session.Closed {
 		r.proposals, errs[4] = ws.UndecidedProposals(ctx, r.group.ID)
-		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.ContestedIn, r.group.ID)
+		r.disputedDecisions, errs[5] = ws.Linked(ctx, tables.DisputedDecisionToGroup, r.group.ID)
 	}
 	errs[6] = r.loadMinutesApproval(ctx, ws)
 
@@ -78,7 +78,7 @@ func sessionItems(
 ) ([]*aggregate.Aggregate, error) {
 	ids := append([]string{meeting.Session.CurrentItem}, meeting.Session.Items...)
 	agendaItems, agendaErr := ws.FindAll(ctx, aggregate.Item, ids...)
-	discussed, discussedErr := ws.Linked(ctx, tables.DiscussedIn, meeting.ID)
+	discussed, discussedErr := ws.Linked(ctx, tables.ItemToSession, meeting.ID)
 
 	return store.Union(agendaItems, discussed), cmp.Or(agendaErr, discussedErr)
 }
@@ -110,7 +110,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 	abridgedAttendees := shortAttendanceList(meeting, req.SeatOf) // nil unless the meeting is large
 	view.SeatsOmitted = abridgedAttendees != nil
 
-	err = ws.Decrypter().ForScreen(group).Build(ctx, func(decrypt present.Decrypt) {
+	err = ws.Decrypter().ForGroupWithLimit(group).Build(ctx, func(decrypt present.Decrypt) {
 		view.Session = summaryWithApproval(record.meeting, record.contestedSessionIDs, decrypt, now)
 		if record.previousSession != nil {
 			view.PreviousMinutes = summaryWithApproval(record.previousSession, record.contestedSessionIDs, decrypt, now)
@@ -145,7 +145,7 @@ func getSession(ctx context.Context, ws *store.Workspace, req *apiv1.GetSessionR
 
 	record.sources.AddTurnout(ctx, ws, view.Questionnaires)
 	for _, itemView := range view.Items {
-		voting.AddBoxes(ctx, ws, itemView.Decisions...) // the ballot boxes of secret votes
+		voting.AddBallotBoxes(ctx, ws, itemView.Decisions...) // the ballot boxes of secret votes
 	}
 
 	return view, nil

@@ -15,7 +15,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{Endpoints}
+var features = []viewstest.EndpointsFunc{Endpoints}
 
 func turn(who string, seconds uint32) []proto.Message {
 	return []proto.Message{&commandv1.GiveFloor{Workspace: "dsm", Item: "csm:i1", Session: "csm:s1", Participant: who},
@@ -132,7 +132,7 @@ func TestMinutesApprovalEndsWhenMinutesChange(t *testing.T) {
 func TestGetSession_OmitsOnlySeatsThatTheCallerKnows(t *testing.T) {
 	t.Parallel()
 
-	server := viewstest.Assembly(t, 6, features...)
+	server := viewstest.LargeMeeting(t, 6, features...)
 	read := func(callerSeq uint64) *apiv1.SessionView {
 		req := &apiv1.GetSessionRequest{Workspace: "dsm", Session: "csm:s1", AtLeastSequence: server.Seq, WithoutLists: true}
 		view, err := getSession(bus.WithKnownSequence(t.Context(), callerSeq), server.CatchUp("dsm"), req)

@@ -103,11 +103,12 @@ func selectDecisionRows(
 	}
 	where.AddIf(req.From != nil, "d.closed_at >= ?", req.From.AsTime().UnixMilli())
 	where.AddIf(req.To != nil, "d.closed_at < ?", req.To.AsTime().UnixMilli())
-	where.AddFacets(req) // scope, subject area and stage
+	where.AddClassification(req) // scope, subject area and stage
 	where.AddOrigin(req.Origin)
 	where.AddIf(req.Kind != 0, "d.kind = ?", int32(req.Kind))
 
-	joinClassification := tables.JoinLabel("d.initiative", "d.first_seq", req.LatestLabels && ws.Reader.IsPast())
+	joinClassification := tables.JoinClassification("d.initiative", "d.first_seq",
+		req.LatestLabels && ws.Reader.IsPast())
 	// d.own is the decision's id within its session, and d.stated is the outcome that imported minutes claim. The table
 	// "judged" has the precomputed roles.
 	query := tables.SQL("list decisions with roles", `SELECT d.aggregate, d.session, d.own, d.outcome, d.stated, d.kind,

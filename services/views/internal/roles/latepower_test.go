@@ -29,7 +29,7 @@ func TestExpensivePowerIsDeliveredLater(t *testing.T) {
 		})
 	}
 
-	server := viewstest.Electorate(t, electors, features...)
+	server := viewstest.MeetingWithVoters(t, electors, features...)
 	charter := &commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{
 		Rule: &eventv1.Rule{Method: eventv1.Method_METHOD_RANKED},
 	}}
@@ -109,7 +109,7 @@ func TestPowerInALargeWeightedVoteIsDeliveredLater(t *testing.T) {
 		cast.Ballots = append(cast.Ballots, &eventv1.BallotCast{Participant: who, Choice: eventv1.Choice_CHOICE_FOR})
 	}
 
-	server := viewstest.Electorate(t, electors, features...)
+	server := viewstest.MeetingWithVoters(t, electors, features...)
 	server.ServePeople("")
 	server.Do(&commandv1.PoseDecision{Workspace: "dsm", Decision: "csm:s1:d1", Item: "csm:i1"},
 		&commandv1.WriteCharter{Workspace: "dsm", Decision: "csm:s1:d1", Charter: &eventv1.Charter{Rule: viewstest.Majority()}},

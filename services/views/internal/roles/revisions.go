@@ -30,7 +30,7 @@ func (q *Queries) listRevisions(
 
 	period := cmp.Or(req.Period, &apiv1.EvidencePeriod{})
 	// Check that the workspace exists, and wait for its projection if the request asks for that.
-	freshness := store.Freshness{CaughtUp: period.CaughtUp}
+	freshness := store.Freshness{WaitForLogEnd: period.CaughtUp}
 	if _, err := q.store.Current().Workspace(ctx, req.Workspace, freshness); err != nil {
 		return nil, err
 	}
@@ -91,7 +91,7 @@ func (q *Queries) readSnapshot(
 	ctx context.Context, reader *store.Reader, filter *apiv1.ListRolesRequest,
 ) (decisionsSnapshot, error) {
 	ws, err := reader.Workspace(ctx, filter.Workspace, store.Freshness{})
-	if decider.CodeOf(err) == store.CodeNothingKnown { // the workspace did not exist yet
+	if decider.CodeOf(err) == store.CodeWorkspaceNotYetCreated { // the workspace did not exist yet
 		return decisionsSnapshot{}, nil
 	}
 	if err != nil {

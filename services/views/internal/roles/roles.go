@@ -52,7 +52,7 @@ func (q *Queries) List(
 	ctx context.Context, reader *store.Reader, req *apiv1.ListRolesRequest,
 ) (*apiv1.ListRolesResponse, error) {
 	votingPowerDeadline := powerWaitDeadline(req) // set now, because waiting for the projection also takes time
-	freshness := store.Freshness{AtLeast: req.AtLeastSequence, CaughtUp: req.CaughtUp}
+	freshness := store.Freshness{AtLeast: req.AtLeastSequence, WaitForLogEnd: req.CaughtUp}
 	workspaces, err := reader.Workspaces(ctx, req.Workspace, freshness)
 	if err != nil {
 		return nil, err

@@ -19,7 +19,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{func(s *store.Store) []bus.Endpoint { return New(s).Endpoints() }}
+var features = []viewstest.EndpointsFunc{func(s *store.Store) []bus.Endpoint { return New(s).Endpoints() }}
 
 // The power of two thousand voters fits into a message. It equals the response that repeats all figures.
 func TestPowerOfTwoThousandVotersFitsAMessage(t *testing.T) {
@@ -81,7 +81,7 @@ func TestPastRoleIgnoresLaterContributionKind(t *testing.T) {
 
 	for asOf, reason := range map[time.Time]role.Reason{before: role.VoiceOnly, server.Now: role.AdviceGiven} {
 		judgement := viewstest.Call(server, query.ListRoles, &apiv1.ListRolesRequest{
-			Workspace: "dsm", Decision: viewstest.D1, Who: "u1", AsOf: timestamppb.New(asOf), AtLeastSequence: server.Seq,
+			Workspace: "dsm", Decision: viewstest.FirstDecisionID, Who: "u1", AsOf: timestamppb.New(asOf), AtLeastSequence: server.Seq,
 		}).Decisions[0].Roles[0]
 		viewstest.Equal(t, fmt.Sprint("reason as of ", asOf), role.Reason(judgement.Reason), reason)
 		viewstest.Equal(t, fmt.Sprint("the change is evidence as of ", asOf),

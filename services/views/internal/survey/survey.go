@@ -59,7 +59,7 @@ func listQuestionnaires(
 		return nil, err
 	}
 
-	privacyThreshold, err := ws.SmallCells(ctx, group.ID) // counts of fewer people are hidden
+	privacyThreshold, err := ws.PrivacyThreshold(ctx, group.ID) // counts of fewer people are hidden
 	if err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func listQuestionnairesToAnswer(
 		return nil, err
 	}
 
-	aggregates, err := ws.Linked(ctx, tables.OpenIn, group.ID) // the group's open questionnaires
+	aggregates, err := ws.Linked(ctx, tables.OpenQuestionnaireToGroup, group.ID) // the group's open questionnaires
 	if err != nil {
 		return nil, err
 	}

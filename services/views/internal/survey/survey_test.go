@@ -20,7 +20,7 @@ import (
 	"tavolo/services/views/internal/viewstest"
 )
 
-var features = []viewstest.Feature{
+var features = []viewstest.EndpointsFunc{
 	survey.Endpoints, meeting.Endpoints,
 	func(s *store.Store) []bus.Endpoint { return evaluation.New(s, roles.New(s)).Endpoints() },
 }
@@ -30,7 +30,7 @@ func TestSessionShowsQuestionnairesOnTheirItem(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("Quando?")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 
 	openOnItem := func(id, item string) *commandv1.OpenQuestionnaire {
 		command := server.Questionnaire(id, eventv1.QuestionKind_QUESTION_KIND_SCALE)
@@ -63,7 +63,7 @@ func TestFindingsShowMissingReplies(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("Quando?")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	server.Do(server.Questionnaire("csm:q1", eventv1.QuestionKind_QUESTION_KIND_SCALE))
 	server.Do(&commandv1.SubmitAnswers{Workspace: "dsm", Questionnaire: "csm:q1", Respondent: "u1", Answers: []*commandv1.GivenAnswer{
 		{Question: "q1", Options: []string{"4"}, By: "u1"},
@@ -102,7 +102,7 @@ func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("Che ruolo?")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	question := &commandv1.NewQuestion{
 		Kind: eventv1.QuestionKind_QUESTION_KIND_ONE, Text: viewstest.Sealed("q"), SameAs: "role",
 	}
@@ -171,7 +171,7 @@ func TestTable3_HasTheDeclaredRoles(t *testing.T) {
 func startAsking(t *testing.T) *viewstest.Server {
 	server := viewstest.Meeting(t, features...)
 	server.ServePeople("Quando?")
-	server.UseRecordTime()
+	server.UseLastCommitTime()
 	server.Do(server.Questionnaire("csm:q1", eventv1.QuestionKind_QUESTION_KIND_SCALE))
 	return server
 }
